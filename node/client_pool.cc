@@ -145,6 +145,7 @@ void ClientPool::on_tick(Time now) {
 void ClientPool::watch(Time now) {
   const bool held_up = now - std::exchange(last_tick_, now) > kHeldUp;
   for (ClientLink* link : router_.links()) {
+    if (link->idle()) continue;
     if (link->overdue(now)) {
       link->close();
       on_failed(*link, cat("no answer within ", ground_.options.connect_timeout.count(), " ms"));

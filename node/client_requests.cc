@@ -191,7 +191,7 @@ void ClientRequests::send_waiting(ClientLink& link) {
 }
 
 void ClientRequests::send_waiting() {
-  if (!unserved_.empty()) {
+  if (!unserved_.empty() && router_.seek_usable(clock_.now())) {
     for (const Number number : std::exchange(unserved_, {})) make_ready(number);
   }
   send_ready();

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <unordered_map>
+#include <unordered_set>
 #include <utility>
 
 namespace ringkv {
@@ -70,12 +71,23 @@ bool ClientRouter::any_serving() const {
   return std::any_of(nodes_.begin(), nodes_.end(), [](const auto& item) { return item.second->serving(); });
 }
 
-std::vector<ClientLink*> ClientRouter::links() {
-  std::vector<ClientLink*> links;
-  for (const auto& [address, node] : nodes_) {
-    for (ClientLink& link : node->links()) links.push_back(&link);
+bool ClientRouter::seek_usable(Time now) {
+  const auto is_usable = [](const auto& connection) { return connection.second->usable(); };
+  if (std::any_of(ground_.links.begin(), ground_.links.end(), is_usable)) return true;
+  for (ClientNode* member : members_) {
+    if (member != nullptr) member->want(now);
   }
-  return links;
+  home_.want(now);
+  return false;
+}
+
+const std::vector<ClientLink*>& ClientRouter::links() {
+  if (!std::exchange(nodes_changed_, false)) return links_;
+  links_.clear();
+  for (const auto& [address, node] : nodes_) {
+    for (ClientLink& link : node->links()) links_.push_back(&link);
+  }
+  return links_;
 }
 
 // ---- the members' nodes
@@ -89,7 +101,10 @@ void ClientRouter::adopt(std::shared_ptr<const ClientRoutes> routes) {
 ClientNode* ClientRouter::node_at(const Address& address) {
   if (address.empty()) return nullptr;
   std::unique_ptr<ClientNode>& node = nodes_[address];
-  if (!node) node = std::make_unique<ClientNode>(ground_, address, false);
+  if (!node) {
+    node = std::make_unique<ClientNode>(ground_, address, false);
+    nodes_changed_ = true;
+  }
   return node.get();
 }
 
@@ -107,7 +122,11 @@ void ClientRouter::resolve() {
     const auto found = given.find(members[position].node);
     members_[position] = found != given.end() ? found->second : node_at(routes_->address(position));
   }
-  routed_to_ = {members_.begin(), members_.end()};
+  const std::unordered_set<const ClientNode*> routed_to(members_.begin(), members_.end());
+  strays_.clear();
+  for (const auto& [address, node] : nodes_) {
+    if (!node->given() && !routed_to.contains(node.get())) strays_.push_back(node.get());
+  }
 }
 
 void ClientRouter::on_served(ClientLink& link) {
@@ -130,15 +149,15 @@ void ClientRouter::on_lost(ClientLink& link, bool silent, Time now) {
 }
 
 void ClientRouter::on_tick(Time now) {
-  for (auto at = nodes_.begin(); at != nodes_.end();) {
-    ClientNode& node = *at->second;
-    if (!node.given() && node.unused() && !routed_to_.contains(&node)) {
-      node.hang_up();
-      at = nodes_.erase(at);
-      continue;
-    }
-    if (node.serving() || !node.unused()) node.want(now);
-    ++at;
+  std::erase_if(strays_, [this](ClientNode* node) {
+    if (!node->unused()) return false;
+    node->hang_up();
+    nodes_.erase(nodes_.find(node->address()));
+    nodes_changed_ = true;
+    return true;
+  });
+  for (const ClientLink* link : links()) {
+    if (link->idle() && (!link->queue.empty() || link->node().serving())) link->node().want(now);
   }
 }
 

@@ -7,7 +7,6 @@
 #include <cstdint>
 #include <map>
 #include <memory>
-#include <set>
 #include <string>
 #include <vector>
 
@@ -43,7 +42,10 @@ class ClientRouter {
   ClientHome& home() { return home_; }
   const ClientHome& home() const { return home_; }
   bool any_serving() const;
-  std::vector<ClientLink*> links();
+  // False: nothing would be chosen, whatever is wanted; whoever could serve is dialed.
+  bool seek_usable(Time now);
+  // Of all nodes; it holds until the next call, or tick.
+  const std::vector<ClientLink*>& links();
 
   void on_served(ClientLink& link);
   void on_failed(ClientLink& link, const std::string& why, Time now);  // one that wasn't serving yet
@@ -69,7 +71,9 @@ class ClientRouter {
   ClientHome home_;
   std::shared_ptr<const ClientRoutes> routes_;
   std::vector<ClientNode*> members_;  // by position in the ring; nullptr: no address is known
-  std::set<const ClientNode*> routed_to_;
+  std::vector<ClientNode*> strays_;   // neither given nor members
+  std::vector<ClientLink*> links_;
+  bool nodes_changed_ = true;  // since links_ was made
 };
 
 }  // namespace ringkv
