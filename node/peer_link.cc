@@ -34,6 +34,13 @@ bool PeerLink::is_overdue(Time now) const {
   return false;
 }
 
+Time PeerLink::due_at() const {
+  if (const auto* pausing = std::get_if<Pausing>(&state_)) return pausing->until;
+  if (const auto* dialing = std::get_if<Dialing>(&state_)) return dialing->by;
+  if (const auto* greeting = std::get_if<Greeting>(&state_)) return greeting->by;
+  return waiting_.empty() ? Time::max() : waiting_.front().due;
+}
+
 void PeerLink::on_dialed(ConnectionId connection, Time now) {
   state_ = Dialing{connection, now + kAnswerWithin};
   dialed_at_ = now;
@@ -78,7 +85,9 @@ size_t PeerLink::reset() {
 
 size_t PeerLink::drop_waiting() {
   waiting_bytes_ = 0;
-  return std::exchange(waiting_, {}).size();
+  const size_t dropped = waiting_.size();
+  waiting_.clear();
+  return dropped;
 }
 
 Status PeerLink::send(const PeerMessage& message, const SenderRing& ring, Time now, Duration delay,

@@ -54,6 +54,8 @@ class PeerLink {
 
   bool wants_dial(Time now) const;  // its pause has ended
   bool is_overdue(Time now) const;  // dialed or greeted in vain
+  // Before that, time alone does nothing to it: neither of the two, nor does what waits become due.
+  Time due_at() const;
 
   void on_dialed(ConnectionId connection, Time now);
   void on_connected(Time now);

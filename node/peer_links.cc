@@ -93,6 +93,7 @@ void PeerLinks::send(NodeId to, const PeerMessage& message, uint64_t lineage, ui
       has_room ? link->send(message, {lineage, epoch}, clock_.now(), faults_.delay_of(to), codec_, transport_)
                : overloaded("all links together hold too much");
   held_bytes_ += link->held_bytes(transport_) - held;
+  watch(*link);
   if (sent.ok()) return;
   ++statistics_.dropped_messages;
   log_.debug("node", cat("a message to node ", hex(to.value), " is dropped: ", sent.message()));
@@ -109,6 +110,7 @@ void PeerLinks::dial(const LinkName& name) {
     by_connection_.emplace(connection, name);
   }
   peer.link(name.channel).on_dialed(connection, clock_.now());
+  watch(peer.link(name.channel));
 }
 
 void PeerLinks::hang_up(PeerLink& link) {
@@ -176,6 +178,7 @@ void PeerLinks::on_welcome(const LinkName& name, const PeerWelcome& welcome) {
   if (greeted.is_failing() && name.channel == PeerChannel::kRequests)
     log_.info("node", cat("node ", hex(name.node.value), " is reachable again at ", address));
   greeted.on_welcomed(clock_.now(), transport_);
+  watch(greeted);
   if (name.channel == PeerChannel::kRequests) callbacks_.on_reachable(name.node, maybe_lost);
 }
 
@@ -206,6 +209,7 @@ void PeerLinks::fail(const LinkName& name, const Status& why) {
   const bool failed_before = link.is_failing();
   hang_up(link);
   statistics_.dropped_messages += link.on_failed(clock_.now(), random_);
+  watch(link);
   if (failed_before || name.channel != PeerChannel::kRequests) return;
   log_.info("node", cat("node ", hex(name.node.value), " is unreachable: ", escaped(why.message())));
   callbacks_.on_unreachable(name.node, why);
@@ -213,17 +217,26 @@ void PeerLinks::fail(const LinkName& name, const Status& why) {
 
 void PeerLinks::on_tick(Time now) {
   errands_.on_tick(now);
-  const bool may_hold = std::exchange(held_bytes_, 0) > 0;
+  if (held_bytes_ > kMuch) count_held_bytes();
+  if (now < due_at_) return;
+  due_at_ = Time::max();
   std::vector<LinkName> due;
   for (auto& [node, peer] : peers_) {
     for (const PeerChannel channel : kChannels) {
       PeerLink& link = peer.link(channel);
       link.send_due(now, transport_);
-      if (may_hold) held_bytes_ += link.held_bytes(transport_);
+      watch(link);
       if (link.wants_dial(now) || link.is_overdue(now)) due.push_back({node, channel});
     }
   }
   for (const LinkName& name : due) on_link_due(name, now);
+}
+
+void PeerLinks::count_held_bytes() {
+  held_bytes_ = 0;
+  for (const auto& [node, peer] : peers_) {
+    for (const PeerLink& link : peer.links) held_bytes_ += link.held_bytes(transport_);
+  }
 }
 
 // Looks again: what another link's failure led to may have changed this one.

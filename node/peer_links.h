@@ -5,6 +5,7 @@
 // Loop thread.
 #pragma once
 
+#include <algorithm>
 #include <array>
 #include <cstdint>
 #include <functional>
@@ -105,7 +106,9 @@ class PeerLinks final : public TransportHandler {
   void on_welcome(const LinkName& name, const PeerWelcome& welcome);
   void on_refused(const LinkName& name, const Status& why);
   void fail(const LinkName& name, const Status& why);
+  void watch(const PeerLink& link) { due_at_ = std::min(due_at_, link.due_at()); }
   void on_link_due(const LinkName& name, Time now);
+  void count_held_bytes();
 
   Transport& transport_;
   const Clock& clock_;
@@ -118,7 +121,8 @@ class PeerLinks final : public TransportHandler {
 
   std::map<NodeId, Peer> peers_;  // in order, so that a simulation repeats itself
   std::unordered_map<ConnectionId, LinkName> by_connection_;
-  size_t held_bytes_ = 0;  // by all links; counted at each tick, between them only added to
+  size_t held_bytes_ = 0;      // by all links; only added to, and counted anew at a tick once it is much
+  Time due_at_ = Time::max();  // no link is due sooner
   Statistics statistics_;
 };
 
