@@ -52,13 +52,11 @@ class ByteReader {
   double f64() { return std::bit_cast<double>(u64()); }
   uint64_t varint() {
     uint64_t value = 0;
-    for (unsigned shift = 0; shift < 64; shift += 7) {
-      const uint8_t byte = u8();
-      if (!ok_) return 0;
-      const uint64_t bits = byte & 0x7F;
-      if (shift == 63 && bits > 1) break;  // more than 64 bits
-      value |= bits << shift;
-      if ((byte & 0x80) == 0) return value;
+    for (size_t i = 0; i < in_.size(); ++i) {
+      const auto byte = static_cast<uint8_t>(in_[i]);
+      if (i == 9 && byte > 1) break;  // more than 64 bits
+      value |= uint64_t{byte & 0x7FU} << 7 * i;
+      if (byte < 0x80) return in_.remove_prefix(i + 1), value;
     }
     return fail(), 0;
   }

@@ -1,6 +1,8 @@
 #include "storage/record_codec.h"
 
 #include <algorithm>
+#include <cstddef>
+#include <cstring>
 #include <optional>
 
 #include "base/bytes.h"
@@ -42,8 +44,10 @@ constexpr uint8_t kOperationBit = 0x20;
 constexpr uint8_t kKnownBits = kKindBit | kSourceBits | kExpiryBit | kOperationBit;
 
 constexpr size_t kActorBytes = 16;
-constexpr size_t kHeadBytesUsual = 160;   // three actors, one version
-constexpr size_t kReferenceBytesMin = 2;  // index and counter
+constexpr size_t kHeadBytesUsual = 40;
+constexpr size_t kEntryBytesUsual = kActorBytes + 5;
+constexpr size_t kVersionBytesUsual = 48;  // without its value
+constexpr size_t kReferenceBytesMin = 2;   // index and counter
 
 // Both lists are in order of actor.
 std::vector<Actor> actors_of(const Record& record) {
@@ -53,6 +57,7 @@ std::vector<Actor> actors_of(const Record& record) {
   for (const Version& version : record.versions) {
     if (!record.context.covers({version.dot.actor, 1})) actors.push_back(version.dot.actor);
   }
+  if (actors.size() == record.context.vector.entries().size()) return actors;
   std::sort(actors.begin(), actors.end());
   actors.erase(std::unique(actors.begin(), actors.end()), actors.end());
   return actors;
@@ -71,13 +76,13 @@ void write_head(const Record& record, const Hash128& hash, uint64_t content_byte
   writer.u64(record.context.highest_time);
   writer.u8(record.context.stripped ? 1 : 0);
   writer.varint(actors.size());
-  for (const Actor& actor : actors) {
-    writer.u64(actor.node.value);
-    writer.u64(actor.boot.value);
-  }
+  static_assert(sizeof(Actor) == kActorBytes && offsetof(Actor, node) == 0);
+  writer.bytes({reinterpret_cast<const char*>(actors.data()), actors.size() * kActorBytes});
   writer.varint(record.context.vector.entries().size());
+  size_t index = 0;
   for (const VersionVector::Entry& entry : record.context.vector.entries()) {
-    writer.varint(index_of(actors, entry.actor));
+    while (actors[index] != entry.actor) ++index;
+    writer.varint(index);
     writer.varint(entry.counter);
   }
   writer.varint(record.versions.size());
@@ -124,24 +129,28 @@ class ActorList {
 
   size_t size() const { return bytes_.size() / kActorBytes; }
   Actor operator[](size_t index) const {
-    ByteReader reader(bytes_.substr(index * kActorBytes, kActorBytes));
-    const NodeId node{reader.u64()};
-    return {node, Boot{reader.u64()}};
+    Actor actor;
+    std::memcpy(&actor, bytes_.data() + index * kActorBytes, kActorBytes);
+    return actor;
   }
 
  private:
   std::string_view bytes_;
 };
 
-// Entries of the context and dots of the versions are written alike: `take(dot)` for each.
-template <class Take>
-void read_references(const ActorList& actors, size_t count, ByteReader& reader, Take take) {
-  for (size_t i = 0; i < count && reader.ok(); ++i) {
-    const uint64_t index = reader.varint();
-    const uint64_t counter = reader.varint();
-    if (index >= actors.size() || counter == 0) return reader.fail();
-    take(Dot{actors[index], counter});
-  }
+// Entries of the context and dots of the versions are written alike. Actors are in order, so their indexes
+// are.
+struct Reference {
+  uint64_t index = 0;
+  uint64_t counter = 0;
+
+  friend auto operator<=>(const Reference&, const Reference&) = default;
+};
+
+Reference read_reference(const ActorList& actors, ByteReader& reader) {
+  const Reference read{.index = reader.varint(), .counter = reader.varint()};
+  if (read.index >= actors.size() || read.counter == 0) reader.fail();
+  return read;
 }
 
 size_t count_of_references(size_t count_max, ByteReader& reader) {
@@ -152,24 +161,26 @@ size_t count_of_references(size_t count_max, ByteReader& reader) {
 }
 
 VersionVector read_vector(const ActorList& actors, ByteReader& reader) {
-  const size_t count = count_of_references(kContextActorsMax, reader);
-  std::vector<VersionVector::Entry> entries;
-  entries.reserve(count);
-  read_references(actors, count, reader, [&](const Dot& dot) {
-    if (!entries.empty() && !(entries.back().actor < dot.actor)) reader.fail();
-    entries.push_back({dot.actor, dot.counter});
-  });
+  std::vector<VersionVector::Entry> entries(count_of_references(kContextActorsMax, reader));
+  uint64_t index_min = 0;
+  for (VersionVector::Entry& entry : entries) {
+    const Reference read = read_reference(actors, reader);
+    if (!reader.ok() || read.index < index_min) return reader.fail(), VersionVector();
+    entry = {actors[read.index], read.counter};
+    index_min = read.index + 1;
+  }
   return VersionVector(std::move(entries));
 }
 
 std::vector<Dot> read_dots(const ActorList& actors, ByteReader& reader) {
-  const size_t count = count_of_references(kRecordVersionsMax, reader);
-  std::vector<Dot> dots;
-  dots.reserve(count);
-  read_references(actors, count, reader, [&](const Dot& dot) {
-    if (!dots.empty() && !(dots.back() < dot)) reader.fail();
-    dots.push_back(dot);
-  });
+  std::vector<Dot> dots(count_of_references(kRecordVersionsMax, reader));
+  Reference last;
+  for (Dot& dot : dots) {
+    const Reference read = read_reference(actors, reader);
+    if (!reader.ok() || read <= last) return reader.fail(), std::vector<Dot>();
+    dot = {actors[read.index], read.counter};
+    last = read;
+  }
   return dots;
 }
 
@@ -251,8 +262,8 @@ RecordHead head_of(const Record& record, const Hash128& hash, uint64_t content_b
 }
 
 void encode_record(const Record& record, const Hash128& hash, uint64_t content_bytes, std::string& out) {
-  size_t bytes = kHeadBytesUsual;
-  for (const Version& version : record.versions) bytes += version.value.size();
+  size_t bytes = kHeadBytesUsual + kEntryBytesUsual * record.context.vector.entries().size();
+  for (const Version& version : record.versions) bytes += kVersionBytesUsual + version.value.size();
   out.reserve(out.size() + bytes);
   ByteWriter writer(out);
   write_head(record, hash, content_bytes, writer);

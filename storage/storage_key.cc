@@ -1,13 +1,13 @@
 #include "storage/storage_key.h"
 
+#include "base/bytes.h"
+
 namespace ringkv {
 namespace {
 
 constexpr size_t kTokenBytes = 8;
 
-void append_token(Token token, std::string& out) {
-  for (int shift = 56; shift >= 0; shift -= 8) out.push_back(static_cast<char>(token >> shift & 0xFF));
-}
+void append_token(Token token, std::string& out) { ByteWriter(out).u64(__builtin_bswap64(token)); }
 
 }  // namespace
 

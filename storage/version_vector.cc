@@ -6,17 +6,30 @@ namespace ringkv {
 namespace {
 
 constexpr size_t kUsualEntries = 4;
+// Actors are random numbers: the processor guesses every other step of a binary search wrong, and of a walk
+// one.
+constexpr size_t kWalkedEntriesMax = 64;
 
 bool before(const VersionVector::Entry& entry, const Actor& actor) { return entry.actor < actor; }
 
 }  // namespace
 
 bool VersionVector::covers(const VersionVector& other) const {
-  return std::all_of(other.entries_.begin(), other.entries_.end(),
-                     [this](const Entry& entry) { return counter_of(entry.actor) >= entry.counter; });
+  auto ours = entries_.begin();
+  for (const Entry& theirs : other.entries_) {
+    while (ours != entries_.end() && ours->actor != theirs.actor) ++ours;
+    if (ours == entries_.end() || ours->counter < theirs.counter) return false;
+  }
+  return true;
 }
 
 uint64_t VersionVector::counter_of(const Actor& actor) const {
+  if (entries_.size() <= kWalkedEntriesMax) {
+    for (const Entry& entry : entries_) {
+      if (entry.actor.boot == actor.boot && entry.actor.node == actor.node) return entry.counter;
+    }
+    return 0;
+  }
   const auto at = std::lower_bound(entries_.begin(), entries_.end(), actor, before);
   return at != entries_.end() && at->actor == actor ? at->counter : 0;
 }
