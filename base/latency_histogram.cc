@@ -59,6 +59,7 @@ void LatencyHistogram::reset() { *this = LatencyHistogram(); }
 uint64_t LatencyHistogram::quantile_us(double quantile) const {
   if (count_ == 0) return 0;
   const auto wanted = static_cast<uint64_t>(std::ceil(quantile * static_cast<double>(count_)));
+  if (wanted >= count_) return std::min(max_us_, kValueMax);
   uint64_t seen = 0;
   for (size_t power = 0; power < counts_.size(); ++power) {
     for (size_t i = 0; i < counts_[power].size(); ++i) {

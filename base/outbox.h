@@ -30,8 +30,9 @@ class Outbox {
     bool after_records;  // everything recorded in this outbox so far must be on disk before it leaves
   };
 
-  Outbox() { envelopes_.swap(spare_room()); }
+  Outbox() = default;
   ~Outbox() {
+    if (envelopes_.capacity() == 0) return;
     envelopes_.clear();
     if (envelopes_.capacity() > spare_room().capacity() && envelopes_.capacity() <= kSpareMax)
       spare_room().swap(envelopes_);
@@ -42,6 +43,7 @@ class Outbox {
   // `body`: one of the words of Message, or a whole Message.
   template <class Body>
   void send(NodeId to, Body&& body) {
+    if (envelopes_.capacity() == 0) envelopes_.swap(spare_room());
     envelopes_.emplace_back(to, std::forward<Body>(body), recorded_);
   }
 

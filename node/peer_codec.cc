@@ -97,9 +97,9 @@ Status PeerCodec::encode(const PeerMessage& message, const SenderRing& ring, Tim
 
 Result<ReceivedPeerMessage> PeerCodec::decode(const Frame& frame, std::string earlier_values, Time now) {
   PeerIncoming in(frame.values, std::move(earlier_values), client_codec_);
-  ReceivedPeerMessage received;
-  Status read = read_one_of(&received.message, frame, in, now, received);
-  if (!read.ok()) return read;
+  Result<ReceivedPeerMessage> received = ReceivedPeerMessage();
+  Status read = read_one_of(&received->message, frame, in, now, *received);
+  if (!read.ok()) received = std::move(read);
   return received;
 }
 

@@ -42,6 +42,7 @@ void FormerRanges::set_ring(Moment moment) {
 }
 
 void FormerRanges::on_boot(NodeId node) {
+  offered_.erase(node);
   for (auto& [partition, former] : former_) {
     // One that has taken it as an owner, and owns it no more, isn't waited for: nobody would offer it anew.
     if (former.taken_by.erase(node) > 0 && environment_.view.ring().is_owner(node, partition))
@@ -112,8 +113,9 @@ void FormerRanges::offer(Moment moment, MessageOutbox& outbox) {
     const auto behind = former_.upper_bound(offered.last);
     add(behind, former_.end());
     add(former_.begin(), behind);
+    offered.next_at = moment.now + kOfferAgain;
     if (offer.partitions.empty()) continue;
-    offered = {.next_at = moment.now + kOfferAgain, .last = offer.partitions.back()};
+    offered.last = offer.partitions.back();
     std::sort(offer.partitions.begin(), offer.partitions.end());
     outbox.send(owner, std::move(offer));
   }

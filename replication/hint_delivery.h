@@ -8,7 +8,7 @@
 // for its own sake none of those behind it.
 #pragma once
 
-#include <deque>
+#include <list>
 #include <map>
 #include <set>
 #include <string>
@@ -52,7 +52,7 @@ class HintDelivery {
     std::string after;    // read up to here
     bool at_end = false;
     bool passed_over = false;  // some hint was refused, and is tried again the next time
-    std::deque<Hint> queue;
+    std::list<Hint> queue;     // (an empty std::deque has memory, and one that rests is made anew each tick)
     std::map<RequestNumber, Flight> flights;
     size_t bytes_in_flight = 0;
     uint64_t redirected_epoch = 0;  // by whose lists it was seen that nothing is for others

@@ -11,6 +11,8 @@ namespace {
 
 class MemoryBatch final : public Batch {
  public:
+  MemoryBatch() { changes_.reserve(kChangesUsual); }
+
   void put(Family family, std::string_view key, std::string_view value) override {
     changes_.push_back({family, std::string(key), std::string(value)});
     bytes_ += key.size() + value.size();
@@ -32,6 +34,8 @@ class MemoryBatch final : public Batch {
   }
 
  private:
+  static constexpr size_t kChangesUsual = 6;  // a record, and what keeps its leaf
+
   MemoryChanges changes_;
   size_t bytes_ = 0;
 };
@@ -282,20 +286,21 @@ MemoryChange MemoryDisk::exchange(MemoryChange change) {
     if (file.range.family == change.family) file.put_since.insert(change.key);
   }
   Table& entries = table(change.family);
-  const auto entry = entries.find(change.key);
+  const auto entry = entries.lower_bound(change.key);
+  const bool found = entry != entries.end() && entry->first == change.key;
   std::optional<std::string> before;
-  if (entry != entries.end()) before = std::move(entry->second);
+  if (found) before = std::move(entry->second);
   for (MemoryCursor* cursor : cursors_) cursor->on_change(change.family, change.key, before);
 
-  MemoryChange undo{change.family, change.key, std::move(before)};
   if (!change.value) {
-    if (entry != entries.end()) entries.erase(entry);
-  } else if (entry != entries.end()) {
+    if (found) entries.erase(entry);
+  } else if (found) {
     entry->second = std::move(*change.value);
   } else {
-    entries.emplace(std::move(change.key), std::move(*change.value));
+    entries.emplace_hint(entry, change.key, std::move(*change.value));
   }
-  return undo;
+  change.value = std::move(before);
+  return change;
 }
 
 void MemoryDisk::apply(MemoryChanges changes) {

@@ -53,6 +53,7 @@ class RangeWalk {
         if (full_) return {};
       }
       if (Status status = cursor_->status(); !status.ok()) return status;
+      if (!cursor_->valid()) break;  // the other leaves are empty
     }
     slice_.at_end = true;
     return {};
