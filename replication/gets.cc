@@ -177,6 +177,8 @@ void Gets::on(ReplicaGetReply reply, Moment moment, MessageOutbox& outbox) {
 void Gets::on(const ReplicaPutAck& ack, Moment moment, MessageOutbox& outbox) {
   const auto at = gets_.find(ack.request);
   if (at == gets_.end()) return;
+  if (ack.status.ok() && at->second.awaits_repair(ack.replica))
+    environment_.statistics.count_awaited_repair();
   at->second.on_repaired(ack.replica, ack.status);
   advance(ack.request, moment, outbox);
 }

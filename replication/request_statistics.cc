@@ -58,6 +58,7 @@ void RequestStatistics::add_to(Statistics& statistics) const {
   statistics["get.hedged"] = static_cast<double>(hedged_);
   statistics["get.unconfirmed"] = static_cast<double>(unconfirmed_);
   statistics["get.read_repairs"] = static_cast<double>(read_repairs_);
+  statistics["get.read_repairs_awaited"] = static_cast<double>(awaited_repairs_);
   statistics["request.stale_epochs"] = static_cast<double>(stale_epochs_);
 }
 
