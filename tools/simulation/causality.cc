@@ -125,11 +125,9 @@ bool Causality::must_include(const Write& write, const Look& look) const {
   Answer& answer = answers_.at(&write);
   if (answer.holders_known >= look.invoked) return must_include_now(write, look);
   const uint32_t situation = situation_of(look);
-  if (answer.situation != situation) {
-    answer.situation = situation;
-    answer.included = must_include_now(write, look);
-  }
-  return answer.included;
+  Answer::Last& last = answer.last[std::min<size_t>(look.read_quorum, answer.last.size() - 1)];
+  if (last.situation != situation) last = {situation, must_include_now(write, look)};
+  return last.included;
 }
 
 // From 1 on. No two looks at one key begin with the same step.

@@ -4,6 +4,7 @@
 // otherwise, "may" never false.
 #pragma once
 
+#include <array>
 #include <map>
 #include <tuple>
 #include <unordered_map>
@@ -82,7 +83,7 @@ class Causality {
   const RingFacts& ring_;
   const DiskLosses& losses_;
   const Calendar& calendar_;
-  std::map<const Write*, std::vector<const Write*>> replacers_;
+  std::unordered_map<const Write*, std::vector<const Write*>> replacers_;
 
   // Checkers ask for each write and each look; most looks differ in nothing that matters. Numbers of what
   // does matter, by it and by the look's first step; and of each write when all was known of who holds it,
@@ -90,8 +91,11 @@ class Causality {
   using Situation = std::tuple<DiskLosses::Situation, RingHistory::Situation, uint32_t, bool>;
   struct Answer {
     Step holders_known = 0;
-    uint32_t situation = 0;
-    bool included = false;
+    struct Last {
+      uint32_t situation = 0;
+      bool included = false;
+    };
+    std::array<Last, 3> last;  // for the default r, for one owner, for others: clients ask by them in turn
   };
   mutable std::map<Situation, uint32_t> situations_;
   mutable std::unordered_map<Step, uint32_t> situation_of_look_;

@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <cstdint>
 #include <functional>
+#include <optional>
+#include <queue>
 #include <utility>
 #include <vector>
 
@@ -21,20 +23,27 @@ class EventQueue {
 
   void at(Time time, Event event) {
     CHECK(time >= now_);
-    heap_.push_back({time, ++last_order_, slot_for(std::move(event))});
-    std::push_heap(heap_.begin(), heap_.end());
+    const Entry entry{time, ++last_order_, slot_for(std::move(event))};
+    if (time > now_ + kSoon) return later_.push(entry);
+    soon_.push_back(entry);
+    auto place = soon_.end() - 1;
+    for (; place != soon_.begin() && place[-1].time <= time; --place) *place = place[-1];
+    *place = entry;
   }
   void after(Duration delay, Event event) { at(now_ + delay, std::move(event)); }
 
   // Runs all that is due until then, also what those events add.
   void run_until(Time end) {
-    while (!heap_.empty() && heap_.front().time <= end) run_next();
+    while (const std::optional<Entry> next = take_due(end)) run(*next);
     now_ = std::max(now_, end);
   }
 
   uint64_t events_run() const { return events_run_; }
 
  private:
+  // Nearly all events are ticks, segments and writes, of which few are pending at once; time-outs are many.
+  static constexpr Duration kSoon = std::chrono::milliseconds(10);
+
   struct Entry {
     Time time;
     uint64_t order;
@@ -46,7 +55,7 @@ class EventQueue {
     }
   };
 
-  // Events stay where they are while the heap moves their entries.
+  // Events stay where they are while their entries move.
   uint32_t slot_for(Event event) {
     if (free_slots_.empty()) {
       slots_.push_back(std::move(event));
@@ -58,10 +67,16 @@ class EventQueue {
     return slot;
   }
 
-  void run_next() {
-    std::pop_heap(heap_.begin(), heap_.end());
-    const Entry next = heap_.back();
-    heap_.pop_back();
+  std::optional<Entry> take_due(Time end) {
+    if (soon_.empty() && later_.empty()) return std::nullopt;
+    const bool is_soon = !soon_.empty() && (later_.empty() || later_.top() < soon_.back());
+    const Entry next = is_soon ? soon_.back() : later_.top();
+    if (next.time > end) return std::nullopt;
+    is_soon ? soon_.pop_back() : later_.pop();
+    return next;
+  }
+
+  void run(const Entry& next) {
     now_ = next.time;
     const Event event = std::exchange(slots_[next.slot], nullptr);
     free_slots_.push_back(next.slot);
@@ -72,7 +87,8 @@ class EventQueue {
   Time now_{std::chrono::hours(1)};
   uint64_t last_order_ = 0;
   uint64_t events_run_ = 0;
-  std::vector<Entry> heap_;
+  std::vector<Entry> soon_;  // sorted, the soonest last
+  std::priority_queue<Entry> later_;
   std::vector<Event> slots_;
   std::vector<uint32_t> free_slots_;
 };

@@ -176,11 +176,11 @@ bool KeyChecker::is_accounted_for(const Write& write, const Reading& reading, bo
 void KeyChecker::check_nothing_is_missing(const Reading& reading) {
   for (const Write& write : history_.writes) {
     if (write.invoked > reading.look.completed) return;
-    if (write.failed) continue;
+    if (write.failed || write.is_delete) continue;
     const bool shown = shows(reading, write);
     const bool lacks =
         reading.context && write.dot() && causality_.surely_lacks(*reading.context, *write.dot());
-    if (write.is_delete || (!lacks && (shown || is_discharged(write, reading)))) continue;
+    if (!lacks && (shown || is_discharged(write, reading))) continue;
     const bool covered = reading.context && write.is_within(*reading.context);
     const bool expected = causality_.must_include(write, reading.look);
     if (!covered && !expected) continue;

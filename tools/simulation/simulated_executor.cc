@@ -21,16 +21,15 @@ void SimulatedExecutor::run(Lane lane, std::function<void()> work, std::function
   const Duration lasts = duration();
   if (lane == Lane::kCommit) commit_lane_free_at_ = start + lasts;
   const Time moment = start + world_.up_to(lasts);
-  at(moment, [this, number] { this->work(number); });
-  at(start + lasts, [this, number] { finish(number); });
+  at(moment, &SimulatedExecutor::work, number);
+  at(start + lasts, &SimulatedExecutor::finish, number);
 }
 
-void SimulatedExecutor::at(Time time, std::function<void()> event) {
-  world_.events.at(time, [this, alive = alive_, event = std::move(event)] {
+void SimulatedExecutor::at(Time time, void (SimulatedExecutor::*step)(uint64_t), uint64_t number) {
+  world_.events.at(time, [this, alive = alive_, step, number]() mutable {
     if (!*alive) return;
-    if (!gate_.closed()) return event();
-    gate_.pass([alive, event] {
-      if (*alive) event();
+    gate_.pass([this, alive = std::move(alive), step, number] {
+      if (*alive) (this->*step)(number);
     });
   });
 }

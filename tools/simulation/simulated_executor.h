@@ -43,7 +43,7 @@ class SimulatedExecutor final : public Executor {
   };
 
   Duration duration();
-  void at(Time time, std::function<void()> event);
+  void at(Time time, void (SimulatedExecutor::*step)(uint64_t), uint64_t number);
   void work(uint64_t number);
   void finish(uint64_t number);
 

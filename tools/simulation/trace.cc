@@ -1,5 +1,6 @@
 #include "tools/simulation/trace.h"
 
+#include <array>
 #include <cstring>
 
 #include "ringkv/text.h"
@@ -7,9 +8,18 @@
 namespace ringkv::simulation {
 namespace {
 
+constexpr size_t kLongBytes = 256;
+
 uint64_t mix(uint64_t hash, uint64_t word) {
   hash = (hash ^ word) * 0x9E3779B97F4A7C15ULL;
   return hash ^ (hash >> 29);
+}
+
+uint64_t take_word(std::string_view& bytes) {
+  uint64_t word = 0;
+  std::memcpy(&word, bytes.data(), sizeof word);
+  bytes.remove_prefix(sizeof word);
+  return word;
 }
 
 // Microseconds since the simulation began.
@@ -19,12 +29,15 @@ int64_t micros(Time now) { return (now.time_since_epoch() - Duration(std::chrono
 
 uint64_t hash_bytes(uint64_t start, std::string_view bytes) {
   uint64_t hash = mix(start, bytes.size());
-  while (bytes.size() >= sizeof(uint64_t)) {
-    uint64_t word = 0;
-    std::memcpy(&word, bytes.data(), sizeof word);
-    hash = mix(hash, word);
-    bytes.remove_prefix(sizeof word);
+  if (bytes.size() >= kLongBytes) {
+    std::array<uint64_t, 8> lanes{};  // each waits for its own multiplications alone
+    while (bytes.size() >= sizeof lanes) {
+#pragma GCC unroll 8
+      for (uint64_t& lane : lanes) lane = mix(lane, take_word(bytes));
+    }
+    for (const uint64_t lane : lanes) hash = mix(hash, lane);
   }
+  while (bytes.size() >= sizeof(uint64_t)) hash = mix(hash, take_word(bytes));
   uint64_t rest = 0;
   if (!bytes.empty()) std::memcpy(&rest, bytes.data(), bytes.size());
   return mix(hash, rest);
