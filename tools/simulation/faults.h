@@ -21,6 +21,8 @@ struct Faults {
   double silenced = 0;   // the connection passes nothing any more; the ends learn it by time-outs alone
   double half_open = 0;  // one end loses the connection, and the other isn't told
   double dripping = 0;   // from then on the connection passes a few bytes at a time, for up to 20 s
+  // Of messages between nodes, as if their sender had sent them again: right behind, or behind later ones.
+  double duplicated = 0;
 
   // Of the whole ring, on average this far apart; zero: never.
   Duration partition{};  // machines fall into groups that don't hear each other, for 1 to 20 s

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "node/frame.h"
+
 namespace ringkv::simulation {
 namespace {
 
@@ -20,6 +22,7 @@ constexpr Duration kSilenceMax = seconds(20);  // then the kernel gives a connec
 constexpr size_t kSegmentBytesMax = size_t{64} << 10;
 constexpr size_t kWindowBytes = size_t{256} << 10;
 constexpr uint64_t kSplitOneIn = 8;  // segments that arrive in two parts
+constexpr uint64_t kEchoOneIn = 3;   // turns, until a message is sent once more
 constexpr Duration kDripMax = seconds(20);
 constexpr Duration kDripPauseMax = milliseconds(10);
 constexpr size_t kDripBytesMax = 64;
@@ -53,6 +56,16 @@ SimulatedHost::~SimulatedHost() {
   for (auto& [id, end] : ends_) end->peer.reset();
 }
 
+SimulatedHost::End* SimulatedHost::usable_end(ConnectionId connection) const {
+  End* const end = connection < network_.usable_ends_.size() ? network_.usable_ends_[connection] : nullptr;
+  return end != nullptr && end->host == this ? end : nullptr;
+}
+
+void SimulatedHost::drop(ConnectionId connection) {
+  network_.usable_ends_[connection] = nullptr;
+  ends_.erase(connection);
+}
+
 void SimulatedHost::drop_all() {
   stop_listening();
   handler_ = nullptr;
@@ -60,7 +73,7 @@ void SimulatedHost::drop_all() {
   for (auto& [id, end] : ends_) {
     if (std::exchange(end->state, State::kGone) == State::kOpen) end->peer.reset();
   }
-  ends_.clear();
+  while (!ends_.empty()) drop(ends_.begin()->first);
   dirty_.clear();
 }
 
@@ -78,11 +91,13 @@ void SimulatedHost::detach_without_power() {
 }
 
 void SimulatedHost::flush() {
-  const std::vector<EndPointer> dirty = std::exchange(dirty_, {});
-  for (const EndPointer& end : dirty) {
+  for (const EndPointer& end : dirty_) {
     end->dirty = false;
-    if (end->state == State::kOpen) network_.pump(end);
+    if (end->state != State::kOpen) continue;
+    network_.duplicate(*end);
+    network_.pump(end);
   }
+  dirty_.clear();
 }
 
 ConnectionId SimulatedHost::connect(const Address& to) {
@@ -92,26 +107,28 @@ ConnectionId SimulatedHost::connect(const Address& to) {
 }
 
 std::string& SimulatedHost::output(ConnectionId connection) {
-  const auto found = ends_.find(connection);
-  if (found == ends_.end()) {
+  End* const end = usable_end(connection);
+  if (end == nullptr) {
     nowhere_.clear();
     return nowhere_;
   }
-  End& end = *found->second;
-  if (!std::exchange(end.dirty, true)) dirty_.push_back(found->second);
-  return end.output;
+  if (!std::exchange(end->dirty, true)) {
+    dirty_.push_back(end->shared_from_this());
+    end->output_before_turn = end->output.size();
+  }
+  return end->output;
 }
 
 size_t SimulatedHost::unsent_bytes(ConnectionId connection) const {
-  const auto found = ends_.find(connection);
-  return found == ends_.end() ? 0 : found->second->output.size();
+  const End* const end = usable_end(connection);
+  return end == nullptr ? 0 : end->output.size();
 }
 
 void SimulatedHost::close(ConnectionId connection) {
   const auto found = ends_.find(connection);
   if (found == ends_.end()) return;
   const EndPointer end = found->second;
-  ends_.erase(found);
+  drop(connection);
   if (std::exchange(end->state, State::kClosed) != State::kOpen) return;
   if (!end->output.empty()) network_.send(end, {std::exchange(end->output, {}), {}});
   network_.send(end, {{}, Signal::kFinished});
@@ -169,7 +186,8 @@ SimulatedNetwork::Condition SimulatedNetwork::condition(const SimulatedHost& fro
 SimulatedNetwork::EndPointer SimulatedNetwork::add_end(SimulatedHost& host, State state) {
   auto end = std::make_shared<End>();
   end->host = &host;
-  end->id = ++last_id_;
+  end->id = usable_ends_.size();
+  usable_ends_.push_back(end.get());
   end->state = state;
   host.ends_.emplace(end->id, end);
   return end;
@@ -231,6 +249,21 @@ bool SimulatedNetwork::is_dripping(const End& from) const {
   return world_.faults.dripping > 0 && world_.events.now() < from.drips_until;
 }
 
+// What a turn has written are whole frames. Greetings and clients' requests are never sent twice on a
+// connection.
+void SimulatedNetwork::duplicate(End& from) {
+  if (world_.faults.duplicated == 0) return;
+  if (world_.happens(world_.faults.duplicated) && from.output_before_turn < from.output.size()) {
+    const std::string_view written = std::string_view(from.output).substr(from.output_before_turn);
+    const auto frame = read_frame(written, kFrameBytesMax);
+    if (frame.ok() && *frame && (*frame)->type >= FrameType::kProbe)
+      from.echo = written.substr(0, (*frame)->bytes);
+  }
+  if (from.echo.empty() || !world_.random.one_in(kEchoOneIn)) return;
+  from.output += std::exchange(from.echo, {});
+  world_.sightings.saw(sighting::kDuplicated);
+}
+
 void SimulatedNetwork::pump(const EndPointer& from) {
   if (world_.happens(world_.faults.dripping)) {
     from->drips_until = world_.events.now() + world_.up_to(kDripMax);
@@ -248,7 +281,7 @@ void SimulatedNetwork::pump(const EndPointer& from) {
 }
 
 void SimulatedNetwork::send(const EndPointer& from, Segment segment) {
-  const EndPointer to = from->peer;
+  const EndPointer& to = from->peer;
   if (to == nullptr) return;
   from->in_flight += segment.bytes.size();
   if (!segment.signal && world_.happens(world_.faults.silenced)) silence(from, to);
@@ -312,13 +345,14 @@ void SimulatedNetwork::transmit_bytes(const EndPointer& from, const EndPointer& 
   const size_t sent = bytes.size();
   if (reset) bytes.resize(bytes.size() / 2);
   const Time time = arrival(*from, *to, true);
-  world_.events.at(time, [this, from, to, sent, bytes = std::move(bytes)]() mutable {
+  world_.events.at(time, [this, from = from, to = to, sent, bytes = std::move(bytes)]() mutable {
     from->in_flight -= std::min(from->in_flight, sent);
     // Nobody has this connection any more; the machine says so, if it has power.
     if ((to->state == State::kGone || to->lost) && to->host->powered_)
       end_later(from, latency(), "Connection reset by peer");
     arrive(to, std::move(bytes));
-    from->host->gate_.pass([this, from] { on_output_left(from); });
+    Gate& gate = from->host->gate_;
+    gate.pass([this, from = std::move(from)] { on_output_left(from); });
   });
   if (!reset) return;
   end_at(to, time, "Connection reset by peer");
@@ -337,14 +371,18 @@ void SimulatedNetwork::end_at(const EndPointer& ended, Time time, const std::str
 // ---- in a process
 
 void SimulatedNetwork::arrive(const EndPointer& to, std::string bytes) {
-  if (!to->host->gate_.closed()) return on_bytes(to, bytes);
+  if (!to->host->gate_.closed()) return on_bytes(to, std::move(bytes));
   to->host->gate_.pass([this, to, bytes = std::move(bytes)] { on_bytes(to, bytes); });
 }
 
-void SimulatedNetwork::on_bytes(const EndPointer& to, const std::string& bytes) {
+void SimulatedNetwork::on_bytes(const EndPointer& to, std::string bytes) {
   if (to->state != State::kOpen) return;
   world_.trace.add(world_.events.now(), to->host->name(), "receives", bytes);
-  to->input += bytes;
+  if (to->input.empty()) {
+    to->input = std::move(bytes);
+  } else {
+    to->input += bytes;
+  }
   if (to->output.size() > kUnsentBytesMax) to->paused = true;
   if (!to->paused) deliver_input(to);
 }
@@ -390,7 +428,7 @@ void SimulatedNetwork::end(const EndPointer& end, const std::string& why) {
   end->state = State::kClosed;
   end->peer.reset();
   SimulatedHost& host = *end->host;
-  host.ends_.erase(end->id);
+  host.drop(end->id);
   world_.trace.add(world_.events.now(), host.name(), "loses a connection", why);
   host.handler_->on_closed(end->id, unavailable(why));
   host.end_turn_();

@@ -10,7 +10,6 @@
 #pragma once
 
 #include <cstdint>
-#include <deque>
 #include <functional>
 #include <map>
 #include <memory>
@@ -80,16 +79,18 @@ class SimulatedHost final : public Transport {
   };
 
   // One side of a connection. Events hold it as long as bytes are under way.
-  struct End {
+  struct End : std::enable_shared_from_this<End> {
     SimulatedHost* host = nullptr;
     ConnectionId id = 0;
     State state = State::kConnecting;
     EndPointer peer;  // each lets go of the other when it ends
     std::string output;
-    std::string input;            // what the handler has left
-    size_t in_flight = 0;         // of what this end has sent
-    Time last_arrival{};          // at the peer
-    std::deque<Stalled> stalled;  // sent into a cut
+    size_t output_before_turn = 0;  // bytes of it, while it is dirty
+    std::string echo;               // a message that is to be sent once more
+    std::string input;              // what the handler has left
+    size_t in_flight = 0;           // of what this end has sent
+    Time last_arrival{};            // at the peer
+    std::vector<Stalled> stalled;   // sent into a cut
     Time stalled_since{};
     Time drips_until{};
     bool silenced = false;  // nothing that this end sends arrives
@@ -98,6 +99,8 @@ class SimulatedHost final : public Transport {
     bool paused = false;  // not read from: too much unsent
   };
 
+  End* usable_end(ConnectionId connection) const;  // nullptr: it is none
+  void drop(ConnectionId connection);
   void drop_all();
 
   SimulatedNetwork& network_;
@@ -158,6 +161,7 @@ class SimulatedNetwork {
   void connect(const EndPointer& from, const Address& to);
   void on_connect(const EndPointer& from, const Address& to, Time give_up_at);
   void accept(const EndPointer& from, const Listener& listener);
+  void duplicate(End& from);
   void pump(const EndPointer& from);  // hands output to the wire, as much as the window takes
   void send(const EndPointer& from, Segment segment);
   void pass_on(const EndPointer& from, const EndPointer& to, Segment segment);
@@ -173,7 +177,7 @@ class SimulatedNetwork {
 
   // What a process hears of it: through its machine's gate.
   void arrive(const EndPointer& to, std::string bytes);
-  void on_bytes(const EndPointer& to, const std::string& bytes);
+  void on_bytes(const EndPointer& to, std::string bytes);
   void on_signal(const EndPointer& to, Signal signal);
   void deliver_input(const EndPointer& to);
   void on_output_left(const EndPointer& from);
@@ -184,7 +188,7 @@ class SimulatedNetwork {
   std::map<Address, SimulatedHost*> machines_;  // by addresses at which they ever listened
   std::map<Way, Condition> conditions_;         // of ways that aren't clear
   std::vector<EndPointer> stalled_;             // with segments sent into a cut
-  ConnectionId last_id_ = 0;
+  std::vector<End*> usable_ends_{nullptr};      // of all machines, by their numbers, which begin at 1
 };
 
 }  // namespace ringkv::simulation
