@@ -28,6 +28,13 @@ constexpr uint64_t kDiskCallsMax = 30;
 constexpr uint64_t kNeverReached = uint64_t{1} << 60;
 constexpr DiskSpace kNearlyFull{.free_bytes = 1 << 20, .size_bytes = uint64_t{1} << 40};
 
+// A leaver is the rest of a change: it stays until all owners that it reaches have taken what it has.
+bool is_at_rest(const RingDescription& ring) {
+  return !ring.change && !ring.plan &&
+         std::all_of(ring.members.begin(), ring.members.end(),
+                     [](const Member& member) { return member.status == MemberStatus::kNormal; });
+}
+
 }  // namespace
 
 Nemesis::Nemesis(World& world, SimulatedNetwork& network, Setting setting, History& history)
@@ -116,8 +123,7 @@ void Nemesis::make_peace_in(const Machines& core) {
 void Nemesis::break_for_good(SimulatedNode& node, const Machines& core) {
   const Ring* ring = newest_ring_of(setting_.nodes);
   const Member* member = ring == nullptr ? nullptr : ring->description().find_member(node.node());
-  const bool may_fill = member != nullptr && member->status == MemberStatus::kNormal &&
-                        !ring->description().change && !ring->description().plan;
+  const bool may_fill = member != nullptr && is_at_rest(ring->description());
   const uint64_t roll = world_.random.below(may_fill ? 3 : 2);
   if (member == nullptr || roll == 0) {
     world_.trace.add(world_.events.now(), node.name(), "is dead for good");
@@ -225,7 +231,9 @@ void Nemesis::fail_disk(SimulatedNode& node) {
 
 void Nemesis::fill_disk(SimulatedNode& node) {
   node.set_space(kNearlyFull);
-  world_.events.after(world_.up_to(kLowSpaceMax), [&node] { node.set_space({}); });
+  world_.events.after(world_.up_to(kLowSpaceMax), [this, &node] {
+    if (!peace_) node.set_space({});
+  });
 }
 
 void Nemesis::slow_disk(SimulatedNode& node) {

@@ -73,7 +73,7 @@ bool Peace::is_anybody_asking() const {
 
 // Who has lost something that only a member had which is gone for good waits for its operator's word.
 void Peace::accept_losses() {
-  if (ring_.facts().gone.empty()) return;
+  if (ring_.gone().empty()) return;
   for (const auto& node : ring_.nodes()) {
     if (!node->serving() || node->life()->wholeness().incomplete() == 0) continue;
     node->accept_loss();
@@ -84,13 +84,10 @@ void Peace::accept_losses() {
 // A change that waits for a member which is gone for good, or has ended since it alone was told that the
 // change is cancelled, ends by itself after ten minutes; an operator cancels it.
 void Peace::cancel_hopeless_change() {
-  if (ring_.facts().gone.empty() && ring_.absent().empty()) return;
-  for (const auto& node : ring_.nodes()) {
-    if (!node->serving()) continue;
-    const RingDescription& ring = node->life()->ring().description();
-    if (ring.change && !ring.change->switched) node->ask(ClientCancelPlan{ring.epoch}, "cancels the change");
-    return;
-  }
+  if (ring_.gone().empty() && ring_.absent().empty()) return;
+  const Ring* ring = ring_.newest_ring();
+  if (ring != nullptr && ring->description().change && !ring->description().change->switched)
+    ring_.cancel_plan();
 }
 
 std::optional<Violation> Peace::what_is_lacking(uint64_t expires_within_ms) const {
@@ -112,7 +109,7 @@ std::optional<Violation> Peace::what_is_lacking(uint64_t expires_within_ms) cons
 // I9: who is no member serves nobody. L5: who asks to be taken in is.
 std::optional<Violation> Peace::what_is_wrong_outside(const SimulatedNode& node) const {
   if (node.serving()) return Violation{"I9", cat(node.name(), " serves, and is no member any more")};
-  if (node.asks_to_join() && ring_.facts().gone.empty())
+  if (node.asks_to_join() && ring_.gone().empty())
     return Violation{"L5", cat(node.name(), " asks to join, and isn't taken in")};
   return std::nullopt;
 }
@@ -122,7 +119,8 @@ std::optional<Violation> Peace::what_is_lacking(const SimulatedNode& node) const
   if (!node.serving() || !ring_.workload().ready())
     return Violation{"L6", cat(node.name(), " doesn't serve")};
   const Life& life = *node.life();
-  if (node.figures()["requests.under_way"] > 0 || ring_.workload().under_way() > 0)
+  Statistics figures = node.figures();
+  if (figures["requests.under_way"] > 0 || ring_.workload().under_way() > 0)
     return Violation{"I13", cat(node.name(), " still has requests under way")};
   if (life.store().staged_bytes() > kStagedBytesAtRest || node.connections() > connections_max())
     return Violation{"I13", cat(node.name(), " still holds ", life.store().staged_bytes(),
@@ -130,7 +128,7 @@ std::optional<Violation> Peace::what_is_lacking(const SimulatedNode& node) const
   if (auto violation = change_under_way(node, life.ring().description())) return violation;
   if (life.wholeness().incomplete() > 0)
     return Violation{"L3", cat(node.name(), " still lacks ", life.wholeness().incomplete(), " partitions")};
-  if (ring_.facts().gone.empty() && node.figures()["transient.blocked"] > 0)
+  if (ring_.gone().empty() && figures["transient.blocked"] > 0)
     return Violation{"tombstones",
                      cat(node.name(), " can't let go of what was deleted: it waits for", blocking(node))};
   for (const auto& other : ring_.nodes()) {
@@ -160,11 +158,11 @@ std::optional<Violation> Peace::change_under_way(const SimulatedNode& node,
   for (const Member& member : ring.members) {
     if (member.status != MemberStatus::kNormal && !waits_for_gone(member))
       return Violation{"L5", cat(member.name, " is joining or leaving and doesn't come to an end")};
-    if (!member.voter && !ring_.facts().gone.contains(member.name))
+    if (!member.voter && !ring_.gone().contains(member.name))
       return Violation{"L5", cat(member.name, " doesn't vote yet")};
   }
   const uint32_t former = node.life()->convergence().former().partitions();
-  if (former > 0 && ring_.facts().gone.empty())
+  if (former > 0 && ring_.gone().empty())
     return Violation{"L5", cat(node.name(), " still has ", former, " partitions of others")};
   return std::nullopt;
 }
@@ -179,7 +177,7 @@ bool Peace::waits_for_gone(const Member& leaver) const {
              return hint.intended == member->node;
            });
   };
-  const std::set<std::string>& gone = ring_.facts().gone;
+  const std::set<std::string> gone = ring_.gone();
   if (leaver.status == MemberStatus::kLeaving && gone.contains(leaver.name)) return true;
   return std::any_of(ring_.nodes().begin(), ring_.nodes().end(), [&](const auto& node) {
     return node->node() == leaver.node && node->serving() && leaver.status == MemberStatus::kLeaving &&

@@ -8,6 +8,7 @@
 #include "base/text.h"
 #include "gossip/cluster_clock.h"
 #include "storage/storage_key.h"
+#include "tools/simulation/state_text.h"
 
 namespace ringkv::simulation {
 namespace {
@@ -75,6 +76,14 @@ void SimulatedRing::add_nemesis() {
   nemesis_ = std::make_unique<Nemesis>(strikes_world_, network_, std::move(setting), history_);
 }
 
+std::set<std::string> SimulatedRing::gone() const {
+  std::set<std::string> names;
+  for (const auto& node : nodes_) {
+    if (nemesis_ != nullptr && nemesis_->is_gone_member(*node)) names.insert(node->name());
+  }
+  return names;
+}
+
 RingFacts SimulatedRing::facts() const {
   RingFacts facts;
   facts.copies = std::min(kReplicas, settings_.nodes);
@@ -82,8 +91,8 @@ RingFacts SimulatedRing::facts() const {
   for (const auto& node : nodes_) {
     for (const NodeId known : node->nodes()) facts.names[known] = node->name();
     if (!ring_history_.was_always_member(node->name())) facts.left.insert(node->name());
-    if (nemesis_ != nullptr && nemesis_->is_gone_member(*node)) facts.gone.insert(node->name());
   }
+  facts.gone = gone();
   facts.closed_lives = closed_lives_;
   facts.rings = &ring_history_;
   facts.files_damaged = files_damaged_;
@@ -287,13 +296,19 @@ std::set<std::string> SimulatedRing::absent() const {
   return names;
 }
 
-void SimulatedRing::drop_draft() const {
+void SimulatedRing::drop_draft() {
   const Ring* newest = newest_ring();
-  if (newest == nullptr || !newest->description().plan) return;
+  if (newest != nullptr && newest->description().plan) cancel_plan();
+}
+
+// Now here, now there: one that is cut off can't, and a joiner refuses.
+void SimulatedRing::cancel_plan() {
+  const Ring* newest = newest_ring();
+  Machines able;
   for (const auto& node : nodes_) {
-    if (node->serving() && &node->life()->ring() == newest)
-      return node->ask(ClientCancelPlan{newest->epoch()}, "cancels the plan");
+    if (node->serving() && node->life()->ring().epoch() == newest->epoch()) able.push_back(node.get());
   }
+  able[random_.below(able.size())]->ask(ClientCancelPlan{newest->epoch()}, "cancels the plan");
 }
 
 NodeCopy SimulatedRing::copy_of(const SimulatedNode& node) const {
@@ -304,7 +319,13 @@ NodeCopy SimulatedRing::copy_of(const SimulatedNode& node) const {
   return copy;
 }
 
+void SimulatedRing::tell_last_state() {
+  if (const Ring* ring = newest_ring()) trace_.remark(now(), "ring", "end", state_text(*ring));
+  for (const auto& node : nodes_) trace_.remark(now(), node->name(), "end", state_text(*node));
+}
+
 SimulationResult SimulatedRing::result() {
+  if (trace_.has_text()) tell_last_state();
   for (const auto& node : nodes_) node->count_figures();
   SimulationResult result;
   result.hash = trace_.hash();

@@ -50,7 +50,10 @@ class SimulatedRing {
   std::set<std::string> absent() const;
   NodeCopy copy_of(const SimulatedNode& node) const;
   // A plan that nobody will commit any more: who wants to join, or to vote, would wait for it.
-  void drop_draft() const;
+  void drop_draft();
+  // Asks one node to, as an operator does. Some node serves.
+  void cancel_plan();
+  std::set<std::string> gone() const;  // members that are gone for good
   RingFacts facts() const;
   Time now() const { return events_.now(); }
   uint64_t true_now_ms() const { return SimulatedClock::true_now(world_) / 1000; }
@@ -81,6 +84,7 @@ class SimulatedRing {
   void lose_replaced(const RingDescription& before, const RingDescription& after);
   void look_at_life(const SimulatedNode& node, const Life& life);
   void look_at_time(const Life& life);
+  void tell_last_state();
   void note(const SimulatedNode& node, std::optional<Violation> violation);
 
   const SimulationSettings settings_;
