@@ -146,13 +146,14 @@ void Replica::answer(const Get& get, const Status& status, std::string_view byte
   outbox.send(get.from, std::move(reply));
 }
 
-// What was erased of the key since the floor was noted isn't under that floor yet.
+// What was erased of the key since the floor was noted isn't under that floor yet. Versions that were read
+// are from before that, and must not pass for having outlived it; or from after, and their context knows.
 void Replica::add_floor(const Get& get, ReplicaGetReply& reply) {
   reply.with_floor = true;
   reply.floor = get.floor;
   reply.closed = store_.closed(get.get.place.partition);
   const auto noted = noted_.find(get.get.place.identity);
-  reply.record.context.join(noted->second.erased_meanwhile);
+  if (reply.record.versions.empty()) reply.record.context.join(noted->second.erased_meanwhile);
   if (--noted->second.count == 0) noted_.erase(noted);
 }
 

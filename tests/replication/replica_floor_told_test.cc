@@ -65,6 +65,28 @@ TEST_F(ReplicaFloor, ARecordThatIsErasedBetweenItsFloorAndItsReadIsRemembered) {
   EXPECT_TRUE(reply().record.context.vector.empty()) << "its floor says so now";
 }
 
+// Simulator, liveness seed 5702.
+TEST_F(ReplicaFloor, AValueThatWasReadBeforeItsDeleteIsNotToldWithTheContextOfThat) {
+  merge(record_of(value({kB, 1}, "v")));
+  commit();
+  fixture_.disk.set_blocking_share(1, 1);
+  ask({.with_floor = true});
+  RecordRead read = read_from(*fixture_.engine, reads_.at(0));
+  fixture_.disk.set_blocking_share(0, 1);
+  merge(record_of(tombstone({kB, 2})));
+  raise_floor({{kB, 2}});
+  erase();
+  commit();
+  ASSERT_TRUE(is_absent());
+
+  MessageOutbox outbox;
+  replica_->on(std::move(read), kNow, kWallNow, outbox);
+  carry(outbox);
+
+  EXPECT_EQ(sample::values_of(reply().record), Values{"v"});
+  EXPECT_FALSE(reply().record.context.covers({kB, 2}));
+}
+
 TEST_F(ReplicaFloor, AScanThatAsksForFloorsIsToldThemOnceWhatTheyClaimIsOnDisk) {
   raise_floor({{kB, 5}});
   fixture_.put("other", "x");
