@@ -10,7 +10,9 @@
 namespace ringkv {
 
 VersionCache::VersionCache(uint64_t memory_bytes)
-    : sets_count_(std::clamp<uint64_t>(memory_bytes / sizeof(Set), 1, std::numeric_limits<uint32_t>::max())) {
+    : sets_count_(std::clamp<uint64_t>((memory_bytes - memory_bytes / kPatternsShare) / sizeof(Set), 1,
+                                       std::numeric_limits<uint32_t>::max())),
+      patterns_(memory_bytes / kPatternsShare) {
   make_room();
 }
 
@@ -51,34 +53,21 @@ size_t VersionCache::victim_of(Set& set) {
   }
 }
 
-std::optional<uint16_t> VersionCache::name_of(const Actor& actor) {
-  const auto known = names_.find(actor);
-  if (known != names_.end()) return known->second;
-  if (actors_.size() >= kActorNamesMax) return std::nullopt;
-  const auto name = static_cast<uint16_t>(actors_.size());
-  names_.emplace(actor, name);
-  actors_.push_back(actor);
-  return name;
-}
-
 std::optional<VersionCache::Entry> VersionCache::packed(const RecordHead& head) {
   const std::vector<VersionVector::Entry>& vector = head.context.vector.entries();
-  if (head.dots.size() != 1 || vector.size() > kActorsMax) return std::nullopt;
+  if (head.dots.size() != 1 || vector.size() > VectorPatterns::kEntriesMax) return std::nullopt;
   if (head.content_bytes > std::numeric_limits<uint32_t>::max()) return std::nullopt;
-  Entry entry;
-  bool dot_found = false;
-  for (size_t i = 0; i < vector.size(); ++i) {
-    const std::optional<uint16_t> name = name_of(vector[i].actor);
-    if (!name) return std::nullopt;
-    entry.actors[i] = *name;
-    entry.counters[i] = vector[i].counter;
-    if (Dot{vector[i].actor, vector[i].counter} == head.dots[0]) {
-      entry.dot_actor = static_cast<uint8_t>(i);
-      dot_found = true;
-    }
+  const auto dot =
+      std::find(vector.begin(), vector.end(), VersionVector::Entry{head.dots[0].actor, head.dots[0].counter});
+  if (dot == vector.end()) return std::nullopt;
+  const std::optional<VectorPatterns::Packed> context = patterns_.pack(head.context.vector);
+  if (!context) {
+    ++unpacked_;
+    return std::nullopt;
   }
-  if (!dot_found) return std::nullopt;
-  entry.actor_count = static_cast<uint8_t>(vector.size());
+  Entry entry;
+  entry.context = *context;
+  entry.dot_actor = static_cast<uint8_t>(dot - vector.begin());
   entry.content_bytes = static_cast<uint32_t>(head.content_bytes);
   entry.hash = head.hash;
   entry.highest_time = head.context.highest_time;
@@ -91,15 +80,12 @@ std::optional<RecordHead> VersionCache::find(const KeyIdentity& key) {
   Entry* entry = find_in(set_of(key), key);
   if (entry == nullptr) return std::nullopt;
   entry->used = true;
-  std::vector<VersionVector::Entry> vector;
-  vector.reserve(entry->actor_count);
-  for (size_t i = 0; i < entry->actor_count; ++i)
-    vector.push_back({actors_[entry->actors[i]], entry->counters[i]});
   RecordHead head;
-  head.context.vector = VersionVector(std::move(vector));
+  head.context.vector = patterns_.unpack(entry->context);
   head.context.highest_time = entry->highest_time;
   head.context.stripped = entry->stripped;
-  head.dots.push_back({actors_[entry->actors[entry->dot_actor]], entry->counters[entry->dot_actor]});
+  const VersionVector::Entry& dot = head.context.vector.entries()[entry->dot_actor];
+  head.dots.push_back({dot.actor, dot.counter});
   head.hash = entry->hash;
   head.content_bytes = entry->content_bytes;
   head.transient = entry->transient;
@@ -107,6 +93,8 @@ std::optional<RecordHead> VersionCache::find(const KeyIdentity& key) {
 }
 
 void VersionCache::insert(const KeyIdentity& key, const RecordHead& head) {
+  // More were turned away than it holds: its patterns are of other times.
+  if (unpacked_ > sets_count_ * kWays) clear();
   Set& set = set_of(key);
   Entry* old = find_in(set, key);
   std::optional<Entry> entry = packed(head);
@@ -125,6 +113,8 @@ void VersionCache::insert(const KeyIdentity& key, const RecordHead& head) {
 // The loop can't wait until all of it is zero: partitions are dropped by the hundred.
 void VersionCache::clear() {
   if (++generation_ == 0) make_room();
+  patterns_.clear();
+  unpacked_ = 0;
 }
 
 void VersionCache::erase(const KeyIdentity& key) {

@@ -2,21 +2,20 @@
 // at all.
 //
 // Set-associative, fixed size, allocated once (and anew by each 256th clear()). Holds only plain heads: one
-// version, at most three actors; others are read from the engine. Entries are found by 128 bits: two keys
-// that are mixed up would drop a value, so fewer bits won't do. Only committed heads belong here: what waits
-// in batches is pinned by RecordStore until it is on disk. Loop thread.
+// version, and a context that VectorPatterns can pack; others are read from the engine. Entries are found by
+// 128 bits: two keys that are mixed up would drop a value, so fewer bits won't do. Only committed heads
+// belong here: what waits in batches is pinned by RecordStore until it is on disk. Loop thread.
 #pragma once
 
 #include <array>
 #include <cstdint>
 #include <cstdlib>
-#include <map>
 #include <memory>
 #include <optional>
-#include <vector>
 
 #include "base/token.h"
 #include "storage/record_codec.h"
+#include "storage/vector_patterns.h"
 
 namespace ringkv {
 
@@ -33,23 +32,20 @@ class VersionCache {
 
  private:
   static constexpr size_t kWays = 8;
-  static constexpr size_t kActorsMax = 3;
-  static constexpr size_t kActorNamesMax = 65'536;
+  static constexpr uint64_t kPatternsShare = 64;  // of the memory
 
   // Memory from the system is a table of free entries: all of them are zero.
   struct Entry {
     std::array<uint8_t, 16> key{};
-    std::array<uint64_t, kActorsMax> counters{};
-    std::array<uint16_t, kActorsMax> actors{};
-    uint32_t content_bytes = 0;
+    VectorPatterns::Packed context;
     Hash128 hash;
     HybridTime highest_time = 0;
-    uint8_t actor_count = 0;
-    uint8_t dot_actor = 0;   // the version's dot is this actor's entry of the context
-    bool stripped = false;   // as the context's
-    bool transient = false;  // as the head's
-    bool used = false;       // since the hand passed: a second chance
-    uint8_t generation = 0;  // another than the cache's: from before a clear()
+    uint32_t content_bytes = 0;
+    uint8_t dot_actor = 0;       // the version's dot is this actor's entry of the context
+    bool stripped : 1 = false;   // as the context's
+    bool transient : 1 = false;  // as the head's
+    bool used = false;           // since the hand passed: a second chance
+    uint8_t generation = 0;      // another than the cache's: from before a clear()
   };
   // 16 bits of each way's key stand together, in one line of the processor's cache: another way than the
   // right one is hardly ever looked at.
@@ -71,15 +67,14 @@ class VersionCache {
   static uint16_t tag_of(const KeyIdentity& key);
   Entry* find_in(Set& set, const KeyIdentity& key) const;
   static size_t victim_of(Set& set);
-  std::optional<uint16_t> name_of(const Actor& actor);  // short names for actors; nothing: too many
   std::optional<Entry> packed(const RecordHead& head);
 
   const size_t sets_count_;
   std::unique_ptr<void, Free> memory_;  // what is never used is never touched, and takes none
   Set* sets_ = nullptr;                 // in it
   uint8_t generation_ = 0;
-  std::map<Actor, uint16_t> names_;
-  std::vector<Actor> actors_;
+  VectorPatterns patterns_;
+  size_t unpacked_ = 0;  // heads for whose pattern there was no room
 };
 
 }  // namespace ringkv

@@ -76,7 +76,8 @@ TEST(VersionCache, AHeadThatDoesNotFitDropsTheOlderOne) {
 
   cache.insert(key(1), plain_head(3));
   RecordHead many = plain_head(5);
-  for (uint64_t i = 30; i < 33; ++i) many.context.vector.raise({NodeId{i}, Boot{i}}, 1);
+  for (uint64_t i = 30; i < 30 + VectorPatterns::kEntriesMax; ++i)
+    many.context.vector.raise({NodeId{i}, Boot{i}}, 1);
   cache.insert(key(1), many);
   EXPECT_EQ(cache.find(key(1)), std::nullopt);
 
@@ -125,6 +126,44 @@ TEST(VersionCache, KeysOfOnePartitionUseAllOfIt) {
   size_t found = 0;
   for (const KeyIdentity& each : keys) found += cache.find(each) ? 1 : 0;
   EXPECT_GT(found, 200U);
+}
+
+// With twenty lives that have ended, each at that counter.
+RecordHead head_after_restarts(uint64_t counter, uint64_t ended_at) {
+  RecordHead head = plain_head(counter);
+  for (uint64_t i = 30; i < 50; ++i) head.context.vector.raise({NodeId{i % 3}, Boot{i}}, ended_at);
+  return head;
+}
+
+TEST(VersionCache, HoldsAsManyHeadsAfterTheOwnersHaveRestarted) {
+  VersionCache cache(1 << 20);
+  for (uint64_t i = 1; i <= 1000; ++i) cache.insert(key(i), head_after_restarts(i, 7));
+  for (uint64_t i = 1; i <= 1000; ++i) ASSERT_EQ(cache.find(key(i)), head_after_restarts(i, 7));
+}
+
+TEST(VersionCache, ContextsThatAreLikeNoOtherAreRightOrMissingAndDoNotFillItForGood) {
+  VersionCache cache(64 << 10);
+  size_t found = 0, found_late = 0;
+  for (uint64_t i = 1; i <= 5000; ++i) {
+    cache.insert(key(i % 10), head_after_restarts(i, i));
+    const std::optional<RecordHead> head = cache.find(key(i % 10));
+    if (!head) continue;
+    ASSERT_EQ(*head, head_after_restarts(i, i));
+    ++(i > 1000 ? found_late : found);
+  }
+  EXPECT_LT(found, 100U);
+  EXPECT_GT(found_late, 0U);
+}
+
+TEST(VersionCache, OtherActorsWithTheSameHashAreNotMixedUp) {
+  VersionCache cache(1 << 20);
+  RecordHead one = plain_head(3), other = plain_head(3);
+  one.context.vector.raise({NodeId{3}, Boot{30}}, 1);
+  other.context.vector.raise({NodeId{4}, Boot{30}}, 1);
+  cache.insert(key(1), one);
+  cache.insert(key(2), other);
+  EXPECT_EQ(cache.find(key(1)), one);
+  EXPECT_EQ(cache.find(key(2)), other);
 }
 
 }  // namespace
