@@ -26,6 +26,7 @@ using boost::system::error_code;
 constexpr size_t kReadBytes = size_t{64} << 10;
 constexpr size_t kInputBytesMax = kFrameBytesMax + kReadBytes;
 constexpr size_t kSpareBufferBytesMax = size_t{256} << 10;
+constexpr size_t kOwnBufferBytesMax = size_t{4} << 10;  // that an idle connection keeps
 constexpr size_t kSpareBuffersMax = 32;
 constexpr Duration kSendRestWithin = std::chrono::seconds(5);
 constexpr Duration kLingerFor = std::chrono::milliseconds(900);
@@ -113,19 +114,22 @@ struct AsioTransport::Impl {
     dirty.push_back(connection.id);
   }
 
-  // Buffers that busy connections hand around, so that idle ones need none.
+  // Buffers that busy connections hand around, so that idle ones need next to none.
   void take_buffer(std::string& buffer) {
-    if (!buffer.empty() || buffer.capacity() >= kReadBytes || spare_buffers.empty()) return;
+    if (!buffer.empty() || buffer.capacity() > kOwnBufferBytesMax || spare_buffers.empty()) return;
     buffer.swap(spare_buffers.back());
     spare_buffers.pop_back();
   }
   void release_buffer(std::string& buffer) {
-    const bool worth_keeping = buffer.capacity() >= kReadBytes && buffer.capacity() <= kSpareBufferBytesMax;
+    const bool worth_keeping =
+        buffer.capacity() > kOwnBufferBytesMax && buffer.capacity() <= kSpareBufferBytesMax;
     if (worth_keeping && spare_buffers.size() < kSpareBuffersMax) {
       buffer.clear();
       spare_buffers.push_back(std::move(buffer));
     }
-    buffer = std::string();
+    buffer.clear();
+    // (To assign an empty string would keep the memory.)
+    if (buffer.capacity() > kOwnBufferBytesMax) buffer.shrink_to_fit();
   }
 
   // ---- connecting
@@ -401,7 +405,7 @@ ConnectionId AsioTransport::connect(const Address& to) {
 std::string& AsioTransport::output(ConnectionId id) {
   Impl::Connection* connection = impl_->find_usable(id);
   if (connection == nullptr) {
-    impl_->nowhere = std::string();
+    impl_->release_buffer(impl_->nowhere);
     return impl_->nowhere;
   }
   impl_->take_buffer(connection->output);

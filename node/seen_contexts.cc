@@ -56,7 +56,7 @@ void SeenContexts::note(const KeyIdentity& key, Token token, std::string_view co
   } else {
     replace(entries_[known], joined(entries_[known].context, context, *std::move(decoded), token));
   }
-  while (keys() > 0 && bytes_ > limits_.bytes_max) entries_[drop_oldest()].context = std::string();
+  while (keys() > 0 && bytes_ > limits_.bytes_max) entries_[drop_oldest()].context.shrink_to_fit();
 }
 
 std::string SeenContexts::seen(const KeyIdentity& key) {

@@ -237,5 +237,18 @@ TEST_F(AsioTransportOnLoopback, ADoorTakesItsShareOfTheDescriptorsAndNoMore) {
   EXPECT_TRUE(events.wait_until([&] { return events.accepted.size() == kShare + 1; }));
 }
 
+TEST_F(AsioTransportOnLoopback, AConnectionDoesNotKeepTheMemoryOfALargeAnswer) {
+  constexpr size_t kAnswerBytes = 8 << 20;
+  start();
+  RawSocket peer(address);
+  ASSERT_TRUE(events.wait_until([&] { return events.accepted.size() == 1; }));
+  const ConnectionId connection = events.accepted[0];
+
+  on_loop([&] { return runtime.transport().output(connection).append(kAnswerBytes, 'a').size(); });
+  ASSERT_EQ(peer.receive(kAnswerBytes).size(), kAnswerBytes);
+
+  EXPECT_LT(on_loop([&] { return runtime.transport().output(connection).capacity(); }), size_t{1} << 20);
+}
+
 }  // namespace
 }  // namespace ringkv
