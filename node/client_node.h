@@ -9,6 +9,7 @@
 #include "base/time.h"
 #include "base/transport.h"
 #include "node/client_link.h"
+#include "replication/stall_watch.h"
 #include "ringkv/client.h"
 
 namespace ringkv {
@@ -31,6 +32,7 @@ class ClientNode {
   bool given() const { return given_; }
   NodeId id() const { return id_; }  // of who served here last; zero: nobody yet
   std::deque<ClientLink>& links() { return links_; }
+  StallWatch& stalls() { return stalls_; }  // by puts and gets, over all of its connections
 
   // Connects all that isn't; `want` only when it has rested since it failed last.
   void dial(Time now);
@@ -53,6 +55,7 @@ class ClientNode {
   const bool given_;
   std::deque<ClientLink> links_;
 
+  StallWatch stalls_;
   NodeId id_;
   size_t next_ = 0;
   Time rests_until_{};

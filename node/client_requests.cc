@@ -164,6 +164,7 @@ void ClientRequests::send(Number number, Request& request) {
   request.at = At::kOnWire;
   request.sent_to = request.link->boot();
   request.link->on_sent(now);
+  if (request.key) request.link->node().stalls().on_asked(now);
 }
 
 Status ClientRequests::encode(Number number, Request& request, Duration left) {

@@ -42,13 +42,20 @@ ClientRouter::Choice ClientRouter::choose(const Wanted& wanted, Time now) {
 // a connection to one that may be gone.
 ClientLink* ClientRouter::owner_for(const Wanted& wanted, Time now) {
   const auto owners = routes_->owners(*wanted.key);
+  ClientLink* first_stalled = nullptr;
   for (size_t i = 0; i < owners.size(); ++i) {
     ClientNode* node = members_[owners[(i + wanted.passed_over) % owners.size()]];
     if (node == nullptr) continue;
-    if (ClientLink* link = node->usable()) return link;
-    node->want(now);
+    ClientLink* link = node->usable();
+    if (link == nullptr) {
+      node->want(now);
+    } else if (!node->stalls().is_stalled(now)) {
+      return link;
+    } else if (first_stalled == nullptr) {
+      first_stalled = link;
+    }
   }
-  return nullptr;
+  return first_stalled;
 }
 
 ClientLink* ClientRouter::link_of(Boot boot) {

@@ -1,7 +1,7 @@
 // To which node a client's request goes. Puts and gets go to the first owner of their key, in preference
 // order, that can be reached; a node that isn't connected, that failed a moment ago or is silent is passed
-// over and tried beside. Everything else, and all while no routes are known or no owner is reachable, goes to
-// the given node that serves, or to any: a node takes any request.
+// over and tried beside; one that stalls comes last. Everything else, and all while no routes are known or no
+// owner is reachable, goes to the given node that serves, or to any: a node takes any request.
 #pragma once
 
 #include <cstdint>

@@ -19,7 +19,7 @@ RequestKind kind_of(GetPurpose purpose) {
 }  // namespace
 
 // The own copy first: it costs no message.
-Result<GetRequest::Plan> Gets::plan(const GetRequest::Question& question) const {
+Result<GetRequest::Plan> Gets::plan(const GetRequest::Question& question, Time now) const {
   const RingView& view = environment_.view;
   if (question.purpose == GetPurpose::kLocalGet)
     return GetRequest::Plan{.owners = {question.node}, .read_quorum = 1};
@@ -48,9 +48,18 @@ Result<GetRequest::Plan> Gets::plan(const GetRequest::Question& question) const 
     plan.holders = std::max(plan.holders, write_quorum.ok() ? *write_quorum : owners);
   }
   plan_other_list(question, *bucket, plan);
+  put_stalled_last(plan.owners, now);
   const auto self = std::find(plan.owners.begin(), plan.owners.end(), view.self());
   if (self != plan.owners.end()) std::rotate(plan.owners.begin(), self, self + 1);
   return plan;
+}
+
+void Gets::put_stalled_last(std::vector<NodeId>& owners, Time now) const {
+  const auto goes_on = [&](NodeId owner) {
+    const auto pace = paces_.find(owner);
+    return pace == paces_.end() || !pace->second.stalls.is_stalled(now);
+  };
+  std::stable_partition(owners.begin(), owners.end(), goes_on);
 }
 
 // What was read must not go back in time when the ring is switched, or the change is called off: so many of
@@ -76,7 +85,7 @@ void Gets::plan_other_list(const GetRequest::Question& question, const BucketDes
 
 void Gets::start(const Requester& requester, GetRequest::Question question, Moment moment,
                  MessageOutbox& outbox) {
-  Result<GetRequest::Plan> plan = this->plan(question);
+  Result<GetRequest::Plan> plan = this->plan(question, moment.now);
   if (!plan.ok()) return environment_.answer(requester, get_failure(question, plan.status()), outbox);
   const RequestNumber request = environment_.numbers.next();
   insert(request, GetRequest(requester, std::move(question), std::move(*plan), moment.now));
@@ -106,7 +115,10 @@ void Gets::advance(RequestNumber request, Moment moment, MessageOutbox& outbox) 
   const RingView& view = environment_.view;
   GetRequest& get = gets_.at(request);
   if (!get.resolved()) {
-    for (const GetRequest::Ask& next : get.next_asks(view, moment.now)) ask(get, request, next, outbox);
+    for (const GetRequest::Ask& next : get.next_asks(view, moment.now)) {
+      paces_[next.node].stalls.on_asked(moment.now);
+      ask(get, request, next, outbox);
+    }
     const GetRequest::Progress progress = get.progress(view, moment.now);
     if (progress == GetRequest::Progress::kImpossible) {
       return finish(request, get_failure(get.question(), get.failure(view, "can't be read")), moment.now,
@@ -143,9 +155,9 @@ void Gets::repair(const GetRequest& get, RequestNumber request, const std::vecto
 }
 
 Duration Gets::allowance(NodeId node) const {
-  const auto at = latencies_.find(node);
-  if (at == latencies_.end()) return kHedgeAfterUnmeasured;
-  return std::max(kHedgeAfterMin, at->second.p95());
+  const auto at = paces_.find(node);
+  if (at == paces_.end() || !at->second.answers) return kHedgeAfterUnmeasured;
+  return std::max(kHedgeAfterMin, at->second.answers->p95());
 }
 
 void Gets::set_alarm(RequestNumber request, const GetRequest& get) {
@@ -155,6 +167,8 @@ void Gets::set_alarm(RequestNumber request, const GetRequest& get) {
 }
 
 void Gets::on(ReplicaGetReply reply, Moment moment, MessageOutbox& outbox) {
+  Pace& pace = paces_[reply.replica];
+  pace.stalls.on_heard(moment.now);
   const auto at = gets_.find(reply.request);
   if (at == gets_.end()) {
     std::optional<ReplicaPut> copy = stragglers_.on(reply);
@@ -165,10 +179,10 @@ void Gets::on(ReplicaGetReply reply, Moment moment, MessageOutbox& outbox) {
   }
   GetRequest& get = at->second;
   const RequestNumber request = reply.request;
-  const NodeId replica = reply.replica;
   const size_t held_before = get.held_bytes();
   if (const std::optional<Duration> took = get.on_reply(std::move(reply), moment.now)) {
-    latencies_[replica].add(*took);
+    if (!pace.answers) pace.answers.emplace();
+    pace.answers->add(*took);
   }
   environment_.held_bytes += get.held_bytes() - held_before;
   advance(request, moment, outbox);
@@ -217,7 +231,7 @@ void Gets::on_ring(Moment moment, MessageOutbox& outbox) {
   stragglers_.clear();
   for (const RequestNumber old : sorted_numbers(gets_)) {
     const GetRequest& get = gets_.at(old);
-    Result<GetRequest::Plan> plan = this->plan(get.question());
+    Result<GetRequest::Plan> plan = this->plan(get.question(), moment.now);
     if (!plan.ok()) {
       finish(old, get_failure(get.question(), plan.status()), moment.now, outbox);
       continue;

@@ -5,12 +5,14 @@
 // time. Owners that differ are repaired: on the way, as far as the confirmation needs them, or afterwards.
 #pragma once
 
+#include <optional>
 #include <unordered_map>
 #include <vector>
 
 #include "replication/get_request.h"
 #include "replication/latency_estimate.h"
 #include "replication/request_environment.h"
+#include "replication/stall_watch.h"
 #include "replication/stragglers.h"
 
 namespace ringkv {
@@ -41,7 +43,13 @@ class Gets {
   size_t size() const { return gets_.size(); }
 
  private:
-  Result<GetRequest::Plan> plan(const GetRequest::Question& question) const;
+  struct Pace {
+    std::optional<LatencyEstimate> answers;
+    StallWatch stalls;
+  };
+
+  Result<GetRequest::Plan> plan(const GetRequest::Question& question, Time now) const;
+  void put_stalled_last(std::vector<NodeId>& owners, Time now) const;
   void plan_other_list(const GetRequest::Question& question, const BucketDescription& bucket,
                        GetRequest::Plan& plan) const;
   void insert(RequestNumber request, GetRequest get);
@@ -57,7 +65,7 @@ class Gets {
   RequestEnvironment& environment_;
   std::unordered_map<RequestNumber, GetRequest> gets_;
   Stragglers stragglers_;
-  std::unordered_map<NodeId, LatencyEstimate> latencies_;
+  std::unordered_map<NodeId, Pace> paces_;
 };
 
 }  // namespace ringkv

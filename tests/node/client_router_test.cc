@@ -384,5 +384,28 @@ TEST_F(ClientRingTranscript, AReadFindsTheNodeThatIsLeft) {
   EXPECT_TRUE(replies[get]->status.ok());
 }
 
+TEST_F(ClientRingTranscript, AnOwnerThatStallsIsAskedLastUntilItIsHeardAgain) {
+  know_all();
+  for (const uint64_t node : {2, 3}) {
+    submit_get(key_of(node));
+    clock.advance(milliseconds(1));
+    answer_from(node, sent_one_to(node).number, {}, GetResult{});
+  }
+  submit_get(key_of(2));
+  const Sent held_up = sent_one_to(2);
+  pass(milliseconds(10));
+
+  submit_put(key_of(2));
+  const Sent passed_on = sent_one_to(3);
+  pass(milliseconds(10));
+  submit_get(key_of(2));
+  EXPECT_EQ(sent_to(2).size(), 1U) << "where all stall, the first";
+
+  answer_from(3, passed_on.number, {}, PutReceipt{});
+  answer_from(2, held_up.number, {}, GetResult{});
+  submit_get(key_of(2));
+  EXPECT_EQ(sent_to(2).size(), 1U);
+}
+
 }  // namespace
 }  // namespace ringkv

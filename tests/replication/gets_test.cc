@@ -380,5 +380,22 @@ TEST(Gets, ExistsAsksAQuorum) {
   EXPECT_TRUE(std::get<ExistsAnswer>(cluster.answer(request)->body).found);
 }
 
+TEST(Gets, AnOwnerThatStallsHoldsUpOnlyTheGetThatFoundIt) {
+  ClusterFixture cluster(3);
+  const Written written(cluster, {});
+  cluster.ask(1, ClientGet{.key = written.key});
+  cluster.now += std::chrono::milliseconds(1);
+  cluster.run();
+  cluster.hold = [](const auto& letter) { return letter.to == NodeId{2}; };
+  cluster.ask(1, ClientGet{.key = written.key});
+  cluster.now += std::chrono::milliseconds(5);
+
+  const uint64_t later = cluster.ask(1, ClientGet{.key = written.key});
+  cluster.run();
+
+  EXPECT_NE(cluster.answer(later), nullptr);
+  EXPECT_EQ(cluster.count_in_flight<ReplicaGet>(), 1U);
+}
+
 }  // namespace
 }  // namespace ringkv

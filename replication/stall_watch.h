@@ -1,0 +1,46 @@
+// Whether a node stands still just now: it was asked, and has said nothing for much longer than it uses to.
+// Who has a choice asks another one meanwhile, so that a pause of a node holds up the few requests that found
+// it, and not all that come until somebody calls it down (Dean and Barroso, "The tail at scale", 2013:
+// probation).
+//
+// A hint for the order of asking, and no more: nobody is given up by it.
+#pragma once
+
+#include <algorithm>
+
+#include "base/time.h"
+#include "replication/latency_estimate.h"
+
+namespace ringkv {
+
+class StallWatch {
+ public:
+  static constexpr Duration kSilenceMin = std::chrono::milliseconds(2);
+  // Then it is tried again: the question may have been lost.
+  static constexpr Duration kSilenceMax = std::chrono::seconds(1);
+
+  void on_asked(Time now) {
+    if (!is_waited_for(now)) waits_until_ = now + kSilenceMax;
+  }
+  void on_heard(Time now) {
+    if (is_waited_for(now)) usual_.add(silence(now));
+    waits_until_ = Time::min();
+  }
+
+  // Never one that wasn't measured yet.
+  bool is_stalled(Time now) const {
+    return is_waited_for(now) && usual_.p95() > Duration() &&
+           silence(now) > std::max(kSilenceMin, kTimesUsual * usual_.p95());
+  }
+
+ private:
+  static constexpr int kTimesUsual = 3;
+
+  bool is_waited_for(Time now) const { return now < waits_until_; }
+  Duration silence(Time now) const { return now - (waits_until_ - kSilenceMax); }
+
+  Time waits_until_ = Time::min();
+  LatencyEstimate usual_;  // from a question to the next thing that it says
+};
+
+}  // namespace ringkv

@@ -1,0 +1,43 @@
+#include "replication/stall_watch.h"
+
+#include <gtest/gtest.h>
+
+namespace ringkv {
+namespace {
+
+Time at(int milliseconds) { return Time(std::chrono::milliseconds(milliseconds)); }
+
+// It uses to answer in 10 ms, and was asked at 100.
+StallWatch asked() {
+  StallWatch watch;
+  watch.on_asked(at(0));
+  watch.on_heard(at(10));
+  watch.on_asked(at(100));
+  return watch;
+}
+
+TEST(StallWatch, SilenceCountsFromTheFirstQuestionUntilAnythingIsHeard) {
+  StallWatch watch = asked();
+  watch.on_asked(at(125));
+  EXPECT_FALSE(watch.is_stalled(at(130)));
+  EXPECT_TRUE(watch.is_stalled(at(131)));
+  watch.on_heard(at(300));
+  EXPECT_FALSE(watch.is_stalled(at(400)));
+}
+
+TEST(StallWatch, AQuestionThatWasLostDoesNotKeepANodeLastForEver) {
+  StallWatch watch = asked();
+  EXPECT_TRUE(watch.is_stalled(at(1099)));
+  EXPECT_FALSE(watch.is_stalled(at(1100)));
+  watch.on_asked(at(1100));
+  EXPECT_TRUE(watch.is_stalled(at(1131)));
+}
+
+TEST(StallWatch, ANodeThatWasNeverHeardMayJustBeFar) {
+  StallWatch watch;
+  watch.on_asked(at(0));
+  EXPECT_FALSE(watch.is_stalled(at(500)));
+}
+
+}  // namespace
+}  // namespace ringkv
