@@ -1,5 +1,6 @@
 #include "node/life.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "base/check.h"
@@ -7,6 +8,15 @@
 #include "base/text.h"
 
 namespace ringkv {
+namespace {
+
+bool votes_alone(const Ring& ring, NodeId self) {
+  const std::vector<Member>& members = ring.description().members;
+  return std::none_of(members.begin(), members.end(),
+                      [self](const Member& member) { return member.voter && member.node != self; });
+}
+
+}  // namespace
 
 Life::Life(Environment& environment, NodeId self, const Settings& settings, OpenedStore opened,
            Callbacks callbacks)
@@ -288,10 +298,17 @@ void Life::adopt_ring(RingDescription description, std::function<void()> on_disk
   replica_.set_ring(*ring, outbox);
   coordinator_.set_ring(*ring, now, wall_now, outbox);
   convergence_.set_ring(*ring, {now, wall_now}, outbox);
+  const bool was_alone = votes_alone(*ring_, self_);
   ring_ = std::move(ring);
   environment_.log.info("node", cat("epoch ", ring_->epoch(), ", ring ", ring_->digest()));
   perform(outbox);
-  waiting_.emplace_back(std::move(on_disk));
+  if (!was_alone || votes_alone(*ring_, self_)) {
+    waiting_.emplace_back(std::move(on_disk));
+  } else {
+    // Into a table file: a damaged log must not make it the only voter again, who asks nobody.
+    waiting_.emplace_back(
+        [this, on_disk = std::move(on_disk)] { flush([on_disk](const Status&) { on_disk(); }); });
+  }
 }
 
 void Life::answer_all(const Status& why) {
