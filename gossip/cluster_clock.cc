@@ -34,7 +34,9 @@ std::optional<int64_t> ClusterClock::offset_micros(NodeId node, WallMicros own, 
 // nothing expires for the one that hasn't for the other.
 int64_t ClusterClock::correction_micros(WallMicros own, Time now) const {
   if (!heard_majority(now)) return 0;
-  std::vector<int64_t> offsets{0};
+  std::vector<int64_t> offsets;
+  offsets.reserve(others_.size() + 1);
+  offsets.push_back(0);
   for (const NodeId node : others_) {
     if (const std::optional<int64_t> offset = offset_micros(node, own, now)) offsets.push_back(*offset);
   }
@@ -48,7 +50,17 @@ bool ClusterClock::heard_majority(Time now) const {
       static_cast<size_t>(std::count_if(readings_.begin(), readings_.end(), [&](const auto& one) {
         return now - one.second.at <= kHeardWithin;
       }));
-  return heard + 1 > (others_.size() + 1) / 2;
+  return is_majority(heard + 1);
+}
+
+bool ClusterClock::is_confirmed(WallMicros own, Time now) const {
+  const int64_t offset_min = correction_micros(own, now) - kSkewBoundMicros;
+  size_t as_late = offset_min <= 0 ? 1 : 0;
+  for (const NodeId node : others_) {
+    const std::optional<int64_t> offset = offset_micros(node, own, now);
+    as_late += offset && *offset >= offset_min ? 1 : 0;
+  }
+  return is_majority(as_late);
 }
 
 }  // namespace ringkv

@@ -30,9 +30,13 @@ class ClusterClock {
   // heard.
   int64_t correction_micros(WallMicros own, Time now) const;
 
-  // A majority of the members, this node among them, was heard within a minute: what depends on time alone
-  // may be removed for good.
+  // A majority of the members, this node among them, was heard within a minute.
   bool heard_majority(Time now) const;
+
+  // By the clocks of a majority of the members it is at least as late as by the corrected one, within the
+  // bound: what has expired may be removed for good. That a majority was heard won't do: two wrong clocks are
+  // the median of three that are heard of five.
+  bool is_confirmed(WallMicros own, Time now) const;
 
   // Of the member's clock against ours; nothing: it was not heard within a minute.
   std::optional<int64_t> offset_micros(NodeId node, WallMicros own, Time now) const;
@@ -42,6 +46,8 @@ class ClusterClock {
     WallMicros wall = 0;
     Time at;
   };
+
+  bool is_majority(size_t members) const { return 2 * members > others_.size() + 1; }
 
   std::vector<NodeId> others_;  // in order
   std::map<NodeId, Reading> readings_;

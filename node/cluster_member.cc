@@ -334,7 +334,7 @@ void ClusterMember::update_clock(Time now) {
 void ClusterMember::look_at_clock(Time now) {
   clock_looked_at_ = now;
   const WallMicros wall = environment_.clock.wall_now();
-  life_.set_clock(clock_.correction_micros(wall, now), clock_.heard_majority(now));
+  life_.set_clock(clock_.correction_micros(wall, now), clock_.is_confirmed(wall, now));
 }
 
 bool ClusterMember::is_up(NodeId node) const {

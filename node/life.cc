@@ -355,7 +355,7 @@ void Life::set_boots(BootClosing::Boots boots) {
   perform(outbox);
 }
 
-void Life::set_clock(int64_t correction_micros, bool heard_majority) {
+void Life::set_clock(int64_t correction_micros, bool is_confirmed) {
   if ((correction_micros != 0) != (clock_correction_micros_ != 0)) {
     environment_.log.warning(
         "node", correction_micros == 0
@@ -366,7 +366,7 @@ void Life::set_clock(int64_t correction_micros, bool heard_majority) {
   clock_correction_micros_ = correction_micros;
   cluster_time_ = {environment_.clock.now(),
                    environment_.clock.wall_now() + static_cast<WallMicros>(correction_micros)};
-  convergence_.set_time_trusted(heard_majority);
+  convergence_.set_time_trusted(is_confirmed);
 }
 
 void Life::pace_transfers(TransferPace::Second second) {

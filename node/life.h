@@ -100,7 +100,7 @@ class Life {
   void on_boot(NodeId node);
   // What gossip has found out about the members' lives, and about the time.
   void set_boots(BootClosing::Boots boots);
-  void set_clock(int64_t correction_micros, bool heard_majority);
+  void set_clock(int64_t correction_micros, bool is_confirmed);
   // Once a second: what an operator and the other members say of the pace of transfers.
   void pace_transfers(TransferPace::Second second);
   // This directory is an older copy of itself: it isn't whole anywhere until it has caught up.

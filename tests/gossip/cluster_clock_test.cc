@@ -124,5 +124,27 @@ TEST(ClusterClock, WhatCannotBeATimeIsNoReading) {
   EXPECT_FALSE(fixture.clock.offset_micros(kB, kNoon, fixture.now).has_value());
 }
 
+// It erased values that had days to live, and its floor took them from the other owners (simulator seed 239).
+TEST(ClusterClock, TwoWrongClocksOfFiveConfirmNothing) {
+  Fixture fixture({kA, kB, kC, NodeId{4}});
+  const WallMicros own = ahead(2 * kTenDays);
+  fixture.clock.on_heard(kA, ahead(kTenDays), fixture.now);
+  fixture.clock.on_heard(kB, kNoon, fixture.now);
+  ASSERT_TRUE(fixture.clock.heard_majority(fixture.now));
+  EXPECT_FALSE(fixture.clock.is_confirmed(own, fixture.now));
+
+  fixture.clock.on_heard(kC, kNoon, fixture.now);
+  EXPECT_EQ(fixture.correction(own), -2 * kTenDays);
+  EXPECT_TRUE(fixture.clock.is_confirmed(own, fixture.now));
+}
+
+TEST(ClusterClock, ABareMajorityConfirmsWhatItAgreesOn) {
+  Fixture fixture({kA, kB});
+  EXPECT_FALSE(fixture.clock.is_confirmed(kNoon, fixture.now));
+  fixture.clock.on_heard(kA, ahead(-5 * kSecond), fixture.now);
+  EXPECT_TRUE(fixture.clock.is_confirmed(kNoon, fixture.now));
+  EXPECT_TRUE(Fixture({}).clock.is_confirmed(kNoon, fixture.now));
+}
+
 }  // namespace
 }  // namespace ringkv
