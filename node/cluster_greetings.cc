@@ -253,20 +253,13 @@ void ClusterMember::doubt_wholeness(NodeId node) {
 
 void ClusterMember::ask_for_generation(NodeId node) {
   introduction_.on_behind(node);
-  links_.identify(address_of(node), node, kTwinAnswersWithin,
+  links_.identify(links_.address_of(node), node, kTwinAnswersWithin,
                   [this, alive = alive_, node](const Result<PeerWelcome>& found) {
                     if (!*alive) return;
                     if (found.ok()) return raise_generation(found->generation_known);
                     introduction_.on_caught_up(node);
                     introduction_.on_failed(node);
                   });
-}
-
-Address ClusterMember::address_of(NodeId node) const {
-  const PeerState* state = gossip_->find(node);
-  if (state != nullptr) return state->peer_address;
-  const PeerBook::Entry* known = book_.find(node);
-  return known == nullptr ? Address() : known->peer_address;
 }
 
 void ClusterMember::on_unreachable(NodeId node, const Status& why) {

@@ -79,7 +79,7 @@ ClusterMember::ClusterMember(Environment& environment, Settings settings, Life& 
                }),
       newcomers_({.ring = [this]() -> const Ring& { return ring(); },
                   .health = [this](NodeId node) { return detector_->health(node); },
-                  .address = [this](NodeId node) { return address_of(node); },
+                  .address = [this](NodeId node) { return links_.address_of(node); },
                   .states = [this] { return gossip_->all(); },
                   .change_ring =
                       [this](RingEdit edit, RingChanger::Done done) {

@@ -111,7 +111,6 @@ class ClusterMember {
   void welcome(const PeerHello& hello, const std::function<void(Result<PeerWelcome>)>& answer);
   void raise_generation(uint64_t known);
   void ask_for_generation(NodeId node);
-  Address address_of(NodeId node) const;
   void learn_addresses();
   void take_members();
   void take_life(NodeId node, Boot boot);

@@ -44,6 +44,11 @@ void PeerLinks::set_address(NodeId node, const Address& address) {
   }
 }
 
+Address PeerLinks::address_of(NodeId node) const {
+  const auto peer = peers_.find(node);
+  return peer == peers_.end() ? Address() : peer->second.address;
+}
+
 void PeerLinks::forget(NodeId node) {
   const auto peer = peers_.find(node);
   if (peer == peers_.end()) return;

@@ -54,6 +54,7 @@ class PeerLinks final : public TransportHandler {
 
   // Where the node is; a changed address ends its links and has them dialed anew.
   void set_address(NodeId node, const Address& address);
+  Address address_of(NodeId node) const;  // empty: none is known
   void forget(NodeId node);
 
   // Dials both links of the node now if it can, whether or not there is something to send.

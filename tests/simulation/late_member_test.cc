@@ -1,6 +1,8 @@
 // Members that have missed rings, among others that have moved or are gone.
 #include <gtest/gtest.h>
 
+#include <sstream>
+
 #include "tests/simulation/small_ring.h"
 
 namespace ringkv::simulation {
@@ -26,6 +28,48 @@ TEST(LateMember, FindsALaterRingOfWhichItKnowsNobody) {
   EXPECT_TRUE(ring.pass_until([&] { return ring.knows(3, 5); }));
   for (const uint32_t number : {1, 2}) ring.node(number).start();
   EXPECT_TRUE(ring.pass_until([&] { return ring.knows(1, 5) && ring.knows(2, 5); })) << "taken in again";
+}
+
+// It found them by its seeds, was refused for its generation, and asked for a later one where they had been
+// (simulator seed 1573).
+TEST(LateMember, AnOlderCopyFindsItsWayBackWhereAllHaveMoved) {
+  SmallRing ring(3);
+  ring.found();
+  ring.pass(std::chrono::seconds(2));
+  const SimulatedNode::DiskCopy copy = ring.node(3).copy_disk();
+  for (int life = 0; life < 2; ++life) {
+    ring.node(3).kill();
+    ring.node(3).start();
+    ring.pass(std::chrono::seconds(2));
+  }
+  for (const uint32_t number : {1, 2, 3}) {
+    ring.node(number).kill();
+    ring.node(number).move();
+  }
+  ring.node(3).put_back(copy);
+
+  for (const uint32_t number : {1, 2, 3}) {
+    ring.node(number).start();
+    ring.pass(std::chrono::seconds(10));
+  }
+
+  ASSERT_TRUE(ring.knows(3, 3));
+  EXPECT_TRUE(ring.pass_until([&] { return ring.node(3).can_reach(ring.node(1).node()); }));
+}
+
+// Out of the log, which damage may take: it would be the only voter again, who asks nobody.
+TEST(Founder, PutsTheRingWithItsFirstOtherVoterIntoATableFile) {
+  std::ostringstream trace;
+  SmallRing ring(2, &trace);
+  ring.node(1).start();
+  ring.pass(std::chrono::seconds(1));
+  trace.str("");
+
+  ring.node(2).start();
+  ring.pass(std::chrono::seconds(1));
+
+  ASSERT_TRUE(ring.knows(1, 2));
+  EXPECT_NE(trace.str().find("n1 flushes"), std::string::npos);
 }
 
 }  // namespace

@@ -19,7 +19,7 @@ namespace ringkv::simulation {
 class SmallRing {
  public:
   // Machines n1, n2, ... of racks a, b, ...; none is running. n1 founds the ring, the others join it.
-  explicit SmallRing(uint32_t machines) {
+  explicit SmallRing(uint32_t machines, std::ostream* trace = nullptr) : trace_(trace) {
     for (uint32_t i = 0; i < machines; ++i) add_node(i);
   }
 
@@ -79,7 +79,7 @@ class SmallRing {
 
   SeededRandom random_{1};
   EventQueue events_;
-  Trace trace_{nullptr};
+  Trace trace_;
   Faults faults_;
   Sightings sightings_;
   History history_;
