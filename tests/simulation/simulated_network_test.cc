@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include "node/frame.h"
+
 namespace ringkv::simulation {
 namespace {
 
@@ -313,6 +315,21 @@ TEST_F(Network, BeforeAResetHalfTheBytesArrive) {
   EXPECT_EQ(server.heard, "");
   EXPECT_EQ(server.closed, "Connection reset by peer");
   EXPECT_EQ(client.closed, "Connection reset by peer");
+}
+
+TEST_F(Network, MessagesBetweenNodesMayComeTwiceAndClientsRequestsNever) {
+  faults.duplicated = 1;
+  connect();
+  std::string probe, request;
+  FrameWriter(probe, FrameType::kProbe, 1, 1).finish();
+  FrameWriter(request, FrameType::kClientRequest, 1, 1).finish();
+
+  client.say(probe);
+  for (int i = 0; i < 50; ++i) client.say(request);
+  pass(seconds(1));
+
+  EXPECT_EQ(server.heard.size(), 2 * probe.size() + 50 * request.size());
+  EXPECT_NE(server.heard.rfind(probe), 0U);
 }
 
 }  // namespace

@@ -50,7 +50,8 @@ void CoreProgress::demand() {
     ring_.nemesis().make_peace();
     ring_.pass(kSettleMin);
   } else {
-    if (ring_.newest_ring()->description().change) ring_.sightings().saw(sighting::kCoreInChange);
+    const Ring* held = ring_.newest_ring();
+    if (held != nullptr && held->description().change) ring_.sightings().saw(sighting::kCoreInChange);
     ring_.nemesis().make_peace_in(core);
     demand_of(core);
   }

@@ -7,7 +7,6 @@
 #include <utility>
 
 #include "base/text.h"
-#include "tools/simulation/ring_roles.h"
 
 namespace ringkv::simulation {
 namespace {
@@ -99,7 +98,7 @@ void Nemesis::make_peace() {
 }
 
 Machines Nemesis::chosen_core() const {
-  const Ring* newest = newest_ring_of(setting_.nodes);
+  const Ring* newest = last_chosen();
   if (newest == nullptr) return {};
   Machines candidates;
   for (SimulatedNode* node : setting_.nodes) {
@@ -121,7 +120,7 @@ void Nemesis::make_peace_in(const Machines& core) {
 // A disk may be full of one from which a change under way wants nothing: that would wait until its operator
 // makes room, or takes the change back.
 void Nemesis::break_for_good(SimulatedNode& node, const Machines& core) {
-  const Ring* ring = newest_ring_of(setting_.nodes);
+  const Ring* ring = last_chosen();
   const Member* member = ring == nullptr ? nullptr : ring->description().find_member(node.node());
   const bool may_fill = member != nullptr && is_at_rest(ring->description());
   const uint64_t roll = world_.random.below(may_fill ? 3 : 2);

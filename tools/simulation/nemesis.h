@@ -11,6 +11,7 @@
 
 #include "tools/simulation/core.h"
 #include "tools/simulation/history.h"
+#include "tools/simulation/ring_history.h"
 #include "tools/simulation/ring_operator.h"
 #include "tools/simulation/simulated_node.h"
 #include "tools/simulation/strikes.h"
@@ -21,6 +22,7 @@ class Nemesis {
  public:
   struct Setting {
     Strikes& strikes;
+    const RingHistory& rings;
     std::vector<SimulatedNode*> nodes;
     std::vector<std::string> clients;  // names of their machines
     std::function<bool()> requests_under_way;
@@ -102,6 +104,7 @@ class Nemesis {
   void let_die(SimulatedNode& node);
   void come_back(SimulatedNode& node);
   bool is_outside(const SimulatedNode& node) const;
+  const Ring* last_chosen() const;
   const RingDescription* newest_ring() const;
   bool may_take_vote(const SimulatedNode& node, size_t seats_less = 0) const;
   void keep_up(SimulatedNode& node);

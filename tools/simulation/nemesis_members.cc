@@ -51,8 +51,15 @@ bool Nemesis::may_take_vote(const SimulatedNode& node, size_t seats_less) const 
   return true;
 }
 
+// All who hold it may be down just now.
+const Ring* Nemesis::last_chosen() const {
+  const Ring* held = newest_ring_of(setting_.nodes);
+  const Ring* seen = setting_.rings.newest();
+  return held == nullptr || (seen != nullptr && seen->epoch() > held->epoch()) ? seen : held;
+}
+
 const RingDescription* Nemesis::newest_ring() const {
-  const Ring* newest = newest_ring_of(setting_.nodes);
+  const Ring* newest = last_chosen();
   return newest == nullptr ? nullptr : &newest->description();
 }
 

@@ -28,6 +28,12 @@ constexpr Duration kDripPauseMax = milliseconds(10);
 constexpr size_t kDripBytesMax = 64;
 constexpr size_t kDripWindowBytes = size_t{4} << 10;
 
+// For greetings and for clients' requests, also those that are handed on, the protocol relies on TCP: who
+// sends a put again says so, and a first try that was refused isn't remembered.
+bool may_come_twice(FrameType type) {
+  return type >= FrameType::kProbe && type != FrameType::kForwardedRequest;
+}
+
 }  // namespace
 
 // ---- one machine
@@ -249,14 +255,13 @@ bool SimulatedNetwork::is_dripping(const End& from) const {
   return world_.faults.dripping > 0 && world_.events.now() < from.drips_until;
 }
 
-// What a turn has written are whole frames. Greetings and clients' requests are never sent twice on a
-// connection.
+// What a turn has written are whole frames.
 void SimulatedNetwork::duplicate(End& from) {
   if (world_.faults.duplicated == 0) return;
   if (world_.happens(world_.faults.duplicated) && from.output_before_turn < from.output.size()) {
     const std::string_view written = std::string_view(from.output).substr(from.output_before_turn);
     const auto frame = read_frame(written, kFrameBytesMax);
-    if (frame.ok() && *frame && (*frame)->type >= FrameType::kProbe)
+    if (frame.ok() && *frame && may_come_twice((*frame)->type))
       from.echo = written.substr(0, (*frame)->bytes);
   }
   if (from.echo.empty() || !world_.random.one_in(kEchoOneIn)) return;

@@ -65,7 +65,7 @@ SimulatedRing::SimulatedRing(const SimulationSettings& settings)
 }
 
 void SimulatedRing::add_nemesis() {
-  Nemesis::Setting setting{.strikes = strikes_};
+  Nemesis::Setting setting{.strikes = strikes_, .rings = ring_history_};
   for (const auto& node : nodes_) setting.nodes.push_back(node.get());
   setting.clients = workload_->client_names();
   if (user_load_ != nullptr) {
