@@ -32,7 +32,8 @@ class ClientNode {
   bool given() const { return given_; }
   NodeId id() const { return id_; }  // of who served here last; zero: nobody yet
   std::deque<ClientLink>& links() { return links_; }
-  StallWatch& stalls() { return stalls_; }  // by puts and gets, over all of its connections
+  // Over all of its connections. Puts wait for disks, and gets mostly don't.
+  StallWatch& stalls(bool of_puts) { return of_puts ? put_stalls_ : get_stalls_; }
 
   // Connects all that isn't; `want` only when it has rested since it failed last.
   void dial(Time now);
@@ -55,7 +56,8 @@ class ClientNode {
   const bool given_;
   std::deque<ClientLink> links_;
 
-  StallWatch stalls_;
+  StallWatch put_stalls_;
+  StallWatch get_stalls_;
   NodeId id_;
   size_t next_ = 0;
   Time rests_until_{};

@@ -57,9 +57,7 @@ void ClientPool::on_connected(ConnectionId connection) {
 size_t ClientPool::on_bytes(ConnectionId connection, std::string_view available) {
   ClientLink* const link = link_of(connection);
   if (link == nullptr) return available.size();
-  const Time now = clock_.now();
-  link->on_heard(now);
-  link->node().stalls().on_heard(now);
+  link->on_heard(clock_.now());
   size_t used = 0;
   while (link_of(connection) == link) {
     const auto frame = read_frame(available.substr(used), kFrameBytesMax);

@@ -103,8 +103,7 @@ void ClientRequests::take(Request&& request) {
   users_requests_ += request.own ? 0 : 1;
   deadlines_.emplace(request.deadline, number);
   Request& taken = requests_.emplace(number, std::move(request)).first->second;
-  const bool writes = std::holds_alternative<ClientPut>(taken.request.body);
-  if (writes && !write_order_.enter(taken.key->identity, number)) {
+  if (taken.is_put() && !write_order_.enter(taken.key->identity, number)) {
     taken.at = At::kBehindAnother;
     return;
   }
@@ -140,7 +139,8 @@ void ClientRequests::dispatch(Number number, Request& request) {
     const auto* put = std::get_if<ClientPut>(&request.request.body);
     choice = router_.choose({.key = request.key ? &request.key->digest : nullptr,
                              .first_tried = put == nullptr ? Boot() : put->first_tried,
-                             .passed_over = request.passed_over},
+                             .passed_over = request.passed_over,
+                             .is_put = request.is_put()},
                             now);
   }
   if (choice.link == nullptr) {
@@ -164,7 +164,7 @@ void ClientRequests::send(Number number, Request& request) {
   request.at = At::kOnWire;
   request.sent_to = request.link->boot();
   request.link->on_sent(now);
-  if (request.key) request.link->node().stalls().on_asked(now);
+  if (request.key) request.link->node().stalls(request.is_put()).on_asked(now);
 }
 
 Status ClientRequests::encode(Number number, Request& request, Duration left) {
@@ -191,8 +191,17 @@ void ClientRequests::send_waiting(ClientLink& link) {
   send_waiting();
 }
 
+// Any node takes any request, so one that waits can ask for all. They take turns: its owners are dialed by
+// that.
+bool ClientRequests::does_anybody_serve() {
+  const auto next = unserved_.upper_bound(last_unserved_);
+  last_unserved_ = next == unserved_.end() ? *unserved_.begin() : *next;
+  const Request& request = requests_.at(last_unserved_);
+  return router_.choose({.key = request.key ? &request.key->digest : nullptr}, clock_.now()).link != nullptr;
+}
+
 void ClientRequests::send_waiting() {
-  if (!unserved_.empty() && router_.seek_usable(clock_.now())) {
+  if (!unserved_.empty() && does_anybody_serve()) {
     for (const Number number : std::exchange(unserved_, {})) make_ready(number);
   }
   send_ready();
@@ -323,6 +332,7 @@ Status ClientRequests::take_reply(ClientLink& link, const Frame& frame, Request&
   Result<ClientReply> reply = codec_.decode_client_reply(frame, request.earlier_values);
   if (!reply.ok()) return reply.status();
   link.on_answered();
+  if (request.key) link.node().stalls(request.is_put()).on_heard(clock_.now());
   request.at = At::kReady;
   // A put may have been forwarded, and is answered under the boot that took it.
   if (reply->boot && is_read(request.request)) link.set_boot(reply->boot);
@@ -409,7 +419,7 @@ void ClientRequests::finish(Number number, ClientReply reply) {
   users_requests_ -= request.own ? 0 : 1;
   if (behind) {
     write_order_.give_up(request.key->identity, number);
-  } else if (std::holds_alternative<ClientPut>(request.request.body)) {
+  } else if (request.is_put()) {
     const Number next = write_order_.leave(request.key->identity);
     if (next != 0) make_ready(next);
   }

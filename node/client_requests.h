@@ -107,6 +107,8 @@ class ClientRequests {
     uint32_t passed_over = 0;  // those of them that another owner may not give
     Status refusal;            // the last of them
     std::string earlier_values;
+
+    bool is_put() const { return std::holds_alternative<ClientPut>(request.body); }
   };
   using Requests = std::unordered_map<Number, Request>;
 
@@ -115,6 +117,7 @@ class ClientRequests {
   void take(Request&& request);
 
   void make_ready(Number number);
+  bool does_anybody_serve();
   void send_ready();
   void dispatch(Number number, Request& request);
   void send(Number number, Request& request);
@@ -145,6 +148,7 @@ class ClientRequests {
   Requests requests_;
   std::deque<Number> ready_;
   std::set<Number> unserved_;
+  Number last_unserved_ = 0;                   // for which a node was looked for
   std::set<std::pair<Time, Number>> pausing_;  // may name requests that are gone
   std::set<Number> stale_;
   std::set<std::pair<Time, Number>> deadlines_;

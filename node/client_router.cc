@@ -39,7 +39,7 @@ ClientRouter::Choice ClientRouter::choose(const Wanted& wanted, Time now) {
 }
 
 // Owners that aren't connected are dialed on the way, and nobody waits for them: another node is quicker than
-// a connection to one that may be gone.
+// a connection to one that may be gone. One that stalls is still better than one that has refused.
 ClientLink* ClientRouter::owner_for(const Wanted& wanted, Time now) {
   const auto owners = routes_->owners(*wanted.key);
   ClientLink* first_stalled = nullptr;
@@ -49,7 +49,7 @@ ClientLink* ClientRouter::owner_for(const Wanted& wanted, Time now) {
     ClientLink* link = node->usable();
     if (link == nullptr) {
       node->want(now);
-    } else if (!node->stalls().is_stalled(now)) {
+    } else if (wanted.passed_over > 0 || !node->stalls(wanted.is_put).is_stalled(now)) {
       return link;
     } else if (first_stalled == nullptr) {
       first_stalled = link;
@@ -76,16 +76,6 @@ ClientLink* ClientRouter::any_usable() {
 
 bool ClientRouter::any_serving() const {
   return std::any_of(nodes_.begin(), nodes_.end(), [](const auto& item) { return item.second->serving(); });
-}
-
-bool ClientRouter::seek_usable(Time now) {
-  const auto is_usable = [](const auto& connection) { return connection.second->usable(); };
-  if (std::any_of(ground_.links.begin(), ground_.links.end(), is_usable)) return true;
-  for (ClientNode* member : members_) {
-    if (member != nullptr) member->want(now);
-  }
-  home_.want(now);
-  return false;
 }
 
 const std::vector<ClientLink*>& ClientRouter::links() {

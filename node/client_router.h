@@ -25,6 +25,7 @@ class ClientRouter {
     const KeyDigest* key = nullptr;  // of a put or a get
     Boot first_tried;                // of a repeated put: whoever is this boot, if that is known
     uint32_t passed_over = 0;        // so many owners have refused it already
+    bool is_put = false;
   };
   struct Choice {
     ClientLink* link = nullptr;  // nullptr: nobody serves now
@@ -42,8 +43,6 @@ class ClientRouter {
   ClientHome& home() { return home_; }
   const ClientHome& home() const { return home_; }
   bool any_serving() const;
-  // False: nothing would be chosen, whatever is wanted; whoever could serve is dialed.
-  bool seek_usable(Time now);
   // Of all nodes; it holds until the next call, or tick.
   const std::vector<ClientLink*>& links();
 

@@ -229,6 +229,8 @@ void Gets::wake(RequestNumber request, Moment moment, MessageOutbox& outbox) {
 // A copy for an owner of the old ring isn't sent to it any more.
 void Gets::on_ring(Moment moment, MessageOutbox& outbox) {
   stragglers_.clear();
+  const RingDescription& ring = environment_.view.ring().description();
+  std::erase_if(paces_, [&](const auto& pace) { return ring.find_member(pace.first) == nullptr; });
   for (const RequestNumber old : sorted_numbers(gets_)) {
     const GetRequest& get = gets_.at(old);
     Result<GetRequest::Plan> plan = this->plan(get.question(), moment.now);

@@ -18,6 +18,8 @@ std::optional<VectorPatterns::Packed> VectorPatterns::pack(const VersionVector& 
   for (const VersionVector::Entry& entry : entries) actors += entry.actor.boot.value;  // random bits
   if (const auto latest = latest_.find(actors); latest != latest_.end()) {
     if (std::optional<Packed> packed = pack_like(latest->second, entries)) return packed;
+    // Those that are all unlike each other leave room for other actors.
+    if (bytes_ > bytes_max_ / 2) return std::nullopt;
   }
   if (bytes_ > bytes_max_) return std::nullopt;
   bytes_ += kPatternBytes + entries.size() * sizeof(VersionVector::Entry);

@@ -396,15 +396,32 @@ TEST_F(ClientRingTranscript, AnOwnerThatStallsIsAskedLastUntilItIsHeardAgain) {
   pass(milliseconds(10));
 
   submit_put(key_of(2));
+  EXPECT_EQ(sent_to(2).size(), 1U) << "puts are watched by themselves";
+  submit_get(key_of(2));
   const Sent passed_on = sent_one_to(3);
   pass(milliseconds(10));
   submit_get(key_of(2));
   EXPECT_EQ(sent_to(2).size(), 1U) << "where all stall, the first";
 
-  answer_from(3, passed_on.number, {}, PutReceipt{});
+  answer_from(3, passed_on.number, {}, GetResult{});
   answer_from(2, held_up.number, {}, GetResult{});
   submit_get(key_of(2));
   EXPECT_EQ(sent_to(2).size(), 1U);
+}
+
+TEST_F(ClientRingTranscript, WhatAnOwnerHasRefusedGoesToTheNextThoughThatStalls) {
+  know_all();
+  submit_get(key_of(3));
+  clock.advance(milliseconds(1));
+  answer_from(3, sent_one_to(3).number, {}, GetResult{});
+  submit_get(key_of(3));
+  (void)sent_one_to(3);
+
+  submit_get(key_of(2));
+  answer_from(2, sent_one_to(2).number, unavailable("not now"));
+  pass(milliseconds(60));
+
+  EXPECT_EQ(sent_to(3).size(), 1U);
 }
 
 }  // namespace
