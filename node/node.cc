@@ -137,6 +137,9 @@ void Node::on_opened(Result<OpenedStore> opened) {
   environment_.log.error("node", cat("the store can't be opened yet: ", status.message()));
   failure_ = status.message();
   const bool damaged = status.code() == StatusCode::kCorruption;
+  // This try may have set the files aside: that the next finds none would prove nothing. What is left is met
+  // again.
+  if (!damaged) open_mode_ = OpenMode::kPlain;
   reopen_at_ = environment_.clock.now() + (damaged ? kReopenDamagedPause : kReopenPause);
 }
 

@@ -126,5 +126,26 @@ TEST_F(DamagedNode, WithoutItsOwnRecordsItDoesNotStart) {
   EXPECT_EQ(fixture_.started.code(), StatusCode::kCorruption);
 }
 
+// It took all files for whole, and left damaged ones in place for an hour (simulator seeds 978, 989).
+TEST(NodeWithAFailingDisk, SetsFilesAsideThoughAnEarlierOpeningForThatHasFailed) {
+  for (uint64_t failing_write = 1; failing_write <= 20; ++failing_write) {
+    NodeFixture fixture;
+    ASSERT_TRUE(fixture.put(kDamaged, "1").ok());
+    ASSERT_TRUE(fixture.put(kOther, "2").ok());
+    fixture.disk.fail(DiskCall::kWrite, failing_write, DiskError::kInputOutput);
+
+    for (const std::string& key : {kDamaged, kOther}) {
+      fixture.disk.damage(Family::kData, place(key).storage_key, place(key).storage_key);
+      for (int second = 0; second < 6; ++second) {
+        (void)fixture.get(key);
+        fixture.pass(std::chrono::seconds(1));
+      }
+    }
+
+    ASSERT_TRUE(fixture.node->serving());
+    EXPECT_EQ(fixture.node->life()->wholeness().incomplete(), 2U) << "write " << failing_write;
+  }
+}
+
 }  // namespace
 }  // namespace ringkv
