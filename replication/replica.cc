@@ -96,8 +96,12 @@ Status Replica::check_still_routed(const Change& change) const {
   const auto* put = std::get_if<StampPut>(&change);
   const auto* merge = std::get_if<Merge>(&change);
   const Place& place = place_of_change(change);
-  if (!ring_->is_owner(settings_.self, place.partition))
-    return check_owned(place, put != nullptr ? put->key : merge != nullptr ? merge->put.key : "");
+  if (!ring_->is_owner(settings_.self, place.partition)) {
+    if (put == nullptr) return check_owned(place, merge != nullptr ? merge->put.key : "");
+    // This is its client's answer, who has done nothing wrong.
+    return unavailable(cat("key ", display_key(put->key), " has other owners since epoch ", ring_->epoch(),
+                           ", and nothing was written: try again"));
+  }
   if (merge == nullptr || (merge->put.source != Source::kPut && merge->put.source != Source::kReadRepair))
     return {};
   return {StatusCode::kStaleEpoch, cat("key ", display_key(merge->put.key), " wasn't written before epoch ",

@@ -20,7 +20,7 @@ class Sweeper {
  public:
   explicit Sweeper(ConvergenceEnvironment& environment) : environment_(environment) {}
 
-  // A majority of members was heard within a minute: what has expired may go (after the skew bound).
+  // A majority of the members' clocks confirms the time: what has expired may go (after the skew bound).
   void set_time_trusted(bool trusted) { time_trusted_ = trusted; }
 
   void tick(Moment moment, MessageOutbox& outbox);

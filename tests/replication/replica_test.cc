@@ -363,5 +363,25 @@ TEST(Replica, AContextOfAnEarlierLifeNeverReplacesANewerWrite) {
   EXPECT_EQ(peer.get("k").values, (Values{"new", "newer"}));
 }
 
+// FORBIDDEN would be final for its client (simulator seed 651).
+TEST(Replica, AStampThatWaitsWhileItsKeyMovesAwayMayBeTriedElsewhere) {
+  RoundFixture cluster(2);
+  RoundFixture::Node& node = cluster.node(1);
+  node.disk->set_blocking_share(1, 1);
+  MessageOutbox outbox;
+  node.replica->on(
+      StampPut{.request = 1, .place = RoundFixture::place("k"), .key = "k", .deadline = Time::max()},
+      cluster.now, cluster.wall_now, outbox);
+  RingDescription next = cluster.ring.description();
+  ++next.epoch;
+  next.replicas = 1;
+  next.owners.assign(next.owners.size(), 1);
+  const Ring ring(next);
+
+  node.replica->set_ring(ring, outbox);
+
+  EXPECT_EQ(std::get<StampPutAck>(outbox.envelopes().back().message).status.code(), StatusCode::kUnavailable);
+}
+
 }  // namespace
 }  // namespace ringkv
