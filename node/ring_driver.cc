@@ -49,6 +49,19 @@ bool RingDriver::all_ready(const RingView& view, const StateOf& state_of) const 
   });
 }
 
+// It was ready, and may never be back. Before the switch the change can be cancelled; after it those keys
+// could not be read.
+bool RingDriver::misses_a_gainer(const RingView& view) const {
+  const auto is_reachable = [&](NodeId node) { return view.is_reachable(node); };
+  const auto is_missed = [&](NodeId node) { return gaining_.contains(node) && !is_reachable(node); };
+  for (Partition partition = 0; partition < view.ring().partitions(); ++partition) {
+    const std::vector<NodeId> next = view.write_lists(partition).next;
+    const auto reachable = static_cast<size_t>(std::count_if(next.begin(), next.end(), is_reachable));
+    if (2 * reachable <= next.size() && std::any_of(next.begin(), next.end(), is_missed)) return true;
+  }
+  return false;
+}
+
 bool RingDriver::all_have_switched(const RingView& view, const StateOf& state_of) const {
   const auto has_switched = [&](NodeId node) {
     const PeerState* state = state_of(node);
@@ -98,7 +111,7 @@ std::optional<RingDriver::Step> RingDriver::next_of_begun(const RingView& view, 
                     ", which was to take over partitions, has been unreachable for ",
                     std::chrono::duration_cast<std::chrono::minutes>(kGivenUpAfter).count(), " minutes")};
   }
-  if (!all_ready(view, state_of) || has_untaken(view, state_of)) return std::nullopt;
+  if (!all_ready(view, state_of) || has_untaken(view, state_of) || misses_a_gainer(view)) return std::nullopt;
   return Step{switched(epoch), "gets are switched to the next owners"};
 }
 

@@ -2,7 +2,8 @@
 // the next step, since each step fits one epoch only; they take turns, so that they don't get into each
 // other's way, and one that proposes nothing holds up nobody for long.
 //
-//   switch: every node that gains partitions is ready (replication/takeover.h)
+//   switch: every node that gains partitions is ready (replication/takeover.h), and no next list lacks its
+//           majority for one of them that has gone out of reach since
 //   finish: every member that is up has adopted the switched ring, and so many of the present owners of each
 //           partition that moves (N - r + 1) that no read quorum by the begun ring is possible any more
 //   cancel: a node that gains partitions has been unreachable for too long, before the switch
@@ -55,6 +56,7 @@ class RingDriver {
  private:
   bool is_own_turn(const RingView& view, Time now) const;
   bool all_ready(const RingView& view, const StateOf& state_of) const;
+  bool misses_a_gainer(const RingView& view) const;
   bool all_have_switched(const RingView& view, const StateOf& state_of) const;
   bool is_given_up(const RingView& view, NodeId node, Time now);
   std::optional<NodeId> given_up(const RingView& view, Time now);

@@ -65,6 +65,13 @@ TEST_F(RingDriverTest, SwitchesOnceAllThatGainPartitionsAreReady) {
   EXPECT_EQ(step(), "");
 }
 
+// Simulator, liveness seed 5927.
+TEST_F(RingDriverTest, DoesNotSwitchToOwnersOfWhichTooFewAreLeftSinceTheyWereReady) {
+  states_[NodeId{4}].ready_epoch = 7;
+  EXPECT_EQ(step({NodeId{2}, NodeId{4}}), "");
+  EXPECT_EQ(step({NodeId{4}}), "gets are switched to the next owners") << "two of three are there";
+}
+
 TEST_F(RingDriverTest, FinishesOnceAllThatAreUpHaveSwitched) {
   description_.change->switched = true;
   EXPECT_EQ(step(), "the change of the ring is finished");

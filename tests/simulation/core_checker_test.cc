@@ -101,6 +101,15 @@ TEST_F(Core, LetsALeaverWaitForThoseWhoseHintsItKeeps) {
   EXPECT_EQ(lacks(core), "");
 }
 
+TEST_F(Core, LetsALeaverWaitOnlyWhereTooFewOwnersCanTakeWhatItHas) {
+  description.members[2].status = MemberStatus::kLeaving;
+  std::vector<CoreMember> core = members();
+  core[2].former = {ring->partition(digest_of("", key_with(2)))};
+  EXPECT_EQ(lacks(core), "L5");
+  core[2].former = {ring->partition(digest_of("", key_with(1)))};
+  EXPECT_EQ(lacks(core), "");
+}
+
 TEST_F(Core, GivesAVoteToWhoHasAllItsCopies) {
   description.members[1].voter = false;
   std::vector<CoreMember> core = members();

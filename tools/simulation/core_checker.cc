@@ -58,8 +58,19 @@ std::optional<Violation> lacks_data(const std::vector<CoreMember>& core, const C
   return std::nullopt;
 }
 
-// Of those that it keeps for members outside.
+bool has_quorum_of_owners(const std::vector<CoreMember>& core, const Ring& ring, Partition partition) {
+  const List list = ring.read_list(partition);
+  const auto within = std::count_if(list.begin(), list.end(), [&](uint16_t position) {
+    return find(core, ring.member(position).node) != nullptr;
+  });
+  return static_cast<uint32_t>(within) >= quorum_of(static_cast<uint32_t>(list.size()));
+}
+
+// With hints for members outside; or with a partition that was switched to them before anybody missed them.
 bool waits_for_outsiders(const std::vector<CoreMember>& core, const CoreMember& leaver) {
+  for (const Partition partition : leaver.former) {
+    if (!has_quorum_of_owners(core, *leaver.ring, partition)) return true;
+  }
   return std::any_of(leaver.hints.begin(), leaver.hints.end(), [&](const auto& hints) {
     return hints.second > 0 && find(core, hints.first) == nullptr;
   });

@@ -21,6 +21,7 @@ struct CoreMember {
   bool serves = false;
   const Ring* ring = nullptr;
   std::set<Partition> incomplete;
+  std::set<Partition> former;        // that lie here, and aren't its own any more
   std::map<NodeId, uint64_t> hints;  // that it keeps, by whom they are for
   std::set<NodeId> reached;          // of all other members
   PeerState state;
@@ -31,8 +32,8 @@ struct CoreMember {
 // change is under way, nobody is leaving, and who has all its copies votes.
 //
 // What waits for those outside by the rules: a leaver, until its hints for them are delivered or they are
-// replaced; wholeness, where fewer others are left; a begun change, where fewer owners are whole than a
-// gainer must have heard.
+// replaced, and until a quorum of owners has taken what it has; wholeness, where fewer others are left; a
+// begun change, where fewer owners are whole than a gainer must have heard.
 std::optional<Violation> what_core_lacks(const std::vector<CoreMember>& core);
 
 // A quorum of each list of this key's is in the core, and whole: requests must succeed (L6).

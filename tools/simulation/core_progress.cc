@@ -112,6 +112,7 @@ std::vector<CoreMember> CoreProgress::members_of(const Machines& core) const {
     member.ring = &life.ring();
     for (const Partition partition : life.wholeness().incomplete_partitions())
       member.incomplete.insert(partition);
+    member.former = life.convergence().former().held();
     for (const KeptHint& hint : kept_hints(node->disk()))
       ++member.hints[whom_awaits(hint, life.ring(), core)];
     for (const Member& other : life.ring().description().members) {
