@@ -222,7 +222,7 @@ void PeerLinks::fail(const LinkName& name, const Status& why) {
 
 void PeerLinks::on_tick(Time now) {
   errands_.on_tick(now);
-  if (held_bytes_ > kMuch) count_held_bytes();
+  if (held_bytes_ > 0) count_held_bytes();
   if (now < due_at_) return;
   due_at_ = Time::max();
   std::vector<LinkName> due;

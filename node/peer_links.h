@@ -122,7 +122,7 @@ class PeerLinks final : public TransportHandler {
 
   std::map<NodeId, Peer> peers_;  // in order, so that a simulation repeats itself
   std::unordered_map<ConnectionId, LinkName> by_connection_;
-  size_t held_bytes_ = 0;      // by all links; only added to, and counted anew at a tick once it is much
+  size_t held_bytes_ = 0;      // by all links; counted at each tick, between them only added to
   Time due_at_ = Time::max();  // no link is due sooner
   Statistics statistics_;
 };

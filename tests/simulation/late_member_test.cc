@@ -62,7 +62,7 @@ TEST(Founder, PutsTheRingWithItsFirstOtherVoterIntoATableFile) {
   std::ostringstream trace;
   SmallRing ring(2, &trace);
   ring.node(1).start();
-  ring.pass(std::chrono::seconds(1));
+  ASSERT_TRUE(ring.pass_until([&] { return ring.knows(1, 1); }));
   trace.str("");
 
   ring.node(2).start();
