@@ -239,6 +239,9 @@ Result<OpenedEngine> SimulatedNode::open_engine(OpenMode mode, SimulatedExecutor
   Result<OpenedEngine> opened = open_memory(*disk_, mode);
   if (!opened.ok()) return opened;
   if (!opened->lost.empty()) world_.sightings.saw(sighting::kDamageSetAside);
+  for (const OpenedEngine::LostRange& range : opened->lost) {
+    if (range.family != Family::kHints) settings_.on_floors_lost();
+  }
   if (!opened->log_damage.empty()) world_.sightings.saw(sighting::kTornLog);
   SimulatedEngine::Machine machine{
       name(), *disk_, sync_fault_, executor,

@@ -41,6 +41,9 @@ class SimulatedNode {
     std::function<std::optional<Member>(const std::string&)> known;
     // What a life that ends had counted.
     std::function<void(const Statistics&)> on_figures;
+    // With a file that is set aside go floors, also those of after the damage, and so the deletes that were
+    // let go.
+    std::function<void()> on_floors_lost = [] {};
   };
 
   SimulatedNode(World& world, SimulatedNetwork& network, Settings settings);
