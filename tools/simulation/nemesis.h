@@ -89,6 +89,7 @@ class Nemesis {
   void sleep(SimulatedNode& node);
   void wipe(SimulatedNode& node);
   void copy_disk(SimulatedNode& node);
+  bool would_most_forget(const SimulatedNode& node, const SimulatedNode::DiskCopy& copy) const;
   void put_back(SimulatedNode& node, const SimulatedNode::DiskCopy& copy, Step kept);
   void damage_log(SimulatedNode& node);
   void damage(void (SimulatedNode::*how)(Family));

@@ -95,10 +95,26 @@ void Nemesis::copy_disk(SimulatedNode& node) {
         if (node.serving() && !node.frozen()) node.kill();
         return again(again, kLookForLivesPause);
       }
+      if (would_most_forget(node, copy)) return again(again, kLookForLivesPause);
       put_back(node, copy, kept);
     });
   };
   look(look, between(kCopyAgeMin, kCopyAgeMax));
+}
+
+// A majority of which nobody has heard of a ring that was chosen can't know that anything is amiss, and
+// chooses another (seed 3513). No protocol helps there; the README says so.
+bool Nemesis::would_most_forget(const SimulatedNode& node, const SimulatedNode::DiskCopy& copy) const {
+  const RingDescription* ring = newest_ring();
+  if (ring == nullptr || copy.epoch >= ring->epoch) return false;
+  size_t voters = 0, unaware = 0;
+  for (const SimulatedNode* machine : setting_.nodes) {
+    const Member* member = ring->find_member(machine->node());
+    if (member == nullptr || !member->voter) continue;
+    ++voters;
+    unaware += machine == &node || machine->epoch() < ring->epoch ? 1 : 0;
+  }
+  return 2 * unaware > voters;
 }
 
 void Nemesis::put_back(SimulatedNode& node, const SimulatedNode::DiskCopy& copy, Step kept) {

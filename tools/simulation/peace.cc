@@ -199,20 +199,23 @@ std::string Peace::readiness() const {
 
 // L4: where all are equal nothing is sent, or repaired, or found to differ any more.
 Statistics Peace::convergence_figures() const {
-  Statistics sum;
+  Statistics
+      by_life;  // one may begin yet: the last reads may come upon a file of hints that was damaged long ago
   for (const auto& node : ring_.nodes()) {
+    if (!node->serving()) continue;
     Statistics figures = node->figures();
-    for (const char* name : kFiguresOfRest) sum[name] += figures[name];
+    for (const char* name : kFiguresOfRest)
+      by_life[cat(name, " of ", node->name(), "'s life ", hex(node->life()->boot().value))] = figures[name];
   }
-  return sum;
+  return by_life;
 }
 
 void Peace::check_at_rest(const Statistics& converged) {
   for (const auto& [name, figure] : convergence_figures()) {
-    if (ring_.violation() || figure == converged.at(name)) continue;
-    ring_.note(Violation{
-        "L4", cat("after all were equal ", name, " went from ", static_cast<uint64_t>(converged.at(name)),
-                  " to ", static_cast<uint64_t>(figure))});
+    const double before = converged.contains(name) ? converged.at(name) : 0;
+    if (ring_.violation() || figure == before) continue;
+    ring_.note(Violation{"L4", cat("after all were equal ", name, " went from ",
+                                   static_cast<uint64_t>(before), " to ", static_cast<uint64_t>(figure))});
   }
   if (!ring_.violation()) ring_.note(what_is_lacking(0));
   for (const auto& node : ring_.nodes()) {

@@ -225,6 +225,7 @@ void SimulatedNode::begin_anew(bool plan_only) {
 void SimulatedNode::put_back(const DiskCopy& copy) {
   CHECK(!running() && has_copied(copy));
   world_.trace.add(world_.events.now(), name(), "is put back to a copy of its disk");
+  epoch_ = copy.epoch;
   use(copy.disk->copy());
 }
 
@@ -331,6 +332,7 @@ void SimulatedNode::tick(uint64_t number) {
 }
 
 void SimulatedNode::look_at_life() {
+  if (life() != nullptr) epoch_ = life()->ring().epoch();
   if (!serving()) return;
   const Life& life = *process_->node.life();
   if (life.boot() == process_->shown || !life.idle()) return;

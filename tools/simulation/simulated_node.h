@@ -67,8 +67,10 @@ class SimulatedNode {
     std::shared_ptr<const MemoryDisk> disk;
     DiskId id;
     uint64_t lives = 0;
+    uint64_t epoch = 0;
   };
-  DiskCopy copy_disk() const { return {disk_->copy(), identity_.disk, lives_}; }
+  DiskCopy copy_disk() const { return {disk_->copy(), identity_.disk, lives_, epoch_}; }
+  uint64_t epoch() const { return epoch_; }  // of the last ring that it held, also while it doesn't run
   bool has_copied(const DiskCopy& copy) const { return copy.id == identity_.disk; }
   // It has served in another life since: or the others couldn't know the copy for an old one.
   bool may_go_back_to(const DiskCopy& copy) const { return lives_ > copy.lives; }
@@ -183,7 +185,8 @@ class SimulatedNode {
   bool plan_only_ = false;
   uint64_t times_left_ = 0;
   bool founds_ = false;  // the cluster, where its disk is empty
-  uint64_t lives_ = 0;   // that have served
+  uint64_t epoch_ = 0;
+  uint64_t lives_ = 0;  // that have served
   struct Doors {
     std::string machine;
     uint32_t moves = 0;
