@@ -85,15 +85,11 @@ std::vector<Partition> partitions_with_losses(const LostRanges& lost, uint32_t p
 
 Result<RecoveredStore> recover_after_loss(Engine& engine, uint32_t partitions, const Actor& actor,
                                           const LostRanges& lost) {
-  const auto is_of_data = [](const auto& range) { return range.family == Family::kData; };
-  const auto is_of_digests = [](const auto& range) { return range.family == Family::kDigests; };
-  const bool lost_data = std::any_of(lost.begin(), lost.end(), is_of_data);
   const std::vector<Partition> with_losses = partitions_with_losses(lost, partitions);
-  if (lost_data || std::any_of(lost.begin(), lost.end(), is_of_digests)) {
-    if (Status status = rebuild_derived(engine, partitions, with_losses); !status.ok()) return status;
-  }
+  if (with_losses.empty()) return recover_store(engine, partitions, actor);
+  if (Status status = rebuild_derived(engine, partitions, with_losses); !status.ok()) return status;
   Result<RecoveredStore> recovered = recover_store(engine, partitions, actor);
-  if (!recovered.ok() || !lost_data) return recovered;
+  if (!recovered.ok()) return recovered;
   if (Status status = fill_contexts(engine, *recovered, lost); !status.ok()) return status;
 
   std::vector<Partition> whole;

@@ -6,6 +6,8 @@
 // neither by rounds' floors, nor for its own earlier lives, nor for closed ones. Elsewhere all of it stays
 // true, and is kept there as floors of single partitions. Contexts that were stripped beside those claims are
 // filled.
+//
+// Lost floors are lost records: they are all that is left of deletes that were let go.
 #pragma once
 
 #include <cstdint>

@@ -291,6 +291,28 @@ TEST(LossRecovery, LeavesAndTheIndexAreMadeAnewWhereDigestsWereLost) {
   ASSERT_TRUE(losing.open().ok()) << "the journal goes on";
 }
 
+// It took a deleted value back from an owner that was behind, and said that it had merged the delete
+// (simulator seed 1091).
+TEST(LossRecovery, WithoutItsFloorsAStoreDoesNotClaimItsOwnDeletes) {
+  LosingStore losing(1);
+  const Dot own_delete = losing.store->next_dot();
+  CausalContext deleted;
+  deleted.vector.raise({kPeer, Boot{9}}, 5);
+  deleted.vector.raise(own_delete.actor, own_delete.counter);
+  const Place place = StoreFixture::place("k");
+  losing.store->erase(place, {}, deleted);
+  losing.commit();
+  ASSERT_TRUE(losing.open().ok());
+  ASSERT_TRUE(losing.store->floor_covers(place.partition, own_delete));
+
+  losing.disk.damage(Family::kDigests, "", "~");
+  losing.close();
+  ASSERT_TRUE(open_memory(losing.disk, OpenMode::kSetDamagedAside).ok());
+  ASSERT_TRUE(losing.open().ok());
+
+  EXPECT_FALSE(losing.store->floor_covers(place.partition, own_delete));
+}
+
 TEST(LossRecovery, NamesThePartitionsThatALostRangeTouches) {
   const auto range = [](Family family, Token first, Token last) {
     return LostRanges{{family, storage_key(first, "", "a"), storage_key(last, "", "b"), "", ""}};
