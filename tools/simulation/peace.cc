@@ -199,8 +199,8 @@ std::string Peace::readiness() const {
 
 // L4: where all are equal nothing is sent, or repaired, or found to differ any more.
 Statistics Peace::convergence_figures() const {
-  Statistics
-      by_life;  // one may begin yet: the last reads may come upon a file of hints that was damaged long ago
+  // A life may begin yet: the last reads may come upon a file of hints that was damaged long ago.
+  Statistics by_life;
   for (const auto& node : ring_.nodes()) {
     if (!node->serving()) continue;
     Statistics figures = node->figures();
