@@ -58,7 +58,8 @@ class Engine {
   // Any thread. May wait for the disk. kFound or kAbsent. CORRUPTION names the damaged file.
   virtual Result<Lookup> get(Family family, std::string_view key, std::string& value) = 0;
 
-  // Never waits for the disk: kWouldBlock where it would have to. For the loop.
+  // Never waits for the disk: kWouldBlock where it would have to, and perhaps for an empty value. For the
+  // loop.
   virtual Result<Lookup> get_cached(Family family, std::string_view key, std::string& value) = 0;
 
   // [lower, upper); an empty upper is the end of the family. May wait for the disk.

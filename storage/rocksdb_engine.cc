@@ -136,7 +136,12 @@ class RocksdbEngine final : public Engine {
   Result<Lookup> get_cached(Family family, std::string_view key, std::string& value) override {
     rocksdb::ReadOptions options;
     options.read_tier = rocksdb::kBlockCacheTier;
-    return look_up(options, family, key, value);
+    value.clear();
+    Result<Lookup> found = look_up(options, family, key, value);
+    // Of a table file that it hasn't open, RocksDB says OK without a value: "it may be there". It opens 16 at
+    // the start, and closes those above max_open_files.
+    if (found.ok() && *found == Lookup::kFound && value.empty()) return Lookup::kWouldBlock;
+    return found;
   }
 
   std::unique_ptr<Cursor> seek(Family family, std::string_view lower, std::string_view upper) override {
