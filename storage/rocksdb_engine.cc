@@ -10,6 +10,7 @@
 
 #include "base/text.h"
 #include "storage/lost_ranges.h"
+#include "storage/rocksdb_cursor.h"
 #include "storage/rocksdb_log.h"
 #include "storage/rocksdb_lost_log.h"
 #include "storage/rocksdb_open.h"
@@ -22,7 +23,6 @@ namespace {
 using Handles = std::vector<rocksdb::ColumnFamilyHandle*>;
 
 rocksdb::Slice slice(std::string_view bytes) { return {bytes.data(), bytes.size()}; }
-std::string_view view(const rocksdb::Slice& bytes) { return {bytes.data(), bytes.size()}; }
 
 // A database that is open, and the handles that must go before it. Its first family is RocksDB's own.
 struct OpenDatabase {
@@ -75,35 +75,6 @@ class RocksdbBatch final : public Batch {
   rocksdb::Status status_;
 };
 
-class RocksdbCursor final : public Cursor {
- public:
-  RocksdbCursor(rocksdb::DB& database, rocksdb::ColumnFamilyHandle* family, std::string_view lower,
-                std::string_view upper, const std::filesystem::path& path)
-      : path_(path), upper_(upper), upper_slice_(upper_) {
-    rocksdb::ReadOptions options;
-    options.fill_cache = false;  // a walk over a partition would push out what clients read
-    if (!upper_.empty()) options.iterate_upper_bound = &upper_slice_;
-    iterator_.reset(database.NewIterator(options, family));
-    iterator_->Seek(slice(lower));
-  }
-
-  bool valid() const override { return iterator_->Valid(); }
-  std::string_view key() const override { return view(iterator_->key()); }
-  std::string_view value() const override { return view(iterator_->value()); }
-  void next() override { iterator_->Next(); }
-  void skip_to(std::string_view from) override { iterator_->Seek(slice(from)); }
-  Status status() const override {
-    if (iterator_->status().ok()) return {};
-    return rocksdb_failure("reading", path_, iterator_->status());
-  }
-
- private:
-  const std::filesystem::path& path_;
-  const std::string upper_;
-  const rocksdb::Slice upper_slice_;
-  std::unique_ptr<rocksdb::Iterator> iterator_;
-};
-
 class RocksdbEngine final : public Engine {
  public:
   RocksdbEngine(std::filesystem::path path, OpenDatabase open, std::shared_ptr<rocksdb::Cache> block_cache)
@@ -122,8 +93,10 @@ class RocksdbEngine final : public Engine {
     rocksdb::WriteOptions options;
     options.sync = sync;
     own.contents().PutLogData(sync_mark(synced_up_to_, identity_));
+    if (own.contents().HasDeleteRange()) ++erasures_.begun;
     const rocksdb::Status status =
         own.status().ok() ? open_.database->Write(options, &own.contents()) : own.status();
+    erasures_.written = erasures_.begun.load();
     own.clear();
     if (sync && status.ok()) synced_up_to_ = open_.database->GetLatestSequenceNumber();
     return checked("writing", status);
@@ -145,18 +118,18 @@ class RocksdbEngine final : public Engine {
   }
 
   std::unique_ptr<Cursor> seek(Family family, std::string_view lower, std::string_view upper) override {
-    return std::make_unique<RocksdbCursor>(*open_.database, handle(family), lower, upper, path_);
+    return std::make_unique<RocksdbCursor>(
+        RocksdbCursor::Source{*open_.database, handle(family), erasures_, path_}, lower, upper);
   }
 
   Status flush() override {
     if (failed_) return fenced();
-    return checked("flushing", open_.database->Flush(rocksdb::FlushOptions(), open_.handles));
+    return checked("flushing", flush_all());
   }
 
   // Range tombstones in memory would be merged into nothing.
   Status reclaim(Family family, std::string_view lower, std::string_view upper) override {
-    // All of them: a family that alone is ahead of the log makes damage there fatal.
-    rocksdb::Status status = open_.database->Flush(rocksdb::FlushOptions(), open_.handles);
+    rocksdb::Status status = flush_all();
     rocksdb::CompactRangeOptions options;
     options.canceled = &reclaiming_stopped_;
     options.exclusive_manual_compaction = false;
@@ -202,13 +175,21 @@ class RocksdbEngine final : public Engine {
     return open_.handles[static_cast<size_t>(family) + 1];
   }
 
+  // A family that alone is ahead of the log makes damage there fatal.
+  rocksdb::Status flush_all() {
+    const uint64_t written = erasures_.written;
+    rocksdb::Status status = open_.database->Flush(rocksdb::FlushOptions(), open_.handles);
+    if (status.ok()) erasures_.flushed = written;
+    return status;
+  }
+
   Result<Lookup> look_up(const rocksdb::ReadOptions& options, Family family, std::string_view key,
                          std::string& value) {
     const rocksdb::Status status = open_.database->Get(options, handle(family), slice(key), &value);
     if (status.ok()) return Lookup::kFound;
     if (status.IsNotFound()) return Lookup::kAbsent;
     if (status.IsIncomplete()) return Lookup::kWouldBlock;
-    return rocksdb_failure("reading", path_, status);
+    return rocksdb_read_failure(path_, status);
   }
 
   Status checked(std::string_view what, const rocksdb::Status& status) {
@@ -234,6 +215,7 @@ class RocksdbEngine final : public Engine {
   const OpenDatabase open_;
   std::string identity_;  // RocksDB's, of the database
   std::atomic<bool> reclaiming_stopped_ = false;
+  RangeErasures erasures_;
   // Writing thread:
   uint64_t synced_up_to_;         // sequence number; what opening found is in table files
   std::optional<Status> failed_;  // the first failure to write

@@ -69,6 +69,11 @@ Status rocksdb_failure(std::string_view what, const std::filesystem::path& path,
   return unavailable(std::move(message));
 }
 
+Status rocksdb_read_failure(const std::filesystem::path& path, const rocksdb::Status& status) {
+  const Status failure = rocksdb_failure("reading", path, status);
+  return status.IsPathNotFound() ? corruption(failure.message()) : failure;
+}
+
 RocksdbTuning tune_rocksdb(rocksdb::Env& env, const RocksdbOptions& options) {
   const uint64_t memtable_bytes = std::clamp(options.memory_bytes / 4, kMemtableBytesMin, kMemtableBytesMax);
   RocksdbTuning tuning;
@@ -84,7 +89,8 @@ RocksdbTuning tune_rocksdb(rocksdb::Env& env, const RocksdbOptions& options) {
 
   const auto family = family_options(memtable_bytes, table_factory(tuning.block_cache));
   auto data = family;
-  data.memtable_prefix_bloom_size_ratio = 0.1;  // most puts look for a key that isn't there
+  // Most puts look for a key that isn't there. 20 bits for a record of 125 bytes.
+  data.memtable_prefix_bloom_size_ratio = 0.02;
   data.memtable_whole_key_filtering = true;
   tuning.families = {{rocksdb::kDefaultColumnFamilyName, family},
                      {"data", data},

@@ -24,6 +24,9 @@ struct RocksdbTuning {
 Status rocksdb_failure(std::string_view what, const std::filesystem::path& path,
                        const rocksdb::Status& status);
 
+// A table file that is gone is damage too: most are opened when they are first read.
+Status rocksdb_read_failure(const std::filesystem::path& path, const rocksdb::Status& status);
+
 RocksdbTuning tune_rocksdb(rocksdb::Env& env, const RocksdbOptions& options);
 
 }  // namespace ringkv

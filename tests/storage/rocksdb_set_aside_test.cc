@@ -139,8 +139,13 @@ struct World {
     return name == "hints" ? Family::kHints : Family::kMeta;
   }
 
-  // What is there is the newest, unless a table that is lost held it or hid it: then something older.
   void expect_all_but(const std::set<std::string>& lost, Engine& engine) {
+    expect_values_but(lost, engine);
+    expect_whole_walks(engine);
+  }
+
+  // What is there is the newest, unless a table that is lost held it or hid it: then something older.
+  void expect_values_but(const std::set<std::string>& lost, Engine& engine) {
     for (const auto& [where, values] : written) {
       const auto& [family, key] = where;
       SCOPED_TRACE(cat("family ", static_cast<int>(family), " ", key));
@@ -158,6 +163,9 @@ struct World {
       ASSERT_TRUE(held.empty() || std::find(values.begin(), values.end(), held) != values.end());
       ASSERT_FALSE(is_elsewhere(family, key, values.back(), lost)) << "its newest value was not lost";
     }
+  }
+
+  static void expect_whole_walks(Engine& engine) {
     for (const Family family : kSpread) {
       auto cursor = engine.seek(family, "", "");
       while (cursor->valid()) cursor->next();
@@ -248,7 +256,11 @@ TEST(RocksdbSetAside, LosesWhatTheDamagedTablesHeldAndNothingElse) {
         EXPECT_FALSE(fs::exists(world.path / fs::path(range.file).filename()));
       }
       all_lost.insert(lost.begin(), lost.end());
-      world.expect_all_but(all_lost, *opened->engine);
+      world.expect_values_but(all_lost, *opened->engine);
+      // On a copy: when a cursor's snapshot goes, RocksDB rewrites the lowest tables that hold deletes.
+      const TempDirectory copy;
+      copy_directory(world.path, copy.path() / "db");
+      World::expect_whole_walks(*open_small_rocksdb(copy.path() / "db")->engine);
       ASSERT_TRUE(settle(*opened->engine).ok());
     }
     auto opened = open_aside(world.path);
