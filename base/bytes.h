@@ -50,16 +50,7 @@ class ByteReader {
   uint32_t u32() { return fixed<uint32_t>(); }
   uint64_t u64() { return fixed<uint64_t>(); }
   double f64() { return std::bit_cast<double>(u64()); }
-  uint64_t varint() {
-    uint64_t value = 0;
-    for (size_t i = 0; i < in_.size(); ++i) {
-      const auto byte = static_cast<uint8_t>(in_[i]);
-      if (i == 9 && byte > 1) break;  // more than 64 bits
-      value |= uint64_t{byte & 0x7FU} << 7 * i;
-      if (byte < 0x80) return in_.remove_prefix(i + 1), value;
-    }
-    return fail(), 0;
-  }
+  uint64_t varint() { return !in_.empty() && static_cast<uint8_t>(in_[0]) < 0x80 ? u8() : long_varint(); }
   std::string_view bytes(size_t size) {
     if (size > in_.size()) return fail(), std::string_view();
     std::string_view value = in_.substr(0, size);
@@ -89,6 +80,17 @@ class ByteReader {
   }
 
  private:
+  uint64_t long_varint() {
+    uint64_t value = 0;
+    for (size_t i = 0; i < in_.size(); ++i) {
+      const auto byte = static_cast<uint8_t>(in_[i]);
+      if (i == 9 && byte > 1) break;  // more than 64 bits
+      value |= uint64_t{byte & 0x7FU} << 7 * i;
+      if (byte < 0x80) return in_.remove_prefix(i + 1), value;
+    }
+    return fail(), 0;
+  }
+
   template <class T>
   T fixed() {
     T value{};

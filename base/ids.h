@@ -57,6 +57,7 @@ struct std::hash<ringkv::Id<Tag>> {
 template <>
 struct std::hash<ringkv::OperationId> {
   size_t operator()(const ringkv::OperationId& id) const noexcept {
-    return id.client ^ (id.sequence * 0x9E3779B97F4A7C15ULL);
+    // A client's operations come and go in order: so their buckets lie side by side.
+    return id.client + id.sequence;
   }
 };

@@ -43,9 +43,18 @@ Status forbidden(std::string message) { return {StatusCode::kForbidden, std::mov
 Status corruption(std::string message) { return {StatusCode::kCorruption, std::move(message)}; }
 Status out_of_space(std::string message) { return {StatusCode::kOutOfSpace, std::move(message)}; }
 
+Status::Status(StatusCode code, std::string message) : code_(code) {
+  if (!message.empty()) message_ = std::make_shared<const std::string>(std::move(message));
+}
+
+const std::string& Status::message() const {
+  static const std::string none;
+  return message_ == nullptr ? none : *message_;
+}
+
 std::string Status::to_string() const {
   if (ok()) return "OK";
-  return std::string(name_of(code_)) + ": " + message_;
+  return std::string(name_of(code_)) + ": " + message();
 }
 
 }  // namespace ringkv

@@ -3,6 +3,7 @@
 // The calls of OpenSSL 3 that find and prepare a digest cost more than it takes to hash a short key, and push
 // out of the processor's cache what a request needs next; so the older ones are used.
 #define OPENSSL_SUPPRESS_DEPRECATED
+#include <endian.h>
 #include <openssl/sha.h>
 
 #include <bit>
@@ -43,8 +44,8 @@ KeyDigest sha1_of(std::string_view bytes) { return digest_of({}, bytes); }
 
 Token token_of(const KeyDigest& digest) {
   uint64_t token = 0;
-  for (int i = 0; i < 8; ++i) token = token << 8 | digest.sha1[static_cast<size_t>(i)];
-  return token;
+  std::memcpy(&token, digest.sha1.data(), sizeof token);
+  return be64toh(token);
 }
 
 uint64_t token_of_key(std::string_view key, std::string_view bucket) {

@@ -54,12 +54,10 @@ Result<std::optional<Frame>> read_frame(std::string_view available, size_t frame
 
 FrameWriter::FrameWriter(std::string& out, FrameType type, uint64_t request, uint64_t epoch)
     : out_(out), start_(out.size()) {
-  ByteWriter header(out_);
-  header.u64(0);  // length and checksum
-  header.u32(static_cast<uint8_t>(type));
-  header.u32(0);  // message bytes
-  header.u64(request);
-  header.u64(epoch);
+  // Length, checksum and the message's bytes are known when it is finished.
+  const uint64_t header[] = {0, static_cast<uint8_t>(type), request, epoch};
+  static_assert(sizeof header == kFrameHeaderBytes);
+  out_.append(reinterpret_cast<const char*>(header), sizeof header);
 }
 
 void FrameWriter::begin_values() { values_start_ = out_.size(); }

@@ -28,15 +28,16 @@ uint64_t request_number_of(const Message& message) {
 }
 
 template <class Message>
-constexpr bool kOfEachRequest = std::is_same_v<Message, ReplicaPut> ||
-                                std::is_same_v<Message, ReplicaPutAck> || std::is_same_v<Message, ReplicaGet>;
+constexpr bool kFrequent = std::is_same_v<Message, Probe> || std::is_same_v<Message, ProbeAck> ||
+                           std::is_same_v<Message, HintPut> || std::is_same_v<Message, ReplicaPut> ||
+                           std::is_same_v<Message, ReplicaPutAck> || std::is_same_v<Message, ReplicaGet>;
 
-// Calls `use` with an empty body. One of what every request needs is kept, since making it costs more than
+// Calls `use` with an empty body. One of each frequent kind is kept, since making it costs more than
 // filling it; others may be large.
 template <class Message, class Use>
 Status with_body(Use use) {
   using Body = typename PeerBody<Message>::Type;
-  if constexpr (kOfEachRequest<Message>) {
+  if constexpr (kFrequent<Message>) {
     thread_local Body body;
     body.Clear();
     return use(body);

@@ -16,7 +16,6 @@ constexpr size_t kHintBytesShown = size_t{256} << 10;
 
 std::string packed_inspection(const ReplicaGetReply& reply) {
   std::string packed;
-  if (reply.blocked_by.empty() && reply.hints.empty()) return packed;
   ByteWriter writer(packed);
   pack(reply.blocked_by, writer);
   writer.varint(reply.hints.size());
@@ -50,7 +49,6 @@ void unpack_inspection(const std::string& packed, ReplicaGetReply& reply, PeerIn
 
 std::string packed_floor(const ReplicaGetReply& reply) {
   std::string packed;
-  if (!reply.with_floor) return packed;
   ByteWriter writer(packed);
   pack(reply.floor, writer);
   pack(reply.closed, writer);
@@ -141,8 +139,8 @@ void fill(const ReplicaGetReply& reply, peer_wire::ReplicaGetReply& body) {
   body.set_digest(reply.digest);
   body.set_hash_low(reply.hash.low);
   body.set_hash_high(reply.hash.high);
-  body.set_floor(packed_floor(reply));
-  body.set_inspection(packed_inspection(reply));
+  if (reply.with_floor) body.set_floor(packed_floor(reply));
+  if (!reply.blocked_by.empty() || !reply.hints.empty()) body.set_inspection(packed_inspection(reply));
   body.set_incomplete(!reply.whole);
 }
 

@@ -6,6 +6,7 @@
 
 #include <cstdint>
 #include <cstdlib>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -34,20 +35,23 @@ std::string_view name_of(StatusCode code);
 class [[nodiscard]] Status {
  public:
   Status() = default;  // ok
-  Status(StatusCode code, std::string message) : code_(code), message_(std::move(message)) {}
+  Status(StatusCode code, std::string message);
 
   bool ok() const { return code_ == StatusCode::kOk; }
   StatusCode code() const { return code_; }
-  const std::string& message() const { return message_; }
+  const std::string& message() const;
 
   // "UNAVAILABLE: key 'a': …", or "OK".
   std::string to_string() const;
 
-  friend bool operator==(const Status&, const Status&) = default;
+  friend bool operator==(const Status& a, const Status& b) {
+    return a.code_ == b.code_ && a.message() == b.message();
+  }
 
  private:
   StatusCode code_ = StatusCode::kOk;
-  std::string message_;
+  // Nothing: empty. A request makes, moves and drops dozens that are ok.
+  std::shared_ptr<const std::string> message_;
 };
 
 // Cold: the compiler moves what leads to them out of the way of what goes well.

@@ -59,5 +59,10 @@ TEST(Text, BytesHaveUnits) {
   EXPECT_EQ(human_bytes(1ULL << 30), "1 GiB");
 }
 
+TEST(Text, PartsAreWrittenAsAStreamWould) {
+  EXPECT_EQ(cat("a", std::string("b"), std::string_view("c"), 'd', -1, ' ', UINT64_MAX, ' ', 0.5, true),
+            "abcd-1 18446744073709551615 0.51");
+}
+
 }  // namespace
 }  // namespace ringkv
