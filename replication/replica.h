@@ -170,9 +170,9 @@ class Replica {
   Status check_space(const Merge& merge, const RecordHead& newest) const;
 
   void find_hints(Get& waiting) const;
-  void begin(Get waiting, MessageOutbox& outbox);
+  void begin(Get&& waiting, MessageOutbox& outbox);
   void on_hint_read(Get waiting, const RecordRead& read, MessageOutbox& outbox);
-  void answer_or_read(Get waiting, MessageOutbox& outbox);
+  void answer_or_read(Get&& waiting, MessageOutbox& outbox);
   bool answered_from_memory(const Get& get, MessageOutbox& outbox);
   Status not_whole() const;
   void answer(const Get& get, const Status& status, std::string_view bytes, MessageOutbox& outbox);

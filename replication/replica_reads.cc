@@ -41,14 +41,16 @@ void add_erased(std::map<std::string, CausalContext> erased, ReplicaScanReply& r
 
 Result<ReplicaGetReply> reply_from(std::string_view bytes, bool digest) {
   if (bytes.empty()) return digest ? digest_reply({}) : ReplicaGetReply();
-  Result<RecordHead> head = decode_record_head(bytes);
-  if (!head.ok()) return head.status();
-  if (digest) return digest_reply(std::move(*head));
-  Result<Record> record = decode_record(bytes);
-  if (!record.ok()) return record.status();
+  if (digest) {
+    Result<RecordHead> head = decode_record_head(bytes);
+    if (!head.ok()) return head.status();
+    return digest_reply(std::move(*head));
+  }
   ReplicaGetReply reply;
+  Result<Record> record = decode_record(bytes, reply.hash);
+  if (!record.ok()) return record.status();
   reply.record = std::move(*record);
-  if (!head->dots.empty()) reply.hash = head->hash;
+  if (reply.record.versions.empty()) reply.hash = {};
   return reply;
 }
 
@@ -82,7 +84,7 @@ void Replica::on(NodeId from, ReplicaGet get, Time now, MessageOutbox& outbox) {
   begin(std::move(waiting), outbox);
 }
 
-void Replica::begin(Get waiting, MessageOutbox& outbox) {
+void Replica::begin(Get&& waiting, MessageOutbox& outbox) {
   const ReplicaGet& asked = waiting.get;
   if (!waiting.hints_unread.empty()) {
     const NodeId intended = waiting.hints_unread.back();
@@ -101,7 +103,7 @@ void Replica::begin(Get waiting, MessageOutbox& outbox) {
 }
 
 // Of committed state: it waits, once, while the key is being written.
-void Replica::answer_or_read(Get waiting, MessageOutbox& outbox) {
+void Replica::answer_or_read(Get&& waiting, MessageOutbox& outbox) {
   const ReplicaGet& asked = waiting.get;
   const BatchNumber batch = store_.being_written(asked.place);
   if (batch != 0 && !planted(Plant::kReadUncommitted)) {

@@ -58,6 +58,7 @@ void keep_winner(Record& record) {
 
 Record stamped(const Record& current, const Stamp& stamp, Conflict conflict) {
   Record record{current.context, {}};
+  record.versions.reserve(current.versions.size() + 1);
   if (stamp.context) record.context.join(*stamp.context);
   for (const Version& version : current.versions) {
     cover(record.context, version);  // a stripped context may not

@@ -1,6 +1,7 @@
 #include "storage/record_codec.h"
 
 #include <algorithm>
+#include <array>
 #include <cstddef>
 #include <cstring>
 #include <optional>
@@ -199,32 +200,27 @@ RecordHead read_head(ByteReader& reader) {
   return head;
 }
 
-struct Attributes {
-  Version version;  // without its value
-  size_t value_bytes = 0;
-};
-
-Attributes read_attributes(const Dot& dot, HybridTime highest_time, ByteReader& reader) {
-  Attributes read;
+// All of a version but its value; returns the bytes of that.
+size_t read_attributes(const Dot& dot, HybridTime highest_time, ByteReader& reader, Version& version) {
   const uint8_t bits = reader.u8();
   const uint8_t source = (bits & kSourceBits) >> kSourceShift;
   if ((bits & ~kKnownBits) != 0 || source > static_cast<uint8_t>(Source::kTransfer)) reader.fail();
-  read.version.dot = dot;
-  read.version.kind = (bits & kKindBit) != 0 ? VersionKind::kTombstone : VersionKind::kValue;
-  read.version.source = static_cast<Source>(source);
-  read.version.time = highest_time - reader.varint();
+  version.dot = dot;
+  version.kind = (bits & kKindBit) != 0 ? VersionKind::kTombstone : VersionKind::kValue;
+  version.source = static_cast<Source>(source);
+  version.time = highest_time - reader.varint();
   if ((bits & kExpiryBit) != 0) {
-    read.version.expires_at_ms = reader.varint();
-    if (read.version.expires_at_ms == 0) reader.fail();
+    version.expires_at_ms = reader.varint();
+    if (version.expires_at_ms == 0) reader.fail();
   }
   if ((bits & kOperationBit) != 0) {
-    read.version.operation.client = reader.u64();
-    read.version.operation.sequence = reader.varint();
-    if (!read.version.operation) reader.fail();
+    version.operation.client = reader.u64();
+    version.operation.sequence = reader.varint();
+    if (!version.operation) reader.fail();
   }
-  if (read.version.kind == VersionKind::kValue) read.value_bytes = reader.varint();
-  if (read.value_bytes > kValueBytesMax) reader.fail();
-  return read;
+  const size_t value_bytes = version.kind == VersionKind::kValue ? reader.varint() : 0;
+  if (value_bytes > kValueBytesMax) reader.fail();
+  return value_bytes;
 }
 
 // The version that comes next; nearly all are. Its first byte tells.
@@ -236,7 +232,7 @@ bool is_value_that_stays(ByteReader next) {
 // Nothing, or why the bytes can't be read at all.
 Status read_format(ByteReader& reader) {
   const uint8_t format = reader.u8();
-  if (!reader.ok()) return corruption("a record of 0 bytes");
+  if (!reader.ok()) return empty_record();
   if (format == kFormat) return {};
   return corruption(cat("a record has format ", int{format}, "; this version reads format ", int{kFormat}));
 }
@@ -246,6 +242,8 @@ Status malformed(std::string_view bytes) {
 }
 
 }  // namespace
+
+Status empty_record() { return corruption("a record of 0 bytes"); }
 
 bool within_limits(const Record& record) {
   return record.versions.size() <= kRecordVersionsMax &&
@@ -274,20 +272,21 @@ void encode_record(const Record& record, const Hash128& hash, uint64_t content_b
 }
 
 Result<Record> decode_record(std::string_view bytes) {
+  Hash128 stored_hash;
+  return decode_record(bytes, stored_hash);
+}
+
+Result<Record> decode_record(std::string_view bytes, Hash128& stored_hash) {
   ByteReader reader(bytes);
   if (Status format = read_format(reader); !format.ok()) return format;
   RecordHead head = read_head(reader);
-  std::vector<Attributes> read;
-  read.reserve(head.dots.size());
-  for (const Dot& dot : head.dots) read.push_back(read_attributes(dot, head.context.highest_time, reader));
-
-  Record record{std::move(head.context), {}};
-  record.versions.reserve(read.size());
-  for (Attributes& attributes : read) {
-    attributes.version.value = reader.bytes(attributes.value_bytes);
-    record.versions.push_back(std::move(attributes.version));
-  }
+  Record record{std::move(head.context), std::vector<Version>(head.dots.size())};
+  std::array<size_t, kRecordVersionsMax> value_bytes;
+  for (size_t i = 0; i < head.dots.size(); ++i)
+    value_bytes[i] = read_attributes(head.dots[i], record.context.highest_time, reader, record.versions[i]);
+  for (size_t i = 0; i < head.dots.size(); ++i) record.versions[i].value = reader.bytes(value_bytes[i]);
   if (!reader.finished()) return malformed(bytes);
+  stored_hash = head.hash;
   return record;
 }
 
@@ -299,9 +298,8 @@ Result<RecordOutline> decode_record_outline(std::string_view bytes) {
   size_t value_bytes = 0;
   outline.versions.reserve(outline.head.dots.size());
   for (const Dot& dot : outline.head.dots) {
-    Attributes read = read_attributes(dot, outline.head.context.highest_time, reader);
-    value_bytes += read.value_bytes;
-    outline.versions.push_back(std::move(read.version));
+    value_bytes +=
+        read_attributes(dot, outline.head.context.highest_time, reader, outline.versions.emplace_back());
   }
   reader.bytes(value_bytes);
   if (!reader.finished()) return malformed(bytes);
@@ -316,7 +314,8 @@ Result<RecordHead> decode_record_head(std::string_view bytes) {
   head.transient = true;
   for (size_t i = 0; i < head.dots.size() && head.transient; ++i) {
     head.transient = !is_value_that_stays(reader);
-    if (head.transient) read_attributes(head.dots[i], head.context.highest_time, reader);
+    if (Version passed; head.transient)
+      read_attributes(head.dots[i], head.context.highest_time, reader, passed);
   }
   if (!reader.ok()) return malformed(bytes);
   return head;

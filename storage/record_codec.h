@@ -62,8 +62,13 @@ void encode_record(const Record& record, const Hash128& hash, uint64_t content_b
 
 // Bytes from outside: refused when malformed, never trusted. CORRUPTION otherwise.
 Result<Record> decode_record(std::string_view bytes);
+Result<Record> decode_record(std::string_view bytes, Hash128& stored_hash);
 Result<RecordHead> decode_record_head(std::string_view bytes);
 Result<RecordOutline> decode_record_outline(std::string_view bytes);
+
+// CORRUPTION. No bytes stand for an absent key on their way to a replica, and absent under a floor is
+// deleted, on all owners: so who finds a key without any must say this.
+Status empty_record();
 
 // A client's context: opaque to it, bound to the key's token, with a checksum. INVALID_ARGUMENT when it is
 // damaged, or was made for another key. (The format is drawn in client_context.cc.)

@@ -44,7 +44,7 @@ Hash128 RecordHasher::hash(const KeyDigest& key, const Record& record) const {
   if (is_bare && context.empty()) return {};
   std::string canonical;
   canonical.reserve(kKeyBytes + kVersionBytes * (is_bare ? context.size() : record.versions.size()));
-  canonical.append(key.sha1.begin(), key.sha1.end());
+  canonical.append(reinterpret_cast<const char*>(key.sha1.data()), key.sha1.size());
   ByteWriter writer(canonical);
   for (size_t i = 0; is_bare && i < context.size(); ++i) {
     writer.u64(context[i].actor.node.value);

@@ -36,6 +36,7 @@ Version one_of(const Version& a, const Version& b) {
 Record merged(const Side& a, const Side& b) {
   Record record{a.context, {}};
   record.context.join(b.context);
+  record.versions.reserve(std::max(a.versions.size(), b.versions.size()));
   auto left = a.versions.begin();
   auto right = b.versions.begin();
   while (left != a.versions.end() || right != b.versions.end()) {

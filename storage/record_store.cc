@@ -26,13 +26,14 @@ RecordStore::RecordStore(Engine& engine, RecoveredStore recovered, const Setting
       floors_(std::move(recovered.floors)),
       leaves_(std::move(recovered.leaves.leaves)),
       journal_(leaves_, recovered.leaves.end, recovered.leaves.waiting),
-      cache_(settings.cache_bytes),
+      heads_(settings.cache_bytes),
+      records_(settings.record_cache_bytes),
       open_batch_(engine.new_batch()) {}
 
 Result<std::optional<RecordHead>> RecordStore::newest_head(const Place& place) {
   const auto pinned = pinned_.find(place.identity);
   if (pinned != pinned_.end()) return std::optional<RecordHead>(pinned->second.head);
-  if (std::optional<RecordHead> head = cache_.find(place.identity)) return head;
+  if (std::optional<RecordHead> head = cached_head(place)) return head;
 
   std::string bytes;
   Result<Lookup> found = engine_.get_cached(Family::kData, place.storage_key, bytes);
@@ -46,11 +47,27 @@ Result<std::optional<RecordHead>> RecordStore::newest_head(const Place& place) {
 
 std::optional<RecordHead> RecordStore::committed_head(const Place& place) {
   if (pinned_.contains(place.identity)) return std::nullopt;
-  return cache_.find(place.identity);
+  return cached_head(place);
 }
 
-Result<Lookup> RecordStore::read_cached(const Place& place, std::string& bytes) const {
-  return engine_.get_cached(Family::kData, place.storage_key, bytes);
+std::optional<RecordHead> RecordStore::cached_head(const Place& place) {
+  std::optional<RecordHead> head = heads_.find(place.identity);
+  ++(head ? cache_statistics_.head_hits : cache_statistics_.head_misses);
+  return head;
+}
+
+Result<Lookup> RecordStore::read_cached(const Place& place, std::string& bytes) {
+  if (const std::optional<std::string_view> record = records_.find(place.identity)) {
+    ++cache_statistics_.record_hits;
+    bytes = *record;
+    return Lookup::kFound;
+  }
+  ++cache_statistics_.record_misses;
+  Result<Lookup> found = engine_.get_cached(Family::kData, place.storage_key, bytes);
+  if (!found.ok() || *found != Lookup::kFound) return found;
+  if (bytes.empty()) return empty_record();
+  if (pending(place) == 0) records_.insert(place.identity, bytes);
+  return found;
 }
 
 BatchNumber RecordStore::pending(const Place& place) const {
@@ -190,6 +207,7 @@ void RecordStore::forget_transient(const Place& place) {
 }
 
 void RecordStore::pin(const Place& place, RecordHead head) {
+  records_.erase(place.identity);
   const auto [pinned, is_new] = pinned_.try_emplace(place.identity);
   Pinned& pin = pinned->second;
   if (is_new || pin.batch != open_batch()) {
@@ -251,7 +269,8 @@ Commit RecordStore::take() {
   commit.sync = std::exchange(open_sync_, false);
   journal_.finish(*open_batch_, {.boot = actor_.boot, .counter = counter_, .highest_time = highest_time_});
   commit.batch = std::exchange(open_batch_, engine_.new_batch());
-  commit.keys = std::exchange(open_keys_, {});
+  commit.keys = open_keys_;
+  open_keys_.clear();
   commit.bytes = under_way_bytes_ = commit.batch->bytes();
   return commit;
 }
@@ -263,12 +282,14 @@ void RecordStore::committed(const Commit& commit) {
   for (const KeyIdentity& key : commit.keys) {
     const auto pinned = pinned_.find(key);
     if (pinned == pinned_.end() || pinned->second.batch != commit.number) continue;  // staged again since
-    cache_.insert(key, pinned->second.head);
+    heads_.insert(key, pinned->second.head);
     pinned_.erase(pinned);
   }
-  // Heads that are remembered may be of a partition that is gone now.
-  if (std::erase_if(dropping_, [&](const auto& drop) { return drop.second <= commit.number; }) > 0)
-    cache_.clear();
+  // What is remembered may be of a partition that is gone now.
+  if (std::erase_if(dropping_, [&](const auto& drop) { return drop.second <= commit.number; }) > 0) {
+    heads_.clear();
+    records_.clear();
+  }
 }
 
 }  // namespace ringkv

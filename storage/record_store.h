@@ -26,6 +26,7 @@
 #include "storage/leaf_journal.h"
 #include "storage/leaf_table.h"
 #include "storage/place.h"
+#include "storage/record_cache.h"
 #include "storage/record_codec.h"
 #include "storage/record_hash.h"
 #include "storage/recovery.h"
@@ -47,6 +48,13 @@ class RecordStore {
   struct Settings {
     std::string secret;        // of the ring description
     uint64_t cache_bytes = 0;  // for heads of records
+    uint64_t record_cache_bytes = 0;
+  };
+  struct CacheStatistics {
+    uint64_t head_hits = 0;
+    uint64_t head_misses = 0;
+    uint64_t record_hits = 0;
+    uint64_t record_misses = 0;
   };
 
   RecordStore(Engine& engine, RecoveredStore recovered, const Settings& settings);
@@ -59,7 +67,7 @@ class RecordStore {
   std::optional<RecordHead> committed_head(const Place& place);
 
   // The bytes of a key's record as the engine shows them: committed, unless the key is being written.
-  Result<Lookup> read_cached(const Place& place, std::string& bytes) const;
+  Result<Lookup> read_cached(const Place& place, std::string& bytes);
 
   // The batch that must be committed before the key's committed state is its newest; 0: it is.
   BatchNumber pending(const Place& place) const;
@@ -151,10 +159,12 @@ class RecordStore {
   Commit take();
   void committed(const Commit& commit);
 
+  const CacheStatistics& cache_statistics() const { return cache_statistics_; }
   const LeafTable& leaves() const { return leaves_; }
   // The place is about to be read, or written to. Tables of many MiB miss the processor's cache at each key.
   void prefetch(const Place& place) const {
-    cache_.prefetch(place.identity);
+    heads_.prefetch(place.identity);
+    records_.prefetch(place.identity);
     leaves_.prefetch(place.leaf);
   }
 
@@ -165,6 +175,7 @@ class RecordStore {
     BatchNumber earlier_batch = 0;  // of the one before, if that was under way when it was staged again
   };
 
+  std::optional<RecordHead> cached_head(const Place& place);
   VersionVector unknown_of(const Floor& floor) const;
   void strip_for_disk(Partition partition, EncodedRecord& record) const;
   void pin(const Place& place, RecordHead head);
@@ -180,7 +191,9 @@ class RecordStore {
   FloorTable floors_;
   LeafTable leaves_;
   LeafJournal journal_;
-  VersionCache cache_;
+  VersionCache heads_;
+  RecordCache records_;  // of no key that is pinned
+  CacheStatistics cache_statistics_;
   std::unordered_map<KeyIdentity, Pinned> pinned_;
 
   std::unique_ptr<Batch> open_batch_;

@@ -3,27 +3,13 @@
 #include <algorithm>
 #include <cstring>
 #include <limits>
-#include <memory>
-
-#include "base/check.h"
 
 namespace ringkv {
 
 VersionCache::VersionCache(uint64_t memory_bytes)
-    : sets_count_(std::clamp<uint64_t>((memory_bytes - memory_bytes / kPatternsShare) / sizeof(Set), 1,
-                                       std::numeric_limits<uint32_t>::max())),
-      patterns_(memory_bytes / kPatternsShare) {
-  make_room();
-}
-
-void VersionCache::make_room() {
-  memory_.reset();
-  memory_.reset(std::calloc(sets_count_ + 1, sizeof(Set)));
-  CHECK(memory_ != nullptr);
-  void* aligned = memory_.get();
-  size_t bytes = (sets_count_ + 1) * sizeof(Set);
-  sets_ = static_cast<Set*>(std::align(alignof(Set), sets_count_ * sizeof(Set), aligned, bytes));
-}
+    : sets_(std::clamp<uint64_t>((memory_bytes - memory_bytes / kPatternsShare) / sizeof(Set), 1,
+                                 std::numeric_limits<uint32_t>::max())),
+      patterns_(memory_bytes / kPatternsShare) {}
 
 // Of other bytes than the set's number.
 uint16_t VersionCache::tag_of(const KeyIdentity& key) {
@@ -94,7 +80,7 @@ std::optional<RecordHead> VersionCache::find(const KeyIdentity& key) {
 
 void VersionCache::insert(const KeyIdentity& key, const RecordHead& head) {
   // More were turned away than it holds: its patterns are of other times.
-  if (unpacked_ > sets_count_ * kWays) clear();
+  if (unpacked_ > sets_.size() * kWays) clear();
   Set& set = set_of(key);
   Entry* old = find_in(set, key);
   std::optional<Entry> entry = packed(head);
@@ -112,7 +98,7 @@ void VersionCache::insert(const KeyIdentity& key, const RecordHead& head) {
 
 // The loop can't wait until all of it is zero: partitions are dropped by the hundred.
 void VersionCache::clear() {
-  if (++generation_ == 0) make_room();
+  if (++generation_ == 0) sets_.zero();
   patterns_.clear();
   unpacked_ = 0;
 }

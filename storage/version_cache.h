@@ -9,13 +9,12 @@
 
 #include <array>
 #include <cstdint>
-#include <cstdlib>
-#include <memory>
 #include <optional>
 
 #include "base/token.h"
 #include "storage/record_codec.h"
 #include "storage/vector_patterns.h"
+#include "storage/zeroed_array.h"
 
 namespace ringkv {
 
@@ -55,13 +54,8 @@ class VersionCache {
     std::array<Entry, kWays> ways;
   };
 
-  struct Free {
-    void operator()(void* memory) const { std::free(memory); }
-  };
-
-  void make_room();
   size_t set_number(const KeyIdentity& key) const {
-    return (std::hash<KeyIdentity>()(key) >> 32) * sets_count_ >> 32;
+    return (std::hash<KeyIdentity>()(key) >> 32) * sets_.size() >> 32;
   }
   Set& set_of(const KeyIdentity& key) { return sets_[set_number(key)]; }
   static uint16_t tag_of(const KeyIdentity& key);
@@ -69,9 +63,7 @@ class VersionCache {
   static size_t victim_of(Set& set);
   std::optional<Entry> packed(const RecordHead& head);
 
-  const size_t sets_count_;
-  std::unique_ptr<void, Free> memory_;  // what is never used is never touched, and takes none
-  Set* sets_ = nullptr;                 // in it
+  ZeroedArray<Set> sets_;
   uint8_t generation_ = 0;
   VectorPatterns patterns_;
   size_t unpacked_ = 0;  // heads for whose pattern there was no room

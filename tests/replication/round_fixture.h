@@ -107,7 +107,8 @@ class RoundFixture {
     Result<RecoveredStore> recovered = recover_store(*node.engine, settings_.partitions, actor);
     node.store = std::make_unique<RecordStore>(
         *node.engine, std::move(*recovered),
-        RecordStore::Settings{.secret = ring.description().secret, .cache_bytes = 1 << 16});
+        RecordStore::Settings{
+            .secret = ring.description().secret, .cache_bytes = 1 << 16, .record_cache_bytes = 1 << 16});
     node.hints = std::make_unique<HintStore>(*node.engine, *node.store, *recover_hints(*node.engine));
     node.wholeness = std::make_unique<Wholeness>(settings_.partitions);
     ASSERT_TRUE(node.wholeness->load(*read_meta(*node.engine, kIncompleteKey)).ok());

@@ -219,5 +219,13 @@ TEST(RecordStore, ASyncWithNothingToWritePutsOnDiskWhatWasBuffered) {
   EXPECT_EQ(fixture.disk.unsynced_batches(), 0U);
 }
 
+TEST(RecordStore, AKeyWithoutBytesIsDamagedAndNotAbsent) {
+  StoreFixture fixture;
+  fixture.store->stage(Family::kData, fixture.place("k").storage_key, "");
+  ASSERT_TRUE(fixture.commit().ok());
+  std::string bytes;
+  EXPECT_EQ(fixture.store->read_cached(fixture.place("k"), bytes).status().code(), StatusCode::kCorruption);
+}
+
 }  // namespace
 }  // namespace ringkv

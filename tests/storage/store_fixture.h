@@ -14,7 +14,10 @@ inline constexpr uint32_t kTestPartitions = 16;
 
 class StoreFixture {
  public:
-  explicit StoreFixture(NodeId node = NodeId{1}) : node_(node) { open(); }
+  explicit StoreFixture(NodeId node = NodeId{1}, uint64_t record_cache_bytes = 0)
+      : node_(node), record_cache_bytes_(record_cache_bytes) {
+    open();
+  }
 
   // Another life on the same disk.
   void open() {
@@ -22,9 +25,10 @@ class StoreFixture {
     engine = std::make_unique<MemoryEngine>(disk);
     Result<RecoveredStore> recovered =
         recover_store(*engine, kTestPartitions, {node_, Boot{node_.value * 1000 + ++boots}});
-    store = std::make_unique<RecordStore>(
-        *engine, std::move(*recovered),
-        RecordStore::Settings{.secret = std::string(32, 's'), .cache_bytes = 1 << 16});
+    store = std::make_unique<RecordStore>(*engine, std::move(*recovered),
+                                          RecordStore::Settings{.secret = std::string(32, 's'),
+                                                                .cache_bytes = 1 << 16,
+                                                                .record_cache_bytes = record_cache_bytes_});
   }
   void close() {
     store.reset();
@@ -84,6 +88,7 @@ class StoreFixture {
 
  private:
   const NodeId node_;
+  const uint64_t record_cache_bytes_;
 };
 
 }  // namespace ringkv
