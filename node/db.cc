@@ -28,9 +28,10 @@ namespace {
 
 constexpr Duration kStopPatience = std::chrono::seconds(20);
 constexpr uint64_t kMemoryBytesMin = uint64_t{32} << 20;
-// Of the budget: heads of records, without which each put reads what it replaces; leaves, operations and what
-// else grows with use. The rest is RocksDB's.
+// Of the budget: heads of records, without which each put reads what it replaces; records for gets; leaves,
+// operations and what else grows with use. The rest is RocksDB's.
 constexpr uint64_t kCacheShare = 4;
+constexpr uint64_t kRecordCacheShare = 12;
 constexpr uint64_t kTablesShare = 6;
 
 class CallbackLog final : public Log {
@@ -277,7 +278,8 @@ class Peer final : public Db {
   }
 
   Environment environment(const Options& options) {
-    const uint64_t others = options.memory_bytes / kCacheShare + options.memory_bytes / kTablesShare;
+    const uint64_t others = options.memory_bytes / kCacheShare + options.memory_bytes / kRecordCacheShare +
+                            options.memory_bytes / kTablesShare;
     RocksdbOptions engine{
         .path = directory_->db_path(), .memory_bytes = options.memory_bytes - others, .may_create = true};
     return {.clock = runtime_,
@@ -307,6 +309,7 @@ class Peer final : public Db {
             .on_left = options.on_left,
             .life = {.durability = options.durability,
                      .cache_bytes = options.memory_bytes / kCacheShare,
+                     .record_cache_bytes = options.memory_bytes / kRecordCacheShare,
                      .round_interval = options.round_interval,
                      .hint_budget_bytes = options.hint_budget_bytes,
                      .scrub_interval = options.scrub_interval,

@@ -18,23 +18,23 @@ class DiskReads {
   // Runs the first on a worker, then the second on the loop.
   using Run = std::function<void(std::function<void(Engine&)>, std::function<void()>)>;
 
-  explicit DiskReads(Run run) : run_(std::move(run)) {}
+  DiskReads(const Clock& clock, Run run) : clock_(clock), run_(std::move(run)) {}
 
   struct Read {
     std::function<void(Engine&)> work;
     std::function<void(bool in_time)> then;  // in_time: the work was done
   };
-  void add(Time deadline, Time now, Read read) {
+  void add(Time deadline, Read read) {
     waiting_.push_back({deadline, std::move(read)});
-    start(now);
+    start();
   }
-  void add_in_background(Read read, Time now) {
+  void add_in_background(Read read) {
     background_.push_back(std::move(read));
-    start(now);
+    start();
   }
 
   void tick(Time now) {
-    if (!waiting_.empty() && now >= waiting_.front().deadline) start(now);
+    if (!waiting_.empty() && now >= waiting_.front().deadline) start();
   }
   void clear() {
     waiting_.clear();
@@ -52,33 +52,34 @@ class DiskReads {
     Read read;
   };
 
-  void start(Time now) {
+  void start() {
     while (!waiting_.empty() && under_way_ < kAtOnce) {
       Waiting next = std::move(waiting_.front());
       waiting_.pop_front();
-      if (now >= next.deadline) {
+      if (clock_.now() >= next.deadline) {
         next.read.then(false);
       } else {
-        run(std::move(next.read), under_way_, now);
+        run(std::move(next.read), under_way_);
       }
     }
     while (!background_.empty() && background_under_way_ < kInBackgroundAtOnce) {
       Read next = std::move(background_.front());
       background_.pop_front();
-      run(std::move(next), background_under_way_, now);
+      run(std::move(next), background_under_way_);
     }
   }
 
-  void run(Read read, size_t& under_way, Time now) {
+  void run(Read read, size_t& under_way) {
     ++under_way;
-    run_(std::move(read.work), [this, now, &under_way, then = std::move(read.then)] {
+    run_(std::move(read.work), [this, &under_way, then = std::move(read.then)] {
       --under_way;
       if (closed_) return;
       then(true);
-      start(now);
+      start();
     });
   }
 
+  const Clock& clock_;
   const Run run_;
   std::deque<Waiting> waiting_;
   std::deque<Read> background_;

@@ -28,7 +28,9 @@ Life::Life(Environment& environment, NodeId self, const Settings& settings, Open
       ring_(std::make_unique<Ring>(std::move(opened.ring), settings.token)),
       wholeness_(std::move(opened.wholeness)),
       store_(*engine_, std::move(opened.recovered),
-             {.secret = ring_->description().secret, .cache_bytes = settings.cache_bytes}),
+             {.secret = ring_->description().secret,
+              .cache_bytes = settings.cache_bytes,
+              .record_cache_bytes = settings.record_cache_bytes}),
       hints_(*engine_, store_, std::move(opened.hints)),
       replica_({.self = self,
                 .placement = {ring_->partitions(), settings.token},
@@ -49,7 +51,7 @@ Life::Life(Environment& environment, NodeId self, const Settings& settings, Open
                     .token = settings.token},
                    *ring_, store_, hints_, wholeness_),
       cluster_time_{environment.clock.now(), environment.clock.wall_now()},
-      reads_([this](std::function<void(Engine&)> work, std::function<void()> then) {
+      reads_(environment.clock, [this](std::function<void(Engine&)> work, std::function<void()> then) {
         run_off_loop(Lane::kRead, std::move(work), std::move(then));
       }) {}
 
@@ -384,9 +386,10 @@ void Life::lose_all() {
 
 void Life::on_tick(Time now) {
   MessageOutbox outbox;
-  coordinator_.tick(now, moment().wall_now, outbox);
-  if (converging_) convergence_.tick(moment(), outbox);
-  perform(outbox);
+  const Moment moment = this->moment();
+  coordinator_.tick(now, moment.wall_now, outbox);
+  if (converging_) convergence_.tick(moment, outbox);
+  if (!outbox.empty()) perform(outbox);
   reads_.tick(now);
 }
 

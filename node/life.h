@@ -30,7 +30,8 @@ class Life {
  public:
   struct Settings {
     Durability durability = Durability::kSynced;
-    uint64_t cache_bytes = 0;
+    uint64_t cache_bytes = 0;  // for heads of records
+    uint64_t record_cache_bytes = 0;
     Duration round_interval = std::chrono::seconds(10);    // zero: only when asked to
     uint64_t hint_budget_bytes = uint64_t{256} << 20;      // zero: no hints
     Duration scrub_interval = std::chrono::hours(7 * 24);  // zero: only when asked to

@@ -40,11 +40,13 @@ void Life::on_read(Answer read) {
 void Life::read(ReadRecord read) {
   auto result = std::make_shared<RecordRead>();
   result->ticket = read.ticket;
-  reads_.add(read.deadline, environment_.clock.now(),
+  reads_.add(read.deadline,
              {[key = std::move(read.place.storage_key), intended = read.hint_for, result](Engine& engine) {
                 if (intended) return take(read_hint(engine, intended, key), result->bytes, result->status);
                 const Result<Lookup> found = engine.get(Family::kData, key, result->bytes);
                 if (!found.ok()) result->status = found.status();
+                if (found.ok() && *found == Lookup::kFound && result->bytes.empty())
+                  result->status = empty_record();
               },
               [this, result](bool in_time) {
                 if (!in_time) result->status = passed_over();
@@ -55,14 +57,13 @@ void Life::read(ReadRecord read) {
 void Life::read(ReadSlice read) {
   auto result = std::make_shared<SliceRead>();
   result->ticket = read.ticket;
-  reads_.add(read.deadline, environment_.clock.now(),
-             {[step = std::move(read.step), result](Engine& engine) {
-                take(scan_slice(engine, step), result->slice, result->status);
-              },
-              [this, result](bool in_time) {
-                if (!in_time) result->status = passed_over();
-                on_read(std::move(*result));
-              }});
+  reads_.add(read.deadline, {[step = std::move(read.step), result](Engine& engine) {
+                               take(scan_slice(engine, step), result->slice, result->status);
+                             },
+                             [this, result](bool in_time) {
+                               if (!in_time) result->status = passed_over();
+                               on_read(std::move(*result));
+                             }});
 }
 
 template <class Answer, class Work>
@@ -70,8 +71,7 @@ void Life::read_in_background(uint64_t ticket, Work work) {
   auto result = std::make_shared<Answer>();
   result->ticket = ticket;
   reads_.add_in_background({[result, work = std::move(work)](Engine& engine) { work(engine, *result); },
-                            [this, result](bool) { on_read(std::move(*result)); }},
-                           environment_.clock.now());
+                            [this, result](bool) { on_read(std::move(*result)); }});
 }
 
 void Life::read(ReadRange read) {

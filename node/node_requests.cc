@@ -293,6 +293,11 @@ Statistics Node::statistics(bool reset_latencies) {
   set("store.fences", fences_);
   set("store.log_damaged", log_damage_.empty() ? 0 : 1);
   set("store.damaged_files", damaged_files_);
+  const RecordStore::CacheStatistics& caches = life_->store().cache_statistics();
+  set("cache.head_hits", caches.head_hits);
+  set("cache.head_misses", caches.head_misses);
+  set("cache.record_hits", caches.record_hits);
+  set("cache.record_misses", caches.record_misses);
   set("disk.free_bytes", disk_free_bytes_);
   set("disk.puts_refused", life_->coordinator().puts_refused().empty() ? 0 : 1);
   set("node.generation", member_->generation());

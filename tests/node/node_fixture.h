@@ -18,19 +18,20 @@ class NodeFixture {
   explicit NodeFixture(uint64_t disk_reserve_bytes = 0) : disk_reserve_bytes_(disk_reserve_bytes) { start(); }
 
   void start() {
-    node = std::make_unique<Node>(Environment{clock, transport, executor, random, log,
-                                              [this](OpenMode mode) {
-                                                ++openings;
-                                                return open_memory(disk, mode);
-                                              }},
-                                  Node::Settings{.identity = {NodeId{1}, DiskId{2}, ClusterId{3}, "n1"},
-                                                 .founding = {.bootstrap = true,
-                                                              .replicas = 1,
-                                                              .partitions = 16,
-                                                              .rack = "a",
-                                                              .secret = std::string(32, 's')},
-                                                 .life = {.cache_bytes = 1 << 16},
-                                                 .disk_reserve_bytes = disk_reserve_bytes_});
+    node =
+        std::make_unique<Node>(Environment{clock, transport, executor, random, log,
+                                           [this](OpenMode mode) {
+                                             ++openings;
+                                             return open_memory(disk, mode);
+                                           }},
+                               Node::Settings{.identity = {NodeId{1}, DiskId{2}, ClusterId{3}, "n1"},
+                                              .founding = {.bootstrap = true,
+                                                           .replicas = 1,
+                                                           .partitions = 16,
+                                                           .rack = "a",
+                                                           .secret = std::string(32, 's')},
+                                              .life = {.cache_bytes = 1 << 16, .record_cache_bytes = 1 << 16},
+                                              .disk_reserve_bytes = disk_reserve_bytes_});
     node->start([this](Status status) { started = std::move(status); });
     work();
   }
