@@ -91,26 +91,28 @@ class Node final : public LoopHandler, private PeerReception {
   void join();
   void on_joined(JoinAnswer answer);
   void open();
-  void on_opened(Result<OpenedStore> opened);
   Status enter_cluster(OpenedStore& opened);
   void on_greeted(Status status);
   void warn_of_labels();
   void fail_start(Status status);
-  void on_failed(const Status& why);
-  bool on_damaged(const Status& why);
-  bool may_hold_damage(Time now) const;
-  void end_life(const Status& reason);
-  void log_losses(const OpenedStore& opened);
   void on_fenced(const Status& why);
   void on_left(const Status& why);
-  void reopen_when_quiet(Time now);
-  void check_disk();
-  void on_disk_checked(uint64_t free_bytes, uint64_t size_bytes);
   void finish_stopping(Time now);
   void end_stopping(Status status);
   PeerHello hello() const;
   Result<Welcome> welcome() const;
   std::string why_not_serving() const;
+
+  // ---- A disk that fails, is damaged or fills (node_disk.cc)
+  void on_opened(Result<OpenedStore> opened);
+  void log_losses(const OpenedStore& opened);
+  void on_failed(const Status& why);
+  bool on_damaged(const Status& why);
+  bool may_hold_damage(Time now) const;
+  void end_life(const Status& reason);
+  void reopen_when_quiet(Time now);
+  void check_disk();
+  void on_disk_checked(uint64_t free_bytes, uint64_t size_bytes);
 
   // ---- Other nodes
   PeerLinks::Callbacks link_callbacks();
