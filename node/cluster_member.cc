@@ -247,12 +247,6 @@ void ClusterMember::on_tick(Time now) {
   introduction_.tick(now);  // last: a start that is refused ends this member
 }
 
-RingView ClusterMember::ring_view() const {
-  RingView view(settings_.self.node, ring(), &token_of);
-  view.set_view(view_);
-  return view;
-}
-
 void ClusterMember::drive_change(Time now) {
   const RingDescription& ring = this->ring().description();
   const bool unsettled = !absences_.given_up().empty() ||

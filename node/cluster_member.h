@@ -127,7 +127,7 @@ class ClusterMember {
   void pace_transfers();
   void update_clock(Time now);
   void look_at_clock(Time now);
-  RingView ring_view() const;
+  const RingView& ring_view() const { return life_.coordinator().view(); }
   void drive_change(Time now);
   void ask_seeds();
   void look_for_others(Time now);

@@ -11,6 +11,8 @@
 namespace ringkv {
 namespace {
 
+constexpr Duration kClosePause =
+    std::chrono::milliseconds(100);                       // a walk over the floors of limited partitions
 constexpr Duration kListPause = std::chrono::minutes(1);  // a walk over the floors of all partitions
 
 }  // namespace
@@ -49,6 +51,8 @@ void BootClosing::tick(Moment moment, const std::map<Actor, Sweeper::Blocked>& b
   if (clear_digest_ != boots_.digest) return look(moment, outbox);
   if (!boots_.all_without_hints && !planted(Plant::kCloseBeforeRounds)) return all_clear_since_.reset();
   if (!all_clear_since_) all_clear_since_ = moment.now;
+  if (moment.now < close_at_) return;
+  close_at_ = moment.now + kClosePause;
   const std::vector<Actor> ended = to_close(moment.now, blocking, last_complete);
   const std::vector<Partition> limited = limited_partitions();
   if (ended.empty() && limited.empty()) return;

@@ -99,6 +99,7 @@ class BootClosing {
   std::optional<Look> look_;
 
   std::optional<Time> all_clear_since_;
+  Time close_at_{};
   Time list_at_{};
   std::map<Actor, Time> seen_at_;  // first, of those that may be closed
 };

@@ -33,8 +33,8 @@ void Coordinator::on(const Arrival& arrival, ClientPut put, MessageOutbox& outbo
   route(arrival, std::move(put), **bucket, std::move(place), outbox);
 }
 
-void Coordinator::route(const Arrival& arrival, ClientPut put, const BucketDescription& bucket, Place place,
-                        MessageOutbox& outbox) {
+void Coordinator::route(const Arrival& arrival, ClientPut&& put, const BucketDescription& bucket,
+                        Place&& place, MessageOutbox& outbox) {
   const std::vector<NodeId> owners = environment_.view.owners_of(place.partition);
   const bool is_owner = std::find(owners.begin(), owners.end(), environment_.settings.self) != owners.end();
   if (!is_owner && arrival.requester.forwarded_by) {
@@ -250,7 +250,7 @@ void Coordinator::on(const Arrival& arrival, const ClientExplain& explain, Messa
             outbox);
 }
 
-void Coordinator::start_get(const Arrival& arrival, GetRequest::Question question, MessageOutbox& outbox) {
+void Coordinator::start_get(const Arrival& arrival, GetRequest::Question&& question, MessageOutbox& outbox) {
   if (Status status = check_room(load(arrival), question.key.size()); !status.ok()) {
     return environment_.answer(arrival.requester, get_failure(question, std::move(status)), outbox);
   }

@@ -39,6 +39,7 @@ class Coordinator {
 
   // What waits for a node that can't be reached any more is given up, or asked elsewhere.
   void set_view(ClusterView view, Time now, WallMicros wall_now, MessageOutbox& outbox);
+  const RingView& view() const { return environment_.view; }  // as these two have set it
 
   // What was sent to the node before may be lost: what is unanswered is sent again.
   void on_link_restored(NodeId node, MessageOutbox& outbox);
@@ -89,13 +90,13 @@ class Coordinator {
                            const Place& place, MessageOutbox& outbox);
   void read_for_retry(const Arrival& arrival, const ClientPut& put, const BucketDescription& bucket,
                       const Place& place, MessageOutbox& outbox);
-  void route(const Arrival& arrival, ClientPut put, const BucketDescription& bucket, Place place,
+  void route(const Arrival& arrival, ClientPut&& put, const BucketDescription& bucket, Place&& place,
              MessageOutbox& outbox);
   void hand_on(const Arrival& arrival, ClientPut put, Token token, const std::vector<NodeId>& owners,
                MessageOutbox& outbox);
   void take_back(Forwards::Returned returned, Moment moment, MessageOutbox& outbox);
   void hand_on_again(const Arrival& arrival, const Forwards::Returned& returned, MessageOutbox& outbox);
-  void start_get(const Arrival& arrival, GetRequest::Question question, MessageOutbox& outbox);
+  void start_get(const Arrival& arrival, GetRequest::Question&& question, MessageOutbox& outbox);
   void wake(RequestNumber request, Moment moment, MessageOutbox& outbox);
 
   RequestEnvironment environment_;

@@ -229,6 +229,7 @@ std::optional<NodeId> PutCopies::awaits_keeper(NodeId node) const {
 
 std::vector<NodeId> PutCopies::owners_without() const {
   std::vector<NodeId> owners;
+  owners.reserve(slots_.size());
   for (const Slot& slot : slots_) {
     if (slot.state != OwnerState::kHolds) owners.push_back(slot.owner);
   }

@@ -35,7 +35,7 @@ Status take_contexts(const ClientPut& put, Token token, StampPut& stamp) {
 
 }  // namespace
 
-void Puts::start(const Arrival& arrival, ClientPut put, const BucketDescription& bucket, Place place,
+void Puts::start(const Arrival& arrival, ClientPut&& put, const BucketDescription& bucket, Place&& place,
                  MessageOutbox& outbox) {
   const RingView& view = environment_.view;
   const Result<WriteTargets> targets = write_targets(view, place.partition, put.w, bucket.write_quorum);
@@ -85,7 +85,7 @@ void Puts::start(const Arrival& arrival, ClientPut put, const BucketDescription&
   }
 }
 
-RequestNumber Puts::insert(PutRequest put) {
+RequestNumber Puts::insert(PutRequest&& put) {
   const RequestNumber request = environment_.numbers.next();
   const PutRequest::Asked& asked = put.asked();
   environment_.numbers.wake(request, asked.deadline);
@@ -128,7 +128,7 @@ void Puts::ask(NodeId owner, RequestNumber request, const PutRequest& put, Messa
                                 .deadline = asked.deadline});
 }
 
-void Puts::stamp(RequestNumber request, StampPut stamp, MessageOutbox& outbox) {
+void Puts::stamp(RequestNumber request, StampPut&& stamp, MessageOutbox& outbox) {
   PutRequest& put = puts_.at(request);
   put.stage() = Stamping();
   put.failures() = {};
@@ -186,18 +186,21 @@ void Puts::advance_reading(RequestNumber request, Time now, MessageOutbox& outbo
   this->stamp(request, std::move(stamp), outbox);
 }
 
-void Puts::finish(RequestNumber request, const ClientReply& reply, Time now, MessageOutbox& outbox) {
+void Puts::finish(RequestNumber request, ClientReply&& reply, Time now, MessageOutbox& outbox) {
   const auto at = puts_.find(request);
   PutRequest& put = at->second;
   environment_.held_bytes -= put.asked().held_bytes;
   const RequestKind kind = put.asked().tombstone ? RequestKind::kDelete : RequestKind::kPut;
   environment_.statistics.count(kind, reply.status, now - put.started());
-  for (const Requester& requester : put.requesters()) environment_.answer(requester, reply, outbox);
   if (put.asked().operation) {
     environment_.operations.decide(put.asked().operation, outcome_of(reply.status), acknowledged_bits(put),
                                    reply.seen);
   }
-  if (!reply.status.ok() || !linger(put, now, outbox)) puts_.erase(at);
+  const bool applied = reply.status.ok();
+  const std::vector<Requester>& requesters = put.requesters();
+  for (size_t i = 0; i + 1 < requesters.size(); ++i) environment_.answer(requesters[i], reply, outbox);
+  environment_.answer(requesters.back(), std::move(reply), outbox);
+  if (!applied || !linger(put, now, outbox)) puts_.erase(at);
 }
 
 uint32_t Puts::acknowledged_bits(const PutRequest& put) const {

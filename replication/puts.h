@@ -26,7 +26,7 @@ class Puts {
   explicit Puts(RequestEnvironment& environment) : environment_(environment) {}
 
   // The put was checked, this node owns its key, and there is room for it.
-  void start(const Arrival& arrival, ClientPut put, const BucketDescription& bucket, Place place,
+  void start(const Arrival& arrival, ClientPut&& put, const BucketDescription& bucket, Place&& place,
              MessageOutbox& outbox);
 
   // False: not one of these.
@@ -53,10 +53,10 @@ class Puts {
  private:
   using Table = std::unordered_map<RequestNumber, PutRequest>;
 
-  RequestNumber insert(PutRequest put);
+  RequestNumber insert(PutRequest&& put);
   void read_first(RequestNumber request, StampPut stamp, Time now, MessageOutbox& outbox);
   void ask(NodeId owner, RequestNumber request, const PutRequest& put, MessageOutbox& outbox) const;
-  void stamp(RequestNumber request, StampPut stamp, MessageOutbox& outbox);
+  void stamp(RequestNumber request, StampPut&& stamp, MessageOutbox& outbox);
 
   // ---- puts_replicating.cc: what was stamped goes out
   PutCopies copies_of(const PutRequest& put, Time now) const;
@@ -77,7 +77,7 @@ class Puts {
   void advance(RequestNumber request, Time now, MessageOutbox& outbox);
   void advance_reading(RequestNumber request, Time now, MessageOutbox& outbox);
   void expire(RequestNumber request, Time now, MessageOutbox& outbox);
-  void finish(RequestNumber request, const ClientReply& reply, Time now, MessageOutbox& outbox);
+  void finish(RequestNumber request, ClientReply&& reply, Time now, MessageOutbox& outbox);
   ClientReply receipt_of(const PutRequest& put) const;
   ClientReply unknown_outcome(const PutRequest& put, std::string_view reason) const;
   uint32_t acknowledged_bits(const PutRequest& put) const;
