@@ -62,13 +62,15 @@ class ClientLink {
   void on_heard(Time now);  // any bytes
   void on_answered();       // a request
   void on_abandoned();      // a request whose answer isn't waited for any longer
-  bool has_unanswered() const { return unanswered_ > 0; }
+  size_t under_way() const { return unanswered_ + queue.size(); }  // requests
 
   // kToBeAsked once for each quiet; the others as long as they hold.
   Quiet listen(Time now);
 
   // Numbers of requests that wait for this connection: for room, or to be dialed again.
   std::set<uint64_t> queue;
+  // The last one. Its answer finds nobody, but says that the node goes on.
+  uint64_t abandoned_get = 0;
 
  private:
   enum class Phase : uint8_t { kIdle, kDialing, kServing };

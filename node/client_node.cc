@@ -49,11 +49,15 @@ void ClientNode::hang_up() {
 }
 
 ClientLink* ClientNode::usable() {
-  for (size_t i = 0; i < links_.size(); ++i) {
-    next_ = (next_ + 1) % links_.size();
-    if (links_[next_].usable()) return &links_[next_];
+  if (filling_ != nullptr && filling_->usable() && filling_->under_way() < ground_.options.pipeline_depth)
+    return filling_;
+  filling_ = nullptr;
+  for (ClientLink& link : links_) {
+    if (!link.usable()) continue;
+    if (filling_ == nullptr || link.under_way() < filling_->under_way()) filling_ = &link;
+    if (link.under_way() == 0) break;
   }
-  return nullptr;
+  return filling_;
 }
 
 bool ClientNode::serving() const {
@@ -66,7 +70,7 @@ bool ClientNode::trying() const {
 
 bool ClientNode::unused() const {
   return std::none_of(links_.begin(), links_.end(),
-                      [](const ClientLink& link) { return link.has_unanswered() || !link.queue.empty(); });
+                      [](const ClientLink& link) { return link.under_way() > 0; });
 }
 
 Status ClientNode::welcome(ClientLink& link, const Welcome& welcome) {

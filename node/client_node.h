@@ -21,6 +21,8 @@ struct ClientGround {
   Random& random;
   ClientLink::Table links = {};
   ClusterId cluster = {};  // of the first node that served: what one cluster acknowledged isn't in another
+  LatencyEstimate usual_put_silence = {};
+  LatencyEstimate usual_get_silence = {};
 };
 
 class ClientNode {
@@ -40,7 +42,7 @@ class ClientNode {
   void want(Time now);
   void hang_up();
 
-  // The connections in turn; nullptr: none is usable now.
+  // For the next request, by ClientOptions::pipeline_depth; nullptr: none is usable now.
   ClientLink* usable();
   bool serving() const;
   bool trying() const;  // dialed, and yet to serve
@@ -56,10 +58,10 @@ class ClientNode {
   const bool given_;
   std::deque<ClientLink> links_;
 
-  StallWatch put_stalls_;
-  StallWatch get_stalls_;
+  StallWatch put_stalls_{ground_.usual_put_silence};
+  StallWatch get_stalls_{ground_.usual_get_silence};
   NodeId id_;
-  size_t next_ = 0;
+  ClientLink* filling_ = nullptr;
   Time rests_until_{};
   Duration rest_;  // after the next failure
 };

@@ -101,7 +101,7 @@ void ClientRequests::take(Request&& request) {
   request.bytes = bytes_of(request.request);
   request_bytes_ += request.bytes;
   users_requests_ += request.own ? 0 : 1;
-  deadlines_.emplace(request.deadline, number);
+  deadlines_.emplace_hint(deadlines_.end(), request.deadline, number);
   Request& taken = requests_.emplace(number, std::move(request)).first->second;
   if (taken.is_put() && !write_order_.enter(taken.key->identity, number)) {
     taken.at = At::kBehindAnother;
@@ -215,6 +215,7 @@ void ClientRequests::withdraw(Number number, Request& request) {
       break;
     case At::kOnWire:
       request.link->on_abandoned();
+      if (request.is_get()) request.link->abandoned_get = number;
       break;
     case At::kUnserved:
       unserved_.erase(number);
@@ -240,6 +241,7 @@ ClientRequests::Number ClientRequests::renumber(Number number) {
   node.key() = next;
   Request& request = node.mapped();
   request.earlier_values.clear();
+  if (request.twin != 0) requests_.at(request.twin).twin = next;
   deadlines_.erase({request.deadline, number});
   deadlines_.emplace(request.deadline, next);
   requests_.insert(std::move(node));
@@ -315,7 +317,10 @@ void ClientRequests::on_routes() {
 
 Status ClientRequests::on_frame(ClientLink& link, const Frame& frame) {
   const auto found = requests_.find(frame.request);
-  if (found == requests_.end()) return {};  // too late: it has been answered
+  if (found == requests_.end()) {  // too late: it has been answered, by its hedge perhaps
+    if (frame.request == link.abandoned_get) link.node().stalls(/*of_puts=*/false).on_heard(clock_.now());
+    return {};
+  }
   Request& request = found->second;
   if (request.at != At::kOnWire || request.link != &link)
     return invalid_argument("an answer to a request that wasn't sent to it");
@@ -345,8 +350,9 @@ void ClientRequests::learn(const Request& request, const ClientReply& reply) {
   seen_.note(SeenContexts::Key{request.key->identity, token_of(request.key->digest)}, reply);
 }
 
-void ClientRequests::settle(Number number, ClientReply reply) {
+void ClientRequests::settle(Number number, ClientReply&& reply) {
   Request& request = requests_.at(number);
+  if (request.hedging == Hedging::kIsHedge) return settle_hedge(number, std::move(reply));
   learn(request, reply);
   auto* put = std::get_if<ClientPut>(&request.request.body);
   if (auto* receipt = std::get_if<PutReceipt>(&reply.body);
@@ -408,7 +414,7 @@ bool ClientRequests::retry_refused(Number number, Request& request, const Status
   return true;
 }
 
-void ClientRequests::finish(Number number, ClientReply reply) {
+void ClientRequests::finish(Number number, ClientReply&& reply) {
   auto node = requests_.extract(number);
   CHECK(!node.empty());
   Request& request = node.mapped();
@@ -423,6 +429,7 @@ void ClientRequests::finish(Number number, ClientReply reply) {
     const Number next = write_order_.leave(request.key->identity);
     if (next != 0) make_ready(next);
   }
+  if (request.twin != 0) part_from_twin(request);
   request.done(std::move(reply));
   send_ready();
 }
@@ -436,6 +443,7 @@ void ClientRequests::on_tick(Time now) {
     if (requests_.contains(number)) make_ready(number);
   }
   for (ClientLink* link : router_.links()) drain(*link);
+  hedge_stalled_gets(now);
   send_waiting();
 }
 

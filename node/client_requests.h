@@ -12,6 +12,9 @@
 //   first.
 // Everything else is final.
 //
+// A get that waits at a node which stalls is asked of another owner too, once, and the first confirmed value
+// answers it (Dean and Barroso, "The tail at scale", 2013: hedged requests).
+//
 // Writes of one key follow each other; what waits behind another counts as under way.
 #pragma once
 
@@ -84,6 +87,8 @@ class ClientRequests {
     kStale,  // until routes come
   };
 
+  enum class Hedging : uint8_t { kNone, kWasHedged, kIsHedge };
+
   struct Key {
     KeyDigest digest;
     KeyIdentity identity;
@@ -96,6 +101,8 @@ class ClientRequests {
     std::optional<Key> key;  // of a put or a get
     bool own = false;        // the client's, not its user's
     bool named = false;      // its operation id is the user's, who may repeat it: it is never given another
+    Hedging hedging = Hedging::kNone;
+    Number twin = 0;  // a get and its hedge name each other while both are under way
     size_t bytes = 0;
 
     At at = At::kReady;
@@ -108,6 +115,7 @@ class ClientRequests {
     Status refusal;            // the last of them
     std::string earlier_values;
 
+    bool is_get() const { return std::holds_alternative<ClientGet>(request.body); }
     bool is_put() const { return std::holds_alternative<ClientPut>(request.body); }
   };
   using Requests = std::unordered_map<Number, Request>;
@@ -131,13 +139,19 @@ class ClientRequests {
   void move_reads_off(ClientLink& link);
   Status take_reply(ClientLink& link, const Frame& frame, Request& request);
   void learn(const Request& request, const ClientReply& reply);
-  void settle(Number number, ClientReply reply);
+  void settle(Number number, ClientReply&& reply);
   Status outcome(ClientRequest& request, const ClientReply& reply) const;
   bool retry_refused(Number number, Request& request, const Status& refusal);
   void expire(Number number);
-  void finish(Number number, ClientReply reply);
+  void finish(Number number, ClientReply&& reply);
   Status given_up(const Request& request, const std::string& why) const;
   std::string what_was_missing(const Request& request) const;
+
+  // client_requests_hedging.cc
+  void hedge_stalled_gets(Time now);
+  void hedge(Number number, Request& request);
+  void settle_hedge(Number number, ClientReply&& reply);
+  void part_from_twin(const Request& ended);
 
   ClientGround& ground_;
   ClientRouter& router_;
@@ -155,6 +169,7 @@ class ClientRequests {
   WriteOrder write_order_;
   SeenContexts seen_;
   size_t users_requests_ = 0;
+  size_t hedges_ = 0;  // under way
   size_t request_bytes_ = 0;
   Number last_number_ = 0;
   uint64_t last_sequence_ = 0;

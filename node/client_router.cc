@@ -154,7 +154,9 @@ void ClientRouter::on_tick(Time now) {
     return true;
   });
   for (const ClientLink* link : links()) {
-    if (link->idle() && (!link->queue.empty() || link->node().serving())) link->node().want(now);
+    if (!link->idle()) continue;
+    const bool another_serves = ground_.options.connections > 1 && link->node().serving();
+    if (another_serves || !link->queue.empty()) link->node().want(now);
   }
 }
 

@@ -59,7 +59,9 @@ void Gets::put_stalled_last(std::vector<NodeId>& owners, Time now) const {
     const auto pace = paces_.find(owner);
     return pace == paces_.end() || !pace->second.stalls.is_stalled(now);
   };
-  std::stable_partition(owners.begin(), owners.end(), goes_on);
+  // (It would allocate.)
+  if (!std::all_of(owners.begin(), owners.end(), goes_on))
+    std::stable_partition(owners.begin(), owners.end(), goes_on);
 }
 
 // What was read must not go back in time when the ring is switched, or the change is called off: so many of
@@ -83,7 +85,7 @@ void Gets::plan_other_list(const GetRequest::Question& question, const BucketDes
   });
 }
 
-void Gets::start(const Requester& requester, GetRequest::Question question, Moment moment,
+void Gets::start(const Requester& requester, GetRequest::Question&& question, Moment moment,
                  MessageOutbox& outbox) {
   Result<GetRequest::Plan> plan = this->plan(question, moment.now);
   if (!plan.ok()) return environment_.answer(requester, get_failure(question, plan.status()), outbox);
@@ -92,7 +94,7 @@ void Gets::start(const Requester& requester, GetRequest::Question question, Mome
   advance(request, moment, outbox);
 }
 
-void Gets::insert(RequestNumber request, GetRequest get) {
+void Gets::insert(RequestNumber request, GetRequest&& get) {
   environment_.numbers.wake(request, get.question().deadline);
   environment_.held_bytes += get.held_bytes();
   gets_.emplace(request, std::move(get));
@@ -116,7 +118,7 @@ void Gets::advance(RequestNumber request, Moment moment, MessageOutbox& outbox) 
   GetRequest& get = gets_.at(request);
   if (!get.resolved()) {
     for (const GetRequest::Ask& next : get.next_asks(view, moment.now)) {
-      paces_[next.node].stalls.on_asked(moment.now);
+      if (next.node != view.self()) pace_of(next.node).stalls.on_asked(moment.now);
       ask(get, request, next, outbox);
     }
     const GetRequest::Progress progress = get.progress(view, moment.now);
@@ -156,8 +158,9 @@ void Gets::repair(const GetRequest& get, RequestNumber request, const std::vecto
 
 Duration Gets::allowance(NodeId node) const {
   const auto at = paces_.find(node);
-  if (at == paces_.end() || !at->second.answers) return kHedgeAfterUnmeasured;
-  return std::max(kHedgeAfterMin, at->second.answers->p95());
+  if (at != paces_.end() && at->second.answers) return std::max(kHedgeAfterMin, at->second.answers->p95());
+  const Duration of_others = usual_silence_.p95();
+  return of_others == Duration() ? kHedgeAfterUnmeasured : std::max(kHedgeAfterMin, of_others);
 }
 
 void Gets::set_alarm(RequestNumber request, const GetRequest& get) {
@@ -166,8 +169,8 @@ void Gets::set_alarm(RequestNumber request, const GetRequest& get) {
   if (alarm) environment_.numbers.wake(request, *alarm);
 }
 
-void Gets::on(ReplicaGetReply reply, Moment moment, MessageOutbox& outbox) {
-  Pace& pace = paces_[reply.replica];
+void Gets::on(ReplicaGetReply&& reply, Moment moment, MessageOutbox& outbox) {
+  Pace& pace = pace_of(reply.replica);
   pace.stalls.on_heard(moment.now);
   const auto at = gets_.find(reply.request);
   if (at == gets_.end()) {
@@ -197,7 +200,7 @@ void Gets::on(const ReplicaPutAck& ack, Moment moment, MessageOutbox& outbox) {
   advance(ack.request, moment, outbox);
 }
 
-void Gets::finish(RequestNumber request, ClientReply reply, Time now, MessageOutbox& outbox) {
+void Gets::finish(RequestNumber request, ClientReply&& reply, Time now, MessageOutbox& outbox) {
   const auto at = gets_.find(request);
   const GetRequest& get = at->second;
   environment_.statistics.count(kind_of(get.question().purpose), reply.status, now - get.started());

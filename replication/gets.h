@@ -20,15 +20,16 @@ namespace ringkv {
 class Gets {
  public:
   static constexpr Duration kHedgeAfterMin = std::chrono::milliseconds(2);
-  // Until a node's answers have been measured.
+  // Until some other node's answers have been measured.
   static constexpr Duration kHedgeAfterUnmeasured = std::chrono::milliseconds(50);
 
   explicit Gets(RequestEnvironment& environment) : environment_(environment) {}
 
   // The question was checked, and there is room for it.
-  void start(const Requester& requester, GetRequest::Question question, Moment moment, MessageOutbox& outbox);
+  void start(const Requester& requester, GetRequest::Question&& question, Moment moment,
+             MessageOutbox& outbox);
 
-  void on(ReplicaGetReply reply, Moment moment, MessageOutbox& outbox);
+  void on(ReplicaGetReply&& reply, Moment moment, MessageOutbox& outbox);
   void on(const ReplicaPutAck& ack, Moment moment, MessageOutbox& outbox);
 
   void wake(RequestNumber request, Moment moment, MessageOutbox& outbox);
@@ -44,6 +45,8 @@ class Gets {
 
  private:
   struct Pace {
+    explicit Pace(LatencyEstimate& usual_silence) : stalls(usual_silence) {}
+
     std::optional<LatencyEstimate> answers;
     StallWatch stalls;
   };
@@ -52,19 +55,21 @@ class Gets {
   void put_stalled_last(std::vector<NodeId>& owners, Time now) const;
   void plan_other_list(const GetRequest::Question& question, const BucketDescription& bucket,
                        GetRequest::Plan& plan) const;
-  void insert(RequestNumber request, GetRequest get);
+  void insert(RequestNumber request, GetRequest&& get);
   void advance(RequestNumber request, Moment moment, MessageOutbox& outbox);
   bool advance_repair(RequestNumber request, GetRequest& get, Moment moment, MessageOutbox& outbox);
   void ask(const GetRequest& get, RequestNumber request, GetRequest::Ask ask, MessageOutbox& outbox) const;
   void repair(const GetRequest& get, RequestNumber request, const std::vector<NodeId>& owners,
               MessageOutbox& outbox) const;
   void set_alarm(RequestNumber request, const GetRequest& get);
-  void finish(RequestNumber request, ClientReply reply, Time now, MessageOutbox& outbox);
+  void finish(RequestNumber request, ClientReply&& reply, Time now, MessageOutbox& outbox);
+  Pace& pace_of(NodeId node) { return paces_.try_emplace(node, usual_silence_).first->second; }
   Duration allowance(NodeId node) const;
 
   RequestEnvironment& environment_;
   std::unordered_map<RequestNumber, GetRequest> gets_;
   Stragglers stragglers_;
+  LatencyEstimate usual_silence_;  // of other nodes
   std::unordered_map<NodeId, Pace> paces_;
 };
 

@@ -1,9 +1,11 @@
-// How long a node's answers take, as a number: their 95th percentile, followed one sample at a time. A sample
-// above it raises it by 19 steps where one below lowers it by one, so that it rests where one in twenty lies
-// above.
+// How long a node's answers take, as a number: the 95th percentile of its last 64. What was before counts for
+// nothing, so that neither a slow start nor a time of load hides a pause that comes after it.
 #pragma once
 
 #include <algorithm>
+#include <array>
+#include <cstdint>
+#include <functional>
 
 #include "base/time.h"
 
@@ -12,19 +14,26 @@ namespace ringkv {
 class LatencyEstimate {
  public:
   void add(Duration sample) {
-    const double us = static_cast<double>(sample.count());
-    if (p95_us_ == 0) {
-      p95_us_ = us;
-      return;
-    }
-    const double step = std::max(p95_us_ / 200, 1.0);
-    p95_us_ = us > p95_us_ ? p95_us_ + 19 * step : std::max(1.0, p95_us_ - step);
+    samples_[count_++ % kSamples] = sample;
+    if (count_ >= kComputedEvery && count_ % kComputedEvery != 0) return;
+    const size_t known = std::min<uint64_t>(count_, kSamples);
+    const size_t rank = std::min(kRank, 1 + known / 8);  // of few, too, one slow answer isn't the rule
+    std::array<Duration, kRank> longest;
+    std::partial_sort_copy(samples_.begin(), samples_.begin() + known, longest.begin(), longest.end(),
+                           std::greater<>());
+    p95_ = longest[rank - 1];
   }
 
-  Duration p95() const { return Duration(static_cast<Duration::rep>(p95_us_)); }
+  Duration p95() const { return p95_; }  // zero: nothing was measured yet
 
  private:
-  double p95_us_ = 0;  // 0: nothing was measured yet
+  static constexpr size_t kSamples = 64;
+  static constexpr size_t kRank = kSamples / 20;  // from the longest
+  static constexpr uint64_t kComputedEvery = 16;  // samples
+
+  Duration p95_{};
+  uint64_t count_ = 0;
+  std::array<Duration, kSamples> samples_{};
 };
 
 }  // namespace ringkv

@@ -6,7 +6,7 @@
 // One client serves any number of threads over pipelined connections. It learns the ring and the members'
 // addresses from the node that it reaches first, and sends each request to an owner of its key. What is safe
 // to repeat it repeats within the deadline, elsewhere when a node is gone; a write whose outcome is unknown
-// it repeats only with its operation id.
+// it repeats only with its operation id. A get whose node stalls is asked of another owner too.
 //
 // Writes of one key by one client follow each other, in order of their calls, and each knows the ones before
 // it: a put without a context replaces what this client has written or read of the key, through whichever
@@ -30,10 +30,13 @@ struct ClientOptions {
   std::chrono::milliseconds connect_timeout{1000};      // for each of them
   uint32_t requests_max =
       10'000;                // under way at once, behind another write of their key too; more: OVERLOADED
-  uint32_t connections = 1;  // to each node; requests go round them in turn
+  uint32_t connections = 1;  // to each node
   // False: asks only the given nodes, one at a time, and lets them forward: where no others can be reached
   // from here, or to see the cluster through one node's eyes.
   bool route = true;
+  // A connection takes requests until so many are under way on it, then the one with the fewest does: what is
+  // asked together leaves in one packet.
+  uint32_t pipeline_depth = 16;
 };
 
 class Client : public Store {

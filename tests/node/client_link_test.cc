@@ -66,7 +66,7 @@ TEST_F(ClientLinkTest, ANodeIsNeverSilentBeforeItWasAsked) {
 TEST_F(ClientLinkTest, ARequestThatIsGivenUpDoesNotEndTheQuiet) {
   link.on_sent(now);
   link.on_abandoned();
-  EXPECT_FALSE(link.has_unanswered());
+  EXPECT_EQ(link.under_way(), 0U);
   EXPECT_EQ(listen_after(milliseconds(250)), ClientLink::Quiet::kToBeAsked);
 }
 
@@ -76,7 +76,7 @@ TEST_F(ClientLinkTest, AnEndedConnectionForgetsItsQuietAndWhoseItWas) {
   EXPECT_TRUE(link.idle());
   EXPECT_TRUE(ground.links.empty());
   EXPECT_EQ(listen_after(std::chrono::hours(1)), ClientLink::Quiet::kNo);
-  EXPECT_FALSE(link.has_unanswered());
+  EXPECT_EQ(link.under_way(), 0U);
 }
 
 }  // namespace

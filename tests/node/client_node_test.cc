@@ -28,7 +28,7 @@ class ClientNodeTest : public testing::Test {
   Time now{std::chrono::hours(1)};
 };
 
-TEST_F(ClientNodeTest, ConnectsAllItsLinksAndUsesThoseThatServeInTurn) {
+TEST_F(ClientNodeTest, ConnectsAllItsLinksAndUsesThoseThatServe) {
   node.want(now);
   EXPECT_EQ(transport.dialed.size(), 2U);
   EXPECT_TRUE(node.trying());
@@ -39,7 +39,8 @@ TEST_F(ClientNodeTest, ConnectsAllItsLinksAndUsesThoseThatServeInTurn) {
   EXPECT_EQ(node.usable(), &first);
   EXPECT_EQ(node.usable(), &first);
   ASSERT_TRUE(node.welcome(second, welcome()).ok());
-  EXPECT_NE(node.usable(), node.usable());
+  first.close();
+  EXPECT_EQ(node.usable(), &second);
 }
 
 // Also while another connection is still tried: two that fail by turns must not have it called without end.

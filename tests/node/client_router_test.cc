@@ -1,6 +1,7 @@
 // Which node a request goes to: while all is well, and while some of it isn't.
 #include "node/client_router.h"
 
+#include "storage/record_codec.h"
 #include "tests/node/client_ring_transcript.h"
 
 namespace ringkv {
@@ -147,8 +148,8 @@ TEST_F(ClientRingTranscript, WithoutRoutingOnlyTheGivenNodesAreAsked) {
   EXPECT_EQ(pool->routes(), nullptr);
 }
 
-TEST_F(ClientRingTranscript, SeveralConnectionsToANodeAreUsedInTurn) {
-  make({.nodes = {"n1:1"}, .connections = 3, .route = false});
+TEST_F(ClientRingTranscript, SeveralConnectionsToANodeAreFilledOneAfterAnotherAndThenEvenly) {
+  make({.nodes = {"n1:1"}, .connections = 3, .route = false, .pipeline_depth = 3});
   pool->connect([](const Status&) {});
   EXPECT_EQ(dials("n1:1"), 3U);
   std::set<uint64_t> places;
@@ -162,6 +163,10 @@ TEST_F(ClientRingTranscript, SeveralConnectionsToANodeAreUsedInTurn) {
     receive(bytes);
   }
   EXPECT_EQ(places.size(), 3U) << "each greets under a name of its own";
+  for (talking_to = 1; talking_to <= 3; ++talking_to) {
+    for (int i = 0; i < 3; ++i) submit_get();
+    EXPECT_EQ(sent().size(), 3U);
+  }
   for (int i = 0; i < 9; ++i) submit_get();
   for (talking_to = 1; talking_to <= 3; ++talking_to) EXPECT_EQ(sent().size(), 3U);
 }
@@ -384,16 +389,91 @@ TEST_F(ClientRingTranscript, AReadFindsTheNodeThatIsLeft) {
   EXPECT_TRUE(replies[get]->status.ok());
 }
 
-TEST_F(ClientRingTranscript, AnOwnerThatStallsIsAskedLastUntilItIsHeardAgain) {
-  know_all();
-  for (const uint64_t node : {2, 3}) {
-    submit_get(key_of(node));
-    clock.advance(milliseconds(1));
-    answer_from(node, sent_one_to(node).number, {}, GetResult{});
+// n2 and n3 use to answer in a millisecond; n2 has just been sent a get.
+class StalledOwner : public ClientRingTranscript {
+ protected:
+  StalledOwner() {
+    know_all();
+    for (const uint64_t node : {2, 3}) {
+      submit_get(key_of(node));
+      clock.advance(milliseconds(1));
+      answer_from(node, sent_one_to(node).number, {}, GetResult{});
+    }
+    get = submit_get(key_of(2));
+    held_up = sent_one_to(2).number;
   }
-  submit_get(key_of(2));
-  const Sent held_up = sent_one_to(2);
+
+  size_t get = 0;
+  uint64_t held_up = 0;
+};
+
+TEST_F(StalledOwner, ItsGetIsAnsweredByAnotherOwner) {
   pass(milliseconds(10));
+  answer_from(3, sent_one_to(3).number, {}, GetResult{.values = {"of n3"}});
+  answer_from(2, held_up, {}, GetResult{.values = {"of n2"}});
+  EXPECT_EQ(std::get<GetResult>(replies[get]->body).values.at(0), "of n3");
+}
+
+TEST_F(StalledOwner, MayAnswerFirstAfterAll) {
+  pass(milliseconds(10));
+  answer_from(2, held_up, {}, GetResult{.values = {"of n2"}});
+  answer_from(3, sent_one_to(3).number, {}, GetResult{.values = {"of n3"}});
+  EXPECT_EQ(std::get<GetResult>(replies[get]->body).values.at(0), "of n2");
+}
+
+TEST_F(StalledOwner, AHedgeThatFailsIsNoAnswerAndTheOnlyOne) {
+  pass(milliseconds(10));
+  answer_from(3, sent_one_to(3).number, overloaded("too much"));
+  pass(milliseconds(100));
+  EXPECT_FALSE(replies[get].has_value());
+  EXPECT_TRUE(sent_to(3).empty());
+  EXPECT_TRUE(sent_to(2).empty());
+}
+
+TEST_F(StalledOwner, AnUnconfirmedHedgeIsNoAnswer) {
+  pass(milliseconds(10));
+  answer_from(3, sent_one_to(3).number, {}, GetResult{.unconfirmed = true});
+  EXPECT_FALSE(replies[get].has_value());
+}
+
+TEST_F(StalledOwner, AHedgeAnswersAGetThatWasRefusedMeanwhile) {
+  pass(milliseconds(10));
+  answer_from(2, held_up, overloaded("too much"));
+  answer_from(3, sent_one_to(3).number, {}, GetResult{});
+  ASSERT_TRUE(replies[get].has_value());
+  EXPECT_TRUE(replies[get]->status.ok());
+}
+
+TEST_F(StalledOwner, ABlindPutDoesNotClaimWhatALateHedgeHasRead) {
+  CausalContext newer;
+  newer.vector.raise({NodeId{3}, boot_of(3)}, 1);
+  const Context unseen(encode_client_context(newer, token_of(digest_of("", key_of(2)))));
+  pass(milliseconds(10));
+  answer_from(2, held_up, {}, GetResult{});
+  answer_from(3, sent_one_to(3).number, {}, GetResult{.context = unseen});
+  submit_put(key_of(2));
+  EXPECT_EQ(std::get<ClientPut>(sent_one_to(2).request.body).seen, "");
+}
+
+TEST_F(StalledOwner, AClientThatClosesEndsBoth) {
+  pass(milliseconds(10));
+  pool->shut_down();
+  ASSERT_TRUE(replies[get].has_value());
+  EXPECT_EQ(replies[get]->status.code(), StatusCode::kUnavailable);
+}
+
+TEST_F(StalledOwner, FewGetsAreHedgedAtOnceAndNoPut) {
+  submit_put(key_of(2));
+  for (int i = 0; i < 100; ++i) submit_get(key_of(2));
+  pass(milliseconds(10));
+  const std::vector<Sent> hedges = sent_to(3);
+  EXPECT_EQ(hedges.size(), 16U);
+  for (const Sent& hedge : hedges) EXPECT_TRUE(std::holds_alternative<ClientGet>(hedge.request.body));
+}
+
+TEST_F(StalledOwner, IsAskedLastUntilItIsHeardAgain) {
+  pass(milliseconds(10));
+  answer_from(3, sent_one_to(3).number, {}, GetResult{});
 
   submit_put(key_of(2));
   EXPECT_EQ(sent_to(2).size(), 1U) << "puts are watched by themselves";
@@ -404,7 +484,7 @@ TEST_F(ClientRingTranscript, AnOwnerThatStallsIsAskedLastUntilItIsHeardAgain) {
   EXPECT_EQ(sent_to(2).size(), 1U) << "where all stall, the first";
 
   answer_from(3, passed_on.number, {}, GetResult{});
-  answer_from(2, held_up.number, {}, GetResult{});
+  answer_from(2, held_up, {}, GetResult{});
   submit_get(key_of(2));
   EXPECT_EQ(sent_to(2).size(), 1U);
 }

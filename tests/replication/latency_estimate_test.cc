@@ -35,5 +35,12 @@ TEST(LatencyEstimate, OneSlowAnswerDoesNotMoveItFar) {
   EXPECT_LT(estimate.p95(), 2 * kMillisecond);
 }
 
+TEST(LatencyEstimate, ForgetsATimeOfLoad) {
+  LatencyEstimate estimate;
+  for (int i = 0; i < 1000; ++i) estimate.add(200 * kMillisecond);
+  for (int i = 0; i < 80; ++i) estimate.add(kMillisecond);
+  EXPECT_EQ(estimate.p95(), kMillisecond);
+}
+
 }  // namespace
 }  // namespace ringkv
