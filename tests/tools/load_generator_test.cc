@@ -146,6 +146,15 @@ TEST_F(LoadGeneratorTest, AtARateNothingIsSentBeforeItsTime) {
   EXPECT_EQ(paced.next_due(), start);
 }
 
+TEST_F(LoadGeneratorTest, AtARateTheNextIsDueInTimeThoughAllAreUnderWayNow) {
+  LoadGenerator& paced = make({.workload = Workload::kPut}, 1);
+  const Pace pace(1, Clock::now());
+  paced.start(always(), pace, false);
+  ASSERT_EQ(store.waiting.size(), 1U);
+
+  EXPECT_GE(paced.next_due(), pace.due(1));
+}
+
 TEST_F(LoadGeneratorTest, WhatWasDueAndNeverSentIsInTheLatencies) {
   LoadGenerator& paced = make({.workload = Workload::kPut}, 1);
   const Clock::time_point now = Clock::now();

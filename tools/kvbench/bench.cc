@@ -22,6 +22,7 @@ Status Bench::connect() {
     ClientOptions options;
     options.nodes = settings_.nodes;
     options.connections = settings_.connections / clients + (i < settings_.connections % clients ? 1 : 0);
+    options.pipeline_depth = settings_.depth;
     const uint32_t requests = options.connections * settings_.depth;
     options.requests_max = std::max(options.requests_max, requests);
     Result<std::unique_ptr<Client>> client = Client::connect(options);

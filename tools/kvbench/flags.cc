@@ -7,7 +7,8 @@ namespace ringkv::tools {
 namespace {
 
 void add_load_flags(CLI::App& app, BenchSettings& settings) {
-  app.add_option("--connections", settings.connections, "To each node (default 8)")
+  app.add_option("--connections", settings.connections,
+                 "To each node; about so many are busy in all (default 8)")
       ->check(CLI::Range(1, 10'000))
       ->type_name("C");
   app.add_option("--depth", settings.depth, "Requests under way on each, at most (default 8)")

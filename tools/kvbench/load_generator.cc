@@ -1,11 +1,13 @@
 #include "tools/kvbench/load_generator.h"
 
+#include <algorithm>
 #include <utility>
 
 namespace ringkv::tools {
 namespace {
 
 constexpr uint64_t kValueOffsets = 4096;
+constexpr std::chrono::microseconds kLookForRoomAfter{200};
 
 std::string random_bytes(std::mt19937_64& random, uint64_t size) {
   std::string bytes;
@@ -68,8 +70,10 @@ void LoadGenerator::top_up() { send_new(); }
 
 std::optional<LoadGenerator::Clock::time_point> LoadGenerator::next_due() const {
   const std::lock_guard lock(mutex_);
-  if (!pace_ || under_way_ == requests_) return std::nullopt;
-  return pace_->due(started_);
+  if (!pace_) return std::nullopt;
+  const Clock::time_point due = pace_->due(started_);
+  // An answer sends what is due by then, and no more: after the last of a backlog nobody would go on.
+  return under_way_ < requests_ ? due : std::max(due, Clock::now() + kLookForRoomAfter);
 }
 
 void LoadGenerator::stop() {

@@ -51,7 +51,7 @@ class LoadGenerator {
   // Sends what is due and not under way: all that stands at a pace, and what follows a request that failed,
   // which from its callback could spin.
   void top_up();
-  // When the next request is to start; nothing: when another one ends.
+  // When the next request is to start; nothing: in a closed loop, when another one ends.
   std::optional<Clock::time_point> next_due() const;
   // Waits for those under way.
   void stop();
