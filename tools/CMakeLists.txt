@@ -36,10 +36,11 @@ install(TARGETS kvsim)
 
 # Who embeds ringkv chooses an allocator himself. Sanitizers have their own.
 if(NOT RINGKV_SANITIZE)
-  find_library(JEMALLOC jemalloc REQUIRED)
+  # Static where there is an archive: a put calls it some hundred times.
+  find_library(JEMALLOC_ARCHIVE NAMES jemalloc_pic jemalloc REQUIRED)
   foreach(tool kvnode kvbench kvsim)
     target_sources(${tool} PRIVATE common/allocator.cc)
-    target_link_libraries(${tool} PRIVATE ${JEMALLOC})
+    target_link_libraries(${tool} PRIVATE ${JEMALLOC_ARCHIVE})
   endforeach()
 endif()
 
