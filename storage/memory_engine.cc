@@ -245,10 +245,12 @@ void MemoryDisk::drop_damaged() {
   damaged_.clear();
 }
 
-std::unique_ptr<MemoryDisk> MemoryDisk::copy() const {
+std::unique_ptr<MemoryDisk> MemoryDisk::copy(std::optional<Family> only) const {
   const std::lock_guard lock(mutex_);
   auto other = std::make_unique<MemoryDisk>();
-  other->tables_ = tables_;
+  for (size_t family = 0; family < tables_.size(); ++family) {
+    if (!only || family == static_cast<size_t>(*only)) other->tables_[family] = tables_[family];
+  }
   for (const MemoryChanges& changes : unseen_) other->apply(changes);
   other->undo_.clear();
   other->space_ = space_;

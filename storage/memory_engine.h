@@ -76,8 +76,8 @@ class MemoryDisk {
   bool damage_block(Family family, std::string first, std::string last, std::string_view at);
 
   // A backup, or a copied directory: all that the next engine would find here, synced. Faults aren't copied,
-  // damage is.
-  std::unique_ptr<MemoryDisk> copy() const;
+  // damage is. `only`: for who looks at no other family.
+  std::unique_ptr<MemoryDisk> copy(std::optional<Family> only = {}) const;
 
   // The log was damaged before something that had been synced, and all that came later is gone: the next
   // engine remembers it. The disk must be a copy of what it was then. No engine may be open.

@@ -101,7 +101,7 @@ std::optional<Violation> check_history(const History& history, const RingFacts& 
 
 std::optional<Violation> check_leaves(const LeafTable& leaves, const RingDescription& ring,
                                       const MemoryDisk& disk) {
-  const std::unique_ptr<MemoryDisk> copy = disk.copy();
+  const std::unique_ptr<MemoryDisk> copy = disk.copy(Family::kData);
   MemoryEngine engine(*copy);
   const RecordHasher hasher(ring.secret);
   LeafTable recomputed(leaves.partitions());

@@ -20,7 +20,7 @@ constexpr uint64_t kExpiryMs = 12'000;
 // All entries of one family, in order, up to what can't be read.
 template <class Visit>
 Status each_entry(const MemoryDisk& disk, Family family, Visit visit) {
-  const std::unique_ptr<MemoryDisk> copy = disk.copy();
+  const std::unique_ptr<MemoryDisk> copy = disk.copy(family);
   MemoryEngine engine(*copy);
   const std::unique_ptr<Cursor> cursor = engine.seek(family, {}, {});
   for (; cursor->valid(); cursor->next()) visit(cursor->key(), cursor->value());

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <deque>
 #include <functional>
 #include <optional>
 #include <queue>
@@ -25,6 +26,7 @@ class EventQueue {
     CHECK(time >= now_);
     const Entry entry{time, ++last_order_, slot_for(std::move(event))};
     if (time > now_ + kSoon) return later_.push(entry);
+    if (time == now_ + kSoon) return ticks_.push_back(entry);
     soon_.push_back(entry);
     auto place = soon_.end() - 1;
     for (; place != soon_.begin() && place[-1].time <= time; --place) *place = place[-1];
@@ -56,7 +58,7 @@ class EventQueue {
   };
 
   // Events stay where they are while their entries move.
-  uint32_t slot_for(Event event) {
+  uint32_t slot_for(Event&& event) {
     if (free_slots_.empty()) {
       slots_.push_back(std::move(event));
       return static_cast<uint32_t>(slots_.size() - 1);
@@ -68,11 +70,18 @@ class EventQueue {
   }
 
   std::optional<Entry> take_due(Time end) {
-    if (soon_.empty() && later_.empty()) return std::nullopt;
-    const bool is_soon = !soon_.empty() && (later_.empty() || later_.top() < soon_.back());
-    const Entry next = is_soon ? soon_.back() : later_.top();
-    if (next.time > end) return std::nullopt;
-    is_soon ? soon_.pop_back() : later_.pop();
+    Entry next{.time = end, .order = UINT64_MAX, .slot = 0};
+    if (!soon_.empty()) next = std::max(next, soon_.back());
+    if (!ticks_.empty()) next = std::max(next, ticks_.front());
+    if (!later_.empty()) next = std::max(next, later_.top());
+    if (next.order == UINT64_MAX) return std::nullopt;
+    if (!soon_.empty() && soon_.back().order == next.order) {
+      soon_.pop_back();
+    } else if (!ticks_.empty() && ticks_.front().order == next.order) {
+      ticks_.pop_front();
+    } else {
+      later_.pop();
+    }
     return next;
   }
 
@@ -88,6 +97,7 @@ class EventQueue {
   uint64_t last_order_ = 0;
   uint64_t events_run_ = 0;
   std::vector<Entry> soon_;  // sorted, the soonest last
+  std::deque<Entry> ticks_;  // all as far ahead, so they come in order
   std::priority_queue<Entry> later_;
   std::vector<Event> slots_;
   std::vector<uint32_t> free_slots_;

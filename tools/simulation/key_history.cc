@@ -5,14 +5,11 @@
 #include <map>
 
 #include "base/text.h"
-#include "storage/place.h"
 #include "storage/record_codec.h"
 #include "tools/simulation/ring_history.h"
 
 namespace ringkv::simulation {
 namespace {
-
-constexpr uint32_t kAnyPartitions = 1;  // tokens don't depend on it
 
 bool is_unknown(const Operation& operation) {
   return operation.completed == kNever || operation.reply.status.code() == StatusCode::kUnknownOutcome;
@@ -65,14 +62,14 @@ class Sorter {
     if (!is_new) return history;
     history.bucket = bucket;
     history.key = key;
+    history.token = token_of(digest_of(bucket, key));
     history.last_writer_wins = bucket == ring_.lww_bucket;
     return history;
   }
 
   std::optional<CausalContext> context(const KeyHistory& history, const std::string& bytes) const {
     if (bytes.empty()) return CausalContext();
-    const Place place = place_of({.partitions = kAnyPartitions}, history.bucket, history.key);
-    Result<CausalContext> decoded = decode_client_context(bytes, place.token);
+    Result<CausalContext> decoded = decode_client_context(bytes, history.token);
     if (!decoded.ok()) return std::nullopt;
     return std::move(*decoded);
   }

@@ -152,19 +152,18 @@ void SimulatedNetwork::heal(const Way& way) {
   Condition& condition = conditions_.at(way);
   CHECK(condition.cuts > 0);
   if (--condition.cuts > 0) return;
-  if (condition.longer == Duration::zero()) conditions_.erase(way);
   world_.trace.add(world_.events.now(), way.from, "reaches again", way.to);
   send_stalled();
 }
 
 void SimulatedNetwork::heal_all() {
-  conditions_.clear();
+  for (auto& [way, condition] : conditions_) condition = {};
   send_stalled();
 }
 
 void SimulatedNetwork::send_stalled() {
   for (const EndPointer& from : std::exchange(stalled_, {})) {
-    if (is_cut(*from->host, *from->stalled.front().to->host)) {
+    if (from->way->cuts > 0) {
       stalled_.push_back(from);
       continue;
     }
@@ -176,18 +175,7 @@ void SimulatedNetwork::send_stalled() {
   }
 }
 
-void SimulatedNetwork::delay(const Way& way, Duration longer) {
-  Condition& condition = conditions_[way];
-  condition.longer = longer;
-  if (condition.cuts == 0 && longer == Duration::zero()) conditions_.erase(way);
-}
-
-SimulatedNetwork::Condition SimulatedNetwork::condition(const SimulatedHost& from,
-                                                        const SimulatedHost& to) const {
-  if (conditions_.empty()) return {};
-  const auto found = conditions_.find({from.name(), to.name()});
-  return found == conditions_.end() ? Condition() : found->second;
-}
+void SimulatedNetwork::delay(const Way& way, Duration longer) { conditions_[way].longer = longer; }
 
 SimulatedNetwork::EndPointer SimulatedNetwork::add_end(SimulatedHost& host, State state) {
   auto end = std::make_shared<End>();
@@ -207,8 +195,8 @@ Duration SimulatedNetwork::latency() {
   return latency;
 }
 
-Time SimulatedNetwork::arrival(End& from, const End& to, bool in_order) {
-  const Time time = world_.events.now() + latency() + condition(*from.host, *to.host).longer;
+Time SimulatedNetwork::arrival(End& from, bool in_order) {
+  const Time time = world_.events.now() + latency() + from.way->longer;
   if (!in_order) return time;
   const Duration pause = is_dripping(from) ? world_.up_to(kDripPauseMax) : Duration::zero();
   return from.last_arrival = std::max(time, from.last_arrival + pause);
@@ -239,7 +227,9 @@ void SimulatedNetwork::accept(const EndPointer& from, const Listener& listener) 
   SimulatedHost& host = *listener.host;
   const EndPointer accepted = add_end(host, State::kOpen);
   accepted->peer = from;
+  accepted->way = &condition(host, *from->host);
   from->peer = accepted;
+  from->way = &condition(*from->host, host);
   send(accepted, {{}, Signal::kConnected});
   host.gate_.pass([this, accepted, door = listener.door, client = from->host->name()] {
     if (accepted->state != State::kOpen) return;
@@ -285,7 +275,7 @@ void SimulatedNetwork::pump(const EndPointer& from) {
   }
 }
 
-void SimulatedNetwork::send(const EndPointer& from, Segment segment) {
+void SimulatedNetwork::send(const EndPointer& from, Segment&& segment) {
   const EndPointer& to = from->peer;
   if (to == nullptr) return;
   from->in_flight += segment.bytes.size();
@@ -296,8 +286,8 @@ void SimulatedNetwork::send(const EndPointer& from, Segment segment) {
   if (is_last) lose(from, to);
 }
 
-void SimulatedNetwork::pass_on(const EndPointer& from, const EndPointer& to, Segment segment) {
-  if (from->stalled.empty() && !is_cut(*from->host, *to->host)) return transmit(from, to, std::move(segment));
+void SimulatedNetwork::pass_on(const EndPointer& from, const EndPointer& to, Segment&& segment) {
+  if (from->stalled.empty() && from->way->cuts == 0) return transmit(from, to, std::move(segment));
   // A reset isn't sent again; its receiver learns by keep-alive.
   if (segment.signal == Signal::kReset) return end_later(to, kSilenceMax, "Connection timed out");
   stall(from, to, std::move(segment));
@@ -336,20 +326,20 @@ void SimulatedNetwork::give_up(const EndPointer& from) {
   end_later(to, Duration::zero(), "Connection timed out");
 }
 
-void SimulatedNetwork::transmit(const EndPointer& from, const EndPointer& to, Segment segment) {
+void SimulatedNetwork::transmit(const EndPointer& from, const EndPointer& to, Segment&& segment) {
   if (!segment.signal) return transmit_bytes(from, to, std::move(segment.bytes));
   // A reset overtakes what is under way.
-  const Time time = arrival(*from, *to, segment.signal != Signal::kReset);
+  const Time time = arrival(*from, segment.signal != Signal::kReset);
   world_.events.at(time, [this, to, signal = *segment.signal] {
     to->host->gate_.pass([this, to, signal] { on_signal(to, signal); });
   });
 }
 
-void SimulatedNetwork::transmit_bytes(const EndPointer& from, const EndPointer& to, std::string bytes) {
+void SimulatedNetwork::transmit_bytes(const EndPointer& from, const EndPointer& to, std::string&& bytes) {
   const bool reset = world_.happens(world_.faults.reset);
   const size_t sent = bytes.size();
   if (reset) bytes.resize(bytes.size() / 2);
-  const Time time = arrival(*from, *to, true);
+  const Time time = arrival(*from, true);
   world_.events.at(time, [this, from = from, to = to, sent, bytes = std::move(bytes)]() mutable {
     from->in_flight -= std::min(from->in_flight, sent);
     // Nobody has this connection any more; the machine says so, if it has power.
@@ -375,7 +365,7 @@ void SimulatedNetwork::end_at(const EndPointer& ended, Time time, const std::str
 
 // ---- in a process
 
-void SimulatedNetwork::arrive(const EndPointer& to, std::string bytes) {
+void SimulatedNetwork::arrive(const EndPointer& to, std::string&& bytes) {
   if (!to->host->gate_.closed()) return on_bytes(to, std::move(bytes));
   to->host->gate_.pass([this, to, bytes = std::move(bytes)] { on_bytes(to, bytes); });
 }

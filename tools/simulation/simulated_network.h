@@ -71,6 +71,12 @@ class SimulatedHost final : public Transport {
     std::optional<Signal> signal;
   };
 
+  // Of the way from one machine to another.
+  struct Condition {
+    uint32_t cuts = 0;
+    Duration longer{};
+  };
+
   struct End;
   using EndPointer = std::shared_ptr<End>;
   struct Stalled {
@@ -93,8 +99,9 @@ class SimulatedHost final : public Transport {
     std::vector<Stalled> stalled;   // sent into a cut
     Time stalled_since{};
     Time drips_until{};
-    bool silenced = false;  // nothing that this end sends arrives
-    bool lost = false;      // its kernel knows nothing of it any more, and resets what still comes
+    const Condition* way = nullptr;  // to its peer, once it has one
+    bool silenced = false;           // nothing that this end sends arrives
+    bool lost = false;               // its kernel knows nothing of it any more, and resets what still comes
     bool dirty = false;
     bool paused = false;  // not read from: too much unsent
   };
@@ -140,10 +147,8 @@ class SimulatedNetwork {
   using Signal = SimulatedHost::Signal;
   using Segment = SimulatedHost::Segment;
 
-  struct Condition {
-    uint32_t cuts = 0;
-    Duration longer{};
-  };
+  using Condition = SimulatedHost::Condition;
+
   struct Listener {
     SimulatedHost* host = nullptr;
     Door door = Door::kClient;
@@ -152,21 +157,21 @@ class SimulatedNetwork {
   // What happens between two ends, by the clock of the wire.
   void send_stalled();
   EndPointer add_end(SimulatedHost& host, State state);
-  Condition condition(const SimulatedHost& from, const SimulatedHost& to) const;
-  bool is_cut(const SimulatedHost& from, const SimulatedHost& to) const {
-    return condition(from, to).cuts > 0;
+  const Condition& condition(const SimulatedHost& from, const SimulatedHost& to) {
+    return conditions_[{from.name(), to.name()}];
   }
+  bool is_cut(const SimulatedHost& from, const SimulatedHost& to) { return condition(from, to).cuts > 0; }
   Duration latency();
-  Time arrival(End& from, const End& to, bool in_order);
+  Time arrival(End& from, bool in_order);
   void connect(const EndPointer& from, const Address& to);
   void on_connect(const EndPointer& from, const Address& to, Time give_up_at);
   void accept(const EndPointer& from, const Listener& listener);
   void duplicate(End& from);
   void pump(const EndPointer& from);  // hands output to the wire, as much as the window takes
-  void send(const EndPointer& from, Segment segment);
-  void pass_on(const EndPointer& from, const EndPointer& to, Segment segment);
-  void transmit(const EndPointer& from, const EndPointer& to, Segment segment);
-  void transmit_bytes(const EndPointer& from, const EndPointer& to, std::string bytes);
+  void send(const EndPointer& from, Segment&& segment);
+  void pass_on(const EndPointer& from, const EndPointer& to, Segment&& segment);
+  void transmit(const EndPointer& from, const EndPointer& to, Segment&& segment);
+  void transmit_bytes(const EndPointer& from, const EndPointer& to, std::string&& bytes);
   void silence(const EndPointer& from, const EndPointer& to);
   void lose(const EndPointer& lost, const EndPointer& other);
   bool is_dripping(const End& from) const;
@@ -176,7 +181,7 @@ class SimulatedNetwork {
   void end_at(const EndPointer& end, Time time, const std::string& why);
 
   // What a process hears of it: through its machine's gate.
-  void arrive(const EndPointer& to, std::string bytes);
+  void arrive(const EndPointer& to, std::string&& bytes);
   void on_bytes(const EndPointer& to, std::string bytes);
   void on_signal(const EndPointer& to, Signal signal);
   void deliver_input(const EndPointer& to);
@@ -186,7 +191,7 @@ class SimulatedNetwork {
   World& world_;
   std::map<Address, Listener> doors_;
   std::map<Address, SimulatedHost*> machines_;  // by addresses at which they ever listened
-  std::map<Way, Condition> conditions_;         // of ways that aren't clear
+  std::map<Way, Condition> conditions_;         // none is erased: ends point at them
   std::vector<EndPointer> stalled_;             // with segments sent into a cut
   std::vector<End*> usable_ends_{nullptr};      // of all machines, by their numbers, which begin at 1
 };

@@ -95,6 +95,7 @@ Node::Settings SimulatedNode::node_settings() {
                        .secret = secret_};
   settings.life = {.durability = Durability::kSynced,
                    .cache_bytes = settings_.cache_bytes,
+                   .record_cache_bytes = settings_.cache_bytes / 4,
                    .round_interval = settings_.round_interval,
                    .hint_budget_bytes = settings_.hint_budget_bytes,
                    .scrub_interval = settings_.scrub_interval,
