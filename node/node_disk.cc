@@ -100,7 +100,8 @@ void Node::end_life(const Status& reason) {
   ++fences_;
   failing_ = true;
   life_->fail_all(reason);
-  member_->fail_all(unknown_outcome(reason.message()));
+  // A start that was refused has none, and its last write may fail yet.
+  if (member_ != nullptr) member_->fail_all(unknown_outcome(reason.message()));
   // What was sent to this life and is still under way must not come to the next one as if it were new.
   door_.close_all();
   peer_door_.close_all();

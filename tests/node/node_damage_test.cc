@@ -147,5 +147,23 @@ TEST(NodeWithAFailingDisk, SetsFilesAsideThoughAnEarlierOpeningForThatHasFailed)
   }
 }
 
+// Simulator seed 20091.
+TEST(NodeThatWasRefused, StopsInOrderThoughItsLastWriteFails) {
+  NodeFixture fixture;
+  fixture.kill();
+  fixture.start({.rack = "another"});
+  fixture.pass(std::chrono::seconds(1));
+  ASSERT_EQ(fixture.started.code(), StatusCode::kInvalidArgument);
+
+  const_cast<Life*>(fixture.node->life())->record({"peers", "as it was being greeted"}, [] {});
+  fixture.disk.fail(DiskCall::kWrite, 1, DiskError::kInputOutput);
+  fixture.work();
+
+  Status stopped;
+  fixture.node->stop(std::chrono::seconds(1), [&](Status status) { stopped = std::move(status); });
+  fixture.pass(std::chrono::seconds(1));
+  EXPECT_EQ(stopped.code(), StatusCode::kUnavailable);
+}
+
 }  // namespace
 }  // namespace ringkv

@@ -17,7 +17,7 @@ class NodeFixture {
  public:
   explicit NodeFixture(uint64_t disk_reserve_bytes = 0) : disk_reserve_bytes_(disk_reserve_bytes) { start(); }
 
-  void start() {
+  void start(const LabelsGiven& labels = {}) {
     node =
         std::make_unique<Node>(Environment{clock, transport, executor, random, log,
                                            [this](OpenMode mode) {
@@ -30,6 +30,7 @@ class NodeFixture {
                                                            .partitions = 16,
                                                            .rack = "a",
                                                            .secret = std::string(32, 's')},
+                                              .labels = labels,
                                               .life = {.cache_bytes = 1 << 16, .record_cache_bytes = 1 << 16},
                                               .disk_reserve_bytes = disk_reserve_bytes_});
     node->start([this](Status status) { started = std::move(status); });
