@@ -3,7 +3,7 @@
 //
 // Huge pages: at full speed each request touches a dozen tables at random places (memtables, version cache,
 // operations), and on virtual machines a miss of the page tables' cache costs more than one of the data's. 17
-// to 25 % more puts. One arena, since each keeps huge pages of its own (with the usual eight an idle node has
-// 80 MB resident), and what memtables give back must serve the block cache, which other threads fill.
+// to 25 % more puts. Few arenas, since each keeps huge pages of its own: with the usual eight an idle node
+// has 80 MB resident, with two 57.
 extern "C" const char* malloc_conf;
-const char* malloc_conf = "thp:always,narenas:1";
+const char* malloc_conf = "thp:always,narenas:2";
