@@ -118,40 +118,62 @@ Result<std::vector<SetAside::Table>> SetAside::live_tables() const {
 Result<LostRanges> SetAside::judge(const std::vector<Table>& live) const {
   LostRanges lost;
   for (const Table& table : live) {
-    std::string damage = damage_of(table);
-    if (damage.empty()) continue;
+    const Result<std::string> damage = damage_of(table);
+    if (!damage.ok()) return damage.status();
+    if (damage->empty()) continue;
     if (table.range.family == Family::kMeta) {
-      return corruption(cat("table file ", (path_ / table.name).string(), " is damaged (", damage,
+      return corruption(cat("table file ", (path_ / table.name).string(), " is damaged (", *damage,
                             "), and with it what this node knows of itself: its ring, its votes, its lives. ",
                             "Move ", path_.parent_path().string(),
                             " away and join the cluster anew under the same name, to be filled by the other ",
                             "members; or restore it from a copy"));
     }
     OpenedEngine::LostRange range = table.range;
-    range.why = std::move(damage);
+    range.why = *damage;
     lost.push_back(std::move(range));
   }
   return lost;
 }
 
-std::string SetAside::damage_of(const Table& table) const {
+Result<std::string> SetAside::damage_of(const Table& table) const {
+  rocksdb::Status status = verify(table);
+  if (is_bad_sector(status)) {
+    // A device that is away for a moment says the same of good files. A bad sector stays where it is, on a
+    // device that takes a write in between.
+    if (Status probed = probe_device(); !probed.ok()) return probed;
+    const std::string first = std::exchange(status, verify(table)).ToString();
+    if (status.ToString() == first) return first;
+  }
+  if (status.ok()) return std::string();
+  if (is_damage(status)) return status.ToString();
+  return unavailable(cat("checking ", (path_ / table.name).string(), ": ", status.ToString()));
+}
+
+rocksdb::Status SetAside::verify(const Table& table) const {
   const std::string file = (path_ / table.name).string();
   uint64_t bytes = 0;
-  rocksdb::Status status = env_.GetFileSize(file, &bytes);
-  if (status.ok() && bytes != table.bytes) return cat("it has ", bytes, " bytes, not ", table.bytes);
-  if (status.ok()) {
-    rocksdb::Options options;
-    options.env = &env_;
-    rocksdb::BlockBasedTableOptions blocks;
-    blocks.no_block_cache = true;
-    options.table_factory.reset(rocksdb::NewBlockBasedTableFactory(blocks));
-    rocksdb::SstFileReader reader(options);
-    status = reader.Open(file);
-    rocksdb::ReadOptions sequential;
-    sequential.readahead_size = kReadaheadBytes;
-    if (status.ok()) status = reader.VerifyChecksum(sequential);
-  }
-  return !status.ok() && is_damage(status) ? status.ToString() : "";
+  if (rocksdb::Status status = env_.GetFileSize(file, &bytes); !status.ok()) return status;
+  if (bytes != table.bytes)
+    return rocksdb::Status::Corruption(cat("it has ", bytes, " bytes, not ", table.bytes));
+  // The pieces of a filter are checked only by who would use them, and has a cache to put them in.
+  rocksdb::BlockBasedTableOptions blocks =
+      *tuning_.families.front().options.table_factory->GetOptions<rocksdb::BlockBasedTableOptions>();
+  blocks.block_cache = rocksdb::NewLRUCache(0);
+  rocksdb::Options options;
+  options.env = &env_;
+  options.table_factory.reset(rocksdb::NewBlockBasedTableFactory(blocks));
+  rocksdb::SstFileReader reader(options);
+  if (rocksdb::Status status = reader.Open(file); !status.ok()) return status;
+  rocksdb::ReadOptions sequential;
+  sequential.readahead_size = kReadaheadBytes;
+  return reader.VerifyChecksum(sequential);
+}
+
+Status SetAside::probe_device() const {
+  const std::string probe = (path_ / "PROBE").string();
+  rocksdb::Status status = rocksdb::WriteStringToFile(&env_, "probe\n", probe, true);
+  if (status.ok()) status = env_.DeleteFile(probe);
+  return status.ok() ? Status() : rocksdb_failure("writing", probe, status);
 }
 
 Status SetAside::remove(const std::vector<Table>& live, const LostRanges& lost) {

@@ -2,9 +2,10 @@
 // and what is missing be fetched from other nodes. RocksDB itself would answer CORRUPTION for ever, and
 // refuse to compact past the damage.
 //
-// Every live table file is read in whole and its checksums compared. One that is damaged, has another size
-// than RocksDB wrote, or is gone, is removed from the list of live files (as ldb's unsafe_remove_sst_file
-// does; RepairDB would put every table into level 0, where an old value may hide a new one) and moved:
+// Every live table file is read in whole and its checksums compared. One that is damaged, has a bad sector,
+// has another size than RocksDB wrote, or is gone, is removed from the list of live files (as ldb's
+// unsafe_remove_sst_file does; RepairDB would put every table into level 0, where an old value may hide a new
+// one) and moved:
 //
 //   DIR/damaged/000012.sst  as it was found
 //   DIR/damaged/NOTE        what was found, written before anything else is changed and kept until the
@@ -43,7 +44,9 @@ class SetAside {
 
   Result<std::vector<Table>> live_tables() const;
   Result<LostRanges> judge(const std::vector<Table>& live) const;
-  std::string damage_of(const Table& table) const;  // "": none that we know of
+  Result<std::string> damage_of(const Table& table) const;  // "": none. Fails where that can't be told
+  rocksdb::Status verify(const Table& table) const;
+  Status probe_device() const;
   Status remove(const std::vector<Table>& live, const LostRanges& lost);
   Status remove_from_manifest(const Table& table) const;
 

@@ -5,6 +5,8 @@
 #include <rocksdb/write_buffer_manager.h>
 
 #include <algorithm>
+#include <cerrno>
+#include <cstring>
 
 #include "base/text.h"
 
@@ -25,6 +27,10 @@ std::shared_ptr<rocksdb::TableFactory> table_factory(const std::shared_ptr<rocks
   table.cache_index_and_filter_blocks = true;
   table.cache_index_and_filter_blocks_with_high_priority = true;
   table.pin_l0_filter_and_index_blocks_in_cache = true;
+  // In pieces of a block each: once they outgrow the cache, a get would else read a whole file's filter and
+  // index, and take ten times as long.
+  table.index_type = rocksdb::BlockBasedTableOptions::kTwoLevelIndexSearch;
+  table.partition_filters = true;
   return std::shared_ptr<rocksdb::TableFactory>(rocksdb::NewBlockBasedTableFactory(table));
 }
 
@@ -61,11 +67,18 @@ rocksdb::DBOptions database_options(rocksdb::Env& env) {
 
 }  // namespace
 
+// RocksDB keeps no errno; its words are "While pread offset 0 len 4096: 000012.sst: Input/output error".
+bool is_bad_sector(const rocksdb::Status& status) {
+  const std::string text = status.ToString();
+  return status.IsIOError() && text.find("While pread") != std::string::npos &&
+         text.ends_with(cat(".sst: ", std::strerror(EIO)));
+}
+
 Status rocksdb_failure(std::string_view what, const std::filesystem::path& path,
                        const rocksdb::Status& status) {
   std::string message = cat(what, " ", path.string(), ": ", status.ToString());
   if (status.IsNoSpace()) return out_of_space(std::move(message));
-  if (status.IsCorruption()) return corruption(std::move(message));
+  if (status.IsCorruption() || is_bad_sector(status)) return corruption(std::move(message));
   return unavailable(std::move(message));
 }
 

@@ -20,6 +20,10 @@ struct RocksdbTuning {
   std::vector<rocksdb::ColumnFamilyDescriptor> families;
 };
 
+// EIO from reading a table file. So a disk tells of a sector that it has lost, and btrfs and ZFS of a flipped
+// bit.
+bool is_bad_sector(const rocksdb::Status& status);
+
 // The reason is RocksDB's own; it names the table file where a block is damaged.
 Status rocksdb_failure(std::string_view what, const std::filesystem::path& path,
                        const rocksdb::Status& status);
