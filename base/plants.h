@@ -12,6 +12,7 @@ enum class Plant : uint8_t {
   kNone,
   // Disk and lives
   kSkipFsync,
+  kSkipDirectorySync,
   kIgnoreFailedSync,
   kAcknowledgeBeforeCommit,
   kReuseActor,

@@ -2,6 +2,7 @@
 # links these objects beside ringkv gets them instead of that library's own: of a static library only that is taken
 # which is undefined still. tests/layering_test.cc knows if a file is missing here.
 add_library(ringkv_planted OBJECT EXCLUDE_FROM_ALL
+  storage/data_directory.cc
   storage/record.cc
   storage/record_merge.cc
   storage/record_store.cc

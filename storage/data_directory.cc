@@ -8,17 +8,11 @@
 //   check 0123456789abcdef     the first 8 bytes of SHA-1 over the lines before it
 #include "storage/data_directory.h"
 
-#include <fcntl.h>
-#include <sys/file.h>
-#include <sys/stat.h>
-#include <unistd.h>
-
-#include <cerrno>
-#include <cstring>
 #include <optional>
 #include <string_view>
 #include <utility>
 
+#include "base/plants.h"
 #include "base/text.h"
 #include "base/token.h"
 
@@ -27,94 +21,26 @@ namespace {
 
 namespace fs = std::filesystem;
 
-constexpr size_t kFileBytesMax = 4096;
-
-Status system_failure(std::string_view what, const fs::path& path) {
-  std::string message = cat(what, " ", path.string(), ": ", std::strerror(errno));
-  if (errno == ENOSPC || errno == EDQUOT) return out_of_space(std::move(message));
-  return unavailable(std::move(message));
-}
-
-class Descriptor {
- public:
-  explicit Descriptor(int number) : number_(number) {}
-  ~Descriptor() {
-    if (number_ >= 0) ::close(number_);
-  }
-  Descriptor(const Descriptor&) = delete;
-  Descriptor& operator=(const Descriptor&) = delete;
-
-  explicit operator bool() const { return number_ >= 0; }
-  int number() const { return number_; }
-  int release() { return std::exchange(number_, -1); }
-
- private:
-  int number_;
-};
-
-// Nothing when there is no such file. More than a file of ours can hold is cut off, and then doesn't parse.
-Result<std::optional<std::string>> read_file(const fs::path& path) {
-  const Descriptor file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
-  if (!file) {
-    if (errno == ENOENT) return std::optional<std::string>();
-    return system_failure("opening", path);
-  }
-  std::string contents(kFileBytesMax, '\0');
-  const ssize_t size = ::pread(file.number(), contents.data(), contents.size(), 0);
-  if (size < 0) return system_failure("reading", path);
-  contents.resize(static_cast<size_t>(size));
-  return std::optional<std::string>(std::move(contents));
-}
-
-Status sync_directory(const fs::path& path) {
-  const Descriptor directory(::open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
-  if (!directory || ::fsync(directory.number()) != 0) return system_failure("syncing", path);
-  return {};
-}
-
-// After a crash at any moment the file is absent, or whole.
-Status write_file(const fs::path& path, std::string_view contents) {
+// After a crash at any moment the file is as it was, or whole.
+Status write_file(Files& files, const fs::path& path, std::string_view contents) {
   fs::path unfinished = path;
   unfinished += ".new";
-  const Descriptor file(::open(unfinished.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600));
-  if (!file) return system_failure("creating", unfinished);
-  errno = ENOSPC;  // what a short write means
-  if (::write(file.number(), contents.data(), contents.size()) != static_cast<ssize_t>(contents.size())) {
-    return system_failure("writing", unfinished);
-  }
-  if (::fsync(file.number()) != 0) return system_failure("syncing", unfinished);
-  if (::rename(unfinished.c_str(), path.c_str()) != 0) return system_failure("renaming", unfinished);
-  return sync_directory(path.parent_path());
+  if (Status status = files.write(unfinished, contents); !status.ok()) return status;
+  if (Status status = files.rename(unfinished, path); !status.ok()) return status;
+  return files.sync_directory(path.parent_path());
 }
 
-Status make_directory(const fs::path& path) {
+// Whoever has made or moved the directory a moment ago (this start, one that was killed, an operator) may not
+// have synced the names that lead to it, and all that is acknowledged would go with one of them.
+Status sync_way_to(Files& files, const fs::path& directory) {
+  if (planted(Plant::kSkipDirectorySync)) return {};
   std::error_code error;
-  fs::create_directories(path.parent_path(), error);
-  if (::mkdir(path.c_str(), 0700) != 0 && errno != EEXIST) return system_failure("creating", path);
-  if (!fs::is_directory(path, error)) return unavailable(cat(path.string(), " is not a directory"));
-  return {};
-}
-
-// The lock goes with the descriptor, so with the process: a pid left behind by a dead one holds nothing.
-Result<int> take_lock(const fs::path& directory) {
-  const fs::path path = directory / "LOCK";
-  Descriptor file(::open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600));
-  if (!file) return system_failure("opening", path);
-  if (::flock(file.number(), LOCK_EX | LOCK_NB) != 0) {
-    if (errno != EWOULDBLOCK) return system_failure("locking", path);
-    const auto holder = read_file(path);
-    std::string pid = holder.ok() && *holder ? **holder : "";
-    while (!pid.empty() && pid.back() == '\n') pid.pop_back();
-    return forbidden(cat(directory.string(), " is in use by process ", pid.empty() ? "(starting)" : pid,
-                         "; stop it first, or choose another directory"));
+  for (fs::path path = fs::absolute(directory, error); path.has_relative_path();) {
+    path = path.parent_path();
+    Status status = files.sync_directory(path);
+    if (!status.ok() && status.code() != StatusCode::kForbidden) return status;
   }
-  const std::string pid = cat(::getpid(), "\n");
-  errno = ENOSPC;
-  if (::pwrite(file.number(), pid.data(), pid.size(), 0) != static_cast<ssize_t>(pid.size()) ||
-      ::ftruncate(file.number(), static_cast<off_t>(pid.size())) != 0) {
-    return system_failure("writing", path);
-  }
-  return file.release();
+  return files.sync_directory(directory);
 }
 
 // Decimal digits and one line end.
@@ -128,17 +54,16 @@ std::optional<uint64_t> parse_format(std::string_view text) {
   return version;
 }
 
-Status check_format(const fs::path& directory) {
+Status check_format(Files& files, const fs::path& directory) {
   const fs::path path = directory / "FORMAT";
-  const auto contents = read_file(path);
+  const auto contents = files.read(path);
   if (!contents.ok()) return contents.status();
   if (!*contents) {
-    std::error_code error;
     for (const char* name : {"IDENTITY", "db"}) {
-      if (!fs::exists(directory / name, error)) continue;
+      if (!files.exists(directory / name)) continue;
       return corruption(cat(path.string(), " is missing though there is ", name, " beside it"));
     }
-    return write_file(path, cat(kFormatVersion, "\n"));
+    return write_file(files, path, cat(kFormatVersion, "\n"));
   }
   const std::optional<uint64_t> version = parse_format(**contents);
   if (!version || *version == 0) return corruption(cat(path.string(), " is damaged: it must hold a number"));
@@ -180,9 +105,9 @@ std::optional<Identity> decode(std::string_view text) {
   return identity;
 }
 
-Result<Identity> read_identity(const fs::path& directory) {
+Result<Identity> read_identity(const Files& files, const fs::path& directory) {
   const fs::path path = directory / "IDENTITY";
-  const auto contents = read_file(path);
+  const auto contents = files.read(path);
   if (!contents.ok()) return contents.status();
   if (!*contents) return Identity();
   const std::optional<Identity> identity = decode(**contents);
@@ -193,26 +118,21 @@ Result<Identity> read_identity(const fs::path& directory) {
 
 }  // namespace
 
-Result<std::unique_ptr<DataDirectory>> DataDirectory::open(const fs::path& directory) {
-  Status status = make_directory(directory);
-  if (!status.ok()) return status;
-  const Result<int> lock = take_lock(directory);
-  if (!lock.ok()) return lock.status();
-  std::unique_ptr<DataDirectory> opened(new DataDirectory(directory, *lock));
-
-  if (::chmod(directory.c_str(), 0700) != 0) return system_failure("closing to others", directory);
-  status = check_format(directory);
-  if (!status.ok()) return status;
-  Result<Identity> identity = read_identity(directory);
+Result<std::unique_ptr<DataDirectory>> DataDirectory::open(const fs::path& directory, Files& files) {
+  if (Status status = files.make_directory(directory); !status.ok()) return status;
+  Result<std::unique_ptr<Files::Claim>> claim = files.claim(directory);
+  if (!claim.ok()) return claim.status();
+  if (Status status = sync_way_to(files, directory); !status.ok()) return status;
+  if (Status status = check_format(files, directory); !status.ok()) return status;
+  Result<Identity> identity = read_identity(files, directory);
   if (!identity.ok()) return identity.status();
-  opened->identity_ = std::move(*identity);
-  return opened;
+  return std::unique_ptr<DataDirectory>(
+      new DataDirectory(files, directory, *std::move(claim), *std::move(identity)));
 }
 
-DataDirectory::DataDirectory(fs::path path, int lock_descriptor)
-    : path_(std::move(path)), lock_descriptor_(lock_descriptor) {}
-
-DataDirectory::~DataDirectory() { ::close(lock_descriptor_); }
+DataDirectory::DataDirectory(Files& files, fs::path path, std::unique_ptr<Files::Claim> claim,
+                             Identity identity)
+    : files_(files), path_(std::move(path)), claim_(std::move(claim)), identity_(std::move(identity)) {}
 
 Status DataDirectory::write_identity(const Identity& identity) {
   const fs::path path = path_ / "IDENTITY";
@@ -220,20 +140,23 @@ Status DataDirectory::write_identity(const Identity& identity) {
   if (has_identity() && identity_.cluster)
     return forbidden(cat(path.string(), " exists; an identity is made once"));
   if (!identity.node || identity.name.empty() || identity.name.find('\n') != std::string::npos ||
-      identity.name.size() > kFileBytesMax / 2) {
+      identity.name.size() > Files::kFileBytesMax / 2) {
     return invalid_argument(
         cat("an identity needs a node id and a name of one line, not ", display_key(identity.name)));
   }
-  const Status status = write_file(path, encode(identity));
+  const Status status = write_file(files_, path, encode(identity));
   if (!status.ok()) return status;
   identity_ = identity;
   return {};
 }
 
 Status DataDirectory::mark_founded(const Identity& identity) {
+  // RocksDB syncs the names in db/, not that of db/; it must not be lost where IDENTITY says that it is
+  // there.
+  if (Status status = files_.sync_directory(path_); !status.ok()) return status;
   Identity founded = identity;
   founded.founded = true;
-  const Status status = write_file(path_ / "IDENTITY", encode(founded));
+  const Status status = write_file(files_, path_ / "IDENTITY", encode(founded));
   if (status.ok()) identity_ = founded;
   return status;
 }

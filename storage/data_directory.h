@@ -18,6 +18,7 @@
 #include "base/ids.h"
 #include "base/random.h"
 #include "ringkv/status.h"
+#include "storage/files.h"
 
 namespace ringkv {
 
@@ -38,10 +39,10 @@ class DataDirectory {
  public:
   // Makes the directory when it is missing. FORBIDDEN when another live process has it (names the pid) or
   // when FORMAT is newer; CORRUPTION when IDENTITY is damaged; UNAVAILABLE for errors of the file system,
-  // naming the file.
-  static Result<std::unique_ptr<DataDirectory>> open(const std::filesystem::path& directory);
+  // naming the file. `files` outlives it.
+  static Result<std::unique_ptr<DataDirectory>> open(const std::filesystem::path& directory,
+                                                     Files& files = system_files());
 
-  ~DataDirectory();
   DataDirectory(const DataDirectory&) = delete;
   DataDirectory& operator=(const DataDirectory&) = delete;
 
@@ -61,10 +62,12 @@ class DataDirectory {
   const std::filesystem::path& path() const { return path_; }
 
  private:
-  DataDirectory(std::filesystem::path path, int lock_descriptor);
+  DataDirectory(Files& files, std::filesystem::path path, std::unique_ptr<Files::Claim> claim,
+                Identity identity);
 
+  Files& files_;
   const std::filesystem::path path_;
-  const int lock_descriptor_;
+  const std::unique_ptr<Files::Claim> claim_;
   Identity identity_;
 };
 
