@@ -34,8 +34,9 @@ Status write_file(Files& files, const fs::path& path, std::string_view contents)
 // have synced the names that lead to it, and all that is acknowledged would go with one of them.
 Status sync_way_to(Files& files, const fs::path& directory) {
   if (planted(Plant::kSkipDirectorySync)) return {};
-  std::error_code error;
-  for (fs::path path = fs::absolute(directory, error); path.has_relative_path();) {
+  const Result<fs::path> resolved = files.resolve(directory);
+  if (!resolved.ok()) return resolved.status();
+  for (fs::path path = *resolved; path.has_relative_path();) {
     path = path.parent_path();
     Status status = files.sync_directory(path);
     if (!status.ok() && status.code() != StatusCode::kForbidden) return status;

@@ -51,6 +51,13 @@ class SystemFiles final : public Files {
     return fs::exists(path, error);
   }
 
+  Result<Path> resolve(const Path& path) const override {
+    std::error_code error;
+    Path resolved = fs::canonical(path, error);
+    if (error) return unavailable(cat("resolving ", path.string(), ": ", error.message()));
+    return resolved;
+  }
+
   Result<std::optional<std::string>> read(const Path& path) const override {
     const Descriptor file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
     if (!file) {
@@ -86,7 +93,8 @@ class SystemFiles final : public Files {
   Status sync_directory(const Path& path) override {
     const Descriptor directory(::open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
     if (directory && ::fsync(directory.number()) == 0) return {};
-    const bool never = errno == EACCES || errno == EPERM || errno == EINVAL || errno == EROFS;
+    const bool never = errno == EACCES || errno == EPERM || errno == EINVAL || errno == EROFS ||
+                       errno == ENOTSUP || errno == ENOSYS || errno == EBADF;
     const Status failure = system_failure("syncing", path);
     return never ? forbidden(failure.message()) : failure;
   }

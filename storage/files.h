@@ -29,6 +29,8 @@ class Files {
   virtual ~Files() = default;
 
   virtual bool exists(const Path& path) const = 0;
+  // Absolute, and without links.
+  virtual Result<Path> resolve(const Path& path) const = 0;
   // Nothing when there is no such file. What is above kFileBytesMax is cut off.
   virtual Result<std::optional<std::string>> read(const Path& path) const = 0;
   // The contents are synced, the name is not.

@@ -26,7 +26,7 @@ constexpr NamedShare kShares[] = {
     {"silence", &Faults::silenced, 0.0005},   {"half", &Faults::half_open, 0.0005},
     {"drip", &Faults::dripping, 0.0002},      {"slow", &Faults::slow_work, 0.01},
     {"miss", &Faults::cache_miss, 0.3},       {"torn", &Faults::torn, 0.3},
-    {"duplicate", &Faults::duplicated, 0.01},
+    {"duplicate", &Faults::duplicated, 0.01}, {"entries", &Faults::entries, 0.02},
 };
 
 struct NamedInterval {

@@ -60,7 +60,9 @@ struct Faults {
   // Of the whole ring: whoever has a certain part in a change under way is hit just then.
   Duration aimed{};
 
-  double torn = 0;        // of power cuts: the log ends in a part of a write, with garbage behind it
+  double torn = 0;  // of power cuts: the log ends in a part of a write, with garbage behind it
+  double entries =
+      0;  // of changes of a data directory: the process dies there; and power cuts take unsynced names
   double slow_work = 0;   // of work off the loop, up to a second
   double cache_miss = 0;  // of look-ups, so that they go through a worker
 };

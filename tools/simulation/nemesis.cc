@@ -215,7 +215,6 @@ void Nemesis::cut_power(SimulatedNode& node) {
   if (!node.running()) return;
   if (node.syncing()) world_.sightings.saw(sighting::kPowerCutDuringSync);
   node.cut_power();
-  history_.cut_power(node.name());
 }
 
 void Nemesis::stop(SimulatedNode& node) {

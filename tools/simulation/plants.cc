@@ -21,6 +21,8 @@ namespace {
 
 constexpr NamedPlant kPlants[] = {
     {"skip-fsync", Plant::kSkipFsync, "no batch is synced"},
+    {"skip-directory-sync", Plant::kSkipDirectorySync,
+     "the names that lead to a data directory aren't synced"},
     {"ignore-failed-sync", Plant::kIgnoreFailedSync, "a batch that failed counts as committed"},
     {"acknowledge-before-commit", Plant::kAcknowledgeBeforeCommit, "no message waits for its record"},
     {"reuse-actor", Plant::kReuseActor, "a node stamps with one boot in all of its lives"},

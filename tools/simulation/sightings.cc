@@ -36,6 +36,7 @@ constexpr std::string_view kSeenBySimulator[] = {
     sighting::kDamageSetAside,
     sighting::kFlipped,
     sighting::kTornLog,
+    sighting::kEntryLost,
     sighting::kGone,
     sighting::kLeft,
     sighting::kJoinBegun,

@@ -64,6 +64,7 @@ inline constexpr std::string_view kLogLost = "a log was damaged before what had 
 inline constexpr std::string_view kDamageSetAside = "a damaged file was set aside";
 inline constexpr std::string_view kFlipped = "a bit was flipped in a file";
 inline constexpr std::string_view kTornLog = "a torn write was met at a start";
+inline constexpr std::string_view kEntryLost = "a power cut took a directory entry";
 inline constexpr std::string_view kLeft = "a member left the ring";
 inline constexpr std::string_view kJoinBegun = "a change began: join";
 inline constexpr std::string_view kSeveralJoin = "a change began: several join together";

@@ -58,6 +58,7 @@ SimulatedNode::SimulatedNode(World& world, SimulatedNetwork& network, Settings s
       secret_(drawn_secret(random_)),
       host_(network, settings_.name),
       clock_(world),
+      directory_([&world] { return world.happens(world.faults.entries); }),
       left_(settings_.spare),
       founds_(settings_.bootstrap),
       doors_{.machine = settings_.name} {
@@ -106,6 +107,7 @@ Node::Settings SimulatedNode::node_settings() {
   settings.client_address = client_address();
   settings.life.drop_grace = settings_.drop_grace;
   settings.keep_identity = [this](const Identity& identity) {
+    if (Status status = directory_.mark_founded(identity); !status.ok()) return status;
     identity_ = identity;
     nodes_.push_back(identity.node);
     return Status();
@@ -134,6 +136,7 @@ std::vector<Address> SimulatedNode::client_addresses() const {
 void SimulatedNode::start() {
   CHECK(!running());
   world_.trace.add(world_.events.now(), name(), "starts", peer_address());
+  if (!open_directory()) return on_ended();
   process_ = std::make_unique<Process>(*this, ++last_process_);
   host_.attach(process_->node.transport_handler(), [this] { end_turn(); });
   host_.listen(peer_address(), Door::kPeer);
@@ -146,6 +149,20 @@ void SimulatedNode::start() {
     process_->stopped = true;
   });
   world_.events.after(world_.up_to(kTick), [this, number = last_process_] { tick(number); });
+}
+
+bool SimulatedNode::open_directory() {
+  const Result<Identity> found = directory_.open(identity_);
+  if (found.ok()) identity_ = *found;
+  if (!found.ok() && !directory_.has_died()) settings_.on_directory_broken(found.status());
+  return found.ok();
+}
+
+// Of those that die while they change their directory half do so for want of power.
+void SimulatedNode::on_ended() {
+  const bool without_power = directory_.has_died() && random_.one_in(2);
+  world_.trace.add(world_.events.now(), name(), without_power ? "loses power" : "ends");
+  if (without_power) lose_unsynced();
 }
 
 void SimulatedNode::end_process() {
@@ -165,7 +182,14 @@ void SimulatedNode::cut_power() {
   count_figures();
   host_.detach_without_power();
   end_process();
+  lose_unsynced();
+}
+
+void SimulatedNode::lose_unsynced() {
   disk_->crash(random_, world_.happens(world_.faults.torn));
+  if (world_.faults.entries > 0 && directory_.crash(random_)) world_.sightings.saw(sighting::kEntryLost);
+  if (!directory_.has_database()) disk_->wipe();
+  settings_.on_power_cut();
 }
 
 void SimulatedNode::stop() {
@@ -203,6 +227,7 @@ void SimulatedNode::use(std::unique_ptr<MemoryDisk> disk) {
 void SimulatedNode::wipe() {
   CHECK(!running());
   world_.trace.add(world_.events.now(), name(), "loses its disk");
+  directory_.wipe();
   member_ = node();
   founds_ = false;
   identity_ = drawn_identity(settings_, false, random_);
@@ -216,6 +241,7 @@ void SimulatedNode::begin_anew(bool plan_only) {
   plan_only_ = plan_only;
   left_ = refused_ = false;
   ++times_left_;
+  directory_.wipe();
   member_ = NodeId();
   founds_ = false;
   identity_ = drawn_identity(settings_, false, random_);
@@ -238,6 +264,7 @@ void SimulatedNode::lose_log_since(const DiskCopy& copy) {
 }
 
 Result<OpenedEngine> SimulatedNode::open_engine(OpenMode mode, SimulatedExecutor& executor) {
+  if (Status status = directory_.make_database(); !status.ok()) return status;
   Result<OpenedEngine> opened = open_memory(*disk_, mode);
   if (!opened.ok()) return opened;
   if (!opened->lost.empty()) world_.sightings.saw(sighting::kDamageSetAside);
@@ -323,10 +350,9 @@ void SimulatedNode::tick(uint64_t number) {
   process_->node.on_tick(world_.events.now());
   end_turn();
   if (process_->stopped) {
-    world_.trace.add(world_.events.now(), name(), "ends");
     host_.detach_killed();
     end_process();
-    return;
+    return on_ended();
   }
   look_at_life();
   world_.events.after(kTick, [this, number] { tick(number); });

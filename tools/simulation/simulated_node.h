@@ -14,6 +14,7 @@
 #include "storage/memory_engine.h"
 #include "tools/simulation/cluster_watch.h"
 #include "tools/simulation/simulated_clock.h"
+#include "tools/simulation/simulated_directory.h"
 #include "tools/simulation/simulated_engine.h"
 #include "tools/simulation/simulated_executor.h"
 #include "tools/simulation/simulated_network.h"
@@ -44,6 +45,9 @@ class SimulatedNode {
     // With a file that is set aside go floors, also those of after the damage, and so the deletes that were
     // let go.
     std::function<void()> on_floors_lost = [] {};
+    std::function<void()> on_power_cut = [] {};
+    // Its directory isn't what its last life has left.
+    std::function<void(const Status&)> on_directory_broken = [](const Status&) {};
   };
 
   SimulatedNode(World& world, SimulatedNetwork& network, Settings settings);
@@ -160,7 +164,10 @@ class SimulatedNode {
   Node::Settings node_settings();
   Result<OpenedEngine> open_engine(OpenMode mode, SimulatedExecutor& executor);
   Address client_address() const;
+  bool open_directory();
   void end_process();
+  void on_ended();
+  void lose_unsynced();
   void end_turn();
   void tick(uint64_t process);
   void look_at_life();
@@ -174,6 +181,7 @@ class SimulatedNode {
   const std::string secret_;
   SimulatedHost host_;
   SimulatedClock clock_;
+  SimulatedDirectory directory_;
   std::unique_ptr<MemoryDisk> disk_;
   PlannedSyncFault sync_fault_;
   std::function<void(const Life&)> on_life_;

@@ -114,6 +114,10 @@ void SimulatedRing::add_node(uint32_t number) {
   settings.known = [this](const std::string& name) { return known_member(name); };
   settings.on_figures = [this](const Statistics& figures) { sightings_.add_figures(figures); };
   settings.on_floors_lost = [this, name = settings.name] { history_.lose_disk(name); };
+  settings.on_power_cut = [this, name = settings.name] { history_.cut_power(name); };
+  settings.on_directory_broken = [this, number](const Status& why) {
+    note(*nodes_[number], Violation{"directory", why.message()});
+  };
   nodes_.push_back(std::make_unique<SimulatedNode>(world_, network_, std::move(settings)));
   SimulatedNode& node = *nodes_.back();
   node.set_on_life([this, &node](const Life& life) { check_node_leaves(node, life); });
