@@ -55,7 +55,7 @@ void RocksdbCursor::pass_erased() {
 
 Status RocksdbCursor::status() const {
   const rocksdb::Status status = looked_up_.ok() ? iterator_->status() : looked_up_;
-  return status.ok() ? Status() : rocksdb_read_failure(source_.path, status);
+  return status.ok() ? Status() : rocksdb_read_failure(source_.database, status);
 }
 
 }  // namespace ringkv

@@ -11,7 +11,6 @@
 #include <rocksdb/snapshot.h>
 
 #include <atomic>
-#include <filesystem>
 #include <memory>
 #include <string>
 
@@ -33,7 +32,6 @@ class RocksdbCursor final : public Cursor {
     rocksdb::DB& database;
     rocksdb::ColumnFamilyHandle* family;
     const RangeErasures& erasures;
-    const std::filesystem::path& path;  // for messages
   };
 
   RocksdbCursor(const Source& source, std::string_view lower, std::string_view upper);

@@ -10,6 +10,7 @@
 
 #include "base/text.h"
 #include "storage/lost_ranges.h"
+#include "storage/rocksdb_bad_sector.h"
 #include "storage/rocksdb_cursor.h"
 #include "storage/rocksdb_log.h"
 #include "storage/rocksdb_lost_log.h"
@@ -109,6 +110,9 @@ class RocksdbEngine final : public Engine {
   Result<Lookup> get_cached(Family family, std::string_view key, std::string& value) override {
     rocksdb::ReadOptions options;
     options.read_tier = rocksdb::kBlockCacheTier;
+    // For the pieces of an index RocksDB 7.8 forgets the tier; not the deadline, which it looks at before
+    // each read.
+    options.deadline = std::chrono::microseconds(1);
     value.clear();
     Result<Lookup> found = look_up(options, family, key, value);
     // Of a table file that it hasn't open, RocksDB says OK without a value: "it may be there". It opens 16 at
@@ -118,8 +122,8 @@ class RocksdbEngine final : public Engine {
   }
 
   std::unique_ptr<Cursor> seek(Family family, std::string_view lower, std::string_view upper) override {
-    return std::make_unique<RocksdbCursor>(
-        RocksdbCursor::Source{*open_.database, handle(family), erasures_, path_}, lower, upper);
+    return std::make_unique<RocksdbCursor>(RocksdbCursor::Source{*open_.database, handle(family), erasures_},
+                                           lower, upper);
   }
 
   Status flush() override {
@@ -188,13 +192,13 @@ class RocksdbEngine final : public Engine {
     const rocksdb::Status status = open_.database->Get(options, handle(family), slice(key), &value);
     if (status.ok()) return Lookup::kFound;
     if (status.IsNotFound()) return Lookup::kAbsent;
-    if (status.IsIncomplete()) return Lookup::kWouldBlock;
-    return rocksdb_read_failure(path_, status);
+    if (status.IsIncomplete() || status.IsTimedOut()) return Lookup::kWouldBlock;
+    return rocksdb_read_failure(*open_.database, status);
   }
 
   Status checked(std::string_view what, const rocksdb::Status& status) {
     if (status.ok()) return {};
-    failed_ = rocksdb_failure(what, path_, status);
+    failed_ = rocksdb_failure(what, path_, judge_io_error(*open_.database->GetEnv(), path_, status));
     return *failed_;
   }
 
@@ -269,7 +273,8 @@ Result<OpenedEngine> open_rocksdb_on(rocksdb::Env& env, const RocksdbOptions& op
     if (Status noted = damage.empty() ? Status() : lost_log.note(damage); !noted.ok()) return noted;
     status = open_database(options, tuning, rocksdb::WALRecoveryMode::kPointInTimeRecovery, open);
   }
-  if (!status.ok()) return rocksdb_failure("opening", options.path, status);
+  if (!status.ok())
+    return rocksdb_failure("opening", options.path, judge_io_error(env, options.path, status));
   const Result<std::string> lost_by_log = lost_log.damage_of(*open.database);
   if (!lost_by_log.ok()) return lost_by_log.status();
   auto engine = std::make_unique<RocksdbEngine>(options.path, std::move(open), tuning.block_cache);

@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "base/text.h"
+#include "storage/rocksdb_bad_sector.h"
 
 namespace ringkv {
 namespace {
@@ -118,35 +119,25 @@ Result<std::vector<SetAside::Table>> SetAside::live_tables() const {
 Result<LostRanges> SetAside::judge(const std::vector<Table>& live) const {
   LostRanges lost;
   for (const Table& table : live) {
-    const Result<std::string> damage = damage_of(table);
-    if (!damage.ok()) return damage.status();
-    if (damage->empty()) continue;
+    std::string damage = damage_of(table);
+    if (damage.empty()) continue;
     if (table.range.family == Family::kMeta) {
-      return corruption(cat("table file ", (path_ / table.name).string(), " is damaged (", *damage,
+      return corruption(cat("table file ", (path_ / table.name).string(), " is damaged (", damage,
                             "), and with it what this node knows of itself: its ring, its votes, its lives. ",
                             "Move ", path_.parent_path().string(),
                             " away and join the cluster anew under the same name, to be filled by the other ",
                             "members; or restore it from a copy"));
     }
     OpenedEngine::LostRange range = table.range;
-    range.why = *damage;
+    range.why = std::move(damage);
     lost.push_back(std::move(range));
   }
   return lost;
 }
 
-Result<std::string> SetAside::damage_of(const Table& table) const {
-  rocksdb::Status status = verify(table);
-  if (is_bad_sector(status)) {
-    // A device that is away for a moment says the same of good files. A bad sector stays where it is, on a
-    // device that takes a write in between.
-    if (Status probed = probe_device(); !probed.ok()) return probed;
-    const std::string first = std::exchange(status, verify(table)).ToString();
-    if (status.ToString() == first) return first;
-  }
-  if (status.ok()) return std::string();
-  if (is_damage(status)) return status.ToString();
-  return unavailable(cat("checking ", (path_ / table.name).string(), ": ", status.ToString()));
+std::string SetAside::damage_of(const Table& table) const {
+  const rocksdb::Status status = judge_io_error(env_, path_, verify(table));
+  return is_damage(status) ? status.ToString() : "";
 }
 
 rocksdb::Status SetAside::verify(const Table& table) const {
@@ -167,13 +158,6 @@ rocksdb::Status SetAside::verify(const Table& table) const {
   rocksdb::ReadOptions sequential;
   sequential.readahead_size = kReadaheadBytes;
   return reader.VerifyChecksum(sequential);
-}
-
-Status SetAside::probe_device() const {
-  const std::string probe = (path_ / "PROBE").string();
-  rocksdb::Status status = rocksdb::WriteStringToFile(&env_, "probe\n", probe, true);
-  if (status.ok()) status = env_.DeleteFile(probe);
-  return status.ok() ? Status() : rocksdb_failure("writing", probe, status);
 }
 
 Status SetAside::remove(const std::vector<Table>& live, const LostRanges& lost) {

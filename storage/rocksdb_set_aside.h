@@ -44,9 +44,8 @@ class SetAside {
 
   Result<std::vector<Table>> live_tables() const;
   Result<LostRanges> judge(const std::vector<Table>& live) const;
-  Result<std::string> damage_of(const Table& table) const;  // "": none. Fails where that can't be told
+  std::string damage_of(const Table& table) const;  // "": none that we know of
   rocksdb::Status verify(const Table& table) const;
-  Status probe_device() const;
   Status remove(const std::vector<Table>& live, const LostRanges& lost);
   Status remove_from_manifest(const Table& table) const;
 

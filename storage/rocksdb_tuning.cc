@@ -2,13 +2,13 @@
 
 #include <rocksdb/filter_policy.h>
 #include <rocksdb/table.h>
+#include <rocksdb/utilities/table_properties_collectors.h>
 #include <rocksdb/write_buffer_manager.h>
 
 #include <algorithm>
-#include <cerrno>
-#include <cstring>
 
 #include "base/text.h"
+#include "storage/rocksdb_bad_sector.h"
 
 namespace ringkv {
 namespace {
@@ -41,6 +41,11 @@ rocksdb::ColumnFamilyOptions family_options(uint64_t memtable_bytes,
   family.table_factory = std::move(table);
   family.compression = rocksdb::kLZ4Compression;
   family.level_compaction_dynamic_level_bytes = true;
+  // Erasures are small, and never fill a level: what they have erased would keep its disk, and every walk
+  // would cross it, until as much has been written again.
+  constexpr size_t kEntries = 20'000;
+  family.table_properties_collector_factories = {
+      rocksdb::NewCompactOnDeletionCollectorFactory(kEntries, kEntries / 2)};
   return family;
 }
 
@@ -67,38 +72,31 @@ rocksdb::DBOptions database_options(rocksdb::Env& env) {
 
 }  // namespace
 
-// RocksDB keeps no errno; its words are "While pread offset 0 len 4096: 000012.sst: Input/output error".
-bool is_bad_sector(const rocksdb::Status& status) {
-  const std::string text = status.ToString();
-  return status.IsIOError() && text.find("While pread") != std::string::npos &&
-         text.ends_with(cat(".sst: ", std::strerror(EIO)));
-}
-
 Status rocksdb_failure(std::string_view what, const std::filesystem::path& path,
                        const rocksdb::Status& status) {
   std::string message = cat(what, " ", path.string(), ": ", status.ToString());
   if (status.IsNoSpace()) return out_of_space(std::move(message));
-  if (status.IsCorruption() || is_bad_sector(status)) return corruption(std::move(message));
+  if (status.IsCorruption()) return corruption(std::move(message));
   return unavailable(std::move(message));
 }
 
-Status rocksdb_read_failure(const std::filesystem::path& path, const rocksdb::Status& status) {
-  const Status failure = rocksdb_failure("reading", path, status);
+Status rocksdb_read_failure(const rocksdb::DB& database, const rocksdb::Status& status) {
+  const std::filesystem::path path = database.GetName();
+  const Status failure = rocksdb_failure("reading", path, judge_io_error(*database.GetEnv(), path, status));
   return status.IsPathNotFound() ? corruption(failure.message()) : failure;
 }
 
 RocksdbTuning tune_rocksdb(rocksdb::Env& env, const RocksdbOptions& options) {
   const uint64_t memtable_bytes = std::clamp(options.memory_bytes / 4, kMemtableBytesMin, kMemtableBytesMax);
   RocksdbTuning tuning;
-  // Few shards, for few readers: memtables are charged to the cache in pieces of 256 KiB, and a small shard
-  // that got some of them would keep no block.
-  constexpr int kShardBits = 2;
+  // One memtable fills while another is flushed. Each has its share for good: where blocks and memtables take
+  // memory from each other, the allocator comes to hold the most of both.
+  const uint64_t write_bytes = memtable_bytes * 3 / 2;
+  constexpr int kShardBits = 2;  // for few readers
   tuning.block_cache =
-      rocksdb::NewLRUCache(std::max(options.memory_bytes, 2 * kMemtableBytesMin), kShardBits);
+      rocksdb::NewLRUCache(std::max(options.memory_bytes, 2 * kMemtableBytesMin) - write_bytes, kShardBits);
   tuning.database = database_options(env);
-  // One memtable fills while another is flushed.
-  tuning.database.write_buffer_manager =
-      std::make_shared<rocksdb::WriteBufferManager>(2 * memtable_bytes, tuning.block_cache);
+  tuning.database.write_buffer_manager = std::make_shared<rocksdb::WriteBufferManager>(write_bytes);
 
   const auto family = family_options(memtable_bytes, table_factory(tuning.block_cache));
   auto data = family;

@@ -14,22 +14,18 @@
 namespace ringkv {
 
 struct RocksdbTuning {
-  std::shared_ptr<rocksdb::Cache> block_cache;  // memtables are charged to it
+  std::shared_ptr<rocksdb::Cache> block_cache;
   rocksdb::DBOptions database;
   // RocksDB's own "default", which stays empty, then one for each Family in its order.
   std::vector<rocksdb::ColumnFamilyDescriptor> families;
 };
-
-// EIO from reading a table file. So a disk tells of a sector that it has lost, and btrfs and ZFS of a flipped
-// bit.
-bool is_bad_sector(const rocksdb::Status& status);
 
 // The reason is RocksDB's own; it names the table file where a block is damaged.
 Status rocksdb_failure(std::string_view what, const std::filesystem::path& path,
                        const rocksdb::Status& status);
 
 // A table file that is gone is damage too: most are opened when they are first read.
-Status rocksdb_read_failure(const std::filesystem::path& path, const rocksdb::Status& status);
+Status rocksdb_read_failure(const rocksdb::DB& database, const rocksdb::Status& status);
 
 RocksdbTuning tune_rocksdb(rocksdb::Env& env, const RocksdbOptions& options);
 

@@ -247,8 +247,7 @@ TEST(RocksdbEngine, StaysWithinItsMemory) {
     batch->put(Family::kData, numbered_key(number * 7919 % 1000), std::string(200'000, 'x'));
     ASSERT_TRUE(opened->engine->write(*batch, false).ok());
     const auto figures = opened->engine->statistics();
-    ASSERT_LE(figures.at("memtable_bytes"), kMemoryBytes);
-    ASSERT_LE(figures.at("block_cache_bytes"), kMemoryBytes);
+    ASSERT_LE(figures.at("memtable_bytes") + figures.at("block_cache_bytes"), kMemoryBytes);
   }
   EXPECT_GT(opened->engine->statistics().at("table_bytes"), 0U);
 }

@@ -3,6 +3,7 @@
 #include <rocksdb/perf_context.h>
 
 #include <atomic>
+#include <thread>
 
 #include "tests/storage/rocksdb_files.h"
 
@@ -24,29 +25,33 @@ class BadSector final : public rocksdb::FileSystemWrapper {
   rocksdb::IOStatus NewRandomAccessFile(const std::string& name, const rocksdb::FileOptions& options,
                                         std::unique_ptr<rocksdb::FSRandomAccessFile>* file,
                                         rocksdb::IODebugContext* context) override {
-    rocksdb::IOStatus status = target()->NewRandomAccessFile(name, options, file, context);
-    if (status.ok()) *file = std::make_unique<File>(*this, std::move(*file));
+    const bool is_bad = name.ends_with("bad.sst") || (is_away && name.ends_with("CURRENT"));
+    rocksdb::IOStatus status =
+        target()->NewRandomAccessFile(is_bad ? "/dev/zero" : name, options, file, context);
+    if (status.ok()) *file = std::make_unique<File>(*this, is_bad ? 0 : kPlace, std::move(*file));
     return status;
   }
 
   std::atomic<int> failures_left = 0;
-  std::atomic<bool> wanders = false;  // each failure is of another place
+  std::atomic<bool> is_away = false;  // then CURRENT can't be read either
+  std::atomic<int> reads = 0;
 
  private:
   static constexpr uint64_t kPlace = 20'000;
 
   struct File final : rocksdb::FSRandomAccessFileOwnerWrapper {
-    File(BadSector& disk, std::unique_ptr<FSRandomAccessFile> file)
-        : FSRandomAccessFileOwnerWrapper(std::move(file)), disk(disk) {}
+    File(BadSector& disk, uint64_t place, std::unique_ptr<FSRandomAccessFile> file)
+        : FSRandomAccessFileOwnerWrapper(std::move(file)), disk(disk), place(place) {}
     rocksdb::IOStatus Read(uint64_t offset, size_t bytes, const rocksdb::IOOptions& options,
                            rocksdb::Slice* result, char* scratch,
                            rocksdb::IODebugContext* context) const override {
-      if (offset > kPlace || offset + bytes <= kPlace || disk.failures_left-- <= 0)
+      ++disk.reads;
+      if (offset > place || offset + bytes <= place || disk.failures_left-- <= 0)
         return target()->Read(offset, bytes, options, result, scratch, context);
-      return disk.unreadable_->Read(disk.wanders ? disk.failures_left.load() : 0, bytes, options, result,
-                                    scratch, context);
+      return disk.unreadable_->Read(0, bytes, options, result, scratch, context);
     }
     BadSector& disk;
+    const uint64_t place;
   };
 
   const TempDirectory directory_;
@@ -75,7 +80,9 @@ class RocksdbLargeTable : public testing::Test {
     const auto opened = open();
     for (uint64_t i = 0; opened.ok() && i < kKeys; i += 50) {
       std::string value;
+      const int reads = disk->reads;
       Result<Lookup> found = opened->engine->get_cached(Family::kData, numbered_key(i), value);
+      EXPECT_EQ(disk->reads, reads) << "the loop has waited for the disk";
       if (found.ok() && *found == Lookup::kWouldBlock)
         found = opened->engine->get(Family::kData, numbered_key(i), value);
       if (!found.ok()) return found.status();
@@ -122,6 +129,17 @@ TEST_F(RocksdbLargeTable, AFlippedBitInItsFilterOrIndexHidesNoKeyAndIsFound) {
   }
 }
 
+TEST_F(RocksdbLargeTable, WhatIsErasedInMassesGivesItsDiskBack) {
+  const auto opened = open();
+  Engine& engine = *opened->engine;
+  const auto batch = engine.new_batch();
+  for (uint64_t i = 0; i < kKeys; ++i) batch->erase(Family::kData, numbered_key(i));
+  ASSERT_TRUE(engine.write(*batch, false).ok() && engine.flush().ok());
+  while (engine.statistics()["compaction_pending"] > 0 || engine.statistics()["compactions_running"] > 0)
+    std::this_thread::yield();
+  EXPECT_EQ(engine.statistics()["table_bytes"], 0U);
+}
+
 TEST_F(RocksdbLargeTable, ABadSectorIsDamageAndItsFileIsSetAside) {
   disk->failures_left = 1000;
   EXPECT_EQ(read().code(), StatusCode::kCorruption);
@@ -131,15 +149,18 @@ TEST_F(RocksdbLargeTable, ABadSectorIsDamageAndItsFileIsSetAside) {
 
 TEST_F(RocksdbLargeTable, AReadThatFailsOnceCostsNoFile) {
   disk->failures_left = 1;
+  EXPECT_EQ(read().code(), StatusCode::kUnavailable);
+  disk->failures_left = 1;
   EXPECT_TRUE(open(OpenMode::kSetDamagedAside)->lost.empty());
   EXPECT_LE(disk->failures_left, 0);
   EXPECT_TRUE(read().ok());
 }
 
-TEST_F(RocksdbLargeTable, OnADeviceThatFailsHereAndThereItIsCalledNeitherDamagedNorWhole) {
+TEST_F(RocksdbLargeTable, ADeviceThatIsAwayCostsNoFile) {
   disk->failures_left = 1000;
-  disk->wanders = true;
-  EXPECT_EQ(open(OpenMode::kSetDamagedAside).status().code(), StatusCode::kUnavailable);
+  disk->is_away = true;
+  EXPECT_EQ(read().code(), StatusCode::kUnavailable);
+  EXPECT_TRUE(open(OpenMode::kSetDamagedAside)->lost.empty());
   disk->failures_left = 0;
   EXPECT_TRUE(read().ok());
 }
