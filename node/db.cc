@@ -33,6 +33,8 @@ constexpr uint64_t kMemoryBytesMin = uint64_t{32} << 20;
 constexpr uint64_t kCacheShare = 4;
 constexpr uint64_t kRecordCacheShare = 12;
 constexpr uint64_t kTablesShare = 6;
+// And one that gives disk back, which may take hours.
+constexpr unsigned kReadWorkers = DiskReads::kForClients + DiskReads::kInBackground + 1;
 
 class CallbackLog final : public Log {
  public:
@@ -154,7 +156,7 @@ class Peer final : public Db {
       : log_(options),
         directory_(std::move(directory)),
         identity_(std::move(identity)),
-        runtime_(identity_.name),
+        runtime_(identity_.name, kReadWorkers),
         node_(std::make_unique<Node>(environment(options), settings(options))) {}
 
   ~Peer() override { (void)close(); }

@@ -1,5 +1,6 @@
 // Reads of the store that must not hold up the loop: few at a time are handed over to workers, so that one
-// whose time has run out before its turn costs nothing, and those for clients before those in the background.
+// whose time has run out before its turn costs nothing, and those for clients never wait for those in the
+// background. Where many wait a worker takes several: to wake it costs as much as to read a record.
 //
 // Loop thread.
 #pragma once
@@ -7,6 +8,7 @@
 #include <deque>
 #include <functional>
 #include <utility>
+#include <vector>
 
 #include "base/time.h"
 #include "storage/engine.h"
@@ -15,76 +17,54 @@ namespace ringkv {
 
 class DiskReads {
  public:
+  // Workers that it keeps busy; so many requests a disk has in its queue.
+  static constexpr unsigned kForClients = 8;
+  static constexpr unsigned kInBackground = 2;
+
   // Runs the first on a worker, then the second on the loop.
   using Run = std::function<void(std::function<void(Engine&)>, std::function<void()>)>;
 
+  // Workers ask the clock for now() too.
   DiskReads(const Clock& clock, Run run) : clock_(clock), run_(std::move(run)) {}
 
+  // After much a worker comes back, whatever else it has taken: what it holds stays bounded.
+  enum class Amount { kLittle, kMuch };
   struct Read {
-    std::function<void(Engine&)> work;
+    std::function<Amount(Engine&)> work;
     std::function<void(bool in_time)> then;  // in_time: the work was done
   };
-  void add(Time deadline, Read read) {
-    waiting_.push_back({deadline, std::move(read)});
-    start();
-  }
-  void add_in_background(Read read) {
-    background_.push_back(std::move(read));
-    start();
-  }
+  void add(Time deadline, Read read);
+  void add_in_background(Read read);
 
-  void tick(Time now) {
-    if (!waiting_.empty() && now >= waiting_.front().deadline) start();
-  }
-  void clear() {
-    waiting_.clear();
-    background_.clear();
-    closed_ = true;
-  }
+  // Nothing is begun or answered any more.
+  void clear();
 
  private:
-  // Enough to keep the workers busy; one is left to clients.
-  static constexpr size_t kAtOnce = 8;
-  static constexpr size_t kInBackgroundAtOnce = 2;
-
   struct Waiting {
     Time deadline;
     Read read;
   };
+  struct Queue {
+    const unsigned workers_max;
+    unsigned workers = 0;
+    std::deque<Waiting> waiting = {};
+  };
+  // Of one worker.
+  struct Errand {
+    std::vector<Waiting> reads;
+    size_t done = 0;  // the first so many
 
-  void start() {
-    while (!waiting_.empty() && under_way_ < kAtOnce) {
-      Waiting next = std::move(waiting_.front());
-      waiting_.pop_front();
-      if (clock_.now() >= next.deadline) {
-        next.read.then(false);
-      } else {
-        run(std::move(next.read), under_way_);
-      }
-    }
-    while (!background_.empty() && background_under_way_ < kInBackgroundAtOnce) {
-      Read next = std::move(background_.front());
-      background_.pop_front();
-      run(std::move(next), background_under_way_);
-    }
-  }
+    void work(Engine& engine, const Clock& clock);
+  };
 
-  void run(Read read, size_t& under_way) {
-    ++under_way;
-    run_(std::move(read.work), [this, &under_way, then = std::move(read.then)] {
-      --under_way;
-      if (closed_) return;
-      then(true);
-      start();
-    });
-  }
+  void start(Queue& queue);
+  void hand_over(Queue& queue);
+  void on_back(Queue& queue, Errand& errand);
 
   const Clock& clock_;
   const Run run_;
-  std::deque<Waiting> waiting_;
-  std::deque<Read> background_;
-  size_t under_way_ = 0;
-  size_t background_under_way_ = 0;
+  Queue clients_{kForClients};
+  Queue background_{kInBackground};
   bool closed_ = false;
 };
 

@@ -390,7 +390,6 @@ void Life::on_tick(Time now) {
   coordinator_.tick(now, moment.wall_now, outbox);
   if (converging_) convergence_.tick(moment, outbox);
   if (!outbox.empty()) perform(outbox);
-  reads_.tick(now);
 }
 
 void Life::flush(std::function<void(Status)> done) {

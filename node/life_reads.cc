@@ -7,6 +7,10 @@
 namespace ringkv {
 namespace {
 
+using Amount = DiskReads::Amount;
+
+constexpr size_t kLittleBytes = size_t{16} << 10;
+
 // Moves what a worker has found into its answer.
 template <class Found, class Value>
 void take(Result<Found> found, Value& value, Status& status) {
@@ -15,6 +19,13 @@ void take(Result<Found> found, Value& value, Status& status) {
   } else {
     status = found.status();
   }
+}
+
+// `bytes` stay empty where it is absent.
+Status read_record(Engine& engine, std::string_view storage_key, std::string& bytes) {
+  const Result<Lookup> found = engine.get(Family::kData, storage_key, bytes);
+  if (!found.ok()) return found.status();
+  return *found == Lookup::kFound && bytes.empty() ? empty_record() : Status();
 }
 
 Status passed_over() { return unavailable("timed out before it was read"); }
@@ -42,11 +53,12 @@ void Life::read(ReadRecord read) {
   result->ticket = read.ticket;
   reads_.add(read.deadline,
              {[key = std::move(read.place.storage_key), intended = read.hint_for, result](Engine& engine) {
-                if (intended) return take(read_hint(engine, intended, key), result->bytes, result->status);
-                const Result<Lookup> found = engine.get(Family::kData, key, result->bytes);
-                if (!found.ok()) result->status = found.status();
-                if (found.ok() && *found == Lookup::kFound && result->bytes.empty())
-                  result->status = empty_record();
+                if (intended) {
+                  take(read_hint(engine, intended, key), result->bytes, result->status);
+                } else {
+                  result->status = read_record(engine, key, result->bytes);
+                }
+                return result->bytes.size() <= kLittleBytes ? Amount::kLittle : Amount::kMuch;
               },
               [this, result](bool in_time) {
                 if (!in_time) result->status = passed_over();
@@ -59,6 +71,7 @@ void Life::read(ReadSlice read) {
   result->ticket = read.ticket;
   reads_.add(read.deadline, {[step = std::move(read.step), result](Engine& engine) {
                                take(scan_slice(engine, step), result->slice, result->status);
+                               return Amount::kMuch;
                              },
                              [this, result](bool in_time) {
                                if (!in_time) result->status = passed_over();
@@ -70,7 +83,10 @@ template <class Answer, class Work>
 void Life::read_in_background(uint64_t ticket, Work work) {
   auto result = std::make_shared<Answer>();
   result->ticket = ticket;
-  reads_.add_in_background({[result, work = std::move(work)](Engine& engine) { work(engine, *result); },
+  reads_.add_in_background({[result, work = std::move(work)](Engine& engine) {
+                              work(engine, *result);
+                              return Amount::kMuch;
+                            },
                             [this, result](bool) { on_read(std::move(*result)); }});
 }
 

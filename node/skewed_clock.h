@@ -1,4 +1,5 @@
-// A clock that can be put wrong, for tests of what a wrong clock does (`kvctl fault clock`). Loop thread.
+// A clock that can be put wrong, for tests of what a wrong clock does (`kvctl fault clock`). Loop thread;
+// now() on any.
 #pragma once
 
 #include "base/time.h"

@@ -2,27 +2,75 @@
 
 #include <gtest/gtest.h>
 
-#include <optional>
+#include <algorithm>
 
+#include "storage/memory_engine.h"
 #include "tests/node/fake_transport.h"
 
 namespace ringkv {
 namespace {
 
-TEST(DiskReads, WhatHasTimedOutBehindSlowReadsIsNotRead) {
+using Amount = DiskReads::Amount;
+
+class DiskReadsTest : public testing::Test {
+ protected:
+  static constexpr size_t kReads = 500;
+
+  void add_all(Amount amount, Duration each = {}) {
+    for (size_t i = 0; i < kReads; ++i) {
+      reads.add(clock.now() + std::chrono::seconds(1),
+                {[=, this](Engine&) {
+                   ++worked;
+                   clock.advance(each);
+                   return amount;
+                 },
+                 [=, this](bool in_time) { (in_time ? answered : late).push_back(i); }});
+    }
+  }
+  // How often a worker was woken.
+  size_t work_off() {
+    size_t errands = 0;
+    for (; errands < handed_over.size(); ++errands) handed_over[errands]();
+    return errands;
+  }
+
   FakeClock clock;
-  std::deque<std::function<void()>> ends;
-  DiskReads reads(clock, [&](auto, std::function<void()> then) { ends.push_back(std::move(then)); });
-  std::optional<bool> last_in_time;
-  const Time deadline = clock.now() + std::chrono::seconds(1);
-  for (int i = 0; i < 100; ++i) reads.add(deadline, {{}, [&](bool in_time) { last_in_time = in_time; }});
-  const size_t begun = ends.size();
+  MemoryDisk disk;
+  MemoryEngine engine{disk};
+  std::deque<std::function<void()>> handed_over;
+  DiskReads reads{
+      clock, [this](auto work, auto then) { handed_over.push_back([=, this] { work(engine), then(); }); }};
+  size_t worked = 0;
+  std::vector<size_t> answered, late;
+};
 
+TEST_F(DiskReadsTest, WhatHasTimedOutBehindSlowReadsIsNotRead) {
+  add_all(Amount::kLittle);
   clock.advance(std::chrono::seconds(2));
-  ends.front()();
+  work_off();
+  EXPECT_EQ(worked, DiskReads::kForClients);
+  EXPECT_EQ(late.size(), kReads - worked);
+}
 
-  EXPECT_EQ(ends.size(), begun);
-  EXPECT_EQ(last_in_time, false);
+TEST_F(DiskReadsTest, OfManyThatWaitAWorkerTakesSeveralInOrder) {
+  add_all(Amount::kLittle);
+  EXPECT_LT(work_off(), kReads / 8);
+  EXPECT_EQ(answered.size(), kReads);
+  EXPECT_TRUE(std::is_sorted(answered.begin(), answered.end()));
+}
+
+TEST_F(DiskReadsTest, OnASlowDiskEachIsAnsweredAsItIsRead) {
+  add_all(Amount::kLittle, std::chrono::milliseconds(10));
+  const size_t errands = work_off();
+  EXPECT_EQ(errands, worked);
+  EXPECT_EQ(answered.size() + late.size(), kReads);
+}
+
+TEST_F(DiskReadsTest, AWorkerComesBackAfterMuchAndTheRestIsReadLater) {
+  add_all(Amount::kMuch);
+  EXPECT_EQ(work_off(), kReads);
+  EXPECT_EQ(worked, kReads);
+  EXPECT_EQ(answered.size(), kReads);
 }
 
 }  // namespace
