@@ -90,6 +90,7 @@ void Gets::start(const Requester& requester, GetRequest::Question&& question, Mo
   Result<GetRequest::Plan> plan = this->plan(question, moment.now);
   if (!plan.ok()) return environment_.answer(requester, get_failure(question, plan.status()), outbox);
   const RequestNumber request = environment_.numbers.next();
+  hedges_.on_get();
   insert(request, GetRequest(requester, std::move(question), std::move(*plan), moment.now));
   advance(request, moment, outbox);
 }
@@ -156,7 +157,7 @@ void Gets::repair(const GetRequest& get, RequestNumber request, const std::vecto
   }
 }
 
-Duration Gets::allowance(NodeId node) const {
+Duration Gets::usual_of(NodeId node) const {
   const auto at = paces_.find(node);
   if (at != paces_.end() && at->second.answers) return std::max(kHedgeAfterMin, at->second.answers->p95());
   const Duration of_others = usual_silence_.p95();
@@ -219,6 +220,7 @@ void Gets::wake(RequestNumber request, Moment moment, MessageOutbox& outbox) {
   if (moment.now < get.question().deadline) {
     if (!get.resolved() && get.mark_late(moment.now, [this](NodeId node) { return allowance(node); })) {
       environment_.statistics.count_hedged();
+      hedges_.on_hedge();
     }
     return advance(request, moment, outbox);
   }

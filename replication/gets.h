@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "replication/get_request.h"
+#include "replication/hedge_budget.h"
 #include "replication/latency_estimate.h"
 #include "replication/request_environment.h"
 #include "replication/stall_watch.h"
@@ -64,11 +65,13 @@ class Gets {
   void set_alarm(RequestNumber request, const GetRequest& get);
   void finish(RequestNumber request, ClientReply&& reply, Time now, MessageOutbox& outbox);
   Pace& pace_of(NodeId node) { return paces_.try_emplace(node, usual_silence_).first->second; }
-  Duration allowance(NodeId node) const;
+  Duration usual_of(NodeId node) const;
+  Duration allowance(NodeId node) const { return hedges_.allowance(usual_of(node)); }
 
   RequestEnvironment& environment_;
   std::unordered_map<RequestNumber, GetRequest> gets_;
   Stragglers stragglers_;
+  HedgeBudget hedges_;
   LatencyEstimate usual_silence_;  // of other nodes
   std::unordered_map<NodeId, Pace> paces_;
 };

@@ -263,6 +263,19 @@ TEST(Gets, AnOwnerThatIsSlowerThanItUsesToBeIsJoinedByAnother) {
   EXPECT_NE(cluster.answer(request), nullptr);
 }
 
+TEST(Gets, WhereAllAreLateFewAskAnotherOwnerAtOnceAndTheRestLater) {
+  ClusterFixture cluster(3);
+  const Written written(cluster, {});
+  cluster.hold = [](const auto& letter) { return is_to<ReplicaGet>(letter, 2); };
+  constexpr size_t kGets = 500;
+  for (size_t i = 0; i < kGets; ++i) cluster.ask(1, ClientGet{.key = written.key});
+  cluster.run();
+  cluster.pass(Gets::kHedgeAfterUnmeasured);
+  EXPECT_EQ(cluster.count_in_flight<ReplicaGet>(), kGets + HedgeBudget::kBurst);
+  cluster.pass((HedgeBudget::kTimesLater - 1) * Gets::kHedgeAfterUnmeasured);
+  EXPECT_EQ(cluster.count_in_flight<ReplicaGet>(), 2 * kGets);
+}
+
 TEST(Gets, WhatALostConnectionTookWithItIsAskedAgain) {
   ClusterFixture cluster(3);
   const Written written(cluster, {});
