@@ -234,7 +234,8 @@ void HintDelivery::expire(Course& course, Time now) {
 }
 
 void HintDelivery::adapt(Course& course, Duration latency, Time sent, Time now) const {
-  if (latency < kQuick) {
+  course.quickest = std::min(course.quickest, latency);
+  if (latency < std::min(course.quickest + kQuick, kSlow)) {
     course.window = std::min(course.window + 1, kWindowMax);
   } else if (latency > kSlow && sent > course.window_since) {
     halve(course, now);

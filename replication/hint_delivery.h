@@ -47,6 +47,7 @@ class HintDelivery {
   struct Course {
     size_t window = 4;
     Time window_since;  // acknowledgements of what was sent earlier say nothing of this window
+    Duration quickest = Duration::max();  // acknowledgement: what the way and a sync take anyway
     Time rests_until;
     uint64_t ticket = 0;  // of the slice that is being read
     std::string after;    // read up to here

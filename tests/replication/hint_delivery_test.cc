@@ -49,6 +49,22 @@ class HintDeliveryTest : public testing::Test {
       cluster.run();
     }
   }
+  // After four round trips.
+  size_t window_at(Duration latency) {
+    keep_hints(100);
+    cluster.hold = [&](const Letter& letter) { return is_delivery_to(letter, 3); };
+    bring_back(3);
+    cluster.run();
+    for (int i = 0; i < 4; ++i) {
+      cluster.now += latency;
+      const auto held = std::exchange(cluster.hold, nullptr);
+      const size_t letters = cluster.in_flight.size();
+      for (size_t n = 0; n < letters; ++n) cluster.deliver(0);
+      cluster.hold = held;
+      cluster.run();
+    }
+    return deliveries_in_flight(cluster, 3);
+  }
   ConvergenceStatistics& statistics(uint64_t node) { return cluster.node(node).environment->statistics; }
 
   ClusterFixture cluster;
@@ -95,19 +111,11 @@ TEST_F(HintDeliveryTest, TheWindowGrowsWhileAcknowledgementsAreQuick) {
 }
 
 TEST_F(HintDeliveryTest, TheWindowHalvesWhileAcknowledgementsAreSlow) {
-  keep_hints(100);
-  cluster.hold = [&](const Letter& letter) { return is_delivery_to(letter, 3); };
-  bring_back(3);
-  cluster.run();
-  for (int i = 0; i < 4; ++i) {
-    cluster.now += std::chrono::milliseconds(150);
-    const auto held = std::exchange(cluster.hold, nullptr);
-    const size_t letters = cluster.in_flight.size();
-    for (size_t n = 0; n < letters; ++n) cluster.deliver(0);
-    cluster.hold = held;
-    cluster.run();
-  }
-  EXPECT_EQ(deliveries_in_flight(cluster, 3), 1U) << "never less";
+  EXPECT_EQ(window_at(std::chrono::milliseconds(150)), 1U) << "never less";
+}
+
+TEST_F(HintDeliveryTest, TheWindowGrowsForANodeThatIsMerelyFarAway) {
+  EXPECT_GT(window_at(std::chrono::milliseconds(30)), 16U);
 }
 
 TEST_F(HintDeliveryTest, ANodeThatIsOverloadedIsLeftInPeaceForAWhile) {
