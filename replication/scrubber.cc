@@ -47,11 +47,13 @@ void Scrubber::tick(Moment moment, MessageOutbox& outbox) {
 void Scrubber::drop_late(Time now, MessageOutbox& outbox) {
   std::erase_if(waiting_, [&](const Waiting& waiting) {
     if (now < waiting.deadline) return false;
-    environment_.answer(waiting.requester,
-                        {.status = unavailable(cat("timed out: ", waiting.report.partitions, " of ",
-                                                   waiting.report.partitions + waiting.partitions_left,
-                                                   " partitions were scrubbed"))},
-                        outbox);
+    const ScrubReport& report = waiting.report;
+    std::string why =
+        cat("timed out: ", report.partitions, " of ", report.partitions + waiting.partitions_left,
+            " partitions were scrubbed; give it a longer --timeout");
+    if (!report.problems.empty())
+      why += cat(". Problems so far: ", report.problems.size(), ", the first: ", report.problems.front());
+    environment_.answer(waiting.requester, {.status = unavailable(std::move(why))}, outbox);
     return true;
   });
 }
