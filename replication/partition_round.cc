@@ -56,11 +56,7 @@ bool PartitionRound::on(RoundLeaves& leaves, Moment moment, MessageOutbox& outbo
     finish();
     return true;
   }
-  LeafPage theirs{};
-  for (const RoundLeaves::LeafDigest& digest : leaves.leaves) theirs[digest.leaf] = digest.value;
-  for (uint32_t leaf = 0; leaf < kLeavesPerPartition; ++leaf) {
-    if (theirs[leaf].hash != own_leaf(leaf).hash) to_pull_[leaf] = theirs[leaf];
-  }
+  compare(leaves.leaves);
   if (to_pull_.empty()) {
     finish();
   } else if (to_pull_.size() <= kFewLeaves) {
@@ -69,6 +65,19 @@ bool PartitionRound::on(RoundLeaves& leaves, Moment moment, MessageOutbox& outbo
     begin_pull(moment, outbox);
   }
   return true;
+}
+
+void PartitionRound::compare(const std::vector<RoundLeaves::LeafDigest>& digests) {
+  LeafPage theirs{};
+  for (const RoundLeaves::LeafDigest& digest : digests) theirs[digest.leaf] = digest.value;
+  // As a joiner: where it has nothing, it supersedes nothing either.
+  const bool claims_nothing = claims_.floor.vector.empty() && claims_.closed.empty();
+  for (uint32_t leaf = 0; leaf < kLeavesPerPartition; ++leaf) {
+    const Leaf own = own_leaf(leaf);
+    if (theirs[leaf].hash == own.hash || (claims_nothing && theirs[leaf] == Leaf())) continue;
+    to_pull_[leaf] = theirs[leaf];
+    if (!source_is_whole_ && own.keys > theirs[leaf].keys) counts_.keys_ahead += own.keys - theirs[leaf].keys;
+  }
 }
 
 void PartitionRound::resume(Moment moment, MessageOutbox& outbox) {

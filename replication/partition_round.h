@@ -67,6 +67,7 @@ class PartitionRound {
     uint64_t differences = 0;  // keys of which something was lacking, or was gone there
     uint64_t keys = 0;         // records that came and were lacking
     uint64_t bytes = 0;
+    uint64_t keys_ahead = 0;  // read here only because a source that isn't whole has yet to get them
   };
   const Counts& counts() const { return counts_; }
   bool source_is_whole() const { return source_is_whole_; }  // there, when its leaves were read
@@ -80,6 +81,7 @@ class PartitionRound {
   };
 
   Leaf own_leaf(uint32_t leaf) const;
+  void compare(const std::vector<RoundLeaves::LeafDigest>& digests);
   void begin_pull(Moment moment, MessageOutbox& outbox);
   void pull_leaves(Moment moment, MessageOutbox& outbox);
   void list_own(MessageOutbox& outbox);

@@ -14,6 +14,14 @@ constexpr Duration kRetryAfter = std::chrono::seconds(1);
 constexpr Duration kSoon = std::chrono::milliseconds(100);
 constexpr size_t kRepairsMax = 16;
 
+// A round with a source that is being filled reads all that it lacks still, to learn whether it has let any
+// of it go. One after the other they would keep disk and core busy for as long as the filling lasts.
+Duration rest_after(const Pull& pull) {
+  constexpr Duration kRestPerKey = std::chrono::microseconds(20);  // some eight times what reading it takes
+  constexpr Duration kRestMax = std::chrono::minutes(10);
+  return std::min(kRestMax, kRestPerKey * static_cast<int64_t>(pull.counts().keys_ahead));
+}
+
 }  // namespace
 
 // Not all nodes at one time, nor one node from all others.
@@ -50,8 +58,11 @@ void Rounds::tick(Moment moment, MessageOutbox& outbox) {
   if (is_periodic || environment_.takeover.partitions() > 0) {
     for (auto& [node, source] : sources_) {
       if (moment.now < source.next_at || !environment_.view.is_reachable(node)) continue;
+      const bool is_in_need =
+          environment_.takeover.partitions() > 0 || environment_.wholeness.incomplete() > 0;
+      const bool rests = moment.now < source.rests_until && !is_in_need;
       source.next_at = moment.now + (is_periodic ? jittered(node) : kRetryAfter);
-      if (!pulls_all_of(node)) start(node, {}, moment, outbox);
+      if (!rests && !pulls_all_of(node)) start(node, {}, moment, outbox);
       ask_to_vouch(node, moment, outbox);
     }
   }
@@ -224,6 +235,7 @@ void Rounds::count(const Pull& pull, Moment moment) {
     source.last_complete = pull.began();
     source.counter = pull.source_counter();
     source.life = pull.source_life();
+    source.rests_until = moment.now + rest_after(pull);
   } else {
     source.problem = pull.status().message();
     const Duration pause = kRetryAfter * (1U << std::min(source.failures++, 10U));

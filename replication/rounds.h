@@ -57,6 +57,7 @@ class Rounds {
     // lost them may wait for that (boot_closing.h).
     bool shares = true;
     Time next_at;
+    Time rests_until = {};  // unless this node lacks something itself
     std::optional<Time> last_complete;
     uint32_t failures = 0;  // in a row
     uint64_t differing_partitions = 0;

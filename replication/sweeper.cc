@@ -11,6 +11,9 @@ namespace ringkv {
 namespace {
 
 constexpr Duration kTurnPause = std::chrono::milliseconds(200);
+// After a turn, for each record that stayed: some fifteen times what it takes to look at one. Or a million
+// values with a time to live would be read over and over without a pause.
+constexpr Duration kRestPerRecord = std::chrono::microseconds(100);
 constexpr Duration kIdlePause = std::chrono::seconds(60);
 constexpr Duration kErasurePatience = std::chrono::seconds(1);  // behind other changes of its key
 constexpr uint64_t kSkewBoundMs = 5000;
@@ -35,7 +38,8 @@ void Sweeper::tick(Moment moment, MessageOutbox& outbox) {
   if (last_.next_expiry_ms && time_trusted_ && milliseconds(moment.wall_now) >= *last_.next_expiry_ms)
     due_ = true;
   if (!under_way_) {
-    const bool idle = !due_ && purges_.empty() && moment.now < next_turn_at_ + kIdlePause;
+    const Duration rest = kRestPerRecord * static_cast<int64_t>(last_.records);
+    const bool idle = purges_.empty() && moment.now < next_turn_at_ + (due_ ? rest : rest + kIdlePause);
     if (moment.now >= next_turn_at_ && !idle) begin_turn(outbox);
     return;
   }

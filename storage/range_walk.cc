@@ -206,13 +206,14 @@ Result<TransientSlice> transient_slice(Engine& engine, const TransientStep& step
   const std::unique_ptr<Cursor> cursor = engine.seek(
       Family::kDigests, step.after.empty() ? from : from + '\0', std::string(1, kTransientPrefix + 1));
   std::string bytes;
-  for (; cursor->valid(); cursor->next()) {
-    if (slice.entries.size() >= step.records_max) return slice;
+  for (size_t bytes_read = 0; cursor->valid(); cursor->next()) {
+    if (slice.entries.size() >= step.records_max || bytes_read > kBytesReadMax) return slice;
     TransientSlice::Entry entry{std::string(cursor->key().substr(1)), {}};
     slice.last = entry.storage_key;
     const Result<Lookup> found = engine.get(Family::kData, entry.storage_key, bytes);
     if (!found.ok()) return found.status();
     if (*found == Lookup::kFound) {
+      bytes_read += bytes.size();
       Result<RecordOutline> outline = decode_record_outline(bytes);
       if (!outline.ok()) continue;
       entry.outline = *std::move(outline);

@@ -116,6 +116,26 @@ TEST(Rounds, PullNothingFromWhoHasLess) {
   EXPECT_EQ(cluster.values(2, "a"), std::vector<std::string>{"x"});
 }
 
+TEST(Rounds, ReadNothingForWhoHasNothingAndClaimsNothing) {
+  RoundFixture cluster(2, kNever);
+  cluster.put(2, "a", "x");
+  cluster.run();
+  cluster.repaired(2);
+  EXPECT_EQ(cluster.statistics(2).leaves_opened, 0U);
+}
+
+TEST(Rounds, RestAfterReadingMuchThatASourceHasYetToGet) {
+  RoundFixture cluster(2, milliseconds(20));
+  for (int i = 0; i < 10'000; ++i) cluster.put(1, std::to_string(i), "x");
+  cluster.put(2, "its own", "x");
+  cluster.node(2).wholeness->lose_all();
+  cluster.see_reachable(2, 1, false);  // so it stays as it is
+  cluster.run_for(seconds(1));
+  const uint64_t before = cluster.statistics(1).rounds;
+  cluster.run_for(seconds(1));
+  EXPECT_NEAR(static_cast<double>(cluster.statistics(1).rounds - before), 5, 1);
+}
+
 // Of a partition that was pulled the floor says all that the source's said, of third nodes too.
 TEST(Rounds, HandTheSourcesWholeFloorOn) {
   RoundFixture cluster(3, kNever);

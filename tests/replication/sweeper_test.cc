@@ -195,6 +195,20 @@ TEST_F(SweeperTest, TurnsAgainWhenFloorsWereRaisedAndNotMoreOftenThanEvery200Mil
   EXPECT_LE(steps_, 6U);
 }
 
+TEST_F(SweeperTest, RestsTheLongerTheMoreStaysButNotForAPurge) {
+  for (int i = 0; i < 10'000; ++i) hold(std::to_string(i), tombstone_of(kElsewhere, 1));
+  purged();
+  steps_ = 0;
+  node().environment->floors_raised = true;
+  run_for(milliseconds(1100));
+  EXPECT_EQ(steps_, 0U);
+  run_for(milliseconds(300));
+  EXPECT_GT(steps_, 0U);
+  const Time asked = cluster_.now;
+  purged();
+  EXPECT_LT(cluster_.now - asked, milliseconds(500));
+}
+
 TEST_F(SweeperTest, LooksOnceAMinuteWhereNothingHappens) {
   run_for(milliseconds(500));
   run_for(std::chrono::seconds(59));
