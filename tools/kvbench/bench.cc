@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <iostream>
+#include <random>
 #include <thread>
 
 namespace ringkv::tools {
@@ -30,8 +31,9 @@ Status Bench::connect() {
       return {client.status().code(),
               client.status().message() + "; tools/cluster up starts nodes, --node says where others are"};
     clients_.push_back(*std::move(client));
-    generators_.push_back(
-        std::make_unique<LoadGenerator>(*clients_.back(), keys_, settings_, requests, i + 1));
+    // Other keys in each run: those of the run before are in the nodes' caches.
+    generators_.push_back(std::make_unique<LoadGenerator>(*clients_.back(), keys_, settings_, requests,
+                                                          std::random_device()()));
   }
   return {};
 }
