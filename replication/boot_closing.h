@@ -34,7 +34,8 @@ class BootClosing {
   static constexpr Duration kSettles = std::chrono::seconds(5);
   static constexpr Duration kLookPause = std::chrono::seconds(5);
   // So many ended lives may be listed in floors; more are closed although no tombstone waits for them.
-  static constexpr size_t kEndedLivesListed = 64;
+  // Few, since each costs some 20 bytes in every record that is written.
+  static constexpr size_t kEndedLivesListed = 6;
 
   // What gossip knows.
   struct Boots {

@@ -22,6 +22,17 @@ Status timed_out(std::string_view key, std::string_view before_what) {
   return unavailable(cat("key ", display_key(key), ": timed out before it was ", before_what));
 }
 
+// Without closed lives, as the other owners have it: their own node alone goes on listing them, and each new
+// record would be longer for each of its restarts.
+Floor open_floor(const RecordStore& store, Partition partition) {
+  Floor floor = store.floor(partition);
+  const std::vector<Actor>& closed = store.closed(partition);
+  floor.vector.erase_if([&](const VersionVector::Entry& entry) {
+    return std::binary_search(closed.begin(), closed.end(), entry.actor);
+  });
+  return floor;
+}
+
 }  // namespace
 
 const Place& Replica::place_of_change(const Change& change) {
@@ -161,7 +172,7 @@ Replica::Step Replica::try_change(Change& change, const std::string* bytes, Time
   if (auto* merge = std::get_if<Merge>(&change)) apply_floors(*merge, newest);
   // Filled by the floor, as what leaves a node must be (Gonçalves et al., "DottedDB", SRDS 2017): others may
   // hold what the floor covers.
-  if (std::holds_alternative<StampPut>(change)) newest.context.join(store_.floor(place.partition));
+  if (std::holds_alternative<StampPut>(change)) newest.context.join(open_floor(store_, place.partition));
   const auto apply_change = [&](const Record* held) {
     if (auto* put = std::get_if<StampPut>(&change)) {
       apply(*put, newest, held, wall_now, outbox);

@@ -108,6 +108,20 @@ TEST(Rounds, BringWhatIsLackingAndWhatIsNewer) {
   EXPECT_EQ(cluster.repaired(2).differences, 0U);
 }
 
+TEST(Rounds, ALifeThatIsClosedIsNamedByNoNewRecord) {
+  RoundFixture cluster(2, kNever);
+  const Dot earlier = cluster.put_everywhere("a", "x");
+  cluster.kill(1);
+  cluster.start(1);
+  cluster.put_everywhere("before", "x");
+  cluster.node(1).store->close_lives({earlier.actor});
+  cluster.put_everywhere("after", "x");
+  cluster.put_everywhere("a", "y");
+  EXPECT_TRUE(cluster.stored(2, "before").context.covers(earlier));
+  EXPECT_FALSE(cluster.stored(2, "after").context.covers(earlier));
+  EXPECT_EQ(cluster.values(2, "a"), std::vector<std::string>{"y"});
+}
+
 TEST(Rounds, PullNothingFromWhoHasLess) {
   RoundFixture cluster(2, kNever);
   cluster.put(2, "a", "x");
