@@ -76,7 +76,9 @@ void PutCopies::on_refused(NodeId owner, const Status& why) {
 bool PutCopies::on_hint_kept(const Hint& hint) {
   Keeper* keeper = keeper_of(hint);
   if (keeper == nullptr) return false;
-  keeper->state = KeeperState::kKeeps;
+  // A hint that was sent twice may be refused, and then kept; a node fills one slot all the same.
+  const bool stands_in_for_another = keeper->state == KeeperState::kRefused && is_taken(hint.keeper);
+  if (!stands_in_for_another) keeper->state = KeeperState::kKeeps;
   return slot_of(hint.intended)->state == OwnerState::kHolds;
 }
 

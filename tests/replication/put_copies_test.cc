@@ -107,6 +107,18 @@ TEST_F(PutCopiesTest, AStandInThatRefusesOrIsSilentIsFollowedByTheNextAndTheCoor
   EXPECT_TRUE(copies.reached()) << "who answers late counts";
 }
 
+TEST_F(PutCopiesTest, ANodeThatKeepsAfterAllWhatItHadRefusedFillsOneSlot) {
+  see_unreachable({kB, kE, kF});
+  PutCopies copies = this->copies({.needed = 3});
+  copies.on_held(kSelf);
+  EXPECT_EQ(asked(copies), "2>4");
+  copies.on_hint_refused({kB, kD});
+  EXPECT_EQ(asked(copies, kSent + kDelay), "2>1 3>4");
+  copies.on_hint_kept({kB, kD});
+  copies.on_hint_kept({kC, kD});
+  EXPECT_FALSE(copies.reached());
+}
+
 TEST_F(PutCopiesTest, ANodeThatHasRefusedOneOwnersHintMayKeepAnothers) {
   see_unreachable({kC, kE, kF});
   PutCopies copies = this->copies({.needed = 2});
