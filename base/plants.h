@@ -43,6 +43,7 @@ enum class Plant : uint8_t {
   kForgetReceived,
   kPurgeAboveFloor,
   kCloseBeforeRounds,
+  kCloseEverywhere,
   // Changes of the ring
   kSkipDualWrite,
   kTwoEpochCutover,

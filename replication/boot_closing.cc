@@ -17,6 +17,11 @@ constexpr Duration kListPause = std::chrono::minutes(1);  // a walk over the flo
 
 }  // namespace
 
+// Earlier builds closed lives in all partitions.
+BootClosing::BootClosing(ConvergenceEnvironment& environment) : environment_(environment) {
+  if (!environment_.store.floors().closed().empty()) leave_out_foreign();
+}
+
 void BootClosing::set_boots(Boots boots, Moment moment) {
   if (boots == boots_) return;
   const bool same = boots.digest == boots_.digest && boots.all_met && boots_.all_met;
@@ -59,6 +64,7 @@ void BootClosing::tick(Moment moment, const std::map<Actor, Sweeper::Blocked>& b
   if (!has_pulled_from_all(*all_clear_since_ + kSettles, last_complete) &&
       !planted(Plant::kCloseBeforeRounds))
     return;
+  leave_out_foreign();
   environment_.store.close_lives(ended);
   // Where closed lives didn't count until now, since the data had gone with a move: they do from now on, for
   // the same reasons.
@@ -67,6 +73,14 @@ void BootClosing::tick(Moment moment, const std::map<Actor, Sweeper::Blocked>& b
   outbox.staged();
   environment_.statistics.lives_closed += ended.size();
   environment_.floors_raised = true;
+}
+
+void BootClosing::leave_out_foreign() {
+  if (planted(Plant::kCloseEverywhere)) return;
+  const RingView& view = environment_.view;
+  for (Partition partition = 0; partition < view.ring().partitions(); ++partition) {
+    if (!view.ring().is_owner(view.self(), partition)) environment_.store.leave_out_of_closing(partition);
+  }
 }
 
 // ---- 2. The own hints
@@ -160,9 +174,9 @@ std::vector<Actor> BootClosing::to_close(Time now, const std::map<Actor, Sweeper
   for (const auto& [actor, blocked] : blocking) ended.insert(actor);
   if (now >= list_at_) {
     list_at_ = now + kListPause;
-    const std::vector<Actor> listed = listed_in_floors();
-    if (listed.size() > kEndedLivesListed) ended.insert(listed.begin(), listed.end());
+    listed_ = listed_in_floors();
   }
+  if (listed_.size() > kEndedLivesListed) ended.insert(listed_.begin(), listed_.end());
   const FloorTable& floors = environment_.store.floors();
   std::erase_if(ended, [&](const Actor& actor) { return !is_over(actor) || floors.is_closed(actor); });
   std::erase_if(seen_at_,

@@ -14,6 +14,9 @@
 // that live on may still carry a dot of it: such a dot was never acknowledged, or is held here as well.) Each
 // owner decides that by itself: a closed life is a part of the floor that rounds carry to the others. Only
 // this waits for members that are down.
+//
+// All that is true of the partitions that it owns then, and of no others. Whoever claimed it of one that he
+// comes to own later would take all its old values for deleted, and have the other owners erase them.
 #pragma once
 
 #include <cstdint>
@@ -51,7 +54,7 @@ class BootClosing {
   // When the last full round from the node began, of everything that it and this one share, in this epoch.
   using LastComplete = std::function<std::optional<Time>(NodeId)>;
 
-  explicit BootClosing(ConvergenceEnvironment& environment) : environment_(environment) {}
+  explicit BootClosing(ConvergenceEnvironment& environment);
 
   void set_boots(Boots boots, Moment moment);
   // A member has another life: what was known of all lives is no longer so.
@@ -74,6 +77,7 @@ class BootClosing {
   };
 
   void start_over(Time now);
+  void leave_out_foreign();
   void look(Moment moment, MessageOutbox& outbox);
   void read_on(MessageOutbox& outbox);
   void look_again(Time now);
@@ -102,6 +106,7 @@ class BootClosing {
   std::optional<Time> all_clear_since_;
   Time close_at_{};
   Time list_at_{};
+  std::vector<Actor> listed_;      // as of the last walk
   std::map<Actor, Time> seen_at_;  // first, of those that may be closed
 };
 

@@ -15,12 +15,6 @@ constexpr Duration kOfferAgain = std::chrono::seconds(5);
 
 }  // namespace
 
-bool FormerRanges::lies_here(Partition partition) const {
-  const RecordStore& store = environment_.store;
-  return store.leaves().partition_total(partition) != Leaf() || !store.floors().floor(partition).empty() ||
-         !store.erased(partition).vector.empty();
-}
-
 void FormerRanges::set_ring(Moment moment) {
   const Ring& ring = environment_.view.ring();
   std::map<Partition, Former> before = std::exchange(former_, {});
@@ -28,7 +22,8 @@ void FormerRanges::set_ring(Moment moment) {
   offered_.clear();
   std::shared_ptr<const VersionVector> own_lives;
   for (Partition partition = 0; partition < ring.partitions(); ++partition) {
-    if (ring.is_owner(environment_.view.self(), partition) || !lies_here(partition)) continue;
+    if (ring.is_owner(environment_.view.self(), partition) || !environment_.store.has_anything_of(partition))
+      continue;
     environment_.former.insert(partition);
     if (const auto known = before.find(partition); known != before.end()) {
       former_.insert(before.extract(known));

@@ -51,7 +51,6 @@ class FormerRanges {
     std::optional<Time> taken_at;  // by all
   };
 
-  bool lies_here(Partition partition) const;
   bool is_untaken(Partition partition, const Former& former) const;
   void offer(Moment moment, MessageOutbox& outbox);
   void drop_due(Moment moment, MessageOutbox& outbox);

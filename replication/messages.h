@@ -263,7 +263,7 @@ struct RoundOpen {
   RequestNumber round = 0;
   Partition partition = 0;
   Hash128 hash;          // of all that the puller holds of it
-  bool limited = false;  // it claims nothing of closed lives there (storage/floor_table.h): name them anyway
+  bool limited = false;  // it is limited there, or being filled: name closed lives even if all is equal
 };
 
 // Of one moment, uncommitted writes included.

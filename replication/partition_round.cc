@@ -20,6 +20,14 @@ constexpr uint64_t kBytesAtOnce = uint64_t{8} << 20;
 constexpr size_t kFetchedAtOnce = 1000;
 constexpr size_t kFetchedKeyBytesMax = size_t{256} << 10;
 
+// A life that was closed meanwhile isn't in the floor any more.
+bool still_claims(const RoundSlice& slice, const Floor& before) {
+  return std::all_of(before.vector.entries().begin(), before.vector.entries().end(), [&](const auto& entry) {
+    return slice.floor.covers({entry.actor, entry.counter}) ||
+           std::binary_search(slice.closed.begin(), slice.closed.end(), entry.actor);
+  });
+}
+
 }  // namespace
 
 Leaf PartitionRound::own_leaf(uint32_t leaf) const {
@@ -32,7 +40,7 @@ void PartitionRound::start(Moment moment, MessageOutbox& outbox) {
   outbox.send(source_, RoundOpen{.round = question_,
                                  .partition = partition_,
                                  .hash = environment_.store.leaves().partition_hash(partition_),
-                                 .limited = environment_.store.floors().is_limited(partition_)});
+                                 .limited = environment_.needs_claims(partition_)});
 }
 
 // The source's side is of one moment. Whatever is equal to it here, at any moment from when this node asked,
@@ -250,7 +258,7 @@ bool PartitionRound::on(RoundSlice& slice, Moment moment, MessageOutbox& outbox)
   heard_at_ = moment.now;
   if (!slice.status.ok()) {
     fail(std::move(slice.status));
-  } else if (!slice.floor.vector.covers(claims_.floor.vector)) {
+  } else if (!still_claims(slice, claims_.floor)) {
     fail(unavailable("has lost some of what it had when the round began"));
   } else {
     take(slice, moment, outbox);

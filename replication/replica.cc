@@ -22,15 +22,32 @@ Status timed_out(std::string_view key, std::string_view before_what) {
   return unavailable(cat("key ", display_key(key), ": timed out before it was ", before_what));
 }
 
-// Without closed lives, as the other owners have it: their own node alone goes on listing them, and each new
-// record would be longer for each of its restarts.
+// Here, or by whoever has raised the floor that far.
+bool is_closed(const RecordStore& store, Partition partition, const Actor& life) {
+  return store.floors().covers(partition, {life, UINT64_MAX});
+}
+
+// Without closed lives, or each new record would be longer for each restart that there ever was.
 Floor open_floor(const RecordStore& store, Partition partition) {
   Floor floor = store.floor(partition);
-  const std::vector<Actor>& closed = store.closed(partition);
   floor.vector.erase_if([&](const VersionVector::Entry& entry) {
-    return std::binary_search(closed.begin(), closed.end(), entry.actor);
+    return entry.counter == UINT64_MAX ||
+           std::binary_search(store.closed(partition).begin(), store.closed(partition).end(), entry.actor);
   });
   return floor;
+}
+
+// A context gathers the lives of all that it follows, and at kContextActorsMax its key could never be written
+// again. Closed ones can go, but for those of `held`: the floor says the same. Not sooner than need be, since
+// an owner that has missed a write then keeps what that had replaced, as a sibling, until it hears a floor.
+void shed_closed(const RecordStore& store, Partition partition, const std::vector<Dot>& held,
+                 CausalContext& context) {
+  constexpr size_t kLivesNamedMax = 256;
+  if (context.vector.entries().size() <= kLivesNamedMax) return;
+  context.vector.erase_if([&](const VersionVector::Entry& entry) {
+    const auto is_its = [&](const Dot& dot) { return dot.actor == entry.actor; };
+    return is_closed(store, partition, entry.actor) && std::none_of(held.begin(), held.end(), is_its);
+  });
 }
 
 }  // namespace
@@ -169,7 +186,10 @@ Replica::Step Replica::try_change(Change& change, const std::string* bytes, Time
   // What an absent key must not forget. (To go it needn't come back first.)
   if (newest.absent() && !std::holds_alternative<EraseRecord>(change))
     newest.context.join(store_.erased(place.partition));
-  if (auto* merge = std::get_if<Merge>(&change)) apply_floors(*merge, newest);
+  if (auto* merge = std::get_if<Merge>(&change)) {
+    if (!merge->onto_bare) shed_closed(store_, place.partition, newest.dots, newest.context);
+    apply_floors(*merge, newest);
+  }
   // Filled by the floor, as what leaves a node must be (Gonçalves et al., "DottedDB", SRDS 2017): others may
   // hold what the floor covers.
   if (std::holds_alternative<StampPut>(change)) newest.context.join(open_floor(store_, place.partition));
@@ -246,6 +266,7 @@ void Replica::apply(StampPut& put, const RecordHead& newest, const Record* held,
   }
   Record after = stamped_record(put, held != nullptr ? *held : Record{newest.context, {}}, store_.next_dot(),
                                 life.highest_time, wall_now);
+  shed_closed(store_, put.place.partition, newest.dots, after.context);
   if (Status status = check_size(put, newest, after); !status.ok())
     return refuse(put, std::move(status), outbox);
 

@@ -101,6 +101,7 @@ class Replica {
     // Noted before the record is read, which waits for all that was staged by then: the floor claims that
     // too.
     VersionVector floor;
+    std::vector<Actor> closed;
     bool floor_noted = false;
     // Of an inspection: hints that only the disk knows, the last of them being read first.
     std::vector<NodeId> hints_unread;

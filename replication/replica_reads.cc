@@ -92,6 +92,7 @@ void Replica::begin(Get&& waiting, MessageOutbox& outbox) {
   }
   if (asked.with_floor) {
     waiting.floor = store_.floor(asked.place.partition).vector;
+    waiting.closed = store_.closed(asked.place.partition);
     waiting.floor_noted = true;
     ++noted_[asked.place.identity].count;
     if (const BatchNumber batch = store_.last_staged(); batch != 0) {
@@ -153,7 +154,7 @@ void Replica::answer(const Get& get, const Status& status, std::string_view byte
 void Replica::add_floor(const Get& get, ReplicaGetReply& reply) {
   reply.with_floor = true;
   reply.floor = get.floor;
-  reply.closed = store_.closed(get.get.place.partition);
+  reply.closed = get.closed;
   const auto noted = noted_.find(get.get.place.identity);
   if (reply.record.versions.empty()) reply.record.context.join(noted->second.erased_meanwhile);
   if (--noted->second.count == 0) noted_.erase(noted);

@@ -125,8 +125,9 @@ Result<FloorTable> FloorTable::recover(Engine& engine, uint32_t partitions) {
     }
     if (!cursor->status().ok()) return cursor->status();
   }
+  // Wide records of closed lives are there only if a lost file has brought them back: they go with the next
+  // batch.
   table.forget_closed();
-  table.changed_wide_.clear();
   return table;
 }
 
@@ -339,6 +340,13 @@ void FloorTable::limit(Partition partition, const VersionVector& own_lives) {
   limits_[partition] = own_lives;
   is_limited_[partition] = true;
   limits_changed_ = true;
+}
+
+void FloorTable::limit_as_it_is(Partition partition) {
+  PartitionFloor kept = partitions_[partition];
+  for (const Actor& actor : closed_) kept.floor.raise(actor, UINT64_MAX);
+  limit(partition, {});
+  partitions_[partition] = std::move(kept);
 }
 
 std::vector<Partition> FloorTable::limited() const {

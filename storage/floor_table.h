@@ -5,15 +5,15 @@
 // What it holds of each partition:
 //   floor    actor -> counter, raised by rounds. The own lives aren't here: RecordStore knows them.
 //   erased   the joined contexts of all records that were erased there (tombstones, expired values). It is
-//   part
-//            of the context of every absent record: always under the floor, and empty where nothing was ever
-//            erased, so that a store without deletes pays nothing for it.
+//            part of the context of every absent record: always under the floor, and empty where nothing was
+//            ever erased, so that a store without deletes pays nothing for it.
 // And of the whole store the closed lives: ended boots of which nothing can come any more. Their floor is
 // everything, everywhere but in limited partitions.
 //
-// A limited partition is one whose data were let go, with its floor. What holds everywhere else doesn't hold
-// there: neither that the own lives have merged what they stamped, nor that of closed lives nothing is
-// lacking. There only `floor` counts, until rounds have raised it over all that: then the limit is lifted.
+// A limited partition is one whose data were let go, with its floor, or that wasn't owned when a life was
+// closed. What holds everywhere else doesn't hold there: neither that the own lives have merged what they
+// stamped, nor that of closed lives nothing is lacking. There only `floor` counts, until rounds have raised
+// it over all that: then the limit is lifted.
 //
 // On disk in Family::kDigests, in the batch of the data that they speak of (the formats are drawn in
 // floor_table.cc): one record a partition, and one an actor for what a whole pair has found equal at once, so
@@ -69,6 +69,9 @@ class FloorTable {
   // Its data go, and what it claims. `own_lives`: how far the own lives had come when they last stamped
   // there.
   void limit(Partition partition, const VersionVector& own_lives);
+  // Its data stay, but no rounds feed it: what it claims stays too, and lives that are closed later don't
+  // count.
+  void limit_as_it_is(Partition partition);
   bool is_limited(Partition partition) const { return is_limited_[partition]; }
   std::vector<Partition> limited() const;  // in order
   // Whether an own life's dots there can be taken for merged, as they are elsewhere.

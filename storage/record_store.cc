@@ -122,12 +122,8 @@ void RecordStore::raise_floor(Partition partition, const Floor& floor, const Cau
   // What was erased there lay under its floor, by lives that are closed there perhaps, and not here.
   Floor all = floor;
   all.join(erased);
-  if (!floors_.is_limited(partition)) {
-    floors_.raise(partition, unknown_of(all), erased);
-    return;
-  }
   for (const Actor& actor : closed) all.vector.raise(actor, UINT64_MAX);
-  floors_.raise(partition, all.vector, erased);
+  floors_.raise(partition, floors_.is_limited(partition) ? all.vector : unknown_of(all), erased);
 }
 
 void RecordStore::raise_floors(const std::vector<Partition>& partitions, const Floor& floor) {
@@ -145,6 +141,17 @@ void RecordStore::extend_floor(Partition partition, const FloorTail& tail) {
 }
 
 void RecordStore::close_lives(const std::vector<Actor>& ended) { floors_.close(ended); }
+
+void RecordStore::leave_out_of_closing(Partition partition) {
+  if (floors_.is_limited(partition)) return;
+  if (has_anything_of(partition)) return floors_.limit_as_it_is(partition);
+  floors_.limit(partition, {});
+}
+
+bool RecordStore::has_anything_of(Partition partition) const {
+  return leaves_.partition_total(partition) != Leaf() || !floors_.floor(partition).empty() ||
+         !erased(partition).vector.empty();
+}
 
 void RecordStore::reset_floor(Partition partition) { floors_.reset(partition); }
 
@@ -170,6 +177,8 @@ void RecordStore::strip_for_disk(Partition partition, EncodedRecord& record) con
   if (record.head.context.vector.entries().size() <= kContextEntriesKept) return;
   strip(record.head.context, past_boots_, actor_);
   if (!record.head.context.stripped) return;
+  // The oldest lives are forgotten one day, and who reads a value must be able to replace it even then.
+  for (const Dot& dot : record.head.dots) record.head.context.vector.raise(dot.actor, dot.counter);
   Result<Record> stripped = decode_record(*record.bytes);
   CHECK(stripped.ok());  // whoever stages has encoded or decoded it
   stripped->context = record.head.context;

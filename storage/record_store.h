@@ -97,13 +97,17 @@ class RecordStore {
   const FloorTable& floors() const { return floors_; }
 
   // Behind all that is staged, in the same order on disk. Raises highest_time() too. `closed`: of which
-  // nothing is lacking there, where the floor comes from; meant for a limited partition.
+  // nothing is lacking there, where the floor comes from; its floor becomes everything.
   void raise_floor(Partition partition, const Floor& floor, const CausalContext& erased,
                    const std::vector<Actor>& closed = {});
   void raise_floors(const std::vector<Partition>& partitions, const Floor& floor);  // in order
   // By what another node claims of a limited partition, as far as the floor reaches to where that begins.
   void extend_floor(Partition partition, const FloorTail& tail);
   void close_lives(const std::vector<Actor>& ended);
+  // Of a partition that isn't owned: lives that are closed from now on don't count there.
+  void leave_out_of_closing(Partition partition);
+  // Records, or a floor that stands for deleted ones.
+  bool has_anything_of(Partition partition) const;
   void reset_floor(Partition partition);
 
   // All of the partition goes: records, digests and floor; it is limited from now on (storage/floor_table.h).

@@ -16,9 +16,9 @@ constexpr NodeId kThird{3};
 constexpr Actor kEnded{kSecond, Boot{20}};
 constexpr uint64_t kDigest = 77;
 
-// One of three owners of everything.
+// Of three nodes, one of three owners of everything.
 struct Fixture {
-  Fixture() : ring(ClusterFixture::description(3, 3)) {}
+  explicit Fixture(uint32_t copies = 3) : ring(ClusterFixture::description(3, copies)) {}
 
   BootClosing::Boots boots(bool all_met, bool all_without_hints, uint64_t digest = kDigest) const {
     return {.latest = {store.store->actor(), {kSecond, Boot{21}}, {kThird, Boot{30}}},
@@ -101,6 +101,31 @@ TEST(BootClosing, ClosesALifeOnceAllRefuseItNobodyHasHintsAndARoundFromEachOther
   EXPECT_TRUE(fixture.closed());
   EXPECT_EQ(fixture.environment.statistics.lives_closed, 1U);
   EXPECT_TRUE(fixture.environment.floors_raised) << "the sweeper looks again";
+}
+
+void expect_closed_only_where_owned(const Fixture& fixture) {
+  for (Partition partition = 0; partition < kTestPartitions; ++partition)
+    EXPECT_EQ(fixture.store.store->floor_covers(partition, {kEnded, 1}),
+              fixture.ring.is_owner(kSelf, partition));
+}
+
+TEST(BootClosing, ClaimsNothingOfPartitionsThatItMayComeToOwn) {
+  Fixture fixture(2);
+  fixture.closing.set_boots(fixture.boots(true, true), fixture.moment);
+  fixture.pass(seconds(12));
+  fixture.pull_from_both();
+  fixture.pass(seconds(1));
+  expect_closed_only_where_owned(fixture);
+  fixture.commit();
+  fixture.store.kill();
+  expect_closed_only_where_owned(fixture);
+}
+
+TEST(BootClosing, TakesBackWhatAnEarlierBuildHasClaimedOfThem) {
+  Fixture fixture(2);
+  fixture.store.store->close_lives({kEnded});
+  const BootClosing at_a_start(fixture.environment);
+  expect_closed_only_where_owned(fixture);
 }
 
 TEST(BootClosing, WaitsForEachMemberToMeetALaterLife) {

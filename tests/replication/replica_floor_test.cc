@@ -62,6 +62,30 @@ TEST_F(ReplicaFloor, OfAClosedLifeAllIsUnderIt) {
   EXPECT_TRUE(is_absent());
 }
 
+TEST_F(ReplicaFloor, AStampDoesNotNameALifeThatAnotherHasClosed) {
+  raise_floor({{kB, UINT64_MAX}});
+  stamp("v", context({}));
+  commit();
+  EXPECT_EQ(stored().context.vector.counter_of(kB), 0U);
+}
+
+TEST_F(ReplicaFloor, AKeyCanBeWrittenHoweverManyLivesItHasSeen) {
+  Record old = record_of(value({kB, 1}, "old"));
+  std::vector<Actor> lives{kB};
+  while (lives.size() < kContextActorsMax) {
+    lives.push_back({NodeId{99}, Boot{lives.size()}});
+    old.context.vector.raise(lives.back(), 1);
+  }
+  merge(old);
+  fixture_.store->close_lives(lives);
+  commit();
+  stamp("new", old.context);
+  commit();
+  EXPECT_EQ(sample::values_of(stored()), Values{"new"});
+  EXPECT_EQ(stored().context.vector.entries().size(), 2U);
+  EXPECT_TRUE(stored().context.covers({kB, 1})) << "what it replaces at the other owners";
+}
+
 // Row B45: whatever of a context the own floor covers is no news.
 TEST_F(ReplicaFloor, AContextThatItCoversIsNoReasonToWriteEqualContentAgain) {
   merge(record_of(value({kB, 1}, "v")));

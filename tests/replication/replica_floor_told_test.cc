@@ -43,6 +43,15 @@ TEST_F(ReplicaFloor, ClosedLivesAreToldBesideIt) {
   EXPECT_EQ(reply().closed, std::vector<Actor>{kB});
 }
 
+// What was read may be from before the round that allowed it.
+TEST_F(ReplicaFloor, ALifeThatIsClosedWhileAGetWaitsIsNotTold) {
+  fixture_.put("other", "x");
+  ask({.with_floor = true});
+  fixture_.store->close_lives({kB});
+  commit();
+  EXPECT_TRUE(reply().closed.empty());
+}
+
 // The floor that was noted doesn't cover it yet: who held the value that was deleted would win.
 TEST_F(ReplicaFloor, ARecordThatIsErasedBetweenItsFloorAndItsReadIsRemembered) {
   merge(record_of(tombstone({kB, 2}), {{kC, 3}}));

@@ -436,6 +436,20 @@ TEST(Rounds, EndWhenTheSourceHasLostDataMeanwhile) {
   EXPECT_FALSE(cluster.node(2).store->floor_covers(3, dot));
 }
 
+TEST(Rounds, GoOnWhenTheSourceClosesALifeMeanwhile) {
+  RoundFixture cluster(2, kNever);
+  const Actor ended{NodeId{9}, Boot{9}};
+  const Dot dot = cluster.put(1, key_in(3), "x");
+  cluster.node(1).store->raise_floor(3, seen({ended, 1}), {});
+  cluster.hold = any<RoundWalk>();
+  cluster.repair(2);
+  cluster.run_for(milliseconds(300));
+  cluster.node(1).store->close_lives({ended});
+  cluster.hold = nullptr;
+  cluster.run_for(milliseconds(300));
+  EXPECT_TRUE(cluster.node(2).store->floor_covers(3, dot));
+}
+
 TEST(Rounds, AskABusySourceAgain) {
   RoundFixture cluster(3, kNever);
   cluster.put(1, key_in(3), "x");

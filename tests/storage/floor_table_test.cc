@@ -415,5 +415,32 @@ TEST(FloorTableLimits, OfManyPartitionsAreOneRecordAndEachItsOwn) {
   }
 }
 
+TEST(FloorTable, APartitionThatIsLimitedAsItIsKeepsItsClaimsAndGainsNone) {
+  FloorFixture fixture;
+  fixture.table->raise(std::vector<Partition>{3, 4}, vector_of({{kB, 5}}));
+  fixture.table->close({kA});
+  fixture.table->limit_as_it_is(3);
+  fixture.table->close({kB});
+  fixture.restart();
+  EXPECT_TRUE(fixture.table->covers(3, {kA, 99}));
+  EXPECT_TRUE(fixture.table->covers(3, {kB, 5}));
+  EXPECT_FALSE(fixture.table->covers(3, {kB, 6}));
+}
+
+TEST(FloorTable, AClosedLifesRecordThatALostFileHasBroughtBackGoesForGood) {
+  FloorFixture fixture;
+  FloorTable older(kPartitions);
+  older.raise(std::vector<Partition>{3, 4}, vector_of({{kB, 5}}));
+  fixture.table->close({kB});
+  fixture.commit();
+  *fixture.table = older;
+  fixture.restart();
+
+  fixture.table->reset(3);
+  fixture.table->limit_closed({});
+  fixture.restart();
+  EXPECT_FALSE(fixture.table->covers(3, {kB, 5}));
+}
+
 }  // namespace
 }  // namespace ringkv

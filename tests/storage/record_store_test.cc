@@ -160,6 +160,28 @@ TEST(RecordStore, AContextStaysShortOverManyLivesAndIsFilledFromTheFloor) {
   for (const Dot& dot : dots) EXPECT_TRUE(record.context.covers(dot));
 }
 
+TEST(RecordStore, AContextCoversItsValueWhenThatLifeIsLongForgotten) {
+  StoreFixture fixture;
+  Dot last;
+  for (int life = 0; life < 20; ++life) {
+    last = fixture.put("k", "v");
+    ASSERT_TRUE(fixture.commit().ok());
+    fixture.kill();
+  }
+  // Stored again by a later life, as a sibling that stays is.
+  const Place place = StoreFixture::place("k");
+  Record record = fixture.read("k");
+  fixture.store->restore(record.context);
+  fixture.store->stage(place, fixture.store->encoded(place, "k", record),
+                       **fixture.store->newest_head(place));
+  ASSERT_TRUE(fixture.commit().ok());
+  while (fixture.store->own_lives().covers(last)) fixture.kill();
+
+  record = fixture.read("k");
+  fixture.store->restore(record.context);
+  EXPECT_TRUE(record.context.covers(last)) << "a delete with it would leave the value";
+}
+
 // Hybrid times only rise, over restarts too, whatever the clock says.
 TEST(RecordStore, TheFloorsTimeCoversEverythingThatWasStamped) {
   StoreFixture fixture;

@@ -54,6 +54,7 @@ constexpr NamedPlant kPlants[] = {
     {"purge-above-floor", Plant::kPurgeAboveFloor, "tombstones go at once"},
     {"close-before-rounds", Plant::kCloseBeforeRounds, "lives are closed before hints and rounds are done",
      false},
+    {"close-everywhere", Plant::kCloseEverywhere, "closed lives count in partitions that weren't owned then"},
     {"skip-dual-write", Plant::kSkipDualWrite, "in a change puts go to the present list alone"},
     {"two-epoch-cutover", Plant::kTwoEpochCutover, "the switch finishes a change, too", false},
     {"switch-before-transfer", Plant::kSwitchBeforeTransfer, "new owners are ready before any round", false},
