@@ -22,8 +22,6 @@ Convergence::Convergence(const ConvergenceSettings& settings, const Ring& ring, 
       former_(environment_) {
   wholeness.forget_foreign(ring, settings.self);
   environment_.takeover.set_ring(ring, settings.self);
-  // How far the life before had come in that isn't known.
-  for (const Partition partition : environment_.takeover.gained()) wholeness.lose(partition);
   for (const Partition partition : environment_.takeover.orphaned(ring)) wholeness.make_whole(partition);
   former_.set_ring({});
 }

@@ -2,7 +2,9 @@
 
 #include <gtest/gtest.h>
 
+#include "replication/convergence.h"
 #include "tests/replication/round_fixture.h"
+#include "tests/storage/store_fixture.h"
 
 namespace ringkv {
 namespace {
@@ -64,6 +66,15 @@ TEST_F(TakeoverTest, NeedsARoundFromEveryPresentOwnerThatCanBeReached) {
   hear(kThird);
   EXPECT_EQ(takeover_.ready(view_, wholeness_), gained_.size());
   EXPECT_EQ(takeover_.ready_epoch(view_, wholeness_), ring_.epoch());
+}
+
+// The switch may have been chosen meanwhile; with one copy no other owner could then make it whole again.
+TEST_F(TakeoverTest, WhatWasTakenOverIsWholeAfterARestartToo) {
+  StoreFixture disk(kFourth);
+  HintStore hints(*disk.engine, *disk.store, {});
+  const Convergence restarted({.self = kFourth, .boot = Boot{2}}, ring_, *disk.store, hints, wholeness_);
+  EXPECT_EQ(wholeness_.incomplete(), 0U);
+  EXPECT_EQ(restarted.taken_over(), 0U) << "before it says that it is ready it hears the owners again";
 }
 
 TEST_F(TakeoverTest, DoesNotWaitForWhoIsDown) {
