@@ -14,6 +14,7 @@ constexpr Duration kTurnPause = std::chrono::milliseconds(200);
 // After a turn, for each record that stayed: some fifteen times what it takes to look at one. Or a million
 // values with a time to live would be read over and over without a pause.
 constexpr Duration kRestPerRecord = std::chrono::microseconds(100);
+constexpr Duration kRestMax = std::chrono::minutes(10);
 constexpr Duration kIdlePause = std::chrono::seconds(60);
 constexpr Duration kErasurePatience = std::chrono::seconds(1);  // behind other changes of its key
 constexpr uint64_t kSkewBoundMs = 5000;
@@ -38,7 +39,7 @@ void Sweeper::tick(Moment moment, MessageOutbox& outbox) {
   if (last_.next_expiry_ms && time_trusted_ && milliseconds(moment.wall_now) >= *last_.next_expiry_ms)
     due_ = true;
   if (!under_way_) {
-    const Duration rest = kRestPerRecord * static_cast<int64_t>(last_.records);
+    const Duration rest = std::min(kRestMax, kRestPerRecord * static_cast<int64_t>(last_.records));
     const bool idle = purges_.empty() && moment.now < next_turn_at_ + (due_ ? rest : rest + kIdlePause);
     if (moment.now >= next_turn_at_ && !idle) begin_turn(outbox);
     return;
