@@ -240,6 +240,8 @@ void Node::on_tick(Time now) {
   if (now >= disk_checked_at_ + kDiskCheckPause) check_disk();
   if (now >= door_checked_at_ + kDoorCheckPause) {
     door_checked_at_ = now;
+    // It will never serve again, and a client goes on asking whom it is connected to.
+    if (!ended_.ok()) door_.close_all();
     door_.on_tick(now);
     peer_door_.on_tick(now);
   }

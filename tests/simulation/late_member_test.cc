@@ -4,6 +4,7 @@
 #include <sstream>
 
 #include "tests/simulation/small_ring.h"
+#include "tools/simulation/simulated_client.h"
 
 namespace ringkv::simulation {
 namespace {
@@ -55,6 +56,43 @@ TEST(LateMember, AnOlderCopyFindsItsWayBackWhereAllHaveMoved) {
 
   ASSERT_TRUE(ring.knows(3, 3));
   EXPECT_TRUE(ring.pass_until([&] { return ring.node(3).can_reach(ring.node(1).node()); }));
+}
+
+StatusCode answer_to(SmallRing& ring, SimulatedClient& client, const ClientRequest::Body& request) {
+  std::optional<StatusCode> code;
+  client.submit({request, std::chrono::seconds(5)},
+                [&](const ClientReply& reply) { code = reply.status.code(); });
+  client.end_turn();
+  CHECK(ring.pass_until([&] { return code.has_value(); }));
+  return *code;
+}
+
+// It kept their connections and refused each scan for ever (simulator seeds 1, 383, 476).
+TEST(LateMember, OneThatLearnsOfItsRemovalLetsItsClientsGoToAnother) {
+  SmallRing ring(4);
+  ring.found();
+  SimulatedClient admin(ring.world(), ring.network(), {"admin", ring.node(1).client_addresses(), false, 1});
+  SimulatedClient client(ring.world(), ring.network(),
+                         {"client",
+                          {ring.node(4).client_addresses().front(), ring.node(1).client_addresses().front()},
+                          false,
+                          2});
+  ASSERT_EQ(answer_to(ring, client, ClientPut{.key = "k"}), StatusCode::kOk);
+  for (const char* other : {"n1", "n2", "n3"}) {
+    ring.network().cut({"n4", other});
+    ring.network().cut({other, "n4"});
+  }
+  ring.pass(std::chrono::seconds(30));
+  ASSERT_EQ(answer_to(ring, admin, ClientPlan{{PlanLeave{"n4", true}}}), StatusCode::kOk);
+  ASSERT_EQ(answer_to(ring, admin, ClientCommitPlan{ring.node(1).epoch(), 1}), StatusCode::kOk);
+  ASSERT_TRUE(ring.pass_until([&] { return ring.knows(1, 3); }, std::chrono::minutes(15)));
+
+  ring.network().heal_all();
+  ASSERT_TRUE(ring.pass_until([&] { return !ring.node(4).serving(); }));
+  ring.pass(std::chrono::seconds(2));
+
+  ASSERT_TRUE(ring.node(4).running());
+  EXPECT_EQ(answer_to(ring, client, ClientScan()), StatusCode::kOk);
 }
 
 // Out of the log, which damage may take: it would be the only voter again, who asks nobody.
