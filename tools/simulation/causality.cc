@@ -8,6 +8,18 @@ namespace {
 // Twice the bound within which a node's time needn't be corrected.
 constexpr Duration kClocksDiffer = std::chrono::seconds(10);
 
+// Its dot is of one of the lives that the context of an answer names which showed it. That a life is closed
+// makes no difference here: who replaces a value names it.
+bool may_name(const CausalContext& context, const Write& write) {
+  if (const auto dot = write.dot()) return context.covers(*dot);
+  return std::all_of(write.shown_within.begin(), write.shown_within.end(), [&](const CausalContext& shown) {
+    const std::vector<VersionVector::Entry>& entries = shown.vector.entries();
+    return std::any_of(entries.begin(), entries.end(), [&](const VersionVector::Entry& entry) {
+      return context.covers(Dot{entry.actor, 1});
+    });
+  });
+}
+
 }  // namespace
 
 Causality::Causality(const KeyHistory& history, const RingFacts& ring, const DiskLosses& losses,
@@ -204,17 +216,6 @@ bool Causality::surely_lacks(const CausalContext& context, const Dot& dot) const
   return !context.covers(dot) && !ring_.closed_lives.contains(dot.actor);
 }
 
-// Its dot is of one of the lives that the context of an answer names which showed it.
-bool Causality::surely_lacks(const CausalContext& context, const Write& write) const {
-  if (const auto dot = write.dot()) return surely_lacks(context, *dot);
-  return std::any_of(write.shown_within.begin(), write.shown_within.end(), [&](const CausalContext& shown) {
-    const std::vector<VersionVector::Entry>& entries = shown.vector.entries();
-    return std::all_of(entries.begin(), entries.end(), [&](const VersionVector::Entry& entry) {
-      return surely_lacks(context, Dot{entry.actor, 1});
-    });
-  });
-}
-
 bool Causality::may_have_lost_since(Step step, const Look& look) const {
   return losses_.any_cut_between(step, look.invoked) || losses_.any_disk_lost_between(step, look.invoked);
 }
@@ -247,8 +248,8 @@ bool Causality::may_have_replaced(const Write& later, const Write& write) const 
     return !was_surely_stamped_before(later, write);
   }
   if (later.known < write.invoked) return false;  // it was there before
-  if (later.context) return !surely_lacks(*later.context, write);
-  return !later.left || !surely_lacks(*later.left, write);
+  if (later.context) return may_name(*later.context, write);
+  return !later.left || may_name(*later.left, write);
 }
 
 }  // namespace ringkv::simulation

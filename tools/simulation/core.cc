@@ -20,13 +20,14 @@ bool has_quorum(const Ring& ring, std::span<const uint16_t> list, const Machines
   return static_cast<uint32_t>(found) >= quorum_of(static_cast<uint32_t>(list.size()));
 }
 
-// Where somebody has none yet, one seat more may be on its way.
+// Where somebody has none yet, one seat more may be on its way. Before the first put a newcomer has one at
+// once: a proposal that was begun long ago may yet seat one that is dead by then.
 bool has_majority(const Ring& ring, const Machines& machines,
                   const std::function<bool(const SimulatedNode&)>& may_vote) {
   const std::vector<Member>& members = ring.description().members;
   const auto votes = [](const Member& member) { return member.voter; };
   const auto voters = static_cast<size_t>(std::count_if(members.begin(), members.end(), votes));
-  const size_t seats = std::min(voters + 1, members.size());
+  const size_t seats = ring.description().open ? std::min(voters + 1, members.size()) : voters + 1;
   size_t able = 0;
   for (const SimulatedNode* machine : machines) {
     const Member* member = ring.description().find_member(machine->node());

@@ -65,10 +65,15 @@ void CoreProgress::demand_of(const Machines& core) {
     const bool is_of_core = std::find(core.begin(), core.end(), ring_.nodes()[node].get()) != core.end();
     if (is_of_core && ring_.is_there(*ring_.nodes()[node])) asked.push_back(node);
   }
+  // Before it is overwritten.
+  if (!ring_.violation()) ring_.workload().read_through(asked);
+  ring_.pass(kLookAtCore);
   // A connection that was silenced is known to be dead only once it has been used.
   if (!ring_.violation()) ring_.workload().write_everything(asked);
   if (!ring_.violation()) ring_.workload().read_through(asked);
   ring_.pass(kSilenceFound);
+  std::map<NodeId, std::set<Partition>> lacking_then;
+  for (CoreMember& member : members_of(core)) lacking_then[member.node] = std::move(member.incomplete);
   const size_t first = ring_.history().operations().size();
   if (!ring_.violation()) ring_.workload().write_everything(asked);
   ring_.pass(kLastReads);
@@ -77,7 +82,9 @@ void CoreProgress::demand_of(const Machines& core) {
   // The last reads may have come upon a file that was damaged long ago.
   if (!ring_.violation()) settle_in(core);
   if (ring_.violation()) return;
-  const std::vector<CoreMember> members = members_of(core);
+  // What has become whole only since, by an outsider that woke up, wasn't owed when it was asked for.
+  std::vector<CoreMember> members = members_of(core);
+  for (CoreMember& member : members) member.incomplete.merge(lacking_then[member.node]);
   ring_.note(check_core(ring_.history(), first, members));
   for (const auto& [bucket, key] : ring_.workload().keys()) {
     const bool served = is_served_by(members, bucket, key);

@@ -49,6 +49,7 @@ constexpr NamedInterval kIntervals[] = {
     {"restore", &Faults::restore, seconds(150)},    {"gone", &Faults::gone, seconds(300)},
     {"damage", &Faults::damage, seconds(150)},      {"flip", &Faults::flip, seconds(100)},
     {"members", &Faults::members, seconds(10)},     {"aim", &Faults::aimed, seconds(10)},
+    {"chores", &Faults::chores, seconds(10)},
 };
 
 bool switch_on(Faults& faults, std::string_view name) {

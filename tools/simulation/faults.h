@@ -59,6 +59,8 @@ struct Faults {
   Duration members{};
   // Of the whole ring: whoever has a certain part in a change under way is hit just then.
   Duration aimed{};
+  // Of the whole ring: an operator repairs, purges, scrubs or throttles, whatever else goes on.
+  Duration chores{};
 
   double torn = 0;  // of power cuts: the log ends in a part of a write, with garbage behind it
   double entries =

@@ -79,6 +79,7 @@ void Nemesis::strike_members() {
   schedule(&Faults::flip, [this] { damage(&SimulatedNode::flip_bit); });
   schedule(&Faults::gone, [this] { leave_for_good(); });
   schedule(&Faults::members, [this] { operator_.act(); });
+  schedule(&Faults::chores, [this] { operator_.do_chore(); });
   schedule(&Faults::aimed, [this] { aim(); });
 }
 

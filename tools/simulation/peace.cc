@@ -41,7 +41,11 @@ void Peace::demand() {
   const size_t last_reads = ring_.history().operations().size();
   if (!ring_.violation()) ring_.workload().read_everything(ring_.absent());
   if (!ring_.violation() && ring_.user_load() != nullptr) ring_.user_load()->on_quiet();
+  // A scan needs a quorum of every partition.
+  const bool scans = !ring_.violation() && ring_.gone().empty();
+  if (scans) ring_.cold_keys().read_all();
   ring_.pass(kLastReads);
+  if (scans) ring_.note(ring_.cold_keys().verdict());
   if (!ring_.violation()) check_at_rest(converged);
   if (!ring_.violation() && ring_.user_load() != nullptr) ring_.note(ring_.user_load()->verdict());
   if (!ring_.violation()) ring_.note(check_history(ring_.history(), ring_.facts()));
@@ -225,7 +229,9 @@ void Peace::check_at_rest(const Statistics& converged) {
 
 size_t Peace::connections_max() const {
   const size_t users = ring_.user_load() == nullptr ? 0 : ring_.user_load()->clients();
-  return ring_.workload().client_names().size() + users + kConnectionsPerPeer * ring_.nodes().size();
+  constexpr size_t kOfColdKeys = 1;
+  return ring_.workload().client_names().size() + kOfColdKeys + users +
+         kConnectionsPerPeer * ring_.nodes().size();
 }
 
 }  // namespace ringkv::simulation

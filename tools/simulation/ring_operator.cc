@@ -21,6 +21,7 @@ constexpr uint64_t kCancelOneIn = 3;
 constexpr uint64_t kTwiceOneIn = 4;
 constexpr Duration kHesitation = seconds(2);
 constexpr Duration kTryPause = seconds(3);
+constexpr uint64_t kThrottledBytesPerSecond = 1 << 20;
 constexpr uint32_t kTries = 8;
 
 }  // namespace
@@ -53,6 +54,21 @@ void RingOperator::act() {
   }
   // Refused by name where a change is under way.
   change(ring);
+}
+
+void RingOperator::do_chore() {
+  SimulatedNode* at = anybody();
+  if (at == nullptr) return;
+  switch (world_.random.below(4)) {
+    case 0:
+      return at->ask(ClientRepair(), "repairs");
+    case 1:
+      return at->ask(ClientPurge(), "purges");
+    case 2:
+      return at->ask(ClientScrub(), "scrubs");
+    default:
+      return at->ask(ClientThrottle{world_.random.one_in(2) ? 0 : kThrottledBytesPerSecond}, "throttles");
+  }
 }
 
 void RingOperator::take_back(SimulatedNode& at, const RingDescription& ring) {

@@ -26,6 +26,8 @@ class RingOperator {
 
   // One step of somebody's work.
   void act();
+  // Repairs, purges or scrubs at some node, or sets the pace of transfers.
+  void do_chore();
   void rest() { resting_ = true; }
 
  private:

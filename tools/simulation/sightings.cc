@@ -14,6 +14,7 @@ constexpr std::string_view kSeenBySimulator[] = {
     sighting::kDuplicated,
     sighting::kFrozenUnderLoad,
     sighting::kMoved,
+    sighting::kAged,
     sighting::kSwapped,
     sighting::kSlowDisk,
     sighting::kClockJumped,

@@ -40,6 +40,7 @@ inline constexpr std::string_view kHalfOpen = "one end of a connection was lost 
 inline constexpr std::string_view kDripped = "a connection passed a few bytes at a time";
 inline constexpr std::string_view kDuplicated = "a message came twice";
 inline constexpr std::string_view kFrozenUnderLoad = "a process stood still while requests were under way";
+inline constexpr std::string_view kAged = "a ring that had closed lives before its faults began";
 inline constexpr std::string_view kMoved = "a node came back at other addresses";
 inline constexpr std::string_view kSwapped = "two nodes came back with each other's addresses";
 inline constexpr std::string_view kSlowDisk = "a disk was a hundred times slower";

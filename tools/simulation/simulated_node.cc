@@ -90,7 +90,7 @@ Node::Settings SimulatedNode::node_settings() {
   settings.founding = {.bootstrap = founds_,
                        .replicas = kReplicas,
                        .partitions = settings_.partitions,
-                       .placer = PlacerKind::kBalanced,
+                       .placer = settings_.placer,
                        .rack = known ? known->rack : settings_.rack,
                        .weight = known ? known->weight : 1,
                        .secret = secret_};

@@ -29,6 +29,7 @@ class SimulatedNode {
     std::string rack;
     bool bootstrap = false;  // founds the cluster; the others join it
     bool spare = false;      // belongs to nobody yet: it begins as one that has left
+    PlacerKind placer = PlacerKind::kBalanced;
     uint32_t partitions = 0;
     uint64_t cache_bytes = 0;
     Duration round_interval{};

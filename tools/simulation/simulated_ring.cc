@@ -26,7 +26,14 @@ constexpr double kOperationsPerKey = 1.5;  // a second, of a bucket
 constexpr Duration kStep = milliseconds(100);
 constexpr Duration kTimeStep = milliseconds(10);
 constexpr Duration kFoundingMax = seconds(90);
+constexpr size_t kRestartsOfAge = BootClosing::kEndedLivesListed + 4;
+constexpr Duration kBetweenRestarts = seconds(2);
+constexpr Duration kClosingMax = seconds(60);
 constexpr uint32_t kPartitions[] = {8, 16, 64};
+// Several groups of digests, and several offers of former ranges; slow.
+constexpr uint32_t kManyPartitions = 512;
+constexpr uint64_t kManyPartitionsOneIn = 40;
+constexpr uint64_t kHashedOneIn = 10;
 constexpr Duration kRoundIntervals[] = {seconds(2), seconds(4), seconds(10)};
 constexpr uint64_t kHintBudgets[] = {0, 16 << 10, 64 << 10, 256 << 10, 16 << 20};
 constexpr Duration kScrubInterval = seconds(60);
@@ -53,6 +60,8 @@ SimulatedRing::SimulatedRing(const SimulationSettings& settings)
       faults_(drawn(settings.faults, random_)),
       strikes_(events_, hash_bytes(settings.seed, "strikes"), settings.only_faults) {
   common_.partitions = kPartitions[random_.below(std::size(kPartitions))];
+  if (random_.one_in(kManyPartitionsOneIn)) common_.partitions = kManyPartitions;
+  if (random_.one_in(kHashedOneIn)) common_.placer = PlacerKind::kHashed;
   common_.round_interval = kRoundIntervals[random_.below(std::size(kRoundIntervals))];
   common_.hint_budget_bytes = kHintBudgets[random_.below(std::size(kHintBudgets))];
   common_.scrub_interval = kScrubInterval;
@@ -60,6 +69,7 @@ SimulatedRing::SimulatedRing(const SimulationSettings& settings)
   const uint32_t spares = faults_.members > Duration::zero() ? kSpares : 0;
   for (uint32_t i = 0; i < settings_.nodes + spares; ++i) add_node(i);
   add_workload();
+  add_cold_keys();
   if (settings_.make_workload) add_user_load();
   add_nemesis();
 }
@@ -122,6 +132,7 @@ void SimulatedRing::add_node(uint32_t number) {
   SimulatedNode& node = *nodes_.back();
   node.set_on_life([this, &node](const Life& life) { check_node_leaves(node, life); });
   node.set_on_erase([this, &node](const Life& life, std::string_view key, std::string_view record) {
+    note(node, cold_keys_->check_erasure(key));
     if (!is_dropped(life, key)) note(node, check_erasure(life.store(), key, record));
   });
 }
@@ -167,11 +178,26 @@ void SimulatedRing::add_workload() {
   workload_ = std::make_unique<Workload>(world_, network_, history_, std::move(settings));
 }
 
+std::vector<Address> SimulatedRing::client_addresses() const {
+  std::vector<Address> addresses;
+  for (uint32_t i = 0; i < settings_.nodes; ++i) {
+    for (const Address& address : nodes_[i]->client_addresses()) addresses.push_back(address);
+  }
+  return addresses;
+}
+
+void SimulatedRing::add_cold_keys() {
+  cold_keys_ =
+      std::make_unique<ColdKeys>(world_, network_, history_,
+                                 ColdKeys::Settings{.nodes = client_addresses(),
+                                                    .partitions = common_.partitions,
+                                                    .may_write = [this] { return workload_->is_at_work(); },
+                                                    .seed = hash_bytes(settings_.seed, "cold")});
+}
+
 void SimulatedRing::add_user_load() {
   UserLoad::Settings settings;
-  for (uint32_t i = 0; i < settings_.nodes; ++i) {
-    for (const Address& address : nodes_[i]->client_addresses()) settings.nodes.push_back(address);
-  }
+  settings.nodes = client_addresses();
   settings.seed = hash_bytes(settings_.seed, "user");
   settings.make = settings_.make_workload;
   user_load_ = std::make_unique<UserLoad>(world_, network_, settings);
@@ -183,7 +209,26 @@ void SimulatedRing::found() {
   if (!in_peace) nemesis_->let_loose();
   const Time give_up_at = events_.now() + kFoundingMax;
   while (!is_founded() && events_.now() < give_up_at && !violation_) pass(kStep);
-  if (in_peace) nemesis_->let_loose();
+  workload_->start();
+  if (!in_peace) return;
+  if (random_.one_in(2) && settings_.faults.kill > Duration::zero()) age();
+  nemesis_->let_loose();
+}
+
+// Lives are closed only when all has been well for a while, which it hardly is among faults.
+void SimulatedRing::age() {
+  for (size_t restarts = 0; restarts < kRestartsOfAge; ++restarts) {
+    pass(kBetweenRestarts);
+    SimulatedNode& node = *nodes_[restarts % settings_.nodes];
+    if (node.running()) node.kill();
+  }
+  const auto has_closed = [](const auto& node) {
+    return node->serving() && !node->life()->store().floors().closed().empty();
+  };
+  for (const Time give_up_at = now() + kClosingMax; now() < give_up_at && !violation_; pass(kStep)) {
+    if (std::all_of(nodes_.begin(), nodes_.begin() + settings_.nodes, has_closed))
+      return sightings_.saw(sighting::kAged);
+  }
 }
 
 bool SimulatedRing::is_founded() const {
@@ -280,6 +325,7 @@ void SimulatedRing::note(const SimulatedNode& node, std::optional<Violation> vio
 
 void SimulatedRing::check_node_leaves(const SimulatedNode& node, const Life& life) {
   note(node, check_leaves(life.store().leaves(), life.ring().description(), node.disk()));
+  note(node, cold_keys_->check_claims(life.store(), node.disk()));
   note(node, check_keys_owned(copy_of(node), life.ring()));
 }
 

@@ -13,6 +13,7 @@
 
 #include "tools/simulation/checkers.h"
 #include "tools/simulation/cluster_watch.h"
+#include "tools/simulation/cold_keys.h"
 #include "tools/simulation/copies_checker.h"
 #include "tools/simulation/nemesis.h"
 #include "tools/simulation/ring_history.h"
@@ -32,7 +33,8 @@ class SimulatedRing {
   SimulatedRing(const SimulatedRing&) = delete;
   SimulatedRing& operator=(const SimulatedRing&) = delete;
 
-  // Until all nodes have joined. Half of the rings are founded in peace.
+  // Until all nodes have joined, clients work and faults strike. Half of the rings are founded in peace, and
+  // half of those get a past first: rolling restarts, and lives that are closed.
   void found();
   // Less if a promise is broken meanwhile.
   void pass(Duration duration);
@@ -61,6 +63,7 @@ class SimulatedRing {
 
   const Nodes& nodes() const { return nodes_; }
   Workload& workload() const { return *workload_; }
+  ColdKeys& cold_keys() const { return *cold_keys_; }
   UserLoad* user_load() const { return user_load_.get(); }  // nullptr: none
   Nemesis& nemesis() const { return *nemesis_; }
   History& history() { return history_; }
@@ -73,10 +76,13 @@ class SimulatedRing {
  private:
   void add_node(uint32_t number);
   void add_workload();
+  void add_cold_keys();
   void add_user_load();
+  std::vector<Address> client_addresses() const;
   void add_nemesis();
   std::optional<Member> known_member(const std::string& name) const;
   std::vector<Address> others_of(uint32_t number) const;
+  void age();
   bool is_founded() const;
   void look_at_lives();
   void look_at_nodes();
@@ -106,6 +112,7 @@ class SimulatedRing {
   SimulatedNode::Settings common_;
   Nodes nodes_;
   std::unique_ptr<Workload> workload_;
+  std::unique_ptr<ColdKeys> cold_keys_;
   std::unique_ptr<UserLoad> user_load_;
   std::unique_ptr<Nemesis> nemesis_;
   std::optional<Violation> violation_;

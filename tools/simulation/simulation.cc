@@ -45,7 +45,6 @@ void pass_with_user(SimulatedRing& ring, Duration duration) {
 SimulationResult simulate(const SimulationSettings& settings) {
   SimulatedRing ring(settings);
   ring.found();
-  ring.workload().start();
   ring.nemesis().strike_members();
   if (ring.user_load() != nullptr) {
     pass_with_user(ring, settings.duration);

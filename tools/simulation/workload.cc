@@ -128,6 +128,9 @@ void Workload::start() {
   BucketInfo spare;
   spare.name = kSpareBucket;
   create_bucket(static_cast<uint32_t>(settings_.nodes.size() - 1), spare);
+  BucketInfo cold;
+  cold.name = kColdBucket;
+  create_bucket(0, cold);
   if (!settings_.user_bucket) return;
   BucketInfo user;
   user.name = kUserBucket;

@@ -23,6 +23,7 @@ namespace ringkv::simulation {
 // user's is that of his own workload.
 inline constexpr std::string_view kLwwBucket = "lww";
 inline constexpr std::string_view kSpareBucket = "spare";
+inline constexpr std::string_view kColdBucket = "cold";  // cold_keys.h
 inline constexpr std::string_view kUserBucket = "user";
 
 class Workload {
@@ -48,7 +49,8 @@ class Workload {
   // Makes the buckets, then goes on until quiesce().
   void start();
   void quiesce() { quiet_ = true; }
-  bool ready() const { return buckets_made_ == (settings_.user_bucket ? 3 : 2); }
+  bool ready() const { return buckets_made_ == (settings_.user_bucket ? 4 : 3); }
+  bool is_at_work() const { return ready() && !quiet_; }
 
   // The last word of the history, from all nodes but those named: every key by a read quorum through each
   // node, with what each replica holds, and how each node sees the others.
