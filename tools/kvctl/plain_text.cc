@@ -179,8 +179,10 @@ std::string to_text(const RepairOfAll& repair, bool accept_loss) {
   const RepairReport& sum = repair.sum;
   if (accept_loss) {
     std::string text = counted(sum.accepted_loss.size(), "partition") + " taken for whole";
-    for (size_t i = 0; i < sum.accepted_loss.size(); ++i)
+    constexpr size_t kListedMax = 32;
+    for (size_t i = 0; i < std::min(sum.accepted_loss.size(), kListedMax); ++i)
       text += (i == 0 ? ": " : " ") + std::to_string(sum.accepted_loss[i]);
+    if (sum.accepted_loss.size() > kListedMax) text += " and more";
     return text + not_asked(repair.unknown);
   }
   return counted(sum.differences, "difference") + " in " + counted(sum.partitions, "comparison") +
