@@ -118,7 +118,7 @@ target() {
       met=FAILED
   fi
   [ $met = ok ] || claims_failed=1
-  echo "| $met | $1 | ${3/-/ } $4 | $measured | $(xargs <"$scratch/$2" 2>/dev/null) |"
+  echo "| $met | $1 | ${3/-/ } $4 | $measured | $(xargs 2>/dev/null <"$scratch/$2") |"
 }
 
 tools/cluster up --dir "$scratch/three" --nodes 3 --base-port "$base_port"
