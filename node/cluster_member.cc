@@ -408,7 +408,7 @@ void ClusterMember::log_lineage(const RingDescription& next) const {
                                          lost.empty() ? "nobody" : lost, "; what only they had is lost"));
 }
 
-void ClusterMember::force_ring(const ClientForceRing& request,
+void ClusterMember::force_ring(const ClientForceRing& request, Time deadline,
                                const std::function<void(Result<ForceReport>)>& done) {
   const ForceSight sight{.self = settings_.self.node,
                          .is_reachable = [this](NodeId node) { return view_.is_reachable(node); },
@@ -430,6 +430,10 @@ void ClusterMember::force_ring(const ClientForceRing& request,
   report.forced = true;
   report.lineage = next.lineage;
   report.epoch = next.epoch;
+  if (reaches_majority(present, sight)) {
+    return change_ring(agreed_force(present, next), deadline,
+                       [done, report](const Status& status) { status.ok() ? done(report) : done(status); });
+  }
   adopt(encoded, [done, report] { done(report); });
   with_outbox([&](GossipOutbox& outbox) {
     for (const NodeId node : others_) outbox.send(node, RingChosen{next.lineage, next.epoch, encoded});

@@ -83,8 +83,9 @@ class ClusterMember {
   void fail_all(const Status& why) { changer_.fail_all(why); }
   // Of all members; 0: none.
   void limit_transfers(uint64_t bytes_per_second);
-  // Without anybody's agreement (ring_force.h). `done` once, on success when the ring is on disk here.
-  void force_ring(const ClientForceRing& request, const std::function<void(Result<ForceReport>)>& done);
+  // See ring_force.h. `done` once, on success when the ring is chosen, or else on disk here.
+  void force_ring(const ClientForceRing& request, Time deadline,
+                  const std::function<void(Result<ForceReport>)>& done);
 
   bool changing_ring() const { return register_.proposing(); }
   const Ring& ring() const { return life_.ring(); }

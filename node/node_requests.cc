@@ -164,13 +164,13 @@ void Node::serve(const Requester& requester, const ClientThrottle& request, Time
   answer(requester, {});
 }
 
-void Node::serve(const Requester& requester, const ClientForceRing& request, Time) {
+void Node::serve(const Requester& requester, const ClientForceRing& request, Time deadline) {
   if (request.apply) {
     std::string names;
     for (const std::string& name : request.lost) names += " " + display_key(name);
     environment_.log.warning("node", cat("an operator forces the ring without", names));
   }
-  member_->force_ring(request, [this, requester](Result<ForceReport> report) {
+  member_->force_ring(request, deadline, [this, requester](Result<ForceReport> report) {
     if (!report.ok()) return answer(requester, report.status());
     answer(requester, {}, *std::move(report));
   });

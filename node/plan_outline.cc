@@ -10,6 +10,7 @@
 #include "base/text.h"
 #include "node/member_tables.h"
 #include "replication/preference_list.h"
+#include "replication/ring_view.h"
 
 namespace ringkv {
 namespace {
@@ -172,6 +173,11 @@ class Outline {
                         " partitions that move have no live copy now: their data can't be ",
                         "counted, nor moved until an owner is back"));
     }
+    if (const uint32_t waiting = partitions_short_of_owners(ring_, sight_.is_reachable); waiting > 0) {
+      all.push_back(cat(waiting,
+                        " partitions have too few owners that can be reached, and can't move until more ",
+                        "are back; if those are gone for good, see `kvctl ring force --help`"));
+    }
     if (without_any_copy_ > 0) {
       all.push_back(cat(without_any_copy_, " partitions that move have no copy any more, since all their ",
                         "owners were declared lost: they begin empty"));
@@ -246,6 +252,19 @@ void add_leavers(const RingDescription& ring, const PlanSight& sight, PlanReport
 }
 
 }  // namespace
+
+uint32_t partitions_short_of_owners(const RingDescription& ring,
+                                    const std::function<bool(NodeId)>& is_reachable) {
+  const Ring table(ring);
+  RingView view(NodeId(), table, &token_of);
+  ClusterView seen;
+  for (const Member& member : ring.members) {
+    if (!is_reachable(member.node)) seen.unreachable.push_back(member.node);
+  }
+  std::sort(seen.unreachable.begin(), seen.unreachable.end());
+  view.set_view(std::move(seen));
+  return view.partitions_short_of_owners();
+}
 
 std::string plan_stage(const RingDescription& ring) {
   if (ring.change) return ring.change->switched ? "switched" : "begun";

@@ -18,6 +18,10 @@ struct PlanSight {
 
 PlanOutline plan_outline(const RingDescription& ring, const PlanSight& sight);
 
+// As RingView counts them.
+uint32_t partitions_short_of_owners(const RingDescription& ring,
+                                    const std::function<bool(NodeId)>& is_reachable);
+
 // "none", "planned", "begun", "switched".
 std::string plan_stage(const RingDescription& ring);
 // In words: of a plan as typed, of a change what differs.

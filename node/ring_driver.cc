@@ -156,17 +156,6 @@ bool RingDriver::is_given_up_by_majority(const RingView& view, const Member& mem
          std::find(agreed.begin(), agreed.end(), view.self()) != agreed.end();
 }
 
-// Or the change would wait for them.
-bool RingDriver::are_enough_reachable(const RingView& view) {
-  for (Partition partition = 0; partition < view.ring().partitions(); ++partition) {
-    const std::vector<NodeId> owners = view.owners_of(partition);
-    const auto reachable =
-        std::count_if(owners.begin(), owners.end(), [&](NodeId owner) { return view.is_reachable(owner); });
-    if (static_cast<uint32_t>(reachable) < view.holders_to_hear(owners)) return false;
-  }
-  return true;
-}
-
 // All at once: to the placer one that is absent and stays would be as good a place as any.
 std::optional<RingDriver::Step> RingDriver::next_of_absent(const RingView& view, const StateOf& state_of) {
   const RingDescription& ring = view.ring().description();
@@ -183,7 +172,7 @@ std::optional<RingDriver::Step> RingDriver::next_of_absent(const RingView& view,
   if (names.empty()) return std::nullopt;
   const bool one = names.size() == 1;
   Status may_go = check_auto_removal(ring, names);
-  if (may_go.ok() && !are_enough_reachable(view))
+  if (may_go.ok() && view.partitions_short_of_owners() > 0)
     may_go = unavailable("some keys would have too few owners left that can be reached");
   if (!may_go.ok()) {
     why_absent_stay_ =

@@ -63,7 +63,6 @@ class RingDriver {
   std::optional<Step> next_of_members(const RingView& view, const StateOf& state_of, Time now);
   std::optional<Step> next_of_absent(const RingView& view, const StateOf& state_of);
   static std::vector<NodeId> given_up_by(const RingView& view, const Member& member, const StateOf& state_of);
-  static bool are_enough_reachable(const RingView& view);
   static bool has_untaken(const RingView& view, const StateOf& state_of);
   static bool is_given_up_by_majority(const RingView& view, const Member& member, const StateOf& state_of);
   std::optional<Step> next_of_begun(const RingView& view, const StateOf& state_of, Time now);

@@ -99,16 +99,22 @@ void give_votes(RingDescription& ring) {
   for (Member& member : ring.members) member.voter = !member.lost;
 }
 
+std::vector<Member> voters_reached(const RingDescription& ring, const ForceSight& sight) {
+  return those(ring, [&](const Member& member) { return member.voter && sight.is_reachable(member.node); });
+}
+
 }  // namespace
+
+bool reaches_majority(const RingDescription& ring, const ForceSight& sight) {
+  return 2 * voters_reached(ring, sight).size() > those(ring, &Member::voter).size();
+}
 
 Status check_force(const RingDescription& ring, const std::vector<std::string>& lost,
                    const ForceSight& sight) {
   if (Status status = check_named(ring, lost, sight); !status.ok()) return status;
-  const std::vector<Member> voters = those(ring, [](const Member& member) { return member.voter; });
-  const std::vector<Member> present =
-      those(ring, [&](const Member& member) { return member.voter && sight.is_reachable(member.node); });
-  if (2 * present.size() > voters.size()) {
-    return forbidden(cat(names_of(present), " are a majority of the ", voters.size(),
+  if (reaches_majority(ring, sight) && partitions_short_of_owners(ring, sight.is_reachable) == 0) {
+    return forbidden(cat(names_of(voters_reached(ring, sight)), " are a majority of the ",
+                         those(ring, &Member::voter).size(),
                          " voters and can change the ring without force: `kvctl plan leave ", lost.front(),
                          " --force`, or `plan replace`, and `plan commit`"));
   }
@@ -176,6 +182,16 @@ RingDescription forced_ring(RingDescription ring, const std::vector<std::string>
   ring.epoch = epoch + 1;
   ring.auto_removed = 0;
   return ring;
+}
+
+RingEdit agreed_force(RingDescription before, RingDescription forced) {
+  return [before = std::move(before),
+          forced = std::move(forced)](const RingDescription& ring) -> Result<RingDescription> {
+    if (ring == before) return forced;
+    if (ring.lineage == forced.lineage) return ring;
+    return unavailable(
+        cat("the ring has changed meanwhile, to epoch ", ring.epoch, ": nothing was forced; try again"));
+  };
 }
 
 }  // namespace ringkv

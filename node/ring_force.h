@@ -1,6 +1,7 @@
-// A ring that goes on without members that are gone for good, when no majority of the voters will ever answer
-// again: who decides changes, and nothing else. It isn't agreed on, which is why it starts a lineage of its
-// own, above every older one; whoever it declares lost is refused until it comes back empty. Pure.
+// A ring that goes on without members that are gone for good, when no majority of the voters, or too few of
+// some keys' owners, will ever answer again: who decides changes, and nothing else. It may be without
+// agreement, which is why it starts a lineage of its own, above every older one; whoever it declares lost is
+// refused until it comes back empty. Pure.
 #pragma once
 
 #include <functional>
@@ -10,6 +11,7 @@
 #include "base/ring_description.h"
 #include "base/time.h"
 #include "gossip/messages.h"
+#include "node/ring_edits.h"
 #include "ringkv/admin.h"
 
 namespace ringkv {
@@ -22,8 +24,8 @@ struct ForceSight {
   std::function<uint64_t(NodeId)> epoch;  // of the ring that it holds; 0: not known
 };
 
-// FORBIDDEN, by name: a member is to be lost that is up; a majority can decide; somebody else can't be
-// reached either. UNAVAILABLE: too early to say so.
+// FORBIDDEN, by name: a member is to be lost that is up; a majority can decide, and move all copies; somebody
+// else can't be reached either. UNAVAILABLE: too early to say so.
 Status check_force(const RingDescription& ring, const std::vector<std::string>& lost,
                    const ForceSight& sight);
 
@@ -36,5 +38,10 @@ ForceReport force_report(const RingDescription& ring, const std::vector<std::str
 // the last copy.
 RingDescription forced_ring(RingDescription ring, const std::vector<std::string>& lost, WallMicros now,
                             uint16_t random);
+
+// Where a majority answers, the forced ring is proposed like any other: adopted alone, it could take back a
+// switch that the majority has just chosen. The edit is UNAVAILABLE on any ring but the one it was made from.
+bool reaches_majority(const RingDescription& ring, const ForceSight& sight);
+RingEdit agreed_force(RingDescription before, RingDescription forced);
 
 }  // namespace ringkv

@@ -147,4 +147,19 @@ uint32_t RingView::surviving(const std::vector<NodeId>& owners) const {
   }));
 }
 
+uint32_t RingView::partitions_short_of_owners() const {
+  const auto reachable = [this](const std::vector<NodeId>& nodes) {
+    return std::count_if(nodes.begin(), nodes.end(), [this](NodeId node) { return is_reachable(node); });
+  };
+  uint32_t count = 0;
+  for (Partition partition = 0; partition < ring_->partitions(); ++partition) {
+    const std::vector<NodeId> owners = owners_of(partition);
+    const WriteLists lists = write_lists(partition);
+    const bool can_end =
+        lists.next.empty() || reachable(lists.present) >= holders_for_confirmation(lists.present);
+    if (reachable(owners) < holders_to_hear(owners) || !can_end) ++count;
+  }
+  return count;
+}
+
 }  // namespace ringkv

@@ -64,6 +64,9 @@ class RingView {
   uint32_t holders_for_confirmation(const std::vector<NodeId>& owners) const;
   uint32_t holders_to_hear(const std::vector<NodeId>& owners) const;
   uint32_t surviving(const std::vector<NodeId>& owners) const;
+  // Of how many too few owners can be reached to move their copies, or to end a move: a change waits for the
+  // others until they are back, or declared lost.
+  uint32_t partitions_short_of_owners() const;
 
  private:
   std::vector<NodeId> nodes_of(std::span<const uint16_t> list) const;

@@ -246,10 +246,11 @@ class Admin {
   // Where there is neither, nodes that wait to join are forgotten; who still asks is soon back.
   Status cancel_plan(uint64_t from_epoch);
 
-  // For disasters, when no majority of the voters will ever answer again: the members that the node asked
-  // reaches go on without these, which are gone for good, in a ring of another lineage. Who decides changes
-  // and nothing else; afterwards plans move the copies. Unless `apply`, says only what it would come to.
-  // FORBIDDEN: one of them is up, a majority can be reached, or another member can't be and isn't named.
+  // For disasters, when no majority of the voters, or too few of some keys' owners, will ever answer again:
+  // the members that the node asked reaches go on without these, which are gone for good, in a ring of
+  // another lineage. Who decides changes and nothing else; afterwards plans move the copies. Unless `apply`,
+  // says only what it would come to. FORBIDDEN: one of them is up, a plan would do, or another member can't
+  // be reached and isn't named.
   Result<ForceReport> force_ring(std::vector<std::string> lost, bool apply);
 
   // Faults between the node asked and a member, for tests of one's own: only on nodes that were started with

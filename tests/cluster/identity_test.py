@@ -5,8 +5,8 @@ import signal
 import time
 import unittest
 
-from processes import (DONE, FAILED, FORBIDDEN, NOT_FOUND, WRONG_USE, Cluster, Node, keys_seen, kvctl, plan, run,
-                       wait_joined, wait_until)
+from processes import (DONE, FAILED, FORBIDDEN, NOT_FOUND, WRONG_USE, Cluster, Node, change, dump, keys_seen, kvctl,
+                       plan, run, wait_joined, wait_until)
 from topology_test import KEYS, load
 
 
@@ -210,7 +210,7 @@ class AutoRemoval(unittest.TestCase):
 
 
 class Force(unittest.TestCase):
-    """Five nodes, three copies; three disks are gone for good."""
+    """Five nodes, three copies; disks are gone for good."""
 
     LOST = "n3,n4,n5"
 
@@ -234,6 +234,21 @@ class Force(unittest.TestCase):
                     held.add(key)
                     break
         return held
+
+    def test_a_majority_goes_on_without_two_owners_of_a_key(self):
+        with Cluster(5, flags=("--partitions", "256")) as cluster:
+            n1 = cluster["n1"]
+            load(n1)
+            self.assertEqual(n1.kvctl("wait", "converged").returncode, DONE)
+            for name in ("n4", "n5"):
+                cluster[name].end(signal.SIGKILL)
+            self.wait_known_down(n1, "n4,n5")
+            change(n1, "leave n4 --force", "leave n5 --force")
+            self.assertIn("ring force", " ".join(n1.json("plan", "show")["warnings"]))
+            self.assertEqual(n1.kvctl("ring", "force", "--lost", "n4,n5", "--yes").returncode, DONE)
+            change(n1, "leave n4", "leave n5")
+            wait_joined(n1)
+            self.assertEqual(len(dump(n1)), KEYS)
 
     def test_what_is_left_goes_on_without_the_lost(self):
         with Cluster(5, flags=("--partitions", "256")) as cluster:

@@ -8,6 +8,7 @@
 #include <set>
 
 #include "node/plan_outline.h"
+#include "node/ring_changes.h"
 #include "node/ring_edits.h"
 #include "node/ring_plans.h"
 #include "replication/ring.h"
@@ -75,11 +76,32 @@ TEST_F(RingForceTest, IsForThoseThatAreDownWhereNoMajorityIsLeft) {
   expect_refused(StatusCode::kUnavailable, {"n3", "n4", "n5"}, "n2 holds the ring of epoch");
 }
 
-TEST_F(RingForceTest, AMajorityNeedsNoForce) {
+TEST_F(RingForceTest, IsForAMajorityTooWhereNoPlanCouldMoveSomeKeys) {
   kill({"n4", "n5"});
-  expect_refused(StatusCode::kForbidden, {"n4", "n5"}, "n1, n2, n3 are a majority of the 5 voters");
-  ring_.members[1].voter = false;
-  EXPECT_TRUE(check({"n4", "n5"}).ok()) << "half of four voters";
+  EXPECT_TRUE(check({"n4", "n5"}).ok());
+}
+
+TEST_F(RingForceTest, IsForAMajorityTooWhereFormerOwnersCanNotEndASwitchedChange) {
+  ring_ = *begun_leave("n5")(ring_);
+  ring_ = *switched(ring_.epoch)(ring_);
+  kill({"n4", "n5"});
+  EXPECT_TRUE(check({"n4", "n5"}).ok());
+}
+
+TEST_F(RingForceTest, WhatAMajorityAgreesOnTakesNoLaterRingBack) {
+  const RingDescription forced = forced_ring(ring_, {"n4", "n5"}, kNow, 1);
+  const RingEdit edit = agreed_force(ring_, forced);
+  EXPECT_EQ(*edit(ring_), forced);
+  EXPECT_EQ(*edit(forced), forced) << "another proposer has had it chosen";
+  ++ring_.epoch;
+  EXPECT_EQ(edit(ring_).status().code(), StatusCode::kUnavailable);
+}
+
+TEST_F(RingForceTest, AMajorityNeedsNoForce) {
+  kill({"n5"});
+  expect_refused(StatusCode::kForbidden, {"n5"}, "n1, n2, n3, n4 are a majority of the 5 voters");
+  for (const size_t position : {1, 2, 3}) ring_.members[position].voter = false;
+  EXPECT_TRUE(check({"n5"}).ok()) << "one of two voters";
 }
 
 TEST_F(RingForceTest, ChangesWhoDecidesAndNothingElse) {

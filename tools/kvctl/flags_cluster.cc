@@ -70,13 +70,14 @@ void CommandLine::add_ring() {
   ring.require_subcommand(0);  // it stands alone too
   ring.add_flag("--owners", ring_.owners, "With the owner of each partition");
 
-  CLI::App& force =
-      verb(ring, "force",
-           "For disasters: a majority of the voters is gone for good, and those that are left go "
-           "on without them. Says what that comes to; with --yes it is done. What only the lost "
-           "had is lost, and their disks never come back; `kvctl plan leave` then moves what is "
-           "left",
-           "kvctl ring force --lost n3,n4,n5; kvctl ring force --lost n3,n4,n5 --yes");
+  CLI::App& force = verb(
+      ring, "force",
+      "For disasters: a majority of the voters, or too many of some keys' owners, are gone for good, and "
+      "those that are left go on without them. Says what that comes to; with --yes it is done. What only the "
+      "lost "
+      "had is lost, and their disks never come back; `kvctl plan leave` then moves what is "
+      "left",
+      "kvctl ring force --lost n3,n4,n5; kvctl ring force --lost n3,n4,n5 --yes");
   force.add_option("--lost", lost_, "All members that are gone")->type_name("NAME[,NAME...]");
   force.add_flag("--yes", force_yes_, "Do it");
   when_given(force, [this, &force]() -> Verb {
