@@ -6,6 +6,9 @@
 
 namespace ringkv {
 
+template struct OneOf<ClientRequestKinds>;
+template struct OneOf<ClientReplyKinds>;
+
 std::string to_text(const OperationName& name) {
   return hex(name.operation.client) + '.' + std::to_string(name.operation.sequence) + '@' +
          hex(name.boot.value);

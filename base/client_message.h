@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "base/ids.h"
+#include "base/one_of.h"
 #include "base/time.h"
 #include "base/token.h"
 #include "ringkv/admin.h"
@@ -145,13 +146,18 @@ struct ClientForceRing {
   bool apply = false;
 };
 
-struct ClientRequest {
-  using Body =
+struct ClientRequestKinds {
+  using Variant =
       std::variant<ClientPut, ClientGet, ClientScan, ClientLocalGet, ClientExplain, ClientStatus, ClientRing,
                    ClientStatistics, ClientBuckets, ClientCreateBucket, ClientChangeBucket, ClientRouting,
                    ClientFault, ClientHints, ClientLag, ClientRepair, ClientPurge, ClientScrub,
                    ClientPartitionSizes, ClientPlanShow, ClientPlan, ClientCommitPlan, ClientCancelPlan,
                    ClientTransfers, ClientThrottle, ClientForceRing>;
+};
+extern template struct OneOf<ClientRequestKinds>;
+
+struct ClientRequest {
+  using Body = OneOf<ClientRequestKinds>;
   Body body;
   Duration timeout{};  // how long from its arrival it may take
 };
@@ -183,12 +189,17 @@ struct PlanOutline {
   std::vector<Share> shares;
 };
 
-struct ClientReply {
-  using Body =
+struct ClientReplyKinds {
+  using Variant =
       std::variant<std::monostate, PutReceipt, GetResult, ExistsAnswer, ScanPage, LocalRecord, Explanation,
                    ClusterStatus, RingInfo, Statistics, std::vector<BucketInfo>, RoutingTable,
                    std::vector<HintInfo>, std::vector<LagInfo>, RepairReport, PurgeReport, ScrubReport,
                    std::vector<PartitionSize>, PlanOutline, TransferReport, ForceReport>;
+};
+extern template struct OneOf<ClientReplyKinds>;
+
+struct ClientReply {
+  using Body = OneOf<ClientReplyKinds>;
   Status status;
   Body body;  // monostate unless the status is ok
   uint64_t epoch = 0;

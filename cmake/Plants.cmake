@@ -31,3 +31,4 @@ add_library(ringkv_planted OBJECT EXCLUDE_FROM_ALL
 )
 target_compile_definitions(ringkv_planted PRIVATE RINGKV_PLANTS)
 target_include_directories(ringkv_planted PRIVATE ${CMAKE_SOURCE_DIR} ${CMAKE_SOURCE_DIR}/include)
+ringkv_precompile(ringkv_planted <replication/messages.h>)

@@ -1,4 +1,5 @@
 ringkv_room(node ARROWS gossip replication storage base)
+target_precompile_headers(ringkv_node PRIVATE <replication/messages.h>)
 
 # NAME.proto -> <build>/generated/node/NAME.pb.{h,cc}, included as "node/NAME.pb.h" and never checked for our warnings.
 set(generated ${CMAKE_BINARY_DIR}/generated)

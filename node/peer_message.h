@@ -7,17 +7,21 @@
 #include <variant>
 
 #include "base/check.h"
-
+#include "base/one_of.h"
 #include "gossip/messages.h"
 #include "replication/messages.h"
 
 namespace ringkv {
 
-using PeerMessage = std::variant<Probe, ProbeAck, ProbeRequest, StateDigests, StateDeltas, RingWanted,
-                                 RingChosen, Prepare, Promise, Accept, Accepted, ReplicaPut, ReplicaPutAck,
-                                 ReplicaGet, ReplicaGetReply, ReplicaScan, ReplicaScanReply, ForwardedRequest,
-                                 ForwardedReply, HintPut, HintCovered, RoundCompare, RoundDigests, RoundOpen,
-                                 RoundLeaves, RoundWalk, RoundSlice, RangesOffered, RangesTaken>;
+struct PeerMessageKinds {
+  using Variant = std::variant<Probe, ProbeAck, ProbeRequest, StateDigests, StateDeltas, RingWanted,
+                               RingChosen, Prepare, Promise, Accept, Accepted, ReplicaPut, ReplicaPutAck,
+                               ReplicaGet, ReplicaGetReply, ReplicaScan, ReplicaScanReply, ForwardedRequest,
+                               ForwardedReply, HintPut, HintCovered, RoundCompare, RoundDigests, RoundOpen,
+                               RoundLeaves, RoundWalk, RoundSlice, RangesOffered, RangesTaken>;
+};
+using PeerMessage = OneOf<PeerMessageKinds>;
+extern template struct OneOf<PeerMessageKinds>;
 
 // What a core has addressed to another node. Words for the own node only are never addressed elsewhere.
 template <class... Bodies>

@@ -1,1 +1,2 @@
 ringkv_room(replication ARROWS storage base)
+target_precompile_headers(ringkv_replication PRIVATE <replication/messages.h>)

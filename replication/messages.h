@@ -11,6 +11,7 @@
 
 #include "base/client_message.h"
 #include "base/ids.h"
+#include "base/one_of.h"
 #include "base/outbox.h"
 #include "base/time.h"
 #include "storage/floor_tail.h"
@@ -388,12 +389,16 @@ struct ClientAnswer {
   ClientReply reply;
 };
 
-using Message =
-    std::variant<StampPut, PutStamped, StampPutAck, ReplicaPut, ReplicaPutAck, ReplicaGet, ReplicaGetReply,
-                 ReplicaScan, ReplicaScanReply, ForwardedRequest, ForwardedReply, ReadRecord, ReadSlice,
-                 ClientAnswer, HintPut, HintCovered, RoundCompare, RoundDigests, RoundOpen, RoundLeaves,
-                 RoundWalk, RoundSlice, RangesOffered, RangesTaken, ReadRange, ReadHint, ReadHints,
-                 ReadTransient, ReclaimDisk, EraseRecord>;
+struct MessageKinds {
+  using Variant =
+      std::variant<StampPut, PutStamped, StampPutAck, ReplicaPut, ReplicaPutAck, ReplicaGet, ReplicaGetReply,
+                   ReplicaScan, ReplicaScanReply, ForwardedRequest, ForwardedReply, ReadRecord, ReadSlice,
+                   ClientAnswer, HintPut, HintCovered, RoundCompare, RoundDigests, RoundOpen, RoundLeaves,
+                   RoundWalk, RoundSlice, RangesOffered, RangesTaken, ReadRange, ReadHint, ReadHints,
+                   ReadTransient, ReclaimDisk, EraseRecord>;
+};
+using Message = OneOf<MessageKinds>;
+extern template struct OneOf<MessageKinds>;
 using MessageOutbox = Outbox<Message>;
 
 }  // namespace ringkv

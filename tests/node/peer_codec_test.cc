@@ -78,7 +78,7 @@ TEST(PeerCodec, EveryMessageComesBack) {
     EXPECT_EQ(encoded(received->message), bytes) << "message " << message.index();
     kinds.insert(message.index());
   }
-  EXPECT_EQ(kinds.size(), std::variant_size_v<PeerMessage>) << "a message without a sample";
+  EXPECT_EQ(kinds.size(), std::variant_size_v<PeerMessage::Variant>) << "a message without a sample";
 }
 
 TEST(PeerCodec, EveryFieldOfAReplicaPutComesBackButItsPlace) {

@@ -37,7 +37,7 @@ TEST(WireCodec, EveryRequestComesBack) {
     EXPECT_EQ(again, bytes);
     kinds.insert(request.body.index());
   }
-  EXPECT_EQ(kinds.size(), std::variant_size_v<ClientRequest::Body>) << "a request without a sample";
+  EXPECT_EQ(kinds.size(), std::variant_size_v<ClientRequest::Body::Variant>) << "a request without a sample";
 }
 
 TEST(WireCodec, EveryFieldOfAPutComesBack) {
@@ -97,7 +97,7 @@ TEST(WireCodec, EveryReplyComesBack) {
     EXPECT_EQ(again, bytes) << "body " << reply.body.index();
     kinds.insert(reply.body.index());
   }
-  EXPECT_EQ(kinds.size(), std::variant_size_v<ClientReply::Body>) << "a reply without a sample";
+  EXPECT_EQ(kinds.size(), std::variant_size_v<ClientReply::Body::Variant>) << "a reply without a sample";
 }
 
 template <class Body>

@@ -1,0 +1,7 @@
+#include "node/peer_message.h"
+
+namespace ringkv {
+
+template struct OneOf<PeerMessageKinds>;
+
+}  // namespace ringkv
