@@ -48,7 +48,7 @@ class Life {
     // A file of the store is damaged; true: this life ends, so that it can be set aside.
     std::function<bool(const Status&)> damaged;
     std::function<void(Status)>
-        failed;  // the disk refused a write: nothing more is acknowledged in this life
+        failed;  // the disk refused a write, or lost records: nothing more is acknowledged in this life
   };
 
   Life(Environment& environment, NodeId self, const Settings& settings, OpenedStore opened,

@@ -201,6 +201,7 @@ class Node final : public LoopHandler, private PeerReception {
   uint64_t disk_free_bytes_ = 0;
   uint64_t fences_ = 0;
   std::string log_damage_;
+  uint64_t misfits_ = 0;        // ranges whose records didn't give their leaves, since this process began
   uint64_t damaged_files_ = 0;  // set aside since this process began
 
   // Continuations of work off the loop look here whether their node is still there.

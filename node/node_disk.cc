@@ -46,8 +46,13 @@ void Node::log_losses(const OpenedStore& opened) {
     found_undamaged_at_ = environment_.clock.now();
     environment_.log.warning("storage", "all table files were read and none is damaged");
   }
-  damaged_files_ += opened.lost.size();
   for (const OpenedEngine::LostRange& range : opened.lost) {
+    if (range.file.empty()) {
+      ++misfits_;
+      environment_.log.error("storage", cat(range.why, ": the other owners' copies are fetched"));
+      continue;
+    }
+    ++damaged_files_;
     const char* what = range.family == Family::kHints     ? "hints for other nodes are lost with it"
                        : range.family == Family::kDigests ? "what it held is made anew"
                                                           : "the other owners' copies are fetched";
@@ -65,12 +70,12 @@ void Node::log_losses(const OpenedStore& opened) {
 }
 
 // A failed append or fsync: what is on disk is known only after a reopen, so nothing more is acknowledged
-// until then. A compaction that met a damaged file fails writes too.
+// until then. A compaction that met a damaged file fails writes too. Or a scrub has found records lost.
 void Node::on_failed(const Status& why) {
   const Time now = environment_.clock.now();
   if (why.code() == StatusCode::kCorruption && may_hold_damage(now)) open_mode_ = OpenMode::kSetDamagedAside;
   failure_ = why.message();
-  environment_.log.error("storage", cat("fenced after a failed write: ", why.message()));
+  environment_.log.error("storage", cat("fenced until the store is opened anew: ", why.message()));
   end_life(Status(why.code(), cat("the store failed: ", why.message())));
 }
 

@@ -293,6 +293,7 @@ Statistics Node::statistics(bool reset_latencies) {
   set("store.fences", fences_);
   set("store.log_damaged", log_damage_.empty() ? 0 : 1);
   set("store.damaged_files", damaged_files_);
+  set("store.misfits", misfits_);
   const RecordStore::CacheStatistics& caches = life_->store().cache_statistics();
   set("cache.head_hits", caches.head_hits);
   set("cache.head_misses", caches.head_misses);

@@ -122,23 +122,31 @@ Result<Wholeness> read_wholeness(Engine& engine, uint32_t partitions) {
 }
 
 std::string describe(const LostRanges& lost) {
+  constexpr size_t kNamedMax = 4;
   std::string text;
+  size_t count = 0;
   for (const OpenedEngine::LostRange& range : lost) {
-    if (range.family == Family::kHints) continue;
+    if (range.family == Family::kHints || ++count > kNamedMax) continue;
     if (!text.empty()) text += ", ";
-    text += cat("table file ", range.file, " (", range.why, ")");
+    text += range.file.empty() ? cat("data (", range.why, ")")
+                               : cat("table file ", range.file, " (", range.why, ")");
   }
-  return text;
+  return count > kNamedMax ? cat(text, " and ", count - kNamedMax, " more") : text;
 }
 
-// On disk before anything else follows from the loss. Only hints: others don't rely on these.
-Status lose(Engine& engine, const std::vector<Partition>& partitions, const LostRanges& lost,
-            Wholeness& wholeness) {
-  if (partitions.empty() || planted(Plant::kServeAfterDamage)) return {};
-  for (const Partition partition : partitions) wholeness.lose(partition);
+// With what the recovery has found besides. On disk before the loss is settled. Only hints: others don't rely
+// on these.
+Status lose(OpenedEngine& opened, uint32_t partitions, Wholeness& wholeness) {
+  Engine& engine = *opened.engine;
+  Result<LostRanges> lost = remember_lost_ranges(engine, {});
+  if (!lost.ok()) return lost.status();
+  opened.lost = *std::move(lost);
+  const std::vector<Partition> with_losses = partitions_with_losses(opened.lost, partitions);
+  if (with_losses.empty() || planted(Plant::kServeAfterDamage)) return {};
+  for (const Partition partition : with_losses) wholeness.lose(partition);
   const std::unique_ptr<Batch> batch = engine.new_batch();
   batch->put(Family::kMeta, kIncompleteKey, wholeness.encode());
-  batch->put(Family::kMeta, kDamageKey, describe(lost));
+  batch->put(Family::kMeta, kDamageKey, describe(opened.lost));
   return engine.write(*batch, true);
 }
 
@@ -177,12 +185,13 @@ Result<OpenedStore> recover(OpenedEngine opened, RingDescription ring, const Act
   const uint32_t partitions = ring.partitions();
   Result<Wholeness> wholeness = read_wholeness(engine, partitions);
   if (!wholeness.ok()) return wholeness.status();
-  const std::vector<Partition> lost = partitions_with_losses(opened.lost, partitions);
-  if (Status status = lose(engine, lost, opened.lost, *wholeness); !status.ok()) return status;
   Result<RecoveredStore> recovered = opened.lost.empty()
                                          ? recover_store(engine, partitions, self)
                                          : recover_after_loss(engine, partitions, self, opened.lost);
   if (!recovered.ok()) return recovered.status();
+  if (!opened.lost.empty()) {
+    if (Status status = lose(opened, partitions, *wholeness); !status.ok()) return status;
+  }
   const Result<std::string> lost_log = read_meta(engine, kLostLogKey);
   if (!lost_log.ok()) return lost_log.status();
   if (!lost_log->empty()) {

@@ -150,7 +150,7 @@ void fill_report(const ScrubReport& report, wire::ClientReply& reply) {
   wire::ScrubReport& message = *reply.mutable_scrub();
   message.set_partitions(report.partitions);
   message.set_records(report.records);
-  message.set_leaves_corrected(report.leaves_corrected);
+  message.set_wrong_leaves(report.wrong_leaves);
   for (const std::string& problem : report.problems) message.add_problems(problem);
 }
 
@@ -231,7 +231,7 @@ std::optional<ClientReply::Body> report_from(const wire::ClientReply& reply) {
                        strings_from(reply.purge().blocked_by())};
   }
   if (reply.has_scrub()) {
-    return ScrubReport{reply.scrub().partitions(), reply.scrub().records(), reply.scrub().leaves_corrected(),
+    return ScrubReport{reply.scrub().partitions(), reply.scrub().records(), reply.scrub().wrong_leaves(),
                        strings_from(reply.scrub().problems())};
   }
   if (reply.has_partition_sizes()) return sizes_from(reply.partition_sizes());

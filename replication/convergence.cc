@@ -253,7 +253,6 @@ void Convergence::add_to(Statistics& statistics, Time now, WallMicros wall_now) 
   set("former.untaken", former_.untaken());
   set("former.dropped", former_.dropped());
   set("scrub.records", counted.scrubbed_records);
-  set("scrub.leaves_corrected", counted.leaves_corrected);
   set("scrub.problems", counted.scrub_problems);
   sweeper_.add_to(statistics, wall_now);
 }

@@ -49,7 +49,6 @@ struct ConvergenceStatistics {
   uint64_t expired_erased = 0;
   uint64_t lives_closed = 0;
   uint64_t scrubbed_records = 0;
-  uint64_t leaves_corrected = 0;
   uint64_t scrub_problems = 0;  // records that can't be read, or aren't what their stored hash says
 };
 

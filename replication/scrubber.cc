@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/text.h"
+#include "storage/lost_ranges.h"
 #include "storage/record_codec.h"
 #include "storage/storage_key.h"
 
@@ -38,6 +39,7 @@ void Scrubber::tick(Moment moment, MessageOutbox& outbox) {
   reads_left_ = kReadsPerTick;
   bytes_left_ = kBytesPerTick;
   drop_late(moment.now, outbox);
+  if (noted_in_ != 0) return;
   if (look_) return read_on(outbox);
   const bool is_due = pause > Duration() && moment.now >= due_;
   if (is_due) due_ = moment.now + pause;
@@ -78,6 +80,7 @@ void Scrubber::begin_look(MessageOutbox& outbox) {
 }
 
 void Scrubber::on_committed(BatchNumber batch, Moment, MessageOutbox& outbox) {
+  if (batch == noted_in_) loss_ = corruption(finding_);
   if (!look_ || look_->awaited == 0 || batch < look_->awaited) return;
   look_->awaited = 0;
   read_on(outbox);
@@ -149,6 +152,7 @@ void Scrubber::check_content(const RangeEntry& entry) {
 
 void Scrubber::end_look(MessageOutbox& outbox) {
   LeafSet again, suspected;
+  uint32_t wrong = 0;
   for (uint32_t leaf = 0; leaf < kLeavesPerPartition; ++leaf) {
     if (!look_->leaves[leaf]) continue;
     const Leaf now = environment_.store.leaves().at(leaf_id(leaf));
@@ -157,21 +161,36 @@ void Scrubber::end_look(MessageOutbox& outbox) {
     } else if (now == look_->found[leaf]) {
       continue;
     } else if (look_->suspected[leaf] && look_->found_before[leaf] == look_->found[leaf]) {
-      environment_.store.correct_leaf(leaf_id(leaf), look_->found[leaf]);
-      outbox.staged();
-      ++environment_.statistics.leaves_corrected;
-      change_reports([](ScrubReport& report) { ++report.leaves_corrected; });
+      ++wrong;
     } else {
       again.set(leaf);
       suspected.set(leaf);
     }
   }
+  if (wrong > 0) return note_loss(wrong, outbox);
   if (again.none() || look_->number == kLooksMax) return end_partition(outbox);
   ++look_->number;
   look_->leaves = again;
   look_->suspected = suspected;
   look_->found_before = look_->found;
   begin_look(outbox);
+}
+
+// Who waits is told before this life ends, also if his own scrub hasn't begun.
+void Scrubber::note_loss(uint32_t wrong_leaves, MessageOutbox& outbox) {
+  const OpenedEngine::LostRange range =
+      misfit_range(look_->partition, look_->partition, environment_.view.ring().partitions());
+  look_.reset();
+  finding_ = range.why;
+  outbox.record({std::string(kLostRangesKey), encode_lost_ranges({range})});
+  noted_in_ = environment_.store.open_batch();
+  for (Waiting& waiting : std::exchange(waiting_, {})) {
+    waiting.report.wrong_leaves = wrong_leaves;
+    waiting.report.problems.push_back(
+        cat(finding_, "; the node reopens its store, checks the rest, and fetches the other owners' copies ",
+            "(where there are none: kvctl repair --accept-loss)"));
+    environment_.answer(waiting.requester, {.body = std::move(waiting.report)}, outbox);
+  }
 }
 
 void Scrubber::end_partition(MessageOutbox& outbox) {

@@ -1,12 +1,16 @@
 // Computes leaves anew from data, partition by partition, slowly: catches bit rot in records that nobody
-// reads, and our own mistakes. A leaf that doesn't fit the data is corrected and counted; a record that can't
-// be read makes the store reopen and set the damaged file aside. A record whose content doesn't have the hash
-// that is stored with it is named, and left.
+// reads, and our own mistakes. A record that can't be read makes the store reopen and set the damaged file
+// aside. A record whose content doesn't have the hash that is stored with it is named, and left.
+//
+// A leaf that doesn't fit the data is never just corrected: a record may be gone, and under the floor that
+// reads as deleted, so the other owners would erase theirs. The scrubber notes the partition as lost, and
+// this life ends: the next one goes on as after a damaged file, and looks at all other partitions before it
+// serves.
 //
 // Without a lock: the leaves are noted, what is staged by then is waited for, and the records are read.
 // A leaf that hasn't changed by then must be the one that its records give. One that has changed is looked at
 // again, a few times; so is one that seems wrong, since a change may have been undone while the records were
-// read: it is corrected when two looks in a row find the same.
+// read: it is wrong when two looks in a row find the same.
 //
 // One read is under way at a time, and a tick reads no more than a part of what a disk can do, so that reads
 // of clients go on.
@@ -31,6 +35,8 @@ class Scrubber {
   bool on(RangeRead& read, Moment moment, MessageOutbox& outbox);  // false: another's
   void on(const Arrival& arrival, const ClientScrub& scrub, MessageOutbox& outbox);
   void fail_all(const Status& why, MessageOutbox& outbox);
+  // CORRUPTION once a loss is noted on disk.
+  const Status& loss() const { return loss_; }
 
  private:
   // A look at some leaves of one partition.
@@ -56,6 +62,7 @@ class Scrubber {
     bool begun = false;
   };
 
+  void note_loss(uint32_t wrong_leaves, MessageOutbox& outbox);
   void begin_partition(MessageOutbox& outbox);
   void begin_look(MessageOutbox& outbox);
   void read_on(MessageOutbox& outbox);
@@ -75,6 +82,9 @@ class Scrubber {
 
   ConvergenceEnvironment& environment_;
   std::optional<Look> look_;
+  std::string finding_;       // of the partition that is lost; nothing is scrubbed after it
+  BatchNumber noted_in_ = 0;  // the batch that says so
+  Status loss_;
   std::deque<Waiting> waiting_;
   std::optional<Partition> next_;  // not before the first tick
   Time due_{};                     // of the next partition, where nobody waits

@@ -95,7 +95,7 @@ struct OpenedEngine {
     Family family = Family::kData;
     std::string first;  // keys, both included
     std::string last;
-    std::string file;  // where it is now
+    std::string file;  // where it is now; empty: none is known (misfit_range)
     std::string why;   // what is wrong with it
 
     friend bool operator==(const LostRange&, const LostRange&) = default;

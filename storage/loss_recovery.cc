@@ -65,6 +65,27 @@ Status fill_contexts(Engine& engine, const RecoveredStore& recovered, const Lost
   return batch->empty() ? Status() : engine.write(*batch, true);
 }
 
+// What differs from the leaves that were kept, though nothing is known to be lost there.
+Result<LostRanges> misfits(Engine& engine, const LeafTable& found, const std::vector<Partition>& known) {
+  const uint32_t partitions = found.partitions();
+  LostRanges ranges;
+  if (known.size() == partitions) return ranges;  // and the kept ones may be gone
+  const Result<RecoveredLeaves> kept = recover_leaves(engine, partitions);
+  if (!kept.ok()) return kept.status();
+  const auto is_misfit = [&](Partition partition) {
+    return partition < partitions &&
+           found.partition_total(partition) != kept->leaves.partition_total(partition) &&
+           !std::binary_search(known.begin(), known.end(), partition);
+  };
+  for (Partition partition = 0; partition < partitions; ++partition) {
+    if (!is_misfit(partition)) continue;
+    const Partition first = partition;
+    while (is_misfit(partition + 1)) ++partition;
+    ranges.push_back(misfit_range(first, partition, partitions));
+  }
+  return ranges;
+}
+
 }  // namespace
 
 std::vector<Partition> partitions_with_losses(const LostRanges& lost, uint32_t partitions) {
@@ -85,12 +106,20 @@ std::vector<Partition> partitions_with_losses(const LostRanges& lost, uint32_t p
 
 Result<RecoveredStore> recover_after_loss(Engine& engine, uint32_t partitions, const Actor& actor,
                                           const LostRanges& lost) {
-  const std::vector<Partition> with_losses = partitions_with_losses(lost, partitions);
-  if (with_losses.empty()) return recover_store(engine, partitions, actor);
-  if (Status status = rebuild_derived(engine, partitions, with_losses); !status.ok()) return status;
+  const std::vector<Partition> known = partitions_with_losses(lost, partitions);
+  if (known.empty()) return recover_store(engine, partitions, actor);
+  const Result<LeafTable> leaves = index_records(engine, partitions);
+  if (!leaves.ok()) return leaves.status();
+  // Noted before the leaves go that prove them.
+  const Result<LostRanges> further = misfits(engine, *leaves, known);
+  if (!further.ok()) return further.status();
+  const Result<LostRanges> all = remember_lost_ranges(engine, *further);
+  if (!all.ok()) return all.status();
+  const std::vector<Partition> with_losses = partitions_with_losses(*all, partitions);
+  if (Status status = replace_derived(engine, *leaves, with_losses); !status.ok()) return status;
   Result<RecoveredStore> recovered = recover_store(engine, partitions, actor);
   if (!recovered.ok()) return recovered;
-  if (Status status = fill_contexts(engine, *recovered, lost); !status.ok()) return status;
+  if (Status status = fill_contexts(engine, *recovered, *all); !status.ok()) return status;
 
   std::vector<Partition> whole;
   for (Partition partition = 0; partition < partitions; ++partition) {

@@ -21,7 +21,9 @@ namespace ringkv {
 // That lost records, or what is known of them (Family::kDigests: then all). In order.
 std::vector<Partition> partitions_with_losses(const LostRanges& lost, uint32_t partitions);
 
-// As recover_store. Reads all data. Blocks. Until the record kLostRangesKey is gone every start repeats it.
+// As recover_store. Reads all data. Blocks. `lost` is what the record kLostRangesKey says; partitions whose
+// records turn out not to give their leaves are added to that record. Until it is gone every start repeats
+// this.
 Result<RecoveredStore> recover_after_loss(Engine& engine, uint32_t partitions, const Actor& actor,
                                           const LostRanges& lost);
 

@@ -7,6 +7,7 @@
 
 #include "base/bytes.h"
 #include "base/text.h"
+#include "storage/storage_key.h"
 
 namespace ringkv {
 namespace {
@@ -16,6 +17,17 @@ constexpr size_t kRangeBytesMin = 5;
 constexpr size_t kStringBytesMax = size_t{1} << 20;
 
 }  // namespace
+
+OpenedEngine::LostRange misfit_range(Partition first, Partition last, uint32_t partitions) {
+  const Token last_token =
+      first_token_of((last + 1) % partitions, partitions) - 1;  // wraps at the ring's end
+  const std::string which =
+      first == last ? cat("partition ", first) : cat("partitions ", first, " to ", last);
+  return {.first = storage_key(first_token_of(first, partitions), "", ""),
+          .last = storage_key(last_token, "\xff", ""),
+          .file = {},
+          .why = cat("the records of ", which, " don't fit their digests")};
+}
 
 std::string encode_lost_ranges(const LostRanges& ranges) {
   std::string bytes;

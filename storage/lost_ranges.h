@@ -6,6 +6,7 @@
 #include <string_view>
 #include <vector>
 
+#include "base/token.h"
 #include "ringkv/status.h"
 #include "storage/engine.h"
 
@@ -19,6 +20,9 @@ inline constexpr std::string_view kLostRangesKey = "lost_ranges";
 // In Family::kMeta too, by the same rule: the log was damaged before something that had been synced, and all
 // that came later is gone. Says where, for people.
 inline constexpr std::string_view kLostLogKey = "lost_log";
+
+// Of neighbouring partitions, both included, whose records don't give their leaves though no file is damaged.
+OpenedEngine::LostRange misfit_range(Partition first, Partition last, uint32_t partitions);
 
 std::string encode_lost_ranges(const LostRanges& ranges);
 Result<LostRanges> decode_lost_ranges(std::string_view bytes);  // "": none. CORRUPTION

@@ -249,12 +249,6 @@ void RecordStore::stage(Family family, std::string_view key, std::string_view va
 
 void RecordStore::stage_erasure(Family family, std::string_view key) { open_batch_->erase(family, key); }
 
-void RecordStore::correct_leaf(LeafId id, const Leaf& leaf) {
-  leaves_.set(id, leaf);
-  journal_.touch(id);
-  require_sync();
-}
-
 void RecordStore::drop(Partition partition, const VersionVector& own_lives) {
   const StorageKeyRange range = storage_key_range(partition, partition, leaves_.partitions());
   open_batch_->erase_range(Family::kData, range.lower, range.upper);

@@ -143,8 +143,6 @@ class RecordStore {
   // For what shares the batches: hints.
   void stage(Family family, std::string_view key, std::string_view value);
   void stage_erasure(Family family, std::string_view key);
-  // A leaf that a scrub has computed anew from data.
-  void correct_leaf(LeafId id, const Leaf& leaf);
 
   // The open batch will be synced, and with it all that was written before; also an empty one.
   void require_sync() { open_sync_ = true; }

@@ -133,7 +133,7 @@ Result<RecoveredStore> recover_store(Engine& engine, uint32_t partitions, const 
   return RecoveredStore{std::move(*leaves), actor, std::move(past), std::move(known), std::move(*floors)};
 }
 
-Status rebuild_derived(Engine& engine, uint32_t partitions, const std::vector<Partition>& lost) {
+Result<LeafTable> index_records(Engine& engine, uint32_t partitions) {
   LeafTable leaves(partitions);
   BoundedBatches batches(engine);
   const std::unique_ptr<Cursor> index =
@@ -158,7 +158,11 @@ Status rebuild_derived(Engine& engine, uint32_t partitions, const std::vector<Pa
   }
   if (!cursor->status().ok()) return cursor->status();
   if (Status status = batches.finish(); !status.ok()) return status;
+  return leaves;
+}
 
+Status replace_derived(Engine& engine, const LeafTable& leaves, const std::vector<Partition>& lost) {
+  const uint32_t partitions = leaves.partitions();
   Result<FloorTable> floors = FloorTable::recover(engine, partitions);
   if (floors.status().code() == StatusCode::kCorruption) {
     if (Status status = FloorTable::forget_all(engine); !status.ok()) return status;

@@ -31,10 +31,11 @@ struct RecoveredStore {
 // Blocks: reads pages and journal, no data. The engine must not be written by anybody else.
 Result<RecoveredStore> recover_store(Engine& engine, uint32_t partitions, const Actor& actor);
 
-// After damaged files were set aside: what is derived from the records is made anew from those that are left
-// (leaves, the index of transient ones), and `lost` partitions claim nothing any more. May be repeated after
-// a crash. Blocks; reads all data.
-Status rebuild_derived(Engine& engine, uint32_t partitions, const std::vector<Partition>& lost);
+// After a loss, what is derived from the records is made anew from those that are left, in two steps that may
+// be repeated after a crash. Both block. The first reads all data, writes the index of transient records and
+// gives the leaves; the second writes those, and `lost` partitions claim nothing any more.
+Result<LeafTable> index_records(Engine& engine, uint32_t partitions);
+Status replace_derived(Engine& engine, const LeafTable& leaves, const std::vector<Partition>& lost);
 
 // What the own earlier lives and closed ones have stamped is taken for merged in these partitions alone (in
 // order), and no longer everywhere. No record's context may be stripped. Blocks.

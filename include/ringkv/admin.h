@@ -180,7 +180,7 @@ struct PurgeReport {
 struct ScrubReport {
   uint64_t partitions = 0;
   uint64_t records = 0;
-  uint64_t leaves_corrected = 0;
+  uint64_t wrong_leaves = 0;
   std::vector<std::string> problems;
 };
 
@@ -227,6 +227,8 @@ class Admin {
   Result<RepairReport> repair(std::string_view node = "", std::optional<uint32_t> partition = {},
                               bool accept_loss = false);
   Result<PurgeReport> purge(std::string_view node = "");
+  // The node reads all that it holds. At the first partition whose records don't fit their digests it
+  // answers, reopens its store, checks the rest, and fetches what is lost from the other owners.
   Result<ScrubReport> scrub(std::string_view node = "");
   // Those of which it holds anything.
   Result<std::vector<PartitionSize>> partition_sizes(std::string_view node = "");

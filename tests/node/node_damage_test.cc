@@ -28,11 +28,14 @@ class DamagedNode : public testing::Test {
   }
   // What no checksum sees.
   void spoil_record() {
+    write_unseen([](Batch& batch) { batch.put(Family::kData, place(kDamaged).storage_key, "no record"); });
+  }
+  void write_unseen(const std::function<void(Batch&)>& change) {
     fixture_.kill();
     {
       MemoryEngine engine(fixture_.disk);
       auto batch = engine.new_batch();
-      batch->put(Family::kData, place(kDamaged).storage_key, "no record");
+      change(*batch);
       ASSERT_TRUE(engine.write(*batch, true).ok());
     }
     fixture_.start();
@@ -67,6 +70,31 @@ TEST_F(DamagedNode, AReadThatMeetsDamageEndsTheLifeAndTheNextServesTheRest) {
   EXPECT_NE(refused.message().find("damaged/1"), std::string::npos) << refused.message();
   EXPECT_NE(refused.message().find("--accept-loss"), std::string::npos) << refused.message();
   EXPECT_TRUE(fixture_.put(kDamaged, "3").ok()) << "it takes writes";
+}
+
+TEST_F(DamagedNode, ARecordThatAScrubFindsMissingIsLostAndNotDeleted) {
+  write_unseen([](Batch& batch) { batch.erase(Family::kData, place(kDamaged).storage_key); });
+  (void)fixture_.ask(ClientScrub{});
+  for (int tick = 0; tick < 10; ++tick) fixture_.pass(std::chrono::milliseconds(10));
+
+  EXPECT_EQ(fixture_.get(kOther), Values{"2"});
+  EXPECT_EQ(figure("store.keys"), 1);
+  const Status refused = get(kDamaged);
+  EXPECT_EQ(refused.code(), StatusCode::kUnavailable);
+  EXPECT_NE(refused.message().find("don't fit their digests"), std::string::npos) << refused.message();
+}
+
+// The leaves are made anew then, and no scrub could find it any more.
+TEST_F(DamagedNode, ARecordThatIsMissingBesideADamagedFileIsLostToo) {
+  ASSERT_TRUE(fixture_.put("d", "3").ok());
+  write_unseen([](Batch& batch) { batch.erase(Family::kData, place(kOther).storage_key); });
+  damage_table();
+  (void)get(kDamaged);
+  for (int tick = 0; tick < 10; ++tick) fixture_.pass(std::chrono::milliseconds(10));
+
+  EXPECT_EQ(get(kOther).code(), StatusCode::kUnavailable);
+  EXPECT_EQ(fixture_.get("d"), Values{"3"});
+  EXPECT_EQ(figure("store.misfits"), 1);
 }
 
 TEST_F(DamagedNode, AnOperatorMayTakeWhatIsLeftForTheWhole) {

@@ -146,7 +146,7 @@ TEST(WireCodec, ReportsComeBackFieldByField) {
   const auto scrub = sent_back(ScrubReport{1, 2, 3, {"why"}});
   EXPECT_EQ(scrub.partitions, 1U);
   EXPECT_EQ(scrub.records, 2U);
-  EXPECT_EQ(scrub.leaves_corrected, 3U);
+  EXPECT_EQ(scrub.wrong_leaves, 3U);
   EXPECT_EQ(scrub.problems, std::vector<std::string>{"why"});
 }
 

@@ -7,6 +7,7 @@
 #include "base/random.h"
 #include "base/text.h"
 #include "replication/placer.h"
+#include "storage/loss_recovery.h"
 #include "storage/range_walk.h"
 #include "tests/storage/store_fixture.h"
 
@@ -91,14 +92,14 @@ class ScrubbedNode {
     return std::get<ScrubReport>(answers.at(0).body);
   }
 
-  // As if a mistake of ours, or a bit, had changed it.
-  void spoil_leaf(const std::string& key) {
-    const LeafId id = StoreFixture::place(key).leaf;
-    Leaf leaf = fixture.store->leaves().at(id);
-    leaf.hash.low ^= 1;
-    leaf.keys += 1;
-    fixture.store->correct_leaf(id, leaf);
+  // As by a mistake of the engine, which no checksum shows.
+  void lose(const std::string& key) {
+    fixture.store->stage_erasure(Family::kData, StoreFixture::place(key).storage_key);
     commit();
+  }
+  // What the next life would make of it.
+  std::vector<Partition> noted_as_lost() {
+    return partitions_with_losses(*remember_lost_ranges(*fixture.engine, {}), kTestPartitions);
   }
   Leaf leaf_of_key(const std::string& key) const {
     return fixture.store->leaves().at(StoreFixture::place(key).leaf);
@@ -110,6 +111,7 @@ class ScrubbedNode {
 
  private:
   void route() {
+    for (const MetaRecord& record : outbox_.meta_records()) fixture.store->stage(record);
     for (auto& envelope : outbox_.envelopes()) {
       if (auto* read = std::get_if<ReadRange>(&envelope.message)) {
         EXPECT_FALSE(read_) << "two reads at once";
@@ -141,29 +143,37 @@ void put_some(ScrubbedNode& node, int count) {
 }
 
 // Bug log B52.
-TEST(Scrubber, CorrectsALeafThatDoesNotFitItsRecordsOnce) {
-  ScrubbedNode node;
-  put_some(node, 50);
-  const Leaf right = node.leaf_of_key("key 3");
-  node.spoil_leaf("key 3");
+TEST(Scrubber, NotesTheLossOfARecordAndLeavesItsLeafSoThatNoRoundTakesItForDeleted) {
+  for (uint64_t number = 0; number < 50; ++number) {
+    ScrubbedNode node;
+    put_some(node, 50);
+    const std::string key = key_of(number);
+    const Leaf before = node.leaf_of_key(key);
+    node.lose(key);
 
-  ScrubReport report = node.scrub();
-  EXPECT_EQ(report.partitions, kTestPartitions);
-  EXPECT_EQ(report.records, 50U);
-  EXPECT_EQ(report.leaves_corrected, 1U);
-  EXPECT_TRUE(report.problems.empty());
-  EXPECT_EQ(node.leaf_of_key("key 3"), right);
-
-  EXPECT_EQ(node.scrub().leaves_corrected, 0U);
-  node.fixture.kill();
-  EXPECT_EQ(node.leaf_of_key("key 3"), right) << "not on disk";
+    const ScrubReport report = node.scrub();
+    EXPECT_EQ(report.wrong_leaves, 1U);
+    EXPECT_EQ(report.problems.size(), 1U);
+    EXPECT_EQ(node.leaf_of_key(key), before);
+    EXPECT_EQ(node.scrubber.loss().code(), StatusCode::kCorruption);
+    EXPECT_EQ(node.noted_as_lost(), std::vector<Partition>{StoreFixture::place(key).partition});
+  }
 }
 
-TEST(Scrubber, CorrectsALeafWithoutAnyRecord) {
+TEST(Scrubber, ALossIsNotedAtOnceAndToldToAllWhoWait) {
   ScrubbedNode node;
-  node.spoil_leaf("nobody");
-  EXPECT_EQ(node.scrub().leaves_corrected, 1U);
-  EXPECT_EQ(node.leaf_of_key("nobody"), Leaf());
+  put_some(node, 200);
+  for (uint64_t number = 0; number < 200; ++number) node.lose(key_of(number));
+  node.ask();
+  node.tick();
+  node.ask();
+  for (int steps = 0; steps < 100; ++steps) node.step();
+
+  EXPECT_EQ(node.reads, 2U) << "two looks at one partition";
+  EXPECT_EQ(node.noted_as_lost().size(), 1U);
+  ASSERT_EQ(node.answers.size(), 2U);
+  for (const ClientReply& answer : node.answers)
+    EXPECT_EQ(std::get<ScrubReport>(answer.body).problems.size(), 1U);
 }
 
 TEST(Scrubber, CountsDeletedKeysAsTheStoreDoes) {
@@ -173,20 +183,20 @@ TEST(Scrubber, CountsDeletedKeysAsTheStoreDoes) {
   node.commit();
   const ScrubReport report = node.scrub();
   EXPECT_EQ(report.records, 20U);
-  EXPECT_EQ(report.leaves_corrected, 0U);
+  EXPECT_EQ(report.wrong_leaves, 0U);
 }
 
 // Writes that are staged, committed, or arrive while it looks are no mistakes; wrong leaves are found among
 // them.
 TEST(Scrubber, IsNotMisledByWritesUnderWay) {
-  uint64_t corrected = 0;
+  uint64_t found = 0;
   for (uint64_t seed = 1; seed <= 100; ++seed) {
     SCOPED_TRACE(cat("seed ", seed));
     SeededRandom random(seed);
     ScrubbedNode node;
     put_some(node, 60);
     const bool spoils = random.one_in(2);
-    if (spoils) node.spoil_leaf("key 3");
+    if (spoils) node.lose("key 3");
     node.ask();
     for (int steps = 0; node.answers.empty() && steps < 20'000; ++steps) {
       if (random.one_in(3)) node.fixture.put(key_of(4 + random.below(80)), cat("newer ", steps));
@@ -195,13 +205,16 @@ TEST(Scrubber, IsNotMisledByWritesUnderWay) {
     }
     ASSERT_EQ(node.answers.size(), 1U);
     const auto& report = std::get<ScrubReport>(node.answers[0].body);
-    EXPECT_LE(report.leaves_corrected, spoils ? 1U : 0U);
-    EXPECT_TRUE(report.problems.empty());
-    corrected += report.leaves_corrected;
+    EXPECT_LE(report.wrong_leaves, spoils ? 1U : 0U);
+    EXPECT_EQ(report.problems.size(), report.wrong_leaves);
+    found += report.wrong_leaves;
     if (node.fixture.store->has_staged()) node.commit();
-    EXPECT_EQ(node.scrub().leaves_corrected, spoils ? 1U - report.leaves_corrected : 0U);
+    if (report.wrong_leaves == 0) {
+      EXPECT_EQ(node.scrub().wrong_leaves, spoils ? 1U : 0U);
+    }
+    EXPECT_EQ(node.scrubber.loss().ok(), !spoils);
   }
-  EXPECT_GT(corrected, 30U);
+  EXPECT_GT(found, 30U);
 }
 
 // The leaf is as it was noted, though what was read between was another state.
@@ -224,7 +237,7 @@ TEST(Scrubber, AChangeThatIsUndoneWhileItReadsIsNoMistake) {
       node.commit();
     });
   }
-  EXPECT_EQ(std::get<ScrubReport>(node.answers[0].body).leaves_corrected, 0U);
+  EXPECT_EQ(std::get<ScrubReport>(node.answers[0].body).wrong_leaves, 0U);
 }
 
 TEST(Scrubber, NamesARecordWhoseContentIsNotWhatItsHashSays) {
@@ -241,7 +254,7 @@ TEST(Scrubber, NamesARecordWhoseContentIsNotWhatItsHashSays) {
   const ScrubReport report = node.scrub();
   ASSERT_EQ(report.problems.size(), 1U);
   EXPECT_NE(report.problems[0].find("key 2"), std::string::npos) << report.problems[0];
-  EXPECT_EQ(report.leaves_corrected, 0U);
+  EXPECT_EQ(report.wrong_leaves, 0U);
   EXPECT_EQ(node.environment.statistics.scrub_problems, 1U);
 }
 
@@ -250,19 +263,16 @@ TEST(Scrubber, NamesWhatItCannotReadAndGoesOn) {
   put_some(node, 50);
   const std::string damaged = StoreFixture::place("key 2").storage_key;
   node.fixture.disk.damage(Family::kData, damaged, damaged);
-  node.spoil_leaf("key 3");
-  ASSERT_NE(StoreFixture::place("key 2").partition, StoreFixture::place("key 3").partition);
   const ScrubReport report = node.scrub();
   EXPECT_EQ(report.problems.size(), 1U);
   EXPECT_EQ(report.partitions, kTestPartitions);
-  EXPECT_EQ(report.leaves_corrected, 1U);
+  EXPECT_TRUE(node.scrubber.loss().ok());
 }
 
 TEST(Scrubber, ByItselfItScrubsEveryPartitionOnceInAnInterval) {
   const Duration interval = kTick * (10 * kTestPartitions);
   ScrubbedNode node(interval);
   put_some(node, 50);
-  node.spoil_leaf("key 3");
   for (int tick = 0; tick < 10 * static_cast<int>(kTestPartitions) + 20; ++tick) {
     node.tick();
     if (node.is_reading()) node.finish_read();
@@ -270,7 +280,6 @@ TEST(Scrubber, ByItselfItScrubsEveryPartitionOnceInAnInterval) {
     while (node.is_reading()) node.finish_read();
     EXPECT_LE(node.reads, static_cast<uint64_t>(tick) / 10 + 4) << "all at once";
   }
-  EXPECT_EQ(node.environment.statistics.leaves_corrected, 1U);
   EXPECT_GE(node.environment.statistics.scrubbed_records, 50U);
   EXPECT_LE(node.reads, 2 * kTestPartitions);
 }

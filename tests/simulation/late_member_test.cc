@@ -58,15 +58,6 @@ TEST(LateMember, AnOlderCopyFindsItsWayBackWhereAllHaveMoved) {
   EXPECT_TRUE(ring.pass_until([&] { return ring.node(3).can_reach(ring.node(1).node()); }));
 }
 
-StatusCode answer_to(SmallRing& ring, SimulatedClient& client, const ClientRequest::Body& request) {
-  std::optional<StatusCode> code;
-  client.submit({request, std::chrono::seconds(5)},
-                [&](const ClientReply& reply) { code = reply.status.code(); });
-  client.end_turn();
-  CHECK(ring.pass_until([&] { return code.has_value(); }));
-  return *code;
-}
-
 // It kept their connections and refused each scan for ever (simulator seeds 1, 383, 476).
 TEST(LateMember, OneThatLearnsOfItsRemovalLetsItsClientsGoToAnother) {
   SmallRing ring(4);
@@ -77,14 +68,14 @@ TEST(LateMember, OneThatLearnsOfItsRemovalLetsItsClientsGoToAnother) {
                           {ring.node(4).client_addresses().front(), ring.node(1).client_addresses().front()},
                           false,
                           2});
-  ASSERT_EQ(answer_to(ring, client, ClientPut{.key = "k"}), StatusCode::kOk);
+  ASSERT_TRUE(ring.ask(client, ClientPut{.key = "k"}).status.ok());
   for (const char* other : {"n1", "n2", "n3"}) {
     ring.network().cut({"n4", other});
     ring.network().cut({other, "n4"});
   }
   ring.pass(std::chrono::seconds(30));
-  ASSERT_EQ(answer_to(ring, admin, ClientPlan{{PlanLeave{"n4", true}}}), StatusCode::kOk);
-  ASSERT_EQ(answer_to(ring, admin, ClientCommitPlan{ring.node(1).epoch(), 1}), StatusCode::kOk);
+  ASSERT_TRUE(ring.ask(admin, ClientPlan{{PlanLeave{"n4", true}}}).status.ok());
+  ASSERT_TRUE(ring.ask(admin, ClientCommitPlan{ring.node(1).epoch(), 1}).status.ok());
   ASSERT_TRUE(ring.pass_until([&] { return ring.knows(1, 3); }, std::chrono::minutes(15)));
 
   ring.network().heal_all();
@@ -92,7 +83,7 @@ TEST(LateMember, OneThatLearnsOfItsRemovalLetsItsClientsGoToAnother) {
   ring.pass(std::chrono::seconds(2));
 
   ASSERT_TRUE(ring.node(4).running());
-  EXPECT_EQ(answer_to(ring, client, ClientScan()), StatusCode::kOk);
+  EXPECT_TRUE(ring.ask(client, ClientScan()).status.ok());
 }
 
 // Out of the log, which damage may take: it would be the only voter again, who asks nobody.

@@ -6,11 +6,14 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "base/check.h"
 #include "tools/simulation/history.h"
+#include "tools/simulation/simulated_client.h"
 #include "tools/simulation/simulated_network.h"
 #include "tools/simulation/simulated_node.h"
 
@@ -45,6 +48,14 @@ class SmallRing {
       }
       return true;
     }));
+  }
+
+  ClientReply ask(SimulatedClient& client, const ClientRequest::Body& request) {
+    std::optional<ClientReply> answer;
+    client.submit({request, std::chrono::seconds(5)}, [&](ClientReply reply) { answer = std::move(reply); });
+    client.end_turn();
+    CHECK(pass_until([&] { return answer.has_value(); }));
+    return *std::move(answer);
   }
 
   World& world() { return world_; }

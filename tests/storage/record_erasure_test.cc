@@ -108,9 +108,6 @@ TEST(RecordStore, WhateverIsStagedHasABatchToWaitFor) {
       [](StoreFixture& fixture) { fixture.store->forget_transient(place("held")); },
       [](StoreFixture& fixture) { fixture.store->stage(Family::kHints, "hint", "value"); },
       [](StoreFixture& fixture) { fixture.store->stage_erasure(Family::kHints, "hint"); },
-      [](StoreFixture& fixture) {
-        fixture.store->correct_leaf(5, {.hash = {1, 2}, .keys = 1, .bytes = 9});
-      },
   };
   for (size_t i = 0; i < changes.size(); ++i) {
     SCOPED_TRACE(i);
@@ -262,17 +259,6 @@ TEST(RecordStore, AClosedLifeIsCoveredInAllPartitions) {
   EXPECT_TRUE(fixture.store->floor_covers(3, {kB, 100}));
   EXPECT_TRUE(fixture.store->floor_covers(11, {kB, 100}));
   EXPECT_EQ(fixture.store->floor(3).vector.counter_of(kB), 0U);
-}
-
-TEST(RecordStore, ACorrectedLeafIsOnDisk) {
-  StoreFixture fixture;
-  const Leaf corrected{.hash = {1, 2}, .keys = 1, .bytes = 9};
-  fixture.store->correct_leaf(5, corrected);
-  EXPECT_EQ(fixture.store->leaves().at(5), corrected);
-  ASSERT_TRUE(fixture.commit(false).ok());
-  EXPECT_TRUE(fixture.store->is_synced());
-  fixture.kill();
-  EXPECT_EQ(fixture.store->leaves().at(5), corrected);
 }
 
 // All that a store says of itself.

@@ -65,6 +65,11 @@ void forget_digests(Engine& engine, std::string_view first, std::string_view end
   ASSERT_TRUE(engine.write(*batch, true).ok());
 }
 
+Status rebuild_derived(Engine& engine, const std::vector<Partition>& lost) {
+  const Result<LeafTable> leaves = index_records(engine, kTestPartitions);
+  return leaves.ok() ? replace_derived(engine, *leaves, lost) : leaves.status();
+}
+
 TEST(RebuildDerived, MakesLeavesAndTheIndexAnewFromTheRecords) {
   for (const std::string_view lost : {"", "j", "p", "t"}) {
     SCOPED_TRACE(lost);
@@ -79,7 +84,7 @@ TEST(RebuildDerived, MakesLeavesAndTheIndexAnewFromTheRecords) {
     std::string end(lost);
     if (!end.empty()) ++end.back();
     forget_digests(*fixture.engine, lost, end);
-    ASSERT_TRUE(rebuild_derived(*fixture.engine, kTestPartitions, {}).ok());
+    ASSERT_TRUE(rebuild_derived(*fixture.engine, {}).ok());
     fixture.kill();
     for (LeafId id = 0; id < leaves.size(); ++id) ASSERT_EQ(fixture.store->leaves().at(id), leaves[id]) << id;
     EXPECT_EQ(transient_keys(*fixture.engine), index);
@@ -96,7 +101,7 @@ TEST(RebuildDerived, MakesLeavesAndTheIndexAnewFromTheRecords) {
 TEST(RebuildDerived, LostPartitionsClaimNothingAnyMore) {
   StoreFixture fixture;
   fill_store(fixture);
-  ASSERT_TRUE(rebuild_derived(*fixture.engine, kTestPartitions, {2, 7}).ok());
+  ASSERT_TRUE(rebuild_derived(*fixture.engine, {2, 7}).ok());
   fixture.kill();
   for (Partition partition = 0; partition < kTestPartitions; ++partition) {
     const bool lost = partition == 2 || partition == 7;
@@ -116,7 +121,7 @@ TEST(RebuildDerived, FloorsThatCannotBeReadGo) {
   ASSERT_TRUE(fixture.engine->write(*batch, true).ok());
   ASSERT_FALSE(FloorTable::recover(*fixture.engine, kTestPartitions).ok());
 
-  ASSERT_TRUE(rebuild_derived(*fixture.engine, kTestPartitions, {}).ok());
+  ASSERT_TRUE(rebuild_derived(*fixture.engine, {}).ok());
   fixture.kill();
   for (Partition partition = 0; partition < kTestPartitions; ++partition) {
     EXPECT_TRUE(fixture.store->floors().floor(partition).empty());
@@ -132,7 +137,7 @@ TEST(RebuildDerived, ARecordThatCannotBeReadIsLeftOut) {
   const std::unique_ptr<Batch> batch = fixture.engine->new_batch();
   batch->put(Family::kData, place.storage_key, "nonsense");
   ASSERT_TRUE(fixture.engine->write(*batch, true).ok());
-  ASSERT_TRUE(rebuild_derived(*fixture.engine, kTestPartitions, {}).ok());
+  ASSERT_TRUE(rebuild_derived(*fixture.engine, {}).ok());
   fixture.kill();
   EXPECT_EQ(fixture.store->leaves().at(place.leaf).keys, before.keys - 1);
   EXPECT_EQ(fixture.store->newest_head(place).status().code(), StatusCode::kCorruption);

@@ -150,10 +150,10 @@ TEST(ScrubOfAll, IsASumWithEveryProblemByName) {
   const Json json = Json::parse(to_json(scrub));
   EXPECT_EQ(json["partitions"], 8192);
   EXPECT_EQ(json["records"], 1500);
-  EXPECT_EQ(json["leaves_corrected"], 1);
+  EXPECT_EQ(json["wrong_leaves"], 1);
   EXPECT_EQ(json["problems"], Json({"n1: key 'k': its hash differs"}));
   EXPECT_EQ(json["partial"], false);
-  EXPECT_EQ(to_text(scrub), "1500 records in 8192 partitions read, 1 digest corrected, 1 problem\n");
+  EXPECT_EQ(to_text(scrub), "1500 records in 8192 partitions read, 1 wrong digest, 1 problem\n");
 }
 
 }  // namespace

@@ -104,7 +104,7 @@ ScrubOfAll together(const Asked<ScrubReport>& asked) {
   for (const auto& [member, report] : asked.answers) {
     all.sum.partitions += report.partitions;
     all.sum.records += report.records;
-    all.sum.leaves_corrected += report.leaves_corrected;
+    all.sum.wrong_leaves += report.wrong_leaves;
     add_named(member, report.problems, all.sum.problems);
   }
   all.unknown = names_of(asked.unanswered);

@@ -119,8 +119,10 @@ void CommandLine::add_convergence() {
     return PurgeVerb{take_work_timeout()};
   });
 
-  CLI::App& scrub =
-      verb(app_, "scrub", "Every member reads and checks all that it holds, now", "kvctl scrub --timeout 1h");
+  CLI::App& scrub = verb(app_, "scrub",
+                         "Every member reads and checks all that it holds, now; one that has lost records "
+                         "reopens its store and refills",
+                         "kvctl scrub --timeout 1h");
   when_given(scrub, [this, &scrub]() -> Verb {
     (void)words(scrub);
     return ScrubVerb{take_work_timeout()};

@@ -88,12 +88,9 @@ std::string to_json(const PurgeOfAll& purge) {
 }
 
 std::string to_json(const ScrubOfAll& scrub) {
-  const Json json = {{"partitions", scrub.sum.partitions},
-                     {"records", scrub.sum.records},
-                     {"leaves_corrected", scrub.sum.leaves_corrected},
-                     {"problems", scrub.sum.problems},
-                     {"partial", !scrub.unknown.empty()},
-                     {"unknown", scrub.unknown}};
+  const Json json = {{"partitions", scrub.sum.partitions},     {"records", scrub.sum.records},
+                     {"wrong_leaves", scrub.sum.wrong_leaves}, {"problems", scrub.sum.problems},
+                     {"partial", !scrub.unknown.empty()},      {"unknown", scrub.unknown}};
   return json.dump();
 }
 

@@ -199,7 +199,7 @@ std::string to_text(const PurgeOfAll& purge) {
 
 std::string to_text(const ScrubOfAll& scrub) {
   return counted(scrub.sum.records, "record") + " in " + counted(scrub.sum.partitions, "partition") +
-         " read, " + counted(scrub.sum.leaves_corrected, "digest") + " corrected, " +
+         " read, " + counted(scrub.sum.wrong_leaves, "wrong digest") + ", " +
          counted(scrub.sum.problems.size(), "problem") + not_asked(scrub.unknown);
 }
 
