@@ -144,8 +144,11 @@ void KeyChecker::check_nothing_was_undone() {
 // Something included is known to have replaced it: its turn comes by itself.
 bool KeyChecker::is_discharged(const Write& write, const Reading& reading) const {
   const std::vector<const Write*>& replacers = causality_.replacers(write);
-  return std::any_of(replacers.begin(), replacers.end(),
-                     [&](const Write* later) { return includes(reading, *later); });
+  const auto is_covered = [&](const Write* later) { return later->is_within(*reading.context); };
+  const auto is_owed = [&](const Write* later) { return causality_.must_include(*later, reading.look); };
+  // As includes(), with the cheap question first for all of them.
+  return (reading.context && std::any_of(replacers.begin(), replacers.end(), is_covered)) ||
+         std::any_of(replacers.begin(), replacers.end(), is_owed);
 }
 
 // The answer's context covers all that is in the record; what it doesn't cover was in one that a delete or an
