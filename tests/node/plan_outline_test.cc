@@ -138,6 +138,13 @@ TEST_F(PlanOutlineTest, AMemberThatIsUpIsReplacedByForceOnly) {
   EXPECT_TRUE(check(with({PlanReplace{"n4", "n5"}})).ok());
 }
 
+TEST_F(PlanOutlineTest, TheOnlyVoterIsNotReplacedButMayLeave) {
+  RingDescription ring = four();
+  for (Member& member : ring.members) member.voter = member.name == "n4";
+  EXPECT_EQ(check(stepped(*planned({PlanReplace{"n4", "n5", true}})(ring))).code(), StatusCode::kForbidden);
+  EXPECT_TRUE(check(stepped(*planned({PlanLeave{"n4"}})(ring))).ok());
+}
+
 TEST_F(PlanOutlineTest, AMajorityOfTheNextVotersMustBeUp) {
   down_ = {NodeId{3}};
   EXPECT_TRUE(check(with({PlanLeave{"n4"}})).ok());
