@@ -174,6 +174,13 @@ std::optional<RingDriver::Step> RingDriver::next_of_absent(const RingView& view,
   Status may_go = check_auto_removal(ring, names);
   if (may_go.ok() && view.partitions_short_of_owners() > 0)
     may_go = unavailable("some keys would have too few owners left that can be reached");
+  for (const Member& member : ring.members) {
+    const PeerState* state = state_of(member.node);
+    if (!may_go.ok() || !view.is_reachable(member.node) || state == nullptr) continue;
+    if (state->incomplete_partitions == 0) continue;
+    may_go = unavailable(cat(member.name, " isn't whole, so copies couldn't move; if it waits for them: ",
+                             "kvctl repair --accept-loss"));
+  }
   if (!may_go.ok()) {
     why_absent_stay_ =
         cat(view.names_of(gone), one ? " stays" : " stay", " a member, though a majority hasn't reached ",

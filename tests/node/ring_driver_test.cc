@@ -252,6 +252,15 @@ TEST_F(AbsentMembers, AMinorityMayGoWithoutAnOperator) {
   EXPECT_NE(step(gone_), "") << "three of seven";
 }
 
+// Who was to take their copies over would never hear enough whole owners.
+TEST_F(AbsentMembers, StayWhileAnotherMemberIsNotWhole) {
+  give_up({1, 2, 3}, gone_);
+  states_[NodeId{2}].incomplete_partitions = 1;
+  RingDriver driver;
+  EXPECT_EQ(step(driver, gone_, NodeId{1}, kStart, /*anew=*/true), "");
+  EXPECT_NE(driver.why_absent_stay().find("n2 isn't whole"), std::string::npos);
+}
+
 TEST_F(AbsentMembers, WhyTheyStayIsSaid) {
   give_up({1, 2, 3}, gone_);
   RingDriver driver;
