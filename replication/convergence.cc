@@ -31,10 +31,14 @@ Convergence::Convergence(const ConvergenceSettings& settings, const Ring& ring, 
 void Convergence::set_ring(const Ring& ring, Moment moment, MessageOutbox& outbox) {
   const NodeId self = environment_.view.self();
   const Ring& before = environment_.view.ring();
+  const bool was_new = !before.description().open && environment_.wholeness.incomplete() == 0;
   environment_.wholeness.forget_foreign(ring, self);
   for (Partition partition = 0; partition < ring.partitions() && ring.description().open; ++partition) {
-    if (ring.is_owner(self, partition) && !before.is_owner(self, partition))
-      environment_.wholeness.lose(partition);
+    if (!ring.is_owner(self, partition) || before.is_owner(self, partition)) continue;
+    // Given to it before the ring opened, and nobody else could take a write: no round would ever come.
+    const bool is_empty =
+        was_new && !ring.description().change && ring.preference_list(partition).size() == 1;
+    if (!is_empty) environment_.wholeness.lose(partition);
   }
   environment_.takeover.set_ring(ring, self);
   // It may have been no owner by a ring in between.

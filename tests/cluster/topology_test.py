@@ -115,6 +115,17 @@ class ByPlan(unittest.TestCase):
             cluster.wait_all_up()
             self.assertEqual(keys_seen(n4), KEYS)
 
+    def test_an_only_owner_that_was_away_while_the_empty_ring_changed_and_opened_is_whole(self):
+        with Cluster(3, flags=("--replicas", "1")) as cluster:
+            n1, n2 = cluster["n1"], cluster["n2"]
+            n2.end()
+            processes.change(n1, "weight n2 2")
+            wait_joined(n1)
+            self.assertTrue(any(n1.kvctl("put", f"key:{i}", "v").returncode == DONE for i in range(30)))
+            n2.start()
+            cluster.wait_all_up()
+            self.assertEqual(keys_seen(n1), 1)
+
 
 class Tool(ClusterTool):
     """tools/cluster add, remove, replace."""
