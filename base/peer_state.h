@@ -53,6 +53,7 @@ struct PeerState {
   WallMicros transfer_limit_set_at = 0;
   // Members that it hasn't reached for its own auto_remove_after (node/absences.h), in order of id.
   std::vector<NodeId> given_up;
+  bool forgetful = false;  // its vote counts only together with all others (gossip/older_copy.h)
 
   std::pair<uint64_t, uint64_t> age() const { return {generation, version}; }
 

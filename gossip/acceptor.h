@@ -45,6 +45,8 @@ class Acceptor {
  public:
   Acceptor(const Voter& self, VoteRecord votes) : self_(self), votes_(std::move(votes)) {}
 
+  void set_forgetful(bool forgetful) { self_.forgetful = forgetful; }  // its answers say so
+
   // `ring` is the one that this node holds; the sender's life has been checked.
   void on(NodeId from, const Prepare& prepare, const Electorate& ring, GossipOutbox& outbox);
   void on(NodeId from, const Accept& accept, const Electorate& ring, GossipOutbox& outbox);
@@ -58,7 +60,7 @@ class Acceptor {
   bool begin(const Instance& instance, const Electorate& ring);
   void record(GossipOutbox& outbox) const;
 
-  const Voter self_;
+  Voter self_;
   VoteRecord votes_;
 };
 

@@ -43,6 +43,7 @@ class EpochRegister {
   bool proposing() const { return proposer_.has_value(); }
   const Electorate& electorate() const { return electorate_; }
 
+  void set_forgetful(bool forgetful) { acceptor_.set_forgetful(forgetful); }
   void on(NodeId from, const Prepare& prepare, GossipOutbox& outbox);
   void on(NodeId from, const Promise& promise, Time now, GossipOutbox& outbox);
   void on(NodeId from, const Accept& accept, GossipOutbox& outbox);

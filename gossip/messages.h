@@ -99,6 +99,7 @@ struct Voter {
   NodeId node;
   DiskId disk;
   Boot boot;
+  bool forgetful = false;  // may have voted in this epoch in a life that it doesn't remember (older_copy.h)
 
   friend bool operator==(const Voter&, const Voter&) = default;
 };

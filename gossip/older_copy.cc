@@ -107,11 +107,21 @@ void OlderCopy::look(const Electorate& ring) {
   changed_ = true;
 }
 
-bool OlderCopy::may_vote(NodeId proposer, const Electorate& ring) const {
+bool OlderCopy::may_answer(NodeId proposer, const Electorate& ring) const {
   if (proposer != self_ && !heard_.contains(proposer)) return false;
-  if (lost_.empty() || planted(Plant::kVoteAfterRestore)) return true;
-  return is_known_ && RingOrder(ring.lineage, ring.epoch) >=
-                          RingOrder(latest_heard_.first, latest_heard_.second + kEpochsToPass);
+  if (!is_forgetful(ring)) return true;
+  const RingOrder own(ring.lineage, ring.epoch);
+  // Beside other voters what an earlier life has heard doesn't count: they may have lost that ring in a
+  // crash.
+  if (ring.seats.size() == 1 && latest_heard_ > own) return false;
+  return std::all_of(heard_.begin(), heard_.end(),
+                     [&](const auto& heard) { return heard.second.latest <= own; });
+}
+
+bool OlderCopy::is_forgetful(const Electorate& ring) const {
+  if (lost_.empty() || planted(Plant::kVoteAfterRestore)) return false;
+  return !is_known_ || RingOrder(ring.lineage, ring.epoch) <
+                           RingOrder(latest_heard_.first, latest_heard_.second + kEpochsToPass);
 }
 
 std::optional<MetaRecord> OlderCopy::take_record() {

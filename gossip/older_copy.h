@@ -1,6 +1,8 @@
 // A directory that turns out to be an older copy of itself: put back from a backup, or by a disk that lost
 // its last days. It lacks a life that others have met. What it holds is true but not all; and what that life
-// has promised as a voter is forgotten, so it must not vote again where that may have voted.
+// has promised as a voter is forgotten: where that may have voted it is a *forgetful* voter, who counts only
+// together with all others (proposer.h). Without even that, a ring whose nodes were all put back could never
+// change again.
 //
 // Where may it have? In the epoch after its own ring's, and no other (gossip/acceptor.h). A ring that it held
 // was chosen, each step on the way by a majority of voters that held the ring before. So once a majority of
@@ -10,8 +12,7 @@
 //
 // All that helps only where somebody can be asked: a copy from the time when this node was the only voter
 // decides alone, and members that haven't met the forgotten life say nothing.
-//
-// With two voters that can't come about, since each needs the other: then only `ring force` helps.
+// So do all voters of an old ring that are put back together, and reach nobody who holds a later one.
 //
 // A core: no I/O. Loop thread.
 #pragma once
@@ -54,8 +55,9 @@ class OlderCopy {
   void on_ring(const Electorate& ring);
 
   // Whether it may answer that proposer. Not before it has been welcomed there: what the proposer remembers
-  // of this node may come behind its question.
-  bool may_vote(NodeId proposer, const Electorate& ring) const;
+  // of this node may come behind its question. And if it is forgetful, not while it knows of a later ring.
+  bool may_answer(NodeId proposer, const Electorate& ring) const;
+  bool is_forgetful(const Electorate& ring) const;
 
   // To be put on disk before anything that relies on it: what changed since the last call.
   std::optional<MetaRecord> take_record();

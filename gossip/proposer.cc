@@ -54,9 +54,19 @@ void Proposer::send_to_missing(Time now, GossipOutbox& outbox) {
   send_again_at_ = now + kSendAgain;
 }
 
-bool Proposer::counts(NodeId from, const Voter& voter) const {
+bool Proposer::admit(NodeId from, const Voter& voter) {
   const bool has_seat = electorate_.has_seat(voter.node, voter.disk) || planted(Plant::kVoteAfterWipe);
-  return voter.node == from && has_seat && voter.boot && voter.boot == boot_of_(voter.node);
+  if (voter.node != from || !has_seat || !voter.boot || voter.boot != boot_of_(voter.node)) return false;
+  answered_.insert(from);
+  if (voter.forgetful) forgetful_.insert(from);
+  return true;
+}
+
+bool Proposer::suffice(const std::set<NodeId>& voters) const {
+  const auto remembers = [this](NodeId node) { return !forgetful_.contains(node); };
+  return voters.size() == electorate_.seats.size() ||
+         static_cast<size_t>(std::count_if(voters.begin(), voters.end(), remembers)) >=
+             electorate_.majority();
 }
 
 bool Proposer::goes_on(const Ballot& ballot, const Ballot& promised, Time now) {
@@ -71,8 +81,7 @@ bool Proposer::goes_on(const Ballot& ballot, const Ballot& promised, Time now) {
 }
 
 void Proposer::on(NodeId from, const Promise& promise, Time now, GossipOutbox& outbox) {
-  if (outcome_ || promise.epoch != epoch() || !counts(from, promise.voter)) return;
-  answered_.insert(from);
+  if (outcome_ || promise.epoch != epoch() || !admit(from, promise.voter)) return;
   if (!goes_on(promise.ballot, promise.promised, now)) return;
   auto* preparing = std::get_if<Preparing>(&phase_);
   if (preparing == nullptr || !promise.accepted != promise.value.empty()) return;
@@ -81,18 +90,17 @@ void Proposer::on(NodeId from, const Promise& promise, Time now, GossipOutbox& o
     preparing->accepted = promise.accepted;
     preparing->value = promise.value;
   }
-  if (preparing->promised_by.size() < electorate_.majority()) return;
+  if (!suffice(preparing->promised_by)) return;
   offer(preparing->accepted ? std::move(preparing->value) : description_, now, outbox);
 }
 
 void Proposer::on(NodeId from, const Accepted& accepted, Time now, GossipOutbox&) {
-  if (outcome_ || accepted.epoch != epoch() || !counts(from, accepted.voter)) return;
-  answered_.insert(from);
+  if (outcome_ || accepted.epoch != epoch() || !admit(from, accepted.voter)) return;
   if (!goes_on(accepted.ballot, accepted.promised, now)) return;
   auto* accepting = std::get_if<Accepting>(&phase_);
   if (accepting == nullptr) return;
   accepting->accepted_by.insert(from);
-  if (accepting->accepted_by.size() >= electorate_.majority()) finish({}, std::move(accepting->value));
+  if (suffice(accepting->accepted_by)) finish({}, std::move(accepting->value));
 }
 
 void Proposer::tick(Time now, GossipOutbox& outbox) {
@@ -114,6 +122,7 @@ void Proposer::overtake(const Electorate& next) {
 
 void Proposer::finish(Status status, std::string chosen) {
   outcome_ = {.status = std::move(status), .epoch = epoch(), .chosen = std::move(chosen)};
+  outcome_->forgetful.assign(forgetful_.begin(), forgetful_.end());
   for (const Electorate::Seat& seat : electorate_.seats) {
     if (!answered_.contains(seat.node)) outcome_->silent.push_back(seat.node);
   }

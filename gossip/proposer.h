@@ -2,6 +2,9 @@
 // or time is up. What comes out chosen may be somebody else's description: a voter that has accepted one
 // hands it to the next proposer, who must go on with it.
 //
+// Forgetful voters (older_copy.h) don't count towards a majority. All voters together suffice though some are
+// forgetful: of any earlier majority everybody is among them who remembers anything.
+//
 // Messages get lost, and a voter may be one ring behind for a moment: who hasn't answered is asked again. A
 // later ballot than the own ends it; the next one begins after a random pause, so that proposers that
 // compete don't keep each other from the end.
@@ -28,9 +31,10 @@ namespace ringkv {
 struct ProposalOutcome {
   Status status;  // OK: `chosen` is the ring of `epoch`; UNAVAILABLE: not decided in time
   uint64_t epoch = 0;
-  std::string chosen;          // perhaps another's description: compare
-  std::vector<NodeId> silent;  // voters that never answered
-  bool overtaken = false;      // a ring that was chosen meanwhile ended it: to be tried again on that
+  std::string chosen;             // perhaps another's description: compare
+  std::vector<NodeId> silent;     // voters that never answered
+  std::vector<NodeId> forgetful;  // of those that did
+  bool overtaken = false;         // a ring that was chosen meanwhile ended it: to be tried again on that
 };
 
 class Proposer {
@@ -70,7 +74,8 @@ class Proposer {
   };
 
   uint64_t epoch() const { return electorate_.epoch + 1; }
-  bool counts(NodeId from, const Voter& voter) const;
+  bool admit(NodeId from, const Voter& voter);  // false: no voter, or not in this life
+  bool suffice(const std::set<NodeId>& voters) const;
   // Whether the ballot goes on after this answer to it.
   bool goes_on(const Ballot& ballot, const Ballot& promised, Time now);
   void prepare(Time now, GossipOutbox& outbox);
@@ -93,6 +98,7 @@ class Proposer {
   uint32_t ballots_lost_ = 0;
   bool offered_ = false;  // the own description has left in an Accept
   std::set<NodeId> answered_;
+  std::set<NodeId> forgetful_;
   std::optional<ProposalOutcome> outcome_;
 };
 

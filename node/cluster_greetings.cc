@@ -193,7 +193,8 @@ void ClusterMember::look_for_older_copy(const PeerWelcome& welcome) {
         cat(welcome.name, " has met ", settings_.self.name, " in a life that this data directory knows ",
             "nothing of (the latest that it has met before: boot ", hex(welcome.boots_known.front().value),
             "): it is an older copy of itself, put back from a backup perhaps. It fetches what it lacks "
-            "before it answers reads, and doesn't vote on rings before the second one from now"));
+            "before it answers reads, and for two rings from now its vote counts only where all voters "
+            "answer"));
     life_.lose_all();
     own_votes_void_ = register_.proposing();
   }

@@ -5,7 +5,6 @@
 #include <utility>
 
 #include "base/text.h"
-#include "node/ring_force.h"
 
 namespace ringkv {
 namespace {
@@ -158,7 +157,8 @@ PeerState ClusterMember::own_state() const {
           .taken_in = life_.convergence().pace().taken_in(),
           .transfer_limit = transfer_limit_.bytes_per_second(),
           .transfer_limit_set_at = transfer_limit_.set_at(),
-          .given_up = absences_.given_up()};
+          .given_up = absences_.given_up(),
+          .forgetful = is_forgetful()};
 }
 
 RingChosen ClusterMember::chosen_ring() const {
@@ -211,7 +211,8 @@ void ClusterMember::on_gossip(NodeId from, GossipMessage message) {
           } else if constexpr (std::is_same_v<Body, StateDigests> || std::is_same_v<Body, StateDeltas>) {
             gossip_->on(from, body, outbox);
           } else if constexpr (std::is_same_v<Body, Prepare> || std::is_same_v<Body, Accept>) {
-            if (older_copy_.may_vote(from, register_.electorate())) register_.on(from, body, outbox);
+            register_.set_forgetful(is_forgetful());
+            if (older_copy_.may_answer(from, register_.electorate())) register_.on(from, body, outbox);
           } else if constexpr (std::is_same_v<Body, Promise> || std::is_same_v<Body, Accepted>) {
             if (!own_votes_void_) register_.on(from, body, now, outbox);
           } else {
@@ -393,51 +394,6 @@ void ClusterMember::end_membership(const Ring& last, const Status& why) {
   if (status == MemberStatus::kLeaving && !last.description().change) return callbacks_.on_left({});
   if (status == MemberStatus::kJoining) return callbacks_.on_left(why);
   callbacks_.on_fenced(why);
-}
-
-// Nobody else need have said so to this operator.
-void ClusterMember::log_lineage(const RingDescription& next) const {
-  if (next.lineage == ring().description().lineage) return;
-  std::string lost;
-  for (const Member& member : next.members) {
-    if (member.lost) lost += (lost.empty() ? "" : ", ") + member.name;
-  }
-  environment_.log.warning("gossip", cat("the ring was forced: epoch ", next.epoch, " starts lineage ",
-                                         next.lineage, ", and follows epoch ", ring().epoch(), " of lineage ",
-                                         ring().description().lineage, " here. Declared lost: ",
-                                         lost.empty() ? "nobody" : lost, "; what only they had is lost"));
-}
-
-void ClusterMember::force_ring(const ClientForceRing& request, Time deadline,
-                               const std::function<void(Result<ForceReport>)>& done) {
-  const ForceSight sight{.self = settings_.self.node,
-                         .is_reachable = [this](NodeId node) { return view_.is_reachable(node); },
-                         .health = [this](NodeId node) { return detector_->health(node); },
-                         .epoch =
-                             [this](NodeId node) {
-                               const PeerState* state = gossip_->find(node);
-                               return state == nullptr ? 0 : state->epoch;
-                             }};
-  const RingDescription& present = ring().description();
-  if (Status status = check_force(present, request.lost, sight); !status.ok()) return done(status);
-  ForceReport report = force_report(present, request.lost);
-  if (!request.apply) return done(std::move(report));
-  const RingDescription next = forced_ring(present, request.lost, environment_.clock.wall_now(),
-                                           static_cast<uint16_t>(environment_.random.next()));
-  const std::string encoded = encode_ring_description(next);
-  if (const Result<RingDescription> readable = decode_ring_description(encoded); !readable.ok())
-    return done(readable.status());
-  report.forced = true;
-  report.lineage = next.lineage;
-  report.epoch = next.epoch;
-  if (reaches_majority(present, sight)) {
-    return change_ring(agreed_force(present, next), deadline,
-                       [done, report](const Status& status) { status.ok() ? done(report) : done(status); });
-  }
-  adopt(encoded, [done, report] { done(report); });
-  with_outbox([&](GossipOutbox& outbox) {
-    for (const NodeId node : others_) outbox.send(node, RingChosen{next.lineage, next.epoch, encoded});
-  });
 }
 
 void ClusterMember::adopt(std::string_view description, std::function<void()> on_disk) {

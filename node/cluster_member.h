@@ -118,6 +118,7 @@ class ClusterMember {
   void look_for_older_copy(const PeerWelcome& welcome);
   void doubt_wholeness(NodeId node);
   void keep_older_copy();
+  bool is_forgetful() const { return older_copy_.is_forgetful(register_.electorate()); }
   void adopt(std::string_view description, std::function<void()> on_disk = {});
   void log_lineage(const RingDescription& next) const;
   void end_membership(const Ring& last, const Status& why);

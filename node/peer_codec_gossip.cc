@@ -47,10 +47,13 @@ Ballot ballot_from(const peer_wire::Ballot& body) { return {body.round(), {body.
 void fill_voter(const Voter& voter, peer_wire::Voter& body) {
   body.set_node(voter.node.value);
   body.set_disk(voter.disk.value);
-  body.set_boot(voter.boot.value);
+  voter.forgetful ? body.set_forgetful_boot(voter.boot.value) : body.set_boot(voter.boot.value);
 }
 
-Voter voter_from(const peer_wire::Voter& body) { return {{body.node()}, {body.disk()}, {body.boot()}}; }
+Voter voter_from(const peer_wire::Voter& body) {
+  const bool forgetful = body.forgetful_boot() != 0;
+  return {{body.node()}, {body.disk()}, {forgetful ? body.forgetful_boot() : body.boot()}, forgetful};
+}
 
 }  // namespace
 
@@ -115,6 +118,7 @@ void fill(const PeerState& state, peer_wire::PeerState& body) {
   body.set_taken_in(state.taken_in);
   body.set_transfer_limit(state.transfer_limit);
   body.set_transfer_limit_set_at(state.transfer_limit_set_at);
+  body.set_forgetful(state.forgetful);
   for (const NodeId node : state.given_up) body.add_given_up(node.value);
 }
 
@@ -145,6 +149,7 @@ PeerState from_body(const peer_wire::PeerState& body, PeerIncoming& in) {
   state.taken_in = body.taken_in();
   state.transfer_limit = body.transfer_limit();
   state.transfer_limit_set_at = body.transfer_limit_set_at();
+  state.forgetful = body.forgetful();
   if (in.count(body.given_up_size(), kGivenUpMax, "given up members")) {
     for (const uint64_t node : body.given_up()) state.given_up.push_back({node});
   }

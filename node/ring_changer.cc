@@ -67,11 +67,18 @@ void RingChanger::finish(Status status) {
 }
 
 Status RingChanger::undecided(const EpochRegister::Outcome& outcome) const {
-  std::string names;
-  for (const NodeId node : outcome.silent) names += (names.empty() ? "" : ", ") + name_of_(node);
-  return unknown_outcome(cat(
-      "the ring wasn't changed in time, and may yet be: a majority of its voters must agree",
-      names.empty() ? "" : cat(", and these didn't answer: ", names), "; see `kvctl ring` and try again"));
+  const auto naming = [this](std::string_view what, const std::vector<NodeId>& nodes) {
+    std::string text;
+    for (const NodeId node : nodes) text += cat(text.empty() ? what : ", ", name_of_(node));
+    return text;
+  };
+  return unknown_outcome(
+      cat("the ring wasn't changed in time, and may yet be: a majority of its voters must agree",
+          naming(", and these didn't answer: ", outcome.silent),
+          naming("; these are older copies of themselves, and count only where all voters answer (else: "
+                 "`kvctl ring force`): ",
+                 outcome.forgetful),
+          "; see `kvctl ring` and try again"));
 }
 
 void RingChanger::fail_all(const Status& why) {

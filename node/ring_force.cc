@@ -105,14 +105,18 @@ std::vector<Member> voters_reached(const RingDescription& ring, const ForceSight
 
 }  // namespace
 
-bool reaches_majority(const RingDescription& ring, const ForceSight& sight) {
-  return 2 * voters_reached(ring, sight).size() > those(ring, &Member::voter).size();
+bool can_decide(const RingDescription& ring, const ForceSight& sight) {
+  const std::vector<Member> reached = voters_reached(ring, sight);
+  const size_t voters = those(ring, &Member::voter).size();
+  const auto remembers = [&](const Member& member) { return !sight.is_forgetful(member.node); };
+  return reached.size() == voters ||
+         2 * static_cast<size_t>(std::count_if(reached.begin(), reached.end(), remembers)) > voters;
 }
 
 Status check_force(const RingDescription& ring, const std::vector<std::string>& lost,
                    const ForceSight& sight) {
   if (Status status = check_named(ring, lost, sight); !status.ok()) return status;
-  if (reaches_majority(ring, sight) && partitions_short_of_owners(ring, sight.is_reachable) == 0) {
+  if (can_decide(ring, sight) && partitions_short_of_owners(ring, sight.is_reachable) == 0) {
     return forbidden(cat(names_of(voters_reached(ring, sight)), " are a majority of the ",
                          those(ring, &Member::voter).size(),
                          " voters and can change the ring without force: `kvctl plan leave ", lost.front(),

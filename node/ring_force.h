@@ -21,7 +21,8 @@ struct ForceSight {
   NodeId self;
   std::function<bool(NodeId)> is_reachable;
   std::function<Health(NodeId)> health;
-  std::function<uint64_t(NodeId)> epoch;  // of the ring that it holds; 0: not known
+  std::function<uint64_t(NodeId)> epoch;     // of the ring that it holds; 0: not known
+  std::function<bool(NodeId)> is_forgetful;  // as a voter
 };
 
 // FORBIDDEN, by name: a member is to be lost that is up; a majority can decide, and move all copies; somebody
@@ -39,9 +40,9 @@ ForceReport force_report(const RingDescription& ring, const std::vector<std::str
 RingDescription forced_ring(RingDescription ring, const std::vector<std::string>& lost, WallMicros now,
                             uint16_t random);
 
-// Where a majority answers, the forced ring is proposed like any other: adopted alone, it could take back a
+// Where enough voters answer, the forced ring is proposed like any other: adopted alone, it could take back a
 // switch that the majority has just chosen. The edit is UNAVAILABLE on any ring but the one it was made from.
-bool reaches_majority(const RingDescription& ring, const ForceSight& sight);
+bool can_decide(const RingDescription& ring, const ForceSight& sight);
 RingEdit agreed_force(RingDescription before, RingDescription forced);
 
 }  // namespace ringkv

@@ -205,7 +205,7 @@ void AgreementWorld::copy_one() {
 }
 
 // A disk is put back as it once was, after all had met what it forgets. Of the rest a majority must do
-// without its votes.
+// without its votes, or all be there.
 void AgreementWorld::restore_one() {
   Life* life = pick();
   if (!life->replaced && random_.one_in(2)) backups_[life->node].push_back(life->disk);
@@ -339,7 +339,9 @@ void AgreementWorld::receive(Life& life, const Packet& packet) {
   note(life, packet);
   const NodeId from = packet.from;
   GossipOutbox outbox;
-  const bool may_vote = life.older_copy->may_vote(from, electorate_of(life.ring, life.ring_bytes));
+  const Electorate electorate = electorate_of(life.ring, life.ring_bytes);
+  const bool may_vote = life.older_copy->may_answer(from, electorate);
+  life.agreement->set_forgetful(life.older_copy->is_forgetful(electorate));
   if (const auto* prepare = std::get_if<Prepare>(&packet.message)) {
     if (may_vote) life.agreement->on(from, *prepare, outbox);
   } else if (const auto* promise = std::get_if<Promise>(&packet.message)) {
@@ -365,7 +367,7 @@ void AgreementWorld::note(const Life& life, const Packet& packet) {
   if (asks && names(life.ring, life.node) && !has_seat(life.ring, life.node, life.disk.id))
     ++coverage_.asked_wiped;
   if (asks && life.node == restored_) {
-    const bool votes = life.older_copy->may_vote(life.node, electorate_of(life.ring, life.ring_bytes));
+    const bool votes = !life.older_copy->is_forgetful(electorate_of(life.ring, life.ring_bytes));
     ++(votes ? coverage_.voted_again : coverage_.asked_restored);
   }
   if (over_.contains(packet.boot) && !life.replaced) {
@@ -438,16 +440,16 @@ ToyRing AgreementWorld::latest_ring() const { return ToyRing::decode(chosen_.rbe
 
 // Of voters that have their disks and run, or could run.
 bool AgreementWorld::has_majority(const ToyRing& ring) const {
-  size_t intact = 0;
+  size_t intact = 0, forgetful = 0;
   for (const Electorate::Seat& seat : ring.seats) {
-    if (seat.node == restored_) continue;
     const auto down = down_.find(seat.node);
     const bool runs = std::any_of(lives_.begin(), lives_.end(), [&seat](const auto& life) {
       return !life->replaced && Electorate::Seat{life->node, life->disk.id} == seat;
     });
-    if (runs || (down != down_.end() && down->second.id == seat.disk)) ++intact;
+    if (runs || (down != down_.end() && down->second.id == seat.disk))
+      ++(seat.node == restored_ ? forgetful : intact);
   }
-  return intact > ring.seats.size() / 2;
+  return intact > ring.seats.size() / 2 || (intact > 0 && intact + forgetful == ring.seats.size());
 }
 
 bool AgreementWorld::can_get_on() const {

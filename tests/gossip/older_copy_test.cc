@@ -16,11 +16,15 @@ constexpr Boot kThisLife{105};
 
 Electorate::Seat seat_of(NodeId node) { return {node, voter(node).disk}; }
 
+bool votes(const OlderCopy& copy, NodeId proposer, const Electorate& ring) {
+  return copy.may_answer(proposer, ring) && !copy.is_forgetful(ring);
+}
+
 // A's directory, put back as it was after its first life.
 struct Fixture {
   OlderCopy copy{kA, {kFirstLife}};
 
-  bool votes_under(uint64_t epoch) const { return copy.may_vote(kA, ring_of({kA, kB, kC}, epoch)); }
+  bool votes_under(uint64_t epoch) const { return votes(copy, kA, ring_of({kA, kB, kC}, epoch)); }
   void holds(NodeId member, uint64_t epoch, uint64_t own_epoch) {
     copy.on_ring_of(seat_of(member), 1, epoch, ring_of({kA, kB, kC}, own_epoch));
   }
@@ -84,8 +88,8 @@ TEST(OlderCopy, WhatAMajorityHasSaidStandsOverARestart) {
   fixture.holds(kC, 4, 4);
   OlderCopy next = fixture.restarted();
   next.on_ring_of(seat_of(kB), 1, 5, ring_of({kA, kB, kC}, 5));
-  EXPECT_FALSE(next.may_vote(kA, ring_of({kA, kB, kC}, 5)));
-  EXPECT_TRUE(next.may_vote(kA, ring_of({kA, kB, kC}, 6)));
+  EXPECT_FALSE(votes(next, kA, ring_of({kA, kB, kC}, 5)));
+  EXPECT_TRUE(votes(next, kA, ring_of({kA, kB, kC}, 6)));
 }
 
 TEST(OlderCopy, AVoterWhoseDiskWasWipedDoesNotKnowWhatHeHeld) {
@@ -103,15 +107,26 @@ TEST(OlderCopy, AMajorityIsHeardInOneLife) {
   fixture.holds(kB, 4, 4);
   OlderCopy next = fixture.restarted();
   next.on_ring_of(seat_of(kC), 1, 4, ring_of({kA, kB, kC}, 4));
-  EXPECT_FALSE(next.may_vote(kA, ring_of({kA, kB, kC}, 9)));
+  EXPECT_FALSE(votes(next, kA, ring_of({kA, kB, kC}, 9)));
 }
 
 TEST(OlderCopy, AnswersNoProposerWhoHasNotSaidYetWhatHeRemembers) {
   Fixture fixture;
-  EXPECT_FALSE(fixture.copy.may_vote(kB, ring_of({kA, kB, kC}, 4)));
+  EXPECT_FALSE(votes(fixture.copy, kB, ring_of({kA, kB, kC}, 4)));
   fixture.holds(kB, 4, 4);
-  EXPECT_TRUE(fixture.copy.may_vote(kB, ring_of({kA, kB, kC}, 4)));
-  EXPECT_FALSE(fixture.copy.may_vote(kC, ring_of({kA, kB, kC}, 4)));
+  EXPECT_TRUE(votes(fixture.copy, kB, ring_of({kA, kB, kC}, 4)));
+  EXPECT_FALSE(votes(fixture.copy, kC, ring_of({kA, kB, kC}, 4)));
+}
+
+// As the only voter of an old ring it would be all of them.
+TEST(OlderCopy, AnswersAsAForgetfulOneUnlessItKnowsOfALaterRing) {
+  Fixture fixture;
+  EXPECT_TRUE(fixture.copy.on_remembered({kLostLife}));
+  fixture.copy.on_ring_of(seat_of(kB), 1, 6, ring_of({kA}, 4));
+  EXPECT_FALSE(fixture.copy.may_answer(kA, ring_of({kA}, 4)));
+  EXPECT_FALSE(fixture.restarted().may_answer(kA, ring_of({kA}, 4)));
+  EXPECT_TRUE(fixture.copy.may_answer(kA, ring_of({kA, kB}, 6)));
+  EXPECT_TRUE(fixture.copy.is_forgetful(ring_of({kA, kB}, 6)));
 }
 
 TEST(OlderCopy, VotesInALaterLineage) {
@@ -121,7 +136,7 @@ TEST(OlderCopy, VotesInALaterLineage) {
   fixture.holds(kC, 9, 9);
   Electorate forced = ring_of({kA, kB, kC}, 2);
   forced.lineage = 2;
-  EXPECT_TRUE(fixture.copy.may_vote(kA, forced));
+  EXPECT_TRUE(votes(fixture.copy, kA, forced));
 }
 
 TEST(OlderCopy, ItsRecordIsCorruptWhereAByteIsWrongOrMissing) {

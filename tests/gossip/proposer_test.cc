@@ -69,6 +69,26 @@ TEST(Proposer, HasItsDescriptionChosenByAMajority) {
   EXPECT_EQ(fixture.proposer.outcome()->silent, std::vector{kB});
 }
 
+TEST(Proposer, CountsAForgetfulVoterOnlyTogetherWithAllOthers) {
+  Fixture fixture;
+  const auto forgetful = [](auto answer) {
+    answer.voter.forgetful = true;
+    return answer;
+  };
+  fixture.answer(forgetful(promise(kA, ballot(1))));
+  fixture.answer(promise(kB, ballot(1)));
+  EXPECT_TRUE(fixture.outbox.empty());
+  fixture.answer(forgetful(promise(kC, ballot(1))));
+  EXPECT_EQ(all<Accept>(fixture.outbox).size(), 3U);
+
+  fixture.answer(forgetful(accepted(kA, ballot(1))));
+  fixture.answer(accepted(kB, ballot(1)));
+  EXPECT_FALSE(fixture.is_decided());
+  fixture.answer(forgetful(accepted(kC, ballot(1))));
+  ASSERT_TRUE(fixture.is_decided());
+  EXPECT_EQ(fixture.proposer.outcome()->chosen, "ring of 5");
+}
+
 TEST(Proposer, GoesOnWithTheDescriptionOfTheLatestBallotThatWasAccepted) {
   Fixture fixture({kA, kB, kC, {4}, {5}});
   fixture.refuse_first_for(ballot(6, kC));

@@ -46,7 +46,8 @@ class RingForceTest : public testing::Test {
                             [this](NodeId node) {
                               const auto at = epochs_.find(node);
                               return at == epochs_.end() ? ring_.epoch : at->second;
-                            }});
+                            },
+                        .is_forgetful = [this](NodeId node) { return forgetful_.contains(node); }});
   }
   void expect_refused(StatusCode code, const Names& lost, std::string_view says) const {
     const Status status = check(lost);
@@ -57,8 +58,17 @@ class RingForceTest : public testing::Test {
   RingDescription ring_;
   std::set<NodeId> up_;
   std::map<NodeId, uint64_t> epochs_;
+  std::set<NodeId> forgetful_;
   NodeId suspected_;
 };
+
+TEST_F(RingForceTest, IsForAMajorityOfWhichTooManyAreOlderCopies) {
+  kill({"n5"});
+  forgetful_ = {id("n2")};
+  expect_refused(StatusCode::kForbidden, {"n5"}, "without force");
+  forgetful_.insert(id("n3"));
+  EXPECT_TRUE(check({"n5"}).ok());
+}
 
 TEST_F(RingForceTest, IsForThoseThatAreDownWhereNoMajorityIsLeft) {
   kill({"n3", "n4", "n5"});

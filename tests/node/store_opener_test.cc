@@ -173,7 +173,7 @@ TEST(StoreOpener, OneOfTwoVotersGoesOnVotingWhateverItsLogHasLost) {
   EXPECT_EQ(opened->wholeness.incomplete(), kPartitions);
   OlderCopy older_copy(NodeId{1}, {});
   ASSERT_TRUE(older_copy.load(opened->older_copy_record).ok());
-  EXPECT_TRUE(older_copy.may_vote(NodeId{1}, Electorate()));
+  EXPECT_FALSE(older_copy.is_forgetful(Electorate()));
 }
 
 // Killed, or cut off from power, at any write: no start takes what is left for the whole, and the leaves
