@@ -94,7 +94,7 @@ TEST(Admin, AsksAMemberHowItsCopiesConverge) {
   store.reply.body = TransferReport{.node = "n1", .taken_in = 9};
   EXPECT_EQ(admin.transfers("n1")->taken_in, 9U);
   EXPECT_EQ(store.last<ClientTransfers>().node, "n1");
-  store.reply.body = {};
+  store.reply.body = std::monostate();
   EXPECT_TRUE(admin.throttle(7).ok());
   EXPECT_EQ(store.last<ClientThrottle>().bytes_per_second, 7U);
   store.reply.body = RepairReport{.differences = 7};

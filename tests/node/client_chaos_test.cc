@@ -141,7 +141,7 @@ class Chaos : public ClientRingTranscript {
                                Status(StatusCode::kStaleEpoch, "old")};
     if (dice_->one_in(6)) {
       reply.status = refusals[dice_->below(4)];
-      reply.body = {};
+      reply.body = std::monostate();
     }
     if (dice_->one_in(50)) return;  // never answered
     reply_later(request.number, std::move(reply));
