@@ -311,15 +311,6 @@ Status check_commit(const RingDescription& ring, const CommitSight& sight) {
     const Member* now = ring.find_member(after.name);
     return now != nullptr && now->voter;
   };
-  const auto can_finish = [&](const Member& after) {
-    return has_vote(after) && sight.is_reachable(after.node);
-  };
-  if (std::none_of(ring.plan->leads_to.members.begin(), ring.plan->leads_to.members.end(), can_finish)) {
-    return forbidden(
-        "this plan replaces every voter that is up, and nobody would be left to finish it: `kvctl plan "
-        "cancel`, then "
-        "`plan join NEW` and `plan leave OLD`");
-  }
   size_t voters = 0;
   std::vector<Member> missing;
   // Votes come and go later, one an epoch.
@@ -327,6 +318,16 @@ Status check_commit(const RingDescription& ring, const CommitSight& sight) {
     if (!has_vote(after) || after.status == MemberStatus::kLeaving) continue;
     ++voters;
     if (!sight.is_reachable(after.node)) missing.push_back(after);
+  }
+  const auto can_finish = [&](const Member& after) {
+    return has_vote(after) && sight.is_reachable(after.node);
+  };
+  if (voters == 0 &&
+      std::none_of(ring.plan->leads_to.members.begin(), ring.plan->leads_to.members.end(), can_finish)) {
+    return forbidden(
+        "this plan replaces every voter that is up, and nobody would be left to finish it: `kvctl plan "
+        "cancel`, then "
+        "`plan join NEW` and `plan leave OLD`");
   }
   if (missing.empty() || 2 * missing.size() < voters) return {};
   return unavailable(cat("a majority of the ", voters,
