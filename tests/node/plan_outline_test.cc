@@ -102,7 +102,10 @@ TEST_F(PlanOutlineTest, CountsAtALiveOwnerWhereTheSourceIsDown) {
   EXPECT_EQ(counted["n4"], (std::vector<Partition>{15}));
   EXPECT_EQ(moved.report.below_n, 8U) << "n1's four partitions, and its four second copies";
   down_ = {NodeId{1}, NodeId{2}};
-  EXPECT_EQ(outline(with({PlanMove{0, "n3"}})).report.warnings.size(), 1U) << "partition 0 has no live copy";
+  const std::vector<std::string> warnings = outline(with({PlanMove{0, "n3"}})).report.warnings;
+  ASSERT_EQ(warnings.size(), 2U);
+  EXPECT_NE(warnings[0].find("no live copy"), std::string::npos) << warnings[0];
+  EXPECT_NE(warnings[1].find("too few owners"), std::string::npos) << warnings[1];
 }
 
 TEST_F(PlanOutlineTest, WarnsOfRacksCopiesAndVoters) {

@@ -75,7 +75,7 @@ TEST(LateMember, OneThatLearnsOfItsRemovalLetsItsClientsGoToAnother) {
   }
   ring.pass(std::chrono::seconds(30));
   ASSERT_TRUE(ring.ask(admin, ClientPlan{{PlanLeave{"n4", true}}}).status.ok());
-  ASSERT_TRUE(ring.ask(admin, ClientCommitPlan{ring.node(1).epoch(), 1}).status.ok());
+  ASSERT_TRUE(ring.ask(admin, ClientCommitPlan{ring.node(1).life()->ring().epoch(), 1}).status.ok());
   ASSERT_TRUE(ring.pass_until([&] { return ring.knows(1, 3); }, std::chrono::minutes(15)));
 
   ring.network().heal_all();
