@@ -189,6 +189,17 @@ TEST(ConvergingHistories, LetAWinnerNotCoverWhatItHasReplacedByItsTime) {
   EXPECT_EQ(story.verdict(), "");
 }
 
+// Simulator seed 70138.
+TEST(ConvergingHistories, LetAnOldWinnerWinOverWhatAClockStampedThatWasBehind) {
+  Story story(3, "lww");
+  story.put("b", {.boot = kOther.boot, .left = {kB1}, .nodes = {"n2", "n3"}}, {.client = 1});
+  story.now += seconds(11);
+  story.history.calendar().note_wrong(story.now - seconds(1), story.now + seconds(1));
+  story.put("a", by_owners({kA1}));
+  story.get({"b"}, {kB1});
+  EXPECT_EQ(story.verdict(), "");
+}
+
 TEST(ConvergingHistories, FindAWinnerThatIsTooOldToWin) {
   const auto told = [](Duration apart, bool wrong = false) {
     Story story(3, "lww");

@@ -234,9 +234,11 @@ bool Causality::has_replaced(const Write& later, const Write& write) const {
                               .completed_at = *later.stamped_until});
 }
 
-// By its time. What a wrong clock has stamped pulls all later times with it, for ever.
+// By its time. What a wrong clock has stamped pulls all later times with it, for ever; and a clock that is
+// behind when it stamps `write` makes that the older one (seed 70138).
 bool Causality::was_surely_stamped_before(const Write& earlier, const Write& write) const {
   if (!earlier.stamped_until || calendar_.wrong_between(Time(), *earlier.stamped_until)) return false;
+  if (write.stamped_until && calendar_.wrong_between(write.invoked_at, *write.stamped_until)) return false;
   return calendar_.date(*earlier.stamped_until) + kClocksDiffer < calendar_.date(write.invoked_at);
 }
 
