@@ -41,10 +41,13 @@ PutCopies Puts::copies_of(const PutRequest& put, Time now) const {
           now};
 }
 
-// One that can't be reached now is sent the record all the same, and counts if it acknowledges it.
+// One that can't be reached now is sent the record all the same, and counts if it acknowledges it. The own
+// replica has it by the stamp.
 void Puts::send_out(RequestNumber request, PutRequest& put, Time now, MessageOutbox& outbox) {
   PutCopies& copies = std::get<Replicating>(put.stage()).copies;
-  for (const NodeId owner : copies.owners_without()) send_copy(owner, request, put, outbox);
+  for (const NodeId owner : copies.owners_without()) {
+    if (owner != environment_.settings.self) send_copy(owner, request, put, outbox);
+  }
   for (const NodeId owner : copies.on_view(environment_.view)) {
     put.failures().add(owner, "can't be reached");
   }
@@ -112,7 +115,7 @@ bool Puts::on(const ReplicaPutAck& ack, Time now, MessageOutbox& outbox) {
 
 void Puts::on(const StampPutAck& ack, Time now, MessageOutbox& outbox) {
   const auto at = puts_.find(ack.request);
-  if (at == puts_.end() || at->second.is_answered()) return;
+  if (at == puts_.end()) return;
   if (!ack.status.ok()) return finish(ack.request, refusal(ack.status), now, outbox);
   at->second.on_ack({.request = ack.request, .replica = ack.replica, .status = {}, .hint_for = {}});
   advance(ack.request, now, outbox);
@@ -128,6 +131,9 @@ void Puts::replicate_anew(RequestNumber request, Time now, MessageOutbox& outbox
   if (replicating.answered) {
     for (const NodeId holder : holders) replicating.copies.on_held(holder);
   }
+  // The stamp's acknowledgement is for the number that the request had before.
+  const NodeId self = environment_.settings.self;
+  if (replicating.copies.awaits_owner(self)) send_copy(self, request, put, outbox);
   send_out(request, put, now, outbox);
   advance(request, now, outbox);
 }
