@@ -13,6 +13,7 @@ namespace ringkv {
 namespace {
 
 constexpr Duration kDeliveryDeadline = std::chrono::seconds(5);
+constexpr size_t kSlowestBytesPerSecond = size_t{256} << 10;  // of a link
 constexpr Duration kRestAfterFailure = std::chrono::seconds(1);
 // What has just been acknowledged is on its way off the disk.
 constexpr Duration kRestBetweenTurns = std::chrono::milliseconds(100);
@@ -226,9 +227,11 @@ void HintDelivery::on_failure(Course& course, RequestNumber number, StatusCode w
 }
 
 void HintDelivery::expire(Course& course, Time now) {
+  // Or a large one on a slow link would be sent again for ever, each time behind itself.
+  const Duration crossing = std::chrono::seconds(course.bytes_in_flight / kSlowestBytesPerSecond);
   std::vector<RequestNumber> silent;
   for (const auto& [number, flight] : course.flights) {
-    if (now >= flight.sent + kDeliveryDeadline) silent.push_back(number);
+    if (now >= flight.sent + kDeliveryDeadline + crossing) silent.push_back(number);
   }
   for (const RequestNumber number : silent) on_failure(course, number, StatusCode::kOverloaded, now);
 }

@@ -189,6 +189,18 @@ TEST_F(HintDeliveryTest, WhatWasNotAcknowledgedIsReadAgain) {
   EXPECT_EQ(cluster.hints_everywhere(), 0U);
 }
 
+TEST_F(HintDeliveryTest, ALargeHintHasTheTimeThatASlowLinkTakes) {
+  keep_hints(0);
+  ASSERT_TRUE(
+      cluster.put(1, {.key = cluster.key_of(1, "k"), .value = std::string(768 << 10, 'v')}).status.ok());
+  cluster.hold = [&](const Letter& letter) { return is_delivery_to(letter, 3); };
+  bring_back(3);
+  pass(75);
+  EXPECT_EQ(deliveries_in_flight(cluster, 3), 1U);
+  pass(30);
+  EXPECT_EQ(deliveries_in_flight(cluster, 3), 2U);
+}
+
 // A receiver that never answers, alive or not, is waited for by its own hints only.
 TEST_F(HintDeliveryTest, OneReceiversSilenceHoldsUpNobodyElsesHints) {
   keep_hints(50, 3);
