@@ -5,11 +5,13 @@
 
 #include "base/text.h"
 #include "node/peer_codec.h"
+#include "replication/large_records.h"
 
 namespace ringkv {
 namespace {
 
 constexpr size_t kPartBytes = size_t{8} << 20;
+static_assert(kSentRecordBytesMax + kPeerBodyBytesMax <= kPeerMessageBytesMax);
 
 }  // namespace
 

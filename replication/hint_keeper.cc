@@ -9,6 +9,7 @@
 #include "base/plants.h"
 #include "base/text.h"
 #include "replication/arrival_decision.h"
+#include "replication/large_records.h"
 
 namespace ringkv {
 namespace {
@@ -72,7 +73,7 @@ Status HintKeeper::check(const HintPut& put, Time now) const {
 Status HintKeeper::check_room(size_t bytes) const {
   if (waiting_ >= kWaitingMax) return overloaded(cat(waiting_, " hints wait for the disk"));
   const size_t held = environment_.store.staged_bytes() + waiting_bytes_;
-  if (held == 0 || held + bytes <= kHeldBytesMax) return {};
+  if (has_room_for_record(bytes, held, kHeldBytesMax)) return {};
   return overloaded(cat(human_bytes(held), " of writes wait for the disk"));
 }
 
@@ -182,6 +183,8 @@ void HintKeeper::apply(Keep& keep, const std::string& held, MessageOutbox& outbo
 void HintKeeper::stage(const Keep& keep, std::string_view record, std::string_view held,
                        MessageOutbox& outbox) {
   const HintPut& put = keep.put;
+  if (Status status = check_sendable(put.place.storage_key, record.size()); !status.ok())
+    return refuse(keep, std::move(status), outbox);
   const HintCounts& counts = environment_.hints.counts();
   const auto count = counts.find(put.intended);
   const uint64_t before = count == counts.end() ? 0 : count->second.bytes;

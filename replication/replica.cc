@@ -7,6 +7,7 @@
 #include "base/limits.h"
 #include "base/plants.h"
 #include "base/text.h"
+#include "replication/large_records.h"
 
 namespace ringkv {
 namespace {
@@ -99,7 +100,7 @@ void Replica::on(NodeId from, ReplicaPut put, Time now, WallMicros wall_now, Mes
     }
   }
   const size_t held = store_.staged_bytes() + latched_bytes_;
-  if (status.ok() && held > 0 && held + merge.put.record->size() > settings_.held_bytes_max) {
+  if (status.ok() && !has_room_for_record(merge.put.record->size(), held, settings_.held_bytes_max)) {
     status = overloaded(cat(human_bytes(held), " of writes wait for the disk"));
   }
   if (!status.ok()) return refuse(merge, std::move(status), outbox);

@@ -7,6 +7,7 @@
 #include "base/limits.h"
 #include "base/plants.h"
 #include "base/text.h"
+#include "replication/large_records.h"
 #include "replication/replica.h"
 
 namespace ringkv {
@@ -131,8 +132,10 @@ bool Replica::answered_from_memory(const Get& get, MessageOutbox& outbox) {
 }
 
 void Replica::answer(const Get& get, const Status& status, std::string_view bytes, MessageOutbox& outbox) {
+  const Status readable =
+      status.ok() && !get.get.digest ? check_sendable(get.get.place.storage_key, bytes.size()) : status;
   Result<ReplicaGetReply> read =
-      status.ok() ? reply_from(bytes, get.get.digest) : Result<ReplicaGetReply>(status);
+      readable.ok() ? reply_from(bytes, get.get.digest) : Result<ReplicaGetReply>(readable);
   ReplicaGetReply reply;
   if (read.ok()) {
     reply = std::move(*read);
@@ -261,6 +264,8 @@ void Replica::on(SliceRead read, MessageOutbox& outbox) {
   reply.last = std::move(read.slice.last);
   reply.at_end = read.slice.at_end;
   for (ScanRecord& found : read.slice.records) {
+    if (reply.status.ok()) reply.status = check_sendable(found.storage_key, found.bytes.size());
+    if (!reply.status.ok()) break;
     if (found.stripped) {
       Result<Record> record = decode_record(found.bytes);
       const Result<RecordHead> head = decode_record_head(found.bytes);

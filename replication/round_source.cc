@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/text.h"
+#include "replication/large_records.h"
 #include "storage/record_codec.h"
 #include "storage/storage_key.h"
 
@@ -169,6 +170,10 @@ bool RoundSource::on(RangeRead& read, MessageOutbox& outbox) {
   // What isn't there may have gone with a partition, not by what the floor says.
   if (walk.drops != environment_.drops)
     slice.status = overloaded("something was dropped meanwhile: ask again");
+  for (const RangeEntry& entry : read.slice.entries) {
+    if (slice.status.ok() && entry.record != nullptr)
+      slice.status = check_sendable(entry.storage_key, entry.record->size());
+  }
   if (!slice.status.ok()) return outbox.send(walk.from, std::move(slice)), true;
   slice.floor = std::move(walk.floor);
   slice.closed = std::move(walk.closed);

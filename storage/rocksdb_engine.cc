@@ -52,7 +52,7 @@ class RocksdbBatch final : public Batch {
   void erase_range(Family family, std::string_view lower, std::string_view upper) override {
     keep(batch_.DeleteRange(handle(family), slice(lower), slice(upper)));
   }
-  size_t bytes() const override { return batch_.GetDataSize(); }
+  size_t bytes() const override { return empty() ? 0 : batch_.GetDataSize(); }  // not its header alone
   bool empty() const override { return batch_.Count() == 0; }
 
   // Why the batch does not hold all that was put: it grew past RocksDB's limit of 4 GiB.
