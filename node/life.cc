@@ -6,6 +6,7 @@
 #include "base/check.h"
 #include "base/plants.h"
 #include "base/text.h"
+#include "storage/storage_key.h"
 
 namespace ringkv {
 namespace {
@@ -203,10 +204,12 @@ void Life::on_message(NodeId, const ClientAnswer& answer, MessageOutbox&) {
 // Takes its time, on a worker. What fails here gives back less disk, and nothing else.
 void Life::on_message(NodeId, const ReclaimDisk& range, MessageOutbox&) {
   auto status = std::make_shared<Status>();
+  ++reclaims_;
   run_off_loop(
       Lane::kRead,
       [range, status](Engine& engine) { *status = engine.reclaim(Family::kData, range.lower, range.upper); },
       [this, status] {
+        --reclaims_;
         if (!status->ok() && converging_) environment_.log.warning("storage", status->message());
       });
 }
@@ -408,6 +411,16 @@ void Life::measure_disk(std::function<void(DiskSpace)> done) {
         *space = {engine.disk_free_bytes(), engine.disk_size_bytes()};
       },
       [space, done = std::move(done)] { done(*space); });
+}
+
+// Behind the deletes that are staged.
+void Life::reclaim_all() {
+  StorageKeyRange range = storage_key_range(0, ring_->partitions() - 1, ring_->partitions());
+  MessageOutbox outbox;
+  store_.require_sync();
+  outbox.staged();
+  outbox.send(self_, ReclaimDisk{std::move(range.lower), std::move(range.upper)});
+  perform(outbox);
 }
 
 void Life::fail_all(const Status& why) {

@@ -133,6 +133,9 @@ class Life {
     uint64_t size_bytes = 0;
   };
   void measure_disk(std::function<void(DiskSpace)> done);
+  // All that was deleted gives its disk back; takes as long as rewriting the store.
+  void reclaim_all();
+  bool is_reclaiming() const { return reclaims_ > 0; }
 
   // What the store holds for its disk.
   const Replica::Statistics& replica_statistics() const { return replica_.statistics(); }
@@ -230,6 +233,7 @@ class Life {
   bool commit_under_way_ = false;
   DiskReads reads_;
   size_t off_loop_ = 0;  // jobs that use the engine now
+  size_t reclaims_ = 0;  // of those
   bool failed_ = false;
   uint64_t commits_ = 0;
 

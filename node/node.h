@@ -25,6 +25,7 @@
 #include "node/peer_door.h"
 #include "node/peer_faults.h"
 #include "node/peer_links.h"
+#include "node/reclaim_trigger.h"
 #include "node/skewed_clock.h"
 #include "node/store_opener.h"
 #include "storage/data_directory.h"
@@ -199,6 +200,7 @@ class Node final : public LoopHandler, private PeerReception {
   Time disk_checked_at_{};
   bool disk_check_under_way_ = false;
   uint64_t disk_free_bytes_ = 0;
+  ReclaimTrigger reclaim_trigger_;
   uint64_t fences_ = 0;
   std::string log_damage_;
   uint64_t misfits_ = 0;        // ranges whose records didn't give their leaves, since this process began

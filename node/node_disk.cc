@@ -138,13 +138,18 @@ void Node::on_disk_checked(uint64_t free_bytes, uint64_t size_bytes) {
   if (free_bytes < reserve) {
     life_->refuse_puts(cat("the disk of ", identity_.name, " has ", human_bytes(free_bytes),
                            " free, below its reserve of ", human_bytes(reserve),
-                           ": free some space; deletes are taken, and puts again by themselves"));
+                           ": free some space, or delete keys; puts are taken again by themselves"));
     if (!refused)
       environment_.log.warning("storage", cat("puts are refused: ", life_->coordinator().puts_refused()));
   } else if (refused) {
     life_->take_puts();
     environment_.log.info("storage", cat("puts are taken again: ", human_bytes(free_bytes), " free"));
   }
+  if (life_->is_reclaiming() ||
+      !reclaim_trigger_.is_due({life_->store().leaves().bytes(), free_bytes, reserve}))
+    return;
+  environment_.log.info("storage", "the store is rewritten, so that what was deleted gives its disk back");
+  life_->reclaim_all();
 }
 
 }  // namespace ringkv

@@ -41,6 +41,8 @@ rocksdb::ColumnFamilyOptions family_options(uint64_t memtable_bytes,
   family.table_factory = std::move(table);
   family.compression = rocksdb::kLZ4Compression;
   family.level_compaction_dynamic_level_bytes = true;
+  family.max_compaction_bytes =
+      512 * kMiB;  // old and new files stand side by side: within the disk's reserve
   // Erasures are small, and never fill a level: what they have erased would keep its disk, and every walk
   // would cross it, until as much has been written again.
   constexpr size_t kEntries = 20'000;

@@ -2,6 +2,7 @@
 import os
 import pathlib
 import random
+import shutil
 import signal
 import subprocess
 import tempfile
@@ -97,6 +98,30 @@ class FullDisk(unittest.TestCase):
             ballast.unlink()
             wait_until(lambda: node.kvctl("put", "k", "again").returncode == DONE, "puts to be taken again")
             self.assertEqual(node.kvctl("get", "k").stdout, b"again")
+
+    def test_deletes_give_a_full_disk_back(self):
+        def put(node, key):
+            return node.kvctl("put", key, "-", stdin=os.urandom(MIB)).returncode == DONE
+
+        for restart in (False, True):
+            with self.subTest(restart=restart), SmallDisk(400, "--disk-reserve", "60MiB") as node:
+                stored = 60
+                for i in range(stored):
+                    self.assertTrue(put(node, f"k{i}"))
+                node.end()  # all is in table files
+                node.start()
+                wait_until(lambda: not any(figure for name, figure in node.json("stats").items()
+                                           if name.startswith("engine.compaction")), "compactions to end")
+                node.ballast(shutil.disk_usage(node.directory).free - 50 * MIB)
+                wait_until(lambda: node.json("stats")["disk.puts_refused"] == 1, "puts to be refused")
+                for i in range(1, stored):
+                    self.assertEqual(node.kvctl("del", f"k{i}").returncode, DONE)
+                    if restart and i == stored // 2:
+                        node.end(signal.SIGKILL)
+                        node.start()
+                wait_until(lambda: put(node, "new"), "puts to be taken again")
+                self.assertEqual(len(node.kvctl("get", "k0").stdout), MIB)
+                self.assertEqual(node.json("stats")["store.fences"], 0)
 
     def test_with_no_space_at_all_nothing_acknowledged_is_lost_and_it_recovers(self):
         with SmallDisk(160, "--disk-reserve", "1", "--memory", "32MiB") as node:
