@@ -104,6 +104,8 @@ bool Node::may_hold_damage(Time now) const {
 void Node::end_life(const Status& reason) {
   ++fences_;
   failing_ = true;
+  // The next life begins it again, unless it would run out of room again.
+  if (life_->is_reclaiming() && reason.code() != StatusCode::kOutOfSpace) reclaim_trigger_ = {};
   life_->fail_all(reason);
   // A start that was refused has none, and its last write may fail yet.
   if (member_ != nullptr) member_->fail_all(unknown_outcome(reason.message()));
@@ -138,14 +140,16 @@ void Node::on_disk_checked(uint64_t free_bytes, uint64_t size_bytes) {
   if (free_bytes < reserve) {
     life_->refuse_puts(cat("the disk of ", identity_.name, " has ", human_bytes(free_bytes),
                            " free, below its reserve of ", human_bytes(reserve),
-                           ": free some space, or delete keys; puts are taken again by themselves"));
+                           ": free some space, or delete keys (with less than 512 MiB free, so many that the "
+                           "rest fits into that); puts are taken again by themselves"));
     if (!refused)
       environment_.log.warning("storage", cat("puts are refused: ", life_->coordinator().puts_refused()));
   } else if (refused) {
     life_->take_puts();
     environment_.log.info("storage", cat("puts are taken again: ", human_bytes(free_bytes), " free"));
   }
-  if (life_->is_reclaiming() ||
+  // Not before the others have taken this life: a start that they refuse would wait for the rewriting.
+  if (!greeted_ || life_->is_reclaiming() ||
       !reclaim_trigger_.is_due({life_->store().leaves().bytes(), free_bytes, reserve}))
     return;
   environment_.log.info("storage", "the store is rewritten, so that what was deleted gives its disk back");

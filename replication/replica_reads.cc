@@ -132,8 +132,9 @@ bool Replica::answered_from_memory(const Get& get, MessageOutbox& outbox) {
 }
 
 void Replica::answer(const Get& get, const Status& status, std::string_view bytes, MessageOutbox& outbox) {
+  const bool travels = !get.get.digest && get.from != settings_.self;
   const Status readable =
-      status.ok() && !get.get.digest ? check_sendable(get.get.place.storage_key, bytes.size()) : status;
+      status.ok() && travels ? check_sendable(get.get.place.storage_key, bytes.size()) : status;
   Result<ReplicaGetReply> read =
       readable.ok() ? reply_from(bytes, get.get.digest) : Result<ReplicaGetReply>(readable);
   ReplicaGetReply reply;

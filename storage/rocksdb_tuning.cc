@@ -42,7 +42,7 @@ rocksdb::ColumnFamilyOptions family_options(uint64_t memtable_bytes,
   family.compression = rocksdb::kLZ4Compression;
   family.level_compaction_dynamic_level_bytes = true;
   family.max_compaction_bytes =
-      512 * kMiB;  // old and new files stand side by side: within the disk's reserve
+      512 * kMiB;  // old and new files stand side by side: half of a large disk's reserve
   // Erasures are small, and never fill a level: what they have erased would keep its disk, and every walk
   // would cross it, until as much has been written again.
   constexpr size_t kEntries = 20'000;
