@@ -326,8 +326,7 @@ Status check_commit(const RingDescription& ring, const CommitSight& sight) {
       std::none_of(ring.plan->leads_to.members.begin(), ring.plan->leads_to.members.end(), can_finish)) {
     return forbidden(
         "this plan replaces every voter that is up, and nobody would be left to finish it: `kvctl plan "
-        "cancel`, then "
-        "`plan join NEW` and `plan leave OLD`");
+        "cancel`, then `plan join NEW` and `plan leave OLD`");
   }
   if (missing.empty() || 2 * missing.size() < voters) return {};
   return unavailable(cat("a majority of the ", voters,
