@@ -91,7 +91,7 @@ void Proposer::on(NodeId from, const Promise& promise, Time now, GossipOutbox& o
     preparing->value = promise.value;
   }
   if (!suffice(preparing->promised_by)) return;
-  offer(preparing->accepted ? std::move(preparing->value) : description_, now, outbox);
+  offer(preparing->accepted ? preparing->value : description_, now, outbox);
 }
 
 void Proposer::on(NodeId from, const Accepted& accepted, Time now, GossipOutbox&) {
