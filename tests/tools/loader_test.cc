@@ -66,7 +66,7 @@ class LoaderTest : public testing::Test {
     return {.entries_max = 4, .bytes_max = 1000, .tries_max = 3, .retry_after = std::chrono::milliseconds(0)};
   }
   Status add(uint64_t line, const std::string& key, std::vector<std::string> values = {"v"}) {
-    return loader_.add({.line = line, .offset = line * 10}, {key, std::move(values)});
+    return loader_.add({.line = line, .checksum = line * 10}, {key, std::move(values)});
   }
 
   FakeStore store_;
@@ -83,7 +83,7 @@ TEST_F(LoaderTest, StoresEveryEntryBlindly) {
   ASSERT_EQ(store_.puts.size(), 2U);
   EXPECT_EQ(store_.puts[0].key, "a");
   EXPECT_FALSE(store_.puts[0].context.has_value());
-  EXPECT_EQ(loader_.acknowledged(), (Position{.line = 2, .offset = 20}));
+  EXPECT_EQ(loader_.acknowledged(), (Position{.line = 2, .checksum = 20}));
 }
 
 TEST_F(LoaderTest, SiblingsComeBackAsSiblings) {
@@ -103,7 +103,7 @@ TEST_F(LoaderTest, ALineCountsOnlyWhenAllBeforeItDo) {
   ASSERT_TRUE(add(1, "a").ok());
   store_.hold = false;
   ASSERT_TRUE(add(2, "b").ok());
-  loader_.skip({.line = 3, .offset = 30});
+  loader_.skip({.line = 3, .checksum = 30});
   EXPECT_EQ(loader_.acknowledged().line, 0U);
 
   store_.release();

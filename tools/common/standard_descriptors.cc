@@ -4,6 +4,9 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <cstdio>
+#include <iostream>
+
 namespace ringkv::tools {
 
 void hold_standard_descriptors() {
@@ -21,6 +24,10 @@ Status check_standard_input() {
     return invalid_argument("standard input is closed");
   if (S_ISDIR(about.st_mode)) return invalid_argument("standard input is a directory");
   return {};
+}
+
+bool reading_failed(const std::istream& in) {
+  return in.bad() || (&in == &std::cin && std::ferror(stdin) != 0);
 }
 
 }  // namespace ringkv::tools

@@ -1,6 +1,8 @@
 // Standard input, output and error as a program may find them: closed, or a directory.
 #pragma once
 
+#include <istream>
+
 #include "ringkv/status.h"
 
 namespace ringkv::tools {
@@ -11,5 +13,8 @@ void hold_standard_descriptors();
 
 // INVALID_ARGUMENT when standard input can't be read.
 Status check_standard_input();
+
+// Whether a read has failed. To std::cin a failure looks like the end.
+bool reading_failed(const std::istream& in);
 
 }  // namespace ringkv::tools

@@ -15,7 +15,7 @@ namespace {
 Result<std::string> value_from(std::istream& in, const std::string& name) {
   std::string value(kValueBytesMax + 1, '\0');
   in.read(value.data(), static_cast<std::streamsize>(value.size()));
-  if (in.bad()) return invalid_argument(name + ": can't be read");
+  if (reading_failed(in)) return invalid_argument(name + ": can't be read");
   value.resize(static_cast<size_t>(in.gcount()));
   if (value.size() > kValueBytesMax)
     return too_large(name + ": a value has at most " + human_bytes(kValueBytesMax));

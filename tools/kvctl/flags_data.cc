@@ -86,7 +86,7 @@ void CommandLine::add_scan() {
 
 void CommandLine::add_load_and_dump() {
   CLI::App& load = verb(app_, "load", R"(Stores JSON lines: {"key_b64": …, "value_b64": …})",
-                        "kvctl dump > all.jsonl; kvctl load --resume all.jsonl");
+                        "kvctl dump > all.jsonl; kvctl --node other:7401 load all.jsonl");
   add_words(load, {{"FILE", "The lines; - reads them from standard input"}});
   load.add_flag("--resume", load_.resume, "Go on after the last acknowledged line, kept in FILE.progress");
   when_given(load, [this, &load]() -> Verb {

@@ -1,7 +1,9 @@
+#include <algorithm>
 #include <chrono>
 #include <cstdio>
 #include <filesystem>
 #include <fstream>
+#include <iomanip>
 #include <iostream>
 #include <optional>
 
@@ -17,51 +19,59 @@ namespace {
 
 namespace fs = std::filesystem;
 
-// FILE.progress: "LINE OFFSET", the last acknowledged line and the byte where the next one begins. Replaced
-// in one piece, so that a crash leaves the old one or the new one.
+// FILE.progress: "LINE CHECKSUM 'BUCKET'", the last acknowledged line and what tells that it is the same
+// load. Replaced in one piece, so that a crash leaves the old one or the new one.
 class ProgressFile {
  public:
-  explicit ProgressFile(const std::string& file) : path_(file + ".progress") {}
+  ProgressFile(const std::string& file, std::string bucket)
+      : path_(file + ".progress"), bucket_(std::move(bucket)) {}
 
   Result<Position> read() const {
     std::ifstream in(path_);
     if (!in) return Position{};
     Position position;
-    if (!(in >> position.line >> position.offset))
-      return invalid_argument(path_ + " can't be read as progress; remove it to begin with the first line");
-    return position;
+    std::string bucket;
+    if (!(in >> position.line >> position.checksum >> std::quoted(bucket, '\'')))
+      return unfit("can't be read as progress");
+    if (bucket == bucket_) return position;
+    return unfit("is of a load " + (bucket.empty() ? "without --bucket" : "with --bucket " + bucket));
   }
 
-  Status write(const Position& position) {
-    if (position == written_) return {};
+  // False: it can't be written.
+  bool write(const Position& position) {
+    if (position == written_) return true;
     const std::string draft = path_ + ".new";
     std::ofstream out(draft, std::ios::trunc);
-    out << position.line << ' ' << position.offset << '\n';
+    out << position.line << ' ' << position.checksum << ' ' << std::quoted(bucket_, '\'') << '\n';
     out.close();
     std::error_code error;
     if (out) fs::rename(draft, path_, error);
-    if (!out || error) return invalid_argument(path_ + ": can't be written");
+    if (!out || error) return false;
     written_ = position;
-    return {};
+    return true;
   }
 
   void remove() const { (void)std::remove(path_.c_str()); }
 
+  Status unfit(const std::string& why) const {
+    return invalid_argument(path_ + " " + why + "; without --resume the load begins with the first line");
+  }
+
  private:
-  std::string path_;
+  const std::string path_;
+  const std::string bucket_;
   std::optional<Position> written_;
 };
 
-// Moves to where an earlier load stopped. The byte before must end a line, else it was another file.
-Status seek(std::istream& in, const Position& position, const std::string& file) {
-  if (position.offset == 0) return {};
-  in.seekg(static_cast<std::streamoff>(position.offset) - 1);
-  const int last = in.get();
-  if (last == '\n') return {};
-  // The last line may have no end; then nothing is left to load.
-  if (last != std::char_traits<char>::eof() && in.peek() == std::char_traits<char>::eof()) return {};
-  return invalid_argument(file + ".progress belongs to another file than " + file +
-                          "; remove it to begin with the first line");
+// Or every line would be refused, and count as done.
+Status check_bucket(Session& session) {
+  const std::string& name = session.target().bucket;
+  if (name.empty()) return {};
+  const Result<std::vector<BucketInfo>> buckets = session.admin().buckets();
+  if (!buckets.ok()) return buckets.status();
+  if (std::any_of(buckets->begin(), buckets->end(), [&](const BucketInfo& one) { return one.name == name; }))
+    return {};
+  return invalid_argument("there is no bucket '" + name + "'; `kvctl bucket create` makes one");
 }
 
 class Load {
@@ -69,7 +79,8 @@ class Load {
   Load(Session& session, const LoadVerb& verb)
       : verb_(verb),
         from_file_(verb.file != "-"),
-        kept_(verb.file),
+        keeps_progress_(from_file_),
+        kept_(verb.file, session.target().bucket),
         progress_("loaded", from_file_ ? size_of(verb.file) : 0),
         loader_(session.store(), session.put_options(), {},
                 [this](uint64_t line, const Status& why) { refuse(line, why); }) {}
@@ -89,7 +100,7 @@ class Load {
     status = read_all(in);
     const Status finished = loader_.finish();
     if (status.ok()) status = finished;
-    if (status.ok()) status = keep();
+    keep();
     return end(status);
   }
 
@@ -108,28 +119,38 @@ class Load {
     }
     const Result<Position> position = kept_.read();
     if (!position.ok()) return position.status();
-    at_ = *position;
-    if (at_.line > 0) loader_.skip(at_);
-    return seek(in, at_, verb_.file);
+    for (std::string line; at_.line < position->line && read_line(in, line);) {
+    }
+    if (reading_failed(in)) return unreadable();
+    if (at_ != *position) return kept_.unfit("is of other lines than " + verb_.file + " has now");
+    if (at_.line == 0) return {};
+    loader_.skip(at_);
+    complain("goes on behind line " + std::to_string(at_.line) + ", up to which an earlier load has come");
+    return {};
+  }
+
+  // A line that ends at a failure may be half of one.
+  bool read_line(std::istream& in, std::string& line) {
+    if (!std::getline(in, line) || reading_failed(in)) return false;
+    constexpr uint64_t kOddMultiplier = 0x9e3779b97f4a7c15;
+    at_ = {at_.line + 1, at_.checksum * kOddMultiplier + std::hash<std::string>()(line)};
+    done_.bytes += line.size() + (in.eof() ? 0 : 1);
+    return true;
+  }
+
+  Status unreadable() const {
+    return invalid_argument(verb_.file + ": reading failed after line " + std::to_string(at_.line));
   }
 
   Status read_all(std::istream& in) {
-    for (std::string line; std::getline(in, line);) {
-      ++at_.line;
-      at_.offset += line.size() + (in.eof() ? 0 : 1);
+    for (std::string line; read_line(in, line);) {
       const Status status = take(line);
       if (!status.ok()) return status;
       done_.lines += 1;
-      done_.bytes = at_.offset;
       progress_.update(done_);
-      if (std::chrono::steady_clock::now() - kept_at_ > std::chrono::seconds(1)) {
-        const Status kept = keep();
-        if (!kept.ok()) return kept;
-      }
+      if (std::chrono::steady_clock::now() - kept_at_ > std::chrono::seconds(1)) keep();
     }
-    if (in.bad())
-      return invalid_argument(verb_.file + ": reading failed after line " + std::to_string(at_.line));
-    return {};
+    return reading_failed(in) ? unreadable() : Status();
   }
 
   Status take(const std::string& line) {
@@ -150,20 +171,22 @@ class Load {
     complain("line " + std::to_string(line) + ": " + why.to_string());
   }
 
-  Status keep() {
+  // A backup may lie where nothing can be written.
+  void keep() {
     kept_at_ = std::chrono::steady_clock::now();
-    if (!from_file_) return {};
     const Position acknowledged = loader_.acknowledged();
-    return acknowledged.line == 0 ? Status() : kept_.write(acknowledged);
+    if (!keeps_progress_ || acknowledged.line == 0 || kept_.write(acknowledged)) return;
+    keeps_progress_ = false;
+    progress_.clear();
+    complain(verb_.file + ".progress can't be written: this load can't be resumed");
   }
 
   int end(const Status& status) {
     progress_.clear();
     if (!status.ok()) {
-      (void)keep();
       complain("stopped after " + counted(loader_.stored(), "stored key") + "; all lines up to " +
                std::to_string(loader_.acknowledged().line) + " are done" +
-               (from_file_ ? "; go on with: kvctl load --resume " + verb_.file : ""));
+               (keeps_progress_ ? "; the same command with --resume goes on" : ""));
       return fail(status);
     }
     complain("loaded " + progress_.summary(done_) + "; " + std::to_string(loader_.stored()) + " stored, " +
@@ -173,6 +196,7 @@ class Load {
 
   const LoadVerb& verb_;
   const bool from_file_;
+  bool keeps_progress_;
   ProgressFile kept_;
   Progress progress_;
   Loader loader_;
@@ -184,6 +208,9 @@ class Load {
 
 }  // namespace
 
-int run(Session& session, const LoadVerb& verb) { return Load(session, verb).run(); }
+int run(Session& session, const LoadVerb& verb) {
+  if (const Status status = check_bucket(session); !status.ok()) return fail(status);
+  return Load(session, verb).run();
+}
 
 }  // namespace ringkv::tools

@@ -9,7 +9,8 @@ namespace {
 
 // The entry itself is at fault: no other try and no other node will take it.
 bool is_refusal(const Status& status) {
-  return status.code() == StatusCode::kInvalidArgument || status.code() == StatusCode::kTooLarge;
+  return status.code() == StatusCode::kInvalidArgument || status.code() == StatusCode::kTooLarge ||
+         status.code() == StatusCode::kTooManySiblings;
 }
 
 // Putting the same bytes again does no harm, whatever became of the first try.

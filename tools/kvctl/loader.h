@@ -26,10 +26,10 @@ struct LoaderLimits {
   std::chrono::milliseconds retry_after{200};
 };
 
-// One line of the file, and where the next begins.
+// One line of the file.
 struct Position {
   uint64_t line = 0;
-  uint64_t offset = 0;
+  uint64_t checksum = 0;  // of all lines up to it
 
   friend bool operator==(const Position&, const Position&) = default;
 };
