@@ -68,12 +68,13 @@ void ClientRequests::name_operation(ClientRequest& request) {
 }
 
 void ClientRequests::submit(ClientRequest request, Done done) {
-  const Status refused = check(request);
+  const auto* put = std::get_if<ClientPut>(&request.body);
+  const bool named = put != nullptr && put->first_tried;
+  Status refused = check(request);
+  if (named && says_nothing_was_written(refused)) refused = unknown_put(request, refused.message());
   if (!refused.ok()) return done({refused, {}, 0, {}, ""});
 
   request.timeout = std::min(request.timeout, kTimeoutMax);
-  const auto* put = std::get_if<ClientPut>(&request.body);
-  const bool named = put != nullptr && put->first_tried;
   name_operation(request);
   Request entry;
   if (const std::string* bucket = bucket_of(request)) {

@@ -22,6 +22,11 @@ bool is_of_plan(const ClientRequest& request) {
          std::holds_alternative<ClientCancelPlan>(request.body);
 }
 
+bool forces_ring(const ClientRequest& request) {
+  const auto* force = std::get_if<ClientForceRing>(&request.body);
+  return force != nullptr && force->apply;
+}
+
 }  // namespace
 
 const std::string* key_of(const ClientRequest& request) { return std::visit(KeyOf(), request.body); }
@@ -29,7 +34,7 @@ const std::string* key_of(const ClientRequest& request) { return std::visit(KeyO
 bool is_nameless_change(const ClientRequest& request) {
   return std::holds_alternative<ClientCreateBucket>(request.body) ||
          std::holds_alternative<ClientChangeBucket>(request.body) ||
-         std::holds_alternative<ClientFault>(request.body) || is_of_plan(request);
+         std::holds_alternative<ClientFault>(request.body) || is_of_plan(request) || forces_ring(request);
 }
 
 bool is_read(const ClientRequest& request) {
@@ -67,6 +72,8 @@ Status unknown_put(const ClientRequest& request, std::string_view why) {
 Status unknown_change(const ClientRequest& request, std::string_view why) {
   if (std::holds_alternative<ClientFault>(request.body))
     return unknown_outcome(cat("the fault may have been set: ", why, "; set it again"));
+  if (forces_ring(request))
+    return unknown_outcome(cat("the ring may have been forced: ", why, "; `kvctl ring` tells"));
   if (is_of_plan(request))
     return unknown_outcome(cat("the plan may have been changed: ", why, "; `kvctl plan show` tells"));
   return unknown_outcome(

@@ -182,6 +182,15 @@ TEST_F(ClientTranscript, AnOverloadThatDoesNotEndIsTheAnswerInTheEnd) {
   EXPECT_GE(clock.now() - start, seconds(4));
 }
 
+TEST_F(ClientTranscript, ARepetitionThatTheClientItselfRefusesLeavesTheOutcomeUnknown) {
+  make({.nodes = {"n1:1"}, .route = false});
+  pool->shut_down();
+  const size_t fresh = submit_put();
+  const size_t repeated = submit(ClientPut{.key = "k", .operation = {1, 2}, .first_tried = kBoot});
+  EXPECT_EQ(replies[fresh]->status.code(), StatusCode::kUnavailable);
+  EXPECT_EQ(replies[repeated]->status.code(), StatusCode::kUnknownOutcome);
+}
+
 TEST_F(ClientTranscript, AnUnavailableIsToldAfterAFewTries) {
   pool->connect([](const Status&) {});
   welcome();

@@ -6,13 +6,25 @@
 #include "tools/kvctl/verbs.h"
 
 namespace ringkv::tools {
+namespace {
+
+// Of a repeated write, "nothing was written" would be more than anybody knows.
+Status unconnected(const Verb& verb, const Status& why) {
+  std::string operation;
+  if (const auto* put = std::get_if<PutVerb>(&verb)) operation = put->write.operation_id;
+  if (const auto* remove = std::get_if<DeleteVerb>(&verb)) operation = remove->write.operation_id;
+  if (operation.empty() || why.code() != StatusCode::kUnavailable) return why;
+  return unknown_outcome("nothing new is known of operation id " + operation + ": " + why.message());
+}
+
+}  // namespace
 
 int run(const Invocation& invocation) {
   const bool waits = std::holds_alternative<WaitVerb>(invocation.verb);
   const bool routed = std::holds_alternative<LoadVerb>(invocation.verb);
   Result<Session> session = Session::open(invocation.target, routed);
   if (!session.ok()) {
-    const int exit_code = fail(session.status());
+    const int exit_code = fail(unconnected(invocation.verb, session.status()));
     return waits ? int{kConditionNotMet} : exit_code;
   }
   return std::visit([&session](const auto& verb) { return run(*session, verb); }, invocation.verb);

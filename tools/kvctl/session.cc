@@ -41,11 +41,14 @@ void complain(const std::string& message) { std::cerr << "kvctl: " << message <<
 int fail(const Status& status) {
   complain(status.to_string());
   if (status.code() == StatusCode::kUnknownOutcome) {
-    static const std::regex operation("[0-9a-f]+\\.[0-9]+@[0-9a-f]+");
-    std::smatch match;
-    if (std::regex_search(status.message(), match, operation))
-      complain("it may have been written; the same command with --op-id " + match.str() +
-               " tells or repeats it");
+    // The last one: the message begins with the key, which may look like anything.
+    static const std::regex operation("operation id ([0-9a-f]+\\.[0-9]+@[0-9a-f]+)");
+    std::string name;
+    const std::string& message = status.message();
+    for (std::sregex_iterator match(message.begin(), message.end(), operation), end; match != end; ++match)
+      name = match->str(1);
+    if (!name.empty())
+      complain("it may have been written; the same command with --op-id " + name + " tells or repeats it");
   }
   return exit_code_of(status);
 }
