@@ -44,10 +44,11 @@ Result<AsioDoor::Tcp::endpoint> endpoint_of(boost::asio::io_context& context, co
 
 }  // namespace
 
-AsioDoor::AsioDoor(boost::asio::io_context& context, Door door, OnAccepted on_accepted)
+AsioDoor::AsioDoor(boost::asio::io_context& context, Door door, OnAccepted on_accepted, OnFull on_full)
     : context_(context),
       door_(door),
       on_accepted_(std::move(on_accepted)),
+      on_full_(std::move(on_full)),
       connections_max_(connections_max(door)),
       acceptor_(context) {}
 
@@ -85,7 +86,18 @@ void AsioDoor::close() {
   if (spare_descriptor_ >= 0) ::close(std::exchange(spare_descriptor_, -1));
 }
 
-void AsioDoor::on_tick() {
+void AsioDoor::complain(Time now) {
+  complain_from_ = now + std::chrono::minutes(1);
+  const bool by_descriptors = connections_ < kDoorConnectionsMax;
+  on_full_(cat("connections turned away at the ", door_ == Door::kClient ? "client" : "peer",
+               " port: ", std::exchange(turned_away_, 0), ", with ", connections_, " open; ",
+               by_descriptors
+                   ? "the process needs more file descriptors: ulimit -n, or LimitNOFILE= in its unit"
+                   : "a node takes no more: let clients share connections"));
+}
+
+void AsioDoor::on_tick(Time now) {
+  if (turned_away_ > 0 && on_full_ && now >= complain_from_) complain(now);
   if (!acceptor_.is_open()) return;
   if (spare_descriptor_ < 0) spare_descriptor_ = open_spare();
   if (!waiting_) wait();
@@ -121,7 +133,10 @@ AsioDoor::Accepted AsioDoor::accept_one() {
   if (error == errors::no_descriptors || error == error_code(ENFILE, boost::system::system_category()))
     return Accepted::kNoDescriptors;
   if (error == errors::connection_aborted || error == errors::interrupted) return Accepted::kOne;
-  if (!error && connections_ >= connections_max_) return Accepted::kOne;  // and closed
+  if (!error && connections_ >= connections_max_) {
+    ++turned_away_;
+    return Accepted::kOne;  // and closed
+  }
   if (!error) socket.non_blocking(true, error);
   if (error) return Accepted::kNone;
 
@@ -132,6 +147,7 @@ AsioDoor::Accepted AsioDoor::accept_one() {
 }
 
 void AsioDoor::refuse_one() {
+  ++turned_away_;
   ::close(std::exchange(spare_descriptor_, -1));
   error_code ignored;
   {

@@ -9,6 +9,7 @@
 #include <boost/asio/ip/tcp.hpp>
 #include <functional>
 
+#include "base/time.h"
 #include "base/transport.h"
 #include "ringkv/status.h"
 
@@ -18,9 +19,10 @@ class AsioDoor {
  public:
   using Tcp = boost::asio::ip::tcp;
   using OnAccepted = std::function<void(AsioDoor&, Tcp::socket, const Tcp::endpoint& from)>;
+  using OnFull = std::function<void(const std::string& complaint)>;  // may be empty
 
   // Lives as long as its connections and the context.
-  AsioDoor(boost::asio::io_context& context, Door door, OnAccepted on_accepted);
+  AsioDoor(boost::asio::io_context& context, Door door, OnAccepted on_accepted, OnFull on_full);
   ~AsioDoor();
   AsioDoor(const AsioDoor&) = delete;
   AsioDoor& operator=(const AsioDoor&) = delete;
@@ -30,7 +32,7 @@ class AsioDoor {
   void close();
 
   void on_connection_gone() { --connections_; }
-  void on_tick();
+  void on_tick(Time now);
 
   Door door() const { return door_; }
 
@@ -41,16 +43,20 @@ class AsioDoor {
   void accept_all();
   Accepted accept_one();
   void refuse_one();
+  void complain(Time now);
 
   boost::asio::io_context& context_;
   const Door door_;
   const OnAccepted on_accepted_;
+  const OnFull on_full_;
   const size_t connections_max_;
 
   Tcp::acceptor acceptor_;
   bool waiting_ = false;
   int spare_descriptor_ = -1;  // given up to accept and close when there is no other
   size_t connections_ = 0;
+  size_t turned_away_ = 0;  // since the last complaint
+  Time complain_from_{};
 };
 
 }  // namespace ringkv

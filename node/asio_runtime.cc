@@ -210,8 +210,9 @@ void AsioRuntime::stop() { impl_->stop(); }
 void AsioRuntime::post(std::function<void()> task) { impl_->post(std::move(task)); }
 Transport& AsioRuntime::transport() { return impl_->transport; }
 
-Result<Address> AsioRuntime::listen(const Address& address, Door door) {
-  return impl_->transport.listen(address, door);
+Result<Address> AsioRuntime::listen(const Address& address, Door door,
+                                    std::function<void(const std::string&)> on_full) {
+  return impl_->transport.listen(address, door, std::move(on_full));
 }
 void AsioRuntime::stop_listening() { impl_->transport.stop_listening(); }
 

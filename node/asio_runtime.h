@@ -44,8 +44,10 @@ class AsioRuntime final : public Clock, public Executor {
   Transport& transport();
 
   // Before start or on the loop. The address with its real port. INVALID_ARGUMENT: not HOST:PORT;
-  // UNAVAILABLE: in use, or not of this machine, naming it.
-  Result<Address> listen(const Address& address, Door door);
+  // UNAVAILABLE: in use, or not of this machine, naming it. `on_full` is told, at most once a minute, that
+  // connections are turned away, and what to do.
+  Result<Address> listen(const Address& address, Door door,
+                         std::function<void(const std::string&)> on_full = {});
   void stop_listening();  // all doors; connections stay
 
   Time now() const override;

@@ -15,6 +15,7 @@
 #include "node/asio_door.h"
 #include "node/asio_socket.h"
 #include "node/frame.h"
+#include "node/host_names.h"
 
 namespace ringkv {
 namespace {
@@ -143,13 +144,27 @@ struct AsioTransport::Impl {
     const asio::ip::address numeric = asio::ip::make_address(address->host, not_numeric);
     if (!not_numeric) return connect_to(id, {tcp::endpoint(numeric, address->port)}, 0);
 
-    resolver.async_resolve(address->host, std::to_string(address->port), tcp::resolver::numeric_service,
-                           [this, id](const error_code& error, const tcp::resolver::results_type& found) {
-                             if (error) return fail(id, closed_because(error));
-                             Endpoints endpoints;
-                             for (const auto& entry : found) endpoints.push_back(entry.endpoint());
-                             connect_to(id, std::move(endpoints), 0);
-                           });
+    names.find(address->host, [this, id, port = address->port](const Result<HostNames::Addresses>& found) {
+      if (!found.ok()) return fail(id, found.status());
+      Endpoints endpoints;
+      for (const std::string& one : *found) {
+        error_code wrong;
+        const asio::ip::address parsed = asio::ip::make_address(one, wrong);
+        if (!wrong) endpoints.emplace_back(parsed, port);
+      }
+      connect_to(id, std::move(endpoints), 0);
+    });
+  }
+
+  void look_up(const std::string& host, HostNames::Found found) {
+    resolver.async_resolve(
+        host, "0", tcp::resolver::numeric_service,
+        [found = std::move(found)](const error_code& error, const tcp::resolver::results_type& entries) {
+          if (error) return found(closed_because(error));
+          HostNames::Addresses addresses;
+          for (const auto& entry : entries) addresses.push_back(entry.endpoint().address().to_string());
+          found(std::move(addresses));
+        });
   }
 
   void connect_to(ConnectionId id, Endpoints endpoints, size_t index) {
@@ -351,6 +366,8 @@ struct AsioTransport::Impl {
 
   asio::io_context& context;
   tcp::resolver resolver;
+  HostNames names{
+      [this](const std::string& host, HostNames::Found found) { look_up(host, std::move(found)); }};
   TransportHandler* handler = nullptr;
   std::vector<std::unique_ptr<AsioDoor>> doors;  // closed ones too: their connections point at them
   std::unordered_map<ConnectionId, std::unique_ptr<Connection>> connections;
@@ -369,11 +386,14 @@ AsioTransport::~AsioTransport() = default;
 
 void AsioTransport::set_handler(TransportHandler& handler) { impl_->handler = &handler; }
 
-Result<Address> AsioTransport::listen(const Address& address, Door door) {
+Result<Address> AsioTransport::listen(const Address& address, Door door,
+                                      std::function<void(const std::string&)> on_full) {
   auto opened = std::make_unique<AsioDoor>(
-      impl_->context, door, [this](AsioDoor& from_door, tcp::socket socket, const tcp::endpoint& from) {
+      impl_->context, door,
+      [this](AsioDoor& from_door, tcp::socket socket, const tcp::endpoint& from) {
         impl_->accepted(from_door, std::move(socket), from);
-      });
+      },
+      std::move(on_full));
   Result<Address> real = opened->open(address);
   if (real.ok()) impl_->doors.push_back(std::move(opened));
   return real;
@@ -392,8 +412,9 @@ bool AsioTransport::is_ending() const {
 
 void AsioTransport::on_tick(Time now) {
   impl_->now = now;
+  impl_->names.on_tick(now);
   impl_->end_what_is_due();
-  for (const auto& door : impl_->doors) door->on_tick();
+  for (const auto& door : impl_->doors) door->on_tick(now);
 }
 
 ConnectionId AsioTransport::connect(const Address& to) {

@@ -5,6 +5,7 @@
 // A peer that vanished without a word is found by keep-alive and TCP_USER_TIMEOUT within about 10 s.
 #pragma once
 
+#include <functional>
 #include <memory>
 
 #include "base/time.h"
@@ -29,7 +30,7 @@ class AsioTransport final : public Transport {
   void set_handler(TransportHandler& handler);
 
   // See AsioRuntime.
-  Result<Address> listen(const Address& address, Door door);
+  Result<Address> listen(const Address& address, Door door, std::function<void(const std::string&)> on_full);
   void stop_listening();
 
   // At the end of a turn: one write for each connection with new output.

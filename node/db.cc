@@ -215,7 +215,8 @@ class Peer final : public Db {
   // "" when there is none; else as it is advertised, with the real port.
   Result<Address> open_door(Door door, const Address& at, const Address& given) {
     if (at.empty()) return Address();
-    Result<Address> real = runtime_.listen(at, door);
+    Result<Address> real =
+        runtime_.listen(at, door, [this](const std::string& complaint) { log_.warning("node", complaint); });
     if (!real.ok()) return real;
     return advertised(door == Door::kPeer ? "peer" : "client", *real, given);
   }

@@ -231,6 +231,9 @@ TEST_F(AsioTransportOnLoopback, ADoorTakesItsShareOfTheDescriptorsAndNoMore) {
 
   for (size_t i = kShare; i < peers.size(); ++i) EXPECT_TRUE(peers[i].at_end()) << i;
   EXPECT_TRUE(events.wait_until([&] { return events.accepted.size() == kShare; }));
+  EXPECT_TRUE(events.wait_until([&] {
+    return events.complaints.size() == 1 && events.complaints[0].find("ulimit -n") != std::string::npos;
+  }));
   peers.clear();
   ASSERT_TRUE(events.wait_until([&] { return events.closed.size() == kShare; }));
   RawSocket later(address);

@@ -66,6 +66,7 @@ class EventLog final : public TransportHandler {
   std::vector<ConnectionId> connected;
   std::map<ConnectionId, std::string> received;
   std::map<ConnectionId, Status> closed;
+  std::vector<std::string> complaints;  // of the door
 
  private:
   std::mutex mutex_;
@@ -79,7 +80,10 @@ class LoopFixture : public testing::Test {
 
   // Listens on a free port, then starts.
   void start() {
-    Result<Address> listening = runtime.listen("127.0.0.1:0", Door::kClient);
+    Result<Address> listening =
+        runtime.listen("127.0.0.1:0", Door::kClient, [this](const std::string& complaint) {
+          events.change([&] { events.complaints.push_back(complaint); });
+        });
     ASSERT_TRUE(listening.ok()) << listening.status().to_string();
     address = *listening;
     runtime.start(idle);

@@ -44,8 +44,11 @@ Result<Reach> reach_of(const std::string& host) {
   addrinfo hints{};
   hints.ai_socktype = SOCK_STREAM;
   addrinfo* found = nullptr;
-  if (const int error = ::getaddrinfo(host.c_str(), nullptr, &hints, &found); error != 0)
-    return invalid_argument("host '" + host + "' can't be looked up: " + ::gai_strerror(error));
+  if (const int error = ::getaddrinfo(host.c_str(), nullptr, &hints, &found); error != 0) {
+    const std::string why = "host '" + host + "' can't be looked up: " + ::gai_strerror(error);
+    // A name server that doesn't answer yet is no wrong use, after which systemd wouldn't try again.
+    return error == EAI_NONAME ? invalid_argument(why) : unavailable(why);
+  }
   const std::unique_ptr<addrinfo, decltype(&::freeaddrinfo)> owner(found, ::freeaddrinfo);
   Reach reach;
   for (const addrinfo* entry = found; entry != nullptr; entry = entry->ai_next) {
@@ -70,7 +73,7 @@ Status check_door(const DoorSettings& door, bool insecure_network) {
   const Result<HostPort> parsed = parse_address(door.address);
   if (!parsed.ok()) return invalid_argument(door.flag + ": " + parsed.status().message());
   const Result<Reach> reach = reach_of(parsed->host);
-  if (!reach.ok()) return invalid_argument(door.flag + ": " + reach.status().message());
+  if (!reach.ok()) return Status(reach.status().code(), door.flag + ": " + reach.status().message());
   if (!reach->loopback && !insecure_network)
     return invalid_argument(
         door.flag + " " + door.address +
