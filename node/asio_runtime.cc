@@ -27,7 +27,7 @@ using Task = std::function<void()>;
 constexpr std::chrono::milliseconds kTickEvery{10};
 // A turn ends after so many events even when more are ready: peers that never pause must not keep answers
 // back.
-constexpr int kEventsATurn = 512;
+constexpr size_t kEventsATurn = 512;
 
 // Starts a thread that no signal of the process is delivered to.
 std::thread start_thread(const std::string& name, Task body) {
@@ -116,9 +116,9 @@ struct AsioRuntime::Impl {
   void turn_until_finished() {
     tick();
     while (!stopping || unfinished_before_stop > 0 || transport.is_ending()) {
+      events = 1;
       context.run_one();
-      for (int i = 1; i < kEventsATurn && context.poll_one() > 0; ++i) {
-      }
+      while (events < kEventsATurn && context.poll_one() > 0) ++events;
       handler->on_turn_end();
       transport.flush();
     }
@@ -150,6 +150,7 @@ struct AsioRuntime::Impl {
       running.swap(posted);
     }
     for (Task& task : running) task();
+    events += running.size();
     running.clear();
   }
 
@@ -193,6 +194,7 @@ struct AsioRuntime::Impl {
   std::vector<Task> posted;   // under the mutex
   std::vector<Task> running;  // of the loop
 
+  size_t events = 0;      // of this turn; each posted task is one
   bool stopping = false;  // of the loop
   size_t unfinished_before_stop = 0;
   std::array<LaneThreads, 2> lanes;

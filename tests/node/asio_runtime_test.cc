@@ -55,6 +55,23 @@ TEST(AsioRuntime, TicksByItselfAndEndsEachTurn) {
   EXPECT_GE(loop.turns, loop.ticks);
 }
 
+// Commits begin and answers leave only at the end of a turn.
+TEST(AsioRuntime, TasksThatPostThemselvesAgainDoNotHoldUpTheTurn) {
+  CountingLoop loop;
+  AsioRuntime runtime("test", 0);
+  constexpr int kTasks = 1000, kRounds = 10;
+  int runs = 0;
+  std::promise<int> turns;
+  std::function<void()> again = [&] {
+    if (++runs == kTasks * kRounds) turns.set_value(loop.turns);
+    if (runs < kTasks * kRounds) runtime.post(again);
+  };
+  for (int i = 0; i < kTasks; ++i) runtime.post(again);
+  runtime.start(loop);
+  EXPECT_GE(turns.get_future().get(), kRounds - 1);
+  runtime.stop();
+}
+
 TEST(AsioRuntime, WorkRunsElsewhereAndItsContinuationOnTheLoop) {
   CountingLoop loop;
   AsioRuntime runtime("test", 2);
