@@ -1,5 +1,6 @@
 #include "node/client_door.h"
 
+#include <algorithm>
 #include <utility>
 #include <vector>
 
@@ -17,6 +18,27 @@ constexpr size_t kUnreadBytesMax = size_t{128} << 20;
 // Of all clients together.
 constexpr size_t kAllUnreadBytesMax = size_t{256} << 20;
 
+// Frames up to this size are simply waited for.
+constexpr size_t kSmallFrameBytesMax = size_t{16} << 10;
+// Of larger ones, of all clients together.
+constexpr size_t kAllUploadBytesMax = size_t{256} << 20;
+constexpr Duration kUploadGrowsWithin = std::chrono::minutes(1);
+// Sooner than a client wonders (ClientLink::kAskAfter).
+constexpr Duration kTellStillReadingEvery = std::chrono::milliseconds(100);
+
+// Of what can be large, and can be asked for again.
+size_t value_bytes_of(const ClientReply& reply) {
+  size_t bytes = 0;
+  if (const auto* got = std::get_if<GetResult>(&reply.body)) {
+    for (const std::string& value : got->values) bytes += value.size();
+  } else if (const auto* page = std::get_if<ScanPage>(&reply.body)) {
+    for (const ScanEntry& entry : page->entries) {
+      for (const std::string& value : entry.values) bytes += value.size();
+    }
+  }
+  return bytes;
+}
+
 }  // namespace
 
 ClientDoor::ClientDoor(Transport& transport, const Clock& clock, Log& log, WelcomeOf welcome,
@@ -28,27 +50,28 @@ ClientDoor::ClientDoor(Transport& transport, const Clock& clock, Log& log, Welco
       on_request_(std::move(on_request)) {}
 
 void ClientDoor::call(ClientRequest request, std::function<void(ClientReply)> done) {
-  calls_.emplace(++last_call_, std::move(done));
-  on_request_({kThisProcess, last_call_}, std::move(request));
+  const uint64_t number = calls_.add(request, clock_.now(), std::move(done));
+  on_request_({kThisProcess, number}, std::move(request));
 }
 
 void ClientDoor::answer(const Requester& requester, const ClientReply& reply) {
-  if (requester.connection == kThisProcess) {
-    const auto call = calls_.find(requester.request);
-    if (call == calls_.end()) return;
-    const auto done = std::move(call->second);
-    calls_.erase(call);
-    done(reply);
-    return;
-  }
+  if (requester.connection == kThisProcess) return calls_.answer(requester.request, reply);
   const auto connection = connections_.find(requester.connection);
   if (connection == connections_.end()) return;  // hung up meanwhile
+  if (!has_room_for_answer(value_bytes_of(reply))) {
+    const Status why = overloaded(
+        cat(human_bytes(unsent_bytes_), " of answers wait for their clients to read them: try again"));
+    return answer(requester, {.status = why, .epoch = reply.epoch, .boot = reply.boot});
+  }
   codec_.encode(reply, requester.request, transport_.output(requester.connection));
-  if (!reads_too_slowly(requester.connection, connection->second)) return;
+  if (reads_too_slowly(requester.connection, connection->second)) end_slow_reader(requester.connection);
+}
+
+void ClientDoor::end_slow_reader(ConnectionId id) {
   ++statistics_.dropped_slow_readers;
-  log_.warning("node", cat("client ", connection->second.from, " doesn't read its answers: ended with ",
-                           human_bytes(transport_.unsent_bytes(requester.connection)), " unsent"));
-  end(requester.connection);
+  log_.warning("node", cat("client ", connections_.at(id).from, " doesn't read its answers: ended with ",
+                           human_bytes(transport_.unsent_bytes(id)), " unsent"));
+  end(id);
 }
 
 // Memory for answers is bounded for each client and for all together; who is ended is who holds much of it.
@@ -61,6 +84,27 @@ bool ClientDoor::reads_too_slowly(ConnectionId id, Connection& connection) {
   return unsent_bytes_ > kAllUnreadBytesMax;
 }
 
+bool ClientDoor::reads_on(ConnectionId id, Connection& connection) {
+  const size_t unsent = transport_.unsent_bytes(id);
+  return unsent != std::exchange(connection.upload.unsent_bytes, unsent);
+}
+
+bool ClientDoor::has_room_for_answer(size_t bytes) {
+  if (bytes <= kSmallFrameBytesMax || unsent_bytes_ + bytes <= kAllUnreadBytesMax) return true;
+  count_unsent();
+  const bool has_room = unsent_bytes_ + bytes <= kAllUnreadBytesMax;
+  short_of_room_ = short_of_room_ || !has_room;
+  return has_room;
+}
+
+// One at a time: the transport keeps its bytes for some seconds more.
+void ClientDoor::make_room_for_answers() {
+  count_unsent();
+  std::pair<size_t, ConnectionId> most{};
+  for (const auto& [id, connection] : connections_) most = std::max(most, {connection.unsent_bytes, id});
+  if (most.first > kUnsentBytesMax) end_slow_reader(most.second);
+}
+
 void ClientDoor::count_unsent() {
   unsent_bytes_ = 0;
   for (auto& [id, connection] : connections_) {
@@ -69,12 +113,13 @@ void ClientDoor::count_unsent() {
   }
 }
 
-void ClientDoor::close_all() {
+void ClientDoor::close_all(std::string_view why) {
   for (const auto& [id, connection] : connections_) transport_.close(id);
   connections_.clear();
   by_client_.clear();
-  unsent_bytes_ = 0;
+  unsent_bytes_ = upload_bytes_ = 0;
   statistics_.connections_now = 0;
+  calls_.give_up_all(why);
 }
 
 void ClientDoor::on_accepted(ConnectionId connection, Door, const Address& from) {
@@ -90,16 +135,63 @@ size_t ClientDoor::on_bytes(ConnectionId id, std::string_view available) {
     if (at == connections_.end()) return available.size();
     if (transport_.unsent_bytes(id) > kUnsentBytesMax) return used;
     Connection& connection = at->second;
+    if (connection.upload.refused) used += drop_refused(id, connection, available.size() - used);
+    if (used == available.size()) return used;
     const size_t frame_bytes_max = connection.welcomed ? kFrameBytesMax : kUnauthenticatedFrameBytesMax;
     const Result<std::optional<Frame>> frame = read_frame(available.substr(used), frame_bytes_max);
     if (!frame.ok()) {
       refuse(id, connection, frame.status());
       return available.size();
     }
-    if (!frame->has_value()) return used;
+    if (!frame->has_value()) return used + await_rest(id, connection, available.substr(used));
+    end_upload(connection.upload);
     if (!on_frame(id, connection, **frame)) return available.size();
     used += (*frame)->bytes;
   }
+}
+
+// Room is given for the whole frame or not at all, so that who has begun can end.
+size_t ClientDoor::await_rest(ConnectionId id, Connection& connection, std::string_view begun) {
+  if (begun.size() < kFrameHeaderBytes) return 0;
+  const Frame frame = read_frame_header(begun);
+  if (frame.bytes <= kSmallFrameBytesMax) return 0;
+  Upload& upload = connection.upload;
+  if (upload.bytes != 0) {
+    on_upload_grown(id, upload, begun.size());
+    return 0;
+  }
+  const Time now = clock_.now();
+  upload = {frame.bytes, begun.size(), upload_bytes_ + frame.bytes > kAllUploadBytesMax, now, now};
+  if (!upload.refused) {
+    upload_bytes_ += frame.bytes;
+    return 0;
+  }
+  answer({id, frame.request},
+         {.status = overloaded(cat("a request of ", human_bytes(frame.bytes), " isn't taken while others of ",
+                                   human_bytes(upload_bytes_), " are arriving: try again"))});
+  return begun.size();
+}
+
+size_t ClientDoor::drop_refused(ConnectionId id, Connection& connection, size_t available_bytes) {
+  Upload& upload = connection.upload;
+  const size_t dropped = std::min(available_bytes, upload.bytes - upload.arrived);
+  on_upload_grown(id, upload, upload.arrived + dropped);
+  if (upload.arrived == upload.bytes) end_upload(upload);
+  return dropped;
+}
+
+// The client's question whether this node lives is stuck behind the upload.
+void ClientDoor::on_upload_grown(ConnectionId id, Upload& upload, size_t arrived) {
+  if (std::exchange(upload.arrived, arrived) == arrived) return;
+  upload.grew_at = clock_.now();
+  if (upload.grew_at < upload.told_at + kTellStillReadingEvery) return;
+  upload.told_at = upload.grew_at;
+  FrameWriter(transport_.output(id), FrameType::kStillReading, 0, 0).finish();
+}
+
+void ClientDoor::end_upload(Upload& upload) {
+  if (!upload.refused) upload_bytes_ -= upload.bytes;
+  upload = {};
 }
 
 bool ClientDoor::on_hello(ConnectionId id, Connection& connection, const Frame& frame) {
@@ -160,16 +252,23 @@ void ClientDoor::on_closed(ConnectionId id, const Status&) {
   const auto known = by_client_.find(connection->second.client);
   if (known != by_client_.end() && known->second == id) by_client_.erase(known);
   unsent_bytes_ -= connection->second.unsent_bytes;
+  end_upload(connection->second.upload);
   connections_.erase(connection);
   --statistics_.connections_now;
 }
 
 void ClientDoor::on_tick(Time now) {
   std::vector<ConnectionId> silent;
-  for (const auto& [id, connection] : connections_) {
-    if (!connection.welcomed && now >= connection.greet_by) silent.push_back(id);
+  for (auto& [id, connection] : connections_) {
+    // Who has much to read isn't read from; while he does, that isn't his fault.
+    if (connection.upload.bytes != 0 && reads_on(id, connection)) connection.upload.grew_at = now;
+    const bool stalls = connection.upload.bytes != 0 && now >= connection.upload.grew_at + kUploadGrowsWithin;
+    if (stalls) log_.warning("node", cat("client ", connection.from, " stopped within a request: ended"));
+    if (stalls || (!connection.welcomed && now >= connection.greet_by)) silent.push_back(id);
   }
   for (const ConnectionId id : silent) end(id);
+  if (std::exchange(short_of_room_, false)) make_room_for_answers();
+  calls_.give_up_overdue(now);
 }
 
 }  // namespace ringkv

@@ -12,6 +12,7 @@
 #include "base/log.h"
 #include "base/time.h"
 #include "base/transport.h"
+#include "node/local_calls.h"
 #include "node/wire_codec.h"
 #include "replication/messages.h"
 
@@ -37,11 +38,11 @@ class ClientDoor final : public TransportHandler {
 
   void answer(const Requester& requester, const ClientReply& reply);
 
-  // Ends connections that never greet.
+  // Ends connections that never greet or that stop within a large request, and calls that are overdue.
   void on_tick(Time now);
 
-  // Ends all connections once their output has left.
-  void close_all();
+  // Ends all connections once their output has left, and the calls that still wait.
+  void close_all(std::string_view why);
 
   const Statistics& statistics() const { return statistics_; }
   bool owns(ConnectionId connection) const { return connections_.contains(connection); }
@@ -52,19 +53,39 @@ class ClientDoor final : public TransportHandler {
   void on_closed(ConnectionId connection, const Status& why) override;
 
  private:
+  // A large frame of which a part has come.
+  struct Upload {
+    size_t bytes = 0;      // all of it; 0: there is none
+    size_t arrived = 0;    // of them
+    bool refused = false;  // for want of room: what arrives is dropped
+    Time grew_at;
+    Time told_at;             // that it is still being read
+    size_t unsent_bytes = 0;  // of its connection, at the last tick
+  };
+
   struct Connection {
     Address from;
     Time greet_by;
     bool welcomed = false;
     uint64_t client = 0;      // as it greeted; 0: it gave none
     size_t unsent_bytes = 0;  // when it was counted last
+    Upload upload;
   };
 
   // True: go on with this connection.
   bool on_hello(ConnectionId id, Connection& connection, const Frame& frame);
   void end(ConnectionId id);
   bool reads_too_slowly(ConnectionId id, Connection& connection);
+  bool reads_on(ConnectionId id, Connection& connection);
+  bool has_room_for_answer(size_t bytes);
+  void make_room_for_answers();
+  void end_slow_reader(ConnectionId id);
   void count_unsent();
+  // Each tells how many of these bytes it has used.
+  size_t await_rest(ConnectionId id, Connection& connection, std::string_view begun);
+  size_t drop_refused(ConnectionId id, Connection& connection, size_t available_bytes);
+  void on_upload_grown(ConnectionId id, Upload& upload, size_t arrived);
+  void end_upload(Upload& upload);
   // False: the connection was ended.
   bool on_frame(ConnectionId id, Connection& connection, const Frame& frame);
   void refuse(ConnectionId id, const Connection& connection, const Status& why);
@@ -77,9 +98,10 @@ class ClientDoor final : public TransportHandler {
   WireCodec codec_;
   std::unordered_map<ConnectionId, Connection> connections_;
   std::unordered_map<uint64_t, ConnectionId> by_client_;
-  std::unordered_map<uint64_t, std::function<void(ClientReply)>> calls_;  // from this process, by number
-  uint64_t last_call_ = 0;
-  size_t unsent_bytes_ = 0;  // of all connections, as counted last
+  LocalCalls calls_;
+  size_t upload_bytes_ = 0;     // of all uploads that weren't refused, once they are whole
+  size_t unsent_bytes_ = 0;     // of all connections, as counted last
+  bool short_of_room_ = false;  // for an answer, since the last tick
   Statistics statistics_;
 };
 

@@ -4,7 +4,7 @@
 // A node that has requests of ours and sends nothing is asked something small. When it says nothing to that
 // either it is silent, whatever TCP believes: nothing new is sent to it until it is heard again, and after a
 // longer while the connection is given up. A node that is only slow with one request answers the small
-// question.
+// question; one that can't see the question behind a large request says that it is still reading.
 #pragma once
 
 #include <cstdint>

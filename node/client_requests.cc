@@ -317,6 +317,7 @@ void ClientRequests::on_routes() {
 // ---- answers
 
 Status ClientRequests::on_frame(ClientLink& link, const Frame& frame) {
+  if (frame.type == FrameType::kStillReading) return {};
   const auto found = requests_.find(frame.request);
   if (found == requests_.end()) {  // too late: it has been answered, by its hedge perhaps
     if (frame.request == link.abandoned_get) link.node().stalls(/*of_puts=*/false).on_heard(clock_.now());

@@ -2,7 +2,6 @@
 
 #include <cstring>
 
-#include "base/bytes.h"
 #include "base/check.h"
 #include "base/crc32c.h"
 #include "base/text.h"
@@ -13,6 +12,15 @@ namespace {
 constexpr size_t kLengthBytes = 4;
 constexpr size_t kChecksumEnd = 8;
 constexpr size_t kMessageBytesAt = 12;
+constexpr size_t kRequestAt = 16;
+constexpr size_t kEpochAt = 24;
+
+template <class Number>
+Number get(std::string_view bytes, size_t at) {
+  Number number{};
+  std::memcpy(&number, bytes.data() + at, sizeof number);
+  return number;
+}
 
 void put_u32(std::string& out, size_t at, size_t value) {
   const auto narrow = static_cast<uint32_t>(value);
@@ -21,25 +29,28 @@ void put_u32(std::string& out, size_t at, size_t value) {
 
 }  // namespace
 
+Frame read_frame_header(std::string_view available) {
+  CHECK(available.size() >= kFrameHeaderBytes);
+  return {.type = get<FrameType>(available, kChecksumEnd),
+          .request = get<uint64_t>(available, kRequestAt),
+          .epoch = get<uint64_t>(available, kEpochAt),
+          .bytes = kLengthBytes + get<uint32_t>(available, 0)};
+}
+
 Result<std::optional<Frame>> read_frame(std::string_view available, size_t frame_bytes_max) {
   const std::optional<Frame> not_yet;
   if (available.size() < kLengthBytes) return not_yet;
-  ByteReader header(available.substr(0, kFrameHeaderBytes));
-  const size_t bytes = kLengthBytes + header.u32();
+  const size_t bytes = kLengthBytes + get<uint32_t>(available, 0);
   if (bytes < kFrameHeaderBytes || bytes > frame_bytes_max)
     return invalid_argument(cat("a frame of ", bytes, " bytes; ", kFrameHeaderBytes, " to ", frame_bytes_max,
                                 " are possible here"));
   if (available.size() < kFrameHeaderBytes) return not_yet;
 
-  const uint32_t checksum = header.u32();
-  Frame frame;
-  frame.type = static_cast<FrameType>(header.u8());
-  const bool reserved_zero = header.bytes(3) == std::string_view("\0\0\0", 3);
-  const size_t message_bytes = header.u32();
-  frame.request = header.u64();
-  frame.epoch = header.u64();
-  frame.bytes = bytes;
-  if (!reserved_zero) return invalid_argument("a frame whose reserved bytes aren't zero");
+  Frame frame = read_frame_header(available);
+  const uint32_t checksum = get<uint32_t>(available, kLengthBytes);
+  const size_t message_bytes = get<uint32_t>(available, kMessageBytesAt);
+  if (get<uint32_t>(available, kChecksumEnd) > UINT8_MAX)
+    return invalid_argument("a frame whose reserved bytes aren't zero");
   if (message_bytes > bytes - kFrameHeaderBytes)
     return invalid_argument(cat("a frame of ", bytes, " bytes with a message of ", message_bytes));
   if (available.size() < bytes) return not_yet;

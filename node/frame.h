@@ -35,6 +35,7 @@ enum class FrameType : uint8_t {
   kClientRequest = 16,
   kClientReply = 17,
   kClientReplyValues = 18,  // values of a reply that is larger than a frame, ahead of it, with its number
+  kStillReading = 19,  // empty, from a node: a request is slow to arrive, and nothing else can be answered
 
   // Between nodes (node/peer_wire.proto).
   kPeerHello = 32,
@@ -88,6 +89,10 @@ struct Frame {
 // The first whole frame of `available`, or nothing when it isn't all there yet. INVALID_ARGUMENT: this stream
 // can't be used any more (wrong length or checksum), and says which.
 Result<std::optional<Frame>> read_frame(std::string_view available, size_t frame_bytes_max);
+
+// Of the frame that `available` begins with, of which read_frame() has accepted the header and awaits the
+// rest: all but its message and values.
+Frame read_frame_header(std::string_view available);
 
 // Writes a frame at the end of `out`: the constructor leaves room for the header; whoever encodes appends the
 // message, calls begin_values(), appends the values; finish() fills in lengths and checksum.

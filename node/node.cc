@@ -241,7 +241,7 @@ void Node::on_tick(Time now) {
   if (now >= door_checked_at_ + kDoorCheckPause) {
     door_checked_at_ = now;
     // It will never serve again, and a client goes on asking whom it is connected to.
-    if (!ended_.ok()) door_.close_all();
+    if (!ended_.ok()) door_.close_all(ended_.message());
     door_.on_tick(now);
     peer_door_.on_tick(now);
   }
@@ -282,7 +282,7 @@ void Node::finish_stopping(Time now) {
 
 void Node::end_stopping(Status status) {
   environment_.log.info("node", "stopped");
-  door_.close_all();
+  door_.close_all(cat(identity_.name, " has stopped"));
   peer_door_.close_all();
   links_.close_all();
   if (!status.ok())

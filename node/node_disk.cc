@@ -110,7 +110,7 @@ void Node::end_life(const Status& reason) {
   // A start that was refused has none, and its last write may fail yet.
   if (member_ != nullptr) member_->fail_all(unknown_outcome(reason.message()));
   // What was sent to this life and is still under way must not come to the next one as if it were new.
-  door_.close_all();
+  door_.close_all(reason.message());
   peer_door_.close_all();
   links_.close_all();
   reopen_at_ = environment_.clock.now();

@@ -31,6 +31,27 @@ class ClientDoorTranscript : public testing::Test {
         codec.encode(ClientRequest{ClientGet{.key = "k"}, std::chrono::seconds(1)}, 7, 0, bytes).ok());
     return bytes;
   }
+  std::string put(size_t value_bytes) {
+    std::string bytes;
+    const ClientPut body{.key = "k", .value = std::string(value_bytes, 'v')};
+    EXPECT_TRUE(codec.encode(ClientRequest{body, std::chrono::seconds(1)}, 8, 0, bytes).ok());
+    return bytes;
+  }
+  ConnectionId greeted() {
+    const ConnectionId connection = accept();
+    say(connection, hello(0));
+    transport.output(connection).clear();
+    return connection;
+  }
+  // So many as there is room for.
+  std::vector<ConnectionId> begin_uploads(std::string_view begun) {
+    std::vector<ConnectionId> connections;
+    for (int i = 0; i < 15; ++i) EXPECT_EQ(door.on_bytes(connections.emplace_back(greeted()), begun), 0U);
+    return connections;
+  }
+  Frame first_sent(ConnectionId connection) {
+    return **read_frame(transport.output(connection), kFrameBytesMax);
+  }
   bool is_open(ConnectionId connection) const { return transport.open.contains(connection); }
 
   FakeClock clock;
@@ -131,6 +152,93 @@ TEST_F(ClientDoorTranscript, AnswersOfAllClientsTogetherAreBoundedToo) {
   EXPECT_TRUE(is_open(connections[0]));
   EXPECT_TRUE(is_open(connections[1]));
   EXPECT_FALSE(is_open(connections[2]));
+}
+
+TEST_F(ClientDoorTranscript, WhileARequestGrowsItsClientHearsOfTheNode) {
+  const ConnectionId connection = greeted();
+  const std::string frame = put(1 << 20);
+  say(connection, frame.substr(0, 1000));
+  clock.advance(std::chrono::milliseconds(100));
+  say(connection, frame.substr(0, 1000));
+  EXPECT_EQ(transport.sent(connection), "") << "nothing more has come";
+  say(connection, frame.substr(0, 2000));
+  say(connection, frame.substr(0, 3000));
+  ASSERT_EQ(transport.sent(connection).size(), kFrameHeaderBytes);
+  EXPECT_EQ(first_sent(connection).type, FrameType::kStillReading);
+}
+
+TEST_F(ClientDoorTranscript, ALargeRequestForWhichOthersLeaveNoRoomIsRefusedAndItsConnectionGoesOn) {
+  const std::string frame = put(kValueBytesMax);
+  const std::string_view begun = std::string_view(frame).substr(0, 1000);
+  const std::vector<ConnectionId> early = begin_uploads(begun);
+  const ConnectionId late = greeted();
+  EXPECT_EQ(door.on_bytes(late, begun), begun.size());
+  ASSERT_NE(transport.sent(late), "");
+  EXPECT_EQ(first_sent(late).request, 8U);
+  EXPECT_EQ(codec.decode_client_reply(first_sent(late))->status.code(), StatusCode::kOverloaded);
+  say(late, frame.substr(begun.size()) + get());
+  ASSERT_EQ(asked.size(), 1U);
+  EXPECT_EQ(asked[0].request, 7U);
+
+  say(early[0], frame);
+  EXPECT_EQ(door.on_bytes(late, begun), 0U) << "one has ended";
+  door.on_closed(early[1], {});
+  EXPECT_EQ(door.on_bytes(greeted(), begun), 0U) << "one has hung up";
+}
+
+TEST_F(ClientDoorTranscript, WhoStopsWithinALargeRequestIsEnded) {
+  const std::string frame = put(kValueBytesMax);
+  const std::vector<ConnectionId> connections = begin_uploads(frame.substr(0, 1000));
+  clock.advance(std::chrono::seconds(59));
+  say(connections[0], frame.substr(0, 1001));
+  clock.advance(std::chrono::seconds(1));
+  door.on_tick(clock.now());
+  EXPECT_TRUE(is_open(connections[0]));
+  EXPECT_FALSE(is_open(connections[1]));
+}
+
+TEST_F(ClientDoorTranscript, ACallOfThisProcessIsAnsweredOnceWhateverBecomesOfIt) {
+  std::vector<StatusCode> answers;
+  const auto note = [&](const ClientReply& reply) { answers.push_back(reply.status.code()); };
+  door.call({ClientGet{.key = "k"}, std::chrono::seconds(5)}, note);
+  door.call({ClientCreateBucket{}, std::chrono::hours(1)}, note);
+  door.on_tick(clock.now() + std::chrono::seconds(5));
+  EXPECT_TRUE(answers.empty());
+  door.on_tick(clock.now() + std::chrono::seconds(5) + LocalCalls::kGrace);
+  EXPECT_EQ(answers, std::vector{StatusCode::kUnavailable});
+  door.close_all("n1 has stopped");
+  for (const Requester& requester : asked) door.answer(requester, ClientReply());
+  EXPECT_EQ(answers, (std::vector{StatusCode::kUnavailable, StatusCode::kUnknownOutcome}));
+}
+
+TEST_F(ClientDoorTranscript, WhoIsNotReadFromWhileHeReadsDoesNotStall) {
+  const ConnectionId connection = greeted();
+  say(connection, put(1 << 20).substr(0, 1000));
+  for (const size_t mebibytes : {30, 20, 10}) {
+    transport.unsent = mebibytes << 20;
+    clock.advance(std::chrono::seconds(40));
+    door.on_tick(clock.now());
+  }
+  EXPECT_TRUE(is_open(connection));
+}
+
+TEST_F(ClientDoorTranscript, ALargeAnswerForWhichThoseOfOthersLeaveNoRoomIsOverloaded) {
+  std::vector<ConnectionId> connections(100);
+  for (ConnectionId& connection : connections) connection = greeted();
+  transport.unsent = size_t{3} << 20;
+  for (const ConnectionId connection : connections) door.answer({connection, 7}, ClientReply());
+  const auto answered = [&] {
+    transport.output(connections[0]).clear();
+    door.answer({connections[0], 7}, {.body = GetResult{.values = {std::string(1 << 20, 'v')}}});
+    return codec.decode_client_reply(first_sent(connections[0]))->status.code();
+  };
+  EXPECT_EQ(answered(), StatusCode::kOverloaded);
+  transport.unsent = size_t{5} << 20;
+  door.on_tick(clock.now());
+  door.on_tick(clock.now());
+  EXPECT_EQ(door.statistics().dropped_slow_readers, 1U) << "one who holds much makes room";
+  transport.unsent = 0;
+  EXPECT_EQ(answered(), StatusCode::kOk);
 }
 
 }  // namespace

@@ -1,0 +1,46 @@
+// Calls from this process that wait for their answers. A client elsewhere has a deadline of its own and sees
+// its connection end; these have neither, so here each is answered at the latest, whatever became of it.
+//
+// Loop thread.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <string_view>
+#include <unordered_map>
+
+#include "base/client_message.h"
+#include "base/time.h"
+
+namespace ringkv {
+
+class LocalCalls {
+ public:
+  using Done = std::function<void(ClientReply)>;
+
+  // Whoever serves a request answers by its deadline, and can say more.
+  static constexpr Duration kGrace = std::chrono::seconds(1);
+
+  // Its number.
+  uint64_t add(const ClientRequest& request, Time now, Done done);
+  // Nothing happens when it has been answered.
+  void answer(uint64_t number, const ClientReply& reply);
+
+  // Of a read: UNAVAILABLE; of what changes something: UNKNOWN_OUTCOME.
+  void give_up_overdue(Time now);
+  void give_up_all(std::string_view why);
+
+ private:
+  struct Call {
+    Done done;
+    Time deadline;
+    bool is_read = false;
+  };
+
+  void give_up(Time due_by, std::string_view why);
+
+  std::unordered_map<uint64_t, Call> calls_;
+  uint64_t last_number_ = 0;
+};
+
+}  // namespace ringkv
