@@ -11,7 +11,7 @@ namespace ringkv {
 
 ClientReply Admin::ask(ClientRequest request) {
   request.timeout = std::min<std::chrono::milliseconds>(timeout_, std::chrono::hours(24));
-  return await_reply([&](auto done) { store_.submit(std::move(request), std::move(done)); });
+  return await_reply(store_, [&](auto done) { store_.submit(std::move(request), std::move(done)); });
 }
 
 Result<ClusterStatus> Admin::status() { return result_from<ClusterStatus>(ask({ClientStatus{}, {}})); }

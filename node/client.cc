@@ -8,6 +8,7 @@
 #include "node/asio_runtime.h"
 #include "node/client_pool.h"
 #include "node/client_routes.h"
+#include "node/own_thread.h"
 #include "node/system_random.h"
 
 namespace ringkv {
@@ -18,6 +19,7 @@ class AsioClient final : public Client, private LoopHandler {
   explicit AsioClient(const ClientOptions& options)
       : runtime_("ringkv-client", 0), pool_(options, runtime_.transport(), runtime_, random_) {
     runtime_.set_transport_handler(pool_);
+    runtime_.post([this] { become_thread_of(*this); });
     runtime_.start(*this);
   }
 

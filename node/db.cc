@@ -13,11 +13,14 @@
 #include <utility>
 
 #include "base/address.h"
+#include "base/check.h"
 #include "base/client_message.h"
 #include "base/text.h"
 #include "node/asio_runtime.h"
+#include "node/client_wording.h"
 #include "node/node.h"
 #include "node/operation_ids.h"
+#include "node/own_thread.h"
 #include "node/seen_contexts.h"
 #include "node/system_random.h"
 #include "storage/data_directory.h"
@@ -159,7 +162,10 @@ class Peer final : public Db {
         runtime_(identity_.name, kReadWorkers),
         node_(std::make_unique<Node>(environment(options), settings(options))) {}
 
-  ~Peer() override { (void)close(); }
+  ~Peer() override {
+    CHECK(node_ == nullptr || !is_thread_of(*this));  // a callback must not destroy its store
+    (void)close();
+  }
 
   Status start(const Options& options) {
     runtime_.set_transport_handler(node_->transport_handler());
@@ -172,6 +178,7 @@ class Peer final : public Db {
     client_address_ = *client;
     node_->set_addresses(peer_address_, client_address_);
     std::promise<Status> ready;
+    runtime_.post([this] { become_thread_of(*this); });
     runtime_.post([&] { node_->start([&ready](Status status) { ready.set_value(std::move(status)); }); });
     runtime_.start(*node_);
     started_ = true;
@@ -186,12 +193,17 @@ class Peer final : public Db {
   std::string client_address() const override { return client_address_; }
 
   uint64_t epoch() const override {
+    if (is_thread_of(*this)) {
+      const std::lock_guard lock(mutex_);
+      return serves_ ? node_->epoch() : 0;
+    }
     std::promise<uint64_t> epoch;
     if (!post_to_node([&](Node& node) { epoch.set_value(node.epoch()); })) return 0;
     return epoch.get_future().get();
   }
 
   Status close() override {
+    if (Status status = check_may_wait_for(*this); !status.ok()) return status;
     {
       const std::lock_guard lock(mutex_);
       if (std::exchange(closed_, true) || !started_) return {};
@@ -245,15 +257,15 @@ class Peer final : public Db {
     if (auto* put = std::get_if<ClientPut>(&request.body)) {
       if (!put->operation) put->operation = operations_.next();
       done = named_receipt(put->operation, put->first_tried, std::move(done));
+      if (put->first_tried) done = of_repetition(*put, std::move(done));
     }
     auto call = std::make_shared<std::pair<ClientRequest, std::function<void(ClientReply)>>>(
-        std::move(request), done);
+        std::move(request), std::move(done));
     if (post_to_node(
             [this, call](Node& node) { call_node(node, std::move(call->first), std::move(call->second)); }))
       return;
-    ClientReply reply;
-    reply.status = unavailable(cat(identity_.name, " is closed"));
-    done(std::move(reply));
+    const Status closed = unavailable(cat(identity_.name, " is closed"));
+    call_back_in_turn(*this, [call, closed] { call->second({.status = closed}); });
   }
 
   // On the loop. This process is one client: its blind puts of a key follow what it has seen of it, whatever
@@ -276,6 +288,17 @@ class Peer final : public Db {
       if (auto* receipt = std::get_if<PutReceipt>(&reply.body)) {
         receipt->operation_id = to_text(OperationName{operation, first_tried ? first_tried : reply.boot});
       }
+      done(std::move(reply));
+    };
+  }
+
+  // That nothing was written only the boot that was tried first can say.
+  static std::function<void(ClientReply)> of_repetition(const ClientPut& put,
+                                                        std::function<void(ClientReply)> done) {
+    const ClientPut named{.key = put.key, .operation = put.operation, .first_tried = put.first_tried};
+    return [named, done = std::move(done)](ClientReply reply) {
+      if (reply.boot != named.first_tried && says_nothing_was_written(reply.status))
+        reply.status = unknown_put({named}, reply.status.message());
       done(std::move(reply));
     };
   }

@@ -7,6 +7,7 @@
 #include <variant>
 
 #include "base/client_message.h"
+#include "node/own_thread.h"
 
 namespace ringkv {
 
@@ -17,9 +18,10 @@ Result<T> result_from(ClientReply reply) {
   return corruption("the node answered something else than what it was asked");
 }
 
-// Waits for the callback of `submit`, which takes one.
+// Waits for the callback of `submit`, which takes one and asks `store`.
 template <class Submit>
-ClientReply await_reply(const Submit& submit) {
+ClientReply await_reply(const Store& store, const Submit& submit) {
+  if (Status status = check_may_wait_for(store); !status.ok()) return {.status = std::move(status)};
   std::promise<ClientReply> answered;
   submit([&answered](ClientReply reply) { answered.set_value(std::move(reply)); });
   return answered.get_future().get();

@@ -75,33 +75,34 @@ void Store::get(std::string_view key, const GetOptions& options, Callback<GetRes
 }
 
 Result<PutReceipt> Store::put(std::string_view key, std::string_view value, const PutOptions& options) {
-  std::promise<Result<PutReceipt>> answered;
-  put(key, value, options, [&](Result<PutReceipt> result) { answered.set_value(std::move(result)); });
-  return answered.get_future().get();
+  Result<ClientRequest> request = put_request(key, value, options);
+  if (!request.ok()) return request.status();
+  return result_from<PutReceipt>(
+      await_reply(*this, [&](auto done) { submit(*std::move(request), std::move(done)); }));
 }
 
 Result<PutReceipt> Store::remove(std::string_view key, const PutOptions& options) {
-  std::promise<Result<PutReceipt>> answered;
-  remove(key, options, [&](Result<PutReceipt> result) { answered.set_value(std::move(result)); });
-  return answered.get_future().get();
+  Result<ClientRequest> request = remove_request(key, options);
+  if (!request.ok()) return request.status();
+  return result_from<PutReceipt>(
+      await_reply(*this, [&](auto done) { submit(*std::move(request), std::move(done)); }));
 }
 
 Result<GetResult> Store::get(std::string_view key, const GetOptions& options) {
-  std::promise<Result<GetResult>> answered;
-  get(key, options, [&](Result<GetResult> result) { answered.set_value(std::move(result)); });
-  return answered.get_future().get();
+  return result_from<GetResult>(
+      await_reply(*this, [&](auto done) { submit(get_request(key, options, true), std::move(done)); }));
 }
 
 Result<bool> Store::exists(std::string_view key, const GetOptions& options) {
   const Result<ExistsAnswer> answer = result_from<ExistsAnswer>(
-      await_reply([&](auto done) { submit(get_request(key, options, false), std::move(done)); }));
+      await_reply(*this, [&](auto done) { submit(get_request(key, options, false), std::move(done)); }));
   if (!answer.ok()) return answer.status();
   return answer->found;
 }
 
 Result<ScanPage> Store::scan(const ScanOptions& options) {
   ClientScan scan{options.bucket, options.prefix, options.after, options.limit, options.values};
-  return result_from<ScanPage>(await_reply([&](auto done) {
+  return result_from<ScanPage>(await_reply(*this, [&](auto done) {
     submit({std::move(scan), timeout_from(options.timeout)}, std::move(done));
   }));
 }

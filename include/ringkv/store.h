@@ -3,8 +3,8 @@
 //
 // Keys are 1 to 65,535 bytes, values 0 to 16 MiB, bytes of any kind. An empty value is a value. Every call
 // has a deadline and returns by then; every call may be made from any thread. The plain calls wait; the ones
-// with a callback return at once and call back once: later, on the store's own thread, where a callback must
-// not wait, or, when an option is malformed, from within the call.
+// with a callback return at once and call back once, on the store's own thread (with a malformed option or a
+// closed store: from within the call). A callback must not throw, wait, or destroy the store.
 //
 // Of a write there are three answers, never mixed up: ok; a Status that says that nothing was written;
 // UNKNOWN_OUTCOME: it may have been, and repeating the call with the operation id from the message tells

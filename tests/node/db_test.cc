@@ -146,6 +146,59 @@ TEST(Db, AfterCloseEveryCallIsRefused) {
   EXPECT_TRUE(Db::open(options_in(directory)).ok());
 }
 
+TEST(Db, ARepeatedWriteIsOfUnknownOutcomeAfterClose) {
+  const TempDirectory directory;
+  auto db = Db::open(options_in(directory));
+  const std::string operation = (*db)->put("k", "v")->operation_id;
+  ASSERT_TRUE((*db)->close().ok());
+  EXPECT_EQ((*db)->put("k", "v", {.operation_id = operation}).status().code(), StatusCode::kUnknownOutcome);
+}
+
+TEST(Db, CloseEndsWhatAnOperatorWaitsFor) {
+  const TempDirectory directory;
+  Options options = options_in(directory);
+  options.partitions = 65'536;  // a scrub is paced: so many take ten seconds
+  auto db = Db::open(options);
+  auto scrubbed = std::async(std::launch::async, [&] { return Admin(**db, std::chrono::hours(1)).scrub(); });
+  EXPECT_EQ(scrubbed.wait_for(std::chrono::milliseconds(100)), std::future_status::timeout);
+  EXPECT_TRUE((*db)->close().ok());
+  EXPECT_EQ(scrubbed.get().status().code(), StatusCode::kUnavailable);
+}
+
+TEST(Db, AChainOfCallbacksGoesOnAfterCloseWithoutGrowingTheStack) {
+  const TempDirectory directory;
+  auto db = Db::open(options_in(directory));
+  constexpr int kRefusals = 200'000;
+  int refusals = 0;
+  std::function<void(Result<GetResult>)> next = [&](const Result<GetResult>& result) {
+    if (result.ok() || ++refusals < kRefusals) (*db)->get("k", {}, next);
+  };
+  next(GetResult());
+  EXPECT_TRUE((*db)->close().ok());
+  EXPECT_EQ(refusals, kRefusals);
+}
+
+TEST(Db, ACallbackThatWouldWaitForItsOwnStoreIsRefused) {
+  const TempDirectory directory;
+  Options options = options_in(directory);
+  options.client_address = "127.0.0.1:0";
+  auto db = Db::open(options);
+  auto client = Client::connect({.nodes = {(*db)->client_address()}});
+  for (Store* store : std::initializer_list<Store*>{db->get(), client->get()}) {
+    std::promise<void> returned;
+    store->get("k", {}, [&](const Result<GetResult>&) {
+      EXPECT_EQ(store->put("k", "v").status().code(), StatusCode::kInvalidArgument);
+      EXPECT_EQ(Admin(*store).status().status().code(), StatusCode::kInvalidArgument);
+      EXPECT_EQ((*db)->epoch(), 1U);
+      if (store == db->get()) {
+        EXPECT_EQ((*db)->close().code(), StatusCode::kInvalidArgument);
+      }
+      returned.set_value();
+    });
+    returned.get_future().get();
+  }
+}
+
 TEST(Db, LostDataAreNeverReplacedByAnEmptyStore) {
   const TempDirectory directory;
   ASSERT_TRUE(Db::open(options_in(directory)).ok());
