@@ -45,11 +45,11 @@ void ClusterMember::ask_seeds() {
   }
 }
 
-// While this node was away all others may have moved, or made a ring without it: it must not take itself for
-// the only one that is left for longer than it takes to ask again.
+// Who can't be reached may have moved while this node did, so that neither knows where the other is; or all
+// others have made a ring without this one. A seed may know.
 void ClusterMember::look_for_others(Time now) {
-  const bool is_alone = view_.unreachable.size() == others_.size() && !view_.unreachable.empty();
-  if (is_alone && !introduction_.under_way() && now >= seeds_asked_at_ + kSeedsPause) ask_seeds();
+  if (!view_.unreachable.empty() && !introduction_.under_way() && now >= seeds_asked_at_ + kSeedsPause)
+    ask_seeds();
 }
 
 void ClusterMember::start(std::function<void(Status)> greeted) {
@@ -75,7 +75,8 @@ void ClusterMember::on_seed(const Address& seed, const Result<PeerWelcome>& foun
   const bool has_later_ring =
       is_other && EpochGate::RingOrder(found->lineage, found->epoch) > EpochGate::order_of(ring());
   if (is_own || has_later_ring) {
-    if (gossip_->find(found->node) == nullptr) links_.set_address(found->node, seed);
+    if (gossip_->find(found->node) == nullptr || !links_.is_reachable(found->node))
+      links_.set_address(found->node, seed);
     links_.greet(found->node);
     if (!is_own) strangers_.insert(found->node);
   }

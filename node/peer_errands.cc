@@ -22,10 +22,15 @@ void answer_failed(PeerErrands::Question& question, const Status& why) {
 PeerErrands::PeerErrands(Transport& transport, const PeerFaults& faults, PeerCodec& codec)
     : transport_(transport), faults_(faults), codec_(codec) {}
 
-void PeerErrands::ask(const Address& address, Question question, Time by) {
+void PeerErrands::ask(const Address& address, Question question, Time now, Duration patience) {
   const auto* identify = std::get_if<Identify>(&question);
   const bool dropped = identify != nullptr && faults_.drops(identify->hello.to);
-  errands_.push_back({dropped ? 0 : transport_.connect(address), address, by, std::move(question), {}});
+  errands_.push_back({dropped ? 0 : transport_.connect(address),
+                      address,
+                      now + patience,
+                      patience,
+                      std::move(question),
+                      {}});
 }
 
 PeerErrands::Errands::iterator PeerErrands::find(ConnectionId connection) {
@@ -45,9 +50,10 @@ PeerErrands::Errand PeerErrands::take(Errands::iterator errand) {
   return taken;
 }
 
-void PeerErrands::on_connected(ConnectionId connection) {
+void PeerErrands::on_connected(ConnectionId connection, Time now) {
   const auto errand = find(connection);
   if (errand == errands_.end()) return;
+  errand->by = now + errand->patience;
   std::string& out = transport_.output(connection);
   if (const auto* identify = std::get_if<Identify>(&errand->question)) {
     codec_.encode(identify->hello, out);

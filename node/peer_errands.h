@@ -32,12 +32,14 @@ class PeerErrands {
   };
   using Question = std::variant<Identify, Join>;
 
-  // `done` is told UNAVAILABLE when nobody answers by then; never from within this call.
-  void ask(const Address& address, Question question, Time by);
+  // `done` is told UNAVAILABLE when the connection takes longer than `patience`, or then the answer does: so
+  // little is lost where nobody is, and who is far away has time for both round trips. Never from within this
+  // call.
+  void ask(const Address& address, Question question, Time now, Duration patience);
 
   bool owns(ConnectionId connection) const;
   void on_tick(Time now);
-  void on_connected(ConnectionId connection);
+  void on_connected(ConnectionId connection, Time now);
   size_t on_bytes(ConnectionId connection, std::string_view available);
   void on_closed(ConnectionId connection, const Status& why);
   void cancel_all(const Status& why);
@@ -47,6 +49,7 @@ class PeerErrands {
     ConnectionId connection = 0;  // 0: nobody is dialed, on purpose
     Address address;
     Time by;
+    Duration patience;
     Question question;
     std::string parts;  // values of an answer that is still arriving
   };

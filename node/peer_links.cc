@@ -126,7 +126,7 @@ void PeerLinks::hang_up(PeerLink& link) {
 }
 
 void PeerLinks::on_connected(ConnectionId connection) {
-  if (errands_.owns(connection)) return errands_.on_connected(connection);
+  if (errands_.owns(connection)) return errands_.on_connected(connection, clock_.now());
   const auto found = by_connection_.find(connection);
   if (found == by_connection_.end()) return;
   const LinkName name = found->second;
@@ -260,12 +260,12 @@ void PeerLinks::identify(const Address& address, NodeId to, Duration timeout,
   PeerHello hello = callbacks_.hello();
   hello.to = to;
   hello.channel = PeerChannel::kIdentify;
-  errands_.ask(address, PeerErrands::Identify{std::move(hello), std::move(done)}, clock_.now() + timeout);
+  errands_.ask(address, PeerErrands::Identify{std::move(hello), std::move(done)}, clock_.now(), timeout);
 }
 
 void PeerLinks::join(const Address& address, const JoinRequest& request, Duration timeout,
                      std::function<void(JoinAnswer)> done) {
-  errands_.ask(address, PeerErrands::Join{request, std::move(done)}, clock_.now() + timeout);
+  errands_.ask(address, PeerErrands::Join{request, std::move(done)}, clock_.now(), timeout);
 }
 
 }  // namespace ringkv

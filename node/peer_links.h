@@ -67,7 +67,7 @@ class PeerLinks final : public TransportHandler {
 
   bool is_reachable(NodeId node) const;  // not known to be unreachable
 
-  // Who is there? UNAVAILABLE: nobody that greets back within the time.
+  // Who is there? UNAVAILABLE: the connection, or then the answer, takes longer than the time.
   void identify(const Address& address, NodeId to, Duration timeout,
                 std::function<void(Result<PeerWelcome>)> done);
   // To one of the addresses; UNAVAILABLE in the answer's status when nobody answers there in time.

@@ -291,6 +291,19 @@ class Restart(unittest.TestCase):
             for key in KEYS:
                 self.assertEqual(node.kvctl("get", key).stdout, b"v" + key.encode())
 
+    def test_all_come_back_on_other_ports_and_the_founder_who_has_no_seeds_last(self):
+        with Cluster(3, spare=3) as cluster:
+            for node in cluster.nodes.values():
+                node.end(signal.SIGKILL)
+            for i, node in enumerate(cluster.nodes.values()):
+                node.peer, node.client = (f"127.0.0.1:{port}" for port in cluster.ports[6 + 2 * i:8 + 2 * i])
+            for name in ("n2", "n3"):
+                cluster[name].origin = ("--join", cluster.peers())
+                cluster[name].start()
+            cluster.wait_for({"n1": "down", "n2": "up", "n3": "up"})
+            cluster["n1"].start()
+            cluster.wait_all_up()
+
     def test_all_nodes_killed_at_once_come_back_with_all_that_was_acknowledged(self):
         with Cluster(3) as cluster:
             put_all(cluster["n2"], "v")

@@ -46,6 +46,16 @@ TEST_F(PeerErrandsTranscript, NobodyIsThereIsUnavailableWithItsReason) {
   EXPECT_TRUE(transport.open.empty());
 }
 
+TEST_F(PeerErrandsTranscript, WhoIsFarAwayHasTimeForBothRoundTrips) {
+  identify("n9:1");
+  pass(milliseconds(300));
+  connected(1);
+  pass(milliseconds(300));
+  ASSERT_TRUE(found.empty());
+  welcome_greeted(1);
+  EXPECT_TRUE(found.at(0).ok());
+}
+
 TEST_F(PeerErrandsTranscript, ARefusalIsAnAnswer) {
   identify("n9:1");
   connected(1);
