@@ -12,7 +12,8 @@ constexpr size_t kStateNumbersBytes = 128;
 constexpr size_t kNowhere = std::numeric_limits<size_t>::max();
 
 size_t bytes_of(const PeerState& state) {
-  return kStateNumbersBytes + state.peer_address.size() + state.client_address.size();
+  return kStateNumbersBytes + state.peer_address.size() + state.client_address.size() +
+         state.given_up.size() * sizeof(NodeId);
 }
 
 StateDigest digest_of(const PeerState& state) { return {state.node, state.generation, state.version}; }

@@ -4,6 +4,8 @@
 
 namespace ringkv {
 
+static_assert(2 * kGivenUpMax >= kMembersMax);
+
 void Absences::look(const RingView& view, Time now) {
   given_up_.clear();
   if (long_enough_ <= Duration(0)) return;

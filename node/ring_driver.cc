@@ -11,9 +11,14 @@ namespace ringkv {
 void RingDriver::set_ring(const RingView& view, Time now) {
   since_ = now;
   gaining_.clear();
-  unreachable_since_.clear();
   moving_lists_.clear();
-  if (!view.ring().description().change) return;
+  const RingDescription& ring = view.ring().description();
+  // Leavers go one an epoch, and don't each wait anew. During a change nobody looks whether they are back.
+  std::erase_if(unreachable_since_, [&](const auto& one) {
+    const Member* member = ring.find_member(one.first);
+    return ring.change || member == nullptr || member->status != MemberStatus::kLeaving;
+  });
+  if (!ring.change) return;
   for (Partition partition = 0; partition < view.ring().partitions(); ++partition) {
     const WriteLists lists = view.write_lists(partition);
     if (lists.next.empty()) continue;

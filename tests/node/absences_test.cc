@@ -47,6 +47,16 @@ TEST_F(AbsencesTest, WhoHasNotLookedHasSeenNothing) {
   EXPECT_EQ(look(seconds(3703), {NodeId{4}}), std::vector{NodeId{4}});
 }
 
+TEST_F(AbsencesTest, NamesAllOfALargeRack) {
+  const Ring large(ClusterFixture::description(60, 3));
+  std::vector<NodeId> rack;
+  for (uint64_t node = 41; node <= 60; ++node) rack.push_back(NodeId{node});
+  RingView view(NodeId{1}, large, &token_of);
+  view.set_view({.unreachable = rack});
+  for (const int second : {100, 103}) absences_->look(view, Time(seconds(second)));
+  EXPECT_EQ(absences_->given_up(), rack);
+}
+
 TEST_F(AbsencesTest, ZeroIsNever) {
   absences_.emplace(Duration(0));
   look(seconds(100), {NodeId{4}});

@@ -130,6 +130,25 @@ TEST_F(RingDriverTest, GivesUpOnWhoIsUnreachableForTooLongBeforeTheSwitch) {
   EXPECT_FALSE(edited_->change.has_value());
 }
 
+TEST_F(RingDriverTest, LeaversThatWentSilentTogetherAreWaitedForTogether) {
+  description_.change.reset();
+  description_.members[3].status = MemberStatus::kLeaving;
+  description_.members[3].voter = false;
+  RingDriver driver;
+  EXPECT_EQ(step(driver, {NodeId{4}, NodeId{5}}, NodeId{1}, kStart, /*anew=*/true), "");
+  const auto step_within_a_round = [&](const std::vector<NodeId>& gone, bool anew) {
+    std::string what;
+    for (int turn = 0; turn < 3 && what.empty(); ++turn)
+      what =
+          step(driver, gone, NodeId{1}, kStart + RingDriver::kGivenUpAfter + turn * RingDriver::kTurn, anew);
+    return what;
+  };
+  ASSERT_EQ(step_within_a_round({NodeId{4}, NodeId{5}}, false),
+            "n4 was leaving, and has been unreachable for too long");
+  description_ = *edited_;
+  EXPECT_EQ(step_within_a_round({NodeId{5}}, true), "n5 was leaving, and has been unreachable for too long");
+}
+
 // It will never say anything.
 TEST_F(RingDriverTest, RemovesALostLeaverAtOnceAndCountsNoLostOwner) {
   description_.change->switched = true;
