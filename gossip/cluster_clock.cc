@@ -30,19 +30,31 @@ std::optional<int64_t> ClusterClock::offset_micros(NodeId node, WallMicros own, 
   return theirs - static_cast<int64_t>(own);
 }
 
-// Of an even number the lower of the two in the middle: so two members agree on the earlier clock, and
-// nothing expires for the one that hasn't for the other.
-int64_t ClusterClock::correction_micros(WallMicros own, Time now) const {
-  if (!heard_majority(now)) return 0;
+std::vector<int64_t> ClusterClock::offsets_micros(WallMicros own, Time now) const {
   std::vector<int64_t> offsets;
   offsets.reserve(others_.size() + 1);
   offsets.push_back(0);
   for (const NodeId node : others_) {
     if (const std::optional<int64_t> offset = offset_micros(node, own, now)) offsets.push_back(*offset);
   }
-  const auto middle = offsets.begin() + static_cast<std::ptrdiff_t>((offsets.size() - 1) / 2);
-  std::nth_element(offsets.begin(), middle, offsets.end());
-  return *middle > kSkewBoundMicros || *middle < -kSkewBoundMicros ? *middle : 0;
+  std::sort(offsets.begin(), offsets.end());
+  return offsets;
+}
+
+// Of an even number the lower of the two in the middle: so two members agree on the earlier clock, and
+// nothing expires for the one that hasn't for the other.
+int64_t ClusterClock::correction_micros(WallMicros own, Time now) const {
+  if (!heard_majority(now)) return 0;
+  const std::vector<int64_t> offsets = offsets_micros(own, now);
+  const int64_t middle = offsets[(offsets.size() - 1) / 2];
+  return middle > kSkewBoundMicros || middle < -kSkewBoundMicros ? middle : 0;
+}
+
+Duration ClusterClock::doubt(WallMicros own, Time now) const {
+  const std::vector<int64_t> offsets = offsets_micros(own, now);
+  if (!is_majority(offsets.size())) return {};
+  const int64_t later_by = offsets[offsets.size() / 2] - correction_micros(own, now);
+  return Duration(later_by > kSkewBoundMicros ? later_by : 0);
 }
 
 bool ClusterClock::heard_majority(Time now) const {

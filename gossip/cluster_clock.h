@@ -30,6 +30,11 @@ class ClusterClock {
   // heard.
   int64_t correction_micros(WallMicros own, Time now) const;
 
+  // So much later than by the corrected clock it may be, where the two clocks in the middle differ by more
+  // than the bound and nobody is there to say which is right; else 0. A time of expiry counts from the later
+  // one: when that turns out to be right, nothing has expired early.
+  Duration doubt(WallMicros own, Time now) const;
+
   // A majority of the members, this node among them, was heard within a minute.
   bool heard_majority(Time now) const;
 
@@ -47,6 +52,8 @@ class ClusterClock {
     Time at;
   };
 
+  // Of all clocks that were heard, and the own one, in order.
+  std::vector<int64_t> offsets_micros(WallMicros own, Time now) const;
   bool is_majority(size_t members) const { return 2 * members > others_.size() + 1; }
 
   std::vector<NodeId> others_;  // in order

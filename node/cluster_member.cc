@@ -329,7 +329,8 @@ void ClusterMember::update_clock(Time now) {
 void ClusterMember::look_at_clock(Time now) {
   clock_looked_at_ = now;
   const WallMicros wall = environment_.clock.wall_now();
-  life_.set_clock(clock_.correction_micros(wall, now), clock_.is_confirmed(wall, now));
+  life_.set_clock(clock_.correction_micros(wall, now), clock_.doubt(wall, now),
+                  clock_.is_confirmed(wall, now));
 }
 
 bool ClusterMember::is_up(NodeId node) const {
@@ -348,6 +349,8 @@ void ClusterMember::update_view() {
   std::sort(view.unreachable.begin(), view.unreachable.end());
   if (view == view_) return;
   view_ = view;
+  // Who makes a quorum from now on may have just said that this node's clock is wrong.
+  look_at_clock(environment_.clock.now());
   life_.set_view(view_);
 }
 

@@ -361,7 +361,7 @@ void Life::set_boots(BootClosing::Boots boots) {
   perform(outbox);
 }
 
-void Life::set_clock(int64_t correction_micros, bool is_confirmed) {
+void Life::set_clock(int64_t correction_micros, Duration doubt, bool is_confirmed) {
   if ((correction_micros != 0) != (clock_correction_micros_ != 0)) {
     environment_.log.warning(
         "node", correction_micros == 0
@@ -369,6 +369,13 @@ void Life::set_clock(int64_t correction_micros, bool is_confirmed) {
                     : cat("this machine's clock is off by ", -correction_micros / 1'000'000,
                           " s from the other members': the cluster's time is used; correct the clock"));
   }
+  if (doubt > Duration::zero() && clock_doubt() == Duration::zero()) {
+    environment_.log.warning("node",
+                             cat("half of the clocks that are heard are ", doubt / std::chrono::seconds(1),
+                                 " s ahead of the others: what is put with a ttl may last so much longer; "
+                                 "correct the wrong ones"));
+  }
+  coordinator_.set_clock_doubt(doubt);
   clock_correction_micros_ = correction_micros;
   cluster_time_ = {environment_.clock.now(),
                    environment_.clock.wall_now() + static_cast<WallMicros>(correction_micros)};

@@ -101,7 +101,7 @@ class Life {
   void on_boot(NodeId node);
   // What gossip has found out about the members' lives, and about the time.
   void set_boots(BootClosing::Boots boots);
-  void set_clock(int64_t correction_micros, bool is_confirmed);
+  void set_clock(int64_t correction_micros, Duration doubt, bool is_confirmed);
   // Once a second: what an operator and the other members say of the pace of transfers.
   void pace_transfers(TransferPace::Second second);
   // This directory is an older copy of itself: it isn't whole anywhere until it has caught up.
@@ -147,6 +147,7 @@ class Life {
   // Now; the wall's clock is the cluster's where this machine's is wrong, and runs on by monotonic time
   // between two calls of set_clock.
   Moment moment() const;
+  Duration clock_doubt() const { return coordinator_.clock_doubt(); }
 
   const Ring& ring() const { return *ring_; }
   Boot boot() const { return store_.actor().boot; }

@@ -39,6 +39,10 @@ class Coordinator {
 
   // What waits for a node that can't be reached any more is given up, or asked elsewhere.
   void set_view(ClusterView view, Time now, WallMicros wall_now, MessageOutbox& outbox);
+
+  // So much later than `wall_now` it may be: times of expiry count from then.
+  void set_clock_doubt(Duration doubt) { environment_.clock_doubt = doubt; }
+  Duration clock_doubt() const { return environment_.clock_doubt; }
   const RingView& view() const { return environment_.view; }  // as these two have set it
 
   // What was sent to the node before may be lost: what is unanswered is sent again.

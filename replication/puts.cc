@@ -57,7 +57,8 @@ void Puts::start(const Arrival& arrival, ClientPut&& put, const BucketDescriptio
   stamp.key = put.key;
   stamp.kind = put.tombstone ? VersionKind::kTombstone : VersionKind::kValue;
   stamp.value = std::move(put.value);
-  stamp.expires_at_ms = ttl_ms == 0 || put.tombstone ? 0 : milliseconds(arrival.wall_now) + ttl_ms;
+  const WallMicros latest_now = arrival.wall_now + static_cast<WallMicros>(environment_.clock_doubt.count());
+  stamp.expires_at_ms = ttl_ms == 0 || put.tombstone ? 0 : milliseconds(latest_now) + ttl_ms;
   stamp.operation = put.operation;
   stamp.conflict = conflict_of(bucket);
   stamp.sync = put.durability.value_or(environment_.settings.durability) == Durability::kSynced;

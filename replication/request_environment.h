@@ -58,7 +58,8 @@ struct RequestEnvironment {
   RequestNumbers numbers;
   OperationTable operations;
   RequestStatistics statistics;
-  size_t held_bytes = 0;  // of requests under way
+  size_t held_bytes = 0;   // of requests under way
+  Duration clock_doubt{};  // so much later than the wall's clock says it may be
 };
 
 ClientReply refusal(Status status);

@@ -222,6 +222,16 @@ class Deleted(unittest.TestCase):
             self.assertEqual(n1.kvctl("fault", "clock", "n2", "+0").returncode, DONE)
             self.assertEqual(statistic(n1, n2, "store.keys"), 50)
 
+    def test_what_is_put_while_one_of_two_clocks_is_slow_lasts_its_time(self):
+        with Cluster(2) as cluster:
+            n1 = cluster["n1"]
+            self.assertEqual(n1.kvctl("fault", "clock", "n2", "--", "-10d").returncode, DONE)
+            wait_until(lambda: "off by" in n1.err(), "n1 to go by the earlier clock", 30)
+            self.assertEqual(n1.kvctl("put", "k", "v", "--ttl", "1d").returncode, DONE)
+            self.assertEqual(n1.kvctl("fault", "clock", "n2", "+0").returncode, DONE)
+            wait_until(lambda: "agrees with" in n1.err(), "n1 to go by its own again", 30)
+            self.assertEqual(n1.kvctl("get", "k").stdout, b"v")
+
 
 class Budget(unittest.TestCase):
     def test_past_the_budget_of_hints_writes_go_on_and_rounds_close_the_gap(self):

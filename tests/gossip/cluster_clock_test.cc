@@ -61,6 +61,18 @@ TEST(ClusterClock, WithinTheBoundTheOwnClockIsRight) {
   EXPECT_EQ(fixture.correction(), 5 * kSecond + 1);
 }
 
+TEST(ClusterClock, DoubtsUntilAThirdClockSaysWhichOfTwoIsRight) {
+  Fixture right({kB, kC}), slow({kA, kC});
+  right.clock.on_heard(kB, ahead(-kTenDays), right.now);
+  slow.clock.on_heard(kA, kNoon, slow.now);
+  EXPECT_EQ(right.clock.doubt(kNoon, right.now), Duration(kTenDays));
+  EXPECT_EQ(slow.clock.doubt(ahead(-kTenDays), slow.now), Duration(kTenDays));
+
+  for (Fixture* fixture : {&right, &slow}) fixture->clock.on_heard(kC, ahead(kSecond), fixture->now);
+  EXPECT_EQ(right.clock.doubt(kNoon, right.now), Duration::zero());
+  EXPECT_EQ(slow.clock.doubt(ahead(-kTenDays), slow.now), Duration::zero());
+}
+
 TEST(ClusterClock, TwoMembersAgreeOnTheEarlierClock) {
   Fixture behind({kB});
   behind.clock.on_heard(kB, ahead(kTenDays), behind.now);

@@ -312,7 +312,8 @@ void SimulatedRing::look_at_life(const SimulatedNode& node, const Life& life) {
 void SimulatedRing::look_at_time(const Life& life) {
   const auto truth = static_cast<int64_t>(SimulatedClock::true_now(world_));
   const int64_t wrong_by = static_cast<int64_t>(life.moment().wall_now) - truth;
-  if (std::abs(wrong_by) <= ClusterClock::kSkewBoundMicros) return;
+  const int64_t expiries_wrong_by = wrong_by + life.clock_doubt().count();
+  if (std::max(std::abs(wrong_by), std::abs(expiries_wrong_by)) <= ClusterClock::kSkewBoundMicros) return;
   sightings_.saw(sighting::kTimeWrong);
   history_.calendar().note_wrong(events_.now() - kStep, events_.now() + kStep);
 }
