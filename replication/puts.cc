@@ -105,7 +105,7 @@ void Puts::read_first(RequestNumber request, StampPut stamp, Time now, MessageOu
   PutRequest& put = puts_.at(request);
   const std::vector<NodeId> owners = view.owners_of(put.asked().place.partition);
   const BucketDescription* bucket = view.ring().description().find_bucket(put.asked().bucket);
-  CHECK(bucket != nullptr);  // buckets are never taken away
+  CHECK(bucket != nullptr);  // or the put has failed for it
   const Result<uint32_t> read_quorum = quorum_for("r", 0, bucket->read_quorum, owners.size());
   put.stage() = Reading{std::move(stamp), Quorum(owners, *read_quorum), {}};
   for (const NodeId owner : owners) {
@@ -254,6 +254,7 @@ void Puts::on_ring(Time now, MessageOutbox& outbox) {
   for (const RequestNumber old : sorted_numbers(puts_)) {
     // What is being stamped is this node's own affair; it goes out by the ring of the moment when it is.
     if (std::holds_alternative<Stamping>(puts_.at(old).stage())) continue;
+    if (fails_for_its_bucket(old, now, outbox)) continue;
     const std::vector<NodeId> owners = view.owners_of(puts_.at(old).asked().place.partition);
     const bool is_owner = std::find(owners.begin(), owners.end(), view.self()) != owners.end();
     if (!puts_.at(old).may_be_written() && !is_owner) {
@@ -306,17 +307,22 @@ void Puts::on_link_restored(NodeId node, MessageOutbox& outbox) const {
 }
 
 void Puts::fail_all(const Status& why, Time now, MessageOutbox& outbox) {
-  for (const RequestNumber request : sorted_numbers(puts_)) {
-    const auto at = puts_.find(request);
-    const PutRequest& put = at->second;
-    if (put.is_answered()) {
-      end_lingering(at);
-      continue;
-    }
-    finish(request,
-           put.may_be_written() ? unknown_outcome(put, why.message()) : refusal(unavailable(why.message())),
-           now, outbox);
-  }
+  for (const RequestNumber request : sorted_numbers(puts_)) fail(request, why.message(), now, outbox);
+}
+
+void Puts::fail(RequestNumber request, const std::string& why, Time now, MessageOutbox& outbox) {
+  const auto at = puts_.find(request);
+  const PutRequest& put = at->second;
+  if (put.is_answered()) return end_lingering(at);
+  finish(request, put.may_be_written() ? unknown_outcome(put, why) : refusal(unavailable(why)), now, outbox);
+}
+
+// A forced ring may stem from one that is older than the bucket.
+bool Puts::fails_for_its_bucket(RequestNumber request, Time now, MessageOutbox& outbox) {
+  const std::string& bucket = puts_.at(request).asked().bucket;
+  if (environment_.view.ring().description().find_bucket(bucket) != nullptr) return false;
+  fail(request, cat("the ring was forced, and has no bucket ", display_key(bucket)), now, outbox);
+  return true;
 }
 
 }  // namespace ringkv

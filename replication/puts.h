@@ -76,6 +76,8 @@ class Puts {
   // Answers when it is decided.
   void advance(RequestNumber request, Time now, MessageOutbox& outbox);
   void advance_reading(RequestNumber request, Time now, MessageOutbox& outbox);
+  void fail(RequestNumber request, const std::string& why, Time now, MessageOutbox& outbox);
+  bool fails_for_its_bucket(RequestNumber request, Time now, MessageOutbox& outbox);
   void expire(RequestNumber request, Time now, MessageOutbox& outbox);
   void finish(RequestNumber request, ClientReply&& reply, Time now, MessageOutbox& outbox);
   ClientReply receipt_of(const PutRequest& put) const;

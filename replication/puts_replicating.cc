@@ -16,6 +16,7 @@ using Replicating = PutRequest::Replicating;
 void Puts::on(PutStamped stamped, Time now, MessageOutbox& outbox) {
   const auto at = puts_.find(stamped.request);
   if (at == puts_.end()) return;  // answered, as of unknown outcome: it will be found by reads
+  if (fails_for_its_bucket(stamped.request, now, outbox)) return;
   PutRequest& put = at->second;
   put.stage() = Replicating{std::move(stamped.record), std::move(stamped.context), stamped.siblings_stay,
                             copies_of(put, now)};
@@ -28,7 +29,7 @@ PutCopies Puts::copies_of(const PutRequest& put, Time now) const {
   const RingView& view = environment_.view;
   const PutRequest::Asked& asked = put.asked();
   const BucketDescription* bucket = view.ring().description().find_bucket(asked.bucket);
-  CHECK(bucket != nullptr);  // buckets are never taken away
+  CHECK(bucket != nullptr);  // or the put has failed for it
   Result<WriteTargets> targets = write_targets(view, asked.place.partition, asked.w, bucket->write_quorum);
   // More than a ring that came meanwhile has: no number of owners is enough.
   const uint32_t never = asked.w;

@@ -298,6 +298,22 @@ TEST(Puts, GoOutAgainByTheNewRingWithTheSameDot) {
   EXPECT_EQ(cluster.stored(1, key).context.vector.counter_of(dot.actor), 1U);
 }
 
+// A forced ring that stems from an older one.
+TEST(Puts, WhoseBucketIsGoneEndHonestlyAtEveryStage) {
+  ClusterFixture cluster(3);
+  cluster.hold = [](const auto& letter) { return letter.to != NodeId{1}; };
+  const uint64_t replicating = cluster.ask(1, ClientPut{.bucket = "lww", .key = "a", .value = "v"});
+  const uint64_t reading = cluster.ask(1, ClientPut{.bucket = "lww", .key = "b", .tombstone = true});
+  cluster.run();
+  const uint64_t stamping = cluster.ask(1, ClientPut{.bucket = "lww", .key = "c", .value = "v"});
+  cluster.adopt(1, cluster.next_ring([](RingDescription& ring) { ring.buckets.pop_back(); }));
+  cluster.run();
+  EXPECT_EQ(cluster.code(reading), StatusCode::kUnavailable);
+  EXPECT_EQ(cluster.code(stamping), StatusCode::kUnknownOutcome);
+  EXPECT_EQ(cluster.code(replicating), StatusCode::kUnknownOutcome);
+  EXPECT_NE(cluster.message(replicating).find("has no bucket 'lww'"), std::string::npos);
+}
+
 TEST(Puts, AnswersToWhatWasSentByAnOlderRingDoNotCount) {
   ClusterFixture cluster(3);
   cluster.hold = [](const auto& letter) { return std::holds_alternative<ReplicaPutAck>(letter.message); };
