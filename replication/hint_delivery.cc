@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/plants.h"
+#include "replication/large_records.h"
 #include "storage/record_codec.h"
 #include "storage/storage_key.h"
 
@@ -13,10 +14,10 @@ namespace ringkv {
 namespace {
 
 constexpr Duration kDeliveryDeadline = std::chrono::seconds(5);
-constexpr size_t kSlowestBytesPerSecond = size_t{256} << 10;  // of a link
 constexpr Duration kRestAfterFailure = std::chrono::seconds(1);
 // What has just been acknowledged is on its way off the disk.
 constexpr Duration kRestBetweenTurns = std::chrono::milliseconds(100);
+// By so much an acknowledgement takes longer than the quickest.
 constexpr Duration kQuick = std::chrono::milliseconds(20);
 constexpr Duration kSlow = std::chrono::milliseconds(100);
 constexpr size_t kWindowMax = 128;
@@ -227,8 +228,7 @@ void HintDelivery::on_failure(Course& course, RequestNumber number, StatusCode w
 }
 
 void HintDelivery::expire(Course& course, Time now) {
-  // Or a large one on a slow link would be sent again for ever, each time behind itself.
-  const Duration crossing = std::chrono::seconds(course.bytes_in_flight / kSlowestBytesPerSecond);
+  const Duration crossing = crossing_time(course.bytes_in_flight);
   std::vector<RequestNumber> silent;
   for (const auto& [number, flight] : course.flights) {
     if (now >= flight.sent + kDeliveryDeadline + crossing) silent.push_back(number);
@@ -238,9 +238,9 @@ void HintDelivery::expire(Course& course, Time now) {
 
 void HintDelivery::adapt(Course& course, Duration latency, Time sent, Time now) const {
   course.quickest = std::min(course.quickest, latency);
-  if (latency < std::min(course.quickest + kQuick, kSlow)) {
+  if (latency < course.quickest + kQuick) {
     course.window = std::min(course.window + 1, kWindowMax);
-  } else if (latency > kSlow && sent > course.window_since) {
+  } else if (latency > course.quickest + kSlow && sent > course.window_since) {
     halve(course, now);
   }
 }

@@ -8,6 +8,7 @@
 #include <string_view>
 
 #include "base/text.h"
+#include "base/time.h"
 #include "ringkv/status.h"
 #include "storage/storage_key.h"
 
@@ -15,6 +16,10 @@ namespace ringkv {
 
 // With room for what travels beside it in the largest message between nodes.
 inline constexpr size_t kSentRecordBytesMax = size_t{72} << 20;
+
+// What so many bytes take on the slowest link that is reckoned with, 2 Mbit/s. Who gave up sooner would ask
+// for them again for ever, each time behind themselves.
+inline Duration crossing_time(uint64_t bytes) { return std::chrono::seconds(bytes / (uint64_t{256} << 10)); }
 
 // TOO_LARGE names the key. Its message would be dropped, and whoever waits for it would never learn why.
 inline Status check_sendable(std::string_view storage_key, size_t record_bytes) {

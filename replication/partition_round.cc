@@ -84,6 +84,7 @@ void PartitionRound::compare(const std::vector<RoundLeaves::LeafDigest>& digests
     const Leaf own = own_leaf(leaf);
     if (theirs[leaf].hash == own.hash || (claims_nothing && theirs[leaf] == Leaf())) continue;
     to_pull_[leaf] = theirs[leaf];
+    largest_leaf_bytes_ = std::max<uint64_t>(largest_leaf_bytes_, theirs[leaf].bytes);
     if (!source_is_whole_ && own.keys > theirs[leaf].keys) counts_.keys_ahead += own.keys - theirs[leaf].keys;
   }
 }
@@ -454,9 +455,10 @@ void PartitionRound::fail(Status why) {
 
 void PartitionRound::give_up() { environment_.pace.give_back(std::exchange(reserved_, 0)); }
 
-void PartitionRound::tick(Moment moment, MessageOutbox& outbox) {
+void PartitionRound::tick(Moment moment, Time patient_until, MessageOutbox& outbox) {
   if (ended_ || pauses()) return;
-  if (moment.now >= heard_at_ + kPatience) return fail(unavailable("has been silent for too long"));
+  if (moment.now >= std::max(heard_at_ + kPatience, patient_until))
+    return fail(unavailable("has been silent for too long"));
   if (!ask_again_at_ || moment.now < *ask_again_at_) return;
   ask_again_at_.reset();
   advance(moment, outbox);

@@ -50,8 +50,11 @@ class PartitionRound {
   bool on(RangeRead& read, Moment moment, MessageOutbox& outbox);
   bool on(const ReplicaPutAck& ack, Moment moment, MessageOutbox& outbox);
   void on_committed(BatchNumber batch, MessageOutbox& outbox);
-  // Asks again where the source was busy; gives up what has been silent for too long.
-  void tick(Moment moment, MessageOutbox& outbox);
+  // Asks again where the source was busy; gives up what has been silent for too long, but not before
+  // `patient_until`: its answer may stand behind others.
+  void tick(Moment moment, Time patient_until, MessageOutbox& outbox);
+  // Of the source's leaves that differ: no record that comes is larger.
+  uint64_t largest_leaf_bytes() const { return largest_leaf_bytes_; }
 
   // Until resume(), which is due at pauses_until(): there is nothing to wait for from anybody.
   bool pauses() const { return pauses_until_.has_value(); }
@@ -123,6 +126,7 @@ class PartitionRound {
   CausalContext erased_;              // then
   FloorTail tail_;                    // then
   std::map<uint32_t, Leaf> to_pull_;  // leaves that differ, as they were there
+  uint64_t largest_leaf_bytes_ = 0;
   std::optional<Time> pauses_until_;
   LeafSet lacking_;                   // leaves to ask for lacking keys
   LeafSet surplus_;                   // leaves of which more is here, to look for what the source hasn't

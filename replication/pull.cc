@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/text.h"
+#include "replication/large_records.h"
 #include "replication/round_source.h"
 
 namespace ringkv {
@@ -254,8 +255,17 @@ void Pull::tick(Moment moment, MessageOutbox& outbox) {
     begin_again_at_.reset();
     return start(moment, outbox);
   }
-  for (PartitionRound& round : rounds_) round.tick(moment, outbox);
+  const Time until = patient_until();
+  for (PartitionRound& round : rounds_) round.tick(moment, until, outbox);
   settle(moment, outbox);
+}
+
+// All answers come over one connection, so one after another, and the next may be the largest record.
+Time Pull::patient_until() const {
+  uint64_t bytes = 0;
+  for (const PartitionRound& round : rounds_) bytes = std::max(bytes, round.largest_leaf_bytes());
+  return answered_at_ + PartitionRound::kPatience +
+         crossing_time(std::min<uint64_t>(bytes, kSentRecordBytesMax));
 }
 
 template <class Offer>
@@ -268,12 +278,21 @@ bool Pull::offer(Moment moment, MessageOutbox& outbox, Offer offer) {
   return false;
 }
 
+template <class Answer>
+bool Pull::offer_answer(Answer& answer, Moment moment, MessageOutbox& outbox) {
+  const bool goes_on = answer.status.ok();  // who is only ever busy is given up
+  const bool is_own =
+      offer(moment, outbox, [&](PartitionRound& round) { return round.on(answer, moment, outbox); });
+  if (is_own && goes_on) answered_at_ = moment.now;
+  return is_own;
+}
+
 bool Pull::on(RoundLeaves& leaves, Moment moment, MessageOutbox& outbox) {
-  return offer(moment, outbox, [&](PartitionRound& round) { return round.on(leaves, moment, outbox); });
+  return offer_answer(leaves, moment, outbox);
 }
 
 bool Pull::on(RoundSlice& slice, Moment moment, MessageOutbox& outbox) {
-  return offer(moment, outbox, [&](PartitionRound& round) { return round.on(slice, moment, outbox); });
+  return offer_answer(slice, moment, outbox);
 }
 
 bool Pull::on(RangeRead& read, Moment moment, MessageOutbox& outbox) {

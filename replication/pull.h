@@ -92,6 +92,9 @@ class Pull {
   void close_all();
   void settle(Moment moment, MessageOutbox& outbox);
   void take(const PartitionRound& round);
+  Time patient_until() const;
+  template <class Answer>
+  bool offer_answer(Answer& answer, Moment moment, MessageOutbox& outbox);
   template <class Offer>
   bool offer(Moment moment, MessageOutbox& outbox, Offer offer);
 
@@ -116,6 +119,7 @@ class Pull {
   std::optional<Floor> lives_;  // of the source, of the earliest moment at which one was found equal
   std::deque<Partition> to_pull_;
   std::list<PartitionRound> rounds_;
+  Time answered_at_{};                 // any of them, by the source
   std::deque<PartitionRound> paused_;  // in the order in which they go on
 
   std::vector<Partition> pulled_;

@@ -49,14 +49,14 @@ class HintDeliveryTest : public testing::Test {
       cluster.run();
     }
   }
-  // After four round trips.
-  size_t window_at(Duration latency) {
+  // After these round trips.
+  size_t window_after(const std::vector<int>& latencies_ms) {
     keep_hints(100);
     cluster.hold = [&](const Letter& letter) { return is_delivery_to(letter, 3); };
     bring_back(3);
     cluster.run();
-    for (int i = 0; i < 4; ++i) {
-      cluster.now += latency;
+    for (const int latency_ms : latencies_ms) {
+      cluster.now += std::chrono::milliseconds(latency_ms);
       const auto held = std::exchange(cluster.hold, nullptr);
       const size_t letters = cluster.in_flight.size();
       for (size_t n = 0; n < letters; ++n) cluster.deliver(0);
@@ -111,11 +111,11 @@ TEST_F(HintDeliveryTest, TheWindowGrowsWhileAcknowledgementsAreQuick) {
 }
 
 TEST_F(HintDeliveryTest, TheWindowHalvesWhileAcknowledgementsAreSlow) {
-  EXPECT_EQ(window_at(std::chrono::milliseconds(150)), 1U) << "never less";
+  EXPECT_EQ(window_after({1, 150, 150, 150, 150, 150, 150}), 1U) << "never less";
 }
 
 TEST_F(HintDeliveryTest, TheWindowGrowsForANodeThatIsMerelyFarAway) {
-  EXPECT_GT(window_at(std::chrono::milliseconds(30)), 16U);
+  EXPECT_GT(window_after({150, 150, 150, 150}), 16U);
 }
 
 TEST_F(HintDeliveryTest, ANodeThatIsOverloadedIsLeftInPeaceForAWhile) {

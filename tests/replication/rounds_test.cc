@@ -364,6 +364,40 @@ TEST(Rounds, GiveUpASilentSourceAndTryAgainSoon) {
   EXPECT_EQ(cluster.statistics(1).rounds, 1U);
 }
 
+TEST(Rounds, WaitForALargeRecordAsLongAsASlowLinkTakes) {
+  RoundFixture cluster(2, kNever);
+  cluster.put(1, "large", std::string(8 << 20, 'x'));
+  for (int i = 0; i < 20; ++i) cluster.put(1, "behind it " + std::to_string(i), "x");
+  cluster.run();
+  cluster.hold = any<RoundSlice>();
+  const uint64_t request = cluster.repair(2);
+  cluster.run_for(seconds(30), milliseconds(100));
+  cluster.hold = nullptr;
+  cluster.run_for(seconds(5), milliseconds(100));
+  ASSERT_TRUE(cluster.answers.contains(request));
+  EXPECT_FALSE(std::get<RepairReport>(cluster.answers[request].body).partial);
+}
+
+TEST(Rounds, GiveUpASourceThatIsOnlyEverBusy) {
+  RoundFixture cluster(2, kNever);
+  cluster.put(1, "a", "x");
+  cluster.run();
+  cluster.hold = any<RoundSlice>();
+  const uint64_t request = cluster.repair(2);
+  for (int i = 0; i < 120; ++i) {
+    cluster.run_for(milliseconds(100), milliseconds(100));
+    for (RoundFixture::Letter& letter : cluster.in_flight) {
+      if (auto* slice = std::get_if<RoundSlice>(&letter.message))
+        *slice = {.round = slice->round, .status = overloaded("busy")};
+    }
+    const auto held = std::exchange(cluster.hold, nullptr);
+    cluster.run();
+    cluster.hold = held;
+  }
+  ASSERT_TRUE(cluster.answers.contains(request));
+  EXPECT_TRUE(std::get<RepairReport>(cluster.answers[request].body).partial);
+}
+
 // Every question has its time, whoever is silent.
 TEST(Rounds, NeverWaitForEver) {
   const std::vector<std::function<bool(const RoundFixture::Letter&)>> lost = {
