@@ -453,6 +453,8 @@ void Replica::on(RecordRead read, Time now, WallMicros wall_now, MessageOutbox& 
     // The worker may have seen what is being written now and isn't synced yet: the answer waits for it.
     const BatchNumber batch = store_.being_written(get->get.place);
     if (batch == 0 || !read.status.ok()) return answer(*get, read.status, read.bytes, outbox);
+    if (!may_wait(read.bytes.size())) return answer(*get, too_much_waits(), {}, outbox);
+    waiting_bytes_ += read.bytes.size();
     gets_waiting_.emplace(batch, WaitingGet{std::move(*get), std::move(read.bytes)});
     return;
   }
@@ -471,25 +473,7 @@ void Replica::on(RecordRead read, Time now, WallMicros wall_now, MessageOutbox& 
 
 // Readers first: what a latch stages would hold back their answers.
 void Replica::on_committed(BatchNumber batch, Time now, WallMicros wall_now, MessageOutbox& outbox) {
-  while (!answers_waiting_.empty() && answers_waiting_.begin()->first <= batch) {
-    WaitingAnswer& waiting = answers_waiting_.begin()->second;
-    outbox.send(waiting.to, std::move(waiting.message));
-    answers_waiting_.erase(answers_waiting_.begin());
-  }
-  while (!gets_waiting_.empty() && gets_waiting_.begin()->first <= batch) {
-    WaitingGet waiting = std::move(gets_waiting_.begin()->second);
-    gets_waiting_.erase(gets_waiting_.begin());
-    if (waiting.bytes) {
-      answer(waiting.get, {}, *waiting.bytes, outbox);
-    } else {
-      // Nothing is being written now, so it doesn't wait again.
-      answer_or_read(std::move(waiting.get), outbox);
-    }
-  }
-  while (!scans_waiting_.empty() && scans_waiting_.begin()->first <= batch) {
-    outbox.send(settings_.self, std::move(scans_waiting_.begin()->second));
-    scans_waiting_.erase(scans_waiting_.begin());
-  }
+  let_readers_go(batch, outbox);
   while (!latches_waiting_.empty() && latches_waiting_.begin()->first <= batch) {
     const KeyIdentity key = latches_waiting_.begin()->second;
     latches_waiting_.erase(latches_waiting_.begin());

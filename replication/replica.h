@@ -130,6 +130,7 @@ class Replica {
   struct WaitingAnswer {
     NodeId to;
     Message message;
+    size_t bytes = 0;  // of its records
   };
 
   static const Place& place_of_change(const Change& change);
@@ -177,7 +178,10 @@ class Replica {
   bool answered_from_memory(const Get& get, MessageOutbox& outbox);
   Status not_whole() const;
   void answer(const Get& get, const Status& status, std::string_view bytes, MessageOutbox& outbox);
-  void answer(NodeId to, BatchNumber after, Message message, MessageOutbox& outbox);
+  void answer(NodeId to, BatchNumber after, Message message, MessageOutbox& outbox, size_t bytes = 0);
+  bool may_wait(size_t bytes) const;
+  static Status too_much_waits();
+  void let_readers_go(BatchNumber batch, MessageOutbox& outbox);
 
   Status check_owned(const Place& place, std::string_view key) const;
   Status check_still_routed(const Change& change) const;
@@ -203,6 +207,8 @@ class Replica {
   std::multimap<BatchNumber, ReadSlice> scans_waiting_;
   std::multimap<BatchNumber, WaitingAnswer> answers_waiting_;
   std::multimap<BatchNumber, KeyIdentity> latches_waiting_;
+  size_t waiting_bytes_ = 0;     // of records that those gets and answers hold
+  uint64_t answered_bytes_ = 0;  // of all records that gets were given
 };
 
 }  // namespace ringkv

@@ -13,6 +13,8 @@
 namespace ringkv {
 namespace {
 
+constexpr size_t kScanFilledBytesMax = size_t{4} << 20;
+
 constexpr size_t kScanRecordsMax = 10'000;
 constexpr size_t kHintsReadMax = 8;  // of one key, from the disk
 
@@ -132,6 +134,7 @@ bool Replica::answered_from_memory(const Get& get, MessageOutbox& outbox) {
 }
 
 void Replica::answer(const Get& get, const Status& status, std::string_view bytes, MessageOutbox& outbox) {
+  if (!get.get.digest) answered_bytes_ += bytes.size();
   const bool travels = !get.get.digest && get.from != settings_.self;
   const Status readable =
       status.ok() && travels ? check_sendable(get.get.place.storage_key, bytes.size()) : status;
@@ -196,9 +199,44 @@ void Replica::on_hint_read(Get waiting, const RecordRead& read, MessageOutbox& o
   begin(std::move(waiting), outbox);
 }
 
-void Replica::answer(NodeId to, BatchNumber after, Message message, MessageOutbox& outbox) {
+void Replica::answer(NodeId to, BatchNumber after, Message message, MessageOutbox& outbox, size_t bytes) {
   if (after == 0) return outbox.send(to, std::move(message));
-  answers_waiting_.emplace(after, WaitingAnswer{to, std::move(message)});
+  waiting_bytes_ += bytes;
+  answers_waiting_.emplace(after, WaitingAnswer{to, std::move(message), bytes});
+}
+
+bool Replica::may_wait(size_t bytes) const {
+  return waiting_bytes_ == 0 || waiting_bytes_ + bytes <= settings_.held_bytes_max;
+}
+
+Status Replica::too_much_waits() { return overloaded("too many large answers wait for one commit"); }
+
+// Each get is given a copy of its record, all of them in this one step: there is a limit to that.
+void Replica::let_readers_go(BatchNumber batch, MessageOutbox& outbox) {
+  while (!answers_waiting_.empty() && answers_waiting_.begin()->first <= batch) {
+    WaitingAnswer& waiting = answers_waiting_.begin()->second;
+    waiting_bytes_ -= waiting.bytes;
+    outbox.send(waiting.to, std::move(waiting.message));
+    answers_waiting_.erase(answers_waiting_.begin());
+  }
+  const uint64_t answered_bytes_max = answered_bytes_ + settings_.held_bytes_max;
+  while (!gets_waiting_.empty() && gets_waiting_.begin()->first <= batch) {
+    WaitingGet waiting = std::move(gets_waiting_.begin()->second);
+    gets_waiting_.erase(gets_waiting_.begin());
+    if (waiting.bytes) {
+      waiting_bytes_ -= waiting.bytes->size();
+      answer(waiting.get, {}, *waiting.bytes, outbox);
+    } else if (answered_bytes_ >= answered_bytes_max && !waiting.get.get.digest) {
+      answer(waiting.get, too_much_waits(), {}, outbox);
+    } else {
+      // Nothing is being written now, so it doesn't wait again.
+      answer_or_read(std::move(waiting.get), outbox);
+    }
+  }
+  while (!scans_waiting_.empty() && scans_waiting_.begin()->first <= batch) {
+    outbox.send(settings_.self, std::move(scans_waiting_.begin()->second));
+    scans_waiting_.erase(scans_waiting_.begin());
+  }
 }
 
 void Replica::on(NodeId from, ReplicaScan scan, Time now, MessageOutbox& outbox) {
@@ -264,7 +302,14 @@ void Replica::on(SliceRead read, MessageOutbox& outbox) {
   reply.status = std::move(read.status);
   reply.last = std::move(read.slice.last);
   reply.at_end = read.slice.at_end;
+  size_t filled_bytes = 0;
   for (ScanRecord& found : read.slice.records) {
+    // The slice was measured without what is filled in, which names all lives of this node.
+    if (filled_bytes > kScanFilledBytesMax) {
+      reply.last = reply.entries.back().storage_key;
+      reply.at_end = false;
+      break;
+    }
     if (reply.status.ok()) reply.status = check_sendable(found.storage_key, found.bytes.size());
     if (!reply.status.ok()) break;
     if (found.stripped) {
@@ -274,12 +319,19 @@ void Replica::on(SliceRead read, MessageOutbox& outbox) {
       store_.restore(record->context);
       found.bytes.clear();
       encode_record(*record, head->hash, head->content_bytes, found.bytes);
+      filled_bytes += found.bytes.size();
     }
     reply.entries.push_back(
         {std::move(found.storage_key), std::make_shared<const std::string>(std::move(found.bytes))});
   }
   add_erased(std::move(scan.erased_meanwhile), reply);
-  answer(scan.from, store_.under_way(), std::move(reply), outbox);
+  size_t bytes = 0;
+  for (const ReplicaScanReply::Entry& entry : reply.entries)
+    bytes += entry.storage_key.size() + entry.record->size();
+  if (store_.under_way() == 0 || may_wait(bytes))
+    return answer(scan.from, store_.under_way(), std::move(reply), outbox, bytes);
+  outbox.send(scan.from, ReplicaScanReply{
+                             .request = scan.request, .replica = settings_.self, .status = too_much_waits()});
 }
 
 }  // namespace ringkv

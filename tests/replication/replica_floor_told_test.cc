@@ -147,6 +147,83 @@ TEST_F(ReplicaFloor, AScanThatHasReadTheRecordBeforeItWentTellsItOnce) {
   EXPECT_EQ(decode_record(*last<ReplicaScanReply>()->entries[0].record)->versions.size(), 1U);
 }
 
+TEST_F(ReplicaFloor, WhatIsFilledInCountsTowardsTheSizeOfAScansAnswer) {
+  constexpr size_t kLives = 200, kKeys = 3000;
+  for (size_t life = 0; life < kLives; ++life) {
+    fixture_.put("k", "v");
+    commit();
+    fixture_.kill();
+  }
+  restart();
+  for (size_t i = 0; i < kKeys; ++i) {
+    const std::string key = std::to_string(i);
+    MessageOutbox outbox;
+    replica_->on(
+        StampPut{.request = ++request_, .place = StoreFixture::place(key), .key = key, .deadline = kDeadline},
+        kNow, kWallNow, outbox);
+  }
+  commit();
+
+  ReplicaScan scan{.records_max = 10'000, .deadline = kDeadline};
+  for (Partition partition = 0; partition < kTestPartitions; ++partition)
+    scan.partitions.push_back(partition);
+  size_t keys = 0, pages = 0;
+  for (bool at_end = false; !at_end; ++pages) {
+    MessageOutbox outbox;
+    replica_->on(kOther, ReplicaScan(scan), kNow, outbox);
+    carry(outbox);
+    read_disk();
+    const ReplicaScanReply& page = *last<ReplicaScanReply>();
+    size_t bytes = 0;
+    for (const ReplicaScanReply::Entry& entry : page.entries) bytes += entry.record->size();
+    EXPECT_LT(bytes, size_t{5} << 20);
+    keys += page.entries.size();
+    scan.after = page.last;
+    at_end = page.at_end;
+  }
+  EXPECT_EQ(keys, kKeys + 1);
+  EXPECT_GT(pages, 1U);
+}
+
+TEST_F(ReplicaFloor, GetsThatWaitForOneCommitAreGivenSoMuchAndNoMore) {
+  stamp(std::string(4 << 20, 'v'));
+  begin_commit();
+  for (int i = 0; i < 100; ++i) ask({});
+  finish_commit();
+  size_t given = 0, refused = 0;
+  for (const Message& message : sent_) {
+    if (const auto* reply = std::get_if<ReplicaGetReply>(&message)) ++(reply->status.ok() ? given : refused);
+  }
+  EXPECT_EQ(given, 16U);
+  EXPECT_EQ(refused, 84U);
+}
+
+TEST_F(ReplicaFloor, AnswersOfScansDoNotPileUpBehindACommitThatHangs) {
+  stamp(std::string(4 << 20, 'v'));
+  commit();
+  const auto scan_values = [&] {
+    MessageOutbox outbox;
+    const std::vector<Partition> partitions = {StoreFixture::place("k").partition};
+    replica_->on(
+        kOther,
+        ReplicaScan{.partitions = partitions, .records_max = 1, .values = true, .deadline = kDeadline}, kNow,
+        outbox);
+    carry(outbox);
+    read_disk();
+  };
+  for (int stall = 0; stall < 2; ++stall) {
+    sent_.clear();
+    fixture_.put("other", "x");
+    begin_commit();
+    for (int i = 0; i < 15; ++i) scan_values();
+    EXPECT_EQ(last<ReplicaScanReply>(), nullptr);
+    scan_values();
+    ASSERT_NE(last<ReplicaScanReply>(), nullptr);
+    EXPECT_EQ(last<ReplicaScanReply>()->status.code(), StatusCode::kOverloaded);
+    finish_commit();
+  }
+}
+
 // ---- Who may ask
 
 TEST_F(ReplicaFloor, KeysOfOthersAreForbiddenAndNamed) {
