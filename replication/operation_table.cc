@@ -18,11 +18,11 @@ bool OperationTable::may_have_forgotten(const OperationId& operation) const {
 }
 
 void OperationTable::begin(const OperationId& operation, const Entry& entry, Time deadline) {
-  if (expiries_count_ >= entries_max_) drop_soonest();
+  if (expiries_count_ >= entries_max_) drop_first_of(oldest());
   entries_[operation] = entry;
   const Duration kept_until = (deadline + kKeptAfterDeadline).time_since_epoch();
   const Time at((kept_until + kExpiryStep - Duration(1)) / kExpiryStep * kExpiryStep);
-  expiries_[at].push_back({operation, entry.request});
+  expiries_[at].push_back({operation, entry.request, ++last_serial_});
   ++expiries_count_;
 }
 
@@ -40,14 +40,25 @@ void OperationTable::forget_who_acknowledged() {
 }
 
 void OperationTable::tick(Time now) {
-  while (!expiries_.empty() && expiries_.begin()->first <= now) drop_soonest();
+  while (!expiries_.empty() && expiries_.begin()->first <= now) drop_first_of(expiries_.begin());
 }
 
-void OperationTable::drop_soonest() {
-  const auto soonest = expiries_.begin();
-  const Expiry dropped = soonest->second.front();
-  soonest->second.pop_front();
-  if (soonest->second.empty()) expiries_.erase(soonest);
+// Among like time-outs that is the soonest to go; so it will do to look at the first of each stretch of time.
+// Were it always the soonest of all, a burst with long time-outs would leave all others one entry for a day.
+OperationTable::Expiries::iterator OperationTable::oldest() {
+  auto oldest = expiries_.begin();
+  const Time last = expiries_.rbegin()->first;
+  for (auto step = oldest; step->first + kKeptAfterDeadline < last;) {
+    step = expiries_.upper_bound(step->first + kKeptAfterDeadline);
+    if (step->second.front().serial < oldest->second.front().serial) oldest = step;
+  }
+  return oldest;
+}
+
+void OperationTable::drop_first_of(Expiries::iterator step) {
+  const Expiry dropped = step->second.front();
+  step->second.pop_front();
+  if (step->second.empty()) expiries_.erase(step);
   --expiries_count_;
   const auto at = entries_.find(dropped.operation);
   // A later try of a forgotten operation has an expiry of its own.

@@ -1,6 +1,6 @@
 // What became of each recent operation of this life, so that a retry is answered and never stamped twice (an
 // operation id applies at most once). An entry is kept until its operation's deadline + 60 s; past the
-// capacity the soonest to go go earlier.
+// capacity the oldest go earlier, whatever their deadlines.
 //
 // What was forgotten leaves a trace: for each client (by a hash, so for several together) the highest
 // sequence that was dropped. An operation that isn't found and has a higher one was never here.
@@ -60,17 +60,21 @@ class OperationTable {
   struct Expiry {
     OperationId operation;
     uint64_t request = 0;
+    uint64_t serial = 0;  // in the order of begin()
   };
+  using Expiries = std::map<Time, std::deque<Expiry>>;  // those that go within one step together
 
   static constexpr size_t kTraces = 16'384;
   static constexpr Duration kExpiryStep = std::chrono::milliseconds(100);
 
   size_t trace_of(const OperationId& operation) const { return operation.client % kTraces; }
-  void drop_soonest();
+  Expiries::iterator oldest();
+  void drop_first_of(Expiries::iterator step);
 
   const size_t entries_max_;
   std::unordered_map<OperationId, Entry> entries_;
-  std::map<Time, std::deque<Expiry>> expiries_;  // those that go within one step together
+  Expiries expiries_;
+  uint64_t last_serial_ = 0;
   size_t expiries_count_ = 0;
   std::vector<uint64_t> forgotten_up_to_;  // by trace: the highest sequence dropped
 };

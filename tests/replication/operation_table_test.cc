@@ -41,14 +41,14 @@ TEST(OperationTable, ForgetsAMinuteAfterTheDeadlineAndSaysSo) {
   EXPECT_FALSE(table.may_have_forgotten(kThird));
 }
 
-TEST(OperationTable, DropsTheSoonestToGoWhenItIsFull) {
+TEST(OperationTable, DropsTheOldestWhenItIsFullHoweverLongItsDeadline) {
   OperationTable table(2);
   table.begin(kFirst, entry(1), kDeadline + std::chrono::hours(24));
   table.begin(kSecond, entry(2), kDeadline);
   table.begin(kThird, entry(3), kDeadline);
-  EXPECT_NE(table.find(kFirst), nullptr);
-  EXPECT_EQ(table.find(kSecond), nullptr);
-  EXPECT_TRUE(table.may_have_forgotten(kSecond));
+  EXPECT_EQ(table.find(kFirst), nullptr);
+  EXPECT_NE(table.find(kSecond), nullptr);
+  EXPECT_TRUE(table.may_have_forgotten(kFirst));
   EXPECT_LE(table.size(), 2U);
 }
 
