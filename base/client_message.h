@@ -114,7 +114,7 @@ struct ClientThrottle {
 struct ClientRepair {
   std::string node;
   std::optional<Partition> partition;  // nothing: all
-  bool accept_loss = false;            // takes what is left for the whole, and compares nothing
+  bool accept_loss = false;            // then takes what is left for the whole
 };
 struct ClientPurge {
   std::string node;

@@ -191,6 +191,10 @@ void Rounds::take(uint64_t id, const Pull& pull, Moment moment, MessageOutbox& o
   for (Repair& repair : repairs_) {
     if (std::erase(repair.pulls, id) == 0) continue;
     repair.report.partitions += pull.partitions();
+    for (const Partition partition : pull.pulled()) {
+      if (const auto at = repair.to_accept.find(partition); at != repair.to_accept.end())
+        at->second.push_back(pull.source());
+    }
     if (pull.status().ok()) continue;
     repair.report.partial = true;
     repair.report.problems.push_back(
@@ -279,7 +283,7 @@ void Rounds::on(const Arrival& arrival, const ClientRepair& repair, MessageOutbo
 
   Repair begun{.requester = arrival.requester, .deadline = arrival.deadline, .pulls = {}, .report = {}};
   if (repair.accept_loss) {
-    begun.report.accepted_loss = environment_.wholeness.accept_loss();
+    begin_accepting_loss(begun, moment, outbox);
     repairs_.push_back(std::move(begun));
     return answer_repairs(moment, outbox);
   }
@@ -309,10 +313,48 @@ void Rounds::forget_periodic_pull_of(NodeId source) {
   });
 }
 
+// What is merely being refilled must not count for reads while it is empty: all in reach give theirs first.
+void Rounds::begin_accepting_loss(Repair& repair, Moment moment, MessageOutbox& outbox) {
+  const RingView& view = environment_.view;
+  std::map<NodeId, std::vector<Partition>> wanted;
+  for (const Partition partition : environment_.wholeness.incomplete_partitions()) {
+    repair.to_accept[partition];
+    for (const NodeId owner : view.owners_of(partition)) {
+      if (owner != view.self() && view.is_reachable(owner)) wanted[owner].push_back(partition);
+    }
+  }
+  for (auto& [owner, partitions] : wanted)
+    repair.pulls.push_back(start(owner, std::move(partitions), moment, outbox));
+}
+
+void Rounds::accept_loss(Repair& repair) {
+  const RingView& view = environment_.view;
+  size_t refilling = 0;
+  for (const auto& [partition, pulled_from] : repair.to_accept) {
+    if (environment_.wholeness.is_whole(partition)) continue;
+    std::vector<NodeId> awaited = view.owners_of(partition);
+    std::erase(awaited, view.self());
+    for (const NodeId source : pulled_from) std::erase(awaited, source);
+    if (std::any_of(awaited.begin(), awaited.end(), [&](NodeId owner) { return view.is_reachable(owner); })) {
+      ++refilling;
+      continue;
+    }
+    environment_.wholeness.make_whole(partition);
+    repair.report.accepted_loss.push_back(partition);
+  }
+  repair.report.partial = refilling > 0;
+  if (refilling == 0) return;
+  repair.report.problems.push_back(
+      cat("no loss is accepted in ", refilling,
+          " partitions, of which an owner in reach has yet to give its copies: try again"));
+}
+
 void Rounds::answer_repairs(Moment moment, MessageOutbox& outbox) {
   std::erase_if(repairs_, [&](Repair& repair) {
     if (!repair.pulls.empty() && moment.now < repair.deadline) return false;
-    if (!repair.pulls.empty()) {
+    if (!repair.to_accept.empty()) {
+      accept_loss(repair);
+    } else if (!repair.pulls.empty()) {
       environment_.answer(repair.requester,
                           refusal(unavailable("repair: timed out; what it has begun goes on")), outbox);
       return true;

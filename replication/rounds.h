@@ -70,8 +70,12 @@ class Rounds {
     Time deadline;
     std::vector<uint64_t> pulls;  // that it waits for
     RepairReport report;
+    // Of an accepted loss: what wasn't whole at its start, and from whom each has been pulled since.
+    std::map<Partition, std::vector<NodeId>> to_accept;
   };
 
+  void begin_accepting_loss(Repair& repair, Moment moment, MessageOutbox& outbox);
+  void accept_loss(Repair& repair);
   void learn_sources(Moment moment);
   Duration jittered(NodeId source);
   bool pulls_all_of(NodeId source) const;

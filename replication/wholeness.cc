@@ -107,15 +107,6 @@ void Wholeness::forget_rounds_from(NodeId source) {
   for (auto& [partition, sources] : rounds_) sources.erase(source);
 }
 
-std::vector<Partition> Wholeness::accept_loss() {
-  std::vector<Partition> partitions = incomplete_partitions();
-  incomplete_.assign(incomplete_.size(), false);
-  incomplete_count_ = 0;
-  rounds_.clear();
-  changed_ = changed_ || !partitions.empty();
-  return partitions;
-}
-
 std::optional<MetaRecord> Wholeness::take_record() {
   if (!std::exchange(changed_, false)) return std::nullopt;
   return MetaRecord{std::string(kIncompleteKey), encode()};

@@ -43,8 +43,6 @@ class Wholeness {
   // Rounds from it, or into this node, that were counted don't count any more: it has another life, or lost
   // data.
   void forget_rounds_from(NodeId source);
-  // What is left is taken for the whole, by an operator's word. Which partitions that were.
-  std::vector<Partition> accept_loss();
 
   // To be put on disk: what changed since the last call.
   std::optional<MetaRecord> take_record();

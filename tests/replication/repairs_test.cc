@@ -79,8 +79,25 @@ TEST(Repair, BeginsAnewWhereALinkOrALifeWasLostUnderIt) {
   }
 }
 
+TEST(Repair, AcceptsNoLossOfWhatAMemberInReachHasYetToGive) {
+  RoundFixture cluster(3, kNever);
+  cluster.put(1, "a", "x");
+  cluster.run();
+  for (const uint64_t node : {2, 3}) cluster.node(node).wholeness->lose_all();
+  cluster.hold = any<RoundSlice>();
+  const uint64_t request = cluster.repair(2, {.accept_loss = true});
+  cluster.run_for(seconds(12), milliseconds(100));
+  EXPECT_TRUE(std::get<RepairReport>(cluster.answers.at(request).body).partial);
+  EXPECT_FALSE(cluster.node(2).wholeness->is_whole(StoreFixture::place("a").partition));
+
+  cluster.hold = nullptr;
+  EXPECT_EQ(cluster.repaired(2, {.accept_loss = true}).differences, 1U);
+  EXPECT_EQ(cluster.node(2).wholeness->incomplete(), 0U);
+}
+
 TEST(Repair, AcceptsALossByAnOperatorsWord) {
   RoundFixture cluster(2, kNever);
+  cluster.see_reachable(2, 1, false);
   cluster.node(2).wholeness->lose(7);
   const RepairReport report = cluster.repaired(2, {.accept_loss = true});
   EXPECT_EQ(report.accepted_loss, std::vector<uint32_t>{7});

@@ -48,8 +48,6 @@ TEST(Wholeness, DoesNotComeByItselfWhereOneAcknowledgementWasEnough) {
   wholeness.on_round({5}, kSecond, ring);
   wholeness.on_round({5}, kThird, ring);
   EXPECT_FALSE(wholeness.is_whole(5));
-  EXPECT_EQ(wholeness.accept_loss(), std::vector<Partition>{5});
-  EXPECT_TRUE(wholeness.is_whole(5));
 }
 
 // N = 3, W = 2: of n1's two others n3 was declared lost, and is waited for no more.
@@ -68,7 +66,6 @@ TEST(Wholeness, NeedsNoMoreThanThoseThatSurvive) {
   const Ring alone(description);
   wholeness.lose(5);
   EXPECT_FALSE(wholeness.is_whole(5));
-  EXPECT_EQ(wholeness.accept_loss(), std::vector<Partition>{5});
 }
 
 TEST(Wholeness, RoundsOfAnotherLifeDoNotCount) {

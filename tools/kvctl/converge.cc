@@ -118,7 +118,9 @@ int run(Session& session, const RepairVerb& verb) {
   for (const auto& [member, report] : asked.answers) {
     for (const std::string& problem : report.problems) complain(member + ": " + problem);
   }
-  return code;
+  const auto partial = [](const auto& answer) { return answer.report.partial; };
+  const bool refused = verb.accept_loss && std::any_of(asked.answers.begin(), asked.answers.end(), partial);
+  return refused ? int{kFailed} : code;
 }
 
 int run(Session& session, const PurgeVerb& verb) {

@@ -101,9 +101,10 @@ void CommandLine::add_convergence() {
       repair.add_option("--partition", repair_.partition, "Only this one, by its owners (kvctl explain KEY)")
           ->type_name("P");
   repair
-      .add_flag("--accept-loss", repair_.accept_loss,
-                "Compare nothing: where too few copies are left to tell what was lost, take what is left for "
-                "the whole, and list the partitions")
+      .add_flag(
+          "--accept-loss", repair_.accept_loss,
+          "Where too few copies are left to tell what was lost: fetch what can be reached, take that for "
+          "the whole, and list the partitions")
       ->excludes(partition);
   when_given(repair, [this, &repair]() -> Verb {
     (void)words(repair);

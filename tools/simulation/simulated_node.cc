@@ -315,7 +315,8 @@ Statistics SimulatedNode::figures() const {
 
 void SimulatedNode::accept_loss() {
   world_.trace.add(world_.events.now(), name(), "accepts its loss");
-  process_->node.call({ClientRepair{.accept_loss = true}, kTick}, [](const ClientReply&) {});
+  process_->node.call({ClientRepair{.accept_loss = true}, std::chrono::minutes(1)},
+                      [](const ClientReply&) {});
 }
 
 void SimulatedNode::ask(const ClientRequest::Body& body, std::string_view what,
