@@ -35,7 +35,10 @@ Status passed_over() { return unavailable("timed out before it was read"); }
 template <class Answer>
 void Life::on_read(Answer read) {
   if (failed_) return;
-  if (read.status.code() == StatusCode::kCorruption && callbacks_.damaged(read.status)) return;
+  const Status damage = read.status.code() == StatusCode::kCorruption ? read.status : Status();
+  // A scrub is told what it has found before this life ends of it; a client would rather ask another node.
+  constexpr bool kTellsFirst = std::is_same_v<Answer, RangeRead>;
+  if (!kTellsFirst && !damage.ok() && callbacks_.damaged(damage)) return;
   MessageOutbox outbox;
   if constexpr (std::is_same_v<Answer, RecordRead>) {
     const auto [now, wall_now] = moment();
@@ -46,6 +49,7 @@ void Life::on_read(Answer read) {
     convergence_.on(std::move(read), moment(), outbox);
   }
   perform(outbox);
+  if (kTellsFirst && !damage.ok()) callbacks_.damaged(damage);
 }
 
 void Life::read(ReadRecord read) {

@@ -50,14 +50,22 @@ void Scrubber::drop_late(Time now, MessageOutbox& outbox) {
   std::erase_if(waiting_, [&](const Waiting& waiting) {
     if (now < waiting.deadline) return false;
     const ScrubReport& report = waiting.report;
-    std::string why =
-        cat("timed out: ", report.partitions, " of ", report.partitions + waiting.partitions_left,
-            " partitions were scrubbed; give it a longer --timeout");
-    if (!report.problems.empty())
-      why += cat(". Problems so far: ", report.problems.size(), ", the first: ", report.problems.front());
-    environment_.answer(waiting.requester, {.status = unavailable(std::move(why))}, outbox);
+    break_off(
+        waiting,
+        unavailable(cat("timed out: ", report.partitions, " of ", report.partitions + waiting.partitions_left,
+                        " partitions were scrubbed; give it a longer --timeout")),
+        outbox);
     return true;
   });
+}
+
+// What was found is the answer. A mere failure would be tried again, on a store that has been mended
+// meanwhile.
+void Scrubber::break_off(const Waiting& waiting, const Status& why, MessageOutbox& outbox) {
+  if (waiting.report.problems.empty()) return environment_.answer(waiting.requester, {.status = why}, outbox);
+  ScrubReport report = waiting.report;
+  report.problems.push_back(cat("the scrub didn't come to its end: ", why.message()));
+  environment_.answer(waiting.requester, {.body = std::move(report)}, outbox);
 }
 
 void Scrubber::begin_partition(MessageOutbox& outbox) {
@@ -215,9 +223,7 @@ void Scrubber::report_problem(const std::string& problem) {
 }
 
 void Scrubber::fail_all(const Status& why, MessageOutbox& outbox) {
-  for (const Waiting& waiting : std::exchange(waiting_, {})) {
-    environment_.answer(waiting.requester, {.status = why}, outbox);
-  }
+  for (const Waiting& waiting : std::exchange(waiting_, {})) break_off(waiting, why, outbox);
   look_.reset();
 }
 

@@ -63,6 +63,7 @@ class Scrubber {
   };
 
   void note_loss(uint32_t wrong_leaves, MessageOutbox& outbox);
+  void break_off(const Waiting& waiting, const Status& why, MessageOutbox& outbox);
   void begin_partition(MessageOutbox& outbox);
   void begin_look(MessageOutbox& outbox);
   void read_on(MessageOutbox& outbox);

@@ -1,6 +1,7 @@
 """Several real nodes whose copies have come apart, by absence, loss, damage: they converge, and nobody does anything."""
 import base64
 import itertools
+import os
 import pathlib
 import re
 import shutil
@@ -9,8 +10,8 @@ import time
 import unittest
 
 from clients import Clients, through, wait
-from processes import (DONE, FAILED, HINTS_OFF, LONG, NOT_FOUND, ROUNDS_OFF, WRONG_USE, Cluster, load, run, statistic,
-                       wait_converged, wait_hints_drained, wait_until)
+from processes import (DONE, FAILED, HINTS_OFF, LONG, NOT_FOUND, ROUNDS_OFF, WRONG_USE, Cluster, Node, load, run,
+                       statistic, wait_converged, wait_hints_drained, wait_until)
 
 ROUNDS_OFTEN = ("--anti-entropy-interval", "2s")
 
@@ -307,6 +308,35 @@ class Damage(unittest.TestCase):
             for i in range(0, count, 61):
                 record = local(n2, "n1", f"k{i}")
                 self.assertEqual(base64.b64decode(record["versions"][0]["value_b64"]).decode(), f"v{i}" * 50)
+
+    def test_a_scrub_that_meets_a_damaged_file_says_so(self):
+        with Node() as node:
+            load(node, ((f"k{i}", os.urandom(200).hex()) for i in range(3000)))
+            self.assertEqual(node.end(), 0)
+            node.start()
+            busy = ("engine.compactions_running", "engine.compaction_pending")  # which would find it first
+            wait_until(lambda: not any(node.json("stats")[figure] for figure in busy), "the store to rest")
+            table = max((node.data / "db").rglob("*.sst"), key=lambda path: path.stat().st_size)
+            with open(table, "r+b") as file:
+                file.seek(table.stat().st_size // 3)
+                file.write(b"rot" * 10)
+            answer = node.kvctl("scrub", timeout=120)
+            self.assertEqual(answer.returncode, FAILED, answer.stdout)
+            self.assertIn(table.name.encode(), answer.stderr)
+
+    def test_copies_that_are_equal_and_do_not_count_for_reads_are_named(self):
+        with Cluster(3, flags=ROUNDS_OFTEN) as cluster:
+            n1, n2 = cluster["n1"], cluster["n2"]
+            self.assertEqual(n1.kvctl("bucket", "create", "fast", "--w", "1").returncode, DONE)
+            self.assertEqual(n1.kvctl("put", "k", "v").returncode, DONE)
+            n2.end()
+            shutil.rmtree(n2.data)
+            n2.start()
+            answer = n1.kvctl("wait", "converged", timeout=120)
+            self.assertEqual(answer.returncode, DONE, answer.stderr)
+            self.assertIn(b"n2 doesn't count for reads", answer.stderr)
+            self.assertEqual(n1.kvctl("repair", "--accept-loss").returncode, DONE)
+            self.assertEqual(n1.kvctl("wait", "converged", timeout=120).stderr, b"")
 
 
 class Seen(unittest.TestCase):

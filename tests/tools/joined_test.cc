@@ -33,6 +33,14 @@ TEST(Joined, NamesTheMembersThatDoNotHaveTheRingYet) {
   EXPECT_NE(missing_for_joined(status_with({3, 2}, 3)), std::nullopt) << "one of two is no majority";
 }
 
+TEST(Joined, IsNotKnownToANodeThatIsCutOff) {
+  ClusterStatus status = status_with({3, 3, 3}, 3);
+  status.members[1].state = "down";
+  EXPECT_EQ(missing_for_joined(status), std::nullopt);
+  status.members[2].state = "down";
+  EXPECT_NE(missing_for_joined(status), std::nullopt);
+}
+
 TEST(Joined, NamesWhoIsJoiningOrLeaving) {
   ClusterStatus joining = status_with({3, 3, 3}, 3);
   joining.members[2].state = "joining";

@@ -43,10 +43,12 @@ std::string change(const ClusterStatus& status) {
   return text;
 }
 
+// What a member that is down said last is no news: the node asked may be the one that is cut off.
 std::optional<std::string> missing_majority(const ClusterStatus& status) {
   std::vector<std::string> without;
   for (const MemberInfo& member : status.members) {
-    if (!member.epoch || *member.epoch < status.epoch) without.push_back(member.name);
+    if (member.state == "down" || !member.epoch || *member.epoch < status.epoch)
+      without.push_back(member.name);
   }
   const size_t members = status.members.size();
   if (without.size() * 2 < members) return std::nullopt;

@@ -48,6 +48,22 @@ std::optional<std::string> missing_for_converged(Session& session) {
       progress));
 }
 
+// Equal copies may still be too few to tell that nothing is lost; who stops the next node then can't read.
+void warn_of_incomplete(Admin& admin) {
+  const Result<ClusterStatus> status = admin.status();
+  if (!status.ok()) return;
+  const auto asked =
+      ask_each(status->members, [&](const std::string& name) { return admin.statistics(name); });
+  for (const auto& [member, statistics] : asked.answers) {
+    const auto figure = statistics.find("partitions.incomplete");
+    if (figure == statistics.end() || figure->second == 0) continue;
+    complain("all copies are equal, but " + member + " doesn't count for reads in " +
+             counted(static_cast<uint64_t>(figure->second), "partition") +
+             ": what it alone had acknowledged may be lost. Before another node stops: kvctl repair "
+             "--accept-loss");
+  }
+}
+
 struct Wanted {
   std::string name;
   milliseconds again_after;
@@ -72,6 +88,7 @@ int run(Session& session, const WaitVerb& verb) {
   const Wanted wanted = wanted_for(verb.what);
   while (true) {
     const std::optional<std::string> missing = wanted.missing(session);
+    if (!missing && verb.what == WaitVerb::For::kConverged) warn_of_incomplete(session.admin());
     if (!missing) return kDone;
     const milliseconds left = session.patience_left();
     if (left <= wanted.again_after) {  // a try that is cut short would name nothing better
