@@ -71,6 +71,8 @@ class Tool(ClusterTool):
 
         self.tool("down")
         self.assertEqual(self.status(), ({name: "down" for name in names}, None))
+        for words in (("remove", "n2"), ("add",), ("heal",)):  # whoever listens at its ports now isn't its own
+            self.assertIn("is running", self.tool(*words, code=1).stderr)
         self.tool("start", *names)
         self.assertEqual(self.ctl("get", "greeting"), b"hello")
         self.assertIn("n1", self.tool("logs", "n1").stdout)
