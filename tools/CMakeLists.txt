@@ -37,14 +37,17 @@ target_link_libraries(kvsim PRIVATE ringkv_planted ringkv_simulation)
 install(TARGETS kvsim)
 
 # Who embeds ringkv chooses an allocator himself. Sanitizers have their own.
-if(NOT RINGKV_SANITIZE)
-  # Static where there is an archive: a put calls it some hundred times.
-  find_library(JEMALLOC_ARCHIVE NAMES jemalloc_pic jemalloc REQUIRED)
-  foreach(tool kvnode kvbench kvsim)
-    target_sources(${tool} PRIVATE common/allocator.cc)
+function(ringkv_use_jemalloc tool)
+  if(NOT RINGKV_SANITIZE)
+    # Static where there is an archive: a put calls it some hundred times.
+    find_library(JEMALLOC_ARCHIVE NAMES jemalloc_pic jemalloc REQUIRED)
+    target_sources(${tool} PRIVATE ${CMAKE_SOURCE_DIR}/tools/common/allocator.cc)
     target_link_libraries(${tool} PRIVATE ${JEMALLOC_ARCHIVE})
-  endforeach()
-endif()
+  endif()
+endfunction()
+foreach(tool kvnode kvbench kvsim)
+  ringkv_use_jemalloc(${tool})
+endforeach()
 
 # The placement laboratory stands on the ring code itself, not on the public face.
 file(GLOB laboratory CONFIGURE_DEPENDS ringlab/*.cc ringlab/schemes/*.cc)

@@ -47,6 +47,7 @@ class Bench(unittest.TestCase):
         table = self.bench("--compare", *QUICK)
         rows = {row["system"]: row for row in table["rows"]}
         self.assertEqual(len(rows), 7)
+        self.assertEqual(rows["ringkv, buffered"]["acknowledged_means"], "in the log on 1 of 1")
         for system in ("bare limit, buffered", "RocksDB in one process", "ringkv, buffered"):
             for operation in ("put", "get"):
                 self.assertGreater(rows[system][operation]["ops_per_s"], 0)

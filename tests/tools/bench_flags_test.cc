@@ -76,6 +76,7 @@ TEST(BenchFlags, AComparisonRefusesWhatItCantDoToTheOthers) {
                                                                  {"--workload", "put"},
                                                                  {"--distribution", "latest"},
                                                                  {"--durability", "synced"},
+                                                                 {"--w", "1"},
                                                                  {"--no-load"}}) {
     std::vector<std::string> all = words;
     all.insert(all.begin(), "--compare");

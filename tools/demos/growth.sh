@@ -6,6 +6,7 @@
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 . tools/lib/claims.sh
+. tools/lib/measure.sh
 . tools/lib/node.sh
 
 [ $# -gt 0 ] || set -- 100000 1000000
@@ -17,8 +18,6 @@ seconds=${RINGKV_DEMO_SECONDS:-4}
 memory_megabytes=268 # --memory, by default 256 MiB
 largest=0 used=0
 trap 'tools/cluster destroy --dir "$scratch/ring"; rm -rf "$scratch"' EXIT
-
-figure() { grep -o "\"$1\":[0-9.]*" | head -1 | cut -d: -f2; }
 
 # up NODES: as many copies, and three at most.
 up() {
@@ -36,6 +35,7 @@ megabytes() {
 # measure WORKLOAD CONNECTIONS DEPTH KEYS: operations a second, CPU of the nodes in µs for each, p99 in ms.
 measure() {
   local before line
+  settle "$scratch/ring"
   before=$(cpu)
   line=$("$bin/kvbench" --json --no-load --workload "$1" --connections "$2" --depth "$3" --keys "$4" --duration "$seconds" --durability buffered)
   awk -v ops="$(figure ops_per_s <<<"$line")" -v p99="$(figure p99_us <<<"$line")" -v ticks=$(($(cpu) - before)) \
@@ -53,17 +53,11 @@ row() {
   echo "| $1 | $put | $get | $used MB |"
 }
 
-# What a load leaves behind is compacted first: it would count as the price of gets.
 load() {
-  local name figures
   "$bin/kvbench" --json --workload get --connections 16 --depth 64 --keys "$1" --duration 1 >/dev/null 2>&1
   used=$(megabytes)
   largest=$((used > largest ? used : largest))
-  for _ in $(seq 300); do
-    figures=$(for name in $(ls "$scratch/ring" | grep '^n[0-9]'); do "$bin/kvctl" stats "$name"; done)
-    grep -Eq '"engine.(compactions_running|flushes_running|compaction_pending)": *[1-9]' <<<"$figures" || break
-    sleep 0.2
-  done
+  settle "$scratch/ring"
   "$bin/kvbench" --json --no-load --workload get --connections 16 --depth 64 --keys "$1" --duration 3 >/dev/null
 }
 

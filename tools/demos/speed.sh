@@ -6,6 +6,7 @@
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 . tools/lib/claims.sh
+. tools/lib/measure.sh
 . tools/lib/node.sh
 
 tools/build kvnode kvctl kvbench bare_limit
@@ -19,22 +20,36 @@ trap 'tools/cluster destroy --dir "$scratch/three"; tools/cluster destroy --dir 
 
 # --- measuring
 
-# figure NAME: of the line of JSON on standard input.
-figure() { grep -o "\"$1\":[0-9.]*" | head -1 | cut -d: -f2; }
 quotient() { awk -v a="$1" -v b="$2" 'BEGIN { printf "%.3f\n", (b > 0) ? a / b : 0 }'; }
 median() { sort -g | awk '{ value[NR] = $1 } END { print value[int((NR + 1) / 2)] }'; }
 
 # note MEASURE NUMBER: one round's.
 note() { echo "$2" >>"$scratch/$1"; }
 
+# up NAME NODES PORT: an empty cluster, as the bare limit has one for each run.
+up() {
+  ring=$scratch/$1
+  tools/cluster destroy --dir "$ring"
+  tools/cluster up --dir "$ring" --nodes "$2" --base-port "$3" 2>>"$scratch/said" || { tail -n 3 "$scratch/said" >&2; return 1; }
+  eval "$(tools/cluster env --dir "$ring")"
+}
+
+# load SIZE: all keys, for gets.
+load() { "$bin/kvbench" --workload get --connections 16 --depth 16 --value-size "$1" --keys 100000 --duration 0.1 >/dev/null 2>>"$scratch/said"; }
+
 # bare WORKLOAD DEPTH SIZE, ours WORKLOAD DEPTH SIZE FLAG…: a line of JSON. The bare limit is the buffered one throughout.
 # `lasting` says how many seconds, where it matters.
 bare() {
+  settle "$ring"
   "$bin/bare_limit" run --json --workload "$1" --connections 48 --depth "$2" --value-size "$3" --keys 100000 --duration "${seconds}s"
 }
 ours() {
-  "$bin/kvbench" --json --workload "$1" --connections 48 --depth "$2" --value-size "$3" --keys 100000 \
-    --duration "${lasting:-$seconds}" "${@:4}" 2>>"$scratch/said" || { tail -n 3 "$scratch/said" >&2; return 1; }
+  local line name
+  settle "$ring"
+  line=$("$bin/kvbench" --json --no-load --workload "$1" --connections 48 --depth "$2" --value-size "$3" --keys 100000 \
+    --duration "${lasting:-$seconds}" "${@:4}" 2>>"$scratch/said") || { tail -n 3 "$scratch/said" >&2; return 1; }
+  for name in errors unknown misses; do note failed "$(figure $name <<<"$line")"; done
+  echo "$line"
 }
 
 # pair NAME WORKLOAD DEPTH SIZE DURABILITY…: one after the other; each further durability against the same bare limit.
@@ -50,13 +65,14 @@ pair() {
     note "$name-$durability-tail" "$(quotient "$(figure p99_us <<<"$line")" "$(figure p99_us <<<"$limit")")"
   done
 }
+sum() { awk '{ sum += $1 } END { print sum + 0 }' "$scratch/$1"; }
 last() { tail -n 1 "$scratch/$1"; }
 
 # At half of what was just reached, from the intended start, with values that fill memtables.
 half_rate() {
   local rate
   rate=$(awk -v ops="$(last put1k-buffered-ops)" 'BEGIN { printf "%d", ops / 2 }')
-  note half-p999 "$(lasting=10 ours put 16 1024 --durability buffered --rate "$rate" | figure p999_us)"
+  note half-p999 "$(lasting=10 ours put 1 1024 --durability buffered --rate "$rate" | figure p999_us)"
 }
 
 redis_get() {
@@ -64,7 +80,7 @@ redis_get() {
   "$redis" --port $((base_port + 90)) --bind 127.0.0.1 --save '' --appendonly no --dir "$scratch" >"$scratch/redis" 2>&1 &
   redis_pid=$!
   for _ in $(seq 100); do grep -q 'Ready to accept' "$scratch/redis" && break; sleep 0.05; done
-  ops=$(redis-benchmark -p $((base_port + 90)) -c 50 -d 100 -n 200000 -t get --csv | tail -n 1 | cut -d, -f2 | tr -d '"')
+  ops=$(redis-benchmark -p $((base_port + 90)) -c 50 -d 100 -n 200000 -t set,get --csv | tail -n 1 | cut -d, -f2 | tr -d '"')
   kill "$redis_pid"
   wait "$redis_pid" || true
   redis_pid=
@@ -121,8 +137,7 @@ target() {
   echo "| $met | $1 | ${3/-/ } $4 | $measured | $(xargs 2>/dev/null <"$scratch/$2") |"
 }
 
-tools/cluster up --dir "$scratch/three" --nodes 3 --base-port "$base_port"
-eval "$(tools/cluster env --dir "$scratch/three")"
+up three 3 "$base_port"
 idle
 "$bin/kvbench" --compare --connections 48 --depth 1 --value-size 100 --keys 100000 --duration "$seconds"
 echo
@@ -131,21 +146,26 @@ redis=$(command -v redis-server || true)
 [ -n "$redis" ] || echo "redis isn't installed, its targets aren't measured: apt-get install redis-server"
 for ((round = 1; round <= rounds; ++round)); do
   echo "round $round of $rounds" >&2
-  pair put-d1 put 1 100 buffered synced
+  up three 3 "$base_port"
+  load 100
   pair get-d1 get 1 100 buffered
+  pair get-d16 get 16 100 buffered
+  pair put-d1 put 1 100 buffered synced
   [ -z "$redis" ] || redis_get
   pair put-d16 put 16 100 buffered synced
-  pair get-d16 get 16 100 buffered
-  pair put1k put 1 1024 buffered
-  pair get1k get 1 1024 buffered
-  half_rate
   note synced-tail "$(quotient "$(last put-d1-synced-p99)" "$(last put-d1-buffered-p99)")"
+  note differences "$("$bin/kvctl" --json repair | figure differences)"
+  up three 3 "$base_port"
+  load 1024
+  pair get1k get 1 1024 buffered
+  pair put1k put 1 1024 buffered
+  half_rate
+  note differences "$("$bin/kvctl" --json repair | figure differences)"
 done
-differences=$("$bin/kvctl" --json repair | figure differences)
 tools/cluster destroy --dir "$scratch/three"
 
-tools/cluster up --dir "$scratch/five" --nodes 5 --base-port $((base_port + 100))
-eval "$(tools/cluster env --dir "$scratch/five")"
+up five 5 $((base_port + 100))
+load 100
 for ((round = 1; round <= rounds; ++round)); do slow get; slow put; done
 
 echo "| | target | wanted | median | all rounds |"
@@ -169,6 +189,7 @@ target 'per cent of a core of an idle node' idle-percent at-most 1
 target 'p99 of gets, one node in five frozen 200 ms a second, to that without' slow-get at-most 2
 target 'p99 of puts, one node in five frozen 200 ms a second, to that without' slow-put at-most 2
 echo
-claim "all copies are equal after it: kvctl repair finds $differences differences" same 0 "$differences"
+claim "all copies are equal after it: kvctl repair finds $(sum differences) differences" same 0 "$(sum differences)"
+claim "no figure leaves out a request: $(sum failed) failed, had an unknown outcome or found no value" same 0 "$(sum failed)"
 
 claims_end

@@ -43,7 +43,8 @@ void add_load_flags(CLI::App& app, BenchSettings& settings) {
 
 // What has no meaning for the other systems, or means something else there.
 std::optional<std::string> unfit_for_compare(const CLI::App& app) {
-  for (const char* flag : {"--workload", "--rate", "--distribution", "--durability", "--no-load"}) {
+  for (const char* flag :
+       {"--workload", "--rate", "--distribution", "--durability", "--no-load", "--w", "--r"}) {
     if (app.count(flag) > 0)
       return std::string("--compare measures puts, buffered and synced, and gets of ") +
              "uniform keys, in closed loops; leave out " + flag;

@@ -1,9 +1,37 @@
 #include "tools/kvbench/compare/contestants.h"
 
+#include <algorithm>
+
+#include "ringkv/admin.h"
+#include "ringkv/client.h"
 #include "tools/kvbench/bench.h"
 #include "tools/kvbench/compare/bare_program.h"
 
 namespace ringkv::tools {
+namespace {
+
+std::string acknowledged_on(Durability durability, uint32_t w, uint32_t copies) {
+  return (durability == Durability::kSynced ? "synced to disk on " : "in the log on ") + std::to_string(w) +
+         " of " + std::to_string(copies);
+}
+
+// The given nodes may be any cluster.
+std::string acknowledged_by_ringkv(const BenchSettings& settings, Durability durability) {
+  const Result<std::unique_ptr<Client>> client = Client::connect({.nodes = settings.nodes});
+  if (!client.ok()) return "";
+  Admin admin(**client);
+  const Result<RingInfo> ring = admin.ring();
+  const Result<std::vector<BucketInfo>> buckets = admin.buckets();
+  if (!ring.ok() || !buckets.ok()) return "";
+  const uint32_t copies = std::min(ring->replicas, static_cast<uint32_t>(ring->members.size()));
+  uint32_t w = copies / 2 + 1;
+  for (const BucketInfo& bucket : *buckets) {
+    if (bucket.name.empty() && bucket.w != 0) w = std::min(bucket.w, copies);
+  }
+  return acknowledged_on(durability, w, copies);
+}
+
+}  // namespace
 
 Figures figures_of(const Measurement& measurement) {
   const Tally& tally = measurement.tally;
@@ -13,9 +41,7 @@ Figures figures_of(const Measurement& measurement) {
           .failed = tally.errors + tally.unknown};
 }
 
-std::string on_two_of_three(Durability durability) {
-  return durability == Durability::kSynced ? "synced to disk on 2 of 3" : "in the log on 2 of 3";
-}
+std::string on_two_of_three(Durability durability) { return acknowledged_on(durability, 2, 3); }
 
 std::string named(const std::string& system, Durability durability) {
   return system + (durability == Durability::kSynced ? ", synced" : ", buffered");
@@ -38,7 +64,8 @@ Row measure_rocksdb(const BenchSettings& settings) {
 }
 
 Row measure_ringkv(const BenchSettings& settings, Durability durability, bool gets, bool by_second) {
-  Row row{.system = named("ringkv", durability), .acknowledged_means = on_two_of_three(durability)};
+  Row row{.system = named("ringkv", durability),
+          .acknowledged_means = acknowledged_by_ringkv(settings, durability)};
   BenchSettings with = settings;
   with.durability = durability;
   const auto run = [&](Workload workload) -> std::optional<Figures> {

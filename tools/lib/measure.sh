@@ -1,0 +1,16 @@
+# shellcheck shell=bash disable=SC2154
+# What the demos that measure share. To be sourced; wants `bin`, the folder of the binaries.
+
+# figure NAME: of the line of JSON on standard input.
+figure() { grep -o "\"$1\":[0-9.]*" | head -1 | cut -d: -f2; }
+
+# settle FOLDER: waits, a minute at most, until the cluster there has flushed and compacted what was written to it. That would
+# count as the price of whatever is measured next.
+settle() {
+  local node figures
+  for _ in $(seq 300); do
+    figures=$(for node in "$1"/n[0-9]*; do "$bin/kvctl" --json stats "${node##*/}"; done)
+    grep -Eq '"engine.(compactions_running|flushes_running|compaction_pending)": *[1-9]' <<<"$figures" || return 0
+    sleep 0.2
+  done
+}
