@@ -16,9 +16,12 @@ set(CMAKE_CXX_FLAGS_DEBUG "-O1 -g1 -fno-omit-frame-pointer")
 
 find_program(CCACHE ccache)
 if(CCACHE)
-  # The three settings let precompiled headers and several checkouts share one cache.
+  # The first three settings let precompiled headers and several checkouts share one cache. DEPEND: by default ccache
+  # looks at preprocessed text, and gives an old precompiled header when only a comment has changed; GCC then takes the
+  # header with the new comment for another file, in spite of "#pragma once". NAMESPACE keeps such entries away.
   set(CMAKE_CXX_COMPILER_LAUNCHER ${CMAKE_COMMAND} -E env
-      CCACHE_SLOPPINESS=pch_defines,time_macros CCACHE_BASEDIR=${CMAKE_SOURCE_DIR} CCACHE_NOHASHDIR=true ${CCACHE})
+      CCACHE_SLOPPINESS=pch_defines,time_macros CCACHE_BASEDIR=${CMAKE_SOURCE_DIR} CCACHE_NOHASHDIR=true
+      CCACHE_DEPEND=true CCACHE_NAMESPACE=ringkv ${CCACHE})
   if(CMAKE_CXX_COMPILER_ID STREQUAL GNU)
     add_compile_options(-fpch-preprocess)
   else()
