@@ -106,6 +106,8 @@ void StateGossip::on(NodeId from, const StateDeltas& deltas, GossipOutbox& outbo
 void StateGossip::learn(const PeerState& state) {
   if (state.peer_address.size() > kStateAddressBytesMax) return;
   if (state.client_address.size() > kStateAddressBytesMax) return;
+  if (state.node == own_.node && state.age() > own_.age())
+    generation_to_pass_ = std::max(generation_to_pass_, state.generation);
   const size_t index = index_of(state.node, 0);
   if (index == kNowhere) return;
   Member& member = members_[index];

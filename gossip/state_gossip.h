@@ -41,6 +41,9 @@ class StateGossip {
   // Node, boot and generation stay; the version rises if anything but the wall clock differs.
   void set_own(PeerState own);
   const PeerState& own() const { return own_; }
+  // Of an earlier life of this node whose state others take for newer than the own one: a disk that was wiped
+  // or put back counts from too low. Nobody listens to this life until it has a later generation. 0: none.
+  uint64_t generation_to_pass() const { return generation_to_pass_; }
 
   const PeerState* find(NodeId node) const;  // nothing: not heard of yet
   std::vector<PeerState> all() const;        // the own one too, in order of node
@@ -66,6 +69,7 @@ class StateGossip {
   Random& random_;
 
   std::vector<Member> members_;  // in order
+  uint64_t generation_to_pass_ = 0;
   bool any_changed_ = false;
   bool started_ = false;
   Time round_at_{};

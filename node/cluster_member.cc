@@ -222,6 +222,7 @@ void ClusterMember::on_gossip(NodeId from, GossipMessage message) {
         },
         message);
   });
+  raise_generation(gossip_->generation_to_pass());
   learn_addresses();
   take_outcome();
   update_view();

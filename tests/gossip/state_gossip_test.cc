@@ -70,6 +70,19 @@ int rounds(const std::map<NodeId, int>& partners) {
                          [](int sum, const auto& partner) { return sum + partner.second; });
 }
 
+// A wiped disk stayed below it for good, and never got its vote back (simulator seed 1373).
+TEST_F(StateGossipTest, NamesTheGenerationOfAnEarlierLifeThatOthersTakeForNewer) {
+  const PeerState own = gossip_.own();
+  receive(kA, StateDeltas{{own, state_of(kB, own.generation + 9, 0)}, {}});
+  EXPECT_EQ(gossip_.generation_to_pass(), 0U);
+
+  receive(kA, StateDeltas{{state_of(kSelf, own.generation, own.version + 1)}, {}});
+  EXPECT_EQ(gossip_.generation_to_pass(), own.generation);
+  receive(kA, StateDeltas{{state_of(kSelf, own.generation + 2, 0)}, {}});
+  EXPECT_EQ(gossip_.generation_to_pass(), own.generation + 2);
+  EXPECT_EQ(gossip_.own(), own);
+}
+
 TEST_F(StateGossipTest, TheNewerOfTwoStatesIsKept) {
   gossip_.learn(state_of(kA, 1, 9));
   gossip_.learn(state_of(kA, 1, 8));
