@@ -1,6 +1,7 @@
 // What time it is in the cluster: the own clock, or the members' median where the own is off by more than the
-// skew bound. From what probes and their answers say, so a reading is at most one way of a message old; in
-// between it goes on with this machine's monotonic time, so that a jump of the own clock shows at once.
+// skew bound. From answers to this node's probes and greetings that came in time, so a reading is at most a
+// second old; in between it goes on with this machine's monotonic time, so that a jump of the own clock shows
+// at once.
 //
 // A core: no clock of its own. Loop thread.
 #pragma once
@@ -23,7 +24,7 @@ class ClusterClock {
   // Of the ring, this node not among them; others are forgotten.
   void set_members(const std::vector<NodeId>& others);
 
-  // Its clock says `theirs`. What strangers say doesn't count, nor what can't be the time.
+  // Its clock says `theirs`, just now. What strangers say doesn't count, nor what can't be the time.
   void on_heard(NodeId node, WallMicros theirs, Time now);
 
   // To be added to the own clock, which says `own`; 0 within the bound, and where fewer than a majority were

@@ -42,7 +42,7 @@ void FailureDetector::tick(Moment moment, GossipOutbox& outbox) {
   if (now >= patient_until_) table_.expire(now);
   if (now >= round_ends_at_) {
     judge_round(now);
-    begin_round(moment, outbox);
+    begin_round(now, outbox);
   } else if (now >= ask_others_at_) {
     for (Asked& asked : round_) ask_others(asked, outbox);
   }
@@ -81,7 +81,12 @@ void FailureDetector::on(NodeId from, const ProbeRequest& request, Moment moment
   if (relays_.size() == kRelaysMax) return;
   relays_.push_back(
       {++last_sequence_, request.target, from, request.sequence, now + settings_.probe_interval});
-  outbox.send(request.target, Probe{last_sequence_, table_.claims_for(request.target, from), moment.wall});
+  outbox.send(request.target, Probe{last_sequence_, table_.claims_for(request.target, from)});
+}
+
+bool FailureDetector::is_of_this_round(const ProbeAck& ack) const {
+  return std::any_of(round_.begin(), round_.end(),
+                     [&](const Asked& asked) { return asked.sequence == ack.sequence; });
 }
 
 void FailureDetector::on_greeted(NodeId node, uint64_t generation, Time now) {
@@ -116,14 +121,14 @@ void FailureDetector::take(const std::vector<HealthClaim>& claims, Time now) {
   if (refuted) doubt_self();
 }
 
-void FailureDetector::begin_round(Moment moment, GossipOutbox& outbox) {
-  ask_others_at_ = moment.now + settings_.probe_timeout;
-  round_ends_at_ = moment.now + settings_.probe_interval;
+void FailureDetector::begin_round(Time now, GossipOutbox& outbox) {
+  ask_others_at_ = now + settings_.probe_timeout;
+  round_ends_at_ = now + settings_.probe_interval;
   round_.clear();
   for (const NodeId node : next_targets()) {
     const Health health = table_.health(node);
     round_.push_back({.node = node, .sequence = ++last_sequence_, .was = health});
-    outbox.send(node, Probe{last_sequence_, table_.claims_for(node, {}), moment.wall});
+    outbox.send(node, Probe{last_sequence_, table_.claims_for(node, {})});
     // Its time to refute runs, and perhaps only others can reach it.
     if (health == Health::kSuspect) ask_others(round_.back(), outbox);
   }

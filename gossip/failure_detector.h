@@ -35,7 +35,7 @@ class FailureDetector {
   // Of the ring, this node not among them. Who is new counts as alive until probes say otherwise.
   void set_members(const std::vector<NodeId>& others, Time now);
 
-  // `now` and what the wall's clock says: probes and answers carry it to others, nothing is judged by it.
+  // `now` and what the wall's clock says: answers to probes carry it to others, nothing is judged by it.
   struct Moment {
     Time now;
     WallMicros wall = 0;
@@ -46,6 +46,10 @@ class FailureDetector {
   void on(NodeId from, const Probe& probe, Moment moment, GossipOutbox& outbox);
   void on(NodeId from, const ProbeAck& ack, Moment moment, GossipOutbox& outbox);
   void on(NodeId from, const ProbeRequest& request, Moment moment, GossipOutbox& outbox);
+
+  // After on(): it is no older than a round. Anything else may have waited for long, in a connection that was
+  // cut or for a process that stood still.
+  bool is_of_this_round(const ProbeAck& ack) const;
 
   // The node has introduced itself, in a life of this generation: if that is a later one than the known, it
   // is alive. Within a generation only its own refutation brings it back.
@@ -88,7 +92,7 @@ class FailureDetector {
   void thaw(Duration frozen, Time now);
   void take(const std::vector<HealthClaim>& claims, Time now);
 
-  void begin_round(Moment moment, GossipOutbox& outbox);
+  void begin_round(Time now, GossipOutbox& outbox);
   std::vector<NodeId> next_targets();
   NodeId next_in_turn();
   void ask_others(Asked& asked, GossipOutbox& outbox);

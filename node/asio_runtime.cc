@@ -9,6 +9,7 @@
 #include <boost/asio/post.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <condition_variable>
+#include <ctime>
 #include <deque>
 #include <mutex>
 #include <thread>
@@ -178,8 +179,13 @@ struct AsioRuntime::Impl {
     for (LaneThreads& lane : lanes) lane.stop();
   }
 
+  // Not steady_clock, which stands while the machine is suspended: on waking, the wall's clock would seem to
+  // have jumped, and be "corrected" by what the others said before.
   static Time now() {
-    return Time(std::chrono::duration_cast<Duration>(std::chrono::steady_clock::now().time_since_epoch()));
+    timespec since_boot{};
+    clock_gettime(CLOCK_BOOTTIME, &since_boot);
+    return Time(std::chrono::seconds(since_boot.tv_sec) +
+                std::chrono::duration_cast<Duration>(std::chrono::nanoseconds(since_boot.tv_nsec)));
   }
 
   const std::string name;

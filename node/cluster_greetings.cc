@@ -170,7 +170,7 @@ bool ClusterMember::on_welcome(const PeerWelcome& welcome, const Address& addres
   detector_->on_greeted(welcome.node, welcome.generation, environment_.clock.now());
   clock_.on_heard(welcome.node, welcome.wall, environment_.clock.now());
   // The time must be known before this node serves.
-  if (introduction_.under_way()) look_at_clock(environment_.clock.now());
+  if (introduction_.under_way()) look_at_clock();
   raise_generation(welcome.generation_known);
   look_for_older_copy(welcome);
   const EpochGate::RingOrder theirs(welcome.lineage, welcome.epoch);

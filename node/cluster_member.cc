@@ -216,8 +216,10 @@ void ClusterMember::on_gossip(NodeId from, GossipMessage message) {
           } else if constexpr (std::is_same_v<Body, Promise> || std::is_same_v<Body, Accepted>) {
             if (!own_votes_void_) register_.on(from, body, now, outbox);
           } else {
-            if constexpr (!std::is_same_v<Body, ProbeRequest>) clock_.on_heard(from, body.wall, now);
             detector_->on(from, body, moment(), outbox);
+            if constexpr (std::is_same_v<Body, ProbeAck>) {
+              if (detector_->is_of_this_round(body)) clock_.on_heard(from, body.wall, now);
+            }
           }
         },
         message);
@@ -324,12 +326,13 @@ void ClusterMember::pace_transfers() {
 
 // In between the life goes on by monotonic time, so that nothing is judged by a clock that has just jumped.
 void ClusterMember::update_clock(Time now) {
-  if (now >= clock_looked_at_ + kClockPause) look_at_clock(now);
+  if (now >= clock_looked_at_ + kClockPause) look_at_clock();
 }
 
-void ClusterMember::look_at_clock(Time now) {
+// Both clocks are read here: with the time of the tick's start a pause since then would pass for a jump.
+void ClusterMember::look_at_clock() {
+  const auto [now, wall] = moment();
   clock_looked_at_ = now;
-  const WallMicros wall = environment_.clock.wall_now();
   life_.set_clock(clock_.correction_micros(wall, now), clock_.doubt(wall, now),
                   clock_.is_confirmed(wall, now));
 }
@@ -351,7 +354,7 @@ void ClusterMember::update_view() {
   if (view == view_) return;
   view_ = view;
   // Who makes a quorum from now on may have just said that this node's clock is wrong.
-  look_at_clock(environment_.clock.now());
+  look_at_clock();
   life_.set_view(view_);
 }
 

@@ -128,7 +128,7 @@ class ClusterMember {
   void update_own_state(Time now);
   void pace_transfers();
   void update_clock(Time now);
-  void look_at_clock(Time now);
+  void look_at_clock();
   const RingView& ring_view() const { return life_.coordinator().view(); }
   void drive_change(Time now);
   void ask_seeds();

@@ -61,12 +61,11 @@ Voter voter_from(const peer_wire::Voter& body) {
 
 void fill(const Probe& probe, peer_wire::Probe& body) {
   body.set_sequence(probe.sequence);
-  body.set_wall(probe.wall);
   fill_claims(probe.claims, body);
 }
 
 Probe from_body(const peer_wire::Probe& body, PeerIncoming& in) {
-  return {body.sequence(), claims_from(body, in), body.wall()};
+  return {body.sequence(), claims_from(body, in)};
 }
 
 void fill(const ProbeAck& ack, peer_wire::ProbeAck& body) {

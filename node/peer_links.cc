@@ -166,13 +166,15 @@ size_t PeerLinks::on_bytes(ConnectionId connection, std::string_view available) 
   return frame.ok() ? (*frame)->bytes : available.size();
 }
 
-void PeerLinks::on_welcome(const LinkName& name, const PeerWelcome& welcome) {
+void PeerLinks::on_welcome(const LinkName& name, PeerWelcome welcome) {
   const ConnectionId connection = find(name)->connection();
   const Address address = peers_.at(name.node).address;
   if (welcome.node != name.node) {
     return fail(name, unavailable(cat("at ", address, " answers node ", hex(welcome.node.value),
                                       ", not node ", hex(name.node.value))));
   }
+  // It has waited for a process that stood still: who answers is true yet, the time isn't.
+  if (find(name)->is_overdue(clock_.now())) welcome.wall = 0;
   const bool accepted = callbacks_.on_welcome(welcome, address);
   const PeerLink* link = find(name);
   if (link == nullptr || link->connection() != connection) return;  // ended by what was called

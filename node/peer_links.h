@@ -104,7 +104,7 @@ class PeerLinks final : public TransportHandler {
   PeerLink* find(const LinkName& name);
   void dial(const LinkName& name);
   void hang_up(PeerLink& link);
-  void on_welcome(const LinkName& name, const PeerWelcome& welcome);
+  void on_welcome(const LinkName& name, PeerWelcome welcome);
   void on_refused(const LinkName& name, const Status& why);
   void fail(const LinkName& name, const Status& why);
   void watch(const PeerLink& link) { due_at_ = std::min(due_at_, link.due_at()); }

@@ -131,18 +131,17 @@ TEST_F(FailureDetectorTest, RoundsBeginASecondApart) {
 }
 
 // Each says what its own clock says, also where it passes on that another is alive.
-TEST_F(FailureDetectorTest, ProbesAndAnswersCarryTheSendersClock) {
+TEST_F(FailureDetectorTest, AnswersCarryTheSendersClock) {
   wall_ = 1'700'000'000'000'000;
   begin(nodes(3));
-  for (const auto& [to, probe] : take<Probe>()) EXPECT_EQ(probe.wall, wall_);
+  take<Probe>();
 
-  receive(kA, Probe{.sequence = 9, .claims = {}, .wall = 5});
+  receive(kA, Probe{9, {}});
   EXPECT_EQ(take<ProbeAck>().at(0).second.wall, wall_);
 
   receive(kA, ProbeRequest{10, kB, {}});
   const auto relayed = take<Probe>();
   ASSERT_EQ(relayed.size(), 1U);
-  EXPECT_EQ(relayed[0].second.wall, wall_);
   wall_ += 7;
   receive(kB, ProbeAck{.sequence = relayed[0].second.sequence, .target = kB, .claims = {}, .wall = 5});
   EXPECT_EQ(take<ProbeAck>().at(0).second.wall, wall_);

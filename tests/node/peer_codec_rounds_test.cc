@@ -225,7 +225,6 @@ TEST(PeerCodecRounds, FloorsOfAScanComeBackByPartition) {
 }
 
 TEST(PeerCodecRounds, GossipCarriesClocksAndLives) {
-  EXPECT_EQ(sent_through(Probe{1, {}, 1'700'000'000'000'000}).wall, 1'700'000'000'000'000U);
   EXPECT_EQ(sent_through(ProbeAck{1, {7}, {}, 1'700'000'000'000'001}).wall, 1'700'000'000'000'001U);
   PeerCodec codec;
   std::string bytes;

@@ -50,6 +50,18 @@ TEST_F(PeerLinksTranscript, GossipHasAConnectionOfItsOwn) {
   EXPECT_EQ(sent(1), Numbers{1});
 }
 
+TEST_F(PeerLinksTranscript, AWelcomeThatHasWaitedForThisProcessDoesNotTellTheTime) {
+  send(1);
+  links.send(kPeer, Probe{7, {}}, 3, 17);
+  welcome(1);
+  EXPECT_NE(last_wall, 0U);
+  connected(2);
+  clock.advance(seconds(20));
+  welcome_greeted(2);
+  EXPECT_EQ(welcomes.size(), 2U);
+  EXPECT_EQ(last_wall, 0U);
+}
+
 TEST_F(PeerLinksTranscript, AWelcomeMayArriveInPieces) {
   send(1);
   connected(1);

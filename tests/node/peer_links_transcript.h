@@ -33,6 +33,7 @@ class PeerLinksTranscript : public testing::Test {
                .on_welcome =
                    [this](const PeerWelcome& welcome, const Address& address) {
                      welcomes.push_back({welcome.boot, address});
+                     last_wall = welcome.wall;
                      if (when_welcomed) when_welcomed();
                      return accept_welcome;
                    },
@@ -82,6 +83,7 @@ class PeerLinksTranscript : public testing::Test {
     PeerWelcome welcome = sample_welcome();
     welcome.node = as;
     welcome.boot = boot;
+    welcome.wall = 1'700'000'000'000'000;
     std::string bytes;
     codec.encode(welcome, bytes);
     links.on_bytes(connection, bytes);
@@ -135,6 +137,7 @@ class PeerLinksTranscript : public testing::Test {
   NoLog log;
   PeerFaults faults;
   PeerCodec codec;
+  WallMicros last_wall = 0;
   bool accept_welcome = true;
   std::vector<std::pair<Boot, Address>> welcomes;
   std::vector<std::pair<NodeId, Status>> refused, unreachable;

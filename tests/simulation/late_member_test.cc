@@ -86,6 +86,51 @@ TEST(LateMember, OneThatLearnsOfItsRemovalLetsItsClientsGoToAnother) {
   EXPECT_TRUE(ring.ask(client, ClientScan()).status.ok());
 }
 
+// What had waited for it told it the time of long ago, and what it stamped with a ttl expired so much too
+// early (simulator seed 9361).
+TEST(LateMember, OneThatStoodStillTakesNoOldMessageForTheTime) {
+  std::ostringstream trace;
+  SmallRing ring(3, &trace);
+  ring.found();
+  ring.pass(std::chrono::seconds(3));
+  ring.node(1).freeze(std::chrono::seconds(20));
+  ring.pass(std::chrono::seconds(2));
+  for (const char* other : {"n2", "n3"}) ring.network().cut({other, "n1"});
+
+  ring.pass(std::chrono::seconds(25));
+
+  EXPECT_EQ(trace.str().find("clock is off"), std::string::npos);
+}
+
+// Those who welcomed it had its last generations only from gossip, and so took all that it said for old
+// (simulator seed 1373).
+TEST(LateMember, AWipedOnePassesAGenerationOfItsOwnThatOnlyGossipKnows) {
+  SmallRing ring(5);
+  ring.found();
+  SimulatedClient client(ring.world(), ring.network(), {"client", ring.node(2).client_addresses(), false, 1});
+  ASSERT_TRUE(ring.ask(client, ClientPut{.key = "k"}).status.ok());
+  ring.pass(std::chrono::seconds(3));
+  for (const char* other : {"n2", "n3", "n4"}) {
+    ring.network().cut({"n5", other});
+    ring.network().cut({other, "n5"});
+  }
+  for (int life = 0; life < 3; ++life) {
+    ring.node(5).kill();
+    ring.node(5).start();
+    ring.pass(std::chrono::seconds(8));
+  }
+  for (const uint32_t number : {1, 5}) ring.node(number).kill();
+  ring.pass(std::chrono::seconds(30));
+  for (const uint32_t number : {1, 5}) ring.node(number).wipe();
+  ring.network().heal_all();
+  const auto votes = [&] { return ring.node(2).life()->ring().description().find_member("n5")->voter; };
+
+  for (const uint32_t number : {1, 5}) ring.node(number).start();
+
+  ASSERT_TRUE(ring.pass_until([&] { return !votes(); }));
+  EXPECT_TRUE(ring.pass_until(votes));
+}
+
 // Out of the log, which damage may take: it would be the only voter again, who asks nobody.
 TEST(Founder, PutsTheRingWithItsFirstOtherVoterIntoATableFile) {
   std::ostringstream trace;
