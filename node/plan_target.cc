@@ -1,6 +1,8 @@
 #include "node/plan_target.h"
 
 #include <algorithm>
+#include <functional>
+#include <set>
 #include <utility>
 
 #include "base/text.h"
@@ -161,6 +163,25 @@ class Target {
   std::vector<PlanMove> moves_;
 };
 
+// Only a member that owns a partition holds copies. Moves can take a member's last one, and under the hashed
+// placer so can weights and a heavy joiner.
+Status check_copies_stay(const RingDescription& ring, const RingChange& change) {
+  const auto owning = [](const OwnerTable& owners) { return std::set(owners.begin(), owners.end()).size(); };
+  const auto staying = std::count_if(change.members.begin(), change.members.end(), std::not_fn(is_leaving));
+  const size_t wanted =
+      std::min({size_t{change.replicas}, static_cast<size_t>(staying), owning(ring.owners)});
+  const size_t left = owning(change.owners);
+  if (left >= wanted) return {};
+  return forbidden(
+      cat("only ", left, " of the members would have partitions, and each key so many copies, not ", wanted,
+          ": give the others more weight, or move less; `kvctl plan replicas` is for fewer copies"));
+}
+
+// It may have to, whatever is left.
+bool takes_member_out(const PlanStep& step) {
+  return std::holds_alternative<PlanLeave>(step) || std::holds_alternative<PlanReplace>(step);
+}
+
 }  // namespace
 
 Result<RingChange> plan_target(const RingDescription& ring, std::span<const PlanStep> steps) {
@@ -168,7 +189,10 @@ Result<RingChange> plan_target(const RingDescription& ring, std::span<const Plan
   for (const PlanStep& step : steps) {
     if (Status status = std::visit(target, step); !status.ok()) return status;
   }
-  return target.finish();
+  Result<RingChange> change = target.finish();
+  if (!change.ok() || std::all_of(steps.begin(), steps.end(), takes_member_out)) return change;
+  if (Status status = check_copies_stay(ring, *change); !status.ok()) return status;
+  return change;
 }
 
 Status check_bucket_quorums(const RingDescription& ring, uint32_t replicas) {

@@ -8,8 +8,9 @@
 
 namespace ringkv {
 
-// Nodes that join are taken from those that wait. Refused by name: whoever isn't there, what can't be, and
-// steps after which everything is as it was.
+// Nodes that join are taken from those that wait. Refused by name: whoever isn't there, what can't be,
+// joins, weights and moves that leave too few members with partitions for the copies of a key, and steps
+// after which everything is as it was.
 Result<RingChange> plan_target(const RingDescription& ring, std::span<const PlanStep> steps);
 
 // INVALID_ARGUMENT when some bucket waits for more answers than there are copies then.

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <set>
 #include <span>
 #include <string>
 #include <utility>
@@ -216,19 +217,20 @@ Status check_auto_removal(const RingDescription& ring, const std::vector<std::st
   if (Status status = check_may_begin(ring); !status.ok()) return status;
   size_t voters = 0;
   size_t found = 0;
+  std::set<uint16_t> owners_left(ring.owners.begin(), ring.owners.end());  // who owns nothing holds no copy
   for (const Member& member : ring.members) {
     if (member.lost) return forbidden(cat(member.name, " was declared lost: an operator plans what follows"));
     const bool goes = std::find(names.begin(), names.end(), member.name) != names.end();
     found += goes && member.status == MemberStatus::kNormal ? 1 : 0;
     voters += member.voter && !goes ? 1 : 0;
+    if (goes) owners_left.erase(static_cast<uint16_t>(&member - ring.members.data()));
   }
   if (names.empty() || found != names.size())
     return forbidden("not all of them are members that could leave");
   if (voters == 0) return forbidden("no voter would be left");
-  const size_t left = ring.members.size() - found;
-  if (left < ring.replicas) {
-    return forbidden(cat("nobody leaves unasked: ", left, " members would be left for ", ring.replicas,
-                         " copies of a key"));
+  if (owners_left.size() < ring.replicas) {
+    return forbidden(cat("nobody leaves unasked: ", owners_left.size(), " members would be left for ",
+                         ring.replicas, " copies of a key"));
   }
   const size_t there_were = ring.members.size() + ring.auto_removed;
   if (2 * (ring.auto_removed + found) >= there_were) {

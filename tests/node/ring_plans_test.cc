@@ -203,6 +203,31 @@ TEST(RingPlans, AHashedRingMovesNoSinglePartitions) {
   EXPECT_EQ(refusal_of(ring, PlanLeave{"n1"}), "ok");
 }
 
+// Six members and three copies, of which one was left (simulator seed 2794).
+TEST(RingPlans, NoMoveWeightOrJoinLeavesFewerCopies) {
+  RingDescription ring = ring_with_waiting();
+  std::vector<PlanStep> moves;
+  for (uint32_t partition = 0; partition < ring.partitions(); ++partition)
+    moves.emplace_back(PlanMove{partition, partition == 0 ? "n2" : "n1"});
+  EXPECT_NE(planned(moves)(ring).status().message().find("only 2 of the members"), std::string::npos);
+  moves.emplace_back(PlanReplicas{2});
+  EXPECT_TRUE(planned(moves)(ring).ok());
+
+  ring.placer = PlacerKind::kHashed;
+  const std::vector<PlanStep> weights{PlanWeight{"n1", 100}, PlanWeight{"n2", 0.01}, PlanWeight{"n3", 0.01}};
+  EXPECT_NE(planned(weights)(ring).status().message().find("only 1 of the members"), std::string::npos);
+  for (Member& member : ring.members) member.weight = 0.01;
+  for (Member& member : ring.waiting) member.weight = 100;
+  EXPECT_NE(refusal_of(ring, PlanJoin{"n4"}).find("only 1 of the members"), std::string::npos);
+}
+
+TEST(RingPlans, NobodyLeavesUnaskedWhereTooFewOfTheOthersHavePartitions) {
+  RingDescription ring = ring_of({"n1", "n3", "n4"});
+  EXPECT_TRUE(check_auto_removal(ring, {"n1"}).ok());
+  std::replace(ring.owners.begin(), ring.owners.end(), uint16_t{3}, uint16_t{2});
+  EXPECT_NE(check_auto_removal(ring, {"n1"}).message().find("2 members would be left"), std::string::npos);
+}
+
 TEST(RingPlans, ALeaverComesToItsEndFirst) {
   RingDescription ring = stepped(*planned({PlanLeave{"n3"}})(ring_with_waiting()));
   ring = ended(stepped(*committed(ring.epoch, 7)(ring)));
