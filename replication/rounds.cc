@@ -323,19 +323,24 @@ void Rounds::begin_accepting_loss(Repair& repair, Moment moment, MessageOutbox& 
       if (owner != view.self() && view.is_reachable(owner)) wanted[owner].push_back(partition);
     }
   }
-  for (auto& [owner, partitions] : wanted)
+  for (auto& [owner, partitions] : wanted) {
+    repair.in_reach.insert(owner);
     repair.pulls.push_back(start(owner, std::move(partitions), moment, outbox));
+  }
 }
 
 void Rounds::accept_loss(Repair& repair) {
   const RingView& view = environment_.view;
+  const auto could_give = [&](NodeId owner) {
+    return view.is_reachable(owner) || repair.in_reach.contains(owner);
+  };
   size_t refilling = 0;
   for (const auto& [partition, pulled_from] : repair.to_accept) {
     if (environment_.wholeness.is_whole(partition)) continue;
     std::vector<NodeId> awaited = view.owners_of(partition);
     std::erase(awaited, view.self());
     for (const NodeId source : pulled_from) std::erase(awaited, source);
-    if (std::any_of(awaited.begin(), awaited.end(), [&](NodeId owner) { return view.is_reachable(owner); })) {
+    if (std::any_of(awaited.begin(), awaited.end(), could_give)) {
       ++refilling;
       continue;
     }
@@ -346,7 +351,7 @@ void Rounds::accept_loss(Repair& repair) {
   if (refilling == 0) return;
   repair.report.problems.push_back(
       cat("no loss is accepted in ", refilling,
-          " partitions, of which an owner in reach has yet to give its copies: try again"));
+          " partitions, of which an owner that was in reach has yet to give its copies: try again"));
 }
 
 void Rounds::answer_repairs(Moment moment, MessageOutbox& outbox) {

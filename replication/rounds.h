@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -72,6 +73,7 @@ class Rounds {
     RepairReport report;
     // Of an accepted loss: what wasn't whole at its start, and from whom each has been pulled since.
     std::map<Partition, std::vector<NodeId>> to_accept;
+    std::set<NodeId> in_reach;  // at its start: one that drops out while it gives has more to give
   };
 
   void begin_accepting_loss(Repair& repair, Moment moment, MessageOutbox& outbox);

@@ -95,6 +95,20 @@ TEST(Repair, AcceptsNoLossOfWhatAMemberInReachHasYetToGive) {
   EXPECT_EQ(cluster.node(2).wholeness->incomplete(), 0U);
 }
 
+TEST(Repair, AcceptsNoLossOfWhatAMemberWasGivingWhenItDroppedOutOfReach) {
+  RoundFixture cluster(2, kNever);
+  cluster.put(1, "a", "x");
+  cluster.run();
+  cluster.node(2).wholeness->lose_all();
+  cluster.hold = any<RoundSlice>();
+  const uint64_t request = cluster.repair(2, {.accept_loss = true});
+  cluster.run_for(seconds(2), milliseconds(100));
+  cluster.see_reachable(2, 1, false);
+  cluster.run_for(seconds(1), milliseconds(100));
+  EXPECT_TRUE(std::get<RepairReport>(cluster.answers.at(request).body).partial);
+  EXPECT_FALSE(cluster.node(2).wholeness->is_whole(StoreFixture::place("a").partition));
+}
+
 TEST(Repair, AcceptsALossByAnOperatorsWord) {
   RoundFixture cluster(2, kNever);
   cluster.see_reachable(2, 1, false);
