@@ -49,8 +49,8 @@ ClientDoor::ClientDoor(Transport& transport, const Clock& clock, Log& log, Welco
       welcome_(std::move(welcome)),
       on_request_(std::move(on_request)) {}
 
-void ClientDoor::call(ClientRequest request, std::function<void(ClientReply)> done) {
-  const uint64_t number = calls_.add(request, clock_.now(), std::move(done));
+void ClientDoor::call(ClientRequest request, Boot boot, std::function<void(ClientReply)> done) {
+  const uint64_t number = calls_.add(request, boot, clock_.now(), std::move(done));
   on_request_({kThisProcess, number}, std::move(request));
 }
 

@@ -33,8 +33,8 @@ class ClientDoor final : public TransportHandler {
 
   ClientDoor(Transport& transport, const Clock& clock, Log& log, WelcomeOf welcome, OnRequest on_request);
 
-  // From this process.
-  void call(ClientRequest request, std::function<void(ClientReply)> done);
+  // From this process, to the life `boot`.
+  void call(ClientRequest request, Boot boot, std::function<void(ClientReply)> done);
 
   void answer(const Requester& requester, const ClientReply& reply);
 

@@ -1,16 +1,18 @@
 #include "node/local_calls.h"
 
-#include <algorithm>
+#include <map>
 #include <utility>
-#include <vector>
 
 #include "base/text.h"
 #include "node/client_wording.h"
 
 namespace ringkv {
 
-uint64_t LocalCalls::add(const ClientRequest& request, Time now, Done done) {
-  calls_.emplace(++last_number_, Call{std::move(done), now + request.timeout, is_read(request)});
+uint64_t LocalCalls::add(const ClientRequest& request, Boot boot, Time now, Done done) {
+  OperationName name;
+  if (const auto* put = std::get_if<ClientPut>(&request.body))
+    name = {put->operation, put->first_tried ? put->first_tried : boot};
+  calls_.emplace(++last_number_, Call{std::move(done), now + request.timeout, is_read(request), name});
   return last_number_;
 }
 
@@ -24,15 +26,16 @@ void LocalCalls::give_up_overdue(Time now) { give_up(now - kGrace, "timed out wi
 void LocalCalls::give_up_all(std::string_view why) { give_up(Time::max(), why); }
 
 void LocalCalls::give_up(Time due_by, std::string_view why) {
-  std::vector<std::pair<uint64_t, bool>> due;
+  std::map<uint64_t, Status> due;  // in the order in which they were made
   for (const auto& [number, call] : calls_) {
-    if (call.deadline <= due_by) due.emplace_back(number, call.is_read);
+    if (call.deadline <= due_by) due.emplace(number, call.given_up(why));
   }
-  std::sort(due.begin(), due.end());
-  for (const auto& [number, reads] : due) {
-    answer(number, {.status = reads ? unavailable(std::string(why))
-                                    : unknown_outcome(cat("it may have been done: ", why))});
-  }
+  for (auto& [number, status] : due) answer(number, {.status = std::move(status)});
+}
+
+Status LocalCalls::Call::given_up(std::string_view why) const {
+  if (is_read) return unavailable(std::string(why));
+  return put.operation ? unknown_put("", put, why) : unknown_outcome(cat("it may have been done: ", why));
 }
 
 }  // namespace ringkv

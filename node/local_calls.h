@@ -21,12 +21,12 @@ class LocalCalls {
   // Whoever serves a request answers by its deadline, and can say more.
   static constexpr Duration kGrace = std::chrono::seconds(1);
 
-  // Its number.
-  uint64_t add(const ClientRequest& request, Time now, Done done);
+  // Its number. `boot`: the life that is asked.
+  uint64_t add(const ClientRequest& request, Boot boot, Time now, Done done);
   // Nothing happens when it has been answered.
   void answer(uint64_t number, const ClientReply& reply);
 
-  // Of a read: UNAVAILABLE; of what changes something: UNKNOWN_OUTCOME.
+  // Of a read: UNAVAILABLE; of what changes something: UNKNOWN_OUTCOME, which names the operation of a put.
   void give_up_overdue(Time now);
   void give_up_all(std::string_view why);
 
@@ -35,6 +35,9 @@ class LocalCalls {
     Done done;
     Time deadline;
     bool is_read = false;
+    OperationName put;  // zero: it is none
+
+    Status given_up(std::string_view why) const;
   };
 
   void give_up(Time due_by, std::string_view why);

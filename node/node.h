@@ -72,7 +72,7 @@ class Node final : public LoopHandler, private PeerReception {
 
   // A request of this process.
   void call(ClientRequest request, std::function<void(ClientReply)> done) {
-    door_.call(std::move(request), std::move(done));
+    door_.call(std::move(request), life_ == nullptr ? Boot() : life_->boot(), std::move(done));
   }
 
   TransportHandler& transport_handler() { return router_; }

@@ -200,8 +200,8 @@ TEST_F(ClientDoorTranscript, WhoStopsWithinALargeRequestIsEnded) {
 TEST_F(ClientDoorTranscript, ACallOfThisProcessIsAnsweredOnceWhateverBecomesOfIt) {
   std::vector<StatusCode> answers;
   const auto note = [&](const ClientReply& reply) { answers.push_back(reply.status.code()); };
-  door.call({ClientGet{.key = "k"}, std::chrono::seconds(5)}, note);
-  door.call({ClientCreateBucket{}, std::chrono::hours(1)}, note);
+  door.call({ClientGet{.key = "k"}, std::chrono::seconds(5)}, Boot{7}, note);
+  door.call({ClientCreateBucket{}, std::chrono::hours(1)}, Boot{7}, note);
   door.on_tick(clock.now() + std::chrono::seconds(5));
   EXPECT_TRUE(answers.empty());
   door.on_tick(clock.now() + std::chrono::seconds(5) + LocalCalls::kGrace);
@@ -209,6 +209,17 @@ TEST_F(ClientDoorTranscript, ACallOfThisProcessIsAnsweredOnceWhateverBecomesOfIt
   door.close_all("n1 has stopped");
   for (const Requester& requester : asked) door.answer(requester, ClientReply());
   EXPECT_EQ(answers, (std::vector{StatusCode::kUnavailable, StatusCode::kUnknownOutcome}));
+}
+
+TEST_F(ClientDoorTranscript, APutOfThisProcessThatIsGivenUpNamesItsOperation) {
+  std::vector<std::string> said;
+  const auto note = [&](const ClientReply& reply) { said.push_back(reply.status.message()); };
+  door.call({ClientPut{.key = "k", .operation = {1, 2}}}, Boot{7}, note);
+  door.call({ClientPut{.key = "k", .operation = {1, 3}, .first_tried = Boot{6}}}, Boot{7}, note);
+  door.close_all("n1 has stopped");
+  ASSERT_EQ(said.size(), 2U);
+  EXPECT_NE(said[0].find(to_text(OperationName{{1, 2}, Boot{7}})), std::string::npos) << said[0];
+  EXPECT_NE(said[1].find(to_text(OperationName{{1, 3}, Boot{6}})), std::string::npos) << said[1];
 }
 
 TEST_F(ClientDoorTranscript, WhoIsNotReadFromWhileHeReadsDoesNotStall) {
