@@ -75,9 +75,11 @@ bool Peace::is_anybody_asking() const {
                      [](const auto& node) { return node->asks_to_join(); });
 }
 
-// Who has lost something that only a member had which is gone for good waits for its operator's word.
+// Who has lost something that only a member had which is gone for good, or nobody else, waits for its
+// operator's word.
 void Peace::accept_losses() {
-  if (ring_.gone().empty()) return;
+  const Ring* ring = ring_.newest_ring();
+  if (ring_.gone().empty() && (ring == nullptr || ring->preference_list(0).size() > 1)) return;
   for (const auto& node : ring_.nodes()) {
     if (!node->serving() || node->life()->wholeness().incomplete() == 0) continue;
     node->accept_loss();

@@ -231,6 +231,7 @@ void SimulatedNode::wipe() {
   member_ = node();
   founds_ = false;
   identity_ = drawn_identity(settings_, false, random_);
+  nodes_.push_back(identity_.node);  // where its name is no member any more, it is taken in as this one
   use(std::make_unique<MemoryDisk>());
 }
 

@@ -285,6 +285,7 @@ void SimulatedRing::lose_replaced(const RingDescription& before, const RingDescr
 }
 
 void SimulatedRing::note_ring(const Ring& ring) {
+  if (trace_.has_text()) trace_.remark(now(), "ring", "chosen", state_text(ring));
   if (const Ring* last = ring_history_.newest()) {
     sightings_.add_change(last->description(), ring.description());
     const auto& change = last->description().change;

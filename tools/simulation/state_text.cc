@@ -16,7 +16,10 @@ std::string state_text(const Ring& ring) {
     if (member.status != MemberStatus::kNormal)
       text += member.status == MemberStatus::kLeaving ? " (leaves)" : " (joins)";
     if (!member.voter) text += " (no vote)";
+    if (member.lost) text += " (lost)";
   }
+  text += "; partitions of";
+  for (const uint16_t owner : description.owners) text += cat(" ", description.members[owner].name);
   return text;
 }
 
