@@ -1,10 +1,13 @@
+#include <poll.h>
 #include <spdlog/logger.h>
 #include <spdlog/pattern_formatter.h>
 #include <spdlog/sinks/basic_file_sink.h>
 #include <spdlog/sinks/stdout_sinks.h>
+#include <unistd.h>
 
 #include <chrono>
 #include <mutex>
+#include <utility>
 
 #include "base/text.h"
 #include "ringkv/log.h"
@@ -16,6 +19,8 @@ using SteadyClock = std::chrono::steady_clock;
 
 // A line that goes on coming is mentioned this often with its count.
 constexpr std::chrono::seconds kRepeatsMentionedEvery{10};
+// For a reader of standard error that is merely slow.
+constexpr int kReaderPatienceMs = 100;
 
 spdlog::level::level_enum level_of(LogSeverity severity) {
   switch (severity) {
@@ -60,8 +65,21 @@ struct LogFile::Impl {
     logger.flush_on(spdlog::level::debug);
   }
 
+  // Lines come from the node's loop, which would stand still with a pipe that nobody reads.
+  bool has_room() const {
+    pollfd standard_error{.fd = STDERR_FILENO, .events = POLLOUT};
+    return !target.file.empty() || ::poll(&standard_error, 1, dropped == 0 ? kReaderPatienceMs : 0) != 0;
+  }
+
+  void say(spdlog::level::level_enum level, std::string_view line) {
+    if (dropped > 0 && has_room())
+      logger.warn("log: {} lines were dropped, since nobody read them", std::exchange(dropped, 0));
+    if (dropped == 0 && has_room()) return logger.log(level, "{}", line);
+    ++dropped;
+  }
+
   void mention_repeats() {
-    if (repeats > 0) logger.log(last_level, "log: the line before came {} times more", repeats);
+    if (repeats > 0) say(last_level, cat("log: the line before came ", repeats, " times more"));
     repeats = 0;
     mentioned = SteadyClock::now();
   }
@@ -72,6 +90,7 @@ struct LogFile::Impl {
   std::string last_line;
   spdlog::level::level_enum last_level = spdlog::level::info;
   uint64_t repeats = 0;
+  uint64_t dropped = 0;  // since the last line that was written
   SteadyClock::time_point mentioned = SteadyClock::now();
 };
 
@@ -98,7 +117,7 @@ void LogFile::write(LogSeverity severity, std::string_view room, std::string_vie
     return;
   }
   impl_->mention_repeats();
-  impl_->logger.log(level, "{}", line);
+  impl_->say(level, line);
   impl_->last_line = std::move(line);
   impl_->last_level = level;
 }

@@ -4,7 +4,8 @@
 //   options.log = [&log](auto severity, auto room, auto message) { (*log)->write(severity, room, message); };
 //
 // Each line is the time in UTC (ISO 8601, milliseconds), the severity, the node, the room and the message. A
-// line that comes again and again is written once, then counted. Nothing goes to standard output.
+// line that comes again and again is written once, then counted. Nothing goes to standard output. While
+// nobody reads standard error, lines are dropped and counted: the node goes on.
 #pragma once
 
 #include <memory>

@@ -1,8 +1,10 @@
 #include "ringkv/log.h"
 
+#include <fcntl.h>
 #include <gtest/gtest.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <filesystem>
 #include <fstream>
 #include <regex>
@@ -89,6 +91,33 @@ TEST_F(LogFileTest, AFileThatCannotBeOpenedIsRefusedByName) {
 
   EXPECT_EQ(log.status().code(), StatusCode::kInvalidArgument);
   EXPECT_NE(log.status().message().find("plain/a.log"), std::string::npos);
+}
+
+TEST(LogOnStandardError, APipeThatNobodyReadsHoldsNobodyUp) {
+  int ends[2];
+  ASSERT_EQ(::pipe(ends), 0);
+  ::fcntl(ends[0], F_SETFL, O_NONBLOCK);
+  const auto drain = [&] {
+    std::string text(1 << 20, '\0');
+    text.resize(std::max<ssize_t>(0, ::read(ends[0], text.data(), text.size())));
+    return text;
+  };
+  const int standard_error = ::dup(STDERR_FILENO);
+  ::dup2(ends[1], STDERR_FILENO);
+  auto log = LogFile::open({.node = "n1"});
+
+  constexpr int kLines = 5000;
+  for (int i = 0; i < kLines; ++i) (*log)->write(LogSeverity::kInfo, "node", std::to_string(i));
+  const std::string before = drain();
+  (*log)->write(LogSeverity::kInfo, "node", "read again");
+  const std::string after = drain();
+
+  ::dup2(standard_error, STDERR_FILENO);
+  for (const int descriptor : {standard_error, ends[0], ends[1]}) ::close(descriptor);
+  const auto dropped = kLines - std::count(before.begin(), before.end(), '\n');
+  EXPECT_NE(after.find("log: " + std::to_string(dropped) + " lines were dropped"), std::string::npos)
+      << after;
+  EXPECT_TRUE(after.ends_with("node: read again\n")) << after;
 }
 
 }  // namespace
