@@ -68,13 +68,19 @@ Status check_gone(const PlanReplace& replace, const Member& old, const CommitSig
   return unavailable(cat(old.name, " doesn't answer, but isn't known to be down yet: try again in seconds"));
 }
 
-// A change waits for those that gain copies.
+// A change waits for those that gain copies, and where a list grows shorter for all that stay in it
+// (replication/takeover.h).
+std::vector<const Member*> taking_over(const std::vector<const Member*>& present,
+                                       const std::vector<const Member*>& next) {
+  return next.size() < present.size() ? next : without(next, present);
+}
+
 Status check_no_gain_of_lost(const RingDescription& ring) {
   const RingChange& ahead = ring.plan->leads_to;
   const Lists present(ring.owners, ring.members, ring.replicas);
   const Lists next(ahead.owners, ahead.members, ahead.replicas);
   for (Partition partition = 0; partition < ring.partitions(); ++partition) {
-    for (const Member* gaining : without(next.of(partition), present.of(partition))) {
+    for (const Member* gaining : taking_over(present.of(partition), next.of(partition))) {
       if (!gaining->lost) continue;
       return forbidden(cat(gaining->name, " was declared lost, and would get copies: `kvctl plan leave ",
                            gaining->name, "` adds that it leaves too"));
@@ -125,8 +131,8 @@ class Outline {
       const bool from_is_live = std::find(live.begin(), live.end(), from) != live.end();
       const std::string counted_at = from_is_live ? from->name : live.empty() ? "" : live.front()->name;
       shares_[{from->name, gaining[i]->name, counted_at}].push_back(partition);
-      gaining_.insert(gaining[i]->node);
     }
+    for (const Member* member : taking_over(present, next)) gaining_.insert(member->node);
   }
 
   void look_at_racks(Partition partition, const std::vector<const Member*>& next) {

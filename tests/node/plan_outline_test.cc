@@ -55,6 +55,15 @@ class PlanOutlineTest : public testing::Test {
   std::map<NodeId, PeerState> states_;
 };
 
+TEST_F(PlanOutlineTest, AListThatGrowsShorterWaitsForThoseThatStay) {
+  RingDescription ring = with({PlanReplicas{1}});
+  const RingDescription begun = stepped(*committed(ring.epoch, 7)(ring));
+  EXPECT_EQ(outline(begun).report.not_ready, (std::vector<std::string>{"n1", "n2", "n3", "n4"}));
+
+  ring.members[2].lost = ring.plan->leads_to.members[2].lost = true;
+  EXPECT_NE(check(ring).message().find("`kvctl plan leave n3`"), std::string::npos);
+}
+
 // Row B73: while only the asked node can't see it.
 TEST_F(PlanOutlineTest, WhomOnlyThisNodeDoesntReachIsNotReplaced) {
   const RingDescription ring = with({PlanReplace{"n3", "n5", false}});
