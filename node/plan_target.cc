@@ -177,11 +177,6 @@ Status check_copies_stay(const RingDescription& ring, const RingChange& change) 
           ": give the others more weight, or move less; `kvctl plan replicas` is for fewer copies"));
 }
 
-// It may have to, whatever is left.
-bool takes_member_out(const PlanStep& step) {
-  return std::holds_alternative<PlanLeave>(step) || std::holds_alternative<PlanReplace>(step);
-}
-
 }  // namespace
 
 Result<RingChange> plan_target(const RingDescription& ring, std::span<const PlanStep> steps) {
@@ -190,7 +185,9 @@ Result<RingChange> plan_target(const RingDescription& ring, std::span<const Plan
     if (Status status = std::visit(target, step); !status.ok()) return status;
   }
   Result<RingChange> change = target.finish();
-  if (!change.ok() || std::all_of(steps.begin(), steps.end(), takes_member_out)) return change;
+  // Who leaves may have to, whatever is left.
+  const auto is_leave = [](const PlanStep& step) { return std::holds_alternative<PlanLeave>(step); };
+  if (!change.ok() || std::all_of(steps.begin(), steps.end(), is_leave)) return change;
   if (Status status = check_copies_stay(ring, *change); !status.ok()) return status;
   return change;
 }

@@ -9,7 +9,7 @@
 namespace ringkv {
 
 // Nodes that join are taken from those that wait. Refused by name: whoever isn't there, what can't be,
-// joins, weights and moves that leave too few members with partitions for the copies of a key, and steps
+// steps other than leaves that leave too few members with partitions for the copies of a key, and steps
 // after which everything is as it was.
 Result<RingChange> plan_target(const RingDescription& ring, std::span<const PlanStep> steps);
 

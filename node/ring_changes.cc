@@ -61,13 +61,14 @@ RingDescription with_change_cancelled(RingDescription ring) {
   std::erase_if(ring.members, [](const Member& member) { return member.status == MemberStatus::kJoining; });
   ring.owners = renumbered(ring.owners, before, ring.members);
   // Beside one that was leaving before, and owns nothing any more, only a replacement can have begun.
-  const bool replaces = std::any_of(ring.members.begin(), ring.members.end(), [&](const Member& member) {
+  const auto is_replaced = [&](const Member& member) {
     return find_in(std::as_const(ring.change->members), member.name) == nullptr;
-  });
+  };
+  const bool replaces = std::any_of(ring.members.begin(), ring.members.end(), is_replaced);
   std::vector<bool> owns(ring.members.size());
   for (const uint16_t owner : ring.owners) owns[owner] = true;
   for (size_t i = 0; i < ring.members.size(); ++i) {
-    if (owns[i] || !replaces) ring.members[i].status = MemberStatus::kNormal;
+    if (owns[i] || !replaces || is_replaced(ring.members[i])) ring.members[i].status = MemberStatus::kNormal;
   }
   ring.change.reset();
   return ring;

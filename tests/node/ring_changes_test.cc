@@ -72,11 +72,13 @@ TEST(RingChanges, ACancelledOneLeavesNothingBehind) {
   }
 }
 
-TEST(RingChanges, AMemberWithoutPartitionsIsKeptWhenItsLeaveIsCancelled) {
+TEST(RingChanges, AMemberWithoutPartitionsIsKeptWhenItsLeaveOrReplacementIsCancelled) {
   RingDescription before = ring_of({"n1", "n3"});
   std::replace(before.owners.begin(), before.owners.end(), uint16_t{2}, uint16_t{0});
-  const RingDescription ring = stepped(*begun_leave("n3")(before));
-  EXPECT_EQ((*cancelled(ring.epoch)(ring)).find_member("n3")->status, MemberStatus::kNormal);
+  for (const RingEdit& begun : {begun_leave("n3"), begun_replace("n3", joiner(30, "n9"))}) {
+    const RingDescription ring = stepped(*begun(before));
+    EXPECT_EQ((*cancelled(ring.epoch)(ring)).find_member("n3")->status, MemberStatus::kNormal);
+  }
 }
 
 TEST(RingChanges, NeedARingWithData) {

@@ -219,6 +219,7 @@ TEST(RingPlans, NoMoveWeightOrJoinLeavesFewerCopies) {
   for (Member& member : ring.members) member.weight = 0.01;
   for (Member& member : ring.waiting) member.weight = 100;
   EXPECT_NE(refusal_of(ring, PlanJoin{"n4"}).find("only 1 of the members"), std::string::npos);
+  EXPECT_NE(refusal_of(ring, PlanReplace{"n3", "n4"}).find("only 1 of the members"), std::string::npos);
 }
 
 TEST(RingPlans, NobodyLeavesUnaskedWhereTooFewOfTheOthersHavePartitions) {
