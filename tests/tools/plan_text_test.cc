@@ -69,6 +69,14 @@ TEST(PlanText, ARingShowsWhatIsUnderWay) {
       << to_text(ring);
 }
 
+TEST(PlanText, AStatusWarnsOfAMemberWithoutPartitions) {
+  ClusterStatus status;
+  status.members = {{.name = "n1", .status = "normal", .share = 1}, {.name = "n2", .status = "joining"}};
+  EXPECT_EQ(to_text(status, false).find("no partition"), std::string::npos);
+  status.members[1].status = "normal";
+  EXPECT_NE(to_text(status, false).find("n2 has no partition"), std::string::npos);
+}
+
 TEST(PlanText, AStatusWarnsOfTwoVoters) {
   ClusterStatus status;
   status.voters = 2;

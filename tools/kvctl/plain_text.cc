@@ -81,6 +81,10 @@ std::string warnings(const ClusterStatus& status) {
       text += member.name + " has " + counted(*member.incomplete_partitions, "partition") +
               " to refill, for which it doesn't count for reads\n";
     }
+    if (member.status == "normal" && member.share == 0) {
+      text += member.name + " has no partition and holds no copies, so keys may have fewer than N: " +
+              "`kvctl plan weight " + member.name + " W` gives it more\n";
+    }
     if (std::fabs(member.skew_seconds.value_or(0)) > kSkewSecondsMax)
       text += member.name + "'s clock is " + decimal(*member.skew_seconds, 1) + "s off the asked node's\n";
   }
