@@ -201,7 +201,9 @@ PeerBook::Remembered PeerBook::remembered(const PeerHello& hello) const {
   const Entry* known = find(hello.node);
   if (known == nullptr) return {};
   const auto of_disk = known->earlier.begin() + known->earlier_of_disk;
-  if (known->boot == hello.boot) return {0, {known->earlier.begin(), of_disk}};
+  // The first answer to this life may have been lost: it is told until it has caught up.
+  if (known->boot == hello.boot)
+    return {known->generation > hello.generation ? known->generation : 0, {known->earlier.begin(), of_disk}};
   Remembered remembered{known->generation, {}};
   if (known->disk != hello.disk) return remembered;
   remembered.boots = {known->boot};

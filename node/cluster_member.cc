@@ -114,7 +114,9 @@ void ClusterMember::make_cores(uint64_t generation) {
                                                 environment_.random);
   std::vector<PeerState> known;
   if (gossip_ != nullptr) known = gossip_->all();
-  gossip_ = std::make_unique<StateGossip>(own_state(), kGossipRound, environment_.random);
+  PeerState own = own_state();
+  own.version = 1;  // 0 is the little that others learn from a greeting
+  gossip_ = std::make_unique<StateGossip>(std::move(own), kGossipRound, environment_.random);
   take_members();
   for (const PeerState& state : known) {
     if (state.node != settings_.self.node) gossip_->learn(state);

@@ -348,6 +348,19 @@ TEST(PeerBook, OfAnotherDiskItRemembersTheGenerationAlone) {
   EXPECT_EQ(fixture.book.remembered(next).boots, std::vector<Boot>{{202}});
 }
 
+// Else its next start would pass for an older copy.
+TEST(PeerBook, TellsAWipedDiskTheGenerationUntilItHasPassedIt) {
+  Fixture fixture;
+  fixture.book.accept(hello_of_other({200}));
+  PeerHello wiped = hello_of_other({202});
+  wiped.disk = {21};
+  wiped.generation = 1;
+  fixture.book.accept(wiped);
+  EXPECT_EQ(fixture.book.remembered(wiped).generation, 7U);
+  wiped.generation = 8;
+  EXPECT_EQ(fixture.book.remembered(wiped).generation, 0U);
+}
+
 TEST(PeerBook, DoesNotGoBackToALifeThatIsOver) {
   Fixture fixture;
   fixture.book.accept(hello_of_other({200}));
