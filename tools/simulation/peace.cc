@@ -69,10 +69,13 @@ void Peace::converge() {
   ring_.history().heal();
 }
 
-// Who is taken in late, after a change that had to be cancelled, has the ring change once more.
+// Who is taken in late, after a change that had to be cancelled, has the ring change once more. One that has
+// just given up is started again, and asks anew (seed 500).
 bool Peace::is_anybody_asking() const {
-  return std::any_of(ring_.nodes().begin(), ring_.nodes().end(),
-                     [](const auto& node) { return node->asks_to_join(); });
+  return std::any_of(ring_.nodes().begin(), ring_.nodes().end(), [&](const auto& node) {
+    const bool stays_away = node->has_left() || node->was_refused() || ring_.gone().contains(node->name());
+    return node->asks_to_join() || (!node->running() && !stays_away);
+  });
 }
 
 // Who has lost something that only a member had which is gone for good, or nobody else, waits for its
