@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "node/ring_changes.h"
+#include "replication/placer.h"
 #include "replication/ring.h"
 #include "tests/node/ring_samples.h"
 
@@ -197,6 +198,7 @@ TEST(RingPlans, ReplicasFewerThanABucketWaitsForAreRefused) {
 TEST(RingPlans, AHashedRingMovesNoSinglePartitions) {
   RingDescription ring = ring_with_waiting();
   ring.placer = PlacerKind::kHashed;
+  ring.owners = place_hashed(ring.members, 256);  // of 16, a weight of 3 takes another member's last
   EXPECT_NE(refusal_of(ring, PlanMove{1, "n1"}).find("hashed"), std::string::npos);
   EXPECT_EQ(refusal_of(ring, PlanWeight{"n1", 3}), "ok");
   EXPECT_EQ(refusal_of(ring, PlanJoin{"n4"}), "ok");
