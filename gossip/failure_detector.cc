@@ -46,6 +46,7 @@ void FailureDetector::tick(Moment moment, GossipOutbox& outbox) {
   } else if (now >= ask_others_at_) {
     for (Asked& asked : round_) ask_others(asked, outbox);
   }
+  probe_returned(outbox);
 }
 
 void FailureDetector::on(NodeId from, const Probe& probe, Moment moment, GossipOutbox& outbox) {
@@ -59,7 +60,10 @@ void FailureDetector::on(NodeId from, const ProbeAck& ack, Moment moment, Gossip
   take(ack.claims, moment.now);
   for (Asked& asked : round_) {
     if (asked.sequence != ack.sequence || asked.node != ack.target) continue;
-    if (from == asked.node) asked.answered_directly = true;
+    if (from == asked.node) {
+      asked.answered_directly = true;
+      unheard_.erase(from);
+    }
     if (from == asked.node || asked.others_asked) asked.answered = true;
     return;
   }
@@ -107,7 +111,7 @@ void FailureDetector::thaw(Duration frozen, Time now) {
   doubt_self();
   round_.clear();
   missed_.clear();
-  unheard_.clear();
+  std::erase_if(unheard_, [](const auto& unheard) { return unheard.second.fall == Silence::Fall::kNone; });
   relays_.clear();
   round_ends_at_ = now;
   table_.postpone_suspicions(frozen);
@@ -134,11 +138,22 @@ void FailureDetector::begin_round(Time now, GossipOutbox& outbox) {
   }
 }
 
+// A refutation may have come through others, or on a way that is open in one direction only. Requests go
+// around who has come back until it answers, which shouldn't take a round.
+void FailureDetector::probe_returned(GossipOutbox& outbox) {
+  for (auto& [node, silence] : unheard_) {
+    if (silence.fall != Silence::Fall::kDown || table_.health(node) == Health::kDown) continue;
+    silence.fall = Silence::Fall::kReturned;
+    round_.push_back({.node = node, .sequence = ++last_sequence_, .was = Health::kDown});
+    outbox.send(node, Probe{last_sequence_, table_.claims_for(node, {})});
+  }
+}
+
 // Those that didn't answer directly the last time come first: they shall have their chance to, and those that
 // this node accuses shall know it.
 std::vector<NodeId> FailureDetector::next_targets() {
   std::vector<NodeId> targets;
-  for (const auto& [node, rounds] : unheard_) {
+  for (const auto& [node, silence] : unheard_) {
     if (table_.health(node) != Health::kDown) targets.push_back(node);
   }
   const size_t wanted = std::min(kProbesMax, table_.members().size());
@@ -208,21 +223,18 @@ void FailureDetector::judge_round(Time now) {
 }
 
 // A node that doubts itself is as slow to call a way broken as to accuse.
-bool FailureDetector::hears(NodeId node) const {
+FailureDetector::Way FailureDetector::way_to(NodeId node) const {
   const auto unheard = unheard_.find(node);
-  return unheard == unheard_.end() || unheard->second < kUnheardRounds + local_health_;
+  if (unheard == unheard_.end()) return Way::kOpen;
+  if (unheard->second.rounds >= kUnheardRounds + local_health_) return Way::kBroken;
+  return unheard->second.fall == Silence::Fall::kNone ? Way::kOpen : Way::kUntried;
 }
 
 void FailureDetector::judge_ways() {
   for (const Asked& asked : round_) {
-    if (asked.answered_directly) {
-      unheard_.erase(asked.node);
-    } else {
-      ++unheard_[asked.node];
-    }
+    if (!asked.answered_directly && asked.was != Health::kDown) ++unheard_[asked.node].rounds;
   }
-  std::erase_if(unheard_,
-                [this](const auto& unheard) { return table_.health(unheard.first) == Health::kDown; });
+  for (const NodeId node : table_.down()) unheard_[node] = {.fall = Silence::Fall::kDown};
 }
 
 void FailureDetector::doubt_self() { local_health_ = std::min(local_health_ + 1, kLocalHealthMax); }

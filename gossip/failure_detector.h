@@ -58,9 +58,14 @@ class FailureDetector {
   Health health(NodeId node) const { return table_.health(node); }   // of nodes that aren't members: kDown
   const std::vector<NodeId>& down() const { return table_.down(); }  // in order
 
-  // False: of late the node has answered only probes that went through others, or none. It may live, but what
-  // this node sends it isn't answered: the way between the two is broken in one direction or both.
-  bool hears(NodeId node) const;
+  // Whether what this node sends another is answered. That the other lives doesn't say so.
+  enum class Way : uint8_t {
+    kOpen,
+    kUntried,  // it is DOWN, or was, and hasn't answered since
+    kBroken,   // in one direction or both: of late it has answered only probes that went through others, or
+               // none
+  };
+  Way way_to(NodeId node) const;
 
   struct Statistics {
     uint64_t suspected = 0;  // suspicions begun here
@@ -79,6 +84,13 @@ class FailureDetector {
     bool answered = false;
     bool answered_directly = false;
   };
+  // Of a member, since its last direct answer.
+  struct Silence {
+    enum class Fall : uint8_t { kNone, kDown, kReturned };
+
+    uint32_t rounds = 0;  // while it wasn't DOWN
+    Fall fall = Fall::kNone;
+  };
   // A probe for another node.
   struct Relay {
     uint64_t sequence = 0;  // of our probe
@@ -93,6 +105,7 @@ class FailureDetector {
   void take(const std::vector<HealthClaim>& claims, Time now);
 
   void begin_round(Time now, GossipOutbox& outbox);
+  void probe_returned(GossipOutbox& outbox);
   std::vector<NodeId> next_targets();
   NodeId next_in_turn();
   void ask_others(Asked& asked, GossipOutbox& outbox);
@@ -111,8 +124,8 @@ class FailureDetector {
   uint64_t last_sequence_;    // probes of an earlier life had others
   std::vector<NodeId> turn_;  // members not yet probed in the present pass over all
   std::vector<Asked> round_;
-  std::map<NodeId, uint32_t> missed_;   // in how many rounds, the last one among them, it gave no answer
-  std::map<NodeId, uint32_t> unheard_;  // the same, of direct answers
+  std::map<NodeId, uint32_t> missed_;  // in how many rounds, the last one among them, it gave no answer
+  std::map<NodeId, Silence> unheard_;
   std::vector<Relay> relays_;
 
   bool started_ = false;

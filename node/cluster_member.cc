@@ -348,9 +348,10 @@ void ClusterMember::update_view() {
   ClusterView view;
   for (const NodeId node : others_) {
     const bool is_up = this->is_up(node);
-    const bool hears = detector_->hears(node);
+    const FailureDetector::Way way = detector_->way_to(node);
+    const bool hears = way == FailureDetector::Way::kOpen;
     if (!is_up || !hears) view.unreachable.push_back(node);
-    if (is_up) log_way(node, hears);
+    if (is_up && way != FailureDetector::Way::kUntried) log_way(node, hears);
   }
   std::sort(view.unreachable.begin(), view.unreachable.end());
   if (view == view_) return;

@@ -10,6 +10,7 @@ namespace {
 
 using std::chrono::milliseconds;
 using std::chrono::seconds;
+using Way = FailureDetector::Way;
 
 constexpr NodeId kSelf{1};
 constexpr NodeId kA{2};
@@ -41,6 +42,7 @@ class FailureDetectorTest : public ::testing::Test {
     detector_.tick(moment(), outbox_);
     take_outbox();
   }
+  bool hears(NodeId node) const { return detector_.way_to(node) == Way::kOpen; }
   FailureDetector::Moment moment() const { return {now_, wall_}; }
   void run(Duration duration) {
     for (const Time until = now_ + duration; now_ < until;) tick();
@@ -184,13 +186,13 @@ TEST_F(FailureDetectorTest, WhoAnswersOthersOnlyIsAliveAndNotHeard) {
     round();
   };
   round_through_b();
-  EXPECT_TRUE(detector_.hears(kA)) << "one lost answer says nothing";
+  EXPECT_TRUE(hears(kA)) << "one lost answer says nothing";
   round_through_b();
-  EXPECT_FALSE(detector_.hears(kA));
-  EXPECT_TRUE(detector_.hears(kB));
+  EXPECT_FALSE(hears(kA));
+  EXPECT_TRUE(hears(kB));
   EXPECT_EQ(detector_.health(kA), Health::kAlive);
   round();
-  EXPECT_TRUE(detector_.hears(kA)) << "one direct answer is enough";
+  EXPECT_TRUE(hears(kA)) << "one direct answer is enough";
 }
 
 TEST_F(FailureDetectorTest, AWayThatIsSilentIsTriedInEachRoundOfALargeClusterToo) {
@@ -203,19 +205,19 @@ TEST_F(FailureDetectorTest, AWayThatIsSilentIsTriedInEachRoundOfALargeClusterToo
     for (const auto& [to, request] : take<ProbeRequest>()) receive(to, ProbeAck{request.sequence, kA, {}});
     round();
   }
-  EXPECT_FALSE(detector_.hears(kA));
+  EXPECT_FALSE(hears(kA));
   EXPECT_EQ(detector_.health(kA), Health::kAlive);
 }
 
 TEST_F(FailureDetectorTest, ALaterLifeIsHeardFromItsGreetingOn) {
   begin(nodes(3));
   for (int i = 0; i < 2; ++i) round({kA});
-  EXPECT_FALSE(detector_.hears(kA));
+  EXPECT_FALSE(hears(kA));
   detector_.on_greeted(kA, 1, now_);
-  EXPECT_TRUE(detector_.hears(kA));
+  EXPECT_TRUE(hears(kA));
   for (int i = 0; i < 2; ++i) round({kA});
   detector_.on_greeted(kA, 1, now_);
-  EXPECT_FALSE(detector_.hears(kA)) << "a greeting of the same life comes on its way only, not on ours";
+  EXPECT_FALSE(hears(kA)) << "a greeting of the same life comes on its way only, not on ours";
 }
 
 TEST_F(FailureDetectorTest, WhoIsDownAndComesBackIsHeardUntilItDoesNotAnswer) {
@@ -223,7 +225,38 @@ TEST_F(FailureDetectorTest, WhoIsDownAndComesBackIsHeardUntilItDoesNotAnswer) {
   for (int i = 0; i < 5; ++i) round({kA});
   ASSERT_EQ(detector_.health(kA), Health::kDown);
   detector_.on_greeted(kA, 5, now_);
-  EXPECT_TRUE(detector_.hears(kA));
+  EXPECT_TRUE(hears(kA));
+}
+
+// Liveness seed 7689: it thawed behind a cut in one direction, and was handed a put.
+TEST_F(FailureDetectorTest, WhoRefutesThatItIsDownIsNotHeardUntilItAnswers) {
+  begin(nodes(3));
+  for (int i = 0; i < 6; ++i) round({kA});
+  ASSERT_EQ(detector_.health(kA), Health::kDown);
+  receive(kA, Probe{1, {{kA, 0, 1, Health::kAlive, {}}}});
+  ASSERT_EQ(detector_.health(kA), Health::kAlive);
+  EXPECT_EQ(detector_.way_to(kA), Way::kUntried);
+  for (int i = 0; i < 2; ++i) {
+    round({kA});
+    EXPECT_EQ(detector_.way_to(kA), Way::kUntried) << "round " << i;
+  }
+  round({kA});
+  EXPECT_EQ(detector_.way_to(kA), Way::kBroken);
+}
+
+TEST_F(FailureDetectorTest, WhoComesBackIsProbedAtOnceAndHeardWithItsAnswer) {
+  begin(nodes(3));
+  for (int i = 0; i < 6; ++i) round({kA});
+  answer_all({kA});
+  receive(kB, Probe{1, {{kA, 0, 1, Health::kAlive, {}}}});
+  tick();
+  tick();
+  ASSERT_EQ(sent<Probe>().size(), 1U);
+  EXPECT_FALSE(hears(kA));
+  answer_all();
+  EXPECT_TRUE(hears(kA));
+  round();
+  EXPECT_TRUE(hears(kA)) << "the probe of the round's beginning isn't held against it";
 }
 
 TEST_F(FailureDetectorTest, TimeThatItDidNotLiveThroughIsHeldAgainstNoWay) {
@@ -232,8 +265,8 @@ TEST_F(FailureDetectorTest, TimeThatItDidNotLiveThroughIsHeldAgainstNoWay) {
   now_ += seconds(30);
   for (int i = 0; i < 2; ++i) {
     tick();
-    EXPECT_TRUE(detector_.hears(kA));
-    EXPECT_TRUE(detector_.hears(kB));
+    EXPECT_TRUE(hears(kA));
+    EXPECT_TRUE(hears(kB));
   }
 }
 

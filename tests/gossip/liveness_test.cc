@@ -11,6 +11,7 @@ namespace {
 using std::chrono::milliseconds;
 using std::chrono::minutes;
 using std::chrono::seconds;
+using Way = FailureDetector::Way;
 
 double in_seconds(Duration duration) { return static_cast<double>(duration.count()) / 1e6; }
 
@@ -170,14 +171,15 @@ TEST(Liveness, TwoNodesBetweenWhichOneDirectionIsCutDoNotHearEachOtherAndAllElse
     for (size_t at = 0; at < network.size(); ++at) {
       for (size_t of = 0; of < network.size(); ++of) {
         if (at == of) continue;
-        EXPECT_EQ(network.detector(at).hears(LivenessNetwork::id(of)), at + of != 1)
+        EXPECT_EQ(network.detector(at).way_to(LivenessNetwork::id(of)),
+                  at + of == 1 ? Way::kBroken : Way::kOpen)
             << "seed " << seed << ", " << of << " at " << at;
       }
     }
     network.heal();
     network.run_for(seconds(3));
-    EXPECT_TRUE(network.detector(0).hears(LivenessNetwork::id(1))) << "seed " << seed;
-    EXPECT_TRUE(network.detector(1).hears(LivenessNetwork::id(0))) << "seed " << seed;
+    EXPECT_EQ(network.detector(0).way_to(LivenessNetwork::id(1)), Way::kOpen) << "seed " << seed;
+    EXPECT_EQ(network.detector(1).way_to(LivenessNetwork::id(0)), Way::kOpen) << "seed " << seed;
   }
 }
 
