@@ -63,14 +63,10 @@ bool says_nothing_was_written(const Status& status) {
 
 Status unknown_put(const ClientRequest& request, std::string_view why) {
   const auto& put = std::get<ClientPut>(request.body);
-  return unknown_put(subject_of(request), {put.operation, put.first_tried}, why);
-}
-
-Status unknown_put(std::string_view subject, const OperationName& operation, std::string_view why) {
-  const std::string name = to_text(operation);
+  const std::string name = to_text(OperationName{put.operation, put.first_tried});
   if (why.find(name) != std::string_view::npos) return unknown_outcome(std::string(why));
-  return unknown_outcome(cat(subject, "it may have been written: ", why, "; repeat it with operation id ",
-                             name, " to learn, or to finish it"));
+  return unknown_outcome(cat(subject_of(request), "it may have been written: ", why,
+                             "; repeat it with operation id ", name, " to learn, or to finish it"));
 }
 
 Status unknown_change(const ClientRequest& request, std::string_view why) {

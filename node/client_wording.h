@@ -31,7 +31,6 @@ bool says_nothing_was_written(const Status& status);
 
 // UNKNOWN_OUTCOME, with the name by which the operation can be repeated.
 Status unknown_put(const ClientRequest& request, std::string_view why);
-Status unknown_put(std::string_view subject, const OperationName& operation, std::string_view why);
 Status unknown_change(const ClientRequest& request, std::string_view why);
 
 }  // namespace ringkv

@@ -9,10 +9,12 @@
 namespace ringkv {
 
 uint64_t LocalCalls::add(const ClientRequest& request, Boot boot, Time now, Done done) {
-  OperationName name;
-  if (const auto* put = std::get_if<ClientPut>(&request.body))
-    name = {put->operation, put->first_tried ? put->first_tried : boot};
-  calls_.emplace(++last_number_, Call{std::move(done), now + request.timeout, is_read(request), name});
+  Call call{.done = std::move(done), .deadline = now + request.timeout, .is_read = is_read(request)};
+  if (const auto* put = std::get_if<ClientPut>(&request.body)) {
+    call.put = {put->operation, put->first_tried ? put->first_tried : boot};
+    call.key = put->key;
+  }
+  calls_.emplace(++last_number_, std::move(call));
   return last_number_;
 }
 
@@ -35,7 +37,8 @@ void LocalCalls::give_up(Time due_by, std::string_view why) {
 
 Status LocalCalls::Call::given_up(std::string_view why) const {
   if (is_read) return unavailable(std::string(why));
-  return put.operation ? unknown_put("", put, why) : unknown_outcome(cat("it may have been done: ", why));
+  if (!put.operation) return unknown_outcome(cat("it may have been done: ", why));
+  return unknown_put({ClientPut{.key = key, .operation = put.operation, .first_tried = put.boot}}, why);
 }
 
 }  // namespace ringkv

@@ -6,6 +6,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <string>
 #include <string_view>
 #include <unordered_map>
 
@@ -36,6 +37,7 @@ class LocalCalls {
     Time deadline;
     bool is_read = false;
     OperationName put;  // zero: it is none
+    std::string key;    // of a put
 
     Status given_up(std::string_view why) const;
   };

@@ -211,13 +211,14 @@ TEST_F(ClientDoorTranscript, ACallOfThisProcessIsAnsweredOnceWhateverBecomesOfIt
   EXPECT_EQ(answers, (std::vector{StatusCode::kUnavailable, StatusCode::kUnknownOutcome}));
 }
 
-TEST_F(ClientDoorTranscript, APutOfThisProcessThatIsGivenUpNamesItsOperation) {
+TEST_F(ClientDoorTranscript, APutOfThisProcessThatIsGivenUpNamesItsKeyAndOperation) {
   std::vector<std::string> said;
   const auto note = [&](const ClientReply& reply) { said.push_back(reply.status.message()); };
   door.call({ClientPut{.key = "k", .operation = {1, 2}}}, Boot{7}, note);
   door.call({ClientPut{.key = "k", .operation = {1, 3}, .first_tried = Boot{6}}}, Boot{7}, note);
   door.close_all("n1 has stopped");
   ASSERT_EQ(said.size(), 2U);
+  EXPECT_TRUE(said[0].starts_with("key 'k': ")) << said[0];
   EXPECT_NE(said[0].find(to_text(OperationName{{1, 2}, Boot{7}})), std::string::npos) << said[0];
   EXPECT_NE(said[1].find(to_text(OperationName{{1, 3}, Boot{6}})), std::string::npos) << said[1];
 }
