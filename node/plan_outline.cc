@@ -46,15 +46,14 @@ class Lists {
   const size_t copies_;
 };
 
+bool is_in(const std::vector<const Member*>& list, const Member* one) {
+  return std::any_of(list.begin(), list.end(), [one](const Member* two) { return one->node == two->node; });
+}
+
 // In `list` and not in `other`.
-std::vector<const Member*> without(const std::vector<const Member*>& list,
-                                   const std::vector<const Member*>& other) {
-  std::vector<const Member*> rest;
-  std::copy_if(list.begin(), list.end(), std::back_inserter(rest), [&](const Member* one) {
-    return std::none_of(other.begin(), other.end(),
-                        [one](const Member* two) { return one->node == two->node; });
-  });
-  return rest;
+std::vector<const Member*> without(std::vector<const Member*> list, const std::vector<const Member*>& other) {
+  std::erase_if(list, [&](const Member* one) { return is_in(other, one); });
+  return list;
 }
 
 // Nobody else may reach it where this node doesn't.
@@ -68,11 +67,12 @@ Status check_gone(const PlanReplace& replace, const Member& old, const CommitSig
   return unavailable(cat(old.name, " doesn't answer, but isn't known to be down yet: try again in seconds"));
 }
 
-// A change waits for those that gain copies, and where a list grows shorter for all that stay in it
-// (replication/takeover.h).
 std::vector<const Member*> taking_over(const std::vector<const Member*>& present,
                                        const std::vector<const Member*>& next) {
-  return next.size() < present.size() ? next : without(next, present);
+  std::vector<const Member*> all = next;
+  std::erase_if(
+      all, [&](const Member* one) { return !takes_over(!is_in(present, one), present.size(), next.size()); });
+  return all;
 }
 
 Status check_no_gain_of_lost(const RingDescription& ring) {
@@ -82,7 +82,9 @@ Status check_no_gain_of_lost(const RingDescription& ring) {
   for (Partition partition = 0; partition < ring.partitions(); ++partition) {
     for (const Member* gaining : taking_over(present.of(partition), next.of(partition))) {
       if (!gaining->lost) continue;
-      return forbidden(cat(gaining->name, " was declared lost, and would get copies: `kvctl plan leave ",
+      const char* would =
+          is_in(present.of(partition), gaining) ? "keep copies of which there would be fewer" : "get copies";
+      return forbidden(cat(gaining->name, " was declared lost, and would ", would, ": `kvctl plan leave ",
                            gaining->name, "` adds that it leaves too"));
     }
   }

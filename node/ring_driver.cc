@@ -5,6 +5,7 @@
 #include "base/plants.h"
 #include "base/text.h"
 #include "node/ring_changes.h"
+#include "replication/preference_list.h"
 
 namespace ringkv {
 
@@ -23,10 +24,9 @@ void RingDriver::set_ring(const RingView& view, Time now) {
     const WriteLists lists = view.write_lists(partition);
     if (lists.next.empty()) continue;
     moving_lists_.insert(lists.present);
-    const bool shrinks = lists.next.size() < lists.present.size();
     for (const NodeId node : lists.next) {
-      if (shrinks || std::find(lists.present.begin(), lists.present.end(), node) == lists.present.end())
-        gaining_.insert(node);
+      const bool is_gained = !view.ring().is_present_owner(node, partition);
+      if (takes_over(is_gained, lists.present.size(), lists.next.size())) gaining_.insert(node);
     }
   }
 }

@@ -17,4 +17,10 @@ namespace ringkv {
 std::vector<uint16_t> preference_lists(const OwnerTable& owners, const std::vector<Member>& members,
                                        uint32_t copies);
 
+// Of an owner by the next list: whether a change waits until it has taken the partition over. So it does for
+// who gains a copy, and where the list grows shorter for all that stay in it (takeover.h).
+constexpr bool takes_over(bool is_gained, size_t present_copies, size_t next_copies) {
+  return is_gained || next_copies < present_copies;
+}
+
 }  // namespace ringkv

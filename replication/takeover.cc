@@ -4,6 +4,7 @@
 #include <span>
 
 #include "base/plants.h"
+#include "replication/preference_list.h"
 
 namespace ringkv {
 
@@ -14,8 +15,9 @@ void Takeover::set_ring(const Ring& ring, NodeId self) {
   for (Partition partition = 0; partition < ring.partitions(); ++partition) {
     if (!ring.is_next_owner(self, partition)) continue;
     const bool is_gained = !ring.is_present_owner(self, partition);
-    const bool shrinks = ring.next_preference_list(partition).size() < ring.preference_list(partition).size();
-    if (is_gained || shrinks) pending_.emplace(partition, Pending{is_gained, {}});
+    if (takes_over(is_gained, ring.preference_list(partition).size(),
+                   ring.next_preference_list(partition).size()))
+      pending_.emplace(partition, Pending{is_gained, {}});
   }
 }
 

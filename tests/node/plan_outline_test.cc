@@ -61,6 +61,7 @@ TEST_F(PlanOutlineTest, AListThatGrowsShorterWaitsForThoseThatStay) {
   EXPECT_EQ(outline(begun).report.not_ready, (std::vector<std::string>{"n1", "n2", "n3", "n4"}));
 
   ring.members[2].lost = ring.plan->leads_to.members[2].lost = true;
+  EXPECT_NE(check(ring).message().find("would keep copies"), std::string::npos);
   EXPECT_NE(check(ring).message().find("`kvctl plan leave n3`"), std::string::npos);
 }
 
