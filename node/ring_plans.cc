@@ -49,6 +49,22 @@ bool replaces_only(const std::vector<PlanStep>& steps) {
   return std::all_of(steps.begin(), steps.end(), &is_replace);
 }
 
+// Beside a replacement a cancel would take it for one that was leaving before, and let it go
+// (with_change_cancelled).
+Status check_leavers_own(const RingDescription& ring, const std::vector<PlanStep>& steps) {
+  if (!ring.open || std::none_of(steps.begin(), steps.end(), &is_replace)) return {};
+  for (const PlanStep& step : steps) {
+    const auto* leave = std::get_if<PlanLeave>(&step);
+    if (leave == nullptr) continue;
+    const auto is_leaver = [&](uint16_t owner) { return ring.members[owner].name == leave->name; };
+    if (std::any_of(ring.owners.begin(), ring.owners.end(), is_leaver)) continue;
+    return invalid_argument(
+        cat(leave->name,
+            " has no partition, and leaves by a plan in which nobody is replaced: one after the other"));
+  }
+  return {};
+}
+
 Result<RingDescription> with_planned(RingDescription ring, const std::vector<PlanStep>& steps) {
   if (Status status = check_no_change(ring); !status.ok()) return status;
   if (!replaces_only(steps)) {
@@ -72,6 +88,7 @@ Result<RingDescription> with_planned(RingDescription ring, const std::vector<Pla
     return invalid_argument(cat(kPlanStepsMax, " steps are the most that one plan may have"));
   Result<RingChange> target = plan_target(ring, plan.steps);
   if (!target.ok()) return target.status();
+  if (Status status = check_leavers_own(ring, plan.steps); !status.ok()) return status;
   plan.leads_to = *std::move(target);
   ring.plan = std::move(plan);
   return ring;

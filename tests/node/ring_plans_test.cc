@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include <algorithm>
+
 #include "node/ring_changes.h"
 #include "replication/placer.h"
 #include "replication/ring.h"
@@ -255,6 +257,19 @@ TEST(RingPlans, WhereThereAreNoDataAPlanIsMadeAtOnce) {
   EXPECT_FALSE(ring.change.has_value());
   EXPECT_EQ(ring.find_member("n4")->status, MemberStatus::kNormal);
   EXPECT_TRUE(removed("n1")(ring).ok());
+}
+
+// Cancelled, it would be removed all the same.
+TEST(RingPlans, WhoHasNoPartitionDoesNotLeaveBesideAReplacement) {
+  RingDescription ring = ring_with_waiting();
+  const PlanStep replace = PlanReplace{"n2", "n4"};
+  const PlanStep leave = PlanLeave{"n3"};
+  EXPECT_TRUE(planned({replace, leave})(ring).ok());
+  std::replace(ring.owners.begin(), ring.owners.end(), uint16_t{2}, uint16_t{0});
+  EXPECT_NE(refusal_of(stepped(*planned({replace})(ring)), leave).find("n3 has no partition"),
+            std::string::npos);
+  EXPECT_NE(refusal_of(stepped(*planned({leave})(ring)), replace).find("n3 has no partition"),
+            std::string::npos);
 }
 
 TEST(RingPlans, ADiskThatIsReplacedIsReplacedInTheDraftToo) {
