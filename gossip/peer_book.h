@@ -81,7 +81,7 @@ class PeerBook {
   // What who greets is to be told of its earlier lives, whether its present one has been taken already or
   // not.
   struct Remembered {
-    uint64_t generation = 0;  // the highest that was met of another life; 0: none
+    uint64_t generation = 0;  // the highest that was met, unless this life has reached it; 0: none
     std::vector<Boot> boots;  // other lives of this disk that were met, latest first
   };
   Remembered remembered(const PeerHello& hello) const;
