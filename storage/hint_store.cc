@@ -4,40 +4,21 @@
 #include <utility>
 
 #include "base/text.h"
-#include "storage/record_codec.h"
+#include "storage/hint_entry.h"
 #include "storage/record_store.h"
-#include "storage/storage_key.h"
 
 namespace ringkv {
 namespace {
 
-constexpr char kFormat = 1;
-constexpr size_t kNodeBytes = 8;
-
-std::string prefix_of(NodeId node) {
-  std::string prefix;
-  for (int shift = 56; shift >= 0; shift -= 8) prefix.push_back(static_cast<char>(node.value >> shift));
-  return prefix;
-}
-
 // Behind all hints of the node.
 std::string end_of(NodeId node) {
-  return node.value == UINT64_MAX ? std::string() : prefix_of(NodeId{node.value + 1});
+  return node.value == UINT64_MAX ? std::string() : hint_entry_key(NodeId{node.value + 1}, {});
 }
 
-std::optional<NodeId> node_of(std::string_view key) {
-  if (key.size() <= kNodeBytes || !parse_storage_key(key.substr(kNodeBytes))) return std::nullopt;
-  NodeId node;
-  for (const char byte : key.substr(0, kNodeBytes)) node.value = node.value << 8 | static_cast<uint8_t>(byte);
-  return node;
-}
-
-// Nothing: damaged.
-std::optional<std::string_view> record_in(std::string_view value) {
-  if (value.empty() || value.front() != kFormat) return std::nullopt;
-  value.remove_prefix(1);
-  if (!decode_record_outline(value).ok()) return std::nullopt;
-  return value;
+// "": there is none, or it is damaged.
+std::string record_in(Lookup found, std::string_view key, std::string_view value) {
+  const std::optional<HintEntry> hint = found == Lookup::kFound ? parse_hint(key, value) : std::nullopt;
+  return hint ? std::string(hint->record) : std::string();
 }
 
 uint64_t bytes_of(std::string_view storage_key, std::string_view record) {
@@ -50,15 +31,14 @@ Result<RecoveredHints> recover_hints(Engine& engine) {
   RecoveredHints hints;
   const std::unique_ptr<Cursor> cursor = engine.seek(Family::kHints, "", "");
   for (; cursor->valid(); cursor->next()) {
-    const std::optional<NodeId> node = node_of(cursor->key());
-    const std::optional<std::string_view> record = record_in(cursor->value());
-    if (!node || !record) {
+    const std::optional<HintEntry> hint = parse_hint(cursor->key(), cursor->value());
+    if (!hint) {
       ++hints.damaged;
       continue;
     }
-    HintCount& count = hints.counts[*node];
+    HintCount& count = hints.counts[hint->intended];
     ++count.hints;
-    count.bytes += bytes_of(cursor->key().substr(kNodeBytes), *record);
+    count.bytes += bytes_of(hint->storage_key, hint->record);
   }
   if (!cursor->status().ok()) return cursor->status();
   return hints;
@@ -68,7 +48,7 @@ HintStore::HintStore(Engine& engine, RecordStore& store, RecoveredHints recovere
     : engine_(engine), store_(store), counts_(std::move(recovered.counts)), damaged_(recovered.damaged) {}
 
 std::string HintStore::hint_key(NodeId intended, std::string_view storage_key) {
-  return prefix_of(intended).append(storage_key);
+  return hint_entry_key(intended, storage_key);
 }
 
 Result<std::optional<std::string>> HintStore::newest(NodeId intended, std::string_view storage_key) const {
@@ -80,14 +60,13 @@ Result<std::optional<std::string>> HintStore::newest(NodeId intended, std::strin
   const Result<Lookup> found = engine_.get_cached(Family::kHints, key, value);
   if (!found.ok()) return found.status();
   if (*found == Lookup::kWouldBlock) return std::optional<std::string>();
-  const std::optional<std::string_view> record = record_in(value);
-  return std::optional<std::string>(*found == Lookup::kFound && record ? std::string(*record) : "");
+  return std::optional<std::string>(record_in(*found, key, value));
 }
 
 void HintStore::stage(NodeId intended, std::string_view storage_key, std::string_view record,
                       std::string_view before) {
   const std::string key = hint_key(intended, storage_key);
-  store_.stage(Family::kHints, key, std::string(1, kFormat).append(record));
+  store_.stage(Family::kHints, key, hint_entry_value(record));
   HintCount& count = counts_[intended];
   if (before.empty()) {
     ++count.hints;
@@ -130,10 +109,10 @@ Result<HintSlice> hint_slice(Engine& engine, const HintStep& step) {
   size_t bytes = 0;
   for (; cursor->valid(); cursor->next()) {
     if (slice.hints.size() >= step.hints_max || bytes >= step.bytes_max) return slice;
-    const std::optional<std::string_view> record = record_in(cursor->value());
-    if (!node_of(cursor->key()) || !record) continue;  // set aside
-    bytes += cursor->key().size() + record->size();
-    slice.hints.push_back({std::string(cursor->key().substr(kNodeBytes)), std::string(*record)});
+    const std::optional<HintEntry> hint = parse_hint(cursor->key(), cursor->value());
+    if (!hint) continue;  // set aside
+    bytes += cursor->key().size() + hint->record.size();
+    slice.hints.push_back({std::string(hint->storage_key), std::string(hint->record)});
   }
   if (!cursor->status().ok()) return cursor->status();
   slice.at_end = true;
@@ -142,10 +121,10 @@ Result<HintSlice> hint_slice(Engine& engine, const HintStep& step) {
 
 Result<std::string> read_hint(Engine& engine, NodeId intended, std::string_view storage_key) {
   std::string value;
-  const Result<Lookup> found = engine.get(Family::kHints, HintStore::hint_key(intended, storage_key), value);
+  const std::string key = hint_entry_key(intended, storage_key);
+  const Result<Lookup> found = engine.get(Family::kHints, key, value);
   if (!found.ok()) return found.status();
-  const std::optional<std::string_view> record = record_in(value);
-  return *found == Lookup::kFound && record ? std::string(*record) : std::string();
+  return record_in(*found, key, value);
 }
 
 }  // namespace ringkv
