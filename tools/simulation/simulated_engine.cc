@@ -7,12 +7,15 @@ namespace {
 
 constexpr uint64_t kNever = uint64_t{1} << 60;
 
+using Entries = std::vector<std::pair<std::string, std::string>>;
+
 class HashedBatch final : public Batch {
  public:
   explicit HashedBatch(std::unique_ptr<Batch> batch) : batch_(std::move(batch)) {}
 
   void put(Family family, std::string_view key, std::string_view value) override {
     hash_ = hash_bytes(hash_bytes(hash_ + static_cast<uint64_t>(family), key), value);
+    if (family == Family::kHints) hints_.emplace_back(key, value);
     batch_->put(family, key, value);
   }
   void erase(Family family, std::string_view key) override {
@@ -31,11 +34,13 @@ class HashedBatch final : public Batch {
   Batch& inner() { return *batch_; }
   uint64_t take_hash() { return std::exchange(hash_, 0); }
   std::vector<std::string> take_erased() { return std::exchange(erased_, {}); }  // keys of records
+  Entries take_hints() { return std::exchange(hints_, {}); }
 
  private:
   const std::unique_ptr<Batch> batch_;
   uint64_t hash_ = 0;
   std::vector<std::string> erased_;
+  Entries hints_;
 };
 
 }  // namespace
@@ -50,6 +55,8 @@ Status SimulatedEngine::write(Batch& batch, bool sync) {
   const uint64_t hash = hashed.take_hash();
   tell_erased(hashed.take_erased());
   Status status = sync ? write_and_sync(hashed.inner()) : engine_->write(hashed.inner(), false);
+  // Also where it failed: the next life may find it in the log all the same (seed 108).
+  for (const auto& [key, value] : hashed.take_hints()) machine_.on_hint(key, value);
   world_.trace.add(world_.events.now(), machine_.node,
                    !status.ok() ? "fails to write" : (sync ? "writes and syncs" : "writes"), hash, bytes);
   return status;

@@ -32,6 +32,8 @@ class SimulatedEngine final : public Engine {
     SimulatedExecutor& executor;
     // A record is being erased: its storage key and its bytes up to now.
     std::function<void(std::string_view, std::string_view)> on_erase;
+    // A hint has been written: the key and the value of its entry.
+    std::function<void(std::string_view, std::string_view)> on_hint;
   };
 
   // `engine`: on that disk.

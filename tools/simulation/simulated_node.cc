@@ -274,8 +274,12 @@ Result<OpenedEngine> SimulatedNode::open_engine(OpenMode mode, SimulatedExecutor
   }
   if (!opened->log_damage.empty()) world_.sightings.saw(sighting::kTornLog);
   SimulatedEngine::Machine machine{
-      name(), *disk_, sync_fault_, executor,
-      [this](std::string_view key, std::string_view before) { tell_erased(key, before); }};
+      name(),
+      *disk_,
+      sync_fault_,
+      executor,
+      [this](std::string_view key, std::string_view before) { tell_erased(key, before); },
+      settings_.on_hint};
   opened->engine = std::make_unique<SimulatedEngine>(world_, std::move(machine), std::move(opened->engine));
   return opened;
 }

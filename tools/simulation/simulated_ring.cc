@@ -125,6 +125,9 @@ void SimulatedRing::add_node(uint32_t number) {
   settings.on_figures = [this](const Statistics& figures) { sightings_.add_figures(figures); };
   settings.on_floors_lost = [this, name = settings.name] { history_.lose_disk(name); };
   settings.on_power_cut = [this, name = settings.name] { history_.cut_power(name); };
+  settings.on_hint = [this, name = settings.name](std::string_view key, std::string_view value) {
+    hints_.wrote(name, key, value, now());
+  };
   settings.on_directory_broken = [this, number](const Status& why) {
     note(*nodes_[number], Violation{"directory", why.message()});
   };

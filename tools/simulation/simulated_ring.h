@@ -15,6 +15,7 @@
 #include "tools/simulation/cluster_watch.h"
 #include "tools/simulation/cold_keys.h"
 #include "tools/simulation/copies_checker.h"
+#include "tools/simulation/hint_ledger.h"
 #include "tools/simulation/nemesis.h"
 #include "tools/simulation/ring_history.h"
 #include "tools/simulation/simulated_node.h"
@@ -68,6 +69,7 @@ class SimulatedRing {
   Nemesis& nemesis() const { return *nemesis_; }
   History& history() { return history_; }
   const ClusterWatch& watch() const { return watch_; }
+  const HintLedger& hints() const { return hints_; }
   Sightings& sightings() { return sightings_; }
 
   // Once, at the end.
@@ -107,6 +109,7 @@ class SimulatedRing {
   World strikes_world_{events_, trace_, strikes_.random(), faults_, sightings_, history_.calendar()};
   ClusterWatch watch_;
   RingHistory ring_history_;
+  HintLedger hints_;
   std::set<Actor> closed_lives_;
   std::map<std::string, size_t> closed_seen_;  // of each node, so many
   SimulatedNode::Settings common_;

@@ -58,6 +58,7 @@ SimulationResult simulate(const SimulationSettings& settings) {
     Peace(ring).demand();
   }
   if (!ring.violation()) check_ring_changes(ring);
+  if (!ring.violation()) ring.note(ring.hints().check(ring.history(), ring.facts()));
   return ring.result();
 }
 
