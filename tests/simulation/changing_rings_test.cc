@@ -144,6 +144,17 @@ TEST_F(ChangingRing, OwesAConfirmedAnswerOfAnEvenList) {
   EXPECT_EQ(verdict(), "I1");
 }
 
+// Every ring has had other owners once, while it was founded.
+TEST_F(ChangingRing, OwesWhatAllOwnersHoldToWhoeverAsksOneOfThem) {
+  hold(ring_of({"n4"}, 3, 1));
+  hold(ring_of({"n1", "n2", "n3"}, 3, 2));
+  story.put("a", {.left = {kA1}, .nodes = {"n1", "n2", "n3"}}, {.w = 3});
+  story.get({}, Dots{}, {.r = 1, .epoch = 1});
+  EXPECT_EQ(verdict(), "") << "n4 may have been away since";
+  story.get({}, Dots{}, {.r = 1, .epoch = 2});
+  EXPECT_EQ(verdict(), "I1");
+}
+
 TEST_F(ChangingRing, LetsARequestAskForMoreOwnersThanThereAre) {
   hold(ring_of({"n1", "n2", "n3"}, 2, 1));
   const OperationIndex put = story.begin_put("a", {.w = 3});

@@ -49,6 +49,7 @@ struct Receipt {
 struct GetAs {
   uint32_t r = 0;
   bool unconfirmed = false;
+  uint64_t epoch = 0;
 };
 
 // Tells a story about key "k" of one ring, one event after another.
@@ -114,6 +115,7 @@ class Story {
     result.values = values;
     result.context = Context(context_of(dots, bucket_));
     result.unconfirmed = as.unconfirmed;
+    result.epoch = as.epoch;
     const OperationIndex index = begin({ClientGet{bucket_, "k", as.r, true}, std::chrono::seconds(5)});
     complete(index, {{}, result, 1, kActor.boot, {}});
   }

@@ -72,6 +72,11 @@ bool Causality::asks_quorum_of_any_list(const Look& look) const {
   return look.read_quorum >= quorum_of(most);
 }
 
+// The list that it went by is still the key's.
+bool Causality::went_by_its_owners(const Look& look) const {
+  return ring_.rings == nullptr || owners_rested(ring_.rings->seen_at(look.epoch), look);
+}
+
 // Of an even number of owners N - r + 1 are fewer than a quorum.
 bool Causality::was_confirmed_by_quorum(const Held& held) const {
   const RingHistory::Copies copies =
@@ -117,7 +122,7 @@ bool Causality::holders_suffice(const Holders& holders, const Look& look) const 
   };
   std::erase_if(keepers, is_no_owner);
   std::erase_if(refilled, is_no_owner);
-  if (!asks_quorum_of_any_list(look) && !owners_rested(0, look)) return false;
+  if (!asks_quorum_of_any_list(look) && !went_by_its_owners(look)) return false;
   const uint32_t copies = copies_at(look);
   const uint32_t quorum = quorum_of(copies);
   const size_t holding = keepers.size() + (keepers.size() + 1 >= quorum ? refilled.size() : 0);
@@ -151,7 +156,7 @@ uint32_t Causality::situation_of(const Look& look) const {
                                : ring_.rings->situation(look.invoked, look.completed, look.completed_at);
     at->second = situations_
                      .try_emplace({losses_.situation(look.invoked, look.completed), rings, look.read_quorum,
-                                   look.healed},
+                                   look.healed, went_by_its_owners(look)},
                                   situations_.size() + 1)
                      .first->second;
   }
@@ -176,7 +181,7 @@ bool Causality::must_include_by_count(const Held& held, const Look& look) const 
   const bool refilled = was_confirmed_by_quorum(held);
   if (!owners_rested(held.written.since, look))
     return cut == 0 && (lost == 0 || refilled) && asks_quorum_of_any_list(look);
-  if (!asks_quorum_of_any_list(look) && !owners_rested(0, look)) return false;
+  if (!asks_quorum_of_any_list(look) && !went_by_its_owners(look)) return false;
   const uint32_t copies = copies_at(look);
   const uint32_t asked = look.read_quorum == 0 ? quorum_of(copies) : look.read_quorum;
   return held.owners - (refilled ? 0 : lost) + asked > copies + cut;

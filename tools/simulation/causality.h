@@ -71,6 +71,7 @@ class Causality {
   bool owners_rested(Step from, const Look& look) const;
   uint32_t copies_at(const Look& look) const;
   bool asks_quorum_of_any_list(const Look& look) const;
+  bool went_by_its_owners(const Look& look) const;
   bool was_confirmed_by_quorum(const Held& held) const;
   bool may_be_lost_with_receiver(const Held& hint, const Look& look) const;
   bool must_include_once_healed(const Write& write, const Look& look) const;
@@ -85,7 +86,7 @@ class Causality {
   // Checkers ask for each write and each look; most looks differ in nothing that matters. Numbers of what
   // does matter, by it and by the look's first step; and of each write when all was known of who holds it,
   // and the last answer.
-  using Situation = std::tuple<DiskLosses::Situation, RingHistory::Situation, uint32_t, bool>;
+  using Situation = std::tuple<DiskLosses::Situation, RingHistory::Situation, uint32_t, bool, bool>;
   struct Answer {
     Step holders_known = 0;
     struct Last {

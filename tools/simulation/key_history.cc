@@ -182,6 +182,7 @@ class Sorter {
         reading.values.emplace(result->values.begin(), result->values.end());
         reading.context = context(history, result->context.bytes());
         reading.confirmed = !result->unconfirmed;
+        reading.look.epoch = result->epoch;
       } else if (!std::get<ExistsAnswer>(answer).found) {
         reading.values.emplace();
       }

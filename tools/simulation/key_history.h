@@ -79,6 +79,7 @@ struct Look {
   bool healed = false;       // everything had converged before
   Time invoked_at{};
   Time completed_at{};
+  uint64_t epoch = 0;  // of the ring that it went by; 0: it doesn't say
 };
 
 // What one answer said about one key.

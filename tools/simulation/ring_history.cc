@@ -46,6 +46,13 @@ const Ring* RingHistory::find(uint64_t epoch) const {
   return seen == rings_.end() || seen->ring->epoch() != epoch ? nullptr : seen->ring.get();
 }
 
+Step RingHistory::seen_at(uint64_t epoch) const {
+  const auto later =
+      std::upper_bound(rings_.begin(), rings_.end(), epoch,
+                       [](uint64_t wanted, const Seen& one) { return wanted < one.ring->epoch(); });
+  return later == rings_.begin() ? 0 : (later - 1)->step;
+}
+
 bool RingHistory::was_always_member(std::string_view node) const {
   return std::all_of(rings_.begin(), rings_.end(),
                      [&](const Seen& seen) { return seen.ring->description().find_member(node) != nullptr; });

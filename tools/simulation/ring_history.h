@@ -37,6 +37,8 @@ class RingHistory {
 
   // nullptr: nobody has been seen in that epoch.
   const Ring* find(uint64_t epoch) const;
+  // When that epoch was first seen, or the last one before it; 0: none was.
+  Step seen_at(uint64_t epoch) const;
   const Ring* newest() const { return rings_.empty() ? nullptr : rings_.back().ring.get(); }
 
   bool was_always_member(std::string_view node) const;
