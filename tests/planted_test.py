@@ -16,7 +16,6 @@ CAUGHT_BY = {
     "serve-after-damage": ("node", "StoreOpener.PartitionsThatLostRecordsAreNotWholeAndTheLeavesFitWhatIsLeft"),
     "error-is-an-answer": ("replication", "GetRequestTest.AFailureIsMadeUpForByTheNextOwner"),
     "confirm-unheard": ("replication", "GetRequestTest.AnOwnerThatHasNeverHeardOfADeletedKeyDoesNotConfirmItsDelete"),
-    "read-unwhole": ("replication", "Gets.AReplicaThatIsNotWholeDoesNotCountForReads"),
     "read-uncommitted": ("replication", "Replica.AGetWaitsWhileItsKeyIsBeingWritten"),
     "stale-epoch": ("node", "EpochGate.ARequestOfAnOlderRingIsRefusedWithTheRing"),
     "cancel-uncovered-hint": ("replication", "HintKeeperTest.ALateAcknowledgementCancelsExactlyWhatItAcknowledges"),

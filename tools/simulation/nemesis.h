@@ -63,6 +63,8 @@ class Nemesis {
   void partition();
   void cut_pair();
   void draw_apart();
+  void draw_away(const SimulatedNode& node);
+  void delay(const std::vector<Way>& ways, Duration longer, Duration duration);
   void swizzle();
   void cut(const std::vector<Way>& ways, Duration duration);
   void kill(SimulatedNode& node);

@@ -75,6 +75,7 @@ void Nemesis::wipe(SimulatedNode& node) {
   node.wipe();
   history_.lose_disk(node.name());
   setting_.on_other_disk(node);
+  if (world_.random.one_in(2)) draw_away(node);
   saw_under_load(sighting::kWiped);
 }
 

@@ -15,6 +15,8 @@ constexpr Duration kPartitionMin = seconds(1);
 constexpr Duration kPartitionMax = seconds(20);
 constexpr Duration kApartMax = seconds(10);
 constexpr Duration kLongerMax = milliseconds(100);
+constexpr Duration kAway = seconds(20);
+constexpr Duration kAwayLonger = milliseconds(200);
 constexpr Duration kSwizzleStepMin = milliseconds(50);
 constexpr Duration kSwizzleStepMax = seconds(2);
 
@@ -53,6 +55,13 @@ void Nemesis::cut(const std::vector<Way>& ways, Duration duration) {
   world_.events.after(duration, [this, ways] {
     if (peace_) return;
     for (const Way& way : ways) network_.heal(way);
+  });
+}
+
+void Nemesis::delay(const std::vector<Way>& ways, Duration longer, Duration duration) {
+  for (const Way& way : ways) network_.delay(way, longer);
+  world_.events.after(duration, [this, ways] {
+    for (const Way& way : ways) network_.delay(way, Duration::zero());
   });
 }
 
@@ -97,12 +106,16 @@ void Nemesis::draw_apart() {
   const std::string one = any_node();
   const std::string other = names[world_.random.below(names.size())];
   const Duration longer = world_.up_to(kLongerMax);
-  network_.delay({one, other}, longer);
-  network_.delay({other, one}, longer);
-  world_.events.after(world_.up_to(kApartMax), [this, one, other] {
-    network_.delay({one, other}, Duration::zero());
-    network_.delay({other, one}, Duration::zero());
-  });
+  delay({{one, other}, {other, one}}, longer, world_.up_to(kApartMax));
+}
+
+// A disk of a few keys is filled again within milliseconds, and nobody would meet it half empty.
+void Nemesis::draw_away(const SimulatedNode& node) {
+  std::vector<Way> ways;
+  for (const SimulatedNode* other : setting_.nodes) {
+    if (other != &node) ways.push_back({other->name(), node.name()});
+  }
+  delay(ways, kAwayLonger, kAway);
 }
 
 // After FoundationDB's "swizzle-clogging": who draws conclusions from the order in which others went or came

@@ -41,7 +41,7 @@ constexpr NamedPlant kPlants[] = {
     {"own-hint-counts", Plant::kOwnHintCounts, "the coordinator's hint counts beside its copy"},
     {"error-is-an-answer", Plant::kErrorIsAnAnswer, "an owner that couldn't read counts for r", false},
     {"confirm-unheard", Plant::kConfirmUnheard, "answers are confirmed that too few owners hold", false},
-    {"read-unwhole", Plant::kReadUnwhole, "an owner that isn't whole answers reads", false},
+    {"read-unwhole", Plant::kReadUnwhole, "an owner that isn't whole answers reads"},
     {"read-uncommitted", Plant::kReadUncommitted, "a read sees what is being written", false},
     {"forget-operations", Plant::kForgetOperations, "a coordinator stamps a retried operation again"},
     {"stale-epoch", Plant::kStaleEpoch, "requests that were routed by an older ring are admitted", false},

@@ -171,6 +171,9 @@ void SimulatedRing::add_workload() {
     const Ring* newest = ring_history_.newest();
     return newest == nullptr || newest->description().find_member(nodes_[node]->name()) != nullptr;
   };
+  settings.is_whole = [this](uint32_t node) {
+    return !nodes_[node]->serving() || nodes_[node]->life()->wholeness().incomplete() == 0;
+  };
   settings.copies = facts().copies;
   settings.operations_per_second = settings_.operations_per_second;
   settings.keys =

@@ -21,6 +21,9 @@ constexpr uint64_t kDeleteOneIn = 4;
 constexpr uint64_t kExpiresOneIn = 6;
 constexpr uint64_t kTtlMsMax = 30'000;
 constexpr uint64_t kPrimaryOneIn = 8;
+constexpr uint32_t kRestingKeys = 4;
+constexpr std::string_view kRestingPrefix = "r";
+constexpr uint64_t kNotWholeAskedOneIn = 4;  // of all operations, while there is such a node
 constexpr uint64_t kBurstOneIn = 40;
 constexpr uint64_t kBurstMax = 12;
 constexpr double kOperationsPerEvent = 1 + (kBurstMax + 1) / 2.0 / kBurstOneIn;
@@ -111,6 +114,7 @@ Workload::Workload(World& world, SimulatedNetwork& network, History& history, Se
   seen_.resize(clients_.size());
   for (uint32_t i = 0; i < settings_.keys; ++i) keys_.push_back({"", cat("k", i)});
   for (uint32_t i = 0; i < settings_.keys; ++i) keys_.push_back({std::string(kLwwBucket), cat("k", i)});
+  for (uint32_t i = 0; i < kRestingKeys; ++i) keys_.push_back({"", cat(kRestingPrefix, i)});
 }
 
 std::vector<std::string> Workload::client_names() const {
@@ -169,11 +173,14 @@ void Workload::act() {
 }
 
 void Workload::act_now() {
-  const uint32_t client = any_client();
+  const std::optional<uint32_t> not_whole = any_node_not_whole();
+  const uint32_t client = not_whole ? *not_whole : any_client();
   const uint64_t roll = random_.below(1000);
-  if (roll < 530) {
+  if (not_whole || roll < 40) {
+    visit_resting_key(client);
+  } else if (roll < 550) {
     put(client);
-  } else if (roll < 590) {
+  } else if (roll < 610) {
     repeat(client);
   } else if (roll < 840) {
     get(client, any_key(), true);
@@ -197,6 +204,18 @@ uint32_t Workload::any_client() {
   return client >= nodes || settings_.is_member(client) ? client : nodes;
 }
 
+// It is so only for moments, and mustn't answer for what it lacks. Draws the same whatever it finds.
+std::optional<uint32_t> Workload::any_node_not_whole() {
+  const auto nodes = static_cast<uint32_t>(settings_.nodes.size());
+  const uint64_t first = random_.below(nodes);
+  if (!random_.one_in(kNotWholeAskedOneIn)) return std::nullopt;
+  for (uint32_t i = 0; i < nodes; ++i) {
+    const auto node = static_cast<uint32_t>((first + i) % nodes);
+    if (settings_.is_member(node) && !settings_.is_whole(node)) return node;
+  }
+  return std::nullopt;
+}
+
 const std::string& Workload::any_node() {
   return settings_.nodes[random_.below(settings_.nodes.size())].name;
 }
@@ -209,7 +228,7 @@ uint32_t Workload::any_quorum() {
 
 const Workload::Key& Workload::any_key() {
   const auto hot = static_cast<uint64_t>(kHotShare * settings_.keys);
-  return keys_[random_.one_in(2) ? random_.below(hot) : random_.below(keys_.size())];
+  return keys_[random_.one_in(2) ? random_.below(hot) : random_.below(keys_.size() - kRestingKeys)];
 }
 
 std::string Workload::new_value() {
@@ -269,6 +288,19 @@ void Workload::repeat(uint32_t client) {
   put.operation = name.operation;
   put.first_tried = name.boot;
   if (random_.one_in(3)) submit(client, operation);
+  submit(client, std::move(operation));
+}
+
+void Workload::visit_resting_key(uint32_t client) {
+  const Key& key = keys_[keys_.size() - 1 - random_.below(kRestingKeys)];
+  Operation operation;
+  if (at_rest_.contains(key.name)) {
+    operation.request = {ClientGet{key.bucket, key.name, random_.one_in(4) ? 0U : 1U, true}, kTimeout};
+  } else {
+    ClientPut put{.bucket = key.bucket, .key = key.name, .value = new_value(), .primary = true};
+    put.w = settings_.copies;
+    operation.request = {std::move(put), kTimeout};
+  }
   submit(client, std::move(operation));
 }
 
@@ -377,7 +409,7 @@ void Workload::on_reply(uint32_t client, OperationIndex index, ClientReply reply
   history_.complete(index, std::move(reply), world_.events.now());
   if (named) writes_.push_back(index);
   note_sightings(history_.operations()[index]);
-  learn_context(client, index);
+  learn(client, index);
 }
 
 void Workload::note_sightings(const Operation& operation) {
@@ -409,7 +441,7 @@ void Workload::remark(uint32_t client, const std::string& message) const {
   world_.trace.remark(world_.events.now(), clients_[client]->name(), "workload", message);
 }
 
-void Workload::learn_context(uint32_t client, OperationIndex index) {
+void Workload::learn(uint32_t client, OperationIndex index) {
   const Operation& operation = history_.operations()[index];
   const auto* get = std::get_if<ClientGet>(&operation.request.body);
   const auto* put = std::get_if<ClientPut>(&operation.request.body);
@@ -419,6 +451,7 @@ void Workload::learn_context(uint32_t client, OperationIndex index) {
     seen_[client][{get->bucket, get->key}] = {result->context.bytes(), index};
   } else if (put != nullptr && receipt != nullptr) {
     seen_[client][{put->bucket, put->key}] = {receipt->context.bytes(), index};
+    if (put->key.starts_with(kRestingPrefix)) at_rest_.insert(put->key);
   }
 }
 

@@ -1,5 +1,7 @@
 // Clients that put, delete, get, scan and repeat what they did, at random moments, on few keys, so that they
-// meet. They judge nothing: all that they did and saw goes into the history.
+// meet. Where so much is written and deleted almost any answer can be explained, so a few keys rest: all
+// owners get a value, which from then on is only read. They judge nothing: all that they did and saw goes
+// into the history.
 #pragma once
 
 #include <cstdint>
@@ -36,6 +38,7 @@ class Workload {
   struct Settings {
     std::vector<Node> nodes;
     std::function<bool(uint32_t node)> is_member;  // now
+    std::function<bool(uint32_t node)> is_whole;   // now, or it doesn't serve
     uint32_t copies = 3;
     double operations_per_second = 50;
     uint32_t keys = 8;         // of each bucket; half of all operations meet on some of them
@@ -84,8 +87,9 @@ class Workload {
   void act();
   void act_now();
   void put(uint32_t client);
-  void write(uint32_t client, ClientPut put);
   void repeat(uint32_t client);
+  void visit_resting_key(uint32_t client);
+  std::optional<uint32_t> any_node_not_whole();
   void get(uint32_t client, const Key& key, bool values);
   void local_get(uint32_t client, const std::string& node, const Key& key);
   void scan(uint32_t client);
@@ -94,7 +98,7 @@ class Workload {
   void submit(uint32_t client, Operation operation);
   void on_reply(uint32_t client, OperationIndex index, ClientReply reply);
   void note_sightings(const Operation& operation);
-  void learn_context(uint32_t client, OperationIndex index);
+  void learn(uint32_t client, OperationIndex index);
 
   void remark(uint32_t client, const std::string& message) const;
 
@@ -111,7 +115,8 @@ class Workload {
   SeededRandom moments_;
   SeededRandom random_;                                    // of the operation that is being made
   std::vector<std::unique_ptr<SimulatedClient>> clients_;  // first one for each node, that asks it alone
-  std::vector<Key> keys_;
+  std::vector<Key> keys_;                                  // the resting ones last
+  std::set<std::string> at_rest_;                          // of those: all owners have acknowledged a value
   std::vector<std::map<std::pair<std::string, std::string>, Seen>> seen_;  // of each client
   std::vector<OperationIndex> writes_;                                     // answered with an operation id
   uint32_t buckets_made_ = 0;
