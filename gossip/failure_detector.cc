@@ -29,6 +29,7 @@ void FailureDetector::set_members(const std::vector<NodeId>& others, Time now) {
   std::erase_if(round_, [this](const Asked& asked) { return !table_.is_member(asked.node); });
   std::erase_if(missed_, [this](const auto& missed) { return !table_.is_member(missed.first); });
   std::erase_if(unheard_, [this](const auto& unheard) { return !table_.is_member(unheard.first); });
+  std::erase_if(untried_, [this](const auto& untried) { return !table_.is_member(untried.first); });
   std::erase_if(relays_, [this](const Relay& relay) { return !table_.is_member(relay.target); });
 }
 
@@ -46,7 +47,7 @@ void FailureDetector::tick(Moment moment, GossipOutbox& outbox) {
   } else if (now >= ask_others_at_) {
     for (Asked& asked : round_) ask_others(asked, outbox);
   }
-  probe_returned(outbox);
+  try_ways(outbox);
 }
 
 void FailureDetector::on(NodeId from, const Probe& probe, Moment moment, GossipOutbox& outbox) {
@@ -58,12 +59,13 @@ void FailureDetector::on(NodeId from, const Probe& probe, Moment moment, GossipO
 void FailureDetector::on(NodeId from, const ProbeAck& ack, Moment moment, GossipOutbox& outbox) {
   notice(moment.now);
   take(ack.claims, moment.now);
+  if (from == ack.target && (is_of_this_round(ack) || answers_trial(ack))) {
+    unheard_.erase(from);
+    untried_.erase(from);
+  }
   for (Asked& asked : round_) {
     if (asked.sequence != ack.sequence || asked.node != ack.target) continue;
-    if (from == asked.node) {
-      asked.answered_directly = true;
-      unheard_.erase(from);
-    }
+    if (from == asked.node) asked.answered_directly = true;
     if (from == asked.node || asked.others_asked) asked.answered = true;
     return;
   }
@@ -96,7 +98,12 @@ bool FailureDetector::is_of_this_round(const ProbeAck& ack) const {
 void FailureDetector::on_greeted(NodeId node, uint64_t generation, Time now) {
   notice(now);
   // That its last life ended, and answered nothing, says nothing of the way to it.
-  if (table_.begin_life(node, generation)) unheard_.erase(node);
+  if (table_.begin_life(node, generation)) {
+    unheard_.erase(node);
+    untried_.erase(node);
+  }
+  // Its trial may have found no connection.
+  if (const auto untried = untried_.find(node); untried != untried_.end()) untried->second.reset();
 }
 
 // Everything that comes in says that this node lives: a loop that is busy with messages isn't frozen.
@@ -111,7 +118,7 @@ void FailureDetector::thaw(Duration frozen, Time now) {
   doubt_self();
   round_.clear();
   missed_.clear();
-  std::erase_if(unheard_, [](const auto& unheard) { return unheard.second.fall == Silence::Fall::kNone; });
+  unheard_.clear();
   relays_.clear();
   round_ends_at_ = now;
   table_.postpone_suspicions(frozen);
@@ -138,22 +145,11 @@ void FailureDetector::begin_round(Time now, GossipOutbox& outbox) {
   }
 }
 
-// A refutation may have come through others, or on a way that is open in one direction only. Requests go
-// around who has come back until it answers, which shouldn't take a round.
-void FailureDetector::probe_returned(GossipOutbox& outbox) {
-  for (auto& [node, silence] : unheard_) {
-    if (silence.fall != Silence::Fall::kDown || table_.health(node) == Health::kDown) continue;
-    silence.fall = Silence::Fall::kReturned;
-    round_.push_back({.node = node, .sequence = ++last_sequence_, .was = Health::kDown});
-    outbox.send(node, Probe{last_sequence_, table_.claims_for(node, {})});
-  }
-}
-
 // Those that didn't answer directly the last time come first: they shall have their chance to, and those that
 // this node accuses shall know it.
 std::vector<NodeId> FailureDetector::next_targets() {
   std::vector<NodeId> targets;
-  for (const auto& [node, silence] : unheard_) {
+  for (const auto& [node, rounds] : unheard_) {
     if (table_.health(node) != Health::kDown) targets.push_back(node);
   }
   const size_t wanted = std::min(kProbesMax, table_.members().size());
@@ -225,16 +221,35 @@ void FailureDetector::judge_round(Time now) {
 // A node that doubts itself is as slow to call a way broken as to accuse.
 FailureDetector::Way FailureDetector::way_to(NodeId node) const {
   const auto unheard = unheard_.find(node);
-  if (unheard == unheard_.end()) return Way::kOpen;
-  if (unheard->second.rounds >= kUnheardRounds + local_health_) return Way::kBroken;
-  return unheard->second.fall == Silence::Fall::kNone ? Way::kOpen : Way::kUntried;
+  if (unheard != unheard_.end() && unheard->second >= kUnheardRounds + local_health_) return Way::kBroken;
+  return untried_.contains(node) ? Way::kUntried : Way::kOpen;
 }
 
 void FailureDetector::judge_ways() {
   for (const Asked& asked : round_) {
-    if (!asked.answered_directly && asked.was != Health::kDown) ++unheard_[asked.node].rounds;
+    if (!asked.answered_directly && asked.was != Health::kDown) ++unheard_[asked.node];
   }
-  for (const NodeId node : table_.down()) unheard_[node] = {.fall = Silence::Fall::kDown};
+  for (const auto& [node, trial] : untried_) unheard_.try_emplace(node);  // so that it is probed again
+  std::erase_if(unheard_,
+                [this](const auto& unheard) { return table_.health(unheard.first) == Health::kDown; });
+}
+
+// A refutation may have come through others, or on a way that is open in one direction only. Requests go
+// around who has come back until it answers, which shouldn't take a round.
+void FailureDetector::try_ways(GossipOutbox& outbox) {
+  for (const NodeId node : table_.down()) untried_[node].reset();
+  for (auto& [node, trial] : untried_) {
+    if (trial || table_.health(node) == Health::kDown) continue;
+    trial = ++last_sequence_;
+    outbox.send(node, Probe{last_sequence_, table_.claims_for(node, {})});
+  }
+}
+
+// However late it comes. Earlier probes may have waited for a process that stood still, since before a cut.
+bool FailureDetector::answers_trial(const ProbeAck& ack) const {
+  const auto untried = untried_.find(ack.target);
+  if (untried == untried_.end() || !untried->second) return false;
+  return ack.sequence >= *untried->second && ack.sequence <= last_sequence_;
 }
 
 void FailureDetector::doubt_self() { local_health_ = std::min(local_health_ + 1, kLocalHealthMax); }

@@ -14,6 +14,7 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <vector>
 
 #include "base/random.h"
@@ -84,13 +85,6 @@ class FailureDetector {
     bool answered = false;
     bool answered_directly = false;
   };
-  // Of a member, since its last direct answer.
-  struct Silence {
-    enum class Fall : uint8_t { kNone, kDown, kReturned };
-
-    uint32_t rounds = 0;  // while it wasn't DOWN
-    Fall fall = Fall::kNone;
-  };
   // A probe for another node.
   struct Relay {
     uint64_t sequence = 0;  // of our probe
@@ -105,13 +99,14 @@ class FailureDetector {
   void take(const std::vector<HealthClaim>& claims, Time now);
 
   void begin_round(Time now, GossipOutbox& outbox);
-  void probe_returned(GossipOutbox& outbox);
   std::vector<NodeId> next_targets();
   NodeId next_in_turn();
   void ask_others(Asked& asked, GossipOutbox& outbox);
   std::vector<NodeId> some_others(NodeId target);
   void judge_round(Time now);
   void judge_ways();
+  void try_ways(GossipOutbox& outbox);
+  bool answers_trial(const ProbeAck& ack) const;
 
   void doubt_self();
   Suspicion::Patience patience() const;
@@ -124,8 +119,10 @@ class FailureDetector {
   uint64_t last_sequence_;    // probes of an earlier life had others
   std::vector<NodeId> turn_;  // members not yet probed in the present pass over all
   std::vector<Asked> round_;
-  std::map<NodeId, uint32_t> missed_;  // in how many rounds, the last one among them, it gave no answer
-  std::map<NodeId, Silence> unheard_;
+  std::map<NodeId, uint32_t> missed_;   // in how many rounds, the last one among them, it gave no answer
+  std::map<NodeId, uint32_t> unheard_;  // the same, of direct answers
+  // Who has been DOWN and hasn't answered since; once it is back, the probe that it was sent then.
+  std::map<NodeId, std::optional<uint64_t>> untried_;
   std::vector<Relay> relays_;
 
   bool started_ = false;

@@ -236,6 +236,7 @@ TEST_F(FailureDetectorTest, WhoRefutesThatItIsDownIsNotHeardUntilItAnswers) {
   receive(kA, Probe{1, {{kA, 0, 1, Health::kAlive, {}}}});
   ASSERT_EQ(detector_.health(kA), Health::kAlive);
   EXPECT_EQ(detector_.way_to(kA), Way::kUntried);
+  tick();
   for (int i = 0; i < 2; ++i) {
     round({kA});
     EXPECT_EQ(detector_.way_to(kA), Way::kUntried) << "round " << i;
@@ -257,6 +258,51 @@ TEST_F(FailureDetectorTest, WhoComesBackIsProbedAtOnceAndHeardWithItsAnswer) {
   EXPECT_TRUE(hears(kA));
   round();
   EXPECT_TRUE(hears(kA)) << "the probe of the round's beginning isn't held against it";
+}
+
+// By hearsay, and back before the round has ended.
+TEST_F(FailureDetectorTest, WhoWasDownForAMomentIsTriedToo) {
+  begin(nodes(3));
+  receive(kB, Probe{1, {{kA, 0, 0, Health::kSuspect, kB}}});
+  run(milliseconds(100));
+  while (detector_.health(kA) != Health::kDown) {
+    answer_all();
+    tick();
+  }
+  receive(kB, Probe{2, {{kA, 0, 1, Health::kAlive, {}}}});
+  EXPECT_EQ(detector_.way_to(kA), Way::kUntried);
+}
+
+TEST_F(FailureDetectorTest, ALateAnswerOpensTheWayIfItsProbeWasSentAfterTheReturn) {
+  begin(nodes(2));
+  for (int i = 0; i < 6; ++i) round({kA});
+  const auto probe_of_a = [this] {
+    for (const auto& [to, probe] : take<Probe>()) {
+      if (to == kA) return probe.sequence;
+    }
+    return uint64_t{0};
+  };
+  const uint64_t before = probe_of_a();
+  receive(kB, Probe{1, {{kA, 0, 1, Health::kAlive, {}}}});
+  tick();
+  const uint64_t after = probe_of_a();
+  now_ += seconds(1);  // this node stands still
+  receive(kA, ProbeAck{before, kA, {}});
+  EXPECT_FALSE(hears(kA));
+  receive(kA, ProbeAck{after, kA, {}});
+  EXPECT_TRUE(hears(kA));
+}
+
+TEST_F(FailureDetectorTest, WhoGreetsAfterOthersHaveToldOfItsReturnIsTriedAgain) {
+  begin(nodes(3));
+  for (int i = 0; i < 6; ++i) round({kA});
+  receive(kB, Probe{1, {{kA, 5, 0, Health::kAlive, {}}}});
+  tick();
+  answer_all({kA});
+  detector_.on_greeted(kA, 5, now_);
+  tick();
+  answer_all();
+  EXPECT_TRUE(hears(kA));
 }
 
 TEST_F(FailureDetectorTest, TimeThatItDidNotLiveThroughIsHeldAgainstNoWay) {
