@@ -50,10 +50,12 @@ class ChangingRing : public testing::Test {
     return violation ? violation->invariant : "";
   }
   // By the receipt of epoch 2.
-  void put(const std::vector<std::string>& nodes, const std::vector<std::string>& hints_at = {}) {
+  void put(const std::vector<std::string>& nodes, const std::vector<std::string>& hints_at = {},
+           const std::string& context = {}) {
     const OperationIndex index = story.begin_put("a");
     PutReceipt receipt;
     receipt.epoch = 2;
+    receipt.context = Context(context);
     for (const std::string& node : nodes) receipt.acks.push_back({node, Acknowledgement::Kind::kSynced, {}});
     for (const std::string& node : hints_at)
       receipt.acks.push_back({node, Acknowledgement::Kind::kHint, "n3"});
@@ -74,6 +76,15 @@ TEST_F(ChangingRing, WantsAQuorumOfBothLists) {
   put({"n1", "n2", "n4"});
   EXPECT_EQ(verdict(), "");
   put({"n1", "n4"});
+  EXPECT_EQ(verdict(), "I11");
+}
+
+// What a coordinator remembers of an earlier try has no context.
+TEST_F(ChangingRing, WantsAQuorumOfARingAtRestToo) {
+  hold(ring_of({"n1", "n2", "n3"}, 3, 2));
+  put({"n1"});
+  EXPECT_EQ(verdict(), "");
+  put({"n1"}, {}, context_of(1));
   EXPECT_EQ(verdict(), "I11");
 }
 

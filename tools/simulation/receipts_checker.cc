@@ -46,8 +46,9 @@ class ReceiptChecker {
   }
 
   // A client library that asks a second time, after it has lost a connection, may be answered from what the
-  // coordinator remembers: those owners alone that gets ask now, and no hints. Nothing tells that apart.
+  // coordinator remembers: those owners alone that gets ask now, no hints, and no context.
   bool may_be_remembered() const {
+    if (!receipt_.context.empty()) return false;
     const List read = ring_.read_list(ring_.partition(digest_of(put_.bucket, put_.key)));
     return std::all_of(receipt_.acks.begin(), receipt_.acks.end(), [&](const Acknowledgement& ack) {
       return ack.kind != Acknowledgement::Kind::kHint && is_on(read, ack.node);
