@@ -175,5 +175,16 @@ TEST_F(ChangingRing, LetsARequestAskForMoreOwnersThanThereAre) {
   EXPECT_EQ(verdict(), "honest answers");
 }
 
+TEST_F(ChangingRing, LetsNoRequestBeRefusedByARingThatItsNodeHadLeftBehind) {
+  hold(ring_of({"n1"}, 3, 1));
+  hold(ring_of({"n1", "n2", "n3"}, 3, 2));
+  story.complete(story.begin_put("a", {.w = 3}), {.status = invalid_argument("too many"), .epoch = 1});
+  story.complete(story.begin({ClientLocalGet{"n2", "", "k"}, std::chrono::seconds(5)}),
+                 {.status = invalid_argument("no member"), .epoch = 1});
+  EXPECT_EQ(verdict(), "");
+  story.complete(story.begin_put("b", {.w = 3}), {.status = invalid_argument("too many"), .epoch = 2});
+  EXPECT_EQ(verdict(), "honest answers");
+}
+
 }  // namespace
 }  // namespace ringkv::simulation

@@ -104,6 +104,16 @@ TEST(CheckersOfARing, FindADeletedValueThatComesBackThroughAnotherOwner) {
   EXPECT_EQ(story.verdict(), "I2");
 }
 
+TEST(CheckersOfARing, FindADeletedKeyThatIsSaidToExist) {
+  Story story(3);
+  story.put("a", by_first({kA1}));
+  story.exists(true);
+  EXPECT_EQ(story.verdict(), "");
+  story.put("", by_first({kA2}), {.context = context_of(Dots{kA1}), .tombstone = true});
+  story.exists(true);
+  EXPECT_EQ(story.verdict(), "I2");
+}
+
 TEST(CheckersOfARing, KnowWhatAPutThatReadFirstMustHaveReplaced) {
   Story story(3);
   story.put("a", by_first({kA1}));

@@ -176,8 +176,10 @@ TEST(ConvergingHistories, LetContextsLeaveOutClosedLives) {
   story.put("a", by_owners({kA1}));
   story.put("b", {.boot = kOther.boot, .left = {kB1}, .nodes = {"n2", "n3"}}, {.client = 0});
   EXPECT_EQ(story.verdict(), "I3");
-  story.closed_lives = {kActor};
+  story.closed_lives = {{kActor, 0}};
   EXPECT_EQ(story.verdict(), "");
+  story.closed_lives = {{kActor, story.history.mark()}};
+  EXPECT_EQ(story.verdict(), "I3") << "it was closed only later";
 }
 
 // Its stamper needn't have known what it wins over, nor the owners that are asked.

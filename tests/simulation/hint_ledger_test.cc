@@ -2,7 +2,6 @@
 
 #include <gtest/gtest.h>
 
-#include "storage/hint_entry.h"
 #include "storage/storage_key.h"
 #include "tests/simulation/story.h"
 
@@ -19,7 +18,7 @@ class HintLedgerTest : public testing::Test {
     std::string bytes;
     encode_record(record, {}, 0, bytes);
     const std::string key = storage_key(token_of(digest_of("", "k")), "", "k");
-    ledger_.wrote(machine, hint_entry_key(intended, key), hint_entry_value(bytes), story_.now + later);
+    ledger_.wrote(machine, {intended, key, bytes}, story_.now + later);
   }
   // n4 acknowledges for n3.
   void put(uint64_t counter) {

@@ -156,13 +156,15 @@ class Story {
     const RingFacts ring{.copies = copies_,
                          .lww_bucket = "lww",
                          .names = {{kActor.node, "n1"}, {kOther.node, "n2"}, {NodeId{3}, "n3"}},
-                         .closed_lives = closed_lives};
+                         .closed_lives = closed_lives,
+                         .stamps = stamps};
     const auto violation = check_history(history, ring);
     return violation ? violation->invariant : "";
   }
 
   History history;
-  std::set<Actor> closed_lives;
+  std::map<Actor, Step> closed_lives;
+  const StampLedger* stamps = nullptr;
   Time now{std::chrono::seconds(100)};
 
  private:

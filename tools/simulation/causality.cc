@@ -217,8 +217,10 @@ bool Causality::must_have_expired(const Write& write, const Look& look) const {
   return calendar_.date(*write.stamped_until) + *write.ttl + kClocksDiffer < calendar_.date(look.invoked_at);
 }
 
-bool Causality::surely_lacks(const CausalContext& context, const Dot& dot) const {
-  return !context.covers(dot) && !ring_.closed_lives.contains(dot.actor);
+bool Causality::surely_lacks(const CausalContext& context, const Dot& dot, Step told) const {
+  if (context.covers(dot)) return false;
+  const auto closed = ring_.closed_lives.find(dot.actor);
+  return closed == ring_.closed_lives.end() || told < closed->second;
 }
 
 bool Causality::may_have_lost_since(Step step, const Look& look) const {
@@ -247,14 +249,20 @@ bool Causality::was_surely_stamped_before(const Write& earlier, const Write& wri
   return calendar_.date(*earlier.stamped_until) + kClocksDiffer < calendar_.date(write.invoked_at);
 }
 
+// A context that a write was given is older than the write.
+bool Causality::may_follow(const Write& later, const Write& write) const {
+  if (history_.last_writer_wins) return true;
+  return !later.was_stamped_before(write.invoked) && !(later.context && later.invoked < write.invoked);
+}
+
 bool Causality::may_have_replaced(const Write& later, const Write& write) const {
-  if (&later == &write || later.failed) return false;
+  if (&later == &write || !later.may_have_happened()) return false;
   if (history_.last_writer_wins) {
     // A concurrent one may win by its time; one that this write follows can't.
     if (later.dot() && write.left && write.left->covers(*later.dot())) return false;
     return !was_surely_stamped_before(later, write);
   }
-  if (later.known < write.invoked) return false;  // it was there before
+  if (!may_follow(later, write)) return false;
   if (later.context) return may_name(*later.context, write);
   return !later.left || may_name(*later.left, write);
 }

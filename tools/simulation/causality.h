@@ -39,8 +39,9 @@ class Causality {
   bool may_have_expired(const Write& write, const Look& look) const;
   bool must_have_expired(const Write& write, const Look& look) const;
 
-  // The context doesn't cover it, and it isn't of a life that is closed: those needn't be listed.
-  bool surely_lacks(const CausalContext& context, const Dot& dot) const;
+  // The context doesn't cover it, and it isn't of a life that was closed when that was told: those needn't be
+  // listed.
+  bool surely_lacks(const CausalContext& context, const Dot& dot, Step told) const;
 
   // A power cut or the loss of a disk may have taken from some node what it held at that step.
   bool may_have_lost_since(Step step, const Look& look) const;
@@ -50,6 +51,8 @@ class Causality {
   const std::vector<const Write*>& replacers(const Write& write) const { return replacers_.at(&write); }
 
   bool may_have_replaced(const Write& later, const Write& write) const;
+  // In time: it may have replaced it, or something that has, over however many steps.
+  bool may_follow(const Write& later, const Write& write) const;
 
  private:
   bool must_include_now(const Write& write, const Look& look) const;

@@ -33,22 +33,33 @@ bool asks_for_unknown_bucket(const Operation& operation, const RingFacts& ring) 
   return since != ring.bucket_since.end() && operation.reply.epoch < since->second;
 }
 
-bool names_who_has_left(const Operation& operation, const RingFacts& ring) {
+// The ring by which it was refused is the one that the answer names, or a later one.
+Step refused_since(const Operation& operation, const RingHistory& rings) {
+  return rings.seen_at(operation.reply.epoch);
+}
+
+bool names_no_member(const Operation& operation, const RingFacts& ring) {
   const auto* get = std::get_if<ClientLocalGet>(&operation.request.body);
-  return get != nullptr && ring.left.contains(get->node);
+  return get != nullptr && ring.rings != nullptr &&
+         !ring.rings->stayed_member(get->node, refused_since(operation, *ring.rings), operation.completed_at);
 }
 
 // A change of the ring through a node that learns meanwhile that it is no member any more.
 bool asked_former_member(const Operation& operation, const RingFacts& ring) {
-  return !ring.left.empty() && std::holds_alternative<ClientChangeBucket>(operation.request.body);
+  return std::holds_alternative<ClientChangeBucket>(operation.request.body) && ring.rings != nullptr &&
+         ring.rings->anybody_left();
 }
 
 // Of a key that has fewer owners.
 bool asks_too_many(const Operation& operation, const RingFacts& ring) {
-  const auto* put = std::get_if<ClientPut>(&operation.request.body);
+  if (ring.rings == nullptr) return false;
+  const auto exceeds = [&](const auto& body, uint32_t asked) {
+    const Step since = refused_since(operation, *ring.rings);
+    return asked > ring.rings->copies(body.bucket, body.key, since, operation.completed).fewest;
+  };
+  if (const auto* put = std::get_if<ClientPut>(&operation.request.body)) return exceeds(*put, put->w);
   const auto* get = std::get_if<ClientGet>(&operation.request.body);
-  const uint32_t asked = put != nullptr ? put->w : (get != nullptr ? get->r : 0);
-  return ring.rings != nullptr && asked > ring.rings->fewest_copies();
+  return get != nullptr && exceeds(*get, get->r);
 }
 
 bool is_expected(const Operation& operation, const RingFacts& ring) {
@@ -66,7 +77,7 @@ bool is_expected(const Operation& operation, const RingFacts& ring) {
     case StatusCode::kForbidden:
       return asked_former_member(operation, ring);
     case StatusCode::kInvalidArgument:
-      return asks_for_unknown_bucket(operation, ring) || names_who_has_left(operation, ring) ||
+      return asks_for_unknown_bucket(operation, ring) || names_no_member(operation, ring) ||
              asks_too_many(operation, ring);
     default:
       return false;

@@ -4,19 +4,16 @@
 
 #include "base/check.h"
 #include "base/text.h"
-#include "storage/hint_entry.h"
 #include "storage/record_codec.h"
 #include "storage/storage_key.h"
 
 namespace ringkv::simulation {
 
-void HintLedger::wrote(const std::string& machine, std::string_view key, std::string_view value, Time now) {
-  const std::optional<HintEntry> hint = parse_hint(key, value);
-  CHECK(hint.has_value());
-  Result<RecordHead> head = decode_record_head(hint->record);
+void HintLedger::wrote(const std::string& machine, const HintEntry& hint, Time now) {
+  Result<RecordHead> head = decode_record_head(hint.record);
   CHECK(head.ok());
-  written_[{machine, std::string(hint->storage_key)}].push_back(
-      {hint->intended, std::move(head->context.vector), now});
+  written_[{machine, std::string(hint.storage_key)}].push_back(
+      {hint.intended, std::move(head->context.vector), now});
 }
 
 // A receipt without a context says only that there was some hint.

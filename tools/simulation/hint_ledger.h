@@ -5,10 +5,10 @@
 #include <map>
 #include <optional>
 #include <string>
-#include <string_view>
 #include <utility>
 #include <vector>
 
+#include "storage/hint_entry.h"
 #include "storage/record.h"
 #include "tools/simulation/history.h"
 
@@ -16,8 +16,8 @@ namespace ringkv::simulation {
 
 class HintLedger {
  public:
-  // An entry of Family::kHints has gone into the log of that machine's disk.
-  void wrote(const std::string& machine, std::string_view key, std::string_view value, Time now);
+  // It has gone into the log of that machine's disk.
+  void wrote(const std::string& machine, const HintEntry& hint, Time now);
 
   // I11: whoever a receipt names for a hint had written one for that owner, with all that the put left
   // behind.

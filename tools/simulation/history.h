@@ -106,20 +106,22 @@ constexpr uint32_t quorum_of(uint32_t owners) { return owners / 2 + 1; }
 // Owners that hold what a confirmed get has answered: N - r + 1.
 constexpr uint32_t confirming_of(uint32_t owners) { return owners - quorum_of(owners) + 1; }
 
-// What the checkers must know of the ring.
 class RingHistory;
+class StampLedger;
 
+// What the checkers must know of the ring.
 struct RingFacts {
   uint32_t copies = 1;     // of each key, where the ring never changed
   std::string lww_bucket;  // the one in which the last writer wins
   // The epoch that made it; a node that hasn't heard of that doesn't know the bucket.
   std::map<std::string, uint64_t, std::less<>> bucket_since;
   std::map<NodeId, std::string> names;
-  std::set<std::string> gone;          // for good
-  std::set<std::string> left;          // were no members at some time
-  bool files_damaged = false;          // some node found a file that it couldn't read
-  std::set<Actor> closed_lives;        // contexts needn't list them any more
-  const RingHistory* rings = nullptr;  // nothing: owners never changed
+  std::set<std::string> gone;  // for good
+  bool files_damaged = false;  // some node found a file that it couldn't read
+  // Contexts needn't list them any more; each with a step at which it wasn't closed yet.
+  std::map<Actor, Step> closed_lives;
+  const RingHistory* rings = nullptr;   // nothing: owners never changed
+  const StampLedger* stamps = nullptr;  // nothing: nobody has looked at the disks
 };
 
 // A broken promise: the invariant's name, and what happened.

@@ -33,7 +33,10 @@ std::optional<Violation> KeyChecker::check() {
   check_own_writes();
   for (const Reading& reading : history_.readings) {
     if (violation_) return violation_;
-    if (!reading.values) continue;
+    if (!reading.values) {
+      check_something_is_there(reading);
+      continue;
+    }
     check_values(reading);
     check_nothing_came_back(reading);
     check_nothing_is_missing(reading);
@@ -74,7 +77,7 @@ void KeyChecker::check_own_writes() {
     if (!write.is_blind() || write.left_told == kNever) continue;
     for (const Write& earlier : history_.writes) {
       if (earlier.client != write.client || earlier.left_told > write.invoked || !earlier.dot()) continue;
-      if (causality_.surely_lacks(*write.left, *earlier.dot())) {
+      if (causality_.surely_lacks(*write.left, *earlier.dot(), write.left_told)) {
         broken("I3",
                cat(name_of(write.index), " doesn't follow ", name_of(earlier.index), " of the same client"));
       }
@@ -120,6 +123,18 @@ void KeyChecker::check_nothing_came_back(const Reading& reading) {
   }
 }
 
+// The same of an answer that only says that the key exists.
+void KeyChecker::check_something_is_there(const Reading& reading) {
+  const auto is_included = [&](const Write* later) { return includes(reading, *later); };
+  for (auto write = history_.writes.rbegin(); write != history_.writes.rend(); ++write) {
+    if (write->invoked > reading.look.completed || write->is_delete || !write->may_have_happened()) continue;
+    if (causality_.must_have_expired(*write, reading.look)) continue;
+    const std::vector<const Write*>& replacers = causality_.replacers(*write);
+    if (std::none_of(replacers.begin(), replacers.end(), is_included)) return;
+  }
+  broken("I2", cat(name_of(reading.index), " finds it, though every value had been deleted or had expired"));
+}
+
 // I2, I3, where nobody knows what has replaced a value (a write of unknown outcome, say): a confirmed answer
 // whose context covers the value doesn't show it. So owners have merged what did that, and, where nothing was
 // lost, all of them once everything has converged. (A former owner may show itself what it has still.)
@@ -155,7 +170,7 @@ bool KeyChecker::is_discharged(const Write& write, const Reading& reading) const
 // expiry has let go. But of a winner's context owners know more or less.
 bool KeyChecker::was_let_go(const Reading& reading, const Write& write) const {
   return !history_.last_writer_wins && reading.context && write.dot() &&
-         causality_.surely_lacks(*reading.context, *write.dot());
+         causality_.surely_lacks(*reading.context, *write.dot(), reading.look.completed);
 }
 
 // The write is shown, or a delete, something that has expired, or something shown may have replaced it, over
@@ -166,7 +181,8 @@ bool KeyChecker::is_accounted_for(const Write& write, const Reading& reading, bo
   if (!let_go && shows(reading, write)) return true;
   for (const Write& later : history_.writes) {
     if (later.invoked > reading.look.completed) break;
-    if (!causality_.may_have_replaced(later, write)) continue;
+    if (!causality_.may_follow(later, search.missing) || !causality_.may_have_replaced(later, write))
+      continue;
     const bool later_let_go = let_go || was_let_go(reading, later);
     if (!(later_let_go ? search.visited_let_go : search.visited).insert(&later).second) continue;
     if (is_accounted_for(later, reading, later_let_go, search)) return true;
@@ -181,8 +197,8 @@ void KeyChecker::check_nothing_is_missing(const Reading& reading) {
     if (write.invoked > reading.look.completed) return;
     if (write.failed || write.is_delete) continue;
     const bool shown = shows(reading, write);
-    const bool lacks =
-        reading.context && write.dot() && causality_.surely_lacks(*reading.context, *write.dot());
+    const bool lacks = reading.context && write.dot() &&
+                       causality_.surely_lacks(*reading.context, *write.dot(), reading.look.completed);
     if (!lacks && (shown || is_discharged(write, reading))) continue;
     const bool covered = reading.context && write.is_within(*reading.context);
     const bool expected = causality_.must_include(write, reading.look);
@@ -191,7 +207,7 @@ void KeyChecker::check_nothing_is_missing(const Reading& reading) {
       broken("I3", cat(name_of(reading.index), " shows ", name_of(write.index), " and doesn't cover it"));
       continue;
     }
-    Search search;
+    Search search{.missing = write};
     if (is_accounted_for(write, reading, was_let_go(reading, write), search)) continue;
     broken(expected ? "I1" : "I3", cat(name_of(reading.index), " lacks ", name_of(write.index),
                                        expected ? ", which its owners held" : ", which its context covers",

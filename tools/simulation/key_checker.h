@@ -26,6 +26,7 @@ class KeyChecker {
   void check_own_writes();
   void check_values(const Reading& reading);
   void check_nothing_came_back(const Reading& reading);
+  void check_something_is_there(const Reading& reading);
   void check_nothing_was_undone();
   void check_nothing_is_missing(const Reading& reading);
 
@@ -37,6 +38,7 @@ class KeyChecker {
   bool is_discharged(const Write& write, const Reading& reading) const;
   // By steps that the answer's context covers; or by others, of a record that was let go.
   struct Search {
+    const Write& missing;
     std::set<const Write*> visited;
     std::set<const Write*> visited_let_go;
   };

@@ -7,6 +7,7 @@
 #include "base/text.h"
 #include "storage/record_codec.h"
 #include "tools/simulation/ring_history.h"
+#include "tools/simulation/stamp_ledger.h"
 
 namespace ringkv::simulation {
 namespace {
@@ -154,6 +155,15 @@ class Sorter {
       if (&operation != last) others_ended = std::max(others_ended, operation.completed);
     }
     write.failed = !is_unknown(*last) && others_ended < last->invoked;
+    ask_disks(write);
+  }
+
+  void ask_disks(Write& write) const {
+    const std::optional<OperationName> name = operation_named_in(history_.operations()[write.index].reply);
+    if (ring_.stamps == nullptr || !name) return;
+    const std::optional<StampLedger::Stamped> stamped = ring_.stamps->last_of(name->operation);
+    write.last_stamped = stamped ? stamped->step : 0;
+    if (stamped && !write.stamped_until) write.stamped_until = stamped->at;
   }
 
   // It had been stamped by then.

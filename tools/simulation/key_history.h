@@ -44,7 +44,8 @@ struct Write {
   Time invoked_at{};
   std::optional<Time> stamped_until;  // nothing: requests that the network holds back come late
 
-  Step known = kNever;  // acknowledged, or seen by a reader; kNever: its outcome is open, or it failed
+  Step known = kNever;         // acknowledged, or seen by a reader; kNever: its outcome is open, or it failed
+  Step last_stamped = kNever;  // by the disks: not after that; 0: never; kNever: they don't tell
   bool acknowledged = false;
   bool failed = false;  // the last word is that nothing was written
 
@@ -66,6 +67,8 @@ struct Write {
                        [&](const CausalContext& shown) { return by.vector.covers(shown.vector); });
   }
 
+  bool may_have_happened() const { return !failed && last_stamped != 0; }
+  bool was_stamped_before(Step step) const { return std::min(known, last_stamped) < step; }
   bool is_blind() const { return !context && !reads_first; }
   std::optional<Dot> dot() const { return dots.empty() ? std::nullopt : std::optional<Dot>(*dots.begin()); }
 };

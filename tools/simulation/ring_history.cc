@@ -53,9 +53,20 @@ Step RingHistory::seen_at(uint64_t epoch) const {
   return later == rings_.begin() ? 0 : (later - 1)->step;
 }
 
-bool RingHistory::was_always_member(std::string_view node) const {
-  return std::all_of(rings_.begin(), rings_.end(),
-                     [&](const Seen& seen) { return seen.ring->description().find_member(node) != nullptr; });
+bool RingHistory::stayed_member(std::string_view node, Step from, Time until) const {
+  return std::all_of(in_force(from), rings_.end(), [&](const Seen& seen) {
+    return seen.at > until + kSeenLate || seen.ring->description().find_member(node) != nullptr;
+  });
+}
+
+bool RingHistory::anybody_left() const {
+  const auto loses_one = [](const Seen& before, const Seen& after) {
+    const std::vector<Member>& members = before.ring->description().members;
+    return std::any_of(members.begin(), members.end(), [&](const Member& member) {
+      return after.ring->description().find_member(member.node) == nullptr;
+    });
+  };
+  return std::adjacent_find(rings_.begin(), rings_.end(), loses_one) != rings_.end();
 }
 
 RingHistory::Key& RingHistory::key_of(std::string_view bucket, std::string_view key) const {
@@ -193,12 +204,6 @@ uint32_t RingHistory::most_copies_until(Step until) const {
     if (seen.step > until) break;
   }
   return most;
-}
-
-uint32_t RingHistory::fewest_copies() const {
-  uint32_t fewest = rings_.empty() ? 0 : rings_.front().copies.fewest;
-  for (const Seen& seen : rings_) fewest = std::min(fewest, seen.copies.fewest);
-  return fewest;
 }
 
 }  // namespace ringkv::simulation

@@ -41,7 +41,8 @@ class RingHistory {
   Step seen_at(uint64_t epoch) const;
   const Ring* newest() const { return rings_.empty() ? nullptr : rings_.back().ring.get(); }
 
-  bool was_always_member(std::string_view node) const;
+  bool stayed_member(std::string_view node, Step from, Time until) const;
+  bool anybody_left() const;
 
   // By every ring from then on the node was one of the key's owners.
   bool stayed(std::string_view bucket, std::string_view key, std::string_view node, Step from,
@@ -71,7 +72,6 @@ class RingHistory {
   Copies copies(std::string_view bucket, std::string_view key, Step from, Step until) const;
   // Of any list up to then, as some node that has missed all since may have it still.
   uint32_t most_copies_until(Step until) const;
-  uint32_t fewest_copies() const;
 
  private:
   struct Seen {

@@ -7,7 +7,11 @@ namespace {
 
 constexpr uint64_t kNever = uint64_t{1} << 60;
 
-using Entries = std::vector<std::pair<std::string, std::string>>;
+struct Entry {
+  Family family;
+  std::string key;
+  std::string value;
+};
 
 class HashedBatch final : public Batch {
  public:
@@ -15,7 +19,8 @@ class HashedBatch final : public Batch {
 
   void put(Family family, std::string_view key, std::string_view value) override {
     hash_ = hash_bytes(hash_bytes(hash_ + static_cast<uint64_t>(family), key), value);
-    if (family == Family::kHints) hints_.emplace_back(key, value);
+    if (family == Family::kData || family == Family::kHints)
+      records_.push_back({family, std::string(key), std::string(value)});
     batch_->put(family, key, value);
   }
   void erase(Family family, std::string_view key) override {
@@ -34,13 +39,13 @@ class HashedBatch final : public Batch {
   Batch& inner() { return *batch_; }
   uint64_t take_hash() { return std::exchange(hash_, 0); }
   std::vector<std::string> take_erased() { return std::exchange(erased_, {}); }  // keys of records
-  Entries take_hints() { return std::exchange(hints_, {}); }
+  std::vector<Entry> take_records() { return std::exchange(records_, {}); }
 
  private:
   const std::unique_ptr<Batch> batch_;
   uint64_t hash_ = 0;
   std::vector<std::string> erased_;
-  Entries hints_;
+  std::vector<Entry> records_;
 };
 
 }  // namespace
@@ -56,7 +61,7 @@ Status SimulatedEngine::write(Batch& batch, bool sync) {
   tell_erased(hashed.take_erased());
   Status status = sync ? write_and_sync(hashed.inner()) : engine_->write(hashed.inner(), false);
   // Also where it failed: the next life may find it in the log all the same (seed 108).
-  for (const auto& [key, value] : hashed.take_hints()) machine_.on_hint(key, value);
+  for (const Entry& entry : hashed.take_records()) machine_.on_write(entry.family, entry.key, entry.value);
   world_.trace.add(world_.events.now(), machine_.node,
                    !status.ok() ? "fails to write" : (sync ? "writes and syncs" : "writes"), hash, bytes);
   return status;

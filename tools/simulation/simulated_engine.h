@@ -22,6 +22,9 @@ struct PlannedSyncFault {
   DiskError error = DiskError::kInputOutput;
 };
 
+// A record or a hint has been written: the key and the value of its entry.
+using OnWrite = std::function<void(Family, std::string_view, std::string_view)>;
+
 class SimulatedEngine final : public Engine {
  public:
   // All but the name are borrowed.
@@ -32,8 +35,7 @@ class SimulatedEngine final : public Engine {
     SimulatedExecutor& executor;
     // A record is being erased: its storage key and its bytes up to now.
     std::function<void(std::string_view, std::string_view)> on_erase;
-    // A hint has been written: the key and the value of its entry.
-    std::function<void(std::string_view, std::string_view)> on_hint;
+    OnWrite on_write;
   };
 
   // `engine`: on that disk.

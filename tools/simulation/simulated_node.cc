@@ -279,7 +279,7 @@ Result<OpenedEngine> SimulatedNode::open_engine(OpenMode mode, SimulatedExecutor
       sync_fault_,
       executor,
       [this](std::string_view key, std::string_view before) { tell_erased(key, before); },
-      settings_.on_hint};
+      settings_.on_write};
   opened->engine = std::make_unique<SimulatedEngine>(world_, std::move(machine), std::move(opened->engine));
   return opened;
 }

@@ -47,9 +47,7 @@ class SimulatedNode {
     // let go.
     std::function<void()> on_floors_lost = [] {};
     std::function<void()> on_power_cut = [] {};
-    // A hint has been written: the key and the value of its entry.
-    std::function<void(std::string_view, std::string_view)> on_hint = [](std::string_view, std::string_view) {
-    };
+    OnWrite on_write = [](Family, std::string_view, std::string_view) {};
     // Its directory isn't what its last life has left.
     std::function<void(const Status&)> on_directory_broken = [](const Status&) {};
   };

@@ -100,11 +100,11 @@ RingFacts SimulatedRing::facts() const {
   facts.lww_bucket = kLwwBucket;
   for (const auto& node : nodes_) {
     for (const NodeId known : node->nodes()) facts.names[known] = node->name();
-    if (!ring_history_.was_always_member(node->name())) facts.left.insert(node->name());
   }
   facts.gone = gone();
   facts.closed_lives = closed_lives_;
   facts.rings = &ring_history_;
+  facts.stamps = &stamps_;
   facts.files_damaged = files_damaged_;
   for (const RingDescription& ring : watch_.descriptions()) {
     for (const BucketDescription& bucket : ring.buckets) facts.bucket_since.emplace(bucket.name, ring.epoch);
@@ -125,8 +125,9 @@ void SimulatedRing::add_node(uint32_t number) {
   settings.on_figures = [this](const Statistics& figures) { sightings_.add_figures(figures); };
   settings.on_floors_lost = [this, name = settings.name] { history_.lose_disk(name); };
   settings.on_power_cut = [this, name = settings.name] { history_.cut_power(name); };
-  settings.on_hint = [this, name = settings.name](std::string_view key, std::string_view value) {
-    hints_.wrote(name, key, value, now());
+  settings.on_write = [this, name = settings.name](Family family, std::string_view key,
+                                                   std::string_view value) {
+    note_write(name, family, key, value);
   };
   settings.on_directory_broken = [this, number](const Status& why) {
     note(*nodes_[number], Violation{"directory", why.message()});
@@ -138,6 +139,15 @@ void SimulatedRing::add_node(uint32_t number) {
     note(node, cold_keys_->check_erasure(key));
     if (!is_dropped(life, key)) note(node, check_erasure(life.store(), key, record));
   });
+}
+
+void SimulatedRing::note_write(const std::string& machine, Family family, std::string_view key,
+                               std::string_view value) {
+  if (family == Family::kData) return stamps_.wrote(value, {history_.mark(), now()});
+  const std::optional<HintEntry> hint = parse_hint(key, value);
+  CHECK(hint.has_value());
+  stamps_.wrote(hint->record, {history_.mark(), now()});
+  hints_.wrote(machine, *hint, now());
 }
 
 const Ring* SimulatedRing::newest_ring() const {
@@ -258,10 +268,11 @@ void SimulatedRing::pass(Duration duration) {
 // others hand on to it, before it serves clients itself.
 void SimulatedRing::look_at_lives() {
   for (const auto& node : nodes_) {
+    a_clock_was_wrong_ = a_clock_was_wrong_ || node->clock().wrong_by() != Duration::zero();
     const Life* life = node->life();
     if (life == nullptr) continue;
     if (node->serving() && ring_history_.is_new(life->ring())) note_ring(life->ring());
-    look_at_time(*life);
+    look_at_time(*node, *life);
     if (life->wholeness().incomplete() == common_.partitions) history_.notice_loss(node->name());
   }
 }
@@ -304,9 +315,10 @@ void SimulatedRing::note_ring(const Ring& ring) {
 }
 
 void SimulatedRing::look_at_life(const SimulatedNode& node, const Life& life) {
+  last_served_[life.store().actor()] = history_.mark();
   const std::vector<Actor>& closed = life.store().floors().closed();
   if (closed.size() != closed_seen_[node.name()]) {
-    closed_lives_.insert(closed.begin(), closed.end());
+    for (const Actor& actor : closed) closed_lives_.try_emplace(actor, last_served_[actor]);
     closed_seen_[node.name()] = closed.size();
   }
   for (const auto& [intended, count] : life.hints().counts()) {
@@ -316,11 +328,13 @@ void SimulatedRing::look_at_life(const SimulatedNode& node, const Life& life) {
   }
 }
 
-void SimulatedRing::look_at_time(const Life& life) {
+void SimulatedRing::look_at_time(const SimulatedNode& node, const Life& life) {
   const auto truth = static_cast<int64_t>(SimulatedClock::true_now(world_));
   const int64_t wrong_by = static_cast<int64_t>(life.moment().wall_now) - truth;
   const int64_t expiries_wrong_by = wrong_by + life.clock_doubt().count();
   if (std::max(std::abs(wrong_by), std::abs(expiries_wrong_by)) <= ClusterClock::kSkewBoundMicros) return;
+  if (!a_clock_was_wrong_ && history_.calendar().leapt(now()) == Duration::zero())
+    note(node, Violation{"expiry", "takes it for another time, though all clocks have always been right"});
   sightings_.saw(sighting::kTimeWrong);
   history_.calendar().note_wrong(events_.now() - kStep, events_.now() + kStep);
 }

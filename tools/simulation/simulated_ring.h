@@ -20,6 +20,7 @@
 #include "tools/simulation/ring_history.h"
 #include "tools/simulation/simulated_node.h"
 #include "tools/simulation/simulation.h"
+#include "tools/simulation/stamp_ledger.h"
 #include "tools/simulation/strikes.h"
 #include "tools/simulation/user_load.h"
 #include "tools/simulation/workload.h"
@@ -88,10 +89,11 @@ class SimulatedRing {
   bool is_founded() const;
   void look_at_lives();
   void look_at_nodes();
+  void note_write(const std::string& machine, Family family, std::string_view key, std::string_view value);
   void note_ring(const Ring& ring);
   void lose_replaced(const RingDescription& before, const RingDescription& after);
   void look_at_life(const SimulatedNode& node, const Life& life);
-  void look_at_time(const Life& life);
+  void look_at_time(const SimulatedNode& node, const Life& life);
   void tell_last_state();
   void note(const SimulatedNode& node, std::optional<Violation> violation);
 
@@ -110,7 +112,10 @@ class SimulatedRing {
   ClusterWatch watch_;
   RingHistory ring_history_;
   HintLedger hints_;
-  std::set<Actor> closed_lives_;
+  StampLedger stamps_;
+  bool a_clock_was_wrong_ = false;
+  std::map<Actor, Step> last_served_;
+  std::map<Actor, Step> closed_lives_;         // as in RingFacts
   std::map<std::string, size_t> closed_seen_;  // of each node, so many
   SimulatedNode::Settings common_;
   Nodes nodes_;
