@@ -22,7 +22,6 @@ CAUGHT_BY = {
     "forget-refused-hint": ("replication", "HintDeliveryTest.AHintThatIsRefusedIsPassedOver"),
     "close-before-rounds": ("replication", "BootClosing.ARoundHasToBeginAWhileAfterAllIsClear"),
     "two-epoch-cutover": ("node", "RingChanges.AWeightMovesPartitionsAndHoldsFromTheEnd"),
-    "switch-before-transfer": ("replication", "TakeoverTest.NeedsARoundFromEveryPresentOwnerThatCanBeReached"),
     "drop-untaken": ("replication", "FormerRangesTest.StayWhileAnOwnerHasNotPulledThem"),
     "leave-with-hints": ("node", "RingDriverTest.RemovesALeaverThatHasNothingToGive"),
     "leave-untaken": ("node", "RingDriverTest.RemovesALeaverThatHasNothingToGive"),

@@ -105,6 +105,15 @@ TEST_F(ChangingRing, CountsAHintInTheListOfItsOwnerOnly) {
   EXPECT_EQ(verdict(), "I11");
 }
 
+TEST_F(ChangingRing, WantsWhoGainsAPartitionToHaveItAtTheSwitch) {
+  begin({"n2", "n3", "n4"}, 3);
+  Wholeness wholeness(8);
+  EXPECT_FALSE(check_gainer(*rings.newest(), NodeId{4}, wholeness));
+  wholeness.lose(5);
+  EXPECT_TRUE(check_gainer(*rings.newest(), NodeId{4}, wholeness));
+  EXPECT_FALSE(check_gainer(*rings.newest(), NodeId{2}, wholeness)) << "it has had it before";
+}
+
 // Whoever is new has heard two of the three; of four, three are asked.
 TEST_F(ChangingRing, OwesWhatAQuorumHeldToTheQuorumOfALongerList) {
   hold(ring_of({"n1", "n2", "n3"}, 3, 1));

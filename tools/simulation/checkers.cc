@@ -110,6 +110,15 @@ std::optional<Violation> check_history(const History& history, const RingFacts& 
   return std::nullopt;
 }
 
+std::optional<Violation> check_gainer(const Ring& switched, NodeId node, const Wholeness& wholeness) {
+  for (const Partition partition : wholeness.incomplete_partitions()) {
+    if (!switched.is_next_owner(node, partition) || switched.is_present_owner(node, partition)) continue;
+    return Violation{"L6", cat("gets of partition ", partition, " are switched to it in epoch ",
+                               switched.epoch(), ", before it has taken that over")};
+  }
+  return std::nullopt;
+}
+
 std::optional<Violation> check_leaves(const LeafTable& leaves, const RingDescription& ring,
                                       const MemoryDisk& disk) {
   const std::unique_ptr<MemoryDisk> copy = disk.copy(Family::kData);

@@ -5,6 +5,7 @@
 #include <optional>
 
 #include "base/ring_description.h"
+#include "replication/wholeness.h"
 #include "storage/memory_engine.h"
 #include "storage/record_store.h"
 #include "tools/simulation/history.h"
@@ -16,6 +17,10 @@ std::optional<Violation> check_answers(const History& history, const RingFacts& 
 
 // That, and I1 to I6 over each key.
 std::optional<Violation> check_history(const History& history, const RingFacts& ring);
+
+// L6: gets are switched to the next owners only when each has what it gains. Else it refuses them, which is
+// no wrong answer, and no history shows it. Of a node that has lost nothing since the change began.
+std::optional<Violation> check_gainer(const Ring& switched, NodeId node, const Wholeness& wholeness);
 
 // Recomputes every leaf from the data. Only while nothing is being written.
 std::optional<Violation> check_leaves(const LeafTable& leaves, const RingDescription& ring,

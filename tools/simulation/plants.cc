@@ -57,7 +57,7 @@ constexpr NamedPlant kPlants[] = {
     {"close-everywhere", Plant::kCloseEverywhere, "closed lives count in partitions that weren't owned then"},
     {"skip-dual-write", Plant::kSkipDualWrite, "in a change puts go to the present list alone"},
     {"two-epoch-cutover", Plant::kTwoEpochCutover, "the switch finishes a change, too", false},
-    {"switch-before-transfer", Plant::kSwitchBeforeTransfer, "new owners are ready before any round", false},
+    {"switch-before-transfer", Plant::kSwitchBeforeTransfer, "new owners are ready before any round"},
     {"drop-untaken", Plant::kDropUntaken, "a former owner drops what no owner has taken", false},
     {"keep-former", Plant::kKeepFormer, "a former owner keeps what it should drop"},
     {"keep-floor-of-dropped", Plant::kKeepFloorOfDropped, "a dropped partition's floor stays"},

@@ -311,7 +311,29 @@ void SimulatedRing::note_ring(const Ring& ring) {
       sightings_.saw(sighting::kChangeGivenUp);
     lose_replaced(last->description(), ring.description());
   }
+  look_at_gainers(ring);
   ring_history_.note(ring, history_.mark(), events_.now());
+}
+
+// What an earlier life was ready for may have gone with it, or with its disk.
+void SimulatedRing::look_at_gainers(const Ring& ring) {
+  const Ring* last = ring_history_.newest();
+  const auto is_switched = [](const Ring& one) {
+    return one.description().change && one.description().change->switched;
+  };
+  const bool switches = is_switched(ring) && last != nullptr && !is_switched(*last) && !files_damaged_;
+  const std::set<Boot> lives_before = std::exchange(lives_at_last_ring_, {});
+  const auto has_lost_a_disk = [this](const std::string& name) {
+    const std::vector<DiskLoss>& losses = history_.disk_losses();
+    return std::any_of(losses.begin(), losses.end(), [&](const DiskLoss& loss) { return loss.node == name; });
+  };
+  for (const auto& node : nodes_) {
+    const Life* life = node->life();
+    if (life == nullptr) continue;
+    lives_at_last_ring_.insert(life->boot());
+    if (switches && lives_before.contains(life->boot()) && !has_lost_a_disk(node->name()))
+      note(*node, check_gainer(ring, node->node(), life->wholeness()));
+  }
 }
 
 void SimulatedRing::look_at_life(const SimulatedNode& node, const Life& life) {

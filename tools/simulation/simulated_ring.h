@@ -91,6 +91,7 @@ class SimulatedRing {
   void look_at_nodes();
   void note_write(const std::string& machine, Family family, std::string_view key, std::string_view value);
   void note_ring(const Ring& ring);
+  void look_at_gainers(const Ring& ring);
   void lose_replaced(const RingDescription& before, const RingDescription& after);
   void look_at_life(const SimulatedNode& node, const Life& life);
   void look_at_time(const SimulatedNode& node, const Life& life);
@@ -114,6 +115,7 @@ class SimulatedRing {
   HintLedger hints_;
   StampLedger stamps_;
   bool a_clock_was_wrong_ = false;
+  std::set<Boot> lives_at_last_ring_;
   std::map<Actor, Step> last_served_;
   std::map<Actor, Step> closed_lives_;         // as in RingFacts
   std::map<std::string, size_t> closed_seen_;  // of each node, so many
