@@ -347,11 +347,9 @@ bool ClusterMember::is_up(NodeId node) const {
 void ClusterMember::update_view() {
   ClusterView view;
   for (const NodeId node : others_) {
-    const bool is_up = this->is_up(node);
-    const FailureDetector::Way way = detector_->way_to(node);
-    const bool hears = way == FailureDetector::Way::kOpen;
-    if (!is_up || !hears) view.unreachable.push_back(node);
-    if (is_up && way != FailureDetector::Way::kUntried) log_way(node, hears);
+    if (!is_up(node) || detector_->way_to(node) != FailureDetector::Way::kOpen)
+      view.unreachable.push_back(node);
+    health_log_.look(ring().description(), node, *detector_, links_.is_reachable(node));
   }
   std::sort(view.unreachable.begin(), view.unreachable.end());
   if (view == view_) return;
@@ -359,20 +357,6 @@ void ClusterMember::update_view() {
   // Who makes a quorum from now on may have just said that this node's clock is wrong.
   look_at_clock();
   life_.set_view(view_);
-}
-
-// Nobody else can say so: to the others all is well.
-void ClusterMember::log_way(NodeId node, bool hears) {
-  if (hears == !unheard_.contains(node)) return;
-  if (hears) {
-    unheard_.erase(node);
-    environment_.log.info("gossip", cat("node ", hex(node.value), " answers this node again"));
-  } else {
-    unheard_.insert(node);
-    environment_.log.warning("gossip",
-                             cat("node ", hex(node.value), " is heard by others and doesn't answer ",
-                                 "this node: requests go around it. Look at the network between the two"));
-  }
 }
 
 // ---- Rings
@@ -446,7 +430,7 @@ void ClusterMember::adopt(std::string_view description, std::function<void()> on
   for (const NodeId node : before) {
     if (ring().description().find_member(node) != nullptr) continue;
     links_.forget(node);
-    unheard_.erase(node);
+    health_log_.forget(node);
     callbacks_.on_removed(node, not_found(cat("node ", hex(node.value),
                                               " is no member of this cluster any more since epoch ", epoch)));
   }

@@ -25,6 +25,7 @@
 #include "node/absences.h"
 #include "node/environment.h"
 #include "node/epoch_gate.h"
+#include "node/health_log.h"
 #include "node/introduction.h"
 #include "node/life.h"
 #include "node/lives_met.h"
@@ -124,7 +125,6 @@ class ClusterMember {
   void end_membership(const Ring& last, const Status& why);
   void take_outcome();
   void update_view();
-  void log_way(NodeId node, bool hears);
   void update_own_state(Time now);
   void pace_transfers();
   void update_clock(Time now);
@@ -173,7 +173,7 @@ class ClusterMember {
   std::set<NodeId> behind_;     // welcomed this node by an older ring
   std::set<NodeId> strangers_;  // greeted, since they have a later one
   Time ticks_at_{};
-  std::set<NodeId> unheard_;  // as the log has it: others hear them, and this node doesn't
+  HealthLog health_log_{environment_.log};
   Time state_updated_at_{};
   Time lag_said_at_{};
   Time clock_looked_at_{};
