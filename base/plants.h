@@ -18,6 +18,7 @@ enum class Plant : uint8_t {
   kReuseActor,
   kServeAfterDamage,
   kForgetLeaf,
+  kKeepOvertakenRead,
   // Versions
   kForgetTombstoneContext,
   kContextCoversTooMuch,

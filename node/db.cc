@@ -31,13 +31,20 @@ namespace {
 
 constexpr Duration kStopPatience = std::chrono::seconds(20);
 constexpr uint64_t kMemoryBytesMin = uint64_t{32} << 20;
-// Of the budget: heads of records, without which each put reads what it replaces; records for gets; leaves,
-// operations and what else grows with use. The rest is RocksDB's.
-constexpr uint64_t kCacheShare = 4;
-constexpr uint64_t kRecordCacheShare = 12;
-constexpr uint64_t kTablesShare = 6;
-// And one that gives disk back, which may take hours.
+// The last one gives disk back, which may take hours.
 constexpr unsigned kReadWorkers = DiskReads::kForClients + DiskReads::kInBackground + 1;
+
+// Options::memory_bytes, shared out. A sixth is left for leaves, operations and what else grows with use.
+struct MemoryShares {
+  explicit MemoryShares(uint64_t bytes)
+      : heads(bytes / 4),
+        engine(std::max(bytes / 3, kMemoryBytesMin / 2)),
+        records(bytes - bytes / 6 - heads - engine) {}
+
+  uint64_t heads;    // without which each put reads what it replaces
+  uint64_t engine;   // memtables; indexes, filters and some blocks
+  uint64_t records;  // for gets: in a block a small one would take twenty times the room
+};
 
 class CallbackLog final : public Log {
  public:
@@ -304,10 +311,9 @@ class Peer final : public Db {
   }
 
   Environment environment(const Options& options) {
-    const uint64_t others = options.memory_bytes / kCacheShare + options.memory_bytes / kRecordCacheShare +
-                            options.memory_bytes / kTablesShare;
-    RocksdbOptions engine{
-        .path = directory_->db_path(), .memory_bytes = options.memory_bytes - others, .may_create = true};
+    RocksdbOptions engine{.path = directory_->db_path(),
+                          .memory_bytes = MemoryShares(options.memory_bytes).engine,
+                          .may_create = true};
     return {.clock = runtime_,
             .transport = runtime_.transport(),
             .executor = runtime_,
@@ -320,6 +326,7 @@ class Peer final : public Db {
   }
 
   Node::Settings settings(const Options& options) {
+    const MemoryShares memory(options.memory_bytes);
     return {.identity = identity_,
             .founding = founding_of(options, random_),
             .join = options.join,
@@ -334,8 +341,8 @@ class Peer final : public Db {
             .keep_identity = [this](const Identity& identity) { return keep_identity(identity); },
             .on_left = options.on_left,
             .life = {.durability = options.durability,
-                     .cache_bytes = options.memory_bytes / kCacheShare,
-                     .record_cache_bytes = options.memory_bytes / kRecordCacheShare,
+                     .cache_bytes = memory.heads,
+                     .record_cache_bytes = memory.records,
                      .round_interval = options.round_interval,
                      .hint_budget_bytes = options.hint_budget_bytes,
                      .scrub_interval = options.scrub_interval,

@@ -173,7 +173,7 @@ Replica::Step Replica::try_change(Change& change, const std::string* bytes, Time
   }
   RecordHead newest;
   if (bytes == nullptr || store_.pending(place) != 0) {
-    Result<std::optional<RecordHead>> found = store_.newest_head(place);
+    Result<std::optional<RecordHead>> found = store_.newest_head_at_hand(place);
     if (!found.ok()) return refused(found.status());
     if (!found->has_value()) return wait_for_read(change, outbox);
     newest = std::move(**found);
@@ -450,13 +450,7 @@ void Replica::on(RecordRead read, Time now, WallMicros wall_now, MessageOutbox& 
   reads_.erase(at);
   if (Get* get = std::get_if<Get>(&purpose)) {
     if (!get->hints_unread.empty()) return on_hint_read(std::move(*get), read, outbox);
-    // The worker may have seen what is being written now and isn't synced yet: the answer waits for it.
-    const BatchNumber batch = store_.being_written(get->get.place);
-    if (batch == 0 || !read.status.ok()) return answer(*get, read.status, read.bytes, outbox);
-    if (!may_wait(read.bytes.size())) return answer(*get, too_much_waits(), {}, outbox);
-    waiting_bytes_ += read.bytes.size();
-    gets_waiting_.emplace(batch, WaitingGet{std::move(*get), std::move(read.bytes)});
-    return;
+    return on_record_read(std::move(*get), std::move(read), outbox);
   }
   const KeyIdentity key = std::get<LatchRead>(purpose).key;
   if (!read.status.ok()) {

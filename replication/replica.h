@@ -103,6 +103,7 @@ class Replica {
     VersionVector floor;
     std::vector<Actor> closed;
     bool floor_noted = false;
+    BatchNumber last_committed = 0;  // when a worker was asked for its record
     // Of an inspection: hints that only the disk knows, the last of them being read first.
     std::vector<NodeId> hints_unread;
     std::vector<ReplicaGetReply::HeldHint> hints;
@@ -175,6 +176,7 @@ class Replica {
   void begin(Get&& waiting, MessageOutbox& outbox);
   void on_hint_read(Get waiting, const RecordRead& read, MessageOutbox& outbox);
   void answer_or_read(Get&& waiting, MessageOutbox& outbox);
+  void on_record_read(Get&& waiting, RecordRead&& read, MessageOutbox& outbox);
   bool answered_from_memory(const Get& get, MessageOutbox& outbox);
   Status not_whole() const;
   void answer(const Get& get, const Status& status, std::string_view bytes, MessageOutbox& outbox);

@@ -18,6 +18,10 @@ constexpr size_t kScanFilledBytesMax = size_t{4} << 20;
 constexpr size_t kScanRecordsMax = 10'000;
 constexpr size_t kHintsReadMax = 8;  // of one key, from the disk
 
+RecordStore::Wanted wanted_by(const ReplicaGet& get) {
+  return get.digest && !get.with_floor ? RecordStore::Wanted::kHead : RecordStore::Wanted::kRecord;
+}
+
 // Its context, and the hash that stands for its versions.
 ReplicaGetReply digest_reply(RecordHead head) {
   ReplicaGetReply reply;
@@ -114,12 +118,26 @@ void Replica::answer_or_read(Get&& waiting, MessageOutbox& outbox) {
     gets_waiting_.emplace(batch, WaitingGet{std::move(waiting), std::nullopt});
     return;
   }
-  if (asked.digest && !asked.with_floor && answered_from_memory(waiting, outbox)) return;
+  if (wanted_by(asked) == RecordStore::Wanted::kHead && answered_from_memory(waiting, outbox)) return;
   std::string bytes;
-  const Result<Lookup> found = store_.read_cached(asked.place, bytes);
+  const Result<Lookup> found = store_.read_cached(asked.place, bytes, wanted_by(asked));
   if (!found.ok()) return answer(waiting, found.status(), {}, outbox);
   if (*found != Lookup::kWouldBlock) return answer(waiting, {}, bytes, outbox);
-  read({.place = asked.place, .deadline = asked.deadline}, waiting, outbox);
+  waiting.last_committed = store_.last_committed();
+  ReadRecord what{.place = asked.place, .deadline = asked.deadline};
+  read(std::move(what), std::move(waiting), outbox);
+}
+
+// The worker may have seen what is being written now and isn't synced yet: the answer waits for it.
+void Replica::on_record_read(Get&& waiting, RecordRead&& read, MessageOutbox& outbox) {
+  if (!read.status.ok()) return answer(waiting, read.status, {}, outbox);
+  const ReplicaGet& asked = waiting.get;
+  store_.remember(asked.place, read.bytes, wanted_by(asked), waiting.last_committed);
+  const BatchNumber batch = store_.being_written(asked.place);
+  if (batch == 0) return answer(waiting, {}, read.bytes, outbox);
+  if (!may_wait(read.bytes.size())) return answer(waiting, too_much_waits(), {}, outbox);
+  waiting_bytes_ += read.bytes.size();
+  gets_waiting_.emplace(batch, WaitingGet{std::move(waiting), std::move(read.bytes)});
 }
 
 bool Replica::answered_from_memory(const Get& get, MessageOutbox& outbox) {

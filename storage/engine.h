@@ -58,6 +58,11 @@ class Engine {
   // Any thread. May wait for the disk. kFound or kAbsent. CORRUPTION names the damaged file.
   virtual Result<Lookup> get(Family family, std::string_view key, std::string& value) = 0;
 
+  // The same, for who keeps or replaces what it finds: get_cached() will seldom find it afterwards.
+  virtual Result<Lookup> get_in_passing(Family family, std::string_view key, std::string& value) {
+    return get(family, key, value);
+  }
+
   // Never waits for the disk: kWouldBlock where it would have to, and perhaps for an empty value. For the
   // loop.
   virtual Result<Lookup> get_cached(Family family, std::string_view key, std::string& value) = 0;

@@ -20,7 +20,7 @@ std::optional<std::string_view> RecordCache::find(const KeyIdentity& key) {
 void RecordCache::insert(const KeyIdentity& key, std::string_view record) {
   erase(key);
   const size_t bytes = sizeof(Header) + record.size();
-  if (record.size() > kRecordBytesMax || bytes > log_.size()) return;
+  if (bytes > std::min(kRecordBytesMax, log_.size() / kRecordsMin)) return;
   const Position position = take_room(bytes);
   const Header header{key, static_cast<uint32_t>(record.size())};
   std::memcpy(at(position), &header, sizeof header);

@@ -17,13 +17,11 @@ namespace ringkv {
 
 class RecordCache {
  public:
-  // To copy a larger one costs more than to find it, and pushes many others out.
-  static constexpr size_t kRecordBytesMax = size_t{8} << 10;
-
   explicit RecordCache(uint64_t memory_bytes);
 
   // Holds until the next insert().
   std::optional<std::string_view> find(const KeyIdentity& key);
+  // Not one that would push very many others out.
   void insert(const KeyIdentity& key, std::string_view record);
   void erase(const KeyIdentity& key);
   void clear() { begin_ = end_; }
@@ -35,6 +33,8 @@ class RecordCache {
   using Position = uint64_t;  // counts the bytes that were ever put into the log
 
   static constexpr size_t kWays = 6;
+  static constexpr size_t kRecordBytesMax = size_t{1} << 20;
+  static constexpr size_t kRecordsMin = 128;   // that the log has room for
   static constexpr uint64_t kIndexShare = 12;  // of the memory: a way for each 120 bytes of the log
 
   // One line of the processor's cache. With 16 bits of each key the log is hardly ever read in vain.

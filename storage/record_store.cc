@@ -14,6 +14,8 @@ namespace {
 // A key that is written in life after life would carry them all. A short context isn't worth stripping: what
 // is stripped must be filled with the whole floor whenever it leaves the node.
 constexpr size_t kContextEntriesKept = 8;
+// Many more than keys are changed while a worker reads one.
+constexpr size_t kChangesToldApart = 4096;
 
 }  // namespace
 
@@ -28,15 +30,21 @@ RecordStore::RecordStore(Engine& engine, RecoveredStore recovered, const Setting
       journal_(leaves_, recovered.leaves.end, recovered.leaves.waiting),
       heads_(settings.cache_bytes),
       records_(settings.record_cache_bytes),
+      last_changes_(kChangesToldApart),
       open_batch_(engine.new_batch()) {}
 
-Result<std::optional<RecordHead>> RecordStore::newest_head(const Place& place) {
+Result<std::optional<RecordHead>> RecordStore::newest_head(const Place& place, EngineOdds* odds) {
   const auto pinned = pinned_.find(place.identity);
   if (pinned != pinned_.end()) return std::optional<RecordHead>(pinned->second.head);
   if (std::optional<RecordHead> head = cached_head(place)) return head;
 
   std::string bytes;
-  Result<Lookup> found = engine_.get_cached(Family::kData, place.storage_key, bytes);
+  Result<Lookup> found = Lookup::kFound;
+  if (const std::optional<std::string_view> record = records_.find(place.identity)) {
+    bytes = *record;
+  } else {
+    found = look_up(place, bytes, odds);
+  }
   if (!found.ok()) return found.status();
   if (*found == Lookup::kWouldBlock) return std::optional<RecordHead>();
   if (*found == Lookup::kAbsent) return std::optional<RecordHead>(RecordHead());
@@ -56,18 +64,44 @@ std::optional<RecordHead> RecordStore::cached_head(const Place& place) {
   return head;
 }
 
-Result<Lookup> RecordStore::read_cached(const Place& place, std::string& bytes) {
+Result<Lookup> RecordStore::read_cached(const Place& place, std::string& bytes, Wanted wanted) {
   if (const std::optional<std::string_view> record = records_.find(place.identity)) {
     ++cache_statistics_.record_hits;
     bytes = *record;
     return Lookup::kFound;
   }
   ++cache_statistics_.record_misses;
-  Result<Lookup> found = engine_.get_cached(Family::kData, place.storage_key, bytes);
+  Result<Lookup> found = look_up(place, bytes, &odds_of_reads_);
   if (!found.ok() || *found != Lookup::kFound) return found;
   if (bytes.empty()) return empty_record();
-  if (pending(place) == 0) records_.insert(place.identity, bytes);
+  if (pending(place) == 0) keep(place, bytes, wanted);
   return found;
+}
+
+Result<Lookup> RecordStore::look_up(const Place& place, std::string& bytes, EngineOdds* odds) {
+  if (odds != nullptr && !odds->is_worth_a_look()) return Lookup::kWouldBlock;
+  Result<Lookup> found = engine_.get_cached(Family::kData, place.storage_key, bytes);
+  if (odds != nullptr && found.ok()) odds->on_look(*found != Lookup::kWouldBlock);
+  return found;
+}
+
+void RecordStore::remember(const Place& place, std::string_view bytes, Wanted wanted,
+                           BatchNumber last_committed_when_asked) {
+  const bool overtaken =
+      last_change_near(place) > last_committed_when_asked && !planted(Plant::kKeepOvertakenRead);
+  if (!bytes.empty() && !overtaken) keep(place, bytes, wanted);
+}
+
+void RecordStore::keep(const Place& place, std::string_view bytes, Wanted wanted) {
+  if (wanted == Wanted::kHead) {
+    const Result<RecordHead> head = decode_record_head(bytes);
+    if (head.ok() && heads_.insert(place.identity, *head)) return;
+  }
+  records_.insert(place.identity, bytes);
+}
+
+BatchNumber& RecordStore::last_change_near(const Place& place) {
+  return last_changes_[std::hash<KeyIdentity>()(place.identity) % kChangesToldApart];
 }
 
 BatchNumber RecordStore::pending(const Place& place) const {
@@ -217,6 +251,7 @@ void RecordStore::forget_transient(const Place& place) {
 
 void RecordStore::pin(const Place& place, RecordHead head) {
   records_.erase(place.identity);
+  last_change_near(place) = open_batch();
   const auto [pinned, is_new] = pinned_.try_emplace(place.identity);
   Pinned& pin = pinned->second;
   if (is_new || pin.batch != open_batch()) {
@@ -262,6 +297,7 @@ void RecordStore::drop(Partition partition, const VersionVector& own_lives) {
   }
   if (!planted(Plant::kKeepFloorOfDropped)) floors_.limit(partition, own_lives);
   dropping_[partition] = open_batch();
+  std::fill(last_changes_.begin(), last_changes_.end(), open_batch());
 }
 
 Commit RecordStore::take() {

@@ -22,6 +22,7 @@
 #include "base/outbox.h"
 #include "base/token.h"
 #include "storage/engine.h"
+#include "storage/engine_odds.h"
 #include "storage/floor_table.h"
 #include "storage/leaf_journal.h"
 #include "storage/leaf_table.h"
@@ -61,13 +62,24 @@ class RecordStore {
 
   // The newest head of a key, staged ones included; one of an absent key is empty. Nothing: only the disk
   // knows.
-  Result<std::optional<RecordHead>> newest_head(const Place& place);
+  Result<std::optional<RecordHead>> newest_head(const Place& place) { return newest_head(place, nullptr); }
+  // For who can have a worker read it instead: also nothing where that is likely to be cheaper.
+  Result<std::optional<RecordHead>> newest_head_at_hand(const Place& place) {
+    return newest_head(place, &odds_of_changes_);
+  }
 
   // The head of the committed record, where memory knows it. Nothing: it must be read.
   std::optional<RecordHead> committed_head(const Place& place);
 
   // The bytes of a key's record as the engine shows them: committed, unless the key is being written.
-  Result<Lookup> read_cached(const Place& place, std::string& bytes);
+  // What is wanted of them is kept for the next time: a head takes a fraction of a record's room.
+  enum class Wanted : uint8_t { kRecord, kHead };
+  Result<Lookup> read_cached(const Place& place, std::string& bytes, Wanted wanted = Wanted::kRecord);
+
+  // Keeps likewise what a worker has found, unless the key may have changed since it was asked.
+  void remember(const Place& place, std::string_view bytes, Wanted wanted,
+                BatchNumber last_committed_when_asked);
+  BatchNumber last_committed() const { return (under_way_ != 0 ? under_way_ : open_batch()) - 1; }
 
   // The batch that must be committed before the key's committed state is its newest; 0: it is.
   BatchNumber pending(const Place& place) const;
@@ -177,7 +189,11 @@ class RecordStore {
     BatchNumber earlier_batch = 0;  // of the one before, if that was under way when it was staged again
   };
 
+  Result<std::optional<RecordHead>> newest_head(const Place& place, EngineOdds* odds);
   std::optional<RecordHead> cached_head(const Place& place);
+  Result<Lookup> look_up(const Place& place, std::string& bytes, EngineOdds* odds);  // none: always
+  void keep(const Place& place, std::string_view bytes, Wanted wanted);
+  BatchNumber& last_change_near(const Place& place);
   VersionVector unknown_of(const Floor& floor) const;
   void strip_for_disk(Partition partition, EncodedRecord& record) const;
   void pin(const Place& place, RecordHead head);
@@ -196,7 +212,11 @@ class RecordStore {
   VersionCache heads_;
   RecordCache records_;  // of no key that is pinned
   CacheStatistics cache_statistics_;
+  // Apart: new keys are soon known to be absent, however much must be read of old ones.
+  EngineOdds odds_of_changes_;
+  EngineOdds odds_of_reads_;
   std::unordered_map<KeyIdentity, Pinned> pinned_;
+  std::vector<BatchNumber> last_changes_;  // by a hash of the key, so of many keys together
 
   std::unique_ptr<Batch> open_batch_;
   std::vector<KeyIdentity> open_keys_;

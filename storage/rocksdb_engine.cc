@@ -107,6 +107,16 @@ class RocksdbEngine final : public Engine {
     return look_up(rocksdb::ReadOptions(), family, key, value);
   }
 
+  // Keys lie by their hash: the rest of a block is of no use to who reads one, and each block that is kept
+  // pushes another out. Some are kept nevertheless, and so the pieces of indexes, and large records that are
+  // read often.
+  Result<Lookup> get_in_passing(Family family, std::string_view key, std::string& value) override {
+    constexpr unsigned kKeptOneIn = 16;
+    rocksdb::ReadOptions options;
+    options.fill_cache = gets_in_passing_++ % kKeptOneIn == 0;
+    return look_up(options, family, key, value);
+  }
+
   Result<Lookup> get_cached(Family family, std::string_view key, std::string& value) override {
     rocksdb::ReadOptions options;
     options.read_tier = rocksdb::kBlockCacheTier;
@@ -219,6 +229,7 @@ class RocksdbEngine final : public Engine {
   const OpenDatabase open_;
   std::string identity_;  // RocksDB's, of the database
   std::atomic<bool> reclaiming_stopped_ = false;
+  std::atomic<unsigned> gets_in_passing_ = 0;
   RangeErasures erasures_;
   // Writing thread:
   uint64_t synced_up_to_;         // sequence number; what opening found is in table files

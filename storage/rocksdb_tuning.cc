@@ -89,7 +89,8 @@ Status rocksdb_read_failure(const rocksdb::DB& database, const rocksdb::Status& 
 }
 
 RocksdbTuning tune_rocksdb(rocksdb::Env& env, const RocksdbOptions& options) {
-  const uint64_t memtable_bytes = std::clamp(options.memory_bytes / 4, kMemtableBytesMin, kMemtableBytesMax);
+  const uint64_t memtable_bytes =
+      std::clamp(options.memory_bytes / 8 * 3, kMemtableBytesMin, kMemtableBytesMax);
   RocksdbTuning tuning;
   // One memtable fills while another is flushed. Each has its share for good: where blocks and memtables take
   // memory from each other, the allocator comes to hold the most of both.

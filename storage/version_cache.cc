@@ -78,7 +78,7 @@ std::optional<RecordHead> VersionCache::find(const KeyIdentity& key) {
   return head;
 }
 
-void VersionCache::insert(const KeyIdentity& key, const RecordHead& head) {
+bool VersionCache::insert(const KeyIdentity& key, const RecordHead& head) {
   // More were turned away than it holds: its patterns are of other times.
   if (unpacked_ > sets_.size() * kWays) clear();
   Set& set = set_of(key);
@@ -86,7 +86,7 @@ void VersionCache::insert(const KeyIdentity& key, const RecordHead& head) {
   std::optional<Entry> entry = packed(head);
   if (!entry) {
     if (old != nullptr) *old = Entry();
-    return;
+    return false;
   }
   std::memcpy(entry->key.data(), key.bytes.data(), entry->key.size());
   entry->used = true;
@@ -94,6 +94,7 @@ void VersionCache::insert(const KeyIdentity& key, const RecordHead& head) {
   const size_t way = old != nullptr ? static_cast<size_t>(old - set.ways.data()) : victim_of(set);
   set.ways[way] = *entry;
   set.tags[way] = tag_of(key);
+  return true;
 }
 
 // The loop can't wait until all of it is zero: partitions are dropped by the hundred.

@@ -23,7 +23,7 @@ class VersionCache {
   explicit VersionCache(uint64_t memory_bytes);
 
   std::optional<RecordHead> find(const KeyIdentity& key);
-  void insert(const KeyIdentity& key, const RecordHead& head);
+  bool insert(const KeyIdentity& key, const RecordHead& head);  // false: it isn't plain enough
   // It will be looked for soon: from memory to the processor's cache meanwhile.
   void prefetch(const KeyIdentity& key) const { __builtin_prefetch(&sets_[set_number(key)]); }
   void erase(const KeyIdentity& key);

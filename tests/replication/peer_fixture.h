@@ -142,7 +142,7 @@ class PeerFixture {
   Ring ring;
   Wholeness wholeness{kTestPartitions};
   std::unique_ptr<HintStore> hints;
-  StoreFixture fixture;
+  StoreFixture fixture{NodeId{1}, 1 << 16};
   bool store_is_open = false;
   std::unique_ptr<Replica> replica;
   std::unique_ptr<Coordinator> coordinator;

@@ -172,6 +172,31 @@ TEST(Replica, AGetFromTheDiskWaitsForACommitThatBeganMeanwhile) {
   EXPECT_NE(peer.answer(2), nullptr);
 }
 
+TEST(Replica, WhatAWorkerHasReadIsNotReadAgain) {
+  PeerFixture peer;
+  peer.put("k", "1");
+  peer.restart();
+  peer.fixture.disk.set_blocking_share(1, 1);
+  peer.ask(1, ClientGet{.key = "k"});
+  peer.read_disk();
+  peer.ask(2, ClientGet{.key = "k"});
+  EXPECT_NE(peer.answer(2), nullptr);
+}
+
+TEST(Replica, WhatAWorkerHasReadBeforeAPutIsNotAnsweredAfterIt) {
+  PeerFixture peer;
+  peer.put("k", "1");
+  const std::string before = *StoreFixture::encoded("k", peer.fixture.read("k"));
+  peer.fixture.disk.set_blocking_share(1, 1);
+  peer.ask(1, ClientGet{.key = "k"});
+  const uint64_t ticket = std::exchange(peer.reads, {}).at(0).ticket;
+  peer.fixture.disk.set_blocking_share(0, 1);
+  peer.put("k", "2");
+  MessageOutbox outbox;
+  peer.replica->on(RecordRead{ticket, {}, before}, peer.now, peer.wall_now, outbox);
+  EXPECT_EQ(peer.get("k").values, Values{"2"});
+}
+
 TEST(Replica, ADiskThatCanNotReadIsAnErrorThatNamesTheKey) {
   PeerFixture peer;
   peer.put("k", "1");

@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include <functional>
 #include <map>
 #include <string>
 
@@ -24,7 +25,7 @@ TEST(RecordCache, HoldsNearlyAllThatFits) {
 }
 
 TEST(RecordCache, ShowsTheLastRecordOfAKeyOrNone) {
-  for (const uint64_t memory_bytes : {0, 100, 3000, 50'000}) {
+  for (const uint64_t memory_bytes : {0, 100, 3000, 50'000, 500'000}) {
     SeededRandom random(memory_bytes);
     RecordCache cache(memory_bytes);
     std::map<uint64_t, std::string> last;
@@ -46,6 +47,13 @@ TEST(RecordCache, ShowsTheLastRecordOfAKeyOrNone) {
       }
     }
   }
+}
+
+TEST(RecordCache, TakesLargeRecordsWhereItHasRoomForMany) {
+  RecordCache large(16 << 20), small(1 << 20);
+  for (RecordCache* cache : {&large, &small}) cache->insert(key(1), std::string(100'000, 'r'));
+  EXPECT_TRUE(large.find(key(1)));
+  EXPECT_FALSE(small.find(key(1)));
 }
 
 TEST(RecordCache, TellsKeysApartByTheirLastBit) {
@@ -98,6 +106,113 @@ TEST_F(CachedRecord, GoesWithItsPartition) {
   EXPECT_EQ(value(), "old");
   ASSERT_TRUE(commit().ok());
   EXPECT_EQ(value(), "nothing");
+}
+
+TEST_F(CachedRecord, SparesAPutItsRead) {
+  kill();
+  EXPECT_EQ(value(), "old");
+  disk.set_blocking_share(1, 1);
+  EXPECT_TRUE(store->newest_head(place("k"))->has_value());
+}
+
+// The same store after a restart: only a worker finds "k".
+class ColdRecord : public CachedRecord {
+ protected:
+  using Wanted = RecordStore::Wanted;
+
+  ColdRecord() { kill(); }
+
+  // What it does when it is back on the loop.
+  std::function<void()> worker_reads(Wanted wanted = Wanted::kRecord) {
+    std::string bytes;
+    EXPECT_TRUE(engine->get(Family::kData, place("k").storage_key, bytes).ok());
+    return [this, bytes, wanted, committed = store->last_committed()] {
+      store->remember(place("k"), bytes, wanted, committed);
+    };
+  }
+  std::string value_in_memory() {
+    disk.set_blocking_share(1, 1);
+    std::string found = value();
+    disk.set_blocking_share(0, 1);
+    return found;
+  }
+};
+
+TEST_F(ColdRecord, IsKeptWhateverIsWrittenOfOtherKeys) {
+  const auto back = worker_reads();
+  put("other", "v");
+  ASSERT_TRUE(commit().ok());
+  back();
+  EXPECT_EQ(value_in_memory(), "old");
+}
+
+TEST_F(ColdRecord, IsKeptRightAfterItsOwnCommit) {
+  put("k", "new");
+  ASSERT_TRUE(commit().ok());
+  worker_reads()();
+  EXPECT_EQ(value_in_memory(), "new");
+}
+
+TEST_F(ColdRecord, OfADigestOnlyTheHeadIsKept) {
+  const RecordHead head = **store->newest_head(place("k"));
+  ASSERT_FALSE(store->committed_head(place("k")));
+  worker_reads(Wanted::kHead)();
+  EXPECT_EQ(store->committed_head(place("k")), head);
+  EXPECT_EQ(value_in_memory(), "nothing");
+}
+
+TEST_F(ColdRecord, IsNotKeptAfterAPutHasOvertakenTheRead) {
+  const auto back_with_record = worker_reads(), back_with_head = worker_reads(Wanted::kHead);
+  const Dot dot = put("k", "new");
+  ASSERT_TRUE(commit().ok());
+  back_with_record(), back_with_head();
+  EXPECT_EQ(value(), "new");
+  EXPECT_EQ(store->committed_head(place("k"))->dots, std::vector{dot});
+}
+
+TEST_F(ColdRecord, IsNotKeptWhenAPutWasUnderWayBeforeTheRead) {
+  put("k", "new");
+  const Commit under_way = store->take();
+  const auto back = worker_reads();
+  ASSERT_TRUE(engine->write(*under_way.batch, true).ok());
+  store->committed(under_way);
+  back();
+  EXPECT_EQ(value(), "new");
+}
+
+TEST_F(ColdRecord, IsNotKeptAfterItsPartitionHasGone) {
+  const auto back = worker_reads();
+  store->drop(place("k").partition, {});
+  ASSERT_TRUE(commit().ok());
+  back();
+  EXPECT_EQ(value(), "nothing");
+}
+
+TEST_F(ColdRecord, AfterManyLooksInVainFewAreTakenUntilTheyPayAgain) {
+  std::string bytes;
+  const auto answered_of = [&](int reads) {
+    int answered = 0;
+    for (int i = 0; i < reads; ++i)
+      answered += *store->read_cached(place("absent"), bytes) == Lookup::kAbsent;
+    return answered;
+  };
+  disk.set_blocking_share(1, 1);
+  answered_of(1000);
+  disk.set_blocking_share(0, 1);
+  EXPECT_EQ(answered_of(2 * EngineOdds::kSampleEvery), 2);
+  EXPECT_TRUE(store->newest_head_at_hand(place("new"))->has_value()) << "puts have their own odds";
+  answered_of(EngineOdds::kInVainMax * EngineOdds::kSampleEvery);
+  EXPECT_EQ(answered_of(100), 100);
+}
+
+// A sweeper has no worker to ask whether its erasure is done.
+TEST_F(ColdRecord, WhoHasNoOtherWayAlwaysLooks) {
+  disk.set_blocking_share(1, 1);
+  for (int i = 0; i < EngineOdds::kInVainMax / 2; ++i)
+    EXPECT_FALSE(store->newest_head_at_hand(place("k"))->has_value());
+  disk.set_blocking_share(0, 1);
+  EXPECT_FALSE(store->newest_head_at_hand(place("k"))->has_value());
+  EXPECT_TRUE(store->newest_head(place("k"))->has_value());
 }
 
 }  // namespace

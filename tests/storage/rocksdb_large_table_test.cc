@@ -84,7 +84,7 @@ class RocksdbLargeTable : public testing::Test {
       Result<Lookup> found = opened->engine->get_cached(Family::kData, numbered_key(i), value);
       EXPECT_EQ(disk->reads, reads) << "the loop has waited for the disk";
       if (found.ok() && *found == Lookup::kWouldBlock)
-        found = opened->engine->get(Family::kData, numbered_key(i), value);
+        found = opened->engine->get_in_passing(Family::kData, numbered_key(i), value);
       if (!found.ok()) return found.status();
       EXPECT_EQ(value, value_of(i)) << "key " << i;
     }
@@ -113,6 +113,21 @@ TEST_F(RocksdbLargeTable, AGetReadsAFewBlocksWhereNothingIsCached) {
   ASSERT_EQ(*opened->engine->get(Family::kData, numbered_key(kKeys / 2), value), Lookup::kFound);
   EXPECT_GT(rocksdb::get_perf_context()->block_read_byte, 0U);
   EXPECT_LT(rocksdb::get_perf_context()->block_read_byte, 16U << 10);  // the filter has 75,000
+}
+
+TEST_F(RocksdbLargeTable, GetsInPassingLeaveLittleInTheCacheButWhatIsReadOften) {
+  const auto opened = open();
+  Engine& engine = *opened->engine;
+  std::string value;
+  const auto cached_after = [&](auto get) {
+    for (uint64_t i = 0; i < kKeys; i += 200)
+      EXPECT_EQ(*(engine.*get)(Family::kData, numbered_key(i), value), Lookup::kFound);
+    return engine.statistics()["block_cache_bytes"];
+  };
+  for (int i = 0; i < 20; ++i) ASSERT_TRUE(engine.get_in_passing(Family::kData, numbered_key(7), value).ok());
+  EXPECT_EQ(*engine.get_cached(Family::kData, numbered_key(7), value), Lookup::kFound);
+  const uint64_t in_passing = cached_after(&Engine::get_in_passing);
+  EXPECT_LT(in_passing, cached_after(&Engine::get) / 3);
 }
 
 TEST_F(RocksdbLargeTable, AFlippedBitInItsFilterOrIndexHidesNoKeyAndIsFound) {

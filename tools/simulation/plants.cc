@@ -28,6 +28,8 @@ constexpr NamedPlant kPlants[] = {
     {"reuse-actor", Plant::kReuseActor, "a node stamps with one boot in all of its lives"},
     {"serve-after-damage", Plant::kServeAfterDamage, "partitions with damaged files pass for whole", false},
     {"forget-leaf", Plant::kForgetLeaf, "leaves that have changed aren't in the journal"},
+    {"keep-overtaken-read", Plant::kKeepOvertakenRead,
+     "what a worker has read is cached though a write came between"},
     {"forget-tombstone-context", Plant::kForgetTombstoneContext, "a tombstone covers itself alone"},
     {"context-covers-too-much", Plant::kContextCoversTooMuch,
      "a put with a context replaces all of every actor that is named there"},
