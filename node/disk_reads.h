@@ -1,6 +1,9 @@
 // Reads of the store that must not hold up the loop: few at a time are handed over to workers, so that one
 // whose time has run out before its turn costs nothing, and those for clients never wait for those in the
-// background. Where many wait a worker takes several: to wake it costs as much as to read a record.
+// background.
+//
+// To wake a worker costs as much as to read a record that the kernel has in memory: while reads are that
+// quick those of a turn go together. A disk that must be waited for gets them side by side.
 //
 // Loop thread.
 #pragma once
@@ -34,7 +37,12 @@ class DiskReads {
     std::function<void(bool in_time)> then;  // in_time: the work was done
   };
   void add(Time deadline, Read read);
+  // Of much: no other read waits for it while there are workers.
+  void add_alone(Time deadline, Read read);
   void add_in_background(Read read);
+  // Begins what has waited for company.
+  void on_turn_end() { start(clients_, 1); }
+  bool has_waiting_clients() const { return !clients_.waiting.empty(); }
 
   // Nothing is begun or answered any more.
   void clear();
@@ -43,21 +51,26 @@ class DiskReads {
   struct Waiting {
     Time deadline;
     Read read;
+    bool alone = false;
   };
   struct Queue {
     const unsigned workers_max;
     unsigned workers = 0;
+    size_t company = 1;  // so many reads, as they were lately, make a quick errand
     std::deque<Waiting> waiting = {};
   };
   // Of one worker.
   struct Errand {
     std::vector<Waiting> reads;
-    size_t done = 0;  // the first so many
+    size_t done = 0;                  // the first so many
+    Amount amount = Amount::kLittle;  // of the last of them
+    Duration took{};
 
     void work(Engine& engine, const Clock& clock);
+    size_t quick_company() const;  // were all reads like these
   };
 
-  void start(Queue& queue);
+  void start(Queue& queue, size_t waiting_min);
   void hand_over(Queue& queue);
   void on_back(Queue& queue, Errand& errand);
 

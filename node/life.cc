@@ -235,6 +235,7 @@ void Life::run_off_loop(Lane lane, std::function<void(Engine&)> work, std::funct
 }
 
 void Life::on_turn_end() {
+  reads_.on_turn_end();
   if (failed_ || commit_under_way_ || !store_.has_staged()) return;
   commit_under_way_ = true;
   committing_.swap(waiting_);

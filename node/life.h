@@ -108,10 +108,13 @@ class Life {
   void lose_all();
 
   void on_tick(Time now);
-  void on_turn_end();  // hands the open batch over, if none is under way
+  void on_turn_end();  // hands reads over, and the open batch if none is under way
 
   // Nothing is under way any more and all that was staged is on disk.
-  bool idle() const { return coordinator_.under_way() == 0 && !commit_under_way_ && !store_.has_staged(); }
+  bool idle() const {
+    return coordinator_.under_way() == 0 && !commit_under_way_ && !store_.has_staged() &&
+           !reads_.has_waiting_clients();
+  }
   bool off_loop() const { return off_loop_ > 0; }  // something still uses the engine
 
   // Nothing in the background begins any more, or takes long. For a clean end.

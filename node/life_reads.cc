@@ -23,7 +23,7 @@ void take(Result<Found> found, Value& value, Status& status) {
 
 // `bytes` stay empty where it is absent.
 Status read_record(Engine& engine, std::string_view storage_key, std::string& bytes) {
-  const Result<Lookup> found = engine.get(Family::kData, storage_key, bytes);
+  const Result<Lookup> found = engine.get_in_passing(Family::kData, storage_key, bytes);
   if (!found.ok()) return found.status();
   return *found == Lookup::kFound && bytes.empty() ? empty_record() : Status();
 }
@@ -73,14 +73,14 @@ void Life::read(ReadRecord read) {
 void Life::read(ReadSlice read) {
   auto result = std::make_shared<SliceRead>();
   result->ticket = read.ticket;
-  reads_.add(read.deadline, {[step = std::move(read.step), result](Engine& engine) {
-                               take(scan_slice(engine, step), result->slice, result->status);
-                               return Amount::kMuch;
-                             },
-                             [this, result](bool in_time) {
-                               if (!in_time) result->status = passed_over();
-                               on_read(std::move(*result));
-                             }});
+  reads_.add_alone(read.deadline, {[step = std::move(read.step), result](Engine& engine) {
+                                     take(scan_slice(engine, step), result->slice, result->status);
+                                     return Amount::kMuch;
+                                   },
+                                   [this, result](bool in_time) {
+                                     if (!in_time) result->status = passed_over();
+                                     on_read(std::move(*result));
+                                   }});
 }
 
 template <class Answer, class Work>

@@ -16,8 +16,8 @@ class DiskReadsTest : public testing::Test {
  protected:
   static constexpr size_t kReads = 500;
 
-  void add_all(Amount amount, Duration each = {}) {
-    for (size_t i = 0; i < kReads; ++i) {
+  void add_all(Amount amount, Duration each = {}, size_t count = kReads) {
+    for (size_t i = 0; i < count; ++i) {
       reads.add(clock.now() + std::chrono::seconds(1),
                 {[=, this](Engine&) {
                    ++worked;
@@ -30,8 +30,14 @@ class DiskReadsTest : public testing::Test {
   // How often a worker was woken.
   size_t work_off() {
     size_t errands = 0;
-    for (; errands < handed_over.size(); ++errands) handed_over[errands]();
+    for (reads.on_turn_end(); !handed_over.empty(); reads.on_turn_end(), ++errands) {
+      handed_over.front()();
+      handed_over.pop_front();
+    }
     return errands;
+  }
+  void get_used_to(Duration each) {
+    for (int turn = 0; turn < 50; ++turn) add_all(Amount::kLittle, each, 1), work_off();
   }
 
   FakeClock clock;
@@ -64,6 +70,31 @@ TEST_F(DiskReadsTest, OnASlowDiskEachIsAnsweredAsItIsRead) {
   const size_t errands = work_off();
   EXPECT_EQ(errands, worked);
   EXPECT_EQ(answered.size() + late.size(), kReads);
+}
+
+TEST_F(DiskReadsTest, QuickReadsOfOneTurnWakeOneWorker) {
+  get_used_to(std::chrono::microseconds(10));
+  add_all(Amount::kLittle, {}, 20);
+  EXPECT_EQ(work_off(), 1U);
+  add_all(Amount::kLittle, {}, 100);
+  EXPECT_EQ(handed_over.size(), 3U) << "a long turn keeps no worker waiting";
+}
+
+TEST_F(DiskReadsTest, NoneGoesWithAScan) {
+  get_used_to(std::chrono::microseconds(10));
+  add_all(Amount::kLittle, {}, 2);
+  reads.add_alone(Time::max(), {[](Engine&) { return Amount::kMuch; }, [](bool) {}});
+  add_all(Amount::kLittle, {}, 2);
+  EXPECT_TRUE(reads.has_waiting_clients());
+  reads.on_turn_end();
+  EXPECT_EQ(handed_over.size(), 3U);
+}
+
+TEST_F(DiskReadsTest, ADiskThatMustBeWaitedForGetsThemSideBySide) {
+  get_used_to(std::chrono::microseconds(10));
+  get_used_to(std::chrono::microseconds(400));
+  add_all(Amount::kLittle, {}, DiskReads::kForClients);
+  EXPECT_EQ(handed_over.size(), DiskReads::kForClients);
 }
 
 TEST_F(DiskReadsTest, AWorkerComesBackAfterMuchAndTheRestIsReadLater) {
