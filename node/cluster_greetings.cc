@@ -221,10 +221,9 @@ void ClusterMember::raise_generation(uint64_t known) {
 }
 
 void ClusterMember::on_refused(NodeId node, const Status& why) {
-  const Member* member = ring().description().find_member(node);
   if (said_.is_new(node, why.message())) {
-    environment_.log.warning("gossip", cat("refused by ", member == nullptr ? hex(node.value) : member->name,
-                                           ": ", why.message()));
+    log_refusal(environment_.log, "gossip", why,
+                cat("refused by ", log_name(ring().description(), node), ": ", why.message()));
   }
   if (why.code() == StatusCode::kStaleEpoch) {
     doubt_wholeness(node);

@@ -7,6 +7,17 @@
 
 namespace ringkv {
 
+std::string log_name(const RingDescription& ring, NodeId node) {
+  const Member* member = ring.find_member(node);
+  return member == nullptr ? cat("node ", hex(node.value))
+                           : cat(member->name, " (node ", hex(node.value), ")");
+}
+
+void log_refusal(Log& log, std::string_view room, const Status& why, std::string_view message) {
+  if (why.code() == StatusCode::kUnavailable) return log.info(room, message);
+  log.warning(room, message);
+}
+
 void HealthLog::look(const RingDescription& ring, NodeId node, const FailureDetector& detector,
                      bool is_linked) {
   const FailureDetector::Way way = detector.way_to(node);
@@ -18,8 +29,7 @@ void HealthLog::look(const RingDescription& ring, NodeId node, const FailureDete
   if (is_down) trouble = Trouble::kDown;
   if (std::exchange(told_[node], trouble) == trouble) return;
 
-  const Member* member = ring.find_member(node);
-  const std::string who = cat(member == nullptr ? "" : member->name + " ", "(node ", hex(node.value), ")");
+  const std::string who = log_name(ring, node);
   switch (trouble) {
     case Trouble::kNone:
       return log_.info("gossip", cat(who, " answers this node again"));

@@ -342,6 +342,10 @@ PeerLinks::Callbacks Node::link_callbacks() {
           .on_reachable =
               [this](NodeId node, bool maybe_lost) {
                 if (member_ != nullptr) member_->on_reachable(node, maybe_lost);
+              },
+          .name_of =
+              [this](NodeId node) {
+                return life_ != nullptr ? log_name(life_->ring().description(), node) : log_name({}, node);
               }};
 }
 

@@ -183,7 +183,7 @@ void PeerLinks::on_welcome(const LinkName& name, PeerWelcome welcome) {
   PeerLink& greeted = *find(name);
   const bool maybe_lost = greeted.may_have_lost();
   if (greeted.is_failing() && name.channel == PeerChannel::kRequests)
-    log_.info("node", cat("node ", hex(name.node.value), " is reachable again at ", address));
+    log_.info("node", cat(callbacks_.name_of(name.node), " is reachable again at ", address));
   greeted.on_welcomed(clock_.now(), transport_);
   watch(greeted);
   if (name.channel == PeerChannel::kRequests) callbacks_.on_reachable(name.node, maybe_lost);
@@ -218,7 +218,7 @@ void PeerLinks::fail(const LinkName& name, const Status& why) {
   statistics_.dropped_messages += link.on_failed(clock_.now(), random_);
   watch(link);
   if (failed_before || name.channel != PeerChannel::kRequests) return;
-  log_.info("node", cat("node ", hex(name.node.value), " is unreachable: ", escaped(why.message())));
+  log_.info("node", cat(callbacks_.name_of(name.node), " is unreachable: ", escaped(why.message())));
   callbacks_.on_unreachable(name.node, why);
 }
 

@@ -39,6 +39,8 @@ class PeerLinks final : public TransportHandler {
     std::function<void(NodeId, const Status& why)> on_unreachable;
     // It is there, for the first time or again: what was sent on an earlier one may be lost.
     std::function<void(NodeId, bool maybe_lost)> on_reachable;
+    // For the log.
+    std::function<std::string(NodeId)> name_of;
   };
 
   struct Statistics {

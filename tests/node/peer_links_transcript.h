@@ -47,7 +47,8 @@ class PeerLinksTranscript : public testing::Test {
                    [this](NodeId node, bool maybe_lost) {
                      reachable.push_back(node);
                      if (maybe_lost) restored.push_back(node);
-                   }}) {
+                   },
+               .name_of = [](NodeId) { return "the other"; }}) {
     links.set_address(kPeer, kAddress);
   }
 

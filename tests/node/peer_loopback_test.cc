@@ -28,7 +28,8 @@ class PeerSide final : public PeerReception, public TransportHandler, public Loo
                 .on_welcome = [](const PeerWelcome&, const Address&) { return true; },
                 .on_refused = [this](NodeId, const Status& why) { change([&] { refused = why; }); },
                 .on_unreachable = [this](NodeId, const Status&) { change([&] { ++unreachable; }); },
-                .on_reachable = [this](NodeId, bool) { change([&] { ++reachable; }); }}) {
+                .on_reachable = [this](NodeId, bool) { change([&] { ++reachable; }); },
+                .name_of = [](NodeId) { return "the other"; }}) {
     runtime_.set_transport_handler(*this);
   }
   ~PeerSide() override { stop(); }

@@ -21,7 +21,7 @@ class HealthLogTest : public testing::Test {
 
   // Since the last call; each line's first two words.
   Lines n1_says_of_n3() {
-    const std::regex line(R"( n1 \[gossip\] n3 \(node \w+\) (\w+ \w+))");
+    const std::regex line(R"( n1 \[\w+\] n3 \(node \w+\) (\w+ \w+))");
     Lines said;
     std::smatch match;
     for (std::string text; std::getline(trace_, text);) {
@@ -43,6 +43,12 @@ TEST_F(HealthLogTest, WhoStandsStillIsNamedOnceAndOnceMoreWhenItGoesOn) {
   EXPECT_EQ(n1_says_of_n3(), Lines{"is DOWN"});
   ring_.pass(seconds(5));
   EXPECT_EQ(n1_says_of_n3(), Lines{"answers this"});
+}
+
+TEST_F(HealthLogTest, LinksCallAMemberByItsNameToo) {
+  ring_.node(3).kill();
+  ring_.pass(seconds(1));
+  EXPECT_EQ(n1_says_of_n3(), Lines{"is unreachable"});
 }
 
 TEST_F(HealthLogTest, ABrokenWayIsToldFromAMemberThatIsDown) {
