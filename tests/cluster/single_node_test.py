@@ -364,6 +364,12 @@ class Life(unittest.TestCase):
             kept = set(node.kvctl("scan").stdout.decode().split())
             self.assertEqual(set(stored) - kept, set())
 
+    def test_it_asks_for_no_huge_pages(self):
+        """With them its memory creeps past --memory, which takes ten minutes of puts to show."""
+        with Node() as node:
+            mappings = pathlib.Path(f"/proc/{node.process.pid}/smaps").read_text().splitlines()
+            self.assertEqual([line for line in mappings if line.startswith("VmFlags:") and "hg" in line.split()], [])
+
     def test_sigint_ends_with_0(self):
         with Node() as node:
             self.assertEqual(node.end(signal.SIGINT), 0)

@@ -1,9 +1,9 @@
 // How jemalloc behaves in our own programs; it looks for this name when it starts. (Who embeds ringkv chooses
 // for himself.)
 //
-// Huge pages: at full speed each request touches a dozen tables at random places (memtables, version cache,
-// operations), and on virtual machines a miss of the page tables' cache costs more than one of the data's. 17
-// to 25 % more puts. Few arenas, since each keeps huge pages of its own: with the usual eight an idle node
-// has 80 MB resident, with two 57.
+// No huge pages: to make them the kernel fills again what was given back, and after minutes of puts a node
+// had 80 MB more resident than it used, and more than --memory allows. They spared a node 2 to 6 % of its
+// CPU, on some virtual machines more; who has the memory sets MALLOC_CONF=thp:always. Few arenas, since each
+// keeps free memory of its own.
 extern "C" const char* malloc_conf;
-const char* malloc_conf = "thp:always,narenas:2";
+const char* malloc_conf = "thp:never,narenas:2";
