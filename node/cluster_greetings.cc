@@ -221,10 +221,8 @@ void ClusterMember::raise_generation(uint64_t known) {
 }
 
 void ClusterMember::on_refused(NodeId node, const Status& why) {
-  if (said_.is_new(node, why.message())) {
-    log_refusal(environment_.log, "gossip", why,
-                cat("refused by ", log_name(ring().description(), node), ": ", why.message()));
-  }
+  refusals_.tell(node, cat("refused by ", log_name(ring().description(), node)), why,
+                 environment_.clock.now());
   if (why.code() == StatusCode::kStaleEpoch) {
     doubt_wholeness(node);
     return ask_for_generation(node);
@@ -270,7 +268,7 @@ void ClusterMember::on_unreachable(NodeId node, const Status& why) {
 }
 
 void ClusterMember::on_reachable(NodeId node, bool maybe_lost) {
-  said_.forget(node);
+  refusals_.forget(node);
   update_view();
   if (maybe_lost) life_.on_link_restored(node);
   introduction_.on_welcomed(node);

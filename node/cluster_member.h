@@ -31,9 +31,9 @@
 #include "node/lives_met.h"
 #include "node/newcomers.h"
 #include "node/peer_links.h"
+#include "node/refusal_log.h"
 #include "node/ring_changer.h"
 #include "node/ring_driver.h"
-#include "node/said_once.h"
 #include "node/transfer_limit.h"
 
 namespace ringkv {
@@ -161,7 +161,7 @@ class ClusterMember {
   Time driven_at_{};
   Time seeds_asked_at_{};
   Newcomers newcomers_;
-  SaidOnce said_;  // of refusals
+  RefusalLog refusals_{environment_.log, "gossip"};
   EpochGate gate_;
 
   uint64_t generation_ = 0;

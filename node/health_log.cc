@@ -13,11 +13,6 @@ std::string log_name(const RingDescription& ring, NodeId node) {
                            : cat(member->name, " (node ", hex(node.value), ")");
 }
 
-void log_refusal(Log& log, std::string_view room, const Status& why, std::string_view message) {
-  if (why.code() == StatusCode::kUnavailable) return log.info(room, message);
-  log.warning(room, message);
-}
-
 void HealthLog::look(const RingDescription& ring, NodeId node, const FailureDetector& detector,
                      bool is_linked) {
   const FailureDetector::Way way = detector.way_to(node);

@@ -15,10 +15,6 @@ namespace ringkv {
 // As logs call it: "n2 (node 3db1b2c423991f01)"; without the name where the ring doesn't know it.
 std::string log_name(const RingDescription& ring, NodeId node);
 
-// Of a greeting. What passes by itself is part of each start and join, and no warning; should it stay, the
-// member is DOWN, which is one.
-void log_refusal(Log& log, std::string_view room, const Status& why, std::string_view message);
-
 class HealthLog {
  public:
   explicit HealthLog(Log& log) : log_(log) {}

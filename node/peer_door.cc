@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "base/text.h"
-#include "node/health_log.h"
 #include "node/peer_channel.h"
 
 namespace ringkv {
@@ -142,11 +141,8 @@ void PeerDoor::answer_hello(ConnectionId id, const Who& who, const Result<PeerWe
   }
   if (!answer.ok()) {
     ++statistics_.refused_greetings;
-    if (said_.is_new(who.node, answer.status().message())) {
-      log_refusal(log_, "node", answer.status(),
-                  cat("node ", hex(who.node.value), " at ", connection->from,
-                      " isn't welcome: ", answer.status().message()));
-    }
+    refusals_.tell(who.node, cat("node ", hex(who.node.value), " at ", connection->from, " isn't welcome"),
+                   answer.status(), clock_.now());
     codec_.encode_refusal(answer.status(), transport_.output(id));
     return end(id);
   }
