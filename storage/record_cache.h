@@ -33,8 +33,6 @@ class RecordCache {
   using Position = uint64_t;  // counts the bytes that were ever put into the log
 
   static constexpr size_t kWays = 6;
-  static constexpr size_t kRecordBytesMax = size_t{1} << 20;
-  static constexpr size_t kRecordsMin = 128;   // that the log has room for
   static constexpr uint64_t kIndexShare = 12;  // of the memory: a way for each 120 bytes of the log
 
   // One line of the processor's cache. With 16 bits of each key the log is hardly ever read in vain.

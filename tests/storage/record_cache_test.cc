@@ -29,10 +29,12 @@ TEST(RecordCache, ShowsTheLastRecordOfAKeyOrNone) {
     SeededRandom random(memory_bytes);
     RecordCache cache(memory_bytes);
     std::map<uint64_t, std::string> last;
+    int hits = 0;
     for (int step = 0; step < 50'000; ++step) {
       const uint64_t number = random.below(50);
       if (const auto found = cache.find(key(number))) {
         ASSERT_EQ(*found, last[number]) << memory_bytes << " bytes, step " << step;
+        ++hits;
       }
       if (random.one_in(1000)) {
         cache.clear();
@@ -46,6 +48,7 @@ TEST(RecordCache, ShowsTheLastRecordOfAKeyOrNone) {
         cache.insert(key(number), last[number]);
       }
     }
+    EXPECT_EQ(hits > 0, memory_bytes > 0) << memory_bytes << " bytes";
   }
 }
 
