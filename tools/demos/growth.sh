@@ -53,12 +53,14 @@ row() {
   echo "| $1 | $put | $get | $used MB |"
 }
 
+# load KEYS: and read them until the caches are full.
 load() {
   "$bin/kvbench" --json --workload get --connections 16 --depth 64 --keys "$1" --duration 1 >/dev/null 2>&1
   used=$(megabytes)
   largest=$((used > largest ? used : largest))
   settle "$scratch/ring"
-  "$bin/kvbench" --json --no-load --workload get --connections 16 --depth 64 --keys "$1" --duration 3 >/dev/null
+  "$bin/kvbench" --json --no-load --workload get --connections 16 --depth 64 --keys "$1" \
+    --duration $(($1 < 1000000 ? 3 + $1 / 40000 : 30)) >/dev/null
 }
 
 echo "| | put | get | largest node |"
