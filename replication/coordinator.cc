@@ -15,6 +15,12 @@ constexpr Duration kExplainTimeout = std::chrono::milliseconds(800);
 
 Moment moment_of(const Arrival& arrival) { return {arrival.now, arrival.wall_now}; }
 
+// Of an operation that this life has refused. One life decides when it is tried again: the one that its
+// client names, which hands it on as a first try if it is no owner. Were there two, both could stamp it.
+bool begins_anew(const Arrival& arrival, const ClientPut& put, Boot boot) {
+  return arrival.requester.forwarded_by ? !put.first_tried : put.first_tried == boot;
+}
+
 }  // namespace
 
 Load Coordinator::load(const Arrival& arrival) const {
@@ -94,8 +100,8 @@ void Coordinator::take_back(Forwards::Returned returned, Moment moment, MessageO
                           .deadline = returned.deadline,
                           .now = moment.now,
                           .wall_now = moment.wall_now};
-    const bool under_way =
-        returned.put.operation && environment_.operations.find(returned.put.operation) != nullptr;
+    const OperationTable::Entry* known = environment_.operations.find(returned.put.operation);
+    const bool under_way = known != nullptr && known->outcome == OperationTable::Outcome::kUnderWay;
     if (returned.full.empty() || under_way) {
       on(arrival, returned.put, outbox);
     } else {
@@ -168,15 +174,16 @@ bool Coordinator::answered_from_table(const Arrival& arrival, const ClientPut& p
       return answer(std::move(reply));
     }
     case OperationTable::Outcome::kRefused:
-      // It wrote nothing, and its client tries it again, maybe through a node that hands it on as a first
-      // try. What such a node sends twice it may have answered already.
-      if (static_cast<bool>(arrival.requester.forwarded_by) != static_cast<bool>(put.first_tried)) {
+      if (begins_anew(arrival, put, environment_.settings.boot)) {
         environment_.operations.forget(put.operation);
         return false;
       }
       // A first try that comes late, on a connection that its client has given up: he has been told that
       // nothing was written.
-      return answer(refusal(unavailable("this operation was refused before")));
+      if (!put.first_tried) return answer(refusal(unavailable("this operation was refused before")));
+      // The life that it names may have handed it to another owner since. And this one speaks of it now.
+      environment_.operations.decide(put.operation, OperationTable::Outcome::kUnknown, 0, {});
+      break;
     case OperationTable::Outcome::kUnknown:
       break;
   }

@@ -48,17 +48,17 @@ std::optional<Forwards::Returned> Forwards::on(ForwardedReply reply, MessageOutb
   const auto at = forwards_.find(reply.request);
   if (at == forwards_.end()) return std::nullopt;  // already answered
   Forward& forward = at->second;
+  if (forward.resent && outcome_of(reply.reply.status) == OperationTable::Outcome::kRefused) {
+    lose(reply.request, unavailable(cat("asked again it said: ", reply.reply.status.message())), outbox);
+    return std::nullopt;
+  }
   if (reply.reply.status.code() == StatusCode::kStaleEpoch && reply.reply.epoch > forward.epoch) {
     environment_.statistics.count_stale_epoch();
-    if (forward.put() != nullptr && forward.resent) {
-      lose(reply.request, unavailable("it has a newer ring now"), outbox);
-      return std::nullopt;
-    }
     forward.refused = true;
     if (forward.put() == nullptr || environment_.view.ring().epoch() <= forward.epoch) return std::nullopt;
     return take_back(reply.request);
   }
-  if (reply.reply.status.code() == StatusCode::kOutOfSpace && forward.put() != nullptr && !forward.resent) {
+  if (reply.reply.status.code() == StatusCode::kOutOfSpace && forward.put() != nullptr) {
     forward.full.push_back(forward.to);
     if (environment_.view.ring().epoch() != forward.epoch) forward.full.clear();
     Returned returned = take_back(reply.request);
@@ -95,7 +95,11 @@ Forwards::Returned Forwards::take_back(RequestNumber number) {
                     forward.deadline,
                     std::move(forward.full),
                     {}};
-  if (returned.put.operation) environment_.operations.forget(returned.put.operation);
+  if (returned.put.operation) {
+    // It begins anew like its client's retry of what was refused; a first try that comes late does not.
+    environment_.operations.decide(returned.put.operation, OperationTable::Outcome::kRefused, 0, {});
+    returned.put.first_tried = environment_.settings.boot;
+  }
   return returned;
 }
 
@@ -151,7 +155,7 @@ void Forwards::on_link_restored(NodeId node, MessageOutbox& outbox) {
       continue;
     }
     if (put != nullptr) put->first_tried = environment_.settings.boot;
-    forward.resent = true;
+    forward.resent = put != nullptr;
     send(number, forward, outbox);
   }
 }

@@ -52,7 +52,7 @@ class Forwards {
     Time deadline;
     uint64_t epoch = 0;    // by which it was routed
     bool refused = false;  // by a newer ring: nothing was done, and that ring is on its way here
-    bool resent = false;   // its target may have taken it before
+    bool resent = false;   // a put that its target may have taken before, whatever it says now
     std::vector<NodeId> full;
     size_t held_bytes = 0;
 

@@ -17,6 +17,18 @@ bool is(const ClusterFixture::Letter& letter) {
   return std::holds_alternative<Body>(letter.message);
 }
 
+// Through n5, which is no owner. The other owners are lost while n1 asks what they hold.
+void let_n1_begin_and_refuse(ClusterFixture& cluster, const ClientPut& put_that_reads_first) {
+  cluster.hold = is<ReplicaGet>;
+  const uint64_t request = cluster.ask(5, put_that_reads_first);
+  cluster.run();
+  cluster.see_unreachable(1, {2, 3});
+  cluster.hold = nullptr;
+  cluster.run();
+  EXPECT_EQ(cluster.code(request), StatusCode::kUnavailable);
+  cluster.see_unreachable(1, {});
+}
+
 TEST(Forwards, APutGoesOnceToTheFirstOwnerThatCanBeReached) {
   ClusterFixture cluster(5);
   const std::string key = cluster.key_of(1);
@@ -90,6 +102,60 @@ TEST(Forwards, ARefusedOperationMayBeTriedAgainThroughTheSameNode) {
   EXPECT_EQ(cluster.put(5, put).status.code(), StatusCode::kOutOfSpace);
   cluster.node(1).coordinator->take_puts();
   EXPECT_TRUE(cluster.put(5, put).status.ok());
+}
+
+// Liveness seed 5162. The owner that refused it can't know what the node that handed it on does next.
+TEST(Forwards, AnOwnerThatHasRefusedAnOperationDoesNotStampItsRetry) {
+  ClusterFixture cluster(5);
+  ClientPut put{.key = cluster.key_of(1), .value = "v", .read_first = true, .operation = kOperation};
+  let_n1_begin_and_refuse(cluster, put);  // its client never hears that
+
+  put.first_tried = cluster.node(5).fixture.store->actor().boot;
+  EXPECT_EQ(cluster.put(1, put).status.code(), StatusCode::kUnknownOutcome);
+  cluster.see_unreachable(5, {1});
+  EXPECT_TRUE(cluster.put(5, put).status.ok());
+  EXPECT_EQ(cluster.stored(2, put.key).context.vector.entries().size(), 1U);
+  EXPECT_TRUE(cluster.put(1, put).status.ok()) << "it is in the record";
+}
+
+// Liveness seeds 5857 and 5919: the first try was held up on a connection that its client had given up.
+TEST(Forwards, AFirstTryIsNotTakenAfterNoOwnerHadRoomForItsRetry) {
+  ClusterFixture cluster(5);
+  const ClientPut first{.key = cluster.key_of(1), .value = "v", .operation = kOperation};
+  ClientPut retry = first;
+  retry.first_tried = cluster.node(5).fixture.store->actor().boot;
+  for (const uint64_t owner : {1, 2, 3}) cluster.node(owner).coordinator->refuse_puts("no room");
+  ASSERT_EQ(cluster.put(5, retry).status.code(), StatusCode::kOutOfSpace);
+  cluster.node(1).coordinator->take_puts();
+  EXPECT_EQ(cluster.put(5, first).status.code(), StatusCode::kUnavailable);
+  EXPECT_TRUE(cluster.values(1, first.key).empty());
+}
+
+TEST(Forwards, TriesThatWaitTogetherAreRefusedTogether) {
+  ClusterFixture cluster(5);
+  const ClientPut put{.key = cluster.key_of(1), .value = "v", .operation = kOperation};
+  for (const uint64_t owner : {1, 2, 3}) cluster.node(owner).coordinator->refuse_puts("no room");
+  const uint64_t first = cluster.ask(5, put);
+  const uint64_t retry = cluster.ask(5, put);
+  cluster.hold = [&](const ClusterFixture::Letter&) { return cluster.answer(first) != nullptr; };
+  cluster.run();
+  for (const uint64_t request : {first, retry}) EXPECT_EQ(cluster.code(request), StatusCode::kOutOfSpace);
+}
+
+TEST(Forwards, ARefusalOfWhatWasSentAgainSaysNothingOfWhatWasSentBefore) {
+  ClusterFixture cluster(5);
+  ClientPut put{.key = cluster.key_of(1), .value = "v", .read_first = true, .operation = kOperation};
+  let_n1_begin_and_refuse(cluster, put);
+
+  put.first_tried = cluster.node(5).fixture.store->actor().boot;
+  const uint64_t retry = cluster.ask(5, put);
+  const auto held_up = std::exchange(cluster.in_flight, {});
+  cluster.restore_link(5, 1);
+  cluster.run();
+  EXPECT_EQ(cluster.code(retry), StatusCode::kUnknownOutcome);
+  cluster.in_flight = held_up;
+  cluster.run();
+  EXPECT_TRUE(cluster.values(1, put.key).empty()) << "the owner has spoken of it, and may be asked again";
 }
 
 TEST(Forwards, WhatBecameOfAPutWhoseOwnerIsLostIsNotKnown) {
