@@ -283,6 +283,7 @@ void ClientRequests::repeat_lost(Number number, Request& request, const std::str
     return finish(number, {unknown_change(request.request, why), {}, 0, {}, ""});
   auto* put = std::get_if<ClientPut>(&request.request.body);
   const bool may_be_written = put != nullptr && request.at == At::kOnWire;
+  if (may_be_written && put->first_tried) request.repetition_lost = true;
   if (may_be_written && !put->first_tried) put->first_tried = request.sent_to;
   const bool first_knows = may_be_written && put->first_tried == request.sent_to;
   ClientLink* const link = request.link;
@@ -362,7 +363,7 @@ void ClientRequests::settle(Number number, ClientReply&& reply) {
     const Boot boot = put->first_tried ? put->first_tried : reply.boot;
     receipt->operation_id = to_text(OperationName{put->operation, boot});
   }
-  if (put != nullptr && !reply.status.ok()) reply.status = outcome(request.request, reply);
+  if (put != nullptr && !reply.status.ok()) reply.status = outcome(request, reply);
   if (says_nothing_was_written(reply.status)) {
     if (retry_refused(number, request, reply.status)) return;
     if (put != nullptr && put->first_tried)
@@ -373,16 +374,17 @@ void ClientRequests::settle(Number number, ClientReply&& reply) {
 
 // What a failure says about the operation of a put. Afterwards `first_tried` is set as long as the outcome of
 // an earlier try is open.
-Status ClientRequests::outcome(ClientRequest& request, const ClientReply& reply) const {
-  auto& put = std::get<ClientPut>(request.body);
-  if (put.first_tried && reply.boot != put.first_tried) {
-    // Another boot's failure says nothing about what the first one did.
+Status ClientRequests::outcome(Request& request, const ClientReply& reply) const {
+  auto& put = std::get<ClientPut>(request.request.body);
+  if (put.first_tried && (reply.boot != put.first_tried || request.repetition_lost)) {
+    // Another boot's failure says nothing about what the first one did; nor does any about a repetition that
+    // is still on its way.
     return says_nothing_was_written(reply.status) ? reply.status
-                                                  : unknown_put(request, reply.status.message());
+                                                  : unknown_put(request.request, reply.status.message());
   }
   if (reply.status.code() == StatusCode::kUnknownOutcome) {
     put.first_tried = reply.boot;
-    return unknown_put(request, reply.status.message());
+    return unknown_put(request.request, reply.status.message());
   }
   put.first_tried = {};
   return reply.status;

@@ -101,6 +101,7 @@ class ClientRequests {
     std::optional<Key> key;  // of a put or a get
     bool own = false;        // the client's, not its user's
     bool named = false;      // its operation id is the user's, who may repeat it: it is never given another
+    bool repetition_lost = false;  // with its connection: it may still arrive
     Hedging hedging = Hedging::kNone;
     Number twin = 0;  // a get and its hedge name each other while both are under way
     size_t bytes = 0;
@@ -140,7 +141,7 @@ class ClientRequests {
   Status take_reply(ClientLink& link, const Frame& frame, Request& request);
   void learn(const Request& request, const ClientReply& reply);
   void settle(Number number, ClientReply&& reply);
-  Status outcome(ClientRequest& request, const ClientReply& reply) const;
+  Status outcome(Request& request, const ClientReply& reply) const;
   bool retry_refused(Number number, Request& request, const Status& refusal);
   void expire(Number number);
   void finish(Number number, ClientReply&& reply);

@@ -304,7 +304,7 @@ class Peer final : public Db {
                                                         std::function<void(ClientReply)> done) {
     const ClientPut named{.key = put.key, .operation = put.operation, .first_tried = put.first_tried};
     return [named, done = std::move(done)](ClientReply reply) {
-      if (reply.boot != named.first_tried && says_nothing_was_written(reply.status))
+      if (reply.boot != named.first_tried && !reply.status.ok())
         reply.status = unknown_put({named}, reply.status.message());
       done(std::move(reply));
     };

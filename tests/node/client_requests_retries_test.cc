@@ -122,6 +122,27 @@ TEST_F(ClientTranscript, TheBootThatWasAskedFirstSpeaksForTheOperation) {
   EXPECT_EQ(code(put), StatusCode::kOutOfSpace);
 }
 
+// That boot shuts out a first try that comes late, but takes a repetition after a refusal.
+TEST_F(ClientTranscript, WhileARepetitionMayStillArriveARefusalIsNotTheLastWord) {
+  pool->connect([](const Status&) {});
+  welcome();
+  const size_t put = submit_put();
+  const Sent first = sent_one();
+  break_connection();
+  pass(milliseconds(60));
+  welcome();
+  sent();
+  break_connection();
+  pass(milliseconds(200));
+  welcome();
+  answer(sent_one().number, overloaded("too many requests"));
+  pass(milliseconds(60));
+  const Sent again = sent_one();
+  EXPECT_EQ(again.put().operation, first.put().operation) << "under another id both could be applied";
+  answer(again.number, out_of_space("full"));
+  EXPECT_EQ(code(put), StatusCode::kUnknownOutcome);
+}
+
 TEST_F(ClientTranscript, AChangeOfBucketsIsNotRepeated) {
   pool->connect([](const Status&) {});
   welcome();

@@ -154,6 +154,13 @@ TEST(Db, ARepeatedWriteIsOfUnknownOutcomeAfterClose) {
   EXPECT_EQ((*db)->put("k", "v", {.operation_id = operation}).status().code(), StatusCode::kUnknownOutcome);
 }
 
+TEST(Db, NoFailureOfAnotherLifeSaysThatARepeatedWriteWasNotStored) {
+  const TempDirectory directory;
+  auto db = Db::open(options_in(directory));
+  const Status status = (*db)->put("k", "v", {.bucket = "unheard-of", .operation_id = "ab.1@cd"}).status();
+  EXPECT_EQ(status.code(), StatusCode::kUnknownOutcome) << status.to_string();
+}
+
 TEST(Db, CloseEndsWhatAnOperatorWaitsFor) {
   const TempDirectory directory;
   Options options = options_in(directory);
