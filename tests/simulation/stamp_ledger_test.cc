@@ -1,4 +1,4 @@
-// What a write of unknown outcome may explain, and what not.
+// What a write of unknown outcome may explain, and what not; and what disks must never see of it.
 #include "tools/simulation/stamp_ledger.h"
 
 #include <gtest/gtest.h>
@@ -22,12 +22,15 @@ class UnknownWrite : public testing::Test {
                 unknown_outcome("repeat it with operation id " + name + " to learn"));
   }
   void reaches_a_disk(const Dot& dot) {
+    reaches_a_disk({.dot = dot, .kind = VersionKind::kTombstone, .operation = kUnknown});
+  }
+  void reaches_a_disk(const Version& version) {
     Record record;
-    record.context.vector.raise(dot.actor, dot.counter);
-    record.versions.push_back({.dot = dot, .kind = VersionKind::kTombstone, .operation = kUnknown});
+    record.context.vector.raise(version.dot.actor, version.dot.counter);
+    record.versions.push_back(version);
     std::string bytes;
     encode_record(record, {}, 0, bytes);
-    stamps_.wrote(bytes, {story_.history.mark(), story_.now});
+    stamps_.wrote(token_of(digest_of("", "k")), bytes, {story_.history.mark(), story_.now});
   }
   void put() { story_.put("a", {.left = {kA1}, .nodes = {"n1", "n3"}}); }
   std::string verdict_of_missing_it() {
@@ -60,12 +63,27 @@ TEST_F(UnknownWrite, ThatWasStampedBeforeHasNotThoughItsCopiesComeLater) {
   EXPECT_EQ(verdict_of_missing_it(), "I1");
 }
 
-TEST_F(UnknownWrite, ThatWasStampedAnewMayHave) {
+TEST_F(UnknownWrite, MustNotBeStampedAnewThoughNobodySeesIt) {
   ask("", {.tombstone = true, .client = 1});
   reaches_a_disk(kB1);
-  put();
-  reaches_a_disk({kOther, 2});
-  EXPECT_EQ(verdict_of_missing_it(), "");
+  EXPECT_EQ(story_.verdict(), "");
+  reaches_a_disk(Dot{kOther, 2});
+  EXPECT_EQ(story_.verdict(), "I5");
+}
+
+TEST_F(UnknownWrite, MustNotBeStampedAnewUnderAnotherOperationId) {
+  ask("u", {.client = 1});
+  reaches_a_disk({.dot = kA1, .value = "u", .operation = {7, 7}});
+  EXPECT_EQ(story_.verdict(), "");
+  reaches_a_disk({.dot = kB1, .value = "u", .operation = kUnknown});
+  EXPECT_EQ(story_.verdict(), "I5");
+}
+
+TEST_F(UnknownWrite, IsNotOneThatFailedWhichNoDiskMaySee) {
+  story_.fail(story_.begin_put("u"), unavailable("nothing was written"));
+  EXPECT_EQ(story_.verdict(), "");
+  reaches_a_disk({.dot = kA1, .value = "u", .operation = kUnknown});
+  EXPECT_EQ(story_.verdict(), "I5");
 }
 
 TEST_F(UnknownWrite, IsNoBridgeToADeleteOfLongAgo) {

@@ -49,11 +49,14 @@ void KeyChecker::broken(std::string_view invariant, const std::string& what) {
   if (!violation_) violation_ = Violation{std::string(invariant), cat(history_.name(), ": ", what)};
 }
 
-// I4, and that a write was stamped once.
+// I4; I5: a write was stamped once, one that failed never.
 void KeyChecker::check_dots() {
   std::map<Dot, const Write*> stamped;
   for (const Write& write : history_.writes) {
-    if (write.dots.size() > 1) broken("I5", cat(name_of(write.index), " was applied twice"));
+    if (std::max(write.dots.size(), write.stamps) > 1)
+      broken("I5", cat(name_of(write.index), " was applied twice"));
+    if (write.failed && write.stamps > 0)
+      broken("I5", cat(name_of(write.index), " had failed, and was written to a disk"));
     for (const Dot& dot : write.dots) {
       const auto [at, is_new] = stamped.emplace(dot, &write);
       if (!is_new)

@@ -49,7 +49,10 @@ class Sorter {
     std::vector<KeyHistory> histories;
     histories.reserve(keys_.size());  // else they would be copied: a deque's move may throw
     for (auto& [name, history] : keys_) {
-      for (Write& write : history.writes) settle(write);
+      for (Write& write : history.writes) {
+        settle(write);
+        if (ring_.stamps != nullptr) ask_disks(history, write);
+      }
       for (const Reading& reading : history.readings) find_holders(history, reading);
       histories.push_back(std::move(history));
     }
@@ -155,12 +158,14 @@ class Sorter {
       if (&operation != last) others_ended = std::max(others_ended, operation.completed);
     }
     write.failed = !is_unknown(*last) && others_ended < last->invoked;
-    ask_disks(write);
   }
 
-  void ask_disks(Write& write) const {
+  void ask_disks(const KeyHistory& history, Write& write) const {
+    if (!write.is_delete) write.stamps = ring_.stamps->stamps_of(history.token, write.value);
     const std::optional<OperationName> name = operation_named_in(history_.operations()[write.index].reply);
-    if (ring_.stamps == nullptr || !name) return;
+    if (!name) return;
+    if (write.is_delete) write.stamps = ring_.stamps->stamps_of(name->operation);
+    if (write.acknowledged) return;
     const std::optional<StampLedger::Stamped> stamped = ring_.stamps->last_of(name->operation);
     write.last_stamped = stamped ? stamped->step : 0;
     if (stamped && !write.stamped_until) write.stamped_until = stamped->at;

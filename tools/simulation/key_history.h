@@ -46,6 +46,7 @@ struct Write {
 
   Step known = kNever;         // acknowledged, or seen by a reader; kNever: its outcome is open, or it failed
   Step last_stamped = kNever;  // by the disks: not after that; 0: never; kNever: they don't tell
+  size_t stamps = 0;           // that some disk has seen
   bool acknowledged = false;
   bool failed = false;  // the last word is that nothing was written
 

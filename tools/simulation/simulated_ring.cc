@@ -143,10 +143,15 @@ void SimulatedRing::add_node(uint32_t number) {
 
 void SimulatedRing::note_write(const std::string& machine, Family family, std::string_view key,
                                std::string_view value) {
-  if (family == Family::kData) return stamps_.wrote(value, {history_.mark(), now()});
+  const auto note_stamps = [this](std::string_view storage_key, std::string_view record) {
+    const std::optional<StorageKeyParts> parts = parse_storage_key(storage_key);
+    CHECK(parts.has_value());
+    stamps_.wrote(parts->token, record, {history_.mark(), now()});
+  };
+  if (family == Family::kData) return note_stamps(key, value);
   const std::optional<HintEntry> hint = parse_hint(key, value);
   CHECK(hint.has_value());
-  stamps_.wrote(hint->record, {history_.mark(), now()});
+  note_stamps(hint->storage_key, hint->record);
   hints_.wrote(machine, *hint, now());
 }
 
