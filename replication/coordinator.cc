@@ -15,6 +15,12 @@ constexpr Duration kExplainTimeout = std::chrono::milliseconds(800);
 
 Moment moment_of(const Arrival& arrival) { return {arrival.now, arrival.wall_now}; }
 
+// A client's retry that is turned away before anybody has looked for its first try, or shut that out.
+Status unchecked(const Arrival& arrival, const ClientPut& put, const Status& why) {
+  if (!put.first_tried || arrival.requester.forwarded_by) return why;
+  return unknown_outcome_of(put.key, {put.operation, put.first_tried}, why.message());
+}
+
 // Of an operation that this life has refused. One life decides when it is tried again: the one that its
 // client names, which hands it on as a first try if it is no owner. Were there two, both could stamp it.
 bool begins_anew(const Arrival& arrival, const ClientPut& put, Boot boot) {
@@ -32,7 +38,8 @@ Load Coordinator::load(const Arrival& arrival) const {
 
 void Coordinator::on(const Arrival& arrival, ClientPut put, MessageOutbox& outbox) {
   const Result<const BucketDescription*> bucket = check_put(environment_.view.ring().description(), put);
-  if (!bucket.ok()) return environment_.answer(arrival.requester, refusal(bucket.status()), outbox);
+  if (!bucket.ok())
+    return environment_.answer(arrival.requester, refusal(unchecked(arrival, put, bucket.status())), outbox);
   Place place = environment_.view.place(put.bucket, put.key);
   // First of all: a retry must not be refused as if nothing had been written.
   if (answered_as_retry(arrival, put, **bucket, place, outbox)) return;
@@ -131,11 +138,14 @@ bool Coordinator::answered_as_retry(const Arrival& arrival, const ClientPut& put
   if (environment_.operations.find(put.operation) != nullptr) {
     return answered_from_table(arrival, put, bucket, place, outbox);
   }
-  if (!put.first_tried) return false;
+  if (!put.first_tried && !environment_.operations.was_overtaken(put.operation)) return false;
   // The boot that it was sent to first would know it, had it come; only one that may have forgotten it, or
   // another boot, can't tell a try that never came from one that was superseded.
   const bool is_first_boot = put.first_tried == environment_.settings.boot;
-  if (is_first_boot && !environment_.operations.may_have_forgotten(put.operation)) return false;
+  if (is_first_boot && !environment_.operations.may_have_forgotten(put.operation)) {
+    environment_.operations.note_overtaken(put.operation);
+    return false;
+  }
   // From now on this life has spoken of it, and may be named as the one that knows: it must never stamp it.
   environment_.operations.begin(put.operation,
                                 {.request = environment_.numbers.next(),

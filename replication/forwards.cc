@@ -97,7 +97,13 @@ Forwards::Returned Forwards::take_back(RequestNumber number) {
                     {}};
   if (returned.put.operation) {
     // It begins anew like its client's retry of what was refused; a first try that comes late does not.
-    environment_.operations.decide(returned.put.operation, OperationTable::Outcome::kRefused, 0, {});
+    // (Its entry may have been dropped meanwhile.)
+    const Token token = environment_.view.place(returned.put.bucket, returned.put.key).token;
+    environment_.operations.begin(returned.put.operation,
+                                  {.request = environment_.numbers.next(),
+                                   .token = token,
+                                   .outcome = OperationTable::Outcome::kRefused},
+                                  returned.deadline);
     returned.put.first_tried = environment_.settings.boot;
   }
   return returned;

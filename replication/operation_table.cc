@@ -17,6 +17,14 @@ bool OperationTable::may_have_forgotten(const OperationId& operation) const {
   return operation.sequence <= forgotten_up_to_[trace_of(operation)];
 }
 
+void OperationTable::note_overtaken(const OperationId& operation) {
+  if (!overtaken_.insert(operation).second) return;
+  overtaken_in_order_.push_back(operation);
+  if (overtaken_in_order_.size() <= entries_max_) return;
+  overtaken_.erase(overtaken_in_order_.front());
+  overtaken_in_order_.pop_front();
+}
+
 void OperationTable::begin(const OperationId& operation, const Entry& entry, Time deadline) {
   if (expiries_count_ >= entries_max_) drop_first_of(oldest());
   entries_[operation] = entry;

@@ -11,6 +11,7 @@
 #include <map>
 #include <string>
 #include <unordered_map>
+#include <unordered_set>
 #include <vector>
 
 #include "base/ids.h"
@@ -45,6 +46,12 @@ class OperationTable {
   // True for an operation that isn't found and may yet have been here.
   bool may_have_forgotten(const OperationId& operation) const;
 
+  // A retry has come before its first try, which a connection may hold back for longer than entries are kept.
+  // That is rare, and remembered apart from them: until it has happened to as many others as there is room
+  // for.
+  void note_overtaken(const OperationId& operation);
+  bool was_overtaken(const OperationId& operation) const { return overtaken_.contains(operation); }
+
   void begin(const OperationId& operation, const Entry& entry, Time deadline);
   void decide(const OperationId& operation, Outcome outcome, uint32_t acknowledged, std::string seen);
   // It wrote nothing and begins anew.
@@ -77,6 +84,8 @@ class OperationTable {
   uint64_t last_serial_ = 0;
   size_t expiries_count_ = 0;
   std::vector<uint64_t> forgotten_up_to_;  // by trace: the highest sequence dropped
+  std::unordered_set<OperationId> overtaken_;
+  std::deque<OperationId> overtaken_in_order_;
 };
 
 // A choice from a list by positions, of the first 32.

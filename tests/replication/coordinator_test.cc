@@ -208,6 +208,32 @@ TEST(Coordinator, AnOperationThatIsRepeatedAfterItWasForgottenIsNotStampedAgain)
   EXPECT_EQ(peer.get("k").values, std::vector<std::string>{"two"});
 }
 
+// Under load the table turns over in seconds, and a connection can hold a request back for minutes.
+TEST(Coordinator, AFirstTryThatItsRetryHasOvertakenIsNotStampedHoweverLateItComes) {
+  PeerFixture peer;
+  const ClientPut first{.key = "k", .value = "one", .operation = kOperation};
+  ClientPut retry = first;
+  retry.first_tried = peer.fixture.store->actor().boot;
+  peer.ask(1, retry);
+  peer.commit();
+  peer.now += std::chrono::seconds(70);
+  peer.tick();
+  peer.put("k", "two");
+  peer.ask(2, first);
+  peer.commit();
+  EXPECT_EQ(peer.get("k").values, std::vector<std::string>{"two"});
+}
+
+// The first try may come when the bucket is known here.
+TEST(Coordinator, ARetryThatCanNotBeLookedForIsOfUnknownOutcome) {
+  PeerFixture peer;
+  ClientPut retry{.bucket = "new", .key = "k", .value = "v", .operation = kOperation};
+  retry.first_tried = peer.fixture.store->actor().boot;
+  peer.ask(1, retry);
+  ASSERT_NE(peer.answer(1), nullptr);
+  EXPECT_EQ(peer.answer(1)->status.code(), StatusCode::kUnknownOutcome);
+}
+
 TEST(Coordinator, AnOperationIdOfAnotherKeyIsRefused) {
   PeerFixture peer;
   ClientPut put{.key = "w1", .value = "x", .operation = kOperation};

@@ -258,6 +258,28 @@ TEST(Forwards, APutThatMetANewerRingIsRoutedByItOnceItIsHere) {
   EXPECT_EQ(cluster.stored(5, key).versions.size(), 1U);
 }
 
+TEST(Forwards, APutThatComesBackBeginsAnewThoughTheTableHasTurnedOverMeanwhile) {
+  ClusterFixture cluster(5);
+  const std::string key = cluster.key_of(1);
+  const Ring& next = cluster.next_ring([](RingDescription& ring) {  // n1's partitions go to n5
+    for (uint16_t& owner : ring.owners) owner = owner == 0 ? 4 : owner;
+  });
+  for (const uint64_t node : {1, 2, 3, 4}) cluster.adopt(node, next);
+  const uint64_t request = cluster.ask(5, ClientPut{.key = key, .value = "v", .operation = kOperation});
+  cluster.run();
+  // Retries that are refused at once, and remembered.
+  cluster.see_unreachable(5, {2, 3, 4});
+  ClientPut other{.key = cluster.key_of(2), .first_tried = cluster.node(5).fixture.store->actor().boot};
+  for (uint64_t i = 1; i <= OperationTable::kEntriesMax; ++i) {
+    other.operation = {78, i};
+    cluster.ask(5, other);
+  }
+  cluster.see_unreachable(5, {});
+  cluster.adopt(5, next);
+  cluster.run();
+  EXPECT_EQ(cluster.code(request), StatusCode::kOk) << cluster.message(request);
+}
+
 // As the shell hands on what only one node can answer.
 TEST(Forwards, AQuestionToANodeByNameIsHandedOnAndUnavailableWhereItCanNotBeReached) {
   ClusterFixture cluster(3);

@@ -52,6 +52,19 @@ TEST(OperationTable, DropsTheOldestWhenItIsFullHoweverLongItsDeadline) {
   EXPECT_LE(table.size(), 2U);
 }
 
+TEST(OperationTable, KeepsWhichFirstTriesWereOvertakenUntilAsManyMoreWere) {
+  OperationTable table(2);
+  table.note_overtaken(kFirst);
+  for (const OperationId& operation : {kFirst, kSecond, kThird}) table.begin(operation, entry(1), kDeadline);
+  table.tick(kDeadline + std::chrono::hours(1));
+  EXPECT_TRUE(table.was_overtaken(kFirst));
+  EXPECT_FALSE(table.was_overtaken(kSecond));
+  table.note_overtaken(kSecond);
+  table.note_overtaken(kThird);
+  EXPECT_FALSE(table.was_overtaken(kFirst));
+  EXPECT_TRUE(table.was_overtaken(kSecond));
+}
+
 TEST(OperationTable, OneLongDeadlineHoldsNobodyUp) {
   OperationTable table;
   table.begin(kFirst, entry(1), kDeadline + std::chrono::hours(24));
