@@ -51,9 +51,8 @@ class ClientLink {
   void close();  // by us
   void end();    // the connection is gone
 
-  // Of the serving node; it may live on as another boot without losing its connections.
+  // Of the serving node, from its welcome: a life that ends closes its connections. Answers may be of others.
   Boot boot() const { return boot_; }
-  void set_boot(Boot boot) { boot_ = boot; }
 
   std::string& output() { return transport_.output(connection_); }
   bool has_room() const { return transport_.unsent_bytes(connection_) <= kUnsentBytesMax; }

@@ -342,8 +342,6 @@ Status ClientRequests::take_reply(ClientLink& link, const Frame& frame, Request&
   link.on_answered();
   if (request.key) link.node().stalls(request.is_put()).on_heard(clock_.now());
   request.at = At::kReady;
-  // A put may have been forwarded, and is answered under the boot that took it.
-  if (reply->boot && is_read(request.request)) link.set_boot(reply->boot);
   settle(frame.request, *std::move(reply));
   return {};
 }

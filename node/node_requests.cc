@@ -70,7 +70,7 @@ void Node::take_put(const Requester& requester, ClientPut put, Time deadline) {
 
 void Node::refuse_first_puts(const std::deque<FirstPuts::Waiting>& puts, std::string_view reason) {
   for (const FirstPuts::Waiting& waiting : puts) {
-    answer(
+    refuse_put(
         waiting.requester,
         unavailable(cat("key ", display_key(waiting.put.key),
                         " is not stored: the first put opens the ring, for which a majority of its voters ",

@@ -46,27 +46,19 @@ TEST_F(ClientTranscript, APutIsRepeatedAsTheSameOperationWithTheBootThatItWasSen
   EXPECT_EQ(std::get<PutReceipt>(replies[put]->body).operation_id, to_text({first.put().operation, kBoot}));
 }
 
-// A node that was fenced lives on as another boot without losing its connections. Each put is repeated under
-// the boot that was known when it was sent: under a later one it would pass for a put that never came.
-TEST_F(ClientTranscript, APutIsRepeatedUnderTheBootThatWasKnownWhenItWasSent) {
+// A question to a node by name is handed on, and answered under that node's boot. There a put that names it
+// would pass for one that never came.
+TEST_F(ClientTranscript, APutIsRepeatedUnderTheBootThatWelcomedItsConnectionWhoeverAnswersOnIt) {
   pool->connect([](const Status&) {});
   welcome();
-  submit_put("before");
-  submit_get("k");
-  const std::vector<Sent> first = sent();
-  ASSERT_EQ(first.size(), 2U);
-  answer(first[1].number, {}, GetResult{}, kOtherBoot);
-  submit_put("after");
+  submit(ClientStatistics{.node = "n2"});
+  answer(sent_one().number, {}, Statistics{}, kOtherBoot);
+  submit_put();
   (void)sent_one();
   break_connection();
   pass(milliseconds(60));
   welcome(kOtherBoot);
-
-  const std::vector<Sent> again = sent();
-  ASSERT_EQ(again.size(), 2U);
-  EXPECT_EQ(again[0].put().key, "before");
-  EXPECT_EQ(again[0].put().first_tried, kBoot);
-  EXPECT_EQ(again[1].put().first_tried, kOtherBoot);
+  EXPECT_EQ(sent_one().put().first_tried, kBoot);
 }
 
 TEST_F(ClientTranscript, ARetryThatAnotherBootCannotAnswerForStaysUnknown) {

@@ -219,6 +219,18 @@ TEST(Node, FirstPutsOfOneMomentOpenTheRingOnce) {
   EXPECT_EQ(fixture.node->epoch(), 2U);
 }
 
+// Another try of it may wait beside it, for longer.
+TEST(Node, WhatWaitsForTheRingToOpenIsRefusedInNoBootsName) {
+  NodeFixture fixture;
+  auto reply = std::make_shared<std::optional<ClientReply>>();
+  fixture.begin(ClientPut{.key = "k", .value = "v"}, reply);
+  fixture.clock.time += std::chrono::seconds(5);
+  fixture.node->on_tick(fixture.clock.time);
+  ASSERT_TRUE(reply->has_value());
+  EXPECT_EQ((*reply)->status.code(), StatusCode::kUnavailable);
+  EXPECT_FALSE((*reply)->boot);
+}
+
 TEST(Node, StoppingRefusesWhatWaitsForTheRingToOpen) {
   NodeFixture fixture;
   auto reply = std::make_shared<std::optional<ClientReply>>();
