@@ -40,6 +40,7 @@ Life::Life(Environment& environment, NodeId self, const Settings& settings, Open
       coordinator_({.self = self,
                     .boot = store_.actor().boot,
                     .durability = settings.durability,
+                    .bounds = settings.bounds,
                     .hints = settings.hint_budget_bytes > 0,
                     .token = settings.token},
                    *ring_),

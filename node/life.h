@@ -37,6 +37,7 @@ class Life {
     Duration scrub_interval = std::chrono::hours(7 * 24);  // zero: only when asked to
     Duration drop_grace = std::chrono::minutes(10);        // of partitions that the node owns no longer
     TokenFunction token = &token_of;
+    CoordinatorBounds bounds = {};
   };
   // What a life tells its node.
   struct Callbacks {

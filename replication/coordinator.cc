@@ -31,9 +31,9 @@ bool begins_anew(const Arrival& arrival, const ClientPut& put, Boot boot) {
 
 Load Coordinator::load(const Arrival& arrival) const {
   return {.requests = under_way(),
-          .requests_max = environment_.settings.requests_max,
+          .requests_max = environment_.settings.bounds.requests_max,
           .held_bytes = environment_.held_bytes + arrival.backlog_bytes,
-          .held_bytes_max = environment_.settings.held_bytes_max};
+          .held_bytes_max = environment_.settings.bounds.held_bytes_max};
 }
 
 void Coordinator::on(const Arrival& arrival, ClientPut put, MessageOutbox& outbox) {
@@ -146,6 +146,7 @@ bool Coordinator::answered_as_retry(const Arrival& arrival, const ClientPut& put
     environment_.operations.note_overtaken(put.operation);
     return false;
   }
+  if (is_first_boot) environment_.statistics.count_retry_forgotten();
   // From now on this life has spoken of it, and may be named as the one that knows: it must never stamp it.
   environment_.operations.begin(put.operation,
                                 {.request = environment_.numbers.next(),

@@ -20,7 +20,7 @@ bool OperationTable::may_have_forgotten(const OperationId& operation) const {
 void OperationTable::note_overtaken(const OperationId& operation) {
   if (!overtaken_.insert(operation).second) return;
   overtaken_in_order_.push_back(operation);
-  if (overtaken_in_order_.size() <= entries_max_) return;
+  if (overtaken_in_order_.size() <= kOvertakenMax) return;
   overtaken_.erase(overtaken_in_order_.front());
   overtaken_in_order_.pop_front();
 }

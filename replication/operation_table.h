@@ -24,6 +24,7 @@ class OperationTable {
  public:
   static constexpr Duration kKeptAfterDeadline = std::chrono::seconds(60);
   static constexpr size_t kEntriesMax = 65'536;
+  static constexpr size_t kOvertakenMax = 65'536;
 
   enum class Outcome : uint8_t { kUnderWay, kApplied, kUnknown, kRefused };
   // Small on purpose: at full speed there are 65,536 of them. What a retry needs beyond it stands in the

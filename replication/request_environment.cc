@@ -6,7 +6,8 @@
 
 namespace ringkv {
 
-void RequestEnvironment::answer(const Requester& requester, ClientReply reply, MessageOutbox& outbox) const {
+void RequestEnvironment::answer(const Requester& requester, ClientReply reply, MessageOutbox& outbox) {
+  if (reply.status.code() == StatusCode::kOverloaded) statistics.count_overloaded();
   reply.epoch = view.ring().epoch();
   reply.boot = settings.boot;
   if (requester.forwarded_by) {

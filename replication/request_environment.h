@@ -14,13 +14,19 @@
 
 namespace ringkv {
 
+// Nobody sets them but the simulator, whose load would never reach them.
+struct CoordinatorBounds {
+  size_t requests_max = 20'000;  // under way at once; more: OVERLOADED
+  // Of requests under way and in the store's backlog; more: OVERLOADED.
+  size_t held_bytes_max = size_t{64} << 20;
+  size_t operations_max = OperationTable::kEntriesMax;
+};
+
 struct CoordinatorSettings {
   NodeId self;
   Boot boot;
   Durability durability = Durability::kSynced;
-  size_t requests_max = 20'000;  // under way at once; more: OVERLOADED
-  size_t held_bytes_max =
-      size_t{64} << 20;  // of requests under way and in the store's backlog; more: OVERLOADED
+  CoordinatorBounds bounds = {};
   // Of an owner that is silent for so long after a put was sent to it a hint is kept.
   Duration hint_delay = std::chrono::milliseconds(200);
   bool hints = true;  // false: none are kept, and only owners acknowledge puts
@@ -44,10 +50,13 @@ struct Moment {
 
 struct RequestEnvironment {
   RequestEnvironment(const CoordinatorSettings& settings, const Ring& ring)
-      : settings(settings), view(settings.self, ring, settings.token), numbers(settings.boot) {}
+      : settings(settings),
+        view(settings.self, ring, settings.token),
+        numbers(settings.boot),
+        operations(settings.bounds.operations_max) {}
 
   // To the door that it came through, or to the node that has forwarded it.
-  void answer(const Requester& requester, ClientReply reply, MessageOutbox& outbox) const;
+  void answer(const Requester& requester, ClientReply reply, MessageOutbox& outbox);
 
   // Nothing was written. A retry that was refused is remembered: its first try, should it come late, must not
   // be taken.

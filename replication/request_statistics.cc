@@ -60,6 +60,8 @@ void RequestStatistics::add_to(Statistics& statistics) const {
   statistics["get.read_repairs"] = static_cast<double>(read_repairs_);
   statistics["get.read_repairs_awaited"] = static_cast<double>(awaited_repairs_);
   statistics["request.stale_epochs"] = static_cast<double>(stale_epochs_);
+  statistics["request.overloaded"] = static_cast<double>(overloaded_);
+  statistics["put.retries_forgotten"] = static_cast<double>(retries_forgotten_);
 }
 
 }  // namespace ringkv

@@ -29,6 +29,8 @@ class RequestStatistics {
   void count_read_repairs(size_t copies) { read_repairs_ += copies; }
   void count_awaited_repair() { ++awaited_repairs_; }
   void count_stale_epoch() { ++stale_epochs_; }
+  void count_overloaded() { ++overloaded_; }
+  void count_retry_forgotten() { ++retries_forgotten_; }
   void count_hinted() { ++hinted_; }
   void count_not_waited_for() { ++not_waited_for_; }
   void set_lingering(size_t puts) { lingering_ = puts; }
@@ -47,15 +49,17 @@ class RequestStatistics {
 
   std::array<Kind, kRequestKinds> kinds_;
   LatencyHistogram recent_;
-  uint64_t forwarded_ = 0;        // to an owner, because this node is none
-  uint64_t hedged_ = 0;           // another owner was asked beside one that was slow
-  uint64_t unconfirmed_ = 0;      // gets
-  uint64_t read_repairs_ = 0;     // copies sent to owners that differed
-  uint64_t awaited_repairs_ = 0;  // those of them that were acknowledged before their get was answered
-  uint64_t stale_epochs_ = 0;     // other nodes had a newer ring
-  uint64_t hinted_ = 0;           // hints that were kept, here or elsewhere, for puts of this coordinator
-  uint64_t not_waited_for_ = 0;   // answered puts whose slow owners weren't waited for, for want of room
-  uint64_t lingering_ = 0;        // answered puts that wait for slow owners, now
+  uint64_t forwarded_ = 0;          // to an owner, because this node is none
+  uint64_t hedged_ = 0;             // another owner was asked beside one that was slow
+  uint64_t unconfirmed_ = 0;        // gets
+  uint64_t read_repairs_ = 0;       // copies sent to owners that differed
+  uint64_t awaited_repairs_ = 0;    // those of them that were acknowledged before their get was answered
+  uint64_t stale_epochs_ = 0;       // other nodes had a newer ring
+  uint64_t overloaded_ = 0;         // answered so
+  uint64_t retries_forgotten_ = 0;  // came when their first try may have been dropped from the table
+  uint64_t hinted_ = 0;             // hints that were kept, here or elsewhere, for puts of this coordinator
+  uint64_t not_waited_for_ = 0;     // answered puts whose slow owners weren't waited for, for want of room
+  uint64_t lingering_ = 0;          // answered puts that wait for slow owners, now
 };
 
 }  // namespace ringkv

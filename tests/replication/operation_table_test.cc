@@ -60,7 +60,7 @@ TEST(OperationTable, KeepsWhichFirstTriesWereOvertakenUntilAsManyMoreWere) {
   EXPECT_TRUE(table.was_overtaken(kFirst));
   EXPECT_FALSE(table.was_overtaken(kSecond));
   table.note_overtaken(kSecond);
-  table.note_overtaken(kThird);
+  for (uint64_t i = 1; i < OperationTable::kOvertakenMax; ++i) table.note_overtaken({8, i});
   EXPECT_FALSE(table.was_overtaken(kFirst));
   EXPECT_TRUE(table.was_overtaken(kSecond));
 }

@@ -44,7 +44,9 @@ class PeerFixture {
         Replica::Settings{.self = kSelf, .placement = {.partitions = kTestPartitions}}, ring, *fixture.store,
         *hints, wholeness);
     coordinator = std::make_unique<Coordinator>(
-        Coordinator::Settings{.self = kSelf, .boot = fixture.store->actor().boot, .requests_max = 100}, ring);
+        Coordinator::Settings{
+            .self = kSelf, .boot = fixture.store->actor().boot, .bounds = {.requests_max = 100}},
+        ring);
     waiting.clear();
     answers.clear();
   }

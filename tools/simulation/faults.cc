@@ -27,6 +27,7 @@ constexpr NamedShare kShares[] = {
     {"drip", &Faults::dripping, 0.0002},      {"slow", &Faults::slow_work, 0.01},
     {"miss", &Faults::cache_miss, 0.3},       {"torn", &Faults::torn, 0.3},
     {"duplicate", &Faults::duplicated, 0.01}, {"entries", &Faults::entries, 0.02},
+    {"overload", &Faults::overload, 0.3},     {"turnover", &Faults::turnover, 0.4},
 };
 
 struct NamedInterval {

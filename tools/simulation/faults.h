@@ -67,6 +67,10 @@ struct Faults {
       0;  // of changes of a data directory: the process dies there; and power cuts take unsynced names
   double slow_work = 0;   // of work off the loop, up to a second
   double cache_miss = 0;  // of look-ups, so that they go through a worker
+
+  // Of processes: bounds that only a thousand times the simulated load would reach are as much smaller.
+  double overload = 0;  // it takes few requests at once, and few bytes of them
+  double turnover = 0;  // it remembers few operations
 };
 
 // The words of `--faults`, each with what it switches on.

@@ -17,7 +17,8 @@ class SimulatedClient {
   struct Settings {
     std::string name;
     std::vector<Address> nodes;
-    bool route = true;  // false: asks those nodes only, whoever owns the key
+    bool route = true;         // false: asks those nodes only, whoever owns the key
+    uint32_t connections = 1;  // to each node
     uint64_t seed = 0;
   };
 

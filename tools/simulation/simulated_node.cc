@@ -16,6 +16,16 @@ constexpr uint64_t kDamagedAtMostOneIn = 2;
 constexpr uint32_t kPeerPort = 7400;
 constexpr uint32_t kClientPorts[] = {7401, 7411};
 
+CoordinatorBounds drawn_bounds(const Faults& faults, Random& random) {
+  CoordinatorBounds bounds;
+  if (random.unit() < faults.overload) {
+    bounds.requests_max = 2 + random.below(15);
+    bounds.held_bytes_max = size_t{1024} << random.below(8);
+  }
+  if (random.unit() < faults.turnover) bounds.operations_max = size_t{1} << random.below(6);
+  return bounds;
+}
+
 class TracedLog final : public Log {
  public:
   TracedLog(World& world, const std::string& node) : world_(world), node_(node) {}
@@ -100,7 +110,8 @@ Node::Settings SimulatedNode::node_settings() {
                    .round_interval = settings_.round_interval,
                    .hint_budget_bytes = settings_.hint_budget_bytes,
                    .scrub_interval = settings_.scrub_interval,
-                   .token = &token_of};
+                   .token = &token_of,
+                   .bounds = drawn_bounds(world_.faults, random_)};
   settings.join = settings_.others();
   settings.plan_only = plan_only_;
   settings.peer_address = peer_address();

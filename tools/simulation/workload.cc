@@ -105,6 +105,7 @@ Workload::Workload(World& world, SimulatedNetwork& network, History& history, Se
                                             SimulatedClient::Settings{.name = cat("c", clients_.size() + 1),
                                                                       .nodes = nodes,
                                                                       .route = route,
+                                                                      .connections = 1 + i % 2,
                                                                       .seed = random_.next()}));
     }
   };
