@@ -7,14 +7,14 @@ namespace ringkv {
 void ConvergenceEnvironment::on_round(const std::vector<Partition>& partitions, NodeId source,
                                       const std::set<Partition>& incomplete) {
   if (takeover.partitions() == 0) {
-    wholeness.on_round(partitions, source, view.ring());
+    wholeness.on_round(partitions, source, view.ring(), incomplete);
     return;
   }
   for (const Partition partition : partitions) {
     const bool is_whole = !incomplete.contains(partition);
     // An owner that stays becomes whole as always; one that has no copy yet, by what it takes over.
     if (!takeover.is_pending(partition) || !takeover.is_gained(partition)) {
-      wholeness.on_round({partition}, source, view.ring());
+      wholeness.on_round({partition}, source, view.ring(), incomplete);
       takeover.on_round(partition, source, is_whole);
       continue;
     }

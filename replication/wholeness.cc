@@ -14,14 +14,18 @@ namespace {
 
 constexpr char kVersion = 1;
 
-// Lost owners will never be heard. One that survives is no source of its own, so that it takes another.
-size_t sources_needed(const Ring& ring, std::span<const uint16_t> list) {
+// Lost owners will never be heard. One that survives is no source of its own, so that it takes another. A
+// source that isn't whole may have had a write and lost it, so it counts only where all others are heard.
+bool suffice(const std::map<NodeId, bool>& sources, const Ring& ring, std::span<const uint16_t> list) {
   const auto owners = static_cast<uint32_t>(list.size());
-  const size_t needed = owners - smallest_write_quorum(ring.description(), owners) + 1;
   const auto lost = static_cast<size_t>(
       std::count_if(list.begin(), list.end(), [&](uint16_t position) { return ring.member(position).lost; }));
-  if (lost == 0) return needed;
-  return std::max<size_t>(1, std::min(needed, owners - std::min<size_t>(owners, lost + 1)));
+  const size_t others = owners - std::min<size_t>(owners, lost + 1);
+  size_t needed = owners - smallest_write_quorum(ring.description(), owners) + 1;
+  if (lost > 0) needed = std::max<size_t>(1, std::min(needed, others));
+  const auto whole = static_cast<size_t>(
+      std::count_if(sources.begin(), sources.end(), [](const auto& source) { return source.second; }));
+  return whole >= needed || sources.size() >= std::max(needed, others);
 }
 
 }  // namespace
@@ -86,7 +90,8 @@ void Wholeness::forget_foreign(const Ring& ring, NodeId self) {
   }
 }
 
-bool Wholeness::on_round(const std::vector<Partition>& partitions, NodeId source, const Ring& ring) {
+bool Wholeness::on_round(const std::vector<Partition>& partitions, NodeId source, const Ring& ring,
+                         const std::set<Partition>& incomplete_there) {
   if (incomplete_count_ == 0) return false;
   bool some = false;
   for (const Partition partition : partitions) {
@@ -94,9 +99,9 @@ bool Wholeness::on_round(const std::vector<Partition>& partitions, NodeId source
     const bool is_read = std::any_of(list.begin(), list.end(),
                                      [&](uint16_t position) { return ring.member(position).node == source; });
     if (!incomplete_[partition] || !is_read) continue;
-    std::set<NodeId>& sources = rounds_[partition];
-    sources.insert(source);
-    if (sources.size() < sources_needed(ring, list)) continue;
+    std::map<NodeId, bool>& sources = rounds_[partition];
+    sources[source] |= !incomplete_there.contains(partition);
+    if (!suffice(sources, ring, list)) continue;
     make_whole(partition);
     some = true;
   }

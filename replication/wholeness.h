@@ -1,6 +1,7 @@
 // Which partitions this node has in whole. An owner is whole for a partition when it has finished a round
 // from at least N - w + 1 other owners since its data there was new, wiped, damaged or restored from an old
 // copy: so many that every acknowledged write is held by one of them (w: the smallest default of any bucket).
+// They must be whole themselves, unless they are all others that there are (as with three copies).
 // Until then it takes writes and doesn't count for reads. A plain restart changes nothing.
 //
 // Decides; what it decides is put on disk by its caller. Loop thread.
@@ -39,7 +40,8 @@ class Wholeness {
 
   // A round from `source` has ended and covers these partitions; it counts for those that gets ask the source
   // for. True when one became whole by it.
-  bool on_round(const std::vector<Partition>& partitions, NodeId source, const Ring& ring);
+  bool on_round(const std::vector<Partition>& partitions, NodeId source, const Ring& ring,
+                const std::set<Partition>& incomplete_there = {});
   // Rounds from it, or into this node, that were counted don't count any more: it has another life, or lost
   // data.
   void forget_rounds_from(NodeId source);
@@ -50,7 +52,7 @@ class Wholeness {
  private:
   std::vector<bool> incomplete_;
   uint32_t incomplete_count_ = 0;
-  std::map<Partition, std::set<NodeId>> rounds_;  // of incomplete ones: from whom
+  std::map<Partition, std::map<NodeId, bool>> rounds_;  // of incomplete ones: from whom, and was he whole
   bool changed_ = false;
 };
 

@@ -33,6 +33,21 @@ TEST(Wholeness, ComesWithARoundFromSoManyThatOneOfThemHasEveryWrite) {
   EXPECT_EQ(wholeness.incomplete(), kTestPartitions - 1);
 }
 
+// N = 4, W = 3: of the three that acknowledged a write n1 and n2 were wiped. n4 alone has it.
+TEST(Wholeness, DoesNotComeFromOwnersThatLackItTooWhileAnotherIsNotHeard) {
+  RingDescription description = RoundFixture::description(4);
+  description.replicas = 4;
+  const Ring ring(description);
+  for (const bool second_refills : {false, true}) {
+    Wholeness wholeness(kTestPartitions);
+    wholeness.lose(5);
+    EXPECT_FALSE(wholeness.on_round({5}, kSecond, ring, {5}));
+    EXPECT_FALSE(wholeness.on_round({5}, kThird, ring));
+    EXPECT_TRUE(second_refills ? wholeness.on_round({5}, kSecond, ring)
+                               : wholeness.on_round({5}, NodeId{4}, ring, {5}));
+  }
+}
+
 TEST(Wholeness, NeedsFewerRoundsWhereMoreAcknowledgeEachWrite) {
   const Ring ring = ring_of(3, 3);
   Wholeness wholeness(kTestPartitions);

@@ -107,8 +107,8 @@ std::vector<std::string_view> Causality::that_keep(const Holders& holders, Keeps
   return nodes;
 }
 
-// Who fetches again hears N - w + 1 other owners, one of those that have kept the write if these are so many
-// that no others suffice.
+// Who fetches again hears N - w + 1 whole owners, or all: one that has the write, if a quorum had it and any
+// has kept it.
 bool Causality::holders_suffice(const Holders& holders, const Look& look) const {
   std::vector<std::string_view> keepers = that_keep(holders, Keeps::kYes);
   if (keepers.empty()) return false;
@@ -125,7 +125,7 @@ bool Causality::holders_suffice(const Holders& holders, const Look& look) const 
   if (!asks_quorum_of_any_list(look) && !went_by_its_owners(look)) return false;
   const uint32_t copies = copies_at(look);
   const uint32_t quorum = quorum_of(copies);
-  const size_t holding = keepers.size() + (keepers.size() + 1 >= quorum ? refilled.size() : 0);
+  const size_t holding = keepers.size() + (keepers.size() + refilled.size() >= quorum ? refilled.size() : 0);
   return !keepers.empty() && holding + (look.read_quorum == 0 ? quorum : look.read_quorum) > copies;
 }
 

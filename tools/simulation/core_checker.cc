@@ -28,7 +28,8 @@ std::optional<Violation> lacks_view(const std::vector<CoreMember>& core, const C
   return std::nullopt;
 }
 
-// An owner takes N - w + 1 others of the core; who is to become one, whole ones, max(N - w + 1, r).
+// An owner takes N - w + 1 whole others of the core, or all others; who is to become one, whole ones, max(N -
+// w + 1, r).
 bool can_become_whole(const std::vector<CoreMember>& core, const CoreMember& member, Partition partition) {
   const List list = member.ring->read_list(partition);
   bool is_owner = false;
@@ -42,7 +43,8 @@ bool can_become_whole(const std::vector<CoreMember>& core, const CoreMember& mem
     whole += other->incomplete.contains(partition) ? 0 : 1;
   }
   const auto owners = static_cast<uint32_t>(list.size());
-  return is_owner ? others >= confirming_of(owners) : whole >= quorum_of(owners);
+  return is_owner ? whole >= confirming_of(owners) || others >= std::max(confirming_of(owners), owners - 1)
+                  : whole >= quorum_of(owners);
 }
 
 std::optional<Violation> lacks_data(const std::vector<CoreMember>& core, const CoreMember& member) {

@@ -28,8 +28,8 @@ struct CoreMember {
 };
 
 // The first that isn't as it must become. L1: all serve, reach each other and hold one ring. L2: no hints are
-// left for one of them. L3: each has all of a partition once N - w + 1 others of the core own it. L5: no
-// change is under way, nobody is leaving, and who has all its copies votes.
+// left for one of them. L3: each has all of a partition once N - w + 1 whole others of the core own it, or
+// all others. L5: no change is under way, nobody is leaving, and who has all its copies votes.
 //
 // What waits for those outside by the rules: a leaver, until its hints for them are delivered or they are
 // replaced, and until a quorum of owners has taken what it has; wholeness, where fewer others are left; a
