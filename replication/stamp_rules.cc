@@ -59,7 +59,7 @@ bool replaces_all(const std::optional<CausalContext>& context, const std::vector
 Record stamped_record(const StampPut& put, Record current, const Dot& dot, HybridTime highest_time,
                       WallMicros wall_now) {
   CausalContext writer = put.context ? *put.context : put.seen;
-  if (writer.highest_time > latest_claimed(highest_time, wall_now)) writer.highest_time = 0;
+  if (put.conflict == Conflict::kSiblings) writer.highest_time = 0;  // else check_claims has bounded it
   Stamp stamp;
   stamp.version.dot = dot;
   stamp.version.kind = put.kind;
