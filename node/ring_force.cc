@@ -92,10 +92,15 @@ void keep_leavers(RingDescription& ring) {
   }
 }
 
-// Somebody must decide: where all voters are lost, those that have their copies or are yet to get them.
+// Somebody must decide: where all voters are lost, or go with a change and so don't propose its end, those
+// that have their copies or are yet to get them.
 void give_votes(RingDescription& ring) {
-  const auto votes = [](const Member& member) { return member.voter; };
-  if (std::any_of(ring.members.begin(), ring.members.end(), votes)) return;
+  const auto votes_and_stays = [&](const Member& member) {
+    const auto is_it = [&](const Member& next) { return next.node == member.node; };
+    return member.voter &&
+           (!ring.change || std::any_of(ring.change->members.begin(), ring.change->members.end(), is_it));
+  };
+  if (std::any_of(ring.members.begin(), ring.members.end(), votes_and_stays)) return;
   for (Member& member : ring.members) member.voter = !member.lost;
 }
 

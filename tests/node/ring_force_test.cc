@@ -155,6 +155,15 @@ TEST_F(RingForceTest, WhatIsBegunIsTakenBackAndWhatIsSwitchedGoesOn) {
   EXPECT_FALSE(forced_ring(drafted, {"n5"}, kNow, 1).plan.has_value());
 }
 
+// Who goes with a change doesn't propose its end (ring_driver.cc).
+TEST_F(RingForceTest, AVoterThatIsBeingReplacedIsNotLeftAsTheOnlyOne) {
+  const RingDescription begun = stepped(*begun_replace("n1", joiner(20, "n6"))(ring_));
+  const RingDescription half_way = stepped(*switched(begun.epoch)(begun));
+  const RingDescription forced = stepped(forced_ring(half_way, {"n2", "n3", "n4", "n5"}, kNow, 1));
+  EXPECT_TRUE(forced.find_member("n6")->voter);
+  EXPECT_TRUE(stepped(*finished(forced.epoch)(forced)).find_member("n6")->voter);
+}
+
 // Whom it waits for may be lost, and what it has may be the last copy.
 TEST_F(RingForceTest, WhoWasLeavingStaysUntilItIsToldAgain) {
   const RingDescription left = stepped(
