@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/address.h"
+#include "base/check.h"
 #include "node/asio_runtime.h"
 #include "node/client_pool.h"
 #include "node/client_routes.h"
@@ -24,7 +25,16 @@ class AsioClient final : public Client, private LoopHandler {
   }
 
   ~AsioClient() override {
-    runtime_.post([this] { pool_.shut_down(); });
+    CHECK(!is_thread_of(*this));  // a callback must not destroy its store
+    // Waited for: what callbacks have posted until then is served before the loop stops, and later they
+    // don't.
+    std::promise<void> shut_down;
+    runtime_.post([&] {
+      closed_ = true;
+      pool_.shut_down();
+      shut_down.set_value();
+    });
+    shut_down.get_future().wait();
     runtime_.stop();
   }
 
@@ -51,9 +61,11 @@ class AsioClient final : public Client, private LoopHandler {
 
  private:
   void submit(ClientRequest request, std::function<void(ClientReply)> done) override {
-    runtime_.post([this, request = std::move(request), done = std::move(done)]() mutable {
+    auto call = [this, request = std::move(request), done = std::move(done)]() mutable {
       pool_.submit(std::move(request), std::move(done));
-    });
+    };
+    if (is_thread_of(*this) && closed_) return call_back_in_turn(*this, std::move(call));
+    runtime_.post(std::move(call));
   }
 
   void on_tick(Time now) override { pool_.on_tick(now); }
@@ -75,6 +87,7 @@ class AsioClient final : public Client, private LoopHandler {
   SystemRandom random_;
   AsioRuntime runtime_;
   ClientPool pool_;
+  bool closed_ = false;  // of the loop
   mutable std::mutex mutex_;
   // Written by the loop under the mutex, read by others under it.
   std::string shown_node_;

@@ -235,6 +235,23 @@ TEST(Client, ACallbackRunsOnTheClientsThreadAndMaySendTheNext) {
   EXPECT_EQ(value.get_future().get(), "v");
 }
 
+TEST(Client, AChainOfCallbacksGoesOnToItsEndWhileItIsDestroyed) {
+  MapNode node({1});
+  auto connected = Client::connect({.nodes = {node.address()}});
+  ASSERT_TRUE(connected.ok());
+  Client& client = **connected;
+  constexpr int kLinks = 100'000;
+  int refused = 0;
+  std::function<void()> next = [&] {
+    client.get("k", {}, [&](const Result<GetResult>& got) {
+      if (got.status().code() != StatusCode::kUnavailable || ++refused < kLinks) next();
+    });
+  };
+  next();
+  connected->reset();
+  EXPECT_EQ(refused, kLinks);
+}
+
 // What is under way when a client is destroyed is answered.
 TEST(Client, DestroyingItAnswersWhatIsUnderWay) {
   IdleLoop idle;
