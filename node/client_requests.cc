@@ -374,9 +374,8 @@ void ClientRequests::settle(Number number, ClientReply&& reply) {
 // an earlier try is open.
 Status ClientRequests::outcome(Request& request, const ClientReply& reply) const {
   auto& put = std::get<ClientPut>(request.request.body);
-  if (put.first_tried && (reply.boot != put.first_tried || request.repetition_lost)) {
-    // Another boot's failure says nothing about what the first one did; nor does any about a repetition that
-    // is still on its way.
+  // A user who has its name may have repeated it before.
+  if (put.first_tried && !is_last_word(reply, put.first_tried, request.repetition_lost || request.named)) {
     return says_nothing_was_written(reply.status) ? reply.status
                                                   : unknown_put(request.request, reply.status.message());
   }

@@ -61,6 +61,11 @@ bool says_nothing_was_written(const Status& status) {
          status.code() == StatusCode::kStaleEpoch;
 }
 
+bool is_last_word(const ClientReply& failure, Boot first_tried, bool repetition_may_come) {
+  return failure.boot == first_tried &&
+         (!repetition_may_come || failure.status.code() == StatusCode::kInvalidArgument);
+}
+
 Status unknown_put(const ClientRequest& request, std::string_view why) {
   const auto& put = std::get<ClientPut>(request.body);
   const std::string name = to_text(OperationName{put.operation, put.first_tried});

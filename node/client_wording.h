@@ -29,6 +29,11 @@ std::string text_of(Duration duration);
 // It can be tried again anywhere, as if for the first time.
 bool says_nothing_was_written(const Status& status);
 
+// Whether a repetition's failure holds for its whole operation. Only the boot that was tried first knows of
+// the first try, and shuts it out should it come late; but it takes another repetition that does, unless that
+// is as wrong as this one.
+bool is_last_word(const ClientReply& failure, Boot first_tried, bool repetition_may_come);
+
 // UNKNOWN_OUTCOME, with the name by which the operation can be repeated.
 Status unknown_put(const ClientRequest& request, std::string_view why);
 Status unknown_change(const ClientRequest& request, std::string_view why);

@@ -18,10 +18,9 @@
 #include "base/text.h"
 #include "node/asio_runtime.h"
 #include "node/client_wording.h"
+#include "node/local_client.h"
 #include "node/node.h"
-#include "node/operation_ids.h"
 #include "node/own_thread.h"
-#include "node/seen_contexts.h"
 #include "node/system_random.h"
 #include "storage/data_directory.h"
 #include "storage/rocksdb_engine.h"
@@ -160,7 +159,7 @@ Result<Address> advertised(std::string_view flag, const Address& listening, cons
   return listening;
 }
 
-class Peer final : public Db {
+class Peer final : public Db, private LoopHandler {
  public:
   Peer(const Options& options, std::unique_ptr<DataDirectory> directory, Identity identity)
       : log_(options),
@@ -187,7 +186,7 @@ class Peer final : public Db {
     std::promise<Status> ready;
     runtime_.post([this] { become_thread_of(*this); });
     runtime_.post([&] { node_->start([&ready](Status status) { ready.set_value(std::move(status)); }); });
-    runtime_.start(*node_);
+    runtime_.start(*this);
     started_ = true;
     Status status = ready.get_future().get();
     const std::lock_guard lock(mutex_);
@@ -220,7 +219,8 @@ class Peer final : public Db {
       std::promise<Status> stopped;
       runtime_.post([&] {
         runtime_.stop_listening();
-        node_->stop(kStopPatience, [&stopped](Status how) { stopped.set_value(std::move(how)); });
+        closing_ = {runtime_.now() + kStopPatience,
+                    [&stopped](Status how) { stopped.set_value(std::move(how)); }};
       });
       status = stopped.get_future().get();
     }
@@ -261,53 +261,41 @@ class Peer final : public Db {
   }
 
   void submit(ClientRequest request, std::function<void(ClientReply)> done) override {
-    if (auto* put = std::get_if<ClientPut>(&request.body)) {
-      if (!put->operation) put->operation = operations_.next();
-      done = named_receipt(put->operation, put->first_tried, std::move(done));
-      if (put->first_tried) done = of_repetition(*put, std::move(done));
-    }
+    if (const auto* put = std::get_if<ClientPut>(&request.body); put != nullptr && put->first_tried)
+      done = of_repetition(*put, std::move(done));
     auto call = std::make_shared<std::pair<ClientRequest, std::function<void(ClientReply)>>>(
         std::move(request), std::move(done));
     if (post_to_node(
-            [this, call](Node& node) { call_node(node, std::move(call->first), std::move(call->second)); }))
+            [this, call](Node&) { client_.submit(std::move(call->first), std::move(call->second)); }))
       return;
     const Status closed = unavailable(cat(identity_.name, " is closed"));
     call_back_in_turn(*this, [call, closed] { call->second({.status = closed}); });
   }
 
-  // On the loop. This process is one client: its blind puts of a key follow what it has seen of it, whatever
-  // coordinator they come to.
-  void call_node(Node& node, ClientRequest request, std::function<void(ClientReply)> done) {
-    const std::optional<SeenContexts::Key> key = SeenContexts::key_of(request);
-    if (!key) return node.call(std::move(request), std::move(done));
-    if (auto* put = std::get_if<ClientPut>(&request.body); put != nullptr && !put->context)
-      put->seen = seen_.seen(key->identity);
-    node.call(std::move(request), [this, key = *key, done = std::move(done)](ClientReply reply) {
-      seen_.note(key, reply);
-      done(std::move(reply));
-    });
-  }
-
-  // A receipt says by which name the operation can be repeated.
-  static std::function<void(ClientReply)> named_receipt(const OperationId& operation, Boot first_tried,
-                                                        std::function<void(ClientReply)> done) {
-    return [operation, first_tried, done = std::move(done)](ClientReply reply) {
-      if (auto* receipt = std::get_if<PutReceipt>(&reply.body)) {
-        receipt->operation_id = to_text(OperationName{operation, first_tried ? first_tried : reply.boot});
-      }
-      done(std::move(reply));
-    };
-  }
-
-  // That nothing was written only the boot that was tried first can say.
   static std::function<void(ClientReply)> of_repetition(const ClientPut& put,
                                                         std::function<void(ClientReply)> done) {
     const ClientPut named{.key = put.key, .operation = put.operation, .first_tried = put.first_tried};
     return [named, done = std::move(done)](ClientReply reply) {
-      if (reply.boot != named.first_tried && !reply.status.ok())
+      if (!reply.status.ok() && !is_last_word(reply, named.first_tried, /*repetition_may_come=*/true))
         reply.status = unknown_put({named}, reply.status.message());
       done(std::move(reply));
     };
+  }
+
+  void on_tick(Time now) override {
+    node_->on_tick(now);
+    client_.on_tick(now);
+  }
+  void on_turn_end() override {
+    if (closing_) stop_node_once_it_has_all_writes();
+    node_->on_turn_end();
+  }
+
+  // Those that wait behind another were accepted too, and a node that stops would refuse them.
+  void stop_node_once_it_has_all_writes() {
+    const Duration left = std::max(Duration(), closing_->until - runtime_.now());
+    if (client_.has_waiting() && left > Duration()) return;
+    node_->stop(left, std::exchange(closing_, std::nullopt)->done);
   }
 
   Environment environment(const Options& options) {
@@ -356,11 +344,17 @@ class Peer final : public Db {
   SystemRandom random_;
   std::unique_ptr<DataDirectory> directory_;  // outlives the engine: holds the lock
   const Identity identity_;
-  OperationIds operations_{random_.next()};
-  SeenContexts seen_;                              // of the loop
   std::atomic<bool> founded_ = identity_.founded;  // from then on db/ is never made anew
   mutable AsioRuntime runtime_;
   std::unique_ptr<Node> node_;
+  LocalClient client_{random_.next() | 1, runtime_, [this](ClientRequest request, LocalClient::Done done) {
+                        node_->call(std::move(request), std::move(done));
+                      }};
+  struct Closing {
+    Time until;
+    std::function<void(Status)> done;
+  };
+  std::optional<Closing> closing_;  // of the loop; until the node is told to stop
   Address peer_address_;
   Address client_address_;
   mutable std::mutex mutex_;

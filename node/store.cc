@@ -54,6 +54,18 @@ ClientRequest get_request(std::string_view key, const GetOptions& options, bool 
 
 }  // namespace
 
+// The last one: the message begins with the key, which may look like anything.
+std::string operation_id_in(const Status& status) {
+  constexpr std::string_view kMark = "operation id ";
+  const std::string& message = status.message();
+  const size_t mark = message.rfind(kMark);
+  if (status.code() != StatusCode::kUnknownOutcome || mark == std::string::npos) return "";
+  const size_t start = mark + kMark.size();
+  const std::string id =
+      message.substr(start, message.find_first_not_of("0123456789abcdef.@", start) - start);
+  return operation_name_from(id) ? id : "";
+}
+
 void Store::put(std::string_view key, std::string_view value, const PutOptions& options,
                 Callback<PutReceipt> done) {
   Result<ClientRequest> request = put_request(key, value, options);

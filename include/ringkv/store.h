@@ -7,8 +7,12 @@
 // closed store: from within the call). A callback must not throw, wait, or destroy the store.
 //
 // Of a write there are three answers, never mixed up: ok; a Status that says that nothing was written;
-// UNKNOWN_OUTCOME: it may have been, and repeating the call with the operation id from the message tells
-// which.
+// UNKNOWN_OUTCOME: it may have been, or may yet be, also behind a later write. Repeating the call with
+// operation_id_in() that Status is ok if it is written now or known to have been. Else it is unknown still,
+// and says why (or INVALID_ARGUMENT); and stays so where its node has forgotten it and the key doesn't hold
+// its value: then get the key.
+//
+// Writes of one key through one store follow each other, in order of their calls.
 #pragma once
 
 #include <chrono>
@@ -62,6 +66,9 @@ struct PutOptions {
   std::string operation_id = {};  // of an earlier try, to learn or repeat its outcome
   std::chrono::milliseconds timeout = kRequestTimeoutDefault;
 };
+
+// Of a write's UNKNOWN_OUTCOME, for PutOptions::operation_id. Empty: it names none.
+std::string operation_id_in(const Status& status);
 
 struct GetOptions {
   std::string bucket = {};

@@ -135,6 +135,21 @@ TEST_F(ClientTranscript, WhileARepetitionMayStillArriveARefusalIsNotTheLastWord)
   EXPECT_EQ(code(put), StatusCode::kUnknownOutcome);
 }
 
+// Its user may have repeated it before, on a connection that still holds that back.
+TEST_F(ClientTranscript, ARefusalLeavesAUsersRepetitionUnknownUnlessItIsWrongInItself) {
+  pool->connect([](const Status&) {});
+  welcome();
+  const ClientPut repetition{.key = "k", .operation = {1, 2}, .first_tried = kBoot};
+  for (const Status& refusal :
+       {overloaded("busy"), out_of_space("full"), invalid_argument("of another key")}) {
+    const size_t put = submit(repetition);
+    answer(sent_one().number, refusal);
+    EXPECT_EQ(code(put),
+              refusal.code() == StatusCode::kInvalidArgument ? refusal.code() : StatusCode::kUnknownOutcome);
+    EXPECT_NE(message(put).find(refusal.message()), std::string::npos);
+  }
+}
+
 TEST_F(ClientTranscript, AChangeOfBucketsIsNotRepeated) {
   pool->connect([](const Status&) {});
   welcome();
@@ -263,7 +278,7 @@ TEST_F(ClientTranscript, AGivenOperationThatWasRefusedIsNotRepeatedUnderAnotherN
   const size_t index = submit(put);
   answer(sent_one().number, unavailable("1 of 2"));
   ASSERT_TRUE(replies[index].has_value());
-  EXPECT_EQ(code(index), StatusCode::kUnavailable);
+  EXPECT_NE(message(index).find(to_text({put.operation, kBoot})), std::string::npos);
 }
 
 TEST_F(ClientTranscript, ShuttingDownAnswersAllAndTakesNoMore) {

@@ -137,6 +137,20 @@ TEST(Db, CallbacksComeOnceAndFromManyThreadsNothingIsLost) {
   EXPECT_EQ(Admin(**db).status()->members[0].keys, static_cast<uint64_t>(kThreads * kPuts));
 }
 
+TEST(Db, WritesOfOneKeyFollowEachOtherAndCloseFinishesThemAll) {
+  const TempDirectory directory;
+  auto db = Db::open(options_in(directory));
+  int stored = 0;
+  for (int i = 1; i <= 50; ++i) {
+    (*db)->put("k", std::to_string(i), {}, [&stored, i](const Result<PutReceipt>& put) {
+      if (put.ok() && stored + 1 == i) stored = i;
+    });
+  }
+  ASSERT_TRUE((*db)->close().ok());
+  EXPECT_EQ(stored, 50);
+  EXPECT_EQ((*Db::open(options_in(directory)))->get("k")->values, std::vector<std::string>{"50"});
+}
+
 TEST(Db, AfterCloseEveryCallIsRefused) {
   const TempDirectory directory;
   auto db = Db::open(options_in(directory));

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <iostream>
-#include <regex>
 #include <thread>
 
 namespace ringkv::tools {
@@ -40,16 +39,8 @@ void complain(const std::string& message) { std::cerr << "kvctl: " << message <<
 
 int fail(const Status& status) {
   complain(status.to_string());
-  if (status.code() == StatusCode::kUnknownOutcome) {
-    // The last one: the message begins with the key, which may look like anything.
-    static const std::regex operation("operation id ([0-9a-f]+\\.[0-9]+@[0-9a-f]+)");
-    std::string name;
-    const std::string& message = status.message();
-    for (std::sregex_iterator match(message.begin(), message.end(), operation), end; match != end; ++match)
-      name = match->str(1);
-    if (!name.empty())
-      complain("it may have been written; the same command with --op-id " + name + " tells or repeats it");
-  }
+  if (const std::string id = operation_id_in(status); !id.empty())
+    complain("it may have been written; the same command with --op-id " + id + " tells or repeats it");
   return exit_code_of(status);
 }
 
