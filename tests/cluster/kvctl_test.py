@@ -6,7 +6,7 @@ import threading
 import time
 import unittest
 
-from processes import BIN, WAIT_S, Node, kvctl
+from processes import BIN, WAIT_S, Cluster, Node, kvctl
 from single_node_test import WithNode, line_of
 
 
@@ -34,6 +34,19 @@ class Resuming(WithNode):
         self.ctl("--bucket", "first", "load", path)
         self.assertIn("--bucket first", self.complaint("load", "--resume", path, code=2))
 
+    def test_is_refused_for_another_cluster(self):
+        path = self.file_of("drill", line_of(b"d", b"v"))
+        self.ctl("load", path)
+        with Node() as other:
+            answer = other.kvctl("load", "--resume", path)
+        self.assertEqual(answer.returncode, 2)
+        self.assertIn(b"another cluster", answer.stderr)
+
+    def test_remembers_that_lines_were_refused(self):
+        path = self.file_of("flawed", b"no JSON\n", line_of(b"f", b"v"))
+        self.complaint("load", path, code=2)
+        self.assertIn("0 stored, 1 refused", self.complaint("load", "--resume", path, code=2))
+
     def test_lines_for_a_bucket_that_is_missing_are_not_done(self):
         path = self.file_of("early", line_of(b"e", b"v"))
         self.assertIn("no bucket 'later'", self.complaint("--bucket", "later", "load", path, code=2))
@@ -47,7 +60,21 @@ class Resuming(WithNode):
 
     def test_a_key_with_too_many_siblings_does_not_end_it(self):
         lines = line_of(b"many", *(b"%d" % i for i in range(101))) + line_of(b"behind", b"v")
-        self.assertIn("1 stored, 1 refused", self.complaint("load", "-", stdin=lines, code=2))
+        complaint = self.complaint("load", "-", stdin=lines, code=2)
+        self.assertIn("only 100 of its 101 values are stored", complaint)
+        self.assertIn("1 stored, 1 refused", complaint)
+
+
+class Dumping(unittest.TestCase):
+    def test_warns_while_a_member_is_down(self):
+        with Cluster(3) as cluster:
+            cluster["n1"].kvctl("put", "k", "v", "--w", "3")
+            self.assertNotIn(b"warning", cluster["n1"].kvctl("dump").stderr)
+            cluster["n3"].end()
+            cluster.wait_for({"n1": "up", "n2": "up", "n3": "down"})
+            answer = cluster["n1"].kvctl("dump")
+        self.assertEqual((answer.returncode, len(answer.stdout.splitlines())), (0, 1))
+        self.assertIn(b"warning: n3 is down", answer.stderr)
 
 
 class Input(WithNode):

@@ -136,6 +136,32 @@ TEST_F(LoaderTest, TriesAgainWhenNothingWasWritten) {
   EXPECT_EQ(loader_.stored(), 1U);
 }
 
+// Put anew it would be a sibling of itself, or replace what somebody has written since.
+TEST_F(LoaderTest, AsksByItsNameForAPutOfUnknownOutcome) {
+  store_.answer = [this](const ClientPut&) {
+    return store_.puts.size() == 1 ? unknown_outcome("repeat it with operation id a.1@b to learn") : Status();
+  };
+  ASSERT_TRUE(add(1, "a", {"x", "y"}).ok());
+  ASSERT_TRUE(loader_.finish().ok());
+
+  ASSERT_EQ(store_.puts.size(), 3U);
+  EXPECT_EQ(store_.puts[1].value, "x");
+  EXPECT_EQ(store_.puts[1].operation, (OperationId{0xa, 1}));
+  EXPECT_FALSE(store_.puts[2].operation);
+}
+
+TEST_F(LoaderTest, PutsAnewWhatStaysUnknownAndNeverSaysThatItWasNotStored) {
+  store_.answer = [this](const ClientPut&) {
+    return store_.puts.size() <= 4 ? unknown_outcome("repeat it with operation id a.1@b")
+                                   : unavailable("no node");
+  };
+  ASSERT_TRUE(add(1, "a").ok());
+  EXPECT_EQ(loader_.finish().code(), StatusCode::kUnknownOutcome);
+  ASSERT_EQ(store_.puts.size(), 6U);
+  EXPECT_TRUE(store_.puts[3].operation);
+  EXPECT_FALSE(store_.puts[4].operation);
+}
+
 TEST_F(LoaderTest, StopsAtAFailureThatStaysAndKnowsTheLastWholeLine) {
   store_.answer = [](const ClientPut& put) { return put.key == "b" ? unavailable("no node") : Status(); };
 

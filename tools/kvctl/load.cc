@@ -6,6 +6,7 @@
 #include <iomanip>
 #include <iostream>
 #include <optional>
+#include <set>
 
 #include "tools/common/standard_descriptors.h"
 #include "tools/common/units.h"
@@ -19,35 +20,51 @@ namespace {
 
 namespace fs = std::filesystem;
 
-// FILE.progress: "LINE CHECKSUM 'BUCKET'", the last acknowledged line and what tells that it is the same
-// load. Replaced in one piece, so that a crash leaves the old one or the new one.
+struct LoadProgress {
+  Position position;     // the last line up to which all were acknowledged or refused
+  uint64_t refused = 0;  // of those
+
+  friend bool operator==(const LoadProgress&, const LoadProgress&) = default;
+};
+
+// FILE.progress: "LINE CHECKSUM 'BUCKET' REFUSED MEMBER…", how far a load has come and what tells that it is
+// the same one: the ids of members tell the cluster. Replaced in one piece, so that a crash leaves the old
+// one or the new one.
 class ProgressFile {
  public:
-  ProgressFile(const std::string& file, std::string bucket)
-      : path_(file + ".progress"), bucket_(std::move(bucket)) {}
+  ProgressFile(const std::string& file, std::string bucket, std::set<uint64_t> members)
+      : path_(file + ".progress"), bucket_(std::move(bucket)), members_(std::move(members)) {}
 
-  Result<Position> read() const {
+  Result<LoadProgress> read() const {
     std::ifstream in(path_);
-    if (!in) return Position{};
-    Position position;
+    if (!in) return LoadProgress{};
+    LoadProgress progress;
     std::string bucket;
-    if (!(in >> position.line >> position.checksum >> std::quoted(bucket, '\'')))
+    if (!(in >> progress.position.line >> progress.position.checksum >> std::quoted(bucket, '\'') >>
+          progress.refused))
       return unfit("can't be read as progress");
-    if (bucket == bucket_) return position;
-    return unfit("is of a load " + (bucket.empty() ? "without --bucket" : "with --bucket " + bucket));
+    if (bucket != bucket_)
+      return unfit("is of a load " + (bucket.empty() ? "without --bucket" : "with --bucket " + bucket));
+    for (uint64_t member = 0; in >> member;) {
+      if (members_.contains(member)) return progress;
+    }
+    return unfit("is of a load into another cluster");
   }
 
   // False: it can't be written.
-  bool write(const Position& position) {
-    if (position == written_) return true;
+  bool write(const LoadProgress& progress) {
+    if (progress == written_) return true;
     const std::string draft = path_ + ".new";
     std::ofstream out(draft, std::ios::trunc);
-    out << position.line << ' ' << position.checksum << ' ' << std::quoted(bucket_, '\'') << '\n';
+    out << progress.position.line << ' ' << progress.position.checksum << ' ' << std::quoted(bucket_, '\'')
+        << ' ' << progress.refused;
+    for (const uint64_t member : members_) out << ' ' << member;
+    out << '\n';
     out.close();
     std::error_code error;
     if (out) fs::rename(draft, path_, error);
     if (!out || error) return false;
-    written_ = position;
+    written_ = progress;
     return true;
   }
 
@@ -60,7 +77,8 @@ class ProgressFile {
  private:
   const std::string path_;
   const std::string bucket_;
-  std::optional<Position> written_;
+  const std::set<uint64_t> members_;
+  std::optional<LoadProgress> written_;
 };
 
 // Or every line would be refused, and count as done.
@@ -76,11 +94,11 @@ Status check_bucket(Session& session) {
 
 class Load {
  public:
-  Load(Session& session, const LoadVerb& verb)
+  Load(Session& session, const LoadVerb& verb, std::set<uint64_t> members)
       : verb_(verb),
         from_file_(verb.file != "-"),
         keeps_progress_(from_file_),
-        kept_(verb.file, session.target().bucket),
+        kept_(verb.file, session.target().bucket, std::move(members)),
         progress_("loaded", from_file_ ? size_of(verb.file) : 0),
         loader_(session.store(), session.put_options(), {},
                 [this](uint64_t line, const Status& why) { refuse(line, why); }) {}
@@ -117,15 +135,17 @@ class Load {
       kept_.remove();
       return {};
     }
-    const Result<Position> position = kept_.read();
-    if (!position.ok()) return position.status();
-    for (std::string line; at_.line < position->line && read_line(in, line);) {
+    const Result<LoadProgress> earlier = kept_.read();
+    if (!earlier.ok()) return earlier.status();
+    for (std::string line; at_.line < earlier->position.line && read_line(in, line);) {
     }
     if (reading_failed(in)) return unreadable();
-    if (at_ != *position) return kept_.unfit("is of other lines than " + verb_.file + " has now");
+    if (at_ != earlier->position) return kept_.unfit("is of other lines than " + verb_.file + " has now");
     if (at_.line == 0) return {};
     loader_.skip(at_);
-    complain("goes on behind line " + std::to_string(at_.line) + ", up to which an earlier load has come");
+    refused_ = earlier->refused;
+    complain("goes on behind line " + std::to_string(at_.line) + ", up to which an earlier load has come" +
+             (refused_ == 0 ? "" : "; it has refused " + counted(refused_, "line")));
     return {};
   }
 
@@ -168,6 +188,7 @@ class Load {
   void refuse(uint64_t line, const Status& why) {
     progress_.clear();
     ++refused_;
+    refused_ahead_.insert(line);
     complain("line " + std::to_string(line) + ": " + why.to_string());
   }
 
@@ -175,7 +196,9 @@ class Load {
   void keep() {
     kept_at_ = std::chrono::steady_clock::now();
     const Position acknowledged = loader_.acknowledged();
-    if (!keeps_progress_ || acknowledged.line == 0 || kept_.write(acknowledged)) return;
+    refused_ahead_.erase(refused_ahead_.begin(), refused_ahead_.upper_bound(acknowledged.line));
+    if (!keeps_progress_ || acknowledged.line == 0) return;
+    if (kept_.write({acknowledged, refused_ - refused_ahead_.size()})) return;
     keeps_progress_ = false;
     progress_.clear();
     complain(verb_.file + ".progress can't be written: this load can't be resumed");
@@ -187,7 +210,8 @@ class Load {
       complain("stopped after " + counted(loader_.stored(), "stored key") + "; all lines up to " +
                std::to_string(loader_.acknowledged().line) + " are done" +
                (keeps_progress_ ? "; the same command with --resume goes on" : ""));
-      return fail(status);
+      complain(status.to_string());  // not fail(): a load has no --op-id
+      return exit_code_of(status);
     }
     complain("loaded " + progress_.summary(done_) + "; " + std::to_string(loader_.stored()) + " stored, " +
              std::to_string(refused_) + " refused");
@@ -203,6 +227,7 @@ class Load {
   Position at_;
   Amount done_;
   uint64_t refused_ = 0;
+  std::set<uint64_t> refused_ahead_;  // lines that a resumed load would meet again
   std::chrono::steady_clock::time_point kept_at_ = std::chrono::steady_clock::now();
 };
 
@@ -210,7 +235,11 @@ class Load {
 
 int run(Session& session, const LoadVerb& verb) {
   if (const Status status = check_bucket(session); !status.ok()) return fail(status);
-  return Load(session, verb).run();
+  const Result<ClusterStatus> cluster = session.admin().status();
+  if (!cluster.ok()) return fail(cluster.status());
+  std::set<uint64_t> members;
+  for (const MemberInfo& member : cluster->members) members.insert(member.id);
+  return Load(session, verb, std::move(members)).run();
 }
 
 }  // namespace ringkv::tools

@@ -13,10 +13,22 @@ bool is_refusal(const Status& status) {
          status.code() == StatusCode::kTooManySiblings;
 }
 
-// Putting the same bytes again does no harm, whatever became of the first try.
 bool may_pass(const Status& status) {
   return status.code() == StatusCode::kUnavailable || status.code() == StatusCode::kOverloaded ||
          status.code() == StatusCode::kUnknownOutcome || status.code() == StatusCode::kStaleEpoch;
+}
+
+Status refusal_of(const LoadEntry& entry, size_t values_stored, const Status& why) {
+  if (values_stored == 0) return why;
+  return {why.code(), "only " + std::to_string(values_stored) + " of its " +
+                          std::to_string(entry.values.size()) + " values are stored: " + why.message()};
+}
+
+Status failure_of(uint64_t line, const Status& last, bool may_be_stored) {
+  const std::string where = "line " + std::to_string(line) + ": ";
+  if (!may_be_stored || last.code() == StatusCode::kUnknownOutcome)
+    return {last.code(), where + last.message()};
+  return unknown_outcome(where + "an earlier try may have been stored; the last one: " + last.message());
 }
 
 uint64_t bytes_of(const LoadEntry& entry) {
@@ -44,11 +56,12 @@ void Loader::wait_until(std::unique_lock<std::mutex>& lock, Condition condition)
 
 void Loader::run_errands(std::unique_lock<std::mutex>& lock) {
   while (!refusals_.empty()) {
-    const auto [line, why] = std::move(refusals_.front());
+    const auto [position, why] = std::move(refusals_.front());
     refusals_.pop_front();
     lock.unlock();
-    refused_(line, why);
+    refused_(position.line, why);
     lock.lock();
+    settle(position);
   }
   if (retries_.empty()) return;
   lock.unlock();
@@ -87,28 +100,39 @@ void Loader::skip(const Position& position) {
 void Loader::submit(const JobPointer& job) {
   PutOptions options = options_;
   if (job->next_value > 0) options.context = Context();
+  options.operation_id = job->operation_id;
   store_.put(job->entry.key, job->entry.values[job->next_value], options,
              [this, job](const Result<PutReceipt>& receipt) { on_answer(job, receipt.status()); });
 }
 
+// What is unknown is asked for by its name, so as not to be stored twice. Where that doesn't tell (its node
+// is gone and the value isn't in the record, say) it is put anew in the end: the line must be stored.
+void Loader::note_outcome(Job& job, const Status& status) const {
+  job.may_be_stored = !status.ok() && (job.may_be_stored || status.code() == StatusCode::kUnknownOutcome);
+  job.repetitions = job.operation_id.empty() ? 0 : job.repetitions + 1;
+  job.operation_id = job.repetitions < limits_.repetitions_max ? operation_id_in(status) : "";
+}
+
 void Loader::on_answer(const JobPointer& job, const Status& status) {
+  note_outcome(*job, status);
   if (status.ok() && ++job->next_value < job->entry.values.size()) {
     submit(job);
     return;
   }
   const std::lock_guard lock(mutex_);
-  if (!status.ok() && may_pass(status) && ++job->tries < limits_.tries_max && failure_.ok()) {
+  if (!status.ok() && may_pass(status) && (!job->operation_id.empty() || ++job->tries < limits_.tries_max) &&
+      failure_.ok()) {
     retries_.push_back(job);
   } else {
     keys_.erase(job->entry.key);
     bytes_ -= job->bytes;
-    if (status.ok()) ++stored_;
-    if (is_refusal(status)) refusals_.emplace_back(job->position.line, status);
-    if (status.ok() || is_refusal(status)) {
+    if (status.ok()) {
+      ++stored_;
       settle(job->position);
+    } else if (is_refusal(status)) {
+      refusals_.emplace_back(job->position, refusal_of(job->entry, job->next_value, status));
     } else if (failure_.ok()) {
-      failure_ =
-          Status(status.code(), "line " + std::to_string(job->position.line) + ": " + status.message());
+      failure_ = failure_of(job->position.line, status, job->may_be_stored);
     }
   }
   changed_.notify_all();

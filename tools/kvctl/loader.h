@@ -22,7 +22,8 @@ namespace ringkv::tools {
 struct LoaderLimits {
   size_t entries_max = 256;                 // under way at once
   uint64_t bytes_max = uint64_t{64} << 20;  // so are their values
-  uint32_t tries_max = 5;  // of one entry that a node couldn't take, or whose outcome is unknown
+  uint32_t tries_max = 5;        // of one entry that a node couldn't take, or whose outcome is unknown
+  uint32_t repetitions_max = 3;  // of one such try, under its operation id
   std::chrono::milliseconds retry_after{200};
 };
 
@@ -53,7 +54,7 @@ class Loader {
   // Waits for everything under way.
   Status finish();
 
-  // All lines up to this one were acknowledged, or refused for good.
+  // All lines up to this one were acknowledged, or refused for good and told.
   Position acknowledged() const;
   uint64_t stored() const;
 
@@ -63,11 +64,15 @@ class Loader {
     LoadEntry entry;
     size_t next_value = 0;
     uint32_t tries = 0;
+    std::string operation_id = {};  // the next put repeats that one
+    uint32_t repetitions = 0;
+    bool may_be_stored = false;  // that value, by an earlier try
     uint64_t bytes = 0;
   };
   using JobPointer = std::shared_ptr<Job>;
 
   void submit(const JobPointer& job);
+  void note_outcome(Job& job, const Status& status) const;
   void on_answer(const JobPointer& job, const Status& status);
   void settle(const Position& position);
   // Tells refusals and sends retries off.
@@ -86,7 +91,7 @@ class Loader {
   uint64_t bytes_ = 0;
   std::map<uint64_t, std::optional<Position>> lines_;  // not yet below acknowledged_; with a position: done
   std::deque<JobPointer> retries_;
-  std::deque<std::pair<uint64_t, Status>> refusals_;
+  std::deque<std::pair<Position, Status>> refusals_;
   Status failure_;
   Position acknowledged_;
   uint64_t stored_ = 0;

@@ -2,6 +2,7 @@
 #include <limits>
 
 #include "ringkv/text.h"
+#include "tools/common/units.h"
 #include "tools/kvctl/json_text.h"
 #include "tools/kvctl/progress.h"
 #include "tools/kvctl/standard_output.h"
@@ -14,6 +15,23 @@ constexpr uint64_t kNoLimit = std::numeric_limits<uint64_t>::max();
 
 void print_key(const ScanEntry& entry, bool json) {
   line_out(json ? key_json(entry.key) : escaped(entry.key));
+}
+
+// A scan reads a quorum of owners, which needn't have what a hint stands in for. A backup is better than
+// none.
+void warn_unless_converged(const ClusterStatus& cluster) {
+  std::string why;
+  for (const MemberInfo& member : cluster.members) {
+    if (member.state == "down") {
+      why += member.name + " is down, ";
+    } else if (member.hints.value_or(0) > 0) {
+      why += member.name + " keeps " + counted(*member.hints, "hint") + ", ";
+    }
+  }
+  if (why.empty()) return;
+  complain("warning: " + why +
+           "so this dump may lack puts and deletes that a hint was counted for; `kvctl wait converged` first "
+           "rules that out");
 }
 
 }  // namespace
@@ -41,6 +59,9 @@ int run(Session& session, const ScanVerb& verb) {
 }
 
 int run(Session& session, const DumpVerb&) {
+  const Result<ClusterStatus> cluster = session.admin().status();
+  if (!cluster.ok()) return fail(cluster.status());
+  warn_unless_converged(*cluster);
   ScanOptions options = session.scan_options();
   options.values = true;
   Progress progress("dumped");
