@@ -151,6 +151,29 @@ TEST(Db, WritesOfOneKeyFollowEachOtherAndCloseFinishesThemAll) {
   EXPECT_EQ((*Db::open(options_in(directory)))->get("k")->values, std::vector<std::string>{"50"});
 }
 
+// The delete asks another owner first; a put that didn't wait for it would be stamped before it.
+TEST(Db, APutThatIsCalledBehindADeleteStays) {
+  const TempDirectory directory;
+  Options options = options_in(directory);
+  options.replicas = 2;
+  options.peer_address = "127.0.0.1:0";
+  auto first = Db::open(options);
+  ASSERT_TRUE(first.ok()) << first.status().to_string();
+  options.data_directory = (directory.path() / "n2").string();
+  options.name = "n2";
+  options.bootstrap = false;
+  options.join = {(*first)->peer_address()};
+  auto db = Db::open(options);
+  ASSERT_TRUE(db.ok()) << db.status().to_string();
+  ASSERT_TRUE(Admin(**db).create_bucket({.name = "latest", .conflict = "lww"}).ok());
+
+  for (int i = 0; i < 10; ++i) {
+    (*db)->remove("k", {.bucket = "latest"}, [](const Result<PutReceipt>& gone) { EXPECT_TRUE(gone.ok()); });
+    ASSERT_TRUE((*db)->put("k", "v", {.bucket = "latest"}).ok());
+    EXPECT_TRUE((*db)->get("k", {.bucket = "latest"})->found());
+  }
+}
+
 TEST(Db, AfterCloseEveryCallIsRefused) {
   const TempDirectory directory;
   auto db = Db::open(options_in(directory));
