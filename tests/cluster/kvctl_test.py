@@ -74,7 +74,7 @@ class Dumping(unittest.TestCase):
             cluster.wait_for({"n1": "up", "n2": "up", "n3": "down"})
             answer = cluster["n1"].kvctl("dump")
         self.assertEqual((answer.returncode, len(answer.stdout.splitlines())), (0, 1))
-        self.assertIn(b"warning: n3 is down", answer.stderr)
+        self.assertRegex(answer.stderr, b"warning: .*n3")
 
 
 class Input(WithNode):

@@ -2,7 +2,7 @@
 #include <limits>
 
 #include "ringkv/text.h"
-#include "tools/common/units.h"
+#include "tools/kvctl/converged.h"
 #include "tools/kvctl/json_text.h"
 #include "tools/kvctl/progress.h"
 #include "tools/kvctl/standard_output.h"
@@ -12,26 +12,23 @@ namespace ringkv::tools {
 namespace {
 
 constexpr uint64_t kNoLimit = std::numeric_limits<uint64_t>::max();
+constexpr std::chrono::milliseconds kHintsToldWithin{1000};
 
 void print_key(const ScanEntry& entry, bool json) {
   line_out(json ? key_json(entry.key) : escaped(entry.key));
 }
 
 // A scan reads a quorum of owners, which needn't have what a hint stands in for. A backup is better than
-// none.
-void warn_unless_converged(const ClusterStatus& cluster) {
-  std::string why;
-  for (const MemberInfo& member : cluster.members) {
-    if (member.state == "down") {
-      why += member.name + " is down, ";
-    } else if (member.hints.value_or(0) > 0) {
-      why += member.name + " keeps " + counted(*member.hints, "hint") + ", ";
-    }
-  }
-  if (why.empty()) return;
-  complain("warning: " + why +
-           "so this dump may lack puts and deletes that a hint was counted for; `kvctl wait converged` first "
-           "rules that out");
+// none, so nobody is waited for long.
+void warn_of_hints(Session& session, const ClusterStatus& cluster) {
+  Admin admin(session.store(), kHintsToldWithin);
+  const std::optional<std::string> missing = missing_for_hints_drained(
+      ask_each(cluster.members, [&](const std::string& name) { return admin.hints(name); }));
+  if (!missing) return;
+  complain(
+      "warning: this dump may lack puts and deletes that a hint was counted for (`kvctl wait "
+      "hints-drained`): " +
+      *missing);
 }
 
 }  // namespace
@@ -61,7 +58,7 @@ int run(Session& session, const ScanVerb& verb) {
 int run(Session& session, const DumpVerb&) {
   const Result<ClusterStatus> cluster = session.admin().status();
   if (!cluster.ok()) return fail(cluster.status());
-  warn_unless_converged(*cluster);
+  warn_of_hints(session, *cluster);
   ScanOptions options = session.scan_options();
   options.values = true;
   Progress progress("dumped");
