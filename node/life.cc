@@ -77,7 +77,7 @@ void Life::perform_any(Outbox<AnyMessage>& outbox) {
 
 void Life::perform(GossipOutbox& outbox) { perform_any(outbox); }
 
-void Life::record(MetaRecord record, std::function<void()> then) {
+void Life::record(const MetaRecord& record, std::function<void()> then) {
   store_.stage(record);
   store_.require_sync();
   waiting_.emplace_back(std::move(then));

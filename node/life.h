@@ -91,7 +91,7 @@ class Life {
   // Does what gossip's cores ask, by the same rule and in the same batches.
   void perform(GossipOutbox& outbox);
   // `then` once the record is on disk.
-  void record(MetaRecord record, std::function<void()> then);
+  void record(const MetaRecord& record, std::function<void()> then);
 
   // A later ring, chosen by its voters: holds at once, and is on disk before anything that relies on it
   // leaves. `on_disk` then.

@@ -96,12 +96,12 @@ void Coordinator::on(const Arrival& arrival, ForwardedRequest request, MessageOu
 
 void Coordinator::on(ForwardedReply reply, Time now, WallMicros wall_now, MessageOutbox& outbox) {
   std::optional<Forwards::Returned> returned = forwards_.on(std::move(reply), outbox);
-  if (returned) take_back(std::move(*returned), {now, wall_now}, outbox);
+  if (returned) take_back(*returned, {now, wall_now}, outbox);
 }
 
 // Its target did nothing: it had a newer ring, by which the put begins anew, or no room, and the next owner
 // may have some.
-void Coordinator::take_back(Forwards::Returned returned, Moment moment, MessageOutbox& outbox) {
+void Coordinator::take_back(const Forwards::Returned& returned, Moment moment, MessageOutbox& outbox) {
   for (const Requester& requester : returned.requesters) {
     const Arrival arrival{.requester = requester,
                           .deadline = returned.deadline,
@@ -332,7 +332,7 @@ void Coordinator::set_ring(const Ring& ring, Time now, WallMicros wall_now, Mess
   gets_.on_ring({now, wall_now}, outbox);
   scans_.on_ring({now, wall_now}, outbox);
   for (Forwards::Returned& returned : forwards_.on_ring(outbox)) {
-    take_back(std::move(returned), {now, wall_now}, outbox);
+    take_back(returned, {now, wall_now}, outbox);
   }
 }
 

@@ -136,11 +136,11 @@ class PartitionRound {
   LeafSet with_records_;
   LeafSet keys_only_;
   std::map<std::string, Held, std::less<>> own_;
-  bool own_listed_ = true;
   std::string own_position_;
   uint64_t own_ticket_ = 0;        // of the read under way
   BatchNumber own_waits_for_ = 0;  // commit before it is read
-  Walk walk_ = Walk::kNone;        // under way
+  bool own_listed_ = true;
+  Walk walk_ = Walk::kNone;  // under way
   std::string walk_position_;
   std::deque<std::string> to_fetch_;
   size_t fetching_ = 0;  // the first so many of them

@@ -147,17 +147,12 @@ class Sorter {
   // Failed: no try was acknowledged, and the one that says so began when all others had ended.
   void settle(Write& write) {
     if (write.acknowledged) return;
-    Step others_ended = 0;
-    const Operation* last = nullptr;
-    for (const OperationIndex index : tries_[&write]) {
-      const Operation& operation = history_.operations()[index];
-      if (last == nullptr || operation.invoked > last->invoked) last = &operation;
-    }
-    for (const OperationIndex index : tries_[&write]) {
-      const Operation& operation = history_.operations()[index];
-      if (&operation != last) others_ended = std::max(others_ended, operation.completed);
-    }
-    write.failed = !is_unknown(*last) && others_ended < last->invoked;
+    const std::vector<OperationIndex>& tries = tries_.at(&write);  // in order of invocation
+    const Operation& last = history_.operations()[tries.back()];
+    write.failed =
+        !is_unknown(last) && std::all_of(tries.begin(), tries.end() - 1, [&](OperationIndex index) {
+          return history_.operations()[index].completed < last.invoked;
+        });
   }
 
   void ask_disks(const KeyHistory& history, Write& write) const {
