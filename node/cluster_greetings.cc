@@ -160,7 +160,7 @@ bool ClusterMember::on_welcome(const PeerWelcome& welcome, const Address& addres
   if (welcome.cluster != settings_.self.cluster || book_.is_over(welcome.node, welcome.boot)) return false;
   if (!PeerBook::names(ring().description(), welcome.node, welcome.disk)) return false;
   if (std::optional<MetaRecord> record = book_.accept(welcome, address)) {
-    life_.record(std::move(*record), [this, alive = alive_, node = welcome.node, boot = welcome.boot] {
+    life_.record(*record, [this, alive = alive_, node = welcome.node, boot = welcome.boot] {
       if (*alive && !book_.is_over(node, boot)) lives_met_.on_met(node, boot);
     });
     take_life(welcome.node, welcome.boot);
@@ -205,7 +205,7 @@ void ClusterMember::look_for_older_copy(const PeerWelcome& welcome) {
 }
 
 void ClusterMember::keep_older_copy() {
-  if (std::optional<MetaRecord> record = older_copy_.take_record()) life_.record(std::move(*record), [] {});
+  if (std::optional<MetaRecord> record = older_copy_.take_record()) life_.record(*record, [] {});
 }
 
 // This disk remembers less of its own past than others do. Nobody hears of a generation before it is on disk;

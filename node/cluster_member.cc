@@ -426,7 +426,7 @@ void ClusterMember::adopt(std::string_view description, std::function<void()> on
   keep_older_copy();
   take_members();
   if (std::optional<MetaRecord> record = book_.keep_members(ring().description()))
-    life_.record(std::move(*record), [] {});
+    life_.record(*record, [] {});
   for (const NodeId node : before) {
     if (ring().description().find_member(node) != nullptr) continue;
     links_.forget(node);
