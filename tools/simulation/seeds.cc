@@ -171,10 +171,10 @@ bool Seeds::met_everything() const {
   return all;
 }
 
-// A loss is accepted for what is healed; a core may always be found.
+// A loss is accepted for what is healed; a core may always be found; and none is overloaded.
 bool Seeds::is_of_mode(std::string_view what) const {
   if (settings_.mode == Mode::kSafety) return !what.starts_with("liveness: ");
-  return what != sighting::kLossAccepted && what != sighting::kNoCore;
+  return what != sighting::kLossAccepted && what != sighting::kNoCore && what != sighting::kOverloaded;
 }
 
 }  // namespace ringkv::simulation

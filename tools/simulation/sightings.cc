@@ -81,7 +81,7 @@ struct NodeFigure {
 constexpr NodeFigure kSeenByNodes[] = {
     {"put.forwarded", "a put was forwarded"},
     {"put.retries_forgotten", "a retry came when its operation may have been forgotten"},
-    {"request.overloaded", "a request was refused as one too many"},
+    {"request.overloaded", sighting::kOverloaded},
     {"get.hedged", "a slow owner was joined by another"},
     {"get.read_repairs", "a read repaired an owner"},
     {"get.read_repairs_awaited", "a read repaired an owner before it answered"},

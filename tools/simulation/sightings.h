@@ -51,6 +51,7 @@ inline constexpr std::string_view kLostDate = "a node came back with a date mont
 inline constexpr std::string_view kPowerCutDuringSync = "power was cut during a sync";
 inline constexpr std::string_view kReadingUnconfirmed = "an answer was unconfirmed";
 inline constexpr std::string_view kOutcomeUnknown = "the outcome of a write was unknown";
+inline constexpr std::string_view kOverloaded = "a request was refused as one too many";
 inline constexpr std::string_view kOutcomeLearnt = "an operation id told an unknown outcome";
 inline constexpr std::string_view kSiblings = "a get showed siblings";
 inline constexpr std::string_view kRingChangedUnderLoad = "the ring changed while requests were under way";

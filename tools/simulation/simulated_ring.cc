@@ -59,6 +59,9 @@ SimulatedRing::SimulatedRing(const SimulationSettings& settings)
       trace_(settings.trace),
       faults_(drawn(settings.faults, random_)),
       strikes_(events_, hash_bytes(settings.seed, "strikes"), settings.only_faults) {
+  // It lasts as long as its process, into the healed core; where a put that can't succeed there takes up the
+  // room of those that must (liveness seed 8639).
+  if (settings.mode == Mode::kLiveness) faults_.overload = 0;
   common_.partitions = kPartitions[random_.below(std::size(kPartitions))];
   if (random_.one_in(kManyPartitionsOneIn)) common_.partitions = kManyPartitions;
   if (random_.one_in(kHashedOneIn)) common_.placer = PlacerKind::kHashed;
