@@ -151,6 +151,7 @@ void fill_report(const ScrubReport& report, wire::ClientReply& reply) {
   message.set_partitions(report.partitions);
   message.set_records(report.records);
   message.set_wrong_leaves(report.wrong_leaves);
+  message.set_busy_leaves(report.busy_leaves);
   for (const std::string& problem : report.problems) message.add_problems(problem);
 }
 
@@ -232,7 +233,7 @@ std::optional<ClientReply::Body> report_from(const wire::ClientReply& reply) {
   }
   if (reply.has_scrub()) {
     return ScrubReport{reply.scrub().partitions(), reply.scrub().records(), reply.scrub().wrong_leaves(),
-                       strings_from(reply.scrub().problems())};
+                       strings_from(reply.scrub().problems()), reply.scrub().busy_leaves()};
   }
   if (reply.has_partition_sizes()) return sizes_from(reply.partition_sizes());
   if (reply.has_plan()) return outline_from(reply.plan());

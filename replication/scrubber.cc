@@ -176,7 +176,10 @@ void Scrubber::end_look(MessageOutbox& outbox) {
     }
   }
   if (wrong > 0) return note_loss(wrong, outbox);
-  if (again.none() || look_->number == kLooksMax) return end_partition(outbox);
+  if (again.none() || look_->number == kLooksMax) {
+    change_reports([&](ScrubReport& report) { report.busy_leaves += again.count(); });
+    return end_partition(outbox);
+  }
   ++look_->number;
   look_->leaves = again;
   look_->suspected = suspected;

@@ -10,7 +10,8 @@
 // Without a lock: the leaves are noted, what is staged by then is waited for, and the records are read.
 // A leaf that hasn't changed by then must be the one that its records give. One that has changed is looked at
 // again, a few times; so is one that seems wrong, since a change may have been undone while the records were
-// read: it is wrong when two looks in a row find the same.
+// read: it is wrong when two looks in a row find the same. What is undecided after the last look is
+// reported as busy.
 //
 // One read is under way at a time, and a tick reads no more than a part of what a disk can do, so that reads
 // of clients go on.

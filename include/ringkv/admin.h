@@ -182,6 +182,8 @@ struct ScrubReport {
   uint64_t records = 0;
   uint64_t wrong_leaves = 0;
   std::vector<std::string> problems;
+  // Written to during every look: their records were checked, but not that none is missing.
+  uint64_t busy_leaves = 0;
 };
 
 // What one node holds of a partition.

@@ -143,7 +143,8 @@ TEST(WireCodec, ReportsComeBackFieldByField) {
   EXPECT_EQ(purge.blocked, 2U);
   EXPECT_EQ(purge.blocked_by, std::vector<std::string>{"why"});
 
-  const auto scrub = sent_back(ScrubReport{1, 2, 3, {"why"}});
+  const auto scrub = sent_back(ScrubReport{1, 2, 3, {"why"}, 4});
+  EXPECT_EQ(scrub.busy_leaves, 4U);
   EXPECT_EQ(scrub.partitions, 1U);
   EXPECT_EQ(scrub.records, 2U);
   EXPECT_EQ(scrub.wrong_leaves, 3U);

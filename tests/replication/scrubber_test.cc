@@ -217,6 +217,19 @@ TEST(Scrubber, IsNotMisledByWritesUnderWay) {
   EXPECT_GT(found, 30U);
 }
 
+TEST(Scrubber, SaysOfHowManyLeavesItCouldNotTell) {
+  ScrubbedNode node;
+  put_some(node, 60);
+  node.ask();
+  for (int steps = 0; node.answers.empty() && steps < 20'000; ++steps) {
+    if (node.is_reading()) node.fixture.put("key 3", cat("newer ", steps));
+    node.step();
+  }
+  ASSERT_EQ(node.answers.size(), 1U);
+  EXPECT_EQ(std::get<ScrubReport>(node.answers[0].body).busy_leaves, 1U);
+  EXPECT_EQ(node.scrub().busy_leaves, 0U);
+}
+
 // The leaf is as it was noted, though what was read between was another state.
 TEST(Scrubber, AChangeThatIsUndoneWhileItReadsIsNoMistake) {
   ScrubbedNode node;

@@ -156,5 +156,13 @@ TEST(ScrubOfAll, IsASumWithEveryProblemByName) {
   EXPECT_EQ(to_text(scrub), "1500 records in 8192 partitions read, 1 wrong digest, 1 problem\n");
 }
 
+TEST(ScrubOfAll, SaysWhatWasTooBusyToBeCompared) {
+  Asked<ScrubReport> asked;
+  asked.answers = {{"n1", {.busy_leaves = 2}}, {"n2", {.busy_leaves = 1}}};
+
+  EXPECT_EQ(Json::parse(to_json(together(asked)))["busy_leaves"], 3);
+  EXPECT_NE(to_text(together(asked)).find("\n  3 digests not compared: "), std::string::npos);
+}
+
 }  // namespace
 }  // namespace ringkv::tools

@@ -105,6 +105,7 @@ ScrubOfAll together(const Asked<ScrubReport>& asked) {
     all.sum.partitions += report.partitions;
     all.sum.records += report.records;
     all.sum.wrong_leaves += report.wrong_leaves;
+    all.sum.busy_leaves += report.busy_leaves;
     add_named(member, report.problems, all.sum.problems);
   }
   all.unknown = names_of(asked.unanswered);

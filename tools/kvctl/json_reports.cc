@@ -88,9 +88,13 @@ std::string to_json(const PurgeOfAll& purge) {
 }
 
 std::string to_json(const ScrubOfAll& scrub) {
-  const Json json = {{"partitions", scrub.sum.partitions},     {"records", scrub.sum.records},
-                     {"wrong_leaves", scrub.sum.wrong_leaves}, {"problems", scrub.sum.problems},
-                     {"partial", !scrub.unknown.empty()},      {"unknown", scrub.unknown}};
+  const Json json = {{"partitions", scrub.sum.partitions},
+                     {"records", scrub.sum.records},
+                     {"wrong_leaves", scrub.sum.wrong_leaves},
+                     {"busy_leaves", scrub.sum.busy_leaves},
+                     {"problems", scrub.sum.problems},
+                     {"partial", !scrub.unknown.empty()},
+                     {"unknown", scrub.unknown}};
   return json.dump();
 }
 

@@ -202,9 +202,13 @@ std::string to_text(const PurgeOfAll& purge) {
 }
 
 std::string to_text(const ScrubOfAll& scrub) {
-  return counted(scrub.sum.records, "record") + " in " + counted(scrub.sum.partitions, "partition") +
-         " read, " + counted(scrub.sum.wrong_leaves, "wrong digest") + ", " +
-         counted(scrub.sum.problems.size(), "problem") + not_asked(scrub.unknown);
+  std::string text = counted(scrub.sum.records, "record") + " in " +
+                     counted(scrub.sum.partitions, "partition") + " read, " +
+                     counted(scrub.sum.wrong_leaves, "wrong digest") + ", " +
+                     counted(scrub.sum.problems.size(), "problem") + not_asked(scrub.unknown);
+  if (scrub.sum.busy_leaves == 0) return text;
+  return text + "  " + counted(scrub.sum.busy_leaves, "digest") +
+         " not compared: keys there were being written all the time; scrub again when there is less load\n";
 }
 
 }  // namespace ringkv::tools
