@@ -236,6 +236,7 @@ void Convergence::add_to(Statistics& statistics, Time now, WallMicros wall_now) 
   const auto set = [&](const char* name, uint64_t value) { statistics[name] = static_cast<double>(value); };
   set("hints.stored", counted.hints_stored);
   set("hints.refused", counted.hints_refused);
+  set("hints.overflown", counted.hints_overflown);
   set("hints.delivered", counted.hints_delivered);
   set("hints.cancelled", counted.hints_cancelled);
   set("hints.redirected", counted.hints_redirected);

@@ -33,6 +33,7 @@ struct ConvergenceSettings {
 struct ConvergenceStatistics {
   uint64_t hints_stored = 0;      // or merged into one that was there
   uint64_t hints_refused = 0;     // budget or disk: never acknowledged
+  uint64_t hints_overflown = 0;   // of those: earlier ones had filled the budget
   uint64_t hints_delivered = 0;   // acknowledged by the intended node, and removed
   uint64_t hints_cancelled = 0;   // the intended node had acknowledged the write after all
   uint64_t hints_redirected = 0;  // to the present owners, since the intended node owns the key no longer

@@ -249,6 +249,7 @@ TEST_F(SmallHintBudgetTest, PastTheBudgetHintsAreRefusedAndThoseThatWereAcknowle
   keep(hint(record({{kB, 1}}, context_of({{kB, 1}}), 400), "other"));
   EXPECT_EQ(last_code(), StatusCode::kOutOfSpace);
   EXPECT_EQ(environment_->statistics.hints_refused, 2U);
+  EXPECT_EQ(environment_->statistics.hints_overflown, 2U);
   EXPECT_EQ(kept_dots(), (std::vector<Dot>{{kA, 1}}));
 
   HintPut for_another = hint(record({{kB, 1}}, context_of({{kB, 1}}), 400));
