@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <cstdint>
 #include <functional>
+#include <set>
 #include <string>
 #include <tuple>
 #include <vector>
@@ -30,6 +31,12 @@ struct Electorate {
     return std::find(seats.begin(), seats.end(), Seat{node, disk}) != seats.end();
   }
   size_t majority() const { return seats.size() / 2 + 1; }
+  // Whether these seats speak for all: a majority that remembers, or everybody (older_copy.h).
+  bool suffice(const std::set<NodeId>& voters, const std::set<NodeId>& forgetful) const {
+    const auto remembers = [&](NodeId node) { return !forgetful.contains(node); };
+    return voters.size() == seats.size() ||
+           static_cast<size_t>(std::count_if(voters.begin(), voters.end(), remembers)) >= majority();
+  }
   bool is_before(const Electorate& other) const {
     return std::tie(lineage, epoch) < std::tie(other.lineage, other.epoch);
   }

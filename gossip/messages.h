@@ -132,8 +132,21 @@ struct Accepted {
   Ballot promised;  // the ballot asked for, or a later one: then it was refused
 };
 
+// ---- Whether a ring is still the latest, asked of its voters (node/roll_call.h).
+
+struct EpochAsked {
+  uint64_t call = 0;  // the asker's; the answer carries it back
+};
+
+struct EpochHeld {
+  uint64_t call = 0;
+  Voter voter;
+  uint64_t lineage = 0;
+  uint64_t epoch = 0;
+};
+
 using GossipMessage = std::variant<Probe, ProbeAck, ProbeRequest, StateDigests, StateDeltas, RingWanted,
-                                   RingChosen, Prepare, Promise, Accept, Accepted>;
+                                   RingChosen, Prepare, Promise, Accept, Accepted, EpochAsked, EpochHeld>;
 using GossipOutbox = Outbox<GossipMessage>;
 
 }  // namespace ringkv

@@ -62,13 +62,6 @@ bool Proposer::admit(NodeId from, const Voter& voter) {
   return true;
 }
 
-bool Proposer::suffice(const std::set<NodeId>& voters) const {
-  const auto remembers = [this](NodeId node) { return !forgetful_.contains(node); };
-  return voters.size() == electorate_.seats.size() ||
-         static_cast<size_t>(std::count_if(voters.begin(), voters.end(), remembers)) >=
-             electorate_.majority();
-}
-
 bool Proposer::goes_on(const Ballot& ballot, const Ballot& promised, Time now) {
   if (ballot != ballot_) return false;
   if (promised == ballot_) return true;
@@ -90,7 +83,7 @@ void Proposer::on(NodeId from, const Promise& promise, Time now, GossipOutbox& o
     preparing->accepted = promise.accepted;
     preparing->value = promise.value;
   }
-  if (!suffice(preparing->promised_by)) return;
+  if (!electorate_.suffice(preparing->promised_by, forgetful_)) return;
   offer(preparing->accepted ? preparing->value : description_, now, outbox);
 }
 
@@ -100,7 +93,7 @@ void Proposer::on(NodeId from, const Accepted& accepted, Time now, GossipOutbox&
   auto* accepting = std::get_if<Accepting>(&phase_);
   if (accepting == nullptr) return;
   accepting->accepted_by.insert(from);
-  if (suffice(accepting->accepted_by)) finish({}, std::move(accepting->value));
+  if (electorate_.suffice(accepting->accepted_by, forgetful_)) finish({}, std::move(accepting->value));
 }
 
 void Proposer::tick(Time now, GossipOutbox& outbox) {

@@ -75,7 +75,6 @@ class Proposer {
 
   uint64_t epoch() const { return electorate_.epoch + 1; }
   bool admit(NodeId from, const Voter& voter);  // false: no voter, or not in this life
-  bool suffice(const std::set<NodeId>& voters) const;
   // Whether the ballot goes on after this answer to it.
   bool goes_on(const Ballot& ballot, const Ballot& promised, Time now);
   void prepare(Time now, GossipOutbox& outbox);

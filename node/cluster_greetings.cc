@@ -77,6 +77,7 @@ void ClusterMember::on_seed(const Address& seed, const Result<PeerWelcome>& foun
   if (is_own || has_later_ring) {
     if (gossip_->find(found->node) == nullptr || !links_.is_reachable(found->node))
       links_.set_address(found->node, seed);
+    introduction_.on_found(found->node);
     links_.greet(found->node);
     if (!is_own) strangers_.insert(found->node);
   }
@@ -198,6 +199,7 @@ void ClusterMember::look_for_older_copy(const PeerWelcome& welcome) {
             "answer"));
     life_.lose_all();
     own_votes_void_ = register_.proposing();
+    roll_call_.forget(settings_.self.node);
   }
   older_copy_.on_ring_of({welcome.node, welcome.disk}, welcome.lineage, welcome.epoch,
                          register_.electorate());

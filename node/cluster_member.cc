@@ -217,6 +217,11 @@ void ClusterMember::on_gossip(NodeId from, GossipMessage message) {
             if (older_copy_.may_answer(from, register_.electorate())) register_.on(from, body, outbox);
           } else if constexpr (std::is_same_v<Body, Promise> || std::is_same_v<Body, Accepted>) {
             if (!own_votes_void_) register_.on(from, body, now, outbox);
+          } else if constexpr (std::is_same_v<Body, EpochAsked>) {
+            answer_roll_call(from, body, outbox);
+          } else if constexpr (std::is_same_v<Body, EpochHeld>) {
+            roll_call_.on(from, body);
+            roll_call_.advance(register_.electorate(), now, outbox);
           } else {
             detector_->on(from, body, moment(), outbox);
             if constexpr (std::is_same_v<Body, ProbeAck>) {
@@ -242,6 +247,7 @@ void ClusterMember::on_tick(Time now) {
     detector_->tick(moment(), outbox);
     gossip_->tick(now, detector_->down(), outbox);
     register_.tick(now, outbox);
+    roll_call_.advance(register_.electorate(), now, outbox);
   });
   take_outcome();
   update_view();
@@ -366,6 +372,21 @@ void ClusterMember::change_ring(RingEdit edit, Time deadline, RingChanger::Done 
   with_outbox([](GossipOutbox&) {});
 }
 
+void ClusterMember::call_roll(RollCall::Read read) {
+  roll_call_.add(std::move(read));
+  with_outbox([this](GossipOutbox& outbox) {
+    roll_call_.advance(register_.electorate(), environment_.clock.now(), outbox);
+  });
+}
+
+void ClusterMember::answer_roll_call(NodeId from, const EpochAsked& asked, GossipOutbox& outbox) const {
+  const Electorate& held = register_.electorate();
+  if (!older_copy_.may_answer(from, held)) return;
+  Voter self = voter_of(settings_.self);
+  self.forgetful = is_forgetful();
+  outbox.send(from, EpochHeld{asked.call, self, held.lineage, held.epoch});
+}
+
 void ClusterMember::take_outcome() {
   while (std::optional<EpochRegister::Outcome> outcome = register_.take_outcome()) {
     own_votes_void_ = false;
@@ -441,6 +462,7 @@ void ClusterMember::adopt(std::string_view description, std::function<void()> on
   update_view();
   callbacks_.on_ring();
   if (last) return end_membership(*last, fenced);
+  if (ring().description().open) roll_call_.end_all({});
   gate_.on_ring(ring(), environment_.clock.now());
 }
 

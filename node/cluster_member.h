@@ -34,6 +34,7 @@
 #include "node/refusal_log.h"
 #include "node/ring_changer.h"
 #include "node/ring_driver.h"
+#include "node/roll_call.h"
 #include "node/transfer_limit.h"
 
 namespace ringkv {
@@ -82,6 +83,10 @@ class ClusterMember {
   void send(NodeId to, const PeerMessage& message);
   void change_ring(RingEdit edit, Time deadline, RingChanger::Done done);
   void fail_all(const Status& why) { changer_.fail_all(why); }
+  // While the ring isn't open.
+  void call_roll(RollCall::Read read);
+  bool calls_roll() const { return !roll_call_.idle(); }
+  void end_roll_call(const Status& why) { roll_call_.end_all(why); }
   // Of all members; 0: none.
   void limit_transfers(uint64_t bytes_per_second);
   // See ring_force.h. `done` once, on success when the ring is chosen, or else on disk here.
@@ -89,6 +94,7 @@ class ClusterMember {
                   const std::function<void(Result<ForceReport>)>& done);
 
   bool changing_ring() const { return register_.proposing(); }
+  size_t voters() const { return register_.electorate().seats.size(); }
   const Ring& ring() const { return life_.ring(); }
   const FailureDetector& detector() const { return *detector_; }
   const StateGossip& states() const { return *gossip_; }
@@ -123,6 +129,7 @@ class ClusterMember {
   void adopt(std::string_view description, std::function<void()> on_disk = {});
   void log_lineage(const RingDescription& next) const;
   void end_membership(const Ring& last, const Status& why);
+  void answer_roll_call(NodeId from, const EpochAsked& asked, GossipOutbox& outbox) const;
   void take_outcome();
   void update_view();
   void update_own_state(Time now);
@@ -156,6 +163,7 @@ class ClusterMember {
   std::unique_ptr<FailureDetector> detector_;  // anew when the generation turns out to be too low
   std::unique_ptr<StateGossip> gossip_;
   RingChanger changer_;
+  RollCall roll_call_{environment_.random};
   RingDriver driver_;
   std::string why_absent_stay_;  // as the log has it
   Time driven_at_{};

@@ -56,6 +56,8 @@ enum class FrameType : uint8_t {
   kPromise = 56,
   kAccept = 57,
   kAccepted = 58,
+  kEpochAsked = 59,
+  kEpochHeld = 60,
 
   kReplicaPut = 64,
   kReplicaPutAck = 65,

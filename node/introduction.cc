@@ -14,6 +14,7 @@ void Introduction::begin(const std::vector<NodeId>& members, size_t seeds, Time 
 
 void Introduction::on_welcomed(NodeId member) {
   met_own_ = true;
+  if (under_way()) welcomed_.insert(member);
   waiting_.erase(member);
   look();
 }
@@ -26,6 +27,10 @@ void Introduction::on_failed(NodeId member) {
 
 void Introduction::on_behind(NodeId member) {
   if (under_way()) behind_.insert(member);
+}
+
+void Introduction::on_found(NodeId member) {
+  if (under_way() && !welcomed_.contains(member)) waiting_.insert(member);
 }
 
 void Introduction::on_seed(bool is_own) {

@@ -40,6 +40,8 @@ class Introduction {
   void on_ring_heard(RingOrder ring) { ring_heard_ = std::max(ring_heard_, ring); }
   void on_ring_held(RingOrder ring) { ring_held_ = ring; }
 
+  // Before on_seed: it is greeted where the seed is. That it failed where it once was says nothing.
+  void on_found(NodeId member);
   void on_seed(bool is_own);  // it has said who it is, or hasn't answered
   // One seed's address may have passed to another cluster; who meets none of his own has been misled.
   void on_foreign_seed(Status why);
@@ -53,6 +55,7 @@ class Introduction {
   Done done_;
   Time until_{};
   std::set<NodeId> waiting_;  // members that have neither welcomed nor failed to
+  std::set<NodeId> welcomed_;
   std::set<NodeId> behind_;
   size_t seeds_waiting_ = 0;
   RingOrder ring_heard_{};

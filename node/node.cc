@@ -212,6 +212,7 @@ void Node::on_fenced(const Status& why) {
   ended_ = why;
   environment_.log.error("node", why.message());
   member_->fail_all(why);
+  member_->end_roll_call(why);
   life_->answer_all(why);
   peer_door_.close_all();
   links_.close_all();
@@ -262,6 +263,10 @@ void Node::stop(Duration patience, std::function<void(Status)> done) {
 
 void Node::finish_stopping(Time now) {
   if (!stopping_ || stopping_->step != Stopping::Step::kFinishing) return;
+  if (member_ != nullptr && member_->calls_roll()) {
+    if (now < stopping_->until) return;
+    member_->end_roll_call(unavailable(why_not_serving()));
+  }
   const bool serves = life_ != nullptr && !failing_;
   if (serves && !stopping_->peers_closed && life_->coordinator().under_way() == 0) {
     // What others still send would never end. They see at once that this node is gone.

@@ -128,6 +128,8 @@ class Node final : public LoopHandler, private PeerReception {
   void take_put(const Requester& requester, ClientPut put, Time deadline);
   void refuse_put(const Requester& requester, Status why);
   void refuse_first_puts(const std::deque<FirstPuts::Waiting>& puts, std::string_view reason);
+  template <class Request>
+  void take_first_read(const Requester& requester, Request request, Time deadline);
   void on_ring();
   void serve(const Requester& requester, const ClientStatus& request, Time deadline);
   void serve(const Requester& requester, const ClientRing& request, Time deadline);
@@ -151,7 +153,7 @@ class Node final : public LoopHandler, private PeerReception {
   void on_handed_over(const Requester& requester, ClientRequest request);
   bool is_other(std::string_view name) const;
   void apply(const ClientFault& fault, const Member* peer);
-  Status check_majority() const;
+  std::string lacking_voters() const;
   void change_ring(const Requester& requester, RingEdit edit, Time deadline);
   Statistics statistics(bool reset_latencies);
   void answer(const Requester& requester, Status status, ClientReply::Body body = {});

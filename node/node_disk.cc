@@ -108,7 +108,10 @@ void Node::end_life(const Status& reason) {
   if (life_->is_reclaiming() && reason.code() != StatusCode::kOutOfSpace) reclaim_trigger_ = {};
   life_->fail_all(reason);
   // A start that was refused has none, and its last write may fail yet.
-  if (member_ != nullptr) member_->fail_all(unknown_outcome(reason.message()));
+  if (member_ != nullptr) {
+    member_->fail_all(unknown_outcome(reason.message()));
+    member_->end_roll_call(unavailable(reason.message()));
+  }
   // What was sent to this life and is still under way must not come to the next one as if it were new.
   door_.close_all(reason.message());
   peer_door_.close_all();

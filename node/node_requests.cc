@@ -16,9 +16,18 @@ namespace {
 constexpr Duration kOpenedWithin = std::chrono::seconds(5);
 
 template <class Request>
-constexpr bool kOfCoordinator =
-    std::is_same_v<Request, ClientGet> || std::is_same_v<Request, ClientScan> ||
+constexpr bool kIsRead = std::is_same_v<Request, ClientGet> || std::is_same_v<Request, ClientScan>;
+template <class Request>
+constexpr bool kIsInspection =
     std::is_same_v<Request, ClientLocalGet> || std::is_same_v<Request, ClientExplain>;
+
+size_t bytes_of(const ClientGet& get) { return get.bucket.size() + get.key.size(); }
+size_t bytes_of(const ClientScan& scan) {
+  return scan.bucket.size() + scan.prefix.size() + scan.after.size();
+}
+
+std::string subject_of(const ClientGet& get) { return cat("key ", display_key(get.key)); }
+std::string subject_of(const ClientScan&) { return "the page"; }
 
 }  // namespace
 
@@ -47,7 +56,10 @@ void Node::route(const Requester& requester, Request request, Duration timeout) 
   const Time deadline = environment_.clock.now() + timeout;
   if constexpr (std::is_same_v<Request, ClientPut>) {
     take_put(requester, std::move(request), deadline);
-  } else if constexpr (kOfCoordinator<Request>) {
+  } else if constexpr (kIsRead<Request>) {
+    if (!life_->ring().description().open) return take_first_read(requester, std::move(request), deadline);
+    life_->on_request(arrival(requester, deadline), std::move(request));
+  } else if constexpr (kIsInspection<Request>) {
     life_->on_request(arrival(requester, deadline), std::move(request));
   } else if constexpr (Life::kOfConvergence<Request>) {
     serve_converging(requester, request, deadline);
@@ -76,6 +88,22 @@ void Node::refuse_first_puts(const std::deque<FirstPuts::Waiting>& puts, std::st
                         " is not stored: the first put opens the ring, for which a majority of its voters ",
                         "must answer (", reason, ")")));
   }
+}
+
+template <class Request>
+void Node::take_first_read(const Requester& requester, Request request, Time deadline) {
+  const size_t bytes = bytes_of(request);
+  auto done = [this, requester, request = std::move(request), deadline](const Status& status) mutable {
+    if (status.ok()) return life_->on_request(arrival(requester, deadline), std::move(request));
+    answer(requester,
+           {status.code(), cat(subject_of(request), " is not read: ", identity_.name,
+                               " knows of no put into this cluster yet, and a majority of the voters must "
+                               "confirm that (",
+                               status.message(), "); see `kvctl status`")});
+  };
+  if (const std::string missing = lacking_voters(); !missing.empty())
+    return done(unavailable(cat("these can't be reached: ", missing)));
+  member_->call_roll({bytes, deadline, std::move(done)});
 }
 
 void Node::on_ring() {
@@ -176,23 +204,23 @@ void Node::serve(const Requester& requester, const ClientForceRing& request, Tim
   });
 }
 
-// What can't be agreed on isn't proposed: what became of it would be unknown.
-Status Node::check_majority() const {
-  size_t voters = 0;
+// The names of those that can't be reached, if the others are no majority.
+std::string Node::lacking_voters() const {
   std::vector<Member> missing;
   for (const Member& member : life_->ring().description().members) {
-    if (!member.voter) continue;
-    ++voters;
-    if (!member_->view().is_reachable(member.node)) missing.push_back(member);
+    if (member.voter && !member_->view().is_reachable(member.node)) missing.push_back(member);
   }
-  if (2 * missing.size() < voters) return {};
-  return unavailable(cat("a majority of the ", voters, " voters must agree to any change of the ring, and ",
-                         "these can't be reached: ", names_of(missing),
-                         "; if they are gone for good, see `kvctl ring force --help`"));
+  return 2 * missing.size() < member_->voters() ? "" : names_of(missing);
 }
 
+// What can't be agreed on isn't proposed: what became of it would be unknown.
 void Node::change_ring(const Requester& requester, RingEdit edit, Time deadline) {
-  if (Status status = check_majority(); !status.ok()) return answer(requester, std::move(status));
+  if (const std::string missing = lacking_voters(); !missing.empty()) {
+    return answer(requester, unavailable(cat("a majority of the ", member_->voters(),
+                                             " voters must agree to any change of the ring, and ",
+                                             "these can't be reached: ", missing,
+                                             "; if they are gone for good, see `kvctl ring force --help`")));
+  }
   member_->change_ring(std::move(edit), deadline,
                        [this, requester](Status status) { answer(requester, std::move(status)); });
 }

@@ -23,6 +23,8 @@ namespace ringkv {
 namespace peer_wire {
 class Accept;
 class Accepted;
+class EpochAsked;
+class EpochHeld;
 class ForwardedReply;
 class ForwardedRequest;
 class HealthClaim;
@@ -139,6 +141,8 @@ RINGKV_PEER_MESSAGE(Prepare);
 RINGKV_PEER_MESSAGE(Promise);
 RINGKV_PEER_MESSAGE(Accept);
 RINGKV_PEER_MESSAGE(Accepted);
+RINGKV_PEER_MESSAGE(EpochAsked);
+RINGKV_PEER_MESSAGE(EpochHeld);
 RINGKV_PEER_MESSAGE(ReplicaPut);
 RINGKV_PEER_MESSAGE(ReplicaPutAck);
 RINGKV_PEER_MESSAGE(ReplicaGet);

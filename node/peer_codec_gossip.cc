@@ -267,4 +267,18 @@ Accepted from_body(const peer_wire::Accepted& body, PeerIncoming&) {
   return {body.epoch(), ballot_from(body.ballot()), voter_from(body.voter()), ballot_from(body.promised())};
 }
 
+void fill(const EpochAsked& asked, peer_wire::EpochAsked& body) { body.set_call(asked.call); }
+EpochAsked from_body(const peer_wire::EpochAsked& body, PeerIncoming&) { return {body.call()}; }
+
+void fill(const EpochHeld& held, peer_wire::EpochHeld& body) {
+  body.set_call(held.call);
+  fill_voter(held.voter, *body.mutable_voter());
+  body.set_held_lineage(held.lineage);
+  body.set_held_epoch(held.epoch);
+}
+
+EpochHeld from_body(const peer_wire::EpochHeld& body, PeerIncoming&) {
+  return {body.call(), voter_from(body.voter()), body.held_lineage(), body.held_epoch()};
+}
+
 }  // namespace ringkv

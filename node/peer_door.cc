@@ -24,6 +24,7 @@ struct SpeakerOf {
   std::optional<NodeId> operator()(const Promise& promise) const { return promise.voter.node; }
   std::optional<NodeId> operator()(const Accept& accept) const { return accept.ballot.node; }
   std::optional<NodeId> operator()(const Accepted& accepted) const { return accepted.voter.node; }
+  std::optional<NodeId> operator()(const EpochHeld& held) const { return held.voter.node; }
   std::optional<NodeId> operator()(const ReplicaPutAck& ack) const { return ack.replica; }
   std::optional<NodeId> operator()(const ReplicaGetReply& reply) const { return reply.replica; }
   std::optional<NodeId> operator()(const ReplicaScanReply& reply) const { return reply.replica; }

@@ -14,11 +14,12 @@
 namespace ringkv {
 
 struct PeerMessageKinds {
-  using Variant = std::variant<Probe, ProbeAck, ProbeRequest, StateDigests, StateDeltas, RingWanted,
-                               RingChosen, Prepare, Promise, Accept, Accepted, ReplicaPut, ReplicaPutAck,
-                               ReplicaGet, ReplicaGetReply, ReplicaScan, ReplicaScanReply, ForwardedRequest,
-                               ForwardedReply, HintPut, HintCovered, RoundCompare, RoundDigests, RoundOpen,
-                               RoundLeaves, RoundWalk, RoundSlice, RangesOffered, RangesTaken>;
+  using Variant =
+      std::variant<Probe, ProbeAck, ProbeRequest, StateDigests, StateDeltas, RingWanted, RingChosen, Prepare,
+                   Promise, Accept, Accepted, EpochAsked, EpochHeld, ReplicaPut, ReplicaPutAck, ReplicaGet,
+                   ReplicaGetReply, ReplicaScan, ReplicaScanReply, ForwardedRequest, ForwardedReply, HintPut,
+                   HintCovered, RoundCompare, RoundDigests, RoundOpen, RoundLeaves, RoundWalk, RoundSlice,
+                   RangesOffered, RangesTaken>;
 };
 using PeerMessage = OneOf<PeerMessageKinds>;
 extern template struct OneOf<PeerMessageKinds>;

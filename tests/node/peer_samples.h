@@ -99,6 +99,8 @@ inline std::vector<PeerMessage> sample_peer_messages(Time now) {
       Promise{18, ballot, voter, ballot, later, binary},
       Accept{18, digest, ballot, binary},
       Accepted{18, ballot, voter, ballot},
+      EpochAsked{~0ULL},
+      EpochHeld{~0ULL, voter, 3, 18},
       ReplicaPut{
           5, {}, "bucket", binary, record, Conflict::kLastWriterWins, Source::kTransfer, false, deadline},
       ReplicaPut{
