@@ -5,6 +5,8 @@ target_link_libraries(shopping_carts PRIVATE ringkv_simulation)
 add_test(NAME simulation_shopping_carts COMMAND shopping_carts --seeds 8 --minutes 1 --jobs 2
   --faults loss,delay,reset,partition,cut,freeze,kill,power,move,aim)
 set_tests_properties(simulation_shopping_carts PROPERTIES TIMEOUT 600)
+add_test(NAME simulation_no_plants_for_users COMMAND shopping_carts --plant skip-fsync)
+set_tests_properties(simulation_no_plants_for_users PROPERTIES PASS_REGULAR_EXPRESSION "planted in kvsim alone")
 add_test(NAME simulation_seeds COMMAND kvsim --seeds 220 --nodes 5 --minutes 5 --jobs 2)
 add_test(NAME simulation_liveness_seeds COMMAND kvsim --seeds 80 --nodes 5 --minutes 5 --jobs 2 --mode liveness)
 set_tests_properties(simulation_seeds simulation_liveness_seeds PROPERTIES TIMEOUT 1800 PROCESSORS 2)

@@ -58,6 +58,29 @@ TEST(LateMember, AnOlderCopyFindsItsWayBackWhereAllHaveMoved) {
   EXPECT_TRUE(ring.pass_until([&] { return ring.node(3).can_reach(ring.node(1).node()); }));
 }
 
+// It served until those whom its seeds had found came to refuse it (simulator seeds 5, 8, 23).
+TEST(LateMember, ACopiedDirectoryNeverServesWhereAllHaveMoved) {
+  SmallRing ring(4);
+  for (const uint32_t number : {1, 2, 3}) ring.node(number).start();
+  ASSERT_TRUE(ring.pass_until([&] { return ring.knows(1, 3) && ring.knows(2, 3) && ring.knows(3, 3); }));
+  ring.pass(std::chrono::seconds(2));
+  ring.node(4).take_copy(ring.node(3).copy_disk());
+  for (const uint32_t number : {1, 2, 3}) {
+    ring.node(number).kill();
+    ring.node(number).move();
+    ring.node(number).start();
+    ring.pass(std::chrono::seconds(5));
+  }
+
+  for (int start = 0; start < 10; ++start) {
+    ring.node(4).start();
+    ASSERT_TRUE(ring.pass_until([&] { return ring.node(4).serving() || !ring.node(4).running(); }));
+    ASSERT_FALSE(ring.node(4).running());
+    EXPECT_TRUE(ring.node(4).was_refused());
+  }
+  EXPECT_TRUE(ring.knows(3, 3));
+}
+
 // It kept their connections and refused each scan for ever (simulator seeds 1, 383, 476).
 TEST(LateMember, OneThatLearnsOfItsRemovalLetsItsClientsGoToAnother) {
   SmallRing ring(4);
@@ -129,6 +152,39 @@ TEST(LateMember, AWipedOnePassesAGenerationOfItsOwnThatOnlyGossipKnows) {
 
   ASSERT_TRUE(ring.pass_until([&] { return !votes(); }));
   EXPECT_TRUE(ring.pass_until(votes));
+}
+
+// They answered "not found" for what the others had acknowledged: until a ring opens, its partitions move
+// without their owners (simulator seed 4667).
+TEST(LateMember, OwnersThatNeverSawTheRingOpenAnswerNoRead) {
+  SmallRing ring(7);
+  for (const uint32_t number : {1, 2, 3, 4, 5}) ring.node(number).start();
+  ASSERT_TRUE(ring.pass_until([&] { return ring.knows(2, 5) && ring.knows(3, 5); }));
+  ring.pass(std::chrono::seconds(2));
+  SimulatedClient late(ring.world(), ring.network(), {"late", ring.node(2).client_addresses(), false, 1});
+  SimulatedClient other(ring.world(), ring.network(), {"other", ring.node(1).client_addresses(), false, 2});
+  ASSERT_TRUE(ring.ask(late, ClientGet{.key = "k"}).status.ok());
+  ASSERT_FALSE(ring.node(2).life()->ring().description().open) << "a read changes nothing";
+  for (const char* inside : {"n2", "n3"}) {
+    for (const char* outside : {"n1", "n4", "n5", "n6", "n7"}) {
+      ring.network().cut({inside, outside});
+      ring.network().cut({outside, inside});
+    }
+  }
+  for (const uint32_t number : {6, 7}) ring.node(number).start();
+  ASSERT_TRUE(ring.pass_until([&] { return ring.knows(1, 7); }));
+  ring.pass(std::chrono::seconds(10));
+
+  std::vector<std::string> stored;
+  for (int i = 0; i < 200; ++i) {
+    const std::string key = "k" + std::to_string(i);
+    if (ring.ask(other, ClientPut{.key = key, .primary = true}).status.ok()) stored.push_back(key);
+  }
+
+  ASSERT_FALSE(stored.empty());
+  for (const std::string& key : stored)
+    EXPECT_EQ(ring.ask(late, ClientGet{.key = key}).status.code(), StatusCode::kUnavailable) << key;
+  EXPECT_EQ(ring.ask(late, ClientScan()).status.code(), StatusCode::kUnavailable);
 }
 
 // Out of the log, which damage may take: it would be the only voter again, who asks nobody.

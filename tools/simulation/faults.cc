@@ -21,13 +21,21 @@ struct NamedShare {
   double usual;
 };
 constexpr NamedShare kShares[] = {
-    {"delay", &Faults::delayed, 0.02},        {"loss", &Faults::lost, 0.01},
-    {"reorder", &Faults::reordered, 0.1},     {"reset", &Faults::reset, 0.002},
-    {"silence", &Faults::silenced, 0.0005},   {"half", &Faults::half_open, 0.0005},
-    {"drip", &Faults::dripping, 0.0002},      {"slow", &Faults::slow_work, 0.01},
-    {"miss", &Faults::cache_miss, 0.3},       {"torn", &Faults::torn, 0.3},
-    {"duplicate", &Faults::duplicated, 0.01}, {"entries", &Faults::entries, 0.02},
-    {"overload", &Faults::overload, 0.3},     {"turnover", &Faults::turnover, 0.4},
+    {"delay", &Faults::delayed, 0.02},
+    {"loss", &Faults::lost, 0.01},
+    {"reorder", &Faults::reordered, 0.1},
+    {"reset", &Faults::reset, 0.002},
+    {"silence", &Faults::silenced, 0.0005},
+    {"half", &Faults::half_open, 0.0005},
+    {"drip", &Faults::dripping, 0.0002},
+    {"slow", &Faults::slow_work, 0.01},
+    {"miss", &Faults::cache_miss, 0.3},
+    {"torn", &Faults::torn, 0.3},
+    {"duplicate", &Faults::duplicated, 0.01},
+    {"entries", &Faults::entries, 0.02},
+    {"overload", &Faults::overload, 0.3},
+    {"turnover", &Faults::turnover, 0.4},
+    {"twin", &Faults::twin, 0.5},
 };
 
 struct NamedInterval {

@@ -71,6 +71,9 @@ struct Faults {
   // Of processes: bounds that only a thousand times the simulated load would reach are as much smaller.
   double overload = 0;  // it takes few requests at once, and few bytes of them
   double turnover = 0;  // it remembers few operations
+
+  // Of runs in safety mode: a directory is copied at some time, and at the end started beside its original.
+  double twin = 0;
 };
 
 // The words of `--faults`, each with what it switches on.

@@ -28,6 +28,13 @@ constexpr Duration kAimRolePauseMax = milliseconds(20);
 constexpr Duration kAimPatience = seconds(20);
 constexpr Duration kOutsideMax = seconds(30);
 
+// It has taken some of its new partitions over, and not all.
+bool is_halfway(const SimulatedNode* node) {
+  if (!node->serving()) return false;
+  const PeerState state = node->member_state();
+  return state.takeover_ready > 0 && state.takeover_ready < state.takeover_partitions;
+}
+
 }  // namespace
 
 // Whose disk is replaced or put back, or who is gone, votes no more for a while, or ever; the others must
@@ -204,8 +211,11 @@ void Nemesis::aim() {
       if (found.empty() || world_.random.one_in(kAimOneIn)) return again(again);
       world_.sightings.saw(sighting_of(role));
       SimulatedNode& victim = *found[world_.random.below(found.size())];
+      const bool is_in_transfer = (role == RingRole::kGainer && is_halfway(&victim)) ||
+                                  (role == RingRole::kSource &&
+                                   std::any_of(setting_.nodes.begin(), setting_.nodes.end(), &is_halfway));
       hit(victim);
-      if ((role == RingRole::kGainer || role == RingRole::kSource) && !victim.running()) watch_transfer();
+      if (is_in_transfer && !victim.running()) watch_transfer();
     });
   };
   look(look);

@@ -18,6 +18,8 @@ using std::chrono::seconds;
 constexpr Duration kPeaceMin = seconds(6);
 constexpr Duration kPeaceMax = seconds(180);
 constexpr Duration kLookAtPeace = seconds(1);
+constexpr Duration kTwinRefusedWithin = seconds(10);
+constexpr Duration kLookAtTwin = std::chrono::milliseconds(10);
 constexpr Duration kLastReads = seconds(6);
 // Between two rounds of a pair there is up to a quarter more than the interval.
 constexpr double kTwoRounds = 2.6;
@@ -50,6 +52,23 @@ void Peace::demand() {
   if (!ring_.violation() && ring_.user_load() != nullptr) ring_.note(ring_.user_load()->verdict());
   if (!ring_.violation()) ring_.note(check_history(ring_.history(), ring_.facts()));
   if (!ring_.violation()) ring_.note(check_peace(ring_.history(), last_reads, ring_.facts()));
+  if (!ring_.violation() && ring_.twin() != nullptr) refuse_twin(*ring_.twin());
+}
+
+// And all must be as well afterwards as before.
+void Peace::refuse_twin(Twin& twin) {
+  if (!twin.start()) return;
+  const Time give_up_at = ring_.now() + kTwinRefusedWithin;
+  while (twin.running() && ring_.now() < give_up_at && !ring_.violation()) {
+    ring_.pass(kLookAtTwin);
+    ring_.note(twin.verdict(false));
+  }
+  ring_.note(twin.verdict(true));
+  ring_.sightings().saw(sighting::kTwinRefused);
+  ring_.pass(kLookAtPeace);
+  for (const auto& node : ring_.nodes()) {
+    if (ring_.is_there(*node)) ring_.note(what_is_lacking(*node));
+  }
 }
 
 // Until nothing differs any more, or it has taken too long: then what still does is the broken promise.

@@ -31,6 +31,7 @@ class Peace {
   std::string readiness() const;
   Statistics convergence_figures() const;
   void check_at_rest(const Statistics& converged);
+  void refuse_twin(Twin& twin);
   size_t connections_max() const;
 
   SimulatedRing& ring_;

@@ -1,6 +1,9 @@
 #include "tools/simulation/sightings.h"
 
+#include <algorithm>
+
 #include "base/check.h"
+#include "base/text.h"
 
 namespace ringkv::simulation {
 namespace {
@@ -40,14 +43,8 @@ constexpr std::string_view kSeenBySimulator[] = {
     sighting::kEntryLost,
     sighting::kGone,
     sighting::kLeft,
-    sighting::kJoinBegun,
     sighting::kSeveralJoin,
-    sighting::kLeaveBegun,
-    sighting::kReplaceBegun,
-    sighting::kWeightBegun,
-    sighting::kRackBegun,
-    sighting::kReplicasBegun,
-    sighting::kMoveBegun,
+    sighting::kTwinRefused,
     sighting::kChangeFinished,
     sighting::kChangeCancelled,
     sighting::kTwoCommits,
@@ -96,6 +93,7 @@ constexpr NodeFigure kSeenByNodes[] = {
     {"members.down", "a node was called down"},
     {"hints.stored", "a hint was stored"},
     {"hints.refused", "a hint was refused"},
+    {"hints.overflown", "hints had filled their budget"},
     {"hints.delivered", "a hint was delivered"},
     {"hints.cancelled", "a hint was cancelled"},
     {"hints.redirected", "a hint went to the present owners"},
@@ -107,9 +105,37 @@ constexpr NodeFigure kSeenByNodes[] = {
     {"former.dropped", "a former owner let a partition go"},
 };
 
+constexpr std::string_view kKindsOfSteps[] = {"join", "leave",    "replace", "weight",
+                                              "rack", "replicas", "move"};
+
+std::string_view kind_of(const PlanStep& step) {
+  if (std::holds_alternative<PlanJoin>(step)) return "join";
+  if (std::holds_alternative<PlanLeave>(step)) return "leave";
+  if (std::holds_alternative<PlanReplace>(step)) return "replace";
+  if (std::holds_alternative<PlanWeight>(step)) return "weight";
+  if (std::holds_alternative<PlanRack>(step)) return "rack";
+  if (std::holds_alternative<PlanReplicas>(step)) return "replicas";
+  return "move";
+}
+
+constexpr std::string_view kDrafted = "drafted";
+constexpr std::string_view kBegun = "begun";
+constexpr std::string_view kSwitched = "switched";
+constexpr std::string_view kHandedOver = "finished and not yet handed over";
+
+std::string began(std::string_view kind) { return cat("a change began: ", kind); }
+std::string death(std::string_view kind, std::string_view phase) {
+  return cat("a node died in a change: ", kind, ", ", phase);
+}
+
 }  // namespace
 
 Sightings::Sightings() {
+  for (const std::string_view kind : kKindsOfSteps) {
+    counts_.emplace(began(kind), 0);
+    for (const std::string_view phase : {kDrafted, kBegun, kSwitched, kHandedOver})
+      counts_.emplace(death(kind, phase), 0);
+  }
   for (const std::string_view name : kSeenBySimulator) counts_.emplace(name, 0);
   for (const NodeFigure& figure : kSeenByNodes) counts_.emplace(figure.sighting, 0);
 }
@@ -127,30 +153,26 @@ void Sightings::add_figures(const Statistics& figures) {
   }
 }
 
-namespace {
-
-std::string_view begun(const PlanStep& step) {
-  if (std::holds_alternative<PlanJoin>(step)) return sighting::kJoinBegun;
-  if (std::holds_alternative<PlanLeave>(step)) return sighting::kLeaveBegun;
-  if (std::holds_alternative<PlanReplace>(step)) return sighting::kReplaceBegun;
-  if (std::holds_alternative<PlanWeight>(step)) return sighting::kWeightBegun;
-  if (std::holds_alternative<PlanRack>(step)) return sighting::kRackBegun;
-  if (std::holds_alternative<PlanReplicas>(step)) return sighting::kReplicasBegun;
-  return sighting::kMoveBegun;
+void Sightings::add_change(const RingDescription& before, const RingDescription& after) {
+  if (before.change && !after.change) {
+    saw(before.change->switched ? sighting::kChangeFinished : sighting::kChangeCancelled);
+    if (!before.change->switched) last_begun_.clear();
+  }
+  if (before.change || !after.change) return;
+  last_begun_.clear();
+  if (!before.plan) return;
+  for (const PlanStep& step : before.plan->steps) last_begun_.push_back(kind_of(step));
+  for (const std::string_view kind : last_begun_) saw(began(kind));
+  if (std::count(last_begun_.begin(), last_begun_.end(), "join") > 1) saw(sighting::kSeveralJoin);
 }
 
-}  // namespace
-
-void Sightings::add_change(const RingDescription& before, const RingDescription& after) {
-  if (before.change && !after.change)
-    saw(before.change->switched ? sighting::kChangeFinished : sighting::kChangeCancelled);
-  if (before.change || !after.change || !before.plan) return;
-  uint64_t joins = 0;
-  for (const PlanStep& step : before.plan->steps) {
-    saw(begun(step));
-    joins += std::holds_alternative<PlanJoin>(step) ? 1 : 0;
+void Sightings::add_death(const RingDescription& ring, bool hands_over) {
+  if (ring.plan) {
+    for (const PlanStep& step : ring.plan->steps) saw(death(kind_of(step), kDrafted));
   }
-  if (joins > 1) saw(sighting::kSeveralJoin);
+  if (!ring.change && !hands_over) return;
+  const std::string_view phase = !ring.change ? kHandedOver : (ring.change->switched ? kSwitched : kBegun);
+  for (const std::string_view kind : last_begun_) saw(death(kind, phase));
 }
 
 }  // namespace ringkv::simulation

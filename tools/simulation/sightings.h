@@ -25,11 +25,15 @@ class Sightings {
   void add_figures(const Statistics& figures);
   // What the later of two rings, the next that was seen, made of the earlier one.
   void add_change(const RingDescription& before, const RingDescription& after);
+  // A node that served is killed or loses power, under the last ring that was added. `hands_over`: it is a
+  // leaver, or has partitions that aren't its own any more.
+  void add_death(const RingDescription& ring, bool hands_over);
 
   const SightingCounts& counts() const { return counts_; }
 
  private:
   SightingCounts counts_;
+  std::vector<std::string_view> last_begun_;  // the kinds of steps of the latest change
 };
 
 namespace sighting {
@@ -68,18 +72,14 @@ inline constexpr std::string_view kFlipped = "a bit was flipped in a file";
 inline constexpr std::string_view kTornLog = "a torn write was met at a start";
 inline constexpr std::string_view kEntryLost = "a power cut took a directory entry";
 inline constexpr std::string_view kLeft = "a member left the ring";
-inline constexpr std::string_view kJoinBegun = "a change began: join";
 inline constexpr std::string_view kSeveralJoin = "a change began: several join together";
-inline constexpr std::string_view kLeaveBegun = "a change began: leave";
-inline constexpr std::string_view kReplaceBegun = "a change began: replace";
-inline constexpr std::string_view kWeightBegun = "a change began: weight";
-inline constexpr std::string_view kRackBegun = "a change began: rack";
-inline constexpr std::string_view kReplicasBegun = "a change began: replicas";
-inline constexpr std::string_view kMoveBegun = "a change began: move";
 inline constexpr std::string_view kChangeFinished = "a change was finished";
 inline constexpr std::string_view kChangeCancelled = "a change was cancelled";
 inline constexpr std::string_view kTwoCommits = "a plan was committed twice at once";
-inline constexpr std::string_view kTransferResumed = "a transfer went on after one of its sides had died";
+inline constexpr std::string_view kTransferResumed =
+    "a transfer that was partly done went on after one of its sides had died";
+inline constexpr std::string_view kTwinRefused =
+    "a copy of a directory was started beside its original, and refused";
 inline constexpr std::string_view kOldDiskRefused =
     "a replaced member came back with its old disk, and was refused";
 inline constexpr std::string_view kHitGainer = "hit: one that took partitions over";

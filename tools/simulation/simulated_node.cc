@@ -181,16 +181,21 @@ void SimulatedNode::end_process() {
   host_.gate().open();
 }
 
+void SimulatedNode::note_death() {
+  count_figures();
+  if (serving()) settings_.on_death(*life());
+}
+
 void SimulatedNode::kill() {
   world_.trace.add(world_.events.now(), name(), "is killed");
-  count_figures();
+  note_death();
   host_.detach_killed();
   end_process();
 }
 
 void SimulatedNode::cut_power() {
   world_.trace.add(world_.events.now(), name(), "loses power");
-  count_figures();
+  note_death();
   host_.detach_without_power();
   end_process();
   lose_unsynced();
@@ -265,6 +270,13 @@ void SimulatedNode::put_back(const DiskCopy& copy) {
   CHECK(!running() && has_copied(copy));
   world_.trace.add(world_.events.now(), name(), "is put back to a copy of its disk");
   epoch_ = copy.epoch;
+  use(copy.disk->copy());
+}
+
+void SimulatedNode::take_copy(const DiskCopy& copy) {
+  CHECK(last_process_ == 0);
+  world_.trace.add(world_.events.now(), name(), "is given a copy of the directory of", copy.identity.name);
+  identity_ = copy.identity;
   use(copy.disk->copy());
 }
 

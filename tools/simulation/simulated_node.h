@@ -47,6 +47,7 @@ class SimulatedNode {
     // let go.
     std::function<void()> on_floors_lost = [] {};
     std::function<void()> on_power_cut = [] {};
+    std::function<void(const Life&)> on_death = [](const Life&) {};  // by kill or power cut, while it serves
     OnWrite on_write = [](Family, std::string_view, std::string_view) {};
     // Its directory isn't what its last life has left.
     std::function<void(const Status&)> on_directory_broken = [](const Status&) {};
@@ -71,16 +72,17 @@ class SimulatedNode {
   void wipe();
   struct DiskCopy {
     std::shared_ptr<const MemoryDisk> disk;
-    DiskId id;
+    Identity identity;
     uint64_t lives = 0;
     uint64_t epoch = 0;
   };
-  DiskCopy copy_disk() const { return {disk_->copy(), identity_.disk, lives_, epoch_}; }
+  DiskCopy copy_disk() const { return {disk_->copy(), identity_, lives_, epoch_}; }
   uint64_t epoch() const { return epoch_; }  // of the last ring that it held, also while it doesn't run
-  bool has_copied(const DiskCopy& copy) const { return copy.id == identity_.disk; }
+  bool has_copied(const DiskCopy& copy) const { return copy.identity.disk == identity_.disk; }
   // It has served in another life since: or the others couldn't know the copy for an old one.
   bool may_go_back_to(const DiskCopy& copy) const { return lives_ > copy.lives; }
   void put_back(const DiskCopy& copy);
+  void take_copy(const DiskCopy& copy);       // of another machine's directory, into its own empty one
   void lose_log_since(const DiskCopy& copy);  // and the next start finds the damage
 
   bool running() const { return process_ != nullptr; }
@@ -167,6 +169,7 @@ class SimulatedNode {
   Result<OpenedEngine> open_engine(OpenMode mode, SimulatedExecutor& executor);
   Address client_address() const;
   bool open_directory();
+  void note_death();
   void end_process();
   void on_ended();
   void lose_unsynced();

@@ -75,6 +75,19 @@ SimulatedRing::SimulatedRing(const SimulationSettings& settings)
   add_cold_keys();
   if (settings_.make_workload) add_user_load();
   add_nemesis();
+  if (settings.mode == Mode::kSafety && world_.happens(faults_.twin)) add_twin();
+}
+
+void SimulatedRing::add_twin() {
+  SimulatedNode::Settings settings = common_;
+  settings.name = "twin";
+  settings.seed = random_.next();
+  settings.others = [this] { return others_of(static_cast<uint32_t>(nodes_.size())); };
+  settings.known = [](const std::string&) { return std::optional<Member>(); };
+  settings.on_figures = [](const Statistics&) {};
+  const SimulatedNode& original = *nodes_[random_.below(settings_.nodes)];
+  const Duration pause = world_.up_to(settings_.duration);
+  twin_ = std::make_unique<Twin>(world_, network_, std::move(settings), original, pause);
 }
 
 void SimulatedRing::add_nemesis() {
@@ -128,6 +141,7 @@ void SimulatedRing::add_node(uint32_t number) {
   settings.on_figures = [this](const Statistics& figures) { sightings_.add_figures(figures); };
   settings.on_floors_lost = [this, name = settings.name] { history_.lose_disk(name); };
   settings.on_power_cut = [this, name = settings.name] { history_.cut_power(name); };
+  settings.on_death = [this](const Life& life) { note_death(life); };
   settings.on_write = [this, name = settings.name](Family family, std::string_view key,
                                                    std::string_view value) {
     note_write(name, family, key, value);
@@ -321,6 +335,15 @@ void SimulatedRing::note_ring(const Ring& ring) {
   }
   look_at_gainers(ring);
   ring_history_.note(ring, history_.mark(), events_.now());
+}
+
+void SimulatedRing::note_death(const Life& life) {
+  const Ring* ring = ring_history_.newest();
+  if (ring == nullptr) return;
+  const Member* member = ring->description().find_member(life.store().actor().node);
+  if (member == nullptr) return;
+  sightings_.add_death(ring->description(), member->status == MemberStatus::kLeaving ||
+                                                life.convergence().former().partitions() > 0);
 }
 
 // What an earlier life was ready for may have gone with it, or with its disk.

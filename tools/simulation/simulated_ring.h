@@ -22,6 +22,7 @@
 #include "tools/simulation/simulation.h"
 #include "tools/simulation/stamp_ledger.h"
 #include "tools/simulation/strikes.h"
+#include "tools/simulation/twin.h"
 #include "tools/simulation/user_load.h"
 #include "tools/simulation/workload.h"
 
@@ -67,6 +68,7 @@ class SimulatedRing {
   Workload& workload() const { return *workload_; }
   ColdKeys& cold_keys() const { return *cold_keys_; }
   UserLoad* user_load() const { return user_load_.get(); }  // nullptr: none
+  Twin* twin() const { return twin_.get(); }                // the same
   Nemesis& nemesis() const { return *nemesis_; }
   History& history() { return history_; }
   const ClusterWatch& watch() const { return watch_; }
@@ -83,6 +85,7 @@ class SimulatedRing {
   void add_user_load();
   std::vector<Address> client_addresses() const;
   void add_nemesis();
+  void add_twin();
   std::optional<Member> known_member(const std::string& name) const;
   std::vector<Address> others_of(uint32_t number) const;
   void age();
@@ -91,6 +94,7 @@ class SimulatedRing {
   void look_at_nodes();
   void note_write(const std::string& machine, Family family, std::string_view key, std::string_view value);
   void note_ring(const Ring& ring);
+  void note_death(const Life& life);
   void look_at_gainers(const Ring& ring);
   void lose_replaced(const RingDescription& before, const RingDescription& after);
   void look_at_life(const SimulatedNode& node, const Life& life);
@@ -125,6 +129,7 @@ class SimulatedRing {
   std::unique_ptr<ColdKeys> cold_keys_;
   std::unique_ptr<UserLoad> user_load_;
   std::unique_ptr<Nemesis> nemesis_;
+  std::unique_ptr<Twin> twin_;
   std::optional<Violation> violation_;
 };
 

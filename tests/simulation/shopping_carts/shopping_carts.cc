@@ -1,7 +1,7 @@
 // An example of a workload of your own, and a test of it: shopping carts, as the Dynamo paper tells of them.
 // A cart is a set of things, each on a line. Whoever adds one gets the cart, merges its siblings, and puts
 // the union with the context of what he read. Then whatever was added, and acknowledged, must be in the cart
-// at the end, however many nodes had died, were cut off or lost their disk in between; and nothing else may
+// at the end, however many nodes had died, were cut off or lost power in between; and nothing else may
 // be.
 #include <map>
 #include <memory>
