@@ -10,7 +10,7 @@
 //     });
 //   }
 //
-// The program has all flags of kvsim (`--seeds 100 --minutes 2`), and checks all that kvsim checks as well.
+// The program has the flags of kvsim (`--seeds 100 --minutes 2`), and checks all that kvsim checks as well.
 #pragma once
 
 #include <chrono>
