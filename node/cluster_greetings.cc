@@ -75,6 +75,9 @@ void ClusterMember::on_seed(const Address& seed, const Result<PeerWelcome>& foun
   const bool has_later_ring =
       is_other && EpochGate::RingOrder(found->lineage, found->epoch) > EpochGate::order_of(ring());
   if (is_own || has_later_ring) {
+    // Said here, since its welcome may not be taken: of a stranger, or of a new life at a new address.
+    look_for_older_copy(*found);
+    introduction_.on_ring_heard({found->lineage, found->epoch});
     if (gossip_->find(found->node) == nullptr || !links_.is_reachable(found->node))
       links_.set_address(found->node, seed);
     introduction_.on_found(found->node);
@@ -116,7 +119,7 @@ void ClusterMember::on_hello(const PeerHello& hello, const std::function<void(Re
         const PeerBook::Verdict now = book_.judge(hello, ring().description());
         if (now.kind == PeerBook::Verdict::Kind::kRefuse) return answer(now.status);
         if (now.kind == PeerBook::Verdict::Kind::kAskFirst && now.known.boot != known.boot)
-          return answer(unavailable("another life of it was met meanwhile: greet again"));
+          return on_hello(hello, answer);  // another life was met meanwhile: that one is asked too
         welcome(hello, answer);
       });
 }
@@ -174,6 +177,9 @@ bool ClusterMember::on_welcome(const PeerWelcome& welcome, const Address& addres
   if (introduction_.under_way()) look_at_clock();
   raise_generation(welcome.generation_known);
   look_for_older_copy(welcome);
+  older_copy_.on_ring_of({welcome.node, welcome.disk}, welcome.lineage, welcome.epoch,
+                         register_.electorate());
+  keep_older_copy();
   const EpochGate::RingOrder theirs(welcome.lineage, welcome.epoch);
   gate_.look_at(welcome.node, theirs, ring(), environment_.clock.now());
   if (theirs < EpochGate::order_of(ring())) behind_.insert(welcome.node);
@@ -189,20 +195,17 @@ void ClusterMember::take_life(NodeId node, Boot boot) {
 
 // What this directory holds is not all, and what it promised isn't known here any more.
 void ClusterMember::look_for_older_copy(const PeerWelcome& welcome) {
-  if (older_copy_.on_remembered(welcome.boots_known)) {
-    environment_.log.error(
-        "node",
-        cat(welcome.name, " has met ", settings_.self.name, " in a life that this data directory knows ",
-            "nothing of (the latest that it has met before: boot ", hex(welcome.boots_known.front().value),
-            "): it is an older copy of itself, put back from a backup perhaps. It fetches what it lacks "
-            "before it answers reads, and for two rings from now its vote counts only where all voters "
-            "answer"));
-    life_.lose_all();
-    own_votes_void_ = register_.proposing();
-    roll_call_.forget(settings_.self.node);
-  }
-  older_copy_.on_ring_of({welcome.node, welcome.disk}, welcome.lineage, welcome.epoch,
-                         register_.electorate());
+  if (!older_copy_.on_remembered(welcome.boots_known)) return;
+  environment_.log.error(
+      "node",
+      cat(welcome.name, " has met ", settings_.self.name, " in a life that this data directory knows ",
+          "nothing of (the latest that it has met before: boot ", hex(welcome.boots_known.front().value),
+          "): it is an older copy of itself, put back from a backup perhaps. It fetches what it lacks "
+          "before it answers reads, and for two rings from now its vote counts only where all voters "
+          "answer"));
+  life_.lose_all();
+  own_votes_void_ = register_.proposing();
+  roll_call_.forget(settings_.self.node);
   keep_older_copy();
 }
 

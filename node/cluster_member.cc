@@ -28,6 +28,10 @@ Electorate electorate_of(const Ring& ring) {
   return electorate;
 }
 
+bool is_read(const PeerMessage& message) {
+  return std::holds_alternative<ReplicaGet>(message) || std::holds_alternative<ReplicaScan>(message);
+}
+
 Voter voter_of(const PeerHello& self) { return {self.node, self.disk, self.boot}; }
 
 }  // namespace
@@ -197,7 +201,11 @@ void ClusterMember::on_peer_message(NodeId from, uint64_t lineage, uint64_t epoc
         return kOfGossip<Body>;
       },
       message);
-  if (!is_gossip) gate_.on_message(from, {lineage, epoch}, ring(), std::move(message), now);
+  if (is_gossip) return;
+  // Who hasn't answered yet may know this directory for an older copy.
+  if (introduction_.under_way() && is_read(message))
+    return gate_.refuse(from, ring(), message, unavailable("is starting: it hasn't heard all members yet"));
+  gate_.on_message(from, {lineage, epoch}, ring(), std::move(message), now);
 }
 
 void ClusterMember::on_gossip(NodeId from, GossipMessage message) {
@@ -452,6 +460,7 @@ void ClusterMember::adopt(std::string_view description, std::function<void()> on
     if (ring().description().find_member(node) != nullptr) continue;
     links_.forget(node);
     health_log_.forget(node);
+    introduction_.forget(node);
     callbacks_.on_removed(node, not_found(cat("node ", hex(node.value),
                                               " is no member of this cluster any more since epoch ", epoch)));
   }

@@ -32,6 +32,9 @@ class EpochGate {
   // `theirs`: of the sender's ring when it sent the message.
   void on_message(NodeId from, RingOrder theirs, const Ring& ring, PeerMessage&& message, Time now);
 
+  // Answers a request with `why`.
+  void refuse(NodeId from, const Ring& ring, const PeerMessage& message, const Status& why);
+
   // Whatever the message: a later ring than ours is asked for, now and then.
   void look_at(NodeId from, RingOrder theirs, const Ring& ring, Time now);
 
@@ -66,7 +69,6 @@ class EpochGate {
 
   void hold(NodeId from, RingOrder theirs, const Ring& ring, PeerMessage&& message, Time now);
   void refuse_stale(NodeId from, const Ring& ring, const PeerMessage& message, Time now);
-  void refuse(NodeId from, const Ring& ring, const PeerMessage& message, const Status& why);
 
   const NodeId self_;
   const Admit admit_;

@@ -30,6 +30,8 @@ class Introduction {
 
   void on_welcomed(NodeId member);
   void on_failed(NodeId member);
+  // It is no member any more. The end comes with the next tick.
+  void forget(NodeId member) { waiting_.erase(member); }
   // It wants to be greeted in a later generation: its refusal is none yet.
   void on_behind(NodeId member);
   void on_caught_up(NodeId member) { behind_.erase(member); }

@@ -37,6 +37,27 @@ TEST(Introduction, EndsWhenEachMemberHasWelcomedOrCannotBeReached) {
   EXPECT_TRUE(start.ended->ok());
 }
 
+TEST(Introduction, WhoWasRemovedMeanwhileIsNotWaitedFor) {
+  Start start;
+  start.begin({kFirst}, 0);
+  start.introduction.forget(kFirst);
+  EXPECT_FALSE(start.ended.has_value());
+  start.introduction.tick(Time());
+  EXPECT_EQ(start.ended, Status());
+}
+
+TEST(Introduction, WhoIsFoundElsewhereIsWaitedForAgainUnlessItHasWelcomed) {
+  Start start;
+  start.begin({kFirst, kSecond}, 1);
+  start.introduction.on_failed(kFirst);
+  start.introduction.on_welcomed(kSecond);
+  for (const NodeId member : {kFirst, kSecond}) start.introduction.on_found(member);
+  start.introduction.on_seed(true);
+  EXPECT_FALSE(start.ended.has_value());
+  start.introduction.on_welcomed(kFirst);
+  EXPECT_EQ(start.ended, Status());
+}
+
 // A copy of a running node would serve until its second greeting is judged.
 TEST(Introduction, AMemberThatWantsALaterGenerationIsWaitedFor) {
   Start start;

@@ -81,6 +81,37 @@ TEST(LateMember, ACopiedDirectoryNeverServesWhereAllHaveMoved) {
   EXPECT_TRUE(ring.knows(3, 3));
 }
 
+// n2 was away during the life that n3's copy lacks, and asks it before n1, which is far off, has spoken.
+TEST(LateMember, AnOlderCopyAnswersNoReadBeforeItHasHeardTheOthers) {
+  SmallRing ring(3);
+  ring.found();
+  SimulatedClient first(ring.world(), ring.network(), {"first", ring.node(1).client_addresses(), false, 1});
+  SimulatedClient second(ring.world(), ring.network(), {"second", ring.node(2).client_addresses(), false, 2});
+  ASSERT_TRUE(ring.ask(first, ClientPut{.key = "opens", .w = 3}).status.ok());
+  ring.pass(std::chrono::seconds(2));
+  const SimulatedNode::DiskCopy copy = ring.node(3).copy_disk();
+  for (const uint32_t number : {2, 3}) ring.node(number).kill();
+  ring.node(3).start();
+  ring.pass(std::chrono::seconds(5));
+  ASSERT_TRUE(ring.ask(first, ClientPut{.key = "k", .value = "v"}).status.ok());
+  ring.node(3).kill();
+  ring.node(3).put_back(copy);
+  for (const SimulatedNetwork::Way& way : {SimulatedNetwork::Way{"n1", "n2"}, {"n2", "n1"}})
+    ring.network().cut(way);
+  ring.network().delay({"n1", "n3"}, std::chrono::milliseconds(300));
+  ring.node(2).start();
+  ring.pass(std::chrono::seconds(10));
+
+  ring.node(3).start();
+
+  for (int look = 0; look < 100; ++look) {
+    const ClientReply reply = ring.ask(second, ClientGet{.key = "k"});
+    const auto* result = std::get_if<GetResult>(&reply.body);
+    ASSERT_TRUE(result == nullptr || !result->values.empty()) << look;
+    ring.pass(std::chrono::milliseconds(20));
+  }
+}
+
 // It kept their connections and refused each scan for ever (simulator seeds 1, 383, 476).
 TEST(LateMember, OneThatLearnsOfItsRemovalLetsItsClientsGoToAnother) {
   SmallRing ring(4);
