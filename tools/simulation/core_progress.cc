@@ -21,6 +21,7 @@ constexpr Duration kLookAtCore = seconds(1);
 constexpr Duration kLastReads = seconds(6);
 // Of a connection that nothing comes through any more, by its ends.
 constexpr Duration kSilenceFound = seconds(20);
+constexpr int kTurnsMax = 3;
 
 // The node that it is for; and where that isn't an owner any more, all owners: one outside, if there is
 // one.
@@ -60,11 +61,7 @@ void CoreProgress::demand() {
 
 void CoreProgress::demand_of(const Machines& core) {
   settle_in(core);
-  std::vector<uint32_t> asked;
-  for (uint32_t node = 0; node < ring_.nodes().size(); ++node) {
-    const bool is_of_core = std::find(core.begin(), core.end(), ring_.nodes()[node].get()) != core.end();
-    if (is_of_core && ring_.is_there(*ring_.nodes()[node])) asked.push_back(node);
-  }
+  const std::vector<uint32_t> asked = numbers_of(core);
   // Before it is overwritten.
   if (!ring_.violation()) ring_.workload().read_through(asked);
   ring_.pass(kLookAtCore);
@@ -72,24 +69,38 @@ void CoreProgress::demand_of(const Machines& core) {
   if (!ring_.violation()) ring_.workload().write_everything(asked);
   if (!ring_.violation()) ring_.workload().read_through(asked);
   ring_.pass(kSilenceFound);
+  // Answers are judged by the ring at the end: those under an earlier one are asked for again (seed 5604).
+  for (int turn = 1; !ring_.violation(); ++turn) {
+    if (ask_and_judge(core, turn == kTurnsMax)) return;
+  }
+}
+
+bool CoreProgress::ask_and_judge(const Machines& core, bool is_last) {
+  const std::vector<uint32_t> asked = numbers_of(core);
+  const auto epoch_of = [](const std::vector<CoreMember>& members) {
+    return members.empty() || !members.front().serves ? 0 : members.front().ring->epoch();
+  };
+  std::vector<CoreMember> members = members_of(core);
+  const uint64_t epoch = epoch_of(members);
   std::map<NodeId, std::set<Partition>> lacking_then;
-  for (CoreMember& member : members_of(core)) lacking_then[member.node] = std::move(member.incomplete);
+  for (CoreMember& member : members) lacking_then[member.node] = std::move(member.incomplete);
   const size_t first = ring_.history().operations().size();
-  if (!ring_.violation()) ring_.workload().write_everything(asked);
+  ring_.workload().write_everything(asked);
   ring_.pass(kLastReads);
   if (!ring_.violation()) ring_.workload().read_through(asked);
   ring_.pass(kLastReads);
   // The last reads may have come upon a file that was damaged long ago.
   if (!ring_.violation()) settle_in(core);
-  if (ring_.violation()) return;
+  members = members_of(core);
+  if (ring_.violation() || (epoch_of(members) != epoch && !is_last)) return false;
   // What has become whole only since, by an outsider that woke up, wasn't owed when it was asked for.
-  std::vector<CoreMember> members = members_of(core);
   for (CoreMember& member : members) member.incomplete.merge(lacking_then[member.node]);
   ring_.note(check_core(ring_.history(), first, members));
   for (const auto& [bucket, key] : ring_.workload().keys()) {
     const bool served = is_served_by(members, bucket, key);
     ring_.sightings().saw(served ? sighting::kCoreServesKey : sighting::kCoreLacksKey);
   }
+  return true;
 }
 
 // A change that waits for somebody outside is taken back after ten minutes, and a leaver given up then.
@@ -104,6 +115,15 @@ void CoreProgress::settle_in(const Machines& core) {
   }
   if (!ring_.violation()) ring_.note(std::move(lacking));
   if (ring_.now() > began + RingDriver::kGivenUpAfter) ring_.sightings().saw(sighting::kCoreWaitedLong);
+}
+
+std::vector<uint32_t> CoreProgress::numbers_of(const Machines& core) const {
+  std::vector<uint32_t> numbers;
+  for (uint32_t node = 0; node < ring_.nodes().size(); ++node) {
+    const bool is_of_core = std::find(core.begin(), core.end(), ring_.nodes()[node].get()) != core.end();
+    if (is_of_core && ring_.is_there(*ring_.nodes()[node])) numbers.push_back(node);
+  }
+  return numbers;
 }
 
 std::vector<CoreMember> CoreProgress::members_of(const Machines& core) const {

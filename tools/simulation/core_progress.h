@@ -19,6 +19,8 @@ class CoreProgress {
 
  private:
   void demand_of(const Machines& core);
+  bool ask_and_judge(const Machines& core, bool is_last);        // false: not judged
+  std::vector<uint32_t> numbers_of(const Machines& core) const;  // of those that are members
   void settle_in(const Machines& core);
   std::vector<CoreMember> members_of(const Machines& core) const;
 
