@@ -1,9 +1,11 @@
 #include "storage/rocksdb_tuning.h"
 
 #include <rocksdb/filter_policy.h>
+#include <rocksdb/listener.h>
 #include <rocksdb/table.h>
 #include <rocksdb/utilities/table_properties_collectors.h>
 #include <rocksdb/write_buffer_manager.h>
+#include <unistd.h>
 
 #include <algorithm>
 
@@ -17,6 +19,7 @@ constexpr uint64_t kMiB = 1ULL << 20;
 constexpr uint64_t kMemtableBytesMin = 8 * kMiB;
 // Below 32 MiB flushes cost a third of all puts; above 64 MiB nothing is gained.
 constexpr uint64_t kMemtableBytesMax = 64 * kMiB;
+constexpr int kBackgroundNiceness = 5;
 
 std::shared_ptr<rocksdb::TableFactory> table_factory(const std::shared_ptr<rocksdb::Cache>& cache) {
   rocksdb::BlockBasedTableOptions table;
@@ -51,12 +54,26 @@ rocksdb::ColumnFamilyOptions family_options(uint64_t memtable_bytes,
   return family;
 }
 
+// Threads that flush and compact give way to those that serve: on a small machine that halves the p99 of
+// puts. Only a little: at RocksDB's own low priority (nice 19), and at 10, flushes fall behind a full load,
+// and writes stop for them.
+class GivingWay final : public rocksdb::EventListener {
+ public:
+  void OnFlushBegin(rocksdb::DB*, const rocksdb::FlushJobInfo&) override { give_way(); }
+  void OnCompactionBegin(rocksdb::DB*, const rocksdb::CompactionJobInfo&) override { give_way(); }
+
+ private:
+  // Linux has a nice value for each thread. Where it can't be set, the thread goes on as it was.
+  static void give_way() { [[maybe_unused]] thread_local const int once = ::nice(kBackgroundNiceness); }
+};
+
 rocksdb::DBOptions database_options(rocksdb::Env& env) {
   rocksdb::DBOptions database;
   database.env = &env;
   database.create_if_missing = true;
   database.create_missing_column_families = true;
   database.max_background_jobs = 2;
+  database.listeners = {std::make_shared<GivingWay>()};
   database.max_open_files = 512;
   database.bytes_per_sync = kMiB;
   // All families leave the log together. Otherwise a rarely flushed family keeps an old log alive, and damage

@@ -4,7 +4,9 @@
 #include <gtest/gtest.h>
 #include <rocksdb/env.h>
 #include <rocksdb/file_system.h>
+#include <sys/resource.h>
 
+#include <algorithm>
 #include <atomic>
 #include <thread>
 
@@ -140,6 +142,23 @@ TEST_F(RocksdbOnABreakingDisk, SaysThatTheDiskIsFullAndWorksAgainWhenReopenedWit
   EXPECT_TRUE(holds(*engine, "before"));
   EXPECT_FALSE(holds(*engine, "full"));
   EXPECT_TRUE(put(*engine, "after", true).ok());
+}
+
+TEST_F(RocksdbOnABreakingDisk, FlushesAtALowerPriorityThanItsCallerAndLowersItOnce) {
+  const int own = ::getpriority(PRIO_PROCESS, 0);
+  auto engine = open();
+  for (const char* key : {"a", "b"}) {
+    ASSERT_TRUE(put(*engine, key, false).ok());
+    ASSERT_TRUE(engine->flush().ok());
+  }
+
+  int lowest = own;
+  for (const auto& thread : fs::directory_iterator("/proc/self/task")) {
+    const auto id = static_cast<id_t>(std::stoul(thread.path().filename()));
+    lowest = std::max(lowest, ::getpriority(PRIO_PROCESS, id));
+  }
+  EXPECT_EQ(lowest, std::min(own + 5, 19));
+  EXPECT_EQ(::getpriority(PRIO_PROCESS, 0), own);
 }
 
 TEST_F(RocksdbOnABreakingDisk, KeepsEverythingWhenTableFilesCannotBeWritten) {
