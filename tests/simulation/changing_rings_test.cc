@@ -114,6 +114,25 @@ TEST_F(ChangingRing, WantsWhoGainsAPartitionToHaveItAtTheSwitch) {
   EXPECT_FALSE(check_gainer(*rings.newest(), NodeId{2}, wholeness)) << "it has had it before";
 }
 
+// n4 has dropped its copy after the change was cancelled (seed 6).
+TEST_F(ChangingRing, OwesWhatAFormerOwnerHeldUnlessAQuorumOfOwnersLostItsDisks) {
+  hold(ring_of({"n1", "n2", "n3"}, 3, 1));
+  begin({"n2", "n3", "n4"}, 3);
+  put({"n1", "n2", "n4"}, {}, context_of(1));
+  hold(ring_of({"n1", "n2", "n3"}, 3, 3));
+  story.history.lose_disk("n1");
+  const History before = story.history;
+  story.history.heal();
+  story.get({}, Dots{});
+  EXPECT_EQ(verdict(), "I1");
+
+  story.history = before;
+  story.history.lose_disk("n2");
+  story.history.heal();
+  story.get({}, Dots{});
+  EXPECT_EQ(verdict(), "");
+}
+
 // Whoever is new has heard two of the three; of four, three are asked.
 TEST_F(ChangingRing, OwesWhatAQuorumHeldToTheQuorumOfALongerList) {
   hold(ring_of({"n1", "n2", "n3"}, 3, 1));

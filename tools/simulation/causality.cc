@@ -194,11 +194,20 @@ bool Causality::may_be_lost_with_receiver(const Held& hint, const Look& look) co
          (!owners_rested(written.since, look) && losses_.any_disk_lost_between(written.since, look.invoked));
 }
 
+// Who is no owner any more drops its copy once the owners have it, and they may lose it afterwards (seed 6).
+bool Causality::may_be_lost_with_successors(const Held& held, const Look& look) const {
+  if (held.is_hint() || stayed_owner(held.node, held.written.since, look)) return false;
+  const RingHistory::Copies copies =
+      ring_.rings->copies(history_.bucket, history_.key, held.written.since, look.completed);
+  return losses_.disks_lost(held.written, true, look.completed) >= quorum_of(copies.fewest);
+}
+
 bool Causality::must_include_once_healed(const Write& write, const Look& look) const {
   return std::any_of(write.held.begin(), write.held.end(), [&](const Held& held) {
     if (held.written.known >= look.invoked) return false;
     if (held.is_hint() && may_be_lost_with_receiver(held, look)) return false;
-    if (!held.node.empty()) return keeps(held, look) == Keeps::kYes;
+    if (!held.node.empty())
+      return keeps(held, look) == Keeps::kYes && !may_be_lost_with_successors(held, look);
     const uint32_t cut = held.synced ? 0 : losses_.nodes_that_may_have_lost(held.written, look.completed);
     return cut + losses_.disks_lost(held.written, held.synced, look.completed) < held.owners;
   });

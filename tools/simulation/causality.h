@@ -77,6 +77,7 @@ class Causality {
   bool went_by_its_owners(const Look& look) const;
   bool was_confirmed_by_quorum(const Held& held) const;
   bool may_be_lost_with_receiver(const Held& hint, const Look& look) const;
+  bool may_be_lost_with_successors(const Held& held, const Look& look) const;
   bool must_include_once_healed(const Write& write, const Look& look) const;
   bool must_include_by_count(const Held& held, const Look& look) const;
 
