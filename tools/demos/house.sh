@@ -9,7 +9,7 @@ tools/build
 bin=$PWD/build/release/bin
 scratch=$(mktemp -d)
 node=$scratch/n1
-trap 'node_end "$node" KILL; rm -rf "$scratch"' EXIT
+trap 'node_end KILL "$node"; rm -rf "$scratch"' EXIT
 
 start_node() {
   node_start "$node" --name n1 --peer 127.0.0.1:0 --client 127.0.0.1:0 --bootstrap --replicas 1
@@ -37,7 +37,7 @@ claim "kvctl load stores $lines packages of this machine's Debian index" kvctl l
 claim "kvctl scan counts every key" same "$lines" "$(kvctl scan | wc -l)"
 
 before=$(digest)
-node_end "$node" KILL
+node_end KILL "$node"
 start_node
 claim "after kill -9 all keys and values are the same (SHA-256 ${before:0:16}…)" same "$before" "$(digest)"
 

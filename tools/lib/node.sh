@@ -74,16 +74,26 @@ node_signal() {
   pid=$(node_pid "$1") && kill -s "$2" "$pid"
 }
 
-# node_end FOLDER SIGNAL: returns when the process is gone.
+# node_end SIGNAL FOLDER…: all at once; returns when their processes are gone. They are looked for before the first signal:
+# node_pid no longer knows one that is dying, and still holds its ports.
 node_end() {
-  local pid
-  pid=$(node_pid "$1") || return 0
-  kill -s "$2" "$pid"
-  kill -s CONT "$pid" 2>/dev/null || true  # a paused process takes SIGKILL alone
+  local signal=$1 folder pid
+  local -A pids=()
+  for folder in "${@:2}"; do
+    if pid=$(node_pid "$folder"); then pids[$folder]=$pid; fi
+  done
+  [ ${#pids[@]} -gt 0 ] || return 0
+  kill -s "$signal" "${pids[@]}" 2>/dev/null || true
+  kill -s CONT "${pids[@]}" 2>/dev/null || true  # a paused process takes SIGKILL alone
+  for folder in "${!pids[@]}"; do await_end "$folder" "${pids[$folder]}" || return 1; done
+}
+
+# await_end FOLDER PID
+await_end() {
   for _ in $(seq 1750); do
-    if is_gone "$pid"; then rm -f "$1/pid"; return 0; fi
+    if is_gone "$2"; then rm -f "$1/pid"; return 0; fi
     sleep 0.02
   done
-  echo "the node in $1 (process $pid) doesn't end" >&2
+  echo "the node in $1 (process $2) doesn't end" >&2
   return 1
 }
