@@ -1,4 +1,5 @@
-// The bytes of records that were read lately, so that a get needn't search the engine's memtables and blocks.
+// The bytes of records that were read or stamped lately, so that a get needn't search the engine's memtables
+// and blocks.
 //
 // A circular log and an index that may lose entries (Lim et al., "MICA", NSDI 2014, section 4.3): the oldest
 // record is overwritten first, nothing is allocated after the start, and memory is touched as the log fills.

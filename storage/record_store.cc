@@ -35,7 +35,7 @@ RecordStore::RecordStore(Engine& engine, RecoveredStore recovered, const Setting
 
 Result<std::optional<RecordHead>> RecordStore::newest_head(const Place& place, EngineOdds* odds) {
   const auto pinned = pinned_.find(place.identity);
-  if (pinned != pinned_.end()) return std::optional<RecordHead>(pinned->second.head);
+  if (pinned != pinned_.end()) return std::optional<RecordHead>(pinned->second.record.head);
   if (std::optional<RecordHead> head = cached_head(place)) return head;
 
   std::string bytes;
@@ -228,7 +228,11 @@ void RecordStore::stage(const Place& place, EncodedRecord record, const RecordHe
   open_batch_->put(Family::kData, place.storage_key, *record.bytes);
   if (record.head.transient) open_batch_->put(Family::kDigests, transient_key(place.storage_key), "");
   update_leaf(place, before, record.head);
-  pin(place, std::move(record.head));
+  // Gets go first to the owner that puts go to; the others are asked for the head alone.
+  const bool stamped_here =
+      std::binary_search(record.head.dots.begin(), record.head.dots.end(), Dot{actor_, counter_});
+  if (!stamped_here) record.bytes = nullptr;
+  pin(place, std::move(record));
 }
 
 void RecordStore::erase(const Place& place, const RecordHead& before, const CausalContext& context) {
@@ -249,7 +253,7 @@ void RecordStore::forget_transient(const Place& place) {
   open_batch_->erase(Family::kDigests, transient_key(place.storage_key));
 }
 
-void RecordStore::pin(const Place& place, RecordHead head) {
+void RecordStore::pin(const Place& place, EncodedRecord record) {
   records_.erase(place.identity);
   last_change_near(place) = open_batch();
   const auto [pinned, is_new] = pinned_.try_emplace(place.identity);
@@ -259,7 +263,7 @@ void RecordStore::pin(const Place& place, RecordHead head) {
     pin.earlier_batch = pin.batch;
     pin.batch = open_batch();
   }
-  pin.head = std::move(head);
+  pin.record = std::move(record);
 }
 
 void RecordStore::update_leaf(const Place& place, const RecordHead& before, const RecordHead& after) {
@@ -321,7 +325,9 @@ void RecordStore::committed(const Commit& commit) {
   for (const KeyIdentity& key : commit.keys) {
     const auto pinned = pinned_.find(key);
     if (pinned == pinned_.end() || pinned->second.batch != commit.number) continue;  // staged again since
-    heads_.insert(key, pinned->second.head);
+    const EncodedRecord& record = pinned->second.record;
+    heads_.insert(key, record.head);
+    if (record.bytes != nullptr) records_.insert(key, *record.bytes);
     pinned_.erase(pinned);
   }
   // What is remembered may be of a partition that is gone now.

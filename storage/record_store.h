@@ -184,7 +184,7 @@ class RecordStore {
 
  private:
   struct Pinned {
-    RecordHead head;
+    EncodedRecord record;           // its bytes only where they will be cached
     BatchNumber batch = 0;          // of the newest state
     BatchNumber earlier_batch = 0;  // of the one before, if that was under way when it was staged again
   };
@@ -196,7 +196,7 @@ class RecordStore {
   BatchNumber& last_change_near(const Place& place);
   VersionVector unknown_of(const Floor& floor) const;
   void strip_for_disk(Partition partition, EncodedRecord& record) const;
-  void pin(const Place& place, RecordHead head);
+  void pin(const Place& place, EncodedRecord record);
   void update_leaf(const Place& place, const RecordHead& before, const RecordHead& after);
 
   Engine& engine_;

@@ -227,6 +227,25 @@ TEST(RecordStore, ACommittedHeadIsThatOfNoWriteUnderWay) {
   EXPECT_FALSE(fixture.store->committed_head(StoreFixture::place("k")));
 }
 
+TEST(RecordStore, WhatWasStampedHereIsAtHandOnceItIsCommitted) {
+  StoreFixture fixture(NodeId{1}, /*record_cache_bytes=*/1 << 16);
+  const Place place = StoreFixture::place("k");
+  fixture.put("k", "1");
+  const Commit first = fixture.store->take();
+  ASSERT_TRUE(fixture.engine->write(*first.batch, true).ok());
+  fixture.put("k", "2");
+  fixture.store->committed(first);
+  std::string bytes;
+  ASSERT_EQ(*fixture.store->read_cached(place, bytes), Lookup::kFound);
+  EXPECT_EQ(decode_record(bytes)->versions.at(0).value, "1");
+
+  ASSERT_TRUE(fixture.commit().ok());
+  fixture.disk.set_blocking_share(1, 1);
+
+  ASSERT_EQ(*fixture.store->read_cached(place, bytes), Lookup::kFound);
+  EXPECT_EQ(decode_record(bytes)->versions.at(0).value, "2");
+}
+
 TEST(RecordStore, ASyncWithNothingToWritePutsOnDiskWhatWasBuffered) {
   StoreFixture fixture;
   EXPECT_TRUE(fixture.store->is_synced());
