@@ -53,7 +53,7 @@ class Transport {
   // Appended but not yet taken by the network.
   virtual size_t unsent_bytes(ConnectionId connection) const = 0;
 
-  // Sends what was appended, then closes. on_closed is not called for it.
+  // Sends what was appended, within bounds of time and memory, then closes. on_closed is not called for it.
   virtual void close(ConnectionId connection) = 0;
 };
 

@@ -29,6 +29,8 @@ constexpr size_t kInputBytesMax = kFrameBytesMax + kReadBytes;
 constexpr size_t kSpareBufferBytesMax = size_t{256} << 10;
 constexpr size_t kOwnBufferBytesMax = size_t{4} << 10;  // that an idle connection keeps
 constexpr size_t kSpareBuffersMax = 32;
+// Of closed connections together; nobody else counts it any more.
+constexpr size_t kRestBytesMax = size_t{256} << 20;
 constexpr Duration kSendRestWithin = std::chrono::seconds(5);
 constexpr Duration kLingerFor = std::chrono::milliseconds(900);
 
@@ -337,13 +339,23 @@ struct AsioTransport::Impl {
   void close(ConnectionId id) {
     Connection* connection = find_usable(id);
     if (connection == nullptr) return;
-    if (std::exchange(connection->state, State::kClosing) == State::kConnecting) {
+    const bool stood = std::exchange(connection->state, State::kClosing) == State::kOpen;
+    if (!stood || !has_room_for_rest(*connection)) {
       asio::post(context, [this, id] { remove(id); });
       return;
     }
     connection->end_by = now + kSendRestWithin;
     ending.push_back(id);
     mark_dirty(*connection);
+  }
+
+  bool has_room_for_rest(const Connection& connection) {
+    size_t bytes = connection.unsent();
+    if (bytes <= kOwnBufferBytesMax) return true;
+    for (const ConnectionId id : ending) {
+      if (const Connection* other = find(id)) bytes += other->unsent();
+    }
+    return bytes <= kRestBytesMax;
   }
 
   void linger(Connection& connection) {

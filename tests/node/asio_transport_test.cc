@@ -151,6 +151,27 @@ TEST_F(AsioTransportOnLoopback, ClosingSendsTheRestAndIsNotToldBack) {
   EXPECT_TRUE(events.closed.empty());
 }
 
+TEST_F(AsioTransportOnLoopback, WhatClosedConnectionsStillHoldIsBounded) {
+  constexpr size_t kPeers = 3;
+  constexpr size_t kAnswerBytes = 100 << 20;  // there is room for two
+  start();
+  std::vector<RawSocket> peers;
+  while (peers.size() < kPeers) {
+    peers.emplace_back(address);
+    ASSERT_TRUE(events.wait_until([&] { return events.accepted.size() == peers.size(); }));
+  }
+
+  on_loop([&] {
+    for (const ConnectionId connection : events.accepted) {
+      runtime.transport().output(connection).append(kAnswerBytes, 'a');
+      runtime.transport().close(connection);
+    }
+    return 0;
+  });
+
+  EXPECT_LT(peers.back().receive(kAnswerBytes).size(), kAnswerBytes);
+}
+
 // Unread input would make the kernel reset the connection, and the reset overtake the refusal.
 TEST_F(AsioTransportOnLoopback, ARefusalReachesAPeerThatIsStillSending) {
   events.use_bytes = [&](ConnectionId connection, std::string_view available) {
