@@ -51,13 +51,16 @@ class LaneThreads {
     }
   }
 
+  // A thread that sleeps takes it only after wake(). Both are called on the loop.
   void push(Task task) {
     CHECK(!threads_.empty());
-    {
-      const std::lock_guard lock(mutex_);
-      tasks_.push_back(std::move(task));
-    }
-    ready_.notify_one();
+    const std::lock_guard lock(mutex_);
+    tasks_.push_back(std::move(task));
+    ++unannounced_;
+  }
+
+  void wake() {
+    for (; unannounced_ > 0; --unannounced_) ready_.notify_one();
   }
 
   // Ends after what is queued.
@@ -90,6 +93,7 @@ class LaneThreads {
   std::condition_variable ready_;
   std::deque<Task> tasks_;
   bool stopping_ = false;
+  size_t unannounced_ = 0;
   std::vector<std::thread> threads_;
 };
 
@@ -122,6 +126,9 @@ struct AsioRuntime::Impl {
       while (events < kEventsATurn && context.poll_one() > 0) ++events;
       handler->on_turn_end();
       transport.flush();
+      // Only now: where cores are few, a thread that is woken takes this one's, and what the turn has to send
+      // would wait for its work.
+      for (LaneThreads& lane : lanes) lane.wake();
     }
   }
 
