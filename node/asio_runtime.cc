@@ -3,6 +3,7 @@
 #include <pthread.h>
 #include <signal.h>
 
+#include <algorithm>
 #include <array>
 #include <boost/asio/executor_work_guard.hpp>
 #include <boost/asio/io_context.hpp>
@@ -152,14 +153,18 @@ struct AsioRuntime::Impl {
     if (first) asio::post(context, [this] { run_posted(); });
   }
 
+  // A turn's worth; what is left comes before anything that is posted later.
   void run_posted() {
-    {
+    if (running.empty()) {
       const std::lock_guard lock(posted_mutex);
       running.swap(posted);
     }
-    for (Task& task : running) task();
-    events += running.size();
+    const size_t end = std::min(running.size(), ran + kEventsATurn);
+    events += end - ran;
+    for (; ran < end; ++ran) std::exchange(running[ran], nullptr)();
+    if (ran < running.size()) return asio::post(context, [this] { run_posted(); });
     running.clear();
+    ran = 0;
   }
 
   void run(Lane lane, Task work, Task then) {
@@ -206,6 +211,7 @@ struct AsioRuntime::Impl {
   std::mutex posted_mutex;
   std::vector<Task> posted;   // under the mutex
   std::vector<Task> running;  // of the loop
+  size_t ran = 0;             // of those
 
   size_t events = 0;      // of this turn; each posted task is one
   bool stopping = false;  // of the loop

@@ -1,5 +1,7 @@
 #include "ringkv/client.h"
 
+#include <algorithm>
+#include <functional>
 #include <future>
 #include <mutex>
 #include <utility>
@@ -7,6 +9,7 @@
 #include "base/address.h"
 #include "base/check.h"
 #include "node/asio_runtime.h"
+#include "node/call_backlog.h"
 #include "node/client_pool.h"
 #include "node/client_routes.h"
 #include "node/own_thread.h"
@@ -18,7 +21,10 @@ namespace {
 class AsioClient final : public Client, private LoopHandler {
  public:
   explicit AsioClient(const ClientOptions& options)
-      : runtime_("ringkv-client", 0), pool_(options, runtime_.transport(), runtime_, random_) {
+      : runtime_("ringkv-client", 0),
+        pool_(options, runtime_.transport(), runtime_, random_),
+        backlog_(std::bind_front(&ClientPool::submit, &pool_),
+                 std::max<size_t>(CallBacklog::kCallsMax, options.requests_max)) {
     runtime_.set_transport_handler(pool_);
     runtime_.post([this] { become_thread_of(*this); });
     runtime_.start(*this);
@@ -61,9 +67,7 @@ class AsioClient final : public Client, private LoopHandler {
 
  private:
   void submit(ClientRequest request, std::function<void(ClientReply)> done) override {
-    auto call = [this, request = std::move(request), done = std::move(done)]() mutable {
-      pool_.submit(std::move(request), std::move(done));
-    };
+    std::function<void()> call = backlog_.task_for(std::move(request), std::move(done));
     if (is_thread_of(*this) && closed_) return call_back_in_turn(*this, std::move(call));
     runtime_.post(std::move(call));
   }
@@ -87,6 +91,7 @@ class AsioClient final : public Client, private LoopHandler {
   SystemRandom random_;
   AsioRuntime runtime_;
   ClientPool pool_;
+  CallBacklog backlog_;
   bool closed_ = false;  // of the loop
   mutable std::mutex mutex_;
   // Written by the loop under the mutex, read by others under it.

@@ -6,6 +6,7 @@
 #include <array>
 #include <atomic>
 #include <filesystem>
+#include <functional>
 #include <future>
 #include <memory>
 #include <mutex>
@@ -17,6 +18,7 @@
 #include "base/client_message.h"
 #include "base/text.h"
 #include "node/asio_runtime.h"
+#include "node/call_backlog.h"
 #include "node/client_wording.h"
 #include "node/local_client.h"
 #include "node/node.h"
@@ -204,16 +206,21 @@ class Peer final : public Db, private LoopHandler {
       return serves_ ? node_->epoch() : 0;
     }
     std::promise<uint64_t> epoch;
-    if (!post_to_node([&](Node& node) { epoch.set_value(node.epoch()); })) return 0;
+    const auto tell = [&] { epoch.set_value(node_->epoch()); };
+    if (!post_while_serving([&] { return tell; })) return 0;
     return epoch.get_future().get();
   }
 
   Status close() override {
     if (Status status = check_may_wait_for(*this); !status.ok()) return status;
-    {
-      const std::lock_guard lock(mutex_);
-      if (std::exchange(closed_, true) || !started_) return {};
-    }
+    std::call_once(closed_, [this] {
+      if (started_) close_status_ = stop();
+    });
+    return close_status_;
+  }
+
+ private:
+  Status stop() {
     Status status;
     if (stop_serving()) {
       std::promise<Status> stopped;
@@ -230,7 +237,6 @@ class Peer final : public Db, private LoopHandler {
     return status;
   }
 
- private:
   // "" when there is none; else as it is advertised, with the real port.
   Result<Address> open_door(Door door, const Address& at, const Address& given) {
     if (at.empty()) return Address();
@@ -253,23 +259,20 @@ class Peer final : public Db, private LoopHandler {
     return std::exchange(serves_, false);
   }
 
-  // False: closed.
-  bool post_to_node(std::function<void(Node&)> task) const {
+  // False: closed, and no task was made.
+  template <class MakeTask>
+  bool post_while_serving(MakeTask make_task) const {
     const std::lock_guard lock(mutex_);
-    if (serves_) runtime_.post([node = node_.get(), task = std::move(task)] { task(*node); });
+    if (serves_) runtime_.post(make_task());
     return serves_;
   }
 
   void submit(ClientRequest request, std::function<void(ClientReply)> done) override {
     if (const auto* put = std::get_if<ClientPut>(&request.body); put != nullptr && put->first_tried)
       done = of_repetition(*put, std::move(done));
-    auto call = std::make_shared<std::pair<ClientRequest, std::function<void(ClientReply)>>>(
-        std::move(request), std::move(done));
-    if (post_to_node(
-            [this, call](Node&) { client_.submit(std::move(call->first), std::move(call->second)); }))
-      return;
+    if (post_while_serving([&] { return backlog_.task_for(std::move(request), std::move(done)); })) return;
     const Status closed = unavailable(cat(identity_.name, " is closed"));
-    call_back_in_turn(*this, [call, closed] { call->second({.status = closed}); });
+    call_back_in_turn(*this, [done = std::move(done), closed] { done({.status = closed}); });
   }
 
   static std::function<void(ClientReply)> of_repetition(const ClientPut& put,
@@ -350,6 +353,7 @@ class Peer final : public Db, private LoopHandler {
   LocalClient client_{random_.next() | 1, runtime_, [this](ClientRequest request, LocalClient::Done done) {
                         node_->call(std::move(request), std::move(done));
                       }};
+  CallBacklog backlog_{std::bind_front(&LocalClient::submit, &client_)};
   struct Closing {
     Time until;
     std::function<void(Status)> done;
@@ -360,7 +364,8 @@ class Peer final : public Db, private LoopHandler {
   mutable std::mutex mutex_;
   bool serves_ = false;  // under the mutex
   bool started_ = false;
-  bool closed_ = false;
+  std::once_flag closed_;
+  Status close_status_;
 };
 
 }  // namespace

@@ -6,29 +6,33 @@
 namespace ringkv {
 namespace {
 
-struct Role {
-  const Store* store = nullptr;
-  std::deque<std::function<void()>>* callbacks = nullptr;  // within call_back_in_turn()
+// What a thread is within call_back_in_turn(), for as long as this lives. It stays what it was, too.
+struct Borrowed {
+  explicit Borrowed(const Store& for_store) : store(for_store), outer(std::exchange(innermost, this)) {}
+  ~Borrowed() { innermost = outer; }
+  Borrowed(const Borrowed&) = delete;
+  Borrowed& operator=(const Borrowed&) = delete;
+
+  static inline thread_local Borrowed* innermost = nullptr;
+
+  const Store& store;
+  Borrowed* const outer;
+  std::deque<std::function<void()>> callbacks;
 };
 
-thread_local Role role;
+thread_local const Store* loop_of = nullptr;
 
-class BorrowedThread {
- public:
-  explicit BorrowedThread(Role meanwhile) : before_(std::exchange(role, meanwhile)) {}
-  ~BorrowedThread() { role = before_; }
-  BorrowedThread(const BorrowedThread&) = delete;
-  BorrowedThread& operator=(const BorrowedThread&) = delete;
-
- private:
-  const Role before_;
-};
+Borrowed* borrowed_for(const Store& store) {
+  Borrowed* borrowed = Borrowed::innermost;
+  while (borrowed != nullptr && &borrowed->store != &store) borrowed = borrowed->outer;
+  return borrowed;
+}
 
 }  // namespace
 
-void become_thread_of(const Store& store) { role = {.store = &store}; }
+void become_thread_of(const Store& store) { loop_of = &store; }
 
-bool is_thread_of(const Store& store) { return role.store == &store; }
+bool is_thread_of(const Store& store) { return loop_of == &store || borrowed_for(store) != nullptr; }
 
 Status check_may_wait_for(const Store& store) {
   if (!is_thread_of(store)) return {};
@@ -38,10 +42,10 @@ Status check_may_wait_for(const Store& store) {
 }
 
 void call_back_in_turn(const Store& store, std::function<void()> callback) {
-  if (is_thread_of(store) && role.callbacks != nullptr) return role.callbacks->push_back(std::move(callback));
-  std::deque<std::function<void()>> callbacks = {std::move(callback)};
-  const BorrowedThread borrowed({&store, &callbacks});
-  for (; !callbacks.empty(); callbacks.pop_front()) callbacks.front()();
+  if (Borrowed* borrowed = borrowed_for(store)) return borrowed->callbacks.push_back(std::move(callback));
+  Borrowed borrowed(store);
+  borrowed.callbacks.push_back(std::move(callback));
+  for (; !borrowed.callbacks.empty(); borrowed.callbacks.pop_front()) borrowed.callbacks.front()();
 }
 
 }  // namespace ringkv

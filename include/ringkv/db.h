@@ -29,7 +29,8 @@ class Db : public Store {
   virtual uint64_t epoch() const = 0;
 
   // Finishes what was accepted, refuses what comes, flushes and closes. Not OK: something was not flushed;
-  // what was acknowledged as synced is on disk all the same. The destructor does the same.
+  // what was acknowledged as synced is on disk all the same. Of two calls both wait, and say the same. The
+  // destructor closes too.
   virtual Status close() = 0;
 };
 

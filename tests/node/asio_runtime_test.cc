@@ -72,6 +72,17 @@ TEST(AsioRuntime, TasksThatPostThemselvesAgainDoNotHoldUpTheTurn) {
   runtime.stop();
 }
 
+TEST(AsioRuntime, AFloodOfPostsDoesNotHoldUpTheTurn) {
+  CountingLoop loop;
+  AsioRuntime runtime("test", 0);
+  std::promise<int> turns;
+  for (int i = 0; i < 10'000; ++i) runtime.post([] {});
+  runtime.post([&] { turns.set_value(loop.turns); });
+  runtime.start(loop);
+  EXPECT_GE(turns.get_future().get(), 10);
+  runtime.stop();
+}
+
 TEST(AsioRuntime, WorkRunsElsewhereAndItsContinuationOnTheLoop) {
   CountingLoop loop;
   AsioRuntime runtime("test", 2);

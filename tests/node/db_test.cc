@@ -2,10 +2,13 @@
 
 #include <gtest/gtest.h>
 
+#include <array>
 #include <future>
 #include <set>
 #include <thread>
 
+#include "node/call_backlog.h"
+#include "node/own_thread.h"
 #include "ringkv/admin.h"
 #include "ringkv/client.h"
 #include "tests/storage/temp_directory.h"
@@ -240,6 +243,53 @@ TEST(Db, ACallbackThatWouldWaitForItsOwnStoreIsRefused) {
       returned.set_value();
     });
     returned.get_future().get();
+  }
+}
+
+TEST(Db, ACallbackIsKnownAsSuchWithinThatOfAClosedStore) {
+  const TempDirectory directory;
+  auto db = Db::open(options_in(directory));
+  auto closed = Db::open(options_in(directory, "n2"));
+  ASSERT_TRUE((*closed)->close().ok());
+  std::promise<Status> refusal;
+  (*db)->get("k", {}, [&](const Result<GetResult>&) {
+    (*closed)->get("k", {}, [&](const Result<GetResult>&) { refusal.set_value(check_may_wait_for(**db)); });
+  });
+  EXPECT_EQ(refusal.get_future().get().code(), StatusCode::kInvalidArgument);
+}
+
+TEST(Db, ASecondCloseWaitsForTheFirst) {
+  const TempDirectory directory;
+  auto db = Db::open(options_in(directory));
+  std::promise<void> release;
+  (*db)->get("k", {}, [&](const Result<GetResult>&) { release.get_future().wait(); });
+  const auto close = [&] { return (*db)->close(); };
+  std::array closes{std::async(std::launch::async, close), std::async(std::launch::async, close)};
+
+  for (auto& closed : closes)
+    EXPECT_EQ(closed.wait_for(std::chrono::milliseconds(100)), std::future_status::timeout);
+
+  release.set_value();
+  for (auto& closed : closes) EXPECT_TRUE(closed.get().ok());
+}
+
+TEST(Db, CallsThatTheLoopHasYetToTakeAreBounded) {
+  const TempDirectory directory;
+  Options options = options_in(directory);
+  options.client_address = "127.0.0.1:0";
+  auto db = Db::open(options);
+  auto client = Client::connect({.nodes = {(*db)->client_address()}});
+  for (Store* store : std::initializer_list<Store*>{db->get(), client->get()}) {
+    std::promise<Status> refused, repeated;
+    store->get("k", {}, [&](const Result<GetResult>&) {  // the loop takes none of these meanwhile
+      for (size_t i = 0; i < CallBacklog::kCallsMax; ++i) store->get("", {}, [](const Result<GetResult>&) {});
+      store->put("k", "v", {}, [&](const Result<PutReceipt>& put) { refused.set_value(put.status()); });
+      store->put("k", "v", {.operation_id = "ab.1@cd"},
+                 [&](const Result<PutReceipt>& put) { repeated.set_value(put.status()); });
+    });
+    EXPECT_EQ(refused.get_future().get().code(), StatusCode::kOverloaded);
+    EXPECT_EQ(repeated.get_future().get().code(), StatusCode::kUnknownOutcome);
+    EXPECT_TRUE(store->put("k", "v").ok());
   }
 }
 
