@@ -73,6 +73,7 @@ class CachedRecord : public ::testing::Test, protected StoreFixture {
   CachedRecord() : StoreFixture(NodeId{1}, 1 << 16) {
     put("k", "old");
     EXPECT_TRUE(commit().ok());
+    kill();  // what it has stamped it would have without a read
     EXPECT_EQ(value(), "old");
   }
 
