@@ -266,13 +266,15 @@ Status check_presence(const RocksdbOptions& options) {
 
 Result<OpenedEngine> open_rocksdb_on(rocksdb::Env& env, const RocksdbOptions& options, OpenMode mode) {
   if (Status status = check_presence(options); !status.ok()) return status;
+  if (Status status = check_manifest(options.path); !status.ok()) return status;
+  if (Status status = make_log_damage_plain(options.path); !status.ok()) return status;
   const RocksdbTuning tuning = tune_rocksdb(env, options);
   SetAside set_aside(env, options.path, tuning);
   const Result<LostRanges> found = set_aside.run(mode);
   if (!found.ok()) return found.status();
   OpenDatabase open;
-  // The strictest mode refuses torn tails too, so that nothing RocksDB would tolerate goes by unseen; only
-  // then are the logs read to tell the torn from the damaged.
+  // The strictest mode refuses torn tails too, so that nothing RocksDB would tolerate goes by unseen; then
+  // the logs are read again to tell the torn from the damaged.
   const LostLog lost_log(env, options.path);
   rocksdb::Status status =
       open_database(options, tuning, rocksdb::WALRecoveryMode::kAbsoluteConsistency, open);

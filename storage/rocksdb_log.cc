@@ -2,10 +2,12 @@
 // larger ones are cut into fragments, and up to 6 bytes at the end of a block stay unused.
 //
 //   u32 masked CRC-32C of type and payload | u16 length | u8 type (full, first, middle, last) | payload
+//
+// The payloads of a record's fragments are a batch: u64 sequence number of its first change | u32 changes | …
 #include "storage/rocksdb_log.h"
 
 #include <algorithm>
-#include <array>
+#include <cerrno>
 #include <cstdint>
 #include <cstdlib>
 #include <cstring>
@@ -15,6 +17,8 @@
 #include <utility>
 #include <vector>
 
+#include "base/bytes.h"
+#include "base/crc32c.h"
 #include "base/text.h"
 
 namespace ringkv {
@@ -26,25 +30,16 @@ constexpr size_t kBlockBytes = 32768;
 constexpr size_t kHeaderBytes = 7;
 enum RecordType : uint8_t { kFull = 1, kFirst = 2, kMiddle = 3, kLast = 4 };
 
-constexpr std::array<uint32_t, 256> crc_table() {
-  std::array<uint32_t, 256> table{};
-  for (uint32_t i = 0; i < 256; ++i) {
-    uint32_t crc = i;
-    for (int bit = 0; bit < 8; ++bit) crc = (crc >> 1) ^ ((crc & 1) != 0 ? 0x82F63B78U : 0U);
-    table[i] = crc;
-  }
-  return table;
-}
+constexpr size_t kBatchHeaderBytes = 12;
+// Of no type that RocksDB knows, and with a wrong checksum.
+constexpr std::string_view kPlainlyDamagedHeader("\0\0\0\0\0\0\x7F", kHeaderBytes);
 
 uint32_t masked_crc32c(std::string_view bytes) {
-  static constexpr std::array<uint32_t, 256> table = crc_table();
-  uint32_t crc = ~0U;
-  for (const char byte : bytes) crc = (crc >> 8) ^ table[(crc ^ static_cast<uint8_t>(byte)) & 0xFF];
-  crc = ~crc;
+  const uint32_t crc = crc32c(bytes);
   return ((crc >> 15) | (crc << 17)) + 0xA282EAD8U;
 }
 
-enum class Shape { kIntact, kUnusedEnd, kZeros, kTruncated, kDamaged };
+enum class Shape { kIntact, kUnusedEnd, kZeros, kTruncated, kDamaged, kUnreadable };
 
 struct PhysicalRecord {
   Shape shape;
@@ -89,16 +84,47 @@ struct Fault {
   uint64_t offset = 0;
 };
 
-// The first fault of one log file.
-Fault first_fault(const fs::path& path) {
+// The sequence numbers of a log's whole batches.
+class Batches {
+ public:
+  void take(std::string_view fragment, bool is_last, uint64_t end_offset) {
+    header_ += fragment.substr(0, kBatchHeaderBytes - header_.size());
+    if (!is_last) return;
+    ByteReader reader(header_);
+    const uint64_t sequence = reader.u64();
+    if (!first_) first_ = sequence;
+    next_ = sequence + reader.u32();
+    end_offset_ = end_offset;
+    header_.clear();
+  }
+
+  // Also where there is none: the log had bytes.
+  bool stop_short_of(const Batches& later) const { return later.first_ && next_ < *later.first_; }
+
+  // Where another record would begin.
+  uint64_t end_offset() const {
+    const uint64_t left = kBlockBytes - end_offset_ % kBlockBytes;
+    return end_offset_ + (left < kHeaderBytes ? left : 0);
+  }
+
+ private:
+  std::string header_;  // of the one that has begun
+  std::optional<uint64_t> first_;
+  uint64_t next_ = 0;
+  uint64_t end_offset_ = 0;
+};
+
+// The first fault of one log file, and the batches before it.
+Fault first_fault(const fs::path& path, Batches& batches) {
   std::ifstream file(path, std::ios::binary);
-  if (!file) return {Shape::kDamaged, 0};
+  if (!file) return {Shape::kUnreadable, 0};
   std::string buffer(kBlockBytes, '\0');
   bool in_fragments = false;
   std::optional<uint64_t> zeros_from;
   uint64_t block_offset = 0;
   while (true) {
     file.read(buffer.data(), kBlockBytes);
+    if (file.bad()) return {Shape::kUnreadable, block_offset};
     const std::string_view block(buffer.data(), static_cast<size_t>(file.gcount()));
     if (zeros_from && !all_zero(block)) return {Shape::kDamaged, *zeros_from};
     for (size_t at = 0; at < block.size() && !zeros_from;) {
@@ -115,6 +141,8 @@ Fault first_fault(const fs::path& path) {
       if (record.shape != Shape::kIntact) return {record.shape, block_offset + at};
       if (continues != in_fragments) return {Shape::kDamaged, block_offset + at};
       in_fragments = record.type == kFirst || record.type == kMiddle;
+      batches.take(block.substr(at + kHeaderBytes, record.bytes - kHeaderBytes), !in_fragments,
+                   block_offset + at + record.bytes);
       at += record.bytes;
     }
     block_offset += block.size();
@@ -128,21 +156,67 @@ std::vector<std::pair<uint64_t, fs::path>> logs_in_order(const fs::path& directo
   std::vector<std::pair<uint64_t, fs::path>> logs;
   std::error_code error;
   for (const auto& entry : fs::directory_iterator(directory, error)) {
-    if (entry.path().extension() != ".log" || entry.file_size(error) == 0) continue;
-    logs.emplace_back(std::strtoull(entry.path().stem().c_str(), nullptr, 10), entry.path());
+    const std::string number = entry.path().stem().string();
+    const bool is_log =
+        entry.path().extension() == ".log" && number.find_first_not_of("0123456789") == std::string::npos;
+    if (is_log && entry.file_size(error) != 0)
+      logs.emplace_back(std::strtoull(number.c_str(), nullptr, 10), entry.path());
   }
   std::sort(logs.begin(), logs.end());
   return logs;
 }
 
+struct Log {
+  fs::path path;
+  Fault fault;
+};
+
+// One that ends between two records is damaged there if the next doesn't go on where it has stopped.
+std::vector<Log> read_logs(const fs::path& directory) {
+  std::vector<Log> logs;
+  Batches before;
+  for (const auto& [number, path] : logs_in_order(directory)) {
+    Batches batches;
+    const Fault fault = first_fault(path, batches);
+    if (!logs.empty() && logs.back().fault.shape == Shape::kIntact && before.stop_short_of(batches))
+      logs.back().fault = {Shape::kDamaged, before.end_offset()};
+    logs.push_back({path, fault});
+    before = std::move(batches);
+  }
+  return logs;
+}
+
 }  // namespace
 
+Status make_log_damage_plain(const fs::path& directory) {
+  for (const auto& [path, fault] : read_logs(directory)) {
+    if (fault.shape != Shape::kDamaged) continue;
+    std::fstream file(path, std::ios::binary | std::ios::in | std::ios::out);
+    file.seekp(static_cast<std::streamoff>(fault.offset)) << kPlainlyDamagedHeader << std::flush;
+    if (!file) {
+      return unavailable(cat("log ", path.string(), " is damaged at byte ", fault.offset,
+                             ", and that can't be marked in it: ", std::strerror(errno)));
+    }
+  }
+  return {};
+}
+
+Status check_manifest(const fs::path& directory) {
+  std::string name;
+  if (!std::getline(std::ifstream(directory / "CURRENT"), name)) return {};
+  Batches of_no_use;
+  const Fault fault = first_fault(directory / name, of_no_use);
+  if (fault.shape != Shape::kDamaged) return {};
+  return corruption(cat((directory / name).string(), ", the list of table files, is damaged at byte ",
+                        fault.offset, ": restore ", directory.parent_path().string(),
+                        " from a copy, or move it away and let the node join again empty"));
+}
+
 JudgedLogs judge_logs(const fs::path& directory) {
-  const auto logs = logs_in_order(directory);
-  for (const auto& [number, path] : logs) {
-    const Fault fault = first_fault(path);
+  const std::vector<Log> logs = read_logs(directory);
+  for (const auto& [path, fault] : logs) {
     if (fault.shape == Shape::kIntact) continue;
-    const bool newest = path == logs.back().second;
+    const bool newest = path == logs.back().path;
     if (fault.shape == Shape::kTruncated && newest) return {LogVerdict::kTorn, ""};
     std::error_code error;
     return {LogVerdict::kDamaged,

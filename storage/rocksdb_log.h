@@ -6,6 +6,8 @@
 #include <filesystem>
 #include <string>
 
+#include "ringkv/status.h"
+
 namespace ringkv {
 
 enum class LogVerdict {
@@ -21,5 +23,14 @@ struct JudgedLogs {
 
 // Reads the logs in a RocksDB directory that no process has open, in order, up to the first fault. Blocks.
 JudgedLogs judge_logs(const std::filesystem::path& directory);
+
+// Some damage RocksDB passes over in silence, even in its strictest mode: a type that says "recycled", zeros,
+// a log that ends between two records before the next begins. This overwrites the header at each log's first
+// damage with one that it can't. Logs whose contents are in table files it doesn't read. Blocks.
+Status make_log_damage_plain(const std::filesystem::path& directory);
+
+// The MANIFEST has the same format, and RocksDB the same blind spots there: it would open an earlier state
+// and delete the tables that came since. CORRUPTION; one that is torn, or can't be read, is left to RocksDB.
+Status check_manifest(const std::filesystem::path& directory);
 
 }  // namespace ringkv

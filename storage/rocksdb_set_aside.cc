@@ -23,8 +23,9 @@ rocksdb::DBOptions lenient(rocksdb::DBOptions options) {
   options.paranoid_checks = false;
   options.create_if_missing = false;
   options.create_missing_column_families = false;
-  // What the log holds isn't looked at here; opening the database judges it.
-  options.wal_recovery_mode = rocksdb::WALRecoveryMode::kSkipAnyCorruptedRecords;
+  // What the log holds isn't looked at here; opening the database judges it. (To skip what is damaged
+  // RocksDB 7.8 would take for ever over some headers.)
+  options.wal_recovery_mode = rocksdb::WALRecoveryMode::kTolerateCorruptedTailRecords;
   return options;
 }
 

@@ -3,6 +3,7 @@
 
 #include <gtest/gtest.h>
 
+#include "base/bytes.h"
 #include "tests/storage/rocksdb_files.h"
 #include "tests/storage/temp_directory.h"
 
@@ -47,6 +48,15 @@ class RocksdbLog : public testing::Test {
     EXPECT_EQ(again->log_damage, "");
     EXPECT_EQ(numbered_prefix(*again->engine), first.keys);
     return first;
+  }
+
+  // With ten more keys, as if the memtable had been full.
+  void add_later_log() {
+    const fs::path path = directory_.path() / "later";
+    copy_directory(killed_, path);
+    auto opened = open_small_rocksdb(path);
+    put_numbered(*opened->engine, kKeys, kKeys + 10);
+    write_file(killed_ / "000099.log", read_file(files_in(path, ".log").back()));
   }
 
   std::string flipped(uint64_t offset, uint8_t bits) const {
@@ -104,6 +114,88 @@ TEST_F(RocksdbLog, ReportsADamagedLengthInTheLastBlock) {
         EXPECT_NE(opened.damage, "");
         EXPECT_LT(opened.keys, kKeys);
       }
+    }
+  }
+}
+
+// By itself RocksDB takes such a record for what an earlier use of the file has left, and ends the log there.
+TEST_F(RocksdbLog, ReportsEveryFlippedBitOfARecordsType) {
+  for (const uint64_t start : {uint64_t{0}, kBlockBytes, last_records()[1]}) {
+    for (int bit = 0; bit < 8; ++bit) {
+      SCOPED_TRACE(cat("record at ", start, ", bit ", bit));
+      const Opened opened = open_with(flipped(start + 6, static_cast<uint8_t>(1U << bit)));
+      EXPECT_NE(opened.damage, "");
+      EXPECT_LT(opened.keys, kKeys);
+    }
+  }
+}
+
+// By itself RocksDB takes zeros for room that was never written, and skips the rest of their block.
+TEST_F(RocksdbLog, ReportsZerosWithRecordsBehindThem) {
+  const uint64_t start = last_records()[1];
+  const Opened opened = open_with(std::string(whole_log_).replace(start, 16, 16, '\0'));
+  EXPECT_NE(opened.damage.find(cat("at byte ", start, " ")), std::string::npos) << opened.damage;
+  EXPECT_LT(opened.keys, kKeys);
+}
+
+TEST_F(RocksdbLog, ReportsZerosAtTheEndOfAnOlderLog) {
+  const uint64_t start = last_records()[1];
+  add_later_log();
+
+  const Opened opened = open_with(whole_log_.substr(0, start) + std::string(whole_log_.size() - start, '\0'));
+
+  EXPECT_NE(opened.damage.find(cat("at byte ", start, " ")), std::string::npos) << opened.damage;
+  EXPECT_LT(opened.keys, kKeys);
+}
+
+TEST_F(RocksdbLog, ReportsAnOlderLogThatEndsEarlyBetweenTwoRecords) {
+  add_later_log();
+  EXPECT_EQ(open_with(whole_log_).keys, kKeys + 10);
+
+  const Opened opened = open_with(whole_log_.substr(0, last_records()[1]));
+
+  EXPECT_NE(opened.damage, "");
+  EXPECT_LT(opened.keys, kKeys);
+}
+
+TEST_F(RocksdbLog, ReportsAnOlderLogOfNothingButZeros) {
+  add_later_log();
+  const Opened opened = open_with(std::string(whole_log_.size(), '\0'));
+  EXPECT_NE(opened.damage, "");
+  EXPECT_EQ(opened.keys, 0U);
+}
+
+// In the mode that skips damage RocksDB 7.8 reads a record of such a type for ever.
+TEST_F(RocksdbLog, LookingForDamagedTablesEndsWhateverTheLogHolds) {
+  for (const uint64_t block : {1U, 3U}) whole_log_[block * kBlockBytes + 6] = 5;
+  write_file(log_, whole_log_);
+  EXPECT_TRUE(open_small_rocksdb(killed_, OpenMode::kSetDamagedAside).ok());
+}
+
+TEST_F(RocksdbLog, LeavesOtherFilesOfThatEndingAlone) {
+  write_file(killed_ / "repair.log", "an operator's own words");
+  EXPECT_EQ(open_small_rocksdb(killed_)->log_damage, "");
+  EXPECT_EQ(read_file(killed_ / "repair.log"), "an operator's own words");
+}
+
+// Read only in part it lists the tables of an earlier time, and RocksDB deletes the others.
+TEST_F(RocksdbLog, NoFlippedBitInTheManifestsHeadersLosesATable) {
+  {
+    auto opened = open_small_rocksdb(killed_);
+    put_numbered(*opened->engine, kKeys, 2 * kKeys);
+    ASSERT_TRUE(opened->engine->flush().ok());
+  }
+  const std::string current = read_file(killed_ / "CURRENT");
+  const std::string name = current.substr(0, current.size() - 1);
+  const std::string manifest = read_file(killed_ / name);
+  const fs::path path = directory_.path() / "damaged";
+  for (uint64_t at = 0; at < manifest.size(); at += 7 + ByteReader(manifest.substr(at + 4)).u32() % 65536) {
+    for (const auto& [byte, bits] : {std::pair<uint64_t, uint8_t>{5, 0x40}, {6, 0x04}}) {
+      SCOPED_TRACE(cat("record at ", at, ", byte ", byte));
+      copy_directory(killed_, path);
+      flip_bits(path / name, at + byte, bits);
+      EXPECT_EQ(open_small_rocksdb(path).status().code(), StatusCode::kCorruption);
+      EXPECT_EQ(files_in(path, ".sst").size(), files_in(killed_, ".sst").size());
     }
   }
 }
