@@ -1,5 +1,7 @@
 #include "node/call_backlog.h"
 
+#include <chrono>
+#include <thread>
 #include <utility>
 
 #include "base/text.h"
@@ -27,11 +29,15 @@ Status refusal_of(const ClientRequest& request, size_t calls, size_t bytes) {
 
 CallBacklog::CallBacklog(Serve serve, size_t calls_max) : serve_(std::move(serve)), calls_max_(calls_max) {}
 
+void CallBacklog::hold_up_caller() const {
+  if (is_full(calls_, bytes_)) std::this_thread::sleep_for(std::chrono::milliseconds(1));
+}
+
 std::function<void()> CallBacklog::task_for(ClientRequest&& request, Done&& done) {
   const size_t bytes = bytes_held_by(request);
   const size_t calls_before = calls_.fetch_add(1);
   const size_t bytes_before = bytes_.fetch_add(bytes);
-  if (calls_before >= calls_max_ || bytes_before >= kBytesMax) {
+  if (is_full(calls_before, bytes_before)) {
     leave(bytes);
     return [refusal = refusal_of(request, calls_before, bytes_before), done = std::move(done)] {
       done({.status = refusal});

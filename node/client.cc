@@ -67,6 +67,7 @@ class AsioClient final : public Client, private LoopHandler {
 
  private:
   void submit(ClientRequest request, std::function<void(ClientReply)> done) override {
+    if (!is_thread_of(*this)) backlog_.hold_up_caller();
     std::function<void()> call = backlog_.task_for(std::move(request), std::move(done));
     if (is_thread_of(*this) && closed_) return call_back_in_turn(*this, std::move(call));
     runtime_.post(std::move(call));

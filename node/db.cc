@@ -270,6 +270,7 @@ class Peer final : public Db, private LoopHandler {
   void submit(ClientRequest request, std::function<void(ClientReply)> done) override {
     if (const auto* put = std::get_if<ClientPut>(&request.body); put != nullptr && put->first_tried)
       done = of_repetition(*put, std::move(done));
+    if (!is_thread_of(*this)) backlog_.hold_up_caller();
     if (post_while_serving([&] { return backlog_.task_for(std::move(request), std::move(done)); })) return;
     const Status closed = unavailable(cat(identity_.name, " is closed"));
     call_back_in_turn(*this, [done = std::move(done), closed] { done({.status = closed}); });

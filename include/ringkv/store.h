@@ -5,7 +5,8 @@
 // has a deadline and returns by then; every call may be made from any thread. The plain calls wait; the ones
 // with a callback return at once and call back once, on the store's own thread (with a malformed option or a
 // closed store: from within the call). A callback must not throw, wait, or destroy the store.
-// Calls that come faster than they are served get OVERLOADED: keep some hundreds under way, not millions.
+// Calls that come faster than they are served get OVERLOADED, and may take a millisecond each to return: keep
+// some hundreds under way, not millions.
 //
 // Of a write there are three answers, never mixed up: ok; a Status that says that nothing was written;
 // UNKNOWN_OUTCOME: it may have been, or may yet be, also behind a later write. Repeating the call with
