@@ -370,6 +370,13 @@ class Life(unittest.TestCase):
             mappings = pathlib.Path(f"/proc/{node.process.pid}/smaps").read_text().splitlines()
             self.assertEqual([line for line in mappings if line.startswith("VmFlags:") and "hg" in line.split()], [])
 
+    def test_sigusr1_changes_nothing(self):
+        """Others' logrotate scripts send it."""
+        with Node() as node:
+            node.process.send_signal(signal.SIGUSR1)
+            self.assertEqual(node.kvctl("put", "k", "v").returncode, 0)
+            self.assertEqual(node.end(signal.SIGTERM), 0)
+
     def test_sigint_ends_with_0(self):
         with Node() as node:
             self.assertEqual(node.end(signal.SIGINT), 0)
@@ -437,7 +444,7 @@ class Flags(unittest.TestCase):
             self.assertRegex(version.stdout.decode(), program + r" \d+\.\d+\.\d+ \(\w+\)\n")
 
     def test_the_printed_configuration_is_accepted_and_says_the_same(self):
-        words = ("--data", "d", "--memory", "1GiB", "--weight", "2.5", "--placer", "hashed", "--log", "debug")
+        words = ("--data", "d", "--memory", "1GiB", "--weight", "0.3333333", "--placer", "hashed", "--log", "debug")
         printed = run("kvnode", *words, "--print-config").stdout
         with tempfile.NamedTemporaryFile(suffix=".toml") as file:
             file.write(printed)
@@ -452,6 +459,15 @@ class Flags(unittest.TestCase):
                           env={"RINGKV_NAME": "environment", "RINGKV_RACK": "environment"}).stdout
         settings = tomllib.loads(printed.decode())
         self.assertEqual([settings[name] for name in ("name", "rack", "log")], ["flag", "environment", "error"])
+
+    def test_a_refused_start_leaves_another_programs_directory_alone(self):
+        with tempfile.TemporaryDirectory() as name:
+            directory = pathlib.Path(name)
+            directory.chmod(0o755)
+            (directory / "theirs").touch()
+            self.assertEqual(run("kvnode", "--data", name).returncode, 2)
+            self.assertEqual([entry.name for entry in directory.iterdir()], ["theirs"])
+            self.assertEqual(directory.stat().st_mode & 0o777, 0o755)
 
     def test_a_start_without_data_names_the_ways_to_begin(self):
         with tempfile.TemporaryDirectory() as directory:

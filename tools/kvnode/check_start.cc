@@ -88,6 +88,12 @@ Status check_door(const DoorSettings& door, bool insecure_network) {
                           door.advertise_flag + " HOST:PORT");
 }
 
+// One that isn't must stay as it is: whoever opens it closes it to others.
+bool may_be_a_nodes(const fs::path& directory) {
+  std::error_code error;
+  return fs::exists(directory / "FORMAT", error) || fs::exists(directory / "IDENTITY", error) || error;
+}
+
 // How the node comes by a ring when its directory has none.
 Status check_origin(const Settings& settings) {
   const Options& options = settings.options;
@@ -97,10 +103,7 @@ Status check_origin(const Settings& settings) {
                      : "--bootstrap founds a cluster, and --join enters another: give one of them");
   if (!options.join.empty() && options.peer_address.empty())
     return invalid_argument("--join needs --peer HOST:PORT: the other members must reach this node");
-  std::error_code error;
-  const bool nothing_there =
-      !fs::exists(options.data_directory, error) || fs::is_empty(options.data_directory, error);
-  if (!nothing_there || options.bootstrap || !options.join.empty()) return {};
+  if (may_be_a_nodes(options.data_directory) || options.bootstrap || !options.join.empty()) return {};
   return invalid_argument("no data in " + options.data_directory +
                           ": --bootstrap founds a cluster there; --join HOST:PORT enters the cluster whose "
                           "member has that peer address; --dev starts a single node to try");

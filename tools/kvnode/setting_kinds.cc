@@ -51,11 +51,6 @@ std::string joined(const std::vector<std::string>& parts, char between) {
   return text;
 }
 
-std::string decimal(double number) {
-  std::array<char, 32> digits{};
-  return {digits.data(), std::to_chars(digits.data(), digits.data() + digits.size(), number).ptr};
-}
-
 Setting setting(SettingWords words, Kind kind, std::function<Status(Settings&, const std::string&)> set,
                 std::function<std::optional<std::string>(const Settings&)> text) {
   return {std::move(words.name), std::move(words.value_name), std::move(words.help), kind, std::move(set),
@@ -77,6 +72,11 @@ Setting optional_setting(SettingWords words, std::optional<Number> Options::*fie
 }
 
 }  // namespace
+
+std::string decimal(double number) {
+  std::array<char, 32> digits{};
+  return {digits.data(), std::to_chars(digits.data(), digits.data() + digits.size(), number).ptr};
+}
 
 Setting text_setting(SettingWords words, std::string Options::*field) {
   return setting(

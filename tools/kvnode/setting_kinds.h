@@ -17,6 +17,9 @@ struct SettingWords {
   std::string help;
 };
 
+// The shortest that is read as the same number.
+std::string decimal(double number);
+
 Setting text_setting(SettingWords words, std::string Options::*field);
 Setting bytes_setting(SettingWords words, uint64_t Options::*field);
 Setting duration_setting(SettingWords words, std::chrono::milliseconds Options::*field);

@@ -3,6 +3,7 @@
 #include <sstream>
 
 #include "ringkv/text.h"
+#include "tools/kvnode/setting_kinds.h"
 #include "tools/kvnode/settings.h"
 
 namespace ringkv::tools {
@@ -11,17 +12,9 @@ namespace {
 // A scalar as it would be typed after a flag; nothing for tables, lists and dates.
 std::optional<std::string> scalar_text(const toml::node& node) {
   if (const auto* text = node.as_string()) return text->get();
-  if (node.is_integer() || node.is_floating_point() || node.is_boolean()) {
-    std::ostringstream out;
-    out << std::boolalpha;
-    node.visit([&out](const auto& value) {
-      if constexpr (toml::is_integer<decltype(value)> || toml::is_floating_point<decltype(value)> ||
-                    toml::is_boolean<decltype(value)>) {
-        out << value.get();
-      }
-    });
-    return out.str();
-  }
+  if (const auto* count = node.as_integer()) return std::to_string(count->get());
+  if (const auto* number = node.as_floating_point()) return decimal(number->get());
+  if (const auto* on = node.as_boolean()) return on->get() ? "true" : "false";
   return std::nullopt;
 }
 

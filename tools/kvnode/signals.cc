@@ -1,5 +1,6 @@
 #include "tools/kvnode/signals.h"
 
+#include <poll.h>
 #include <pthread.h>
 #include <unistd.h>
 
@@ -19,6 +20,12 @@ sigset_t taken() {
   sigemptyset(&set);
   for (const int signal : {SIGTERM, SIGINT, SIGHUP, SIGALRM, kEndOfThread}) sigaddset(&set, signal);
   return set;
+}
+
+// It may be a pipe that nobody reads.
+bool has_room_on_standard_error() {
+  pollfd standard_error{.fd = STDERR_FILENO, .events = POLLOUT};
+  return ::poll(&standard_error, 1, 0) > 0;
 }
 
 }  // namespace
@@ -53,10 +60,12 @@ void Signals::end() {
 void Signals::run() {
   const sigset_t set = taken();
   while (true) {
-    int signal = 0;
-    if (::sigwait(&set, &signal) != 0) continue;
-    if (signal == kEndOfThread) return;
-    if (signal == SIGHUP) {
+    siginfo_t sent{};
+    const int signal = ::sigwaitinfo(&set, &sent);
+    if (signal < 0) continue;
+    if (signal == kEndOfThread) {
+      if (sent.si_pid == ::getpid()) return;
+    } else if (signal == SIGHUP) {
       hang_up_();
     } else {
       on_end_signal(signal);
@@ -75,7 +84,7 @@ void Signals::on_end_signal(int signal) {
       changed_.notify_all();
       return;
     case Stage::kEnding:
-      if (signal == SIGALRM)
+      if (signal == SIGALRM && has_room_on_standard_error())
         std::fputs("kvnode: not all requests ended in time; ending without them\n", stderr);
       ::_exit(signal == SIGALRM ? 1 : 128 + signal);
   }

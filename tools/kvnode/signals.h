@@ -10,7 +10,7 @@ namespace ringkv::tools {
 
 // SIGTERM or SIGINT before serve(): the process ends with 0, for nothing was accepted yet. The first one
 // after it makes wait_for_end() return; from then on there are 29 seconds and no second signal: either ends
-// the process. SIGHUP calls `hang_up`.
+// the process. SIGHUP calls `hang_up`; SIGUSR1 does nothing.
 class Signals {
  public:
   // Before any other thread is started: they inherit the blocked signals.
