@@ -115,6 +115,7 @@ std::optional<LoadGenerator::Request> LoadGenerator::next() {
     if (due > request.start) return std::nullopt;
     request.start = due;
   }
+  if (request.start >= window_.until) return std::nullopt;
   ++started_;
   request.kind = mix_.kind_of(random_());
   request.key =
