@@ -4,6 +4,7 @@
 #
 # Usage: tools/demo growth [KEYS…]      Example: tools/demo growth 100000 1000000 10000000
 set -euo pipefail
+shopt -s inherit_errexit
 cd "$(dirname "$0")/../.."
 . tools/lib/claims.sh
 . tools/lib/measure.sh
@@ -25,19 +26,20 @@ up() {
   eval "$(tools/cluster env --dir "$scratch/ring")"
 }
 
-# Of all nodes, in hundredths of a second; of the largest, in MB.
+# Of all nodes, in hundredths of a second; the most that one has ever taken, in MB.
 cpu() { for folder in "$scratch"/ring/n?; do sed 's/.*) //' "/proc/$(node_pid "$folder")/stat"; done | awk '{ sum += $12 + $13 } END { print sum }'; }
 megabytes() {
-  for folder in "$scratch"/ring/n?; do grep '^VmRSS' "/proc/$(node_pid "$folder")/status"; done |
+  for folder in "$scratch"/ring/n?; do grep '^VmHWM' "/proc/$(node_pid "$folder")/status"; done |
     awk '$2 > most { most = $2 } END { printf "%d", most * 1.024 / 1000 }'
 }
 
 # measure WORKLOAD CONNECTIONS DEPTH KEYS: operations a second, CPU of the nodes in µs for each, p99 in ms.
 measure() {
-  local before line
+  local before line name
   settle "$scratch/ring"
   before=$(cpu)
   line=$("$bin/kvbench" --json --no-load --workload "$1" --connections "$2" --depth "$3" --keys "$4" --duration "$seconds" --durability buffered)
+  for name in errors unknown misses; do figure $name <<<"$line" >>"$scratch/failed"; done
   awk -v ops="$(figure ops_per_s <<<"$line")" -v p99="$(figure p99_us <<<"$line")" -v ticks=$(($(cpu) - before)) \
     -v hz="$(getconf CLK_TCK)" -v seconds=$((seconds + 1)) \
     'BEGIN { printf "%d/s, %d µs, %.1f ms", ops, ticks * 1e6 / hz / (ops * seconds), p99 / 1000 }'
@@ -78,4 +80,6 @@ for keys in "$@"; do
 done
 echo
 claim "no node took more than --memory and 100 MB: $largest MB" test "$largest" -le $((memory_megabytes + 100))
+failed=$(awk '{ sum += $1 } END { print sum + 0 }' "$scratch/failed")
+claim "no figure leaves out a request: $failed failed, had an unknown outcome or found no value" same 0 "$failed"
 claims_end

@@ -20,11 +20,14 @@ trap 'tools/cluster destroy --dir "$scratch/three"; tools/cluster destroy --dir 
 
 # --- measuring
 
-quotient() { awk -v a="$1" -v b="$2" 'BEGIN { printf "%.3f\n", (b > 0) ? a / b : 0 }'; }
+quotient() { awk -v a="$1" -v b="$2" 'BEGIN { if (a != "" && b > 0) printf "%.3f\n", a / b }'; }
 median() { sort -g | awk '{ value[NR] = $1 } END { print value[int((NR + 1) / 2)] }'; }
 
-# note MEASURE NUMBER: one round's.
-note() { echo "$2" >>"$scratch/$1"; }
+# note MEASURE NUMBER: one round's. Where a command has failed there is none, and no target may be judged by that.
+note() {
+  [[ $2 =~ ^[0-9][0-9.]*$ ]] || { echo "tools/demo speed: $1 wasn't measured" >&2; exit 1; }
+  echo "$2" >>"$scratch/$1"
+}
 
 # up NAME NODES PORT: an empty cluster, as the bare limit has one for each run.
 up() {
@@ -33,6 +36,11 @@ up() {
   tools/cluster up --dir "$ring" --nodes "$2" --base-port "$3" 2>>"$scratch/said" || { tail -n 3 "$scratch/said" >&2; return 1; }
   eval "$(tools/cluster env --dir "$ring")"
 }
+
+note_differences() { note differences "$("$bin/kvctl" --json repair | figure differences)"; }
+
+# renew: three empty nodes for those that were measured.
+renew() { note_differences; up three 3 "$base_port"; }
 
 # load SIZE: all keys, for gets.
 load() { "$bin/kvbench" --workload get --connections 16 --depth 16 --value-size "$1" --keys 100000 --duration 0.1 >/dev/null 2>>"$scratch/said"; }
@@ -52,12 +60,14 @@ ours() {
   echo "$line"
 }
 
-# pair NAME WORKLOAD DEPTH SIZE DURABILITY…: one after the other; each further durability against the same bare limit.
+# pair NAME WORKLOAD DEPTH SIZE DURABILITY…: one after the other; each further durability against the same bare limit. Puts
+# begin with an empty store, on both sides.
 pair() {
   local name=$1 workload=$2 depth=$3 size=$4 limit line durability
   limit=$(bare "$workload" "$depth" "$size")
   note "$name-bare-p99" "$(figure p99_us <<<"$limit")"
   for durability in "${@:5}"; do
+    [ "$workload" = get ] || renew
     line=$(ours "$workload" "$depth" "$size" --durability "$durability")
     note "$name-$durability-ops" "$(figure ops_per_s <<<"$line")"
     note "$name-$durability-p99" "$(figure p99_us <<<"$line")"
@@ -77,6 +87,7 @@ half_rate() {
 
 redis_get() {
   local ops
+  settle "$ring"
   "$redis" --port $((base_port + 90)) --bind 127.0.0.1 --save '' --appendonly no --dir "$scratch" >"$scratch/redis" 2>&1 &
   redis_pid=$!
   for _ in $(seq 100); do grep -q 'Ready to accept' "$scratch/redis" && break; sleep 0.05; done
@@ -146,7 +157,7 @@ redis=$(command -v redis-server || true)
 [ -n "$redis" ] || echo "redis isn't installed, its targets aren't measured: apt-get install redis-server"
 for ((round = 1; round <= rounds; ++round)); do
   echo "round $round of $rounds" >&2
-  up three 3 "$base_port"
+  renew
   load 100
   pair get-d1 get 1 100 buffered
   pair get-d16 get 16 100 buffered
@@ -154,14 +165,13 @@ for ((round = 1; round <= rounds; ++round)); do
   [ -z "$redis" ] || redis_get
   pair put-d16 put 16 100 buffered synced
   note synced-tail "$(quotient "$(last put-d1-synced-p99)" "$(last put-d1-buffered-p99)")"
-  note differences "$("$bin/kvctl" --json repair | figure differences)"
-  up three 3 "$base_port"
+  renew
   load 1024
   pair get1k get 1 1024 buffered
   pair put1k put 1 1024 buffered
   half_rate
-  note differences "$("$bin/kvctl" --json repair | figure differences)"
 done
+note_differences
 tools/cluster destroy --dir "$scratch/three"
 
 up five 5 $((base_port + 100))
