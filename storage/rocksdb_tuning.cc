@@ -81,6 +81,8 @@ rocksdb::DBOptions database_options(rocksdb::Env& env) {
   database.atomic_flush = true;
   // A failure fences the store, which is then reopened: nothing may heal behind its back.
   database.max_bgerror_resume_count = 0;
+  // The log's sync marks are recognised by it (rocksdb_lost_log.h); its own file has no checksum.
+  database.write_dbid_to_manifest = true;
   database.max_log_file_size = kMiB;
   database.keep_log_file_num = 3;
   database.max_manifest_file_size = 16 * kMiB;

@@ -59,6 +59,12 @@ TEST_F(RocksdbLostLog, DamageBeforeWhatWasSyncedIsRememberedUntilTheStoreHasSett
     EXPECT_NE(told().find(".log is damaged at byte"), std::string::npos);
 }
 
+TEST_F(RocksdbLostLog, IsToldThoughTheFileThatNamesTheDatabaseIsGoneToo) {
+  flip_a_bit_at(synced_bytes_ / 2);
+  ASSERT_TRUE(std::filesystem::remove(path_ / "IDENTITY"));
+  EXPECT_NE(told(), "");
+}
+
 TEST_F(RocksdbLostLog, DamageBehindAllThatWasSyncedIsWhatAPowerCutLeaves) {
   flip_a_bit_at(synced_bytes_ + 2000);
   EXPECT_EQ(told(), "");
