@@ -22,6 +22,8 @@ class DamagedNode : public testing::Test {
     EXPECT_NE(place(kDamaged).partition, place(kOther).partition);
     EXPECT_TRUE(fixture_.put(kDamaged, "1").ok());
     EXPECT_TRUE(fixture_.put(kOther, "2").ok());
+    fixture_.kill();  // or they would be read from its cache
+    fixture_.start();
   }
   void damage_table() {
     fixture_.disk.damage(Family::kData, place(kDamaged).storage_key, place(kDamaged).storage_key);
@@ -160,6 +162,8 @@ TEST(NodeWithAFailingDisk, SetsFilesAsideThoughAnEarlierOpeningForThatHasFailed)
     NodeFixture fixture;
     ASSERT_TRUE(fixture.put(kDamaged, "1").ok());
     ASSERT_TRUE(fixture.put(kOther, "2").ok());
+    fixture.kill();
+    fixture.start();
     fixture.disk.fail(DiskCall::kWrite, failing_write, DiskError::kInputOutput);
 
     for (const std::string& key : {kDamaged, kOther}) {

@@ -186,6 +186,7 @@ TEST(Replica, WhatAWorkerHasReadIsNotReadAgain) {
 TEST(Replica, WhatAWorkerHasReadBeforeAPutIsNotAnsweredAfterIt) {
   PeerFixture peer;
   peer.put("k", "1");
+  peer.restart();
   const std::string before = *StoreFixture::encoded("k", peer.fixture.read("k"));
   peer.fixture.disk.set_blocking_share(1, 1);
   peer.ask(1, ClientGet{.key = "k"});
