@@ -9,6 +9,10 @@ namespace ringkv {
 template struct OneOf<ClientRequestKinds>;
 template struct OneOf<ClientReplyKinds>;
 
+size_t bytes_of(const ClientPut& put) {
+  return put.key.size() + put.value.size() + (put.context ? put.context->size() : 0);
+}
+
 std::string to_text(const OperationName& name) {
   return hex(name.operation.client) + '.' + std::to_string(name.operation.sequence) + '@' +
          hex(name.boot.value);

@@ -36,6 +36,9 @@ struct ClientPut {
   Boot first_tried;  // the boot that this operation was sent to before; zero: this is the first try
 };
 
+// What a put holds while it is under way.
+size_t bytes_of(const ClientPut& put);
+
 struct ClientGet {
   std::string bucket;
   std::string key;
@@ -160,6 +163,13 @@ struct ClientRequest {
   using Body = OneOf<ClientRequestKinds>;
   Body body;
   Duration timeout{};  // how long from its arrival it may take
+};
+
+// Who waits for an answer: a connection and its number of the request, or a node that has forwarded it.
+struct Requester {
+  uint64_t connection = 0;
+  uint64_t request = 0;
+  NodeId forwarded_by;  // zero: it came through a door of this node
 };
 
 struct ExistsAnswer {

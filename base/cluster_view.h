@@ -3,11 +3,14 @@
 #pragma once
 
 #include <algorithm>
+#include <cstdint>
 #include <vector>
 
 #include "base/ids.h"
 
 namespace ringkv {
+
+enum class Health : uint8_t { kAlive = 0, kSuspect = 1, kDown = 2 };
 
 struct ClusterView {
   // Members that can't be asked: the failure detector calls them DOWN, no connection to them comes about, or

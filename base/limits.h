@@ -1,6 +1,7 @@
 // Sizes that a client's library and a node refuse alike, with the same words.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <string_view>
 
@@ -19,5 +20,11 @@ Status check_ttl(uint64_t ttl_ms);
 
 // TOO_LARGE: more than kValueBytesMax.
 Status check_value(std::string_view key, size_t bytes);
+
+// The largest value, its key, and room for a context; larger answers travel in several frames.
+inline constexpr size_t kFrameBytesMax = (size_t{16} << 20) + (size_t{1} << 20);
+
+// A transferred record counts as this many bytes more than its size, for the work that it causes.
+inline constexpr uint64_t kTransferCostOfRecord = 512;
 
 }  // namespace ringkv

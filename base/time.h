@@ -21,6 +21,12 @@ using Time = MonotonicTime::time_point;
 // Microseconds since 1970, as this machine believes; may jump. For expiry and hybrid times.
 using WallMicros = uint64_t;
 
+// When something happens: by the loop's clock, and by the wall's, which judges what has expired.
+struct Moment {
+  Time now;
+  WallMicros wall_now = 0;
+};
+
 // One a node, never one a process: nodes in one process may have different clocks (simulation, embedding).
 class Clock {
  public:

@@ -8,6 +8,7 @@
 #include <variant>
 #include <vector>
 
+#include "base/cluster_view.h"
 #include "base/ids.h"
 #include "base/outbox.h"
 #include "base/peer_state.h"
@@ -15,8 +16,6 @@
 namespace ringkv {
 
 // ---- Liveness: SWIM (Das, Gupta, Motivala, 2002) with Lifeguard (Dadgar, Phillips, Currey, 2017).
-
-enum class Health : uint8_t { kAlive = 0, kSuspect = 1, kDown = 2 };
 
 // An opinion about a node, as it is passed on. Of two about one node the later incarnation wins, of equal
 // ones the worse health. Only the node itself raises its incarnation, to refute.

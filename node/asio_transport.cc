@@ -11,10 +11,10 @@
 
 #include "base/address.h"
 #include "base/check.h"
+#include "base/limits.h"
 #include "base/text.h"
 #include "node/asio_door.h"
 #include "node/asio_socket.h"
-#include "node/frame.h"
 #include "node/host_names.h"
 
 namespace ringkv {

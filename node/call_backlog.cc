@@ -6,7 +6,6 @@
 
 #include "base/text.h"
 #include "node/client_wording.h"
-#include "replication/admission.h"
 
 namespace ringkv {
 namespace {

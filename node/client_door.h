@@ -14,7 +14,6 @@
 #include "base/transport.h"
 #include "node/local_calls.h"
 #include "node/wire_codec.h"
-#include "replication/messages.h"
 
 namespace ringkv {
 

@@ -18,13 +18,12 @@
 #include <string>
 #include <string_view>
 
+#include "base/limits.h"
 #include "ringkv/status.h"
 
 namespace ringkv {
 
 inline constexpr size_t kFrameHeaderBytes = 32;
-// The largest value, its key, and room for a context; larger answers travel in several frames.
-inline constexpr size_t kFrameBytesMax = (size_t{16} << 20) + (size_t{1} << 20);
 // From a connection that hasn't said who it is.
 inline constexpr size_t kUnauthenticatedFrameBytesMax = 4096;
 

@@ -13,7 +13,6 @@
 
 #include "base/client_message.h"
 #include "base/time.h"
-#include "node/environment.h"
 #include "node/seen_contexts.h"
 #include "node/write_order.h"
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "replication/transfer_pace.h"
+#include "base/limits.h"
 
 namespace ringkv {
 

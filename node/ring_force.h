@@ -8,9 +8,9 @@
 #include <string>
 #include <vector>
 
+#include "base/cluster_view.h"
 #include "base/ring_description.h"
 #include "base/time.h"
-#include "gossip/messages.h"
 #include "node/ring_edits.h"
 #include "ringkv/admin.h"
 

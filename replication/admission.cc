@@ -20,10 +20,6 @@ Status check_room(const Load& load, size_t bytes) {
   return {};
 }
 
-size_t bytes_of(const ClientPut& put) {
-  return put.key.size() + put.value.size() + (put.context ? put.context->size() : 0);
-}
-
 Result<const BucketDescription*> check_target(const RingDescription& ring, std::string_view bucket,
                                               std::string_view key) {
   if (Status status = check_key(key); !status.ok()) return status;

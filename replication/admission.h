@@ -23,9 +23,6 @@ struct Load {
 // OVERLOADED when a request of `bytes` doesn't fit.
 Status check_room(const Load& load, size_t bytes);
 
-// What a put holds while it is under way.
-size_t bytes_of(const ClientPut& put);
-
 // The key's bucket, or why there can't be such a request.
 Result<const BucketDescription*> check_target(const RingDescription& ring, std::string_view bucket,
                                               std::string_view key);

@@ -7,8 +7,8 @@
 #include <set>
 #include <string>
 
+#include "replication/arrival.h"
 #include "replication/messages.h"
-#include "replication/request_environment.h"
 #include "replication/request_numbers.h"
 #include "replication/ring_view.h"
 #include "replication/takeover.h"

@@ -29,13 +29,6 @@ namespace ringkv {
 using RequestNumber = uint64_t;
 inline constexpr RequestNumber kBackground = RequestNumber{1} << 63;
 
-// Who waits for an answer: a connection and its number of the request, or a node that has forwarded it.
-struct Requester {
-  uint64_t connection = 0;
-  uint64_t request = 0;
-  NodeId forwarded_by;  // zero: it came through a door of this node
-};
-
 // Encoded records go to several nodes, and stay for those that are slow: shared, never copied.
 using SharedBytes = std::shared_ptr<const std::string>;
 

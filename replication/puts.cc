@@ -7,7 +7,6 @@
 #include "base/text.h"
 #include "replication/admission.h"
 #include "replication/answers.h"
-#include "replication/stamp_rules.h"
 
 namespace ringkv {
 namespace {

@@ -28,20 +28,10 @@ void RequestEnvironment::refuse(const Arrival& arrival, const ClientPut& put, To
   answer(arrival.requester, refusal(std::move(why)), outbox);
 }
 
-ClientReply refusal(Status status) {
-  ClientReply reply;
-  reply.status = std::move(status);
-  return reply;
-}
-
 OperationTable::Outcome outcome_of(const Status& status) {
   if (status.ok()) return OperationTable::Outcome::kApplied;
   return status.code() == StatusCode::kUnknownOutcome ? OperationTable::Outcome::kUnknown
                                                       : OperationTable::Outcome::kRefused;
-}
-
-Conflict conflict_of(const BucketDescription& bucket) {
-  return bucket.conflict == BucketConflict::kLastWriterWins ? Conflict::kLastWriterWins : Conflict::kSiblings;
 }
 
 Status unknown_outcome_of(std::string_view key, const OperationName& operation, std::string_view reason) {

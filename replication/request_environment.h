@@ -6,6 +6,7 @@
 #include <string_view>
 
 #include "base/client_message.h"
+#include "replication/arrival.h"
 #include "replication/messages.h"
 #include "replication/operation_table.h"
 #include "replication/request_numbers.h"
@@ -33,21 +34,6 @@ struct CoordinatorSettings {
   TokenFunction token = &token_of;
 };
 
-// How a request came.
-struct Arrival {
-  Requester requester;
-  Time deadline;
-  Time now;
-  WallMicros wall_now = 0;
-  size_t backlog_bytes = 0;  // that the store holds for its disk, of requests answered already too
-};
-
-// When something happens: by the loop's clock, and by the wall's, which judges what has expired.
-struct Moment {
-  Time now;
-  WallMicros wall_now = 0;
-};
-
 struct RequestEnvironment {
   RequestEnvironment(const CoordinatorSettings& settings, const Ring& ring)
       : settings(settings),
@@ -71,10 +57,7 @@ struct RequestEnvironment {
   Duration clock_doubt{};  // so much later than the wall's clock says it may be
 };
 
-ClientReply refusal(Status status);
 OperationTable::Outcome outcome_of(const Status& status);
-Conflict conflict_of(const BucketDescription& bucket);
-constexpr uint64_t milliseconds(WallMicros wall) { return wall / 1000; }
 
 // UNKNOWN_OUTCOME; with the name by which its client can learn more, if it gave one.
 Status unknown_outcome_of(std::string_view key, const OperationName& operation, std::string_view reason);

@@ -18,11 +18,10 @@
 
 #include <cstdint>
 
+#include "base/limits.h"
 #include "base/time.h"
 
 namespace ringkv {
-
-inline constexpr uint64_t kTransferCostOfRecord = 512;
 
 class TransferPace {
  public:
