@@ -61,12 +61,16 @@ add_subdirectory(base)
 add_subdirectory(storage)
 add_subdirectory(gossip)
 add_subdirectory(replication)
+add_subdirectory(runtime)
+add_subdirectory(wire)
+add_subdirectory(client)
 add_subdirectory(node)
 
 # Everything that an embedding program links.
 add_library(ringkv STATIC
   $<TARGET_OBJECTS:ringkv_base> $<TARGET_OBJECTS:ringkv_storage> $<TARGET_OBJECTS:ringkv_gossip>
-  $<TARGET_OBJECTS:ringkv_replication> $<TARGET_OBJECTS:ringkv_node>)
+  $<TARGET_OBJECTS:ringkv_replication> $<TARGET_OBJECTS:ringkv_runtime> $<TARGET_OBJECTS:ringkv_wire>
+  $<TARGET_OBJECTS:ringkv_client> $<TARGET_OBJECTS:ringkv_node>)
 add_library(ringkv::ringkv ALIAS ringkv)
 target_include_directories(ringkv PUBLIC
   $<BUILD_INTERFACE:${CMAKE_SOURCE_DIR}/include> $<INSTALL_INTERFACE:include>)

@@ -1,5 +1,5 @@
 // What clients ask and what nodes answer: plain values, the same whether they came over the wire or from a
-// call in this process. node/wire_codec turns them into bytes and back.
+// call in this process. wire/client/wire_codec turns them into bytes and back.
 #pragma once
 
 #include <cstdint>

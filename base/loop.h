@@ -1,4 +1,4 @@
-// What runs on a loop: the real one (node/asio_runtime) and the simulated one call the same.
+// What runs on a loop: the real one (runtime/asio_runtime) and the simulated one call the same.
 #pragma once
 
 #include "base/time.h"

@@ -44,14 +44,15 @@ struct PeerState {
   // While the ring changes: partitions that it takes over, and those of them that it has.
   uint32_t takeover_partitions = 0;
   uint32_t takeover_ready = 0;
-  // Bytes a second (replication/transfer_pace.h): what it bears that anybody takes in, 0: nothing is known;
-  // what it has taken in in the last second.
+  // Bytes a second (replication/convergence/transfer_pace.h): what it bears that anybody takes in, 0: nothing
+  // is known; what it has taken in in the last second.
   uint64_t bears = 0;
   uint64_t taken_in = 0;
   // The latest limit that an operator has set of which it knows, for all members; 0: none.
   uint64_t transfer_limit = 0;
   WallMicros transfer_limit_set_at = 0;
-  // Members that it hasn't reached for its own auto_remove_after (node/absences.h), in order of id.
+  // Members that it hasn't reached for its own auto_remove_after (replication/topology/absences.h), in order
+  // of id.
   std::vector<NodeId> given_up;
   bool forgetful = false;  // its vote counts only together with all others (gossip/older_copy.h)
 

@@ -131,7 +131,7 @@ struct Accepted {
   Ballot promised;  // the ballot asked for, or a later one: then it was refused
 };
 
-// ---- Whether a ring is still the latest, asked of its voters (node/roll_call.h).
+// ---- Whether a ring is still the latest, asked of its voters (node/membership/roll_call.h).
 
 struct EpochAsked {
   uint64_t call = 0;  // the asker's; the answer carries it back

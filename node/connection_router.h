@@ -5,9 +5,9 @@
 #pragma once
 
 #include "base/transport.h"
-#include "node/client_door.h"
-#include "node/peer_door.h"
-#include "node/peer_links.h"
+#include "node/doors/client_door.h"
+#include "node/peer/peer_door.h"
+#include "node/peer/peer_links.h"
 
 namespace ringkv {
 

@@ -17,15 +17,15 @@
 #include "base/check.h"
 #include "base/client_message.h"
 #include "base/text.h"
-#include "node/asio_runtime.h"
-#include "node/call_backlog.h"
-#include "node/client_wording.h"
-#include "node/local_client.h"
+#include "client/api/call_backlog.h"
+#include "client/api/client_wording.h"
+#include "client/api/own_thread.h"
+#include "node/doors/local_client.h"
 #include "node/node.h"
-#include "node/own_thread.h"
-#include "node/system_random.h"
-#include "storage/data_directory.h"
-#include "storage/rocksdb_engine.h"
+#include "runtime/asio_runtime.h"
+#include "runtime/system_random.h"
+#include "storage/engine/data_directory.h"
+#include "storage/rocksdb/rocksdb_engine.h"
 
 namespace ringkv {
 namespace {

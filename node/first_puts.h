@@ -10,8 +10,8 @@
 
 #include "base/client_message.h"
 #include "base/time.h"
-#include "replication/admission.h"
-#include "replication/messages.h"
+#include "replication/coordinator/admission.h"
+#include "replication/protocol/messages.h"
 
 namespace ringkv {
 

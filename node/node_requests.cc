@@ -4,11 +4,11 @@
 #include <utility>
 
 #include "base/text.h"
-#include "node/member_tables.h"
 #include "node/node.h"
-#include "node/plan_outline.h"
-#include "node/ring_plans.h"
 #include "node/views.h"
+#include "replication/topology/member_tables.h"
+#include "replication/topology/plan_outline.h"
+#include "replication/topology/ring_plans.h"
 
 namespace ringkv {
 namespace {

@@ -33,7 +33,7 @@ class ReclaimTrigger {
   }
 
  private:
-  static constexpr uint64_t kRewrittenAtOnceBytes = uint64_t{512} << 20;  // storage/rocksdb_tuning.cc
+  static constexpr uint64_t kRewrittenAtOnceBytes = uint64_t{512} << 20;  // storage/rocksdb/rocksdb_tuning.cc
   static constexpr uint64_t kGoneBytesMin = uint64_t{1} << 20;
 
   std::optional<uint64_t> most_live_bytes_;  // since the store was last rewritten

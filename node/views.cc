@@ -4,7 +4,7 @@
 
 #include "base/limits.h"
 #include "base/text.h"
-#include "node/plan_outline.h"
+#include "replication/topology/plan_outline.h"
 
 namespace ringkv {
 namespace {

@@ -4,8 +4,8 @@
 #include "base/client_message.h"
 #include "base/peer_state.h"
 #include "base/ring_description.h"
-#include "node/cluster_member.h"
-#include "node/life.h"
+#include "node/data_plane/life.h"
+#include "node/membership/cluster_member.h"
 #include "ringkv/admin.h"
 
 namespace ringkv {

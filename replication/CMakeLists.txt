@@ -1,2 +1,2 @@
 ringkv_room(replication ARROWS storage base)
-target_precompile_headers(ringkv_replication PRIVATE <replication/messages.h>)
+target_precompile_headers(ringkv_replication PRIVATE <replication/protocol/messages.h>)

@@ -31,9 +31,9 @@
 
 #include "base/token.h"
 #include "ringkv/status.h"
-#include "storage/engine.h"
+#include "storage/engine/engine.h"
 #include "storage/floor_tail.h"
-#include "storage/record.h"
+#include "storage/record/record.h"
 
 namespace ringkv {
 

@@ -1,7 +1,7 @@
 // Part of a floor that doesn't begin at the first dot (floor_table.h, limited partitions).
 #pragma once
 
-#include "storage/version_vector.h"
+#include "storage/record/version_vector.h"
 
 namespace ringkv {
 

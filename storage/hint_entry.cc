@@ -1,7 +1,7 @@
 #include "storage/hint_entry.h"
 
-#include "storage/record_codec.h"
-#include "storage/storage_key.h"
+#include "storage/record/record_codec.h"
+#include "storage/record/storage_key.h"
 
 namespace ringkv {
 namespace {

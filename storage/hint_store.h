@@ -18,8 +18,8 @@
 
 #include "base/ids.h"
 #include "ringkv/status.h"
-#include "storage/engine.h"
-#include "storage/leaf_journal.h"
+#include "storage/engine/engine.h"
+#include "storage/merkle/leaf_journal.h"
 
 namespace ringkv {
 

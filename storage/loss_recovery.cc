@@ -6,8 +6,8 @@
 #include <utility>
 
 #include "base/text.h"
-#include "storage/record_codec.h"
-#include "storage/storage_key.h"
+#include "storage/record/record_codec.h"
+#include "storage/record/storage_key.h"
 
 namespace ringkv {
 namespace {

@@ -13,7 +13,7 @@
 #include <cstdint>
 #include <vector>
 
-#include "storage/lost_ranges.h"
+#include "storage/engine/lost_ranges.h"
 #include "storage/recovery.h"
 
 namespace ringkv {

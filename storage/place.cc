@@ -1,6 +1,6 @@
 #include "storage/place.h"
 
-#include "storage/storage_key.h"
+#include "storage/record/storage_key.h"
 
 namespace ringkv {
 

@@ -5,7 +5,7 @@
 #include <string_view>
 
 #include "base/token.h"
-#include "storage/leaf_table.h"
+#include "storage/merkle/leaf_table.h"
 
 namespace ringkv {
 

@@ -4,8 +4,8 @@
 #include <utility>
 
 #include "base/text.h"
-#include "storage/hash_subset.h"
-#include "storage/storage_key.h"
+#include "storage/merkle/hash_subset.h"
+#include "storage/record/storage_key.h"
 
 namespace ringkv {
 namespace {

@@ -11,9 +11,9 @@
 
 #include "base/token.h"
 #include "ringkv/status.h"
-#include "storage/engine.h"
-#include "storage/leaf_table.h"
-#include "storage/record_codec.h"
+#include "storage/engine/engine.h"
+#include "storage/merkle/leaf_table.h"
+#include "storage/record/record_codec.h"
 
 namespace ringkv {
 
@@ -42,8 +42,8 @@ struct RangeStep {
   std::string after;                      // storage key of the last record seen; empty: from the start
   std::vector<std::string> storage_keys;  // not empty: exactly these instead of a walk
   // Not empty: instead of a walk, of each of these leaves (in order) the records that, added to another
-  // node's leaf with this hash, make it what it is here (storage/hash_subset.h). None where that can't be
-  // told.
+  // node's leaf with this hash, make it what it is here (storage/merkle/hash_subset.h). None where that can't
+  // be told.
   std::vector<LeafHash> leaves_elsewhere;
   bool records = true;  // false: heads only
   // Of the answer; a record larger than that comes alone. Who sends or takes it does nothing else meanwhile.

@@ -6,7 +6,7 @@
 #include "base/check.h"
 #include "base/plants.h"
 #include "storage/range_walk.h"
-#include "storage/storage_key.h"
+#include "storage/record/storage_key.h"
 
 namespace ringkv {
 namespace {

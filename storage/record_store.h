@@ -21,17 +21,17 @@
 
 #include "base/outbox.h"
 #include "base/token.h"
-#include "storage/engine.h"
-#include "storage/engine_odds.h"
+#include "storage/cache/engine_odds.h"
+#include "storage/cache/record_cache.h"
+#include "storage/cache/version_cache.h"
+#include "storage/engine/engine.h"
 #include "storage/floor_table.h"
-#include "storage/leaf_journal.h"
-#include "storage/leaf_table.h"
+#include "storage/merkle/leaf_journal.h"
+#include "storage/merkle/leaf_table.h"
 #include "storage/place.h"
-#include "storage/record_cache.h"
-#include "storage/record_codec.h"
-#include "storage/record_hash.h"
+#include "storage/record/record_codec.h"
+#include "storage/record/record_hash.h"
 #include "storage/recovery.h"
-#include "storage/version_cache.h"
 
 namespace ringkv {
 

@@ -8,7 +8,7 @@
 #include "base/bytes.h"
 #include "base/text.h"
 #include "storage/range_walk.h"
-#include "storage/storage_key.h"
+#include "storage/record/storage_key.h"
 
 namespace ringkv {
 namespace {

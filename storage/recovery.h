@@ -13,10 +13,10 @@
 #include <vector>
 
 #include "base/ids.h"
-#include "storage/engine.h"
+#include "storage/engine/engine.h"
 #include "storage/floor_table.h"
-#include "storage/leaf_journal.h"
-#include "storage/record.h"
+#include "storage/merkle/leaf_journal.h"
+#include "storage/record/record.h"
 
 namespace ringkv {
 
@@ -45,7 +45,7 @@ Status limit_claims(Engine& engine, RecoveredStore& recovered, const std::vector
 inline constexpr std::string_view kRingKey = "ring";              // the newest ring description
 inline constexpr std::string_view kGenerationKey = "generation";  // of the last start, in decimal digits
 inline constexpr std::string_view kIncompleteKey =
-    "incomplete";  // partitions that aren't whole (replication/wholeness.h)
+    "incomplete";  // partitions that aren't whole (replication/replica/wholeness.h)
 Result<std::string> read_meta(Engine& engine, std::string_view key);
 Status write_meta(Engine& engine, std::string_view key, std::string_view value);
 

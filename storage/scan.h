@@ -8,8 +8,8 @@
 
 #include "base/token.h"
 #include "ringkv/status.h"
-#include "storage/engine.h"
-#include "storage/record.h"
+#include "storage/engine/engine.h"
+#include "storage/record/record.h"
 
 namespace ringkv {
 

@@ -5,10 +5,10 @@
 
 #include <set>
 
-#include "replication/placer.h"
-#include "replication/preference_list.h"
+#include "replication/ring/placer.h"
+#include "replication/ring/preference_list.h"
 #include "ringkv/hash_ring.h"
-#include "tests/replication/peer_fixture.h"
+#include "tests/replication/support/peer_fixture.h"
 
 namespace ringkv {
 namespace {

@@ -2,8 +2,10 @@
 // and on a third-party library outside its place. The rules are the tables below and nothing else.
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <filesystem>
 #include <fstream>
+#include <map>
 #include <regex>
 #include <set>
 
@@ -12,19 +14,48 @@ namespace {
 
 namespace fs = std::filesystem;
 
-// Room -> rooms that it may include. tests may include anything.
+// Each folder may include itself, the folders in its row, and whatever those may include. A file belongs to
+// the longest folder name that its path begins with. Tests may include anything.
 const std::map<std::string, std::set<std::string>> kArrows = {
-    {"include", {"include"}},
-    {"base", {"base", "include"}},
-    {"storage", {"storage", "base", "include"}},
-    {"gossip", {"gossip", "base", "include"}},
-    {"replication", {"replication", "storage", "base", "include"}},
-    {"node", {"node", "replication", "gossip", "storage", "base", "include"}},
-    {"tools", {"tools", "include"}},
+    {"include", {}},
+    {"base", {"include"}},
+    {"gossip", {"base"}},
+    {"runtime", {"base"}},
+    {"wire", {"base"}},
+    {"wire/client", {"wire"}},
+    {"wire/peer", {"wire/client", "gossip", "replication/protocol"}},
+    {"client/api", {"storage/record"}},
+    {"client", {"client/api", "wire/client", "runtime", "replication/ring"}},
+    {"storage/record", {"base"}},
+    {"storage/engine", {"storage/record"}},
+    {"storage/rocksdb", {"storage/engine"}},
+    {"storage/merkle", {"storage/engine"}},
+    {"storage/cache", {"storage/record"}},
+    {"storage", {"storage/merkle", "storage/cache"}},
+    {"replication/ring", {"base"}},
+    {"replication/protocol", {"replication/ring", "storage"}},
+    {"replication/topology", {"replication/protocol"}},
+    {"replication/replica", {"replication/protocol"}},
+    {"replication/coordinator", {"replication/protocol"}},
+    {"replication/convergence", {"replication/replica"}},
+    {"node/peer", {"wire/peer"}},
+    {"node/data_plane", {"replication/coordinator", "replication/convergence", "wire/peer"}},
+    {"node/membership", {"node/data_plane", "node/peer", "replication/topology"}},
+    {"node/doors", {"wire/client", "client/api"}},
+    {"node", {"node/doors", "node/membership", "runtime", "storage/rocksdb"}},
+    {"tools/simulation/world", {"base"}},
+    {"tools/simulation/history", {"tools/simulation/world", "node", "client"}},
+    {"tools/simulation/checkers", {"tools/simulation/history"}},
+    {"tools/simulation/machines", {"tools/simulation/checkers"}},
+    {"tools/simulation/nemesis", {"tools/simulation/machines"}},
+    {"tools/simulation/workload", {"tools/simulation/machines"}},
+    {"tools/simulation", {"tools/simulation/nemesis", "tools/simulation/workload", "tools/common"}},
+    {"tools", {"tools/common"}},
+    {"tools/common", {"include"}},
 };
 
 // Tools that stand on the cores instead of the public face.
-const std::regex kToolsOnCores("tools/(simulation/.*|kvsim\\.cc|ringlab/.*)");
+const std::regex kToolsOnCores("tools/(kvsim\\.cc|ringlab/.*)");
 
 struct Library {
   std::string name;
@@ -34,12 +65,13 @@ struct Library {
 
 const std::vector<Library> kLibraries = {
     {"OpenSSL", std::regex("openssl/.*"),
-     std::regex("base/token\\.cc|node/(tls|system_random)\\.cc|tools/ringlab/.*")},
-    {"RocksDB", std::regex("rocksdb/.*"), std::regex("storage/rocksdb_.*\\.(cc|h)")},
-    {"xxHash", std::regex("xxhash\\.h"), std::regex("storage/record_hash\\.cc")},
-    {"Boost", std::regex("boost/.*"), std::regex("node/.*")},
-    {"Protobuf", std::regex("google/protobuf/.*|.*\\.pb\\.h"), std::regex("node/(wire|peer)_codec.*\\.cc")},
-    {"spdlog", std::regex("(spdlog|fmt)/.*"), std::regex("node/spdlog_log\\.cc")},
+     std::regex("base/token\\.cc|runtime/(tls.*|system_random)\\.cc|tools/ringlab/.*")},
+    {"RocksDB", std::regex("rocksdb/.*"), std::regex("storage/rocksdb/.*")},
+    {"xxHash", std::regex("xxhash\\.h"), std::regex("storage/record/record_hash\\.cc")},
+    {"Boost", std::regex("boost/.*"), std::regex("runtime/.*")},
+    {"Protobuf", std::regex("google/protobuf/.*|.*\\.pb\\.h"),
+     std::regex("wire/(client/wire|peer/peer)_codec.*\\.cc")},
+    {"spdlog", std::regex("(spdlog|fmt)/.*"), std::regex("runtime/spdlog_log\\.cc")},
     {"CLI11", std::regex("CLI/.*"), std::regex("tools/.*")},
     {"toml++", std::regex("toml\\+\\+/.*"), std::regex("tools/.*|node/config.*")},
     {"nlohmann-json", std::regex("nlohmann/.*"), std::regex("tools/.*|node/config.*")},
@@ -71,7 +103,7 @@ bool is_source(const fs::path& path) { return path.extension() == ".h" || path.e
 std::vector<fs::path> sources(const fs::path& root) {
   std::vector<fs::path> found;
   for (const auto& [room, arrows] : kArrows) {
-    if (!fs::exists(root / room)) continue;
+    if (room.find('/') != std::string::npos) continue;
     for (const auto& entry : fs::recursive_directory_iterator(root / room)) {
       if (entry.is_regular_file() && is_source(entry.path())) found.push_back(entry.path());
     }
@@ -92,13 +124,26 @@ std::vector<Include> includes_of(const std::string& file, std::istream& text) {
 
 std::string room_of(const std::string& path) { return path.substr(0, path.find('/')); }
 
+// Returns the row of kArrows that a file belongs to, or "" if there is none.
+std::string folder_of(const std::string& path) {
+  fs::path folder = fs::path(path).parent_path();
+  while (!folder.empty() && !kArrows.contains(folder.string())) folder = folder.parent_path();
+  return folder.string();
+}
+
+bool may_include(const std::string& from, const std::string& to) {
+  const std::set<std::string>& direct = kArrows.at(from);
+  return from == to ||
+         std::any_of(direct.begin(), direct.end(), [&](const auto& next) { return may_include(next, to); });
+}
+
 // What is wrong with one include, or "".
 std::string fault(const Include& include) {
   for (const Library& library : kLibraries) {
     if (!std::regex_match(include.header, library.header)) continue;
     return std::regex_match(include.file, library.place) ? "" : library.name + " outside its place";
   }
-  const std::string from = room_of(include.file);
+  const std::string from = folder_of(include.file);
   if (!include.quoted) {
     const bool core = std::regex_match(include.file, kCores);
     const bool system = include.header.starts_with("sys/") || include.header.starts_with("arpa/") ||
@@ -106,10 +151,10 @@ std::string fault(const Include& include) {
     if (core && (system || kForbiddenInCores.contains(include.header))) return "forbidden in a core";
     return "";
   }
-  const std::string to = include.header.starts_with("ringkv/") ? "include" : room_of(include.header);
+  const std::string to = include.header.starts_with("ringkv/") ? "include" : folder_of(include.header);
   if (!kArrows.contains(to)) return "not a room: includes start at the root of the tree";
   if (std::regex_match(include.file, kToolsOnCores)) return "";
-  return kArrows.at(from).contains(to) ? "" : "no arrow from " + from + " to " + to;
+  return may_include(from, to) ? "" : "no arrow from " + from + " to " + to;
 }
 
 TEST(Layering, EveryIncludeFollowsAnArrow) {
@@ -153,7 +198,7 @@ TEST(Layering, FilesWithPlantsAreCompiledForKvsimAlone) {
   }
   std::set<std::string> planted;
   std::ifstream list(root / "cmake/Plants.cmake");
-  const std::regex source("\\s*([a-z_]+/[a-z_]+\\.(cc|h))");
+  const std::regex source("\\s*([a-z_/]+\\.(cc|h))");
   std::smatch match;
   for (std::string line; std::getline(list, line);) {
     if (std::regex_match(line, match, source)) planted.insert(match[1]);
@@ -165,7 +210,7 @@ TEST(Layering, FilesWithPlantsAreCompiledForKvsimAlone) {
 // The test itself can fail: each rule refuses its planted fault.
 TEST(Layering, APlantedFaultIsFound) {
   EXPECT_NE(fault({"storage/a.cc", 1, "gossip/member.h", true}), "");
-  EXPECT_NE(fault({"gossip/a.cc", 1, "replication/ring.h", true}), "");
+  EXPECT_NE(fault({"gossip/a.cc", 1, "replication/ring/ring.h", true}), "");
   EXPECT_NE(fault({"base/a.h", 1, "node/node.h", true}), "");
   EXPECT_NE(fault({"tools/kvctl.cc", 1, "node/node.h", true}), "");
   EXPECT_NE(fault({"replication/a.cc", 1, "mutex", false}), "");
@@ -173,8 +218,17 @@ TEST(Layering, APlantedFaultIsFound) {
   EXPECT_NE(fault({"storage/record_store.cc", 1, "rocksdb/db.h", false}), "");
   EXPECT_NE(fault({"include/ringkv/db.h", 1, "boost/asio.hpp", false}), "");
   EXPECT_NE(fault({"node/node.cc", 1, "wire.pb.h", true}), "");
-  EXPECT_EQ(fault({"node/asio_transport.cc", 1, "boost/asio.hpp", false}), "");
-  EXPECT_EQ(fault({"replication/a.cc", 1, "storage/record.h", true}), "");
+  EXPECT_NE(fault({"node/node.cc", 1, "boost/asio.hpp", false}), "");
+  EXPECT_NE(fault({"replication/coordinator/a.cc", 1, "replication/replica/replica.h", true}), "");
+  EXPECT_NE(fault({"replication/replica/a.cc", 1, "replication/coordinator/puts.h", true}), "");
+  EXPECT_NE(fault({"client/a.cc", 1, "storage/engine/engine.h", true}), "");
+  EXPECT_NE(fault({"node/doors/a.cc", 1, "storage/record_store.h", true}), "");
+  EXPECT_NE(fault({"node/doors/http/a.cc", 1, "node/node.h", true}), "");
+  EXPECT_NE(fault({"node/membership/a.cc", 1, "runtime/asio_runtime.h", true}), "");
+  EXPECT_NE(fault({"tools/simulation/world/a.cc", 1, "node/node.h", true}), "");
+  EXPECT_EQ(fault({"node/membership/a.cc", 1, "base/time.h", true}), "");
+  EXPECT_EQ(fault({"runtime/asio_transport.cc", 1, "boost/asio.hpp", false}), "");
+  EXPECT_EQ(fault({"replication/a.cc", 1, "storage/record/record.h", true}), "");
   EXPECT_EQ(fault({"storage/a.cc", 1, "mutex", false}), "");
 }
 

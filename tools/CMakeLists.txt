@@ -24,9 +24,9 @@ install(TARGETS kvnode kvctl kvbench)
 
 # The simulator stands on the cores, not on the public face. Users link it to run workloads of their own:
 # include/ringkv/simulation.h.
-file(GLOB simulation CONFIGURE_DEPENDS simulation/*.cc)
+file(GLOB_RECURSE simulation CONFIGURE_DEPENDS simulation/*.cc)
 add_library(ringkv_simulation STATIC ${simulation})
-ringkv_precompile(ringkv_simulation <replication/messages.h>)
+ringkv_precompile(ringkv_simulation <replication/protocol/messages.h>)
 add_library(ringkv::simulation ALIAS ringkv_simulation)
 target_include_directories(ringkv_simulation PUBLIC $<BUILD_INTERFACE:${CMAKE_SOURCE_DIR}>)
 target_link_libraries(ringkv_simulation PUBLIC ringkv INTERFACE $<LINK_ONLY:ringkv_command_line>)

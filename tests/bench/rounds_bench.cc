@@ -16,9 +16,9 @@
 #include <string>
 #include <thread>
 
-#include "storage/rocksdb_engine.h"
-#include "tests/replication/round_scale.h"
-#include "tests/storage/temp_directory.h"
+#include "storage/rocksdb/rocksdb_engine.h"
+#include "tests/replication/support/round_scale.h"
+#include "tests/storage/support/temp_directory.h"
 
 namespace ringkv {
 namespace {

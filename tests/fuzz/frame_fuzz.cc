@@ -3,7 +3,7 @@
 #include <cstdlib>
 #include <string_view>
 
-#include "node/frame.h"
+#include "wire/frame.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   std::string_view rest(reinterpret_cast<const char*>(data), size);

@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "base/check.h"
-#include "node/peer_codec.h"
+#include "wire/peer/peer_codec.h"
 
 namespace ringkv {
 namespace {

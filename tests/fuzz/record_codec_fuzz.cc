@@ -4,7 +4,7 @@
 #include <string_view>
 
 #include "base/check.h"
-#include "storage/record_codec.h"
+#include "storage/record/record_codec.h"
 
 namespace ringkv {
 namespace {

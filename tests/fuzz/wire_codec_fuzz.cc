@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "node/wire_codec.h"
+#include "wire/client/wire_codec.h"
 
 namespace {
 

@@ -7,11 +7,11 @@
 #include <set>
 #include <thread>
 
-#include "node/call_backlog.h"
-#include "node/own_thread.h"
+#include "client/api/call_backlog.h"
+#include "client/api/own_thread.h"
 #include "ringkv/admin.h"
 #include "ringkv/client.h"
-#include "tests/storage/temp_directory.h"
+#include "tests/storage/support/temp_directory.h"
 
 namespace ringkv {
 namespace {

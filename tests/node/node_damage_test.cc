@@ -2,7 +2,7 @@
 #include <gtest/gtest.h>
 
 #include "node/node.h"
-#include "tests/node/node_fixture.h"
+#include "tests/node/support/node_fixture.h"
 
 namespace ringkv {
 namespace {

@@ -5,11 +5,11 @@
 #include <future>
 #include <mutex>
 
-#include "node/asio_runtime.h"
-#include "node/peer_door.h"
-#include "node/peer_links.h"
-#include "tests/node/loop_fixture.h"
-#include "tests/node/peer_samples.h"
+#include "node/peer/peer_door.h"
+#include "node/peer/peer_links.h"
+#include "runtime/asio_runtime.h"
+#include "tests/runtime/support/loop_fixture.h"
+#include "tests/wire/support/peer_samples.h"
 
 namespace ringkv {
 namespace {

@@ -1,5 +1,5 @@
 // I1, I2, I3, I4, I5, I6, I13 and L2 over random histories of small clusters.
-#include "tests/replication/quorum_exploration.h"
+#include "tests/replication/support/quorum_exploration.h"
 
 #include <iostream>
 

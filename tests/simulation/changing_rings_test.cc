@@ -2,8 +2,8 @@
 // their number change.
 #include <gtest/gtest.h>
 
-#include "tests/simulation/story.h"
-#include "tools/simulation/ring_history.h"
+#include "tests/simulation/support/story.h"
+#include "tools/simulation/history/ring_history.h"
 
 namespace ringkv::simulation {
 namespace {

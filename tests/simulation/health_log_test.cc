@@ -4,7 +4,7 @@
 #include <regex>
 #include <sstream>
 
-#include "tests/simulation/small_ring.h"
+#include "tests/simulation/support/small_ring.h"
 
 namespace ringkv::simulation {
 namespace {

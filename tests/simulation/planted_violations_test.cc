@@ -1,7 +1,7 @@
 // One broken store for each of I1 to I6, in a bucket of siblings and in one in which the last writer wins.
 #include <gtest/gtest.h>
 
-#include "tests/simulation/story.h"
+#include "tests/simulation/support/story.h"
 
 namespace ringkv::simulation {
 namespace {

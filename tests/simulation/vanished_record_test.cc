@@ -2,7 +2,7 @@
 #include <gtest/gtest.h>
 
 #include "base/text.h"
-#include "tests/simulation/small_ring.h"
+#include "tests/simulation/support/small_ring.h"
 
 namespace ringkv::simulation {
 namespace {

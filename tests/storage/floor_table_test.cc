@@ -8,8 +8,8 @@
 #include <set>
 
 #include "base/random.h"
-#include "storage/memory_engine.h"
-#include "tests/storage/sample_records.h"
+#include "storage/engine/memory_engine.h"
+#include "tests/storage/support/sample_records.h"
 
 namespace ringkv {
 namespace {

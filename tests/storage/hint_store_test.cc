@@ -5,8 +5,8 @@
 #include <map>
 
 #include "base/text.h"
-#include "tests/storage/sample_records.h"
-#include "tests/storage/store_fixture.h"
+#include "tests/storage/support/sample_records.h"
+#include "tests/storage/support/store_fixture.h"
 
 namespace ringkv {
 namespace {

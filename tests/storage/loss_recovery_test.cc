@@ -6,8 +6,8 @@
 
 #include "base/text.h"
 #include "storage/range_walk.h"
-#include "storage/storage_key.h"
-#include "tests/storage/store_fixture.h"
+#include "storage/record/storage_key.h"
+#include "tests/storage/support/store_fixture.h"
 
 namespace ringkv {
 namespace {

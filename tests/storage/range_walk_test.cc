@@ -7,10 +7,10 @@
 #include <set>
 
 #include "base/text.h"
-#include "storage/hash_subset.h"
-#include "storage/storage_key.h"
-#include "tests/storage/sample_records.h"
-#include "tests/storage/store_fixture.h"
+#include "storage/merkle/hash_subset.h"
+#include "storage/record/storage_key.h"
+#include "tests/storage/support/sample_records.h"
+#include "tests/storage/support/store_fixture.h"
 
 namespace ringkv {
 namespace {

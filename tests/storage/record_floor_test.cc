@@ -11,8 +11,8 @@
 #include <optional>
 
 #include "base/random.h"
-#include "storage/record.h"
-#include "tests/storage/sample_records.h"
+#include "storage/record/record.h"
+#include "tests/storage/support/sample_records.h"
 
 namespace ringkv {
 namespace {

@@ -6,8 +6,8 @@
 
 #include "base/text.h"
 #include "storage/range_walk.h"
-#include "tests/storage/sample_records.h"
-#include "tests/storage/store_fixture.h"
+#include "tests/storage/support/sample_records.h"
+#include "tests/storage/support/store_fixture.h"
 
 namespace ringkv {
 namespace {

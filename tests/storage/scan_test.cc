@@ -4,8 +4,8 @@
 
 #include <set>
 
-#include "storage/storage_key.h"
-#include "tests/storage/store_fixture.h"
+#include "storage/record/storage_key.h"
+#include "tests/storage/support/store_fixture.h"
 
 namespace ringkv {
 namespace {

@@ -3,7 +3,7 @@
 
 #include "base/check.h"
 #include "base/text.h"
-#include "replication/placer.h"
+#include "replication/ring/placer.h"
 #include "tools/ringlab/experiment.h"
 #include "tools/ringlab/keys.h"
 #include "tools/ringlab/schemes/hashed_ring.h"

@@ -5,9 +5,9 @@
 #include <set>
 
 #include "base/text.h"
-#include "replication/placer.h"
-#include "replication/preference_list.h"
-#include "replication/rack_rounds.h"
+#include "replication/ring/placer.h"
+#include "replication/ring/preference_list.h"
+#include "replication/ring/rack_rounds.h"
 #include "tools/ringlab/experiment.h"
 #include "tools/ringlab/keys.h"
 #include "tools/ringlab/schemes/hashed_ring.h"

@@ -4,9 +4,9 @@
 #include <optional>
 #include <utility>
 
-#include "node/ring_driver.h"
-#include "tools/simulation/checkers.h"
-#include "tools/simulation/copies_checker.h"
+#include "replication/topology/ring_driver.h"
+#include "tools/simulation/checkers/checkers.h"
+#include "tools/simulation/checkers/copies_checker.h"
 
 namespace ringkv::simulation {
 namespace {

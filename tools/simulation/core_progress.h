@@ -4,8 +4,8 @@
 
 #include <vector>
 
-#include "tools/simulation/core.h"
-#include "tools/simulation/core_checker.h"
+#include "tools/simulation/checkers/core_checker.h"
+#include "tools/simulation/nemesis/core.h"
 #include "tools/simulation/simulated_ring.h"
 
 namespace ringkv::simulation {

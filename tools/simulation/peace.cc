@@ -4,9 +4,9 @@
 #include <utility>
 
 #include "base/text.h"
-#include "tools/simulation/checkers.h"
-#include "tools/simulation/copies_checker.h"
-#include "tools/simulation/peace_checker.h"
+#include "tools/simulation/checkers/checkers.h"
+#include "tools/simulation/checkers/copies_checker.h"
+#include "tools/simulation/checkers/peace_checker.h"
 
 namespace ringkv::simulation {
 namespace {

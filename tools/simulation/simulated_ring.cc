@@ -7,8 +7,8 @@
 
 #include "base/text.h"
 #include "gossip/cluster_clock.h"
-#include "storage/storage_key.h"
-#include "tools/simulation/state_text.h"
+#include "storage/record/storage_key.h"
+#include "tools/simulation/machines/state_text.h"
 
 namespace ringkv::simulation {
 namespace {

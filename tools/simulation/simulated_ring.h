@@ -11,20 +11,20 @@
 #include <string_view>
 #include <vector>
 
-#include "tools/simulation/checkers.h"
-#include "tools/simulation/cluster_watch.h"
-#include "tools/simulation/cold_keys.h"
-#include "tools/simulation/copies_checker.h"
-#include "tools/simulation/hint_ledger.h"
-#include "tools/simulation/nemesis.h"
-#include "tools/simulation/ring_history.h"
-#include "tools/simulation/simulated_node.h"
+#include "tools/simulation/checkers/checkers.h"
+#include "tools/simulation/checkers/cluster_watch.h"
+#include "tools/simulation/checkers/copies_checker.h"
+#include "tools/simulation/history/hint_ledger.h"
+#include "tools/simulation/history/ring_history.h"
+#include "tools/simulation/history/stamp_ledger.h"
+#include "tools/simulation/machines/simulated_node.h"
+#include "tools/simulation/nemesis/nemesis.h"
+#include "tools/simulation/nemesis/twin.h"
 #include "tools/simulation/simulation.h"
-#include "tools/simulation/stamp_ledger.h"
-#include "tools/simulation/strikes.h"
-#include "tools/simulation/twin.h"
-#include "tools/simulation/user_load.h"
-#include "tools/simulation/workload.h"
+#include "tools/simulation/workload/cold_keys.h"
+#include "tools/simulation/workload/user_load.h"
+#include "tools/simulation/workload/workload.h"
+#include "tools/simulation/world/strikes.h"
 
 namespace ringkv::simulation {
 

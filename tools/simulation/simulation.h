@@ -7,11 +7,11 @@
 #include <vector>
 
 #include "ringkv/simulation.h"
-#include "tools/simulation/faults.h"
-#include "tools/simulation/history.h"
-#include "tools/simulation/number_ranges.h"
-#include "tools/simulation/sightings.h"
-#include "tools/simulation/strikes.h"
+#include "tools/simulation/history/history.h"
+#include "tools/simulation/world/faults.h"
+#include "tools/simulation/world/number_ranges.h"
+#include "tools/simulation/world/sightings.h"
+#include "tools/simulation/world/strikes.h"
 
 namespace ringkv::simulation {
 

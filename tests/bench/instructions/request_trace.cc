@@ -13,8 +13,8 @@
 #include <string_view>
 #include <vector>
 
-#include "tests/simulation/small_ring.h"
-#include "tools/simulation/simulated_client.h"
+#include "tests/simulation/support/small_ring.h"
+#include "tools/simulation/machines/simulated_client.h"
 
 namespace ringkv::simulation {
 namespace {

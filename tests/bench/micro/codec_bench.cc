@@ -4,9 +4,9 @@
 #include <memory>
 #include <string>
 
-#include "node/frame.h"
-#include "node/peer_codec.h"
-#include "node/wire_codec.h"
+#include "wire/client/wire_codec.h"
+#include "wire/frame.h"
+#include "wire/peer/peer_codec.h"
 
 namespace ringkv {
 namespace {

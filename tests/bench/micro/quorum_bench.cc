@@ -1,7 +1,7 @@
 // What it costs to know that enough have answered.
 #include <benchmark/benchmark.h>
 
-#include "replication/quorum.h"
+#include "replication/protocol/quorum.h"
 
 namespace ringkv {
 namespace {

@@ -3,11 +3,11 @@
 
 #include <string>
 
-#include "storage/leaf_table.h"
-#include "storage/record.h"
-#include "storage/record_codec.h"
-#include "storage/record_hash.h"
-#include "tests/storage/sample_records.h"
+#include "storage/merkle/leaf_table.h"
+#include "storage/record/record.h"
+#include "storage/record/record_codec.h"
+#include "storage/record/record_hash.h"
+#include "tests/storage/support/sample_records.h"
 
 namespace ringkv {
 namespace {

@@ -8,9 +8,9 @@
 #include <vector>
 
 #include "base/token.h"
-#include "replication/placer.h"
-#include "replication/ring.h"
-#include "replication/virtual_nodes.h"
+#include "replication/ring/placer.h"
+#include "replication/ring/ring.h"
+#include "replication/ring/virtual_nodes.h"
 #include "ringkv/hash_ring.h"
 
 namespace ringkv {

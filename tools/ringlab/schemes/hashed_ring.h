@@ -1,8 +1,8 @@
 // Consistent hashing on the continuous ring with virtual nodes (Karger et al., 1997; Dynamo paper,
-// section 4.2): the nodes' own code in replication/virtual_nodes.h, with any hash.
+// section 4.2): the nodes' own code in replication/ring/virtual_nodes.h, with any hash.
 #pragma once
 
-#include "replication/virtual_nodes.h"
+#include "replication/ring/virtual_nodes.h"
 #include "tools/ringlab/scheme.h"
 
 namespace ringkv::ringlab {

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "replication/placer.h"
+#include "replication/ring/placer.h"
 
 namespace ringkv::ringlab {
 

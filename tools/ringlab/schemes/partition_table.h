@@ -1,6 +1,6 @@
 // The nodes' own placement: the circle in 2^k equal partitions and a table of their owners, made by either
-// placer (replication/placer.h). Measured here is where a key's first copy goes, so the table is made for one
-// copy.
+// placer (replication/ring/placer.h). Measured here is where a key's first copy goes, so the table is made
+// for one copy.
 #pragma once
 
 #include "base/ring_description.h"

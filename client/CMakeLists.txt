@@ -1,0 +1,1 @@
+ringkv_room(client ARROWS wire runtime replication storage base)

@@ -1,0 +1,117 @@
+#include "ringkv/client.h"
+
+#include <algorithm>
+#include <functional>
+#include <future>
+#include <mutex>
+#include <utility>
+
+#include "base/address.h"
+#include "base/check.h"
+#include "client/api/call_backlog.h"
+#include "client/api/own_thread.h"
+#include "client/client_pool.h"
+#include "client/client_routes.h"
+#include "runtime/asio_runtime.h"
+#include "runtime/system_random.h"
+
+namespace ringkv {
+namespace {
+
+class AsioClient final : public Client, private LoopHandler {
+ public:
+  explicit AsioClient(const ClientOptions& options)
+      : runtime_("ringkv-client", 0),
+        pool_(options, runtime_.transport(), runtime_, random_),
+        backlog_(std::bind_front(&ClientPool::submit, &pool_),
+                 std::max<size_t>(CallBacklog::kCallsMax, options.requests_max)) {
+    runtime_.set_transport_handler(pool_);
+    runtime_.post([this] { become_thread_of(*this); });
+    runtime_.start(*this);
+  }
+
+  ~AsioClient() override {
+    CHECK(!is_thread_of(*this));  // a callback must not destroy its store
+    // Waited for: what callbacks have posted until then is served before the loop stops, and later they
+    // don't.
+    std::promise<void> shut_down;
+    runtime_.post([&] {
+      closed_ = true;
+      pool_.shut_down();
+      shut_down.set_value();
+    });
+    shut_down.get_future().wait();
+    runtime_.stop();
+  }
+
+  Status wait_until_served() {
+    std::promise<Status> served;
+    runtime_.post([&] {
+      pool_.connect([&](const Status& status) {
+        show();
+        served.set_value(status);
+      });
+    });
+    return served.get_future().get();
+  }
+
+  std::string node() const override {
+    const std::lock_guard lock(mutex_);
+    return shown_node_;
+  }
+
+  std::vector<std::string> owners_of(std::string_view key, std::string_view bucket) const override {
+    const std::shared_ptr<const ClientRoutes> routes = shown_routes();
+    return routes ? routes->names_of_owners(bucket, key) : std::vector<std::string>();
+  }
+
+ private:
+  void submit(ClientRequest request, std::function<void(ClientReply)> done) override {
+    if (!is_thread_of(*this)) backlog_.hold_up_caller();
+    std::function<void()> call = backlog_.task_for(std::move(request), std::move(done));
+    if (is_thread_of(*this) && closed_) return call_back_in_turn(*this, std::move(call));
+    runtime_.post(std::move(call));
+  }
+
+  void on_tick(Time now) override { pool_.on_tick(now); }
+  void on_turn_end() override {
+    if (pool_.node() != shown_node_ || pool_.routes() != shown_routes_) show();
+  }
+
+  void show() {
+    const std::lock_guard lock(mutex_);
+    shown_node_ = pool_.node();
+    shown_routes_ = pool_.routes();
+  }
+
+  std::shared_ptr<const ClientRoutes> shown_routes() const {
+    const std::lock_guard lock(mutex_);
+    return shown_routes_;
+  }
+
+  SystemRandom random_;
+  AsioRuntime runtime_;
+  ClientPool pool_;
+  CallBacklog backlog_;
+  bool closed_ = false;  // of the loop
+  mutable std::mutex mutex_;
+  // Written by the loop under the mutex, read by others under it.
+  std::string shown_node_;
+  std::shared_ptr<const ClientRoutes> shown_routes_;
+};
+
+}  // namespace
+
+Result<std::unique_ptr<Client>> Client::connect(const ClientOptions& options) {
+  if (options.nodes.empty()) return invalid_argument("no node was given to connect to");
+  for (const std::string& node : options.nodes) {
+    const Result<HostPort> address = host_port_from(node);
+    if (!address.ok()) return address.status();
+  }
+  auto client = std::make_unique<AsioClient>(options);
+  const Status served = client->wait_until_served();
+  if (!served.ok()) return served;
+  return std::unique_ptr<Client>(std::move(client));
+}
+
+}  // namespace ringkv

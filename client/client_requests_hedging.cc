@@ -1,0 +1,67 @@
+// How a get is asked a second time while its node stalls.
+
+#include <algorithm>
+#include <utility>
+
+#include "client/client_requests.h"
+
+namespace ringkv {
+namespace {
+
+// Under way. Nodes that stall because they have too much to do must not be given twice as much.
+constexpr size_t kHedgesMax = 16;
+
+bool stalls(const ClientLink& link, Time now) {
+  return link.node().stalls(/*of_puts=*/false).is_stalled(now);
+}
+
+}  // namespace
+
+void ClientRequests::hedge_stalled_gets(Time now) {
+  if (!ground_.options.route || requests_.empty()) return;
+  const auto holds_up = [now](const ClientLink* link) { return link->under_way() > 0 && stalls(*link, now); };
+  if (std::none_of(router_.links().begin(), router_.links().end(), holds_up)) return;
+  std::vector<Number> held_up;
+  for (const auto& [number, request] : requests_) {
+    const bool may_be_hedged = request.is_get() && request.hedging == Hedging::kNone;
+    if (may_be_hedged && request.at == At::kOnWire && stalls(*request.link, now)) held_up.push_back(number);
+  }
+  std::sort(held_up.begin(), held_up.end());
+  for (const Number number : held_up) {
+    if (hedges_ == kHedgesMax) return;
+    const auto found = requests_.find(number);
+    if (found == requests_.end()) continue;
+    const ClientLink* other = router_.choose({.key = &found->second.key->digest}, now).link;
+    if (other != nullptr && !stalls(*other, now)) hedge(number, found->second);
+  }
+}
+
+void ClientRequests::hedge(Number number, Request& request) {
+  Request second;
+  second.request = {request.request.body, request.deadline - clock_.now()};
+  second.done = [this](const ClientReply&) { --hedges_; };
+  second.key = request.key;
+  second.own = true;
+  second.hedging = Hedging::kIsHedge;
+  second.twin = number;
+  request.hedging = Hedging::kWasHedged;
+  request.twin = last_number_ + 1;  // as it is taken now
+  ++hedges_;
+  take(std::move(second));
+}
+
+// Anything less than the first node may yet say is dropped, and nothing is learnt from it: the next blind put
+// must not claim what its user was never shown.
+void ClientRequests::settle_hedge(Number number, ClientReply&& reply) {
+  const auto* result = std::get_if<GetResult>(&reply.body);
+  if (!reply.status.ok() || (result != nullptr && result->unconfirmed)) return finish(number, {});
+  settle(requests_.at(number).twin, std::move(reply));
+}
+
+// A hedge ends with its get.
+void ClientRequests::part_from_twin(const Request& ended) {
+  requests_.at(ended.twin).twin = 0;
+  if (ended.hedging == Hedging::kWasHedged) finish(ended.twin, {});
+}
+
+}  // namespace ringkv

@@ -1,0 +1,163 @@
+#include "client/client_router.h"
+
+#include <algorithm>
+#include <unordered_map>
+#include <unordered_set>
+#include <utility>
+
+namespace ringkv {
+
+ClientRouter::ClientRouter(ClientGround& ground)
+    : ground_(ground), nodes_(given_nodes(ground)), home_(given_in_order(), ground.random) {}
+
+ClientRouter::Nodes ClientRouter::given_nodes(ClientGround& ground) {
+  Nodes nodes;
+  for (const Address& address : ground.options.nodes) {
+    if (!nodes.contains(address)) nodes.emplace(address, std::make_unique<ClientNode>(ground, address, true));
+  }
+  return nodes;
+}
+
+std::vector<ClientNode*> ClientRouter::given_in_order() const {
+  std::vector<ClientNode*> given;
+  for (const Address& address : ground_.options.nodes) given.push_back(nodes_.at(address).get());
+  return given;
+}
+
+// ---- choosing
+
+ClientRouter::Choice ClientRouter::choose(const Wanted& wanted, Time now) {
+  if (wanted.first_tried) {
+    if (ClientLink* first = link_of(wanted.first_tried)) return {first, 0};
+  }
+  if (wanted.key != nullptr && routes_) {
+    if (ClientLink* owner = owner_for(wanted, now)) return {owner, routes_->epoch()};
+  }
+  if (ClientLink* link = home_.node().usable()) return {link, 0};
+  home_.want(now);
+  return {any_usable(), 0};
+}
+
+// Owners that aren't connected are dialed on the way, and nobody waits for them: another node is quicker than
+// a connection to one that may be gone. One that stalls is still better than one that has refused.
+ClientLink* ClientRouter::owner_for(const Wanted& wanted, Time now) {
+  const auto owners = routes_->owners(*wanted.key);
+  ClientLink* first_stalled = nullptr;
+  for (size_t i = 0; i < owners.size(); ++i) {
+    ClientNode* node = members_[owners[(i + wanted.passed_over) % owners.size()]];
+    if (node == nullptr) continue;
+    ClientLink* link = node->usable();
+    if (link == nullptr) {
+      node->want(now);
+    } else if (wanted.passed_over > 0 || !node->stalls(wanted.is_put).is_stalled(now)) {
+      return link;
+    } else if (first_stalled == nullptr) {
+      first_stalled = link;
+    }
+  }
+  return first_stalled;
+}
+
+ClientLink* ClientRouter::link_of(Boot boot) {
+  for (const auto& [address, node] : nodes_) {
+    for (ClientLink& link : node->links()) {
+      if (link.usable() && link.boot() == boot) return &link;
+    }
+  }
+  return nullptr;
+}
+
+ClientLink* ClientRouter::any_usable() {
+  for (const auto& [address, node] : nodes_) {
+    if (ClientLink* link = node->usable()) return link;
+  }
+  return nullptr;
+}
+
+bool ClientRouter::any_serving() const {
+  return std::any_of(nodes_.begin(), nodes_.end(), [](const auto& item) { return item.second->serving(); });
+}
+
+const std::vector<ClientLink*>& ClientRouter::links() {
+  if (!std::exchange(nodes_changed_, false)) return links_;
+  links_.clear();
+  for (const auto& [address, node] : nodes_) {
+    for (ClientLink& link : node->links()) links_.push_back(&link);
+  }
+  return links_;
+}
+
+// ---- the members' nodes
+
+void ClientRouter::adopt(std::shared_ptr<const ClientRoutes> routes) {
+  if (routes_ && !routes->may_replace(*routes_)) return;
+  routes_ = std::move(routes);
+  resolve();
+}
+
+ClientNode* ClientRouter::node_at(const Address& address) {
+  if (address.empty()) return nullptr;
+  std::unique_ptr<ClientNode>& node = nodes_[address];
+  if (!node) {
+    node = std::make_unique<ClientNode>(ground_, address, false);
+    nodes_changed_ = true;
+  }
+  return node.get();
+}
+
+// A given node that serves is used under the address by which it was given, whatever it advertises: that one
+// is known to work from here.
+void ClientRouter::resolve() {
+  if (!routes_) return;
+  std::unordered_map<NodeId, ClientNode*> given;
+  for (const auto& [address, node] : nodes_) {
+    if (node->given() && node->serving()) given.emplace(node->id(), node.get());
+  }
+  const std::vector<Member>& members = routes_->ring().description().members;
+  members_.assign(members.size(), nullptr);
+  for (uint16_t position = 0; position < members.size(); ++position) {
+    const auto found = given.find(members[position].node);
+    members_[position] = found != given.end() ? found->second : node_at(routes_->address(position));
+  }
+  const std::unordered_set<const ClientNode*> routed_to(members_.begin(), members_.end());
+  strays_.clear();
+  for (const auto& [address, node] : nodes_) {
+    if (!node->given() && !routed_to.contains(node.get())) strays_.push_back(node.get());
+  }
+}
+
+void ClientRouter::on_served(ClientLink& link) {
+  home_.on_served(link.node());
+  resolve();
+}
+
+void ClientRouter::on_failed(ClientLink& link, const std::string& why, Time now) {
+  ClientNode& node = link.node();
+  node.on_failed(now);
+  if (!node.serving() && !node.trying()) home_.on_failed(node, why, now);
+}
+
+void ClientRouter::on_lost(ClientLink& link, bool silent, Time now) {
+  ClientNode& node = link.node();
+  node.on_lost(now);
+  if (node.serving()) return;
+  home_.on_lost(node, silent, now);
+  resolve();
+}
+
+void ClientRouter::on_tick(Time now) {
+  std::erase_if(strays_, [this](ClientNode* node) {
+    if (!node->unused()) return false;
+    node->hang_up();
+    nodes_.erase(nodes_.find(node->address()));
+    nodes_changed_ = true;
+    return true;
+  });
+  for (const ClientLink* link : links()) {
+    if (!link->idle()) continue;
+    const bool another_serves = ground_.options.connections > 1 && link->node().serving();
+    if (another_serves || !link->queue.empty()) link->node().want(now);
+  }
+}
+
+}  // namespace ringkv

@@ -1,0 +1,95 @@
+#include "node/data_plane/disk_reads.h"
+
+#include <algorithm>
+#include <iterator>
+#include <memory>
+
+namespace ringkv {
+namespace {
+
+constexpr size_t kErrandReadsMax = 32;
+// On a slow disk the first answer doesn't wait for the last.
+constexpr Duration kErrandLastsMax = std::chrono::milliseconds(5);
+// What a read may lose by going with others while workers are idle.
+constexpr Duration kQuickErrand = std::chrono::microseconds(300);
+
+}  // namespace
+
+void DiskReads::add(Time deadline, Read read) {
+  clients_.waiting.push_back({deadline, std::move(read)});
+  start(clients_, clients_.company);
+}
+
+void DiskReads::add_alone(Time deadline, Read read) {
+  clients_.waiting.push_back({deadline, std::move(read), true});
+  start(clients_, 1);
+}
+
+void DiskReads::add_in_background(Read read) {
+  background_.waiting.push_back({Time::max(), std::move(read), true});
+  start(background_, 1);
+}
+
+void DiskReads::clear() {
+  clients_.waiting.clear();
+  background_.waiting.clear();
+  closed_ = true;
+}
+
+void DiskReads::start(Queue& queue, size_t waiting_min) {
+  while (queue.waiting.size() >= waiting_min && queue.workers < queue.workers_max) {
+    if (clock_.now() < queue.waiting.front().deadline) {
+      hand_over(queue);
+    } else {
+      const Read late = std::move(queue.waiting.front().read);
+      queue.waiting.pop_front();
+      late.then(false);
+    }
+  }
+}
+
+// Its share of what waits, so that none waits much longer than it would have for its own turn.
+void DiskReads::hand_over(Queue& queue) {
+  const size_t even = 1 + (queue.waiting.size() - 1) / queue.workers_max;
+  const size_t share = std::min({std::max(even, queue.company), kErrandReadsMax, queue.waiting.size()});
+  const auto first = queue.waiting.begin();
+  const auto alone = std::find_if(first, first + static_cast<ptrdiff_t>(share),
+                                  [](const Waiting& one) { return one.alone; });
+  const auto end = alone == first ? first + 1 : alone;
+  auto errand = std::make_shared<Errand>();
+  errand->reads.assign(std::make_move_iterator(first), std::make_move_iterator(end));
+  queue.waiting.erase(first, end);
+  ++queue.workers;
+  run_([&clock = clock_, errand](Engine& engine) { errand->work(engine, clock); },
+       [this, &queue, errand] { on_back(queue, *errand); });
+}
+
+void DiskReads::Errand::work(Engine& engine, const Clock& clock) {
+  const Time begun = clock.now();
+  do {
+    amount = reads[done++].read.work(engine);
+    took = clock.now() - begun;
+  } while (amount == Amount::kLittle && done < reads.size() && took < kErrandLastsMax &&
+           begun + took < reads[done].deadline);
+}
+
+size_t DiskReads::Errand::quick_company() const {
+  if (amount == Amount::kMuch) return 1;
+  return std::clamp<size_t>(kQuickErrand * done / std::max(took, Duration(1)), 1, kErrandReadsMax);
+}
+
+void DiskReads::on_back(Queue& queue, Errand& errand) {
+  --queue.workers;
+  if (closed_) return;
+  // By steps: one errand says little, its worker may have lacked a core.
+  if (!errand.reads.front().alone)
+    queue.company = std::clamp(errand.quick_company(), queue.company / 2, queue.company + 1);
+  std::vector<Waiting> reads = std::move(errand.reads);
+  for (; reads.size() > errand.done; reads.pop_back()) queue.waiting.push_front(std::move(reads.back()));
+  for (const Waiting& done : reads) {
+    if (!closed_) done.read.then(true);
+  }
+  start(queue, queue.company);
+}
+
+}  // namespace ringkv

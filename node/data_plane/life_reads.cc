@@ -1,0 +1,124 @@
+// What a life reads from its disk without holding up the loop.
+#include <memory>
+#include <utility>
+
+#include "node/data_plane/life.h"
+
+namespace ringkv {
+namespace {
+
+using Amount = DiskReads::Amount;
+
+constexpr size_t kLittleBytes = size_t{16} << 10;
+
+// Moves what a worker has found into its answer.
+template <class Found, class Value>
+void take(Result<Found> found, Value& value, Status& status) {
+  if (found.ok()) {
+    value = *std::move(found);
+  } else {
+    status = found.status();
+  }
+}
+
+// `bytes` stay empty where it is absent.
+Status read_record(Engine& engine, std::string_view storage_key, std::string& bytes) {
+  const Result<Lookup> found = engine.get_in_passing(Family::kData, storage_key, bytes);
+  if (!found.ok()) return found.status();
+  return *found == Lookup::kFound && bytes.empty() ? empty_record() : Status();
+}
+
+Status passed_over() { return unavailable("timed out before it was read"); }
+
+}  // namespace
+
+template <class Answer>
+void Life::on_read(Answer read) {
+  if (failed_) return;
+  const Status damage = read.status.code() == StatusCode::kCorruption ? read.status : Status();
+  // A scrub is told what it has found before this life ends of it; a client would rather ask another node.
+  constexpr bool kTellsFirst = std::is_same_v<Answer, RangeRead>;
+  if (!kTellsFirst && !damage.ok() && callbacks_.damaged(damage)) return;
+  MessageOutbox outbox;
+  if constexpr (std::is_same_v<Answer, RecordRead>) {
+    const auto [now, wall_now] = moment();
+    replica_.on(std::move(read), now, wall_now, outbox);
+  } else if constexpr (std::is_same_v<Answer, SliceRead>) {
+    replica_.on(std::move(read), outbox);
+  } else if (converging_) {
+    convergence_.on(std::move(read), moment(), outbox);
+  }
+  perform(outbox);
+  if (kTellsFirst && !damage.ok()) callbacks_.damaged(damage);
+}
+
+void Life::read(ReadRecord read) {
+  auto result = std::make_shared<RecordRead>();
+  result->ticket = read.ticket;
+  reads_.add(read.deadline,
+             {[key = std::move(read.place.storage_key), intended = read.hint_for, result](Engine& engine) {
+                if (intended) {
+                  take(read_hint(engine, intended, key), result->bytes, result->status);
+                } else {
+                  result->status = read_record(engine, key, result->bytes);
+                }
+                return result->bytes.size() <= kLittleBytes ? Amount::kLittle : Amount::kMuch;
+              },
+              [this, result](bool in_time) {
+                if (!in_time) result->status = passed_over();
+                on_read(std::move(*result));
+              }});
+}
+
+void Life::read(ReadSlice read) {
+  auto result = std::make_shared<SliceRead>();
+  result->ticket = read.ticket;
+  reads_.add_alone(read.deadline, {[step = std::move(read.step), result](Engine& engine) {
+                                     take(scan_slice(engine, step), result->slice, result->status);
+                                     return Amount::kMuch;
+                                   },
+                                   [this, result](bool in_time) {
+                                     if (!in_time) result->status = passed_over();
+                                     on_read(std::move(*result));
+                                   }});
+}
+
+template <class Answer, class Work>
+void Life::read_in_background(uint64_t ticket, Work work) {
+  auto result = std::make_shared<Answer>();
+  result->ticket = ticket;
+  reads_.add_in_background({[result, work = std::move(work)](Engine& engine) {
+                              work(engine, *result);
+                              return Amount::kMuch;
+                            },
+                            [this, result](bool) { on_read(std::move(*result)); }});
+}
+
+void Life::read(ReadRange read) {
+  read_in_background<RangeRead>(read.ticket,
+                                [step = std::move(read.step)](Engine& engine, RangeRead& result) {
+                                  take(range_slice(engine, step), result.slice, result.status);
+                                });
+}
+
+void Life::read(ReadHint read) {
+  read_in_background<HintRead>(read.ticket, [read](Engine& engine, HintRead& result) {
+    take(read_hint(engine, read.intended, read.storage_key), result.record, result.status);
+  });
+}
+
+void Life::read(ReadHints read) {
+  read_in_background<HintsRead>(read.ticket,
+                                [step = std::move(read.step)](Engine& engine, HintsRead& result) {
+                                  take(hint_slice(engine, step), result.slice, result.status);
+                                });
+}
+
+void Life::read(ReadTransient read) {
+  read_in_background<TransientRead>(read.ticket,
+                                    [step = std::move(read.step)](Engine& engine, TransientRead& result) {
+                                      take(transient_slice(engine, step), result.slice, result.status);
+                                    });
+}
+
+}  // namespace ringkv

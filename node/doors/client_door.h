@@ -1,0 +1,107 @@
+// Where requests come in: frames from client connections, and calls from this process. Decodes and checks,
+// hands requests on with who asked, and gives each answer to its asker, if that is still there.
+//
+// Loop thread.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <unordered_map>
+
+#include "base/client_message.h"
+#include "base/log.h"
+#include "base/time.h"
+#include "base/transport.h"
+#include "node/doors/local_calls.h"
+#include "wire/client/wire_codec.h"
+
+namespace ringkv {
+
+class ClientDoor final : public TransportHandler {
+ public:
+  // Who serves here; asked at each handshake, since the boot changes when the store is reopened.
+  using WelcomeOf = std::function<Result<Welcome>()>;
+  using OnRequest = std::function<void(Requester, ClientRequest)>;
+
+  struct Statistics {
+    uint64_t connections_now = 0;
+    uint64_t connections_total = 0;
+    uint64_t refused_frames = 0;  // malformed, too long, or before the handshake
+    uint64_t dropped_slow_readers = 0;
+  };
+
+  ClientDoor(Transport& transport, const Clock& clock, Log& log, WelcomeOf welcome, OnRequest on_request);
+
+  // From this process, to the life `boot`.
+  void call(ClientRequest request, Boot boot, std::function<void(ClientReply)> done);
+
+  void answer(const Requester& requester, const ClientReply& reply);
+
+  // Ends connections that never greet or that stop within a large request, and calls that are overdue.
+  void on_tick(Time now);
+
+  // Ends all connections once their output has left, and the calls that still wait.
+  void close_all(std::string_view why);
+
+  const Statistics& statistics() const { return statistics_; }
+  bool owns(ConnectionId connection) const { return connections_.contains(connection); }
+
+  void on_accepted(ConnectionId connection, Door door, const Address& from) override;
+  void on_connected(ConnectionId) override {}
+  size_t on_bytes(ConnectionId connection, std::string_view available) override;
+  void on_closed(ConnectionId connection, const Status& why) override;
+
+ private:
+  // A large frame of which a part has come.
+  struct Upload {
+    size_t bytes = 0;      // all of it; 0: there is none
+    size_t arrived = 0;    // of them
+    bool refused = false;  // for want of room: what arrives is dropped
+    Time grew_at;
+    Time told_at;             // that it is still being read
+    size_t unsent_bytes = 0;  // of its connection, at the last tick
+  };
+
+  struct Connection {
+    Address from;
+    Time greet_by;
+    bool welcomed = false;
+    uint64_t client = 0;      // as it greeted; 0: it gave none
+    size_t unsent_bytes = 0;  // when it was counted last
+    Upload upload;
+  };
+
+  // True: go on with this connection.
+  bool on_hello(ConnectionId id, Connection& connection, const Frame& frame);
+  void end(ConnectionId id);
+  bool reads_too_slowly(ConnectionId id, Connection& connection);
+  bool reads_on(ConnectionId id, Connection& connection);
+  bool has_room_for_answer(size_t bytes);
+  void make_room_for_answers();
+  void end_slow_reader(ConnectionId id);
+  void count_unsent();
+  // Each tells how many of these bytes it has used.
+  size_t await_rest(ConnectionId id, Connection& connection, std::string_view begun);
+  size_t drop_refused(ConnectionId id, Connection& connection, size_t available_bytes);
+  void on_upload_grown(ConnectionId id, Upload& upload, size_t arrived);
+  void end_upload(Upload& upload);
+  // False: the connection was ended.
+  bool on_frame(ConnectionId id, Connection& connection, const Frame& frame);
+  void refuse(ConnectionId id, const Connection& connection, const Status& why);
+
+  Transport& transport_;
+  const Clock& clock_;
+  Log& log_;
+  const WelcomeOf welcome_;
+  const OnRequest on_request_;
+  WireCodec codec_;
+  std::unordered_map<ConnectionId, Connection> connections_;
+  std::unordered_map<uint64_t, ConnectionId> by_client_;
+  LocalCalls calls_;
+  size_t upload_bytes_ = 0;     // of all uploads that weren't refused, once they are whole
+  size_t unsent_bytes_ = 0;     // of all connections, as counted last
+  bool short_of_room_ = false;  // for an answer, since the last tick
+  Statistics statistics_;
+};
+
+}  // namespace ringkv

@@ -1,0 +1,44 @@
+#include "node/doors/local_calls.h"
+
+#include <map>
+#include <utility>
+
+#include "base/text.h"
+#include "client/api/client_wording.h"
+
+namespace ringkv {
+
+uint64_t LocalCalls::add(const ClientRequest& request, Boot boot, Time now, Done done) {
+  Call call{.done = std::move(done), .deadline = now + request.timeout, .is_read = is_read(request)};
+  if (const auto* put = std::get_if<ClientPut>(&request.body)) {
+    call.put = {put->operation, put->first_tried ? put->first_tried : boot};
+    call.key = put->key;
+  }
+  calls_.emplace(++last_number_, std::move(call));
+  return last_number_;
+}
+
+void LocalCalls::answer(uint64_t number, const ClientReply& reply) {
+  const auto call = calls_.extract(number);
+  if (!call.empty()) call.mapped().done(reply);
+}
+
+void LocalCalls::give_up_overdue(Time now) { give_up(now - kGrace, "timed out without an answer"); }
+
+void LocalCalls::give_up_all(std::string_view why) { give_up(Time::max(), why); }
+
+void LocalCalls::give_up(Time due_by, std::string_view why) {
+  std::map<uint64_t, Status> due;  // in the order in which they were made
+  for (const auto& [number, call] : calls_) {
+    if (call.deadline <= due_by) due.emplace(number, call.given_up(why));
+  }
+  for (auto& [number, status] : due) answer(number, {.status = std::move(status)});
+}
+
+Status LocalCalls::Call::given_up(std::string_view why) const {
+  if (is_read) return unavailable(std::string(why));
+  if (!put.operation) return unknown_outcome(cat("it may have been done: ", why));
+  return unknown_put({ClientPut{.key = key, .operation = put.operation, .first_tried = put.boot}}, why);
+}
+
+}  // namespace ringkv

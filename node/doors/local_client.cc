@@ -1,0 +1,103 @@
+#include "node/doors/local_client.h"
+
+#include "base/text.h"
+#include "client/api/client_wording.h"
+
+namespace ringkv {
+namespace {
+
+const ClientPut& put_of(const ClientRequest& request) { return std::get<ClientPut>(request.body); }
+
+// A receipt says by which name the operation can be repeated.
+void name_receipt(ClientReply& reply, const OperationId& operation, Boot first_tried) {
+  if (auto* receipt = std::get_if<PutReceipt>(&reply.body))
+    receipt->operation_id = to_text(OperationName{operation, first_tried ? first_tried : reply.boot});
+}
+
+}  // namespace
+
+LocalClient::LocalClient(uint64_t client, const Clock& clock, CallNode call_node)
+    : client_(client), clock_(clock), call_node_(std::move(call_node)) {}
+
+void LocalClient::submit(ClientRequest request, Done done) {
+  const std::optional<SeenContexts::Key> key = SeenContexts::key_of(request);
+  if (!key) return call_node_(std::move(request), std::move(done));
+  auto* put = std::get_if<ClientPut>(&request.body);
+  if (put == nullptr) return get(*key, std::move(request), std::move(done));
+
+  const Number number = ++last_number_;
+  if (!put->operation) put->operation = {client_, number};
+  const Time deadline = clock_.now() + request.timeout;
+  Write write{std::move(request), std::move(done), *key, deadline};
+  if (order_.enter(key->identity, number)) return begin(std::move(write));
+  wait(number, std::move(write));
+}
+
+void LocalClient::get(const SeenContexts::Key& key, ClientRequest request, Done done) {
+  call_node_(std::move(request), [this, key, done = std::move(done)](ClientReply reply) {
+    seen_.note(key, reply);
+    done(std::move(reply));
+  });
+}
+
+void LocalClient::wait(Number number, Write write) {
+  const size_t bytes = bytes_of(put_of(write.request));
+  if (waiting_.size() >= kWaitingMax || waiting_bytes_ + bytes > kWaitingBytesMax) {
+    order_.give_up(write.key.identity, number);
+    return write.done(
+        {.status = overloaded(cat(subject_of(write.request), waiting_.size(), " writes of ",
+                                  human_bytes(waiting_bytes_),
+                                  " wait behind others of their keys in this process; wait for some"))});
+  }
+  waiting_bytes_ += bytes;
+  deadlines_.emplace(write.deadline, number);
+  waiting_.emplace(number, std::move(write));
+}
+
+LocalClient::Write LocalClient::end_waiting(Number number) {
+  Write write = std::move(waiting_.extract(number).mapped());
+  waiting_bytes_ -= bytes_of(put_of(write.request));
+  deadlines_.erase({write.deadline, number});
+  return write;
+}
+
+void LocalClient::begin(Write write) {
+  auto& put = std::get<ClientPut>(write.request.body);
+  if (!put.context) put.seen = seen_.seen(write.key.identity);
+  auto on_reply = [this, key = write.key, operation = put.operation, first_tried = put.first_tried,
+                   done = std::move(write.done)](ClientReply reply) {
+    seen_.note(key, reply);
+    name_receipt(reply, operation, first_tried);
+    done(std::move(reply));
+    begin_next(key.identity);
+  };
+  call_node_(std::move(write.request), std::move(on_reply));
+}
+
+// Not recursive, however many the node refuses at once.
+void LocalClient::begin_next(const KeyIdentity& key) {
+  const Number next = order_.leave(key);
+  if (next == 0) return;
+  due_.push_back(end_waiting(next));
+  if (std::exchange(beginning_, true)) return;
+  while (!due_.empty()) {
+    Write write = std::move(due_.front());
+    due_.pop_front();
+    write.request.timeout = std::max(Duration(1), write.deadline - clock_.now());
+    begin(std::move(write));
+  }
+  beginning_ = false;
+}
+
+void LocalClient::on_tick(Time now) {
+  while (!deadlines_.empty() && deadlines_.begin()->first <= now) {
+    const Number number = deadlines_.begin()->second;
+    const Write write = end_waiting(number);
+    order_.give_up(write.key.identity, number);
+    write.done({.status = unavailable(
+                    cat(subject_of(write.request), "timed out after ", text_of(write.request.timeout),
+                        ", an earlier write of the key by this process is still under way"))});
+  }
+}
+
+}  // namespace ringkv

@@ -1,7 +1,0 @@
-#include "node/peer_message.h"
-
-namespace ringkv {
-
-template struct OneOf<PeerMessageKinds>;
-
-}  // namespace ringkv

@@ -1,0 +1,79 @@
+// The reads that this node coordinates. Any node does: to ask the owners itself is one hop less than to have
+// an owner ask them.
+//
+// A get is answered once it is confirmed, or marked as unconfirmed where too few owners can be reached in
+// time. Owners that differ are repaired: on the way, as far as the confirmation needs them, or afterwards.
+#pragma once
+
+#include <optional>
+#include <unordered_map>
+#include <vector>
+
+#include "base/latency_estimate.h"
+#include "base/stall_watch.h"
+#include "replication/coordinator/get_request.h"
+#include "replication/coordinator/hedge_budget.h"
+#include "replication/coordinator/request_environment.h"
+#include "replication/coordinator/stragglers.h"
+
+namespace ringkv {
+
+class Gets {
+ public:
+  static constexpr Duration kHedgeAfterMin = std::chrono::milliseconds(2);
+  // Until some other node's answers have been measured.
+  static constexpr Duration kHedgeAfterUnmeasured = std::chrono::milliseconds(50);
+
+  explicit Gets(RequestEnvironment& environment) : environment_(environment) {}
+
+  // The question was checked, and there is room for it.
+  void start(const Requester& requester, GetRequest::Question&& question, Moment moment,
+             MessageOutbox& outbox);
+
+  void on(ReplicaGetReply&& reply, Moment moment, MessageOutbox& outbox);
+  void on(const ReplicaPutAck& ack, Moment moment, MessageOutbox& outbox);
+
+  void wake(RequestNumber request, Moment moment, MessageOutbox& outbox);
+  void on_ring(Moment moment, MessageOutbox& outbox);  // all begin anew
+  void on_view(Moment moment, MessageOutbox& outbox);
+  void on_link_restored(NodeId node, MessageOutbox& outbox) const;
+  void fail_all(const Status& why, MessageOutbox& outbox);
+
+  bool contains(RequestNumber request) const {
+    return gets_.contains(request) || stragglers_.contains(request);
+  }
+  size_t size() const { return gets_.size(); }
+
+ private:
+  struct Pace {
+    explicit Pace(LatencyEstimate& usual_silence) : stalls(usual_silence) {}
+
+    std::optional<LatencyEstimate> answers;
+    StallWatch stalls;
+  };
+
+  Result<GetRequest::Plan> plan(const GetRequest::Question& question, Time now) const;
+  void put_stalled_last(std::vector<NodeId>& owners, Time now) const;
+  void plan_other_list(const GetRequest::Question& question, const BucketDescription& bucket,
+                       GetRequest::Plan& plan) const;
+  void insert(RequestNumber request, GetRequest&& get);
+  void advance(RequestNumber request, Moment moment, MessageOutbox& outbox);
+  bool advance_repair(RequestNumber request, GetRequest& get, Moment moment, MessageOutbox& outbox);
+  void ask(const GetRequest& get, RequestNumber request, GetRequest::Ask ask, MessageOutbox& outbox) const;
+  void repair(const GetRequest& get, RequestNumber request, const std::vector<NodeId>& owners,
+              MessageOutbox& outbox) const;
+  void set_alarm(RequestNumber request, const GetRequest& get);
+  void finish(RequestNumber request, ClientReply&& reply, Time now, MessageOutbox& outbox);
+  Pace& pace_of(NodeId node) { return paces_.try_emplace(node, usual_silence_).first->second; }
+  Duration usual_of(NodeId node) const;
+  Duration allowance(NodeId node) const { return hedges_.allowance(usual_of(node)); }
+
+  RequestEnvironment& environment_;
+  std::unordered_map<RequestNumber, GetRequest> gets_;
+  Stragglers stragglers_;
+  HedgeBudget hedges_;
+  LatencyEstimate usual_silence_;  // of other nodes
+  std::unordered_map<NodeId, Pace> paces_;
+};
+
+}  // namespace ringkv

@@ -1,7 +1,0 @@
-#include "replication/messages.h"
-
-namespace ringkv {
-
-template struct OneOf<MessageKinds>;
-
-}  // namespace ringkv

@@ -1,0 +1,27 @@
+// A client's request as it reaches the coordinator or the convergence code, and what both need to serve it.
+#pragma once
+
+#include <cstddef>
+
+#include "base/client_message.h"
+#include "base/ring_description.h"
+#include "base/time.h"
+#include "ringkv/status.h"
+#include "storage/record/record.h"
+
+namespace ringkv {
+
+// How a request came.
+struct Arrival {
+  Requester requester;
+  Time deadline;
+  Time now;
+  WallMicros wall_now = 0;
+  size_t backlog_bytes = 0;  // that the store holds for its disk, of requests answered already too
+};
+
+ClientReply refusal(Status status);
+Conflict conflict_of(const BucketDescription& bucket);
+constexpr uint64_t milliseconds(WallMicros wall) { return wall / 1000; }
+
+}  // namespace ringkv

@@ -1,0 +1,7 @@
+#include "replication/protocol/messages.h"
+
+namespace ringkv {
+
+template struct OneOf<MessageKinds>;
+
+}  // namespace ringkv

@@ -1,0 +1,2 @@
+ringkv_room(runtime ARROWS base)
+target_link_libraries(ringkv_runtime PRIVATE spdlog::spdlog)

@@ -1,0 +1,134 @@
+#include "storage/engine/files.h"
+
+#include <fcntl.h>
+#include <sys/file.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <cstring>
+#include <utility>
+
+#include "base/text.h"
+
+namespace ringkv {
+namespace {
+
+namespace fs = std::filesystem;
+
+Status system_failure(std::string_view what, const fs::path& path) {
+  std::string message = cat(what, " ", path.string(), ": ", std::strerror(errno));
+  if (errno == ENOSPC || errno == EDQUOT) return out_of_space(std::move(message));
+  return unavailable(std::move(message));
+}
+
+class Descriptor final : public Files::Claim {
+ public:
+  explicit Descriptor(int number) : number_(number) {}
+  ~Descriptor() override {
+    if (number_ >= 0) ::close(number_);
+  }
+  Descriptor(const Descriptor&) = delete;
+  Descriptor& operator=(const Descriptor&) = delete;
+
+  explicit operator bool() const { return number_ >= 0; }
+  int number() const { return number_; }
+
+  // From its beginning. False: errno says why.
+  bool write(std::string_view contents) const {
+    errno = ENOSPC;  // what a short write means
+    return ::pwrite(number_, contents.data(), contents.size(), 0) == static_cast<ssize_t>(contents.size());
+  }
+
+ private:
+  int number_;
+};
+
+class SystemFiles final : public Files {
+ public:
+  bool exists(const Path& path) const override {
+    std::error_code error;
+    return fs::exists(path, error);
+  }
+
+  Result<Path> resolve(const Path& path) const override {
+    std::error_code error;
+    Path resolved = fs::canonical(path, error);
+    if (error) return unavailable(cat("resolving ", path.string(), ": ", error.message()));
+    return resolved;
+  }
+
+  Result<std::optional<std::string>> read(const Path& path) const override {
+    const Descriptor file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
+    if (!file) {
+      if (errno == ENOENT) return std::optional<std::string>();
+      return system_failure("opening", path);
+    }
+    std::string contents(kFileBytesMax, '\0');
+    const ssize_t size = ::pread(file.number(), contents.data(), contents.size(), 0);
+    if (size < 0) return system_failure("reading", path);
+    contents.resize(static_cast<size_t>(size));
+    return std::optional<std::string>(std::move(contents));
+  }
+
+  Status write(const Path& path, std::string_view contents) override {
+    const Descriptor file(::open(path.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600));
+    if (!file) return system_failure("creating", path);
+    if (!file.write(contents)) return system_failure("writing", path);
+    return ::fsync(file.number()) == 0 ? Status() : system_failure("syncing", path);
+  }
+
+  Status rename(const Path& from, const Path& to) override {
+    return ::rename(from.c_str(), to.c_str()) == 0 ? Status() : system_failure("renaming", from);
+  }
+
+  Status make_directory(const Path& path) override {
+    std::error_code error;
+    fs::create_directories(path.parent_path(), error);
+    if (::mkdir(path.c_str(), 0700) != 0 && errno != EEXIST) return system_failure("creating", path);
+    if (!fs::is_directory(path, error)) return unavailable(cat(path.string(), " is not a directory"));
+    return {};
+  }
+
+  Status sync_directory(const Path& path) override {
+    const Descriptor directory(::open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+    if (directory && ::fsync(directory.number()) == 0) return {};
+    const bool never = errno == EACCES || errno == EPERM || errno == EINVAL || errno == EROFS ||
+                       errno == ENOTSUP || errno == ENOSYS || errno == EBADF;
+    const Status failure = system_failure("syncing", path);
+    return never ? forbidden(failure.message()) : failure;
+  }
+
+  // The lock goes with the descriptor, so with the process: a pid left behind by a dead one holds nothing.
+  Result<std::unique_ptr<Claim>> claim(const Path& directory) override {
+    const Path path = directory / "LOCK";
+    auto file = std::make_unique<Descriptor>(::open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600));
+    if (!*file) return system_failure("opening", path);
+    if (::flock(file->number(), LOCK_EX | LOCK_NB) != 0) {
+      if (errno != EWOULDBLOCK) return system_failure("locking", path);
+      return forbidden(cat(directory.string(), " is in use by process ", holder_of(path),
+                           "; stop it first, or choose another directory"));
+    }
+    const std::string pid = cat(::getpid(), "\n");
+    if (!file->write(pid) || ::ftruncate(file->number(), static_cast<off_t>(pid.size())) != 0)
+      return system_failure("writing", path);
+    if (::chmod(directory.c_str(), 0700) != 0) return system_failure("closing to others", directory);
+    return std::unique_ptr<Claim>(std::move(file));
+  }
+
+ private:
+  std::string holder_of(const Path& lock) const {
+    const auto contents = read(lock);
+    const std::string line = contents.ok() ? contents->value_or("") : "";
+    return line.empty() ? "(starting)" : line.substr(0, line.find('\n'));
+  }
+};
+
+}  // namespace
+
+Files& system_files() {
+  static SystemFiles files;
+  return files;
+}
+
+}  // namespace ringkv

@@ -1,0 +1,59 @@
+// A walk over a family of RocksDB that is whole, or says why not. A key that a walk leaves out is taken for
+// deleted, by the other owners too.
+//
+// RocksDB's usual iterator won't do: up to version 8.5 it drops the error where the next file of a level
+// can't be opened or its first block read, and goes on without that level (facebook/rocksdb#11782). The fault
+// lies in its handling of range tombstones. So this one ignores them; and once it has come near one, it looks
+// each key up to see whether it is still there.
+#pragma once
+
+#include <rocksdb/db.h>
+#include <rocksdb/snapshot.h>
+
+#include <atomic>
+#include <memory>
+#include <string>
+
+#include "storage/engine/engine.h"
+
+namespace ringkv {
+
+// Batches that erase ranges, counted: table files say whether they hold range tombstones, memtables don't.
+struct RangeErasures {
+  std::atomic<uint64_t> begun = 0;
+  std::atomic<uint64_t> written = 0;
+  std::atomic<uint64_t> flushed = 0;  // at least
+};
+
+class RocksdbCursor final : public Cursor {
+ public:
+  // All borrowed.
+  struct Source {
+    rocksdb::DB& database;
+    rocksdb::ColumnFamilyHandle* family;
+    const RangeErasures& erasures;
+  };
+
+  RocksdbCursor(const Source& source, std::string_view lower, std::string_view upper);
+
+  bool valid() const override { return looked_up_.ok() && iterator_->Valid(); }
+  std::string_view key() const override { return iterator_->key().ToStringView(); }
+  std::string_view value() const override { return iterator_->value().ToStringView(); }
+  void next() override;
+  void skip_to(std::string_view from) override;
+  Status status() const override;
+
+ private:
+  rocksdb::ReadOptions read_options();
+  void pass_erased();
+
+  const Source source_;
+  const std::string upper_;
+  const rocksdb::Slice upper_slice_;
+  rocksdb::ManagedSnapshot snapshot_;
+  bool near_erasures_;  // judged after the snapshot was taken, and before the iterator is made
+  std::unique_ptr<rocksdb::Iterator> iterator_;
+  rocksdb::Status looked_up_;  // the last key
+};
+
+}  // namespace ringkv

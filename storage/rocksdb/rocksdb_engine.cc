@@ -1,0 +1,310 @@
+#include "storage/rocksdb/rocksdb_engine.h"
+
+#include <rocksdb/db.h>
+#include <rocksdb/write_batch.h>
+
+#include <array>
+#include <atomic>
+#include <optional>
+#include <utility>
+
+#include "base/text.h"
+#include "storage/engine/lost_ranges.h"
+#include "storage/rocksdb/rocksdb_bad_sector.h"
+#include "storage/rocksdb/rocksdb_cursor.h"
+#include "storage/rocksdb/rocksdb_log.h"
+#include "storage/rocksdb/rocksdb_lost_log.h"
+#include "storage/rocksdb/rocksdb_open.h"
+#include "storage/rocksdb/rocksdb_set_aside.h"
+#include "storage/rocksdb/rocksdb_tuning.h"
+
+namespace ringkv {
+namespace {
+
+using Handles = std::vector<rocksdb::ColumnFamilyHandle*>;
+
+rocksdb::Slice slice(std::string_view bytes) { return {bytes.data(), bytes.size()}; }
+
+// A database that is open, and the handles that must go before it. Its first family is RocksDB's own.
+struct OpenDatabase {
+  OpenDatabase() = default;
+  OpenDatabase(OpenDatabase&& other) noexcept
+      : database(std::move(other.database)), handles(std::exchange(other.handles, {})) {}
+  OpenDatabase& operator=(OpenDatabase&&) = delete;
+  ~OpenDatabase() {
+    for (rocksdb::ColumnFamilyHandle* handle : handles) database->DestroyColumnFamilyHandle(handle);
+  }
+
+  std::unique_ptr<rocksdb::DB> database;
+  Handles handles;
+};
+
+class RocksdbBatch final : public Batch {
+ public:
+  explicit RocksdbBatch(const Handles& handles) : handles_(handles) {}
+
+  void put(Family family, std::string_view key, std::string_view value) override {
+    keep(batch_.Put(handle(family), slice(key), slice(value)));
+  }
+  void erase(Family family, std::string_view key) override {
+    keep(batch_.Delete(handle(family), slice(key)));
+  }
+  void erase_range(Family family, std::string_view lower, std::string_view upper) override {
+    keep(batch_.DeleteRange(handle(family), slice(lower), slice(upper)));
+  }
+  size_t bytes() const override { return empty() ? 0 : batch_.GetDataSize(); }  // not its header alone
+  bool empty() const override { return batch_.Count() == 0; }
+
+  // Why the batch does not hold all that was put: it grew past RocksDB's limit of 4 GiB.
+  const rocksdb::Status& status() const { return status_; }
+  rocksdb::WriteBatch& contents() { return batch_; }
+  void clear() {
+    batch_.Clear();
+    status_ = rocksdb::Status::OK();
+  }
+
+ private:
+  rocksdb::ColumnFamilyHandle* handle(Family family) const {
+    return handles_[static_cast<size_t>(family) + 1];
+  }
+  void keep(const rocksdb::Status& status) {
+    if (!status.ok() && status_.ok()) status_ = status;
+  }
+
+  const Handles& handles_;
+  rocksdb::WriteBatch batch_;
+  rocksdb::Status status_;
+};
+
+class RocksdbEngine final : public Engine {
+ public:
+  RocksdbEngine(std::filesystem::path path, OpenDatabase open, std::shared_ptr<rocksdb::Cache> block_cache)
+      : path_(std::move(path)),
+        block_cache_(std::move(block_cache)),
+        open_(std::move(open)),
+        synced_up_to_(open_.database->GetLatestSequenceNumber()) {
+    open_.database->GetDbIdentity(identity_);
+  }
+
+  std::unique_ptr<Batch> new_batch() override { return std::make_unique<RocksdbBatch>(open_.handles); }
+
+  Status write(Batch& batch, bool sync) override {
+    if (failed_) return fenced();
+    auto& own = static_cast<RocksdbBatch&>(batch);
+    rocksdb::WriteOptions options;
+    options.sync = sync;
+    own.contents().PutLogData(sync_mark(synced_up_to_, identity_));
+    if (own.contents().HasDeleteRange()) ++erasures_.begun;
+    const rocksdb::Status status =
+        own.status().ok() ? open_.database->Write(options, &own.contents()) : own.status();
+    erasures_.written = erasures_.begun.load();
+    own.clear();
+    if (sync && status.ok()) synced_up_to_ = open_.database->GetLatestSequenceNumber();
+    return checked("writing", status);
+  }
+
+  Result<Lookup> get(Family family, std::string_view key, std::string& value) override {
+    return look_up(rocksdb::ReadOptions(), family, key, value);
+  }
+
+  // Keys lie by their hash: the rest of a block is of no use to who reads one, and each block that is kept
+  // pushes another out. Some are kept nevertheless, and so the pieces of indexes, and large records that are
+  // read often.
+  Result<Lookup> get_in_passing(Family family, std::string_view key, std::string& value) override {
+    constexpr unsigned kKeptOneIn = 16;
+    rocksdb::ReadOptions options;
+    options.fill_cache = gets_in_passing_++ % kKeptOneIn == 0;
+    return look_up(options, family, key, value);
+  }
+
+  Result<Lookup> get_cached(Family family, std::string_view key, std::string& value) override {
+    rocksdb::ReadOptions options;
+    options.read_tier = rocksdb::kBlockCacheTier;
+    // For the pieces of an index RocksDB 7.8 forgets the tier; not the deadline, which it looks at before
+    // each read.
+    options.deadline = std::chrono::microseconds(1);
+    value.clear();
+    Result<Lookup> found = look_up(options, family, key, value);
+    // Of a table file that it hasn't open, RocksDB says OK without a value: "it may be there". It opens 16 at
+    // the start, and closes those above max_open_files.
+    if (found.ok() && *found == Lookup::kFound && value.empty()) return Lookup::kWouldBlock;
+    return found;
+  }
+
+  std::unique_ptr<Cursor> seek(Family family, std::string_view lower, std::string_view upper) override {
+    return std::make_unique<RocksdbCursor>(RocksdbCursor::Source{*open_.database, handle(family), erasures_},
+                                           lower, upper);
+  }
+
+  Status flush() override {
+    if (failed_) return fenced();
+    return checked("flushing", flush_all());
+  }
+
+  // Range tombstones in memory would be merged into nothing.
+  Status reclaim(Family family, std::string_view lower, std::string_view upper) override {
+    rocksdb::Status status = flush_all();
+    rocksdb::CompactRangeOptions options;
+    options.canceled = &reclaiming_stopped_;
+    options.exclusive_manual_compaction = false;
+    options.bottommost_level_compaction = rocksdb::BottommostLevelCompaction::kForceOptimized;
+    const rocksdb::Slice first = slice(lower), end = slice(upper);
+    if (status.ok()) status = open_.database->CompactRange(options, handle(family), &first, &end);
+    if (status.IsIncomplete()) return unavailable("no disk is given back now: the store is to be closed");
+    return status.ok() ? Status() : rocksdb_failure("giving disk back", path_, status);
+  }
+
+  void stop_reclaiming() override { reclaiming_stopped_ = true; }
+
+  uint64_t disk_free_bytes() const override { return space().available; }
+  uint64_t disk_size_bytes() const override { return space().capacity; }
+
+  std::map<std::string, uint64_t> statistics() const override {
+    using Properties = rocksdb::DB::Properties;
+    static const std::pair<const char*, const std::string&> kSums[] = {
+        {"memtable_bytes", Properties::kCurSizeAllMemTables},
+        {"table_bytes", Properties::kLiveSstFilesSize},
+        {"flush_pending", Properties::kMemTableFlushPending},
+        {"compaction_pending", Properties::kCompactionPending},
+        {"compaction_pending_bytes", Properties::kEstimatePendingCompactionBytes}};
+    static const std::pair<const char*, const std::string&> kWholeDatabase[] = {
+        {"flushes_running", Properties::kNumRunningFlushes},
+        {"compactions_running", Properties::kNumRunningCompactions},
+        {"background_errors", Properties::kBackgroundErrors},
+        {"write_stopped", Properties::kIsWriteStopped},
+        {"write_delayed_bytes_per_second", Properties::kActualDelayedWriteRate}};
+
+    std::map<std::string, uint64_t> figures = {{"block_cache_bytes", block_cache_->GetUsage()}};
+    for (const auto& [name, property] : kSums) {
+      open_.database->GetAggregatedIntProperty(property, &figures[name]);
+    }
+    for (const auto& [name, property] : kWholeDatabase) {
+      open_.database->GetIntProperty(property, &figures[name]);
+    }
+    return figures;
+  }
+
+ private:
+  rocksdb::ColumnFamilyHandle* handle(Family family) const {
+    return open_.handles[static_cast<size_t>(family) + 1];
+  }
+
+  // A family that alone is ahead of the log makes damage there fatal.
+  rocksdb::Status flush_all() {
+    const uint64_t written = erasures_.written;
+    rocksdb::Status status = open_.database->Flush(rocksdb::FlushOptions(), open_.handles);
+    if (status.ok()) erasures_.flushed = written;
+    return status;
+  }
+
+  Result<Lookup> look_up(const rocksdb::ReadOptions& options, Family family, std::string_view key,
+                         std::string& value) {
+    const rocksdb::Status status = open_.database->Get(options, handle(family), slice(key), &value);
+    if (status.ok()) return Lookup::kFound;
+    if (status.IsNotFound()) return Lookup::kAbsent;
+    if (status.IsIncomplete() || status.IsTimedOut()) return Lookup::kWouldBlock;
+    return rocksdb_read_failure(*open_.database, status);
+  }
+
+  Status checked(std::string_view what, const rocksdb::Status& status) {
+    if (status.ok()) return {};
+    failed_ = rocksdb_failure(what, path_, judge_io_error(*open_.database->GetEnv(), path_, status));
+    return *failed_;
+  }
+
+  Status fenced() const {
+    return unavailable(
+        cat("nothing is written to ", path_.string(),
+            " until it has been opened again, because of an earlier failure: ", failed_->message()));
+  }
+
+  std::filesystem::space_info space() const {
+    std::error_code error;
+    const std::filesystem::space_info info = std::filesystem::space(path_, error);
+    return error ? std::filesystem::space_info{} : info;
+  }
+
+  const std::filesystem::path path_;
+  const std::shared_ptr<rocksdb::Cache> block_cache_;
+  const OpenDatabase open_;
+  std::string identity_;  // RocksDB's, of the database
+  std::atomic<bool> reclaiming_stopped_ = false;
+  std::atomic<unsigned> gets_in_passing_ = 0;
+  RangeErasures erasures_;
+  // Writing thread:
+  uint64_t synced_up_to_;         // sequence number; what opening found is in table files
+  std::optional<Status> failed_;  // the first failure to write
+};
+
+rocksdb::Status open_database(const RocksdbOptions& options, const RocksdbTuning& tuning,
+                              rocksdb::WALRecoveryMode mode, OpenDatabase& open) {
+  rocksdb::DBOptions database_options = tuning.database;
+  database_options.wal_recovery_mode = mode;
+  rocksdb::DB* database = nullptr;
+  const rocksdb::Status status =
+      rocksdb::DB::Open(database_options, options.path.string(), tuning.families, &open.handles, &database);
+  open.database.reset(database);
+  return status;
+}
+
+// A database without CURRENT is none to RocksDB: it would make a new one and delete the files of the old.
+Status check_presence(const RocksdbOptions& options) {
+  std::error_code error;
+  if (std::filesystem::exists(options.path / "CURRENT", error)) return {};
+  bool remains = !options.may_create;
+  for (const auto& entry : std::filesystem::directory_iterator(options.path, error)) {
+    const std::string extension = entry.path().extension().string();
+    remains = remains || extension == ".sst" || extension == ".log";
+  }
+  if (!remains) return {};
+  return corruption(cat("opening ", options.path.string(),
+                        ": its CURRENT file is gone, and with it the data: restore ",
+                        options.path.parent_path().string(), " from a copy, or move it away to begin anew"));
+}
+
+}  // namespace
+
+Result<OpenedEngine> open_rocksdb_on(rocksdb::Env& env, const RocksdbOptions& options, OpenMode mode) {
+  if (Status status = check_presence(options); !status.ok()) return status;
+  if (Status status = check_manifest(options.path); !status.ok()) return status;
+  if (Status status = make_log_damage_plain(options.path); !status.ok()) return status;
+  const RocksdbTuning tuning = tune_rocksdb(env, options);
+  SetAside set_aside(env, options.path, tuning);
+  const Result<LostRanges> found = set_aside.run(mode);
+  if (!found.ok()) return found.status();
+  OpenDatabase open;
+  // The strictest mode refuses torn tails too, so that nothing RocksDB would tolerate goes by unseen; then
+  // the logs are read again to tell the torn from the damaged.
+  const LostLog lost_log(env, options.path);
+  rocksdb::Status status =
+      open_database(options, tuning, rocksdb::WALRecoveryMode::kAbsoluteConsistency, open);
+  std::string damage;
+  if (status.IsCorruption()) {
+    const JudgedLogs judged = judge_logs(options.path);
+    damage = judged.damage;
+    if (judged.verdict == LogVerdict::kWhole) damage = cat("RocksDB refused its log: ", status.ToString());
+    if (Status noted = damage.empty() ? Status() : lost_log.note(damage); !noted.ok()) return noted;
+    status = open_database(options, tuning, rocksdb::WALRecoveryMode::kPointInTimeRecovery, open);
+  }
+  if (!status.ok())
+    return rocksdb_failure("opening", options.path, judge_io_error(env, options.path, status));
+  const Result<std::string> lost_by_log = lost_log.damage_of(*open.database);
+  if (!lost_by_log.ok()) return lost_by_log.status();
+  auto engine = std::make_unique<RocksdbEngine>(options.path, std::move(open), tuning.block_cache);
+  if (!damage.empty()) {
+    const Status flushed = engine->flush();
+    if (!flushed.ok()) return flushed;
+  }
+  if (Status remembered = remember_lost_log(*engine, *lost_by_log); !remembered.ok()) return remembered;
+  if (Status forgotten = lost_log.on_remembered(); !forgotten.ok()) return forgotten;
+  Result<LostRanges> lost = remember_lost_ranges(*engine, *found);
+  if (!lost.ok()) return lost.status();
+  if (Status remembered = set_aside.on_remembered(); !remembered.ok()) return remembered;
+  return OpenedEngine{std::move(engine), std::move(damage), *std::move(lost)};
+}
+
+Result<OpenedEngine> open_rocksdb(const RocksdbOptions& options, OpenMode mode) {
+  return open_rocksdb_on(*rocksdb::Env::Default(), options, mode);
+}
+
+}  // namespace ringkv

@@ -1,0 +1,257 @@
+#include "node/doors/client_door.h"
+
+#include <gtest/gtest.h>
+
+#include "tests/base/support/fake_transport.h"
+
+namespace ringkv {
+namespace {
+
+class ClientDoorTranscript : public testing::Test {
+ protected:
+  ClientDoorTranscript()
+      : door(
+            transport, clock, log, [this] { return welcome; },
+            [this](Requester requester, ClientRequest) { asked.push_back(requester); }) {}
+
+  ConnectionId accept() {
+    transport.open[++transport.last] = {};
+    door.on_accepted(transport.last, Door::kClient, "127.0.0.1:9");
+    return transport.last;
+  }
+  void say(ConnectionId connection, const std::string& bytes) { door.on_bytes(connection, bytes); }
+  std::string hello(uint64_t client) {
+    std::string bytes;
+    codec.encode(Hello{.client = client}, bytes);
+    return bytes;
+  }
+  std::string get() {
+    std::string bytes;
+    EXPECT_TRUE(
+        codec.encode(ClientRequest{ClientGet{.key = "k"}, std::chrono::seconds(1)}, 7, 0, bytes).ok());
+    return bytes;
+  }
+  std::string put(size_t value_bytes) {
+    std::string bytes;
+    const ClientPut body{.key = "k", .value = std::string(value_bytes, 'v')};
+    EXPECT_TRUE(codec.encode(ClientRequest{body, std::chrono::seconds(1)}, 8, 0, bytes).ok());
+    return bytes;
+  }
+  ConnectionId greeted() {
+    const ConnectionId connection = accept();
+    say(connection, hello(0));
+    transport.output(connection).clear();
+    return connection;
+  }
+  // So many as there is room for.
+  std::vector<ConnectionId> begin_uploads(std::string_view begun) {
+    std::vector<ConnectionId> connections;
+    for (int i = 0; i < 15; ++i) EXPECT_EQ(door.on_bytes(connections.emplace_back(greeted()), begun), 0U);
+    return connections;
+  }
+  Frame first_sent(ConnectionId connection) {
+    return **read_frame(transport.output(connection), kFrameBytesMax);
+  }
+  bool is_open(ConnectionId connection) const { return transport.open.contains(connection); }
+
+  FakeClock clock;
+  FakeTransport transport;
+  NoLog log;
+  WireCodec codec;
+  Result<Welcome> welcome = Welcome{.node = NodeId{1}, .name = "n1", .boot = Boot{1}};
+  std::vector<Requester> asked;
+  ClientDoor door;
+};
+
+TEST_F(ClientDoorTranscript, TakesRequestsOfWhoHasGreeted) {
+  const ConnectionId connection = accept();
+  say(connection, hello(5) + get());
+  ASSERT_EQ(asked.size(), 1U);
+  EXPECT_EQ(asked[0].connection, connection);
+  EXPECT_EQ(asked[0].request, 7U);
+}
+
+TEST_F(ClientDoorTranscript, ARequestBeforeTheGreetingEndsTheConnection) {
+  const ConnectionId connection = accept();
+  say(connection, get());
+  EXPECT_TRUE(asked.empty());
+  EXPECT_FALSE(is_open(connection));
+  EXPECT_EQ(door.statistics().refused_frames, 1U);
+}
+
+// What a client sent on a connection that it has given up must not come behind its retry on another one.
+TEST_F(ClientDoorTranscript, AClientThatGreetsAgainIsHeardOnItsNewConnectionOnly) {
+  const ConnectionId old = accept();
+  say(old, hello(5));
+  const ConnectionId fresh = accept();
+  say(fresh, hello(5));
+  say(old, get());
+  EXPECT_TRUE(asked.empty());
+  EXPECT_FALSE(is_open(old));
+  say(fresh, get());
+  EXPECT_EQ(asked.size(), 1U);
+  EXPECT_EQ(door.statistics().connections_now, 1U);
+}
+
+TEST_F(ClientDoorTranscript, OtherClientsAndThoseWithoutANameStay) {
+  const ConnectionId first = accept();
+  const ConnectionId second = accept();
+  const ConnectionId third = accept();
+  say(first, hello(0));
+  say(second, hello(0));
+  say(third, hello(6));
+  for (const ConnectionId connection : {first, second, third}) EXPECT_TRUE(is_open(connection));
+}
+
+TEST_F(ClientDoorTranscript, WhoNeverGreetsIsEnded) {
+  const ConnectionId silent = accept();
+  const ConnectionId greeted = accept();
+  say(greeted, hello(5));
+  clock.advance(std::chrono::seconds(9));
+  door.on_tick(clock.now());
+  EXPECT_TRUE(is_open(silent));
+  clock.advance(std::chrono::seconds(1));
+  door.on_tick(clock.now());
+  EXPECT_FALSE(is_open(silent));
+  EXPECT_TRUE(is_open(greeted));
+}
+
+TEST_F(ClientDoorTranscript, ANodeThatDoesNotServeGreetsNobody) {
+  welcome = unavailable("n1 reopens its store");
+  const ConnectionId connection = accept();
+  say(connection, hello(5));
+  EXPECT_FALSE(is_open(connection));
+}
+
+// While much waits to be sent no more is taken; past the bound of all together, who holds much of it is
+// ended.
+TEST_F(ClientDoorTranscript, AnswersThatNobodyReadsAreBounded) {
+  const ConnectionId connection = accept();
+  say(connection, hello(5));
+  transport.unsent = kUnsentBytesMax + 1;
+  EXPECT_EQ(door.on_bytes(connection, get()), 0U);
+  EXPECT_TRUE(asked.empty());
+
+  door.answer({connection, 7}, ClientReply());
+  EXPECT_TRUE(is_open(connection));
+  transport.unsent = size_t{200} << 20;
+  door.answer({connection, 7}, ClientReply());
+  EXPECT_FALSE(is_open(connection));
+  EXPECT_EQ(door.statistics().dropped_slow_readers, 1U);
+}
+
+TEST_F(ClientDoorTranscript, AnswersOfAllClientsTogetherAreBoundedToo) {
+  std::vector<ConnectionId> connections;
+  for (uint64_t client = 1; client <= 3; ++client) {
+    transport.unsent = 0;
+    connections.push_back(accept());
+    say(connections.back(), hello(client));
+    transport.unsent = size_t{100} << 20;
+    door.answer({connections.back(), 7}, ClientReply());
+  }
+  EXPECT_TRUE(is_open(connections[0]));
+  EXPECT_TRUE(is_open(connections[1]));
+  EXPECT_FALSE(is_open(connections[2]));
+}
+
+TEST_F(ClientDoorTranscript, WhileARequestGrowsItsClientHearsOfTheNode) {
+  const ConnectionId connection = greeted();
+  const std::string frame = put(1 << 20);
+  say(connection, frame.substr(0, 1000));
+  clock.advance(std::chrono::milliseconds(100));
+  say(connection, frame.substr(0, 1000));
+  EXPECT_EQ(transport.sent(connection), "") << "nothing more has come";
+  say(connection, frame.substr(0, 2000));
+  say(connection, frame.substr(0, 3000));
+  ASSERT_EQ(transport.sent(connection).size(), kFrameHeaderBytes);
+  EXPECT_EQ(first_sent(connection).type, FrameType::kStillReading);
+}
+
+TEST_F(ClientDoorTranscript, ALargeRequestForWhichOthersLeaveNoRoomIsRefusedAndItsConnectionGoesOn) {
+  const std::string frame = put(kValueBytesMax);
+  const std::string_view begun = std::string_view(frame).substr(0, 1000);
+  const std::vector<ConnectionId> early = begin_uploads(begun);
+  const ConnectionId late = greeted();
+  EXPECT_EQ(door.on_bytes(late, begun), begun.size());
+  ASSERT_NE(transport.sent(late), "");
+  EXPECT_EQ(first_sent(late).request, 8U);
+  EXPECT_EQ(codec.decode_client_reply(first_sent(late))->status.code(), StatusCode::kOverloaded);
+  say(late, frame.substr(begun.size()) + get());
+  ASSERT_EQ(asked.size(), 1U);
+  EXPECT_EQ(asked[0].request, 7U);
+
+  say(early[0], frame);
+  EXPECT_EQ(door.on_bytes(late, begun), 0U) << "one has ended";
+  door.on_closed(early[1], {});
+  EXPECT_EQ(door.on_bytes(greeted(), begun), 0U) << "one has hung up";
+}
+
+TEST_F(ClientDoorTranscript, WhoStopsWithinALargeRequestIsEnded) {
+  const std::string frame = put(kValueBytesMax);
+  const std::vector<ConnectionId> connections = begin_uploads(frame.substr(0, 1000));
+  clock.advance(std::chrono::seconds(59));
+  say(connections[0], frame.substr(0, 1001));
+  clock.advance(std::chrono::seconds(1));
+  door.on_tick(clock.now());
+  EXPECT_TRUE(is_open(connections[0]));
+  EXPECT_FALSE(is_open(connections[1]));
+}
+
+TEST_F(ClientDoorTranscript, ACallOfThisProcessIsAnsweredOnceWhateverBecomesOfIt) {
+  std::vector<StatusCode> answers;
+  const auto note = [&](const ClientReply& reply) { answers.push_back(reply.status.code()); };
+  door.call({ClientGet{.key = "k"}, std::chrono::seconds(5)}, Boot{7}, note);
+  door.call({ClientCreateBucket{}, std::chrono::hours(1)}, Boot{7}, note);
+  door.on_tick(clock.now() + std::chrono::seconds(5));
+  EXPECT_TRUE(answers.empty());
+  door.on_tick(clock.now() + std::chrono::seconds(5) + LocalCalls::kGrace);
+  EXPECT_EQ(answers, std::vector{StatusCode::kUnavailable});
+  door.close_all("n1 has stopped");
+  for (const Requester& requester : asked) door.answer(requester, ClientReply());
+  EXPECT_EQ(answers, (std::vector{StatusCode::kUnavailable, StatusCode::kUnknownOutcome}));
+}
+
+TEST_F(ClientDoorTranscript, APutOfThisProcessThatIsGivenUpNamesItsKeyAndOperation) {
+  std::vector<std::string> said;
+  const auto note = [&](const ClientReply& reply) { said.push_back(reply.status.message()); };
+  door.call({ClientPut{.key = "k", .operation = {1, 2}}}, Boot{7}, note);
+  door.call({ClientPut{.key = "k", .operation = {1, 3}, .first_tried = Boot{6}}}, Boot{7}, note);
+  door.close_all("n1 has stopped");
+  ASSERT_EQ(said.size(), 2U);
+  EXPECT_TRUE(said[0].starts_with("key 'k': ")) << said[0];
+  EXPECT_NE(said[0].find(to_text(OperationName{{1, 2}, Boot{7}})), std::string::npos) << said[0];
+  EXPECT_NE(said[1].find(to_text(OperationName{{1, 3}, Boot{6}})), std::string::npos) << said[1];
+}
+
+TEST_F(ClientDoorTranscript, WhoIsNotReadFromWhileHeReadsDoesNotStall) {
+  const ConnectionId connection = greeted();
+  say(connection, put(1 << 20).substr(0, 1000));
+  for (const size_t mebibytes : {30, 20, 10}) {
+    transport.unsent = mebibytes << 20;
+    clock.advance(std::chrono::seconds(40));
+    door.on_tick(clock.now());
+  }
+  EXPECT_TRUE(is_open(connection));
+}
+
+TEST_F(ClientDoorTranscript, ALargeAnswerForWhichThoseOfOthersLeaveNoRoomIsOverloaded) {
+  std::vector<ConnectionId> connections(100);
+  for (ConnectionId& connection : connections) connection = greeted();
+  transport.unsent = size_t{3} << 20;
+  for (const ConnectionId connection : connections) door.answer({connection, 7}, ClientReply());
+  const auto answered = [&] {
+    transport.output(connections[0]).clear();
+    door.answer({connections[0], 7}, {.body = GetResult{.values = {std::string(1 << 20, 'v')}}});
+    return codec.decode_client_reply(first_sent(connections[0]))->status.code();
+  };
+  EXPECT_EQ(answered(), StatusCode::kOverloaded);
+  transport.unsent = size_t{5} << 20;
+  door.on_tick(clock.now());
+  door.on_tick(clock.now());
+  EXPECT_EQ(door.statistics().dropped_slow_readers, 1U) << "one who holds much makes room";
+  transport.unsent = 0;
+  EXPECT_EQ(answered(), StatusCode::kOk);
+}
+
+}  // namespace
+}  // namespace ringkv

@@ -1,0 +1,77 @@
+#include "node/doors/local_client.h"
+
+#include <gtest/gtest.h>
+
+#include "tests/node/support/node_fixture.h"
+
+namespace ringkv {
+namespace {
+
+using std::chrono::seconds;
+using Values = std::vector<std::string>;
+
+class LocalClientTest : public testing::Test {
+ protected:
+  struct Call {
+    ClientRequest request;
+    LocalClient::Done done;
+  };
+
+  void put(const std::string& key, const std::string& value, Duration timeout = seconds(5)) {
+    client_.submit({ClientPut{.key = key, .value = value}, timeout},
+                   [this, value](const ClientReply& reply) { codes_[value] = reply.status.code(); });
+  }
+  Values values_at_node() const {
+    Values values;
+    for (const Call& call : calls_) values.push_back(std::get<ClientPut>(call.request.body).value);
+    return values;
+  }
+  void answer_first() {
+    const Call call = std::move(calls_.front());
+    calls_.pop_front();
+    call.done({.body = PutReceipt{}});
+  }
+
+  NodeFixture::StillClock clock_;
+  std::deque<Call> calls_;
+  bool refuses_ = false;
+  std::map<std::string, StatusCode> codes_;  // by value
+  LocalClient client_{7, clock_, [this](ClientRequest request, LocalClient::Done done) {
+                        if (refuses_) return done({.status = unavailable("it is stopping")});
+                        calls_.push_back({std::move(request), std::move(done)});
+                      }};
+};
+
+TEST_F(LocalClientTest, WritesOfOneKeyGoOneAfterAnotherInTheTimeThatIsLeft) {
+  put("k", "1");
+  put("k", "2");
+  put("other", "3");
+  put("k", "4");
+  EXPECT_EQ(values_at_node(), (Values{"1", "3"}));
+  clock_.time += seconds(2);
+  answer_first();
+  EXPECT_EQ(values_at_node(), (Values{"3", "2"}));
+  EXPECT_EQ(calls_.back().request.timeout, seconds(3));
+}
+
+TEST_F(LocalClientTest, OneThatWaitsIsGivenUpAtItsDeadlineAndNeverBegun) {
+  put("k", "1");
+  put("k", "2", seconds(1));
+  put("k", "3");
+  client_.on_tick(clock_.time += seconds(1));
+  EXPECT_EQ(codes_, (decltype(codes_){{"2", StatusCode::kUnavailable}}));
+  answer_first();
+  EXPECT_EQ(values_at_node(), Values{"3"});
+}
+
+TEST_F(LocalClientTest, WhatWaitsIsBoundedAndAllAnsweredWhenTheNodeStops) {
+  for (size_t i = 0; i <= LocalClient::kWaitingMax; ++i) put("k", std::to_string(i));
+  put("k", "too many");
+  EXPECT_EQ(codes_, (decltype(codes_){{"too many", StatusCode::kOverloaded}}));
+  refuses_ = true;
+  answer_first();
+  EXPECT_EQ(codes_.size(), LocalClient::kWaitingMax + 2);
+}
+
+}  // namespace
+}  // namespace ringkv

@@ -1,0 +1,46 @@
+#include "tools/simulation/history/stamp_ledger.h"
+
+#include <algorithm>
+
+#include "base/check.h"
+#include "storage/record/record_codec.h"
+
+namespace ringkv::simulation {
+
+void StampLedger::wrote(Token token, std::string_view record, Stamped now) {
+  const Result<RecordOutline> outline = decode_record_outline(record);
+  CHECK(outline.ok());
+  for (const Version& version : outline->versions) {
+    if (!version.operation) continue;
+    Stamps& stamps = stamps_[version.operation];
+    if (std::find(stamps.dots.begin(), stamps.dots.end(), version.dot) != stamps.dots.end()) continue;
+    stamps.dots.push_back(version.dot);
+    stamps.last = now;
+    if (version.kind == VersionKind::kValue) count_value(token, record, version.dot);
+  }
+}
+
+void StampLedger::count_value(Token token, std::string_view record, const Dot& dot) {
+  const Result<Record> whole = decode_record(record);
+  CHECK(whole.ok());
+  for (const Version& version : whole->versions) {
+    if (version.dot == dot) ++stamps_of_values_[{token, std::hash<std::string_view>()(version.value)}];
+  }
+}
+
+std::optional<StampLedger::Stamped> StampLedger::last_of(const OperationId& operation) const {
+  const auto stamps = stamps_.find(operation);
+  return stamps == stamps_.end() ? std::nullopt : std::optional(stamps->second.last);
+}
+
+size_t StampLedger::stamps_of(const OperationId& operation) const {
+  const auto stamps = stamps_.find(operation);
+  return stamps == stamps_.end() ? 0 : stamps->second.dots.size();
+}
+
+size_t StampLedger::stamps_of(Token token, std::string_view value) const {
+  const auto stamps = stamps_of_values_.find({token, std::hash<std::string_view>()(value)});
+  return stamps == stamps_of_values_.end() ? 0 : stamps->second;
+}
+
+}  // namespace ringkv::simulation

@@ -1,0 +1,7 @@
+#include "wire/peer/peer_message.h"
+
+namespace ringkv {
+
+template struct OneOf<PeerMessageKinds>;
+
+}  // namespace ringkv
