@@ -1,6 +1,8 @@
 """Real kvnode and kvctl processes for tests: own ports, own directories, every wait bounded."""
+import atexit
 import base64
 import collections
+import contextlib
 import hashlib
 import json
 import os
@@ -33,18 +35,42 @@ def wait_until(condition, what, seconds=WAIT_S):
         time.sleep(0.02)
 
 
-def free_ports(count):
-    """Numbers that the system hands to nobody: a node that restarts finds its own free."""
-    while True:
-        first = random.randrange(10_000, 30_000)
-        try:
+PORTS = range(10_000, 30_000)  # The kernel picks ports for outgoing connections and for port 0 from 32768 on.
+PORTS_PER_BLOCK = 10
+port_reservations = []  # kept open until this process ends
+
+
+def reserve_ports(first, count):
+    """Keeps other tests off these ports while this process lives. Returns False if one of them is reserved or in use.
+
+    A process reserves a block of ports by binding an abstract Unix socket with the block's name. Only one process can
+    hold that name, and the kernel releases it however the process ends.
+    """
+    assert first % PORTS_PER_BLOCK == 0
+    try:
+        with contextlib.ExitStack() as reservation:
+            for block in range(first, first + count, PORTS_PER_BLOCK):
+                reservation.enter_context(socket.socket(socket.AF_UNIX)).bind(f"\0ringkv-test-ports-{block}")
             for port in range(first, first + count):
                 with socket.socket() as probe:
                     probe.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
                     probe.bind(("127.0.0.1", port))
+            port_reservations.append(reservation.pop_all())
+        return True
+    except OSError:
+        return False
+
+
+def free_ports(count):
+    """Returns consecutive ports that nothing else will take, so a node that restarts finds its own ports free."""
+    for _ in range(10_000):
+        first = random.randrange(PORTS.start, PORTS.stop - count, PORTS_PER_BLOCK)
+        if reserve_ports(first, count):
             return list(range(first, first + count))
-        except OSError:
-            continue
+    raise AssertionError(f"found no {count} consecutive free ports in {PORTS}")
+
+
+atexit.register(lambda: [reservation.close() for reservation in port_reservations])
 
 
 class Node:
@@ -52,6 +78,7 @@ class Node:
 
     def __init__(self, *flags, name="n1", origin=("--bootstrap", "--replicas", "1"), peer=0, client=0):
         self.directory = pathlib.Path(tempfile.mkdtemp(prefix="ringkv-test-"))
+        self.program = BIN / "kvnode"
         self.name = name
         self.flags = flags
         self.origin = origin  # how it comes to a ring at its first start
@@ -62,7 +89,7 @@ class Node:
         self.peer_address = None
 
     def command(self, *flags):
-        return [BIN / "kvnode", "--data", self.directory / "data", "--name", self.name, "--peer", self.peer,
+        return [self.program, "--data", self.directory / "data", "--name", self.name, "--peer", self.peer,
                 "--client", self.client, *self.origin, *self.flags, *flags]
 
     def launch(self, *flags):

@@ -1,5 +1,6 @@
 """One real node and the tools around it."""
 import base64
+import contextlib
 import json
 import os
 import pathlib
@@ -229,28 +230,6 @@ class ScanLoadDump(unittest.TestCase):
             self.assertIn(b"2 stored, 1 refused", answer.stderr)
             self.assertEqual(node.kvctl("get", "b").stdout, b"2")
 
-    def test_a_load_goes_on_after_the_node_was_killed(self):
-        with Node() as node:
-            count = 20_000
-            path = node.directory / "lines"
-            path.write_bytes(b"".join(line_of(b"%d" % i, b"v%d" % i) for i in range(count)))
-            load = subprocess.Popen([BIN / "kvctl", "--timeout", "500ms", "--node", node.address, "load", path],
-                                    stdout=subprocess.DEVNULL, stderr=subprocess.PIPE)
-            wait_until(lambda: (node.directory / "lines.progress").exists() or load.poll() is not None, "progress")
-            node.end(signal.SIGKILL)
-            stderr = load.communicate(timeout=60)[1]
-            if load.returncode != 0:
-                self.assertEqual(load.returncode, 3, stderr)
-                self.assertIn(b"--resume", stderr)
-                kept = int((node.directory / "lines.progress").read_text().split()[0])
-                self.assertLess(kept, count)
-            node.start()
-            resumed = node.kvctl("load", "--resume", str(path))
-            self.assertEqual(resumed.returncode, 0, resumed.stderr)
-            self.assertEqual(len(node.kvctl("scan").stdout.splitlines()), count)
-            for i in range(0, count, 997):
-                self.assertEqual(node.kvctl("get", str(i)).stdout, b"v%d" % i)
-
     def test_a_reader_who_has_had_enough_is_no_error(self):
         with Node() as node:
             node.kvctl("load", "-", stdin=b"".join(line_of(b"%d" % i, b"x" * 1000) for i in range(2000)))
@@ -262,6 +241,104 @@ class ScanLoadDump(unittest.TestCase):
             dump.stderr.close()
             self.assertEqual(dump.wait(60), 0, stderr)
             self.assertNotIn(b"rror", stderr)
+
+
+class KilledDuringLoad(unittest.TestCase):
+    """The exit code of an interrupted load depends on whether a put was on its way to the node.
+
+    The load reads from a named pipe, so each test decides which lines it has sent when the node is killed.
+    """
+
+    COUNT = 20_000
+
+    def setUp(self):
+        self.node = self.enterContext(Node(client=processes.free_ports(1)[0]))
+        self.path = self.node.directory / "lines"
+        os.mkfifo(self.path)
+        self.lines = []
+        self.values = {}
+        # Opening the pipe for writing alone would block for ever if kvctl failed to start.
+        self.pipe = self.enterContext(open(os.open(self.path, os.O_RDWR | os.O_NONBLOCK), "wb", buffering=0))
+        self.load = self.enterContext(subprocess.Popen(
+            [BIN / "kvctl", "--timeout", "1s", "--node", self.node.address, "load", self.path],
+            stdout=subprocess.DEVNULL, stderr=subprocess.PIPE))
+        self.addCleanup(self.load.kill)
+
+    def line(self, key, value):
+        self.values[key.decode()] = {value.decode()}
+        return line_of(key, value)
+
+    def send(self, *lines):
+        self.lines += lines
+        unsent = bytearray(b"".join(lines))
+
+        def all_sent():
+            del unsent[:self.pipe.write(unsent) or 0]
+            return not unsent
+
+        wait_until(all_sent, "kvctl to read its input")
+
+    def lines_done(self):
+        progress = self.node.directory / "lines.progress"
+        return int(progress.read_text().split()[0]) if progress.exists() else 0
+
+    def load_first_half(self):
+        """Returns when kvctl has received the acknowledgement of every put."""
+        self.send(*(self.line(b"%d" % i, b"v%d" % i) for i in range(self.COUNT // 2)))
+
+        def acknowledged():
+            self.send(b"\n")  # kvctl saves its progress only after it has read a line
+            return self.lines_done() >= self.COUNT // 2
+
+        wait_until(acknowledged, "the first half to be acknowledged")
+
+    def sockets_of_load(self):
+        links = set()
+        for descriptor in pathlib.Path(f"/proc/{self.load.pid}/fd").iterdir():
+            with contextlib.suppress(FileNotFoundError):
+                links.add(os.readlink(descriptor))
+        return {link for link in links if link.startswith("socket:")}
+
+    def bytes_unread_by_node(self):
+        local = ":%04X" % int(self.node.address.rpartition(":")[2])
+        rows = [line.split() for line in pathlib.Path("/proc/net/tcp").read_text().splitlines()[1:]]
+        return sum(int(row[4].partition(":")[2], 16) for row in rows if row[1].endswith(local))
+
+    def check_that_it_stops_and_resumes(self, code, reason):
+        self.pipe.close()
+        stderr = self.load.communicate(timeout=processes.WAIT_S)[1]
+        self.assertEqual(self.load.returncode, code, stderr)
+        self.assertIn(reason, stderr)
+        self.assertIn(b"--resume", stderr)
+        self.assertEqual(self.lines_done(), len(self.lines) - 1)
+
+        self.path.unlink()
+        second_half = [self.line(b"%d" % i, b"v%d" % i) for i in range(self.COUNT // 2, self.COUNT)]
+        self.path.write_bytes(b"".join(self.lines + second_half))
+        self.node.start()
+        resumed = self.node.kvctl("load", "--resume", str(self.path))
+        self.assertEqual(resumed.returncode, processes.DONE, resumed.stderr)
+        self.assertIn(b"; %d stored" % (len(second_half) + 1), resumed.stderr)
+        self.assertEqual(processes.dump(self.node), self.values)
+
+    def test_a_load_goes_on_after_the_node_was_killed(self):
+        self.load_first_half()
+        connections = self.sockets_of_load()
+        self.assertTrue(connections)
+        self.node.end(signal.SIGKILL)
+        wait_until(lambda: not connections & self.sockets_of_load(), "kvctl to close its connection")
+        self.send(self.line(b"never sent", b"v"))
+        self.check_that_it_stops_and_resumes(processes.FAILED, b"UNAVAILABLE")
+
+    def test_a_load_goes_on_after_the_node_was_killed_with_a_put_on_its_way(self):
+        self.load_first_half()
+        self.node.process.send_signal(signal.SIGSTOP)
+        os.waitid(os.P_PID, self.node.process.pid, os.WSTOPPED)
+        value = b"v" * 10_000  # larger than anything else that kvctl sends
+        self.send(self.line(b"never answered", value))
+        wait_until(lambda: self.bytes_unread_by_node() > len(value), "the put to reach the node's socket")
+        self.node.end(signal.SIGKILL)
+        self.check_that_it_stops_and_resumes(processes.UNKNOWN, b"UNKNOWN_OUTCOME")
 
 
 class Inspection(WithNode):
