@@ -53,6 +53,8 @@ find_package(Protobuf 3.21 REQUIRED)
 find_package(Boost 1.74 REQUIRED)
 find_package(spdlog CONFIG REQUIRED)
 
+include(cmake/Plants.cmake)
+include(cmake/Compile.cmake)
 include(cmake/Room.cmake)
 include(cmake/Version.cmake)
 
@@ -80,7 +82,7 @@ target_link_libraries(ringkv PUBLIC
   RocksDB::rocksdb protobuf::libprotobuf OpenSSL::Crypto spdlog::spdlog Threads::Threads)
 
 if(RINGKV_BUILD_TOOLS)
-  include(cmake/Plants.cmake)
+  ringkv_add_planted()
   add_subdirectory(tools)
 endif()
 if(RINGKV_BUILD_TESTS)

@@ -1,7 +1,7 @@
 # ringkv_planted: the files that ask planted() (base/plants.h), compiled once more with the faults in them. Whoever
 # links these objects beside ringkv gets them instead of that library's own: of a static library only that is taken
 # which is undefined still. tests/layering_test.cc knows if a file is missing here.
-add_library(ringkv_planted OBJECT EXCLUDE_FROM_ALL
+set(RINGKV_PLANTED_SOURCES
   storage/engine/data_directory.cc
   storage/record/record.cc
   storage/record/record_merge.cc
@@ -29,6 +29,11 @@ add_library(ringkv_planted OBJECT EXCLUDE_FROM_ALL
   replication/topology/ring_driver.cc
   node/data_plane/store_opener.cc
 )
-target_compile_definitions(ringkv_planted PRIVATE RINGKV_PLANTS)
-target_include_directories(ringkv_planted PRIVATE ${CMAKE_SOURCE_DIR} ${CMAKE_SOURCE_DIR}/include)
-ringkv_precompile(ringkv_planted <replication/protocol/messages.h>)
+
+function(ringkv_add_planted)
+  add_library(ringkv_planted OBJECT EXCLUDE_FROM_ALL ${RINGKV_PLANTED_SOURCES})
+  target_compile_definitions(ringkv_planted PRIVATE RINGKV_PLANTS)
+  target_include_directories(ringkv_planted PRIVATE ${CMAKE_SOURCE_DIR} ${CMAKE_SOURCE_DIR}/include)
+  target_precompile_headers(ringkv_planted REUSE_FROM ringkv_headers)
+  ringkv_unity(ringkv_planted APART gossip/older_copy.cc)
+endfunction()

@@ -1,17 +1,13 @@
-# ringkv_precompile(TARGET [HEADER …]): the usual standard headers, and these, are read once for all of its files.
-function(ringkv_precompile target)
-  target_precompile_headers(${target} PRIVATE <algorithm> <chrono> <deque> <functional> <map> <memory> <optional> <set>
-    <string> <unordered_map> <variant> <vector> ${ARGN})
-endfunction()
-
-# ringkv_room(NAME ARROWS …): a room is an object library of all sources below its folder. ARROWS are the rooms that it may
-# include; tests/layering_test.cc checks them too, since include paths alone don't stop a reversed arrow.
+# ringkv_room(NAME ARROWS … [APART …]): a module is an object library of all sources below its folder. ARROWS are the
+# modules that it may include; tests/layering_test.cc checks them too, since include paths alone don't stop a reversed
+# arrow. APART: see ringkv_unity.
 function(ringkv_room name)
-  cmake_parse_arguments(ROOM "" "" "ARROWS" ${ARGN})
+  cmake_parse_arguments(ROOM "" "" "ARROWS;APART" ${ARGN})
   file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*.cc)
   add_library(ringkv_${name} OBJECT ${sources})
   target_include_directories(ringkv_${name} PUBLIC ${CMAKE_SOURCE_DIR} ${CMAKE_SOURCE_DIR}/include)
-  ringkv_precompile(ringkv_${name})
+  target_precompile_headers(ringkv_${name} REUSE_FROM ringkv_headers)
+  ringkv_unity(ringkv_${name} APART ${ROOM_APART})
   foreach(arrow IN LISTS ROOM_ARROWS)
     target_link_libraries(ringkv_${name} PUBLIC ringkv_${arrow})
   endforeach()

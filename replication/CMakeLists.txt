@@ -1,2 +1,1 @@
 ringkv_room(replication ARROWS storage base)
-target_precompile_headers(ringkv_replication PRIVATE <replication/protocol/messages.h>)

@@ -1,2 +1,2 @@
-ringkv_room(storage ARROWS base)
+ringkv_room(storage ARROWS base APART record/client_context.cc)
 target_link_libraries(ringkv_storage PRIVATE RocksDB::rocksdb)

@@ -1,10 +1,15 @@
 find_package(GTest CONFIG REQUIRED)
 include(GoogleTest)
 
-# ringkv_test(NAME [SOURCES …] [LIBRARIES …]): one test program, NAME_test, of all *_test.cc below the folder or of SOURCES.
-# `tools/test NAME` runs it.
+ringkv_precompiled_headers(ringkv_test_headers <gtest/gtest.h>)
+target_link_libraries(ringkv_test_headers PRIVATE GTest::gtest)
+target_compile_options(ringkv_test_headers PRIVATE ${RINGKV_LITTLE_OPTIMISATION})
+set_target_properties(ringkv_test_headers PROPERTIES POSITION_INDEPENDENT_CODE OFF)
+
+# ringkv_test(NAME [SOURCES …] [LIBRARIES …] [APART …]): one test program, NAME_test, of all *_test.cc below the folder
+# or of SOURCES. `tools/test NAME` runs it. APART: see ringkv_unity.
 function(ringkv_test name)
-  cmake_parse_arguments(TEST "" "" "SOURCES;LIBRARIES" ${ARGN})
+  cmake_parse_arguments(TEST "" "" "SOURCES;LIBRARIES;APART" ${ARGN})
   if(NOT TEST_SOURCES)
     file(GLOB_RECURSE TEST_SOURCES CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*_test.cc)
   endif()
@@ -12,7 +17,10 @@ function(ringkv_test name)
   target_include_directories(${name}_test PRIVATE ${CMAKE_SOURCE_DIR})
   target_link_libraries(${name}_test PRIVATE ringkv GTest::gtest GTest::gtest_main ${TEST_LIBRARIES})
   target_compile_definitions(${name}_test PRIVATE RINGKV_SOURCE_DIR="${CMAKE_SOURCE_DIR}")
-  ringkv_precompile(${name}_test <gtest/gtest.h>)
+  target_compile_options(${name}_test PRIVATE ${RINGKV_LITTLE_OPTIMISATION})
+  set_target_properties(${name}_test PROPERTIES POSITION_INDEPENDENT_CODE OFF)
+  target_precompile_headers(${name}_test REUSE_FROM ringkv_test_headers)
+  ringkv_unity(${name}_test APART ${TEST_APART})
   add_test(NAME ${name} COMMAND ${name}_test)
   set_tests_properties(${name} PROPERTIES TIMEOUT 600)
 endfunction()
@@ -35,11 +43,7 @@ if(RINGKV_BUILD_TOOLS)
   add_subdirectory(embedding/suite)
 endif()
 add_subdirectory(bench)
-foreach(test replication_test wire_test node_test simulation_test)
-  if(TARGET ${test})
-    target_precompile_headers(${test} PRIVATE <replication/protocol/messages.h>)
-  endif()
-endforeach()
+add_subdirectory(scripts)
 
 # NAME_planted: the tests of a room once more, with the faults in the library that `--plant` sows (cmake/Plants.cmake).
 # planted_test.py has the test for each fault that the simulator's seeds don't find.

@@ -8,25 +8,47 @@ list(FILTER common EXCLUDE REGEX "/allocator\\.cc$")
 add_library(ringkv_command_line STATIC ${common})
 target_include_directories(ringkv_command_line PUBLIC $<BUILD_INTERFACE:${CMAKE_SOURCE_DIR}>)
 target_link_libraries(ringkv_command_line PUBLIC ringkv $<BUILD_INTERFACE:CLI11::CLI11>)
-file(GLOB parts CONFIGURE_DEPENDS kvctl/*.cc kvnode/*.cc kvbench/*.cc kvbench/compare/*.cc)
-list(FILTER parts EXCLUDE REGEX "/main\\.cc$")
-add_library(ringkv_tools STATIC ${parts})
-ringkv_precompile(ringkv_tools <ringkv/admin.h>)
-target_link_libraries(ringkv_tools PUBLIC ringkv_command_line nlohmann_json::nlohmann_json)
+target_compile_options(ringkv_command_line PRIVATE ${RINGKV_LITTLE_OPTIMISATION})
+ringkv_unity(ringkv_command_line)
 
-add_executable(kvnode kvnode.cc)
-add_executable(kvctl kvctl/main.cc)
-add_executable(kvbench kvbench/main.cc)
-foreach(tool kvnode kvctl kvbench)
-  target_link_libraries(${tool} PRIVATE ringkv_tools)
-endforeach()
+# ringkv_tool(NAME MAIN [APART …]): the program NAME, and the library ringkv_NAME of the other sources below its folder.
+# The files that define its flags are the only ones that include CLI11. They form one unit with little optimisation.
+function(ringkv_tool name main)
+  file(GLOB_RECURSE sources CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} ${name}/*.cc)
+  list(REMOVE_ITEM sources ${main})
+  set(flags ${sources})
+  list(FILTER flags INCLUDE REGEX "/flag[a-z_]*\\.cc$")
+  list(REMOVE_ITEM sources ${flags})
+
+  add_library(ringkv_${name}_flags OBJECT ${flags})
+  target_link_libraries(ringkv_${name}_flags PRIVATE ringkv_command_line)
+  target_compile_options(ringkv_${name}_flags PRIVATE ${RINGKV_LITTLE_OPTIMISATION})
+  ringkv_unity(ringkv_${name}_flags)
+
+  add_library(ringkv_${name} STATIC ${sources})
+  target_link_libraries(ringkv_${name} PUBLIC ringkv_command_line nlohmann_json::nlohmann_json)
+  target_precompile_headers(ringkv_${name} REUSE_FROM ringkv_headers)
+  ringkv_unity(ringkv_${name} ${ARGN})
+  target_sources(ringkv_${name} PRIVATE $<TARGET_OBJECTS:ringkv_${name}_flags>)
+
+  add_executable(${name} ${main})
+  target_link_libraries(${name} PRIVATE ringkv_${name})
+endfunction()
+
+ringkv_tool(kvnode kvnode.cc)
+target_compile_options(ringkv_kvnode PRIVATE ${RINGKV_LITTLE_OPTIMISATION})  # settings and signals
+ringkv_tool(kvctl kvctl/main.cc APART kvctl/json_lines.cc kvctl/transfers_text.cc)
+ringkv_tool(kvbench kvbench/main.cc APART kvbench/compare/processes.cc kvbench/compare/redis.cc)
 install(TARGETS kvnode kvctl kvbench)
 
 # The simulator stands on the cores, not on the public face. Users link it to run workloads of their own:
 # include/ringkv/simulation.h.
 file(GLOB_RECURSE simulation CONFIGURE_DEPENDS simulation/*.cc)
 add_library(ringkv_simulation STATIC ${simulation})
-ringkv_precompile(ringkv_simulation <replication/protocol/messages.h>)
+target_precompile_headers(ringkv_simulation REUSE_FROM ringkv_headers)
+ringkv_unity(ringkv_simulation APART simulation/core_progress.cc simulation/seed_flags.cc
+  simulation/machines/simulated_client.cc simulation/machines/simulated_engine.cc simulation/nemesis/twin.cc simulation/workload/cold_keys.cc)
+set_source_files_properties(simulation/seed_flags.cc PROPERTIES COMPILE_OPTIONS ${RINGKV_LITTLE_OPTIMISATION})
 add_library(ringkv::simulation ALIAS ringkv_simulation)
 target_include_directories(ringkv_simulation PUBLIC $<BUILD_INTERFACE:${CMAKE_SOURCE_DIR}>)
 target_link_libraries(ringkv_simulation PUBLIC ringkv INTERFACE $<LINK_ONLY:ringkv_command_line>)
@@ -50,11 +72,6 @@ foreach(tool kvnode kvbench kvsim)
 endforeach()
 
 # The placement laboratory stands on the ring code itself, not on the public face.
-file(GLOB laboratory CONFIGURE_DEPENDS ringlab/*.cc ringlab/schemes/*.cc)
-list(FILTER laboratory EXCLUDE REGEX "/main\\.cc$")
-add_library(ringkv_ringlab STATIC ${laboratory})
-ringkv_precompile(ringkv_ringlab)
-target_link_libraries(ringkv_ringlab PUBLIC ringkv_tools OpenSSL::Crypto)
-add_executable(ringlab ringlab/main.cc)
-target_link_libraries(ringlab PRIVATE ringkv_ringlab)
+ringkv_tool(ringlab ringlab/main.cc APART ringlab/bounded.cc ringlab/compare.cc ringlab/lookup.cc ringlab/spread.cc)
+target_link_libraries(ringkv_ringlab PUBLIC OpenSSL::Crypto)
 install(TARGETS ringlab)

@@ -13,7 +13,7 @@ if(RINGKV_BUILD_TOOLS)
   # kvbench --compare runs it, so it lies beside kvbench.
   add_executable(bare_limit bare/bare_limit.cc bare/bare_node.cc bare/bare_store.cc bare/rocksdb_alone.cc)
   target_include_directories(bare_limit PRIVATE ${CMAKE_SOURCE_DIR})
-  target_link_libraries(bare_limit PRIVATE ringkv_tools RocksDB::rocksdb)
+  target_link_libraries(bare_limit PRIVATE ringkv_kvbench RocksDB::rocksdb)
   ringkv_use_jemalloc(bare_limit)  # what it is compared with has no head start
 
   add_executable(request_trace instructions/request_trace.cc)

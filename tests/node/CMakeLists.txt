@@ -1,1 +1,1 @@
-ringkv_test(node)
+ringkv_test(node APART membership/epoch_gate_test.cc membership/joiner_test.cc membership/lives_met_test.cc)

@@ -1,4 +1,5 @@
-ringkv_test(simulation LIBRARIES ringkv_simulation)
+ringkv_test(simulation LIBRARIES ringkv_simulation
+  APART changing_rings_test.cc checkers/checkers_of_a_ring_test.cc)
 # The example of a workload of one's own. Disks stay where they are: of what only lost ones had nothing is owed.
 add_executable(shopping_carts shopping_carts/shopping_carts.cc)
 target_link_libraries(shopping_carts PRIVATE ringkv_simulation)
@@ -7,8 +8,13 @@ add_test(NAME simulation_shopping_carts COMMAND shopping_carts --seeds 8 --minut
 set_tests_properties(simulation_shopping_carts PROPERTIES TIMEOUT 600)
 add_test(NAME simulation_no_plants_for_users COMMAND shopping_carts --plant skip-fsync)
 set_tests_properties(simulation_no_plants_for_users PROPERTIES PASS_REGULAR_EXPRESSION "planted in kvsim alone")
-add_test(NAME simulation_seeds COMMAND kvsim --seeds 220 --nodes 5 --minutes 5 --jobs 2)
-add_test(NAME simulation_liveness_seeds COMMAND kvsim --seeds 80 --nodes 5 --minutes 5 --jobs 2 --mode liveness)
+# The second number of seeds applies when RINGKV_LONG is set while the tests run (`tools/test --long`).
+set(run_seeds [[
+  seeds=$1
+  [ -z "$RINGKV_LONG" ] || seeds=$2
+  exec "$0" --seeds "$seeds" --mode "$3" --nodes 5 --minutes 5 --jobs 2]])
+add_test(NAME simulation_seeds COMMAND sh -c "${run_seeds}" $<TARGET_FILE:kvsim> 30 220 safety)
+add_test(NAME simulation_liveness_seeds COMMAND sh -c "${run_seeds}" $<TARGET_FILE:kvsim> 10 80 liveness)
 set_tests_properties(simulation_seeds simulation_liveness_seeds PROPERTIES TIMEOUT 1800 PROCESSORS 2)
 # Each fault that can be planted is found: a check of the simulator itself.
 add_test(NAME simulation_plants COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/plants_test.py)

@@ -8,8 +8,6 @@
 namespace ringkv::tools {
 namespace {
 
-constexpr std::chrono::milliseconds kWaitTimeoutDefault{60'000};
-constexpr std::chrono::milliseconds kWorkTimeoutDefault{600'000};
 // "100" milliseconds, or a duration with its unit.
 std::chrono::milliseconds delay_of(const std::string& text) {
   const bool bare = !text.empty() && text.find_first_not_of("0123456789") == std::string::npos;

@@ -1,0 +1,54 @@
+# What keeps the build short: one translation unit for each folder, and precompiled headers that targets share.
+option(RINGKV_UNITY_BUILD "Compile the files of each folder as one translation unit" ON)
+
+if(RINGKV_UNITY_BUILD AND CMAKE_CXX_COMPILER_ID STREQUAL GNU)
+  # GCC takes every included file for a header, and warns of members whose type is in an unnamed namespace.
+  add_compile_options(-Wno-subobject-linkage)
+endif()
+
+# ringkv_unity(TARGET [APART FILE …]): compiles the target's sources folder by folder. Call it after adding them.
+#
+# Files of one folder then share their unnamed namespace. If two of them define the same name, rename one, or list
+# the file after APART, which compiles it alone.
+#
+# Files that can hold a planted fault get a unit of their own. The linker takes a library's objects whole, so it can
+# only replace these files (Plants.cmake) if no other code is in their object.
+function(ringkv_unity target)
+  cmake_parse_arguments(UNITY "" "" "APART" ${ARGN})
+  set_target_properties(${target} PROPERTIES UNITY_BUILD ${RINGKV_UNITY_BUILD} UNITY_BUILD_MODE GROUP)
+  get_target_property(sources ${target} SOURCES)
+  foreach(source IN LISTS sources)
+    cmake_path(ABSOLUTE_PATH source)
+    cmake_path(IS_PREFIX PROJECT_BINARY_DIR ${source} generated)
+    cmake_path(RELATIVE_PATH source OUTPUT_VARIABLE here)
+    cmake_path(RELATIVE_PATH source BASE_DIRECTORY ${PROJECT_SOURCE_DIR} OUTPUT_VARIABLE from_root)
+    if(generated OR here IN_LIST UNITY_APART)
+      list(REMOVE_ITEM UNITY_APART ${here})
+      continue()
+    elseif(from_root IN_LIST RINGKV_PLANTED_SOURCES)
+      string(REGEX REPLACE "/.*" "_planted" group ${from_root})
+    else()
+      cmake_path(GET from_root PARENT_PATH folder)
+      string(MAKE_C_IDENTIFIER ${folder} group)
+    endif()
+    set_source_files_properties(${source} PROPERTIES UNITY_GROUP ${group})
+  endforeach()
+  if(UNITY_APART)
+    message(FATAL_ERROR "${target} has no source ${UNITY_APART}")
+  endif()
+endfunction()
+
+# ringkv_precompiled_headers(TARGET [HEADER …]): a target that only precompiles the usual standard headers and these.
+# Others use it by target_precompile_headers(… REUSE_FROM TARGET), and must be compiled with the same options.
+function(ringkv_precompiled_headers target)
+  file(CONFIGURE OUTPUT ${target}.cc CONTENT "")
+  add_library(${target} OBJECT EXCLUDE_FROM_ALL ${CMAKE_CURRENT_BINARY_DIR}/${target}.cc)
+  target_precompile_headers(${target} PRIVATE <algorithm> <chrono> <deque> <functional> <map> <memory> <optional> <set>
+    <string> <unordered_map> <variant> <vector> ${ARGN})
+endfunction()
+
+ringkv_precompiled_headers(ringkv_headers)
+
+# For code whose speed doesn't matter: flags, reports and tests. Without any optimisation, the linker could choose a
+# slow copy of an inline function that the library uses too.
+set(RINGKV_LITTLE_OPTIMISATION -O1)
