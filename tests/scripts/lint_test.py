@@ -1,0 +1,129 @@
+"""Tests tools/lib/lint.py on a small source tree that has the project's lint configuration."""
+import pathlib
+import re
+import shutil
+import subprocess
+import sys
+import tempfile
+import unittest
+
+ROOT = pathlib.Path(__file__).parents[2]
+
+CLEAN_CPP = "int half(int number) { return number / 2; }\n"
+INTEGER_DIVISION = "inline double half(int number) { return 1.0 * (number / 2); }\n"
+UNUSED_IMPORT = "import os\n"
+UNTYPED_FUNCTION = "def half(number):\n    return number / 2\n"
+UNQUOTED_VARIABLE = "#!/usr/bin/env bash\nls $1\n"
+
+# Each entry names a linter, a file, and contents that only this linter rejects.
+FAULTS = (("clang-tidy", "node/half.cc", INTEGER_DIVISION),
+          ("clang-tidy", "node/half.h", INTEGER_DIVISION),
+          ("clang-tidy", "tests/half_test.cc", INTEGER_DIVISION),
+          ("flake8", "tools/half.py", UNUSED_IMPORT),
+          ("flake8", "tests/half_test.py", UNUSED_IMPORT),
+          ("mypy", "tools/half.py", UNTYPED_FUNCTION),
+          ("mypy", "tools/half", "#!/usr/bin/env python3\n" + UNTYPED_FUNCTION),
+          ("shellcheck", "tools/list.sh", UNQUOTED_VARIABLE),
+          ("shellcheck", "tools/list", UNQUOTED_VARIABLE))
+
+
+class Lint(unittest.TestCase):
+    def setUp(self):
+        self.tree = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        for name in (".clang-format", ".clang-tidy", ".flake8", "mypy.ini", ".gitignore"):
+            shutil.copy(ROOT / name, self.tree)
+        self.exempt()
+
+    def write(self, name, text):
+        path = self.tree / name
+        path.parent.mkdir(parents=True, exist_ok=True)
+        path.write_text(text)
+
+    def exempt(self, *names):
+        self.write(".ci/lint-exempt", "# A comment.\n" + "".join(f"{name}\n" for name in names))
+
+    def assert_failing(self, *checks, mode="lint"):
+        """Asserts that exactly these checks fail, and returns the output."""
+        run = subprocess.run([sys.executable, ROOT / "tools/lib/lint.py", mode, "--root", self.tree],
+                             stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, timeout=500)
+        self.assertEqual(re.findall(r"^lint: (\S+) FAILED$", run.stdout, re.MULTILINE), list(checks), run.stdout)
+        self.assertEqual(run.returncode, 1 if checks else 0, run.stdout)
+        self.assertRegex(run.stdout, rf"\n\d+ passed, {len(checks)} failed\n$")
+        return run.stdout
+
+    def test_each_linter_rejects_a_fault_in_a_new_file_and_ignores_it_in_an_exempt_file(self):
+        for linter, name, text in FAULTS:
+            with self.subTest(linter=linter, file=name):
+                self.write(name, text)
+                self.exempt()
+                self.assertIn(f"{name}:", self.assert_failing(linter))
+                self.exempt(name)
+                self.assert_failing()
+            (self.tree / name).unlink()
+
+    def test_clang_format_checks_exempt_files_too(self):
+        self.write("node/half.cc", CLEAN_CPP.replace(" / ", "/"))
+        self.exempt("node/half.cc")
+        self.assert_failing("clang-format")
+        self.assert_failing("clang-format", mode="format")
+
+    def test_tidy_checks_exempt_files_too(self):
+        self.write("node/half.cc", INTEGER_DIVISION)
+        self.exempt("node/half.cc")
+        self.assert_failing("clang-tidy", mode="tidy")
+
+    def test_python_tests_need_no_type_annotations(self):
+        self.write("tests/half_test.py", UNTYPED_FUNCTION)
+        self.assert_failing()
+
+    def test_a_new_file_with_the_name_of_an_exempt_file_is_checked(self):
+        self.write("tools/list", UNQUOTED_VARIABLE)
+        self.write("tests/tools/list", UNQUOTED_VARIABLE)
+        self.exempt("tools/list")
+        self.assert_failing("shellcheck")
+
+    def test_an_exempt_path_must_exist(self):
+        self.exempt("node/moved.cc")
+        self.assertIn("node/moved.cc", self.assert_failing("exempt-list"))
+
+    def test_a_git_checkout_includes_untracked_files_and_excludes_ignored_files(self):
+        subprocess.run(["git", "init", "--quiet", self.tree], check=True)
+        self.write("build/list", UNQUOTED_VARIABLE)
+        self.assert_failing()
+        self.write("tools/list", UNQUOTED_VARIABLE)
+        self.assert_failing("shellcheck")
+
+    def test_findings_in_an_exempt_header_are_not_reported_through_a_new_file(self):
+        # The analyzer's finding lies in the header, and the path that leads to it begins in the new file.
+        self.write("node/old.h", INTEGER_DIVISION + "inline int load(const int* place) { return *place; }\n")
+        self.write("node/new.cc", '#include "node/old.h"\n\nint crash() { return load(nullptr); }\n')
+        self.exempt("node/old.h")
+        self.assert_failing()
+        self.exempt()
+        self.assertIn("NullDereference", self.assert_failing("clang-tidy"))
+
+    def test_a_new_header_must_compile_alone(self):
+        self.write("node/new.h", "#pragma once\n\nstd::string name();\n")
+        self.assert_failing("clang-tidy")
+
+    def test_a_clean_result_is_kept_until_the_file_a_header_or_the_configuration_changes(self):
+        source = '#include "node/old.h"\n\ndouble half(Number number) { return 1.0 * (number / 2); }\n'
+        settings = (self.tree / ".clang-tidy").read_text()
+        clean = {"node/old.h": "using Number = double;\n", "node/new.cc": source, ".clang-tidy": settings}
+        faulty = {"node/old.h": "using Number = int;\n", "node/new.cc": source.replace("(Number", "(int"),
+                  ".clang-tidy": settings.replace("bugprone-*,", "bugprone-*,modernize-use-trailing-return-type,")}
+        for name, text in clean.items():
+            self.write(name, text)
+        self.exempt("node/old.h")
+        self.assertIn("1 of 1 files", self.assert_failing())
+        for name, text in faulty.items():
+            with self.subTest(changed=name):
+                self.assertIn("0 of 1 files", self.assert_failing())
+                self.write(name, text)
+                self.assert_failing("clang-tidy")
+                self.assert_failing("clang-tidy")  # A failure is never cached.
+            self.write(name, clean[name])
+
+
+if __name__ == "__main__":
+    unittest.main()

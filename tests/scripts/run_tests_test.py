@@ -1,0 +1,118 @@
+"""Tests tools/lib/run_tests.py with the real ctest on made-up suites."""
+import pathlib
+import subprocess
+import sys
+import tempfile
+import unittest
+
+ROOT = pathlib.Path(__file__).parents[2]
+
+GOOGLETEST_OUTPUT = """\
+[ RUN      ] Ring.Wraps
+[  FAILED  ] Ring.Wraps (0 ms)
+[==========] 7 tests from 2 test suites ran. (1 ms total)
+[  PASSED  ] 4 tests.
+[  SKIPPED ] 1 test, listed below:
+[  SKIPPED ] Ring.IsLarge
+[  FAILED  ] 2 tests, listed below:
+[  FAILED  ] Ring.Wraps
+[  FAILED  ] Sizes/Ring.Grows/1, where GetParam() = 3
+
+ 2 FAILED TESTS
+"""
+
+UNITTEST_SUITE = """\
+import unittest
+
+class Cases(unittest.TestCase):
+    def test_passes(self):
+        pass
+
+    def test_fails_in_three_subtests(self):
+        for number in range(3):
+            with self.subTest(number=number):
+                self.fail("It quotes another program:\\n[  PASSED  ] 50 tests.\\n")
+
+    @unittest.skip("for --long")
+    def test_is_skipped(self):
+        pass
+
+class Broken(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        raise OSError()
+
+    def test_never_runs(self):
+        pass
+
+unittest.main()
+"""
+
+
+class RunTests(unittest.TestCase):
+    def setUp(self):
+        self.build = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+
+    def add_suite(self, name, program, timeout=300):
+        script = self.build / f"{name}.py"
+        script.write_text(program)
+        self.add_command(name, f'"{sys.executable}" "{script}"', timeout)
+
+    def add_command(self, name, command, timeout=300):
+        with open(self.build / "CTestTestfile.cmake", "a") as file:
+            file.write(f"add_test({name} {command})\nset_tests_properties({name} PROPERTIES TIMEOUT {timeout})\n")
+
+    def run_tests(self, *words):
+        return subprocess.run([sys.executable, ROOT / "tools/lib/run_tests.py", self.build, *words],
+                              stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, timeout=500)
+
+    def assert_ends_with(self, last_line, *words):
+        run = self.run_tests(*words)
+        self.assertEqual(run.stdout.splitlines()[-1], last_line, run.stdout)
+        self.assertEqual(run.returncode, 0 if last_line.endswith(" 0 failed") else 1)
+        return run.stdout
+
+    def test_googletest_cases_are_counted(self):
+        self.add_suite("base", f"print({GOOGLETEST_OUTPUT!r}); exit(1)")
+        self.assertIn("failed: base: Sizes/Ring.Grows/1\n1 skipped\n", self.assert_ends_with("4 passed, 2 failed"))
+
+    def test_unittest_cases_are_counted(self):
+        self.add_suite("cluster.one", UNITTEST_SUITE)
+        output = self.assert_ends_with("1 passed, 2 failed")
+        self.assertIn("failed: cluster.one: Cases.test_fails_in_three_subtests\n", output)
+        self.assertIn("It quotes another program", output)
+
+    def test_both_groups_add_up_and_a_suite_without_cases_counts_as_one(self):
+        self.add_suite("base", "print('[       OK ] A.B\\n' * 20_000 + '[  PASSED  ] 20000 tests.')")
+        self.add_suite("embedding", "pass")
+        self.assert_ends_with("20001 passed, 0 failed")
+        self.assert_ends_with("20001 passed, 0 failed", "--serial")
+
+    def test_a_suite_that_crashes_times_out_or_is_missing_counts_as_failed(self):
+        self.add_suite("crashes", "import os; os.kill(os.getpid(), 9)")
+        self.add_suite("hangs", "import time; time.sleep(60)", timeout=1)
+        self.add_command("missing", self.build / "missing")
+        self.assert_ends_with("0 passed, 3 failed")
+
+    def test_a_suite_that_fails_after_its_cases_have_passed_counts_as_failed(self):
+        self.add_suite("leaks", "print('[  PASSED  ] 3 tests.'); exit(23)")
+        self.assert_ends_with("3 passed, 1 failed")
+
+    def test_names_select_suites_by_prefix(self):
+        for name in ("cluster.one", "cluster.two", "base"):
+            self.add_suite(name, "pass")
+        self.assert_ends_with("2 passed, 0 failed", "cluster")
+        self.assert_ends_with("2 passed, 0 failed", "cluster.one", "base")
+        misspelled = self.run_tests("base", "clutser")
+        self.assertEqual(misspelled.returncode, 2)
+        self.assertIn("clutser", misspelled.stdout)
+
+    def test_the_groups_overlap(self):
+        for name, other in (("base", "cluster.one"), ("cluster.one", "cluster.two"), ("cluster.two", "base")):
+            self.add_suite(name, f"import os, time\nopen('{name}.began', 'w')\n"
+                                 f"while not os.path.exists('{other}.began'): time.sleep(0.02)")
+        self.assert_ends_with("3 passed, 0 failed")
+
+
+if __name__ == "__main__":
+    unittest.main()

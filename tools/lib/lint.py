@@ -1,0 +1,129 @@
+"""Runs the formatter and the linters. `tools/test lint`, `tools/test format` and `tools/test tidy` call this.
+
+clang-format checks every C++ file. The linters check every file that .ci/lint-exempt does not list.
+"""
+import argparse
+import os
+import re
+import subprocess
+import sys
+from collections.abc import Callable, Sequence
+from pathlib import Path
+
+from clang_tidy import ClangTidy
+
+EXEMPT_LIST = Path(".ci/lint-exempt")
+IGNORED_FOLDERS = {".git", "build", "cluster", "ringkv-data"}  # at the top of a tree that has no git history
+
+
+def source_files() -> list[Path]:
+    """Returns the files of the source tree, including those that have not been added to git yet."""
+    if Path(".git").exists():
+        listed = subprocess.run(["git", "ls-files", "-z", "--cached", "--others", "--exclude-standard"],
+                                stdout=subprocess.PIPE, text=True, check=True).stdout
+        paths = {Path(name) for name in listed.split("\0") if name}
+    else:
+        tops = [top for top in Path().iterdir() if top.name not in IGNORED_FOLDERS]
+        paths = {path for top in tops for path in (top, *top.rglob("*"))}
+    return sorted(path for path in paths if path.is_file())
+
+
+def has_interpreter(path: Path, names: str) -> bool:
+    with path.open("rb") as file:
+        return re.match(rf"#!.*\b({names})\b".encode(), file.readline(200)) is not None
+
+
+def is_cpp(path: Path) -> bool:
+    return path.suffix in (".cc", ".h")
+
+
+def is_python(path: Path) -> bool:
+    return path.suffix == ".py" or has_interpreter(path, "python3?")
+
+
+def is_shell(path: Path) -> bool:
+    return path.suffix == ".sh" or has_interpreter(path, "sh|bash|dash")
+
+
+def is_test(path: Path) -> bool:
+    return path.parts[0] == "tests" or path.stem.endswith("_test")
+
+
+def passes(command: Sequence[str], files: Sequence[Path]) -> bool:
+    """Runs a checker, which prints its own findings. An empty list of files passes."""
+    return not files or subprocess.run([*command, *files], stderr=subprocess.STDOUT, check=False).returncode == 0
+
+
+class Checks:
+    """Each public method is one check. It prints its findings and returns whether it passed."""
+
+    def __init__(self) -> None:
+        lines = EXEMPT_LIST.read_text().splitlines()
+        self._exempt = {Path(line) for line in lines if line and not line.startswith("#")}
+        self._all = source_files()
+        self._new = [path for path in self._all if path not in self._exempt]
+
+    def exempt_list(self) -> bool:
+        """A stale entry would exempt the next new file that gets its path."""
+        missing = sorted(self._exempt - set(self._all))
+        for path in missing:
+            print(f"{EXEMPT_LIST}: {path} does not exist. Update the entry if the file was moved, or else remove it.")
+        return not missing
+
+    def clang_format(self) -> bool:
+        return passes(["clang-format", "--dry-run", "--Werror"], [path for path in self._all if is_cpp(path)])
+
+    def flake8(self) -> bool:
+        return passes(["flake8"], [path for path in self._new if is_python(path)])
+
+    def mypy(self) -> bool:
+        """Checks one folder at a time, because mypy refuses two modules with the same name."""
+        files = [path for path in self._new if is_python(path) and not is_test(path)]
+        folders = sorted({path.parent for path in files})
+        return all([passes(["mypy"], [path for path in files if path.parent == folder]) for folder in folders])
+
+    def shellcheck(self) -> bool:
+        return passes(["shellcheck", "--external-sources", "--format=gcc"],
+                      [path for path in self._new if is_shell(path)])
+
+    def clang_tidy(self) -> bool:
+        return self._tidy([path for path in self._new if is_cpp(path)], self._exempt)
+
+    def clang_tidy_without_exemptions(self) -> bool:
+        return self._tidy([path for path in self._all if path.suffix == ".cc" and not is_test(path)], set())
+
+    def _tidy(self, files: Sequence[Path], exempt: set[Path]) -> bool:
+        protos = [path for path in self._all if path.suffix == ".proto"]
+        return ClangTidy(exempt, protos).check(files)
+
+
+MODES: dict[str, dict[str, Callable[[Checks], bool]]] = {
+    "lint": {"exempt-list": Checks.exempt_list, "clang-format": Checks.clang_format, "flake8": Checks.flake8,
+             "mypy": Checks.mypy, "shellcheck": Checks.shellcheck, "clang-tidy": Checks.clang_tidy},
+    "format": {"clang-format": Checks.clang_format},
+    "tidy": {"clang-tidy": Checks.clang_tidy_without_exemptions},
+}
+
+
+def main() -> int:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("mode", choices=MODES)
+    parser.add_argument("--root", type=Path, default=Path(__file__).parents[2], help="the source tree to check")
+    arguments = parser.parse_args()
+    os.chdir(arguments.root)
+
+    checks = Checks()
+    results = []
+    for name, check in MODES[arguments.mode].items():
+        try:
+            results.append(check(checks))
+        except FileNotFoundError as error:
+            print(f"{error.filename} was not found. `tools/install-packages tests` installs the linters.")
+            results.append(False)
+        print(f"lint: {name} {'passed' if results[-1] else 'FAILED'}", flush=True)
+    print(f"{results.count(True)} passed, {results.count(False)} failed")
+    return 0 if all(results) else 1
+
+
+if __name__ == "__main__":
+    sys.exit(main())

@@ -1,0 +1,193 @@
+"""Runs the test suites of a build directory and counts their test cases. `tools/test` calls this after building.
+
+The suites run in two groups at the same time, each under a ctest of its own:
+
+- Real-time suites use clocks, sockets or processes. They mostly wait, so several of them share a core.
+- Deterministic suites only compute. They run at a low priority, so they use the CPU time that the first group leaves
+  and do not make it miss a deadline.
+"""
+import argparse
+import concurrent.futures
+import dataclasses
+import json
+import os
+import re
+import subprocess
+import sys
+from collections.abc import Callable, Iterable, Sequence
+from pathlib import Path
+from xml.etree import ElementTree
+
+# A suite that is not named here counts as a real-time suite, which is the safe choice.
+DETERMINISTIC = re.compile(r"layering|dynamo_paper|base|wire|storage|gossip|replication|ringlab|planted|instructions"
+                           r"|simulation(_.*)?|scripts\..*")
+LOW_PRIORITY = ("nice", "-n", "15")
+CORES = len(os.sched_getaffinity(0))
+# A real-time suite takes one slot, or as many as its PROCESSORS property says. All of them share one disk.
+REAL_TIME_SLOTS = min(2 * CORES, 8)
+OUTPUT_BYTES_MAX = str(10 << 20)  # of one suite in ctest's report; the counts are at the end of the output
+
+
+@dataclasses.dataclass
+class Tally:
+    passed: int = 0
+    skipped: int = 0
+    failed: list[str] = dataclasses.field(default_factory=list)  # the names of the cases
+
+    def add(self, other: "Tally") -> None:
+        self.passed += other.passed
+        self.skipped += other.skipped
+        self.failed += other.failed
+
+
+def unique(names: Iterable[str]) -> list[str]:
+    return list(dict.fromkeys(names))
+
+
+def last_number(pattern: str, output: str) -> int | None:
+    numbers = re.findall(pattern, output, re.MULTILINE)
+    return int(numbers[-1]) if numbers else None
+
+
+def unittest_cases(output: str) -> Tally | None:
+    ran = last_number(r"^Ran (\d+) tests? in ", output)
+    if ran is None:
+        return None
+    # Each failed subtest has a heading of its own. A failed setUpClass has one too, but `ran` does not include it.
+    headings = unique(re.findall(r"^={70}\n(?:FAIL|ERROR|UNEXPECTED SUCCESS): (\w+ \([\w.]+\))", output, re.MULTILINE))
+    skipped = last_number(r"^(?:OK|FAILED) \(.*\bskipped=(\d+)", output) or 0
+    failed_cases = [heading for heading in headings if not heading.startswith(("setUp", "tearDown"))]
+    return Tally(max(0, ran - skipped - len(failed_cases)), skipped,
+                 [re.sub(r"^test\w* \((?:__main__\.)?(.*)\)", r"\1", heading) for heading in headings])
+
+
+def googletest_cases(output: str) -> Tally | None:
+    passed = last_number(r"^\[  PASSED  \] (\d+) tests?\.$", output)
+    if passed is None:
+        return None
+    summary = output.rpartition("\n[  PASSED  ] ")[2]
+    return Tally(passed, last_number(r"^\[  SKIPPED \] (\d+) tests?, listed", summary) or 0,
+                 unique(re.findall(r"^\[  FAILED  \] ([\w/]+\.[\w/]+)", summary, re.MULTILINE)))
+
+
+def cases_of_suite(suite: ElementTree.Element) -> Tally:
+    """Counts the cases of one suite in ctest's JUnit report."""
+    name, status, output = suite.get("name", ""), suite.get("status"), suite.findtext("system-out", "")
+    if status == "disabled":
+        return Tally(skipped=1)
+    # The output of a failed Python test may quote the output of a GoogleTest program, so unittest comes first.
+    tally = unittest_cases(output) or googletest_cases(output) or Tally(passed=1 if status == "run" else 0)
+    tally.failed = [f"{name}: {case}" for case in tally.failed]
+    if status != "run" and not tally.failed:
+        tally.failed.append(name)  # It crashed, timed out or did not start, or it has no cases.
+    return tally
+
+
+def run_and_report(command: Sequence[str], report: Callable[[str], None]) -> int:
+    with subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True,
+                          errors="replace") as process:
+        for line in process.stdout or ():
+            report(line)
+    return process.returncode
+
+
+def show(text: str) -> None:
+    print(text, end="", flush=True)
+
+
+def list_suites(build: Path, prefixes: Sequence[str]) -> list[str]:
+    listed = subprocess.run(["ctest", "--test-dir", str(build), "--show-only=json-v1"], stdout=subprocess.PIPE,
+                            text=True, check=True).stdout
+    names = [test["name"] for test in json.loads(listed)["tests"]]
+    return [name for name in names if not prefixes or name.startswith(tuple(prefixes))]
+
+
+def run_suites(folder: Path, suites: Sequence[str], slots: int, launcher: Sequence[str] = ()) -> Tally:
+    """Runs the suites of the build directory above `folder`. ctest keeps its logs and its report in `folder`."""
+    tally = Tally()
+    if not suites:
+        return tally
+    folder.mkdir(exist_ok=True)
+    (folder / "CTestTestfile.cmake").write_text(f'subdirs("{folder.parent}")\n')
+    report = folder / "report.xml"
+    report.unlink(missing_ok=True)
+
+    def show_result(line: str) -> None:
+        if re.match(r" *\d+/\d+ Test +#", line):
+            show(line.partition(": ")[2])
+
+    status = run_and_report(
+        [*launcher, "ctest", "--test-dir", str(folder), "--parallel", str(slots), "--output-junit", str(report),
+         "--test-output-size-passed", OUTPUT_BYTES_MAX, "--test-output-size-failed", OUTPUT_BYTES_MAX,
+         "--test-output-truncation", "head", "-R", f"^({'|'.join(map(re.escape, suites))})$"], show_result)
+    results = ElementTree.parse(report).findall("testcase") if report.exists() else []
+    for suite in results:
+        cases = cases_of_suite(suite)
+        tally.add(cases)
+        if cases.failed:
+            show(f"\n---- output of {suite.get('name')}\n{suite.findtext('system-out', '')}\n")
+    reported = {suite.get("name") for suite in results}
+    tally.failed += [name for name in suites if name not in reported]
+    if status != 0 and not tally.failed:
+        tally.failed.append(f"ctest ended with status {status}")
+    return tally
+
+
+def run_lint() -> Tally:
+    lines: list[str] = []
+    status = run_and_report([*LOW_PRIORITY, sys.executable, str(Path(__file__).with_name("lint.py")), "lint"],
+                            lines.append)
+    output = re.sub(r"^\d+ passed, \d+ failed\n", "", "".join(lines), flags=re.MULTILINE)
+    show(output)
+    failed = re.findall(r"^(lint: \S+) FAILED$", output, re.MULTILINE)
+    return Tally(passed=len(re.findall(r"^lint: \S+ passed$", output, re.MULTILINE)),
+                 failed=failed or (["lint"] if status != 0 else []))
+
+
+def run_all(build: Path, suites: Sequence[str], lint: bool, overlap: bool) -> Tally:
+    def deterministic_group() -> Tally:
+        tally = run_suites(build / "ctest-deterministic", [name for name in suites if DETERMINISTIC.fullmatch(name)],
+                           CORES, LOW_PRIORITY)
+        if lint:
+            tally.add(run_lint())
+        return tally
+
+    def real_time_group() -> Tally:
+        return run_suites(build / "ctest-real-time", [name for name in suites if not DETERMINISTIC.fullmatch(name)],
+                          REAL_TIME_SLOTS if overlap else 1)
+
+    total = Tally()
+    with concurrent.futures.ThreadPoolExecutor(2 if overlap else 1) as pool:
+        for group in (pool.submit(deterministic_group), pool.submit(real_time_group)):
+            total.add(group.result())
+    return total
+
+
+def main() -> int:
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("build", type=Path, help="a build directory")
+    parser.add_argument("names", nargs="*", help="run only the suites whose names begin with one of these")
+    parser.add_argument("--lint", action="store_true", help="run the linters too")
+    parser.add_argument("--serial", action="store_true", help="give each real-time suite the whole machine")
+    arguments = parser.parse_intermixed_args()
+
+    build = arguments.build.resolve()
+    suites = list_suites(build, arguments.names)
+    unknown = [name for name in arguments.names if not any(suite.startswith(name) for suite in suites)]
+    if unknown or not suites:
+        print(f"tools/test: no suite matches '{' '.join(unknown)}'. The suites are: {' '.join(list_suites(build, []))}",
+              file=sys.stderr)
+        return 2
+
+    print(f"Running {len(suites)} suites. Each prints one line when it ends.", flush=True)
+    tally = run_all(build, suites, arguments.lint, overlap=not arguments.serial)
+    for name in tally.failed:
+        print("failed:", name)
+    if tally.skipped:
+        print(f"{tally.skipped} skipped")
+    print(f"{tally.passed} passed, {len(tally.failed)} failed")
+    return 1 if tally.failed else 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())
