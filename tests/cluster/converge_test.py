@@ -101,6 +101,8 @@ class Returned(unittest.TestCase):
             n1, n3 = cluster["n1"], cluster["n3"]
             keys = [f"k{i}" for i in range(2000)]
             load(n1, ((key, "old") for key in keys))
+            # The load waits for two copies of each key, so n3 may still be behind.
+            wait_until(lambda: statistic(n1, n3, "store.keys") == len(keys), "n3 to have every key")
             n3.end(signal.SIGKILL)
             cluster.wait_for({"n1": "up", "n2": "up", "n3": "down"}, [n1, cluster["n2"]])
             for key in keys[::100]:
@@ -155,9 +157,12 @@ class Returned(unittest.TestCase):
 class Deleted(unittest.TestCase):
     def test_nothing_comes_back_whoever_was_away_and_no_tombstone_stays(self):
         """In each order in which three nodes miss a put and its delete."""
+        orders = list(itertools.permutations(("n1", "n2", "n3")))
+        if not LONG:  # Three orders give each node each role once.
+            orders = [("n1", "n2", "n3"), ("n2", "n3", "n1"), ("n3", "n1", "n2")]
         with Cluster(3, flags=ROUNDS_OFTEN) as cluster:
             n1 = cluster["n1"]
-            for order in itertools.permutations(("n1", "n2", "n3")):
+            for order in orders:
                 keys = [f"{'-'.join(order)}:{i}" for i in range(20)]
                 load(n1, ((key, "v") for key in keys))
                 for away, verb in zip(order, ("put", "del", None)):

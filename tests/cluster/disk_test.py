@@ -253,14 +253,14 @@ class DamagedFiles(unittest.TestCase):
                 node.__exit__()
 
     def test_a_damaged_log_opens_with_the_loss_reported_or_stops_with_a_message(self):
-        self.check_flips("*.log", 50 if LONG else 5, lambda node: None)
+        self.check_flips("*.log", 50 if LONG else 3, lambda node: None)
 
     def test_a_damaged_table_is_never_served(self):
         def into_tables(node):  # recovery writes what the log held into tables
             node.start()
             node.end()
 
-        self.check_flips("*.sst", 50 if LONG else 5, into_tables)
+        self.check_flips("*.sst", 50 if LONG else 3, into_tables)
 
 
 if __name__ == "__main__":

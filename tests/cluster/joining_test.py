@@ -8,7 +8,7 @@ import unittest
 
 from clients import Clients, Counting, Reading, check_all_there, routed, through
 from processes import (DONE, DROPPED_AT_ONCE, FAILED, LONG, Cluster, free_ports, heal, load, members, plan, slow,
-                       statistic, wait_copies, wait_joined, wait_placed, wait_share, wait_until)
+                       statistic, transfers_held_back, wait_copies, wait_joined, wait_placed, wait_share, wait_until)
 
 VALUE = "v" * 2000
 
@@ -65,9 +65,10 @@ class Killed(unittest.TestCase):
             n1, old = cluster["n1"], cluster.live()
             load(n1, before.items())
             with Clients(*[routed(old)] * 8) as clients, Counting(clients) as writes:
-                n4 = cluster.add(4).start()
-                slow(cluster, "n4", milliseconds=100)
-                n4.end(signal.SIGKILL)
+                with transfers_held_back(n1):
+                    n4 = cluster.add(4).start()
+                    slow(cluster, "n4", milliseconds=100)
+                    n4.end(signal.SIGKILL)
                 cluster.wait_for({"n1": "up", "n2": "up", "n3": "up", "n4": "down"})
                 self.assertEqual(plan(n1)["not_ready"], ["n4"])
                 self.assertEqual(n1.kvctl("plan", "cancel").returncode, DONE)
@@ -140,8 +141,9 @@ class Watched(unittest.TestCase):
             load(n1, before.items())
             with Clients(*map(through, cluster.live()), routed(cluster.live())) as clients, \
                     Reading(clients, list(before), VALUE) as reads:
-                n5 = cluster.add(5).start()
-                slow(cluster, "n5")
+                with transfers_held_back(n1):
+                    n5 = cluster.add(5).start()
+                    slow(cluster, "n5")
                 with Clients(through(n5)) as newcomer, Reading(newcomer, list(before), VALUE) as there:
                     self.assertEqual(plan(n1)["stage"], "begun")
                     wait_joined(n1)

@@ -318,6 +318,14 @@ def slow(cluster, *names, milliseconds=20):
         assert answer.returncode == DONE, answer.stderr
 
 
+@contextlib.contextmanager
+def transfers_held_back(node):
+    """Throttles transfers almost to a halt, so a ring change cannot finish inside the block however slow the test is."""
+    assert node.kvctl("throttle", "10KB").returncode == DONE
+    yield
+    assert node.kvctl("throttle", "auto").returncode == DONE
+
+
 def cut_off(cluster, name):
     """Nothing gets through between this member and the others."""
     for other in cluster.live():

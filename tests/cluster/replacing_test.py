@@ -9,8 +9,8 @@ import unittest
 
 from clients import Clients, Counting, check_all_there, routed, through, wait
 from processes import (DONE, DROPPED_AT_ONCE, FAILED, FORBIDDEN, HINTS_OFF, LONG, Cluster, Placement, change, dump,
-                       load, members, plan, slow, statistic, wait_copies, wait_hints_drained, wait_joined, wait_placed,
-                       wait_until)
+                       load, members, plan, slow, statistic, transfers_held_back, wait_copies, wait_hints_drained,
+                       wait_joined, wait_placed, wait_until)
 
 VALUE = "v" * 500
 ROUNDS_ONLY_TO_MOVE = ("--anti-entropy-interval", "1h")  # they begin with each epoch
@@ -92,10 +92,11 @@ class Replaced(unittest.TestCase):
             kill(cluster, "n3")
             with Clients(*[routed(cluster.live())] * 8) as clients, Counting(clients) as writes:
                 n6 = cluster.launch_waiting(6)
-                change(n1, "replace n3 n6")
-                n6.wait_ready()
-                slow(cluster, "n6", milliseconds=5)
-                self.assertEqual(plan(n1)["stage"], "begun")
+                with transfers_held_back(n1):
+                    change(n1, "replace n3 n6")
+                    n6.wait_ready()
+                    slow(cluster, "n6", milliseconds=5)
+                    self.assertEqual(plan(n1)["stage"], "begun")
                 begun = set(writes.acked)
                 wait_joined(n1)
                 cluster.forget("n3")

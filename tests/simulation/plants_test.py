@@ -27,7 +27,7 @@ class Plants(unittest.TestCase):
         self.assertGreaterEqual(len(names), 20)
         for name in names:
             with self.subTest(plant=name):
-                run = kvsim("--plant", name, "--seeds", str(SEEDS), "--minutes", "5")
+                run = kvsim("--plant", name, "--seeds", str(SEEDS), "--minutes", "5", "--shrink", "0")
                 found = re.search(r"seed (\d+) breaks ([^:]+):", run.stderr)
                 self.assertIsNotNone(found, run.stderr[-500:])
                 self.assertEqual(run.returncode, 1)
