@@ -1,0 +1,188 @@
+"""Scripts that were written for the release aace8e9 keep working when kvctl, the nodes or both are upgraded.
+
+One session of commands runs with the old kvctl against old nodes. Every other combination must give the same exit
+codes and the same data, and its reports must have every JSON field and statistic that the old ones had.
+
+Run by hand: RINGKV_LONG=1 PYTHONPATH=tests/cluster python3 tests/compatibility/kvctl_test.py
+"""
+import json
+import unittest
+
+from old_release import NEW, OLD, VersionedCluster, program
+from processes import (DONE, FAILED, FORBIDDEN, LONG, NOT_FOUND, ROUNDS_OFF, UNKNOWN, WRONG_USE, plan, run,
+                       wait_until)
+
+SEVERAL_VALUES = 6  # an exit code
+LINES = b'{"key_b64":"YQ==","value_b64":"MQ=="}\n{"key_b64":"/w==","value_b64":""}\n'
+
+
+def fields_of(value, path=""):
+    """Returns the path and the type of everything in a JSON document. All elements of a list share one path."""
+    if isinstance(value, dict):
+        inner = [fields_of(each, f"{path}/{name}") for name, each in value.items()]
+    elif isinstance(value, list):
+        inner = [fields_of(each, f"{path}/*") for each in value]
+    else:
+        inner = []
+    return {(path, "float" if type(value) is int else type(value).__name__)}.union(*inner)
+
+
+def missing_fields(expected, actual):
+    """A field without data yet is null, so null matches every type."""
+    paths = {path for path, _ in actual}
+    return sorted((path, kind) for path, kind in expected - actual
+                  if not (path in paths and kind == "NoneType") and (path, "NoneType") not in actual)
+
+
+class Session:
+    """Runs the commands, asserts their exit codes and keeps their output."""
+
+    def __init__(self, kvctl, cluster):
+        self.kvctl = kvctl
+        self.cluster = cluster
+        self.outputs = []  # (command, standard output) where the output is always the same
+        self.reports = []  # (command, fields) where only its form is
+
+    def run(self, command, code=DONE, stdin=b""):
+        answer = run(self.kvctl, "--node", self.cluster["n1"].address, *command.split(), stdin=stdin, timeout=120)
+        assert answer.returncode == code, (command, answer.returncode, answer.stderr)
+        return answer.stdout
+
+    def output(self, command, code=DONE, stdin=b""):
+        self.outputs.append((command, self.run(command, code, stdin)))
+
+    def report(self, command, code=DONE):
+        documents = [json.loads(line) for line in self.run(f"--json {command}", code).splitlines()]
+        assert documents, command
+        self.reports.append((command, fields_of(documents)))
+        return documents[0]
+
+    def use_data(self):
+        self.output("put k first --w 3")
+        self.output("get k --r 3")
+        self.run(f"put k second --w 3 --context {self.report('get k')['context']}")
+        self.output("get k")
+        self.report("put k third -v --w 3 --ttl 1d --primary --durability buffered")
+        self.output("put --key-b64 AP8K - --w 3", stdin=bytes(range(256)))
+        self.output("get --key-b64 AP8K")
+        self.output("load -", stdin=LINES)
+        for command in ("scan", "scan --prefix k", "scan --limit 2", "dump", "exists k"):
+            self.output(command)
+        self.report("scan --limit 2")
+        self.report("exists k")
+        for value in ("one", "two"):
+            self.output(f"put siblings {value} --context= --w 3")
+        self.output("get siblings", SEVERAL_VALUES)
+        assert len(self.report("get siblings")["values"]) == 2
+        self.report("dump")
+        self.output("del siblings --w 3")
+        self.output("get siblings", NOT_FOUND)
+        self.output("exists siblings", NOT_FOUND)
+        self.report("get siblings", NOT_FOUND)
+
+    def use_buckets(self):
+        self.run("bucket create sessions --conflict lww --ttl 1h")
+        self.run("bucket set sessions --r 3 --w 3")
+        wait_until(lambda: len(self.cluster.ring_digests()) == 1, "all nodes to know the bucket")
+        self.report("bucket list")
+        for value in ("earlier", "later"):
+            self.output(f"--bucket sessions put k {value} --context=")
+        self.output("--bucket sessions get k")
+
+    def make_mistakes(self):
+        for command in ("put k v --w 4", "--bucket absent get k", "local-get n9 k", "plan leave n9",
+                        "repair --partition 4096", "get " + "k" * 70_000):
+            self.output(command, WRONG_USE)
+        self.output("plan commit", FAILED)
+        self.output("ring force --lost n3", FORBIDDEN)
+
+    def inspect(self):
+        self.run("wait converged")
+        for command in ("repair", "purge", "scrub", "status", "ring --owners", "explain k", "local-get n2 k", "lag",
+                        "transfers", "throttle 50MB", "throttle auto", "stats", "stats n2", "stats --reset-latencies"):
+            self.report(command)
+        for command in ("status", "ring", "explain k", "hints", "lag", "transfers", "plan show", "bucket list"):
+            assert self.run(command), command
+        for command in ("fault delay n1 n2 1", "fault clock n2 +0", "fault heal"):
+            self.run(command)
+
+    def lose_nodes(self):
+        n2, n3 = self.cluster["n2"], self.cluster["n3"]
+        n3.end()
+        self.cluster.wait_for({"n1": "up", "n2": "up", "n3": "down"})
+        self.output("put missed v")
+        wait_until(lambda: n2.json("hints")["hints"] > 0, "a hint for n3")
+        self.report("hints")
+        self.output("wait hints-drained --timeout 1s", NOT_FOUND)
+        n2.end()
+        self.cluster.wait_for({"n1": "up", "n2": "down", "n3": "down"})
+        self.output("get k", FAILED)
+        self.output("put k v", FAILED)
+        self.output("put k v --op-id ab.1@cd", UNKNOWN)
+        n2.start()
+        n3.start()
+        self.cluster.wait_all_up()
+        self.run("wait hints-drained")
+
+    def change_the_ring(self):
+        n1 = self.cluster["n1"]
+        self.report("plan weight n2 2")
+        self.report("plan cancel")
+        joiner = self.cluster.add(4, self.cluster.versions[0])
+        joiner.launch("--plan-only")
+        wait_until(lambda: plan(n1)["waiting"] == ["n4"], "n4 to wait")
+        self.report("plan join n4")
+        assert self.report("plan show")["moves"]
+        self.run("plan commit")
+        self.run("wait joined")
+        self.output("scan")
+
+
+def session_of(kvctl, nodes):
+    with VersionedCluster([nodes] * 3, flags=ROUNDS_OFF) as cluster:
+        session = Session(program("kvctl", kvctl), cluster)
+        session.use_data()
+        session.use_buckets()
+        session.make_mistakes()
+        session.inspect()
+        session.lose_nodes()
+        session.change_the_ring()
+    return session
+
+
+@unittest.skipUnless(LONG, "for --long")
+class Kvctl(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        cls.release = session_of(kvctl=OLD, nodes=OLD)
+
+    def assert_like_the_release(self, session):
+        self.assertEqual(session.outputs, self.release.outputs)
+        for (command, expected), (_, actual) in zip(self.release.reports, session.reports, strict=True):
+            with self.subTest(command=command):
+                self.assertEqual(missing_fields(expected, actual), [])
+
+    def test_the_old_kvctl_works_with_new_nodes(self):
+        self.assert_like_the_release(session_of(kvctl=OLD, nodes=NEW))
+
+    def test_the_new_kvctl_works_with_old_nodes(self):
+        self.assert_like_the_release(session_of(kvctl=NEW, nodes=OLD))
+
+    def test_the_new_kvctl_with_new_nodes_reports_all_that_the_release_did(self):
+        self.assert_like_the_release(session_of(kvctl=NEW, nodes=NEW))
+
+
+class Comparison(unittest.TestCase):
+    def test_a_field_may_be_added_or_null_but_not_removed_or_of_another_type(self):
+        old = fields_of({"members": [{"keys": 1, "lag_s": None}]})
+
+        def missing(**member):
+            return [path for path, _ in missing_fields(old, fields_of({"members": [member]}))]
+
+        self.assertEqual(missing(keys=None, lag_s=0.5, added=True), [])
+        self.assertEqual(missing(keys=1), ["/members/*/lag_s"])
+        self.assertEqual(missing(keys="1", lag_s=None), ["/members/*/keys"])
+
+
+if __name__ == "__main__":
+    unittest.main()
