@@ -20,15 +20,36 @@ using Address = std::string;
 // handler that has that much outstanding stops using bytes.
 inline constexpr size_t kUnsentBytesMax = size_t{4} << 20;
 
-// Which listening door a connection came through.
-enum class Door : uint8_t { kClient, kPeer };
+// Tells a handler which listening port accepted a connection. base/listeners.h lists the ports of a node.
+enum class ListenerId : uint8_t {};
+
+struct Listener {
+  ListenerId id{};
+  std::string_view name;  // "client", as in "the client port"
+  // The port takes connections until they use this share of the descriptors that the process may open.
+  unsigned descriptors_percent = 0;
+};
+
+// What the other end of a connection has proved about itself in the handshake. Plain TCP proves nothing.
+struct VerifiedIdentity {
+  std::string name;  // empty: nothing was proved
+
+  friend bool operator==(const VerifiedIdentity&, const VerifiedIdentity&) = default;
+};
+
+// The other end of an accepted connection.
+struct Remote {
+  Address address;
+  VerifiedIdentity identity = {};
+};
 
 class TransportHandler {
  public:
   virtual ~TransportHandler() = default;
 
-  virtual void on_accepted(ConnectionId connection, Door door, const Address& from) = 0;
-  virtual void on_connected(ConnectionId connection) = 0;
+  // Both are called once the handshake has succeeded.
+  virtual void on_accepted(ConnectionId connection, ListenerId listener, const Remote& from) = 0;
+  virtual void on_connected(ConnectionId connection, const VerifiedIdentity& identity) = 0;
 
   // `available` is everything unread, contiguous, and holds during the call. Returns how many bytes were
   // used; the rest comes again with more behind it, or once output that was written since has left: so a
@@ -39,12 +60,22 @@ class TransportHandler {
   virtual void on_closed(ConnectionId connection, const Status& why) = 0;
 };
 
+// Serves the connections that one listener accepts.
+class ListenerHandler : public TransportHandler {
+ public:
+  // True from on_accepted until the connection ends.
+  virtual bool owns(ConnectionId connection) const = 0;
+
+  void on_connected(ConnectionId, const VerifiedIdentity&) final {}
+};
+
 class Transport {
  public:
   virtual ~Transport() = default;
 
-  // Starts to connect; on_connected or on_closed follows, never from within this call.
-  virtual ConnectionId connect(const Address& to) = 0;
+  // Starts to connect; on_connected or on_closed follows, never from within this call. The connection fails
+  // unless the other end proves the `expected` identity. An empty one accepts whoever answers.
+  virtual ConnectionId connect(const Address& to, const VerifiedIdentity& expected) = 0;
 
   // Bytes to send are appended here; they leave at the end of the loop's turn, in one write. For a connection
   // that is gone, a buffer that goes nowhere. The reference holds until the next call of the transport.

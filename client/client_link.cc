@@ -5,7 +5,7 @@ namespace ringkv {
 void ClientLink::dial(const Address& address, Time give_up_at) {
   phase_ = Phase::kDialing;
   give_up_at_ = give_up_at;
-  connection_ = transport_.connect(address);
+  connection_ = transport_.connect(address, {});
   table_.emplace(connection_, this);
 }
 

@@ -50,7 +50,7 @@ ClientLink* ClientPool::link_of(ConnectionId connection) const {
   return found == ground_.links.end() ? nullptr : found->second;
 }
 
-void ClientPool::on_connected(ConnectionId connection) {
+void ClientPool::on_connected(ConnectionId connection, const VerifiedIdentity&) {
   if (ClientLink* link = link_of(connection)) link->greet(codec_);
 }
 

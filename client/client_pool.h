@@ -44,8 +44,8 @@ class ClientPool final : public TransportHandler {
   // nullptr: none are known.
   const std::shared_ptr<const ClientRoutes>& routes() const { return router_.routes(); }
 
-  void on_accepted(ConnectionId, Door, const Address&) override {}
-  void on_connected(ConnectionId connection) override;
+  void on_accepted(ConnectionId, ListenerId, const Remote&) override {}
+  void on_connected(ConnectionId connection, const VerifiedIdentity&) override;
   size_t on_bytes(ConnectionId connection, std::string_view available) override;
   void on_closed(ConnectionId connection, const Status& why) override;
 

@@ -1,26 +1,34 @@
-// Which part of a node a connection belongs to: the door that accepted it, or the links that dialed it. A
-// part that has ended a connection itself knows it no more, and what still comes goes nowhere.
+// Which part of a node a connection belongs to: the handler of the listener that accepted it, or the links
+// that dialed it. A part that has ended a connection itself knows it no more, and what still comes goes
+// nowhere.
 //
 // Loop thread.
 #pragma once
 
+#include <utility>
+#include <vector>
+
+#include "base/check.h"
 #include "base/transport.h"
-#include "node/doors/client_door.h"
-#include "node/peer/peer_door.h"
-#include "node/peer/peer_links.h"
 
 namespace ringkv {
 
 class ConnectionRouter final : public TransportHandler {
  public:
-  ConnectionRouter(ClientDoor& clients, PeerDoor& peers, PeerLinks& links)
-      : clients_(clients), peers_(peers), links_(links) {}
+  explicit ConnectionRouter(TransportHandler& links) : links_(links) {}
 
-  void on_accepted(ConnectionId connection, Door door, const Address& from) override {
-    if (door == Door::kClient) return clients_.on_accepted(connection, door, from);
-    peers_.on_accepted(connection, door, from);
+  // Every listener needs a handler before it accepts a connection.
+  void add(ListenerId listener, ListenerHandler& handler) { handlers_.emplace_back(listener, &handler); }
+
+  void on_accepted(ConnectionId connection, ListenerId listener, const Remote& from) override {
+    for (const auto& [id, handler] : handlers_) {
+      if (id == listener) return handler->on_accepted(connection, listener, from);
+    }
+    CHECK(!"a listener has no handler");
   }
-  void on_connected(ConnectionId connection) override { links_.on_connected(connection); }
+  void on_connected(ConnectionId connection, const VerifiedIdentity& identity) override {
+    links_.on_connected(connection, identity);
+  }
   size_t on_bytes(ConnectionId connection, std::string_view available) override {
     return part_of(connection).on_bytes(connection, available);
   }
@@ -30,14 +38,14 @@ class ConnectionRouter final : public TransportHandler {
 
  private:
   TransportHandler& part_of(ConnectionId connection) {
-    if (clients_.owns(connection)) return clients_;
-    if (peers_.owns(connection)) return peers_;
+    for (const auto& [id, handler] : handlers_) {
+      if (handler->owns(connection)) return *handler;
+    }
     return links_;
   }
 
-  ClientDoor& clients_;
-  PeerDoor& peers_;
-  PeerLinks& links_;
+  TransportHandler& links_;
+  std::vector<std::pair<ListenerId, ListenerHandler*>> handlers_;
 };
 
 }  // namespace ringkv

@@ -16,6 +16,7 @@
 #include "base/address.h"
 #include "base/check.h"
 #include "base/client_message.h"
+#include "base/listeners.h"
 #include "base/text.h"
 #include "client/api/call_backlog.h"
 #include "client/api/client_wording.h"
@@ -177,10 +178,10 @@ class Peer final : public Db, private LoopHandler {
 
   Status start(const Options& options) {
     runtime_.set_transport_handler(node_->transport_handler());
-    Result<Address> peer = open_door(Door::kPeer, options.peer_address, options.advertised_peer_address);
+    Result<Address> peer = open_door(kPeerListener, options.peer_address, options.advertised_peer_address);
     if (!peer.ok()) return peer.status();
     Result<Address> client =
-        open_door(Door::kClient, options.client_address, options.advertised_client_address);
+        open_door(kClientListener, options.client_address, options.advertised_client_address);
     if (!client.ok()) return client.status();
     peer_address_ = *peer;
     client_address_ = *client;
@@ -238,12 +239,12 @@ class Peer final : public Db, private LoopHandler {
   }
 
   // "" when there is none; else as it is advertised, with the real port.
-  Result<Address> open_door(Door door, const Address& at, const Address& given) {
+  Result<Address> open_door(const Listener& listener, const Address& at, const Address& given) {
     if (at.empty()) return Address();
-    Result<Address> real =
-        runtime_.listen(at, door, [this](const std::string& complaint) { log_.warning("node", complaint); });
+    Result<Address> real = runtime_.listen(
+        at, listener, [this](const std::string& complaint) { log_.warning("node", complaint); });
     if (!real.ok()) return real;
-    return advertised(door == Door::kPeer ? "peer" : "client", *real, given);
+    return advertised(listener.name, *real, given);
   }
 
   // Called on the loop, once, when the ring is on disk.

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "base/listeners.h"
 #include "base/plants.h"
 #include "base/text.h"
 
@@ -33,8 +34,11 @@ Node::Node(Environment environment, Settings settings)
       peer_door_(environment_.transport, environment_.clock, environment_.log, faults_, *this),
       links_(environment_.transport, environment_.clock, environment_.random, environment_.log, faults_,
              link_callbacks()),
-      router_(door_, peer_door_, links_),
-      alive_(std::make_shared<bool>(true)) {}
+      router_(links_),
+      alive_(std::make_shared<bool>(true)) {
+  router_.add(kClientListener.id, door_);
+  router_.add(kPeerListener.id, peer_door_);
+}
 
 Node::~Node() { *alive_ = false; }
 

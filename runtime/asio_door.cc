@@ -21,12 +21,10 @@ namespace errors = boost::asio::error;
 constexpr int kBacklog = 4096;
 constexpr int kAcceptsATurn = 64;
 
-// The store, peers and logs need descriptors too: of what the process may open, clients get at most a half
-// and peers a quarter.
-size_t connections_max(Door door) {
+size_t connections_max(const Listener& listener) {
   rlimit limit{};
   if (::getrlimit(RLIMIT_NOFILE, &limit) != 0 || limit.rlim_cur == RLIM_INFINITY) return kDoorConnectionsMax;
-  return std::min<size_t>(kDoorConnectionsMax, limit.rlim_cur / (door == Door::kClient ? 2 : 4));
+  return std::min<size_t>(kDoorConnectionsMax, limit.rlim_cur * listener.descriptors_percent / 100);
 }
 
 int open_spare() { return ::open("/dev/null", O_RDONLY | O_CLOEXEC); }
@@ -44,12 +42,13 @@ Result<AsioDoor::Tcp::endpoint> endpoint_of(boost::asio::io_context& context, co
 
 }  // namespace
 
-AsioDoor::AsioDoor(boost::asio::io_context& context, Door door, OnAccepted on_accepted, OnFull on_full)
+AsioDoor::AsioDoor(boost::asio::io_context& context, const Listener& listener, OnAccepted on_accepted,
+                   OnFull on_full)
     : context_(context),
-      door_(door),
+      listener_(listener),
       on_accepted_(std::move(on_accepted)),
       on_full_(std::move(on_full)),
-      connections_max_(connections_max(door)),
+      connections_max_(connections_max(listener)),
       acceptor_(context) {}
 
 AsioDoor::~AsioDoor() { close(); }
@@ -89,8 +88,8 @@ void AsioDoor::close() {
 void AsioDoor::complain(Time now) {
   complain_from_ = now + std::chrono::minutes(1);
   const bool by_descriptors = connections_ < kDoorConnectionsMax;
-  on_full_(cat("connections turned away at the ", door_ == Door::kClient ? "client" : "peer",
-               " port: ", std::exchange(turned_away_, 0), ", with ", connections_, " open; ",
+  on_full_(cat("connections turned away at the ", listener_.name, " port: ", std::exchange(turned_away_, 0),
+               ", with ", connections_, " open; ",
                by_descriptors
                    ? "the process needs more file descriptors: ulimit -n, or LimitNOFILE= in its unit"
                    : "a node takes no more: let clients share connections"));

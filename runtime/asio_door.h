@@ -22,7 +22,8 @@ class AsioDoor {
   using OnFull = std::function<void(const std::string& complaint)>;  // may be empty
 
   // Lives as long as its connections and the context.
-  AsioDoor(boost::asio::io_context& context, Door door, OnAccepted on_accepted, OnFull on_full);
+  AsioDoor(boost::asio::io_context& context, const Listener& listener, OnAccepted on_accepted,
+           OnFull on_full);
   ~AsioDoor();
   AsioDoor(const AsioDoor&) = delete;
   AsioDoor& operator=(const AsioDoor&) = delete;
@@ -34,7 +35,7 @@ class AsioDoor {
   void on_connection_gone() { --connections_; }
   void on_tick(Time now);
 
-  Door door() const { return door_; }
+  const Listener& listener() const { return listener_; }
 
  private:
   enum class Accepted { kOne, kNone, kNoDescriptors };
@@ -46,7 +47,7 @@ class AsioDoor {
   void complain(Time now);
 
   boost::asio::io_context& context_;
-  const Door door_;
+  const Listener listener_;
   const OnAccepted on_accepted_;
   const OnFull on_full_;
   const size_t connections_max_;

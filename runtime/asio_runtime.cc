@@ -226,14 +226,17 @@ AsioRuntime::AsioRuntime(std::string thread_name, unsigned read_workers)
 AsioRuntime::~AsioRuntime() { stop(); }
 
 void AsioRuntime::set_transport_handler(TransportHandler& handler) { impl_->transport.set_handler(handler); }
+void AsioRuntime::set_stream_opener(StreamOpener open) {
+  impl_->transport.set_stream_opener(std::move(open));
+}
 void AsioRuntime::start(LoopHandler& handler) { impl_->start(handler); }
 void AsioRuntime::stop() { impl_->stop(); }
 void AsioRuntime::post(std::function<void()> task) { impl_->post(std::move(task)); }
 Transport& AsioRuntime::transport() { return impl_->transport; }
 
-Result<Address> AsioRuntime::listen(const Address& address, Door door,
+Result<Address> AsioRuntime::listen(const Address& address, const Listener& listener,
                                     std::function<void(const std::string&)> on_full) {
-  return impl_->transport.listen(address, door, std::move(on_full));
+  return impl_->transport.listen(address, listener, std::move(on_full));
 }
 void AsioRuntime::stop_listening() { impl_->transport.stop_listening(); }
 

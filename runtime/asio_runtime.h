@@ -14,6 +14,7 @@
 #include "base/time.h"
 #include "base/transport.h"
 #include "ringkv/status.h"
+#include "runtime/stream.h"
 
 namespace ringkv {
 
@@ -28,6 +29,9 @@ class AsioRuntime final : public Clock, public Executor {
 
   // Before start. Must outlive stop().
   void set_transport_handler(TransportHandler& handler);
+
+  // Before start. Chooses what is spoken on each socket; the default is plain TCP.
+  void set_stream_opener(StreamOpener open);
 
   // Once. The handler must outlive stop().
   void start(LoopHandler& handler);
@@ -46,7 +50,7 @@ class AsioRuntime final : public Clock, public Executor {
   // Before start or on the loop. The address with its real port. INVALID_ARGUMENT: not HOST:PORT;
   // UNAVAILABLE: in use, or not of this machine, naming it. `on_full` is told, at most once a minute, that
   // connections are turned away, and what to do.
-  Result<Address> listen(const Address& address, Door door,
+  Result<Address> listen(const Address& address, const Listener& listener,
                          std::function<void(const std::string&)> on_full = {});
   void stop_listening();  // all doors; connections stay
 

@@ -31,18 +31,17 @@ constexpr size_t kOwnBufferBytesMax = size_t{4} << 10;  // that an idle connecti
 constexpr size_t kSpareBuffersMax = 32;
 // Of closed connections together; nobody else counts it any more.
 constexpr size_t kRestBytesMax = size_t{256} << 20;
+constexpr Duration kHandshakeWithin = std::chrono::seconds(10);
 constexpr Duration kSendRestWithin = std::chrono::seconds(5);
 constexpr Duration kLingerFor = std::chrono::milliseconds(900);
 
 using Endpoints = std::vector<tcp::endpoint>;
 
-Status closed_because(const error_code& error) {
-  return unavailable(error == asio::error::eof ? "the other side closed the connection" : error.message());
-}
+Status closed_because(const error_code& error) { return unavailable(error.message()); }
 
-bool is_retriable(const error_code& error) {
-  return error == asio::error::would_block || error == asio::error::try_again ||
-         error == asio::error::interrupted;
+tcp::socket::wait_type wait_type_of(Stream::Wait wait, tcp::socket::wait_type otherwise) {
+  if (wait == Stream::Wait::kNothing) return otherwise;
+  return wait == Stream::Wait::kReadable ? tcp::socket::wait_read : tcp::socket::wait_write;
 }
 
 }  // namespace
@@ -51,7 +50,8 @@ bool is_retriable(const error_code& error) {
 // Connection dies only at the top of such a callback or of a tick, never while the handler runs for it.
 struct AsioTransport::Impl {
   enum class State {
-    kConnecting,
+    kConnecting,  // was dialed, and its handshake hasn't ended
+    kAccepting,   // was accepted, and its handshake hasn't ended; the handler doesn't know it yet
     kOpen,
     kClosing,    // sends the rest of its output
     kLingering,  // has said that it ends; reads and drops, so that a reset doesn't overtake the last answer
@@ -65,16 +65,19 @@ struct AsioTransport::Impl {
 
     const ConnectionId id;
     tcp::socket socket;
+    std::unique_ptr<Stream> stream;  // once the socket is connected
+    Remote remote;                   // accepted: its address; dialed: the identity that is expected
     State state = State::kConnecting;
     AsioDoor* door = nullptr;  // through which it was accepted
     std::string input;         // what the handler has left
     std::string output;        // bytes before `sent` have left
     size_t sent = 0;
+    bool stood = false;    // its handshake has succeeded
     bool dirty = false;    // in dirty_
     bool reading = false;  // waits to be readable
     bool writing = false;  // waits to be writable
     bool paused = false;   // more than kUnsentBytesMax unsent, and not yet below half
-    Time end_by{};         // closing, lingering
+    Time end_by{};         // in the handshake, closing, lingering
   };
 
   explicit Impl(asio::io_context& io_context) : context(io_context), resolver(io_context) {}
@@ -100,6 +103,7 @@ struct AsioTransport::Impl {
     if (connection.door != nullptr) connection.door->on_connection_gone();
     release_buffer(connection.input);
     release_buffer(connection.output);
+    connection.stream.reset();
     error_code ignored;
     connection.socket.close(ignored);
     connections.erase(found);
@@ -195,19 +199,67 @@ struct AsioTransport::Impl {
     if (error && index + 1 < endpoints.size()) return connect_to(id, endpoints, index + 1);
     if (error) return fail(id, closed_because(error));
 
-    connection->state = State::kOpen;
-    if (connection->unsent() > 0) mark_dirty(*connection);
-    wait_readable(*connection);
-    handler->on_connected(id);
+    begin_handshake(*connection, {.expected = connection->remote.identity});
   }
 
   void accepted(AsioDoor& door, tcp::socket socket, const tcp::endpoint& from) {
     Connection& connection = add();
     connection.socket = std::move(socket);
-    connection.state = State::kOpen;
+    connection.state = State::kAccepting;
     connection.door = &door;
+    connection.remote.address = address_text(from);
+    begin_handshake(connection, {.listener = door.listener().id});
+  }
+
+  // ---- the handshake
+
+  Connection* find_in_handshake(ConnectionId id) {
+    Connection* connection = find(id);
+    if (connection == nullptr) return nullptr;
+    return connection->state == State::kConnecting || connection->state == State::kAccepting ? connection
+                                                                                             : nullptr;
+  }
+
+  void begin_handshake(Connection& connection, const StreamOrigin& origin) {
+    const ConnectionId id = connection.id;
+    connection.stream = open_stream(connection.socket.native_handle(), origin);
+    continue_handshake(id, {});
+    if (find_in_handshake(id) != nullptr) handshaking.push_back(id);
+  }
+
+  void continue_handshake(ConnectionId id, const error_code& error) {
+    Connection* connection = find_in_handshake(id);
+    if (connection == nullptr) return;
+    if (error) return fail(id, closed_because(error));
+    const Stream::Progress progress = connection->stream->handshake();
+    if (!progress.failure.ok()) return fail(id, progress.failure);
+    if (progress.wait == Stream::Wait::kNothing) return on_handshake_done(*connection);
+    connection->socket.async_wait(wait_type_of(progress.wait, tcp::socket::wait_read),
+                                  [this, id](const error_code& failed) { continue_handshake(id, failed); });
+  }
+
+  void on_handshake_done(Connection& connection) {
+    connection.state = State::kOpen;
+    connection.stood = true;
+    const Remote remote{std::exchange(connection.remote, {}).address, connection.stream->identity()};
+    if (connection.unsent() > 0) mark_dirty(connection);
     wait_readable(connection);
-    handler->on_accepted(connection.id, door.door(), address_text(from));
+    if (connection.door == nullptr) return handler->on_connected(connection.id, remote.identity);
+    handler->on_accepted(connection.id, connection.door->listener().id, remote);
+  }
+
+  // The time counts from the first tick of a handshake, because `now` is unknown before the loop's first one.
+  void end_slow_handshakes() {
+    for (const ConnectionId id : std::exchange(handshaking, {})) {
+      Connection* connection = find_in_handshake(id);
+      if (connection == nullptr) continue;
+      if (connection->end_by == Time()) connection->end_by = now + kHandshakeWithin;
+      if (now < connection->end_by) {
+        handshaking.push_back(id);
+      } else {
+        fail(id, unavailable("the handshake timed out"));
+      }
+    }
   }
 
   // ---- reading
@@ -218,27 +270,29 @@ struct AsioTransport::Impl {
     return !connection.paused && connection.input.size() < kInputBytesMax;
   }
 
-  void wait_readable(Connection& connection) {
+  void wait_readable(Connection& connection, Stream::Wait wait = Stream::Wait::kNothing) {
     if (connection.reading || !may_read(connection)) return;
     connection.reading = true;
-    connection.socket.async_wait(tcp::socket::wait_read, [this, id = connection.id](const error_code& error) {
-      on_readable(id, error);
-    });
+    if (wait == Stream::Wait::kNothing && connection.stream->has_pending_input())
+      return asio::post(context, [this, id = connection.id] { on_readable(id, {}); });
+    connection.socket.async_wait(
+        wait_type_of(wait, tcp::socket::wait_read),
+        [this, id = connection.id](const error_code& error) { on_readable(id, error); });
   }
 
-  void on_readable(ConnectionId id, error_code error) {
+  void on_readable(ConnectionId id, const error_code& error) {
     Connection* connection = find(id);
     if (connection == nullptr) return;
     connection->reading = false;
     if (!may_read(*connection)) return;
-    size_t bytes = 0;
-    if (!error) bytes = connection->socket.read_some(asio::buffer(read_buffer), error);
-    if (error && !is_retriable(error)) return fail(id, closed_because(error));
-    if (bytes > 0 && connection->state == State::kOpen) {
-      take_in(*connection, std::string_view(read_buffer.data(), bytes));
+    if (error) return fail(id, closed_because(error));
+    const Stream::Progress read = connection->stream->read(read_buffer);
+    if (!read.failure.ok()) return fail(id, read.failure);
+    if (read.bytes > 0 && connection->state == State::kOpen) {
+      take_in(*connection, std::string_view(read_buffer.data(), read.bytes));
       connection = find(id);
     }
-    if (connection != nullptr) wait_readable(*connection);
+    if (connection != nullptr) wait_readable(*connection, read.wait);
   }
 
   void take_in(Connection& connection, std::string_view fresh) {
@@ -280,40 +334,37 @@ struct AsioTransport::Impl {
       Connection* connection = find(id);
       if (connection == nullptr) continue;
       connection->dirty = false;
-      if (connection->state == State::kConnecting || connection->writing) continue;
+      if (!connection->stood || connection->writing) continue;
       write(*connection);
     }
     flushing.clear();
   }
 
   void write(Connection& connection) {
-    size_t bytes = 0;
-    error_code error;
-    if (connection.unsent() > 0) {
-      bytes = connection.socket.write_some(
-          asio::buffer(connection.output.data() + connection.sent, connection.unsent()), error);
-    }
-    if (error && !is_retriable(error)) {
+    Stream::Progress written;
+    if (connection.unsent() > 0)
+      written = connection.stream->write(std::string_view(connection.output).substr(connection.sent));
+    if (!written.failure.ok()) {
       // Handlers are called in a turn, and this may be its end.
-      asio::post(context, [this, id = connection.id, error] { fail(id, closed_because(error)); });
+      asio::post(context, [this, id = connection.id, why = written.failure] { fail(id, why); });
       return;
     }
-    connection.sent += bytes;
+    connection.sent += written.bytes;
     if (connection.unsent() > 0) {
       if (connection.sent > kUnsentBytesMax / 4 && connection.sent > connection.output.size() / 2) {
         connection.output.erase(0, std::exchange(connection.sent, 0));
       }
-      wait_writable(connection);
+      wait_writable(connection, written.wait);
     } else {
       connection.sent = 0;
       release_buffer(connection.output);
     }
-    on_output_left(connection, bytes);
+    on_output_left(connection, written.bytes);
   }
 
-  void wait_writable(Connection& connection) {
+  void wait_writable(Connection& connection, Stream::Wait wait) {
     connection.writing = true;
-    connection.socket.async_wait(tcp::socket::wait_write,
+    connection.socket.async_wait(wait_type_of(wait, tcp::socket::wait_write),
                                  [this, id = connection.id](const error_code& error) {
                                    Connection* ready = find(id);
                                    if (ready == nullptr) return;
@@ -339,8 +390,8 @@ struct AsioTransport::Impl {
   void close(ConnectionId id) {
     Connection* connection = find_usable(id);
     if (connection == nullptr) return;
-    const bool stood = std::exchange(connection->state, State::kClosing) == State::kOpen;
-    if (!stood || !has_room_for_rest(*connection)) {
+    connection->state = State::kClosing;
+    if (!connection->stood || !has_room_for_rest(*connection)) {
       asio::post(context, [this, id] { remove(id); });
       return;
     }
@@ -359,8 +410,7 @@ struct AsioTransport::Impl {
   }
 
   void linger(Connection& connection) {
-    error_code ignored;
-    connection.socket.shutdown(tcp::socket::shutdown_send, ignored);
+    connection.stream->end_output();
     connection.state = State::kLingering;
     connection.end_by = now + kLingerFor;
     release_buffer(connection.input);
@@ -381,11 +431,13 @@ struct AsioTransport::Impl {
   HostNames names{
       [this](const std::string& host, HostNames::Found found) { look_up(host, std::move(found)); }};
   TransportHandler* handler = nullptr;
+  StreamOpener open_stream = open_plain_stream;
   std::vector<std::unique_ptr<AsioDoor>> doors;  // closed ones too: their connections point at them
   std::unordered_map<ConnectionId, std::unique_ptr<Connection>> connections;
   ConnectionId last_id = 0;
   std::vector<ConnectionId> dirty;     // have new output, or are to end
   std::vector<ConnectionId> flushing;  // empty but in flush()
+  std::vector<ConnectionId> handshaking;
   std::vector<ConnectionId> ending;
   std::vector<std::string> spare_buffers;
   std::string nowhere;  // output for connections that are gone
@@ -397,11 +449,12 @@ AsioTransport::AsioTransport(asio::io_context& context) : impl_(std::make_unique
 AsioTransport::~AsioTransport() = default;
 
 void AsioTransport::set_handler(TransportHandler& handler) { impl_->handler = &handler; }
+void AsioTransport::set_stream_opener(StreamOpener open) { impl_->open_stream = std::move(open); }
 
-Result<Address> AsioTransport::listen(const Address& address, Door door,
+Result<Address> AsioTransport::listen(const Address& address, const Listener& listener,
                                       std::function<void(const std::string&)> on_full) {
   auto opened = std::make_unique<AsioDoor>(
-      impl_->context, door,
+      impl_->context, listener,
       [this](AsioDoor& from_door, tcp::socket socket, const tcp::endpoint& from) {
         impl_->accepted(from_door, std::move(socket), from);
       },
@@ -425,12 +478,15 @@ bool AsioTransport::is_ending() const {
 void AsioTransport::on_tick(Time now) {
   impl_->now = now;
   impl_->names.on_tick(now);
+  impl_->end_slow_handshakes();
   impl_->end_what_is_due();
   for (const auto& door : impl_->doors) door->on_tick(now);
 }
 
-ConnectionId AsioTransport::connect(const Address& to) {
-  const ConnectionId id = impl_->add().id;
+ConnectionId AsioTransport::connect(const Address& to, const VerifiedIdentity& expected) {
+  Impl::Connection& connection = impl_->add();
+  connection.remote.identity = expected;
+  const ConnectionId id = connection.id;
   asio::post(impl_->context, [impl = impl_.get(), id, to] { impl->resolve(id, to); });
   return id;
 }

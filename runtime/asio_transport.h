@@ -11,6 +11,7 @@
 #include "base/time.h"
 #include "base/transport.h"
 #include "ringkv/status.h"
+#include "runtime/stream.h"
 
 namespace boost::asio {
 class io_context;
@@ -30,7 +31,9 @@ class AsioTransport final : public Transport {
   void set_handler(TransportHandler& handler);
 
   // See AsioRuntime.
-  Result<Address> listen(const Address& address, Door door, std::function<void(const std::string&)> on_full);
+  void set_stream_opener(StreamOpener open);
+  Result<Address> listen(const Address& address, const Listener& listener,
+                         std::function<void(const std::string&)> on_full);
   void stop_listening();
 
   // At the end of a turn: one write for each connection with new output.
@@ -43,7 +46,7 @@ class AsioTransport final : public Transport {
   // Ends what waits too long for a polite end.
   void on_tick(Time now);
 
-  ConnectionId connect(const Address& to) override;
+  ConnectionId connect(const Address& to, const VerifiedIdentity& expected) override;
   std::string& output(ConnectionId connection) override;
   size_t unsent_bytes(ConnectionId connection) const override;
   void close(ConnectionId connection) override;

@@ -122,8 +122,8 @@ void ClientDoor::close_all(std::string_view why) {
   calls_.give_up_all(why);
 }
 
-void ClientDoor::on_accepted(ConnectionId connection, Door, const Address& from) {
-  connections_.emplace(connection, Connection{.from = from, .greet_by = clock_.now() + kGreetWithin});
+void ClientDoor::on_accepted(ConnectionId connection, ListenerId, const Remote& from) {
+  connections_.emplace(connection, Connection{.from = from.address, .greet_by = clock_.now() + kGreetWithin});
   ++statistics_.connections_now;
   ++statistics_.connections_total;
 }

@@ -17,7 +17,7 @@
 
 namespace ringkv {
 
-class ClientDoor final : public TransportHandler {
+class ClientDoor final : public ListenerHandler {
  public:
   // Who serves here; asked at each handshake, since the boot changes when the store is reopened.
   using WelcomeOf = std::function<Result<Welcome>()>;
@@ -44,10 +44,9 @@ class ClientDoor final : public TransportHandler {
   void close_all(std::string_view why);
 
   const Statistics& statistics() const { return statistics_; }
-  bool owns(ConnectionId connection) const { return connections_.contains(connection); }
+  bool owns(ConnectionId connection) const override { return connections_.contains(connection); }
 
-  void on_accepted(ConnectionId connection, Door door, const Address& from) override;
-  void on_connected(ConnectionId) override {}
+  void on_accepted(ConnectionId connection, ListenerId listener, const Remote& from) override;
   size_t on_bytes(ConnectionId connection, std::string_view available) override;
   void on_closed(ConnectionId connection, const Status& why) override;
 

@@ -45,8 +45,8 @@ PeerDoor::Connection* PeerDoor::find(ConnectionId id) {
   return found == connections_.end() ? nullptr : &found->second;
 }
 
-void PeerDoor::on_accepted(ConnectionId connection, Door, const Address& from) {
-  connections_.emplace(connection, Connection{from, Ungreeted{clock_.now() + kGreetWithin}});
+void PeerDoor::on_accepted(ConnectionId connection, ListenerId, const Remote& from) {
+  connections_.emplace(connection, Connection{from.address, Ungreeted{clock_.now() + kGreetWithin}});
   ++statistics_.connections_now;
   ++statistics_.connections_total;
 }

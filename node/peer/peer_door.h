@@ -37,7 +37,7 @@ class PeerReception {
   virtual void on_peer_message(NodeId from, uint64_t lineage, uint64_t epoch, PeerMessage&& message) = 0;
 };
 
-class PeerDoor final : public TransportHandler {
+class PeerDoor final : public ListenerHandler {
  public:
   struct Statistics {
     uint64_t connections_now = 0;
@@ -57,11 +57,10 @@ class PeerDoor final : public TransportHandler {
   void close_all();
   void on_tick(Time now);  // ends connections that never greet
 
-  bool owns(ConnectionId connection) const { return connections_.contains(connection); }
+  bool owns(ConnectionId connection) const override { return connections_.contains(connection); }
   const Statistics& statistics() const { return statistics_; }
 
-  void on_accepted(ConnectionId connection, Door door, const Address& from) override;
-  void on_connected(ConnectionId) override {}
+  void on_accepted(ConnectionId connection, ListenerId listener, const Remote& from) override;
   size_t on_bytes(ConnectionId connection, std::string_view available) override;
   void on_closed(ConnectionId connection, const Status& why) override;
 

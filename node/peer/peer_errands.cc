@@ -25,7 +25,7 @@ PeerErrands::PeerErrands(Transport& transport, const PeerFaults& faults, PeerCod
 void PeerErrands::ask(const Address& address, Question question, Time now, Duration patience) {
   const auto* identify = std::get_if<Identify>(&question);
   const bool dropped = identify != nullptr && faults_.drops(identify->hello.to);
-  errands_.push_back({dropped ? 0 : transport_.connect(address),
+  errands_.push_back({dropped ? 0 : transport_.connect(address, {}),
                       address,
                       now + patience,
                       patience,

@@ -111,7 +111,7 @@ void PeerLinks::dial(const LinkName& name) {
   ++statistics_.dials;
   ConnectionId connection = 0;
   if (!faults_.drops(name.node)) {
-    connection = transport_.connect(peer.address);
+    connection = transport_.connect(peer.address, {});
     by_connection_.emplace(connection, name);
   }
   peer.link(name.channel).on_dialed(connection, clock_.now());
@@ -125,7 +125,7 @@ void PeerLinks::hang_up(PeerLink& link) {
   transport_.close(connection);
 }
 
-void PeerLinks::on_connected(ConnectionId connection) {
+void PeerLinks::on_connected(ConnectionId connection, const VerifiedIdentity&) {
   if (errands_.owns(connection)) return errands_.on_connected(connection, clock_.now());
   const auto found = by_connection_.find(connection);
   if (found == by_connection_.end()) return;

@@ -83,8 +83,8 @@ class PeerLinks final : public TransportHandler {
   bool owns(ConnectionId connection) const;
   const Statistics& statistics() const { return statistics_; }
 
-  void on_accepted(ConnectionId, Door, const Address&) override {}
-  void on_connected(ConnectionId connection) override;
+  void on_accepted(ConnectionId, ListenerId, const Remote&) override {}
+  void on_connected(ConnectionId connection, const VerifiedIdentity&) override;
   size_t on_bytes(ConnectionId connection, std::string_view available) override;
   void on_closed(ConnectionId connection, const Status& why) override;
 

@@ -11,7 +11,7 @@ TEST_F(ClientTranscript, GreetsTheFirstNodeAndSaysWhenItServes) {
   pool->connect([&](const Status& status) { ready = status; });
   EXPECT_EQ(transport.dialed, (std::vector<Address>{"n1:1"}));
 
-  pool->on_connected(1);
+  pool->on_connected(1, {});
   const auto hello = read_frame(transport.output(1), kUnauthenticatedFrameBytesMax);
   ASSERT_TRUE(hello.ok() && hello->has_value());
   EXPECT_NE(codec.decode_hello(**hello)->client, 0U);
@@ -39,7 +39,7 @@ TEST_F(ClientTranscript, WhenNoneServesEachIsNamedWithItsReason) {
   pool->connect([&](const Status& status) { ready = status; });
   fail_connect();
   EXPECT_FALSE(ready.has_value());
-  pool->on_connected(transport.last);
+  pool->on_connected(transport.last, {});
   std::string refusal;
   codec.encode_refusal(forbidden("not a member"), refusal);
   receive(refusal);
@@ -66,7 +66,7 @@ TEST_F(ClientTranscript, WhoDoesNotSpeakTheProtocolIsPassedOver) {
   std::optional<Status> ready;
   make({.nodes = {"web:80"}, .route = false});
   pool->connect([&](const Status& status) { ready = status; });
-  pool->on_connected(transport.last);
+  pool->on_connected(transport.last, {});
   receive("HTTP/1.1 400 Bad Request\r\n\r\n");
   ASSERT_TRUE(ready.has_value());
   EXPECT_NE(ready->message().find("web:80: it doesn't speak ringkv's protocol"), std::string::npos)

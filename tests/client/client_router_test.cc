@@ -154,7 +154,7 @@ TEST_F(ClientRingTranscript, SeveralConnectionsToANodeAreFilledOneAfterAnotherAn
   EXPECT_EQ(dials("n1:1"), 3U);
   std::set<uint64_t> places;
   for (talking_to = 1; talking_to <= 3; ++talking_to) {
-    pool->on_connected(talking_to);
+    pool->on_connected(talking_to, {});
     const auto hello = read_frame(transport.output(talking_to), kUnauthenticatedFrameBytesMax);
     places.insert(codec.decode_hello(**hello)->client);
     transport.output(talking_to).clear();

@@ -9,6 +9,7 @@
 #include <thread>
 
 #include "base/limits.h"
+#include "base/listeners.h"
 #include "base/ring_description.h"
 #include "runtime/asio_runtime.h"
 #include "tests/runtime/support/loop_fixture.h"
@@ -23,7 +24,7 @@ class MapNode final : public TransportHandler {
  public:
   explicit MapNode(Boot boot, const Address& address = "127.0.0.1:0") : boot_(boot) {
     runtime_.set_transport_handler(*this);
-    address_ = *runtime_.listen(address, Door::kClient);
+    address_ = *runtime_.listen(address, kClientListener);
     runtime_.start(idle_);
   }
   ~MapNode() override { runtime_.stop(); }
@@ -41,8 +42,8 @@ class MapNode final : public TransportHandler {
   }
   std::atomic<int> connections = 0;
 
-  void on_accepted(ConnectionId, Door, const Address&) override { ++connections; }
-  void on_connected(ConnectionId) override {}
+  void on_accepted(ConnectionId, ListenerId, const Remote&) override { ++connections; }
+  void on_connected(ConnectionId, const VerifiedIdentity&) override {}
   void on_closed(ConnectionId, const Status&) override {}
   size_t on_bytes(ConnectionId connection, std::string_view available) override {
     size_t used = 0;
@@ -265,7 +266,7 @@ TEST(Client, DestroyingItAnswersWhatIsUnderWay) {
     return available.size();
   };
   runtime.set_transport_handler(silent);
-  const Address address = *runtime.listen("127.0.0.1:0", Door::kClient);
+  const Address address = *runtime.listen("127.0.0.1:0", kClientListener);
   runtime.start(idle);
   auto client = Client::connect({.nodes = {address}, .route = false});
   ASSERT_TRUE(client.ok());

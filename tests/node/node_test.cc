@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include "base/listeners.h"
 #include "tests/node/support/node_fixture.h"
 
 namespace ringkv {
@@ -186,7 +187,7 @@ TEST(Node, ClientsOfALifeThatHasFailedGreetTheNextOneAnew) {
   fixture.open_ring();
   TransportHandler& handler = fixture.node->transport_handler();
   fixture.transport.open[77] = "";
-  handler.on_accepted(77, Door::kClient, "c:1");
+  handler.on_accepted(77, kClientListener.id, {"c:1"});
   WireCodec codec;
   std::string hello;
   codec.encode(Hello{.client = 5}, hello);

@@ -5,6 +5,7 @@
 #include <future>
 #include <mutex>
 
+#include "base/listeners.h"
 #include "node/peer/peer_door.h"
 #include "node/peer/peer_links.h"
 #include "runtime/asio_runtime.h"
@@ -35,7 +36,7 @@ class PeerSide final : public PeerReception, public TransportHandler, public Loo
   ~PeerSide() override { stop(); }
 
   void start() {
-    const Result<Address> listening = runtime_.listen("127.0.0.1:0", Door::kPeer);
+    const Result<Address> listening = runtime_.listen("127.0.0.1:0", kPeerListener);
     ASSERT_TRUE(listening.ok()) << listening.status().to_string();
     address = *listening;
     runtime_.start(*this);
@@ -67,10 +68,12 @@ class PeerSide final : public PeerReception, public TransportHandler, public Loo
     change([&] { heard.push_back(std::move(message)); });
   }
 
-  void on_accepted(ConnectionId connection, Door door, const Address& from) override {
-    door_.on_accepted(connection, door, from);
+  void on_accepted(ConnectionId connection, ListenerId listener, const Remote& from) override {
+    door_.on_accepted(connection, listener, from);
   }
-  void on_connected(ConnectionId connection) override { links_.on_connected(connection); }
+  void on_connected(ConnectionId connection, const VerifiedIdentity& identity) override {
+    links_.on_connected(connection, identity);
+  }
   size_t on_bytes(ConnectionId connection, std::string_view available) override {
     return door_.owns(connection) ? door_.on_bytes(connection, available)
                                   : links_.on_bytes(connection, available);

@@ -6,6 +6,7 @@
 #include <future>
 #include <thread>
 
+#include "base/listeners.h"
 #include "tests/runtime/support/loop_fixture.h"
 
 namespace ringkv {
@@ -142,10 +143,10 @@ TEST(AsioRuntime, StopFinishesWhatWasHandedOverAndComesTwice) {
 
 TEST(AsioRuntime, APortInUseIsRefusedByNumber) {
   AsioRuntime runtime("test", 0);
-  const Result<Address> first = runtime.listen("127.0.0.1:0", Door::kClient);
+  const Result<Address> first = runtime.listen("127.0.0.1:0", kClientListener);
   ASSERT_TRUE(first.ok());
 
-  const Result<Address> second = runtime.listen(*first, Door::kPeer);
+  const Result<Address> second = runtime.listen(*first, kPeerListener);
 
   ASSERT_FALSE(second.ok());
   EXPECT_EQ(second.status().code(), StatusCode::kUnavailable);
@@ -156,8 +157,8 @@ TEST(AsioRuntime, APortInUseIsRefusedByNumber) {
 
 TEST(AsioRuntime, AnAddressThatIsNoneOrNotOursIsRefused) {
   AsioRuntime runtime("test", 0);
-  EXPECT_EQ(runtime.listen("7401", Door::kClient).status().code(), StatusCode::kInvalidArgument);
-  EXPECT_EQ(runtime.listen("192.0.2.1:0", Door::kClient).status().code(), StatusCode::kUnavailable);
+  EXPECT_EQ(runtime.listen("7401", kClientListener).status().code(), StatusCode::kInvalidArgument);
+  EXPECT_EQ(runtime.listen("192.0.2.1:0", kClientListener).status().code(), StatusCode::kUnavailable);
 }
 
 }  // namespace

@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 #include <sys/resource.h>
 
+#include "base/listeners.h"
 #include "tests/runtime/support/loop_fixture.h"
 #include "tests/runtime/support/raw_socket.h"
 
@@ -14,10 +15,10 @@ using AsioTransportOnLoopback = LoopFixture;
 
 TEST_F(AsioTransportOnLoopback, BytesArriveBothWaysInOrder) {
   start();
-  const ConnectionId ours = on_loop([&] { return runtime.transport().connect(address); });
+  const ConnectionId ours = on_loop([&] { return runtime.transport().connect(address, {}); });
   ASSERT_TRUE(events.wait_until([&] { return events.connected.size() == 1 && events.accepted.size() == 1; }));
   const ConnectionId theirs = events.accepted[0];
-  EXPECT_EQ(events.doors[0], Door::kClient);
+  EXPECT_EQ(events.doors[0], kClientListener.id);
   std::string sent;
   for (int i = 0; i < 300'000; ++i) sent += std::to_string(i);
 
@@ -38,7 +39,7 @@ TEST_F(AsioTransportOnLoopback, OutputBeforeTheConnectionStandsIsSentOnceItDoes)
 
   on_loop([&] {
     const ConnectionId ours =
-        runtime.transport().connect("localhost:" + address.substr(address.find(':') + 1));
+        runtime.transport().connect("localhost:" + address.substr(address.find(':') + 1), {});
     runtime.transport().output(ours) += "early";
     return 0;
   });
@@ -115,12 +116,12 @@ TEST_F(AsioTransportOnLoopback, AFailedConnectIsToldAfterwardsWithItsReason) {
   Address nobody;
   {
     AsioRuntime other("other", 0);
-    nobody = *other.listen("127.0.0.1:0", Door::kClient);
+    nobody = *other.listen("127.0.0.1:0", kClientListener);
   }
   ConnectionId refused = 0, malformed = 0;
   on_loop([&] {
-    refused = runtime.transport().connect(nobody);
-    malformed = runtime.transport().connect("nonsense");
+    refused = runtime.transport().connect(nobody, {});
+    malformed = runtime.transport().connect("nonsense", {});
     return 0;
   });
 

@@ -22,7 +22,7 @@ class FakeClock final : public Clock {
 
 class FakeTransport final : public Transport {
  public:
-  ConnectionId connect(const Address& to) override {
+  ConnectionId connect(const Address& to, const VerifiedIdentity&) override {
     dialed.push_back(to);
     open[++last] = {};
     return last;

@@ -48,7 +48,7 @@ class ClientTranscript : public testing::Test {
   // The connection answers with a welcome.
   void welcome(Boot boot = kBoot, ClusterId cluster = kCluster, uint32_t protocol = kProtocolVersion,
                NodeId node = {1}) {
-    pool->on_connected(connection());
+    pool->on_connected(connection(), {});
     EXPECT_FALSE(transport.output(connection()).empty()) << "no greeting";
     transport.output(connection()).clear();
     std::string bytes;

@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include "base/listeners.h"
 #include "tests/base/support/fake_transport.h"
 
 namespace ringkv {
@@ -16,7 +17,7 @@ class ClientDoorTranscript : public testing::Test {
 
   ConnectionId accept() {
     transport.open[++transport.last] = {};
-    door.on_accepted(transport.last, Door::kClient, "127.0.0.1:9");
+    door.on_accepted(transport.last, kClientListener.id, {"127.0.0.1:9"});
     return transport.last;
   }
   void say(ConnectionId connection, const std::string& bytes) { door.on_bytes(connection, bytes); }

@@ -24,7 +24,7 @@ class JoinerTest : public PeerLinksTranscript {
   }
   // To the question that stands; how many there have been is the connection's number.
   void answer(const JoinAnswer& answer) {
-    links.on_connected(transport.last);
+    links.on_connected(transport.last, {});
     std::string bytes;
     codec.encode(answer, bytes);
     links.on_bytes(transport.last, bytes);

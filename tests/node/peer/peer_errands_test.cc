@@ -78,7 +78,7 @@ TEST_F(PeerErrandsTranscript, ADroppedNodeDoesNotIdentifyItself) {
 
 TEST_F(PeerErrandsTranscript, AJoinIsAskedAndAnswered) {
   join("n9:1");
-  links.on_connected(1);
+  links.on_connected(1, {});
   const std::string bytes = std::exchange(transport.output(1), {});
   const auto frame = read_frame(bytes, kUnauthenticatedFrameBytesMax);
   ASSERT_TRUE(frame.ok() && frame->has_value());
@@ -101,7 +101,7 @@ TEST_F(PeerErrandsTranscript, AJoinThatNobodyAnswersIsUnavailable) {
   join("n9:2");
   pass(seconds(10));
   join("n9:3");
-  links.on_connected(3);
+  links.on_connected(3, {});
   refuse(3, forbidden("n3 is UP"));
   ASSERT_EQ(answers.size(), 3U);
   EXPECT_EQ(answers[0].status.code(), StatusCode::kUnavailable);

@@ -408,7 +408,7 @@ TEST_F(PeerLinksTranscript, ADialToADroppedNodeLooksLikeSilence) {
 TEST_F(PeerLinksTranscript, AWelcomeOfANodeThatIsDroppedMeanwhileIsNotHeard) {
   send(1);
   faults.drop(kPeer);
-  links.on_connected(1);
+  links.on_connected(1, {});
   EXPECT_TRUE(transport.output(1).empty());
   welcome_greeted(1);
   EXPECT_TRUE(welcomes.empty());

@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/listeners.h"
 #include "node/peer/peer_door.h"
 #include "tests/base/support/fake_transport.h"
 #include "tests/wire/support/peer_samples.h"
@@ -59,7 +60,7 @@ class PeerDoorTranscript : public testing::Test {
 
   ConnectionId accept() {
     transport.open[++transport.last] = {};
-    door->on_accepted(transport.last, Door::kPeer, "127.0.0.1:9");
+    door->on_accepted(transport.last, kPeerListener.id, {"127.0.0.1:9"});
     return transport.last;
   }
   size_t say(ConnectionId connection, const std::string& bytes) { return door->on_bytes(connection, bytes); }

@@ -68,7 +68,7 @@ class PeerLinksTranscript : public testing::Test {
   }
 
   PeerHello connected(ConnectionId connection) {
-    links.on_connected(connection);
+    links.on_connected(connection, {});
     const std::string bytes = std::exchange(transport.output(connection), {});
     const auto frame = read_frame(bytes, kUnauthenticatedFrameBytesMax);
     EXPECT_TRUE(frame.ok() && frame->has_value());

@@ -11,6 +11,7 @@
 #include <string>
 #include <vector>
 
+#include "base/listeners.h"
 #include "runtime/asio_runtime.h"
 
 namespace ringkv {
@@ -29,14 +30,18 @@ class EventLog final : public TransportHandler {
   // On the loop; the default uses everything.
   std::function<size_t(ConnectionId, std::string_view)> use_bytes;
 
-  void on_accepted(ConnectionId connection, Door door, const Address&) override {
+  void on_accepted(ConnectionId connection, ListenerId listener, const Remote& from) override {
     change([&] {
       accepted.push_back(connection);
-      doors.push_back(door);
+      doors.push_back(listener);
+      identities[connection] = from.identity.name;
     });
   }
-  void on_connected(ConnectionId connection) override {
-    change([&] { connected.push_back(connection); });
+  void on_connected(ConnectionId connection, const VerifiedIdentity& identity) override {
+    change([&] {
+      connected.push_back(connection);
+      identities[connection] = identity.name;
+    });
   }
   size_t on_bytes(ConnectionId connection, std::string_view available) override {
     const size_t used = use_bytes ? use_bytes(connection, available) : available.size();
@@ -62,7 +67,8 @@ class EventLog final : public TransportHandler {
 
   // Under the lock: within change() and wait_until().
   std::vector<ConnectionId> accepted;
-  std::vector<Door> doors;
+  std::vector<ListenerId> doors;
+  std::map<ConnectionId, std::string> identities;
   std::vector<ConnectionId> connected;
   std::map<ConnectionId, std::string> received;
   std::map<ConnectionId, Status> closed;
@@ -81,7 +87,7 @@ class LoopFixture : public testing::Test {
   // Listens on a free port, then starts.
   void start() {
     Result<Address> listening =
-        runtime.listen("127.0.0.1:0", Door::kClient, [this](const std::string& complaint) {
+        runtime.listen("127.0.0.1:0", kClientListener, [this](const std::string& complaint) {
           events.change([&] { events.complaints.push_back(complaint); });
         });
     ASSERT_TRUE(listening.ok()) << listening.status().to_string();

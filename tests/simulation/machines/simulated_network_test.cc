@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include "base/listeners.h"
 #include "wire/frame.h"
 
 namespace ringkv::simulation {
@@ -15,11 +16,15 @@ struct Machine final : TransportHandler {
   Machine(SimulatedNetwork& network, const std::string& name) : host(network, name) {
     host.attach(*this, [this] { host.flush(); });
   }
-  void on_accepted(ConnectionId id, Door through, const Address&) override {
+  void on_accepted(ConnectionId id, ListenerId through, const Remote& from) override {
+    identity = from.identity.name;
     connection = id;
     door = through;
   }
-  void on_connected(ConnectionId) override { connected = true; }
+  void on_connected(ConnectionId, const VerifiedIdentity& proved) override {
+    connected = true;
+    identity = proved.name;
+  }
   size_t on_bytes(ConnectionId, std::string_view available) override {
     const size_t used = std::min(available.size(), takes_at_most);
     heard += available.substr(0, used);
@@ -34,7 +39,8 @@ struct Machine final : TransportHandler {
 
   SimulatedHost host;
   ConnectionId connection = 0;
-  std::optional<Door> door;
+  std::optional<ListenerId> door;
+  std::string identity;
   bool connected = false;
   std::string heard;
   std::string closed;
@@ -44,8 +50,8 @@ struct Machine final : TransportHandler {
 class Network : public testing::Test {
  protected:
   void connect() {
-    server.host.listen("server:1", Door::kClient);
-    client.connection = client.host.connect("server:1");
+    server.host.listen("server:1", kClientListener);
+    client.connection = client.host.connect("server:1", {});
     pass(seconds(1));
   }
   void pass(Duration duration) { events.run_until(events.now() + duration); }
@@ -125,7 +131,7 @@ TEST_F(Network, AMachineWithoutAProcessRefusesAndResets) {
   pass(seconds(1));
   EXPECT_EQ(client.closed, "Connection reset by peer");
   client.connected = false;
-  client.host.connect("server:1");
+  client.host.connect("server:1", {});
   pass(seconds(1));
   EXPECT_EQ(client.closed, "Connection refused");
   EXPECT_FALSE(client.connected);
@@ -135,7 +141,7 @@ TEST_F(Network, BehindAMachineWithoutPowerThereIsSilence) {
   connect();
   server.host.detach_without_power();
   client.say("anybody?");
-  client.host.connect("server:1");
+  client.host.connect("server:1", {});
   pass(seconds(10));
   EXPECT_EQ(client.closed, "");
   pass(seconds(20));
@@ -143,22 +149,22 @@ TEST_F(Network, BehindAMachineWithoutPowerThereIsSilence) {
 }
 
 TEST_F(Network, TellsThroughWhichDoorAConnectionCame) {
-  server.host.listen("server:2", Door::kPeer);
-  client.host.connect("server:2");
+  server.host.listen("server:2", kPeerListener);
+  client.host.connect("server:2", {});
   pass(seconds(1));
-  EXPECT_EQ(server.door, Door::kPeer);
+  EXPECT_EQ(server.door, kPeerListener.id);
 }
 
 TEST_F(Network, AMachineThatHasMovedRefusesAtItsOldAddress) {
   connect();
   server.host.detach_killed();
   server.host.attach(server, [this] { server.host.flush(); });
-  server.host.listen("server:9", Door::kClient);
-  client.host.connect("server:1");
+  server.host.listen("server:9", kClientListener);
+  client.host.connect("server:1", {});
   pass(seconds(1));
   EXPECT_EQ(client.closed, "Connection refused");
   client.connected = false;
-  client.host.connect("server:9");
+  client.host.connect("server:9", {});
   pass(seconds(1));
   EXPECT_TRUE(client.connected);
 }
@@ -207,9 +213,9 @@ TEST_F(Network, ALongCutEndsTheConnectionsThatWereUsedAcrossIt) {
 }
 
 TEST_F(Network, ConnectingAcrossACutSucceedsWhenItHealsAndFailsOtherwise) {
-  server.host.listen("server:1", Door::kClient);
+  server.host.listen("server:1", kClientListener);
   network.cut({"server", "client"});
-  client.host.connect("server:1");
+  client.host.connect("server:1", {});
   pass(seconds(5));
   EXPECT_FALSE(client.connected);
   network.heal({"server", "client"});
@@ -217,7 +223,7 @@ TEST_F(Network, ConnectingAcrossACutSucceedsWhenItHealsAndFailsOtherwise) {
   EXPECT_TRUE(client.connected);
 
   network.cut({"client", "server"});
-  client.host.connect("server:1");
+  client.host.connect("server:1", {});
   pass(seconds(30));
   EXPECT_EQ(client.closed, "Connection timed out");
 }
@@ -236,7 +242,7 @@ TEST_F(Network, AProcessThatStandsStillHearsEverythingWhenItGoesOn) {
   connect();
   server.host.gate().close();
   client.say("hello");
-  client.host.connect("server:1");
+  client.host.connect("server:1", {});
   pass(seconds(5));
   EXPECT_EQ(server.heard, "");
   const ConnectionId before = server.connection;
@@ -330,6 +336,24 @@ TEST_F(Network, MessagesBetweenNodesMayComeTwiceAndClientsRequestsNever) {
 
   EXPECT_EQ(server.heard.size(), 2 * probe.size() + 50 * request.size());
   EXPECT_NE(server.heard.rfind(probe), 0U);
+}
+
+TEST_F(Network, BothEndsLearnWhatTheOtherProves) {
+  server.host.set_identity({"n1"});
+  client.host.set_identity({"n2"});
+  connect();
+  EXPECT_EQ(client.identity, "n1");
+  EXPECT_EQ(server.identity, "n2");
+}
+
+TEST_F(Network, AConnectionFailsWhereAnotherIdentityThanTheExpectedOneAnswers) {
+  server.host.set_identity({"n1"});
+  server.host.listen("server:1", kClientListener);
+  client.host.connect("server:1", {"n3"});
+  pass(seconds(1));
+  EXPECT_FALSE(client.connected);
+  EXPECT_EQ(client.closed, "the other side hasn't proved the expected identity");
+  EXPECT_FALSE(server.door.has_value());
 }
 
 }  // namespace

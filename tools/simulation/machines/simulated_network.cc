@@ -47,9 +47,9 @@ void SimulatedHost::attach(TransportHandler& handler, std::function<void()> end_
   powered_ = true;
 }
 
-void SimulatedHost::listen(const Address& address, Door door) {
+void SimulatedHost::listen(const Address& address, const Listener& listener) {
   addresses_.push_back(address);
-  network_.doors_[address] = {this, door};
+  network_.doors_[address] = {this, listener.id};
   network_.machines_[address] = this;
 }
 
@@ -106,8 +106,9 @@ void SimulatedHost::flush() {
   dirty_.clear();
 }
 
-ConnectionId SimulatedHost::connect(const Address& to) {
+ConnectionId SimulatedHost::connect(const Address& to, const VerifiedIdentity& expected) {
   const EndPointer end = network_.add_end(*this, State::kConnecting);
+  end->identity = expected;
   network_.connect(end, to);
   return end->id;
 }
@@ -223,19 +224,23 @@ void SimulatedNetwork::on_connect(const EndPointer& from, const Address& to, Tim
 }
 
 // By the kernel; the process hears of it when it runs.
-void SimulatedNetwork::accept(const EndPointer& from, const Listener& listener) {
-  SimulatedHost& host = *listener.host;
+void SimulatedNetwork::accept(const EndPointer& from, const Port& port) {
+  SimulatedHost& host = *port.host;
+  if (!from->identity.name.empty() && from->identity != host.identity_)
+    return end_later(from, latency(), "the other side hasn't proved the expected identity");
   const EndPointer accepted = add_end(host, State::kOpen);
+  accepted->identity = from->host->identity_;
+  from->identity = host.identity_;
   accepted->peer = from;
   accepted->way = &condition(host, *from->host);
   from->peer = accepted;
   from->way = &condition(*from->host, host);
   send(accepted, {{}, Signal::kConnected});
-  host.gate_.pass([this, accepted, door = listener.door, client = from->host->name()] {
+  host.gate_.pass([this, accepted, listener = port.listener, client = from->host->name()] {
     if (accepted->state != State::kOpen) return;
     SimulatedHost& host = *accepted->host;
     world_.trace.add(world_.events.now(), host.name(), "accepts", client);
-    host.handler_->on_accepted(accepted->id, door, client);
+    host.handler_->on_accepted(accepted->id, listener, {client, accepted->identity});
     host.end_turn_();
   });
 }
@@ -392,7 +397,7 @@ void SimulatedNetwork::on_signal(const EndPointer& to, Signal signal) {
       }
       to->state = State::kOpen;
       world_.trace.add(world_.events.now(), to->host->name(), "is connected");
-      to->host->handler_->on_connected(to->id);
+      to->host->handler_->on_connected(to->id, to->identity);
       to->host->end_turn_();
       return;
     case Signal::kFinished:

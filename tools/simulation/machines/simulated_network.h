@@ -36,8 +36,10 @@ class SimulatedHost final : public Transport {
 
   // A process runs here. `end_turn` is called after each call of `handler`; it calls flush().
   void attach(TransportHandler& handler, std::function<void()> end_turn);
-  void listen(const Address& address, Door door);
+  void listen(const Address& address, const Listener& listener);
   void stop_listening();
+  // What this machine proves on each new connection, without any cryptography. At first it proves nothing.
+  void set_identity(VerifiedIdentity identity) { identity_ = std::move(identity); }
 
   // The process is gone: its connections are reset, or, after a power cut, left in silence.
   void detach_killed();
@@ -54,7 +56,7 @@ class SimulatedHost final : public Transport {
   Gate& gate() { return gate_; }
   const Gate& gate() const { return gate_; }
 
-  ConnectionId connect(const Address& to) override;
+  ConnectionId connect(const Address& to, const VerifiedIdentity& expected) override;
   std::string& output(ConnectionId connection) override;
   size_t unsent_bytes(ConnectionId connection) const override;
   void close(ConnectionId connection) override;
@@ -89,7 +91,8 @@ class SimulatedHost final : public Transport {
     SimulatedHost* host = nullptr;
     ConnectionId id = 0;
     State state = State::kConnecting;
-    EndPointer peer;  // each lets go of the other when it ends
+    EndPointer peer;            // each lets go of the other when it ends
+    VerifiedIdentity identity;  // of the other end; until that has accepted, the one that is expected
     std::string output;
     size_t output_before_turn = 0;  // bytes of it, while it is dirty
     std::string echo;               // a message that is to be sent once more
@@ -112,6 +115,7 @@ class SimulatedHost final : public Transport {
 
   SimulatedNetwork& network_;
   const std::string name_;
+  VerifiedIdentity identity_;
   Gate gate_;
   TransportHandler* handler_ = nullptr;
   std::function<void()> end_turn_;
@@ -149,9 +153,9 @@ class SimulatedNetwork {
 
   using Condition = SimulatedHost::Condition;
 
-  struct Listener {
+  struct Port {
     SimulatedHost* host = nullptr;
-    Door door = Door::kClient;
+    ListenerId listener{};
   };
 
   // What happens between two ends, by the clock of the wire.
@@ -165,7 +169,7 @@ class SimulatedNetwork {
   Time arrival(End& from, bool in_order);
   void connect(const EndPointer& from, const Address& to);
   void on_connect(const EndPointer& from, const Address& to, Time give_up_at);
-  void accept(const EndPointer& from, const Listener& listener);
+  void accept(const EndPointer& from, const Port& port);
   void duplicate(End& from);
   void pump(const EndPointer& from);  // hands output to the wire, as much as the window takes
   void send(const EndPointer& from, Segment&& segment);
@@ -189,7 +193,7 @@ class SimulatedNetwork {
   void end(const EndPointer& end, const std::string& why);
 
   World& world_;
-  std::map<Address, Listener> doors_;
+  std::map<Address, Port> doors_;
   std::map<Address, SimulatedHost*> machines_;  // by addresses at which they ever listened
   std::map<Way, Condition> conditions_;         // none is erased: ends point at them
   std::vector<EndPointer> stalled_;             // with segments sent into a cut

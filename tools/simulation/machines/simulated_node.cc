@@ -3,6 +3,7 @@
 #include <iterator>
 #include <utility>
 
+#include "base/listeners.h"
 #include "base/text.h"
 
 namespace ringkv::simulation {
@@ -150,8 +151,8 @@ void SimulatedNode::start() {
   if (!open_directory()) return on_ended();
   process_ = std::make_unique<Process>(*this, ++last_process_);
   host_.attach(process_->node.transport_handler(), [this] { end_turn(); });
-  host_.listen(peer_address(), Door::kPeer);
-  host_.listen(client_address(), Door::kClient);
+  host_.listen(peer_address(), kPeerListener);
+  host_.listen(client_address(), kClientListener);
   process_->node.start([this](const Status& status) {
     if (status.ok()) return;
     // A program that can't open its store, or joins nobody, ends.

@@ -1,0 +1,16 @@
+// The ports that a node can listen on. A new protocol adds a line here and registers its handler in Node.
+//
+// The shares of descriptors must leave room for the store, the log and the connections that the node dials.
+#pragma once
+
+#include "base/transport.h"
+
+namespace ringkv {
+
+// No port has this id. Calls from inside the process use it.
+inline constexpr ListenerId kNoListener{0};
+
+inline constexpr Listener kClientListener{.id = ListenerId{1}, .name = "client", .descriptors_percent = 50};
+inline constexpr Listener kPeerListener{.id = ListenerId{2}, .name = "peer", .descriptors_percent = 25};
+
+}  // namespace ringkv
