@@ -9,7 +9,7 @@
 #include <string_view>
 #include <vector>
 
-#include "base/client_message.h"
+#include "base/admin_requests.h"
 #include "base/transport.h"
 #include "replication/ring/ring.h"
 

@@ -21,7 +21,7 @@
 #include "client/api/call_backlog.h"
 #include "client/api/client_wording.h"
 #include "client/api/own_thread.h"
-#include "node/doors/local_client.h"
+#include "node/doors/session.h"
 #include "node/node.h"
 #include "runtime/asio_runtime.h"
 #include "runtime/system_random.h"
@@ -289,7 +289,7 @@ class Peer final : public Db, private LoopHandler {
 
   void on_tick(Time now) override {
     node_->on_tick(now);
-    client_.on_tick(now);
+    session_.on_tick(now);
   }
   void on_turn_end() override {
     if (closing_) stop_node_once_it_has_all_writes();
@@ -299,7 +299,7 @@ class Peer final : public Db, private LoopHandler {
   // Those that wait behind another were accepted too, and a node that stops would refuse them.
   void stop_node_once_it_has_all_writes() {
     const Duration left = std::max(Duration(), closing_->until - runtime_.now());
-    if (client_.has_waiting() && left > Duration()) return;
+    if (session_.has_waiting() && left > Duration()) return;
     node_->stop(left, std::exchange(closing_, std::nullopt)->done);
   }
 
@@ -352,10 +352,8 @@ class Peer final : public Db, private LoopHandler {
   std::atomic<bool> founded_ = identity_.founded;  // from then on db/ is never made anew
   mutable AsioRuntime runtime_;
   std::unique_ptr<Node> node_;
-  LocalClient client_{random_.next() | 1, runtime_, [this](ClientRequest request, LocalClient::Done done) {
-                        node_->call(std::move(request), std::move(done));
-                      }};
-  CallBacklog backlog_{std::bind_front(&LocalClient::submit, &client_)};
+  Session session_{random_.next() | 1, this_process(), runtime_, *node_};
+  CallBacklog backlog_{std::bind_front(&Session::submit, &session_)};
   struct Closing {
     Time until;
     std::function<void(Status)> done;

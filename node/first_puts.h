@@ -8,10 +8,10 @@
 #include <deque>
 #include <utility>
 
-#include "base/client_message.h"
+#include "base/data_requests.h"
+#include "base/requester.h"
 #include "base/time.h"
 #include "replication/coordinator/admission.h"
-#include "replication/protocol/messages.h"
 
 namespace ringkv {
 

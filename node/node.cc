@@ -4,12 +4,13 @@
 
 #include "base/listeners.h"
 #include "base/plants.h"
+#include "base/request_kinds.h"
 #include "base/text.h"
+#include "node/data_plane/life_metrics.h"
 
 namespace ringkv {
 namespace {
 
-constexpr Duration kDiskCheckPause = std::chrono::milliseconds(100);
 constexpr Duration kDoorCheckPause = std::chrono::seconds(1);
 
 Boot draw_boot(Random& random, const Identity& identity) {
@@ -28,14 +29,21 @@ Node::Node(Environment environment, Settings settings)
                    std::move(environment.open_engine)},
       settings_(std::move(settings)),
       identity_(settings_.identity),
+      doors_(environment_.transport),
       door_(
-          environment_.transport, environment_.clock, environment_.log, [this] { return welcome(); },
-          [this](Requester requester, ClientRequest request) { on_request(requester, std::move(request)); }),
+          environment_.transport, environment_.clock, environment_.log, [this] { return welcome(); }, *this,
+          doors_.budget()),
       peer_door_(environment_.transport, environment_.clock, environment_.log, faults_, *this),
       links_(environment_.transport, environment_.clock, environment_.random, environment_.log, faults_,
              link_callbacks()),
       router_(links_),
+      recovery_(environment_.clock, environment_.log),
+      disk_space_(environment_.log, {.name = identity_.name,
+                                     .reserve_bytes = settings_.disk_reserve_bytes,
+                                     .write_buffer_bytes = settings_.write_buffer_bytes,
+                                     .is_serving = [this] { return serving(); }}),
       alive_(std::make_shared<bool>(true)) {
+  doors_.add(kClientListener.id, door_);
   router_.add(kClientListener.id, door_);
   router_.add(kPeerListener.id, peer_door_);
 }
@@ -98,16 +106,17 @@ void Node::open() {
   auto opened = std::make_shared<std::optional<Result<OpenedStore>>>();
   // A failed life's engine must be closed before its files are opened again; both may wait for the disk.
   std::shared_ptr<Engine> old = life_ == nullptr ? nullptr : life_->release_engine();
+  requests_.reset();
   member_.reset();
   links_.close_all();  // what the life before has dialed: refusals of it are not the next one's
+  traffic_.reset();
   life_.reset();
   greeted_ = false;
   failing_ = false;
-  disk_check_under_way_ = false;  // its answer goes with its life
   environment_.executor.run(
       Lane::kCommit,
       [open_engine = environment_.open_engine, identity = identity_, founding = settings_.founding,
-       old = std::move(old), boot = next_boot_, mode = open_mode_, opened]() mutable {
+       old = std::move(old), boot = next_boot_, mode = recovery_.open_mode(), opened]() mutable {
         old.reset();
         opened->emplace(open_store(open_engine, identity, boot, founding, mode));
       },
@@ -116,15 +125,22 @@ void Node::open() {
       });
 }
 
+void Node::on_opened(Result<OpenedStore> opened) {
+  opening_ = false;
+  Status status = opened.status();
+  if (status.ok()) recovery_.on_opened(*opened);
+  if (status.ok()) status = enter_cluster(*opened);
+  if (status.ok()) return;
+  if (ready_) return fail_start(std::move(status));
+  recovery_.on_reopen_failed(status);
+}
+
 Status Node::enter_cluster(OpenedStore& opened) {
   if (settings_.keep_identity) {
     if (Status status = settings_.keep_identity(identity_); !status.ok()) return status;
     settings_.keep_identity = nullptr;
   }
-  log_damage_ = opened.log_damage;
-  if (!log_damage_.empty()) environment_.log.error("storage", cat("the log was damaged: ", log_damage_));
-  const uint64_t free_bytes = opened.engine->disk_free_bytes();
-  const uint64_t size_bytes = opened.engine->disk_size_bytes();
+  const Life::DiskSpace space{opened.engine->disk_free_bytes(), opened.engine->disk_size_bytes()};
   if (settings_.peer_address.empty() && opened.ring.members.size() > 1) {
     return invalid_argument(cat(identity_.name, " has ", opened.ring.members.size() - 1,
                                 " other members to talk to: --peer HOST:PORT says where"));
@@ -146,13 +162,35 @@ Status Node::enter_cluster(OpenedStore& opened) {
                                  .older_copy_record = std::move(opened.older_copy_record),
                                  .known_boots = opened.recovered.known_boots,
                                  .auto_remove_after = settings_.auto_remove_after};
-  life_ = std::make_unique<Life>(
-      environment_, identity_.node, settings_.life, std::move(opened),
-      Life::Callbacks{
-          .answer = [this](const Requester& to, const ClientReply& reply) { door_.answer(to, reply); },
+  life_ = std::make_unique<Life>(environment_, identity_.node, settings_.life, std::move(opened),
+                                 life_callbacks());
+  traffic_ = std::make_unique<PeerTraffic>(
+      identity_.node, environment_.clock, *life_, links_,
+      [this](NodeId from, GossipMessage message) { member_->on_gossip(from, std::move(message)); });
+  Result<std::unique_ptr<ClusterMember>> entered =
+      ClusterMember::make(environment_, std::move(member), *life_, links_, *traffic_, member_callbacks());
+  if (!entered.ok()) {
+    traffic_.reset();
+    life_.reset();
+    return entered.status();
+  }
+  member_ = *std::move(entered);
+  requests_ = std::make_unique<NodeRequests>(environment_, *life_, *member_, doors_,
+                                             AdminService::Parts{.name = identity_.name,
+                                                                 .enable_faults = settings_.enable_faults,
+                                                                 .faults = faults_,
+                                                                 .clock = clock_,
+                                                                 .metrics = [this] { return metrics(); }});
+  disk_space_.on_opened(*life_, space);
+  member_->start([this](Status status) { on_greeted(std::move(status)); });
+  return {};
+}
+
+Life::Callbacks Node::life_callbacks() {
+  return {.answer = [this](const Requester& to, const ClientReply& reply) { doors_.answer(to, reply); },
           .send =
               [this](NodeId to, const PeerMessage& message) {
-                if (ended_.ok()) member_->send(to, message);
+                if (ended_.ok()) traffic_->send(to, message);
               },
           .gossip =
               [this](GossipMessage message) {
@@ -161,22 +199,19 @@ Status Node::enter_cluster(OpenedStore& opened) {
           .serve = [this](const Requester& requester,
                           ClientRequest request) { on_handed_over(requester, std::move(request)); },
           .damaged = [this](const Status& why) { return on_damaged(why); },
-          .failed = [this](const Status& why) { on_failed(why); }});
-  Result<std::unique_ptr<ClusterMember>> entered = ClusterMember::make(
-      environment_, std::move(member), *life_, links_,
-      {.on_ring = [this] { on_ring(); },
-       .on_boot = [this](NodeId node, Boot boot) { peer_door_.keep_only(node, boot); },
-       .on_fenced = [this](const Status& why) { on_fenced(why); },
-       .on_left = [this](const Status& why) { on_left(why); },
-       .on_removed = [this](NodeId node, const Status& why) { peer_door_.refuse(node, why); }});
-  if (!entered.ok()) {
-    life_.reset();
-    return entered.status();
-  }
-  member_ = *std::move(entered);
-  on_disk_checked(free_bytes, size_bytes);
-  member_->start([this](Status status) { on_greeted(std::move(status)); });
-  return {};
+          .failed = [this](const Status& why) { on_failed(why); }};
+}
+
+ClusterMember::Callbacks Node::member_callbacks() {
+  return {.on_ring =
+              [this] {
+                warn_of_labels();
+                requests_->on_ring();
+              },
+          .on_boot = [this](NodeId node, Boot boot) { peer_door_.keep_only(node, boot); },
+          .on_fenced = [this](const Status& why) { on_fenced(why); },
+          .on_left = [this](const Status& why) { on_left(why); },
+          .on_removed = [this](NodeId node, const Status& why) { peer_door_.refuse(node, why); }};
 }
 
 // By the latest ring that those it has reached hold: a plan may have changed it while this node was away.
@@ -190,6 +225,7 @@ void Node::on_greeted(Status status) {
     return on_fenced(status);
   }
   greeted_ = true;
+  traffic_->start_serving_reads();
   environment_.log.info("node", cat("serves with boot ", hex(life_->boot().value), ", epoch ", epoch(), ", ",
                                     life_->store().leaves().keys(), " keys"));
   if (ready_) std::exchange(ready_, nullptr)({});
@@ -206,6 +242,7 @@ void Node::warn_of_labels() {
 void Node::fail_start(Status status) {
   ended_ = status;
   joiner_.reset();
+  requests_.reset();
   member_.reset();
   std::exchange(ready_, nullptr)(std::move(status));
 }
@@ -229,6 +266,77 @@ void Node::on_left(const Status& why) {
   if (settings_.on_left) settings_.on_left(why.ok() ? Status() : ended_);
 }
 
+void Node::on_failed(const Status& why) {
+  recovery_.on_failed(why);
+  end_life(Status(why.code(), cat("the store failed: ", why.message())));
+}
+
+// True: this life ends, and the next one begins without the file. Else what can't be read is answered as
+// such.
+bool Node::on_damaged(const Status& why) {
+  if (failing_ || stopping_ || !ended_.ok()) return failing_;
+  if (!recovery_.on_damaged(why)) return false;
+  end_life(unavailable(cat(identity_.name, " sets a damaged file aside: ask another node, or again soon")));
+  return true;
+}
+
+void Node::end_life(const Status& reason) {
+  failing_ = true;
+  disk_space_.on_failed(*life_, reason);
+  life_->fail_all(reason);
+  // A start that was refused has none, and its last write may fail yet.
+  if (member_ != nullptr) {
+    member_->fail_all(unknown_outcome(reason.message()));
+    member_->end_roll_call(unavailable(reason.message()));
+  }
+  // What was sent to this life and is still under way must not come to the next one as if it were new.
+  doors_.close_all(reason.message());
+  peer_door_.close_all();
+  links_.close_all();
+}
+
+void Node::reopen_when_quiet(Time now) {
+  if (opening_ || stopping_ || !ended_.ok() || !recovery_.may_reopen(now) ||
+      (life_ != nullptr && (!failing_ || life_->off_loop())))
+    return;
+  open();
+}
+
+void Node::submit(const Caller& caller, ClientRequest request, Done done) {
+  const Boot boot = life_ == nullptr ? Boot() : life_->boot();
+  const Requester requester = doors_.add_call(request, boot, environment_.clock.now(), std::move(done));
+  submit_numbered(caller, std::move(request), requester);
+}
+
+// A refusal names no boot, because nobody has checked whether an earlier try of the request was written.
+void Node::submit_numbered(const Caller& caller, ClientRequest request, const Requester& requester) {
+  Status status = check_permitted(caller.principal, request);
+  if (status.ok() && (!serving() || stopping_)) status = unavailable(why_not_serving());
+  if (!status.ok()) return doors_.answer(requester, {.status = std::move(status), .epoch = epoch()});
+  requests_->route(requester, std::move(request));
+}
+
+// Another member may only forward a request that names this node, so that no request travels in a circle.
+void Node::on_handed_over(const Requester& requester, ClientRequest request) {
+  const std::string* target = target_of(request);
+  if (target == nullptr || *target != identity_.name) {
+    return Replies(doors_, *life_)
+        .answer(requester, invalid_argument("such a request isn't handed on to another node"));
+  }
+  submit_numbered(forwarding_member(), std::move(request), requester);
+}
+
+Metrics Node::metrics() const {
+  Metrics metrics;
+  add_metrics(*life_, metrics);
+  member_->add_to(metrics);
+  traffic_->add_to(metrics);
+  door_.add_to(metrics);
+  recovery_.add_to(metrics);
+  disk_space_.add_to(metrics);
+  return metrics;
+}
+
 void Node::on_tick(Time now) {
   // A ring that came while it introduced itself doesn't have it any more.
   if (ready_ && !ended_.ok()) return fail_start(Status(ended_));
@@ -238,16 +346,16 @@ void Node::on_tick(Time now) {
     life_->on_tick(now);
     member_->on_tick(now);
   }
-  if (!first_puts_.empty()) refuse_first_puts(first_puts_.take_expired(now), "timed out");
+  if (requests_ != nullptr) requests_->on_tick(now);
   // Between two lives nobody introduces himself.
   if (joiner_ || (member_ != nullptr && !failing_ && ended_.ok())) links_.on_tick(now);
   if (!ready_ || failing_) reopen_when_quiet(now);
-  if (now >= disk_checked_at_ + kDiskCheckPause) check_disk();
+  if (serving() && !stopping_) disk_space_.on_tick(*life_, now);
   if (now >= door_checked_at_ + kDoorCheckPause) {
     door_checked_at_ = now;
     // It will never serve again, and a client goes on asking whom it is connected to.
-    if (!ended_.ok()) door_.close_all(ended_.message());
-    door_.on_tick(now);
+    if (!ended_.ok()) doors_.close_all(ended_.message());
+    doors_.on_tick(now);
     peer_door_.on_tick(now);
   }
   finish_stopping(now);
@@ -262,7 +370,7 @@ void Node::stop(Duration patience, std::function<void(Status)> done) {
   stopping_ = Stopping{environment_.clock.now() + patience, std::move(done)};
   joiner_.reset();
   if (life_ != nullptr) life_->stop_converging();
-  refuse_first_puts(first_puts_.take(), why_not_serving());
+  if (requests_ != nullptr) requests_->refuse_waiting(why_not_serving());
 }
 
 void Node::finish_stopping(Time now) {
@@ -282,8 +390,8 @@ void Node::finish_stopping(Time now) {
   if (serves && !quiet) life_->fail_all(unavailable(cat(identity_.name, " is stopping")));
   if (opening_ || (life_ != nullptr && life_->off_loop())) return;
   if (!serves || !quiet) {
-    return end_stopping(
-        unavailable(cat("not everything was written in time, or the disk failed (", failure_, ")")));
+    return end_stopping(unavailable(
+        cat("not everything was written in time, or the disk failed (", recovery_.failure(), ")")));
   }
   stopping_->step = Stopping::Step::kFlushing;
   life_->flush([this](Status status) { end_stopping(std::move(status)); });
@@ -291,7 +399,7 @@ void Node::finish_stopping(Time now) {
 
 void Node::end_stopping(Status status) {
   environment_.log.info("node", "stopped");
-  door_.close_all(cat(identity_.name, " has stopped"));
+  doors_.close_all(cat(identity_.name, " has stopped"));
   peer_door_.close_all();
   links_.close_all();
   if (!status.ok())
@@ -304,8 +412,9 @@ void Node::end_stopping(Status status) {
 std::string Node::why_not_serving() const {
   if (!ended_.ok()) return ended_.message();
   if (stopping_) return cat(identity_.name, " is stopping: ask another node, or again when it is back");
-  if (failing_ || (!ready_ && !failure_.empty()))
-    return cat(identity_.name, " reopens its store after a failure of its disk (", failure_, "): try again");
+  if (failing_ || (!ready_ && !recovery_.failure().empty()))
+    return cat(identity_.name, " reopens its store after a failure of its disk (", recovery_.failure(),
+               "): try again");
   if (life_ != nullptr) return cat(identity_.name, " introduces itself to the other members: try again");
   if (joiner_) return cat(identity_.name, " is joining its cluster: try again");
   return cat(identity_.name, " is opening its store: try again");
@@ -322,7 +431,7 @@ Result<Welcome> Node::welcome() const {
 }
 
 PeerHello Node::hello() const {
-  if (member_ != nullptr) return member_->hello();
+  if (member_ != nullptr) return member_->greetings().hello();
   return {.protocol = kProtocolVersion,
           .format = kFormatVersion,
           .cluster = identity_.cluster,
@@ -338,19 +447,19 @@ PeerLinks::Callbacks Node::link_callbacks() {
   return {.hello = [this] { return hello(); },
           .on_welcome =
               [this](const PeerWelcome& welcome, const Address& address) {
-                return member_ != nullptr && member_->on_welcome(welcome, address);
+                return member_ != nullptr && member_->greetings().on_welcome(welcome, address);
               },
           .on_refused =
               [this](NodeId node, const Status& why) {
-                if (member_ != nullptr) member_->on_refused(node, why);
+                if (member_ != nullptr) member_->greetings().on_refused(node, why);
               },
           .on_unreachable =
               [this](NodeId node, const Status& why) {
-                if (member_ != nullptr) member_->on_unreachable(node, why);
+                if (member_ != nullptr) member_->greetings().on_unreachable(node, why);
               },
           .on_reachable =
               [this](NodeId node, bool maybe_lost) {
-                if (member_ != nullptr) member_->on_reachable(node, maybe_lost);
+                if (member_ != nullptr) member_->greetings().on_reachable(node, maybe_lost);
               },
           .name_of =
               [this](NodeId node) {
@@ -359,7 +468,8 @@ PeerLinks::Callbacks Node::link_callbacks() {
 }
 
 void Node::on_hello(const PeerHello& hello, std::function<void(Result<PeerWelcome>)> answer) {
-  if (member_ != nullptr && !failing_ && ended_.ok()) return member_->on_hello(hello, std::move(answer));
+  if (member_ != nullptr && !failing_ && ended_.ok())
+    return member_->greetings().on_hello(hello, std::move(answer));
   // Who takes in a joiner looks whether it can be reached.
   if (joiner_ && hello.channel == PeerChannel::kIdentify && (!hello.to || hello.to == identity_.node)) {
     return answer(PeerWelcome{.cluster = identity_.cluster,
@@ -380,7 +490,7 @@ void Node::on_join(const JoinRequest& request, std::function<void(JoinAnswer)> a
 
 void Node::on_peer_message(NodeId from, uint64_t lineage, uint64_t epoch, PeerMessage&& message) {
   if (member_ == nullptr || failing_ || !ended_.ok()) return;
-  member_->on_peer_message(from, lineage, epoch, std::move(message));
+  traffic_->on_message(from, {lineage, epoch}, std::move(message));
 }
 
 }  // namespace ringkv

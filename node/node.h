@@ -14,25 +14,30 @@
 
 #include "base/client_message.h"
 #include "base/loop.h"
+#include "base/metrics.h"
 #include "node/connection_router.h"
 #include "node/data_plane/environment.h"
 #include "node/data_plane/life.h"
 #include "node/data_plane/store_opener.h"
+#include "node/disk_space_watch.h"
 #include "node/doors/client_door.h"
-#include "node/first_puts.h"
+#include "node/doors/doors.h"
+#include "node/doors/request_service.h"
 #include "node/membership/cluster_member.h"
 #include "node/membership/joiner.h"
+#include "node/membership/peer_traffic.h"
+#include "node/node_requests.h"
 #include "node/peer/peer_door.h"
 #include "node/peer/peer_faults.h"
 #include "node/peer/peer_links.h"
-#include "node/reclaim_trigger.h"
 #include "node/skewed_clock.h"
+#include "node/store_recovery.h"
 #include "replication/topology/labels.h"
 #include "storage/engine/data_directory.h"
 
 namespace ringkv {
 
-class Node final : public LoopHandler, private PeerReception {
+class Node final : public LoopHandler, public RequestService, private PeerReception {
  public:
   struct Settings {
     Identity identity;  // without a cluster: one that must join first
@@ -70,10 +75,11 @@ class Node final : public LoopHandler, private PeerReception {
   // runs off the loop any more and all that was acknowledged is on disk.
   void stop(Duration patience, std::function<void(Status)> done);
 
-  // A request of this process.
-  void call(ClientRequest request, std::function<void(ClientReply)> done) {
-    door_.call(std::move(request), life_ == nullptr ? Boot() : life_->boot(), std::move(done));
-  }
+  void submit(const Caller& caller, ClientRequest request, Done done) override;
+  void submit_numbered(const Caller& caller, ClientRequest request, const Requester& requester) override;
+
+  // Only while the node serves.
+  Metrics metrics() const;
 
   TransportHandler& transport_handler() { return router_; }
 
@@ -88,11 +94,14 @@ class Node final : public LoopHandler, private PeerReception {
   ClusterMember* member() { return member_.get(); }
 
  private:
-  // ---- From nothing to serving (node.cc)
+  // ---- From nothing to serving
   void join();
   void on_joined(JoinAnswer answer);
   void open();
+  void on_opened(Result<OpenedStore> opened);
   Status enter_cluster(OpenedStore& opened);
+  Life::Callbacks life_callbacks();
+  ClusterMember::Callbacks member_callbacks();
   void on_greeted(Status status);
   void warn_of_labels();
   void fail_start(Status status);
@@ -104,89 +113,46 @@ class Node final : public LoopHandler, private PeerReception {
   Result<Welcome> welcome() const;
   std::string why_not_serving() const;
 
-  // ---- A disk that fails, is damaged or fills (node_disk.cc)
-  void on_opened(Result<OpenedStore> opened);
-  void log_losses(const OpenedStore& opened);
+  // ---- A disk that fails or is damaged
   void on_failed(const Status& why);
   bool on_damaged(const Status& why);
-  bool may_hold_damage(Time now) const;
   void end_life(const Status& reason);
   void reopen_when_quiet(Time now);
-  void check_disk();
-  void on_disk_checked(uint64_t free_bytes, uint64_t size_bytes);
 
   // ---- Other nodes
   PeerLinks::Callbacks link_callbacks();
   void on_hello(const PeerHello& hello, std::function<void(Result<PeerWelcome>)> answer) override;
   void on_join(const JoinRequest& request, std::function<void(JoinAnswer)> answer) override;
   void on_peer_message(NodeId from, uint64_t lineage, uint64_t epoch, PeerMessage&& message) override;
-
-  // ---- Requests (node_requests.cc)
-  void on_request(Requester requester, ClientRequest request);
-  template <class Request>
-  void route(const Requester& requester, Request request, Duration timeout);
-  void take_put(const Requester& requester, ClientPut put, Time deadline);
-  void refuse_put(const Requester& requester, Status why);
-  void refuse_first_puts(const std::deque<FirstPuts::Waiting>& puts, std::string_view reason);
-  template <class Request>
-  void take_first_read(const Requester& requester, Request request, Time deadline);
-  void on_ring();
-  void serve(const Requester& requester, const ClientStatus& request, Time deadline);
-  void serve(const Requester& requester, const ClientRing& request, Time deadline);
-  void serve(const Requester& requester, const ClientRouting& request, Time deadline);
-  void serve(const Requester& requester, const ClientStatistics& request, Time deadline);
-  void serve(const Requester& requester, const ClientBuckets& request, Time deadline);
-  void serve(const Requester& requester, const ClientCreateBucket& request, Time deadline);
-  void serve(const Requester& requester, const ClientChangeBucket& request, Time deadline);
-  void serve(const Requester& requester, const ClientFault& request, Time deadline);
-  void serve(const Requester& requester, const ClientPartitionSizes& request, Time deadline);
-  void serve(const Requester& requester, const ClientPlanShow& request, Time deadline);
-  void serve(const Requester& requester, const ClientPlan& request, Time deadline);
-  void serve(const Requester& requester, const ClientCommitPlan& request, Time deadline);
-  void serve(const Requester& requester, const ClientCancelPlan& request, Time deadline);
-  void serve(const Requester& requester, const ClientThrottle& request, Time deadline);
-  void serve(const Requester& requester, const ClientForceRing& request, Time deadline);
-  template <class Request>
-  void serve_converging(const Requester& requester, const Request& request, Time deadline);
-  template <class Request>
-  void hand_over(const Requester& requester, const Request& request, Time deadline);
   void on_handed_over(const Requester& requester, ClientRequest request);
-  bool is_other(std::string_view name) const;
-  void apply(const ClientFault& fault, const Member* peer);
-  std::string lacking_voters() const;
-  void change_ring(const Requester& requester, RingEdit edit, Time deadline);
-  Statistics statistics(bool reset_latencies);
-  void answer(const Requester& requester, Status status, ClientReply::Body body = {});
-  Coordinator::Arrival arrival(const Requester& requester, Time deadline) const;
 
   SkewedClock clock_;
   Environment environment_;
   Settings settings_;
   Identity identity_;
+  Doors doors_;
   ClientDoor door_;
   PeerFaults faults_;
   PeerDoor peer_door_;
   PeerLinks links_;
   ConnectionRouter router_;
+  StoreRecovery recovery_;
+  DiskSpaceWatch disk_space_;
 
-  std::unique_ptr<Joiner> joiner_;         // while it joins
-  std::unique_ptr<Life> life_;             // nullptr: joining, opening
-  std::unique_ptr<ClusterMember> member_;  // beside the life
-  bool joined_ = false;                    // just now: the joiner may go
-  bool greeted_ = false;                   // the others have taken this life
-  bool failing_ = false;                   // the life has failed and waits to be replaced
-  std::string failure_;                    // why the store is being reopened
+  std::unique_ptr<Joiner> joiner_;          // while it joins
+  std::unique_ptr<Life> life_;              // nullptr: joining, opening
+  std::unique_ptr<PeerTraffic> traffic_;    // beside the life
+  std::unique_ptr<ClusterMember> member_;   // beside the life, unless the start has failed
+  std::unique_ptr<NodeRequests> requests_;  // beside the member
+  bool joined_ = false;                     // just now: the joiner may go
+  bool greeted_ = false;                    // the others have taken this life
+  bool failing_ = false;                    // the life has failed and waits to be replaced
   Status ended_;  // why it never serves again: no member any more, or its start failed
   std::vector<PeerState> joined_peers_;
   std::string labels_warned_;  // what was last said of them
   std::function<void(Status)> ready_;
   Boot next_boot_;
-  Time reopen_at_{};
-  OpenMode open_mode_ = OpenMode::kPlain;   // of the next opening
-  std::optional<Time> found_undamaged_at_;  // when all table files were last read and were whole
-  std::string damage_logged_;
   bool opening_ = false;
-  FirstPuts first_puts_;
 
   struct Stopping {
     enum class Step : uint8_t { kFinishing, kFlushing, kEnded };
@@ -199,14 +165,6 @@ class Node final : public LoopHandler, private PeerReception {
   std::optional<Stopping> stopping_;
 
   Time door_checked_at_{};
-  Time disk_checked_at_{};
-  bool disk_check_under_way_ = false;
-  uint64_t disk_free_bytes_ = 0;
-  ReclaimTrigger reclaim_trigger_;
-  uint64_t fences_ = 0;
-  std::string log_damage_;
-  uint64_t misfits_ = 0;        // ranges whose records didn't give their leaves, since this process began
-  uint64_t damaged_files_ = 0;  // set aside since this process began
 
   // Continuations of work off the loop look here whether their node is still there.
   const std::shared_ptr<bool> alive_;

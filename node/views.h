@@ -1,7 +1,7 @@
 // What operators and clients see of a node: pure views of its ring, its life and what it knows of others.
 #pragma once
 
-#include "base/client_message.h"
+#include "base/admin_requests.h"
 #include "base/peer_state.h"
 #include "base/ring_description.h"
 #include "node/data_plane/life.h"

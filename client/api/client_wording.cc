@@ -1,5 +1,6 @@
 #include "client/api/client_wording.h"
 
+#include "base/request_kinds.h"
 #include "base/text.h"
 
 namespace ringkv {
@@ -31,14 +32,11 @@ bool forces_ring(const ClientRequest& request) {
 
 const std::string* key_of(const ClientRequest& request) { return std::visit(KeyOf(), request.body); }
 
-bool is_nameless_change(const ClientRequest& request) {
-  return std::holds_alternative<ClientCreateBucket>(request.body) ||
-         std::holds_alternative<ClientChangeBucket>(request.body) ||
-         std::holds_alternative<ClientFault>(request.body) || is_of_plan(request) || forces_ring(request);
-}
+bool is_nameless_change(const ClientRequest& request) { return traits_of(request).effect == Effect::kChange; }
 
 bool is_read(const ClientRequest& request) {
-  return !std::holds_alternative<ClientPut>(request.body) && !is_nameless_change(request);
+  const Effect effect = traits_of(request).effect;
+  return effect == Effect::kRead || effect == Effect::kRepeatable;
 }
 
 std::string subject_of(const ClientRequest& request) {

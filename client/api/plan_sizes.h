@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "base/client_message.h"
+#include "base/admin_requests.h"
 
 namespace ringkv {
 

@@ -53,9 +53,14 @@ Life::Life(Environment& environment, NodeId self, const Settings& settings, Open
                     .token = settings.token},
                    *ring_, store_, hints_, wholeness_),
       cluster_time_{environment.clock.now(), environment.clock.wall_now()},
-      reads_(environment.clock, [this](std::function<void(Engine&)> work, std::function<void()> then) {
-        run_off_loop(Lane::kRead, std::move(work), std::move(then));
-      }) {}
+      reads_(
+          environment.clock,
+          [this](std::function<void(Engine&)> work, std::function<void()> then) {
+            run_off_loop(Lane::kRead, std::move(work), std::move(then));
+          },
+          [this](LifeReads::Found&& found) {
+            std::visit([this](auto& read) { on_read(std::move(read)); }, found);
+          }) {}
 
 Life::~Life() { *alive_ = false; }
 
@@ -125,6 +130,11 @@ void Life::on_peer_message(NodeId from, PeerMessage&& message) {
   if (!outbox.empty()) perform(outbox);
 }
 
+Arrival Life::arrival(const Requester& requester, Time deadline) const {
+  const auto [now, wall_now] = moment();
+  return {requester, deadline, now, wall_now, backlog_bytes()};
+}
+
 Moment Life::moment() const {
   const Time now = environment_.clock.now();
   return {now, cluster_time_.wall_now + static_cast<WallMicros>((now - cluster_time_.now).count())};
@@ -183,14 +193,8 @@ void Life::on_message(NodeId from, ForwardedRequest request, MessageOutbox& outb
     request.body.timeout = std::max(Duration(), request.deadline - environment_.clock.now());
     return callbacks_.serve(requester, std::move(request.body));
   }
-  const auto [now, wall_now] = moment();
-  const Time deadline = request.deadline;
-  coordinator_.on({.requester = requester,
-                   .deadline = deadline,
-                   .now = now,
-                   .wall_now = wall_now,
-                   .backlog_bytes = backlog_bytes()},
-                  std::move(request), outbox);
+  const Arrival arrived = arrival(requester, request.deadline);
+  coordinator_.on(arrived, std::move(request), outbox);
 }
 
 void Life::on_message(NodeId, ForwardedReply reply, MessageOutbox& outbox) {
@@ -217,11 +221,31 @@ void Life::on_message(NodeId, const ReclaimDisk& range, MessageOutbox&) {
 
 template <class Body>
 void Life::on_message(NodeId from, Body body, MessageOutbox& outbox) {
-  if constexpr (requires { read(std::move(body)); }) {
-    read(std::move(body));
+  if constexpr (requires { reads_.read(std::move(body)); }) {
+    reads_.read(std::move(body));
   } else if (converging_) {
     convergence_.on(from, std::move(body), moment(), outbox);
   }
+}
+
+template <class Answer>
+void Life::on_read(Answer read) {
+  if (failed_) return;
+  const Status damage = read.status.code() == StatusCode::kCorruption ? read.status : Status();
+  // A scrub is told what it has found before this life ends of it; a client would rather ask another node.
+  constexpr bool kTellsFirst = std::is_same_v<Answer, RangeRead>;
+  if (!kTellsFirst && !damage.ok() && callbacks_.damaged(damage)) return;
+  MessageOutbox outbox;
+  if constexpr (std::is_same_v<Answer, RecordRead>) {
+    const auto [now, wall_now] = moment();
+    replica_.on(std::move(read), now, wall_now, outbox);
+  } else if constexpr (std::is_same_v<Answer, SliceRead>) {
+    replica_.on(std::move(read), outbox);
+  } else if (converging_) {
+    convergence_.on(std::move(read), moment(), outbox);
+  }
+  perform(outbox);
+  if (kTellsFirst && !damage.ok()) callbacks_.damaged(damage);
 }
 
 void Life::run_off_loop(Lane lane, std::function<void(Engine&)> work, std::function<void()> then) {
@@ -386,9 +410,28 @@ void Life::set_clock(int64_t correction_micros, Duration doubt, bool is_confirme
 
 void Life::pace_transfers(TransferPace::Second second) {
   const LatencyHistogram latencies = coordinator_.statistics().take_recent();
+  second.most_taken_in = std::max(second.most_taken_in, convergence_.pace().taken_in());
   second.requests = latencies.count();
   second.p99_us = latencies.quantile_us(0.99);
   convergence_.pace_transfers(second);
+}
+
+PeerState Life::summary() const {
+  const HintCount hints = hints_.total();
+  return {.keys = store_.leaves().keys(),
+          .bytes = store_.leaves().bytes(),
+          .hints = hints.hints,
+          .hint_bytes = hints.bytes,
+          .lag_ms = convergence_.lag_ms(environment_.clock.now()),
+          .incomplete_partitions = wholeness_.incomplete(),
+          .boots_without_hints = convergence_.boots_without_hints(),
+          .ready_epoch = convergence_.ready_epoch(),
+          .former_partitions = convergence_.former().partitions(),
+          .former_untaken = convergence_.former().untaken(),
+          .takeover_partitions = static_cast<uint32_t>(convergence_.takeover().partitions()),
+          .takeover_ready = static_cast<uint32_t>(convergence_.taken_over()),
+          .bears = convergence_.pace().bears(),
+          .taken_in = convergence_.pace().taken_in()};
 }
 
 void Life::lose_all() {

@@ -14,8 +14,10 @@
 #include <vector>
 
 #include "base/cluster_view.h"
-#include "node/data_plane/disk_reads.h"
+#include "base/request_kinds.h"
+#include "node/data_plane/data_plane.h"
 #include "node/data_plane/environment.h"
+#include "node/data_plane/life_reads.h"
 #include "node/data_plane/store_opener.h"
 #include "replication/convergence/convergence.h"
 #include "replication/coordinator/coordinator.h"
@@ -26,7 +28,7 @@
 
 namespace ringkv {
 
-class Life {
+class Life final : public DataPlane {
  public:
   struct Settings {
     Durability durability = Durability::kSynced;
@@ -54,7 +56,7 @@ class Life {
 
   Life(Environment& environment, NodeId self, const Settings& settings, OpenedStore opened,
        Callbacks callbacks);
-  ~Life();
+  ~Life() override;
   Life(const Life&) = delete;
   Life& operator=(const Life&) = delete;
 
@@ -62,18 +64,15 @@ class Life {
   template <class Request>
   void on_request(const Arrival& arrival, Request request) {
     MessageOutbox outbox;
-    if constexpr (kOfConvergence<Request>) {
+    if constexpr (kTraitsOf<Request>.served_by == ServedBy::kConvergence) {
       convergence_.on(arrival, request, outbox);
     } else {
       coordinator_.on(arrival, std::move(request), outbox);
     }
     perform(outbox);
   }
-  template <class Request>
-  static constexpr bool kOfConvergence =
-      std::is_same_v<Request, ClientHints> || std::is_same_v<Request, ClientLag> ||
-      std::is_same_v<Request, ClientTransfers> || std::is_same_v<Request, ClientRepair> ||
-      std::is_same_v<Request, ClientPurge> || std::is_same_v<Request, ClientScrub>;
+  // Describes a request that arrives now.
+  Arrival arrival(const Requester& requester, Time deadline) const;
 
   // To who asked for it, by whatever way it came.
   void answer(const Requester& requester, ClientReply reply);
@@ -88,25 +87,19 @@ class Life {
   // From another node: requests under this ring's epoch, answers of whatever epoch. Gossip isn't for here.
   void on_peer_message(NodeId from, PeerMessage&& message);
 
-  // Does what gossip's cores ask, by the same rule and in the same batches.
-  void perform(GossipOutbox& outbox);
-  // `then` once the record is on disk.
-  void record(const MetaRecord& record, std::function<void()> then);
-
-  // A later ring, chosen by its voters: holds at once, and is on disk before anything that relies on it
-  // leaves. `on_disk` then.
-  void adopt_ring(RingDescription ring, std::function<void()> on_disk);
-  void set_view(const ClusterView& view);
-  void on_link_restored(NodeId node);
-  // Another life of that node.
-  void on_boot(NodeId node);
-  // What gossip has found out about the members' lives, and about the time.
-  void set_boots(BootClosing::Boots boots);
-  void set_clock(int64_t correction_micros, Duration doubt, bool is_confirmed);
-  // Once a second: what an operator and the other members say of the pace of transfers.
-  void pace_transfers(TransferPace::Second second);
-  // This directory is an older copy of itself: it isn't whole anywhere until it has caught up.
-  void lose_all();
+  void record(const MetaRecord& record, std::function<void()> then) override;
+  void perform(GossipOutbox& outbox) override;
+  const RingView& ring_view() const override { return coordinator_.view(); }
+  const Ring& ring() const override { return *ring_; }
+  void adopt_ring(RingDescription ring, std::function<void()> on_disk) override;
+  void set_view(const ClusterView& view) override;
+  void on_link_restored(NodeId node) override;
+  void on_boot(NodeId node) override;
+  void set_boots(BootClosing::Boots boots) override;
+  void set_clock(int64_t correction_micros, Duration doubt, bool is_confirmed) override;
+  void pace_transfers(TransferPace::Second second) override;
+  void lose_all() override;
+  PeerState summary() const override;
 
   void on_tick(Time now);
   void on_turn_end();  // hands reads over, and the open batch if none is under way
@@ -153,11 +146,11 @@ class Life {
   Moment moment() const;
   Duration clock_doubt() const { return coordinator_.clock_doubt(); }
 
-  const Ring& ring() const { return *ring_; }
   Boot boot() const { return store_.actor().boot; }
   const RecordStore& store() const { return store_; }
-  Engine& engine() { return *engine_; }
+  const Engine& engine() const { return *engine_; }
   Coordinator& coordinator() { return coordinator_; }
+  const Coordinator& coordinator() const { return coordinator_; }
   const Convergence& convergence() const { return convergence_; }
   const HintStore& hints() const { return hints_; }
   const Wholeness& wholeness() const { return wholeness_; }
@@ -197,15 +190,6 @@ class Life {
   void on_message(NodeId from, const ReclaimDisk& range, MessageOutbox& outbox);
   template <class Body>
   void on_message(NodeId from, Body body, MessageOutbox& outbox);  // of converging, and reads
-  // Reads of the disk (life_reads.cc).
-  void read(ReadRecord read);
-  void read(ReadSlice read);
-  void read(ReadRange read);
-  void read(ReadHint read);
-  void read(ReadHints read);
-  void read(ReadTransient read);
-  template <class Answer, class Work>
-  void read_in_background(uint64_t ticket, Work work);
   template <class Answer>
   void on_read(Answer read);
   // `then` runs on the loop afterwards, unless this life is gone by then.
@@ -236,7 +220,7 @@ class Life {
   std::vector<Waiting> waiting_;     // for the open batch, in order
   std::vector<Waiting> committing_;  // for the one that is being written
   bool commit_under_way_ = false;
-  DiskReads reads_;
+  LifeReads reads_;
   size_t off_loop_ = 0;  // jobs that use the engine now
   size_t reclaims_ = 0;  // of those
   bool failed_ = false;

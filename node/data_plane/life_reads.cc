@@ -1,8 +1,7 @@
-// What a life reads from its disk without holding up the loop.
+#include "node/data_plane/life_reads.h"
+
 #include <memory>
 #include <utility>
-
-#include "node/data_plane/life.h"
 
 namespace ringkv {
 namespace {
@@ -32,27 +31,7 @@ Status passed_over() { return unavailable("timed out before it was read"); }
 
 }  // namespace
 
-template <class Answer>
-void Life::on_read(Answer read) {
-  if (failed_) return;
-  const Status damage = read.status.code() == StatusCode::kCorruption ? read.status : Status();
-  // A scrub is told what it has found before this life ends of it; a client would rather ask another node.
-  constexpr bool kTellsFirst = std::is_same_v<Answer, RangeRead>;
-  if (!kTellsFirst && !damage.ok() && callbacks_.damaged(damage)) return;
-  MessageOutbox outbox;
-  if constexpr (std::is_same_v<Answer, RecordRead>) {
-    const auto [now, wall_now] = moment();
-    replica_.on(std::move(read), now, wall_now, outbox);
-  } else if constexpr (std::is_same_v<Answer, SliceRead>) {
-    replica_.on(std::move(read), outbox);
-  } else if (converging_) {
-    convergence_.on(std::move(read), moment(), outbox);
-  }
-  perform(outbox);
-  if (kTellsFirst && !damage.ok()) callbacks_.damaged(damage);
-}
-
-void Life::read(ReadRecord read) {
+void LifeReads::read(ReadRecord read) {
   auto result = std::make_shared<RecordRead>();
   result->ticket = read.ticket;
   reads_.add(read.deadline,
@@ -66,11 +45,11 @@ void Life::read(ReadRecord read) {
               },
               [this, result](bool in_time) {
                 if (!in_time) result->status = passed_over();
-                on_read(std::move(*result));
+                on_read_(std::move(*result));
               }});
 }
 
-void Life::read(ReadSlice read) {
+void LifeReads::read(ReadSlice read) {
   auto result = std::make_shared<SliceRead>();
   result->ticket = read.ticket;
   reads_.add_alone(read.deadline, {[step = std::move(read.step), result](Engine& engine) {
@@ -79,42 +58,42 @@ void Life::read(ReadSlice read) {
                                    },
                                    [this, result](bool in_time) {
                                      if (!in_time) result->status = passed_over();
-                                     on_read(std::move(*result));
+                                     on_read_(std::move(*result));
                                    }});
 }
 
 template <class Answer, class Work>
-void Life::read_in_background(uint64_t ticket, Work work) {
+void LifeReads::read_in_background(uint64_t ticket, Work work) {
   auto result = std::make_shared<Answer>();
   result->ticket = ticket;
   reads_.add_in_background({[result, work = std::move(work)](Engine& engine) {
                               work(engine, *result);
                               return Amount::kMuch;
                             },
-                            [this, result](bool) { on_read(std::move(*result)); }});
+                            [this, result](bool) { on_read_(std::move(*result)); }});
 }
 
-void Life::read(ReadRange read) {
+void LifeReads::read(ReadRange read) {
   read_in_background<RangeRead>(read.ticket,
                                 [step = std::move(read.step)](Engine& engine, RangeRead& result) {
                                   take(range_slice(engine, step), result.slice, result.status);
                                 });
 }
 
-void Life::read(ReadHint read) {
+void LifeReads::read(ReadHint read) {
   read_in_background<HintRead>(read.ticket, [read](Engine& engine, HintRead& result) {
     take(read_hint(engine, read.intended, read.storage_key), result.record, result.status);
   });
 }
 
-void Life::read(ReadHints read) {
+void LifeReads::read(ReadHints read) {
   read_in_background<HintsRead>(read.ticket,
                                 [step = std::move(read.step)](Engine& engine, HintsRead& result) {
                                   take(hint_slice(engine, step), result.slice, result.status);
                                 });
 }
 
-void Life::read(ReadTransient read) {
+void LifeReads::read(ReadTransient read) {
   read_in_background<TransientRead>(read.ticket,
                                     [step = std::move(read.step)](Engine& engine, TransientRead& result) {
                                       take(transient_slice(engine, step), result.slice, result.status);

@@ -4,24 +4,13 @@
 #include <utility>
 #include <vector>
 
+#include "base/listeners.h"
 #include "base/text.h"
 
 namespace ringkv {
 namespace {
 
-constexpr ConnectionId kThisProcess = 0;
 constexpr Duration kGreetWithin = std::chrono::seconds(10);
-
-// A client whose answers pile up past this doesn't read; it is ended, so that memory stays bounded. Room for
-// the largest answer, and for those to requests that were taken before.
-constexpr size_t kUnreadBytesMax = size_t{128} << 20;
-// Of all clients together.
-constexpr size_t kAllUnreadBytesMax = size_t{256} << 20;
-
-// Frames up to this size are simply waited for.
-constexpr size_t kSmallFrameBytesMax = size_t{16} << 10;
-// Of larger ones, of all clients together.
-constexpr size_t kAllUploadBytesMax = size_t{256} << 20;
 constexpr Duration kUploadGrowsWithin = std::chrono::minutes(1);
 // Sooner than a client wonders (ClientLink::kAskAfter).
 constexpr Duration kTellStillReadingEvery = std::chrono::milliseconds(100);
@@ -42,46 +31,31 @@ size_t value_bytes_of(const ClientReply& reply) {
 }  // namespace
 
 ClientDoor::ClientDoor(Transport& transport, const Clock& clock, Log& log, WelcomeOf welcome,
-                       OnRequest on_request)
+                       RequestService& service, DoorBudget& budget)
     : transport_(transport),
       clock_(clock),
       log_(log),
       welcome_(std::move(welcome)),
-      on_request_(std::move(on_request)) {}
-
-void ClientDoor::call(ClientRequest request, Boot boot, std::function<void(ClientReply)> done) {
-  const uint64_t number = calls_.add(request, boot, clock_.now(), std::move(done));
-  on_request_({kThisProcess, number}, std::move(request));
-}
+      service_(service),
+      budget_(budget) {}
 
 void ClientDoor::answer(const Requester& requester, const ClientReply& reply) {
-  if (requester.connection == kThisProcess) return calls_.answer(requester.request, reply);
-  const auto connection = connections_.find(requester.connection);
-  if (connection == connections_.end()) return;  // hung up meanwhile
-  if (!has_room_for_answer(value_bytes_of(reply))) {
-    const Status why = overloaded(
-        cat(human_bytes(unsent_bytes_), " of answers wait for their clients to read them: try again"));
+  if (!connections_.contains(requester.connection)) return;  // hung up meanwhile
+  if (!budget_.has_room_for_answer(value_bytes_of(reply))) {
+    const Status why = overloaded(cat(human_bytes(budget_.unsent_bytes()),
+                                      " of answers wait for their clients to read them: try again"));
     return answer(requester, {.status = why, .epoch = reply.epoch, .boot = reply.boot});
   }
   codec_.encode(reply, requester.request, transport_.output(requester.connection));
-  if (reads_too_slowly(requester.connection, connection->second)) end_slow_reader(requester.connection);
+  budget_.on_answered(requester.connection);
 }
 
 void ClientDoor::end_slow_reader(ConnectionId id) {
   ++statistics_.dropped_slow_readers;
-  log_.warning("node", cat("client ", connections_.at(id).from, " doesn't read its answers: ended with ",
-                           human_bytes(transport_.unsent_bytes(id)), " unsent"));
+  log_.warning("node",
+               cat("client ", connections_.at(id).caller.from, " doesn't read its answers: ended with ",
+                   human_bytes(transport_.unsent_bytes(id)), " unsent"));
   end(id);
-}
-
-// Memory for answers is bounded for each client and for all together; who is ended is who holds much of it.
-bool ClientDoor::reads_too_slowly(ConnectionId id, Connection& connection) {
-  const size_t unsent = transport_.unsent_bytes(id);
-  unsent_bytes_ += unsent - std::exchange(connection.unsent_bytes, unsent);
-  if (unsent > kUnreadBytesMax) return true;
-  if (unsent <= kUnsentBytesMax || unsent_bytes_ <= kAllUnreadBytesMax) return false;
-  count_unsent();
-  return unsent_bytes_ > kAllUnreadBytesMax;
 }
 
 bool ClientDoor::reads_on(ConnectionId id, Connection& connection) {
@@ -89,41 +63,23 @@ bool ClientDoor::reads_on(ConnectionId id, Connection& connection) {
   return unsent != std::exchange(connection.upload.unsent_bytes, unsent);
 }
 
-bool ClientDoor::has_room_for_answer(size_t bytes) {
-  if (bytes <= kSmallFrameBytesMax || unsent_bytes_ + bytes <= kAllUnreadBytesMax) return true;
-  count_unsent();
-  const bool has_room = unsent_bytes_ + bytes <= kAllUnreadBytesMax;
-  short_of_room_ = short_of_room_ || !has_room;
-  return has_room;
+void ClientDoor::close_all() {
+  while (!connections_.empty()) end(connections_.begin()->first);
 }
 
-// One at a time: the transport keeps its bytes for some seconds more.
-void ClientDoor::make_room_for_answers() {
-  count_unsent();
-  std::pair<size_t, ConnectionId> most{};
-  for (const auto& [id, connection] : connections_) most = std::max(most, {connection.unsent_bytes, id});
-  if (most.first > kUnsentBytesMax) end_slow_reader(most.second);
-}
-
-void ClientDoor::count_unsent() {
-  unsent_bytes_ = 0;
-  for (auto& [id, connection] : connections_) {
-    connection.unsent_bytes = transport_.unsent_bytes(id);
-    unsent_bytes_ += connection.unsent_bytes;
-  }
-}
-
-void ClientDoor::close_all(std::string_view why) {
-  for (const auto& [id, connection] : connections_) transport_.close(id);
-  connections_.clear();
-  by_client_.clear();
-  unsent_bytes_ = upload_bytes_ = 0;
-  statistics_.connections_now = 0;
-  calls_.give_up_all(why);
+void ClientDoor::add_to(Metrics& metrics) const {
+  metrics.gauge("clients.connections", statistics_.connections_now, "Open client connections.");
+  metrics.counter("clients.connections_total", statistics_.connections_total, "Client connections accepted.");
+  metrics.counter("clients.refused_frames", statistics_.refused_frames,
+                  "Frames from clients that were refused.");
+  metrics.counter("clients.dropped_slow_readers", statistics_.dropped_slow_readers,
+                  "Clients disconnected for not reading their answers.");
 }
 
 void ClientDoor::on_accepted(ConnectionId connection, ListenerId, const Remote& from) {
-  connections_.emplace(connection, Connection{.from = from.address, .greet_by = clock_.now() + kGreetWithin});
+  connections_.emplace(connection, Connection{.caller = anonymous_caller(from.address),
+                                              .greet_by = clock_.now() + kGreetWithin});
+  budget_.add(connection, [this, connection] { end_slow_reader(connection); });
   ++statistics_.connections_now;
   ++statistics_.connections_total;
 }
@@ -154,21 +110,18 @@ size_t ClientDoor::on_bytes(ConnectionId id, std::string_view available) {
 size_t ClientDoor::await_rest(ConnectionId id, Connection& connection, std::string_view begun) {
   if (begun.size() < kFrameHeaderBytes) return 0;
   const Frame frame = read_frame_header(begun);
-  if (frame.bytes <= kSmallFrameBytesMax) return 0;
+  if (frame.bytes <= DoorBudget::kSmallBytesMax) return 0;
   Upload& upload = connection.upload;
   if (upload.bytes != 0) {
     on_upload_grown(id, upload, begun.size());
     return 0;
   }
   const Time now = clock_.now();
-  upload = {frame.bytes, begun.size(), upload_bytes_ + frame.bytes > kAllUploadBytesMax, now, now};
-  if (!upload.refused) {
-    upload_bytes_ += frame.bytes;
-    return 0;
-  }
+  upload = {frame.bytes, begun.size(), !budget_.reserve_upload(frame.bytes), now, now};
+  if (!upload.refused) return 0;
   answer({id, frame.request},
          {.status = overloaded(cat("a request of ", human_bytes(frame.bytes), " isn't taken while others of ",
-                                   human_bytes(upload_bytes_), " are arriving: try again"))});
+                                   human_bytes(budget_.upload_bytes()), " are arriving: try again"))});
   return begun.size();
 }
 
@@ -190,7 +143,7 @@ void ClientDoor::on_upload_grown(ConnectionId id, Upload& upload, size_t arrived
 }
 
 void ClientDoor::end_upload(Upload& upload) {
-  if (!upload.refused) upload_bytes_ -= upload.bytes;
+  if (!upload.refused) budget_.release_upload(upload.bytes);
   upload = {};
 }
 
@@ -208,7 +161,8 @@ bool ClientDoor::on_hello(ConnectionId id, Connection& connection, const Frame& 
   if (hello->client != 0) {
     const auto older = by_client_.find(hello->client);
     if (older != by_client_.end()) {
-      log_.info("node", cat("a client greets again from ", connection.from, ": its older connection ends"));
+      log_.info("node",
+                cat("a client greets again from ", connection.caller.from, ": its older connection ends"));
       end(older->second);
     }
     by_client_[hello->client] = id;
@@ -228,7 +182,8 @@ bool ClientDoor::on_frame(ConnectionId id, Connection& connection, const Frame& 
   if (!connection.welcomed) return on_hello(id, connection, frame);
   Result<ClientRequest> request = codec_.decode_client_request(frame);
   if (!request.ok()) return refuse(id, connection, request.status()), false;
-  on_request_({id, frame.request}, std::move(*request));
+  service_.submit_numbered(connection.caller, std::move(*request),
+                           {.connection = id, .request = frame.request, .door = kClientListener.id});
   return true;
 }
 
@@ -236,7 +191,7 @@ void ClientDoor::refuse(ConnectionId id, const Connection& connection, const Sta
   ++statistics_.refused_frames;
   // That this node doesn't serve now is known, and every client that tries hears it.
   const bool is_known = why.code() == StatusCode::kUnavailable;
-  const std::string said = cat("client ", connection.from, " ended: ", why.message());
+  const std::string said = cat("client ", connection.caller.from, " ended: ", why.message());
   if (is_known) {
     log_.debug("node", said);
   } else {
@@ -251,7 +206,7 @@ void ClientDoor::on_closed(ConnectionId id, const Status&) {
   if (connection == connections_.end()) return;
   const auto known = by_client_.find(connection->second.client);
   if (known != by_client_.end() && known->second == id) by_client_.erase(known);
-  unsent_bytes_ -= connection->second.unsent_bytes;
+  budget_.remove(id);
   end_upload(connection->second.upload);
   connections_.erase(connection);
   --statistics_.connections_now;
@@ -263,12 +218,11 @@ void ClientDoor::on_tick(Time now) {
     // Who has much to read isn't read from; while he does, that isn't his fault.
     if (connection.upload.bytes != 0 && reads_on(id, connection)) connection.upload.grew_at = now;
     const bool stalls = connection.upload.bytes != 0 && now >= connection.upload.grew_at + kUploadGrowsWithin;
-    if (stalls) log_.warning("node", cat("client ", connection.from, " stopped within a request: ended"));
+    if (stalls)
+      log_.warning("node", cat("client ", connection.caller.from, " stopped within a request: ended"));
     if (stalls || (!connection.welcomed && now >= connection.greet_by)) silent.push_back(id);
   }
   for (const ConnectionId id : silent) end(id);
-  if (std::exchange(short_of_room_, false)) make_room_for_answers();
-  calls_.give_up_overdue(now);
 }
 
 }  // namespace ringkv

@@ -1,5 +1,5 @@
-// Where requests come in: frames from client connections, and calls from this process. Decodes and checks,
-// hands requests on with who asked, and gives each answer to its asker, if that is still there.
+// The port of the native client protocol. Decodes and checks frames, submits their requests, and writes each
+// answer to its connection, if that is still there.
 //
 // Loop thread.
 #pragma once
@@ -10,18 +10,19 @@
 
 #include "base/client_message.h"
 #include "base/log.h"
+#include "base/metrics.h"
 #include "base/time.h"
 #include "base/transport.h"
-#include "node/doors/local_calls.h"
+#include "node/doors/doors.h"
+#include "node/doors/request_service.h"
 #include "wire/client/wire_codec.h"
 
 namespace ringkv {
 
-class ClientDoor final : public ListenerHandler {
+class ClientDoor final : public RequestDoor {
  public:
   // Who serves here; asked at each handshake, since the boot changes when the store is reopened.
   using WelcomeOf = std::function<Result<Welcome>()>;
-  using OnRequest = std::function<void(Requester, ClientRequest)>;
 
   struct Statistics {
     uint64_t connections_now = 0;
@@ -30,19 +31,17 @@ class ClientDoor final : public ListenerHandler {
     uint64_t dropped_slow_readers = 0;
   };
 
-  ClientDoor(Transport& transport, const Clock& clock, Log& log, WelcomeOf welcome, OnRequest on_request);
+  ClientDoor(Transport& transport, const Clock& clock, Log& log, WelcomeOf welcome, RequestService& service,
+             DoorBudget& budget);
 
-  // From this process, to the life `boot`.
-  void call(ClientRequest request, Boot boot, std::function<void(ClientReply)> done);
+  void answer(const Requester& requester, const ClientReply& reply) override;
 
-  void answer(const Requester& requester, const ClientReply& reply);
+  // Ends connections that never greet or that stop within a large request.
+  void on_tick(Time now) override;
 
-  // Ends connections that never greet or that stop within a large request, and calls that are overdue.
-  void on_tick(Time now);
+  void close_all() override;
 
-  // Ends all connections once their output has left, and the calls that still wait.
-  void close_all(std::string_view why);
-
+  void add_to(Metrics& metrics) const;
   const Statistics& statistics() const { return statistics_; }
   bool owns(ConnectionId connection) const override { return connections_.contains(connection); }
 
@@ -62,23 +61,18 @@ class ClientDoor final : public ListenerHandler {
   };
 
   struct Connection {
-    Address from;
+    Caller caller;
     Time greet_by;
     bool welcomed = false;
-    uint64_t client = 0;      // as it greeted; 0: it gave none
-    size_t unsent_bytes = 0;  // when it was counted last
+    uint64_t client = 0;  // as it greeted; 0: it gave none
     Upload upload;
   };
 
   // True: go on with this connection.
   bool on_hello(ConnectionId id, Connection& connection, const Frame& frame);
   void end(ConnectionId id);
-  bool reads_too_slowly(ConnectionId id, Connection& connection);
   bool reads_on(ConnectionId id, Connection& connection);
-  bool has_room_for_answer(size_t bytes);
-  void make_room_for_answers();
   void end_slow_reader(ConnectionId id);
-  void count_unsent();
   // Each tells how many of these bytes it has used.
   size_t await_rest(ConnectionId id, Connection& connection, std::string_view begun);
   size_t drop_refused(ConnectionId id, Connection& connection, size_t available_bytes);
@@ -92,14 +86,11 @@ class ClientDoor final : public ListenerHandler {
   const Clock& clock_;
   Log& log_;
   const WelcomeOf welcome_;
-  const OnRequest on_request_;
+  RequestService& service_;
+  DoorBudget& budget_;
   WireCodec codec_;
   std::unordered_map<ConnectionId, Connection> connections_;
   std::unordered_map<uint64_t, ConnectionId> by_client_;
-  LocalCalls calls_;
-  size_t upload_bytes_ = 0;     // of all uploads that weren't refused, once they are whole
-  size_t unsent_bytes_ = 0;     // of all connections, as counted last
-  bool short_of_room_ = false;  // for an answer, since the last tick
   Statistics statistics_;
 };
 

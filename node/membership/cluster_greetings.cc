@@ -1,10 +1,10 @@
-// How the member greets and is greeted: lives that are met, taken or refused; generations; addresses; joins.
+#include "node/membership/cluster_greetings.h"
 
 #include <algorithm>
 #include <utility>
 
 #include "base/text.h"
-#include "node/membership/cluster_member.h"
+#include "node/membership/epoch_gate.h"
 
 namespace ringkv {
 namespace {
@@ -16,7 +16,23 @@ constexpr uint64_t kGenerationMax = uint64_t{1} << 62;
 
 }  // namespace
 
-PeerHello ClusterMember::hello() const {
+ClusterGreetings::ClusterGreetings(Environment& environment, Settings settings, PeerBook book,
+                                   DataPlane& data_plane, PeerLinks& links, Observer& observer)
+    : environment_(environment),
+      settings_(std::move(settings)),
+      data_plane_(data_plane),
+      links_(links),
+      observer_(observer),
+      book_(std::move(book)),
+      lives_met_({settings_.self.node, settings_.self.boot}),
+      generation_(settings_.self.generation) {
+  for (const auto& [node, known] : book_.entries()) {
+    links_.set_address(node, known.peer_address);
+    lives_met_.on_met(node, known.boot);
+  }
+}
+
+PeerHello ClusterGreetings::hello() const {
   PeerHello hello = settings_.self;
   hello.generation = generation_;
   hello.lineage = ring().description().lineage;
@@ -24,7 +40,7 @@ PeerHello ClusterMember::hello() const {
   return hello;
 }
 
-PeerWelcome ClusterMember::welcome_for(const PeerHello& hello) const {
+PeerWelcome ClusterGreetings::welcome_for(const PeerHello& hello) const {
   PeerWelcome welcome = identity_of(settings_.self);
   welcome.generation = generation_;
   welcome.lineage = ring().description().lineage;
@@ -36,7 +52,7 @@ PeerWelcome ClusterMember::welcome_for(const PeerHello& hello) const {
   return welcome;
 }
 
-void ClusterMember::ask_seeds() {
+void ClusterGreetings::ask_seeds() {
   seeds_asked_at_ = environment_.clock.now();
   for (const Address& seed : settings_.seeds) {
     links_.identify(seed, {}, kGreetWithin, [this, alive = alive_, seed](const Result<PeerWelcome>& found) {
@@ -47,23 +63,37 @@ void ClusterMember::ask_seeds() {
 
 // Who can't be reached may have moved while this node did, so that neither knows where the other is; or all
 // others have made a ring without this one. A seed may know.
-void ClusterMember::look_for_others(Time now) {
-  if (!view_.unreachable.empty() && !introduction_.under_way() && now >= seeds_asked_at_ + kSeedsPause)
+void ClusterGreetings::on_tick(Time now, const ClusterView& view) {
+  if (!view.unreachable.empty() && !introduction_.under_way() && now >= seeds_asked_at_ + kSeedsPause)
     ask_seeds();
+  introduction_.tick(now);
 }
 
-void ClusterMember::start(std::function<void(Status)> greeted) {
-  ask_seeds();
-  for (const NodeId node : others_) links_.greet(node);
+void ClusterGreetings::on_ring(const std::vector<NodeId>& removed) {
   introduction_.on_ring_held(EpochGate::order_of(ring()));
-  introduction_.begin(others_, settings_.seeds.size(), environment_.clock.now() + kGreetWithin,
+  if (std::optional<MetaRecord> record = book_.keep_members(ring().description()))
+    data_plane_.record(*record, [] {});
+  for (const NodeId node : removed) {
+    links_.forget(node);
+    introduction_.forget(node);
+  }
+  for (const NodeId node : std::exchange(strangers_, {})) {
+    if (ring().description().find_member(node) == nullptr) links_.forget(node);
+  }
+}
+
+void ClusterGreetings::start(const std::vector<NodeId>& others, std::function<void(Status)> greeted) {
+  ask_seeds();
+  for (const NodeId node : others) links_.greet(node);
+  introduction_.on_ring_held(EpochGate::order_of(ring()));
+  introduction_.begin(others, settings_.seeds.size(), environment_.clock.now() + kGreetWithin,
                       std::move(greeted));
 }
 
 // A seed may know where the others are now, when all that this disk remembers has moved, or a ring of which
 // this node has missed so much that it knows nobody there; and it shows when this directory has been pointed
 // at another cluster.
-void ClusterMember::on_seed(const Address& seed, const Result<PeerWelcome>& found) {
+void ClusterGreetings::on_seed(const Address& seed, const Result<PeerWelcome>& found) {
   if (found.ok() && found->cluster && found->cluster != settings_.self.cluster) {
     return introduction_.on_foreign_seed(
         forbidden(cat(settings_.self.name, " is a member of cluster ", hex(settings_.self.cluster.value),
@@ -76,9 +106,9 @@ void ClusterMember::on_seed(const Address& seed, const Result<PeerWelcome>& foun
       is_other && EpochGate::RingOrder(found->lineage, found->epoch) > EpochGate::order_of(ring());
   if (is_own || has_later_ring) {
     // Said here, since its welcome may not be taken: of a stranger, or of a new life at a new address.
-    look_for_older_copy(*found);
+    observer_.on_remembered_by(*found);
     introduction_.on_ring_heard({found->lineage, found->epoch});
-    if (gossip_->find(found->node) == nullptr || !links_.is_reachable(found->node))
+    if (!observer_.has_state_of(found->node) || !links_.is_reachable(found->node))
       links_.set_address(found->node, seed);
     introduction_.on_found(found->node);
     links_.greet(found->node);
@@ -87,7 +117,7 @@ void ClusterMember::on_seed(const Address& seed, const Result<PeerWelcome>& foun
   introduction_.on_seed(is_own);
 }
 
-void ClusterMember::on_hello(const PeerHello& hello, const std::function<void(Result<PeerWelcome>)>& answer) {
+void ClusterGreetings::on_hello(const PeerHello& hello, const Answer& answer) {
   if (hello.channel == PeerChannel::kIdentify) {
     if (hello.to && hello.to != settings_.self.node) {
       return answer(unavailable(cat("node ", hex(hello.to.value), " was meant, and this is ",
@@ -124,7 +154,7 @@ void ClusterMember::on_hello(const PeerHello& hello, const std::function<void(Re
       });
 }
 
-void ClusterMember::welcome(const PeerHello& hello, const std::function<void(Result<PeerWelcome>)>& answer) {
+void ClusterGreetings::welcome(const PeerHello& hello, const Answer& answer) {
   if (!PeerBook::names(ring().description(), hello.node, hello.disk)) {
     // It follows a later ring, and may bring it. Were its life remembered before, a greeting of the disk
     // before, long under way, would pass for the one that the ring has chosen since.
@@ -141,91 +171,49 @@ void ClusterMember::welcome(const PeerHello& hello, const std::function<void(Res
     if (!*alive) return;
     welcome.wall = environment_.clock.wall_now();
     if (book_.is_over(hello.node, hello.boot)) return answer(book_.judge(hello, ring().description()).status);
-    if (is_new) take_life(hello.node, hello.boot);
+    if (is_new) observer_.on_new_boot(hello.node, hello.boot);
     lives_met_.on_met(hello.node, hello.boot);
-    detector_->on_greeted(hello.node, hello.generation, environment_.clock.now());
-    gossip_->learn({.node = hello.node,
-                    .boot = hello.boot,
-                    .generation = hello.generation,
-                    .peer_address = hello.peer_address,
-                    .client_address = hello.client_address});
+    observer_.on_greeted_by(hello);
     links_.set_address(hello.node, hello.peer_address);
     answer(welcome);
     links_.greet(hello.node);
     // It has dialed anew: what it answered on an earlier connection may be lost.
-    if (hello.channel == PeerChannel::kRequests) life_.on_link_restored(hello.node);
-    update_view();
+    if (hello.channel == PeerChannel::kRequests) data_plane_.on_link_restored(hello.node);
+    observer_.on_reachability_changed();
   };
   if (!changed) return welcomed();
-  life_.record(book_.accept(hello), welcomed);
+  data_plane_.record(book_.accept(hello), welcomed);
 }
 
-bool ClusterMember::on_welcome(const PeerWelcome& welcome, const Address& address) {
+bool ClusterGreetings::on_welcome(const PeerWelcome& welcome, const Address& address) {
   if (welcome.cluster != settings_.self.cluster || book_.is_over(welcome.node, welcome.boot)) return false;
   if (!PeerBook::names(ring().description(), welcome.node, welcome.disk)) return false;
   if (std::optional<MetaRecord> record = book_.accept(welcome, address)) {
-    life_.record(*record, [this, alive = alive_, node = welcome.node, boot = welcome.boot] {
+    data_plane_.record(*record, [this, alive = alive_, node = welcome.node, boot = welcome.boot] {
       if (*alive && !book_.is_over(node, boot)) lives_met_.on_met(node, boot);
     });
-    take_life(welcome.node, welcome.boot);
+    observer_.on_new_boot(welcome.node, welcome.boot);
   }
   const PeerBook::Entry* known = book_.find(welcome.node);
   if (known == nullptr || known->boot != welcome.boot) return false;  // it has to greet first
-  detector_->on_greeted(welcome.node, welcome.generation, environment_.clock.now());
-  clock_.on_heard(welcome.node, welcome.wall, environment_.clock.now());
-  // The time must be known before this node serves.
-  if (introduction_.under_way()) look_at_clock();
-  raise_generation(welcome.generation_known);
-  look_for_older_copy(welcome);
-  older_copy_.on_ring_of({welcome.node, welcome.disk}, welcome.lineage, welcome.epoch,
-                         register_.electorate());
-  keep_older_copy();
-  const EpochGate::RingOrder theirs(welcome.lineage, welcome.epoch);
-  gate_.look_at(welcome.node, theirs, ring(), environment_.clock.now());
-  if (theirs < EpochGate::order_of(ring())) behind_.insert(welcome.node);
+  observer_.on_welcomed_by(welcome);
   introduction_.on_ring_heard({welcome.lineage, welcome.epoch});
   return true;
 }
 
-void ClusterMember::take_life(NodeId node, Boot boot) {
-  callbacks_.on_boot(node, boot);
-  gate_.forget(node);
-  life_.on_boot(node);
-}
-
-// What this directory holds is not all, and what it promised isn't known here any more.
-void ClusterMember::look_for_older_copy(const PeerWelcome& welcome) {
-  if (!older_copy_.on_remembered(welcome.boots_known)) return;
-  environment_.log.error(
-      "node",
-      cat(welcome.name, " has met ", settings_.self.name, " in a life that this data directory knows ",
-          "nothing of (the latest that it has met before: boot ", hex(welcome.boots_known.front().value),
-          "): it is an older copy of itself, put back from a backup perhaps. It fetches what it lacks "
-          "before it answers reads, and for two rings from now its vote counts only where all voters "
-          "answer"));
-  life_.lose_all();
-  own_votes_void_ = register_.proposing();
-  roll_call_.forget(settings_.self.node);
-  keep_older_copy();
-}
-
-void ClusterMember::keep_older_copy() {
-  if (std::optional<MetaRecord> record = older_copy_.take_record()) life_.record(*record, [] {});
-}
-
 // This disk remembers less of its own past than others do. Nobody hears of a generation before it is on disk;
 // and one that is on its way there isn't overwritten by an earlier one.
-void ClusterMember::raise_generation(uint64_t known) {
+void ClusterGreetings::raise_generation(uint64_t known) {
   if (known < std::max(generation_, generation_recorded_) || known >= kGenerationMax) return;
   generation_recorded_ = known + 1;
-  life_.record({std::string(kGenerationKey), std::to_string(known + 1)}, [this, alive = alive_, known] {
+  data_plane_.record({std::string(kGenerationKey), std::to_string(known + 1)}, [this, alive = alive_, known] {
     if (!*alive || known < generation_) return;
-    make_cores(known + 1);
-    update_view();
+    generation_ = known + 1;
+    observer_.on_generation_raised();
   });
 }
 
-void ClusterMember::on_refused(NodeId node, const Status& why) {
+void ClusterGreetings::on_refused(NodeId node, const Status& why) {
   refusals_.tell(node, cat("refused by ", log_name(ring().description(), node)), why,
                  environment_.clock.now());
   if (why.code() == StatusCode::kStaleEpoch) {
@@ -238,24 +226,23 @@ void ClusterMember::on_refused(NodeId node, const Status& why) {
       is_removed || why.code() == StatusCode::kForbidden || why.code() == StatusCode::kInvalidArgument;
   if (is_final && introduction_.under_way())
     return introduction_.end(is_removed ? forbidden(why.message()) : why);
-  if (is_removed) return end_membership(ring(), forbidden(why.message()));
   // Another life has taken over, or this one has no place any more.
-  if (why.code() == StatusCode::kForbidden) return callbacks_.on_fenced(why);
+  if (is_removed || why.code() == StatusCode::kForbidden) return observer_.on_expelled(why);
   introduction_.on_failed(node);
 }
 
 // A start writes its generation down before it greets: who has met as late a one has met a life that this
 // directory lacks, and may be out of reach again before it can say which.
-void ClusterMember::doubt_wholeness(NodeId node) {
+void ClusterGreetings::doubt_wholeness(NodeId node) {
   if (std::exchange(doubts_wholeness_, true)) return;
   environment_.log.warning(
       "node",
       cat("node ", hex(node.value), " has met ", settings_.self.name, " in a generation that its data ",
           "directory doesn't remember: it fetches what it may lack before it answers reads"));
-  life_.lose_all();
+  data_plane_.lose_all();
 }
 
-void ClusterMember::ask_for_generation(NodeId node) {
+void ClusterGreetings::ask_for_generation(NodeId node) {
   introduction_.on_behind(node);
   links_.identify(links_.address_of(node), node, kTwinAnswersWithin,
                   [this, alive = alive_, node](const Result<PeerWelcome>& found) {
@@ -266,28 +253,17 @@ void ClusterMember::ask_for_generation(NodeId node) {
                   });
 }
 
-void ClusterMember::on_unreachable(NodeId node, const Status& why) {
+void ClusterGreetings::on_unreachable(NodeId node, const Status& why) {
   environment_.log.debug("gossip", cat("node ", hex(node.value), " can't be reached: ", why.message()));
-  update_view();
+  observer_.on_reachability_changed();
   introduction_.on_failed(node);
 }
 
-void ClusterMember::on_reachable(NodeId node, bool maybe_lost) {
+void ClusterGreetings::on_reachable(NodeId node, bool maybe_lost) {
   refusals_.forget(node);
-  update_view();
-  if (maybe_lost) life_.on_link_restored(node);
+  observer_.on_reachability_changed();
+  if (maybe_lost) data_plane_.on_link_restored(node);
   introduction_.on_welcomed(node);
-}
-
-void ClusterMember::on_join(const JoinRequest& request, std::function<void(JoinAnswer)> answer) {
-  environment_.log.info("gossip", cat("node ", request.name, " at ", request.peer_address, " asks to join"));
-  newcomers_.on_join(request, [this, alive = alive_, request, answer = std::move(answer)](JoinAnswer given) {
-    if (*alive && !given.status.ok() && !given.not_yet) {
-      environment_.log.warning("gossip", cat("node ", request.name, " at ", request.peer_address,
-                                             " doesn't join: ", given.status.message()));
-    }
-    answer(std::move(given));
-  });
 }
 
 }  // namespace ringkv

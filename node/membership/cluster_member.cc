@@ -5,6 +5,8 @@
 #include <utility>
 
 #include "base/text.h"
+#include "node/membership/cluster_forcing.h"
+#include "replication/topology/member_tables.h"
 
 namespace ringkv {
 namespace {
@@ -16,8 +18,6 @@ constexpr Duration kLagPause = std::chrono::seconds(10);
 constexpr Duration kClockPause = std::chrono::milliseconds(100);
 constexpr Duration kDrivePause = std::chrono::milliseconds(200);
 constexpr Duration kGossipRound = std::chrono::seconds(1);
-template <class Body>
-constexpr bool kOfGossip = std::is_constructible_v<GossipMessage, Body>;
 
 Electorate electorate_of(const Ring& ring) {
   Electorate electorate{
@@ -28,52 +28,49 @@ Electorate electorate_of(const Ring& ring) {
   return electorate;
 }
 
-bool is_read(const PeerMessage& message) {
-  return std::holds_alternative<ReplicaGet>(message) || std::holds_alternative<ReplicaScan>(message);
-}
-
 Voter voter_of(const PeerHello& self) { return {self.node, self.disk, self.boot}; }
 
 }  // namespace
 
 Result<std::unique_ptr<ClusterMember>> ClusterMember::make(Environment& environment, Settings settings,
-                                                           Life& life, PeerLinks& links,
-                                                           Callbacks callbacks) {
+                                                           DataPlane& data_plane, PeerLinks& links,
+                                                           PeerTraffic& traffic, Callbacks callbacks) {
   PeerBook book(identity_of(settings.self),
                 {.protocol = settings.self.protocol, .format = settings.self.format});
   if (Status status = book.load(settings.peers_record); !status.ok()) return status;
   // The register asks the book, which moves into the member: through a pointer that is set afterwards.
   auto member_or_none = std::make_shared<ClusterMember*>(nullptr);
   Result<EpochRegister> epochs = EpochRegister::open(
-      voter_of(settings.self), electorate_of(life.ring()), settings.acceptor_record,
+      voter_of(settings.self), electorate_of(data_plane.ring()), settings.acceptor_record,
       [member_or_none, self = settings.self](NodeId node) {
         if (node == self.node) return self.boot;
         const PeerBook::Entry* known =
-            *member_or_none == nullptr ? nullptr : (*member_or_none)->book_.find(node);
+            *member_or_none == nullptr ? nullptr : (*member_or_none)->greetings_.book().find(node);
         return known == nullptr ? Boot() : known->boot;
       },
       environment.random);
   if (!epochs.ok()) return epochs.status();
   OlderCopy older_copy(settings.self.node, settings.known_boots);
   if (Status status = older_copy.load(settings.older_copy_record); !status.ok()) return status;
-  std::unique_ptr<ClusterMember> member(new ClusterMember(environment, std::move(settings), life, links,
-                                                          std::move(book), *std::move(epochs),
+  std::unique_ptr<ClusterMember> member(new ClusterMember(environment, std::move(settings), data_plane, links,
+                                                          traffic, std::move(book), *std::move(epochs),
                                                           std::move(older_copy), std::move(callbacks)));
   *member_or_none = member.get();
   return member;
 }
 
-ClusterMember::ClusterMember(Environment& environment, Settings settings, Life& life, PeerLinks& links,
-                             PeerBook book, EpochRegister epochs, OlderCopy older_copy, Callbacks callbacks)
+ClusterMember::ClusterMember(Environment& environment, Settings settings, DataPlane& data_plane,
+                             PeerLinks& links, PeerTraffic& traffic, PeerBook book, EpochRegister epochs,
+                             OlderCopy older_copy, Callbacks callbacks)
     : environment_(environment),
       settings_(std::move(settings)),
-      life_(life),
+      data_plane_(data_plane),
       links_(links),
+      traffic_(traffic),
       callbacks_(std::move(callbacks)),
-      book_(std::move(book)),
+      greetings_(environment, {settings_.self, settings_.seeds}, std::move(book), data_plane, links, *this),
       register_(std::move(epochs)),
       older_copy_(std::move(older_copy)),
-      lives_met_({settings_.self.node, settings_.self.boot}),
       absences_(settings_.auto_remove_after),
       changer_(settings_.self.node, register_,
                [this](NodeId node) {
@@ -94,28 +91,19 @@ ClusterMember::ClusterMember(Environment& environment, Settings settings, Life& 
                         gossip_->learn(state);
                         learn_addresses();
                       }},
-                 links),
-      gate_(
-          settings_.self.node,
-          [this](NodeId from, PeerMessage&& message) { life_.on_peer_message(from, std::move(message)); },
-          [this](NodeId to, const PeerMessage& message) { send(to, message); }) {
+                 links) {
   epoch_on_disk_ = ring().epoch();
   driver_.set_ring(ring_view(), environment_.clock.now());
-  make_cores(settings_.self.generation);
+  make_cores();
   for (const PeerState& peer : settings_.peers) gossip_->learn(peer);
-  for (const auto& [node, known] : book_.entries()) {
-    links_.set_address(node, known.peer_address);
-    lives_met_.on_met(node, known.boot);
-  }
   learn_addresses();
 }
 
 ClusterMember::~ClusterMember() { *alive_ = false; }
 
-void ClusterMember::make_cores(uint64_t generation) {
-  generation_ = generation;
-  detector_ = std::make_unique<FailureDetector>(settings_.self.node, generation, FailureDetector::Settings(),
-                                                environment_.random);
+void ClusterMember::make_cores() {
+  detector_ = std::make_unique<FailureDetector>(settings_.self.node, greetings_.generation(),
+                                                FailureDetector::Settings(), environment_.random);
   std::vector<PeerState> known;
   if (gossip_ != nullptr) known = gossip_->all();
   PeerState own = own_state();
@@ -138,33 +126,32 @@ void ClusterMember::take_members() {
 }
 
 PeerState ClusterMember::own_state() const {
-  const HintCount hints = life_.hints().total();
-  return {.node = settings_.self.node,
-          .boot = settings_.self.boot,
-          .generation = generation_,
-          .peer_address = settings_.self.peer_address,
-          .client_address = settings_.self.client_address,
-          .epoch = epoch_on_disk_,
-          .wall = environment_.clock.wall_now(),
-          .keys = life_.store().leaves().keys(),
-          .bytes = life_.store().leaves().bytes(),
-          .hints = hints.hints,
-          .hint_bytes = hints.bytes,
-          .lag_ms = life_.convergence().lag_ms(environment_.clock.now()),
-          .incomplete_partitions = life_.wholeness().incomplete(),
-          .boots_met = lives_met_.digest(ring().description()),
-          .boots_without_hints = life_.convergence().boots_without_hints(),
-          .ready_epoch = life_.convergence().ready_epoch(),
-          .former_partitions = life_.convergence().former().partitions(),
-          .former_untaken = life_.convergence().former().untaken(),
-          .takeover_partitions = static_cast<uint32_t>(life_.convergence().takeover().partitions()),
-          .takeover_ready = static_cast<uint32_t>(life_.convergence().taken_over()),
-          .bears = life_.convergence().pace().bears(),
-          .taken_in = life_.convergence().pace().taken_in(),
-          .transfer_limit = transfer_limit_.bytes_per_second(),
-          .transfer_limit_set_at = transfer_limit_.set_at(),
-          .given_up = absences_.given_up(),
-          .forgetful = is_forgetful()};
+  PeerState state = data_plane_.summary();
+  state.node = settings_.self.node;
+  state.boot = settings_.self.boot;
+  state.generation = greetings_.generation();
+  state.peer_address = settings_.self.peer_address;
+  state.client_address = settings_.self.client_address;
+  state.epoch = epoch_on_disk_;
+  state.wall = environment_.clock.wall_now();
+  state.boots_met = greetings_.lives_met().digest(ring().description());
+  state.transfer_limit = transfer_limit_.bytes_per_second();
+  state.transfer_limit_set_at = transfer_limit_.set_at();
+  state.given_up = absences_.given_up();
+  state.forgetful = is_forgetful();
+  return state;
+}
+
+void ClusterMember::add_to(Metrics& metrics) const {
+  metrics.gauge("node.generation", greetings_.generation(), "Grows with every start of this node.");
+  metrics.gauge("members.unreachable", view_.unreachable.size(),
+                "Members that this node can't send requests to.");
+  metrics.counter("members.suspected", detector_->statistics().suspected,
+                  "Times that a member was suspected of being down.");
+  metrics.counter("members.refuted", detector_->statistics().refuted, "Suspicions that were refuted.");
+  metrics.counter("members.down", detector_->statistics().down, "Times that a member was declared down.");
+  metrics.counter("ring.proposals_lost", changer_.proposals_lost(),
+                  "Proposed rings that lost against another node's.");
 }
 
 RingChosen ClusterMember::chosen_ring() const {
@@ -182,31 +169,87 @@ void ClusterMember::with_outbox(Call call) {
   GossipOutbox outbox;
   call(outbox);
   changer_.start(ring(), environment_.clock.now(), outbox);
-  if (!outbox.empty()) life_.perform(outbox);
+  if (!outbox.empty()) data_plane_.perform(outbox);
+}
+
+// ---- Greetings
+
+void ClusterMember::start(std::function<void(Status)> greeted) {
+  greetings_.start(others_, std::move(greeted));
+}
+
+void ClusterMember::on_new_boot(NodeId node, Boot boot) {
+  callbacks_.on_boot(node, boot);
+  traffic_.gate().forget(node);
+  data_plane_.on_boot(node);
+}
+
+void ClusterMember::on_greeted_by(const PeerHello& hello) {
+  detector_->on_greeted(hello.node, hello.generation, environment_.clock.now());
+  gossip_->learn({.node = hello.node,
+                  .boot = hello.boot,
+                  .generation = hello.generation,
+                  .peer_address = hello.peer_address,
+                  .client_address = hello.client_address});
+}
+
+void ClusterMember::on_welcomed_by(const PeerWelcome& welcome) {
+  detector_->on_greeted(welcome.node, welcome.generation, environment_.clock.now());
+  clock_.on_heard(welcome.node, welcome.wall, environment_.clock.now());
+  // The time must be known before this node serves.
+  if (greetings_.is_starting()) look_at_clock();
+  greetings_.raise_generation(welcome.generation_known);
+  on_remembered_by(welcome);
+  older_copy_.on_ring_of({welcome.node, welcome.disk}, welcome.lineage, welcome.epoch,
+                         register_.electorate());
+  keep_older_copy();
+  const EpochGate::RingOrder theirs(welcome.lineage, welcome.epoch);
+  traffic_.gate().look_at(welcome.node, theirs, ring(), environment_.clock.now());
+  if (theirs < EpochGate::order_of(ring())) behind_.insert(welcome.node);
+}
+
+// What this directory holds is not all, and what it promised isn't known here any more.
+void ClusterMember::on_remembered_by(const PeerWelcome& welcome) {
+  if (!older_copy_.on_remembered(welcome.boots_known)) return;
+  environment_.log.error(
+      "node",
+      cat(welcome.name, " has met ", settings_.self.name, " in a life that this data directory knows ",
+          "nothing of (the latest that it has met before: boot ", hex(welcome.boots_known.front().value),
+          "): it is an older copy of itself, put back from a backup perhaps. It fetches what it lacks "
+          "before it answers reads, and for two rings from now its vote counts only where all voters "
+          "answer"));
+  data_plane_.lose_all();
+  own_votes_void_ = register_.proposing();
+  roll_call_.forget(settings_.self.node);
+  keep_older_copy();
+}
+
+void ClusterMember::keep_older_copy() {
+  if (std::optional<MetaRecord> record = older_copy_.take_record()) data_plane_.record(*record, [] {});
+}
+
+void ClusterMember::on_generation_raised() {
+  make_cores();
+  update_view();
+}
+
+void ClusterMember::on_expelled(const Status& why) {
+  if (why.code() == StatusCode::kNotFound) return end_membership(ring(), forbidden(why.message()));
+  callbacks_.on_fenced(why);
+}
+
+void ClusterMember::on_join(const JoinRequest& request, std::function<void(JoinAnswer)> answer) {
+  environment_.log.info("gossip", cat("node ", request.name, " at ", request.peer_address, " asks to join"));
+  newcomers_.on_join(request, [this, alive = alive_, request, answer = std::move(answer)](JoinAnswer given) {
+    if (*alive && !given.status.ok() && !given.not_yet) {
+      environment_.log.warning("gossip", cat("node ", request.name, " at ", request.peer_address,
+                                             " doesn't join: ", given.status.message()));
+    }
+    answer(std::move(given));
+  });
 }
 
 // ---- Messages
-
-void ClusterMember::send(NodeId to, const PeerMessage& message) {
-  links_.send(to, message, ring().description().lineage, ring().epoch());
-}
-
-void ClusterMember::on_peer_message(NodeId from, uint64_t lineage, uint64_t epoch, PeerMessage&& message) {
-  const Time now = environment_.clock.now();
-  gate_.look_at(from, {lineage, epoch}, ring(), now);
-  const bool is_gossip = std::visit(
-      [&](auto& body) {
-        using Body = std::decay_t<decltype(body)>;
-        if constexpr (kOfGossip<Body>) on_gossip(from, GossipMessage(std::move(body)));
-        return kOfGossip<Body>;
-      },
-      message);
-  if (is_gossip) return;
-  // Who hasn't answered yet may know this directory for an older copy.
-  if (introduction_.under_way() && is_read(message))
-    return gate_.refuse(from, ring(), message, unavailable("is starting: it hasn't heard all members yet"));
-  gate_.on_message(from, {lineage, epoch}, ring(), std::move(message), now);
-}
 
 void ClusterMember::on_gossip(NodeId from, GossipMessage message) {
   const Time now = environment_.clock.now();
@@ -239,7 +282,7 @@ void ClusterMember::on_gossip(NodeId from, GossipMessage message) {
         },
         message);
   });
-  raise_generation(gossip_->generation_to_pass());
+  greetings_.raise_generation(gossip_->generation_to_pass());
   learn_addresses();
   take_outcome();
   update_view();
@@ -250,7 +293,7 @@ void ClusterMember::on_tick(Time now) {
   ticks_at_ = now + kTickPause;
   // Who knows only an older ring can't ask for the later one where that alone names this node: it has no
   // address of it, and takes no word of a stranger.
-  for (const NodeId node : std::exchange(behind_, {})) send(node, chosen_ring());
+  for (const NodeId node : std::exchange(behind_, {})) traffic_.send(node, chosen_ring());
   with_outbox([&](GossipOutbox& outbox) {
     detector_->tick(moment(), outbox);
     gossip_->tick(now, detector_->down(), outbox);
@@ -261,10 +304,9 @@ void ClusterMember::on_tick(Time now) {
   update_view();
   update_own_state(now);
   update_clock(now);
-  gate_.tick(ring(), now);
+  traffic_.gate().tick(ring(), now);
   drive_change(now);
-  look_for_others(now);
-  introduction_.tick(now);  // last: a start that is refused ends this member
+  greetings_.on_tick(now, view_);  // last: a start that is refused ends this member
 }
 
 void ClusterMember::drive_change(Time now) {
@@ -297,7 +339,7 @@ void ClusterMember::learn_addresses() {
   for (const NodeId node : gossip_->take_changed()) {
     const PeerState* state = gossip_->find(node);
     if (state != nullptr && node != settings_.self.node && !state->peer_address.empty() &&
-        !book_.is_over(node, state->boot))
+        !greetings_.book().is_over(node, state->boot))
       links_.set_address(node, state->peer_address);
   }
 }
@@ -315,7 +357,7 @@ void ClusterMember::update_own_state(Time now) {
     lag_said_at_ = now;
   }
   gossip_->set_own(std::move(state));
-  life_.set_boots(lives_met_.agreed(ring().description(), *gossip_, gossip_->own()));
+  data_plane_.set_boots(greetings_.lives_met().agreed(ring().description(), *gossip_, gossip_->own()));
 }
 
 void ClusterMember::limit_transfers(uint64_t bytes_per_second) {
@@ -325,7 +367,7 @@ void ClusterMember::limit_transfers(uint64_t bytes_per_second) {
 
 // Who can't be reached takes nothing in, but may know a limit.
 void ClusterMember::pace_transfers() {
-  TransferPace::Second second{.most_taken_in = life_.convergence().pace().taken_in()};
+  TransferPace::Second second;
   for (const Member& member : ring().description().members) {
     const PeerState* state = gossip_->find(member.node);
     if (state == nullptr) continue;
@@ -337,7 +379,7 @@ void ClusterMember::pace_transfers() {
         second.least_of_others == 0 ? state->bears : std::min(second.least_of_others, state->bears);
   }
   second.limit = transfer_limit_.bytes_per_second();
-  life_.pace_transfers(second);
+  data_plane_.pace_transfers(second);
 }
 
 // In between the life goes on by monotonic time, so that nothing is judged by a clock that has just jumped.
@@ -349,8 +391,8 @@ void ClusterMember::update_clock(Time now) {
 void ClusterMember::look_at_clock() {
   const auto [now, wall] = moment();
   clock_looked_at_ = now;
-  life_.set_clock(clock_.correction_micros(wall, now), clock_.doubt(wall, now),
-                  clock_.is_confirmed(wall, now));
+  data_plane_.set_clock(clock_.correction_micros(wall, now), clock_.doubt(wall, now),
+                        clock_.is_confirmed(wall, now));
 }
 
 bool ClusterMember::is_up(NodeId node) const {
@@ -370,7 +412,7 @@ void ClusterMember::update_view() {
   view_ = view;
   // Who makes a quorum from now on may have just said that this node's clock is wrong.
   look_at_clock();
-  life_.set_view(view_);
+  data_plane_.set_view(view_);
 }
 
 // ---- Rings
@@ -427,7 +469,7 @@ void ClusterMember::adopt(std::string_view description, std::function<void()> on
     return;
   }
   if (EpochGate::RingOrder(next->lineage, next->epoch) <= EpochGate::order_of(ring())) return;
-  log_lineage(*next);
+  log_lineage(environment_.log, ring().description(), *next);
   const Member* self = next->find_member(settings_.self.node);
   Status fenced;
   if (self != nullptr && self->disk == settings_.self.disk && self->lost) {
@@ -443,36 +485,48 @@ void ClusterMember::adopt(std::string_view description, std::function<void()> on
   const std::optional<Ring> last = fenced.ok() ? std::nullopt : std::optional<Ring>(ring());
   const std::vector<NodeId> before = others_;
   const uint64_t epoch = next->epoch;
-  life_.adopt_ring(std::move(*next), [this, alive = alive_, epoch, on_disk = std::move(on_disk)] {
+  data_plane_.adopt_ring(std::move(*next), [this, alive = alive_, epoch, on_disk = std::move(on_disk)] {
     if (!*alive) return;
     epoch_on_disk_ = std::max(epoch_on_disk_, epoch);
     if (on_disk) on_disk();
   });
   driver_.set_ring(ring_view(), environment_.clock.now());
-  introduction_.on_ring_held(EpochGate::order_of(ring()));
   register_.adopt(electorate_of(ring()));
   older_copy_.on_ring(register_.electorate());
   keep_older_copy();
   take_members();
-  if (std::optional<MetaRecord> record = book_.keep_members(ring().description()))
-    life_.record(*record, [] {});
-  for (const NodeId node : before) {
-    if (ring().description().find_member(node) != nullptr) continue;
-    links_.forget(node);
-    health_log_.forget(node);
-    introduction_.forget(node);
-    callbacks_.on_removed(node, not_found(cat("node ", hex(node.value),
-                                              " is no member of this cluster any more since epoch ", epoch)));
-  }
-  for (const NodeId node : std::exchange(strangers_, {})) {
-    if (ring().description().find_member(node) == nullptr) links_.forget(node);
-  }
+  forget_removed(before);
   for (const NodeId node : others_) links_.greet(node);
   update_view();
   callbacks_.on_ring();
   if (last) return end_membership(*last, fenced);
   if (ring().description().open) roll_call_.end_all({});
-  gate_.on_ring(ring(), environment_.clock.now());
+  traffic_.gate().on_ring(ring(), environment_.clock.now());
+}
+
+void ClusterMember::forget_removed(const std::vector<NodeId>& before) {
+  std::vector<NodeId> removed = before;
+  std::erase_if(removed, [this](NodeId node) { return ring().description().find_member(node) != nullptr; });
+  greetings_.on_ring(removed);
+  for (const NodeId node : removed) {
+    health_log_.forget(node);
+    callbacks_.on_removed(
+        node, not_found(cat("node ", hex(node.value), " is no member of this cluster any more since epoch ",
+                            ring().epoch())));
+  }
+}
+
+void ClusterMember::impose_ring(std::string_view description, std::function<void()> on_disk) {
+  adopt(description, std::move(on_disk));
+  for (const NodeId node : others_) traffic_.send(node, chosen_ring());
+}
+
+std::string ClusterMember::lacking_voters() const {
+  std::vector<Member> missing;
+  for (const Member& member : ring().description().members) {
+    if (member.voter && !view_.is_reachable(member.node)) missing.push_back(member);
+  }
+  return 2 * missing.size() < voters() ? "" : names_of(missing);
 }
 
 }  // namespace ringkv

@@ -231,35 +231,39 @@ void Convergence::fail_all(const Status& why, MessageOutbox& outbox) {
   scrubber_.fail_all(why, outbox);
 }
 
-void Convergence::add_to(Statistics& statistics, Time now, WallMicros wall_now) const {
+void Convergence::add_to(Metrics& metrics, Time now, WallMicros wall_now) const {
   const ConvergenceStatistics& counted = environment_.statistics;
-  const auto set = [&](const char* name, uint64_t value) { statistics[name] = static_cast<double>(value); };
-  set("hints.stored", counted.hints_stored);
-  set("hints.refused", counted.hints_refused);
-  set("hints.overflown", counted.hints_overflown);
-  set("hints.delivered", counted.hints_delivered);
-  set("hints.cancelled", counted.hints_cancelled);
-  set("hints.redirected", counted.hints_redirected);
-  set("rounds.ended", counted.rounds);
-  set("rounds.equal", counted.rounds_equal);
-  set("rounds.failed", counted.rounds_failed);
-  set("rounds.under_way", rounds_.under_way());
-  set("rounds.differences", counted.differences);
-  set("rounds.keys_received", counted.keys_received);
-  set("rounds.bytes_received", counted.bytes_received);
-  set("rounds.keys_sent", counted.keys_sent);
-  set("rounds.bytes_sent", counted.bytes_sent);
-  set("rounds.leaves_opened", counted.leaves_opened);
-  set("rounds.lag_ms", rounds_.lag_ms(now));
-  set("tombstones.erased", counted.tombstones_erased);
-  set("expired.erased", counted.expired_erased);
-  set("lives.closed", counted.lives_closed);
-  set("former.partitions", former_.partitions());
-  set("former.untaken", former_.untaken());
-  set("former.dropped", former_.dropped());
-  set("scrub.records", counted.scrubbed_records);
-  set("scrub.problems", counted.scrub_problems);
-  sweeper_.add_to(statistics, wall_now);
+  metrics.counter("hints.stored", counted.hints_stored, "Hints stored, or merged into an existing one.");
+  metrics.counter("hints.refused", counted.hints_refused, "Hints refused for lack of budget or disk space.");
+  metrics.counter("hints.overflown", counted.hints_overflown, "Hints refused because the budget was full.");
+  metrics.counter("hints.delivered", counted.hints_delivered,
+                  "Hints acknowledged by their node and removed.");
+  metrics.counter("hints.cancelled", counted.hints_cancelled,
+                  "Hints removed because their node had the write already.");
+  metrics.counter("hints.redirected", counted.hints_redirected, "Hints sent to the new owners of their key.");
+  metrics.counter("rounds.ended", counted.rounds, "Anti-entropy rounds that have ended.");
+  metrics.counter("rounds.equal", counted.rounds_equal,
+                  "Anti-entropy rounds that found no difference at once.");
+  metrics.counter("rounds.failed", counted.rounds_failed, "Anti-entropy rounds that failed.");
+  metrics.gauge("rounds.under_way", rounds_.under_way(), "Anti-entropy rounds in progress.");
+  metrics.counter("rounds.differences", counted.differences,
+                  "Keys for which another owner had something new.");
+  metrics.counter("rounds.keys_received", counted.keys_received, "Keys received by anti-entropy.");
+  metrics.counter("rounds.bytes_received", counted.bytes_received, "Bytes received by anti-entropy.");
+  metrics.counter("rounds.keys_sent", counted.keys_sent, "Keys sent by anti-entropy.");
+  metrics.counter("rounds.bytes_sent", counted.bytes_sent, "Bytes sent by anti-entropy.");
+  metrics.counter("rounds.leaves_opened", counted.leaves_opened, "Merkle leaves whose keys were compared.");
+  metrics.gauge("rounds.lag_ms", rounds_.lag_ms(now), "Age of the oldest write that this node may lack.");
+  metrics.counter("tombstones.erased", counted.tombstones_erased, "Tombstones erased.");
+  metrics.counter("expired.erased", counted.expired_erased, "Expired values erased.");
+  metrics.counter("lives.closed", counted.lives_closed, "Past boots from which no further write can arrive.");
+  metrics.gauge("former.partitions", former_.partitions(),
+                "Partitions that this node stores but no longer owns.");
+  metrics.gauge("former.untaken", former_.untaken(), "Former partitions that their owners have yet to pull.");
+  metrics.counter("former.dropped", former_.dropped(), "Former partitions that were erased.");
+  metrics.counter("scrub.records", counted.scrubbed_records, "Records checked by scrubs.");
+  metrics.counter("scrub.problems", counted.scrub_problems, "Unreadable or altered records found by scrubs.");
+  sweeper_.add_to(metrics, wall_now);
 }
 
 }  // namespace ringkv

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "base/cluster_view.h"
+#include "base/metrics.h"
 #include "replication/convergence/boot_closing.h"
 #include "replication/convergence/convergence_environment.h"
 #include "replication/convergence/former_ranges.h"
@@ -76,7 +77,7 @@ class Convergence {
   }
 
   const ConvergenceStatistics& statistics() const { return environment_.statistics; }
-  void add_to(Statistics& statistics, Time now, WallMicros wall_now) const;
+  void add_to(Metrics& metrics, Time now, WallMicros wall_now) const;
   uint64_t lag_ms(Time now) const { return rounds_.lag_ms(now); }
   uint64_t boots_without_hints() const { return closing_.boots_without_hints(); }
   // The epoch of a begun change for which all that this node is to own is here, and on disk; 0: none.

@@ -176,17 +176,19 @@ std::string Sweeper::blocked_text(const Actor& actor, const Blocked& blocked) co
              "'s life ", hex(actor.boot.value), " are known to be merged here");
 }
 
-void Sweeper::add_to(Statistics& statistics, WallMicros wall_now) const {
-  statistics["transient.records"] = static_cast<double>(last_.records);
-  statistics["transient.blocked"] = static_cast<double>(last_.blocked);
+void Sweeper::add_to(Metrics& metrics, WallMicros wall_now) const {
+  metrics.gauge("transient.records", last_.records, "Tombstones and expiring values at the last sweep.");
+  metrics.gauge("transient.blocked", last_.blocked,
+                "Tombstones and expired values that can't be erased yet.");
   uint64_t oldest_s = 0;
   for (const auto& [actor, blocked] : last_.blocked_by) {
     const std::string member = environment_.view.name_of(actor.node);
-    statistics[cat("transient.blocked_by.", member, ".", hex(actor.boot.value))] =
-        static_cast<double>(blocked.records);
+    const std::string boot = hex(actor.boot.value);
+    metrics.gauge("transient.blocked_by", blocked.records, "Records that wait for the writes of one boot.")
+        .label({{"member", member}, {"boot", boot}}, cat("transient.blocked_by.", member, ".", boot));
     if (wall_now > blocked.oldest) oldest_s = std::max(oldest_s, (wall_now - blocked.oldest) / 1'000'000);
   }
-  statistics["transient.oldest_blocked_s"] = static_cast<double>(oldest_s);
+  metrics.gauge("transient.oldest_blocked_s", oldest_s, "Age of the oldest record that can't be erased yet.");
 }
 
 void Sweeper::fail_all(const Status& why, MessageOutbox& outbox) {

@@ -12,6 +12,7 @@
 #include <string>
 #include <vector>
 
+#include "base/metrics.h"
 #include "replication/convergence/convergence_environment.h"
 
 namespace ringkv {
@@ -34,7 +35,7 @@ class Sweeper {
     HybridTime oldest = 0;  // the oldest of them
   };
   const std::map<Actor, Blocked>& blocked() const { return last_.blocked_by; }
-  void add_to(Statistics& statistics,
+  void add_to(Metrics& metrics,
               WallMicros wall_now) const;  // transient.records, .blocked, .blocked_by…
   void fail_all(const Status& why, MessageOutbox& outbox);
 

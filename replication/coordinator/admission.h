@@ -5,7 +5,7 @@
 #include <cstddef>
 #include <string_view>
 
-#include "base/client_message.h"
+#include "base/data_requests.h"
 #include "base/ring_description.h"
 #include "replication/protocol/ring_view.h"
 #include "ringkv/status.h"

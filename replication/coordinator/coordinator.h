@@ -81,6 +81,7 @@ class Coordinator {
   void fail_all(const Status& why, Time now, MessageOutbox& outbox);
 
   RequestStatistics& statistics() { return environment_.statistics; }
+  const RequestStatistics& statistics() const { return environment_.statistics; }
   size_t under_way() const { return puts_.size() + gets_.size() + scans_.size() + forwards_.size(); }
 
  private:

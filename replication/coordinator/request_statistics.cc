@@ -30,6 +30,7 @@ void RequestStatistics::count(RequestKind kind, const Status& outcome, Duration 
     ++counted.failed;
   }
   counted.latencies.add(static_cast<uint64_t>(latency.count()));
+  counted.durations.add(latency);
   if (kind != RequestKind::kScan) recent_.add(static_cast<uint64_t>(latency.count()));
 }
 
@@ -39,29 +40,41 @@ void RequestStatistics::reset_latencies() {
   for (Kind& kind : kinds_) kind.latencies.reset();
 }
 
-void RequestStatistics::add_to(Statistics& statistics) const {
+void RequestStatistics::add_to(Metrics& metrics) const {
   for (size_t i = 0; i < kRequestKinds; ++i) {
     const Kind& kind = kinds_.at(i);
-    const std::string name(name_of(static_cast<RequestKind>(i)));
-    statistics[name + ".count"] = static_cast<double>(kind.count);
-    statistics[name + ".failed"] = static_cast<double>(kind.failed);
-    statistics[name + ".unknown"] = static_cast<double>(kind.unknown);
-    statistics[name + ".p50_us"] = static_cast<double>(kind.latencies.quantile_us(0.5));
-    statistics[name + ".p99_us"] = static_cast<double>(kind.latencies.quantile_us(0.99));
-    statistics[name + ".p999_us"] = static_cast<double>(kind.latencies.quantile_us(0.999));
-    statistics[name + ".max_us"] = static_cast<double>(kind.latencies.max_us());
+    const std::string op(name_of(static_cast<RequestKind>(i)));
+    const auto count = [&](const std::string& what, uint64_t value, std::string_view help) {
+      metrics.counter("request." + what, value, help).label({{"op", op}}, op + "." + what);
+    };
+    count("count", kind.count, "Requests that this node has coordinated.");
+    count("failed", kind.failed, "Requests that were refused: nothing was written or read.");
+    count("unknown", kind.unknown, "Requests that ended with UNKNOWN_OUTCOME.");
+    const auto latency = [&](const std::string& what, uint64_t value) {
+      metrics.gauge("request.latency_us", value, "Quantiles of the latency since the last reset.")
+          .label({{"op", op}, {"quantile", what}}, op + "." + what + "_us");
+    };
+    latency("p50", kind.latencies.quantile_us(0.5));
+    latency("p99", kind.latencies.quantile_us(0.99));
+    latency("p999", kind.latencies.quantile_us(0.999));
+    latency("max", kind.latencies.max_us());
+    metrics.histogram("request.duration", {{"op", op}}, kind.durations,
+                      "Time from a request's arrival to its answer.");
   }
-  statistics["put.forwarded"] = static_cast<double>(forwarded_);
-  statistics["put.hinted"] = static_cast<double>(hinted_);
-  statistics["put.lingering"] = static_cast<double>(lingering_);
-  statistics["put.not_waited_for"] = static_cast<double>(not_waited_for_);
-  statistics["get.hedged"] = static_cast<double>(hedged_);
-  statistics["get.unconfirmed"] = static_cast<double>(unconfirmed_);
-  statistics["get.read_repairs"] = static_cast<double>(read_repairs_);
-  statistics["get.read_repairs_awaited"] = static_cast<double>(awaited_repairs_);
-  statistics["request.stale_epochs"] = static_cast<double>(stale_epochs_);
-  statistics["request.overloaded"] = static_cast<double>(overloaded_);
-  statistics["put.retries_forgotten"] = static_cast<double>(retries_forgotten_);
+  metrics.counter("put.forwarded", forwarded_, "Puts forwarded because this node doesn't own the key.");
+  metrics.counter("put.hinted", hinted_, "Hints kept on any node for puts of this coordinator.");
+  metrics.gauge("put.lingering", lingering_, "Answered puts that still wait for slow owners.");
+  metrics.counter("put.not_waited_for", not_waited_for_,
+                  "Answered puts whose slow owners were given up to save memory.");
+  metrics.counter("get.hedged", hedged_, "Gets that asked another owner because one was slow.");
+  metrics.counter("get.unconfirmed", unconfirmed_, "Gets answered although too few owners hold the value.");
+  metrics.counter("get.read_repairs", read_repairs_, "Copies sent to owners that differed.");
+  metrics.counter("get.read_repairs_awaited", awaited_repairs_,
+                  "Read repairs acknowledged before their get was answered.");
+  metrics.counter("request.stale_epochs", stale_epochs_, "Refusals by nodes that had a newer ring.");
+  metrics.counter("request.overloaded", overloaded_, "Requests answered with OVERLOADED.");
+  metrics.counter("put.retries_forgotten", retries_forgotten_,
+                  "Retries whose first try may have been forgotten.");
 }
 
 }  // namespace ringkv

@@ -5,8 +5,8 @@
 #include <cstdint>
 #include <string_view>
 
+#include "base/metrics.h"
 #include "base/time.h"
-#include "ringkv/admin.h"
 #include "ringkv/latency_histogram.h"
 #include "ringkv/status.h"
 
@@ -37,14 +37,15 @@ class RequestStatistics {
   size_t lingering() const { return lingering_; }
 
   // put.count, put.failed, put.unknown, put.p50_us, …
-  void add_to(Statistics& statistics) const;
+  void add_to(Metrics& metrics) const;
 
  private:
   struct Kind {
     uint64_t count = 0;
-    uint64_t failed = 0;   // refused: nothing was written or read
-    uint64_t unknown = 0;  // UNKNOWN_OUTCOME
-    LatencyHistogram latencies;
+    uint64_t failed = 0;          // refused: nothing was written or read
+    uint64_t unknown = 0;         // UNKNOWN_OUTCOME
+    LatencyHistogram latencies;   // since the last reset
+    DurationHistogram durations;  // never reset
   };
 
   std::array<Kind, kRequestKinds> kinds_;

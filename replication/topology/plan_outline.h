@@ -4,7 +4,7 @@
 
 #include <functional>
 
-#include "base/client_message.h"
+#include "base/admin_requests.h"
 #include "base/peer_state.h"
 #include "base/ring_description.h"
 

@@ -264,5 +264,37 @@ TEST(Node, StatusCountsKeysAndStatisticsRequests) {
   EXPECT_EQ(fixture.ask(ClientStatistics{.node = "n9"}).status.code(), StatusCode::kInvalidArgument);
 }
 
+TEST(Node, RefusesACallerWithoutTheRoleBeforeAnythingIsWritten) {
+  NodeFixture fixture;
+  fixture.open_ring();
+  Status answer;
+
+  fixture.node->submit({{"reports", Role::kRead}, "10.0.0.1:9"},
+                       {ClientPut{.key = "k", .value = "v"}, std::chrono::seconds(5)},
+                       [&](const ClientReply& reply) { answer = reply.status; });
+  fixture.work();
+
+  EXPECT_EQ(answer, forbidden("put needs the role write, which 'reports' doesn't have"));
+  EXPECT_TRUE(fixture.get("k").empty());
+}
+
+TEST(Node, EveryMetricIsDescribedAndTheHistogramOutlivesAResetOfLatencies) {
+  NodeFixture fixture;
+  ASSERT_TRUE(fixture.put("k", "v").ok());
+  ASSERT_TRUE(fixture.ask(ClientStatistics{.reset_latencies = true}).status.ok());
+
+  const Metrics metrics = fixture.node->metrics();
+  std::set<std::pair<std::string, MetricLabels>> seen;
+  uint64_t puts_timed = 0;
+  for (const Metric& metric : metrics.all()) {
+    EXPECT_FALSE(metric.help.empty()) << metric.name;
+    EXPECT_TRUE(seen.emplace(metric.name, metric.labels).second) << metric.name;
+    if (metric.name == "request.duration" && metric.labels == MetricLabels{{"op", "put"}})
+      puts_timed = metric.buckets.back();
+  }
+  EXPECT_EQ(puts_timed, 1U);
+  EXPECT_EQ(metrics.statistics().at("put.count"), 1);
+}
+
 }  // namespace
 }  // namespace ringkv

@@ -8,12 +8,21 @@
 namespace ringkv {
 namespace {
 
-class ClientDoorTranscript : public testing::Test {
+class ClientDoorTranscript : public testing::Test, private RequestService {
  protected:
   ClientDoorTranscript()
       : door(
-            transport, clock, log, [this] { return welcome; },
-            [this](Requester requester, ClientRequest) { asked.push_back(requester); }) {}
+            transport, clock, log, [this] { return welcome; }, *this, doors.budget()) {
+    doors.add(kClientListener.id, door);
+  }
+
+  void submit(const Caller&, ClientRequest request, Done done) override {
+    asked.push_back(doors.add_call(request, Boot{7}, clock.now(), std::move(done)));
+  }
+  void submit_numbered(const Caller& caller, ClientRequest, const Requester& requester) override {
+    EXPECT_EQ(caller.from, "127.0.0.1:9");
+    asked.push_back(requester);
+  }
 
   ConnectionId accept() {
     transport.open[++transport.last] = {};
@@ -61,6 +70,7 @@ class ClientDoorTranscript : public testing::Test {
   WireCodec codec;
   Result<Welcome> welcome = Welcome{.node = NodeId{1}, .name = "n1", .boot = Boot{1}};
   std::vector<Requester> asked;
+  Doors doors{transport};
   ClientDoor door;
 };
 
@@ -70,6 +80,7 @@ TEST_F(ClientDoorTranscript, TakesRequestsOfWhoHasGreeted) {
   ASSERT_EQ(asked.size(), 1U);
   EXPECT_EQ(asked[0].connection, connection);
   EXPECT_EQ(asked[0].request, 7U);
+  EXPECT_EQ(asked[0].door, kClientListener.id);
 }
 
 TEST_F(ClientDoorTranscript, ARequestBeforeTheGreetingEndsTheConnection) {
@@ -109,10 +120,10 @@ TEST_F(ClientDoorTranscript, WhoNeverGreetsIsEnded) {
   const ConnectionId greeted = accept();
   say(greeted, hello(5));
   clock.advance(std::chrono::seconds(9));
-  door.on_tick(clock.now());
+  doors.on_tick(clock.now());
   EXPECT_TRUE(is_open(silent));
   clock.advance(std::chrono::seconds(1));
-  door.on_tick(clock.now());
+  doors.on_tick(clock.now());
   EXPECT_FALSE(is_open(silent));
   EXPECT_TRUE(is_open(greeted));
 }
@@ -193,7 +204,7 @@ TEST_F(ClientDoorTranscript, WhoStopsWithinALargeRequestIsEnded) {
   clock.advance(std::chrono::seconds(59));
   say(connections[0], frame.substr(0, 1001));
   clock.advance(std::chrono::seconds(1));
-  door.on_tick(clock.now());
+  doors.on_tick(clock.now());
   EXPECT_TRUE(is_open(connections[0]));
   EXPECT_FALSE(is_open(connections[1]));
 }
@@ -201,23 +212,23 @@ TEST_F(ClientDoorTranscript, WhoStopsWithinALargeRequestIsEnded) {
 TEST_F(ClientDoorTranscript, ACallOfThisProcessIsAnsweredOnceWhateverBecomesOfIt) {
   std::vector<StatusCode> answers;
   const auto note = [&](const ClientReply& reply) { answers.push_back(reply.status.code()); };
-  door.call({ClientGet{.key = "k"}, std::chrono::seconds(5)}, Boot{7}, note);
-  door.call({ClientCreateBucket{}, std::chrono::hours(1)}, Boot{7}, note);
-  door.on_tick(clock.now() + std::chrono::seconds(5));
+  submit(this_process(), {ClientGet{.key = "k"}, std::chrono::seconds(5)}, note);
+  submit(this_process(), {ClientCreateBucket{}, std::chrono::hours(1)}, note);
+  doors.on_tick(clock.now() + std::chrono::seconds(5));
   EXPECT_TRUE(answers.empty());
-  door.on_tick(clock.now() + std::chrono::seconds(5) + LocalCalls::kGrace);
+  doors.on_tick(clock.now() + std::chrono::seconds(5) + LocalCalls::kGrace);
   EXPECT_EQ(answers, std::vector{StatusCode::kUnavailable});
-  door.close_all("n1 has stopped");
-  for (const Requester& requester : asked) door.answer(requester, ClientReply());
+  doors.close_all("n1 has stopped");
+  for (const Requester& requester : asked) doors.answer(requester, ClientReply());
   EXPECT_EQ(answers, (std::vector{StatusCode::kUnavailable, StatusCode::kUnknownOutcome}));
 }
 
 TEST_F(ClientDoorTranscript, APutOfThisProcessThatIsGivenUpNamesItsKeyAndOperation) {
   std::vector<std::string> said;
   const auto note = [&](const ClientReply& reply) { said.push_back(reply.status.message()); };
-  door.call({ClientPut{.key = "k", .operation = {1, 2}}}, Boot{7}, note);
-  door.call({ClientPut{.key = "k", .operation = {1, 3}, .first_tried = Boot{6}}}, Boot{7}, note);
-  door.close_all("n1 has stopped");
+  submit(this_process(), {ClientPut{.key = "k", .operation = {1, 2}}}, note);
+  submit(this_process(), {ClientPut{.key = "k", .operation = {1, 3}, .first_tried = Boot{6}}}, note);
+  doors.close_all("n1 has stopped");
   ASSERT_EQ(said.size(), 2U);
   EXPECT_TRUE(said[0].starts_with("key 'k': ")) << said[0];
   EXPECT_NE(said[0].find(to_text(OperationName{{1, 2}, Boot{7}})), std::string::npos) << said[0];
@@ -230,7 +241,7 @@ TEST_F(ClientDoorTranscript, WhoIsNotReadFromWhileHeReadsDoesNotStall) {
   for (const size_t mebibytes : {30, 20, 10}) {
     transport.unsent = mebibytes << 20;
     clock.advance(std::chrono::seconds(40));
-    door.on_tick(clock.now());
+    doors.on_tick(clock.now());
   }
   EXPECT_TRUE(is_open(connection));
 }
@@ -247,11 +258,21 @@ TEST_F(ClientDoorTranscript, ALargeAnswerForWhichThoseOfOthersLeaveNoRoomIsOverl
   };
   EXPECT_EQ(answered(), StatusCode::kOverloaded);
   transport.unsent = size_t{5} << 20;
-  door.on_tick(clock.now());
-  door.on_tick(clock.now());
+  doors.on_tick(clock.now());
+  doors.on_tick(clock.now());
   EXPECT_EQ(door.statistics().dropped_slow_readers, 1U) << "one who holds much makes room";
   transport.unsent = 0;
   EXPECT_EQ(answered(), StatusCode::kOk);
+}
+
+TEST_F(ClientDoorTranscript, TwoDoorsShareOneBudgetForUploads) {
+  const std::string begun = put(kValueBytesMax).substr(0, 1000);
+  begin_uploads(begun);
+  EXPECT_FALSE(doors.budget().reserve_upload(kValueBytesMax));
+
+  doors.close_all("n1 has stopped");
+  EXPECT_TRUE(doors.budget().reserve_upload(DoorBudget::kAllUploadBytesMax));
+  EXPECT_EQ(door.on_bytes(greeted(), begun), begun.size()) << "refused: the other door has all the room";
 }
 
 }  // namespace

@@ -70,8 +70,8 @@ class NodeFixture {
     return reply->value_or(ClientReply{unavailable("not answered yet"), {}, 0, {}});
   }
   void begin(ClientRequest::Body body, std::shared_ptr<std::optional<ClientReply>> reply) {
-    node->call({std::move(body), std::chrono::seconds(5)},
-               [reply](ClientReply answer) { *reply = std::move(answer); });
+    node->submit(this_process(), {std::move(body), std::chrono::seconds(5)},
+                 [reply](ClientReply answer) { *reply = std::move(answer); });
   }
   // The first put of a cluster opens its ring: an epoch of its own.
   void open_ring() { (void)ask(ClientPut{.key = "gone", .tombstone = true}); }

@@ -71,8 +71,9 @@ class SweeperTest : public testing::Test {
     return count;
   }
   double statistic(const std::string& name) {
-    Statistics statistics;
-    node().sweeper->add_to(statistics, cluster_.wall_now);
+    Metrics metrics;
+    node().sweeper->add_to(metrics, cluster_.wall_now);
+    Statistics statistics = metrics.statistics();
     return statistics.contains(name) ? statistics.at(name) : -1;
   }
 

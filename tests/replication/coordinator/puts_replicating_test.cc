@@ -33,8 +33,9 @@ ConvergenceStatistics& statistics(ClusterFixture& cluster, uint64_t node) {
 }
 
 Statistics request_statistics(ClusterFixture& cluster, uint64_t node) {
-  Statistics figures;
-  cluster.node(node).coordinator->statistics().add_to(figures);
+  Metrics metrics;
+  cluster.node(node).coordinator->statistics().add_to(metrics);
+  Statistics figures = metrics.statistics();
   return figures;
 }
 

@@ -336,7 +336,7 @@ void SimulatedNode::tell_erased(std::string_view key, std::string_view before) {
 Statistics SimulatedNode::figures() const {
   Statistics figures;
   if (!serving() || frozen()) return figures;
-  process_->node.call({ClientStatistics(), kTick}, [&figures](const ClientReply& reply) {
+  process_->node.submit(this_process(), {ClientStatistics(), kTick}, [&figures](const ClientReply& reply) {
     if (const auto* found = std::get_if<Statistics>(&reply.body)) figures = *found;
   });
   return figures;
@@ -344,19 +344,19 @@ Statistics SimulatedNode::figures() const {
 
 void SimulatedNode::accept_loss() {
   world_.trace.add(world_.events.now(), name(), "accepts its loss");
-  process_->node.call({ClientRepair{.accept_loss = true}, std::chrono::minutes(1)},
-                      [](const ClientReply&) {});
+  process_->node.submit(this_process(), {ClientRepair{.accept_loss = true}, std::chrono::minutes(1)},
+                        [](const ClientReply&) {});
 }
 
 void SimulatedNode::ask(const ClientRequest::Body& body, std::string_view what,
                         std::function<void(const Status&)> done) {
   world_.trace.add(world_.events.now(), name(), what);
-  process_->node.call({body, kAnsweredWithin},
-                      [this, number = last_process_, done = std::move(done)](const ClientReply& reply) {
-                        if (!running() || process_->number != number) return;
-                        process_->log->info("operator", reply.status.to_string());
-                        if (done) done(reply.status);
-                      });
+  process_->node.submit(this_process(), {body, kAnsweredWithin},
+                        [this, number = last_process_, done = std::move(done)](const ClientReply& reply) {
+                          if (!running() || process_->number != number) return;
+                          process_->log->info("operator", reply.status.to_string());
+                          if (done) done(reply.status);
+                        });
 }
 
 void SimulatedNode::count_figures() { settings_.on_figures(figures()); }

@@ -1,4 +1,4 @@
-#include "node/doors/local_client.h"
+#include "node/doors/session.h"
 
 #include "base/text.h"
 #include "client/api/client_wording.h"
@@ -16,12 +16,12 @@ void name_receipt(ClientReply& reply, const OperationId& operation, Boot first_t
 
 }  // namespace
 
-LocalClient::LocalClient(uint64_t client, const Clock& clock, CallNode call_node)
-    : client_(client), clock_(clock), call_node_(std::move(call_node)) {}
+Session::Session(uint64_t client, Caller caller, const Clock& clock, RequestService& service)
+    : client_(client), caller_(std::move(caller)), clock_(clock), service_(service) {}
 
-void LocalClient::submit(ClientRequest request, Done done) {
+void Session::submit(ClientRequest request, Done done) {
   const std::optional<SeenContexts::Key> key = SeenContexts::key_of(request);
-  if (!key) return call_node_(std::move(request), std::move(done));
+  if (!key) return service_.submit(caller_, std::move(request), std::move(done));
   auto* put = std::get_if<ClientPut>(&request.body);
   if (put == nullptr) return get(*key, std::move(request), std::move(done));
 
@@ -33,14 +33,14 @@ void LocalClient::submit(ClientRequest request, Done done) {
   wait(number, std::move(write));
 }
 
-void LocalClient::get(const SeenContexts::Key& key, ClientRequest request, Done done) {
-  call_node_(std::move(request), [this, key, done = std::move(done)](ClientReply reply) {
+void Session::get(const SeenContexts::Key& key, ClientRequest request, Done done) {
+  service_.submit(caller_, std::move(request), [this, key, done = std::move(done)](ClientReply reply) {
     seen_.note(key, reply);
     done(std::move(reply));
   });
 }
 
-void LocalClient::wait(Number number, Write write) {
+void Session::wait(Number number, Write write) {
   const size_t bytes = bytes_of(put_of(write.request));
   if (waiting_.size() >= kWaitingMax || waiting_bytes_ + bytes > kWaitingBytesMax) {
     order_.give_up(write.key.identity, number);
@@ -54,14 +54,14 @@ void LocalClient::wait(Number number, Write write) {
   waiting_.emplace(number, std::move(write));
 }
 
-LocalClient::Write LocalClient::end_waiting(Number number) {
+Session::Write Session::end_waiting(Number number) {
   Write write = std::move(waiting_.extract(number).mapped());
   waiting_bytes_ -= bytes_of(put_of(write.request));
   deadlines_.erase({write.deadline, number});
   return write;
 }
 
-void LocalClient::begin(Write write) {
+void Session::begin(Write write) {
   auto& put = std::get<ClientPut>(write.request.body);
   if (!put.context) put.seen = seen_.seen(write.key.identity);
   auto on_reply = [this, key = write.key, operation = put.operation, first_tried = put.first_tried,
@@ -71,11 +71,11 @@ void LocalClient::begin(Write write) {
     done(std::move(reply));
     begin_next(key.identity);
   };
-  call_node_(std::move(write.request), std::move(on_reply));
+  service_.submit(caller_, std::move(write.request), std::move(on_reply));
 }
 
 // Not recursive, however many the node refuses at once.
-void LocalClient::begin_next(const KeyIdentity& key) {
+void Session::begin_next(const KeyIdentity& key) {
   const Number next = order_.leave(key);
   if (next == 0) return;
   due_.push_back(end_waiting(next));
@@ -89,7 +89,7 @@ void LocalClient::begin_next(const KeyIdentity& key) {
   beginning_ = false;
 }
 
-void LocalClient::on_tick(Time now) {
+void Session::on_tick(Time now) {
   while (!deadlines_.empty() && deadlines_.begin()->first <= now) {
     const Number number = deadlines_.begin()->second;
     const Write write = end_waiting(number);

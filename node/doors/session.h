@@ -1,6 +1,9 @@
-// The process around a Db as one client of its node, with the promises of a Client (client_requests.h): its
-// writes of a key go one after another, in order of their calls, and its blind puts follow what it has seen
-// of the key, whatever coordinator they come to.
+// One caller's sequence of requests to this node, with the promises of a Client (client_requests.h). Its
+// writes get operation ids. Its writes of a key go one after another, in the order of the calls. Its blind
+// puts replace what it has seen of the key, whatever coordinator they come to.
+//
+// The process around a Db has one session. A protocol whose clients don't keep this state themselves needs
+// one for each connection. A session must outlive the answers to its requests.
 //
 // Loop thread.
 #pragma once
@@ -15,21 +18,20 @@
 #include "base/time.h"
 #include "client/api/seen_contexts.h"
 #include "client/api/write_order.h"
+#include "node/doors/request_service.h"
 
 namespace ringkv {
 
-class LocalClient {
+class Session {
  public:
-  using Done = std::function<void(ClientReply)>;
-  // Answers once, by the request's timeout; perhaps from within the call.
-  using CallNode = std::function<void(ClientRequest, Done)>;
+  using Done = RequestService::Done;
 
   // Of writes behind another of their key; more: OVERLOADED. The node bounds the others.
   static constexpr size_t kWaitingMax = 10'000;
   static constexpr size_t kWaitingBytesMax = size_t{256} << 20;
 
   // `client`: random bits that name its operations.
-  LocalClient(uint64_t client, const Clock& clock, CallNode call_node);
+  Session(uint64_t client, Caller caller, const Clock& clock, RequestService& service);
 
   void submit(ClientRequest request, Done done);
   // Gives up writes whose time has passed behind another.
@@ -52,8 +54,9 @@ class LocalClient {
   void begin_next(const KeyIdentity& key);
 
   const uint64_t client_;
+  const Caller caller_;
   const Clock& clock_;
-  const CallNode call_node_;
+  RequestService& service_;
   Number last_number_ = 0;
   SeenContexts seen_;
   WriteOrder order_;

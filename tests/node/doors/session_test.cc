@@ -1,4 +1,4 @@
-#include "node/doors/local_client.h"
+#include "node/doors/session.h"
 
 #include <gtest/gtest.h>
 
@@ -10,11 +10,11 @@ namespace {
 using std::chrono::seconds;
 using Values = std::vector<std::string>;
 
-class LocalClientTest : public testing::Test {
+class SessionTest : public testing::Test, private RequestService {
  protected:
   struct Call {
     ClientRequest request;
-    LocalClient::Done done;
+    Session::Done done;
   };
 
   void put(const std::string& key, const std::string& value, Duration timeout = seconds(5)) {
@@ -36,13 +36,18 @@ class LocalClientTest : public testing::Test {
   std::deque<Call> calls_;
   bool refuses_ = false;
   std::map<std::string, StatusCode> codes_;  // by value
-  LocalClient client_{7, clock_, [this](ClientRequest request, LocalClient::Done done) {
-                        if (refuses_) return done({.status = unavailable("it is stopping")});
-                        calls_.push_back({std::move(request), std::move(done)});
-                      }};
+  Session client_{7, anonymous_caller("10.0.0.1:9"), clock_, *this};
+
+ private:
+  void submit(const Caller& caller, ClientRequest request, Done done) override {
+    EXPECT_EQ(caller.from, "10.0.0.1:9");
+    if (refuses_) return done({.status = unavailable("it is stopping")});
+    calls_.push_back({std::move(request), std::move(done)});
+  }
+  void submit_numbered(const Caller&, ClientRequest, const Requester&) override { ADD_FAILURE(); }
 };
 
-TEST_F(LocalClientTest, WritesOfOneKeyGoOneAfterAnotherInTheTimeThatIsLeft) {
+TEST_F(SessionTest, WritesOfOneKeyGoOneAfterAnotherInTheTimeThatIsLeft) {
   put("k", "1");
   put("k", "2");
   put("other", "3");
@@ -54,7 +59,7 @@ TEST_F(LocalClientTest, WritesOfOneKeyGoOneAfterAnotherInTheTimeThatIsLeft) {
   EXPECT_EQ(calls_.back().request.timeout, seconds(3));
 }
 
-TEST_F(LocalClientTest, OneThatWaitsIsGivenUpAtItsDeadlineAndNeverBegun) {
+TEST_F(SessionTest, OneThatWaitsIsGivenUpAtItsDeadlineAndNeverBegun) {
   put("k", "1");
   put("k", "2", seconds(1));
   put("k", "3");
@@ -64,13 +69,13 @@ TEST_F(LocalClientTest, OneThatWaitsIsGivenUpAtItsDeadlineAndNeverBegun) {
   EXPECT_EQ(values_at_node(), Values{"3"});
 }
 
-TEST_F(LocalClientTest, WhatWaitsIsBoundedAndAllAnsweredWhenTheNodeStops) {
-  for (size_t i = 0; i <= LocalClient::kWaitingMax; ++i) put("k", std::to_string(i));
+TEST_F(SessionTest, WhatWaitsIsBoundedAndAllAnsweredWhenTheNodeStops) {
+  for (size_t i = 0; i <= Session::kWaitingMax; ++i) put("k", std::to_string(i));
   put("k", "too many");
   EXPECT_EQ(codes_, (decltype(codes_){{"too many", StatusCode::kOverloaded}}));
   refuses_ = true;
   answer_first();
-  EXPECT_EQ(codes_.size(), LocalClient::kWaitingMax + 2);
+  EXPECT_EQ(codes_.size(), Session::kWaitingMax + 2);
 }
 
 }  // namespace

@@ -1,4 +1,4 @@
-#include "base/client_message.h"
+#include "base/data_requests.h"
 
 #include <gtest/gtest.h>
 

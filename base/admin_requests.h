@@ -1,0 +1,133 @@
+// The requests of operators, and the answers to them that are not public. The others are in ringkv/admin.h.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "base/ids.h"
+#include "base/token.h"
+#include "ringkv/admin.h"
+
+namespace ringkv {
+
+struct ClientLocalGet {
+  std::string node;
+  std::string bucket;
+  std::string key;
+};
+
+struct ClientExplain {
+  std::string bucket;
+  std::string key;
+};
+
+struct ClientStatus {};
+
+struct ClientRing {
+  bool owners = false;
+};
+
+struct ClientStatistics {
+  std::string node;  // empty: the one asked
+  bool reset_latencies = false;
+};
+
+struct ClientBuckets {};
+
+// What a client needs to go to the right node at once.
+struct ClientRouting {};
+
+// Only on nodes that were started for it.
+struct ClientFault {
+  enum class Kind : uint8_t { kDrop, kDelay, kHeal, kClock };
+
+  Kind kind = Kind::kHeal;
+  std::string peer;       // name of the member with which traffic is dropped or delayed; empty for kHeal
+  uint64_t delay_ms = 0;  // each way
+  int64_t offset_ms = 0;  // kClock: of the clock of `peer`, which takes it by itself
+};
+
+struct ClientCreateBucket {
+  BucketInfo bucket;
+};
+
+struct ClientChangeBucket {
+  std::string name;
+  Admin::BucketChange change;
+};
+
+// Of one node by name; empty: the one asked.
+struct ClientHints {
+  std::string node;
+};
+struct ClientLag {
+  std::string node;
+};
+struct ClientTransfers {
+  std::string node;
+};
+// For all members.
+struct ClientThrottle {
+  uint64_t bytes_per_second = 0;  // 0: as clients' requests bear
+};
+struct ClientRepair {
+  std::string node;
+  std::optional<Partition> partition;  // nothing: all
+  bool accept_loss = false;            // then takes what is left for the whole
+};
+struct ClientPurge {
+  std::string node;
+};
+struct ClientScrub {
+  std::string node;
+};
+struct ClientPartitionSizes {
+  std::string node;
+};
+
+struct ClientPlanShow {};
+
+struct ClientPlan {
+  std::vector<PlanStep> steps;
+};
+
+struct ClientCommitPlan {
+  uint64_t epoch = 0;
+  uint64_t commit_id = 0;  // drawn for each commit
+};
+
+struct ClientCancelPlan {
+  uint64_t epoch = 0;
+};
+
+struct ClientForceRing {
+  std::vector<std::string> lost;
+  bool apply = false;
+};
+
+struct RoutingTable {
+  struct ClientAddress {
+    NodeId node;
+    std::string address;  // empty: it serves no clients of other processes, or isn't known
+  };
+
+  std::string description;  // the ring description, encoded
+  std::vector<ClientAddress> addresses;
+};
+
+// What a plan, or a change under way, moves: all but the sizes, which only those that hold the data know.
+struct PlanOutline {
+  struct Share {
+    std::string from;
+    std::string to;
+    std::string counted_at;  // a live owner; empty: there is none
+    std::vector<Partition> partitions;
+  };
+
+  PlanReport report;  // without moves and seconds
+  std::vector<Share> shares;
+};
+
+}  // namespace ringkv

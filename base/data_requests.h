@@ -1,0 +1,63 @@
+// The requests that read and write keys, and the names of operations. The answers are in ringkv/store.h.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "base/ids.h"
+#include "ringkv/store.h"
+
+namespace ringkv {
+
+struct ClientPut {
+  std::string bucket;
+  std::string key;
+  std::string value;
+  bool tombstone = false;              // a delete
+  std::optional<std::string> context;  // encoded; nothing: blind; empty: replaces nothing
+  uint32_t w = 0;
+  std::optional<Durability> durability;
+  bool primary = false;
+  std::optional<uint64_t> ttl_ms;
+  bool read_first = false;  // without a context: takes what r replicas hold; every delete does
+  // Of a blind put: the context that its client had last for the key, encoded; joined with what the
+  // coordinator holds, so that one client's writes follow each other through whatever coordinator.
+  std::string seen;
+  OperationId operation;
+  Boot first_tried;  // the boot that this operation was sent to before; zero: this is the first try
+};
+
+// What a put holds while it is under way.
+size_t bytes_of(const ClientPut& put);
+
+struct ClientGet {
+  std::string bucket;
+  std::string key;
+  uint32_t r = 0;
+  bool values = true;  // false: only whether there are any
+};
+
+struct ClientScan {
+  std::string bucket;
+  std::string prefix;
+  std::string after;
+  uint32_t limit = 0;
+  bool values = false;
+};
+
+struct ExistsAnswer {
+  bool found = false;
+};
+
+// "9f86d081884c7d65.17@4a1b…": client, sequence, and the boot that the operation was first sent to.
+struct OperationName {
+  OperationId operation;
+  Boot boot;
+};
+std::string to_text(const OperationName& name);
+std::optional<OperationName> operation_name_from(std::string_view text);
+
+}  // namespace ringkv

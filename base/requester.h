@@ -1,0 +1,19 @@
+// The return address of a request.
+#pragma once
+
+#include <cstdint>
+
+#include "base/ids.h"
+#include "base/listeners.h"
+
+namespace ringkv {
+
+// Who waits for an answer: a connection and its number of the request, or a node that has forwarded it.
+struct Requester {
+  uint64_t connection = 0;
+  uint64_t request = 0;
+  NodeId forwarded_by;            // zero: it came through a door of this node
+  ListenerId door = kNoListener;  // which one; kNoListener: a callback waits for the answer
+};
+
+}  // namespace ringkv

@@ -1,0 +1,167 @@
+#include "node/admin_service.h"
+
+#include <utility>
+
+#include "base/text.h"
+#include "node/membership/cluster_forcing.h"
+#include "node/views.h"
+#include "replication/topology/plan_outline.h"
+#include "replication/topology/ring_plans.h"
+
+namespace ringkv {
+
+AdminService::AdminService(Environment& environment, Life& life, ClusterMember& member, Replies replies,
+                           Parts parts)
+    : environment_(environment), life_(life), member_(member), replies_(replies), parts_(std::move(parts)) {}
+
+void AdminService::serve(const Requester& requester, const ClientStatus&, Time) {
+  replies_.answer(requester, {}, cluster_status(life_, member_, member_.self()));
+}
+
+void AdminService::serve(const Requester& requester, const ClientRing& request, Time) {
+  replies_.answer(requester, {}, ring_info(life_.ring(), request.owners));
+}
+
+void AdminService::serve(const Requester& requester, const ClientRouting&, Time) {
+  replies_.answer(requester, {}, routing_table(life_.ring(), member_.states()));
+}
+
+void AdminService::serve(const Requester& requester, const ClientBuckets&, Time) {
+  replies_.answer(requester, {}, bucket_infos(life_.ring().description()));
+}
+
+void AdminService::serve(const Requester& requester, const ClientCreateBucket& request, Time deadline) {
+  change_ring(requester, new_bucket(request.bucket), deadline);
+}
+
+void AdminService::serve(const Requester& requester, const ClientChangeBucket& request, Time deadline) {
+  change_ring(requester, changed_bucket(request.name, request.change), deadline);
+}
+
+void AdminService::serve(const Requester& requester, const ClientPartitionSizes&, Time) {
+  replies_.answer(requester, {}, partition_sizes(life_.store().leaves()));
+}
+
+void AdminService::serve(const Requester& requester, const ClientPlanShow&, Time) {
+  const PlanSight sight{.is_reachable = [this](NodeId node) { return member_.view().is_reachable(node); },
+                        .state_of =
+                            [this](NodeId node) {
+                              return node == member_.self() ? &member_.states().own()
+                                                            : member_.states().find(node);
+                            }};
+  PlanOutline outline = plan_outline(life_.ring().description(), sight);
+  outline.report.bytes_per_second = life_.convergence().pace().bytes_per_second();
+  replies_.answer(requester, {}, std::move(outline));
+}
+
+void AdminService::serve(const Requester& requester, const ClientPlan& request, Time deadline) {
+  change_ring(requester, planned(request.steps), deadline);
+}
+
+// Who is up is asked at each try, of the ring that the commit is then tried on.
+void AdminService::serve(const Requester& requester, const ClientCommitPlan& request, Time deadline) {
+  change_ring(
+      requester,
+      [this, request](const RingDescription& ring) -> Result<RingDescription> {
+        const CommitSight sight{
+            .is_reachable = [this](NodeId node) { return member_.is_up(node); },
+            .is_down = [this](NodeId node) { return member_.detector().health(node) == Health::kDown; }};
+        if (ring.epoch == request.epoch) {
+          if (Status status = check_commit(ring, sight); !status.ok()) return status;
+        }
+        return committed(request.epoch, request.commit_id)(ring);
+      },
+      deadline);
+}
+
+void AdminService::serve(const Requester& requester, const ClientCancelPlan& request, Time deadline) {
+  change_ring(requester, withdrawn(request.epoch), deadline);
+}
+
+void AdminService::serve(const Requester& requester, const ClientThrottle& request, Time) {
+  const uint64_t limit = request.bytes_per_second;
+  if (limit != 0 && (limit < TransferPace::kLeastLimit || limit > TransferPace::kMost)) {
+    return replies_.answer(requester,
+                           invalid_argument(cat("a throttle is ", TransferPace::kLeastLimit, " to ",
+                                                TransferPace::kMost, " bytes a second, or none")));
+  }
+  member_.limit_transfers(limit);
+  environment_.log.info(
+      "node", request.bytes_per_second == 0
+                  ? std::string("transfers follow the requests of clients")
+                  : cat("each member takes in at most ", request.bytes_per_second, " bytes a second"));
+  replies_.answer(requester, {});
+}
+
+void AdminService::serve(const Requester& requester, const ClientForceRing& request, Time deadline) {
+  if (request.apply) {
+    std::string names;
+    for (const std::string& name : request.lost) names += " " + display_key(name);
+    environment_.log.warning("node", cat("an operator forces the ring without", names));
+  }
+  force_ring(member_, environment_, request, deadline, [this, requester](Result<ForceReport> report) {
+    if (!report.ok()) return replies_.answer(requester, report.status());
+    replies_.answer(requester, {}, *std::move(report));
+  });
+}
+
+// What can't be agreed on isn't proposed: what became of it would be unknown.
+void AdminService::change_ring(const Requester& requester, RingEdit edit, Time deadline) {
+  if (const std::string missing = member_.lacking_voters(); !missing.empty()) {
+    return replies_.answer(requester,
+                           unavailable(cat("a majority of the ", member_.voters(),
+                                           " voters must agree to any change of the ring, and ",
+                                           "these can't be reached: ", missing,
+                                           "; if they are gone for good, see `kvctl ring force --help`")));
+  }
+  member_.change_ring(std::move(edit), deadline,
+                      [this, requester](Status status) { replies_.answer(requester, std::move(status)); });
+}
+
+void AdminService::serve(const Requester& requester, const ClientFault& request, Time deadline) {
+  if (!parts_.enable_faults) {
+    return replies_.answer(
+        requester, forbidden(cat(parts_.name, " takes no faults: start it with --enable-faults for tests")));
+  }
+  const Member* peer = life_.ring().description().find_member(request.peer);
+  if (request.kind != ClientFault::Kind::kHeal && peer == nullptr) {
+    return replies_.answer(requester,
+                           invalid_argument(cat(display_key(request.peer), " is no member of the ring")));
+  }
+  if (request.kind == ClientFault::Kind::kClock && peer->node != member_.self()) {
+    return life_.forward(life_.arrival(requester, deadline), {.body = request, .timeout = {}}, peer->node);
+  }
+  if (request.kind != ClientFault::Kind::kHeal && request.kind != ClientFault::Kind::kClock &&
+      peer->node == member_.self()) {
+    return replies_.answer(
+        requester, invalid_argument(cat(display_key(request.peer), " is no other member of the ring")));
+  }
+  replies_.answer(requester, {});
+  apply(request, peer);
+}
+
+void AdminService::apply(const ClientFault& fault, const Member* peer) {
+  const auto warn = [this](const std::string& what) { environment_.log.warning("node", what); };
+  switch (fault.kind) {
+    case ClientFault::Kind::kHeal:
+      parts_.faults.heal();
+      return warn("faults are healed");
+    case ClientFault::Kind::kDrop:
+      parts_.faults.drop(peer->node);
+      return warn(cat("traffic with ", peer->name, " is dropped"));
+    case ClientFault::Kind::kDelay:
+      parts_.faults.delay(peer->node, std::chrono::milliseconds(fault.delay_ms));
+      return warn(cat("traffic with ", peer->name, " is delayed"));
+    case ClientFault::Kind::kClock:
+      parts_.clock.skew(fault.offset_ms * 1000);
+      return warn(cat("the clock is put wrong by ", fault.offset_ms, " ms"));
+  }
+}
+
+void AdminService::serve(const Requester& requester, const ClientStatistics& request, Time) {
+  Statistics statistics = parts_.metrics().statistics();
+  if (request.reset_latencies) life_.coordinator().statistics().reset_latencies();
+  replies_.answer(requester, {}, std::move(statistics));
+}
+
+}  // namespace ringkv

@@ -1,0 +1,61 @@
+// Serves the requests that show or change the node and its ring: those marked ServedBy::kAdmin in
+// base/request_kinds.h. It lives as long as one boot's data plane and membership.
+//
+// All calls happen on the loop thread.
+#pragma once
+
+#include <functional>
+#include <string>
+
+#include "base/admin_requests.h"
+#include "base/metrics.h"
+#include "node/data_plane/life.h"
+#include "node/membership/cluster_member.h"
+#include "node/peer/peer_faults.h"
+#include "node/replies.h"
+#include "node/skewed_clock.h"
+
+namespace ringkv {
+
+class AdminService {
+ public:
+  // The parts of the node that outlive a boot.
+  struct Parts {
+    std::string name;
+    bool enable_faults = false;
+    PeerFaults& faults;
+    SkewedClock& clock;
+    std::function<Metrics()> metrics;
+  };
+
+  AdminService(Environment& environment, Life& life, ClusterMember& member, Replies replies, Parts parts);
+
+  // Each answers once, by the deadline.
+  void serve(const Requester& requester, const ClientStatus& request, Time deadline);
+  void serve(const Requester& requester, const ClientRing& request, Time deadline);
+  void serve(const Requester& requester, const ClientRouting& request, Time deadline);
+  void serve(const Requester& requester, const ClientStatistics& request, Time deadline);
+  void serve(const Requester& requester, const ClientBuckets& request, Time deadline);
+  void serve(const Requester& requester, const ClientCreateBucket& request, Time deadline);
+  void serve(const Requester& requester, const ClientChangeBucket& request, Time deadline);
+  void serve(const Requester& requester, const ClientFault& request, Time deadline);
+  void serve(const Requester& requester, const ClientPartitionSizes& request, Time deadline);
+  void serve(const Requester& requester, const ClientPlanShow& request, Time deadline);
+  void serve(const Requester& requester, const ClientPlan& request, Time deadline);
+  void serve(const Requester& requester, const ClientCommitPlan& request, Time deadline);
+  void serve(const Requester& requester, const ClientCancelPlan& request, Time deadline);
+  void serve(const Requester& requester, const ClientThrottle& request, Time deadline);
+  void serve(const Requester& requester, const ClientForceRing& request, Time deadline);
+
+ private:
+  void change_ring(const Requester& requester, RingEdit edit, Time deadline);
+  void apply(const ClientFault& fault, const Member* peer);
+
+  Environment& environment_;
+  Life& life_;
+  ClusterMember& member_;
+  const Replies replies_;
+  const Parts parts_;
+};
+
+}  // namespace ringkv

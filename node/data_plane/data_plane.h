@@ -1,0 +1,61 @@
+// All that membership may ask of the data plane: to persist its records, to adopt a ring, to hear what
+// membership has learned, and to report a summary. Life implements it. Membership sees no store, hint or
+// replica message.
+//
+// All calls happen on the loop thread.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+
+#include "base/cluster_view.h"
+#include "base/outbox.h"
+#include "base/peer_state.h"
+#include "gossip/messages.h"
+#include "replication/convergence/boot_closing.h"
+#include "replication/convergence/transfer_pace.h"
+#include "replication/protocol/ring_view.h"
+
+namespace ringkv {
+
+class DataPlane {
+ public:
+  virtual ~DataPlane() = default;
+
+  // ---- Persisting. These records are synced in the same batches as the data.
+
+  // Calls `then` once the record is on disk.
+  virtual void record(const MetaRecord& record, std::function<void()> then) = 0;
+  // Stores the outbox's records and sends its messages. A message behind a record waits for that record.
+  virtual void perform(GossipOutbox& outbox) = 0;
+
+  // ---- The ring
+
+  virtual const RingView& ring_view() const = 0;
+  virtual const Ring& ring() const = 0;
+  // The ring holds at once, and is on disk before any message that relies on it leaves.
+  virtual void adopt_ring(RingDescription ring, std::function<void()> on_disk) = 0;
+
+  // ---- What membership has learned
+
+  virtual void set_view(const ClusterView& view) = 0;
+  // Messages to or from the node may have been lost.
+  virtual void on_link_restored(NodeId node) = 0;
+  // The node has restarted.
+  virtual void on_boot(NodeId node) = 0;
+  // The latest boots of all members, as far as they agree on them.
+  virtual void set_boots(BootClosing::Boots boots) = 0;
+  // How far this machine's clock is from the cluster's time.
+  virtual void set_clock(int64_t correction_micros, Duration doubt, bool is_confirmed) = 0;
+  // Called once a second with what the operator and the other members say about the pace of transfers.
+  virtual void pace_transfers(TransferPace::Second second) = 0;
+  // The data directory is an older copy of itself. No partition serves reads until it has caught up.
+  virtual void lose_all() = 0;
+
+  // ---- Reporting
+
+  // Returns this node's gossip state with only the figures about its data filled in.
+  virtual PeerState summary() const = 0;
+};
+
+}  // namespace ringkv

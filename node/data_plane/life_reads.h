@@ -1,0 +1,47 @@
+// Carries out the disk reads that the cores ask for. A worker does each read, and the result comes back on
+// the loop. DiskReads decides when.
+//
+// All calls happen on the loop thread.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <utility>
+#include <variant>
+
+#include "node/data_plane/disk_reads.h"
+#include "replication/protocol/messages.h"
+
+namespace ringkv {
+
+class LifeReads {
+ public:
+  using Found = std::variant<RecordRead, SliceRead, RangeRead, HintRead, HintsRead, TransientRead>;
+  using OnRead = std::function<void(Found&&)>;
+
+  LifeReads(const Clock& clock, DiskReads::Run run, OnRead on_read)
+      : reads_(clock, std::move(run)), on_read_(std::move(on_read)) {}
+
+  // A client waits for these.
+  void read(ReadRecord read);
+  void read(ReadSlice read);
+  // These run in the background.
+  void read(ReadRange read);
+  void read(ReadHint read);
+  void read(ReadHints read);
+  void read(ReadTransient read);
+
+  // See DiskReads.
+  void on_turn_end() { reads_.on_turn_end(); }
+  bool has_waiting_clients() const { return reads_.has_waiting_clients(); }
+  void clear() { reads_.clear(); }
+
+ private:
+  template <class Answer, class Work>
+  void read_in_background(uint64_t ticket, Work work);
+
+  DiskReads reads_;
+  const OnRead on_read_;
+};
+
+}  // namespace ringkv

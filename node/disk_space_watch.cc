@@ -1,0 +1,73 @@
+#include "node/disk_space_watch.h"
+
+#include <algorithm>
+
+#include "base/text.h"
+
+namespace ringkv {
+namespace {
+
+constexpr Duration kDiskCheckPause = std::chrono::milliseconds(100);
+constexpr uint64_t kDiskReserveBytesMax = uint64_t{1} << 30;
+constexpr uint64_t kDiskReserveShare = 20;  // a twentieth of the disk
+
+}  // namespace
+
+void DiskSpaceWatch::on_opened(Life& life, const Life::DiskSpace& space) {
+  measuring_ = false;  // the previous boot's measurement never comes back
+  keep_reserve(life, space);
+}
+
+void DiskSpaceWatch::on_tick(Life& life, Time now) {
+  if (measuring_ || now < measured_at_ + kDiskCheckPause) return;
+  measured_at_ = now;
+  measuring_ = true;
+  life.measure_disk([this, &life](Life::DiskSpace space) {
+    measuring_ = false;
+    if (!settings_.is_serving()) return;
+    keep_reserve(life, space);
+    reclaim_if_due(life, space);
+  });
+}
+
+// The next boot starts an interrupted rewrite again, unless it would run out of space again.
+void DiskSpaceWatch::on_failed(const Life& life, const Status& why) {
+  if (life.is_reclaiming() && why.code() != StatusCode::kOutOfSpace) reclaim_trigger_ = {};
+}
+
+// The write buffers must still fit into table files. On a small disk they are more than 5 % of it.
+uint64_t DiskSpaceWatch::reserve_of(const Life::DiskSpace& space) const {
+  if (settings_.reserve_bytes != 0) return settings_.reserve_bytes;
+  const uint64_t share = std::max(space.size_bytes / kDiskReserveShare, settings_.write_buffer_bytes);
+  return std::min({kDiskReserveBytesMax, share, space.size_bytes / 2});
+}
+
+void DiskSpaceWatch::keep_reserve(Life& life, const Life::DiskSpace& space) {
+  free_bytes_ = space.free_bytes;
+  const uint64_t reserve = reserve_of(space);
+  const bool refused = !life.coordinator().puts_refused().empty();
+  if (free_bytes_ < reserve) {
+    life.refuse_puts(cat("the disk of ", settings_.name, " has ", human_bytes(free_bytes_),
+                         " free, below its reserve of ", human_bytes(reserve),
+                         ": free some space, or delete keys (with less than 512 MiB free, so many that the "
+                         "rest fits into that); puts are taken again by themselves"));
+    if (!refused) log_.warning("storage", cat("puts are refused: ", life.coordinator().puts_refused()));
+  } else if (refused) {
+    life.take_puts();
+    log_.info("storage", cat("puts are taken again: ", human_bytes(free_bytes_), " free"));
+  }
+}
+
+void DiskSpaceWatch::reclaim_if_due(Life& life, const Life::DiskSpace& space) {
+  if (life.is_reclaiming() ||
+      !reclaim_trigger_.is_due({life.store().leaves().bytes(), space.free_bytes, reserve_of(space)}))
+    return;
+  log_.info("storage", "the store is rewritten, so that what was deleted gives its disk back");
+  life.reclaim_all();
+}
+
+void DiskSpaceWatch::add_to(Metrics& metrics) const {
+  metrics.gauge("disk.free_bytes", free_bytes_, "Free bytes on the data directory's disk.");
+}
+
+}  // namespace ringkv

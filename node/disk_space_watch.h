@@ -1,0 +1,53 @@
+// Watches the free space on a node's disk. Below the reserve it has puts refused, and has the store rewritten
+// so that deleted data gives its space back.
+//
+// All calls happen on the loop thread.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <string>
+#include <utility>
+
+#include "base/log.h"
+#include "base/metrics.h"
+#include "base/time.h"
+#include "node/data_plane/life.h"
+#include "node/reclaim_trigger.h"
+
+namespace ringkv {
+
+class DiskSpaceWatch {
+ public:
+  struct Settings {
+    std::string name;            // of the node, for messages
+    uint64_t reserve_bytes = 0;  // 0: chosen by the size of the disk
+    uint64_t write_buffer_bytes = 0;
+    std::function<bool()> is_serving;
+  };
+
+  DiskSpaceWatch(Log& log, Settings settings) : log_(log), settings_(std::move(settings)) {}
+
+  // Starts no rewriting: a start that the other members refuse would have to wait for it.
+  void on_opened(Life& life, const Life::DiskSpace& space);
+  // Call while the node serves. Measures the disk if that is due.
+  void on_tick(Life& life, Time now);
+  void on_failed(const Life& life, const Status& why);
+
+  void add_to(Metrics& metrics) const;
+
+ private:
+  uint64_t reserve_of(const Life::DiskSpace& space) const;
+  void keep_reserve(Life& life, const Life::DiskSpace& space);
+  void reclaim_if_due(Life& life, const Life::DiskSpace& space);
+
+  Log& log_;
+  const Settings settings_;
+
+  Time measured_at_{};
+  bool measuring_ = false;
+  uint64_t free_bytes_ = 0;
+  ReclaimTrigger reclaim_trigger_;
+};
+
+}  // namespace ringkv

@@ -1,0 +1,61 @@
+// Bounds the memory that clients can tie up, across all protocols: answers that they haven't read yet, and
+// large requests that they have begun to send (I13).
+//
+// All calls happen on the loop thread.
+#pragma once
+
+#include <cstddef>
+#include <functional>
+#include <unordered_map>
+
+#include "base/transport.h"
+
+namespace ringkv {
+
+class DoorBudget {
+ public:
+  // Requests and answers up to this size are always taken.
+  static constexpr size_t kSmallBytesMax = size_t{16} << 10;
+  // Leaves room for the largest answer, and for the answers to requests that were taken before it.
+  static constexpr size_t kUnreadBytesMax = size_t{128} << 20;
+  static constexpr size_t kAllUnreadBytesMax = size_t{256} << 20;
+  static constexpr size_t kAllUploadBytesMax = size_t{256} << 20;
+
+  explicit DoorBudget(const Transport& transport) : transport_(transport) {}
+
+  // `end` is called if the client reads too slowly. It must close the connection and remove() it.
+  void add(ConnectionId connection, std::function<void()> end);
+  void remove(ConnectionId connection);
+
+  // Ask before writing an answer that the client could ask for again. If there is no room, the next tick ends
+  // the connection with the most unread bytes.
+  bool has_room_for_answer(size_t bytes);
+  // Call after writing an answer. It may end the connection.
+  void on_answered(ConnectionId connection);
+  size_t unsent_bytes() const { return unsent_bytes_; }
+
+  // Reserves room for a whole request or for none of it, so that every upload that has begun can finish.
+  bool reserve_upload(size_t bytes);
+  void release_upload(size_t bytes) { upload_bytes_ -= bytes; }
+  size_t upload_bytes() const { return upload_bytes_; }
+
+  void on_tick();
+
+ private:
+  struct Reader {
+    std::function<void()> end;
+    size_t unsent_bytes = 0;  // when it was last counted
+  };
+
+  bool reads_too_slowly(ConnectionId connection, Reader& reader);
+  void count_unsent();
+  void end(ConnectionId connection);
+
+  const Transport& transport_;
+  std::unordered_map<ConnectionId, Reader> readers_;
+  size_t unsent_bytes_ = 0;  // the sum over readers_
+  size_t upload_bytes_ = 0;
+  bool short_of_room_ = false;  // an answer was refused since the last tick
+};
+
+}  // namespace ringkv

@@ -1,0 +1,28 @@
+// The one entry for requests, whatever protocol they came by. Node implements it.
+//
+// All calls happen on the loop thread. The answer may come from within the call.
+#pragma once
+
+#include <functional>
+
+#include "base/client_message.h"
+#include "base/principal.h"
+#include "base/requester.h"
+
+namespace ringkv {
+
+class RequestService {
+ public:
+  using Done = std::function<void(ClientReply)>;
+
+  virtual ~RequestService() = default;
+
+  // Calls `done` exactly once, at the latest shortly after the request's timeout.
+  virtual void submit(const Caller& caller, ClientRequest request, Done done) = 0;
+
+  // The same without a closure for each request. The answer goes to RequestDoor::answer() of the door that
+  // `requester` names. If no answer comes, the node closes that door's connections.
+  virtual void submit_numbered(const Caller& caller, ClientRequest request, const Requester& requester) = 0;
+};
+
+}  // namespace ringkv

@@ -1,0 +1,51 @@
+// Sends each request to the part of the node that serves it, or to the member that it names, as the table in
+// base/request_kinds.h says. Puts and reads wait here until the ring is known to be open. It lives as long as
+// one boot's data plane and membership.
+//
+// All calls happen on the loop thread.
+#pragma once
+
+#include <deque>
+#include <string>
+#include <string_view>
+
+#include "base/client_message.h"
+#include "node/admin_service.h"
+#include "node/first_puts.h"
+#include "node/replies.h"
+
+namespace ringkv {
+
+class NodeRequests {
+ public:
+  NodeRequests(Environment& environment, Life& life, ClusterMember& member, Doors& doors,
+               AdminService::Parts parts);
+
+  // The caller has checked that the node serves and that the request is permitted.
+  void route(const Requester& requester, ClientRequest&& request);
+
+  // Call after a ring was adopted.
+  void on_ring();
+  void on_tick(Time now);
+  // Refuses the puts that wait for the ring to open.
+  void refuse_waiting(std::string_view reason) { refuse_first_puts(first_puts_.take(), reason); }
+
+ private:
+  template <class Request>
+  void serve(const Requester& requester, Request request, Time deadline);
+  void hand_over(const Requester& requester, ClientRequest&& request, Time deadline);
+  void take_put(const Requester& requester, ClientPut put, Time deadline);
+  void refuse_first_puts(const std::deque<FirstPuts::Waiting>& puts, std::string_view reason);
+  template <class Request>
+  void take_first_read(const Requester& requester, Request request, Time deadline);
+
+  Environment& environment_;
+  Life& life_;
+  ClusterMember& member_;
+  const std::string name_;
+  const Replies replies_;
+  AdminService admin_;
+  FirstPuts first_puts_;
+};
+
+}  // namespace ringkv

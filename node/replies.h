@@ -1,0 +1,37 @@
+// Answers to requests that the node gives itself, outside the coordinator and the convergence code.
+//
+// All calls happen on the loop thread.
+#pragma once
+
+#include <utility>
+
+#include "base/client_message.h"
+#include "node/data_plane/life.h"
+#include "node/doors/doors.h"
+
+namespace ringkv {
+
+class Replies {
+ public:
+  Replies(Doors& doors, Life& life) : doors_(doors), life_(life) {}
+
+  void answer(const Requester& requester, Status status, ClientReply::Body body = {}) const {
+    ClientReply reply{.status = std::move(status),
+                      .body = std::move(body),
+                      .epoch = life_.ring().epoch(),
+                      .boot = life_.boot()};
+    if (requester.forwarded_by) return life_.answer(requester, std::move(reply));
+    doors_.answer(requester, reply);
+  }
+
+  // The refusal names no boot, because nobody has checked whether an earlier try of this put was written.
+  void refuse_put(const Requester& requester, Status why) const {
+    doors_.answer(requester, {.status = std::move(why), .epoch = life_.ring().epoch()});
+  }
+
+ private:
+  Doors& doors_;
+  Life& life_;
+};
+
+}  // namespace ringkv

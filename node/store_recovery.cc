@@ -1,0 +1,94 @@
+#include "node/store_recovery.h"
+
+#include <utility>
+
+#include "base/text.h"
+
+namespace ringkv {
+namespace {
+
+constexpr Duration kReopenPause = std::chrono::seconds(1);
+// Each try after damage reads all table files.
+constexpr Duration kReopenDamagedPause = std::chrono::minutes(1);
+// Setting files aside can't mend a record that passes RocksDB's checksums but doesn't decode. Once all files
+// were found undamaged, further unreadable records cause no reopening for this long.
+constexpr Duration kUndamagedHolds = std::chrono::hours(1);
+
+}  // namespace
+
+void StoreRecovery::on_failed(const Status& why) {
+  if (why.code() == StatusCode::kCorruption && may_hold_damage()) open_mode_ = OpenMode::kSetDamagedAside;
+  log_.error("storage", cat("fenced until the store is opened anew: ", why.message()));
+  reopen_because(why);
+}
+
+bool StoreRecovery::on_damaged(const Status& why) {
+  if (!may_hold_damage()) {
+    if (std::exchange(damage_logged_, why.message()) != why.message())
+      log_.error("storage", cat("can't be read, though no table file is damaged: ", why.message()));
+    return false;
+  }
+  open_mode_ = OpenMode::kSetDamagedAside;
+  log_.error("storage", cat("reopened to set a damaged file aside: ", why.message()));
+  reopen_because(why);
+  return true;
+}
+
+bool StoreRecovery::may_hold_damage() const {
+  return !found_undamaged_at_ || clock_.now() >= *found_undamaged_at_ + kUndamagedHolds;
+}
+
+void StoreRecovery::reopen_because(const Status& why) {
+  ++fences_;
+  failure_ = why.message();
+  reopen_at_ = clock_.now();
+}
+
+void StoreRecovery::on_opened(const OpenedStore& opened) {
+  if (std::exchange(open_mode_, OpenMode::kPlain) == OpenMode::kSetDamagedAside && opened.lost.empty()) {
+    found_undamaged_at_ = clock_.now();
+    log_.warning("storage", "all table files were read and none is damaged");
+  }
+  for (const OpenedEngine::LostRange& range : opened.lost) {
+    if (range.file.empty()) {
+      ++misfits_;
+      log_.error("storage", cat(range.why, ": the other owners' copies are fetched"));
+      continue;
+    }
+    ++damaged_files_;
+    const char* what = range.family == Family::kHints     ? "hints for other nodes are lost with it"
+                       : range.family == Family::kDigests ? "what it held is made anew"
+                                                          : "the other owners' copies are fetched";
+    log_.error("storage",
+               cat("a table file was damaged (", range.why, ") and is now ", range.file, ": ", what,
+                   ", from key ", display_key(range.first), " to ", display_key(range.last)));
+  }
+  const bool has_lost = !opened.lost.empty() || !opened.log_damage.empty();
+  if (opened.wholeness.incomplete() > 0 && has_lost) {
+    log_.warning(
+        "storage",
+        cat(opened.wholeness.incomplete(), " partitions aren't served for reads until rounds ",
+            "with their other owners have ended; where there are none any more: kvctl repair --accept-loss"));
+  }
+  log_was_damaged_ = !opened.log_damage.empty();
+  if (log_was_damaged_) log_.error("storage", cat("the log was damaged: ", opened.log_damage));
+}
+
+void StoreRecovery::on_reopen_failed(const Status& why) {
+  log_.error("node", cat("the store can't be opened yet: ", why.message()));
+  failure_ = why.message();
+  const bool damaged = why.code() == StatusCode::kCorruption;
+  // This try may have set the files aside already, so it would prove nothing if the next one found none.
+  if (!damaged) open_mode_ = OpenMode::kPlain;
+  reopen_at_ = clock_.now() + (damaged ? kReopenDamagedPause : kReopenPause);
+}
+
+void StoreRecovery::add_to(Metrics& metrics) const {
+  metrics.counter("store.fences", fences_, "Times that the store was closed after a failure.");
+  metrics.gauge("store.log_damaged", log_was_damaged_ ? 1 : 0,
+                "1 if the latest opening found the log damaged.");
+  metrics.counter("store.damaged_files", damaged_files_, "Damaged table files that were set aside.");
+  metrics.counter("store.misfits", misfits_, "Key ranges whose records didn't match their Merkle leaves.");
+}
+
+}  // namespace ringkv
