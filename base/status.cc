@@ -43,13 +43,29 @@ Status forbidden(std::string message) { return {StatusCode::kForbidden, std::mov
 Status corruption(std::string message) { return {StatusCode::kCorruption, std::move(message)}; }
 Status out_of_space(std::string message) { return {StatusCode::kOutOfSpace, std::move(message)}; }
 
+struct Status::Details {
+  std::string message;
+  std::string operation_id;
+};
+
 Status::Status(StatusCode code, std::string message) : code_(code) {
-  if (!message.empty()) message_ = std::make_shared<const std::string>(std::move(message));
+  if (!message.empty()) details_ = std::make_shared<const Details>(Details{std::move(message), ""});
 }
 
 const std::string& Status::message() const {
   static const std::string none;
-  return message_ == nullptr ? none : *message_;
+  return details_ == nullptr ? none : details_->message;
+}
+
+const std::string& Status::operation_id() const {
+  static const std::string none;
+  return details_ == nullptr ? none : details_->operation_id;
+}
+
+Status Status::with_operation_id(std::string operation_id) const {
+  Status named = *this;
+  named.details_ = std::make_shared<const Details>(Details{message(), std::move(operation_id)});
+  return named;
 }
 
 std::string Status::to_string() const {

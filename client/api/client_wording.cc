@@ -67,9 +67,11 @@ bool is_last_word(const ClientReply& failure, Boot first_tried, bool repetition_
 Status unknown_put(const ClientRequest& request, std::string_view why) {
   const auto& put = std::get<ClientPut>(request.body);
   const std::string name = to_text(OperationName{put.operation, put.first_tried});
-  if (why.find(name) != std::string_view::npos) return unknown_outcome(std::string(why));
+  if (why.find(name) != std::string_view::npos)
+    return unknown_outcome(std::string(why)).with_operation_id(name);
   return unknown_outcome(cat(subject_of(request), "it may have been written: ", why,
-                             "; repeat it with operation id ", name, " to learn, or to finish it"));
+                             "; repeat it with operation id ", name, " to learn, or to finish it"))
+      .with_operation_id(name);
 }
 
 Status unknown_change(const ClientRequest& request, std::string_view why) {

@@ -56,6 +56,7 @@ ClientRequest get_request(std::string_view key, const GetOptions& options, bool 
 
 // The last one: the message begins with the key, which may look like anything.
 std::string operation_id_in(const Status& status) {
+  if (!status.operation_id().empty()) return status.operation_id();
   constexpr std::string_view kMark = "operation id ";
   const std::string& message = status.message();
   const size_t mark = message.rfind(kMark);

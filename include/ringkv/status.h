@@ -41,6 +41,12 @@ class [[nodiscard]] Status {
   StatusCode code() const { return code_; }
   const std::string& message() const;
 
+  // Set when a put or delete ends with UNKNOWN_OUTCOME: the id by which the write can be repeated, for
+  // PutOptions::operation_id. Otherwise it is empty.
+  const std::string& operation_id() const;
+  // Returns a copy that has this operation id.
+  Status with_operation_id(std::string operation_id) const;
+
   // "UNAVAILABLE: key 'a': …", or "OK".
   std::string to_string() const;
 
@@ -49,9 +55,11 @@ class [[nodiscard]] Status {
   }
 
  private:
+  struct Details;
+
   StatusCode code_ = StatusCode::kOk;
   // Nothing: empty. A request makes, moves and drops dozens that are ok.
-  std::shared_ptr<const std::string> message_;
+  std::shared_ptr<const Details> details_;
 };
 
 // Cold: the compiler moves what leads to them out of the way of what goes well.

@@ -10,7 +10,7 @@
 //
 // Of a write there are three answers, never mixed up: ok; a Status that says that nothing was written;
 // UNKNOWN_OUTCOME: it may have been, or may yet be, also behind a later write. Repeating the call with
-// operation_id_in() that Status is ok if it is written now or known to have been. Else it is unknown still,
+// Status::operation_id() is ok if it is written now or known to have been. Else it is unknown still,
 // and says why (or INVALID_ARGUMENT); and stays so where its node has forgotten it and the key doesn't hold
 // its value: then get the key.
 //
@@ -69,7 +69,8 @@ struct PutOptions {
   std::chrono::milliseconds timeout = kRequestTimeoutDefault;
 };
 
-// Of a write's UNKNOWN_OUTCOME, for PutOptions::operation_id. Empty: it names none.
+// Returns Status::operation_id(). If the caller has made a new Status from the code and the message of a
+// write's UNKNOWN_OUTCOME, it finds the id in that message. Empty: there is none.
 std::string operation_id_in(const Status& status);
 
 struct GetOptions {

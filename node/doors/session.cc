@@ -8,10 +8,15 @@ namespace {
 
 const ClientPut& put_of(const ClientRequest& request) { return std::get<ClientPut>(request.body); }
 
-// A receipt says by which name the operation can be repeated.
-void name_receipt(ClientReply& reply, const OperationId& operation, Boot first_tried) {
-  if (auto* receipt = std::get_if<PutReceipt>(&reply.body))
-    receipt->operation_id = to_text(OperationName{operation, first_tried ? first_tried : reply.boot});
+// A receipt and an unknown outcome carry the id by which the operation can be repeated. An answer that
+// another node gave for a forwarded put arrives without it.
+void name_operation(ClientReply& reply, const OperationId& operation, Boot first_tried) {
+  const OperationName name{operation, first_tried ? first_tried : reply.boot};
+  if (auto* receipt = std::get_if<PutReceipt>(&reply.body)) {
+    receipt->operation_id = to_text(name);
+  } else if (reply.status.code() == StatusCode::kUnknownOutcome && reply.status.operation_id().empty()) {
+    reply.status = reply.status.with_operation_id(to_text(name));
+  }
 }
 
 }  // namespace
@@ -67,7 +72,7 @@ void Session::begin(Write write) {
   auto on_reply = [this, key = write.key, operation = put.operation, first_tried = put.first_tried,
                    done = std::move(write.done)](ClientReply reply) {
     seen_.note(key, reply);
-    name_receipt(reply, operation, first_tried);
+    name_operation(reply, operation, first_tried);
     done(std::move(reply));
     begin_next(key.identity);
   };

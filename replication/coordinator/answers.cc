@@ -182,10 +182,11 @@ ClientReply get_failure(const GetRequest::Question& question, Status status) {
   ClientReply reply;
   reply.status = std::move(status);
   if (question.purpose != GetPurpose::kRetriedPut) return reply;
+  const std::string name = to_text(OperationName{question.operation, question.first_tried});
   reply.status =
       unknown_outcome(cat("key ", display_key(question.key), ": what became of its first try isn't known (",
-                          reply.status.message(), "): repeat it with operation id ",
-                          to_text(OperationName{question.operation, question.first_tried})));
+                          reply.status.message(), "): repeat it with operation id ", name))
+          .with_operation_id(name);
   return reply;
 }
 

@@ -36,8 +36,9 @@ OperationTable::Outcome outcome_of(const Status& status) {
 
 Status unknown_outcome_of(std::string_view key, const OperationName& operation, std::string_view reason) {
   std::string message = cat("key ", display_key(key), ": ", reason, "; it may have been written");
-  if (operation.operation) message += cat(": repeat it with operation id ", to_text(operation));
-  return unknown_outcome(std::move(message));
+  if (!operation.operation) return unknown_outcome(std::move(message));
+  const std::string name = to_text(operation);
+  return unknown_outcome(cat(message, ": repeat it with operation id ", name)).with_operation_id(name);
 }
 
 }  // namespace ringkv

@@ -132,6 +132,7 @@ TEST_F(ClientTranscript, APutThatMayHaveBeenSentIsUnknownAndNamesItsOperation) {
   EXPECT_EQ(code(put), StatusCode::kUnknownOutcome);
   EXPECT_NE(message(put).find("key 'k': it may have been written"), std::string::npos) << message(put);
   EXPECT_NE(message(put).find("repeat it with operation id " + name), std::string::npos) << message(put);
+  EXPECT_EQ(replies[put]->status.operation_id(), name);
 }
 
 TEST_F(ClientTranscript, APutThatWasNeverSentIsUnavailable) {

@@ -14,7 +14,8 @@ Status unconnected(const Verb& verb, const Status& why) {
   if (const auto* put = std::get_if<PutVerb>(&verb)) operation = put->write.operation_id;
   if (const auto* remove = std::get_if<DeleteVerb>(&verb)) operation = remove->write.operation_id;
   if (operation.empty() || why.code() != StatusCode::kUnavailable) return why;
-  return unknown_outcome("nothing new is known of operation id " + operation + ": " + why.message());
+  return unknown_outcome("nothing new is known of operation id " + operation + ": " + why.message())
+      .with_operation_id(operation);
 }
 
 }  // namespace

@@ -78,5 +78,18 @@ TEST_F(SessionTest, WhatWaitsIsBoundedAndAllAnsweredWhenTheNodeStops) {
   EXPECT_EQ(codes_.size(), Session::kWaitingMax + 2);
 }
 
+// The wire carries only the code and the message of the owner's answer to a forwarded put.
+TEST_F(SessionTest, AnUnknownOutcomeGetsItsOperationIdWhateverItsMessageSays) {
+  Status answer;
+  client_.submit({ClientPut{.key = "k"}, seconds(5)},
+                 [&](const ClientReply& reply) { answer = reply.status; });
+
+  calls_.front().done({.status = unknown_outcome("timed out"), .boot = Boot{0xb}});
+
+  EXPECT_EQ(answer.operation_id(), "0000000000000007.1@000000000000000b");
+  EXPECT_EQ(operation_id_in(answer), answer.operation_id());
+  EXPECT_EQ(answer.message(), "timed out");
+}
+
 }  // namespace
 }  // namespace ringkv

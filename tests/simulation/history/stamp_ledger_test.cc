@@ -19,7 +19,7 @@ class UnknownWrite : public testing::Test {
   void ask(const std::string& value, const PutAs& as) {
     const std::string name = to_text(OperationName{kUnknown, kOther.boot});
     story_.fail(story_.begin_put(value, as),
-                unknown_outcome("repeat it with operation id " + name + " to learn"));
+                unknown_outcome("repeat it with operation id " + name + " to learn").with_operation_id(name));
   }
   void reaches_a_disk(const Dot& dot) {
     reaches_a_disk({.dot = dot, .kind = VersionKind::kTombstone, .operation = kUnknown});

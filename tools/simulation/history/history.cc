@@ -9,7 +9,7 @@ std::string name_of(OperationIndex index) { return cat("operation ", index); }
 std::optional<OperationName> operation_named_in(const ClientReply& reply) {
   if (const auto* receipt = std::get_if<PutReceipt>(&reply.body))
     return operation_name_from(receipt->operation_id);
-  return operation_name_from(operation_id_in(reply.status));
+  return operation_name_from(reply.status.operation_id());
 }
 
 }  // namespace ringkv::simulation
