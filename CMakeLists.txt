@@ -52,6 +52,7 @@ set(Protobuf_USE_STATIC_LIBS ON)
 find_package(Protobuf 3.21 REQUIRED)
 find_package(Boost 1.74 REQUIRED)
 find_package(spdlog CONFIG REQUIRED)
+find_package(nlohmann_json 3.11 REQUIRED)
 
 include(cmake/Plants.cmake)
 include(cmake/Compile.cmake)

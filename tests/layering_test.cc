@@ -74,7 +74,7 @@ const std::vector<Library> kLibraries = {
     {"spdlog", std::regex("(spdlog|fmt)/.*"), std::regex("runtime/spdlog_log\\.cc")},
     {"CLI11", std::regex("CLI/.*"), std::regex("tools/.*")},
     {"toml++", std::regex("toml\\+\\+/.*"), std::regex("tools/.*|node/config.*")},
-    {"nlohmann-json", std::regex("nlohmann/.*"), std::regex("tools/.*|node/config.*")},
+    {"nlohmann-json", std::regex("nlohmann/.*"), std::regex("tools/.*|client/api/json_.*")},
     {"GoogleTest", std::regex("(gtest|gmock)/.*"), std::regex("(?!)")},
     {"Google Benchmark", std::regex("benchmark/.*"), std::regex("(?!)")},
 };

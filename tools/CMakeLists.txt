@@ -1,5 +1,4 @@
 find_package(CLI11 2.1 REQUIRED)
-find_package(nlohmann_json 3.11 REQUIRED)
 
 # Everything but the mains, so that tests can link it. CLI11, nlohmann-json and toml++ are slow to compile: few files
 # meet each.
@@ -37,7 +36,7 @@ endfunction()
 
 ringkv_tool(kvnode kvnode.cc)
 target_compile_options(ringkv_kvnode PRIVATE ${RINGKV_LITTLE_OPTIMISATION})  # settings and signals
-ringkv_tool(kvctl kvctl/main.cc APART kvctl/json_lines.cc kvctl/transfers_text.cc)
+ringkv_tool(kvctl kvctl/main.cc APART kvctl/transfers_text.cc)
 ringkv_tool(kvbench kvbench/main.cc APART kvbench/compare/processes.cc kvbench/compare/redis.cc)
 install(TARGETS kvnode kvctl kvbench)
 

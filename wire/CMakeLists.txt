@@ -1,4 +1,4 @@
-ringkv_room(wire ARROWS gossip replication storage base APART client/wire_codec_reports.cc)
+ringkv_room(wire ARROWS gossip replication storage base)
 
 # NAME.proto -> <build>/generated/wire/NAME.pb.{h,cc}, included as "wire/NAME.pb.h" and never checked for our warnings.
 set(generated ${CMAKE_BINARY_DIR}/generated)

@@ -1,10 +1,10 @@
-#include "tools/kvctl/cluster_reports.h"
+#include "ringkv/cluster_reports.h"
 
 #include <gtest/gtest.h>
 
 #include <nlohmann/json.hpp>
 
-#include "tools/kvctl/json_text.h"
+#include "ringkv/json.h"
 #include "tools/kvctl/plain_text.h"
 
 namespace ringkv::tools {

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "tools/kvctl/json_text.h"
+#include "ringkv/json.h"
 
 namespace ringkv::tools {
 namespace {

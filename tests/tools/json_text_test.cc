@@ -1,4 +1,4 @@
-#include "tools/kvctl/json_text.h"
+#include "ringkv/json.h"
 
 #include <gtest/gtest.h>
 

@@ -2,7 +2,7 @@
 
 #include <nlohmann/json.hpp>
 
-#include "tools/kvctl/json_text.h"
+#include "ringkv/json.h"
 #include "tools/kvctl/plain_text.h"
 
 namespace ringkv::tools {

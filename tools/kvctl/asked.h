@@ -7,26 +7,10 @@
 #include <vector>
 
 #include "ringkv/admin.h"
+#include "ringkv/cluster_reports.h"
 #include "tools/kvctl/member_progress.h"
 
 namespace ringkv::tools {
-
-struct Unanswered {
-  std::string member;
-  Status why;
-};
-
-template <class R>
-struct Asked {
-  using Report = R;
-  struct Answer {
-    std::string member;
-    Report report;
-  };
-
-  std::vector<Answer> answers;
-  std::vector<Unanswered> unanswered;
-};
 
 // One after the other: what is asked for is work. `ask` takes a member's name and returns a Result.
 template <class Ask>

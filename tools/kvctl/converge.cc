@@ -1,10 +1,10 @@
 #include <map>
 
+#include "ringkv/cluster_reports.h"
+#include "ringkv/json.h"
 #include "ringkv/text.h"
 #include "tools/common/units.h"
 #include "tools/kvctl/asked.h"
-#include "tools/kvctl/cluster_reports.h"
-#include "tools/kvctl/json_text.h"
 #include "tools/kvctl/plain_text.h"
 #include "tools/kvctl/standard_output.h"
 #include "tools/kvctl/verbs.h"

@@ -1,7 +1,7 @@
 #include "tools/kvctl/converged.h"
 
+#include "ringkv/cluster_reports.h"
 #include "tools/common/units.h"
-#include "tools/kvctl/cluster_reports.h"
 #include "tools/kvctl/joined.h"
 
 namespace ringkv::tools {

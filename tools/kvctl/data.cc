@@ -2,9 +2,9 @@
 #include <iostream>
 #include <istream>
 
+#include "ringkv/json.h"
 #include "ringkv/text.h"
 #include "tools/common/standard_descriptors.h"
-#include "tools/kvctl/json_text.h"
 #include "tools/kvctl/standard_output.h"
 #include "tools/kvctl/verbs.h"
 

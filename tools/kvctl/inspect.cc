@@ -1,4 +1,4 @@
-#include "tools/kvctl/json_text.h"
+#include "ringkv/json.h"
 #include "tools/kvctl/plain_text.h"
 #include "tools/kvctl/standard_output.h"
 #include "tools/kvctl/verbs.h"

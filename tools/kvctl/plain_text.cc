@@ -6,9 +6,9 @@
 #include <optional>
 #include <sstream>
 
+#include "ringkv/json.h"
 #include "ringkv/text.h"
 #include "tools/common/units.h"
-#include "tools/kvctl/json_text.h"
 #include "tools/kvctl/table.h"
 
 namespace ringkv::tools {

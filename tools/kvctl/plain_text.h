@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "ringkv/admin.h"
-#include "tools/kvctl/cluster_reports.h"
+#include "ringkv/cluster_reports.h"
 
 namespace ringkv::tools {
 

@@ -1,9 +1,9 @@
 #include <algorithm>
 #include <limits>
 
+#include "ringkv/json.h"
 #include "ringkv/text.h"
 #include "tools/kvctl/converged.h"
-#include "tools/kvctl/json_text.h"
 #include "tools/kvctl/progress.h"
 #include "tools/kvctl/standard_output.h"
 #include "tools/kvctl/verbs.h"

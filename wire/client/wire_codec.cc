@@ -6,6 +6,7 @@
 #include "wire/client/wire.pb.h"
 #include "wire/client/wire_codec_plans.h"
 #include "wire/client/wire_codec_reply.h"
+#include "wire/client/wire_codec_reports.h"
 
 namespace ringkv {
 namespace {
@@ -196,16 +197,13 @@ void fill(const ClientStatistics& statistics, wire::ClientRequest& request) {
 }
 
 void fill(const ClientCreateBucket& create, wire::ClientRequest& request) {
-  wire::Bucket& message = *request.mutable_create_bucket();
-  message.set_name(create.bucket.name);
-  message.set_conflict(create.bucket.conflict);
-  message.set_r(create.bucket.r);
-  message.set_w(create.bucket.w);
-  message.set_ttl_ms(create.bucket.ttl_ms);
+  request.set_create_bucket(encode_bucket(create.bucket));
 }
 
-ClientCreateBucket body_from(const wire::Bucket& message) {
-  return {{message.name(), message.conflict(), message.r(), message.w(), message.ttl_ms()}};
+Result<ClientRequest::Body> create_bucket_from(std::string_view bytes) {
+  Result<BucketInfo> bucket = decode_bucket(bytes);
+  if (!bucket.ok()) return invalid_argument("a malformed bucket");
+  return ClientRequest::Body(ClientCreateBucket{*std::move(bucket)});
 }
 
 void fill(const ClientChangeBucket& change, wire::ClientRequest& request) {
@@ -237,7 +235,7 @@ Result<ClientRequest::Body> body_from(const wire::ClientRequest& request, std::s
   if (request.has_statistics())
     return Body(ClientStatistics{request.statistics().node(), request.statistics().reset_latencies()});
   if (request.has_buckets()) return Body(ClientBuckets{});
-  if (request.has_create_bucket()) return Body(body_from(request.create_bucket()));
+  if (request.has_create_bucket()) return create_bucket_from(request.create_bucket());
   if (request.has_change_bucket()) return Body(body_from(request.change_bucket()));
   if (request.has_routing()) return Body(ClientRouting{});
   if (request.has_fault()) return body_from(request.fault());

@@ -225,107 +225,6 @@ Explanation body_from(const wire::Explanation& message, ValueReader& values) {
   return explanation;
 }
 
-template <class Message>
-void fill_members(const std::vector<MemberInfo>& members, Message& message) {
-  for (const MemberInfo& member : members) {
-    wire::Member& item = *message.add_members();
-    item.set_name(member.name);
-    item.set_id(member.id);
-    item.set_rack(member.rack);
-    item.set_weight(member.weight);
-    item.set_status(member.status);
-    item.set_state(member.state);
-    item.set_share(member.share);
-    item.set_peer_address(member.peer_address);
-    item.set_client_address(member.client_address);
-    if (member.epoch) item.set_epoch(*member.epoch);
-    if (member.keys) item.set_keys(*member.keys);
-    if (member.bytes) item.set_bytes(*member.bytes);
-    if (member.hints) item.set_hints(*member.hints);
-    if (member.hint_bytes) item.set_hint_bytes(*member.hint_bytes);
-    if (member.lag_seconds) item.set_lag_seconds(*member.lag_seconds);
-    if (member.skew_seconds) item.set_skew_seconds(*member.skew_seconds);
-    if (member.incomplete_partitions) item.set_incomplete_partitions(*member.incomplete_partitions);
-    if (member.takeover_partitions) item.set_takeover_partitions(*member.takeover_partitions);
-    if (member.takeover_ready) item.set_takeover_ready(*member.takeover_ready);
-    if (member.handover_partitions) item.set_handover_partitions(*member.handover_partitions);
-  }
-}
-
-MemberInfo member_from(const wire::Member& item) {
-  MemberInfo member;
-  member.name = item.name();
-  member.id = item.id();
-  member.rack = item.rack();
-  member.weight = item.weight();
-  member.status = item.status();
-  member.state = item.state();
-  member.share = item.share();
-  member.peer_address = item.peer_address();
-  member.client_address = item.client_address();
-  if (item.has_epoch()) member.epoch = item.epoch();
-  if (item.has_keys()) member.keys = item.keys();
-  if (item.has_bytes()) member.bytes = item.bytes();
-  if (item.has_hints()) member.hints = item.hints();
-  if (item.has_hint_bytes()) member.hint_bytes = item.hint_bytes();
-  if (item.has_lag_seconds()) member.lag_seconds = item.lag_seconds();
-  if (item.has_skew_seconds()) member.skew_seconds = item.skew_seconds();
-  if (item.has_incomplete_partitions()) member.incomplete_partitions = item.incomplete_partitions();
-  if (item.has_takeover_partitions()) member.takeover_partitions = item.takeover_partitions();
-  if (item.has_takeover_ready()) member.takeover_ready = item.takeover_ready();
-  if (item.has_handover_partitions()) member.handover_partitions = item.handover_partitions();
-  return member;
-}
-
-template <class Message>
-std::vector<MemberInfo> members_from(const Message& message) {
-  std::vector<MemberInfo> members;
-  for (const wire::Member& item : message.members()) members.push_back(member_from(item));
-  return members;
-}
-
-void fill(const ClusterStatus& status, wire::ClientReply& reply, ValueList&) {
-  reply.mutable_cluster_status()->set_epoch(status.epoch);
-  reply.mutable_cluster_status()->set_change_under_way(status.change_under_way);
-  reply.mutable_cluster_status()->set_voters(status.voters);
-  reply.mutable_cluster_status()->set_lineage(status.lineage);
-  fill_members(status.members, *reply.mutable_cluster_status());
-}
-
-ClusterStatus body_from(const wire::ClusterStatus& message) {
-  return {message.epoch(), message.change_under_way(), members_from(message), message.voters(),
-          message.lineage()};
-}
-
-void fill(const RingInfo& ring, wire::ClientReply& reply, ValueList&) {
-  wire::RingInfo& message = *reply.mutable_ring();
-  message.set_epoch(ring.epoch);
-  message.set_digest(ring.digest);
-  message.set_replicas(ring.replicas);
-  message.set_partitions(ring.partitions);
-  message.set_placer(ring.placer);
-  fill_members(ring.members, message);
-  for (const std::string& owner : ring.owners) message.add_owners(owner);
-  message.set_stage(ring.stage);
-  for (const std::string& step : ring.steps) message.add_steps(step);
-  for (const std::string& name : ring.waiting) message.add_waiting(name);
-  message.set_lineage(ring.lineage);
-}
-
-RingInfo body_from(const wire::RingInfo& message) {
-  return {message.epoch(),
-          message.digest(),
-          message.replicas(),
-          message.partitions(),
-          message.placer(),
-          members_from(message),
-          strings_from(message.owners()),
-          message.stage(),
-          strings_from(message.steps()),
-          strings_from(message.waiting()),
-          message.lineage()};
-}
-
 void fill(const Statistics& statistics, wire::ClientReply& reply, ValueList&) {
   wire::Statistics& message = *reply.mutable_statistics();
   for (const auto& [name, value] : statistics) {
@@ -339,25 +238,6 @@ Statistics body_from(const wire::Statistics& message) {
   Statistics statistics;
   for (const wire::Figure& figure : message.figures()) statistics[figure.name()] = figure.value();
   return statistics;
-}
-
-void fill(const std::vector<BucketInfo>& buckets, wire::ClientReply& reply, ValueList&) {
-  wire::Buckets& message = *reply.mutable_buckets();
-  for (const BucketInfo& bucket : buckets) {
-    wire::Bucket& item = *message.add_buckets();
-    item.set_name(bucket.name);
-    item.set_conflict(bucket.conflict);
-    item.set_r(bucket.r);
-    item.set_w(bucket.w);
-    item.set_ttl_ms(bucket.ttl_ms);
-  }
-}
-
-std::vector<BucketInfo> body_from(const wire::Buckets& message) {
-  std::vector<BucketInfo> buckets;
-  for (const wire::Bucket& item : message.buckets())
-    buckets.push_back({item.name(), item.conflict(), item.r(), item.w(), item.ttl_ms()});
-  return buckets;
 }
 
 void fill(const RoutingTable& table, wire::ClientReply& reply, ValueList&) {
@@ -377,11 +257,6 @@ RoutingTable body_from(const wire::RoutingTable& message) {
   return table;
 }
 
-template <class Report>
-void fill(const Report& report, wire::ClientReply& reply, ValueList&) {
-  fill_report(report, reply);
-}
-
 Result<ClientReply::Body> body_from(const wire::ClientReply& reply, ValueReader& values) {
   using Body = ClientReply::Body;
   if (reply.has_receipt()) return body_from(reply.receipt());
@@ -390,13 +265,9 @@ Result<ClientReply::Body> body_from(const wire::ClientReply& reply, ValueReader&
   if (reply.has_page()) return Body(body_from(reply.page(), values));
   if (reply.has_local_record()) return Body(body_from(reply.local_record(), values));
   if (reply.has_explanation()) return Body(body_from(reply.explanation(), values));
-  if (reply.has_cluster_status()) return Body(body_from(reply.cluster_status()));
-  if (reply.has_ring()) return Body(body_from(reply.ring()));
   if (reply.has_statistics()) return Body(body_from(reply.statistics()));
-  if (reply.has_buckets()) return Body(body_from(reply.buckets()));
   if (reply.has_routing()) return Body(body_from(reply.routing()));
-  if (std::optional<Body> report = report_from(reply)) return *std::move(report);
-  return Body(std::monostate());
+  return report_from(reply);
 }
 
 // Values that don't fit into one frame with the message go ahead, in frames of their own.
@@ -433,7 +304,15 @@ void WireReplyCodec::encode(const ClientReply& reply, uint64_t request_number, s
     message.mutable_status()->set_message(reply.status.message());
   }
   ValueList values;
-  std::visit([&](const auto& body) { fill(body, message, values); }, reply.body);
+  std::visit(
+      [&](const auto& body) {
+        if constexpr (requires { fill(body, message, values); }) {
+          fill(body, message, values);
+        } else {
+          fill_report(reply.body, message);
+        }
+      },
+      reply.body);
 
   const size_t message_bytes = message.ByteSizeLong();
   if (kFrameHeaderBytes + message_bytes > kFrameBytesMax || message_bytes + values.bytes() > kReplyBytesMax) {

@@ -1,10 +1,11 @@
-// Replies that report on how copies converge and move. For wire/client/wire_codec_reply.cc.
+// Admin reports as Protobuf messages, derived from base/report_fields.h. For wire/client/wire_codec*.cc.
 #pragma once
 
-#include <optional>
-#include <vector>
+#include <string>
+#include <string_view>
 
 #include "base/client_message.h"
+#include "ringkv/status.h"
 
 namespace ringkv {
 
@@ -12,17 +13,14 @@ namespace wire {
 class ClientReply;
 }
 
-void fill_report(const std::vector<HintInfo>& hints, wire::ClientReply& reply);
-void fill_report(const std::vector<LagInfo>& lags, wire::ClientReply& reply);
-void fill_report(const RepairReport& report, wire::ClientReply& reply);
-void fill_report(const PurgeReport& report, wire::ClientReply& reply);
-void fill_report(const ScrubReport& report, wire::ClientReply& reply);
-void fill_report(const std::vector<PartitionSize>& sizes, wire::ClientReply& reply);
-void fill_report(const PlanOutline& outline, wire::ClientReply& reply);
-void fill_report(const TransferReport& report, wire::ClientReply& reply);
-void fill_report(const ForceReport& report, wire::ClientReply& reply);
+// The body must be a report.
+void fill_report(const ClientReply::Body& report, wire::ClientReply& reply);
+// Returns std::monostate if the reply holds no report, and INVALID_ARGUMENT if the report is malformed or
+// would take more than 64 MiB of memory besides its text.
+Result<ClientReply::Body> report_from(const wire::ClientReply& reply);
 
-// Nothing: the reply is none of these.
-std::optional<ClientReply::Body> report_from(const wire::ClientReply& reply);
+// A request to create a bucket carries one.
+std::string encode_bucket(const BucketInfo& bucket);
+Result<BucketInfo> decode_bucket(std::string_view bytes);
 
 }  // namespace ringkv

@@ -1,8 +1,8 @@
-#include "tools/kvctl/cluster_reports.h"
+#include "ringkv/cluster_reports.h"
 
 #include <algorithm>
 
-namespace ringkv::tools {
+namespace ringkv {
 namespace {
 
 std::vector<std::string> names_of(const std::vector<Unanswered>& unanswered) {
@@ -112,4 +112,4 @@ ScrubOfAll together(const Asked<ScrubReport>& asked) {
   return all;
 }
 
-}  // namespace ringkv::tools
+}  // namespace ringkv

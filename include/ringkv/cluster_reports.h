@@ -1,4 +1,5 @@
-// What all members have answered, as one report of the cluster.
+// Some calls of Admin report on one member. These functions add the answers of all members up to one report
+// of the cluster.
 #pragma once
 
 #include <cstdint>
@@ -7,9 +8,26 @@
 #include <vector>
 
 #include "ringkv/admin.h"
-#include "tools/kvctl/asked.h"
 
-namespace ringkv::tools {
+namespace ringkv {
+
+// The answers of the members to one question, and the reasons of those that gave none.
+struct Unanswered {
+  std::string member;
+  Status why;
+};
+
+template <class R>
+struct Asked {
+  using Report = R;
+  struct Answer {
+    std::string member;
+    Report report;
+  };
+
+  std::vector<Answer> answers;
+  std::vector<Unanswered> unanswered;
+};
 
 // In each of them `unknown` names the members that gave no answer: nothing is said of those.
 
@@ -59,4 +77,4 @@ ScrubOfAll together(const Asked<ScrubReport>& asked);
 // "n3: timed out after 5 s"; the name once, where the reason begins with it.
 std::string reason_of(const Unanswered& unanswered);
 
-}  // namespace ringkv::tools
+}  // namespace ringkv

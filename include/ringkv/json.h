@@ -1,4 +1,6 @@
-// The JSON documents that kvctl prints; other programs read them.
+// Results and reports as the JSON documents that `kvctl --json` prints, each on one line. Later releases may
+// add fields, but never rename or remove one. Bytes in a report's text that are not valid UTF-8 become
+// U+FFFD.
 #pragma once
 
 #include <string>
@@ -6,10 +8,10 @@
 #include <vector>
 
 #include "ringkv/admin.h"
+#include "ringkv/cluster_reports.h"
 #include "ringkv/store.h"
-#include "tools/kvctl/cluster_reports.h"
 
-namespace ringkv::tools {
+namespace ringkv {
 
 // Which key a document is about, and how it names it: `key_b64` always, `key` when it is valid UTF-8.
 struct NamedKey {
@@ -27,7 +29,7 @@ std::string to_json(const RingInfo& ring);
 std::string to_json(const Statistics& statistics);
 std::string to_json(const std::vector<BucketInfo>& buckets);
 
-// Of all members (json_reports.cc).
+// Of all members.
 std::string to_json(const HintsOfAll& hints);
 std::string to_json(const LagOfAll& lag);
 std::string to_json(const TransfersOfAll& transfers);
@@ -48,4 +50,4 @@ std::string entry_json(const ScanEntry& entry);
 // "2024-05-01T12:00:00.000Z"
 std::string utc_text(uint64_t unix_ms);
 
-}  // namespace ringkv::tools
+}  // namespace ringkv

@@ -1,18 +1,14 @@
-#include "tools/kvctl/json_text.h"
+#include "ringkv/json.h"
 
 #include <array>
-#include <cmath>
 #include <ctime>
-#include <nlohmann/json.hpp>
-#include <optional>
 
+#include "client/api/json_document.h"
 #include "ringkv/text.h"
 #include "ringkv/token.h"
 
-namespace ringkv::tools {
+namespace ringkv {
 namespace {
-
-using Json = nlohmann::ordered_json;
 
 bool is_utf8(std::string_view bytes) {
   try {
@@ -29,13 +25,6 @@ Json key_document(std::string_view key) {
   if (is_utf8(key)) json["key"] = key;
   return json;
 }
-
-template <class T>
-Json or_null(const std::optional<T>& value) {
-  return value ? Json(*value) : Json(nullptr);
-}
-
-Json text_or_null(const std::string& text) { return text.empty() ? Json(nullptr) : Json(text); }
 
 Json versions_json(const std::vector<VersionInfo>& versions) {
   Json list = Json::array();
@@ -63,12 +52,6 @@ std::string_view kind_text(Acknowledgement::Kind kind) {
   return "";
 }
 
-// Counters are whole numbers, and read better so.
-Json number(double value) {
-  if (std::nearbyint(value) == value && std::fabs(value) < 9e15) return static_cast<int64_t>(value);
-  return value;
-}
-
 }  // namespace
 
 std::string to_json(const NamedKey& key, const GetResult& result) {
@@ -79,13 +62,13 @@ std::string to_json(const NamedKey& key, const GetResult& result) {
   json["context"] = base64(result.context.bytes());
   json["epoch"] = result.epoch;
   if (result.unconfirmed) json["unconfirmed"] = true;
-  return json.dump();
+  return one_line(json);
 }
 
 std::string to_json(const NamedKey& key, bool exists) {
   Json json = key_document(key.key);
   json["exists"] = exists;
-  return json.dump();
+  return one_line(json);
 }
 
 std::string to_json(const NamedKey& key, const Explanation& explanation) {
@@ -105,7 +88,7 @@ std::string to_json(const NamedKey& key, const Explanation& explanation) {
     json["replicas"].push_back(std::move(entry));
   }
   json["would_answer"] = explanation.would_answer;
-  return json.dump();
+  return one_line(json);
 }
 
 std::string to_json(const NamedKey& key, const LocalRecord& record) {
@@ -113,7 +96,7 @@ std::string to_json(const NamedKey& key, const LocalRecord& record) {
   json["found"] = record.found;
   json["versions"] = versions_json(record.versions);
   json["context"] = base64(record.context.bytes());
-  return json.dump();
+  return one_line(json);
 }
 
 std::string to_json(const PutReceipt& receipt) {
@@ -125,80 +108,15 @@ std::string to_json(const PutReceipt& receipt) {
     json["acks"].push_back(std::move(entry));
   }
   json["operation_id"] = receipt.operation_id;
-  return json.dump();
+  return one_line(json);
 }
 
-std::string to_json(const ClusterStatus& status) {
-  Json json = {{"epoch", status.epoch},
-               {"lineage", status.lineage},
-               {"change_under_way", status.change_under_way},
-               {"voters", status.voters},
-               {"members", Json::array()}};
-  for (const MemberInfo& member : status.members) {
-    json["members"].push_back({{"name", member.name},
-                               {"state", member.state},
-                               {"rack", member.rack},
-                               {"weight", member.weight},
-                               {"share", member.share},
-                               {"keys", or_null(member.keys)},
-                               {"bytes", or_null(member.bytes)},
-                               {"hints", or_null(member.hints)},
-                               {"hint_bytes", or_null(member.hint_bytes)},
-                               {"lag_s", or_null(member.lag_seconds)},
-                               {"skew_s", or_null(member.skew_seconds)},
-                               {"incomplete_partitions", or_null(member.incomplete_partitions)},
-                               {"takeover_partitions", or_null(member.takeover_partitions)},
-                               {"takeover_ready", or_null(member.takeover_ready)},
-                               {"handover_partitions", or_null(member.handover_partitions)},
-                               {"epoch", or_null(member.epoch)},
-                               {"peer", text_or_null(member.peer_address)},
-                               {"client", text_or_null(member.client_address)}});
-  }
-  return json.dump();
-}
-
-std::string to_json(const RingInfo& ring) {
-  Json json = {{"epoch", ring.epoch},           {"digest", ring.digest}, {"replicas", ring.replicas},
-               {"partitions", ring.partitions}, {"placer", ring.placer}, {"members", Json::array()}};
-  for (const MemberInfo& member : ring.members) {
-    json["members"].push_back({{"name", member.name},
-                               {"id", hex(member.id)},
-                               {"rack", member.rack},
-                               {"weight", member.weight},
-                               {"status", member.status}});
-  }
-  json["lineage"] = ring.lineage;
-  json["stage"] = ring.stage;
-  json["steps"] = ring.steps;
-  json["waiting"] = ring.waiting;
-  if (!ring.owners.empty()) json["owners"] = ring.owners;
-  return json.dump();
-}
-
-std::string to_json(const Statistics& statistics) {
-  Json json = Json::object();
-  for (const auto& [name, value] : statistics) json[name] = number(value);
-  return json.dump();
-}
-
-std::string to_json(const std::vector<BucketInfo>& buckets) {
-  Json json = Json::array();
-  for (const BucketInfo& bucket : buckets) {
-    json.push_back({{"name", bucket.name},
-                    {"conflict", bucket.conflict},
-                    {"r", bucket.r},
-                    {"w", bucket.w},
-                    {"ttl_ms", bucket.ttl_ms}});
-  }
-  return json.dump();
-}
-
-std::string key_json(std::string_view key) { return key_document(key).dump(); }
+std::string key_json(std::string_view key) { return one_line(key_document(key)); }
 
 std::string cursor_json(std::string_view cursor) {
   Json json;
   json["after"] = cursor.empty() ? Json(nullptr) : Json(base64(cursor));
-  return json.dump();
+  return one_line(json);
 }
 
 std::string entry_json(const ScanEntry& entry) {
@@ -220,4 +138,4 @@ std::string utc_text(uint64_t unix_ms) {
   return text.data();
 }
 
-}  // namespace ringkv::tools
+}  // namespace ringkv

@@ -1,0 +1,271 @@
+// The one description of the fields of each admin report. The wire format (wire/client/wire_codec_reports.cc)
+// and the JSON documents (client/api/json_reports.cc) are both derived from it. To add a field, add it to its
+// struct and give it a line here.
+//
+// Released programs rely on the numbers and the names, so neither may ever change or be reused.
+#pragma once
+
+#include <cstdint>
+#include <string_view>
+
+#include "base/admin_requests.h"
+#include "ringkv/admin.h"
+#include "ringkv/plan.h"
+
+namespace ringkv::reports {
+
+// The client computes this field itself.
+inline constexpr uint32_t kNotSent = 0;
+
+enum class Form : uint8_t {
+  kPlain,        // an optional field without a value is null in JSON
+  kHex,          // an id: fixed64 on the wire, and 16 hex digits in JSON
+  kNullIfEmpty,  // text
+  kUnlessEmpty,  // a list that JSON leaves out if it is empty
+  kAutoIfZero,   // a limit: zero is "auto" in JSON
+};
+
+// The status and the ring both list members, but their JSON shows different fields of them.
+enum class Shown : uint8_t { kAlways, kInStatus, kInRing };
+
+struct Field {
+  uint32_t number = kNotSent;  // in the report's Protobuf message
+  std::string_view json;
+  Form form = Form::kPlain;
+  Shown shown = Shown::kAlways;
+};
+
+// Fields<Report>::each(visit) calls visit(pointer to member, Field) for each field, in the order of the JSON.
+template <class Report>
+struct Fields;
+
+template <>
+struct Fields<MemberInfo> {
+  template <class Visit>
+  static void each(Visit field) {
+    field(&MemberInfo::name, {1, "name"});
+    field(&MemberInfo::id, {2, "id", Form::kHex, Shown::kInRing});
+    field(&MemberInfo::state, {6, "state", Form::kPlain, Shown::kInStatus});
+    field(&MemberInfo::rack, {3, "rack"});
+    field(&MemberInfo::weight, {4, "weight"});
+    field(&MemberInfo::status, {5, "status", Form::kPlain, Shown::kInRing});
+    field(&MemberInfo::share, {7, "share", Form::kPlain, Shown::kInStatus});
+    field(&MemberInfo::keys, {8, "keys", Form::kPlain, Shown::kInStatus});
+    field(&MemberInfo::bytes, {9, "bytes", Form::kPlain, Shown::kInStatus});
+    field(&MemberInfo::hints, {10, "hints", Form::kPlain, Shown::kInStatus});
+    field(&MemberInfo::hint_bytes, {11, "hint_bytes", Form::kPlain, Shown::kInStatus});
+    field(&MemberInfo::lag_seconds, {12, "lag_s", Form::kPlain, Shown::kInStatus});
+    field(&MemberInfo::skew_seconds, {16, "skew_s", Form::kPlain, Shown::kInStatus});
+    field(&MemberInfo::incomplete_partitions, {17, "incomplete_partitions", Form::kPlain, Shown::kInStatus});
+    field(&MemberInfo::takeover_partitions, {18, "takeover_partitions", Form::kPlain, Shown::kInStatus});
+    field(&MemberInfo::takeover_ready, {19, "takeover_ready", Form::kPlain, Shown::kInStatus});
+    field(&MemberInfo::handover_partitions, {20, "handover_partitions", Form::kPlain, Shown::kInStatus});
+    field(&MemberInfo::epoch, {15, "epoch", Form::kPlain, Shown::kInStatus});
+    field(&MemberInfo::peer_address, {13, "peer", Form::kNullIfEmpty, Shown::kInStatus});
+    field(&MemberInfo::client_address, {14, "client", Form::kNullIfEmpty, Shown::kInStatus});
+  }
+};
+
+template <>
+struct Fields<ClusterStatus> {
+  template <class Visit>
+  static void each(Visit field) {
+    field(&ClusterStatus::epoch, {1, "epoch"});
+    field(&ClusterStatus::lineage, {20, "lineage"});
+    field(&ClusterStatus::change_under_way, {3, "change_under_way"});
+    field(&ClusterStatus::voters, {4, "voters"});
+    field(&ClusterStatus::members, {2, "members"});
+  }
+};
+
+template <>
+struct Fields<RingInfo> {
+  template <class Visit>
+  static void each(Visit field) {
+    field(&RingInfo::epoch, {1, "epoch"});
+    field(&RingInfo::digest, {2, "digest"});
+    field(&RingInfo::replicas, {3, "replicas"});
+    field(&RingInfo::partitions, {4, "partitions"});
+    field(&RingInfo::placer, {5, "placer"});
+    field(&RingInfo::members, {6, "members"});
+    field(&RingInfo::lineage, {20, "lineage"});
+    field(&RingInfo::stage, {8, "stage"});
+    field(&RingInfo::steps, {9, "steps"});
+    field(&RingInfo::waiting, {10, "waiting"});
+    field(&RingInfo::owners, {7, "owners", Form::kUnlessEmpty});
+  }
+};
+
+template <>
+struct Fields<BucketInfo> {
+  template <class Visit>
+  static void each(Visit field) {
+    field(&BucketInfo::name, {1, "name"});
+    field(&BucketInfo::conflict, {2, "conflict"});
+    field(&BucketInfo::r, {3, "r"});
+    field(&BucketInfo::w, {4, "w"});
+    field(&BucketInfo::ttl_ms, {5, "ttl_ms"});
+  }
+};
+
+template <>
+struct Fields<HintInfo> {
+  template <class Visit>
+  static void each(Visit field) {
+    field(&HintInfo::intended, {1, "for"});
+    field(&HintInfo::held_by, {2, "held_by"});
+    field(&HintInfo::hints, {3, "hints"});
+    field(&HintInfo::bytes, {4, "bytes"});
+  }
+};
+
+template <>
+struct Fields<LagInfo> {
+  template <class Visit>
+  static void each(Visit field) {
+    field(&LagInfo::from, {1, "from"});
+    field(&LagInfo::to, {2, "to"});
+    field(&LagInfo::lag_seconds, {3, "lag_s"});
+    field(&LagInfo::differing_partitions, {4, "differing_partitions"});
+    field(&LagInfo::behind, {5, "behind"});
+    field(&LagInfo::problem, {6, "problem", Form::kNullIfEmpty});
+  }
+};
+
+template <>
+struct Fields<TransferInfo> {
+  template <class Visit>
+  static void each(Visit field) {
+    field(&TransferInfo::from, {1, "from"});
+    field(&TransferInfo::to, {2, "to"});
+    field(&TransferInfo::partitions, {3, "partitions"});
+    field(&TransferInfo::partitions_done, {4, "partitions_done"});
+    field(&TransferInfo::keys, {5, "keys"});
+    field(&TransferInfo::bytes, {6, "bytes"});
+    field(&TransferInfo::seconds, {7, "seconds"});
+  }
+};
+
+template <>
+struct Fields<TransferReport> {
+  template <class Visit>
+  static void each(Visit field) {
+    field(&TransferReport::node, {1, "name"});
+    field(&TransferReport::bytes_per_second, {2, "bytes_per_second"});
+    field(&TransferReport::limit, {3, "throttle", Form::kAutoIfZero});
+    field(&TransferReport::is_strained, {4, "strained"});
+    field(&TransferReport::taken_in, {5, "taken_in"});
+    field(&TransferReport::paused, {6, "paused", Form::kNullIfEmpty});
+    field(&TransferReport::to_take_over, {7, "to_take_over"});
+    field(&TransferReport::taken_over, {8, "taken_over"});
+    field(&TransferReport::to_refill, {9, "to_refill"});
+    field(&TransferReport::to_let_go, {10, "to_let_go"});
+    field(&TransferReport::transfers, {11, "transfers"});
+  }
+};
+
+template <>
+struct Fields<RepairReport> {
+  template <class Visit>
+  static void each(Visit field) {
+    field(&RepairReport::differences, {1, "differences"});
+    field(&RepairReport::keys_sent, {2, "keys_sent"});
+    field(&RepairReport::bytes_sent, {3, "bytes_sent"});
+    field(&RepairReport::partial, {5, "partial"});
+    field(&RepairReport::partitions, {4, "partitions"});
+    field(&RepairReport::problems, {6, "problems"});
+    field(&RepairReport::accepted_loss, {7, "accepted_loss"});
+  }
+};
+
+template <>
+struct Fields<PurgeReport> {
+  template <class Visit>
+  static void each(Visit field) {
+    field(&PurgeReport::erased, {1, "erased"});
+    field(&PurgeReport::blocked, {2, "blocked"});
+    field(&PurgeReport::blocked_by, {3, "blocked_by"});
+  }
+};
+
+template <>
+struct Fields<ScrubReport> {
+  template <class Visit>
+  static void each(Visit field) {
+    field(&ScrubReport::partitions, {1, "partitions"});
+    field(&ScrubReport::records, {2, "records"});
+    field(&ScrubReport::wrong_leaves, {3, "wrong_leaves"});
+    field(&ScrubReport::busy_leaves, {5, "busy_leaves"});
+    field(&ScrubReport::problems, {4, "problems"});
+  }
+};
+
+template <>
+struct Fields<PartitionSize> {
+  template <class Visit>
+  static void each(Visit field) {
+    field(&PartitionSize::partition, {1, "partition"});
+    field(&PartitionSize::keys, {2, "keys"});
+    field(&PartitionSize::bytes, {3, "bytes"});
+  }
+};
+
+template <>
+struct Fields<PlanMoves> {
+  template <class Visit>
+  static void each(Visit field) {
+    field(&PlanMoves::from, {kNotSent, "from"});
+    field(&PlanMoves::to, {kNotSent, "to"});
+    field(&PlanMoves::partitions, {kNotSent, "partitions"});
+    field(&PlanMoves::keys, {kNotSent, "keys"});
+    field(&PlanMoves::bytes, {kNotSent, "bytes"});
+  }
+};
+
+// It travels inside a PlanOutline, whose shares are field 1.
+template <>
+struct Fields<PlanReport> {
+  template <class Visit>
+  static void each(Visit field) {
+    field(&PlanReport::from_epoch, {2, "from_epoch"});
+    field(&PlanReport::stage, {3, "stage"});
+    field(&PlanReport::steps, {4, "steps"});
+    field(&PlanReport::moves, {kNotSent, "moves"});
+    field(&PlanReport::seconds, {kNotSent, "seconds"});
+    field(&PlanReport::below_n, {5, "below_n"});
+    field(&PlanReport::rack_violations, {6, "rack_violations"});
+    field(&PlanReport::warnings, {7, "warnings"});
+    field(&PlanReport::waiting, {8, "waiting"});
+    field(&PlanReport::not_ready, {9, "not_ready"});
+    field(&PlanReport::bytes_per_second, {10, "bytes_per_second"});
+  }
+};
+
+template <>
+struct Fields<PlanOutline::Share> {
+  template <class Visit>
+  static void each(Visit field) {
+    field(&PlanOutline::Share::from, {1, "from"});
+    field(&PlanOutline::Share::to, {2, "to"});
+    field(&PlanOutline::Share::counted_at, {3, "counted_at"});
+    field(&PlanOutline::Share::partitions, {4, "partitions"});
+  }
+};
+
+template <>
+struct Fields<ForceReport> {
+  template <class Visit>
+  static void each(Visit field) {
+    field(&ForceReport::forced, {1, "forced"});
+    field(&ForceReport::lineage, {2, "lineage"});
+    field(&ForceReport::epoch, {3, "epoch"});
+    field(&ForceReport::survivors, {4, "survivors"});
+    field(&ForceReport::lost, {5, "lost"});
+    field(&ForceReport::partitions, {6, "partitions"});
+    field(&ForceReport::without_copy, {7, "without_copy"});
+    field(&ForceReport::fewer_than_needed, {8, "fewer_than_needed"});
+    field(&ForceReport::ends, {9, "ends"});
+  }
+};
+
+}  // namespace ringkv::reports
