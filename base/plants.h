@@ -57,6 +57,7 @@ enum class Plant : uint8_t {
   kVoteAfterWipe,
   kVoteAfterRestore,
   kForgetPromise,
+  kUseFeatureEarly,
 };
 
 #ifdef RINGKV_PLANTS

@@ -92,6 +92,7 @@ struct Fields<RingInfo> {
     field(&RingInfo::stage, {8, "stage"});
     field(&RingInfo::steps, {9, "steps"});
     field(&RingInfo::waiting, {10, "waiting"});
+    field(&RingInfo::features, {11, "features", Form::kUnlessEmpty});
     field(&RingInfo::owners, {7, "owners", Form::kUnlessEmpty});
   }
 };

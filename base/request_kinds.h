@@ -23,7 +23,7 @@ enum class ServedBy : uint8_t { kCoordinator, kConvergence, kAdmin };
 
 enum class Forwarding : uint8_t {
   kNever,
-  kToOwner,      // of its key, if the node that was asked is none
+  kToOwner,      // a node that doesn't own the key forwards the request to an owner
   kToNamedNode,  // if the request names another member; see target_of()
 };
 

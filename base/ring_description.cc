@@ -12,7 +12,7 @@
 // One description has one encoding; the digest relies on it. (varint: LEB128; string: varint length, bytes.)
 //
 //   u8      format: 1; 2 with a change under way, a plan or nodes that wait; 3 with a member that is lost, or
-//           some that were removed automatically
+//           some that were removed automatically; 4 with features
 //   u64     lineage, from 1          u64 epoch, from 1          u64 cluster
 //   u8      open, 0 or 1
 //   string  hash name
@@ -20,9 +20,9 @@
 //   varint  replicas, 1 to 1,000
 //   varint  members, 1 to 1,000, in order of name; each
 //             u64 node (not 0, no two alike), u64 disk, string name, string rack (may be empty),
-//             f64 weight, u8 status, u8 voter: 0 no, 1 yes; format 3 also 2: no, it is lost
+//             f64 weight, u8 status, u8 voter: 0 no, 1 yes; formats 3 and 4 also 2: no, it is lost
 //   varint  partitions, a power of two up to 65,536; for each a varint: its owner's position
-//   (formats 2 and 3)
+//   (formats 2 to 4)
 //     u8      a change is under way, 0 or 1; then
 //       u8      switched, 0 or 1          u64 commit id
 //       varint  replicas
@@ -32,8 +32,10 @@
 //       varint  replicas
 //       varint  members as above; partitions and their owners as above
 //     varint  nodes that wait, up to 1,000, as members above
-//   (format 3)
+//   (formats 3 and 4)
 //     varint  members removed automatically, up to 1,000
+//   (format 4)
+//     varint  features, 1 to 64, in order; each a string of up to 32 bytes
 //   (format 1: varint 0)
 //   varint  buckets, in order of name, the first is ""; each
 //             string name, u8 conflict, varint read quorum, varint write quorum, varint ttl in ms
@@ -44,6 +46,7 @@ namespace {
 constexpr uint8_t kFormatAtRest = 1;
 constexpr uint8_t kFormatInMotion = 2;
 constexpr uint8_t kFormatWithLosses = 3;
+constexpr uint8_t kFormatWithFeatures = 4;
 constexpr uint8_t kLostVoter = 2;
 constexpr size_t kNameBytesMax = 64;
 constexpr size_t kSecretBytes = 32;
@@ -83,6 +86,7 @@ bool any_lost(const std::vector<Member>& members) {
 }
 
 uint8_t format_of(const RingDescription& ring) {
+  if (!ring.features.empty()) return kFormatWithFeatures;
   const bool losses = ring.auto_removed > 0 || any_lost(ring.members) || any_lost(ring.waiting) ||
                       (ring.change && any_lost(ring.change->members)) ||
                       (ring.plan && any_lost(ring.plan->leads_to.members));
@@ -212,8 +216,12 @@ RingDescription read_fields(ByteReader& in, uint8_t format) {
   } else {
     read_motion(in, ring);
   }
-  if (format == kFormatWithLosses)
+  if (format >= kFormatWithLosses)
     ring.auto_removed = static_cast<uint32_t>(at_most(in, in.varint(), kMembersMax));
+  if (format >= kFormatWithFeatures) {
+    for (size_t left = at_most(in, in.count(1), kFeaturesMax); left > 0; --left)
+      ring.features.emplace(in.string(kFeatureBytesMax));
+  }
   ring.buckets.resize(in.count(kBucketBytesMin));
   for (BucketDescription& bucket : ring.buckets) bucket = read_bucket(in);
   ring.secret = in.string(kSecretBytes);
@@ -301,6 +309,9 @@ std::optional<std::string> fault_of(const RingDescription& ring) {
   if (ring.secret.size() != kSecretBytes) return "the secret isn't 32 bytes";
   if (auto fault = fault_of(ring.members)) return fault;
   if (auto fault = fault_of_motion(ring)) return fault;
+  for (const std::string& feature : ring.features) {
+    if (Status named = check_name("feature", feature); !named.ok()) return named.message();
+  }
   return fault_of(ring.buckets);
 }
 
@@ -356,7 +367,11 @@ std::string encode_ring_description(const RingDescription& ring) {
   } else {
     write_motion(out, ring);
   }
-  if (format == kFormatWithLosses) out.varint(ring.auto_removed);
+  if (format >= kFormatWithLosses) out.varint(ring.auto_removed);
+  if (format >= kFormatWithFeatures) {
+    out.varint(ring.features.size());
+    for (const std::string& feature : ring.features) out.string(feature);
+  }
   out.varint(ring.buckets.size());
   for (const BucketDescription& bucket : ring.buckets) write_bucket(out, bucket);
   out.string(ring.secret);
@@ -366,9 +381,9 @@ std::string encode_ring_description(const RingDescription& ring) {
 Result<RingDescription> decode_ring_description(std::string_view bytes) {
   ByteReader in(bytes);
   const uint8_t format = in.u8();
-  if (in.ok() && (format < kFormatAtRest || format > kFormatWithLosses)) {
+  if (in.ok() && (format < kFormatAtRest || format > kFormatWithFeatures)) {
     return corruption(cat("ring description: format ", int{format}, ", this build reads ", int{kFormatAtRest},
-                          " to ", int{kFormatWithLosses}));
+                          " to ", int{kFormatWithFeatures}));
   }
   RingDescription ring = read_fields(in, format);
   if (!in.finished()) return corruption(cat("ring description: malformed (", bytes.size(), " bytes)"));
@@ -383,6 +398,13 @@ std::string ring_digest(std::string_view encoded) {
   std::string digits;
   for (const uint8_t byte : sha1_of(encoded).sha1) digits += {kDigits[byte >> 4], kDigits[byte & 0xF]};
   return digits;
+}
+
+Status check_features(const RingDescription& ring, std::string_view node, const Features& supported) {
+  const std::string missing = missing_features(ring.features, supported);
+  if (missing.empty()) return {};
+  return forbidden(cat("node ", escaped(node), " runs a release without features that this cluster uses (",
+                       missing, "): upgrade it"));
 }
 
 Status check_name(std::string_view what, std::string_view name) {

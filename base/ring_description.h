@@ -11,6 +11,7 @@
 #include <string_view>
 #include <vector>
 
+#include "base/features.h"
 #include "base/ids.h"
 #include "base/token.h"
 #include "ringkv/plan.h"
@@ -92,6 +93,7 @@ struct RingDescription {
   std::string secret;                      // 32 random bytes: keys the records' hashes
   // Members that were removed by the others' word alone since an operator last changed who is in the ring.
   uint32_t auto_removed = 0;
+  Features features;  // in use, so every member must have them
 
   uint32_t partitions() const { return static_cast<uint32_t>(owners.size()); }
   const Member* find_member(std::string_view name) const;
@@ -110,6 +112,9 @@ Result<RingDescription> decode_ring_description(std::string_view bytes);
 
 // SHA-1 of the encoded description, 40 lower-case hex digits: equal on all nodes that hold the same ring.
 std::string ring_digest(std::string_view encoded);
+
+// INVALID_ARGUMENT, naming the node and the features, if it lacks one that the ring uses.
+Status check_features(const RingDescription& ring, std::string_view node, const Features& supported);
 
 // 1–64 of [A-Za-z0-9._-]: names of nodes, racks and buckets. `what` begins the message: "node name".
 Status check_name(std::string_view what, std::string_view name);

@@ -27,6 +27,7 @@ set(RINGKV_PLANTED_SOURCES
   node/node.cc
   replication/topology/ring_changes.cc
   replication/topology/ring_driver.cc
+  replication/topology/ring_features.cc
   node/data_plane/store_opener.cc
 )
 

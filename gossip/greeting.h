@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "base/features.h"
 #include "base/ids.h"
 #include "base/peer_state.h"
 #include "base/ring_description.h"
@@ -45,6 +46,7 @@ struct PeerHello {
   uint64_t lineage = 0;
   uint64_t epoch = 0;
   PeerChannel channel = PeerChannel::kControl;
+  Features features;
 };
 
 struct PeerWelcome {
@@ -60,6 +62,7 @@ struct PeerWelcome {
   uint64_t generation_known = 0;  // the highest that it remembers of who greets
   std::vector<Boot>
       boots_known;  // earlier lives of who greets, on the same disk, that it has met; latest first
+  Features features;
 };
 
 // Who it is, of one that greets as `self`; the rest is for each greeting to say.
@@ -69,7 +72,8 @@ inline PeerWelcome identity_of(const PeerHello& self) {
           .disk = self.disk,
           .boot = self.boot,
           .generation = self.generation,
-          .name = self.name};
+          .name = self.name,
+          .features = self.features};
 }
 
 // From an empty directory (or one whose join was interrupted) to any member: the only message on its
@@ -90,6 +94,7 @@ struct JoinRequest {
   std::optional<uint32_t> partitions;
   std::optional<PlacerKind> placer;
   bool plan_only = false;  // waits until a plan takes it in
+  Features features;
 };
 
 struct JoinAnswer {

@@ -161,6 +161,8 @@ PeerBook::Verdict PeerBook::judge(const PeerHello& hello, const RingDescription&
   if (Status status = check_cluster(greeter); !status.ok()) return {.status = std::move(status)};
   if (hello.channel == PeerChannel::kIdentify) return {.kind = Verdict::Kind::kWelcome};
   if (Status status = check_member(greeter); !status.ok()) return {.status = std::move(status)};
+  if (Status status = check_features(ring, hello.name, hello.features); !status.ok())
+    return {.status = std::move(status)};
   return judge_boot(greeter);
 }
 

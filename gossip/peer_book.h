@@ -58,8 +58,9 @@ class PeerBook {
   Status load(std::string_view bytes);
   std::string encode() const;
 
-  // Checked in this order: versions, intended node, ourselves, cluster, membership and disk, boot. Who means
-  // another node is only told so, whatever cluster took over that address: to be FORBIDDEN ends a life.
+  // Checked in this order: versions, intended node, ourselves, cluster, membership and disk, features, boot.
+  // Who means another node is only told so, whatever cluster took over that address: to be FORBIDDEN ends a
+  // life.
   //
   // A node that the ring doesn't name(), but whose own ring is later, is welcome on kControl alone, to bring
   // us that ring; accept() is not for it. Who only asks who is there (kIdentify) is told, whatever is known

@@ -78,7 +78,8 @@ void Node::join() {
                                                                   .replicas = settings_.replicas_expected,
                                                                   .partitions = settings_.partitions_expected,
                                                                   .placer = settings_.placer_expected,
-                                                                  .plan_only = settings_.plan_only},
+                                                                  .plan_only = settings_.plan_only,
+                                                                  .features = settings_.features},
                                                       .seeds = settings_.join,
                                                       .patience = settings_.join_timeout},
                                      [this](JoinAnswer answer) { on_joined(std::move(answer)); });
@@ -140,6 +141,8 @@ Status Node::enter_cluster(OpenedStore& opened) {
     if (Status status = settings_.keep_identity(identity_); !status.ok()) return status;
     settings_.keep_identity = nullptr;
   }
+  if (Status status = check_features(opened.ring, identity_.name, settings_.features); !status.ok())
+    return status;
   const Life::DiskSpace space{opened.engine->disk_free_bytes(), opened.engine->disk_size_bytes()};
   if (settings_.peer_address.empty() && opened.ring.members.size() > 1) {
     return invalid_argument(cat(identity_.name, " has ", opened.ring.members.size() - 1,
@@ -154,7 +157,8 @@ Status Node::enter_cluster(OpenedStore& opened) {
                                           .generation = opened.generation,
                                           .name = identity_.name,
                                           .peer_address = settings_.peer_address,
-                                          .client_address = settings_.client_address},
+                                          .client_address = settings_.client_address,
+                                          .features = settings_.features},
                                  .seeds = settings_.join,
                                  .peers = joined_peers_,
                                  .acceptor_record = std::move(opened.acceptor_record),
@@ -312,8 +316,9 @@ void Node::submit(const Caller& caller, ClientRequest request, Done done) {
 void Node::submit_numbered(const Caller& caller, ClientRequest request, const Requester& requester) {
   Status status = check_permitted(caller.principal, request);
   if (status.ok() && (!serving() || stopping_)) status = unavailable(why_not_serving());
-  if (!status.ok()) return doors_.answer(requester, {.status = std::move(status), .epoch = epoch()});
-  requests_->route(requester, std::move(request));
+  if (status.ok()) return requests_->route(requester, std::move(request));
+  if (requester.forwarded_by) return Replies(doors_, *life_).answer(requester, std::move(status));
+  doors_.answer(requester, {.status = std::move(status), .epoch = epoch()});
 }
 
 // Another member may only forward a request that names this node, so that no request travels in a circle.
@@ -440,7 +445,8 @@ PeerHello Node::hello() const {
           .boot = next_boot_,
           .name = identity_.name,
           .peer_address = settings_.peer_address,
-          .client_address = settings_.client_address};
+          .client_address = settings_.client_address,
+          .features = settings_.features};
 }
 
 PeerLinks::Callbacks Node::link_callbacks() {

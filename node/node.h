@@ -54,6 +54,7 @@ class Node final : public LoopHandler, public RequestService, private PeerRecept
     Address peer_address;          // as advertised; empty: no other nodes
     Address client_address;
     bool enable_faults = false;
+    Features features = supported_features();  // the simulator plays other releases with this
     // The identity has changed by joining, and the ring is on disk: to be kept. Called on the loop, once.
     std::function<Status(const Identity&)> keep_identity;
     // It was told to leave the cluster, and has; not OK: its joining was cancelled. Called on the loop, once.

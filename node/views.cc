@@ -102,6 +102,7 @@ RingInfo ring_info(const Ring& ring, bool owners) {
   info.stage = plan_stage(description);
   info.steps = plan_steps(description);
   for (const Member& one : description.waiting) info.waiting.push_back(one.name);
+  info.features.assign(description.features.begin(), description.features.end());
   if (!owners) return info;
   for (const uint16_t owner : description.owners) info.owners.push_back(description.members[owner].name);
   return info;
@@ -109,7 +110,10 @@ RingInfo ring_info(const Ring& ring, bool owners) {
 
 RoutingTable routing_table(const Ring& ring, const StateGossip& states) {
   RoutingTable table;
-  table.description = ring.encoded();
+  // Clients need no feature, and released ones can't read a ring that lists any.
+  RingDescription description = ring.description();
+  description.features.clear();
+  table.description = encode_ring_description(description);
   for (const Member& member : ring.description().members) {
     const PeerState* state = states.find(member.node);
     table.addresses.push_back({member.node, state == nullptr ? std::string() : state->client_address});

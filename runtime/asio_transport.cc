@@ -72,12 +72,12 @@ struct AsioTransport::Impl {
     std::string input;         // what the handler has left
     std::string output;        // bytes before `sent` have left
     size_t sent = 0;
-    bool stood = false;    // its handshake has succeeded
-    bool dirty = false;    // in dirty_
-    bool reading = false;  // waits to be readable
-    bool writing = false;  // waits to be writable
-    bool paused = false;   // more than kUnsentBytesMax unsent, and not yet below half
-    Time end_by{};         // in the handshake, closing, lingering
+    bool established = false;  // its handshake has succeeded
+    bool dirty = false;        // in dirty_
+    bool reading = false;      // waits to be readable
+    bool writing = false;      // waits to be writable
+    bool paused = false;       // more than kUnsentBytesMax unsent, and not yet below half
+    Time end_by{};             // in the handshake, closing, lingering
   };
 
   explicit Impl(asio::io_context& io_context) : context(io_context), resolver(io_context) {}
@@ -240,7 +240,7 @@ struct AsioTransport::Impl {
 
   void on_handshake_done(Connection& connection) {
     connection.state = State::kOpen;
-    connection.stood = true;
+    connection.established = true;
     const Remote remote{std::exchange(connection.remote, {}).address, connection.stream->identity()};
     if (connection.unsent() > 0) mark_dirty(connection);
     wait_readable(connection);
@@ -334,7 +334,7 @@ struct AsioTransport::Impl {
       Connection* connection = find(id);
       if (connection == nullptr) continue;
       connection->dirty = false;
-      if (!connection->stood || connection->writing) continue;
+      if (!connection->established || connection->writing) continue;
       write(*connection);
     }
     flushing.clear();
@@ -391,7 +391,7 @@ struct AsioTransport::Impl {
     Connection* connection = find_usable(id);
     if (connection == nullptr) return;
     connection->state = State::kClosing;
-    if (!connection->stood || !has_room_for_rest(*connection)) {
+    if (!connection->established || !has_room_for_rest(*connection)) {
       asio::post(context, [this, id] { remove(id); });
       return;
     }

@@ -49,7 +49,7 @@ add_subdirectory(scripts)
 # NAME_planted: the tests of a room once more, with the faults in the library that `--plant` sows (cmake/Plants.cmake).
 # planted_test.py has the test for each fault that the simulator's seeds don't find.
 if(RINGKV_BUILD_TOOLS)
-  foreach(room gossip replication node)
+  foreach(room gossip replication node simulation)
     add_executable(${room}_planted planted_main.cc $<TARGET_OBJECTS:${room}_test>)
     target_include_directories(${room}_planted PRIVATE ${CMAKE_SOURCE_DIR})
     target_link_libraries(${room}_planted PRIVATE ringkv_planted ringkv_simulation GTest::gtest)

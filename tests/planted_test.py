@@ -28,6 +28,7 @@ CAUGHT_BY = {
     "vote-after-wipe": ("gossip", "Acceptor.HasNoVoteUntilARingNamesItsDisk"),
     "vote-after-restore": ("gossip", "OlderCopy.VotesAgainTwoEpochsAfterTheLatestThatAMajorityHolds"),
     "forget-promise": ("gossip", "Acceptor.RemembersOverARestartWhatItPromisedAndAccepted"),
+    "use-feature-early": ("simulation", "MixedReleases.AFeatureIsFirstUsedWhenTheLastMemberHasBeenUpgraded"),
 }
 
 

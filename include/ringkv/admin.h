@@ -55,11 +55,12 @@ struct RingInfo {
   uint32_t partitions = 0;
   std::string placer;
   std::vector<MemberInfo> members;
-  std::vector<std::string> owners;   // by partition; only when asked for
-  std::string stage = "none";        // of a change: planned, begun, switched (PlanReport)
-  std::vector<std::string> steps;    // of it, in words
-  std::vector<std::string> waiting;  // nodes that ask to join
-  uint64_t lineage = 1;              // another one after the ring was forced
+  std::vector<std::string> owners;         // by partition; only when asked for
+  std::string stage = "none";              // of a change: planned, begun, switched (PlanReport)
+  std::vector<std::string> steps;          // of it, in words
+  std::vector<std::string> waiting;        // nodes that ask to join
+  uint64_t lineage = 1;                    // another one after the ring was forced
+  std::vector<std::string> features = {};  // in use; a release without one of them is refused
 };
 
 // What forcing the ring comes to.

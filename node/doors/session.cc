@@ -39,7 +39,9 @@ void Session::submit(ClientRequest request, Done done) {
 }
 
 void Session::get(const SeenContexts::Key& key, ClientRequest request, Done done) {
+  ++submitted_;
   service_.submit(caller_, std::move(request), [this, key, done = std::move(done)](ClientReply reply) {
+    --submitted_;
     seen_.note(key, reply);
     done(std::move(reply));
   });
@@ -71,11 +73,13 @@ void Session::begin(Write write) {
   if (!put.context) put.seen = seen_.seen(write.key.identity);
   auto on_reply = [this, key = write.key, operation = put.operation, first_tried = put.first_tried,
                    done = std::move(write.done)](ClientReply reply) {
+    --submitted_;
     seen_.note(key, reply);
     name_operation(reply, operation, first_tried);
     done(std::move(reply));
     begin_next(key.identity);
   };
+  ++submitted_;
   service_.submit(caller_, std::move(write.request), std::move(on_reply));
 }
 

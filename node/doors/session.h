@@ -3,7 +3,7 @@
 // puts replace what it has seen of the key, whatever coordinator they come to.
 //
 // The process around a Db has one session. A protocol whose clients don't keep this state themselves needs
-// one for each connection. A session must outlive the answers to its requests.
+// one for each connection. A session may be destroyed only when it is idle(), and not from a callback.
 //
 // Loop thread.
 #pragma once
@@ -36,6 +36,8 @@ class Session {
   void submit(ClientRequest request, Done done);
   // Gives up writes whose time has passed behind another.
   void on_tick(Time now);
+  // No answer that is still to come refers to this object.
+  bool idle() const { return submitted_ == 0 && waiting_.empty() && due_.empty(); }
   bool has_waiting() const { return !waiting_.empty(); }
 
  private:
@@ -58,6 +60,7 @@ class Session {
   const Clock& clock_;
   RequestService& service_;
   Number last_number_ = 0;
+  size_t submitted_ = 0;  // requests whose answer will come back to this object
   SeenContexts seen_;
   WriteOrder order_;
   std::unordered_map<Number, Write> waiting_;

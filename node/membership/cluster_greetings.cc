@@ -40,6 +40,12 @@ PeerHello ClusterGreetings::hello() const {
   return hello;
 }
 
+const Features* ClusterGreetings::features_of(const Member& member) const {
+  if (member.node == settings_.self.node) return &settings_.self.features;
+  const auto known = features_.find(member.node);
+  return known != features_.end() && known->second.first == member.disk ? &known->second.second : nullptr;
+}
+
 PeerWelcome ClusterGreetings::welcome_for(const PeerHello& hello) const {
   PeerWelcome welcome = identity_of(settings_.self);
   welcome.generation = generation_;
@@ -76,6 +82,7 @@ void ClusterGreetings::on_ring(const std::vector<NodeId>& removed) {
   for (const NodeId node : removed) {
     links_.forget(node);
     introduction_.forget(node);
+    features_.erase(node);
   }
   for (const NodeId node : std::exchange(strangers_, {})) {
     if (ring().description().find_member(node) == nullptr) links_.forget(node);
@@ -171,8 +178,12 @@ void ClusterGreetings::welcome(const PeerHello& hello, const Answer& answer) {
     if (!*alive) return;
     welcome.wall = environment_.clock.wall_now();
     if (book_.is_over(hello.node, hello.boot)) return answer(book_.judge(hello, ring().description()).status);
+    // A ring with a new feature may have come while the boot was written down.
+    if (Status why = check_features(ring().description(), hello.name, hello.features); !why.ok())
+      return answer(why);
     if (is_new) observer_.on_new_boot(hello.node, hello.boot);
     lives_met_.on_met(hello.node, hello.boot);
+    features_[hello.node] = {hello.disk, hello.features};
     observer_.on_greeted_by(hello);
     links_.set_address(hello.node, hello.peer_address);
     answer(welcome);
@@ -188,6 +199,10 @@ void ClusterGreetings::welcome(const PeerHello& hello, const Answer& answer) {
 bool ClusterGreetings::on_welcome(const PeerWelcome& welcome, const Address& address) {
   if (welcome.cluster != settings_.self.cluster || book_.is_over(welcome.node, welcome.boot)) return false;
   if (!PeerBook::names(ring().description(), welcome.node, welcome.disk)) return false;
+  if (Status why = check_features(ring().description(), welcome.name, welcome.features); !why.ok()) {
+    refusals_.tell(welcome.node, "is not talked to", why, environment_.clock.now());
+    return false;
+  }
   if (std::optional<MetaRecord> record = book_.accept(welcome, address)) {
     data_plane_.record(*record, [this, alive = alive_, node = welcome.node, boot = welcome.boot] {
       if (*alive && !book_.is_over(node, boot)) lives_met_.on_met(node, boot);
@@ -196,6 +211,7 @@ bool ClusterGreetings::on_welcome(const PeerWelcome& welcome, const Address& add
   }
   const PeerBook::Entry* known = book_.find(welcome.node);
   if (known == nullptr || known->boot != welcome.boot) return false;  // it has to greet first
+  features_[welcome.node] = {welcome.disk, welcome.features};
   observer_.on_welcomed_by(welcome);
   introduction_.on_ring_heard({welcome.lineage, welcome.epoch});
   return true;

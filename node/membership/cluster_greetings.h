@@ -6,8 +6,10 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <set>
+#include <utility>
 #include <vector>
 
 #include "gossip/peer_book.h"
@@ -78,6 +80,8 @@ class ClusterGreetings {
   // Another node remembers generation `known` of this one.
   void raise_generation(uint64_t known);
   uint64_t generation() const { return generation_; }
+  // Returns what the member has listed when it last greeted or answered this boot, or nullptr if it hasn't.
+  const Features* features_of(const Member& member) const;
   const PeerBook& book() const { return book_; }
   const LivesMet& lives_met() const { return lives_met_; }
 
@@ -99,6 +103,7 @@ class ClusterGreetings {
   PeerBook book_;
   LivesMet lives_met_;
   Introduction introduction_;
+  std::map<NodeId, std::pair<DiskId, Features>> features_;
   RefusalLog refusals_{environment_.log, "gossip"};
   uint64_t generation_ = 0;
   uint64_t generation_recorded_ = 0;  // on disk, or on its way there

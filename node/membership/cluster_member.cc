@@ -7,6 +7,7 @@
 #include "base/text.h"
 #include "node/membership/cluster_forcing.h"
 #include "replication/topology/member_tables.h"
+#include "replication/topology/ring_features.h"
 
 namespace ringkv {
 namespace {
@@ -422,6 +423,12 @@ void ClusterMember::change_ring(RingEdit edit, Time deadline, RingChanger::Done 
   with_outbox([](GossipOutbox&) {});
 }
 
+void ClusterMember::use_feature(const std::string& feature, Time deadline, RingChanger::Done done) {
+  if (ring().description().features.contains(feature)) return done({});
+  const auto features_of = [this](const Member& member) { return greetings_.features_of(member); };
+  change_ring(with_feature(feature, features_of), deadline, std::move(done));
+}
+
 void ClusterMember::call_roll(RollCall::Read read) {
   roll_call_.add(std::move(read));
   with_outbox([this](GossipOutbox& outbox) {
@@ -469,6 +476,10 @@ void ClusterMember::adopt(std::string_view description, std::function<void()> on
     return;
   }
   if (EpochGate::RingOrder(next->lineage, next->epoch) <= EpochGate::order_of(ring())) return;
+  // This node was downgraded after it had listed the feature. The others refuse it once they have that ring.
+  if (Status status = check_features(*next, settings_.self.name, settings_.self.features); !status.ok())
+    return environment_.log.error("gossip",
+                                  cat("a ring that was sent here is not taken: ", status.message()));
   log_lineage(environment_.log, ring().description(), *next);
   const Member* self = next->find_member(settings_.self.node);
   Status fenced;
@@ -496,6 +507,7 @@ void ClusterMember::adopt(std::string_view description, std::function<void()> on
   keep_older_copy();
   take_members();
   forget_removed(before);
+  refuse_older_releases();
   for (const NodeId node : others_) links_.greet(node);
   update_view();
   callbacks_.on_ring();
@@ -513,6 +525,16 @@ void ClusterMember::forget_removed(const std::vector<NodeId>& before) {
     callbacks_.on_removed(
         node, not_found(cat("node ", hex(node.value), " is no member of this cluster any more since epoch ",
                             ring().epoch())));
+  }
+}
+
+// A member may have been downgraded, and accepted here, just before a feature was recorded.
+void ClusterMember::refuse_older_releases() {
+  for (const Member& member : ring().description().members) {
+    const Features* features = greetings_.features_of(member);
+    if (features == nullptr) continue;
+    const Status why = check_features(ring().description(), member.name, *features);
+    if (!why.ok()) callbacks_.on_removed(member.node, why);
   }
 }
 

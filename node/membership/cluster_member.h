@@ -54,7 +54,7 @@ class ClusterMember final : private ClusterGreetings::Observer {
     std::function<void(const Status&)> on_fenced;  // this node is no member any more
     // The same, as it was asked to: others have its data. Not OK: a joiner whose joining was cancelled.
     std::function<void(const Status&)> on_left;
-    std::function<void(NodeId, const Status&)> on_removed;  // that node is no member any more
+    std::function<void(NodeId, const Status&)> on_removed;  // that node may not connect any more
   };
 
   // CORRUPTION when what was found on disk is damaged.
@@ -73,6 +73,8 @@ class ClusterMember final : private ClusterGreetings::Observer {
   void on_gossip(NodeId from, GossipMessage message);  // from this node too
 
   void change_ring(RingEdit edit, Time deadline, RingChanger::Done done);
+  // Call before a feature is used (base/features.h). Once `done` gets OK, the ring lists the feature.
+  void use_feature(const std::string& feature, Time deadline, RingChanger::Done done);
   void fail_all(const Status& why) { changer_.fail_all(why); }
   // While the ring isn't open.
   void call_roll(RollCall::Read read);
@@ -121,6 +123,7 @@ class ClusterMember final : private ClusterGreetings::Observer {
   void take_members();
   void keep_older_copy();
   void adopt(std::string_view description, std::function<void()> on_disk = {});
+  void refuse_older_releases();
   void forget_removed(const std::vector<NodeId>& before);
   void end_membership(const Ring& last, const Status& why);
   void answer_roll_call(NodeId from, const EpochAsked& asked, GossipOutbox& outbox) const;

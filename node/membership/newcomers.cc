@@ -67,6 +67,15 @@ JoinAnswer told_to_wait(const std::string& name) {
       unavailable(cat("a plan must take it in: `kvctl plan join ", name, "` and then `kvctl plan commit`")));
 }
 
+// A feature may be recorded while the join is under way, so the ring that the edit is tried on decides.
+RingEdit if_it_has_the_features(const JoinRequest& request, RingEdit edit) {
+  return [name = request.name, features = request.features,
+          edit = std::move(edit)](const RingDescription& ring) -> Result<RingDescription> {
+    if (Status status = check_features(ring, name, features); !status.ok()) return status;
+    return edit(ring);
+  };
+}
+
 ringkv::Member member_of(const JoinRequest& request) {
   return {.node = request.node,
           .disk = request.disk,
@@ -99,6 +108,8 @@ void Newcomers::on_join(const JoinRequest& request, Answer answer) {
   const RingDescription& ring = member_.ring().description();
   if (Status status = check_versions(request); !status.ok()) return answer(refusal(std::move(status)));
   if (Status status = check_settings(request, ring); !status.ok()) return answer(refusal(std::move(status)));
+  if (Status status = check_features(ring, request.name, request.features); !status.ok())
+    return answer(refusal(std::move(status)));
   const ringkv::Member* same_name = ring.find_member(request.name);
   if (same_name == nullptr) {
     // Asked before anything is waited for; the edit asks again.
@@ -146,10 +157,11 @@ void Newcomers::join(const JoinRequest& request, const Answer& answer) {
 }
 
 void Newcomers::wait(const JoinRequest& request, const Answer& answer) {
-  member_.change_ring(waits(member_of(request)), [alive = alive_, request, answer](Status status) {
-    if (!*alive) return;
-    answer(status.ok() ? told_to_wait(request.name) : refusal_by_ring(std::move(status)));
-  });
+  member_.change_ring(if_it_has_the_features(request, waits(member_of(request))),
+                      [alive = alive_, request, answer](Status status) {
+                        if (!*alive) return;
+                        answer(status.ok() ? told_to_wait(request.name) : refusal_by_ring(std::move(status)));
+                      });
 }
 
 // An empty directory under the name of a member: it takes that member's place if that is DOWN and nobody
@@ -193,13 +205,14 @@ void Newcomers::replace(const JoinRequest& request, DiskId lost, const Answer& a
 }
 
 void Newcomers::change(const JoinRequest& request, RingEdit edit, const Answer& answer) {
-  member_.change_ring(std::move(edit), [this, alive = alive_, request, answer](Status status) {
-    if (!*alive) return;
-    if (!status.ok()) return answer(refusal_by_ring(std::move(status)));
-    const ringkv::Member* member = member_.ring().description().find_member(request.name);
-    if (member != nullptr) member_.learn(state_of(request, member->node));
-    answer(accepted());
-  });
+  member_.change_ring(if_it_has_the_features(request, std::move(edit)),
+                      [this, alive = alive_, request, answer](Status status) {
+                        if (!*alive) return;
+                        if (!status.ok()) return answer(refusal_by_ring(std::move(status)));
+                        const ringkv::Member* member = member_.ring().description().find_member(request.name);
+                        if (member != nullptr) member_.learn(state_of(request, member->node));
+                        answer(accepted());
+                      });
 }
 
 }  // namespace ringkv

@@ -6,6 +6,7 @@
 #include <set>
 
 #include "base/bytes.h"
+#include "ringkv/text.h"
 
 namespace ringkv {
 namespace {
@@ -238,12 +239,12 @@ TEST(RingDescription, RefusesWhatBreaksARule) {
 
 TEST(RingDescription, RefusesAnotherFormatWithBothNumbers) {
   std::string bytes = encode_ring_description(two_nodes());
-  bytes[0] = 4;
+  bytes[0] = 5;
 
   const Result<RingDescription> decoded = decode_ring_description(bytes);
 
   ASSERT_FALSE(decoded.ok());
-  EXPECT_EQ(decoded.status().message(), "ring description: format 4, this build reads 1 to 3");
+  EXPECT_EQ(decoded.status().message(), "ring description: format 5, this build reads 1 to 4");
 }
 
 TEST(RingDescription, TruncatedOrExtendedBytesAreCorrupt) {
@@ -314,6 +315,25 @@ TEST(CheckName, TakesOneTo64OfLettersDigitsDotUnderscoreDash) {
   for (const char* name : {"a b", "a/b", "a#1", "\xC3\xA4", "a\n"})
     EXPECT_FALSE(check_name("node name", name).ok()) << name;
   EXPECT_EQ(check_name("rack", "a b").message().find("rack 'a b'"), 0U);
+}
+
+// Stored rings must stay readable, so these bytes are pinned.
+TEST(RingDescription, WithFeaturesIsFormat4) {
+  RingDescription ring;
+  ring.cluster = {0xC1};
+  ring.members = {member(1, "n1", "a")};
+  ring.owners = {0};
+  ring.buckets = {{.name = ""}};
+  ring.secret = std::string(32, 's');
+  ring.features = {"b", "aa"};
+  const std::string bytes = *from_base64(
+      "BAEAAAAAAAAAAQAAAAAAAADBAAAAAAAAAAAEc2hhMQADAQEAAAAAAAAAZQAAAAAAAAACbjEBYQAAAAAAAPA/AAEB"
+      "AAAAAAACAmFhAWIBAAAAAAAgc3Nzc3Nzc3Nzc3Nzc3Nzc3Nzc3Nzc3Nzc3Nzc3Nzc3M=");
+
+  EXPECT_EQ(encode_ring_description(ring), bytes);
+  EXPECT_EQ(*decode_ring_description(bytes), ring);
+  ring.features = {"a b"};
+  EXPECT_EQ(decode_ring_description(encode_ring_description(ring)).status().code(), StatusCode::kCorruption);
 }
 
 }  // namespace

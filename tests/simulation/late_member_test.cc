@@ -233,5 +233,26 @@ TEST(Founder, PutsTheRingWithItsFirstOtherVoterIntoATableFile) {
   EXPECT_NE(trace.str().find("n1 flushes"), std::string::npos);
 }
 
+// The refusal was handed to the calls of the stopping node's own process, so the asker waited until its
+// deadline.
+TEST(LateMember, ANodeThatIsStoppingRefusesAForwardedRequestAtOnce) {
+  SmallRing ring(2);
+  ring.found();
+  ring.pass(std::chrono::seconds(2));
+  ring.node(1).ask(ClientPut{.key = "k", .value = "v"}, "puts");
+  ring.pass(std::chrono::seconds(2));
+  // A put that waits for n1's disk keeps n2's peer port open while n2 stops.
+  ring.node(1).slow_disk(std::chrono::seconds(10));
+  ring.node(2).ask(ClientPut{.key = "k", .value = "w", .w = 2}, "puts");
+  ring.node(2).stop();
+  Status answer;
+
+  ring.node(1).ask(ClientStatistics{.node = "n2"}, "asks for statistics",
+                   [&](const Status& status) { answer = status; });
+  ring.pass(std::chrono::seconds(1));
+
+  EXPECT_EQ(answer, unavailable("n2 is stopping: ask another node, or again when it is back"));
+}
+
 }  // namespace
 }  // namespace ringkv::simulation

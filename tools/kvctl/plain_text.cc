@@ -140,6 +140,7 @@ std::string to_text(const RingInfo& ring) {
     rows.push_back({member.name, hex(member.id), member.rack, decimal(member.weight, 2), member.status});
   text += table(rows);
   if (ring.stage != "none") text += ring.stage + ": " + listed(ring.steps) + "; see `kvctl plan show`\n";
+  if (!ring.features.empty()) text += "features in use: " + listed(ring.features) + '\n';
   if (!ring.waiting.empty()) text += "waiting to join: " + listed(ring.waiting) + '\n';
   for (size_t i = 0; i < ring.owners.size(); ++i) text += std::to_string(i) + ' ' + ring.owners[i] + '\n';
   return text;

@@ -68,6 +68,7 @@ constexpr NamedPlant kPlants[] = {
     {"vote-after-wipe", Plant::kVoteAfterWipe, "a node with an empty disk votes", false},
     {"vote-after-restore", Plant::kVoteAfterRestore, "a node with an older copy votes", false},
     {"forget-promise", Plant::kForgetPromise, "voters don't write down what they promise", false},
+    {"use-feature-early", Plant::kUseFeatureEarly, "a feature is recorded though a member lacks it", false},
 };
 
 }  // namespace

@@ -28,6 +28,15 @@ Status refusal_from(const Frame& frame) {
           body.message().substr(0, kStatusMessageBytesMax)};
 }
 
+template <class Body>
+Features features_from(const Body& body, PeerIncoming& in) {
+  Features features;
+  if (!in.count(body.features_size(), kFeaturesMax, "features")) return features;
+  for (const std::string& feature : body.features())
+    features.insert(in.text(feature, kFeatureBytesMax, "feature"));
+  return features;
+}
+
 }  // namespace
 
 void PeerCodec::encode(const PeerHello& hello, std::string& out) {
@@ -45,6 +54,7 @@ void PeerCodec::encode(const PeerHello& hello, std::string& out) {
   body.set_to(hello.to.value);
   body.set_channel(static_cast<uint32_t>(hello.channel));
   body.set_lineage(hello.lineage);
+  for (const std::string& feature : hello.features) body.add_features(feature);
   write_frame(body, FrameType::kPeerHello, hello.epoch, out);
 }
 
@@ -68,6 +78,7 @@ Result<PeerHello> PeerCodec::decode_hello(const Frame& frame) {
   hello.channel = in.choice(body.channel(), PeerChannel::kIdentify, "channel");
   hello.lineage = body.lineage();
   hello.epoch = frame.epoch;
+  hello.features = features_from(body, in);
   if (!hello.node || !hello.boot) in.fail("identity");
   const Status read = in.result();
   if (!read.ok()) return read;
@@ -86,6 +97,7 @@ void PeerCodec::encode(const PeerWelcome& welcome, std::string& out) {
   body.set_wall(welcome.wall);
   for (const Boot boot : welcome.boots_known) body.add_boots_known(boot.value);
   body.set_lineage(welcome.lineage);
+  for (const std::string& feature : welcome.features) body.add_features(feature);
   write_frame(body, FrameType::kPeerWelcome, welcome.epoch, out);
 }
 
@@ -106,6 +118,7 @@ Result<PeerWelcome> PeerCodec::decode_welcome(const Frame& frame) {
   welcome.epoch = frame.epoch;
   welcome.generation_known = body.generation_known();
   welcome.wall = body.wall();
+  welcome.features = features_from(body, in);
   if (static_cast<size_t>(body.boots_known_size()) > kEarlierBootsMax) in.fail("earlier boots");
   for (const uint64_t boot : body.boots_known()) welcome.boots_known.push_back({boot});
   const Status read = in.result();
@@ -135,6 +148,7 @@ void PeerCodec::encode(const JoinRequest& request, std::string& out) {
   if (request.partitions) body.set_partitions(*request.partitions);
   if (request.placer) body.set_placer(static_cast<uint32_t>(*request.placer));
   body.set_plan_only(request.plan_only);
+  for (const std::string& feature : request.features) body.add_features(feature);
   write_frame(body, FrameType::kJoinRequest, 0, out);
 }
 
@@ -158,6 +172,7 @@ Result<JoinRequest> PeerCodec::decode_join(const Frame& frame) {
   if (body.has_partitions()) request.partitions = body.partitions();
   if (body.has_placer()) request.placer = in.choice(body.placer(), PlacerKind::kHashed, "placer");
   request.plan_only = body.plan_only();
+  request.features = features_from(body, in);
   if (!request.node || !request.boot) in.fail("identity");
   if (!(request.weight > 0 && request.weight <= 100)) in.fail("weight");
   const Status read = in.result();

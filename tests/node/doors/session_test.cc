@@ -91,5 +91,14 @@ TEST_F(SessionTest, AnUnknownOutcomeGetsItsOperationIdWhateverItsMessageSays) {
   EXPECT_EQ(answer.message(), "timed out");
 }
 
+TEST_F(SessionTest, IsIdleOnceItsLastWriteIsAnswered) {
+  put("k", "1");
+  put("k", "2");
+  answer_first();
+  EXPECT_FALSE(client_.idle());
+  answer_first();
+  EXPECT_TRUE(client_.idle());
+}
+
 }  // namespace
 }  // namespace ringkv

@@ -98,7 +98,7 @@ class History {
 // For people: "operation 17".
 std::string name_of(OperationIndex index);
 
-// The operation id that an answer names: in a receipt, or in the message of an unknown outcome.
+// The operation id that an answer names: in a receipt, or in the status of an unknown outcome.
 std::optional<OperationName> operation_named_in(const ClientReply& reply);
 
 // Of so many owners, a default r and w of every bucket.

@@ -114,6 +114,7 @@ Node::Settings SimulatedNode::node_settings() {
                    .token = &token_of,
                    .bounds = drawn_bounds(world_.faults, random_)};
   settings.join = settings_.others();
+  settings.features = features_;
   settings.plan_only = plan_only_;
   settings.peer_address = peer_address();
   settings.client_address = client_address();
@@ -357,6 +358,11 @@ void SimulatedNode::ask(const ClientRequest::Body& body, std::string_view what,
                           process_->log->info("operator", reply.status.to_string());
                           if (done) done(reply.status);
                         });
+}
+
+void SimulatedNode::use_feature(const std::string& feature, std::function<void(Status)> done) {
+  world_.trace.add(world_.events.now(), name(), "wants to use the feature", feature);
+  process_->node.member()->use_feature(feature, clock_.now() + kAnsweredWithin, std::move(done));
 }
 
 void SimulatedNode::count_figures() { settings_.on_figures(figures()); }

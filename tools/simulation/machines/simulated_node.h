@@ -114,6 +114,10 @@ class SimulatedNode {
   // As an operator asks it; `what`: for the trace. No answer comes where the process ends before.
   void ask(const ClientRequest::Body& body, std::string_view what,
            std::function<void(const Status&)> done = nullptr);
+  // The next start runs a release that has these features.
+  void install(Features features) { features_ = std::move(features); }
+  // While it serves. See ClusterMember::use_feature.
+  void use_feature(const std::string& feature, std::function<void(Status)> done);
   // It has a proposal for the next ring under way.
   bool proposing() const { return serving() && process_->node.member()->changing_ring(); }
   // What it says of itself; while it serves.
@@ -193,6 +197,7 @@ class SimulatedNode {
   OnErase on_erase_;
   NodeId member_;  // that it was when its disk was wiped
   std::vector<NodeId> nodes_;
+  Features features_ = supported_features();
   bool left_ = false;
   bool refused_ = false;  // by the others, at its last start
   bool plan_only_ = false;

@@ -1,0 +1,154 @@
+// Nodes of different releases in one ring (base/features.h).
+#include <gtest/gtest.h>
+
+#include <optional>
+#include <sstream>
+#include <string>
+
+#include "node/views.h"
+#include "tests/simulation/support/small_ring.h"
+
+namespace ringkv::simulation {
+namespace {
+
+class MixedReleases : public testing::Test {
+ protected:
+  // n1 to n3 form the ring. n4 is not started.
+  MixedReleases() {
+    for (const uint32_t number : {1, 2, 3}) ring_.node(number).start();
+    EXPECT_TRUE(all_serve());
+  }
+
+  bool all_serve() {
+    const bool serve =
+        ring_.pass_until([&] { return ring_.knows(1, 3) && ring_.knows(2, 3) && ring_.knows(3, 3); });
+    ring_.pass(std::chrono::seconds(3));
+    return serve;
+  }
+  void restart_with(uint32_t number, const Features& features) {
+    if (ring_.node(number).running()) ring_.node(number).kill();
+    ring_.node(number).install(features);
+    ring_.node(number).start();
+    ring_.pass(std::chrono::seconds(5));
+  }
+  void upgrade_all() {
+    for (const uint32_t number : {1, 2, 3}) restart_with(number, {"counters"});
+  }
+  Status use_at(uint32_t number) {
+    std::optional<Status> outcome;
+    ring_.node(number).use_feature("counters", [&](const Status& status) { outcome = status; });
+    ring_.pass(std::chrono::seconds(6));
+    return outcome.value_or(corruption("no answer"));
+  }
+  const Ring& ring_at(uint32_t number) { return ring_.node(number).life()->ring(); }
+  bool was_told_to_upgrade(const std::string& name) const {
+    return trace_.str().find(
+               "node " + name +
+               " runs a release without features that this cluster uses (counters): upgrade it") !=
+           std::string::npos;
+  }
+
+  std::ostringstream trace_;
+  SmallRing ring_{4, &trace_};
+};
+
+TEST_F(MixedReleases, AFeatureIsFirstUsedWhenTheLastMemberHasBeenUpgraded) {
+  const std::string before = ring_at(1).encoded();
+  restart_with(1, {"counters"});
+  restart_with(2, {"counters"});
+  ASSERT_EQ(use_at(1), forbidden("the feature counters needs a newer release on n3"));
+  restart_with(3, {"counters"});
+  ASSERT_TRUE(all_serve());
+  EXPECT_EQ(ring_at(3).encoded(), before) << "an upgrade alone changes nothing";
+
+  EXPECT_EQ(use_at(1), Status());
+
+  for (const uint32_t number : {1, 2, 3})
+    EXPECT_EQ(ring_at(number).description().features, Features{"counters"});
+}
+
+TEST_F(MixedReleases, AFeatureThatWasNeverUsedAllowsADowngrade) {
+  upgrade_all();
+  restart_with(3, {});
+  EXPECT_TRUE(all_serve());
+  EXPECT_EQ(use_at(1), forbidden("the feature counters needs a newer release on n3"));
+}
+
+TEST_F(MixedReleases, AFeatureWaitsForAMemberThatHasNotBeenHeard) {
+  ring_.node(3).kill();
+  restart_with(1, {"counters"});
+  restart_with(2, {"counters"});
+  EXPECT_EQ(use_at(1),
+            unavailable(
+                "the feature counters can't be used until these members run and report their features: n3"));
+}
+
+TEST_F(MixedReleases, AFeatureInUseKeepsADowngradedMemberFromStarting) {
+  upgrade_all();
+  ASSERT_EQ(use_at(2), Status());
+  ring_.node(1).kill();
+  ring_.node(2).kill();
+
+  restart_with(3, {});
+
+  EXPECT_FALSE(ring_.node(3).running());
+  EXPECT_TRUE(was_told_to_upgrade("n3"));
+}
+
+TEST_F(MixedReleases, AFeatureInUseKeepsOutAMemberThatWasDowngradedWhileItWasAway) {
+  upgrade_all();
+  ring_.node(3).kill();
+  ASSERT_EQ(use_at(1), Status());
+
+  restart_with(3, {});
+  EXPECT_FALSE(ring_.node(3).running());
+  EXPECT_TRUE(was_told_to_upgrade("n3"));
+
+  restart_with(3, {"counters"});
+  ASSERT_TRUE(all_serve());
+  EXPECT_EQ(ring_at(3).description().features, Features{"counters"});
+}
+
+TEST_F(MixedReleases, AFeatureInUseKeepsAnOlderReleaseFromJoining) {
+  upgrade_all();
+  ASSERT_EQ(use_at(1), Status());
+
+  restart_with(4, {});
+  EXPECT_FALSE(ring_.node(4).running());
+  EXPECT_TRUE(was_told_to_upgrade("n4"));
+
+  restart_with(4, {"counters", "later"});
+  EXPECT_TRUE(ring_.pass_until([&] { return ring_.knows(4, 4); }));
+}
+
+TEST_F(MixedReleases, AMemberThatIsDowngradedWhileTheFeatureIsRecordedStopsServing) {
+  upgrade_all();
+  ring_.network().cut({"n1", "n3"});
+  ring_.network().cut({"n3", "n1"});
+  restart_with(3, {});
+  ASSERT_TRUE(ring_.node(3).serving()) << "n2 has accepted it, and n1 still believes in its features";
+
+  ASSERT_EQ(use_at(1), Status());
+
+  EXPECT_FALSE(ring_.node(3).serving());
+  EXPECT_TRUE(was_told_to_upgrade("n3"));
+}
+
+TEST_F(MixedReleases, ClientsGetARingThatTheFirstReleaseCanRead) {
+  upgrade_all();
+  ASSERT_EQ(use_at(1), Status());
+  ASSERT_EQ(ring_at(1).encoded()[0], 4);
+
+  EXPECT_EQ(routing_table(ring_at(1), StateGossip({}, Duration(1), ring_.random())).description[0], 1);
+}
+
+TEST(SupportedFeatures, FitIntoAGreetingAndARing) {
+  EXPECT_LE(supported_features().size(), kFeaturesMax);
+  for (const std::string& feature : supported_features()) {
+    EXPECT_LE(feature.size(), kFeatureBytesMax) << feature;
+    EXPECT_EQ(check_name("feature", feature), Status());
+  }
+}
+
+}  // namespace
+}  // namespace ringkv::simulation
