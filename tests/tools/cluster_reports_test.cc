@@ -5,6 +5,7 @@
 #include <nlohmann/json.hpp>
 
 #include "ringkv/json.h"
+#include "tools/kvctl/asked.h"
 #include "tools/kvctl/plain_text.h"
 
 namespace ringkv::tools {
