@@ -162,6 +162,18 @@ TEST_F(LoaderTest, PutsAnewWhatStaysUnknownAndNeverSaysThatItWasNotStored) {
   EXPECT_FALSE(store_.puts[4].operation);
 }
 
+TEST_F(LoaderTest, AnUnknownOutcomeIsReportedThoughAnotherLineFailedFirst) {
+  store_.answer = [](const ClientPut& put) {
+    return put.key == "a" ? out_of_space("full") : unknown_outcome("timed out");
+  };
+  store_.hold = true;
+  ASSERT_TRUE(add(1, "a").ok());
+  ASSERT_TRUE(add(2, "b").ok());
+  store_.release();
+
+  EXPECT_EQ(loader_.finish(), unknown_outcome("line 2: timed out"));
+}
+
 TEST_F(LoaderTest, StopsAtAFailureThatStaysAndKnowsTheLastWholeLine) {
   store_.answer = [](const ClientPut& put) { return put.key == "b" ? unavailable("no node") : Status(); };
 

@@ -131,7 +131,8 @@ void Loader::on_answer(const JobPointer& job, const Status& status) {
       settle(job->position);
     } else if (is_refusal(status)) {
       refusals_.emplace_back(job->position, refusal_of(job->entry, job->next_value, status));
-    } else if (failure_.ok()) {
+    } else if (failure_.ok() || (job->may_be_stored && failure_.code() != StatusCode::kUnknownOutcome)) {
+      // An unknown outcome replaces an earlier failure, whose exit code would say that nothing was written.
       failure_ = failure_of(job->position.line, status, job->may_be_stored);
     }
   }
