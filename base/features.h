@@ -12,7 +12,8 @@
 
 namespace ringkv {
 
-// Names follow the rules of node names. The limits keep a greeting within its frame.
+// A name has up to 32 of the characters that node names may have. The limits keep a greeting within its
+// frame.
 using Features = std::set<std::string>;
 inline constexpr size_t kFeaturesMax = 64;
 inline constexpr size_t kFeatureBytesMax = 32;
