@@ -102,8 +102,9 @@ bool is_source(const fs::path& path) { return path.extension() == ".h" || path.e
 
 std::vector<fs::path> sources(const fs::path& root) {
   std::vector<fs::path> found;
-  for (const auto& [room, arrows] : kArrows) {
-    if (room.find('/') != std::string::npos) continue;
+  std::set<std::string> rooms;
+  for (const auto& [folder, arrows] : kArrows) rooms.insert(folder.substr(0, folder.find('/')));
+  for (const std::string& room : rooms) {
     for (const auto& entry : fs::recursive_directory_iterator(root / room)) {
       if (entry.is_regular_file() && is_source(entry.path())) found.push_back(entry.path());
     }
@@ -144,6 +145,7 @@ std::string fault(const Include& include) {
     return std::regex_match(include.file, library.place) ? "" : library.name + " outside its place";
   }
   const std::string from = folder_of(include.file);
+  if (from.empty()) return "its folder has no row in the table";
   if (!include.quoted) {
     const bool core = std::regex_match(include.file, kCores);
     const bool system = include.header.starts_with("sys/") || include.header.starts_with("arpa/") ||
@@ -213,7 +215,7 @@ TEST(Layering, APlantedFaultIsFound) {
   EXPECT_NE(fault({"gossip/a.cc", 1, "replication/ring/ring.h", true}), "");
   EXPECT_NE(fault({"base/a.h", 1, "node/node.h", true}), "");
   EXPECT_NE(fault({"tools/kvctl.cc", 1, "node/node.h", true}), "");
-  EXPECT_NE(fault({"replication/a.cc", 1, "mutex", false}), "");
+  EXPECT_NE(fault({"replication/replica/a.cc", 1, "mutex", false}), "");
   EXPECT_NE(fault({"gossip/a.cc", 1, "sys/socket.h", false}), "");
   EXPECT_NE(fault({"storage/record_store.cc", 1, "rocksdb/db.h", false}), "");
   EXPECT_NE(fault({"include/ringkv/db.h", 1, "boost/asio.hpp", false}), "");
@@ -226,9 +228,10 @@ TEST(Layering, APlantedFaultIsFound) {
   EXPECT_NE(fault({"node/doors/http/a.cc", 1, "node/node.h", true}), "");
   EXPECT_NE(fault({"node/membership/a.cc", 1, "runtime/asio_runtime.h", true}), "");
   EXPECT_NE(fault({"tools/simulation/world/a.cc", 1, "node/node.h", true}), "");
+  EXPECT_NE(fault({"replication/a.cc", 1, "base/time.h", true}), "");
   EXPECT_EQ(fault({"node/membership/a.cc", 1, "base/time.h", true}), "");
   EXPECT_EQ(fault({"runtime/asio_transport.cc", 1, "boost/asio.hpp", false}), "");
-  EXPECT_EQ(fault({"replication/a.cc", 1, "storage/record/record.h", true}), "");
+  EXPECT_EQ(fault({"replication/replica/a.cc", 1, "storage/record/record.h", true}), "");
   EXPECT_EQ(fault({"storage/a.cc", 1, "mutex", false}), "");
 }
 
