@@ -5,6 +5,7 @@
 
 #include "base/text.h"
 #include "node/membership/epoch_gate.h"
+#include "node/membership/health_log.h"
 
 namespace ringkv {
 namespace {
