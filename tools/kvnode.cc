@@ -9,10 +9,12 @@
 
 #include "ringkv/db.h"
 #include "ringkv/log.h"
+#include "tools/common/environment.h"
 #include "tools/common/standard_descriptors.h"
 #include "tools/kvnode/descriptors.h"
 #include "tools/kvnode/flags.h"
 #include "tools/kvnode/service_notice.h"
+#include "tools/kvnode/setting_warnings.h"
 #include "tools/kvnode/settings.h"
 #include "tools/kvnode/signals.h"
 
@@ -26,6 +28,10 @@ int fail(const Status& status) {
 }
 
 Result<Settings> effective_settings(const NodeFlags& flags) {
+  const auto warn = [](const std::vector<std::string>& warnings) {
+    for (const std::string& warning : warnings) std::cerr << "kvnode: warning: " << warning << '\n';
+  };
+  warn(unknown_variable_warnings(ringkv_variables(), setting_variables()));
   GivenSettings given;
   if (!flags.config.empty()) {
     Result<GivenSettings> file = settings_from_file(flags.config);
@@ -34,7 +40,9 @@ Result<Settings> effective_settings(const NodeFlags& flags) {
   }
   for (const auto& [name, value] : settings_from_environment()) given[name] = value;
   for (const auto& [name, value] : flags.given) given[name] = value;
-  return settings_of(given);
+  Result<Settings> settings = settings_of(given);
+  if (settings.ok()) warn(setting_warnings(given, *settings));
+  return settings;
 }
 
 std::string name_in_log(const Options& options) {
@@ -55,6 +63,8 @@ int serve(Settings settings) {
   LogFile& log = **opened;
   Signals signals([&log] { log.reopen(); });
   if (const auto warning = raise_descriptor_limit()) log.write(LogSeverity::kWarning, "kvnode", *warning);
+  for (const std::string& warning : loopback_name_warnings(settings.options))
+    log.write(LogSeverity::kWarning, "kvnode", warning);
   settings.options.log = [&log](LogSeverity severity, std::string_view room, std::string_view message) {
     log.write(severity, room, message);
   };

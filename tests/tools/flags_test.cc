@@ -4,6 +4,8 @@
 
 #include <cstdlib>
 
+#include "tools/common/replica_count.h"
+
 namespace ringkv::tools {
 namespace {
 
@@ -122,6 +124,30 @@ TEST(Flags, BucketHasVerbsOfItsOwn) {
   EXPECT_EQ(parse({"bucket"}).exit_code(), 2);
 }
 
+TEST(Flags, ReplicaCountsMayBeWords) {
+  EXPECT_EQ(parse({"put", "k", "v", "--w", "all"}).verb<PutVerb>().write.w, kAllReplicas);
+  EXPECT_EQ(parse({"del", "k", "--w", "ONE"}).verb<DeleteVerb>().write.w, 1U);
+  EXPECT_EQ(parse({"get", "k", "--r", "Quorum"}).verb<GetVerb>().r, kQuorumOfReplicas);
+  EXPECT_EQ(parse({"exists", "k", "--r", "all"}).verb<ExistsVerb>().r, kAllReplicas);
+  EXPECT_EQ(parse({"bucket", "set", "b", "--w", "quorum"}).verb<ChangeBucketVerb>().change.w,
+            kQuorumOfReplicas);
+  for (const char* wrong : {"most", "1001", "4294967295", "1.5"})
+    EXPECT_NE(parse({"get", "k", "--r", wrong}).err.find("one, quorum, all or a number up to 1000"),
+              std::string::npos)
+        << wrong;
+}
+
+TEST(Flags, ValuesMayBeWrittenAsPeopleTypeThem) {
+  EXPECT_EQ(parse({"get", "k", "--node", "a, b:1,[::1]"}).target().nodes,
+            (std::vector<std::string>{"a:7401", "b:1", "[::1]:7401"}));
+  EXPECT_EQ(parse({"put", "k", "v", "--durability", "Buffered"}).verb<PutVerb>().write.durability,
+            Durability::kBuffered);
+  EXPECT_EQ(parse({"bucket", "create", "b", "--conflict", "LWW"}).verb<CreateBucketVerb>().bucket.conflict,
+            "lww");
+  EXPECT_EQ(parse({"throttle", "50mb/s"}).verb<ThrottleVerb>().bytes_per_second, 50'000'000U);
+  EXPECT_NE(parse({"throttle", "100Mb/s"}).err.find("could mean bits"), std::string::npos);
+}
+
 TEST(Flags, AWaitHasATimeoutOfItsOwn) {
   const Outcome by_default = parse({"wait", "joined"});
   ASSERT_EQ(by_default.exit_code(), -1) << by_default.err;
@@ -226,7 +252,7 @@ TEST(Flags, EveryWrongUseIsExitCodeTwo) {
                                              {"put", "a", "b", "--durability", "maybe"},
                                              {"put", "a", "b", "--context", "!"},
                                              {"get", "a", "--timeout", "5"},
-                                             {"get", "a", "--node", "nowhere"},
+                                             {"get", "a", "--node", "7401"},
                                              {"get", "a", "--node", ""},
                                              {"scan", "x"},
                                              {"scan", "--limit", "many"},

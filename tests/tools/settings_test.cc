@@ -105,7 +105,7 @@ TEST_F(SettingsTest, FoundingSettingsThatWereNotGivenStayOpen) {
 }
 
 TEST_F(SettingsTest, AnAddressToJoinMustBeOneThatCanBeDialed) {
-  for (const char* wrong : {"nowhere", "h:0", "h:1,:2", "h:1,,h:2"}) {
+  for (const char* wrong : {"7400", "h:0", "h:1,:2", "h:1,,h:2"}) {
     const Status status = settings_of(flag("join", wrong)).status();
     EXPECT_NE(status.message().find("--join"), std::string::npos) << wrong << ": " << status.message();
   }
@@ -132,6 +132,48 @@ TEST_F(SettingsTest, ABrokenOrMissingFileIsRefusedByName) {
   EXPECT_NE(settings_from_file(file("a = \n")).status().message().find("node.toml:1"), std::string::npos);
   EXPECT_FALSE(settings_from_file((directory_ / "absent.toml").string()).ok());
   EXPECT_FALSE(settings_from_file(file("[log]\nlevel = 1\n")).ok());
+}
+
+TEST_F(SettingsTest, AFileMayBeWrittenAsPeopleTypeIt) {
+  const auto read = settings_from_file(file(
+      "\xef\xbb\xbfjoin = [\"n1\", \"n2:7410\"]\r\nMemory = \"512Mi\"\r\ndrop_grace = \"1h30m\"\r\nlog = "
+      "\"WARN\"\r\n"
+      "plan-only = 1\r\nenable-faults = \"True\"\r\npeer = \"a\"\r\nclient = \"b\"\r\nreplicas = \" 5 \"\r\n"
+      "advertise-peer = \"c\"\r\nadvertise-client = \"d\""));
+  ASSERT_TRUE(read.ok()) << read.status().to_string();
+  const auto settings = settings_of(*read);
+  ASSERT_TRUE(settings.ok()) << settings.status().to_string();
+
+  const Options& options = settings->options;
+  EXPECT_EQ(options.join, (std::vector<std::string>{"n1:7400", "n2:7410"}));
+  EXPECT_EQ(options.memory_bytes, uint64_t{512} << 20);
+  EXPECT_EQ(options.drop_grace, std::chrono::minutes(90));
+  EXPECT_EQ(options.log_severity, LogSeverity::kWarning);
+  EXPECT_TRUE(options.plan_only);
+  EXPECT_TRUE(options.enable_faults);
+  EXPECT_EQ(options.replicas, 5U);
+  EXPECT_EQ(options.peer_address, "a:7400");
+  EXPECT_EQ(options.client_address, "b:7401");
+  EXPECT_EQ(options.advertised_peer_address, "c:7400");
+  EXPECT_EQ(options.advertised_client_address, "d:7401");
+}
+
+TEST_F(SettingsTest, AFileThatCannotBeUsedIsRefusedWithItsCause) {
+  const std::map<std::string, std::string> causes = {{"memory = 512Mi\n", "quotes"},
+                                                     {"name: \"n1\"\n", "name = \"value\""},
+                                                     {"data = \"C:\\data\"\n", "single quotes"},
+                                                     {"name = [\"a\"]\n", "must be a text"},
+                                                     {"join = [7400]\n", "list of texts"},
+                                                     {"[node]\nname = \"n1\"\n", "no [sections]"},
+                                                     {"log-file = \"a\"\nlog_file = \"b\"\n", "also at"},
+                                                     {"# caf\xe9\nname = \"n1\"\n", "as UTF-8"},
+                                                     {std::string("\xff\xfen\0", 4), "as UTF-8"},
+                                                     {std::string((1 << 20) + 1, '#'), "at most 1 MiB"}};
+  for (const auto& [text, cause] : causes) {
+    const std::string message = settings_from_file(file(text)).status().message();
+    EXPECT_NE(message.find(cause), std::string::npos) << cause << ": " << message;
+  }
+  EXPECT_NE(settings_from_file(directory_.string()).status().message().find("directory"), std::string::npos);
 }
 
 TEST_F(SettingsTest, TheEnvironmentIsReadByTheFlagsNames) {

@@ -2,11 +2,13 @@
 
 #include <algorithm>
 #include <iostream>
-#include <sstream>
 
 #include "ringkv/text.h"
 #include "ringkv/version.h"
+#include "tools/common/environment.h"
 #include "tools/common/help_text.h"
+#include "tools/common/replica_count.h"
+#include "tools/common/typed_text.h"
 #include "tools/common/units.h"
 
 namespace ringkv::tools {
@@ -126,6 +128,34 @@ CLI::Option* add_parsed_duration(CLI::App& app, const std::string& name, Target&
       ->type_name("DURATION");
 }
 
+uint32_t typed_replica_count(const std::string& flag, const std::string& text) {
+  const std::string word = keyword_of(text);
+  if (word == "all") return kAllReplicas;
+  if (word == "quorum" || word == "majority") return kQuorumOfReplicas;
+  if (word == "one") return 1;
+  uint32_t count = 0;
+  if (word.empty() || (CLI::detail::lexical_cast(word, count) && count <= kReplicaCountMax)) return count;
+  throw CLI::ValidationError(flag, display_key(text) + " isn't one, quorum, all or a number up to " +
+                                       std::to_string(kReplicaCountMax));
+}
+
+template <class Target>
+CLI::Option* add_parsed_replica_count(CLI::App& app, const std::string& name, Target& target,
+                                      const std::string& help) {
+  return app
+      .add_option_function<std::string>(
+          name, [&target, name](const std::string& text) { target = typed_replica_count(name, text); }, help)
+      ->type_name("N|one|quorum|all");
+}
+
+// Without the warning, a client with a misspelled RINGKV_NODE would silently use the default address.
+void warn_of_misspelled_node(const CLI::App& app) {
+  const CLI::Option* node = app.get_option_no_throw("--node");
+  if (node == nullptr || node->count() > 0) return;
+  for (const std::string& warning : misspelled_node_warnings(ringkv_variables()))
+    std::cerr << app.get_name() << ": warning: " << warning << '\n';
+}
+
 // A flag that is given again takes the place of the first, so that a wrapper's flags can be overridden.
 void let_the_last_win(CLI::App& app) {
   for (CLI::Option* option : app.get_options()) {
@@ -166,6 +196,7 @@ std::optional<int> parse(CLI::App& app, int argc, const char* const* argv) {
     return refuse(app, error.what());
   }
   if (const auto fault = fault_of(app)) return refuse(app, *fault);
+  warn_of_misspelled_node(app);
   return std::nullopt;
 }
 
@@ -185,12 +216,23 @@ CLI::Option* add_durability(CLI::App& app, const std::string& name, std::optiona
       .add_option_function<std::string>(
           name,
           [&target, name](const std::string& text) {
-            if (text != "synced" && text != "buffered")
+            const std::string word = keyword_of(text);
+            if (word != "synced" && word != "buffered")
               throw CLI::ValidationError(name, "'" + text + "' is neither synced nor buffered");
-            target = text == "synced" ? Durability::kSynced : Durability::kBuffered;
+            target = word == "synced" ? Durability::kSynced : Durability::kBuffered;
           },
           help)
       ->type_name("synced|buffered");
+}
+
+CLI::Option* add_replica_count(CLI::App& app, const std::string& name, uint32_t& target,
+                               const std::string& help) {
+  return add_parsed_replica_count(app, name, target, help);
+}
+
+CLI::Option* add_replica_count(CLI::App& app, const std::string& name, std::optional<uint32_t>& target,
+                               const std::string& help) {
+  return add_parsed_replica_count(app, name, target, help);
 }
 
 CLI::Option* add_nodes(CLI::App& app, std::vector<std::string>& target) {
@@ -198,17 +240,14 @@ CLI::Option* add_nodes(CLI::App& app, std::vector<std::string>& target) {
       .add_option_function<std::string>(
           "--node",
           [&target](const std::string& text) {
-            target.clear();
-            std::istringstream list(text);
-            for (std::string address; std::getline(list, address, ',');) {
-              const Result<HostPort> parsed = parse_address(address);
-              if (!parsed.ok()) throw CLI::ValidationError("--node", parsed.status().message());
-              target.push_back(address);
-            }
+            Result<std::vector<std::string>> addresses = complete_addresses(text, kClientPortDefault);
+            if (!addresses.ok()) throw CLI::ValidationError("--node", addresses.status().message());
+            target = *std::move(addresses);
             if (target.empty()) throw CLI::ValidationError("--node", "no address given");
           },
-          "Nodes to ask; the first that answers serves (or RINGKV_NODE; default 127.0.0.1:7401)")
-      ->type_name("HOST:PORT[,HOST:PORT…]")
+          "Nodes to ask; the first that answers serves. The default port is 7401 "
+          "(or RINGKV_NODE; default 127.0.0.1:7401)")
+      ->type_name("HOST[:PORT][,…]")
       ->envname("RINGKV_NODE");
 }
 

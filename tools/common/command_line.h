@@ -16,6 +16,12 @@
 
 namespace ringkv::tools {
 
+// For the end of a program's --help.
+inline constexpr const char* kUnitsHelp =
+    "Sizes follow Kubernetes: Ki, Mi, Gi and Ti are powers of 1024; K, M, G and T are powers of 1000 (1G is "
+    "10^9).\n"
+    "Letter case and a final B make no difference. Durations look like 500ms, 10s, 1h30m or 7d.\n\n";
+
 // "--version" with the commit, and an example under "--help".
 void describe(CLI::App& app, const std::string& example);
 
@@ -37,7 +43,13 @@ CLI::Option* add_duration(CLI::App& app, const std::string& name,
 CLI::Option* add_durability(CLI::App& app, const std::string& name, std::optional<Durability>& target,
                             const std::string& help);
 
-// HOST:PORT[,HOST:PORT…], then RINGKV_NODE, then 127.0.0.1:7401.
+// For --r and --w. The words "all" and "quorum" become the constants of replica_count.h.
+CLI::Option* add_replica_count(CLI::App& app, const std::string& name, uint32_t& target,
+                               const std::string& help);
+CLI::Option* add_replica_count(CLI::App& app, const std::string& name, std::optional<uint32_t>& target,
+                               const std::string& help);
+
+// HOST[:PORT][,…], then RINGKV_NODE, then 127.0.0.1:7401.
 CLI::Option* add_nodes(CLI::App& app, std::vector<std::string>& target);
 
 }  // namespace ringkv::tools

@@ -5,18 +5,21 @@
 #include <cstdint>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "ringkv/status.h"
 
 namespace ringkv::tools {
 
-// "500ms", "5s", "1m", "2h", "7d"; fractions are fine ("1.5s"); a bare number is refused: of what?
+// Reads "500ms", "1.5s", "7d", "10 min" and sums with falling units, such as "1h30m". Every number but 0
+// needs a unit. The limit is 9e15 ms.
 Result<std::chrono::milliseconds> parse_duration(std::string_view text);
 
 // The shortest exact form of the above.
 std::string duration_text(std::chrono::milliseconds duration);
 
-// "4096" bytes, "256KiB", "256MiB", "1GiB", "2TiB"; "MB" and "GB" are powers of 1000.
+// Reads bytes. As in Kubernetes, Ki, Mi, Gi and Ti are powers of 1024, and K, M, G and T are powers of 1000.
+// Letter case and a final "B" make no difference. The limit is 9e15.
 Result<uint64_t> parse_size(std::string_view text);
 
 // The shortest exact form of the above.
@@ -32,5 +35,14 @@ struct HostPort {
 
 // HOST:PORT, where HOST is a name, IPv4 or [IPv6].
 Result<HostPort> parse_address(std::string_view text);
+
+inline constexpr uint16_t kPeerPortDefault = 7400;
+inline constexpr uint16_t kClientPortDefault = 7401;
+
+// Reads HOST or HOST:PORT and returns HOST:PORT.
+Result<std::string> complete_address(std::string_view text, uint16_t default_port);
+
+// Does the same for each entry of a comma-separated list, which may be empty.
+Result<std::vector<std::string>> complete_addresses(std::string_view list, uint16_t default_port);
 
 }  // namespace ringkv::tools

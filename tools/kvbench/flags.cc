@@ -1,4 +1,5 @@
 #include "tools/common/command_line.h"
+#include "tools/common/typed_text.h"
 #include "tools/common/units.h"
 #include "tools/kvbench/flag_kinds.h"
 #include "tools/kvbench/settings.h"
@@ -64,6 +65,7 @@ std::variant<BenchSettings, int> parse_bench_flags(int argc, const char* const* 
            "kvbench --workload ycsb-a --connections 48 --depth 1 --keys 100000 --duration 10\n"
            "         kvbench --workload get --rate 5000      latencies count from when each was to start\n"
            "         kvbench --compare --connections 48 --depth 1 --duration 3");
+  app.footer(kUnitsHelp + app.get_footer());
   BenchSettings settings;
   std::string workload = "put";
   std::string distribution;
@@ -73,7 +75,7 @@ std::variant<BenchSettings, int> parse_bench_flags(int argc, const char* const* 
          "--workload", workload,
          "mixed: half gets, half puts. ycsb-a: half reads, half updates; -b: 95 % reads; -c: reads alone; "
          "-d: 95 % reads of the latest, 5 % new keys; -f: half reads, half read-modify-write (default put)")
-      ->check(CLI::IsMember(workload_names()).description(""))
+      ->transform(CLI::IsMember(workload_names(), CLI::ignore_case).description(""))
       ->type_name("put|get|mixed|ycsb-a|ycsb-b|ycsb-c|ycsb-d|ycsb-f");
   add_load_flags(app, settings);
   app.add_option(
@@ -84,16 +86,16 @@ std::variant<BenchSettings, int> parse_bench_flags(int argc, const char* const* 
   app.add_option_function<std::string>(
          "--distribution",
          [&distribution](const std::string& text) {
-           const Result<Distribution> parsed = parse_distribution(text);
+           const Result<Distribution> parsed = parse_distribution(keyword_of(text));
            if (!parsed.ok()) throw CLI::ValidationError("--distribution", parsed.status().message());
-           distribution = text;
+           distribution = keyword_of(text);
          },
          "Which keys are asked for; hotspot: the share F of requests is for bench:0 (default uniform; "
          "ycsb-d: "
          "latest, other ycsb: zipfian)")
       ->type_name("uniform|zipfian|latest|hotspot:F");
-  app.add_option("--w", settings.w, "Acknowledgements that a put waits for")->type_name("N");
-  app.add_option("--r", settings.r, "Answers that a get waits for")->type_name("N");
+  add_replica_count(app, "--w", settings.w, "Acknowledgements that a put waits for");
+  add_replica_count(app, "--r", settings.r, "Answers that a get waits for");
   add_durability(app, "--durability", settings.durability, "What an acknowledgement stands for");
   app.add_flag("--no-load", no_load, "All but put: the keys are there already");
   app.add_flag("--compare", settings.compare,

@@ -3,6 +3,9 @@
 
 #include <iostream>
 
+#include "ringkv/admin.h"
+#include "ringkv/client.h"
+#include "tools/common/replica_count.h"
 #include "tools/kvbench/bench.h"
 #include "tools/kvbench/compare/comparison.h"
 #include "tools/kvbench/report.h"
@@ -13,13 +16,28 @@ namespace {
 
 constexpr int kFailed = 3;
 
+// Replaces "all" and "quorum" in --r and --w with this cluster's numbers.
+Status resolve_replica_counts(BenchSettings& settings) {
+  if (settings.r <= kReplicaCountMax && settings.w <= kReplicaCountMax) return {};
+  const Result<std::unique_ptr<Client>> client = Client::connect({.nodes = settings.nodes, .route = false});
+  if (!client.ok()) return client.status();
+  Admin admin(**client);
+  for (uint32_t* count : {&settings.r, &settings.w}) {
+    const Result<uint32_t> number = replicas_for_request(admin, *count);
+    if (!number.ok()) return number.status();
+    *count = *number;
+  }
+  return {};
+}
+
 int run(int argc, char** argv) {
   const auto parsed = parse_bench_flags(argc, argv);
   if (const int* exit_code = std::get_if<int>(&parsed)) return *exit_code;
-  const auto& settings = std::get<BenchSettings>(parsed);
+  BenchSettings settings = std::get<BenchSettings>(parsed);
   const bool by_second = ::isatty(STDERR_FILENO) != 0;
   if (settings.compare) return compare(settings, by_second) ? 0 : kFailed;
-  const Result<Measurement> measurement = run_bench(settings, by_second);
+  const Status resolved = resolve_replica_counts(settings);
+  const Result<Measurement> measurement = resolved.ok() ? run_bench(settings, by_second) : resolved;
   if (!measurement.ok()) {
     std::cerr << "kvbench: " << measurement.status().to_string() << '\n';
     return kFailed;

@@ -4,6 +4,7 @@
 
 #include "ringkv/json.h"
 #include "ringkv/text.h"
+#include "tools/common/replica_count.h"
 #include "tools/common/standard_descriptors.h"
 #include "tools/kvctl/standard_output.h"
 #include "tools/kvctl/verbs.h"
@@ -35,20 +36,6 @@ Result<std::string> value_of(const PutVerb& verb) {
   return verb.value;
 }
 
-// Without a given context r replicas are read first, so that the write replaces what is there, siblings
-// included.
-PutOptions options_of(const Session& session, const WriteFlags& flags) {
-  PutOptions options = session.put_options();
-  options.context = flags.context;
-  options.read_first = !flags.context;
-  options.w = flags.w;
-  options.durability = flags.durability;
-  options.primary = flags.primary;
-  options.ttl = flags.ttl;
-  options.operation_id = flags.operation_id;
-  return options;
-}
-
 int finish_write(const Session& session, const WriteFlags& flags, const Result<PutReceipt>& receipt) {
   if (!receipt.ok()) return fail(receipt.status());
   if (flags.receipt || session.target().json) line_out(to_json(*receipt));
@@ -60,19 +47,24 @@ int finish_write(const Session& session, const WriteFlags& flags, const Result<P
 int run(Session& session, const PutVerb& verb) {
   const Result<std::string> value = value_of(verb);
   if (!value.ok()) return fail(value.status());
-  return finish_write(session, verb.write,
-                      session.store().put(verb.key, *value, options_of(session, verb.write)));
+  const Result<PutOptions> options = session.write_options(verb.write);
+  if (!options.ok()) return fail(options.status());
+  return finish_write(session, verb.write, session.store().put(verb.key, *value, *options));
 }
 
 int run(Session& session, const DeleteVerb& verb) {
-  const Result<PutReceipt> receipt = session.store().remove(verb.key, options_of(session, verb.write));
+  const Result<PutOptions> options = session.write_options(verb.write);
+  if (!options.ok()) return fail(options.status());
+  const Result<PutReceipt> receipt = session.store().remove(verb.key, *options);
   if (receipt.status().code() == StatusCode::kNotFound) return kDone;
   return finish_write(session, verb.write, receipt);
 }
 
 int run(Session& session, const GetVerb& verb) {
+  const Result<uint32_t> r = replicas_for_request(session.admin(), verb.r);
+  if (!r.ok()) return fail(r.status());
   GetOptions options = session.get_options();
-  options.r = verb.r;
+  options.r = *r;
   const Result<GetResult> result = session.store().get(verb.key, options);
   if (!result.ok()) return fail(result.status());
   if (session.target().json) {
@@ -90,8 +82,10 @@ int run(Session& session, const GetVerb& verb) {
 }
 
 int run(Session& session, const ExistsVerb& verb) {
+  const Result<uint32_t> r = replicas_for_request(session.admin(), verb.r);
+  if (!r.ok()) return fail(r.status());
   GetOptions options = session.get_options();
-  options.r = verb.r;
+  options.r = *r;
   const Result<bool> exists = session.store().exists(verb.key, options);
   if (!exists.ok()) return fail(exists.status());
   if (session.target().json) line_out(to_json({.key = verb.key, .bucket = session.target().bucket}, *exists));

@@ -15,6 +15,7 @@ std::string decoded_base64(const std::string& flag, const std::string& text) {
 
 CommandLine::CommandLine() {
   describe(app_, "kvctl put greeting hello && kvctl get greeting");
+  app_.footer(kUnitsHelp + app_.get_footer());
   app_.require_subcommand(0, 1);
   app_.fallthrough();
   add_nodes(app_, target_.nodes);

@@ -105,10 +105,11 @@ void CommandLine::add_buckets() {
       verb(bucket, "create", "Makes a bucket", "kvctl bucket create sessions --conflict lww --ttl 30m");
   add_words(create, {{"NAME", "The bucket's name: 1 to 64 of A-Z a-z 0-9 . _ -"}});
   create.add_option("--conflict", bucket_.conflict, "What concurrent puts leave behind (default siblings)")
-      ->check(CLI::IsMember({"siblings", "lww"}))
+      ->transform(CLI::IsMember({"siblings", "lww"}, CLI::ignore_case))
       ->type_name("siblings|lww");
-  create.add_option("--r", bucket_.r, "Answers that a get waits for")->type_name("N");
-  create.add_option("--w", bucket_.w, "Acknowledgements that a put waits for")->type_name("N");
+  add_replica_count(create, "--r", bucket_.r, "Answers that a get waits for; all is stored as the current N");
+  add_replica_count(create, "--w", bucket_.w,
+                    "Acknowledgements that a put waits for; all is stored as the current N");
   add_duration(create, "--ttl", bucket_ttl_, "Values expire after this");
   when_given(create, [this, &create]() -> Verb {
     bucket_.name = words(create)[0];
@@ -118,8 +119,10 @@ void CommandLine::add_buckets() {
 
   CLI::App& set = verb(bucket, "set", "Changes a bucket", "kvctl bucket set sessions --w 3");
   add_words(set, {{"NAME", "The bucket's name"}});
-  set.add_option("--r", change_.change.r, "Answers that a get waits for")->type_name("N");
-  set.add_option("--w", change_.change.w, "Acknowledgements that a put waits for")->type_name("N");
+  add_replica_count(set, "--r", change_.change.r,
+                    "Answers that a get waits for; all is stored as the current N");
+  add_replica_count(set, "--w", change_.change.w,
+                    "Acknowledgements that a put waits for; all is stored as the current N");
   add_duration(set, "--ttl", bucket_ttl_, "Values put from now on expire after this");
   when_given(set, [this, &set]() -> Verb {
     change_.name = words(set)[0];

@@ -1,6 +1,7 @@
 #include <algorithm>
 
 #include "ringkv/text.h"
+#include "tools/common/typed_text.h"
 #include "tools/common/units.h"
 #include "tools/kvctl/verb_flags.h"
 
@@ -14,8 +15,10 @@ constexpr uint64_t kRateMax = 2'000'000'000;
 
 // "50MB", "50MB/s"; "auto" is 0.
 uint64_t rate_of(std::string text) {
-  if (text == "auto") return 0;
+  if (keyword_of(text) == "auto") return 0;
   if (text.ends_with("/s")) text.resize(text.size() - 2);
+  if (text.ends_with("Kb") || text.ends_with("Mb") || text.ends_with("Gb"))
+    throw CLI::ValidationError("RATE", display_key(text) + " could mean bits; give bytes, like 50MB");
   const Result<uint64_t> rate = parse_size(text);
   if (!rate.ok())
     throw CLI::ValidationError("RATE",

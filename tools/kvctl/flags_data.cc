@@ -1,14 +1,24 @@
+#include "tools/common/home_path.h"
 #include "tools/kvctl/verb_flags.h"
 
 namespace ringkv::tools {
+namespace {
+
+std::string expanded_path(const std::string& argument, const std::string& path) {
+  Result<std::string> expanded = expand_home(path);
+  if (!expanded.ok()) throw CLI::ValidationError(argument, expanded.status().message());
+  return *std::move(expanded);
+}
+
+}  // namespace
+
 void CommandLine::add_write_flags(CLI::App& verb, WriteFlags& write) {
   verb.add_option_function<std::string>(
           "--context",
           [&write](const std::string& text) { write.context = Context(decoded_base64("--context", text)); },
           "Replace what was read with this context (an empty one: nothing); without it the key is read first")
       ->type_name("CONTEXT");
-  verb.add_option("--w", write.w, "Acknowledgements to wait for (default the bucket's: a quorum)")
-      ->type_name("N");
+  add_replica_count(verb, "--w", write.w, "Acknowledgements to wait for (default the bucket's: a quorum)");
   add_durability(verb, "--durability", write.durability, "What an acknowledgement stands for");
   verb.add_flag("--primary", write.primary,
                 "Count only acknowledgements of the key's owners, none of nodes that stand in for them");
@@ -30,6 +40,7 @@ void CommandLine::add_put() {
     if (typed.size() == 1 && put_.file.empty()) throw CLI::RequiredError("VALUE (or -, or --file)");
     if (typed.size() == 2 && !put_.file.empty())
       throw CLI::ValidationError("--file", "it takes the place of VALUE; give one of them");
+    put_.file = expanded_path("--file", put_.file);
     put_.key = typed[0];
     if (typed.size() == 2) put_.value = typed[1];
     return put_;
@@ -39,7 +50,7 @@ void CommandLine::add_put() {
 void CommandLine::add_get() {
   CLI::App& get = verb(app_, "get", "Prints a value's bytes and nothing else", "kvctl get greeting --json");
   add_words(get, {key_word()});
-  get.add_option("--r", get_.r, "Replicas to ask (default the bucket's: a quorum)")->type_name("N");
+  add_replica_count(get, "--r", get_.r, "Replicas to ask (default the bucket's: a quorum)");
   when_given(get, [this, &get]() -> Verb {
     get_.key = words(get)[0];
     return get_;
@@ -60,7 +71,7 @@ void CommandLine::add_exists() {
   CLI::App& exists = verb(app_, "exists", "Exit code 0 when the key has a value, 1 when not",
                           "kvctl exists greeting && echo there");
   add_words(exists, {key_word()});
-  exists.add_option("--r", exists_.r, "Replicas to ask (default the bucket's: a quorum)")->type_name("N");
+  add_replica_count(exists, "--r", exists_.r, "Replicas to ask (default the bucket's: a quorum)");
   when_given(exists, [this, &exists]() -> Verb {
     exists_.key = words(exists)[0];
     return exists_;
@@ -90,7 +101,7 @@ void CommandLine::add_load_and_dump() {
   add_words(load, {{"FILE", "The lines; - reads them from standard input"}});
   load.add_flag("--resume", load_.resume, "Go on after the last acknowledged line, kept in FILE.progress");
   when_given(load, [this, &load]() -> Verb {
-    load_.file = words(load)[0];
+    load_.file = expanded_path("FILE", words(load)[0]);
     if (load_.resume && load_.file == "-")
       throw CLI::ValidationError("--resume", "standard input can't be resumed");
     return load_;

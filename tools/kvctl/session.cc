@@ -4,6 +4,8 @@
 #include <iostream>
 #include <thread>
 
+#include "tools/common/replica_count.h"
+
 namespace ringkv::tools {
 namespace {
 
@@ -73,6 +75,28 @@ PutOptions Session::put_options() const {
   PutOptions options;
   options.bucket = target_.bucket;
   options.timeout = target_.timeout;
+  return options;
+}
+
+// Without a given context r replicas are read first, so that the write replaces what is there, siblings
+// included.
+Result<PutOptions> Session::write_options(const WriteFlags& flags) {
+  const Result<uint32_t> w = replicas_for_request(admin_, flags.w);
+  if (!w.ok()) {
+    if (flags.operation_id.empty()) return w.status();
+    // The earlier try may have been written, so this failure must not claim that nothing was.
+    return unknown_outcome("nothing new is known of operation id " + flags.operation_id + ": " +
+                           w.status().message())
+        .with_operation_id(flags.operation_id);
+  }
+  PutOptions options = put_options();
+  options.context = flags.context;
+  options.read_first = !flags.context;
+  options.w = *w;
+  options.durability = flags.durability;
+  options.primary = flags.primary;
+  options.ttl = flags.ttl;
+  options.operation_id = flags.operation_id;
   return options;
 }
 

@@ -44,6 +44,8 @@ class Session {
   std::chrono::milliseconds patience_left() const;
 
   PutOptions put_options() const;
+  // Adds the flags of put and del. This asks the node if --w is a word.
+  Result<PutOptions> write_options(const WriteFlags& flags);
   GetOptions get_options() const;
   ScanOptions scan_options() const;
 

@@ -3,9 +3,11 @@
 #include <algorithm>
 #include <array>
 #include <charconv>
-#include <sstream>
 #include <utility>
 
+#include "ringkv/text.h"
+#include "tools/common/home_path.h"
+#include "tools/common/typed_text.h"
 #include "tools/common/units.h"
 
 namespace ringkv::tools {
@@ -14,11 +16,12 @@ namespace {
 using Kind = Setting::Kind;
 
 template <class T>
-Result<T> number_of(const std::string& text, const char* what) {
+Result<T> number_of(std::string_view text, const char* what) {
+  text = without_blanks(text);
   T number{};
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
   if (error == std::errc() && end == text.data() + text.size()) return number;
-  return invalid_argument("'" + text + "' isn't " + what);
+  return invalid_argument(display_key(text) + " isn't " + what);
 }
 
 // What was read goes into the field, else the field stays as it is.
@@ -29,18 +32,18 @@ Status take(const Result<T>& read, Target& target) {
 }
 
 Result<bool> switch_of(const std::string& text) {
-  if (text == "true" || text == "false") return text == "true";
-  return invalid_argument("'" + text + "' is neither true nor false");
+  const std::string word = keyword_of(text);
+  if (word == "true" || word == "1" || word == "yes" || word == "on") return true;
+  if (word == "false" || word == "0" || word == "no" || word == "off") return false;
+  return invalid_argument(display_key(text) + " is neither true (1, yes, on) nor false (0, no, off)");
 }
 
 Result<std::vector<std::string>> addresses_of(const std::string& text) {
-  std::vector<std::string> addresses;
-  std::istringstream list(text);
-  for (std::string address; std::getline(list, address, ',');) {
-    const Result<HostPort> parsed = parse_address(address);
-    if (!parsed.ok()) return parsed.status();
-    if (parsed->port == 0) return invalid_argument("'" + address + "': nobody is reached at port 0");
-    addresses.push_back(address);
+  Result<std::vector<std::string>> addresses = complete_addresses(text, kPeerPortDefault);
+  if (!addresses.ok()) return addresses;
+  for (const std::string& address : *addresses) {
+    if (parse_address(address)->port == 0)
+      return invalid_argument("'" + address + "': nobody is reached at port 0");
   }
   return addresses;
 }
@@ -88,6 +91,22 @@ Setting text_setting(SettingWords words, std::string Options::*field) {
       [field](const Settings& settings) { return settings.options.*field; });
 }
 
+Setting path_setting(SettingWords words, std::string Options::*field) {
+  Setting path = text_setting(std::move(words), field);
+  path.set = [field](Settings& settings, const std::string& text) {
+    return take(expand_home(text), settings.options.*field);
+  };
+  return path;
+}
+
+Setting address_setting(SettingWords words, std::string Options::*field, uint16_t default_port) {
+  Setting address = text_setting(std::move(words), field);
+  address.set = [field, default_port](Settings& settings, const std::string& text) {
+    return take(text.empty() ? text : complete_address(text, default_port), settings.options.*field);
+  };
+  return address;
+}
+
 Setting bytes_setting(SettingWords words, uint64_t Options::*field) {
   return setting(
       std::move(words), Kind::kText,
@@ -107,12 +126,14 @@ Setting duration_setting(SettingWords words, std::chrono::milliseconds Options::
 }
 
 Setting addresses_setting(SettingWords words, std::vector<std::string> Options::*field) {
-  return setting(
+  Setting addresses = setting(
       std::move(words), Kind::kText,
       [field](Settings& settings, const std::string& text) {
         return take(addresses_of(text), settings.options.*field);
       },
       [field](const Settings& settings) { return joined(settings.options.*field, ','); });
+  addresses.takes_list = true;
+  return addresses;
 }
 
 Setting optional_text_setting(SettingWords words, std::optional<std::string> Options::*field) {
@@ -150,9 +171,11 @@ Setting choice_setting(const Choice& choice) {
   return setting(
       std::move(words), Kind::kText,
       [choice](Settings& settings, const std::string& text) -> Status {
-        const auto found = std::find(choice.names.begin(), choice.names.end(), text);
+        std::string word = keyword_of(text);
+        if (const auto alias = choice.aliases.find(word); alias != choice.aliases.end()) word = alias->second;
+        const auto found = std::find(choice.names.begin(), choice.names.end(), word);
         if (found == choice.names.end())
-          return invalid_argument("'" + text + "' isn't one of " + joined(choice.names, ' '));
+          return invalid_argument(display_key(text) + " isn't one of " + joined(choice.names, ' '));
         choice.set(settings, static_cast<size_t>(found - choice.names.begin()));
         return {};
       },

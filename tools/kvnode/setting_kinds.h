@@ -2,6 +2,7 @@
 #pragma once
 
 #include <functional>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -21,9 +22,13 @@ struct SettingWords {
 std::string decimal(double number);
 
 Setting text_setting(SettingWords words, std::string Options::*field);
+// Expands a leading "~".
+Setting path_setting(SettingWords words, std::string Options::*field);
+// Takes HOST[:PORT], or an empty text for no address.
+Setting address_setting(SettingWords words, std::string Options::*field, uint16_t default_port);
 Setting bytes_setting(SettingWords words, uint64_t Options::*field);
 Setting duration_setting(SettingWords words, std::chrono::milliseconds Options::*field);
-Setting addresses_setting(SettingWords words, std::vector<std::string> Options::*field);  // HOST:PORT[,…]
+Setting addresses_setting(SettingWords words, std::vector<std::string> Options::*field);  // peer addresses
 // One that was never given differs from any that was.
 Setting optional_text_setting(SettingWords words, std::optional<std::string> Options::*field);
 Setting optional_number_setting(SettingWords words, std::optional<double> Options::*field);
@@ -36,6 +41,7 @@ struct Choice {
   std::string name;
   std::string help;
   std::vector<std::string> names;
+  std::map<std::string, std::string> aliases = {};  // from another spelling to its name
   std::function<std::optional<size_t>(const Settings&)> get;
   std::function<void(Settings&, size_t)> set;
 };

@@ -5,6 +5,8 @@
 #include <optional>
 #include <utility>
 
+#include "tools/common/home_path.h"
+#include "tools/common/units.h"
 #include "tools/kvnode/setting_kinds.h"
 
 namespace ringkv::tools {
@@ -37,6 +39,7 @@ Setting log_setting() {
       {.name = "log",
        .help = "The least that is logged (default info)",
        .names = {"debug", "info", "warning", "error"},
+       .aliases = {{"warn", "warning"}, {"err", "error"}},
        .get = [](const Settings& settings) { return static_cast<size_t>(settings.options.log_severity); },
        .set = [](Settings& settings,
                  size_t at) { settings.options.log_severity = static_cast<LogSeverity>(at); }});
@@ -48,8 +51,9 @@ Setting log_file_setting() {
           "Where the log goes; SIGHUP reopens it (default standard error)",
           Setting::Kind::kText,
           [](Settings& settings, const std::string& text) {
-            settings.log_file = text;
-            return Status();
+            const Result<std::string> path = expand_home(text);
+            if (path.ok()) settings.log_file = *path;
+            return path.status();
           },
           [](const Settings& settings) { return settings.log_file; }};
 }
@@ -87,7 +91,7 @@ Status set_from(const Setting& setting, const Given& given, Settings& settings) 
 
 const std::vector<Setting>& all_settings() {
   static const std::vector<Setting> settings = {
-      text_setting({"data", "DIR", "The data directory"}, &Options::data_directory),
+      path_setting({"data", "DIR", "The data directory"}, &Options::data_directory),
       text_setting(
           {"name", "NAME", "1 to 64 of A-Z a-z 0-9 . _ -, unique in the cluster (default the host's name)"},
           &Options::name),
@@ -100,18 +104,19 @@ const std::vector<Setting>& all_settings() {
           {"weight", "W",
            "First start: share of the ring beside other nodes' (default 1); afterwards as --rack"},
           &Options::weight),
-      text_setting(
+      address_setting(
           {"peer", "HOST:PORT", "Where other nodes are heard; port 0 picks one (default 127.0.0.1:7400)"},
-          &Options::peer_address),
-      text_setting(
+          &Options::peer_address, kPeerPortDefault),
+      address_setting(
           {"client", "HOST:PORT", "Where clients are served; port 0 picks one (default 127.0.0.1:7401)"},
-          &Options::client_address),
-      text_setting(
+          &Options::client_address, kClientPortDefault),
+      address_setting(
           {"advertise-peer", "HOST:PORT",
            "Where other nodes find this one (default as --peer; needed where that is 0.0.0.0 or [::])"},
-          &Options::advertised_peer_address),
-      text_setting({"advertise-client", "HOST:PORT", "Where clients find this node (the same for --client)"},
-                   &Options::advertised_client_address),
+          &Options::advertised_peer_address, kPeerPortDefault),
+      address_setting(
+          {"advertise-client", "HOST:PORT", "Where clients find this node (the same for --client)"},
+          &Options::advertised_client_address, kClientPortDefault),
       switch_setting("bootstrap", "First start: found a cluster",
                      [](Settings& settings) -> bool& { return settings.options.bootstrap; }),
       addresses_setting({"join", "HOST:PORT[,HOST:PORT…]",
@@ -178,6 +183,12 @@ std::vector<std::string> setting_names() {
   std::vector<std::string> names;
   for (const Setting& setting : all_settings()) names.push_back(setting.name);
   return names;
+}
+
+std::vector<std::string> setting_variables() {
+  std::vector<std::string> variables = {"RINGKV_CONFIG"};
+  for (const Setting& setting : all_settings()) variables.push_back(environment_name(setting.name));
+  return variables;
 }
 
 GivenSettings settings_from_environment() {

@@ -30,11 +30,14 @@ struct Setting {
   Kind kind = Kind::kText;
   std::function<Status(Settings&, const std::string&)> set;
   std::function<std::optional<std::string>(const Settings&)> text;  // nothing: not given, and no default
+  bool takes_list = false;  // A file may give a TOML list in place of comma-separated text.
 };
 
 const std::vector<Setting>& all_settings();
 const Setting* find_setting(std::string_view name);
 std::vector<std::string> setting_names();
+// Returns the names of all environment variables that kvnode reads.
+std::vector<std::string> setting_variables();
 
 // Where a value was given, for messages.
 struct Given {
@@ -45,6 +48,7 @@ struct Given {
 // By the setting's name. Later sources replace earlier ones: file, environment, flags.
 using GivenSettings = std::map<std::string, Given>;
 
+// The file is TOML in UTF-8, of at most 1 MiB.
 Result<GivenSettings> settings_from_file(const std::string& path);
 GivenSettings settings_from_environment();
 
