@@ -9,6 +9,7 @@
 #include <cstring>
 #include <utility>
 
+#include "base/forks.h"
 #include "base/text.h"
 
 namespace ringkv {
@@ -22,10 +23,10 @@ Status system_failure(std::string_view what, const fs::path& path) {
   return unavailable(std::move(message));
 }
 
-class Descriptor final : public Files::Claim {
+class Descriptor {
  public:
   explicit Descriptor(int number) : number_(number) {}
-  ~Descriptor() override {
+  ~Descriptor() {
     if (number_ >= 0) ::close(number_);
   }
   Descriptor(const Descriptor&) = delete;
@@ -42,6 +43,19 @@ class Descriptor final : public Files::Claim {
 
  private:
   int number_;
+};
+
+// A child of fork() shares the lock until it has closed its copy of the descriptor. So the holder unlocks
+// explicitly, and can claim the directory again before a new child has even run.
+class HeldLock final : public Files::Claim {
+ public:
+  explicit HeldLock(std::unique_ptr<Descriptor> file)
+      : file_(std::move(file)), close_on_fork_(file_->number()) {}
+  ~HeldLock() override { ::flock(file_->number(), LOCK_UN); }
+
+ private:
+  const std::unique_ptr<Descriptor> file_;
+  const CloseOnFork close_on_fork_;
 };
 
 class SystemFiles final : public Files {
@@ -113,7 +127,7 @@ class SystemFiles final : public Files {
     if (!file->write(pid) || ::ftruncate(file->number(), static_cast<off_t>(pid.size())) != 0)
       return system_failure("writing", path);
     if (::chmod(directory.c_str(), 0700) != 0) return system_failure("closing to others", directory);
-    return std::unique_ptr<Claim>(std::move(file));
+    return std::unique_ptr<Claim>(std::make_unique<HeldLock>(std::move(file)));
   }
 
  private:
