@@ -58,6 +58,9 @@ enum class Plant : uint8_t {
   kVoteAfterRestore,
   kForgetPromise,
   kUseFeatureEarly,
+  // Founding
+  kFoundOverMember,
+  kFoundDespiteSilence,
 };
 
 #ifdef RINGKV_PLANTS

@@ -12,6 +12,7 @@
 #include "client/api/own_thread.h"
 #include "client/client_pool.h"
 #include "client/client_routes.h"
+#include "client/cluster_check.h"
 #include "runtime/asio_runtime.h"
 #include "runtime/system_random.h"
 
@@ -25,7 +26,7 @@ class AsioClient final : public Client, private LoopHandler {
         pool_(options, runtime_.transport(), runtime_, random_),
         backlog_(std::bind_front(&ClientPool::submit, &pool_),
                  std::max<size_t>(CallBacklog::kCallsMax, options.requests_max)) {
-    runtime_.set_transport_handler(pool_);
+    runtime_.set_transport_handler(check_);
     runtime_.post([this] { become_thread_of(*this); });
     runtime_.start(*this);
   }
@@ -44,15 +45,19 @@ class AsioClient final : public Client, private LoopHandler {
     runtime_.stop();
   }
 
-  Status wait_until_served() {
+  Status wait_until_served(const ClientOptions& options) {
     std::promise<Status> served;
+    std::promise<Status> checked;
     runtime_.post([&] {
       pool_.connect([&](const Status& status) {
         show();
         served.set_value(status);
       });
+      check_.start(options, [&](const Status& status) { checked.set_value(status); });
     });
-    return served.get_future().get();
+    const Status serving = served.get_future().get();
+    const Status one_cluster = checked.get_future().get();
+    return one_cluster.ok() ? serving : one_cluster;
   }
 
   std::string node() const override {
@@ -73,7 +78,10 @@ class AsioClient final : public Client, private LoopHandler {
     runtime_.post(std::move(call));
   }
 
-  void on_tick(Time now) override { pool_.on_tick(now); }
+  void on_tick(Time now) override {
+    pool_.on_tick(now);
+    check_.on_tick(now);
+  }
   void on_turn_end() override {
     if (pool_.node() != shown_node_ || pool_.routes() != shown_routes_) show();
   }
@@ -92,6 +100,7 @@ class AsioClient final : public Client, private LoopHandler {
   SystemRandom random_;
   AsioRuntime runtime_;
   ClientPool pool_;
+  ClusterCheck check_{runtime_.transport(), runtime_, random_, pool_};
   CallBacklog backlog_;
   bool closed_ = false;  // of the loop
   mutable std::mutex mutex_;
@@ -109,7 +118,7 @@ Result<std::unique_ptr<Client>> Client::connect(const ClientOptions& options) {
     if (!address.ok()) return address.status();
   }
   auto client = std::make_unique<AsioClient>(options);
-  const Status served = client->wait_until_served();
+  const Status served = client->wait_until_served(options);
   if (!served.ok()) return served;
   return std::unique_ptr<Client>(std::move(client));
 }

@@ -7,6 +7,7 @@ set(RINGKV_PLANTED_SOURCES
   storage/record/record_merge.cc
   storage/record_store.cc
   gossip/acceptor.cc
+  gossip/founder_choice.cc
   gossip/older_copy.cc
   gossip/proposer.cc
   replication/convergence/boot_closing.cc
@@ -23,6 +24,7 @@ set(RINGKV_PLANTED_SOURCES
   replication/convergence/sweeper.cc
   replication/convergence/takeover.cc
   node/membership/epoch_gate.cc
+  node/membership/founder.cc
   node/data_plane/life.cc
   node/node.cc
   replication/topology/ring_changes.cc

@@ -47,6 +47,7 @@ struct PeerHello {
   uint64_t epoch = 0;
   PeerChannel channel = PeerChannel::kControl;
   Features features;
+  std::string to_name;  // of the member that is meant; the first release doesn't send it
 };
 
 struct PeerWelcome {
@@ -63,6 +64,7 @@ struct PeerWelcome {
   std::vector<Boot>
       boots_known;  // earlier lives of who greets, on the same disk, that it has met; latest first
   Features features;
+  NodeId founder;  // whom an empty node has chosen to found the cluster (founder_choice.h); else zero
 };
 
 // Who it is, of one that greets as `self`; the rest is for each greeting to say.

@@ -98,15 +98,37 @@ Founding founding_of(const Options& options, Random& random) {
 Identity drawn_identity(const Options& options, Random& random) {
   return {.node = NodeId{random.next()},
           .disk = DiskId{random.next()},
-          .cluster = options.bootstrap ? ClusterId{random.next()} : ClusterId(),
           .name = options.name.empty() ? host_name() : options.name};
+}
+
+// No cluster can know a peer port that the system has just picked.
+FoundingRules founding_rules_of(const Options& options) {
+  const Result<HostPort> peer = host_port_from(options.peer_address);
+  const bool may_be_known = peer.ok() && (peer->port != 0 || !options.advertised_peer_address.empty());
+  return {.nodes_expected = options.bootstrap_expect.value_or(0),
+          .listen_for = may_be_known ? Duration(options.bootstrap_wait) : Duration(),
+          .timeout = options.bootstrap_timeout};
+}
+
+Status check_bootstrap_expect(const Options& options) {
+  if (!options.bootstrap_expect) return {};
+  const uint32_t expected = *options.bootstrap_expect;
+  if (options.bootstrap || options.plan_only) {
+    return invalid_argument(cat("--bootstrap-expect can't be combined with ",
+                                options.bootstrap ? "--bootstrap or --dev" : "--plan-only"));
+  }
+  if (expected < 1 || expected > kMembersMax)
+    return invalid_argument(cat("--bootstrap-expect must be 1 to ", kMembersMax, ", not ", expected));
+  if (options.join.size() + 1 >= expected) return {};
+  return invalid_argument(cat("--bootstrap-expect ", expected, " needs the peer addresses of at least ",
+                              expected - 1, " other nodes in --join, which has ", options.join.size()));
 }
 
 // What stands against a first start with these options.
 Status check_first_start(const std::string& directory, const Options& options) {
   if (options.bootstrap && !options.join.empty())
     return invalid_argument("--bootstrap founds a cluster and --join joins one: give one of them");
-  if (options.bootstrap) return {};
+  if (options.bootstrap || (options.bootstrap_expect && options.join.empty())) return {};
   if (options.join.empty()) {
     return invalid_argument(
         cat(directory, " holds no data yet: --bootstrap founds a cluster there, --join HOST:PORT joins ",
@@ -138,7 +160,7 @@ Result<Identity> identity_of(DataDirectory& directory, const Options& options, R
   const Identity made = drawn_identity(options, random);
   if (Status status = check_name("node name", made.name); !status.ok()) return status;
   // Before it is bound to a name: a start with a wrong flag leaves nothing behind.
-  if (options.bootstrap) {
+  if (options.bootstrap || options.bootstrap_expect) {
     const Result<RingDescription> ring = found_ring(made, founding_of(options, random));
     if (!ring.ok()) return ring.status();
   }
@@ -322,6 +344,8 @@ class Peer final : public Db, private LoopHandler {
     const MemoryShares memory(options.memory_bytes);
     return {.identity = identity_,
             .founding = founding_of(options, random_),
+            .founding_rules = founding_rules_of(options),
+            .disputed = directory_->is_disputed(),
             .join = options.join,
             .join_timeout = options.join_timeout,
             .plan_only = options.plan_only,
@@ -332,6 +356,8 @@ class Peer final : public Db, private LoopHandler {
             .auto_remove_after = options.auto_remove_after,
             .enable_faults = options.enable_faults,
             .keep_identity = [this](const Identity& identity) { return keep_identity(identity); },
+            .keep_cluster = [this](const Identity& identity) { return directory_->write_identity(identity); },
+            .keep_dispute = [this](std::string_view why) { return directory_->write_dispute(why); },
             .on_left = options.on_left,
             .life = {.durability = options.durability,
                      .cache_bytes = memory.heads,
@@ -376,6 +402,7 @@ Result<std::unique_ptr<Db>> Db::open(const Options& options) {
     return invalid_argument(cat("--memory must be at least ", human_bytes(kMemoryBytesMin), ", not ",
                                 human_bytes(options.memory_bytes)));
   }
+  if (Status status = check_bootstrap_expect(options); !status.ok()) return status;
   Result<std::unique_ptr<DataDirectory>> directory = DataDirectory::open(options.data_directory);
   if (!directory.ok()) return directory.status();
   SystemRandom random;

@@ -58,12 +58,43 @@ void Node::set_addresses(Address peer_address, Address client_address) {
 void Node::start(std::function<void(Status)> ready) {
   ready_ = std::move(ready);
   next_boot_ = draw_boot(environment_.random, identity_);
-  if (identity_.cluster) return open();
-  join();
+  FoundingRules rules = settings_.founding_rules;
+  if (identity_.cluster) {
+    // A node that was chosen to found the cluster may have stopped before it wrote the ring.
+    if (rules.nodes_expected > 0) settings_.founding.bootstrap = true;
+    if (!settings_.disputed) return open();
+    rules.nodes_expected = 0;
+  } else if (!settings_.founding.bootstrap && rules.nodes_expected == 0) {
+    return join();
+  }
+  founder_ = std::make_unique<Founder>(
+      links_, environment_.log,
+      Founder::Settings{.self = identity_of(hello()), .rules = rules, .seeds = settings_.join},
+      environment_.clock.now(), [this](const Result<Address>& member) { on_founder_done(member); });
 }
 
-void Node::join() {
+void Node::on_founder_done(const Result<Address>& member) {
+  founder_.reset();
+  if (!member.ok()) return fail_start(member.status());
+  if (!member->empty()) return join(*member);
+  if (!identity_.cluster) {
+    identity_.cluster = ClusterId{environment_.random.next() | 1};
+    environment_.log.info("node", cat(identity_.name, " founds cluster ", hex(identity_.cluster.value)));
+    settings_.founding.bootstrap = founded_ = true;
+  }
+  const Status kept = founded_ ? settings_.keep_cluster(identity_) : settings_.keep_dispute("");
+  if (!kept.ok()) return fail_start(kept);
+  open();
+}
+
+void Node::join(const Address& first_seed) {
   environment_.log.info("node", cat(identity_.name, " joins"));
+  std::vector<Address> seeds = settings_.join;
+  if (!first_seed.empty()) {
+    std::erase_if(seeds,
+                  [&](const Address& seed) { return seed == first_seed || seed == settings_.peer_address; });
+    seeds.insert(seeds.begin(), first_seed);
+  }
   joiner_ = std::make_unique<Joiner>(links_, environment_.log,
                                      Joiner::Settings{.request = {.protocol = kProtocolVersion,
                                                                   .format = kFormatVersion,
@@ -80,7 +111,7 @@ void Node::join() {
                                                                   .placer = settings_.placer_expected,
                                                                   .plan_only = settings_.plan_only,
                                                                   .features = settings_.features},
-                                                      .seeds = settings_.join,
+                                                      .seeds = std::move(seeds),
                                                       .patience = settings_.join_timeout},
                                      [this](JoinAnswer answer) { on_joined(std::move(answer)); });
   joiner_->start(environment_.clock.now());
@@ -184,7 +215,8 @@ Status Node::enter_cluster(OpenedStore& opened) {
                                                                  .enable_faults = settings_.enable_faults,
                                                                  .faults = faults_,
                                                                  .clock = clock_,
-                                                                 .metrics = [this] { return metrics(); }});
+                                                                 .metrics = [this] { return metrics(); }},
+                                             settings_.founding_rules.nodes_expected);
   disk_space_.on_opened(*life_, space);
   member_->start([this](Status status) { on_greeted(std::move(status)); });
   return {};
@@ -270,6 +302,21 @@ void Node::on_left(const Status& why) {
   if (settings_.on_left) settings_.on_left(why.ok() ? Status() : ended_);
 }
 
+// The members of the first cluster could not reach this node while it founded a second one. A cluster that
+// has grown since is left alone, because a forgotten node of an old cluster must not be able to stop it.
+bool Node::is_disputed_by(const PeerHello& hello) const {
+  if (!claims_this_address(hello, identity_.cluster) || life_->ring().description().members.size() > 1)
+    return false;
+  return hello.to_name == identity_.name || (founded_ && settings_.founding_rules.listen_for != Duration());
+}
+
+void Node::on_disputed(const Status& why) {
+  on_fenced(why);
+  const Status kept = settings_.keep_dispute ? settings_.keep_dispute(why.message() + "\n") : Status();
+  if (!kept.ok()) environment_.log.error("node", kept.message());
+  if (settings_.on_left) settings_.on_left(why);
+}
+
 void Node::on_failed(const Status& why) {
   recovery_.on_failed(why);
   end_life(Status(why.code(), cat("the store failed: ", why.message())));
@@ -345,6 +392,7 @@ Metrics Node::metrics() const {
 void Node::on_tick(Time now) {
   // A ring that came while it introduced itself doesn't have it any more.
   if (ready_ && !ended_.ok()) return fail_start(Status(ended_));
+  if (founder_) founder_->on_tick(now);
   if (joiner_) joiner_->on_tick(now);
   if (joined_) joiner_.reset();
   if (life_ != nullptr && !failing_ && ended_.ok()) {
@@ -353,7 +401,7 @@ void Node::on_tick(Time now) {
   }
   if (requests_ != nullptr) requests_->on_tick(now);
   // Between two lives nobody introduces himself.
-  if (joiner_ || (member_ != nullptr && !failing_ && ended_.ok())) links_.on_tick(now);
+  if (founder_ || joiner_ || (member_ != nullptr && !failing_ && ended_.ok())) links_.on_tick(now);
   if (!ready_ || failing_) reopen_when_quiet(now);
   if (serving() && !stopping_) disk_space_.on_tick(*life_, now);
   if (now >= door_checked_at_ + kDoorCheckPause) {
@@ -373,6 +421,7 @@ void Node::on_turn_end() {
 void Node::stop(Duration patience, std::function<void(Status)> done) {
   environment_.log.info("node", "stops: finishes what was accepted");
   stopping_ = Stopping{environment_.clock.now() + patience, std::move(done)};
+  founder_.reset();
   joiner_.reset();
   if (life_ != nullptr) life_->stop_converging();
   if (requests_ != nullptr) requests_->refuse_waiting(why_not_serving());
@@ -421,6 +470,7 @@ std::string Node::why_not_serving() const {
     return cat(identity_.name, " reopens its store after a failure of its disk (", recovery_.failure(),
                "): try again");
   if (life_ != nullptr) return cat(identity_.name, " introduces itself to the other members: try again");
+  if (founder_) return founder_->why_waiting();
   if (joiner_) return cat(identity_.name, " is joining its cluster: try again");
   return cat(identity_.name, " is opening its store: try again");
 }
@@ -470,12 +520,21 @@ PeerLinks::Callbacks Node::link_callbacks() {
           .name_of =
               [this](NodeId node) {
                 return life_ != nullptr ? log_name(life_->ring().description(), node) : log_name({}, node);
+              },
+          .member_name_of =
+              [this](NodeId node) {
+                const Member* member =
+                    life_ == nullptr ? nullptr : life_->ring().description().find_member(node);
+                return member == nullptr ? std::string() : member->name;
               }};
 }
 
 void Node::on_hello(const PeerHello& hello, std::function<void(Result<PeerWelcome>)> answer) {
-  if (member_ != nullptr && !failing_ && ended_.ok())
+  if (founder_) return answer(founder_->on_hello(hello, environment_.clock.now()));
+  if (member_ != nullptr && !failing_ && ended_.ok()) {
+    if (is_disputed_by(hello)) return on_disputed(second_cluster_error(hello, identity_.name, true));
     return member_->greetings().on_hello(hello, std::move(answer));
+  }
   // Who takes in a joiner looks whether it can be reached.
   if (joiner_ && hello.channel == PeerChannel::kIdentify && (!hello.to || hello.to == identity_.node)) {
     return answer(PeerWelcome{.cluster = identity_.cluster,

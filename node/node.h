@@ -24,6 +24,7 @@
 #include "node/doors/doors.h"
 #include "node/doors/request_service.h"
 #include "node/membership/cluster_member.h"
+#include "node/membership/founder.h"
 #include "node/membership/joiner.h"
 #include "node/membership/peer_traffic.h"
 #include "node/node_requests.h"
@@ -40,8 +41,10 @@ namespace ringkv {
 class Node final : public LoopHandler, public RequestService, private PeerReception {
  public:
   struct Settings {
-    Identity identity;  // without a cluster: one that must join first
+    Identity identity;  // without a cluster: one that must found or join one first
     Founding founding;
+    FoundingRules founding_rules;
+    bool disputed = false;      // see DataDirectory::write_dispute
     std::vector<Address> join;  // peer addresses of members
     Duration join_timeout = std::chrono::seconds(30);
     bool plan_only = false;  // waits until a plan takes it in
@@ -57,7 +60,11 @@ class Node final : public LoopHandler, public RequestService, private PeerRecept
     Features features = supported_features();  // the simulator plays other releases with this
     // The identity has changed by joining, and the ring is on disk: to be kept. Called on the loop, once.
     std::function<Status(const Identity&)> keep_identity;
-    // It was told to leave the cluster, and has; not OK: its joining was cancelled. Called on the loop, once.
+    // The node is about to found the cluster that this identity names. Called on the loop, once.
+    std::function<Status(const Identity&)> keep_cluster;
+    std::function<Status(std::string_view why)> keep_dispute;
+    // It was told to leave the cluster, and has. Not OK: its joining was cancelled, or it has founded a
+    // second cluster. Called on the loop, once.
     std::function<void(const Status&)> on_left;
     Life::Settings life;
     uint64_t disk_reserve_bytes = 0;  // 0: 5 % of the disk, at least the write buffers, at most 1 GiB
@@ -96,7 +103,8 @@ class Node final : public LoopHandler, public RequestService, private PeerRecept
 
  private:
   // ---- From nothing to serving
-  void join();
+  void on_founder_done(const Result<Address>& member);
+  void join(const Address& first_seed = {});
   void on_joined(JoinAnswer answer);
   void open();
   void on_opened(Result<OpenedStore> opened);
@@ -108,6 +116,8 @@ class Node final : public LoopHandler, public RequestService, private PeerRecept
   void fail_start(Status status);
   void on_fenced(const Status& why);
   void on_left(const Status& why);
+  bool is_disputed_by(const PeerHello& hello) const;
+  void on_disputed(const Status& why);
   void finish_stopping(Time now);
   void end_stopping(Status status);
   PeerHello hello() const;
@@ -140,12 +150,14 @@ class Node final : public LoopHandler, public RequestService, private PeerRecept
   StoreRecovery recovery_;
   DiskSpaceWatch disk_space_;
 
+  std::unique_ptr<Founder> founder_;        // while it looks for an existing cluster
   std::unique_ptr<Joiner> joiner_;          // while it joins
   std::unique_ptr<Life> life_;              // nullptr: joining, opening
   std::unique_ptr<PeerTraffic> traffic_;    // beside the life
   std::unique_ptr<ClusterMember> member_;   // beside the life, unless the start has failed
   std::unique_ptr<NodeRequests> requests_;  // beside the member
   bool joined_ = false;                     // just now: the joiner may go
+  bool founded_ = false;                    // the cluster, in this process
   bool greeted_ = false;                    // the others have taken this life
   bool failing_ = false;                    // the life has failed and waits to be replaced
   Status ended_;  // why it never serves again: no member any more, or its start failed

@@ -25,13 +25,14 @@ std::string subject_of(const ClientScan&) { return "the page"; }
 }  // namespace
 
 NodeRequests::NodeRequests(Environment& environment, Life& life, ClusterMember& member, Doors& doors,
-                           AdminService::Parts parts)
+                           AdminService::Parts parts, uint32_t members_expected)
     : environment_(environment),
       life_(life),
       member_(member),
       name_(parts.name),
       replies_(doors, life),
-      admin_(environment, life, member, replies_, std::move(parts)) {}
+      admin_(environment, life, member, replies_, std::move(parts)),
+      members_expected_(members_expected) {}
 
 void NodeRequests::route(const Requester& requester, ClientRequest&& request) {
   const Time deadline = environment_.clock.now() + request.timeout;
@@ -69,22 +70,31 @@ void NodeRequests::hand_over(const Requester& requester, ClientRequest&& request
 void NodeRequests::take_put(const Requester& requester, ClientPut put, Time deadline) {
   if (life_.ring().description().open)
     return life_.on_request(life_.arrival(requester, deadline), std::move(put));
-  const bool is_first = first_puts_.empty();
   if (Status status = first_puts_.add({requester, std::move(put), deadline}); !status.ok())
     return replies_.refuse_put(requester, std::move(status));
-  if (!is_first) return;
+  open_ring();
+}
+
+// If a founder acknowledged a put before the others have joined, its disk would be the only copy.
+void NodeRequests::open_ring() {
+  if (first_puts_.empty() || opening_ring_ || lacks_members()) return;
+  opening_ring_ = true;
   member_.change_ring(opened(), environment_.clock.now() + kOpenedWithin, [this](const Status& status) {
+    opening_ring_ = false;
     if (!status.ok()) refuse_first_puts(first_puts_.take(), status.message());
   });
 }
 
 void NodeRequests::refuse_first_puts(const std::deque<FirstPuts::Waiting>& puts, std::string_view reason) {
+  if (puts.empty()) return;
+  const std::string need =
+      lacks_members() ? cat("the cluster takes its first put when ", members_expected_,
+                            " nodes have joined (--bootstrap-expect), and it has ",
+                            life_.ring().description().members.size())
+                      : "the first put opens the ring, for which a majority of its voters must answer";
   for (const FirstPuts::Waiting& waiting : puts) {
-    replies_.refuse_put(
-        waiting.requester,
-        unavailable(cat("key ", display_key(waiting.put.key),
-                        " is not stored: the first put opens the ring, for which a majority of its voters ",
-                        "must answer (", reason, ")")));
+    replies_.refuse_put(waiting.requester, unavailable(cat("key ", display_key(waiting.put.key),
+                                                           " is not stored: ", need, " (", reason, ")")));
   }
 }
 
@@ -112,7 +122,9 @@ void NodeRequests::on_ring() {
 }
 
 void NodeRequests::on_tick(Time now) {
-  if (!first_puts_.empty()) refuse_first_puts(first_puts_.take_expired(now), "timed out");
+  if (first_puts_.empty()) return;
+  refuse_first_puts(first_puts_.take_expired(now), "timed out");
+  if (!life_.ring().description().open) open_ring();
 }
 
 }  // namespace ringkv

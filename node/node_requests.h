@@ -18,8 +18,9 @@ namespace ringkv {
 
 class NodeRequests {
  public:
+  // The first put opens the ring only when that has `members_expected` members.
   NodeRequests(Environment& environment, Life& life, ClusterMember& member, Doors& doors,
-               AdminService::Parts parts);
+               AdminService::Parts parts, uint32_t members_expected);
 
   // The caller has checked that the node serves and that the request is permitted.
   void route(const Requester& requester, ClientRequest&& request);
@@ -35,6 +36,8 @@ class NodeRequests {
   void serve(const Requester& requester, Request request, Time deadline);
   void hand_over(const Requester& requester, ClientRequest&& request, Time deadline);
   void take_put(const Requester& requester, ClientPut put, Time deadline);
+  bool lacks_members() const { return life_.ring().description().members.size() < members_expected_; }
+  void open_ring();
   void refuse_first_puts(const std::deque<FirstPuts::Waiting>& puts, std::string_view reason);
   template <class Request>
   void take_first_read(const Requester& requester, Request request, Time deadline);
@@ -45,7 +48,9 @@ class NodeRequests {
   const std::string name_;
   const Replies replies_;
   AdminService admin_;
+  const uint32_t members_expected_;
   FirstPuts first_puts_;
+  bool opening_ring_ = false;
 };
 
 }  // namespace ringkv

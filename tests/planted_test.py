@@ -29,6 +29,8 @@ CAUGHT_BY = {
     "vote-after-restore": ("gossip", "OlderCopy.VotesAgainTwoEpochsAfterTheLatestThatAMajorityHolds"),
     "forget-promise": ("gossip", "Acceptor.RemembersOverARestartWhatItPromisedAndAccepted"),
     "use-feature-early": ("simulation", "MixedReleases.AFeatureIsFirstUsedWhenTheLastMemberHasBeenUpgraded"),
+    "found-over-member": ("simulation", "Bootstrap.AWipedFounderStopsBeforeItServes"),
+    "found-despite-silence": ("simulation", "BootstrapExpect.WipesAndPartitionsNeverMakeASecondCluster"),
 }
 
 

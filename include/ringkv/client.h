@@ -41,7 +41,8 @@ struct ClientOptions {
 
 class Client : public Store {
  public:
-  // UNAVAILABLE when no node answers, naming them.
+  // UNAVAILABLE when no node answers, naming them. FORBIDDEN when the nodes that answer belong to different
+  // clusters, naming those. A client never uses a node of another cluster than its first.
   static Result<std::unique_ptr<Client>> connect(const ClientOptions& options);
 
   // The given node that serves now what isn't about one key, as HOST:PORT.

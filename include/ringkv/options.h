@@ -71,14 +71,25 @@ struct Options {
   // without it once a majority of the voters say so, each by its own setting. Zero: this node never does.
   std::chrono::milliseconds auto_remove_after{0};
 
-  // Called once, from a thread of the Db, when this node has left its cluster as it was told to (OK), or its
-  // joining was cancelled: it serves nothing any more, and its data directory can't come back. Don't close
-  // the Db from within.
+  // Called once, from a thread of the Db, when this node stops serving for good. The status is OK if it has
+  // left its cluster as it was told to. Otherwise its joining was cancelled, or it has founded a second
+  // cluster at the address of a member of another. Don't close the Db from within.
   std::function<void(const Status&)> on_left = {};
 
   // Called from any thread; nothing: no log.
   std::function<void(LogSeverity, std::string_view room, std::string_view message)> log = {};
   LogSeverity log_severity = LogSeverity::kInfo;
+
+  // An alternative to `bootstrap` that is safe on every node at every start. Give all nodes the same `join`
+  // list. An empty node joins if one of those addresses belongs to a cluster. A cluster is founded only when
+  // all of them answer as empty nodes, and there are at least this many (1 to 1000, counting this node).
+  // Db::open blocks until then, so peers of one program must be opened from separate threads.
+  std::optional<uint32_t> bootstrap_expect = {};
+  // How long an empty node waits for the expected nodes before open fails. Zero: no limit.
+  std::chrono::milliseconds bootstrap_timeout{0};
+  // Before a node with a fixed peer port founds a cluster, it listens this long for the members of an
+  // existing cluster that expect a node at its address. They dial at least every two seconds.
+  std::chrono::milliseconds bootstrap_wait{3'000};
 };
 
 }  // namespace ringkv

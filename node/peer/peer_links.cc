@@ -134,6 +134,7 @@ void PeerLinks::on_connected(ConnectionId connection, const VerifiedIdentity&) {
   if (faults_.drops(name.node)) return;
   PeerHello hello = callbacks_.hello();
   hello.to = name.node;
+  hello.to_name = callbacks_.member_name_of(name.node);
   hello.channel = name.channel;
   codec_.encode(hello, transport_.output(connection));
 }

@@ -41,6 +41,8 @@ class PeerLinks final : public TransportHandler {
     std::function<void(NodeId, bool maybe_lost)> on_reachable;
     // For the log.
     std::function<std::string(NodeId)> name_of;
+    // The node's name in the ring, or an empty text.
+    std::function<std::string(NodeId)> member_name_of = [](NodeId) { return std::string(); };
   };
 
   struct Statistics {

@@ -151,6 +151,15 @@ Status DataDirectory::write_identity(const Identity& identity) {
   return {};
 }
 
+Status DataDirectory::write_dispute(std::string_view why) {
+  return write_file(files_, path_ / "DISPUTED", why);
+}
+
+bool DataDirectory::is_disputed() const {
+  const auto why = files_.read(path_ / "DISPUTED");
+  return !why.ok() || !why->value_or("").empty();
+}
+
 Status DataDirectory::mark_founded(const Identity& identity) {
   // RocksDB syncs the names in db/, not that of db/; it must not be lost where IDENTITY says that it is
   // there.

@@ -4,6 +4,7 @@
 //     LOCK      the pid of the one process that has it open (held by an advisory lock)
 //     FORMAT    the version of everything below; a newer one is refused with both numbers
 //     IDENTITY  node id, disk id, name, cluster id: made once
+//     DISPUTED  if not empty: another cluster has claimed the address of this node, which had founded its own
 //     db/       RocksDB
 //     damaged/  table files of db/ that couldn't be read, set aside
 //     log/      for --log-file
@@ -14,6 +15,7 @@
 #include <filesystem>
 #include <memory>
 #include <string>
+#include <string_view>
 
 #include "base/ids.h"
 #include "base/random.h"
@@ -56,6 +58,10 @@ class DataDirectory {
   // Once the ring is in db/, with the cluster and the node id that a joiner has been given: from then on
   // db/ is never made anew.
   Status mark_founded(const Identity& identity);
+
+  // A disputed node listens for the other cluster again before it serves. An empty `why` ends the dispute.
+  Status write_dispute(std::string_view why);
+  bool is_disputed() const;
 
   std::filesystem::path db_path() const { return path_ / "db"; }
   std::filesystem::path log_path() const { return path_ / "log"; }

@@ -84,6 +84,8 @@ class Node:
         self.origin = origin  # how it comes to a ring at its first start
         self.peer = f"127.0.0.1:{peer}"
         self.client = f"127.0.0.1:{client}"
+        # No other cluster knows a test's ports. This is a variable because the first release has no such flag.
+        self.variables = {"RINGKV_BOOTSTRAP_WAIT": "0s"}
         self.process = None
         self.address = None  # of its clients
         self.peer_address = None
@@ -95,7 +97,8 @@ class Node:
     def launch(self, *flags):
         """Starts it and waits for nothing."""
         with open(self.directory / "out", "wb") as out, open(self.directory / "err", "ab") as err:
-            self.process = subprocess.Popen(self.command(*flags), stdin=subprocess.DEVNULL, stdout=out, stderr=err)
+            self.process = subprocess.Popen(self.command(*flags), stdin=subprocess.DEVNULL, stdout=out, stderr=err,
+                                            env={**os.environ, **self.variables})
         return self
 
     def wait_ready(self):

@@ -103,7 +103,9 @@ Status check_origin(const Settings& settings) {
                      : "--bootstrap founds a cluster, and --join enters another: give one of them");
   if (!options.join.empty() && options.peer_address.empty())
     return invalid_argument("--join needs --peer HOST:PORT: the other members must reach this node");
-  if (may_be_a_nodes(options.data_directory) || options.bootstrap || !options.join.empty()) return {};
+  if (may_be_a_nodes(options.data_directory) || options.bootstrap || options.bootstrap_expect ||
+      !options.join.empty())
+    return {};
   return invalid_argument("no data in " + options.data_directory +
                           ": --bootstrap founds a cluster there; --join HOST:PORT enters the cluster whose "
                           "member has that peer address; --dev starts a single node to try");

@@ -119,6 +119,17 @@ const std::vector<Setting>& all_settings() {
           &Options::advertised_client_address, kClientPortDefault),
       switch_setting("bootstrap", "First start: found a cluster",
                      [](Settings& settings) -> bool& { return settings.options.bootstrap; }),
+      optional_count_setting(
+          {"bootstrap-expect", "N",
+           "Join the cluster of the nodes in --join, or found it if all of them are empty and "
+           "there are at least N. Safe on every node at every start"},
+          &Options::bootstrap_expect),
+      duration_setting({"bootstrap-timeout", "DURATION",
+                        "How long --bootstrap-expect waits for the other nodes (default 0s: no limit)"},
+                       &Options::bootstrap_timeout),
+      duration_setting({"bootstrap-wait", "DURATION",
+                        "How long a founder first listens for members of an existing cluster (default 3s)"},
+                       &Options::bootstrap_wait),
       addresses_setting({"join", "HOST:PORT[,HOST:PORT…]",
                          "First start: join the cluster of any of these (peer addresses)"},
                         &Options::join),

@@ -69,6 +69,8 @@ constexpr NamedPlant kPlants[] = {
     {"vote-after-restore", Plant::kVoteAfterRestore, "a node with an older copy votes", false},
     {"forget-promise", Plant::kForgetPromise, "voters don't write down what they promise", false},
     {"use-feature-early", Plant::kUseFeatureEarly, "a feature is recorded though a member lacks it", false},
+    {"found-over-member", Plant::kFoundOverMember, "a founder ignores members that dial its address", false},
+    {"found-despite-silence", Plant::kFoundDespiteSilence, "a silent address counts as empty", false},
 };
 
 }  // namespace

@@ -52,6 +52,7 @@ void PeerCodec::encode(const PeerHello& hello, std::string& out) {
   body.set_peer_address(hello.peer_address);
   body.set_client_address(hello.client_address);
   body.set_to(hello.to.value);
+  body.set_to_name(hello.to_name);
   body.set_channel(static_cast<uint32_t>(hello.channel));
   body.set_lineage(hello.lineage);
   for (const std::string& feature : hello.features) body.add_features(feature);
@@ -75,6 +76,7 @@ Result<PeerHello> PeerCodec::decode_hello(const Frame& frame) {
   hello.peer_address = in.text(body.peer_address(), kAddressBytesMax, "peer address");
   hello.client_address = in.text(body.client_address(), kAddressBytesMax, "client address");
   hello.to.value = body.to();
+  hello.to_name = in.text(body.to_name(), kNameBytesMax, "name");
   hello.channel = in.choice(body.channel(), PeerChannel::kIdentify, "channel");
   hello.lineage = body.lineage();
   hello.epoch = frame.epoch;
@@ -95,6 +97,7 @@ void PeerCodec::encode(const PeerWelcome& welcome, std::string& out) {
   body.set_name(welcome.name);
   body.set_generation_known(welcome.generation_known);
   body.set_wall(welcome.wall);
+  body.set_founder(welcome.founder.value);
   for (const Boot boot : welcome.boots_known) body.add_boots_known(boot.value);
   body.set_lineage(welcome.lineage);
   for (const std::string& feature : welcome.features) body.add_features(feature);
@@ -118,6 +121,7 @@ Result<PeerWelcome> PeerCodec::decode_welcome(const Frame& frame) {
   welcome.epoch = frame.epoch;
   welcome.generation_known = body.generation_known();
   welcome.wall = body.wall();
+  welcome.founder.value = body.founder();
   welcome.features = features_from(body, in);
   if (static_cast<size_t>(body.boots_known_size()) > kEarlierBootsMax) in.fail("earlier boots");
   for (const uint64_t boot : body.boots_known()) welcome.boots_known.push_back({boot});

@@ -22,8 +22,11 @@ namespace ringkv::simulation {
 class SmallRing {
  public:
   // Machines n1, n2, ... of racks a, b, ...; none is running. n1 founds the ring, the others join it.
-  explicit SmallRing(uint32_t machines, std::ostream* trace = nullptr) : trace_(trace) {
-    for (uint32_t i = 0; i < machines; ++i) add_node(i);
+  // `adjust` may change the settings of each machine.
+  using Adjust = std::function<void(SimulatedNode::Settings&)>;
+  explicit SmallRing(uint32_t machines, std::ostream* trace = nullptr, const Adjust& adjust = nullptr)
+      : trace_(trace) {
+    for (uint32_t i = 0; i < machines; ++i) add_node(i, adjust);
   }
 
   SimulatedNode& node(uint32_t number) { return *nodes_.at(number - 1); }
@@ -63,7 +66,7 @@ class SmallRing {
   SeededRandom& random() { return random_; }
 
  private:
-  void add_node(uint32_t index) {
+  void add_node(uint32_t index, const Adjust& adjust) {
     SimulatedNode::Settings settings;
     settings.name = "n" + std::to_string(index + 1);
     settings.rack = std::string(1, static_cast<char>('a' + index));
@@ -77,6 +80,7 @@ class SmallRing {
     settings.others = [this, index] { return others_of(index); };
     settings.known = [](const std::string&) { return std::optional<Member>(); };
     settings.on_figures = [](const Statistics&) {};
+    if (adjust) adjust(settings);
     nodes_.push_back(std::make_unique<SimulatedNode>(world_, network_, std::move(settings)));
   }
 

@@ -24,6 +24,9 @@ class SimulatedDirectory {
   Result<Identity> open(const Identity& first);
   Status make_database() { return files_.make_directory(opened_->db_path()); }
   Status mark_founded(const Identity& identity);
+  Status write_identity(const Identity& identity) { return opened_->write_identity(identity); }
+  Status write_dispute(std::string_view why) { return opened_->write_dispute(why); }
+  bool is_disputed() const { return opened_->is_disputed(); }
   bool has_died() const { return has_died_; }  // in this start
 
   bool has_database() const { return opened_ != nullptr && files_.exists(opened_->db_path()); }

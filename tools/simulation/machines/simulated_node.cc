@@ -65,7 +65,7 @@ SimulatedNode::SimulatedNode(World& world, SimulatedNetwork& network, Settings s
     : world_(world),
       settings_(std::move(settings)),
       random_(settings_.seed),
-      identity_(drawn_identity(settings_, settings_.bootstrap, random_)),
+      identity_(drawn_identity(settings_, settings_.bootstrap && !settings_.founding_rules, random_)),
       secret_(drawn_secret(random_)),
       host_(network, settings_.name),
       clock_(world),
@@ -125,6 +125,14 @@ Node::Settings SimulatedNode::node_settings() {
     nodes_.push_back(identity.node);
     return Status();
   };
+  if (settings_.founding_rules) {
+    settings.founding.bootstrap = settings_.bootstrap;
+    if (settings_.bootstrap) settings.join.clear();
+    settings.founding_rules = *settings_.founding_rules;
+    settings.disputed = directory_.is_disputed();
+    settings.keep_cluster = [this](const Identity& identity) { return directory_.write_identity(identity); };
+    settings.keep_dispute = [this](std::string_view why) { return directory_.write_dispute(why); };
+  }
   settings.on_left = [this](const Status&) {
     left_ = true;
     process_->stopped = true;

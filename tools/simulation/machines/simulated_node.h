@@ -28,7 +28,10 @@ class SimulatedNode {
     std::string name;
     std::string rack;
     bool bootstrap = false;  // founds the cluster; the others join it
-    bool spare = false;      // belongs to nobody yet: it begins as one that has left
+    // If set, the machine starts as kvnode does, with the same flags also after a wipe. They are --bootstrap
+    // without --join, or --bootstrap-expect.
+    std::optional<FoundingRules> founding_rules;
+    bool spare = false;  // belongs to nobody yet: it begins as one that has left
     PlacerKind placer = PlacerKind::kBalanced;
     uint32_t partitions = 0;
     uint64_t cache_bytes = 0;
@@ -100,6 +103,7 @@ class SimulatedNode {
   void set_on_erase(OnErase on_erase) { on_erase_ = std::move(on_erase); }
 
   const std::string& name() const { return settings_.name; }
+  const Identity& identity() const { return identity_; }
   NodeId node() const { return identity_.cluster ? identity_.node : member_; }
   // The client doors that it may have at home: the one of today, or the other.
   std::vector<Address> client_addresses() const;

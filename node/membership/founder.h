@@ -1,0 +1,87 @@
+// Makes sure that no cluster exists before a node founds one.
+//
+// The members of a cluster dial a lost node's address at least every two seconds. The founder listens for
+// them first. With --bootstrap their greeting ends the start. With --bootstrap-expect it holds back the
+// founding, while the founder asks the addresses of --join again and again (gossip/founder_choice.h).
+//
+// All calls happen on the loop thread.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "base/log.h"
+#include "base/time.h"
+#include "gossip/founder_choice.h"
+#include "gossip/greeting.h"
+#include "node/peer/peer_links.h"
+
+namespace ringkv {
+
+struct FoundingRules {
+  uint32_t nodes_expected = 0;  // Zero: --bootstrap, which asks nobody.
+  Duration listen_for{};        // for members of an existing cluster
+  Duration timeout{};           // for the expected nodes; zero: no limit
+};
+
+// True if a member of another cluster than `own` believes that one of its fellow members has this address.
+bool claims_this_address(const PeerHello& hello, ClusterId own);
+
+// The error of a node that has founded a second cluster, or was about to. It says how to rejoin the first.
+Status second_cluster_error(const PeerHello& claim, const std::string& own_name, bool has_founded);
+
+class Founder {
+ public:
+  struct Settings {
+    PeerWelcome self;  // Its cluster is set if it has founded one that was disputed later.
+    FoundingRules rules;
+    std::vector<Address> seeds;
+  };
+  // An empty address tells the node to found the cluster. Any other is a member's, to join through.
+  using Done = std::function<void(Result<Address>)>;
+
+  // `done` is called once, from on_tick. It may destroy this object.
+  Founder(PeerLinks& links, Log& log, Settings settings, Time now, Done done);
+  ~Founder() { *alive_ = false; }
+  Founder(const Founder&) = delete;
+  Founder& operator=(const Founder&) = delete;
+
+  void on_tick(Time now);
+  Result<PeerWelcome> on_hello(const PeerHello& hello, Time now);
+
+  // What the node answers to those who want to be served.
+  std::string why_waiting() const;
+
+ private:
+  bool is_listening(Time now) const { return now < listens_until_; }
+  void ask_seeds();
+  void take_answers(Time now);
+  void report_waiting(Time now);
+  void finish(Result<Address> outcome);
+
+  PeerLinks& links_;
+  Log& log_;
+  const Settings settings_;
+  const Time started_at_;
+  Done done_;
+
+  Time listens_until_;
+  Time ticked_at_;
+  Status refusal_;
+  std::string claim_;  // who has last claimed this address, while that holds back the founding
+
+  std::vector<SeedAnswer> answers_;
+  bool asking_ = false;
+  Time asks_at_{};
+  FounderChoice choice_;
+
+  std::string reported_;
+  Time reported_at_;
+
+  const std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
+};
+
+}  // namespace ringkv

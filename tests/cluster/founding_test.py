@@ -1,0 +1,113 @@
+"""A node with an empty directory never starts a second cluster, and a client never uses two."""
+import contextlib
+import shutil
+import signal
+import unittest
+
+from processes import (DONE, FAILED, FORBIDDEN, WAIT_S, WRONG_USE, Cluster, Node, free_ports, kvctl, members,
+                       wait_converged, wait_until)
+
+
+def wipe(node):
+    node.end()
+    shutil.rmtree(node.data)
+
+
+class Bootstrap(unittest.TestCase):
+    def setUp(self):
+        self.cluster = self.enterContext(Cluster(3))
+        self.n1 = self.cluster["n1"]
+        self.assertEqual(self.n1.kvctl("put", "greeting", "hello", "--w", "3").returncode, DONE)
+        self.cluster_id = self.n1.identity()["cluster"]
+        wipe(self.n1)
+        self.n1.variables = {}
+
+    def test_a_wiped_founder_stops_and_its_advice_works(self):
+        code, said = self.n1.refused()
+        self.assertEqual((code, self.n1.out()), (FORBIDDEN, b""), said)
+        self.assertIn(f"belongs to cluster {self.cluster_id} and expects its member n1 at this address", said)
+
+        self.n1.origin = ("--join", said.split("with --join ")[1].split()[0])
+        self.n1.start()
+        self.assertEqual(self.n1.kvctl("get", "greeting").stdout, b"hello")
+
+    def test_a_founder_that_the_members_reach_later_stops_then(self):
+        others = [self.cluster["n2"], self.cluster["n3"]]
+        for node in others:
+            node.end()
+        self.n1.start("--bootstrap-wait", "0s")
+        for node in others:
+            node.start()
+
+        self.assertEqual(self.n1.process.wait(WAIT_S), FORBIDDEN)
+        self.assertIn("has founded a second cluster and stops serving", self.n1.err())
+        code, said = self.n1.refused()
+        self.assertEqual((code, self.n1.out()), (FORBIDDEN, b""), said)
+
+
+class BootstrapExpect(unittest.TestCase):
+    def setUp(self):
+        ports = free_ports(6)
+        self.origin = ("--bootstrap-expect", "3", "--join", ",".join(f"127.0.0.1:{port}" for port in ports[:3]))
+        self.nodes = [Node(name=f"n{i + 1}", origin=self.origin, peer=ports[i], client=ports[i + 3]) for i in range(3)]
+        for node in self.nodes:
+            self.addCleanup(node.__exit__)
+
+    def test_the_same_flags_found_restart_and_rejoin(self):
+        n1, n2, n3 = self.nodes
+        n1.launch()
+        n2.launch()
+        wait_until(lambda: f"every address in --join must answer first ({n3.peer}" in n1.err(), "n1 to name n3")
+        self.assertEqual((n1.out(), n2.out()), (b"", b""))
+        n3.launch()
+        for node in self.nodes:
+            node.wait_ready()
+        self.assertEqual(n1.kvctl("put", "greeting", "hello", "--w", "3").returncode, DONE)
+        cluster_id = n1.identity()["cluster"]
+
+        n2.end()
+        n2.start()
+        wipe(n1)
+        n1.start()
+
+        wait_converged(n1)
+        self.assertEqual({node.identity()["cluster"] for node in self.nodes}, {cluster_id})
+        self.assertEqual(set(members(n1)), {"n1", "n2", "n3"})
+        self.assertTrue(n1.json("local-get", "n1", "greeting")["found"])
+
+    def test_waiting_ends_with_a_signal_or_a_time_out(self):
+        n1 = self.nodes[0].launch()
+        wait_until(lambda: "looks for a cluster" in n1.err(), "n1 to wait")
+        self.assertEqual(n1.end(signal.SIGTERM), DONE)
+
+        code, said = n1.refused("--bootstrap-timeout", "1500ms")
+        self.assertEqual(code, FAILED)
+        self.assertIn("--bootstrap-timeout has passed", said)
+
+    def test_flags_that_cannot_work_are_refused(self):
+        for flags, text in ((("--bootstrap-expect", "5"), "at least 4 other nodes in --join, which has 3"),
+                            (("--bootstrap-expect", "0"), "must be 1 to 1000"),
+                            (("--plan-only",), "can't be combined with --plan-only"),
+                            (("--partitions", "100"), "power of two")):
+            with self.subTest(flags=flags):
+                code, said = self.nodes[0].refused(*flags)
+                self.assertEqual(code, WRONG_USE)
+                self.assertIn(text, said)
+
+
+class TwoClusters(unittest.TestCase):
+    def test_a_client_that_is_given_both_fails_and_names_them(self):
+        with contextlib.ExitStack() as stack:
+            nodes = [stack.enter_context(Node(name=name)) for name in ("x1", "y1")]
+
+            answer = kvctl("--node", ",".join(node.address for node in nodes), "put", "k", "v")
+
+            self.assertEqual(answer.returncode, FORBIDDEN)
+            for node in nodes:
+                self.assertIn(f"{node.name} at {node.address} belongs to cluster {node.identity()['cluster']}",
+                              answer.stderr.decode())
+                self.assertEqual(node.kvctl("scan").stdout, b"")
+
+
+if __name__ == "__main__":
+    unittest.main()
