@@ -4,6 +4,7 @@
 
 #include "base/text.h"
 #include "wire/client/wire.pb.h"
+#include "wire/client/wire_codec_parser.h"
 #include "wire/client/wire_codec_plans.h"
 #include "wire/client/wire_codec_reply.h"
 #include "wire/client/wire_codec_reports.h"
@@ -14,14 +15,16 @@ namespace {
 // Longer than anybody waits, short enough that adding it to a time can't overflow.
 constexpr uint64_t kTimeoutMaxUs = 24ULL * 3600 * 1'000'000;
 
+// A request that grew beyond this is thrown away instead of kept for reuse.
+constexpr size_t kKeptRequestBytesMax = size_t{256} << 10;
+
 template <class Message>
-Status parse(const Frame& frame, FrameType type, std::string_view what, Message& message) {
+Result<const Message*> parse(const Frame& frame, FrameType type, std::string_view what, BoundedParser& parser,
+                             Message& reusable) {
   if (frame.type != type)
     return invalid_argument(
         cat("a frame of type ", static_cast<int>(frame.type), " where a ", what, " was expected"));
-  if (!message.ParseFromArray(frame.message.data(), static_cast<int>(frame.message.size())))
-    return invalid_argument(cat("a malformed ", what));
-  return {};
+  return parser.parse(frame.message, what, reusable);
 }
 
 template <class Message>
@@ -300,7 +303,8 @@ Status WireCodec::encode(const ClientRequest& request, uint64_t request_number, 
 
   const auto* put = std::get_if<ClientPut>(&request.body);
   const std::string_view value = put != nullptr ? std::string_view(put->value) : std::string_view();
-  const size_t bytes = kFrameHeaderBytes + message.ByteSizeLong() + value.size();
+  const size_t message_bytes = message.ByteSizeLong();
+  const size_t bytes = kFrameHeaderBytes + message_bytes + value.size();
   if (bytes > kFrameBytesMax)
     return too_large(cat("a request of ", bytes, " bytes; at most ", kFrameBytesMax, " are possible"));
 
@@ -309,6 +313,7 @@ Status WireCodec::encode(const ClientRequest& request, uint64_t request_number, 
   frame.begin_values();
   out.append(value);
   frame.finish();
+  if (message_bytes > kKeptRequestBytesMax) message = wire::ClientRequest();
   return {};
 }
 
@@ -317,31 +322,34 @@ void WireCodec::encode(const ClientReply& reply, uint64_t request_number, std::s
 }
 
 Result<Hello> WireCodec::decode_hello(const Frame& frame) {
-  wire::Hello& message = messages_->hello;
-  const Status parsed = parse(frame, FrameType::kHello, "greeting", message);
-  if (!parsed.ok()) return parsed;
+  BoundedParser parser(kParsedRequestBytesMax);
+  const auto parsed = parse(frame, FrameType::kHello, "greeting", parser, messages_->hello);
+  if (!parsed.ok()) return parsed.status();
+  const wire::Hello& message = **parsed;
   return Hello{message.protocol(), message.client()};
 }
 
 Result<Welcome> WireCodec::decode_welcome(const Frame& frame) {
+  BoundedParser parser(kParsedReplyBytesMax);
   if (frame.type == FrameType::kRefused) {
-    wire::Status& refusal = messages_->refusal;
-    const Status parsed = parse(frame, FrameType::kRefused, "refusal", refusal);
-    if (!parsed.ok()) return parsed;
+    const auto parsed = parse(frame, FrameType::kRefused, "refusal", parser, messages_->refusal);
+    if (!parsed.ok()) return parsed.status();
+    const wire::Status& refusal = **parsed;
     const bool known = refusal.code() > 0 && refusal.code() <= static_cast<uint32_t>(StatusCode::kOutOfSpace);
     return Status(known ? static_cast<StatusCode>(refusal.code()) : StatusCode::kForbidden,
                   refusal.message());
   }
-  wire::Welcome& message = messages_->welcome;
-  const Status parsed = parse(frame, FrameType::kWelcome, "welcome", message);
-  if (!parsed.ok()) return parsed;
+  const auto parsed = parse(frame, FrameType::kWelcome, "welcome", parser, messages_->welcome);
+  if (!parsed.ok()) return parsed.status();
+  const wire::Welcome& message = **parsed;
   return Welcome{message.protocol(), {message.cluster()}, {message.node()}, message.name(), {message.boot()}};
 }
 
 Result<ClientRequest> WireCodec::decode_client_request(const Frame& frame) {
-  wire::ClientRequest& message = messages_->request;
-  const Status parsed = parse(frame, FrameType::kClientRequest, "request", message);
-  if (!parsed.ok()) return parsed;
+  BoundedParser parser(kParsedRequestBytesMax);
+  const auto parsed = parse(frame, FrameType::kClientRequest, "request", parser, messages_->request);
+  if (!parsed.ok()) return parsed.status();
+  const wire::ClientRequest& message = **parsed;
   Result<ClientRequest::Body> body = body_from(message, frame.values);
   if (!body.ok()) return body.status();
   return ClientRequest{std::move(*body), Duration(std::min(message.timeout_us(), kTimeoutMaxUs))};

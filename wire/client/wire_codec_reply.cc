@@ -6,6 +6,7 @@
 #include "base/text.h"
 #include "wire/client/wire.pb.h"
 #include "wire/client/wire_codec.h"
+#include "wire/client/wire_codec_parser.h"
 #include "wire/client/wire_codec_reports.h"
 
 namespace ringkv {
@@ -13,8 +14,8 @@ namespace {
 
 // A message that grew beyond this is thrown away instead of kept for reuse.
 constexpr size_t kKeptMessageBytesMax = size_t{256} << 10;
-// Far more than the siblings of a record or the entries of a page.
-constexpr int kValuesMax = 1 << 20;
+// Of a whole reply. A page ends after 1 MiB, and of each of its 10,000 keys at most one value is empty.
+constexpr size_t kValuesMax = (size_t{1} << 20) + 20'000;
 constexpr size_t kPartBytes = size_t{8} << 20;
 
 // The raw values of a reply, in order, where they lie.
@@ -63,12 +64,19 @@ class ValueReader {
     last_.remove_prefix(from_last);
     return value;
   }
+  // Returns false, and fails, if the reply would have too many values with these.
+  bool admit(size_t count) {
+    admitted_ += count;
+    if (admitted_ > kValuesMax) fail();
+    return ok_;
+  }
   void fail() { ok_ = false; }
   bool finished() const { return ok_ && earlier_.empty() && last_.empty(); }
 
  private:
   std::string_view earlier_;
   std::string_view last_;
+  size_t admitted_ = 0;
   bool ok_ = true;
 };
 
@@ -80,7 +88,7 @@ std::vector<std::string> strings_from(const Repeated& from) {
 template <class Lengths>
 std::vector<std::string> values_from(const Lengths& lengths, ValueReader& values) {
   std::vector<std::string> taken;
-  if (lengths.size() > kValuesMax) return values.fail(), taken;
+  if (!values.admit(static_cast<size_t>(lengths.size()))) return taken;
   taken.reserve(static_cast<size_t>(lengths.size()));
   for (const uint64_t bytes : lengths) taken.push_back(values.take(bytes));
   return taken;
@@ -335,9 +343,10 @@ Result<ClientReply> WireReplyCodec::decode(const Frame& frame, std::string_view 
   if (frame.type != FrameType::kClientReply)
     return invalid_argument(
         cat("a frame of type ", static_cast<int>(frame.type), " where a reply was expected"));
-  wire::ClientReply& message = message_->reply;
-  if (!message.ParseFromArray(frame.message.data(), static_cast<int>(frame.message.size())))
-    return invalid_argument("a malformed reply");
+  BoundedParser parser(kParsedReplyBytesMax);
+  const auto parsed = parser.parse(frame.message, "reply", message_->reply);
+  if (!parsed.ok()) return parsed.status();
+  const wire::ClientReply& message = **parsed;
 
   ClientReply reply;
   reply.epoch = frame.epoch;
@@ -348,7 +357,6 @@ Result<ClientReply> WireReplyCodec::decode(const Frame& frame, std::string_view 
   reply.status = Status(static_cast<StatusCode>(message.status().code()), message.status().message());
   ValueReader values(earlier_values, frame.values);
   Result<ClientReply::Body> body = body_from(message, values);
-  message_->shrink(frame.message.size());
   if (!body.ok()) return body.status();
   if (!values.finished()) return invalid_argument("a reply whose values don't have the lengths it says");
   reply.body = std::move(*body);

@@ -49,9 +49,11 @@ Status with_body(Use use) {
 
 template <class Message>
 Status read_as(const Frame& frame, PeerIncoming& in, Time now, ReceivedPeerMessage& received) {
-  return with_body<Message>([&](auto& body) -> Status {
-    const Status parsed = parse_peer_body(frame, PeerBody<Message>::kFrameType, body);
-    if (!parsed.ok()) return parsed;
+  return with_body<Message>([&](auto& reusable) -> Status {
+    PeerBodyParser parser;
+    const auto parsed = parser.parse(frame, PeerBody<Message>::kFrameType, reusable);
+    if (!parsed.ok()) return parsed.status();
+    const auto& body = **parsed;
     auto& message = received.message.template emplace<Message>(from_body(body, in));
     if constexpr (requires { message.request; }) message.request = frame.request;
     if constexpr (requires { message.round; }) message.round = frame.request;

@@ -85,8 +85,8 @@ Status check_peer_body(const Frame& frame, FrameType type) {
   return {};
 }
 
-Status malformed_peer_body(FrameType type) {
-  return invalid_argument(cat("a malformed message of type ", static_cast<int>(type)));
+Status peer_body_error(FrameType type, const Status& why) {
+  return invalid_argument(cat(why.message(), " (type ", static_cast<int>(type), ")"));
 }
 
 }  // namespace ringkv

@@ -1,5 +1,7 @@
 #include "wire/peer/peer_codec_packed.h"
 
+#include <utility>
+
 namespace ringkv {
 namespace {
 
@@ -46,7 +48,9 @@ Actor unpack_actor(ByteReader& reader) {
 
 std::vector<Actor> unpack_actors(ByteReader& reader) {
   std::vector<Actor> actors;
-  for (size_t left = reader.count(kActorBytes); left > 0 && reader.ok(); --left) {
+  const size_t count = reader.count(kActorBytes);
+  actors.reserve(count);
+  for (size_t left = count; left > 0 && reader.ok(); --left) {
     const Actor actor = unpack_actor(reader);
     if (!actors.empty() && !(actors.back() < actor)) reader.fail();
     actors.push_back(actor);
@@ -54,17 +58,18 @@ std::vector<Actor> unpack_actors(ByteReader& reader) {
   return actors;
 }
 
-// In order, so that each entry is appended.
 VersionVector unpack_vector(ByteReader& reader) {
-  VersionVector vector;
-  for (size_t left = reader.count(kDotBytesMin); left > 0 && reader.ok(); --left) {
+  std::vector<VersionVector::Entry> entries;
+  const size_t count = reader.count(kDotBytesMin);
+  entries.reserve(count);
+  for (size_t left = count; left > 0 && reader.ok(); --left) {
     const Actor actor = unpack_actor(reader);
     const uint64_t counter = reader.varint();
-    const bool in_order = vector.empty() || vector.entries().back().actor < actor;
+    const bool in_order = entries.empty() || entries.back().actor < actor;
     if (!in_order || counter == 0) reader.fail();
-    if (reader.ok()) vector.raise(actor, counter);
+    if (reader.ok()) entries.push_back({actor, counter});
   }
-  return vector;
+  return VersionVector(std::move(entries));
 }
 
 CausalContext unpack_context(ByteReader& reader) {
@@ -76,7 +81,9 @@ CausalContext unpack_context(ByteReader& reader) {
 
 std::vector<Dot> unpack_dots(ByteReader& reader) {
   std::vector<Dot> dots;
-  for (size_t left = reader.count(kDotBytesMin); left > 0 && reader.ok(); --left) {
+  const size_t count = reader.count(kDotBytesMin);
+  dots.reserve(count);
+  for (size_t left = count; left > 0 && reader.ok(); --left) {
     Dot dot;
     dot.actor = unpack_actor(reader);
     dot.counter = reader.varint();

@@ -13,6 +13,8 @@ namespace {
 
 // What people look at needn't be whole: of hints that are larger together the last ones come without values.
 constexpr size_t kHintBytesShown = size_t{256} << 10;
+// A replica sends at most 10,000 records in one reply to a scan.
+constexpr size_t kScanReplyEntriesMax = 65'536;
 
 std::string packed_inspection(const ReplicaGetReply& reply) {
   std::string packed;
@@ -240,6 +242,7 @@ ReplicaScanReply from_body(const peer_wire::ReplicaScanReply& body, PeerIncoming
   if (!floors.ok()) in.fail("floors");
   const int entries = body.storage_key_bytes_size();
   if (body.record_bytes_size() != entries) return in.fail("entries"), reply;
+  if (!in.count(entries, kScanReplyEntriesMax, "number of entries")) return reply;
   reply.entries.reserve(static_cast<size_t>(entries));
   for (int i = 0; i < entries; ++i) {
     std::string storage_key = in.take_values(body.storage_key_bytes(i));
