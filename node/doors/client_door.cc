@@ -11,7 +11,8 @@ namespace ringkv {
 namespace {
 
 constexpr Duration kGreetWithin = std::chrono::seconds(10);
-constexpr Duration kUploadGrowsWithin = std::chrono::minutes(1);
+// Ticks come about once a second. After a longer gap than this, the node itself has been stalled.
+constexpr Duration kTickGapMax = std::chrono::seconds(3);
 // Sooner than a client wonders (ClientLink::kAskAfter).
 constexpr Duration kTellStillReadingEvery = std::chrono::milliseconds(100);
 
@@ -58,11 +59,6 @@ void ClientDoor::end_slow_reader(ConnectionId id) {
   end(id);
 }
 
-bool ClientDoor::reads_on(ConnectionId id, Connection& connection) {
-  const size_t unsent = transport_.unsent_bytes(id);
-  return unsent != std::exchange(connection.upload.unsent_bytes, unsent);
-}
-
 void ClientDoor::close_all() {
   while (!connections_.empty()) end(connections_.begin()->first);
 }
@@ -74,6 +70,10 @@ void ClientDoor::add_to(Metrics& metrics) const {
                   "Frames from clients that were refused.");
   metrics.counter("clients.dropped_slow_readers", statistics_.dropped_slow_readers,
                   "Clients disconnected for not reading their answers.");
+  metrics.counter("clients.dropped_slow_uploads", statistics_.dropped_slow_uploads,
+                  "Clients disconnected for sending a request too slowly.");
+  metrics.gauge("clients.upload_bytes", budget_.upload_bytes(),
+                "Bytes that have arrived of unfinished large requests.");
 }
 
 void ClientDoor::on_accepted(ConnectionId connection, ListenerId, const Remote& from) {
@@ -106,22 +106,29 @@ size_t ClientDoor::on_bytes(ConnectionId id, std::string_view available) {
   }
 }
 
-// Room is given for the whole frame or not at all, so that who has begun can end.
 size_t ClientDoor::await_rest(ConnectionId id, Connection& connection, std::string_view begun) {
   if (begun.size() < kFrameHeaderBytes) return 0;
   const Frame frame = read_frame_header(begun);
   if (frame.bytes <= DoorBudget::kSmallBytesMax) return 0;
   Upload& upload = connection.upload;
-  if (upload.bytes != 0) {
-    on_upload_grown(id, upload, begun.size());
-    return 0;
+  if (upload.bytes == 0) {
+    const Time now = clock_.now();
+    upload = {.bytes = frame.bytes,
+              .request = frame.request,
+              .told_at = now,
+              .window_began_at = now,
+              .unsent_bytes = transport_.unsent_bytes(id)};
   }
-  const Time now = clock_.now();
-  upload = {frame.bytes, begun.size(), !budget_.reserve_upload(frame.bytes), now, now};
-  if (!upload.refused) return 0;
-  answer({id, frame.request},
-         {.status = overloaded(cat("a request of ", human_bytes(frame.bytes), " isn't taken while others of ",
-                                   human_bytes(budget_.upload_bytes()), " are arriving: try again"))});
+  const size_t held = upload.arrived;
+  on_upload_grown(id, upload, begun.size());
+  if (budget_.reserve_upload(upload.arrived - held)) return 0;
+
+  const Status why =
+      overloaded(cat("a request of ", human_bytes(frame.bytes), " isn't taken while ",
+                     human_bytes(budget_.upload_bytes()), " of requests have arrived in part: try again"));
+  budget_.release_upload(held);
+  upload.refused = true;
+  answer({id, frame.request}, {.status = why});
   return begun.size();
 }
 
@@ -135,15 +142,16 @@ size_t ClientDoor::drop_refused(ConnectionId id, Connection& connection, size_t 
 
 // The client's question whether this node lives is stuck behind the upload.
 void ClientDoor::on_upload_grown(ConnectionId id, Upload& upload, size_t arrived) {
-  if (std::exchange(upload.arrived, arrived) == arrived) return;
-  upload.grew_at = clock_.now();
-  if (upload.grew_at < upload.told_at + kTellStillReadingEvery) return;
-  upload.told_at = upload.grew_at;
+  if (arrived <= upload.arrived) return;
+  upload.progress_bytes += arrived - std::exchange(upload.arrived, arrived);
+  const Time now = clock_.now();
+  if (now < upload.told_at + kTellStillReadingEvery) return;
+  upload.told_at = now;
   FrameWriter(transport_.output(id), FrameType::kStillReading, 0, 0).finish();
 }
 
 void ClientDoor::end_upload(Upload& upload) {
-  if (!upload.refused) budget_.release_upload(upload.bytes);
+  if (!upload.refused) budget_.release_upload(upload.arrived);
   upload = {};
 }
 
@@ -180,6 +188,16 @@ void ClientDoor::end(ConnectionId id) {
 
 bool ClientDoor::on_frame(ConnectionId id, Connection& connection, const Frame& frame) {
   if (!connection.welcomed) return on_hello(id, connection, frame);
+  // Nothing is wrong with the stream, so the client keeps its connection and its other requests.
+  if (frame.type == FrameType::kClientRequest && frame.message.size() > kRequestMessageBytesMax) {
+    ++statistics_.refused_frames;
+    const Status why =
+        too_large(cat("a request of ", frame.message.size(), " bytes without its value; at most ",
+                      kRequestMessageBytesMax, " are possible"));
+    log_.warning("node", cat("client ", connection.caller.from, " sent ", why.message()));
+    answer({id, frame.request}, {.status = why});
+    return owns(id);
+  }
   Result<ClientRequest> request = codec_.decode_client_request(frame);
   if (!request.ok()) return refuse(id, connection, request.status()), false;
   service_.submit_numbered(connection.caller, std::move(*request),
@@ -212,17 +230,50 @@ void ClientDoor::on_closed(ConnectionId id, const Status&) {
   --statistics_.connections_now;
 }
 
+bool ClientDoor::is_too_slow(ConnectionId id, Upload& upload, Time now) {
+  // We stop reading from a client that has many unread replies. While it drains them, that counts as
+  // progress.
+  const size_t unsent = transport_.unsent_bytes(id);
+  const size_t unsent_before = std::exchange(upload.unsent_bytes, unsent);
+  const auto [less, more] = std::minmax(unsent, unsent_before);
+  if (more >= kUnsentBytesMax / 2) upload.progress_bytes += more - less;
+
+  const bool node_was_stalled = now > last_tick_ + kTickGapMax;
+  if (!node_was_stalled && now < upload.window_began_at + kUploadWindow) return false;
+  if (!node_was_stalled && upload.progress_bytes < kUploadBytesPerSecondMin * kUploadWindow.count())
+    return true;
+  upload.window_began_at = now;
+  upload.progress_bytes = 0;
+  return false;
+}
+
+void ClientDoor::end_slow_upload(ConnectionId id) {
+  const Connection& connection = connections_.at(id);
+  const Upload& upload = connection.upload;
+  ++statistics_.dropped_slow_uploads;
+  const std::string why =
+      cat("a request of ", human_bytes(upload.bytes),
+          " arrived too slowly: ", human_bytes(upload.progress_bytes), " in ", kUploadWindow.count(),
+          " s, and the minimum is ", human_bytes(kUploadBytesPerSecondMin), " a second");
+  log_.warning("node", cat("client ", connection.caller.from, " ended: ", why));
+  if (!upload.refused)
+    codec_.encode(ClientReply{.status = unavailable(why)}, upload.request, transport_.output(id));
+  end(id);
+}
+
 void ClientDoor::on_tick(Time now) {
   std::vector<ConnectionId> silent;
+  std::vector<ConnectionId> slow;
   for (auto& [id, connection] : connections_) {
-    // Who has much to read isn't read from; while he does, that isn't his fault.
-    if (connection.upload.bytes != 0 && reads_on(id, connection)) connection.upload.grew_at = now;
-    const bool stalls = connection.upload.bytes != 0 && now >= connection.upload.grew_at + kUploadGrowsWithin;
-    if (stalls)
-      log_.warning("node", cat("client ", connection.caller.from, " stopped within a request: ended"));
-    if (stalls || (!connection.welcomed && now >= connection.greet_by)) silent.push_back(id);
+    if (!connection.welcomed && now >= connection.greet_by) {
+      silent.push_back(id);
+    } else if (connection.upload.bytes != 0 && is_too_slow(id, connection.upload, now)) {
+      slow.push_back(id);
+    }
   }
+  last_tick_ = now;
   for (const ConnectionId id : silent) end(id);
+  for (const ConnectionId id : slow) end_slow_upload(id);
 }
 
 }  // namespace ringkv

@@ -4,6 +4,7 @@
 // Loop thread.
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <functional>
 #include <unordered_map>
@@ -29,14 +30,22 @@ class ClientDoor final : public RequestDoor {
     uint64_t connections_total = 0;
     uint64_t refused_frames = 0;  // malformed, too long, or before the handshake
     uint64_t dropped_slow_readers = 0;
+    uint64_t dropped_slow_uploads = 0;
   };
+
+  // A request without its value. The largest key and two of the largest contexts take less than a third of
+  // this.
+  static constexpr size_t kRequestMessageBytesMax = size_t{1} << 20;
+  // An unfinished large request must keep up this rate, on average over each window.
+  static constexpr size_t kUploadBytesPerSecondMin = size_t{16} << 10;
+  static constexpr std::chrono::seconds kUploadWindow{10};
 
   ClientDoor(Transport& transport, const Clock& clock, Log& log, WelcomeOf welcome, RequestService& service,
              DoorBudget& budget);
 
   void answer(const Requester& requester, const ClientReply& reply) override;
 
-  // Ends connections that never greet or that stop within a large request.
+  // Ends connections that never greet or that send a large request too slowly.
   void on_tick(Time now) override;
 
   void close_all() override;
@@ -52,12 +61,14 @@ class ClientDoor final : public RequestDoor {
  private:
   // A large frame of which a part has come.
   struct Upload {
-    size_t bytes = 0;      // all of it; 0: there is none
-    size_t arrived = 0;    // of them
+    size_t bytes = 0;  // all of it; 0: there is none
+    uint64_t request = 0;
+    size_t arrived = 0;    // of those bytes; unless it is refused, they count in the budget
     bool refused = false;  // for want of room: what arrives is dropped
-    Time grew_at;
-    Time told_at;             // that it is still being read
-    size_t unsent_bytes = 0;  // of its connection, at the last tick
+    Time told_at;          // that it is still being read
+    Time window_began_at;
+    size_t progress_bytes = 0;  // in this window
+    size_t unsent_bytes = 0;    // of its connection, at the last tick
   };
 
   struct Connection {
@@ -71,7 +82,8 @@ class ClientDoor final : public RequestDoor {
   // True: go on with this connection.
   bool on_hello(ConnectionId id, Connection& connection, const Frame& frame);
   void end(ConnectionId id);
-  bool reads_on(ConnectionId id, Connection& connection);
+  bool is_too_slow(ConnectionId id, Upload& upload, Time now);
+  void end_slow_upload(ConnectionId id);
   void end_slow_reader(ConnectionId id);
   // Each tells how many of these bytes it has used.
   size_t await_rest(ConnectionId id, Connection& connection, std::string_view begun);
@@ -91,6 +103,7 @@ class ClientDoor final : public RequestDoor {
   WireCodec codec_;
   std::unordered_map<ConnectionId, Connection> connections_;
   std::unordered_map<uint64_t, ConnectionId> by_client_;
+  Time last_tick_;
   Statistics statistics_;
 };
 

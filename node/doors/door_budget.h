@@ -1,5 +1,5 @@
 // Bounds the memory that clients can tie up, across all protocols: answers that they haven't read yet, and
-// large requests that they have begun to send (I13).
+// the bytes that have arrived of unfinished large requests (I13).
 //
 // All calls happen on the loop thread.
 #pragma once
@@ -34,7 +34,9 @@ class DoorBudget {
   void on_answered(ConnectionId connection);
   size_t unsent_bytes() const { return unsent_bytes_; }
 
-  // Reserves room for a whole request or for none of it, so that every upload that has begun can finish.
+  // Counts bytes of an unfinished request that have arrived. A length that was only announced takes no room.
+  // If this returns false, the door must refuse the request and release its bytes, so that the others can
+  // finish.
   bool reserve_upload(size_t bytes);
   void release_upload(size_t bytes) { upload_bytes_ -= bytes; }
   size_t upload_bytes() const { return upload_bytes_; }

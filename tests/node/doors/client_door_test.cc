@@ -8,6 +8,14 @@
 namespace ringkv {
 namespace {
 
+class DoorWarnings final : public Log {
+ public:
+  bool wants(LogLevel level) const override { return level == LogLevel::kWarning; }
+  void write(LogLevel, std::string_view, std::string_view message) override { lines.emplace_back(message); }
+
+  std::vector<std::string> lines;
+};
+
 class ClientDoorTranscript : public testing::Test, private RequestService {
  protected:
   ClientDoorTranscript()
@@ -53,11 +61,14 @@ class ClientDoorTranscript : public testing::Test, private RequestService {
     transport.output(connection).clear();
     return connection;
   }
-  // So many as there is room for.
-  std::vector<ConnectionId> begin_uploads(std::string_view begun) {
+  std::vector<ConnectionId> begin_uploads(std::string_view begun, int count = 16) {
     std::vector<ConnectionId> connections;
-    for (int i = 0; i < 15; ++i) EXPECT_EQ(door.on_bytes(connections.emplace_back(greeted()), begun), 0U);
+    for (int i = 0; i < count; ++i) EXPECT_EQ(door.on_bytes(connections.emplace_back(greeted()), begun), 0U);
     return connections;
+  }
+  void pass_one_second() {
+    clock.advance(std::chrono::seconds(1));
+    doors.on_tick(clock.now());
   }
   Frame first_sent(ConnectionId connection) {
     return **read_frame(transport.output(connection), kFrameBytesMax);
@@ -66,7 +77,7 @@ class ClientDoorTranscript : public testing::Test, private RequestService {
 
   FakeClock clock;
   FakeTransport transport;
-  NoLog log;
+  DoorWarnings log;
   WireCodec codec;
   Result<Welcome> welcome = Welcome{.node = NodeId{1}, .name = "n1", .boot = Boot{1}};
   std::vector<Requester> asked;
@@ -179,34 +190,100 @@ TEST_F(ClientDoorTranscript, WhileARequestGrowsItsClientHearsOfTheNode) {
   EXPECT_EQ(first_sent(connection).type, FrameType::kStillReading);
 }
 
-TEST_F(ClientDoorTranscript, ALargeRequestForWhichOthersLeaveNoRoomIsRefusedAndItsConnectionGoesOn) {
+TEST_F(ClientDoorTranscript, BytesThatWereOnlyAnnouncedTakeNoRoom) {
+  begin_uploads(put(kValueBytesMax).substr(0, 1000), 100);
+  EXPECT_EQ(doors.budget().upload_bytes(), 100'000U);
+
+  const std::string frame = put(1 << 20);
+  const ConnectionId other = greeted();
+  EXPECT_EQ(door.on_bytes(other, frame.substr(0, 500'000)), 0U);
+  say(other, frame);
+
+  EXPECT_EQ(asked.size(), 1U);
+  EXPECT_EQ(doors.budget().upload_bytes(), 100'000U);
+}
+
+TEST_F(ClientDoorTranscript, ALargeRequestThatOutgrowsTheRoomIsRefusedAndItsConnectionGoesOn) {
   const std::string frame = put(kValueBytesMax);
-  const std::string_view begun = std::string_view(frame).substr(0, 1000);
-  const std::vector<ConnectionId> early = begin_uploads(begun);
-  const ConnectionId late = greeted();
-  EXPECT_EQ(door.on_bytes(late, begun), begun.size());
+  const std::string_view whole = frame;
+  const std::vector<ConnectionId> early = begin_uploads(whole.substr(0, 15 << 20));
+  const ConnectionId late = begin_uploads(whole.substr(0, 8 << 20), 2)[0];
+  ASSERT_EQ(doors.budget().upload_bytes(), DoorBudget::kAllUploadBytesMax);
+
+  EXPECT_EQ(door.on_bytes(late, whole.substr(0, 9 << 20)), size_t{9} << 20) << "dropped";
+
   ASSERT_NE(transport.sent(late), "");
   EXPECT_EQ(first_sent(late).request, 8U);
   EXPECT_EQ(codec.decode_client_reply(first_sent(late))->status.code(), StatusCode::kOverloaded);
-  say(late, frame.substr(begun.size()) + get());
+  EXPECT_EQ(doors.budget().upload_bytes(), size_t{248} << 20) << "its room goes to the others";
+  say(late, frame.substr(9 << 20) + get());
   ASSERT_EQ(asked.size(), 1U);
   EXPECT_EQ(asked[0].request, 7U);
 
   say(early[0], frame);
-  EXPECT_EQ(door.on_bytes(late, begun), 0U) << "one has ended";
   door.on_closed(early[1], {});
-  EXPECT_EQ(door.on_bytes(greeted(), begun), 0U) << "one has hung up";
+  EXPECT_EQ(asked.size(), 2U);
+  EXPECT_EQ(doors.budget().upload_bytes(), size_t{218} << 20) << "one has finished, and one has hung up";
 }
 
-TEST_F(ClientDoorTranscript, WhoStopsWithinALargeRequestIsEnded) {
+TEST_F(ClientDoorTranscript, AnUploadBelowTheMinimumRateIsEndedAndItsClientIsNamed) {
   const std::string frame = put(kValueBytesMax);
-  const std::vector<ConnectionId> connections = begin_uploads(frame.substr(0, 1000));
-  clock.advance(std::chrono::seconds(59));
-  say(connections[0], frame.substr(0, 1001));
-  clock.advance(std::chrono::seconds(1));
-  doors.on_tick(clock.now());
+  const std::string_view whole = frame;
+  pass_one_second();
+  const std::vector<ConnectionId> connections = begin_uploads(whole.substr(0, 100), 2);
+
+  for (size_t second = 1; second <= 60; ++second) {
+    door.on_bytes(connections[0], whole.substr(0, 100 + second * (16 << 10)));
+    door.on_bytes(connections[1], whole.substr(0, 100 + second * (15 << 10)));
+    transport.output(connections[1]).clear();
+    pass_one_second();
+    ASSERT_EQ(is_open(connections[1]), second < 10) << second;
+  }
+
   EXPECT_TRUE(is_open(connections[0]));
-  EXPECT_FALSE(is_open(connections[1]));
+  EXPECT_EQ(door.statistics().dropped_slow_uploads, 1U);
+  ASSERT_EQ(log.lines.size(), 1U);
+  EXPECT_TRUE(log.lines[0].starts_with("client 127.0.0.1:9 ")) << log.lines[0];
+  EXPECT_NE(log.lines[0].find("the minimum is 16 KiB a second"), std::string::npos) << log.lines[0];
+  const std::string last_words = transport.sent(connections[1]);
+  const Frame answer = **read_frame(last_words, kFrameBytesMax);
+  EXPECT_EQ(answer.request, 8U);
+  EXPECT_EQ(codec.decode_client_reply(answer)->status.code(), StatusCode::kUnavailable);
+}
+
+TEST_F(ClientDoorTranscript, AFastStartDoesNotPayForLaterWindows) {
+  pass_one_second();
+  const ConnectionId connection = begin_uploads(put(kValueBytesMax).substr(0, 15 << 20), 1)[0];
+
+  for (int second = 0; second < 20; ++second) pass_one_second();
+
+  EXPECT_FALSE(is_open(connection));
+  EXPECT_EQ(doors.budget().upload_bytes(), 0U);
+}
+
+TEST_F(ClientDoorTranscript, AStallOfTheNodeIsNotHeldAgainstAnUpload) {
+  const ConnectionId connection = begin_uploads(put(1 << 20).substr(0, 1000), 1)[0];
+  pass_one_second();
+
+  clock.advance(std::chrono::seconds(30));
+  for (int second = 0; second < 10; ++second) pass_one_second();
+  EXPECT_TRUE(is_open(connection));
+
+  pass_one_second();
+  EXPECT_FALSE(is_open(connection));
+}
+
+TEST_F(ClientDoorTranscript, AnOversizedRequestIsTooLargeAndItsConnectionGoesOn) {
+  const ConnectionId connection = greeted();
+  std::string frame;
+  ASSERT_TRUE(
+      codec.encode(ClientRequest{ClientGet{.bucket = std::string(1 << 20, 'b')}, {}}, 8, 0, frame).ok());
+
+  say(connection, frame + get());
+
+  EXPECT_EQ(codec.decode_client_reply(first_sent(connection))->status.code(), StatusCode::kTooLarge);
+  ASSERT_EQ(asked.size(), 1U);
+  EXPECT_EQ(asked[0].request, 7U);
 }
 
 TEST_F(ClientDoorTranscript, ACallOfThisProcessIsAnsweredOnceWhateverBecomesOfIt) {
@@ -238,10 +315,9 @@ TEST_F(ClientDoorTranscript, APutOfThisProcessThatIsGivenUpNamesItsKeyAndOperati
 TEST_F(ClientDoorTranscript, WhoIsNotReadFromWhileHeReadsDoesNotStall) {
   const ConnectionId connection = greeted();
   say(connection, put(1 << 20).substr(0, 1000));
-  for (const size_t mebibytes : {30, 20, 10}) {
+  for (size_t mebibytes = 40; mebibytes > 5; --mebibytes) {
     transport.unsent = mebibytes << 20;
-    clock.advance(std::chrono::seconds(40));
-    doors.on_tick(clock.now());
+    pass_one_second();
   }
   EXPECT_TRUE(is_open(connection));
 }
@@ -266,7 +342,7 @@ TEST_F(ClientDoorTranscript, ALargeAnswerForWhichThoseOfOthersLeaveNoRoomIsOverl
 }
 
 TEST_F(ClientDoorTranscript, TwoDoorsShareOneBudgetForUploads) {
-  const std::string begun = put(kValueBytesMax).substr(0, 1000);
+  const std::string begun = put(kValueBytesMax).substr(0, kValueBytesMax);
   begin_uploads(begun);
   EXPECT_FALSE(doors.budget().reserve_upload(kValueBytesMax));
 
