@@ -10,7 +10,8 @@ namespace ringkv {
 // No port has this id. Calls from inside the process use it.
 inline constexpr ListenerId kNoListener{0};
 
-inline constexpr Listener kClientListener{.id = ListenerId{1}, .name = "client", .descriptors_percent = 50};
+inline constexpr Listener kClientListener{
+    .id = ListenerId{1}, .name = "client", .descriptors_percent = 50, .stalls = Stalls::kTolerated};
 inline constexpr Listener kPeerListener{.id = ListenerId{2}, .name = "peer", .descriptors_percent = 25};
 
 }  // namespace ringkv

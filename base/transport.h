@@ -23,11 +23,18 @@ inline constexpr size_t kUnsentBytesMax = size_t{4} << 20;
 // Tells a handler which listening port accepted a connection. base/listeners.h lists the ports of a node.
 enum class ListenerId : uint8_t {};
 
+// What becomes of a connection whose other end is alive but accepts no more bytes.
+enum class Stalls : uint8_t {
+  kEndConnection,  // after about 10 s
+  kTolerated,      // the handler must bound the unsent output
+};
+
 struct Listener {
   ListenerId id{};
   std::string_view name;  // "client", as in "the client port"
   // The port takes connections until they use this share of the descriptors that the process may open.
   unsigned descriptors_percent = 0;
+  Stalls stalls = Stalls::kEndConnection;
 };
 
 // What the other end of a connection has proved about itself in the handshake. Plain TCP proves nothing.

@@ -2,9 +2,11 @@
 
 #include <fcntl.h>
 #include <sys/resource.h>
+#include <sys/socket.h>
 #include <unistd.h>
 
 #include <algorithm>
+#include <cctype>
 #include <utility>
 
 #include "base/address.h"
@@ -40,14 +42,25 @@ Result<AsioDoor::Tcp::endpoint> endpoint_of(boost::asio::io_context& context, co
   return found.begin()->endpoint();
 }
 
+// True for an IP address, and for the names that mean "only this machine" everywhere.
+bool says_what_it_binds(std::string host) {
+  error_code not_numeric;
+  boost::asio::ip::make_address(host, not_numeric);
+  if (!not_numeric) return true;
+  for (char& letter : host) letter = static_cast<char>(std::tolower(static_cast<unsigned char>(letter)));
+  if (host.ends_with('.')) host.pop_back();
+  return host == "localhost" || host.ends_with(".localhost") || host == "localhost.localdomain" ||
+         host == "ip6-localhost" || host == "ip6-loopback";
+}
+
 }  // namespace
 
 AsioDoor::AsioDoor(boost::asio::io_context& context, const Listener& listener, OnAccepted on_accepted,
-                   OnFull on_full)
+                   Warn warn)
     : context_(context),
       listener_(listener),
       on_accepted_(std::move(on_accepted)),
-      on_full_(std::move(on_full)),
+      warn_(std::move(warn)),
       connections_max_(connections_max(listener)),
       acceptor_(context) {}
 
@@ -61,7 +74,10 @@ Result<Address> AsioDoor::open(const Address& text) {
 
   error_code error;
   acceptor_.open(endpoint->protocol(), error);
-  if (!error) set_socket_options(acceptor_.native_handle());
+  if (!error) close_on_fork_.emplace(acceptor_.native_handle());
+  if (!error) set_socket_options(acceptor_.native_handle(), listener_.stalls);
+  // Without this option, Asio answers ECONNABORTED by blocking until the next connection arrives.
+  if (!error) acceptor_.set_option(Tcp::acceptor::enable_connection_aborted(true), error);
   if (!error) acceptor_.set_option(Tcp::acceptor::reuse_address(true), error);
   if (!error) acceptor_.bind(*endpoint, error);
   if (!error) acceptor_.listen(kBacklog, error);
@@ -74,12 +90,23 @@ Result<Address> AsioDoor::open(const Address& text) {
   }
   if (error) return unavailable(cat("can't listen on ", text, ": ", error.message()));
 
+  // Debian maps a machine's own name to 127.0.1.1.
+  if (warn_ && real.address().is_loopback() && !says_what_it_binds(address->host)) {
+    warn_(
+        cat("the ", listener_.name, " port listens on the loopback address ", real.address().to_string(),
+            ", because that is what '", address->host,
+            "' resolves to here. Other machines can't connect to it: give this machine's network address, or "
+            "correct the name in /etc/hosts"));
+  }
   spare_descriptor_ = open_spare();
   wait();
   return HostPort{address->host, real.port()}.to_text();
 }
 
 void AsioDoor::close() {
+  // This frees the port at once, even if a child of fork() has not closed its copy of the socket yet.
+  if (acceptor_.is_open()) ::shutdown(acceptor_.native_handle(), SHUT_RDWR);
+  close_on_fork_.reset();
   error_code ignored;
   acceptor_.close(ignored);
   if (spare_descriptor_ >= 0) ::close(std::exchange(spare_descriptor_, -1));
@@ -88,15 +115,14 @@ void AsioDoor::close() {
 void AsioDoor::complain(Time now) {
   complain_from_ = now + std::chrono::minutes(1);
   const bool by_descriptors = connections_ < kDoorConnectionsMax;
-  on_full_(cat("connections turned away at the ", listener_.name, " port: ", std::exchange(turned_away_, 0),
-               ", with ", connections_, " open; ",
-               by_descriptors
-                   ? "the process needs more file descriptors: ulimit -n, or LimitNOFILE= in its unit"
-                   : "a node takes no more: let clients share connections"));
+  warn_(cat("connections turned away at the ", listener_.name, " port: ", std::exchange(turned_away_, 0),
+            ", with ", connections_, " open; ",
+            by_descriptors ? "the process needs more file descriptors: ulimit -n, or LimitNOFILE= in its unit"
+                           : "a node takes no more: let clients share connections"));
 }
 
 void AsioDoor::on_tick(Time now) {
-  if (turned_away_ > 0 && on_full_ && now >= complain_from_) complain(now);
+  if (turned_away_ > 0 && warn_ && now >= complain_from_) complain(now);
   if (!acceptor_.is_open()) return;
   if (spare_descriptor_ < 0) spare_descriptor_ = open_spare();
   if (!waiting_) wait();
@@ -139,7 +165,7 @@ AsioDoor::Accepted AsioDoor::accept_one() {
   if (!error) socket.non_blocking(true, error);
   if (error) return Accepted::kNone;
 
-  set_socket_options(socket.native_handle());
+  set_socket_options(socket.native_handle(), listener_.stalls);
   ++connections_;
   on_accepted_(*this, std::move(socket), from);
   return Accepted::kOne;

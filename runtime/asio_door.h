@@ -8,7 +8,9 @@
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/tcp.hpp>
 #include <functional>
+#include <optional>
 
+#include "base/forks.h"
 #include "base/time.h"
 #include "base/transport.h"
 #include "ringkv/status.h"
@@ -19,11 +21,10 @@ class AsioDoor {
  public:
   using Tcp = boost::asio::ip::tcp;
   using OnAccepted = std::function<void(AsioDoor&, Tcp::socket, const Tcp::endpoint& from)>;
-  using OnFull = std::function<void(const std::string& complaint)>;  // may be empty
+  using Warn = std::function<void(const std::string& warning)>;  // may be empty
 
   // Lives as long as its connections and the context.
-  AsioDoor(boost::asio::io_context& context, const Listener& listener, OnAccepted on_accepted,
-           OnFull on_full);
+  AsioDoor(boost::asio::io_context& context, const Listener& listener, OnAccepted on_accepted, Warn warn);
   ~AsioDoor();
   AsioDoor(const AsioDoor&) = delete;
   AsioDoor& operator=(const AsioDoor&) = delete;
@@ -49,10 +50,11 @@ class AsioDoor {
   boost::asio::io_context& context_;
   const Listener listener_;
   const OnAccepted on_accepted_;
-  const OnFull on_full_;
+  const Warn warn_;
   const size_t connections_max_;
 
   Tcp::acceptor acceptor_;
+  std::optional<CloseOnFork> close_on_fork_;  // while the acceptor is open
   bool waiting_ = false;
   int spare_descriptor_ = -1;  // given up to accept and close when there is no other
   size_t connections_ = 0;

@@ -229,14 +229,15 @@ void AsioRuntime::set_transport_handler(TransportHandler& handler) { impl_->tran
 void AsioRuntime::set_stream_opener(StreamOpener open) {
   impl_->transport.set_stream_opener(std::move(open));
 }
+void AsioRuntime::set_stalls_of_dialed(Stalls stalls) { impl_->transport.set_stalls_of_dialed(stalls); }
 void AsioRuntime::start(LoopHandler& handler) { impl_->start(handler); }
 void AsioRuntime::stop() { impl_->stop(); }
 void AsioRuntime::post(std::function<void()> task) { impl_->post(std::move(task)); }
 Transport& AsioRuntime::transport() { return impl_->transport; }
 
 Result<Address> AsioRuntime::listen(const Address& address, const Listener& listener,
-                                    std::function<void(const std::string&)> on_full) {
-  return impl_->transport.listen(address, listener, std::move(on_full));
+                                    std::function<void(const std::string&)> warn) {
+  return impl_->transport.listen(address, listener, std::move(warn));
 }
 void AsioRuntime::stop_listening() { impl_->transport.stop_listening(); }
 

@@ -33,6 +33,9 @@ class AsioRuntime final : public Clock, public Executor {
   // Before start. Chooses what is spoken on each socket; the default is plain TCP.
   void set_stream_opener(StreamOpener open);
 
+  // Before start. Like Listener::stalls, for the connections that this runtime dials.
+  void set_stalls_of_dialed(Stalls stalls);
+
   // Once. The handler must outlive stop().
   void start(LoopHandler& handler);
 
@@ -48,10 +51,10 @@ class AsioRuntime final : public Clock, public Executor {
   Transport& transport();
 
   // Before start or on the loop. The address with its real port. INVALID_ARGUMENT: not HOST:PORT;
-  // UNAVAILABLE: in use, or not of this machine, naming it. `on_full` is told, at most once a minute, that
-  // connections are turned away, and what to do.
+  // UNAVAILABLE: in use, or not of this machine, naming it. `warn` is told if a host name turns out to be a
+  // loopback address, and at most once a minute that connections are turned away.
   Result<Address> listen(const Address& address, const Listener& listener,
-                         std::function<void(const std::string&)> on_full = {});
+                         std::function<void(const std::string&)> warn = {});
   void stop_listening();  // all doors; connections stay
 
   Time now() const override;

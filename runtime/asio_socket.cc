@@ -22,13 +22,13 @@ void set(int socket, int level, int option, int value) {
 
 }  // namespace
 
-void set_socket_options(int socket) {
+void set_socket_options(int socket, Stalls stalls) {
   set(socket, IPPROTO_TCP, TCP_NODELAY, 1);
   set(socket, SOL_SOCKET, SO_KEEPALIVE, 1);
   set(socket, IPPROTO_TCP, TCP_KEEPIDLE, kIdleBeforeProbeSeconds);
   set(socket, IPPROTO_TCP, TCP_KEEPINTVL, kProbeEverySeconds);
   set(socket, IPPROTO_TCP, TCP_KEEPCNT, kProbesMax);
-  set(socket, IPPROTO_TCP, TCP_USER_TIMEOUT, kUnacknowledgedMaxMs);
+  if (stalls == Stalls::kEndConnection) set(socket, IPPROTO_TCP, TCP_USER_TIMEOUT, kUnacknowledgedMaxMs);
   (void)::fcntl(socket, F_SETFD, FD_CLOEXEC);
 }
 

@@ -8,9 +8,12 @@
 
 namespace ringkv {
 
-// No delay, closed on exec; a peer that vanished without a word is noticed within about 10 s, whether or not
-// we have something to send.
-void set_socket_options(int socket);
+// Sets no delay, close-on-exec, and keep-alive. That notices a vanished idle peer within about 10 s.
+//
+// Linux has one timeout for output that the peer does not take, whether the peer is gone or merely has a full
+// receive window. Stalls::kEndConnection sets it to 10 s. Stalls::kTolerated leaves it unset, so a peer that
+// vanishes during a write is given up only after the kernel's retries, in about 15 minutes.
+void set_socket_options(int socket, Stalls stalls);
 
 // Connecting to a free port of this machine can, by chance, pick that very port as its own.
 bool is_connected_to_itself(const boost::asio::ip::tcp::socket& socket);

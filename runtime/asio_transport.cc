@@ -5,14 +5,18 @@
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/tcp.hpp>
 #include <boost/asio/post.hpp>
+#include <memory>
+#include <optional>
 #include <unordered_map>
 #include <utility>
 #include <vector>
 
 #include "base/address.h"
 #include "base/check.h"
+#include "base/forks.h"
 #include "base/limits.h"
 #include "base/text.h"
+#include "runtime/asio_dial.h"
 #include "runtime/asio_door.h"
 #include "runtime/asio_socket.h"
 #include "runtime/host_names.h"
@@ -62,9 +66,15 @@ struct AsioTransport::Impl {
 
     bool usable() const { return state == State::kConnecting || state == State::kOpen; }
     size_t unsent() const { return output.size() - sent; }
+    void adopt(tcp::socket connected) {
+      socket = std::move(connected);
+      close_on_fork.emplace(socket.native_handle());
+    }
 
     const ConnectionId id;
+    std::shared_ptr<AsioDial> dial;  // until the socket is connected
     tcp::socket socket;
+    std::optional<CloseOnFork> close_on_fork;
     std::unique_ptr<Stream> stream;  // once the socket is connected
     Remote remote;                   // accepted: its address; dialed: the identity that is expected
     State state = State::kConnecting;
@@ -104,6 +114,7 @@ struct AsioTransport::Impl {
     release_buffer(connection.input);
     release_buffer(connection.output);
     connection.stream.reset();
+    connection.close_on_fork.reset();
     error_code ignored;
     connection.socket.close(ignored);
     connections.erase(found);
@@ -148,7 +159,7 @@ struct AsioTransport::Impl {
 
     error_code not_numeric;
     const asio::ip::address numeric = asio::ip::make_address(address->host, not_numeric);
-    if (!not_numeric) return connect_to(id, {tcp::endpoint(numeric, address->port)}, 0);
+    if (!not_numeric) return dial(id, {tcp::endpoint(numeric, address->port)});
 
     names.find(address->host, [this, id, port = address->port](const Result<HostNames::Addresses>& found) {
       if (!found.ok()) return fail(id, found.status());
@@ -158,7 +169,7 @@ struct AsioTransport::Impl {
         const asio::ip::address parsed = asio::ip::make_address(one, wrong);
         if (!wrong) endpoints.emplace_back(parsed, port);
       }
-      connect_to(id, std::move(endpoints), 0);
+      dial(id, std::move(endpoints));
     });
   }
 
@@ -173,38 +184,28 @@ struct AsioTransport::Impl {
         });
   }
 
-  void connect_to(ConnectionId id, Endpoints endpoints, size_t index) {
+  void dial(ConnectionId id, Endpoints endpoints) {
     Connection* connection = find_usable(id);
     if (connection == nullptr) return;
-    if (index >= endpoints.size()) return fail(id, unavailable("the name has no address"));
-
-    tcp::socket& socket = connection->socket;
-    const tcp::endpoint to = endpoints[index];
-    error_code error;
-    socket.close(error);
-    socket.open(to.protocol(), error);
-    if (error) return fail(id, closed_because(error));
-    set_socket_options(socket.native_handle());
-    socket.async_connect(to, [this, id, endpoints = std::move(endpoints), index](const error_code& failed) {
-      on_connect_done(id, endpoints, index, failed);
-    });
+    if (endpoints.empty()) return fail(id, unavailable("the name has no address"));
+    connection->dial = std::make_shared<AsioDial>(
+        context, std::move(endpoints), stalls_of_dialed,
+        [this, id](Result<tcp::socket> socket) { on_dialed(id, std::move(socket)); });
+    connection->dial->start();
   }
 
-  void on_connect_done(ConnectionId id, const Endpoints& endpoints, size_t index, const error_code& failed) {
+  void on_dialed(ConnectionId id, Result<tcp::socket> socket) {
     Connection* connection = find_usable(id);
     if (connection == nullptr) return;
-    error_code error = failed;
-    if (!error && is_connected_to_itself(connection->socket)) error = asio::error::connection_refused;
-    if (!error) connection->socket.non_blocking(true, error);
-    if (error && index + 1 < endpoints.size()) return connect_to(id, endpoints, index + 1);
-    if (error) return fail(id, closed_because(error));
-
+    if (!socket.ok()) return fail(id, socket.status());
+    connection->dial.reset();
+    connection->adopt(*std::move(socket));
     begin_handshake(*connection, {.expected = connection->remote.identity});
   }
 
   void accepted(AsioDoor& door, tcp::socket socket, const tcp::endpoint& from) {
     Connection& connection = add();
-    connection.socket = std::move(socket);
+    connection.adopt(std::move(socket));
     connection.state = State::kAccepting;
     connection.door = &door;
     connection.remote.address = address_text(from);
@@ -432,6 +433,7 @@ struct AsioTransport::Impl {
       [this](const std::string& host, HostNames::Found found) { look_up(host, std::move(found)); }};
   TransportHandler* handler = nullptr;
   StreamOpener open_stream = open_plain_stream;
+  Stalls stalls_of_dialed = Stalls::kEndConnection;
   std::vector<std::unique_ptr<AsioDoor>> doors;  // closed ones too: their connections point at them
   std::unordered_map<ConnectionId, std::unique_ptr<Connection>> connections;
   ConnectionId last_id = 0;
@@ -450,15 +452,16 @@ AsioTransport::~AsioTransport() = default;
 
 void AsioTransport::set_handler(TransportHandler& handler) { impl_->handler = &handler; }
 void AsioTransport::set_stream_opener(StreamOpener open) { impl_->open_stream = std::move(open); }
+void AsioTransport::set_stalls_of_dialed(Stalls stalls) { impl_->stalls_of_dialed = stalls; }
 
 Result<Address> AsioTransport::listen(const Address& address, const Listener& listener,
-                                      std::function<void(const std::string&)> on_full) {
+                                      std::function<void(const std::string&)> warn) {
   auto opened = std::make_unique<AsioDoor>(
       impl_->context, listener,
       [this](AsioDoor& from_door, tcp::socket socket, const tcp::endpoint& from) {
         impl_->accepted(from_door, std::move(socket), from);
       },
-      std::move(on_full));
+      std::move(warn));
   Result<Address> real = opened->open(address);
   if (real.ok()) impl_->doors.push_back(std::move(opened));
   return real;

@@ -2,7 +2,7 @@
 //
 // An idle connection holds no buffers: reads go through one buffer of the loop, and only what a handler
 // leaves unused is kept. A connection whose peer doesn't read is no longer read from: see kUnsentBytesMax.
-// A peer that vanished without a word is found by keep-alive and TCP_USER_TIMEOUT within about 10 s.
+// runtime/asio_socket.h says when a peer that has vanished or stalled is given up.
 #pragma once
 
 #include <functional>
@@ -32,8 +32,9 @@ class AsioTransport final : public Transport {
 
   // See AsioRuntime.
   void set_stream_opener(StreamOpener open);
+  void set_stalls_of_dialed(Stalls stalls);
   Result<Address> listen(const Address& address, const Listener& listener,
-                         std::function<void(const std::string&)> on_full);
+                         std::function<void(const std::string&)> warn);
   void stop_listening();
 
   // At the end of a turn: one write for each connection with new output.

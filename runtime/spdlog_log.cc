@@ -9,6 +9,7 @@
 #include <mutex>
 #include <utility>
 
+#include "base/forks.h"
 #include "base/text.h"
 #include "ringkv/log.h"
 
@@ -85,7 +86,7 @@ struct LogFile::Impl {
   }
 
   const LogTarget target;
-  std::mutex mutex;  // guards all below
+  ForkSafeMutex mutex;  // guards all below
   spdlog::logger logger;
   std::string last_line;
   spdlog::level::level_enum last_level = spdlog::level::info;

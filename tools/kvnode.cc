@@ -63,8 +63,6 @@ int serve(Settings settings) {
   LogFile& log = **opened;
   Signals signals([&log] { log.reopen(); });
   if (const auto warning = raise_descriptor_limit()) log.write(LogSeverity::kWarning, "kvnode", *warning);
-  for (const std::string& warning : loopback_name_warnings(settings.options))
-    log.write(LogSeverity::kWarning, "kvnode", warning);
   settings.options.log = [&log](LogSeverity severity, std::string_view room, std::string_view message) {
     log.write(severity, room, message);
   };

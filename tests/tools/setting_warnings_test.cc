@@ -5,19 +5,6 @@
 namespace ringkv::tools {
 namespace {
 
-TEST(SettingWarnings, NameAListenerWhoseHostNameIsLoopback) {
-  const auto resolve = [](const std::string& host) { return host == "public" ? "10.0.0.1" : "127.0.1.1"; };
-
-  const auto warnings =
-      loopback_name_warnings({.peer_address = "db1:7400", .client_address = "public:7401"}, resolve);
-
-  ASSERT_EQ(warnings.size(), 1U);
-  EXPECT_TRUE(warnings[0].starts_with("--peer db1:7400: db1 resolves to the loopback address 127.0.1.1"));
-  for (const char* address : {"", "localhost:1", "127.0.1.1:1", "[::1]:1"})
-    EXPECT_TRUE(loopback_name_warnings({.peer_address = address}, resolve).empty()) << address;
-  EXPECT_EQ(first_address_of("127.0.1.1"), "127.0.1.1");
-}
-
 TEST(SettingWarnings, NameADefaultAdvertisedPortThatDiffersFromTheListeners) {
   const auto warnings_for = [](const std::string& peer, const std::string& advertised) {
     const GivenSettings given = {{"peer", {peer, "--peer"}},

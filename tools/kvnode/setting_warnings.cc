@@ -1,8 +1,5 @@
 #include "tools/kvnode/setting_warnings.h"
 
-#include <netdb.h>
-#include <sys/socket.h>
-
 #include <array>
 
 #include "tools/common/typed_text.h"
@@ -20,13 +17,6 @@ struct ListenerAddresses {
 std::array<ListenerAddresses, 2> listeners_of(const Options& options) {
   return {{{"peer", options.peer_address, options.advertised_peer_address},
            {"client", options.client_address, options.advertised_client_address}}};
-}
-
-// An operator who types one of these knows whether it is a loopback address.
-bool is_numeric_or_localhost(const std::string& host) {
-  const std::string name = lower_case(host);
-  return name.find(':') != std::string::npos || name.find_first_not_of("0123456789.") == std::string::npos ||
-         name.find("localhost") != std::string::npos || name == "ip6-loopback";
 }
 
 }  // namespace
@@ -50,35 +40,6 @@ std::vector<std::string> setting_warnings(const GivenSettings& given, const Sett
     if (!bound.ok() || !advertised.ok() || bound->port == advertised->port) continue;
     warnings.push_back(typed->second.place + " has no port, so it means " + listener.advertised +
                        ", but the node listens on " + listener.address);
-  }
-  return warnings;
-}
-
-std::string first_address_of(const std::string& host) {
-  addrinfo hints{};
-  hints.ai_socktype = SOCK_STREAM;
-  addrinfo* found = nullptr;
-  if (::getaddrinfo(host.c_str(), nullptr, &hints, &found) != 0) return "";
-  std::array<char, NI_MAXHOST> text{};
-  const int error =
-      ::getnameinfo(found->ai_addr, found->ai_addrlen, text.data(), text.size(), nullptr, 0, NI_NUMERICHOST);
-  ::freeaddrinfo(found);
-  return error == 0 ? text.data() : "";
-}
-
-std::vector<std::string> loopback_name_warnings(
-    const Options& options, const std::function<std::string(const std::string&)>& resolve) {
-  std::vector<std::string> warnings;
-  for (const ListenerAddresses& listener : listeners_of(options)) {
-    const Result<HostPort> parsed = parse_address(listener.address);
-    if (!parsed.ok() || is_numeric_or_localhost(parsed->host)) continue;
-    const std::string address = resolve(parsed->host);
-    if (!address.starts_with("127.") && address != "::1") continue;
-    warnings.push_back(
-        "--" + listener.setting + " " + listener.address + ": " + parsed->host +
-        " resolves to the loopback address " + address +
-        " here, so other machines can't connect. Give this machine's network address, or correct "
-        "/etc/hosts");
   }
   return warnings;
 }
