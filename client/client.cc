@@ -4,11 +4,14 @@
 #include <functional>
 #include <future>
 #include <mutex>
+#include <new>
 #include <utility>
 
 #include "base/address.h"
 #include "base/check.h"
+#include "base/forks.h"
 #include "client/api/call_backlog.h"
+#include "client/api/inherited_store.h"
 #include "client/api/own_thread.h"
 #include "client/client_pool.h"
 #include "client/client_routes.h"
@@ -27,6 +30,8 @@ class AsioClient final : public Client, private LoopHandler {
         backlog_(std::bind_front(&ClientPool::submit, &pool_),
                  std::max<size_t>(CallBacklog::kCallsMax, options.requests_max)) {
     runtime_.set_transport_handler(check_);
+    // A node stops reading from us while a slow callback leaves its answers unread.
+    runtime_.set_stalls_of_dialed(Stalls::kTolerated);
     runtime_.post([this] { become_thread_of(*this); });
     runtime_.start(*this);
   }
@@ -45,6 +50,13 @@ class AsioClient final : public Client, private LoopHandler {
     runtime_.stop();
   }
 
+  // A child of fork() must not run the destructor, which would wait for threads that only the parent has.
+  static void operator delete(AsioClient* client, std::destroying_delete_t) {
+    if (client->process_.is_inherited()) return;
+    client->~AsioClient();
+    ::operator delete(client);
+  }
+
   Status wait_until_served(const ClientOptions& options) {
     std::promise<Status> served;
     std::promise<Status> checked;
@@ -61,17 +73,20 @@ class AsioClient final : public Client, private LoopHandler {
   }
 
   std::string node() const override {
+    if (process_.is_inherited()) return {};
     const std::lock_guard lock(mutex_);
     return shown_node_;
   }
 
   std::vector<std::string> owners_of(std::string_view key, std::string_view bucket) const override {
+    if (process_.is_inherited()) return {};
     const std::shared_ptr<const ClientRoutes> routes = shown_routes();
     return routes ? routes->names_of_owners(bucket, key) : std::vector<std::string>();
   }
 
  private:
   void submit(ClientRequest request, std::function<void(ClientReply)> done) override {
+    if (process_.is_inherited()) return refuse_inherited_call(*this, request, std::move(done));
     if (!is_thread_of(*this)) backlog_.hold_up_caller();
     std::function<void()> call = backlog_.task_for(std::move(request), std::move(done));
     if (is_thread_of(*this) && closed_) return call_back_in_turn(*this, std::move(call));
@@ -97,6 +112,7 @@ class AsioClient final : public Client, private LoopHandler {
     return shown_routes_;
   }
 
+  const ProcessMark process_;
   SystemRandom random_;
   AsioRuntime runtime_;
   ClientPool pool_;

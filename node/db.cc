@@ -10,16 +10,19 @@
 #include <future>
 #include <memory>
 #include <mutex>
+#include <new>
 #include <optional>
 #include <utility>
 
 #include "base/address.h"
 #include "base/check.h"
 #include "base/client_message.h"
+#include "base/forks.h"
 #include "base/listeners.h"
 #include "base/text.h"
 #include "client/api/call_backlog.h"
 #include "client/api/client_wording.h"
+#include "client/api/inherited_store.h"
 #include "client/api/own_thread.h"
 #include "node/doors/session.h"
 #include "node/node.h"
@@ -27,6 +30,7 @@
 #include "runtime/system_random.h"
 #include "storage/engine/data_directory.h"
 #include "storage/rocksdb/rocksdb_engine.h"
+#include "storage/rocksdb/rocksdb_forks.h"
 
 namespace ringkv {
 namespace {
@@ -198,6 +202,13 @@ class Peer final : public Db, private LoopHandler {
     (void)close();
   }
 
+  // A child of fork() must not run the destructor, which would wait for threads that only the parent has.
+  static void operator delete(Peer* peer, std::destroying_delete_t) {
+    if (peer->process_.is_inherited()) return;
+    peer->~Peer();
+    ::operator delete(peer);
+  }
+
   Status start(const Options& options) {
     runtime_.set_transport_handler(node_->transport_handler());
     Result<Address> peer = open_door(kPeerListener, options.peer_address, options.advertised_peer_address);
@@ -224,6 +235,7 @@ class Peer final : public Db, private LoopHandler {
   std::string client_address() const override { return client_address_; }
 
   uint64_t epoch() const override {
+    if (process_.is_inherited()) return 0;
     if (is_thread_of(*this)) {
       const std::lock_guard lock(mutex_);
       return serves_ ? node_->epoch() : 0;
@@ -235,6 +247,7 @@ class Peer final : public Db, private LoopHandler {
   }
 
   Status close() override {
+    if (process_.is_inherited()) return inherited_store_error();
     if (Status status = check_may_wait_for(*this); !status.ok()) return status;
     std::call_once(closed_, [this] {
       if (started_) close_status_ = stop();
@@ -291,6 +304,7 @@ class Peer final : public Db, private LoopHandler {
   }
 
   void submit(ClientRequest request, std::function<void(ClientReply)> done) override {
+    if (process_.is_inherited()) return refuse_inherited_call(*this, request, std::move(done));
     if (const auto* put = std::get_if<ClientPut>(&request.body); put != nullptr && put->first_tried)
       done = of_repetition(*put, std::move(done));
     if (!is_thread_of(*this)) backlog_.hold_up_caller();
@@ -336,7 +350,7 @@ class Peer final : public Db, private LoopHandler {
             .log = log_,
             .open_engine = [this, engine](OpenMode mode) mutable {
               engine.may_create = !founded_;
-              return open_rocksdb(engine, mode);
+              return open_rocksdb_fork_safe(engine, mode);
             }};
   }
 
@@ -371,6 +385,7 @@ class Peer final : public Db, private LoopHandler {
             .write_buffer_bytes = options.memory_bytes / 2};
   }
 
+  const ProcessMark process_;
   CallbackLog log_;
   SystemRandom random_;
   std::unique_ptr<DataDirectory> directory_;  // outlives the engine: holds the lock
@@ -403,6 +418,7 @@ Result<std::unique_ptr<Db>> Db::open(const Options& options) {
                                 human_bytes(options.memory_bytes)));
   }
   if (Status status = check_bootstrap_expect(options); !status.ok()) return status;
+  if (Status status = claim_rocksdb_for_this_process(); !status.ok()) return status;
   Result<std::unique_ptr<DataDirectory>> directory = DataDirectory::open(options.data_directory);
   if (!directory.ok()) return directory.status();
   SystemRandom random;

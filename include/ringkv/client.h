@@ -12,6 +12,15 @@
 // it: a put without a context replaces what this client has written or read of the key, through whichever
 // node it goes. That is remembered for the 65,536 keys used last, at most 16 MiB of contexts; a blind put of
 // another key may leave a sibling of the client's own earlier write, if its node hasn't heard of that one.
+//
+// A callback may be slow. Other answers wait meanwhile, and the node keeps the connection unless unread
+// answers exceed its limits: 128 MiB for one connection, or 256 MiB for all. A large put that is half sent
+// stalls too; after 10 s the node gives it up, and the client sends it again.
+//
+// After fork(), a Client works only in the parent. In the child its calls fail at once with FORBIDDEN, node()
+// and owners_of() are empty, pending callbacks never run, and its sockets are closed. Destroying it there is
+// safe and does nothing. The child can connect a Client of its own. A child that was forked inside a callback
+// must call exec() or exit, and must not return from the callback.
 #pragma once
 
 #include <chrono>
