@@ -23,7 +23,9 @@ struct ClientExplain {
   std::string key;
 };
 
-struct ClientStatus {};
+struct ClientStatus {
+  bool check_health = false;  // see Admin::checked_status()
+};
 
 struct ClientRing {
   bool owners = false;

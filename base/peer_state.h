@@ -4,6 +4,7 @@
 
 #include <compare>
 #include <cstdint>
+#include <string>
 #include <utility>
 #include <vector>
 
@@ -15,6 +16,16 @@ namespace ringkv {
 
 inline constexpr size_t kAddressBytesMax = 320;  // a host's name has at most 253
 inline constexpr size_t kGivenUpMax = 500;       // members that one node names: any minority
+inline constexpr size_t kReleaseBytesMax = 64;
+inline constexpr size_t kHintWaitsMax = 16;  // a node reports only its longest ones
+
+// How long a node has held hints for another one.
+struct HintWait {
+  NodeId intended;
+  uint64_t waiting_ms = 0;
+
+  friend bool operator==(const HintWait&, const HintWait&) = default;
+};
 
 struct PeerState {
   NodeId node;
@@ -29,7 +40,7 @@ struct PeerState {
   uint64_t bytes = 0;
   uint64_t hints = 0;  // that it keeps for others
   uint64_t hint_bytes = 0;
-  uint64_t lag_ms = 0;                 // age of the oldest write of another member that it may lack
+  uint64_t lag_ms = 0;                 // how long it has lacked a write that anti-entropy has found
   uint32_t incomplete_partitions = 0;  // that it has yet to refill
   // For the closing of ended lives ("Closed lives" in ARCHITECTURE.md): a digest of the latest boots that it
   // has met of every member; and the digest for which it has found that all members agree, and that it keeps
@@ -55,6 +66,9 @@ struct PeerState {
   // of id.
   std::vector<NodeId> given_up;
   bool forgetful = false;  // its vote counts only together with all others (gossip/older_copy.h)
+  // The version of its program. The first release sends none, and its lag_ms is the age of a comparison.
+  std::string release = {};
+  std::vector<HintWait> hint_waits = {};
 
   std::pair<uint64_t, uint64_t> age() const { return {generation, version}; }
 

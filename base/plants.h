@@ -36,6 +36,8 @@ enum class Plant : uint8_t {
   kReadUncommitted,
   kForgetOperations,
   kStaleEpoch,
+  kDenyBucketUnasked,
+  kAnswerBeforeSpread,
   // Convergence
   kDropHint,
   kCancelUncoveredHint,

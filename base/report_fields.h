@@ -26,7 +26,8 @@ enum class Form : uint8_t {
 };
 
 // The status and the ring both list members, but their JSON shows different fields of them.
-enum class Shown : uint8_t { kAlways, kInStatus, kInRing };
+// A field that is only meant for other nodes is never shown.
+enum class Shown : uint8_t { kAlways, kInStatus, kInRing, kNever };
 
 struct Field {
   uint32_t number = kNotSent;  // in the report's Protobuf message
@@ -63,6 +64,24 @@ struct Fields<MemberInfo> {
     field(&MemberInfo::epoch, {15, "epoch", Form::kPlain, Shown::kInStatus});
     field(&MemberInfo::peer_address, {13, "peer", Form::kNullIfEmpty, Shown::kInStatus});
     field(&MemberInfo::client_address, {14, "client", Form::kNullIfEmpty, Shown::kInStatus});
+    field(&MemberInfo::version, {21, "version", Form::kNullIfEmpty, Shown::kInStatus});
+    field(&MemberInfo::voter, {22, "voter", Form::kPlain, Shown::kInStatus});
+    field(&MemberInfo::stale, {23, "stale", Form::kPlain, Shown::kInStatus});
+  }
+};
+
+template <>
+struct Fields<ClusterHealth> {
+  template <class Visit>
+  static void each(Visit field) {
+    field(&ClusterHealth::healthy, {1, "healthy"});
+    field(&ClusterHealth::node, {2, "node"});
+    field(&ClusterHealth::summary, {3, "summary"});
+    field(&ClusterHealth::reasons, {4, "reasons"});
+    field(&ClusterHealth::warnings, {5, "warnings"});
+    field(&ClusterHealth::partitions, {6, "partitions"});
+    field(&ClusterHealth::unreadable_partitions, {7, "unreadable_partitions"});
+    field(&ClusterHealth::unwritable_partitions, {8, "unwritable_partitions"});
   }
 };
 
@@ -75,6 +94,11 @@ struct Fields<ClusterStatus> {
     field(&ClusterStatus::change_under_way, {3, "change_under_way"});
     field(&ClusterStatus::voters, {4, "voters"});
     field(&ClusterStatus::members, {2, "members"});
+    field(&ClusterStatus::cluster_id, {5, "cluster_id", Form::kHex});
+    field(&ClusterStatus::stage, {6, "stage", Form::kNullIfEmpty});
+    field(&ClusterStatus::steps, {7, "steps"});
+    field(&ClusterStatus::waiting, {8, "waiting"});
+    field(&ClusterStatus::health, {9, "health"});
   }
 };
 
@@ -117,6 +141,7 @@ struct Fields<HintInfo> {
     field(&HintInfo::held_by, {2, "held_by"});
     field(&HintInfo::hints, {3, "hints"});
     field(&HintInfo::bytes, {4, "bytes"});
+    field(&HintInfo::waiting_seconds, {5, "waiting_s"});
   }
 };
 
@@ -126,7 +151,8 @@ struct Fields<LagInfo> {
   static void each(Visit field) {
     field(&LagInfo::from, {1, "from"});
     field(&LagInfo::to, {2, "to"});
-    field(&LagInfo::lag_seconds, {3, "lag_s"});
+    field(&LagInfo::lag_seconds, {7, "lag_s"});
+    field(&LagInfo::compared_seconds, {3, "compared_s"});
     field(&LagInfo::differing_partitions, {4, "differing_partitions"});
     field(&LagInfo::behind, {5, "behind"});
     field(&LagInfo::problem, {6, "problem", Form::kNullIfEmpty});
@@ -162,6 +188,7 @@ struct Fields<TransferReport> {
     field(&TransferReport::to_refill, {9, "to_refill"});
     field(&TransferReport::to_let_go, {10, "to_let_go"});
     field(&TransferReport::transfers, {11, "transfers"});
+    field(&TransferReport::partitions_to_refill, {12, "", Form::kPlain, Shown::kNever});
   }
 };
 

@@ -23,8 +23,10 @@ set(RINGKV_PLANTED_SOURCES
   replication/replica/replica_reads.cc
   replication/convergence/sweeper.cc
   replication/convergence/takeover.cc
+  node/membership/cluster_member.cc
   node/membership/epoch_gate.cc
   node/membership/founder.cc
+  node/node_requests.cc
   node/data_plane/life.cc
   node/node.cc
   replication/topology/ring_changes.cc

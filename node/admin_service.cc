@@ -10,12 +10,21 @@
 
 namespace ringkv {
 
-AdminService::AdminService(Environment& environment, Life& life, ClusterMember& member, Replies replies,
-                           Parts parts)
-    : environment_(environment), life_(life), member_(member), replies_(replies), parts_(std::move(parts)) {}
+AdminService::AdminService(Environment& environment, Life& life, ClusterMember& member, Doors& doors,
+                           Parts parts, uint32_t members_expected)
+    : environment_(environment),
+      life_(life),
+      member_(member),
+      replies_(doors, life),
+      health_check_(environment.clock, doors, life, member, members_expected),
+      parts_(std::move(parts)) {}
 
-void AdminService::serve(const Requester& requester, const ClientStatus&, Time) {
-  replies_.answer(requester, {}, cluster_status(life_, member_, member_.self()));
+void AdminService::serve(const Requester& requester, const ClientStatus& request, Time deadline) {
+  if (!request.check_health)
+    return replies_.answer(requester, {}, cluster_status(life_, member_, member_.self()));
+  health_check_.run(deadline, [this, requester](ClusterStatus status) {
+    replies_.answer(requester, {}, std::move(status));
+  });
 }
 
 void AdminService::serve(const Requester& requester, const ClientRing& request, Time) {
@@ -31,11 +40,11 @@ void AdminService::serve(const Requester& requester, const ClientBuckets&, Time)
 }
 
 void AdminService::serve(const Requester& requester, const ClientCreateBucket& request, Time deadline) {
-  change_ring(requester, new_bucket(request.bucket), deadline);
+  change_buckets(requester, new_bucket(request.bucket), deadline);
 }
 
 void AdminService::serve(const Requester& requester, const ClientChangeBucket& request, Time deadline) {
-  change_ring(requester, changed_bucket(request.name, request.change), deadline);
+  change_buckets(requester, changed_bucket(request.name, request.change), deadline);
 }
 
 void AdminService::serve(const Requester& requester, const ClientPartitionSizes&, Time) {
@@ -106,16 +115,27 @@ void AdminService::serve(const Requester& requester, const ClientForceRing& requ
 }
 
 // What can't be agreed on isn't proposed: what became of it would be unknown.
+bool AdminService::refused_for_lack_of_voters(const Requester& requester) {
+  const std::string missing = member_.lacking_voters();
+  if (missing.empty()) return false;
+  replies_.answer(requester, unavailable(cat("a majority of the ", member_.voters(),
+                                             " voters must agree to any change of the ring, and ",
+                                             "these can't be reached: ", missing,
+                                             "; if they are gone for good, see `kvctl ring force --help`")));
+  return true;
+}
+
 void AdminService::change_ring(const Requester& requester, RingEdit edit, Time deadline) {
-  if (const std::string missing = member_.lacking_voters(); !missing.empty()) {
-    return replies_.answer(requester,
-                           unavailable(cat("a majority of the ", member_.voters(),
-                                           " voters must agree to any change of the ring, and ",
-                                           "these can't be reached: ", missing,
-                                           "; if they are gone for good, see `kvctl ring force --help`")));
-  }
+  if (refused_for_lack_of_voters(requester)) return;
   member_.change_ring(std::move(edit), deadline,
                       [this, requester](Status status) { replies_.answer(requester, std::move(status)); });
+}
+
+void AdminService::change_buckets(const Requester& requester, RingEdit edit, Time deadline) {
+  if (refused_for_lack_of_voters(requester)) return;
+  member_.change_and_spread_ring(std::move(edit), deadline, [this, requester](Status status) {
+    replies_.answer(requester, std::move(status));
+  });
 }
 
 void AdminService::serve(const Requester& requester, const ClientFault& request, Time deadline) {

@@ -10,6 +10,7 @@
 #include "base/admin_requests.h"
 #include "base/metrics.h"
 #include "node/data_plane/life.h"
+#include "node/health_check.h"
 #include "node/membership/cluster_member.h"
 #include "node/peer/peer_faults.h"
 #include "node/replies.h"
@@ -28,7 +29,8 @@ class AdminService {
     std::function<Metrics()> metrics;
   };
 
-  AdminService(Environment& environment, Life& life, ClusterMember& member, Replies replies, Parts parts);
+  AdminService(Environment& environment, Life& life, ClusterMember& member, Doors& doors, Parts parts,
+               uint32_t members_expected);
 
   // Each answers once, by the deadline.
   void serve(const Requester& requester, const ClientStatus& request, Time deadline);
@@ -48,13 +50,17 @@ class AdminService {
   void serve(const Requester& requester, const ClientForceRing& request, Time deadline);
 
  private:
+  bool refused_for_lack_of_voters(const Requester& requester);
   void change_ring(const Requester& requester, RingEdit edit, Time deadline);
+  // Answers only when the other members know of the change too.
+  void change_buckets(const Requester& requester, RingEdit edit, Time deadline);
   void apply(const ClientFault& fault, const Member* peer);
 
   Environment& environment_;
   Life& life_;
   ClusterMember& member_;
   const Replies replies_;
+  HealthCheck health_check_;
   const Parts parts_;
 };
 

@@ -26,6 +26,7 @@
 #include "client/api/own_thread.h"
 #include "node/doors/session.h"
 #include "node/node.h"
+#include "ringkv/version.h"
 #include "runtime/asio_runtime.h"
 #include "runtime/system_random.h"
 #include "storage/engine/data_directory.h"
@@ -369,6 +370,7 @@ class Peer final : public Db, private LoopHandler {
             .labels = {.rack = options.rack, .weight = options.weight},
             .auto_remove_after = options.auto_remove_after,
             .enable_faults = options.enable_faults,
+            .release = cat(version(), "+", commit()),
             .keep_identity = [this](const Identity& identity) { return keep_identity(identity); },
             .keep_cluster = [this](const Identity& identity) { return directory_->write_identity(identity); },
             .keep_dispute = [this](std::string_view why) { return directory_->write_dispute(why); },

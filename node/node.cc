@@ -196,7 +196,8 @@ Status Node::enter_cluster(OpenedStore& opened) {
                                  .peers_record = std::move(opened.peers_record),
                                  .older_copy_record = std::move(opened.older_copy_record),
                                  .known_boots = opened.recovered.known_boots,
-                                 .auto_remove_after = settings_.auto_remove_after};
+                                 .auto_remove_after = settings_.auto_remove_after,
+                                 .release = settings_.release};
   life_ = std::make_unique<Life>(environment_, identity_.node, settings_.life, std::move(opened),
                                  life_callbacks());
   traffic_ = std::make_unique<PeerTraffic>(

@@ -34,6 +34,7 @@
 #include "node/skewed_clock.h"
 #include "node/store_recovery.h"
 #include "replication/topology/labels.h"
+#include "ringkv/version.h"
 #include "storage/engine/data_directory.h"
 
 namespace ringkv {
@@ -57,6 +58,7 @@ class Node final : public LoopHandler, public RequestService, private PeerRecept
     Address peer_address;          // as advertised; empty: no other nodes
     Address client_address;
     bool enable_faults = false;
+    std::string release = version();  // as `kvctl status` shows it; a simulated node leaves the commit out
     Features features = supported_features();  // the simulator plays other releases with this
     // The identity has changed by joining, and the ring is on disk: to be kept. Called on the loop, once.
     std::function<Status(const Identity&)> keep_identity;

@@ -3,6 +3,7 @@
 #include <type_traits>
 #include <utility>
 
+#include "base/plants.h"
 #include "base/request_kinds.h"
 #include "base/text.h"
 
@@ -22,6 +23,25 @@ size_t bytes_of(const ClientScan& scan) {
 std::string subject_of(const ClientGet& get) { return cat("key ", display_key(get.key)); }
 std::string subject_of(const ClientScan&) { return "the page"; }
 
+// Each returns the name of the bucket that must exist for the request.
+const std::string& bucket_needed_by(const ClientChangeBucket& request) { return request.name; }
+template <class Request>
+requires std::is_same_v<decltype(Request::bucket), std::string>
+const std::string& bucket_needed_by(const Request& request) { return request.bucket; }
+
+template <class Request>
+constexpr bool kNamesBucket = requires(const Request& request) {
+  bucket_needed_by(request);
+};
+
+template <class Request>
+size_t bytes_held_by(const Request& request) {
+  size_t bytes = bucket_needed_by(request).size();
+  if constexpr (requires { request.key.size(); }) bytes += request.key.size();
+  if constexpr (requires { bytes_of(request); }) bytes = bytes_of(request);
+  return bytes;
+}
+
 }  // namespace
 
 NodeRequests::NodeRequests(Environment& environment, Life& life, ClusterMember& member, Doors& doors,
@@ -31,7 +51,7 @@ NodeRequests::NodeRequests(Environment& environment, Life& life, ClusterMember& 
       member_(member),
       name_(parts.name),
       replies_(doors, life),
-      admin_(environment, life, member, replies_, std::move(parts)),
+      admin_(environment, life, member, doors, std::move(parts), members_expected),
       members_expected_(members_expected) {}
 
 void NodeRequests::route(const Requester& requester, ClientRequest&& request) {
@@ -45,6 +65,43 @@ void NodeRequests::route(const Requester& requester, ClientRequest&& request) {
 
 template <class Request>
 void NodeRequests::serve(const Requester& requester, Request request, Time deadline) {
+  if constexpr (kNamesBucket<Request>) {
+    const std::string_view bucket = bucket_needed_by(request);
+    if (!bucket.empty() && life_.ring().description().find_bucket(bucket) == nullptr &&
+        life_.ring().description().members.size() > 1 && !planted(Plant::kDenyBucketUnasked))
+      return look_for_bucket(requester, std::move(request), deadline);
+  }
+  serve_by_present_ring(requester, std::move(request), deadline);
+}
+
+// The bucket may have been created through another member a moment ago. Once that call has returned, a
+// majority of the voters has the ring with the bucket, and a roll call brings that ring here.
+template <class Request>
+void NodeRequests::look_for_bucket(const Requester& requester, Request request, Time deadline) {
+  const size_t bytes = bytes_held_by(request);
+  auto done = [this, requester, request = std::move(request), deadline,
+               ring = EpochGate::order_of(life_.ring())](const Status& status) mutable {
+    // Every new ring ends a roll call, though there may be a still later one.
+    if (status.ok() && ring != EpochGate::order_of(life_.ring()))
+      return serve(requester, std::move(request), deadline);
+    if (status.ok()) return serve_by_present_ring(requester, std::move(request), deadline);
+    Status why(status.code(), cat(name_, " knows no bucket ", display_key(bucket_needed_by(request)),
+                                  ", and a majority of the voters must confirm that there is none (",
+                                  status.message(), "); see `kvctl status`"));
+    if (std::is_same_v<Request, ClientPut>) return replies_.refuse_put(requester, std::move(why));
+    replies_.answer(requester, std::move(why));
+  };
+  call_roll({bytes, deadline, std::move(done)});
+}
+
+void NodeRequests::call_roll(RollCall::Read read) {
+  if (const std::string missing = member_.lacking_voters(); !missing.empty())
+    return read.done(unavailable(cat("these can't be reached: ", missing)));
+  member_.call_roll(std::move(read));
+}
+
+template <class Request>
+void NodeRequests::serve_by_present_ring(const Requester& requester, Request request, Time deadline) {
   if constexpr (kTraitsOf<Request>.served_by == ServedBy::kAdmin) {
     admin_.serve(requester, request, deadline);
   } else if constexpr (std::is_same_v<Request, ClientPut>) {
@@ -110,9 +167,7 @@ void NodeRequests::take_first_read(const Requester& requester, Request request, 
                             "confirm that (",
                             status.message(), "); see `kvctl status`")});
   };
-  if (const std::string missing = member_.lacking_voters(); !missing.empty())
-    return done(unavailable(cat("these can't be reached: ", missing)));
-  member_.call_roll({bytes, deadline, std::move(done)});
+  call_roll({bytes, deadline, std::move(done)});
 }
 
 void NodeRequests::on_ring() {

@@ -1,6 +1,7 @@
 // Sends each request to the part of the node that serves it, or to the member that it names, as the table in
-// base/request_kinds.h says. Puts and reads wait here until the ring is known to be open. It lives as long as
-// one boot's data plane and membership.
+// base/request_kinds.h says. Puts and reads wait here until the ring is known to be open. A request for an
+// unknown bucket waits until no later ring can have that bucket. It lives as long as one boot's data plane
+// and membership.
 //
 // All calls happen on the loop thread.
 #pragma once
@@ -34,6 +35,11 @@ class NodeRequests {
  private:
   template <class Request>
   void serve(const Requester& requester, Request request, Time deadline);
+  template <class Request>
+  void serve_by_present_ring(const Requester& requester, Request request, Time deadline);
+  template <class Request>
+  void look_for_bucket(const Requester& requester, Request request, Time deadline);
+  void call_roll(RollCall::Read read);
   void hand_over(const Requester& requester, ClientRequest&& request, Time deadline);
   void take_put(const Requester& requester, ClientPut put, Time deadline);
   bool lacks_members() const { return life_.ring().description().members.size() < members_expected_; }

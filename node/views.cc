@@ -35,11 +35,33 @@ MemberInfo member_info(const Ring& ring, uint16_t position) {
   return info;
 }
 
+// A greeting brings a member's addresses before gossip brings its figures.
+void add_what_is_known(MemberInfo& info, const PeerState& state) {
+  if (state.version == 0) {
+    info.peer_address = state.peer_address;
+    info.client_address = state.client_address;
+    return;
+  }
+  add_state(info, state);
+  if (state.release.empty()) info.lag_seconds = std::nullopt;  // see PeerState::release
+}
+
+// A hint is a known write that its intended member lacks, whether that member is up or down.
+void add_hint_waits(const RingDescription& ring, const PeerState& holder, std::vector<MemberInfo>& infos) {
+  for (const HintWait& wait : holder.hint_waits) {
+    const Member* intended = ring.find_member(wait.intended);
+    if (intended == nullptr) continue;
+    std::optional<double>& lag = infos[static_cast<size_t>(intended - ring.members.data())].lag_seconds;
+    lag = std::max(lag.value_or(0), static_cast<double>(wait.waiting_ms) / 1e3);
+  }
+}
+
 }  // namespace
 
 void add_state(MemberInfo& info, const PeerState& state) {
   info.peer_address = state.peer_address;
   info.client_address = state.client_address;
+  info.version = state.release;
   info.epoch = state.epoch;
   info.keys = state.keys;
   info.bytes = state.bytes;
@@ -55,6 +77,7 @@ void add_state(MemberInfo& info, const PeerState& state) {
 
 void show_down(MemberInfo& info) {
   info.state = "down";
+  info.stale = true;
   info.hints = std::nullopt;
   info.hint_bytes = std::nullopt;
   info.lag_seconds = std::nullopt;
@@ -68,7 +91,14 @@ ClusterStatus cluster_status(const Life& life, const ClusterMember& member, Node
   status.epoch = life.ring().epoch();
   status.lineage = life.ring().description().lineage;
   status.change_under_way = member.changing_ring() || life.ring().description().change.has_value();
-  const std::vector<Member>& members = life.ring().description().members;
+  const RingDescription& ring = life.ring().description();
+  status.cluster_id = ring.cluster.value;
+  status.stage = plan_stage(ring);
+  status.steps = plan_steps(ring);
+  for (const Member& one : ring.waiting) status.waiting.push_back(one.name);
+  const std::vector<Member>& members = ring.members;
+  const PeerState own = member.own_state();
+  std::vector<const PeerState*> hint_holders = {&own};
   status.voters = static_cast<uint32_t>(
       std::count_if(members.begin(), members.end(), [](const Member& one) { return one.voter; }));
   for (size_t position = 0; position < members.size(); ++position) {
@@ -77,13 +107,17 @@ ClusterStatus cluster_status(const Life& life, const ClusterMember& member, Node
     const bool is_reachable = member.view().is_reachable(node);
     if (const std::optional<int64_t> skew = member.skew_micros(node); skew && is_reachable)
       info.skew_seconds = static_cast<double>(*skew) / 1e6;
+    info.voter = members[position].voter;
     if (node == self) {
-      add_state(info, member.own_state());
+      add_state(info, own);
     } else if (const PeerState* state = member.states().find(node)) {
-      add_state(info, *state);
+      add_what_is_known(info, *state);
+      info.stale = member.detector().health(node) != Health::kAlive;
+      if (is_reachable) hint_holders.push_back(state);
     }
     if (!is_reachable) show_down(info);
   }
+  for (const PeerState* holder : hint_holders) add_hint_waits(ring, *holder, status.members);
   return status;
 }
 

@@ -18,6 +18,8 @@ CAUGHT_BY = {
     "confirm-unheard": ("replication", "GetRequestTest.AnOwnerThatHasNeverHeardOfADeletedKeyDoesNotConfirmItsDelete"),
     "read-uncommitted": ("replication", "Replica.AGetWaitsWhileItsKeyIsBeingWritten"),
     "stale-epoch": ("node", "EpochGate.ARequestOfAnOlderRingIsRefusedWithTheRing"),
+    "deny-bucket-unasked": ("simulation", "NewBucket.WorksAtAMemberThatMissedItsCreation"),
+    "answer-before-spread": ("simulation", "NewBucket.IsKnownToEveryReachableMemberWhenItsCreationReturns"),
     "cancel-uncovered-hint": ("replication", "HintKeeperTest.ALateAcknowledgementCancelsExactlyWhatItAcknowledges"),
     "forget-refused-hint": ("replication", "HintDeliveryTest.AHintThatIsRefusedIsPassedOver"),
     "close-before-rounds": ("replication", "BootClosing.ARoundHasToBeginAWhileAfterAllIsClear"),

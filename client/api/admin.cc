@@ -16,6 +16,18 @@ ClientReply Admin::ask(ClientRequest request) {
 
 Result<ClusterStatus> Admin::status() { return result_from<ClusterStatus>(ask({ClientStatus{}, {}})); }
 
+Result<ClusterStatus> Admin::checked_status() {
+  return result_from<ClusterStatus>(ask({ClientStatus{.check_health = true}, {}}));
+}
+
+Result<ClusterHealth> Admin::health() {
+  const Result<ClusterStatus> status = checked_status();
+  if (!status.ok()) return status.status();
+  if (!status->health)
+    return unavailable("the node asked runs a release without a health check: ask an upgraded node");
+  return *status->health;
+}
+
 Result<RingInfo> Admin::ring(bool owners) { return result_from<RingInfo>(ask({ClientRing{owners}, {}})); }
 
 Result<Explanation> Admin::explain(std::string_view key, std::string_view bucket) {

@@ -22,12 +22,18 @@ auto answer_of(const Answers& answers, const std::string& member) {
                       [&](const auto& answer) { return answer.member == member; });
 }
 
-std::optional<uint64_t> hint_bytes_of(const LagInfo& pair, const Asked<std::vector<HintInfo>>& hints) {
-  const auto answer = answer_of(hints.answers, pair.from);
-  if (answer == hints.answers.end()) return std::nullopt;
-  uint64_t bytes = 0;
-  for (const HintInfo& hint : answer->report) bytes += hint.intended == pair.to ? hint.bytes : 0;
-  return bytes;
+// A hint that `from` holds for `to` is a write that `to` lacks, even if `to` does not know of it yet.
+LagOfAll::Pair with_hints(const LagInfo& lag, const Asked<std::vector<HintInfo>>& hints) {
+  LagOfAll::Pair pair{lag, std::nullopt};
+  const auto answer = answer_of(hints.answers, lag.from);
+  if (answer == hints.answers.end()) return pair;
+  pair.hint_bytes = 0;
+  for (const HintInfo& hint : answer->report) {
+    if (hint.intended != lag.to) continue;
+    *pair.hint_bytes += hint.bytes;
+    pair.lag.lag_seconds = std::max(pair.lag.lag_seconds, hint.waiting_seconds);
+  }
+  return pair;
 }
 
 }  // namespace
@@ -60,7 +66,7 @@ TransfersOfAll together(const Asked<TransferReport>& asked) {
 LagOfAll together(const Asked<std::vector<LagInfo>>& lags, const Asked<std::vector<HintInfo>>& hints) {
   LagOfAll all;
   for (const auto& answer : lags.answers) {
-    for (const LagInfo& pair : answer.report) all.pairs.push_back({pair, hint_bytes_of(pair, hints)});
+    for (const LagInfo& pair : answer.report) all.pairs.push_back(with_hints(pair, hints));
   }
   all.unknown = names_of(lags.unanswered);
   return all;

@@ -74,6 +74,7 @@ Json number(double value) {
 }  // namespace
 
 std::string to_json(const ClusterStatus& status) { return one_line(report_json(status, Shown::kInStatus)); }
+std::string to_json(const ClusterHealth& health) { return one_line(report_json(health)); }
 std::string to_json(const RingInfo& ring) { return one_line(report_json(ring, Shown::kInRing)); }
 std::string to_json(const std::vector<BucketInfo>& buckets) { return one_line(value_json(buckets)); }
 std::string to_json(const PlanReport& report) { return one_line(report_json(report)); }

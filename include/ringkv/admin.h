@@ -30,7 +30,7 @@ struct MemberInfo {
   std::optional<uint64_t> bytes;
   std::optional<uint64_t> hints;
   std::optional<uint64_t> hint_bytes;
-  std::optional<double> lag_seconds;
+  std::optional<double> lag_seconds;              // how long it has lacked a known write; 0: it lacks none
   std::optional<double> skew_seconds;             // its clock against that of the node asked
   std::optional<uint32_t> incomplete_partitions;  // that it has yet to refill
   // While the ring changes: partitions that are to be its own, and those of them that it has taken over.
@@ -38,6 +38,24 @@ struct MemberInfo {
   std::optional<uint32_t> takeover_ready;
   // Partitions that it owns no more and has copies of, as far as their owners have yet to take these.
   std::optional<uint32_t> handover_partitions;
+  std::string version = {};  // "0.1.0+COMMIT"; empty if it has not reported one
+  // Whether it votes on ring changes. A new or wiped member gets its vote once it has all its copies.
+  std::optional<bool> voter = {};
+  bool stale = false;  // the member does not answer, so its figures are the last ones that it reported
+};
+
+// Whether the cluster serves requests that are sent to one node. Each bucket is judged by its own r and w,
+// and by at least a majority of a key's owners.
+struct ClusterHealth {
+  bool healthy = false;  // quorum reads and writes are served for all keys
+  std::string node;      // the node that made the check
+  std::string summary;   // one sentence on the cluster's state and what to do about it
+  // Each entry names a problem and its remedy. Reasons make the cluster unhealthy, and warnings do not.
+  std::vector<std::string> reasons;
+  std::vector<std::string> warnings;
+  uint32_t partitions = 0;  // of the ring
+  uint32_t unreadable_partitions = 0;
+  uint32_t unwritable_partitions = 0;
 };
 
 struct ClusterStatus {
@@ -46,6 +64,12 @@ struct ClusterStatus {
   std::vector<MemberInfo> members;
   uint32_t voters = 0;   // most of whom must answer before the ring can change
   uint64_t lineage = 1;  // another one after the ring was forced
+  // A node of the first release leaves the following fields empty.
+  std::optional<uint64_t> cluster_id = {};
+  std::string stage = {};                    // of a ring change: none, planned, begun or switched
+  std::vector<std::string> steps = {};       // of that change, in words
+  std::vector<std::string> waiting = {};     // nodes that wait for a plan to take them in
+  std::optional<ClusterHealth> health = {};  // only from Admin::checked_status()
 };
 
 struct RingInfo {
@@ -124,16 +148,18 @@ struct HintInfo {
   std::string held_by;
   uint64_t hints = 0;
   uint64_t bytes = 0;
+  std::optional<double> waiting_seconds = {};  // how long the holder has had hints for that node
 };
 
 // How far `to` has what `from` has.
 struct LagInfo {
   std::string from;
   std::string to;
-  std::optional<double> lag_seconds;  // since the last full comparison began; nothing: none in this life yet
+  std::optional<double> lag_seconds;  // how long `to` has lacked a known write of `from`; 0: it lacks none
   uint64_t differing_partitions = 0;  // in the round under way, or the last one
   uint64_t behind = 0;                // writes stamped by `from` that `to` isn't known to have
   std::string problem;                // why the last round failed; empty: it didn't
+  std::optional<double> compared_seconds = {};  // since the last full comparison began, if there was one
 };
 
 // What a node fetches from another one now: of partitions that differ, until they don't.
@@ -160,6 +186,7 @@ struct TransferReport {
   uint64_t to_refill = 0;         // partitions that it isn't whole in
   uint64_t to_let_go = 0;         // that it owns no longer and has data of
   std::vector<TransferInfo> transfers;
+  std::vector<uint32_t> partitions_to_refill = {};  // the partitions that `to_refill` counts, in order
 };
 
 struct RepairReport {
@@ -202,13 +229,21 @@ class Admin {
   explicit Admin(Store& store, std::chrono::milliseconds timeout = kRequestTimeoutDefault)
       : store_(store), timeout_(timeout) {}
 
+  // Returns at once what the node asked has heard of the members.
   Result<ClusterStatus> status();
+  // Like status(), but the node first asks every member how it is, and then fills in `health`. It waits for
+  // their answers for a second, or half of the timeout if that is less. Nothing is written.
+  Result<ClusterStatus> checked_status();
+  // The `health` of checked_status(). An unhealthy cluster is a result and not an error. UNAVAILABLE: the
+  // node asked does not serve, or it runs the first release, which has no health check.
+  Result<ClusterHealth> health();
   Result<RingInfo> ring(bool owners = false);
   Result<Explanation> explain(std::string_view key, std::string_view bucket = "");
   Result<LocalRecord> local_get(std::string_view node, std::string_view key, std::string_view bucket = "");
   // Of the node named, or of the one asked.
   Result<Statistics> statistics(std::string_view node = "", bool reset_latencies = false);
   Result<std::vector<BucketInfo>> buckets();
+  // Once this has returned OK, every member serves requests for the bucket.
   Status create_bucket(const BucketInfo& bucket);
   // Absent fields stay as they are. The way conflicts are resolved can't be changed.
   struct BucketChange {

@@ -25,6 +25,7 @@ std::string to_json(const NamedKey& key, const Explanation& explanation);
 std::string to_json(const NamedKey& key, const LocalRecord& record);
 std::string to_json(const PutReceipt& receipt);
 std::string to_json(const ClusterStatus& status);
+std::string to_json(const ClusterHealth& health);
 std::string to_json(const RingInfo& ring);
 std::string to_json(const Statistics& statistics);
 std::string to_json(const std::vector<BucketInfo>& buckets);

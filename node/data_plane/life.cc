@@ -431,7 +431,8 @@ PeerState Life::summary() const {
           .takeover_partitions = static_cast<uint32_t>(convergence_.takeover().partitions()),
           .takeover_ready = static_cast<uint32_t>(convergence_.taken_over()),
           .bears = convergence_.pace().bears(),
-          .taken_in = convergence_.pace().taken_in()};
+          .taken_in = convergence_.pace().taken_in(),
+          .hint_waits = convergence_.missing_writes().longest_hint_waits(environment_.clock.now())};
 }
 
 void Life::lose_all() {

@@ -4,6 +4,7 @@
 #include <type_traits>
 #include <utility>
 
+#include "base/plants.h"
 #include "base/text.h"
 #include "node/membership/cluster_forcing.h"
 #include "replication/topology/member_tables.h"
@@ -15,7 +16,6 @@ namespace {
 constexpr Duration kTickPause = std::chrono::milliseconds(50);  // nothing here is due sooner
 constexpr Duration kJoinDecidedWithin = std::chrono::seconds(20);
 constexpr Duration kStatePause = std::chrono::seconds(1);
-constexpr Duration kLagPause = std::chrono::seconds(10);
 constexpr Duration kClockPause = std::chrono::milliseconds(100);
 constexpr Duration kDrivePause = std::chrono::milliseconds(200);
 constexpr Duration kGossipRound = std::chrono::seconds(1);
@@ -140,6 +140,7 @@ PeerState ClusterMember::own_state() const {
   state.transfer_limit_set_at = transfer_limit_.set_at();
   state.given_up = absences_.given_up();
   state.forgetful = is_forgetful();
+  state.release = settings_.release;
   return state;
 }
 
@@ -274,6 +275,8 @@ void ClusterMember::on_gossip(NodeId from, GossipMessage message) {
           } else if constexpr (std::is_same_v<Body, EpochHeld>) {
             roll_call_.on(from, body);
             roll_call_.advance(register_.electorate(), now, outbox);
+            spread_.on(from, body);
+            advance_spread(outbox);
           } else {
             detector_->on(from, body, moment(), outbox);
             if constexpr (std::is_same_v<Body, ProbeAck>) {
@@ -300,6 +303,7 @@ void ClusterMember::on_tick(Time now) {
     gossip_->tick(now, detector_->down(), outbox);
     register_.tick(now, outbox);
     roll_call_.advance(register_.electorate(), now, outbox);
+    advance_spread(outbox);
   });
   take_outcome();
   update_view();
@@ -350,14 +354,7 @@ void ClusterMember::update_own_state(Time now) {
   if (now >= state_updated_at_ + kStatePause) pace_transfers();
   state_updated_at_ = now;
   absences_.look(ring_view(), now);
-  PeerState state = own_state();
-  // It grows with every second until the next round ends: no news for everybody each time.
-  if (now < lag_said_at_ + kLagPause) {
-    state.lag_ms = gossip_->own().lag_ms;
-  } else {
-    lag_said_at_ = now;
-  }
-  gossip_->set_own(std::move(state));
+  gossip_->set_own(own_state());
   data_plane_.set_boots(greetings_.lives_met().agreed(ring().description(), *gossip_, gossip_->own()));
 }
 
@@ -421,6 +418,32 @@ void ClusterMember::update_view() {
 void ClusterMember::change_ring(RingEdit edit, Time deadline, RingChanger::Done done) {
   changer_.change(std::move(edit), deadline, std::move(done));
   with_outbox([](GossipOutbox&) {});
+}
+
+void ClusterMember::change_and_spread_ring(RingEdit edit, Time deadline, RingChanger::Done done) {
+  change_ring(std::move(edit), deadline, [this, deadline, done = std::move(done)](Status status) {
+    if (!status.ok() || others_.empty() || planted(Plant::kAnswerBeforeSpread))
+      return done(std::move(status));
+    spread_.add(register_.electorate(), environment_.clock.now(), deadline, done);
+    // Not with_outbox(), because the changer is still in its own call.
+    GossipOutbox outbox;
+    advance_spread(outbox);
+    data_plane_.perform(outbox);
+  });
+}
+
+void ClusterMember::advance_spread(GossipOutbox& outbox) {
+  if (spread_.idle()) return;
+  std::vector<NodeId> reachable;
+  for (const Member& member : ring().description().members) {
+    if (view_.is_reachable(member.node)) reachable.push_back(member.node);
+  }
+  spread_.advance(reachable, environment_.clock.now(), outbox);
+}
+
+void ClusterMember::fail_all(const Status& why) {
+  changer_.fail_all(why);
+  spread_.fail_all(why);
 }
 
 void ClusterMember::use_feature(const std::string& feature, Time deadline, RingChanger::Done done) {

@@ -28,6 +28,7 @@
 #include "node/membership/newcomers.h"
 #include "node/membership/peer_traffic.h"
 #include "node/membership/ring_changer.h"
+#include "node/membership/ring_spread.h"
 #include "node/membership/roll_call.h"
 #include "node/membership/transfer_limit.h"
 #include "node/peer/peer_links.h"
@@ -47,6 +48,7 @@ class ClusterMember final : private ClusterGreetings::Observer {
     std::string older_copy_record;
     std::vector<Boot> known_boots;  // earlier lives that this directory remembers
     Duration auto_remove_after{};   // zero: it gives up nobody
+    std::string release;            // the version that it reports
   };
   struct Callbacks {
     std::function<void()> on_ring;                 // another ring holds
@@ -75,8 +77,10 @@ class ClusterMember final : private ClusterGreetings::Observer {
   void change_ring(RingEdit edit, Time deadline, RingChanger::Done done);
   // Call before a feature is used (base/features.h). Once `done` gets OK, the ring lists the feature.
   void use_feature(const std::string& feature, Time deadline, RingChanger::Done done);
-  void fail_all(const Status& why) { changer_.fail_all(why); }
-  // While the ring isn't open.
+  // Like change_ring, but `done` also waits until the other members have the new ring (ring_spread.h).
+  void change_and_spread_ring(RingEdit edit, Time deadline, RingChanger::Done done);
+  void fail_all(const Status& why);
+  // Waits until a majority of the voters has said that it holds no later ring than this node.
   void call_roll(RollCall::Read read);
   bool calls_roll() const { return !roll_call_.idle(); }
   void end_roll_call(const Status& why) { roll_call_.end_all(why); }
@@ -127,6 +131,7 @@ class ClusterMember final : private ClusterGreetings::Observer {
   void forget_removed(const std::vector<NodeId>& before);
   void end_membership(const Ring& last, const Status& why);
   void answer_roll_call(NodeId from, const EpochAsked& asked, GossipOutbox& outbox) const;
+  void advance_spread(GossipOutbox& outbox);
   void take_outcome();
   void update_view();
   void update_own_state(Time now);
@@ -157,6 +162,7 @@ class ClusterMember final : private ClusterGreetings::Observer {
   std::unique_ptr<StateGossip> gossip_;
   RingChanger changer_;
   RollCall roll_call_{environment_.random};
+  RingSpread spread_;
   RingDriver driver_;
   std::string why_absent_stay_;  // as the log has it
   Time driven_at_{};
@@ -169,7 +175,6 @@ class ClusterMember final : private ClusterGreetings::Observer {
   Time ticks_at_{};
   HealthLog health_log_{environment_.log};
   Time state_updated_at_{};
-  Time lag_said_at_{};
   Time clock_looked_at_{};
 
   // Continuations of identifications and syncs look here whether their member is still there.

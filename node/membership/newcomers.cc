@@ -99,8 +99,11 @@ JoinAnswer Newcomers::accepted() const {
   JoinAnswer answer;
   answer.description = member_.ring().encoded();
   answer.peers = member_.states();
-  // All in one message, which those lists could burst; a newcomer has no vote on them.
-  for (PeerState& peer : answer.peers) peer.given_up.clear();
+  // All in one message, which those lists could burst; a newcomer has no use for them yet.
+  for (PeerState& peer : answer.peers) {
+    peer.given_up.clear();
+    peer.hint_waits.clear();
+  }
   return answer;
 }
 

@@ -8,6 +8,8 @@
 // directory that was replaced or declared lost and lives on unaware: it answers by its last ring, open or
 // not.)
 //
+// A request for a bucket that this node does not know waits here too (ring_spread.h).
+//
 // Loop thread.
 #pragma once
 

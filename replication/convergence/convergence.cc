@@ -49,6 +49,7 @@ void Convergence::set_ring(const Ring& ring, Moment moment, MessageOutbox& outbo
     environment_.wholeness.make_whole(partition);
   environment_.view.set_ring(ring);
   environment_.unvouched.clear();
+  environment_.missing.set_ring(ring, self);
   ready_ = {};
   rounds_.set_ring(moment, outbox);
   former_.set_ring(moment);
@@ -134,10 +135,12 @@ void Convergence::on(const Arrival& arrival, const ClientHints&, MessageOutbox& 
   const RingView& view = environment_.view;
   std::vector<HintInfo> infos;
   for (const auto& [node, count] : environment_.hints.counts()) {
+    const std::chrono::duration<double> waiting = environment_.missing.hint_wait(node, arrival.now);
     infos.push_back({.intended = view.name_of(node),
                      .held_by = view.name_of(view.self()),
                      .hints = count.hints,
-                     .bytes = count.bytes});
+                     .bytes = count.bytes,
+                     .waiting_seconds = waiting.count()});
   }
   ClientReply reply;
   reply.body = std::move(infos);
@@ -221,6 +224,8 @@ void Convergence::tick(Moment moment, MessageOutbox& outbox) {
       moment, sweeper_.blocked(), [this](NodeId node) { return rounds_.last_complete(node); }, outbox);
   scrubber_.tick(moment, outbox);
   former_.tick(moment, outbox);
+  environment_.missing.tick(environment_.view, environment_.wholeness.incomplete() > 0,
+                            environment_.hints.counts(), moment.now);
   record_wholeness(outbox);
   look_ready(moment.now, outbox);
 }
@@ -253,7 +258,8 @@ void Convergence::add_to(Metrics& metrics, Time now, WallMicros wall_now) const 
   metrics.counter("rounds.keys_sent", counted.keys_sent, "Keys sent by anti-entropy.");
   metrics.counter("rounds.bytes_sent", counted.bytes_sent, "Bytes sent by anti-entropy.");
   metrics.counter("rounds.leaves_opened", counted.leaves_opened, "Merkle leaves whose keys were compared.");
-  metrics.gauge("rounds.lag_ms", rounds_.lag_ms(now), "Age of the oldest write that this node may lack.");
+  metrics.gauge("rounds.lag_ms", lag_ms(now),
+                "How long this node has lacked writes that anti-entropy has found.");
   metrics.counter("tombstones.erased", counted.tombstones_erased, "Tombstones erased.");
   metrics.counter("expired.erased", counted.expired_erased, "Expired values erased.");
   metrics.counter("lives.closed", counted.lives_closed, "Past boots from which no further write can arrive.");

@@ -78,7 +78,8 @@ class Convergence {
 
   const ConvergenceStatistics& statistics() const { return environment_.statistics; }
   void add_to(Metrics& metrics, Time now, WallMicros wall_now) const;
-  uint64_t lag_ms(Time now) const { return rounds_.lag_ms(now); }
+  uint64_t lag_ms(Time now) const { return environment_.missing.lag(now) / std::chrono::milliseconds(1); }
+  const MissingWrites& missing_writes() const { return environment_.missing; }
   uint64_t boots_without_hints() const { return closing_.boots_without_hints(); }
   // The epoch of a begun change for which all that this node is to own is here, and on disk; 0: none.
   uint64_t ready_epoch() const { return ready_.on_disk ? ready_.epoch : 0; }

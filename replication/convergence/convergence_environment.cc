@@ -6,6 +6,7 @@ namespace ringkv {
 
 void ConvergenceEnvironment::on_round(const std::vector<Partition>& partitions, NodeId source,
                                       const std::set<Partition>& incomplete) {
+  missing.on_pulled(source, partitions);
   if (takeover.partitions() == 0) {
     wholeness.on_round(partitions, source, view.ring(), incomplete);
     return;

@@ -7,6 +7,7 @@
 #include <set>
 #include <string>
 
+#include "replication/convergence/missing_writes.h"
 #include "replication/convergence/takeover.h"
 #include "replication/convergence/transfer_pace.h"
 #include "replication/protocol/arrival.h"
@@ -87,6 +88,7 @@ struct ConvergenceEnvironment {
   HintStore& hints;
   Wholeness& wholeness;
   Takeover takeover;
+  MissingWrites missing;
   TransferPace pace;
   std::set<Partition> former;  // not owned any more, and some of it lies here still (former_ranges.h)
   uint64_t drops = 0;          // of those, so far: what is being read of one is void

@@ -104,6 +104,8 @@ void PartitionRound::begin_pull(Moment moment, MessageOutbox& outbox) {
     const Leaf own = own_leaf(leaf);
     lacking_[leaf] = may_lack_keys_only(own, theirs);
     surplus_[leaf] = may_lack_keys_only(theirs, own);
+    // A node that refuses puts can't fetch the records to see which side is behind, but it is likely to be.
+    if (theirs.keys > own.keys || (source_is_whole_ && !environment_.puts_refused.empty())) note_missing();
   }
   advance(moment, outbox);
 }
@@ -314,6 +316,11 @@ void PartitionRound::take(RoundSlice::Entry& entry, const std::shared_ptr<const 
 void PartitionRound::count_difference() {
   ++counts_.differences;
   ++environment_.statistics.differences;
+  note_missing();
+}
+
+void PartitionRound::note_missing() {
+  if (wanted_.empty()) environment_.missing.on_found(source_, partition_, heard_at_);
 }
 
 void PartitionRound::count_received(size_t bytes) {

@@ -101,6 +101,7 @@ class PartitionRound {
   void take_bare(RoundSlice::Entry& entry, const OwnKey* own, const std::shared_ptr<const Floor>& floor,
                  const SourceClaims& claims, Moment moment, MessageOutbox& outbox);
   void count_difference();
+  void note_missing();
   void count_received(size_t bytes);
   void go_behind(RoundSlice& slice);
   void note_answered(const RoundSlice& slice);

@@ -34,7 +34,6 @@ Duration Rounds::jittered(NodeId source) {
 
 void Rounds::learn_sources(Moment moment) {
   const RingView& view = environment_.view;
-  if (!std::exchange(started_, true)) started_at_ = moment.now;
   if (sources_epoch_ == view.ring().epoch()) return;
   sources_epoch_ = view.ring().epoch();
   std::map<NodeId, Source> before = std::exchange(sources_, {});
@@ -178,6 +177,7 @@ void Rounds::take_ended(Moment moment, MessageOutbox& outbox) {
 void Rounds::take(uint64_t id, const Pull& pull, Moment moment, MessageOutbox& outbox) {
   const PartitionRound::Counts& counts = pull.counts();
   if (!pull.is_void()) count(pull, moment);
+  environment_.missing.on_pull_ended(pull.source());
   end_offer(id, pull, outbox);
   for (Repair& repair : repairs_) {
     if (std::find(repair.pulls.begin(), repair.pulls.end(), id) == repair.pulls.end()) continue;
@@ -379,8 +379,10 @@ void Rounds::on(const Arrival& arrival, const ClientLag&, MessageOutbox& outbox)
     LagInfo& info = infos.emplace_back();
     info.from = view.name_of(node);
     info.to = view.name_of(view.self());
+    info.lag_seconds =
+        std::chrono::duration<double>(environment_.missing.lag_behind(node, arrival.now)).count();
     if (source.last_complete)
-      info.lag_seconds = std::chrono::duration<double>(arrival.now - *source.last_complete).count();
+      info.compared_seconds = std::chrono::duration<double>(arrival.now - *source.last_complete).count();
     info.differing_partitions = source.differing_partitions;
     for (const Partition partition : shared_partitions(view, view.self(), node)) {
       const uint64_t merged = environment_.store.floors().floor(partition).counter_of(source.life);
@@ -405,7 +407,8 @@ void Rounds::on(const Arrival& arrival, const ClientTransfers&, MessageOutbox& o
                         .to_take_over = environment_.takeover.partitions(),
                         .taken_over = environment_.takeover.ready(view, environment_.wholeness),
                         .to_refill = environment_.wholeness.incomplete(),
-                        .to_let_go = environment_.former.size()};
+                        .to_let_go = environment_.former.size(),
+                        .partitions_to_refill = environment_.wholeness.incomplete_partitions()};
   for (const auto& [id, pull] : pulls_) {
     if (pull.differing() == 0) continue;
     report.transfers.push_back(
@@ -433,16 +436,6 @@ std::vector<NodeId> Rounds::sources() const {
 std::optional<Time> Rounds::last_complete(NodeId source) const {
   const auto at = sources_.find(source);
   return at == sources_.end() ? std::nullopt : at->second.last_complete;
-}
-
-uint64_t Rounds::lag_ms(Time now) const {
-  uint64_t lag = 0;
-  for (const auto& [node, source] : sources_) {
-    if (!source.shares) continue;
-    const Duration since = now - source.last_complete.value_or(started_at_);
-    lag = std::max<uint64_t>(lag, std::chrono::duration_cast<std::chrono::milliseconds>(since).count());
-  }
-  return lag;
 }
 
 void Rounds::fail_all(const Status& why, MessageOutbox& outbox) {

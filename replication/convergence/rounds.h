@@ -48,7 +48,6 @@ class Rounds {
   std::optional<Time> last_complete(NodeId source) const;
   // The nodes with which this one shares partitions.
   std::vector<NodeId> sources() const;
-  uint64_t lag_ms(Time now) const;
   void fail_all(const Status& why, MessageOutbox& outbox);
   size_t under_way() const { return pulls_.size(); }
 
@@ -99,8 +98,6 @@ class Rounds {
   ConvergenceEnvironment& environment_;
   std::map<NodeId, Source> sources_;
   uint64_t sources_epoch_ = 0;  // the ring that they were found by
-  Time started_at_;
-  bool started_ = false;
   OpenPartitions open_;
   std::map<uint64_t, Pull> pulls_;  // by a running number
   uint64_t last_pull_ = 0;

@@ -43,6 +43,7 @@ class Coordinator {
   // So much later than `wall_now` it may be: times of expiry count from then.
   void set_clock_doubt(Duration doubt) { environment_.clock_doubt = doubt; }
   Duration clock_doubt() const { return environment_.clock_doubt; }
+  bool keeps_hints() const { return environment_.settings.hints; }
   const RingView& view() const { return environment_.view; }  // as these two have set it
 
   // What was sent to the node before may be lost: what is unanswered is sent again.

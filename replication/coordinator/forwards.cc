@@ -18,8 +18,8 @@ void Forwards::start(const Arrival& arrival, ClientRequest request, NodeId to, s
                   .full = std::move(full)};
   const RequestNumber number = environment_.numbers.next();
   environment_.numbers.wake(number, forward.deadline);
-  environment_.statistics.count_forwarded();
   if (auto* put = std::get_if<ClientPut>(&forward.request.body)) {
+    environment_.statistics.count_forwarded();
     forward.held_bytes = bytes_of(*put);
     // This node's table says that it hasn't been sent anywhere: for its target it is a first try.
     put->first_tried = {};

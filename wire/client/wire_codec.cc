@@ -188,7 +188,9 @@ ClientRepair body_from(const wire::Repair& message) {
   return repair;
 }
 
-void fill(const ClientStatus&, wire::ClientRequest& request) { request.mutable_status(); }
+void fill(const ClientStatus& status, wire::ClientRequest& request) {
+  request.mutable_status()->set_check_health(status.check_health);
+}
 void fill(const ClientRouting&, wire::ClientRequest& request) { request.mutable_routing(); }
 void fill(const ClientBuckets&, wire::ClientRequest& request) { request.mutable_buckets(); }
 void fill(const ClientRing& ring, wire::ClientRequest& request) {
@@ -233,7 +235,7 @@ Result<ClientRequest::Body> body_from(const wire::ClientRequest& request, std::s
   if (request.has_scan()) return Body(body_from(request.scan()));
   if (request.has_local_get()) return Body(body_from(request.local_get()));
   if (request.has_explain()) return Body(ClientExplain{request.explain().bucket(), request.explain().key()});
-  if (request.has_status()) return Body(ClientStatus{});
+  if (request.has_status()) return Body(ClientStatus{request.status().check_health()});
   if (request.has_ring()) return Body(ClientRing{request.ring().owners()});
   if (request.has_statistics())
     return Body(ClientStatistics{request.statistics().node(), request.statistics().reset_latencies()});

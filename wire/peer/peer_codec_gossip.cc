@@ -119,6 +119,12 @@ void fill(const PeerState& state, peer_wire::PeerState& body) {
   body.set_transfer_limit_set_at(state.transfer_limit_set_at);
   body.set_forgetful(state.forgetful);
   for (const NodeId node : state.given_up) body.add_given_up(node.value);
+  body.set_release(state.release);
+  for (const HintWait& wait : state.hint_waits) {
+    peer_wire::HintWait& item = *body.add_hint_waits();
+    item.set_intended(wait.intended.value);
+    item.set_waiting_ms(wait.waiting_ms);
+  }
 }
 
 PeerState from_body(const peer_wire::PeerState& body, PeerIncoming& in) {
@@ -151,6 +157,11 @@ PeerState from_body(const peer_wire::PeerState& body, PeerIncoming& in) {
   state.forgetful = body.forgetful();
   if (in.count(body.given_up_size(), kGivenUpMax, "given up members")) {
     for (const uint64_t node : body.given_up()) state.given_up.push_back({node});
+  }
+  state.release = in.text(body.release(), kReleaseBytesMax, "release");
+  if (in.count(body.hint_waits_size(), kHintWaitsMax, "waiting hints")) {
+    for (const peer_wire::HintWait& item : body.hint_waits())
+      state.hint_waits.push_back({{item.intended()}, item.waiting_ms()});
   }
   return state;
 }

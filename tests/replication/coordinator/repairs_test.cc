@@ -131,7 +131,7 @@ TEST(Repair, IsAnsweredWhenTheStoreFails) {
   EXPECT_EQ(cluster.answers[request].status.code(), StatusCode::kUnavailable);
 }
 
-TEST(Lag, IsTheAgeOfTheLastComparisonAndWhatIsBehind) {
+TEST(Lag, IsZeroAfterARepairHoweverOldTheComparisonIs) {
   RoundFixture cluster(2, kNever);
   cluster.put(1, "a", "x");
   cluster.run();
@@ -145,11 +145,11 @@ TEST(Lag, IsTheAgeOfTheLastComparisonAndWhatIsBehind) {
   ASSERT_EQ(lag.size(), 1U);
   EXPECT_EQ(lag[0].from, "n1");
   EXPECT_EQ(lag[0].to, "n2");
-  ASSERT_TRUE(lag[0].lag_seconds.has_value());
-  EXPECT_NEAR(*lag[0].lag_seconds, 3, 0.5);
+  EXPECT_EQ(lag[0].lag_seconds, 0.0);
+  EXPECT_NEAR(lag[0].compared_seconds.value_or(0), 3, 0.5);
   EXPECT_EQ(lag[0].differing_partitions, 1U);
   EXPECT_EQ(lag[0].problem, "");
-  EXPECT_NEAR(static_cast<double>(second.convergence->lag_ms(cluster.now)), 3000, 500);
+  EXPECT_EQ(second.convergence->lag_ms(cluster.now), 0U);
 }
 
 }  // namespace

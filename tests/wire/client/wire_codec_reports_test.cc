@@ -59,7 +59,8 @@ TEST(ReleasedReports, OfTheClusterKeepTheirNumbersAndNames) {
             R"("state":"state","rack":"rack","weight":4.5,"share":7.5,"keys":8,"bytes":9,"hints":10,)"
             R"("hint_bytes":11,"lag_s":12.5,"skew_s":16.5,"incomplete_partitions":17,)"
             R"("takeover_partitions":18,"takeover_ready":19,"handover_partitions":20,"epoch":15,)"
-            R"("peer":"peer_address","client":"client_address"}]})");
+            R"("peer":"peer_address","client":"client_address","version":null,"voter":null,)"
+            R"("stale":false}],"cluster_id":null,"stage":null,"steps":[],"waiting":[],"health":null})");
   EXPECT_EQ(to_json(released<RingInfo>(kRing)),
             R"({"epoch":1,"digest":"digest","replicas":3,"partitions":4,"placer":"placer",)"
             R"("members":[{"name":"name","id":"0000000000000002","rack":"rack","weight":4.5,)"
@@ -75,10 +76,10 @@ TEST(ReleasedReports, OfTheClusterKeepTheirNumbersAndNames) {
 TEST(ReleasedReports, OfOneMemberKeepTheirNumbersAndNames) {
   EXPECT_EQ(to_json(HintsOfAll{.peers = released<std::vector<HintInfo>>(kHints)}),
             R"({"hints":0,"bytes":0,"peers":[{"for":"intended","held_by":"held_by","hints":3,)"
-            R"("bytes":4}],"unknown":[]})");
+            R"("bytes":4,"waiting_s":null}],"unknown":[]})");
   EXPECT_EQ(to_json(LagOfAll{.pairs = {{released<std::vector<LagInfo>>(kLags).at(0)}}}),
-            R"({"pairs":[{"from":"from","to":"to","lag_s":3.5,"differing_partitions":4,"behind":5,)"
-            R"("problem":"problem","hint_bytes":null}],"unknown":[]})");
+            R"({"pairs":[{"from":"from","to":"to","lag_s":null,"compared_s":3.5,)"
+            R"("differing_partitions":4,"behind":5,"problem":"problem","hint_bytes":null}],"unknown":[]})");
   EXPECT_EQ(to_json(RepairOfAll{released<RepairReport>(kRepair)}),
             R"({"differences":1,"keys_sent":2,"bytes_sent":3,"partial":true,"partitions":4,)"
             R"("problems":["problems"],"accepted_loss":[7],"unknown":[]})");

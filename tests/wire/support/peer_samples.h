@@ -42,7 +42,11 @@ inline JoinRequest sample_join() {
 inline std::vector<PeerState> sample_states() {
   return {
       {{0xA1}, {0xB1}, 7, ~0ULL, "127.0.0.1:7401", "", 17, 1'700'000'000'000'000, 5, 6, 7, 8, 9, 10, 11, 12},
-      {.node = {0xA2}, .given_up = {{0xA1}, {~0ULL}}, .forgetful = true},
+      {.node = {0xA2},
+       .given_up = {{0xA1}, {~0ULL}},
+       .forgetful = true,
+       .release = "0.1.0+abc",
+       .hint_waits = {{{0xA1}, 1500}}},
       {}};
 }
 

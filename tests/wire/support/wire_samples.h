@@ -38,6 +38,7 @@ inline std::vector<ClientRequest> sample_requests() {
           {ClientLocalGet{"n1", "bucket", "k"}, timeout},
           {ClientExplain{"bucket", "k"}, timeout},
           {ClientStatus{}, timeout},
+          {ClientStatus{.check_health = true}, timeout},
           {ClientRing{true}, timeout},
           {ClientStatistics{"n1", true}, timeout},
           {ClientBuckets{}, timeout},

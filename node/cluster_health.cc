@@ -1,0 +1,300 @@
+#include "node/cluster_health.h"
+
+#include <algorithm>
+#include <functional>
+#include <map>
+#include <set>
+#include <span>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "base/text.h"
+#include "replication/coordinator/admission.h"
+#include "replication/protocol/quorum.h"
+#include "replication/protocol/ring_view.h"
+
+namespace ringkv {
+namespace {
+
+constexpr size_t kNamesShownMax = 5;
+
+using Positions = std::set<uint16_t>;  // of members in the ring
+
+// The partitions that one bucket can't serve, and the members at fault.
+struct Outage {
+  std::string bucket;
+  uint32_t unreadable = 0;
+  uint32_t unwritable = 0;
+  Positions absent;
+  Positions refilling;
+  Positions full;
+
+  bool exists() const { return unreadable > 0 || unwritable > 0; }
+};
+
+uint32_t at_least_a_majority(uint32_t setting, size_t owners) {
+  const auto copies = static_cast<uint32_t>(owners);
+  return std::max(majority_of(copies), std::min(setting, copies));
+}
+
+std::string keys_text(uint32_t partitions, uint32_t of_all) {
+  if (partitions == of_all) return "any key";
+  const uint32_t percent = 100 * partitions / of_all;
+  return percent == 0 ? "less than 1% of the keys" : cat("about ", percent, "% of the keys");
+}
+
+std::string outage_text(const Outage& outage, uint32_t partitions) {
+  const std::string reads = keys_text(outage.unreadable, partitions);
+  const std::string writes = keys_text(outage.unwritable, partitions);
+  const std::string where = outage.bucket.empty() ? "" : cat(" in bucket ", outage.bucket);
+  if (outage.unwritable == 0) return cat("reads for ", reads, where);
+  if (outage.unreadable == 0) return cat("writes for ", writes, where);
+  if (reads == writes) return cat("reads or writes for ", reads, where);
+  return cat("reads for ", reads, " or writes for ", writes, where);
+}
+
+class HealthJudge {
+ public:
+  HealthJudge(const Ring& ring, NodeId self, const std::vector<MemberCondition>& conditions,
+              const PutSettings& settings)
+      : ring_(ring), conditions_(conditions), settings_(settings), writers_(self, ring, &token_of) {
+    ClusterView view;
+    for (const uint16_t member : members_where([this](uint16_t one) { return !takes_puts(one); }))
+      view.unreachable.push_back(ring.member(member).node);
+    std::sort(view.unreachable.begin(), view.unreachable.end());
+    writers_.set_view(std::move(view));
+  }
+
+  ClusterHealth judge() const {
+    Outage outage = find_outage();
+    const bool awaits_members = !ring_.description().open && conditions_.size() < settings_.members_expected;
+    if (awaits_members) outage.unwritable = ring_.partitions();
+    ClusterHealth health;
+    health.healthy = !outage.exists();
+    health.node = writers_.name_of(writers_.self());
+    health.partitions = ring_.partitions();
+    health.unreadable_partitions = outage.unreadable;
+    health.unwritable_partitions = outage.unwritable;
+    health.reasons = problems_of(outage);
+    if (awaits_members) {
+      health.reasons.push_back(cat("only ", conditions_.size(), " of the ", settings_.members_expected,
+                                   " nodes of --bootstrap-expect have joined; start the others"));
+    }
+    health.warnings = warnings_besides(outage);
+    if (outage.exists()) {
+      health.summary = cat("The cluster cannot serve ", outage_text(outage, ring_.partitions()), " because ",
+                           health.reasons.front(), ".");
+    } else if (!health.warnings.empty()) {
+      health.summary =
+          cat("The cluster serves reads and writes for all keys, but ", health.warnings.front(), ".");
+    } else {
+      health.summary =
+          cat("The cluster is healthy: ",
+              conditions_.size() == 1 ? "its one node is" : cat("all ", conditions_.size(), " nodes are"),
+              " up, and all keys can be read and written.");
+    }
+    return health;
+  }
+
+ private:
+  // ---- Members
+
+  Positions members_where(const std::function<bool(uint16_t)>& is_so) const {
+    Positions members;
+    for (size_t member = 0; member < conditions_.size(); ++member) {
+      if (is_so(static_cast<uint16_t>(member))) members.insert(static_cast<uint16_t>(member));
+    }
+    return members;
+  }
+
+  bool answers(uint16_t member) const { return conditions_[member].report.has_value(); }
+  bool takes_puts(uint16_t member) const {
+    return answers(member) && conditions_[member].report->paused.empty();
+  }
+
+  // Partitions that a member takes over in a ring change don't count: nobody reads them there yet.
+  bool is_refilling(uint16_t member) const {
+    if (!answers(member)) return false;
+    const TransferReport& report = *conditions_[member].report;
+    return report.to_refill + report.taken_over > report.to_take_over;
+  }
+
+  bool serves_reads(uint16_t member, Partition partition) const {
+    if (!answers(member)) return false;
+    const std::vector<uint32_t>& incomplete = conditions_[member].report->partitions_to_refill;
+    // The first release only counts its incomplete partitions, so any partition may be one of them.
+    if (incomplete.empty()) return !is_refilling(member);
+    return !std::binary_search(incomplete.begin(), incomplete.end(), partition);
+  }
+
+  bool has_voter_majority() const {
+    const Positions voters = members_where([this](uint16_t one) { return ring_.member(one).voter; });
+    const auto counts = [this](uint16_t one) { return answers(one) && !conditions_[one].is_forgetful; };
+    return std::all_of(voters.begin(), voters.end(), [this](uint16_t one) { return answers(one); }) ||
+           2 * static_cast<size_t>(std::count_if(voters.begin(), voters.end(), counts)) > voters.size();
+  }
+
+  // ---- Partitions
+
+  Outage find_outage() const {
+    const auto has_problem = [this](uint16_t one) {
+      return !takes_puts(one) || conditions_[one].report->to_refill > 0;
+    };
+    if (members_where(has_problem).empty()) return {};
+    Outage outage;
+    // Until the first put has opened the ring, every request needs a majority of the voters.
+    if (!ring_.description().open && !has_voter_majority()) {
+      outage.unreadable = outage.unwritable = ring_.partitions();
+      outage.absent = members_where([this](uint16_t one) { return !answers(one); });
+      return outage;
+    }
+    const std::vector<BucketDescription>& buckets = ring_.description().buckets;
+    const auto strictest = [&](uint32_t BucketDescription::*quorum) {
+      return &*std::max_element(buckets.begin(), buckets.end(),
+                                [quorum](const auto& a, const auto& b) { return a.*quorum < b.*quorum; });
+    };
+    // In the order of the ring's buckets, so the default bucket comes first.
+    for (const BucketDescription* bucket :
+         std::set{&buckets.front(), strictest(&BucketDescription::read_quorum),
+                  strictest(&BucketDescription::write_quorum)}) {
+      outage = outage_of(*bucket);
+      if (outage.exists()) break;
+    }
+    return outage;
+  }
+
+  Outage outage_of(const BucketDescription& bucket) const {
+    Outage outage;
+    outage.bucket = bucket.name;
+    std::map<std::vector<uint16_t>, bool> writable;  // by both lists, which many partitions share
+    std::vector<uint16_t> holders;
+    for (Partition partition = 0; partition < ring_.partitions(); ++partition) {
+      check_reads(partition, bucket, outage);
+      holders.assign(ring_.preference_list(partition).begin(), ring_.preference_list(partition).end());
+      for (const uint16_t owner : ring_.next_preference_list(partition)) holders.push_back(owner);
+      const auto [known, is_new] = writable.try_emplace(holders);
+      if (is_new) known->second = is_writable(partition, bucket);
+      if (known->second) continue;
+      ++outage.unwritable;
+      for (const uint16_t owner : holders) {
+        if (!takes_puts(owner)) (answers(owner) ? outage.full : outage.absent).insert(owner);
+      }
+    }
+    return outage;
+  }
+
+  void check_reads(Partition partition, const BucketDescription& bucket, Outage& outage) const {
+    const std::span<const uint16_t> owners = ring_.read_list(partition);
+    const auto serves = [&](uint16_t owner) { return serves_reads(owner, partition); };
+    const auto serving = static_cast<uint32_t>(std::count_if(owners.begin(), owners.end(), serves));
+    if (serving >= at_least_a_majority(bucket.read_quorum, owners.size())) return;
+    ++outage.unreadable;
+    for (const uint16_t owner : owners) {
+      if (!serves(owner)) (answers(owner) ? outage.refilling : outage.absent).insert(owner);
+    }
+  }
+
+  bool is_writable(Partition partition, const BucketDescription& bucket) const {
+    bool has_coordinator = false;
+    for (const uint16_t owner : ring_.read_list(partition)) {
+      // A node coordinates the puts of its own keys itself, and refuses them if its disk is full.
+      if (ring_.member(owner).node == writers_.self() && !takes_puts(owner)) return false;
+      has_coordinator = has_coordinator || takes_puts(owner);
+    }
+    WriteTargets targets{.partition = partition, .lists = writers_.write_lists(partition)};
+    targets.needed = at_least_a_majority(bucket.write_quorum, targets.lists.present.size());
+    targets.needed_next = at_least_a_majority(bucket.write_quorum, targets.lists.next.size());
+    return has_coordinator && check_reachable(writers_, "", targets, settings_.hints_enabled).ok();
+  }
+
+  // ---- Words
+
+  // Adds the members' names, followed by `of_one` or `of_several`. Adds nothing if there are no members.
+  void say(const Positions& members, std::string_view of_one, std::string_view of_several,
+           std::vector<std::string>& lines) const {
+    if (members.empty()) return;
+    std::string names;
+    size_t named = 0;
+    for (const uint16_t member : members) {
+      if (named == kNamesShownMax) break;
+      if (named++ > 0) names += named == members.size() ? " and " : ", ";
+      names += ring_.member(member).name;
+    }
+    if (named < members.size()) names += cat(" and ", members.size() - named, " more");
+    lines.push_back(cat(names, " ", members.size() == 1 ? of_one : of_several));
+  }
+
+  std::vector<std::string> problems_of(const Outage& outage) const {
+    const auto absent = [&](const std::function<bool(uint16_t)>& is_so) {
+      return members_where([&](uint16_t one) { return outage.absent.contains(one) && is_so(one); });
+    };
+    const auto is_lost = [this](uint16_t one) { return ring_.member(one).lost; };
+    const std::string_view if_gone =
+        has_voter_majority() ? "kvctl plan replace --help" : "kvctl ring force --help";
+    std::vector<std::string> lines;
+    say(absent([&](uint16_t one) { return conditions_[one].is_down && !is_lost(one); }),
+        cat("is down; start it or check the network, or see `", if_gone, "` if it is gone for good"),
+        cat("are down; start them or check the network, or see `", if_gone, "` if they are gone for good"),
+        lines);
+    say(absent([&](uint16_t one) { return !conditions_[one].is_down && !is_lost(one); }),
+        "does not respond; check its machine and its log",
+        "do not respond; check their machines and their logs", lines);
+    say(absent(is_lost), "was declared lost; remove it with `kvctl plan leave`",
+        "were declared lost; remove them with `kvctl plan leave`", lines);
+    say(outage.full, "has too little disk space to take writes; free some space there",
+        "have too little disk space to take writes; free some space there", lines);
+    say(outage.refilling,
+        "is still refilling after data loss; follow it with `kvctl transfers`, or see `kvctl repair --help` "
+        "if too few copies are left",
+        "are still refilling after data loss; follow them with `kvctl transfers`, or see `kvctl repair "
+        "--help` if too few copies are left",
+        lines);
+    return lines;
+  }
+
+  std::vector<std::string> warnings_besides(const Outage& outage) const {
+    Outage harmless;
+    harmless.absent =
+        members_where([&](uint16_t one) { return !answers(one) && !outage.absent.contains(one); });
+    harmless.full = members_where(
+        [&](uint16_t one) { return answers(one) && !takes_puts(one) && !outage.full.contains(one); });
+    harmless.refilling =
+        members_where([&](uint16_t one) { return is_refilling(one) && !outage.refilling.contains(one); });
+    std::vector<std::string> lines = problems_of(harmless);
+    const RingDescription& ring = ring_.description();
+    if (!has_voter_majority())
+      lines.emplace_back("the ring and the buckets cannot be changed until a majority of the voters is back");
+    const auto is_leaving = [this](uint16_t one) {
+      return ring_.member(one).status == MemberStatus::kLeaving;
+    };
+    if (ring.change || !members_where(is_leaving).empty())
+      lines.emplace_back("the ring is being changed; follow it with `kvctl plan show`");
+    const auto lacks_vote = [this](uint16_t one) {
+      const Member& member = ring_.member(one);
+      return !member.voter && !member.lost && member.status == MemberStatus::kNormal;
+    };
+    say(members_where(lacks_vote), "has no vote yet; run `kvctl wait joined` before you stop another node",
+        "have no vote yet; run `kvctl wait joined` before you stop another node", lines);
+    const size_t copies = ring_.read_list(0).size();
+    if (copies < ring.replicas && !ring.change) {
+      lines.push_back(
+          cat("each key has only ", copies, " of its ", ring.replicas, " copies; add more nodes"));
+    }
+    return lines;
+  }
+
+  const Ring& ring_;
+  const std::vector<MemberCondition>& conditions_;
+  const PutSettings settings_;
+  RingView writers_;  // in this view, only the members that take puts are reachable
+};
+
+}  // namespace
+
+ClusterHealth judge_health(const Ring& ring, NodeId self, const std::vector<MemberCondition>& conditions,
+                           const PutSettings& settings) {
+  return HealthJudge(ring, self, conditions, settings).judge();
+}
+
+}  // namespace ringkv

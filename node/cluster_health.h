@@ -1,0 +1,34 @@
+// Decides from the members' conditions whether the cluster serves quorum reads and writes for all keys, and
+// puts the result into words. It is a pure function of the ring and those conditions.
+//
+// A read needs r owners that answer and have all of the partition. A write needs one owner that takes puts,
+// and w owners or fallback nodes that do; during a ring change it needs them on both preference lists.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <vector>
+
+#include "base/ids.h"
+#include "replication/ring/ring.h"
+#include "ringkv/admin.h"
+
+namespace ringkv {
+
+struct MemberCondition {
+  std::optional<TransferReport> report;  // nothing if the member did not answer
+  bool is_down = false;                  // it was already known to be unreachable
+  bool is_forgetful = false;             // it was restored from an older copy (gossip/older_copy.h)
+};
+
+// The settings of the node asked that decide whether it takes a put.
+struct PutSettings {
+  bool hints_enabled = true;
+  uint32_t members_expected = 0;  // the first put waits for this many members (--bootstrap-expect)
+};
+
+// `conditions` has one entry for each member, in the ring's order. `self` is the node that clients would ask.
+ClusterHealth judge_health(const Ring& ring, NodeId self, const std::vector<MemberCondition>& conditions,
+                           const PutSettings& settings);
+
+}  // namespace ringkv

@@ -1,0 +1,59 @@
+#include "node/health_check.h"
+
+#include <algorithm>
+#include <memory>
+#include <utility>
+#include <variant>
+#include <vector>
+
+#include "node/cluster_health.h"
+#include "node/views.h"
+
+namespace ringkv {
+
+void HealthCheck::run(Time deadline, std::function<void(ClusterStatus)> done) {
+  struct Check {
+    size_t awaited = 0;
+    Reports reports;
+    std::function<void(ClusterStatus)> done;
+  };
+  const std::vector<Member>& members = life_.ring().description().members;
+  const auto check = std::make_shared<Check>(Check{members.size(), {}, std::move(done)});
+  const Time now = clock_.now();
+  const Duration patience = std::min<Duration>(kPatience, (deadline - now) / 2);
+  for (const Member& member : members) {
+    // The doors answer every call before this boot's parts are destroyed.
+    auto on_reply = [this, check, node = member.node](const ClientReply& reply) {
+      if (const auto* report = std::get_if<TransferReport>(&reply.body)) check->reports[node] = *report;
+      if (--check->awaited == 0) check->done(judge(check->reports));
+    };
+    const ClientRequest request{ClientTransfers{member.name}, patience};
+    const Arrival arrival =
+        life_.arrival(doors_.add_call(request, life_.boot(), now, on_reply), now + patience);
+    if (member.node == member_.self()) {
+      life_.on_request(arrival, ClientTransfers{});
+    } else {
+      life_.forward(arrival, {.body = request.body, .timeout = {}}, member.node);
+    }
+  }
+}
+
+ClusterStatus HealthCheck::judge(const Reports& reports) const {
+  ClusterStatus status = cluster_status(life_, member_, member_.self());
+  std::vector<MemberCondition> conditions;
+  for (MemberInfo& info : status.members) {
+    const NodeId node{info.id};
+    MemberCondition& condition = conditions.emplace_back();
+    condition.is_down = !member_.view().is_reachable(node);
+    if (const auto report = reports.find(node); report != reports.end() && !condition.is_down)
+      condition.report = report->second;
+    if (const PeerState* state = member_.states().find(node)) condition.is_forgetful = state->forgetful;
+    info.stale = !condition.report;
+  }
+  status.health = judge_health(
+      life_.ring(), member_.self(), conditions,
+      {.hints_enabled = life_.coordinator().keeps_hints(), .members_expected = members_expected_});
+  return status;
+}
+
+}  // namespace ringkv

@@ -1,0 +1,47 @@
+// Asks every member how it is, and judges the cluster's health from the answers. Gossip is not enough for
+// this, because it takes seconds to notice a member that has frozen or filled its disk.
+//
+// The question is a ClientTransfers request, which members of every release answer from memory.
+//
+// All calls happen on the loop thread.
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <functional>
+#include <map>
+
+#include "base/ids.h"
+#include "base/time.h"
+#include "node/data_plane/life.h"
+#include "node/doors/doors.h"
+#include "node/membership/cluster_member.h"
+#include "ringkv/admin.h"
+
+namespace ringkv {
+
+class HealthCheck {
+ public:
+  // A member that takes longer to answer does not count towards a quorum.
+  static constexpr Duration kPatience = std::chrono::seconds(1);
+
+  HealthCheck(const Clock& clock, Doors& doors, Life& life, const ClusterMember& member,
+              uint32_t members_expected)
+      : clock_(clock), doors_(doors), life_(life), member_(member), members_expected_(members_expected) {}
+
+  // Calls `done` once, before the deadline, with a status that includes the health.
+  void run(Time deadline, std::function<void(ClusterStatus)> done);
+
+ private:
+  using Reports = std::map<NodeId, TransferReport>;
+
+  ClusterStatus judge(const Reports& reports) const;
+
+  const Clock& clock_;
+  Doors& doors_;
+  Life& life_;
+  const ClusterMember& member_;
+  const uint32_t members_expected_;
+};
+
+}  // namespace ringkv

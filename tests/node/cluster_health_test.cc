@@ -1,0 +1,144 @@
+#include "node/cluster_health.h"
+
+#include <gtest/gtest.h>
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+namespace ringkv {
+namespace {
+
+// Members n1, n2, ... in racks of their own, with 16 partitions that they own in turn. All of them are well.
+class JudgeHealth : public testing::Test {
+ protected:
+  void make_members(uint16_t count) {
+    ring_.open = true;
+    ring_.buckets = {BucketDescription()};
+    ring_.secret = std::string(32, 's');
+    for (uint64_t number = 1; number <= count; ++number) {
+      const std::string name = "n" + std::to_string(number);
+      ring_.members.push_back({.node = NodeId{number}, .disk = DiskId{number}, .name = name, .rack = name});
+    }
+    for (uint16_t partition = 0; partition < 16; ++partition) ring_.owners.push_back(partition % count);
+    conditions_.assign(count, {.report = TransferReport()});
+  }
+  void stop(size_t number) { conditions_.at(number - 1) = {.report = {}, .is_down = true}; }
+  void fill_disk(size_t number) { report_of(number).paused = "the disk is full"; }
+  void lose(size_t number, const std::vector<uint32_t>& partitions) {
+    report_of(number).to_refill = partitions.size();
+    report_of(number).partitions_to_refill = partitions;
+  }
+  TransferReport& report_of(size_t number) { return *conditions_.at(number - 1).report; }
+  ClusterHealth health(const PutSettings& settings = {}) const {
+    return judge_health(Ring(ring_), NodeId{1}, conditions_, settings);
+  }
+
+  RingDescription ring_;
+  std::vector<MemberCondition> conditions_;
+};
+
+TEST_F(JudgeHealth, AClusterWithoutProblemsHasNoWarnings) {
+  make_members(3);
+  EXPECT_TRUE(health().healthy);
+  EXPECT_EQ(health().summary,
+            "The cluster is healthy: all 3 nodes are up, and all keys can be read and written.");
+  EXPECT_TRUE(health().warnings.empty());
+}
+
+TEST_F(JudgeHealth, OneOfThreeDownIsAWarningAndTwoAreAnOutage) {
+  make_members(3);
+  stop(2);
+  EXPECT_TRUE(health().healthy);
+  EXPECT_TRUE(
+      health().summary.starts_with("The cluster serves reads and writes for all keys, but n2 is down;"));
+  stop(3);
+  EXPECT_FALSE(health().healthy);
+  EXPECT_TRUE(health().summary.starts_with(
+      "The cluster cannot serve reads or writes for any key because n2 and n3 are down;"));
+}
+
+TEST_F(JudgeHealth, FallbackNodesTakeWritesButServeNoReads) {
+  make_members(4);
+  stop(2);
+  stop(3);
+  EXPECT_EQ(health().unreadable_partitions, 8U);
+  EXPECT_EQ(health().unwritable_partitions, 0U);
+  EXPECT_TRUE(health().summary.starts_with("The cluster cannot serve reads for about 50% of the keys"));
+  EXPECT_EQ(health({.hints_enabled = false}).unwritable_partitions, 8U);
+}
+
+TEST_F(JudgeHealth, OnlyPartitionsThatTooManyOwnersLackAreUnreadable) {
+  make_members(3);
+  lose(2, {1, 2});
+  lose(3, {3, 4});
+  EXPECT_TRUE(health().healthy);
+  lose(3, {2, 3});
+  EXPECT_EQ(health().unreadable_partitions, 1U);
+  EXPECT_TRUE(health().reasons.at(0).starts_with("n2 and n3 are still refilling"));
+}
+
+TEST_F(JudgeHealth, AMemberThatOnlyCountsItsIncompletePartitionsMayLackAny) {
+  make_members(3);
+  stop(2);
+  report_of(3).to_refill = 1;
+  EXPECT_EQ(health().unreadable_partitions, 16U);
+}
+
+TEST_F(JudgeHealth, FullDisksStopWritesButNotReads) {
+  make_members(3);
+  fill_disk(2);
+  EXPECT_TRUE(health().healthy);
+  fill_disk(3);
+  EXPECT_EQ(health().unreadable_partitions, 0U);
+  EXPECT_EQ(health().unwritable_partitions, 16U);
+}
+
+TEST_F(JudgeHealth, TheNodeAskedMustTakePutsItself) {
+  make_members(3);
+  fill_disk(1);
+  EXPECT_TRUE(
+      health().summary.starts_with("The cluster cannot serve writes for any key because n1 has too little"));
+}
+
+TEST_F(JudgeHealth, ABucketWithAStricterQuorumIsNamed) {
+  make_members(3);
+  ring_.buckets.push_back({.name = "ledger", .write_quorum = 3});
+  stop(3);
+  EXPECT_TRUE(
+      health().summary.starts_with("The cluster cannot serve writes for any key in bucket ledger because"));
+}
+
+TEST_F(JudgeHealth, LostVotesMatterOnlyBeforeTheFirstPut) {
+  make_members(3);
+  ring_.members[1].voter = false;
+  stop(3);
+  EXPECT_TRUE(health().healthy);
+  EXPECT_EQ(health().warnings.size(), 3U) << "n3 is down, the ring can't change, and n2 has no vote";
+  ring_.open = false;
+  EXPECT_EQ(health().unreadable_partitions, 16U);
+}
+
+TEST_F(JudgeHealth, TheFirstPutWaitsForTheExpectedMembers) {
+  make_members(2);
+  EXPECT_TRUE(health({.members_expected = 3}).healthy);
+  ring_.open = false;
+  EXPECT_EQ(health({.members_expected = 3}).summary,
+            "The cluster cannot serve writes for any key because only 2 of the 3 nodes of --bootstrap-expect "
+            "have joined; start the others.");
+}
+
+TEST_F(JudgeHealth, PartitionsThatAreBeingTakenOverCountOnlyAfterTheSwitch) {
+  make_members(4);
+  ring_.change = {.members = ring_.members, .owners = ring_.owners, .replicas = 3};
+  ring_.change->owners[0] = 3;  // n4 takes the place of n1 in partition 0, beside n2 and n3
+  lose(4, {0});
+  report_of(4).to_take_over = 1;
+  stop(2);
+  EXPECT_TRUE(health().healthy) << health().summary;
+  ring_.change->switched = true;
+  EXPECT_FALSE(health().healthy);
+}
+
+}  // namespace
+}  // namespace ringkv

@@ -1,0 +1,151 @@
+// What whole nodes report about their cluster, and what they do with a bucket that another node has created.
+#include <gtest/gtest.h>
+
+#include <chrono>
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <string>
+#include <variant>
+
+#include "base/text.h"
+#include "tests/simulation/support/small_ring.h"
+
+namespace ringkv::simulation {
+namespace {
+
+using std::chrono::milliseconds;
+using std::chrono::seconds;
+
+// Three nodes that hold one key.
+class ThreeNodes : public testing::Test {
+ protected:
+  ThreeNodes() {
+    ring_.found();
+    EXPECT_TRUE(ask(1, ClientPut{.key = "k", .value = "v", .w = 3}).status.ok());
+    ring_.pass(seconds(3));
+  }
+
+  ClientReply ask(uint32_t number, const ClientRequest::Body& request) {
+    std::unique_ptr<SimulatedClient>& client = clients_[number];
+    if (client == nullptr) {
+      client = std::make_unique<SimulatedClient>(
+          ring_.world(), ring_.network(),
+          SimulatedClient::Settings{cat("client", number), ring_.node(number).client_addresses(), false, 1,
+                                    number});
+    }
+    return ring_.ask(*client, request);
+  }
+  ClusterStatus status() { return std::get<ClusterStatus>(ask(1, ClientStatus{.check_health = true}).body); }
+  double lag_of(uint32_t number) { return status().members.at(number - 1).lag_seconds.value_or(-1); }
+  void cut(const std::string& one, const std::string& other) {
+    ring_.network().cut({one, other});
+    ring_.network().cut({other, one});
+  }
+  bool knows_bucket(uint32_t number) {
+    return ring_.node(number).life()->ring().description().find_bucket("b") != nullptr;
+  }
+
+  SmallRing ring_{3};
+  std::map<uint32_t, std::unique_ptr<SimulatedClient>> clients_;
+};
+
+using NewBucket = ThreeNodes;
+using CheckedStatus = ThreeNodes;
+using StatusLag = ThreeNodes;
+
+TEST_F(NewBucket, IsKnownToEveryReachableMemberWhenItsCreationReturns) {
+  ring_.network().delay({"n1", "n3"}, milliseconds(150));
+  ASSERT_EQ(ask(1, ClientCreateBucket{{.name = "b"}}).status, Status());
+  EXPECT_TRUE(knows_bucket(2));
+  EXPECT_TRUE(knows_bucket(3));
+}
+
+TEST_F(NewBucket, WorksAtAMemberThatMissedItsCreation) {
+  for (const char* other : {"n1", "n2"}) ring_.network().delay({other, "n3"}, milliseconds(1200));
+  ASSERT_EQ(ask(1, ClientCreateBucket{{.name = "b"}}).status, Status());
+  ASSERT_FALSE(knows_bucket(3));
+  ring_.network().heal_all();  // what is on its way still arrives late
+
+  const Status put = ask(3, ClientPut{.bucket = "b", .key = "k", .value = "v"}).status;
+  EXPECT_TRUE(put.ok()) << put.to_string();
+}
+
+TEST_F(NewBucket, IsDeniedOnlyByAMemberThatReachesAMajority) {
+  EXPECT_EQ(ask(3, ClientGet{.bucket = "b", .key = "k"}).status.code(), StatusCode::kInvalidArgument);
+  cut("n1", "n3");
+  cut("n2", "n3");
+  ASSERT_EQ(ask(1, ClientCreateBucket{{.name = "b"}}).status, Status());
+
+  EXPECT_EQ(ask(3, ClientGet{.bucket = "b", .key = "k"}).status.code(), StatusCode::kUnavailable);
+  EXPECT_EQ(ask(3, ClientPut{.bucket = "b", .key = "k", .value = "v"}).status.code(),
+            StatusCode::kUnavailable);
+}
+
+TEST_F(CheckedStatus, NoticesFrozenMembersBeforeGossipDoes) {
+  EXPECT_TRUE(status().health.value().healthy);
+  ring_.node(2).freeze(seconds(20));
+  ring_.node(3).freeze(seconds(20));
+
+  const ClusterStatus frozen = status();
+
+  EXPECT_FALSE(frozen.health.value().healthy);
+  EXPECT_FALSE(frozen.members[0].stale);
+  EXPECT_TRUE(frozen.members[1].stale);
+  ring_.pass(seconds(30));
+  EXPECT_TRUE(status().health.value().healthy);
+}
+
+TEST_F(CheckedStatus, AgreesWithReadsWhileAWipedMemberHasNotRefilled) {
+  ring_.node(3).kill();
+  ring_.node(3).wipe();
+  ring_.node(3).start();
+  ASSERT_TRUE(ring_.pass_until([&] { return ring_.knows(3, 3); }));
+  ring_.node(2).kill();
+  ring_.pass(seconds(5));
+
+  const ClusterStatus refilling = status();
+
+  EXPECT_EQ(ask(1, ClientGet{.key = "k"}).status.code(), StatusCode::kUnavailable);
+  EXPECT_EQ(refilling.health.value().unreadable_partitions, 64U);
+  EXPECT_EQ(refilling.members[2].voter, false);
+}
+
+TEST_F(StatusLag, IsZeroInAnIdleCluster) {
+  ring_.pass(seconds(30));
+  for (const uint32_t number : {1, 2, 3}) EXPECT_EQ(lag_of(number), 0.0);
+}
+
+TEST_F(StatusLag, CountsFromTheFirstWriteThatAMemberMissed) {
+  ring_.node(3).kill();
+  ring_.pass(seconds(20));
+  EXPECT_EQ(lag_of(3), -1) << "it is down, and no write is known to be missing";
+  ASSERT_TRUE(ask(2, ClientPut{.key = "k", .value = "w"}).status.ok());
+  ring_.pass(seconds(30));
+  EXPECT_NEAR(lag_of(3), 29, 2);
+  EXPECT_EQ(lag_of(2), 0.0);
+
+  ring_.node(3).start();
+  ring_.pass(seconds(10));
+  EXPECT_EQ(lag_of(3), 0.0);
+}
+
+TEST_F(StatusLag, GrowsDuringARefillOnlyOnTheMemberThatLacksWrites) {
+  for (int number = 0; number < 200; ++number)
+    ASSERT_TRUE(ask(1, ClientPut{.key = cat("key", number), .value = std::string(4000, 'v')}).status.ok());
+  ASSERT_TRUE(ask(1, ClientThrottle{10'000}).status.ok());
+  ring_.node(3).kill();
+  ring_.node(3).wipe();
+  ring_.node(3).start();
+  ASSERT_TRUE(ring_.pass_until([&] { return ring_.knows(3, 3); }));
+  ring_.pass(seconds(20));
+  EXPECT_NEAR(lag_of(3), 18, 3);
+  EXPECT_EQ(lag_of(1), 0.0);
+
+  ASSERT_TRUE(ask(1, ClientThrottle{0}).status.ok());
+  ring_.pass(seconds(20));
+  for (const uint32_t number : {1, 2, 3}) EXPECT_EQ(lag_of(number), 0.0);
+}
+
+}  // namespace
+}  // namespace ringkv::simulation
