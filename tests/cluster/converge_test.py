@@ -337,9 +337,8 @@ class Damage(unittest.TestCase):
             n2.end()
             shutil.rmtree(n2.data)
             n2.start()
-            answer = n1.kvctl("wait", "converged", timeout=120)
-            self.assertEqual(answer.returncode, DONE, answer.stderr)
-            self.assertIn(b"n2 doesn't count for reads", answer.stderr)
+            wait_until(lambda: b"--accept-loss" in n1.kvctl("wait", "converged", "--timeout", "2s").stderr,
+                       "the wait to name what n2 needs for its vote")
             self.assertEqual(n1.kvctl("repair", "--accept-loss").returncode, DONE)
             self.assertEqual(n1.kvctl("wait", "converged", timeout=120).stderr, b"")
 

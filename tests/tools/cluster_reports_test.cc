@@ -46,7 +46,8 @@ TEST(HintsOfAll, AreSummedAndListedByWhoKeepsThemForWhom) {
   EXPECT_EQ(json["hints"], 16);
   EXPECT_EQ(json["bytes"], 1524);
   ASSERT_EQ(json["peers"].size(), 3U);
-  EXPECT_EQ(json["peers"][2], Json({{"for", "n3"}, {"held_by", "n2"}, {"hints", 5}, {"bytes", 500}}));
+  EXPECT_EQ(json["peers"][2],
+            Json({{"for", "n3"}, {"held_by", "n2"}, {"hints", 5}, {"bytes", 500}, {"waiting_s", nullptr}}));
   EXPECT_EQ(json["unknown"], Json({"n3"}));
   const std::string text = to_text(hints);
   EXPECT_NE(text.find("16 hints, 1.5 KiB; no answer from n3\n"), std::string::npos) << text;
@@ -63,7 +64,7 @@ TEST(HintsOfAll, AreADocumentWhenThereAreNone) {
 
 TEST(LagOfAll, HasThePairsWithWhatIsOnItsWayAsHints) {
   Asked<std::vector<LagInfo>> lags;
-  lags.answers = {{"n4", {{"n1", "n4", 1.5, 3, 17, ""}, {"n3", "n4", std::nullopt, 0, 0, "gone"}}}};
+  lags.answers = {{"n4", {{"n1", "n4", 1.5, 3, 17, "", 4.5}, {"n3", "n4", std::nullopt, 0, 0, "gone"}}}};
   lags.unanswered = {{"n3", unavailable("gone")}};
   const LagOfAll lag = together(lags, some_hints());
 
@@ -81,8 +82,21 @@ TEST(LagOfAll, HasThePairsWithWhatIsOnItsWayAsHints) {
   EXPECT_TRUE(json["pairs"][1]["hint_bytes"].is_null()) << "n3 gave no answer";
   EXPECT_EQ(json["pairs"][1]["problem"], "gone");
   EXPECT_EQ(json["unknown"], Json({"n3"}));
-  EXPECT_NE(to_text(lag).find("1.5s ago"), std::string::npos) << to_text(lag);
+  EXPECT_NE(to_text(lag).find("1.5s  4.5s ago"), std::string::npos) << to_text(lag);
   EXPECT_NE(to_text(lag).find("not yet"), std::string::npos);
+}
+
+TEST(LagOfAll, IncludesTheTimeThatHintsHaveWaited) {
+  Asked<std::vector<LagInfo>> lags;
+  lags.answers = {
+      {"n2", {{.from = "n1", .to = "n2", .lag_seconds = 0}, {.from = "n3", .to = "n2", .lag_seconds = 0}}}};
+  Asked<std::vector<HintInfo>> hints;
+  hints.answers = {{"n1", {{"n2", "n1", 1, 10, 7.5}, {"n3", "n1", 1, 10, 60}}}, {"n3", {}}};
+
+  const LagOfAll lag = together(lags, hints);
+
+  EXPECT_EQ(lag.pairs.at(0).lag.lag_seconds, 7.5);
+  EXPECT_EQ(lag.pairs.at(1).lag.lag_seconds, 0.0);
 }
 
 TEST(RepairOfAll, IsASum) {

@@ -175,6 +175,7 @@ TEST(Flags, AFaultIsBetweenTwoMembers) {
 
 TEST(Flags, AWaitSaysWhatFor) {
   EXPECT_EQ(parse({"wait", "joined"}).verb<WaitVerb>().what, WaitVerb::For::kJoined);
+  EXPECT_EQ(parse({"wait", "joined", "n3"}).verb<WaitVerb>().member, "n3");
   EXPECT_EQ(parse({"wait", "hints-drained"}).verb<WaitVerb>().what, WaitVerb::For::kHintsDrained);
   const Outcome converged = parse({"wait", "converged", "--timeout", "30s"});
   ASSERT_EQ(converged.exit_code(), -1) << converged.err;
@@ -261,7 +262,10 @@ TEST(Flags, EveryWrongUseIsExitCodeTwo) {
                                              {"bucket", "create", "b", "--conflict", "maybe"},
                                              {"wait"},
                                              {"wait", "for-godot"},
-                                             {"wait", "joined", "n1"},
+                                             {"wait", "joined", "n1", "n2"},
+                                             {"wait", "joined", "no name"},
+                                             {"wait", "converged", "n1"},
+                                             {"health", "n1"},
                                              {"wait", "converged", "n1"},
                                              {"hints", "n1"},
                                              {"lag", "n1"},

@@ -82,6 +82,57 @@ TEST(Joined, IsNotWhileAChangeIsUnderWay) {
   EXPECT_NE(missing_for_joined(status)->find("under way"), std::string::npos);
 }
 
+TEST(Joined, WaitsForEveryVoteAndSaysWhatHoldsItUp) {
+  ClusterStatus status = status_with({3, 3, 3}, 3);
+  MemberInfo& member = status.members[2];
+  member.voter = false;
+  EXPECT_EQ(missing_for_joined(status), "n3 has no vote yet");
+  EXPECT_EQ(missing_for_stable_ring(status), std::nullopt);
+  status.stage = "planned";
+  EXPECT_NE(missing_for_joined(status)->find("while a plan is drafted"), std::string::npos);
+  member.incomplete_partitions = 9;
+  EXPECT_NE(missing_for_joined(status)->find("9 partitions to refill"), std::string::npos);
+  member.state = "down";
+  EXPECT_EQ(missing_for_joined(status), "n3 has no vote yet, and it is down");
+  member.status = "lost";
+  EXPECT_EQ(missing_for_joined(status), std::nullopt);
+}
+
+TEST(Joined, CountsTheVotersWhenTheNodeAskedDoesNotNameThem) {
+  ClusterStatus status = status_with({3, 3, 3}, 3);
+  status.voters = 2;
+  EXPECT_EQ(missing_for_joined(status), "only 2 of 3 members have a vote");
+  EXPECT_EQ(missing_for_joined(status, "n3"), "only 2 of 3 members have a vote");
+  status.voters = 3;
+  EXPECT_EQ(missing_for_joined(status), std::nullopt);
+}
+
+TEST(Joined, OfOneNodeWaitsUntilThatNodeIsACompleteMember) {
+  ClusterStatus status = status_with({3, 3}, 3);
+  EXPECT_EQ(missing_for_joined(status, "storage7"), "storage7 is not a member");
+  status.waiting = {"n3"};
+  EXPECT_NE(missing_for_joined(status, "n3")->find("waits for a plan"), std::string::npos);
+
+  status = status_with({3, 3, 2}, 3);
+  MemberInfo& member = status.members[2];
+  member.state = "down";
+  member.stale = true;
+  member.voter = false;
+  EXPECT_EQ(missing_for_joined(status, "n3"), "n3 is down");
+  member.state = "up";
+  EXPECT_EQ(missing_for_joined(status, "n3"), "n3 does not respond");
+  member.stale = false;
+  EXPECT_EQ(missing_for_joined(status, "n3"), "n3 has no vote yet");
+  EXPECT_EQ(missing_for_joined(status, "n1"), std::nullopt);
+  member.voter = true;
+  EXPECT_EQ(missing_for_joined(status, "n3"), "n3 has yet to take epoch 3");
+  member.epoch = 3;
+  member.incomplete_partitions = 1;
+  EXPECT_NE(missing_for_joined(status, "n3")->find("1 partition to refill"), std::string::npos);
+  member.incomplete_partitions = 0;
+  EXPECT_EQ(missing_for_joined(status, "n3"), std::nullopt);
+}
+
 TEST(Joined, IsNotWhereTheNodeAskedIsBehind) {
   EXPECT_EQ(missing_for_joined(status_with({3, 4, 3}, 3)), "the node asked is at epoch 3, n2 at epoch 4");
 }

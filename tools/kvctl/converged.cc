@@ -26,7 +26,7 @@ std::optional<std::string> missing_for_comparison(const ClusterStatus& status) {
     if (member.state != "up") parts.push_back(member.name + " is " + member.state);
   }
   if (!parts.empty()) return line_of(parts);
-  if (auto missing = missing_for_joined(status)) return missing;
+  if (auto missing = missing_for_stable_ring(status)) return missing;
   for (const MemberInfo& member : status.members) {
     if (member.epoch != status.epoch)
       parts.push_back(member.name + " has yet to take epoch " + std::to_string(status.epoch));

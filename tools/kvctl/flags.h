@@ -81,6 +81,8 @@ struct StatusVerb {
   bool verbose = false;  // with addresses and epochs
 };
 
+struct HealthVerb {};
+
 struct RingVerb {
   bool owners = false;
 };
@@ -110,6 +112,7 @@ struct ListBucketsVerb {};
 struct WaitVerb {
   enum class For : uint8_t { kJoined, kConverged, kHintsDrained };
   For what = For::kJoined;
+  std::string member = {};  // of kJoined; empty: all members
 };
 
 // Of all members, one after the other; `timeout` is of each, for work that takes as long as it takes.
@@ -170,8 +173,8 @@ struct SkewClockVerb {
 };
 
 using Verb =
-    std::variant<StatusVerb, PutVerb, GetVerb, DeleteVerb, ExistsVerb, ScanVerb, LoadVerb, DumpVerb,
-                 LocalGetVerb, ExplainVerb, RingVerb, StatsVerb, CreateBucketVerb, ChangeBucketVerb,
+    std::variant<StatusVerb, HealthVerb, PutVerb, GetVerb, DeleteVerb, ExistsVerb, ScanVerb, LoadVerb,
+                 DumpVerb, LocalGetVerb, ExplainVerb, RingVerb, StatsVerb, CreateBucketVerb, ChangeBucketVerb,
                  ListBucketsVerb, WaitVerb, DropTrafficVerb, DelayTrafficVerb, HealTrafficVerb, SkewClockVerb,
                  HintsVerb, LagVerb, TransfersVerb, ThrottleVerb, RepairVerb, PurgeVerb, ScrubVerb, PlanVerb,
                  ShowPlanVerb, CommitPlanVerb, CancelPlanVerb, ForceRingVerb>;

@@ -43,12 +43,24 @@ void CommandLine::add_inspection() {
   add_words(explain, {key_word()});
   when_given(explain, [this, &explain]() -> Verb { return ExplainVerb{words(explain)[0]}; });
 
-  CLI::App& status = verb(app_, "status", "The members and how they are", "kvctl status -v");
+  CLI::App& status =
+      verb(app_, "status", "The cluster's health in one sentence, then its members and how they are",
+           "kvctl status -v");
   status.add_flag("-v", status_.verbose,
                   "With hints' bytes, clocks, partitions to refill, epochs and addresses");
   when_given(status, [this, &status]() -> Verb {
     (void)words(status);
     return status_;
+  });
+
+  CLI::App& health =
+      verb(app_, "health",
+           "Exit code 0 if the cluster serves quorum reads and writes for all keys through the node asked; 1 "
+           "with the reasons if it does not; 3 if that node does not answer. Writes nothing",
+           "kvctl health --node 127.0.0.1:7401");
+  when_given(health, [this, &health]() -> Verb {
+    (void)words(health);
+    return HealthVerb{};
   });
 
   add_ring();

@@ -1,4 +1,5 @@
 #include <algorithm>
+#include <cctype>
 
 #include "ringkv/text.h"
 #include "tools/common/typed_text.h"
@@ -10,6 +11,7 @@ namespace {
 
 constexpr std::chrono::milliseconds kWaitTimeoutDefault{60'000};
 constexpr std::chrono::milliseconds kWorkTimeoutDefault{600'000};
+constexpr size_t kNodeNameBytesMax = 64;
 constexpr uint64_t kRateMin = 1024;
 constexpr uint64_t kRateMax = 2'000'000'000;
 
@@ -29,6 +31,17 @@ uint64_t rate_of(std::string text) {
   return *rate;
 }
 
+// A wait for an impossible name would only end at its timeout.
+std::string node_name_of(const std::string& text) {
+  const auto is_allowed = [](unsigned char c) {
+    return std::isalnum(c) != 0 || c == '.' || c == '_' || c == '-';
+  };
+  if (text.empty() || text.size() > kNodeNameBytesMax || !std::all_of(text.begin(), text.end(), is_allowed))
+    throw CLI::ValidationError(
+        "NAME", display_key(text) + " is not a node's name, which is 1 to 64 of A-Z a-z 0-9 . _ -");
+  return text;
+}
+
 }  // namespace
 
 void CommandLine::add_wait() {
@@ -38,19 +51,24 @@ void CommandLine::add_wait() {
 
   const auto add = [&](const std::string& name, const std::string& help, WaitVerb::For what) {
     CLI::App& waited = verb(wait, name, help, "kvctl wait " + name + " --timeout 30s");
+    if (what == WaitVerb::For::kJoined)
+      add_words(waited,
+                {{"NAME", "Wait only for this node, until it is up, has its copies and votes", true}});
     when_given(waited, [this, &waited, what]() -> Verb {
-      (void)words(waited);
+      const auto typed = words(waited);
       target_.patience = timeout_.value_or(kWaitTimeoutDefault);
       target_.timeout = std::min(target_.timeout, kRequestTimeoutDefault);
-      return WaitVerb{what};
+      return WaitVerb{what, typed.empty() ? "" : node_name_of(typed[0])};
     });
   };
   add("joined",
-      "Exit code 0 once no member is joining or leaving, no change of the ring is under way and a "
-      "majority knows the ring; 1 when not in time, naming what is missing",
+      "Exit code 0 once no member is joining or leaving, every new or refilled member has its vote, no "
+      "change of the ring is under way and a majority knows the ring; 1 when not in time, naming what is "
+      "missing",
       WaitVerb::For::kJoined);
   add("converged",
-      "Exit code 0 once all members are up, no change of the ring is under way, no hint is left, and a "
+      "Exit code 0 once all members are up and vote, no change of the ring is under way, no hint is left, "
+      "and a "
       "comparison begun after that found every pair of copies equal; 1 when not in time, naming what is "
       "missing",
       WaitVerb::For::kConverged);
@@ -74,7 +92,9 @@ void CommandLine::add_convergence() {
     return HintsVerb{};
   });
 
-  CLI::App& lag = verb(app_, "lag", "How far each member has what each other one has", "kvctl lag");
+  CLI::App& lag =
+      verb(app_, "lag", "For each pair of members, how long one has lacked a known write of the other",
+           "kvctl lag");
   when_given(lag, [this, &lag]() -> Verb {
     (void)words(lag);
     return LagVerb{};

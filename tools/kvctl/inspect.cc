@@ -30,10 +30,17 @@ int run(Session& session, const ExplainVerb& verb) {
 }
 
 int run(Session& session, const StatusVerb& verb) {
-  const Result<ClusterStatus> status = session.admin().status();
+  const Result<ClusterStatus> status = session.admin().checked_status();
   if (!status.ok()) return fail(status.status());
   write_out(session.target().json ? to_json(*status) + '\n' : to_text(*status, verb.verbose));
   return kDone;
+}
+
+int run(Session& session, const HealthVerb&) {
+  const Result<ClusterHealth> health = session.admin().health();
+  if (!health.ok()) return fail(health.status());
+  write_out(session.target().json ? to_json(*health) + '\n' : to_text(*health));
+  return health->healthy ? kDone : kConditionNotMet;
 }
 
 int run(Session& session, const RingVerb& verb) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <vector>
 
+#include "ringkv/text.h"
 #include "tools/common/units.h"
 #include "tools/kvctl/table.h"
 
@@ -57,16 +58,88 @@ std::optional<std::string> missing_majority(const ClusterStatus& status) {
          "; missing: " + listed(without);
 }
 
-}  // namespace
-
-std::optional<std::string> missing_for_joined(const ClusterStatus& status) {
+std::optional<std::string> newer_ring(const ClusterStatus& status) {
   for (const MemberInfo& member : status.members) {
-    if (std::optional<std::string> why = passing(member)) return why;
     if (member.epoch && *member.epoch > status.epoch)
       return "the node asked is at epoch " + std::to_string(status.epoch) + ", " + member.name +
              " at epoch " + std::to_string(*member.epoch);
   }
+  return std::nullopt;
+}
+
+std::string refill_of(const MemberInfo& member) {
+  return counted(member.incomplete_partitions.value_or(0), "partition") +
+         " to refill; see `kvctl transfers`, or `kvctl repair --accept-loss` if too few copies are left";
+}
+
+std::optional<std::string> missing_vote(const ClusterStatus& status, const MemberInfo& member) {
+  if (member.voter.value_or(true) || member.status == "lost") return std::nullopt;
+  const std::string text = member.name + " has no vote yet";
+  if (member.state == "down") return text + ", and it is down";
+  if (member.incomplete_partitions.value_or(0) > 0) return text + ": it has " + refill_of(member);
+  if (status.stage == "planned")
+    return text + ", and gets none while a plan is drafted; commit or cancel the plan";
+  return text;
+}
+
+// A node of the first release says only how many members vote, and not which.
+std::optional<std::string> missing_unnamed_votes(const ClusterStatus& status) {
+  const auto may_vote = [](const MemberInfo& member) { return !member.voter && member.status != "lost"; };
+  const auto members =
+      static_cast<size_t>(std::count_if(status.members.begin(), status.members.end(), may_vote));
+  if (status.voters == 0 || status.voters >= members) return std::nullopt;
+  return "only " + std::to_string(status.voters) + " of " + counted(members, "member") + " have a vote";
+}
+
+std::string not_a_member(const ClusterStatus& status, const std::string& name) {
+  if (std::find(status.waiting.begin(), status.waiting.end(), name) != status.waiting.end())
+    return name + " waits for a plan: `kvctl plan join " + name + "`, then `kvctl plan commit`";
+  std::vector<std::string> names;
+  for (const MemberInfo& member : status.members) names.push_back(member.name);
+  const std::optional<std::string> meant = nearest(name, names);
+  return name + " is not a member" + (meant ? "; the closest name is " + *meant : "");
+}
+
+std::optional<std::string> missing_of_member(const ClusterStatus& status, const MemberInfo& member) {
+  if (member.status == "lost") return member.name + " was declared lost";
+  if (member.state == "down") return member.name + " is down";
+  if (member.stale) return member.name + " does not respond";
+  if (auto why = passing(member)) return why;
+  if (auto why = missing_vote(status, member)) return why;
+  if (member.epoch.value_or(0) < status.epoch)
+    return member.name + " has yet to take epoch " + std::to_string(status.epoch);
+  // Partitions that it takes over in another node's change count as incomplete too.
+  if (member.incomplete_partitions.value_or(0) + member.takeover_ready.value_or(0) >
+      member.takeover_partitions.value_or(0))
+    return member.name + " has " + refill_of(member);
+  return missing_unnamed_votes(status);
+}
+
+}  // namespace
+
+std::optional<std::string> missing_for_stable_ring(const ClusterStatus& status) {
+  for (const MemberInfo& member : status.members) {
+    if (auto why = passing(member)) return why;
+  }
+  if (auto why = newer_ring(status)) return why;
   if (status.change_under_way) return change(status);
+  return missing_majority(status);
+}
+
+std::optional<std::string> missing_for_joined(const ClusterStatus& status) {
+  if (auto why = missing_for_stable_ring(status)) return why;
+  for (const MemberInfo& member : status.members) {
+    if (auto why = missing_vote(status, member)) return why;
+  }
+  return missing_unnamed_votes(status);
+}
+
+std::optional<std::string> missing_for_joined(const ClusterStatus& status, const std::string& name) {
+  const auto member = std::find_if(status.members.begin(), status.members.end(),
+                                   [&](const MemberInfo& one) { return one.name == name; });
+  if (member == status.members.end()) return not_a_member(status, name);
+  if (auto why = missing_of_member(status, *member)) return why;
+  if (auto why = newer_ring(status)) return why;
   return missing_majority(status);
 }
 

@@ -69,6 +69,74 @@ std::string replica_text(const ReplicaInfo& replica) {
   return text;
 }
 
+// The problems that the summary, which names only the first one, leaves out.
+std::string further_problems(const ClusterHealth& health) {
+  std::vector<std::string> lines;
+  for (const std::string& reason : health.reasons) lines.push_back("problem: " + reason);
+  for (const std::string& warning : health.warnings) lines.push_back("warning: " + warning);
+  std::string text;
+  for (size_t i = 1; i < lines.size(); ++i) text += lines[i] + '\n';
+  return text;
+}
+
+std::string lag_text(const std::optional<double>& seconds) {
+  return seconds ? decimal(*seconds, 1) + "s" : "-";
+}
+
+Row member_row(const MemberInfo& member, bool verbose) {
+  const auto marked = [&](const std::string& figure) {
+    return member.stale && figure != "-" ? figure + "*" : figure;
+  };
+  // The lag of a member that is down comes from the hints that the others hold for it, so it is current.
+  const std::string lag = lag_text(member.lag_seconds);
+  Row row = {member.name,
+             member.state,
+             member.rack,
+             decimal(member.weight, 2),
+             decimal(member.share * 100, 1) + "%",
+             marked(or_dash(member.keys)),
+             marked(member.bytes ? human_bytes(*member.bytes) : "-"),
+             marked(or_dash(member.hints)),
+             member.state == "down" ? lag : marked(lag)};
+  if (verbose) {
+    row.insert(row.end(), {marked(member.hint_bytes ? human_bytes(*member.hint_bytes) : "-"),
+                           member.skew_seconds ? decimal(*member.skew_seconds, 3) + "s" : "-",
+                           marked(or_dash(member.incomplete_partitions)), marked(or_dash(member.epoch)),
+                           text_or_dash(member.peer_address), text_or_dash(member.client_address)});
+  }
+  row.push_back(marked(text_or_dash(escaped(member.version))));
+  return row;
+}
+
+std::string status_heading(const ClusterStatus& status, bool verbose) {
+  std::string text = status.health
+                         ? status.health->summary
+                         : "The node asked runs a release without a health check; ask a newer node.";
+  text += "\nepoch " + std::to_string(status.epoch);
+  if (verbose && status.lineage != 1) text += ", lineage " + std::to_string(status.lineage);
+  if (status.cluster_id) text += ", cluster " + hex(*status.cluster_id);
+  return text + (status.change_under_way ? ", a change is under way\n" : "\n");
+}
+
+std::string status_notes(const ClusterStatus& status) {
+  std::string text;
+  const auto has_stale_figures = [](const MemberInfo& member) { return member.stale && member.keys; };
+  if (std::any_of(status.members.begin(), status.members.end(), has_stale_figures))
+    text += "* stale: the member does not answer, and this is the last figure that it reported\n";
+  if (status.health) text += further_problems(*status.health);
+  if (status.stage == "planned") {
+    text += "drafted plan: " + listed(status.steps) +
+            "; `kvctl plan commit` begins it, and `kvctl plan cancel` drops it\n";
+  } else if (!status.steps.empty()) {
+    text += "under way: " + listed(status.steps) + '\n';
+  }
+  if (!status.waiting.empty()) {
+    text += "waiting to join: " + listed(status.waiting) +
+            (status.stage == "none" ? "; `kvctl plan join NAME` drafts a plan for that\n" : "\n");
+  }
+  return text;
+}
+
 // What nobody should have to find in a table.
 std::string warnings(const ClusterStatus& status) {
   std::string text;
@@ -112,23 +180,13 @@ std::string to_text(const ClusterStatus& status, bool verbose) {
   std::vector<Row> rows = {{"NAME", "STATE", "RACK", "WEIGHT", "SHARE", "KEYS", "BYTES", "HINTS", "LAG"}};
   if (verbose)
     rows.front().insert(rows.front().end(), {"HINT BYTES", "SKEW", "TO REFILL", "EPOCH", "PEER", "CLIENT"});
-  for (const MemberInfo& member : status.members) {
-    rows.push_back({member.name, member.state, member.rack, decimal(member.weight, 2),
-                    decimal(member.share * 100, 1) + "%", or_dash(member.keys),
-                    member.bytes ? human_bytes(*member.bytes) : "-", or_dash(member.hints),
-                    member.lag_seconds ? decimal(*member.lag_seconds, 1) + "s" : "-"});
-    if (verbose)
-      rows.back().insert(rows.back().end(),
-                         {member.hint_bytes ? human_bytes(*member.hint_bytes) : "-",
-                          member.skew_seconds ? decimal(*member.skew_seconds, 3) + "s" : "-",
-                          or_dash(member.incomplete_partitions), or_dash(member.epoch),
-                          text_or_dash(member.peer_address), text_or_dash(member.client_address)});
-  }
-  const std::string lineage =
-      verbose && status.lineage != 1 ? ", lineage " + std::to_string(status.lineage) : "";
-  return "epoch " + std::to_string(status.epoch) + lineage +
-         (status.change_under_way ? ", a change is under way\n" : "\n") + table(rows) + warnings(status);
+  rows.front().emplace_back("VERSION");
+  for (const MemberInfo& member : status.members) rows.push_back(member_row(member, verbose));
+  const std::string notes = status_notes(status) + warnings(status);
+  return status_heading(status, verbose) + table(rows) + (notes.empty() ? "" : '\n' + notes);
 }
+
+std::string to_text(const ClusterHealth& health) { return health.summary + '\n' + further_problems(health); }
 
 std::string to_text(const RingInfo& ring) {
   std::string text = "epoch " + std::to_string(ring.epoch) +
@@ -169,11 +227,11 @@ std::string to_text(const HintsOfAll& hints) {
 }
 
 std::string to_text(const LagOfAll& lag) {
-  std::vector<Row> rows = {
-      {"FROM", "TO", "COMPARED", "PARTITIONS THAT DIFFERED", "WRITES BEHIND", "HINT BYTES", "PROBLEM"}};
+  std::vector<Row> rows = {{"FROM", "TO", "LAG", "COMPARED", "PARTITIONS THAT DIFFERED", "WRITES BEHIND",
+                            "HINT BYTES", "PROBLEM"}};
   for (const auto& [pair, hint_bytes] : lag.pairs) {
-    rows.push_back({pair.from, pair.to,
-                    pair.lag_seconds ? decimal(*pair.lag_seconds, 1) + "s ago" : "not yet",
+    rows.push_back({pair.from, pair.to, lag_text(pair.lag_seconds),
+                    pair.compared_seconds ? decimal(*pair.compared_seconds, 1) + "s ago" : "not yet",
                     std::to_string(pair.differing_partitions), std::to_string(pair.behind),
                     hint_bytes ? human_bytes(*hint_bytes) : "-", text_or_dash(pair.problem)});
   }

@@ -12,6 +12,7 @@ namespace ringkv::tools {
 std::string to_text(const Explanation& explanation);
 std::string to_text(const LocalRecord& record);
 std::string to_text(const ClusterStatus& status, bool verbose);
+std::string to_text(const ClusterHealth& health);
 std::string to_text(const RingInfo& ring);
 std::string to_text(const std::vector<BucketInfo>& buckets);
 

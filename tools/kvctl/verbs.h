@@ -26,6 +26,7 @@ int run(Session& session, const LoadVerb& verb);
 int run(Session& session, const LocalGetVerb& verb);
 int run(Session& session, const ExplainVerb& verb);
 int run(Session& session, const StatusVerb& verb);
+int run(Session& session, const HealthVerb& verb);
 int run(Session& session, const RingVerb& verb);
 int run(Session& session, const StatsVerb& verb);
 

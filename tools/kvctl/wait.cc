@@ -1,4 +1,5 @@
 #include <algorithm>
+#include <functional>
 #include <thread>
 
 #include "tools/common/units.h"
@@ -20,9 +21,12 @@ Admin admin_within(Session& session, milliseconds most) {
   return Admin(session.store(), std::clamp(session.patience_left(), kOneRequestMin, most));
 }
 
-std::optional<std::string> missing_for_joined(Session& session) {
-  const Result<ClusterStatus> status = admin_within(session, session.target().timeout).status();
-  return status.ok() ? tools::missing_for_joined(*status) : status.status().to_string();
+// For one node, a check tells whether it answers now. Gossip may still describe its previous process.
+std::optional<std::string> missing_for_joined(Session& session, const std::string& member) {
+  Admin admin = admin_within(session, session.target().timeout);
+  const Result<ClusterStatus> status = member.empty() ? admin.status() : admin.checked_status();
+  if (!status.ok()) return status.status().to_string();
+  return member.empty() ? tools::missing_for_joined(*status) : tools::missing_for_joined(*status, member);
 }
 
 std::optional<std::string> missing_for_hints_drained(Session& session) {
@@ -33,19 +37,22 @@ std::optional<std::string> missing_for_hints_drained(Session& session) {
       ask_each(status->members, [&](const std::string& name) { return admin.hints(name); }));
 }
 
-// Each member's comparison begins after this was called.
+// Each member's comparison begins after this was called. The votes are checked last, because the comparison
+// may be what refills a wiped member.
 std::optional<std::string> missing_for_converged(Session& session) {
   const Result<ClusterStatus> status = admin_within(session, session.target().timeout).status();
   if (!status.ok()) return status.status().to_string();
   if (auto missing = missing_for_comparison(*status)) return missing;
   if (auto missing = missing_for_hints_drained(session)) return missing;
   MemberProgress progress("comparing");
-  return missing_for_equality(ask_each(
+  const auto repairs = ask_each(
       status->members,
       [&](const std::string& name) {
         return admin_within(session, std::max(session.target().patience, kOneRequestMin)).repair(name);
       },
-      progress));
+      progress);
+  if (auto missing = missing_for_equality(repairs)) return missing;
+  return missing_for_joined(session, "");
 }
 
 // Equal copies may still be too few to tell that nothing is lost; who stops the next node then can't read.
@@ -67,13 +74,14 @@ void warn_of_incomplete(Admin& admin) {
 struct Wanted {
   std::string name;
   milliseconds again_after;
-  std::optional<std::string> (*missing)(Session&);
+  std::function<std::optional<std::string>(Session&)> missing;
 };
 
-Wanted wanted_for(WaitVerb::For what) {
-  switch (what) {
+Wanted wanted_for(const WaitVerb& verb) {
+  switch (verb.what) {
     case WaitVerb::For::kJoined:
-      return {"joined", kAskAgainAfter, &missing_for_joined};
+      return {"joined", kAskAgainAfter,
+              [&verb](Session& session) { return missing_for_joined(session, verb.member); }};
     case WaitVerb::For::kConverged:
       return {"converged", kCompareAgainAfter, &missing_for_converged};
     case WaitVerb::For::kHintsDrained:
@@ -85,7 +93,7 @@ Wanted wanted_for(WaitVerb::For what) {
 }  // namespace
 
 int run(Session& session, const WaitVerb& verb) {
-  const Wanted wanted = wanted_for(verb.what);
+  const Wanted wanted = wanted_for(verb);
   while (true) {
     const std::optional<std::string> missing = wanted.missing(session);
     if (!missing && verb.what == WaitVerb::For::kConverged) warn_of_incomplete(session.admin());
