@@ -47,6 +47,7 @@ enum class Plant : uint8_t {
   kPurgeAboveFloor,
   kCloseBeforeRounds,
   kCloseEverywhere,
+  kTrustAbsence,
   // Changes of the ring
   kSkipDualWrite,
   kTwoEpochCutover,

@@ -48,16 +48,30 @@ class RangeWalk {
       if (!step_.leaves[leaf]) continue;
       const std::string upper = upper_of(leaf);
       if (!upper.empty() && upper <= from) continue;
-      for (go_to(std::max(lower_of(leaf), from)); is_below(upper); cursor_->next()) {
-        if (Status status = take(cursor_->key(), cursor_->value()); !status.ok()) return status;
-        if (full_) return {};
-      }
-      if (Status status = cursor_->status(); !status.ok()) return status;
-      if (!cursor_->valid()) break;  // the other leaves are empty
+      const std::string lower = lower_of(leaf);
+      go_to(std::max(lower, from));
+      if (Status status = walk_leaf(upper, from <= lower ? sum_of(leaf) : nullptr); !status.ok())
+        return status;
+      if (full_) return {};
+      if (!cursor_->valid() && !step_.sum_leaves) break;  // the other leaves are empty
     }
     slice_.at_end = true;
     return {};
   }
+
+  Status walk_leaf(const std::string& upper, Leaf* sum) {
+    for (; is_below(upper); cursor_->next()) {
+      Result<RecordHead> head = decode_record_head(cursor_->value());
+      if (!head.ok()) return damaged(cursor_->key(), head.status());
+      if (sum != nullptr) add_record(*head, *sum);
+      if (!full_) take(cursor_->key(), *std::move(head), cursor_->value());
+      if (full_ && sum == nullptr) return {};
+    }
+    return cursor_->status();
+  }
+
+  // Returns nullptr if no sums are wanted.
+  Leaf* sum_of(uint32_t leaf) { return step_.sum_leaves ? &slice_.sums[id_of(leaf)] : nullptr; }
 
   // One cursor for all leaves: to make one costs more than to move it, and a neighbour is where it stands. It
   // looks one record past each leaf: damage there fails the step too, and is found sooner.
@@ -71,14 +85,9 @@ class RangeWalk {
   bool is_below(const std::string& upper) const {
     return cursor_->valid() && (upper.empty() || cursor_->key() < upper);
   }
-  std::string lower_of(uint32_t leaf) const {
-    return first_storage_key(step_.partition * kLeavesPerPartition + leaf,
-                             step_.ring_partitions * kLeavesPerPartition);
-  }
-  std::string upper_of(uint32_t leaf) const {
-    return end_storage_key(step_.partition * kLeavesPerPartition + leaf,
-                           step_.ring_partitions * kLeavesPerPartition);
-  }
+  LeafId id_of(uint32_t leaf) const { return step_.partition * kLeavesPerPartition + leaf; }
+  std::string lower_of(uint32_t leaf) const { return first_key_of_leaf(id_of(leaf), step_.ring_partitions); }
+  std::string upper_of(uint32_t leaf) const { return end_key_of_leaf(id_of(leaf), step_.ring_partitions); }
 
   // Whole leaves: what a part of one adds up to says nothing. Where nothing can be told nothing is sent, so
   // what is read is bounded too.
@@ -90,10 +99,11 @@ class RangeWalk {
       if (!whole.ok()) return whole.status();
       LeafAnswer& answer = slice_.answered.emplace_back(LeafAnswer{other.leaf, {}});
       if (!*whole) continue;
-      Hash128 here;
-      for (const Hash128& hash : contents.hashes) here ^= hash;
-      answer.hash = here;
-      take_difference(other, here, contents);
+      Leaf here;
+      for (const RecordHead& head : contents.heads) add_record(head, here);
+      if (Leaf* sum = sum_of(other.leaf)) *sum = here;
+      answer.hash = here.hash;
+      take_difference(other, here.hash, contents);
     }
     slice_.at_end = true;
     return {};
@@ -152,7 +162,9 @@ class RangeWalk {
         slice_.last = key;
         continue;
       }
-      if (Status status = take(key, bytes); !status.ok()) return status;
+      Result<RecordHead> head = decode_record_head(bytes);
+      if (!head.ok()) return damaged(key, head.status());
+      take(key, *std::move(head), bytes);
       if (full_) return {};
     }
     slice_.at_end = true;
@@ -160,13 +172,9 @@ class RangeWalk {
   }
 
   // Where there is no room left for it, it stays for the next step.
-  Status take(std::string_view storage_key, std::string_view bytes) {
-    Result<RecordHead> head = decode_record_head(bytes);
-    if (!head.ok()) return damaged(storage_key, head.status());
-    full_ = !slice_.entries.empty() && bytes_ + size_of(storage_key, *head, bytes) > step_.bytes_max;
-    if (full_) return {};
-    append(storage_key, *std::move(head), bytes);
-    return {};
+  void take(std::string_view storage_key, RecordHead head, std::string_view bytes) {
+    full_ = !slice_.entries.empty() && bytes_ + size_of(storage_key, head, bytes) > step_.bytes_max;
+    if (!full_) append(storage_key, std::move(head), bytes);
   }
   void append(std::string_view storage_key, RecordHead head, std::string_view bytes) {
     bytes_ += size_of(storage_key, head, bytes);

@@ -2,7 +2,6 @@
 // bucket: what a round lists and sends. Blocks on the disk: for a read worker.
 #pragma once
 
-#include <bitset>
 #include <cstdint>
 #include <memory>
 #include <optional>
@@ -12,12 +11,11 @@
 #include "base/token.h"
 #include "ringkv/status.h"
 #include "storage/engine/engine.h"
+#include "storage/merkle/leaf_sums.h"
 #include "storage/merkle/leaf_table.h"
 #include "storage/record/record_codec.h"
 
 namespace ringkv {
-
-using LeafSet = std::bitset<kLeavesPerPartition>;
 
 // The XOR of the hashes of all records in a leaf of the partition.
 struct LeafHash {
@@ -49,6 +47,8 @@ struct RangeStep {
   // Of the answer; a record larger than that comes alone. Who sends or takes it does nothing else meanwhile.
   size_t bytes_max = size_t{256} << 10;
   size_t leaf_records_max = 64;  // of a leaf that is looked at as a whole; at most kSubsetMax
+  // Adds up each leaf that begins in this step, reading past the step's end to finish the last one.
+  bool sum_leaves = false;
 };
 
 struct RangeEntry {
@@ -64,6 +64,7 @@ struct RangeSlice {
   bool at_end = false;
   std::vector<LeafAnswer> answered;  // of `leaves_elsewhere`, as they are here
   LeafSet told;  // of those: the other leaf holds what is here but for the entries, and nothing else
+  LeafSums sums;
 };
 
 // CORRUPTION names the key of a damaged record.

@@ -5,6 +5,8 @@
 
 #include "base/check.h"
 #include "base/plants.h"
+#include "base/text.h"
+#include "storage/engine/lost_ranges.h"
 #include "storage/range_walk.h"
 #include "storage/record/storage_key.h"
 
@@ -28,6 +30,7 @@ RecordStore::RecordStore(Engine& engine, RecoveredStore recovered, const Setting
       floors_(std::move(recovered.floors)),
       leaves_(std::move(recovered.leaves.leaves)),
       journal_(leaves_, recovered.leaves.end, recovered.leaves.waiting),
+      audit_(leaves_, journal_.next_number() - 1),
       heads_(settings.cache_bytes),
       records_(settings.record_cache_bytes),
       last_changes_(kChangesToldApart),
@@ -268,6 +271,7 @@ void RecordStore::pin(const Place& place, EncodedRecord record) {
 
 void RecordStore::update_leaf(const Place& place, const RecordHead& before, const RecordHead& after) {
   Leaf leaf = leaves_.at(place.leaf);
+  audit_.on_change(place.leaf, leaf, open_batch());
   leaf.hash ^= before.hash;
   leaf.hash ^= after.hash;
   leaf.keys += (after.content_bytes > 0 ? 1 : 0);
@@ -295,13 +299,36 @@ void RecordStore::drop(Partition partition, const VersionVector& own_lives) {
   if (leaves_.page(partition) != nullptr) {
     for (uint32_t leaf = 0; leaf < kLeavesPerPartition; ++leaf) {
       const LeafId id = partition * kLeavesPerPartition + leaf;
-      if (leaves_.at(id) != Leaf()) journal_.touch(id);
+      if (leaves_.at(id) == Leaf()) continue;
+      journal_.touch(id);
+      audit_.on_change(id, leaves_.at(id), open_batch());
     }
     leaves_.set_page(partition, {});
   }
   if (!planted(Plant::kKeepFloorOfDropped)) floors_.limit(partition, own_lives);
   dropping_[partition] = open_batch();
   std::fill(last_changes_.begin(), last_changes_.end(), open_batch());
+}
+
+Status RecordStore::finish_leaf_check(LeafCheck check, const LeafSums& sums) {
+  const std::optional<LeafId> wrong = audit_.finish(check, sums);
+  if (!wrong || planted(Plant::kTrustAbsence)) return {};
+  return unavailable(cat("has lost data: ", note_loss(*wrong / kLeavesPerPartition),
+                         "; it will fetch the other owners' copies"));
+}
+
+std::string RecordStore::note_loss(Partition partition) {
+  const OpenedEngine::LostRange range = misfit_range(partition, partition, leaves_.partitions());
+  if (!has_noted_loss()) {
+    stage(MetaRecord{std::string(kLostRangesKey), encode_lost_ranges({range})});
+    loss_noted_in_ = open_batch();
+    loss_ = range.why;
+  }
+  return range.why;
+}
+
+Status RecordStore::loss() const {
+  return has_noted_loss() && loss_noted_in_ <= last_committed() ? corruption(loss_) : Status();
 }
 
 Commit RecordStore::take() {
@@ -322,6 +349,7 @@ void RecordStore::committed(const Commit& commit) {
   under_way_ = 0;
   under_way_bytes_ = 0;
   synced_ = commit.sync;
+  audit_.on_committed(commit.number);
   for (const KeyIdentity& key : commit.keys) {
     const auto pinned = pinned_.find(key);
     if (pinned == pinned_.end() || pinned->second.batch != commit.number) continue;  // staged again since

@@ -26,6 +26,7 @@
 #include "storage/cache/version_cache.h"
 #include "storage/engine/engine.h"
 #include "storage/floor_table.h"
+#include "storage/merkle/leaf_audit.h"
 #include "storage/merkle/leaf_journal.h"
 #include "storage/merkle/leaf_table.h"
 #include "storage/place.h"
@@ -173,6 +174,19 @@ class RecordStore {
   Commit take();
   void committed(const Commit& commit);
 
+  // A read whose result may overrule another owner's version adds up the leaves that it touches, and they are
+  // checked (storage/merkle/leaf_audit.h). A mismatch notes the partition as lost and returns UNAVAILABLE.
+  LeafCheck begin_leaf_check() { return audit_.begin(); }
+  Status finish_leaf_check(LeafCheck check, const LeafSums& sums);
+  bool is_leaf_verified(LeafId leaf) const { return audit_.is_verified(leaf); }
+
+  // Stages a note that the partition has lost records. The next boot treats that like a damaged file, and
+  // checks all other partitions too, so only the first note is written. Returns a description of the loss.
+  std::string note_loss(Partition partition);
+  bool has_noted_loss() const { return loss_noted_in_ != 0; }
+  // CORRUPTION once that note is on disk. The store must then be closed and opened again.
+  Status loss() const;
+
   const CacheStatistics& cache_statistics() const { return cache_statistics_; }
   const LeafTable& leaves() const { return leaves_; }
   // The place is about to be read, or written to. Tables of many MiB miss the processor's cache at each key.
@@ -209,6 +223,7 @@ class RecordStore {
   FloorTable floors_;
   LeafTable leaves_;
   LeafJournal journal_;
+  LeafAudit audit_;
   VersionCache heads_;
   RecordCache records_;  // of no key that is pinned
   CacheStatistics cache_statistics_;
@@ -225,6 +240,8 @@ class RecordStore {
   BatchNumber under_way_ = 0;  // 0: none
   size_t under_way_bytes_ = 0;
   std::map<Partition, BatchNumber> dropping_;  // the batch with which it goes
+  BatchNumber loss_noted_in_ = 0;
+  std::string loss_;
 };
 
 }  // namespace ringkv

@@ -7,6 +7,7 @@
 
 #include "base/bytes.h"
 #include "base/text.h"
+#include "storage/merkle/leaf_sums.h"
 #include "storage/range_walk.h"
 #include "storage/record/storage_key.h"
 
@@ -149,9 +150,7 @@ Result<LeafTable> index_records(Engine& engine, uint32_t partitions) {
     if (!parts || !head.ok()) continue;  // whoever reads it says so
     const LeafId id = leaf_of(parts->token, partitions);
     Leaf leaf = leaves.at(id);
-    leaf.hash ^= head->hash;
-    leaf.keys += head->content_bytes > 0 ? 1 : 0;
-    leaf.bytes += head->content_bytes;
+    add_record(*head, leaf);
     leaves.set(id, leaf);
     if (!head->transient) continue;
     if (Status status = batches.put(transient_key(cursor->key()), ""); !status.ok()) return status;

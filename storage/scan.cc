@@ -18,6 +18,7 @@ constexpr size_t kSeenBytesMax = size_t{16} << 20;
 struct KeyRange {
   std::string lower;
   std::string upper;  // empty: to the end
+  Partition last = 0;
 };
 
 std::vector<KeyRange> ranges_of(const ScanStep& step) {
@@ -28,8 +29,9 @@ std::vector<KeyRange> ranges_of(const ScanStep& step) {
     std::string upper = end_storage_key(partition, step.ring_partitions);
     if (i > 0 && step.partitions[i - 1] + 1 == partition) {
       ranges.back().upper = std::move(upper);
+      ranges.back().last = partition;
     } else {
-      ranges.push_back({first_storage_key(partition, step.ring_partitions), std::move(upper)});
+      ranges.push_back({first_storage_key(partition, step.ring_partitions), std::move(upper), partition});
     }
   }
   return ranges;
@@ -44,7 +46,7 @@ class Walk {
     const std::string from = step_.after.empty() ? std::string() : step_.after + '\0';
     for (const KeyRange& range : ranges_of(step_)) {
       if (!range.upper.empty() && range.upper <= from) continue;
-      if (Status status = run(std::max(range.lower, from), range.upper); !status.ok()) return status;
+      if (Status status = run(std::max(range.lower, from), range); !status.ok()) return status;
       if (full()) return std::move(slice_);
     }
     slice_.at_end = true;
@@ -57,15 +59,37 @@ class Walk {
            seen_ >= kRecordsSeenMax || seen_bytes_ >= kSeenBytesMax;
   }
 
-  Status run(const std::string& lower, const std::string& upper) {
-    const std::unique_ptr<Cursor> cursor = engine_.seek(Family::kData, lower, upper);
+  Status run(const std::string& lower, const KeyRange& range) {
+    const LeafId first_leaf = leaf_at(lower, step_.ring_partitions);
+    const std::unique_ptr<Cursor> cursor = engine_.seek(
+        Family::kData, step_.sum_leaves ? first_key_of_leaf(first_leaf, step_.ring_partitions) : lower,
+        range.upper);
+    for (; cursor->valid() && cursor->key() < lower; cursor->next()) add_to_sums(*cursor);
     for (; cursor->valid() && !full(); cursor->next()) {
       ++seen_;
       seen_bytes_ += cursor->key().size() + cursor->value().size();
       slice_.last = cursor->key();
+      add_to_sums(*cursor);
       if (Status status = take(cursor->key(), cursor->value()); !status.ok()) return status;
     }
+    if (step_.sum_leaves) {
+      const LeafId last_leaf = full() ? std::max(first_leaf, leaf_at(slice_.last, step_.ring_partitions))
+                                      : (range.last + 1) * kLeavesPerPartition - 1;
+      complete_sums(*cursor, first_leaf, last_leaf);
+    }
     return cursor->status();
+  }
+
+  void add_to_sums(const Cursor& at) {
+    if (step_.sum_leaves)
+      add_stored_record(at.key(), at.value(), slice_.sums[leaf_at(at.key(), step_.ring_partitions)]);
+  }
+
+  // Reads the rest of the last leaf, and lists the leaves in which nothing was found.
+  void complete_sums(Cursor& cursor, LeafId first, LeafId last) {
+    for (; cursor.valid() && leaf_at(cursor.key(), step_.ring_partitions) <= last; cursor.next())
+      add_to_sums(cursor);
+    for (LeafId leaf = first; leaf <= last; ++leaf) slice_.sums.try_emplace(leaf);
   }
 
   Status take(std::string_view storage_key, std::string_view bytes) {

@@ -9,6 +9,7 @@
 #include "base/token.h"
 #include "ringkv/status.h"
 #include "storage/engine/engine.h"
+#include "storage/merkle/leaf_sums.h"
 #include "storage/record/record.h"
 
 namespace ringkv {
@@ -21,6 +22,8 @@ struct ScanStep {
   uint32_t ring_partitions = 0;
   size_t records_max = 0;  // of the answer
   bool values = false;     // false: they are left out of the records, which still tell who lives
+  // Adds up each leaf that the step touches, reading beyond both of its ends as far as that needs.
+  bool sum_leaves = false;
 };
 
 struct ScanRecord {
@@ -33,6 +36,7 @@ struct ScanSlice {
   std::vector<ScanRecord> records;  // deleted and expired ones too: they replace what others hold
   std::string last;                 // storage key of the last record looked at
   bool at_end = false;              // there is none behind it in these partitions
+  LeafSums sums;
 };
 
 // Ends after records_max records, about 1 MiB of answer, or 20,000 records or 16 MiB looked at, whichever

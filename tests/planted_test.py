@@ -23,6 +23,7 @@ CAUGHT_BY = {
     "cancel-uncovered-hint": ("replication", "HintKeeperTest.ALateAcknowledgementCancelsExactlyWhatItAcknowledges"),
     "forget-refused-hint": ("replication", "HintDeliveryTest.AHintThatIsRefusedIsPassedOver"),
     "close-before-rounds": ("replication", "BootClosing.ARoundHasToBeginAWhileAfterAllIsClear"),
+    "trust-absence": ("simulation", "VanishedRecords.AreNotDeletedOnTheOtherOwnersByAGet"),
     "two-epoch-cutover": ("replication", "RingChanges.AWeightMovesPartitionsAndHoldsFromTheEnd"),
     "drop-untaken": ("replication", "FormerRangesTest.StayWhileAnOwnerHasNotPulledThem"),
     "leave-with-hints": ("replication", "RingDriverTest.RemovesALeaverThatHasNothingToGive"),

@@ -301,7 +301,7 @@ void Life::on_committed(const Commit& commit, Status status) {
   replica_.on_committed(commit.number, now, wall_now, outbox);
   convergence_.on_committed(commit.number, {now, wall_now}, outbox);
   perform(outbox);
-  if (!failed_ && !convergence_.loss().ok()) callbacks_.failed(convergence_.loss());
+  if (!failed_ && !store_.loss().ok()) callbacks_.failed(store_.loss());
 }
 
 void Life::refuse_puts(const std::string& reason) {

@@ -20,11 +20,13 @@ void take(Result<Found> found, Value& value, Status& status) {
   }
 }
 
-// `bytes` stay empty where it is absent.
-Status read_record(Engine& engine, std::string_view storage_key, std::string& bytes) {
-  const Result<Lookup> found = engine.get_in_passing(Family::kData, storage_key, bytes);
-  if (!found.ok()) return found.status();
-  return *found == Lookup::kFound && bytes.empty() ? empty_record() : Status();
+void read_into(Engine& engine, const ReadRecord& read, RecordRead& result) {
+  const std::string& key = read.place.storage_key;
+  if (read.hint_for) return take(read_hint(engine, read.hint_for, key), result.bytes, result.status);
+  FoundRecord found;
+  take(read_record(engine, key, read.sum_leaf, read.ring_partitions), found, result.status);
+  result.bytes = std::move(found.bytes);
+  result.sums = std::move(found.sums);
 }
 
 Status passed_over() { return unavailable("timed out before it was read"); }
@@ -34,19 +36,16 @@ Status passed_over() { return unavailable("timed out before it was read"); }
 void LifeReads::read(ReadRecord read) {
   auto result = std::make_shared<RecordRead>();
   result->ticket = read.ticket;
-  reads_.add(read.deadline,
-             {[key = std::move(read.place.storage_key), intended = read.hint_for, result](Engine& engine) {
-                if (intended) {
-                  take(read_hint(engine, intended, key), result->bytes, result->status);
-                } else {
-                  result->status = read_record(engine, key, result->bytes);
-                }
-                return result->bytes.size() <= kLittleBytes ? Amount::kLittle : Amount::kMuch;
-              },
-              [this, result](bool in_time) {
-                if (!in_time) result->status = passed_over();
-                on_read_(std::move(*result));
-              }});
+  const Time deadline = read.deadline;
+  reads_.add(deadline, {[read = std::move(read), result](Engine& engine) {
+                          read_into(engine, read, *result);
+                          const bool is_little = result->bytes.size() <= kLittleBytes && result->sums.empty();
+                          return is_little ? Amount::kLittle : Amount::kMuch;
+                        },
+                        [this, result](bool in_time) {
+                          if (!in_time) result->status = passed_over();
+                          on_read_(std::move(*result));
+                        }});
 }
 
 void LifeReads::read(ReadSlice read) {

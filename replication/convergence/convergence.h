@@ -69,8 +69,6 @@ class Convergence {
   void on_committed(BatchNumber batch, Moment moment, MessageOutbox& outbox);
   void tick(Moment moment, MessageOutbox& outbox);
   void fail_all(const Status& why, MessageOutbox& outbox);
-  // CORRUPTION: a scrub has found records lost, and this life is to end.
-  const Status& loss() const { return scrubber_.loss(); }
 
   void answer(const Requester& requester, ClientReply reply, MessageOutbox& outbox) const {
     environment_.answer(requester, std::move(reply), outbox);

@@ -130,8 +130,8 @@ void RoundSource::on(NodeId from, RoundWalk walk, MessageOutbox& outbox) {
   const uint64_t ticket = environment_.next_number();
   Floor floor = environment_.store.floor(walk.partition);
   std::vector<Actor> closed = environment_.store.closed(walk.partition);
-  walks_.emplace(ticket,
-                 Walk{from, std::move(walk), std::move(floor), std::move(closed), environment_.drops});
+  walks_.emplace(ticket, Walk{from, std::move(walk), std::move(floor), std::move(closed), environment_.drops,
+                              environment_.store.begin_leaf_check()});
   if (const BatchNumber staged = environment_.store.last_staged(); staged != 0) {
     waiting_.emplace(staged, ticket);
   } else {
@@ -156,7 +156,8 @@ void RoundSource::read(uint64_t ticket, MessageOutbox& outbox) {
                                                    .after = asked.after,
                                                    .storage_keys = asked.storage_keys,
                                                    .leaves_elsewhere = asked.lacking,
-                                                   .records = asked.records}});
+                                                   .records = asked.records,
+                                                   .sum_leaves = true}});
 }
 
 bool RoundSource::on(RangeRead& read, MessageOutbox& outbox) {
@@ -166,7 +167,8 @@ bool RoundSource::on(RangeRead& read, MessageOutbox& outbox) {
   walks_.erase(at);
   RoundSlice slice{
       .round = walk.asked.round, .source = environment_.view.self(), .partition = walk.asked.partition};
-  slice.status = std::move(read.status);
+  slice.status = environment_.store.finish_leaf_check(walk.leaf_check, read.slice.sums);
+  if (slice.status.ok()) slice.status = std::move(read.status);
   // What isn't there may have gone with a partition, not by what the floor says.
   if (walk.drops != environment_.drops)
     slice.status = overloaded("something was dropped meanwhile: ask again");

@@ -4,6 +4,9 @@
 // Digests and floors are read in one step of the loop, uncommitted writes included. Records are read from the
 // disk, and a floor claims what is staged too: so a walk notes the floor, waits until all that was staged by
 // then is committed, and only then reads. What it lists is then no earlier than its floor says.
+//
+// The puller erases what the floor covers and a walk doesn't list. So a walk also checks each Merkle leaf
+// against the records that it finds, and fails if one is missing.
 #pragma once
 
 #include <map>
@@ -36,6 +39,7 @@ class RoundSource {
     Floor floor;
     std::vector<Actor> closed;
     uint64_t drops = 0;
+    LeafCheck leaf_check;
   };
 
   bool serves(Partition partition) const;

@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "base/text.h"
-#include "storage/engine/lost_ranges.h"
 #include "storage/record/record_codec.h"
 #include "storage/record/storage_key.h"
 
@@ -39,7 +38,7 @@ void Scrubber::tick(Moment moment, MessageOutbox& outbox) {
   reads_left_ = kReadsPerTick;
   bytes_left_ = kBytesPerTick;
   drop_late(moment.now, outbox);
-  if (noted_in_ != 0) return;
+  if (environment_.store.has_noted_loss()) return;
   if (look_) return read_on(outbox);
   const bool is_due = pause > Duration() && moment.now >= due_;
   if (is_due) due_ = moment.now + pause;
@@ -88,7 +87,6 @@ void Scrubber::begin_look(MessageOutbox& outbox) {
 }
 
 void Scrubber::on_committed(BatchNumber batch, Moment, MessageOutbox& outbox) {
-  if (batch == noted_in_) loss_ = corruption(finding_);
   if (!look_ || look_->awaited == 0 || batch < look_->awaited) return;
   look_->awaited = 0;
   read_on(outbox);
@@ -137,10 +135,7 @@ void Scrubber::take(const RangeEntry& entry) {
   const std::optional<StorageKeyParts> parts = parse_storage_key(entry.storage_key);
   if (!parts) return report_problem(cat("record under ", display_key(entry.storage_key), " has no key"));
   const LeafId id = leaf_of(parts->token, environment_.view.ring().partitions());
-  Leaf& leaf = look_->found[id % kLeavesPerPartition];
-  leaf.hash ^= entry.head.hash;
-  leaf.keys += entry.head.content_bytes > 0 ? 1 : 0;
-  leaf.bytes += entry.head.content_bytes;
+  add_record(entry.head, look_->found[id % kLeavesPerPartition]);
 }
 
 void Scrubber::check_content(const RangeEntry& entry) {
@@ -189,16 +184,12 @@ void Scrubber::end_look(MessageOutbox& outbox) {
 
 // Who waits is told before this life ends, also if his own scrub hasn't begun.
 void Scrubber::note_loss(uint32_t wrong_leaves, MessageOutbox& outbox) {
-  const OpenedEngine::LostRange range =
-      misfit_range(look_->partition, look_->partition, environment_.view.ring().partitions());
+  const std::string finding = environment_.store.note_loss(look_->partition);
   look_.reset();
-  finding_ = range.why;
-  outbox.record({std::string(kLostRangesKey), encode_lost_ranges({range})});
-  noted_in_ = environment_.store.open_batch();
   for (Waiting& waiting : std::exchange(waiting_, {})) {
     waiting.report.wrong_leaves = wrong_leaves;
     waiting.report.problems.push_back(
-        cat(finding_, "; the node reopens its store, checks the rest, and fetches the other owners' copies ",
+        cat(finding, "; the node reopens its store, checks the rest, and fetches the other owners' copies ",
             "(where there are none: kvctl repair --accept-loss)"));
     environment_.answer(waiting.requester, {.body = std::move(waiting.report)}, outbox);
   }

@@ -36,8 +36,6 @@ class Scrubber {
   bool on(RangeRead& read, Moment moment, MessageOutbox& outbox);  // false: another's
   void on(const Arrival& arrival, const ClientScrub& scrub, MessageOutbox& outbox);
   void fail_all(const Status& why, MessageOutbox& outbox);
-  // CORRUPTION once a loss is noted on disk.
-  const Status& loss() const { return loss_; }
 
  private:
   // A look at some leaves of one partition.
@@ -84,9 +82,6 @@ class Scrubber {
 
   ConvergenceEnvironment& environment_;
   std::optional<Look> look_;
-  std::string finding_;       // of the partition that is lost; nothing is scrubbed after it
-  BatchNumber noted_in_ = 0;  // the batch that says so
-  Status loss_;
   std::deque<Waiting> waiting_;
   std::optional<Partition> next_;  // not before the first tick
   Time due_{};                     // of the next partition, where nobody waits

@@ -12,8 +12,6 @@
 namespace ringkv {
 namespace {
 
-constexpr size_t kTokenBytes = 8;
-
 size_t bytes_of(const ReplicaScanReply& reply) {
   size_t bytes = 0;
   for (const ReplicaScanReply::Entry& entry : reply.entries) {
@@ -32,11 +30,7 @@ size_t bytes_of(const ScanEntry& entry) {
 
 // A cursor is some storage key, which begins with its token.
 Partition ScanRequest::partition_at(std::string_view storage_key, const RingView& view) {
-  Token token = 0;
-  for (size_t i = 0; i < kTokenBytes; ++i) {
-    token = token << 8 | (i < storage_key.size() ? static_cast<uint8_t>(storage_key[i]) : 0);
-  }
-  return partition_of(token, view.ring().partitions());
+  return partition_of(token_at(storage_key), view.ring().partitions());
 }
 
 // Those that are asked already, or are this node, first: one message a node serves all its partitions.

@@ -204,11 +204,14 @@ struct ReadRecord {
   Place place;
   Time deadline;    // not read when its turn comes later than this
   NodeId hint_for;  // not zero: no record, but the hint that is kept for that node
+  SumLeaf sum_leaf = SumLeaf::kNever;
+  uint32_t ring_partitions = 0;  // needed to add up the leaf
 };
 struct RecordRead {
   uint64_t ticket = 0;
   Status status;
   std::string bytes;  // empty: absent
+  LeafSums sums;
 };
 
 struct ReadSlice {

@@ -175,13 +175,14 @@ Replica::Step Replica::try_change(Change& change, const std::string* bytes, Time
   if (bytes == nullptr || store_.pending(place) != 0) {
     Result<std::optional<RecordHead>> found = store_.newest_head_at_hand(place);
     if (!found.ok()) return refused(found.status());
-    if (!found->has_value()) return wait_for_read(change, outbox);
+    if (!found->has_value()) return wait_for_read(change, SumLeaf::kNever, outbox);
     newest = std::move(**found);
   } else if (!bytes->empty()) {
     Result<RecordHead> decoded = decode_record_head(*bytes);
     if (!decoded.ok()) return refused(decoded.status());
     newest = std::move(*decoded);
   }
+  if (needs_leaf_check(change, newest)) return wait_for_read(change, SumLeaf::kAlways, outbox);
   store_.restore(newest.context);
   if (auto* merge = std::get_if<Merge>(&change)) merge->onto_bare = newest.dots.empty() && !newest.absent();
   // What an absent key must not forget. (To go it needn't come back first.)
@@ -218,7 +219,7 @@ Replica::Step Replica::try_change(Change& change, const std::string* bytes, Time
   if (bytes == nullptr) {
     Result<Lookup> found = store_.read_cached(place, cached);
     if (!found.ok()) return refused(found.status());
-    if (*found == Lookup::kWouldBlock) return wait_for_read(change, outbox);
+    if (*found == Lookup::kWouldBlock) return wait_for_read(change, SumLeaf::kNever, outbox);
     bytes = &cached;
   }
   Result<Record> held = decode_record(*bytes);
@@ -227,15 +228,36 @@ Replica::Step Replica::try_change(Change& change, const std::string* bytes, Time
   return apply_change(&*held);
 }
 
-Replica::Step Replica::wait_for_read(const Change& change, MessageOutbox& outbox) {
+// Two changes of an absent key take the absence for a delete. A stamp with a context covers the whole floor,
+// and so replaces a lost version that its writer has never seen. A merge drops the arriving versions that the
+// floor covers. A blind put needs no check, because it would have replaced the lost version too.
+//
+// Every insert may come this way, so a leaf is read for it only once in a boot.
+bool Replica::needs_leaf_check(const Change& change, const RecordHead& newest) const {
   const Place& place = place_of_change(change);
-  read({.place = place, .deadline = deadline_of(change)}, LatchRead{place.identity}, outbox);
+  if (!newest.absent() || store_.is_leaf_verified(place.leaf) || store_.pending(place) != 0) return false;
+  if (const auto* put = std::get_if<StampPut>(&change))
+    return put->context.has_value() && ring_->description().members.size() > 1;
+  const auto* merge = std::get_if<Merge>(&change);
+  if (merge == nullptr) return false;
+  const std::vector<Dot>& dots = merge->arriving.head.dots;
+  return std::any_of(dots.begin(), dots.end(),
+                     [&](const Dot& dot) { return store_.floor_covers(place.partition, dot); });
+}
+
+Replica::Step Replica::wait_for_read(const Change& change, SumLeaf sum_leaf, MessageOutbox& outbox) {
+  const Place& place = place_of_change(change);
+  read({.place = place, .deadline = deadline_of(change), .sum_leaf = sum_leaf}, LatchRead{place.identity},
+       outbox);
   return Step::kWaits;
 }
 
 void Replica::read(ReadRecord what, std::variant<LatchRead, Get> purpose, MessageOutbox& outbox) {
   what.ticket = ++last_ticket_;
-  reads_.emplace(what.ticket, std::move(purpose));
+  what.ring_partitions = settings_.placement.partitions;
+  std::optional<LeafCheck> leaf_check;
+  if (what.sum_leaf != SumLeaf::kNever) leaf_check = store_.begin_leaf_check();
+  reads_.emplace(what.ticket, Read{std::move(purpose), leaf_check});
   outbox.send(settings_.self, std::move(what));
 }
 
@@ -446,7 +468,12 @@ void Replica::refuse_change(const Change& change, const Status& status, MessageO
 void Replica::on(RecordRead read, Time now, WallMicros wall_now, MessageOutbox& outbox) {
   const auto at = reads_.find(read.ticket);
   if (at == reads_.end()) return;
-  std::variant<LatchRead, Get> purpose = std::move(at->second);
+  std::variant<LatchRead, Get> purpose = std::move(at->second.purpose);
+  if (const std::optional<LeafCheck>& check = at->second.leaf_check) {
+    statistics_.leaf_reads += read.sums.size();
+    if (Status status = store_.finish_leaf_check(*check, read.sums); !status.ok())
+      read.status = std::move(status);
+  }
   reads_.erase(at);
   if (Get* get = std::get_if<Get>(&purpose)) {
     if (!get->hints_unread.empty()) return on_hint_read(std::move(*get), read, outbox);

@@ -6,6 +6,10 @@
 // before it is synced), once. What may have to wait for the disk goes out as ReadRecord or ReadSlice and
 // comes back.
 //
+// A version that the floor covers and the store doesn't hold counts as deleted. Before the replica lets that
+// overrule another owner's version, it checks the key's Merkle leaf against the records on disk. A mismatch
+// refuses the request and makes the store reopen as damaged ("Lost or deleted" in ARCHITECTURE.md).
+//
 // Of what comes from another node the place is computed here, by this node's ring.
 //
 // A core: no I/O, no clock of its own. Loop thread.
@@ -73,6 +77,7 @@ class Replica {
   struct Statistics {
     uint64_t arrivals_under_floor = 0;  // records with a version that isn't held, since the floor covers it
     uint64_t refused_by_ring = 0;       // changes that waited for their key when another ring came
+    uint64_t leaf_reads = 0;            // leaves read from disk to check a get, a stamp or a merge
   };
   const Statistics& statistics() const { return statistics_; }
   size_t latched_bytes() const { return latched_bytes_; }  // of changes that wait, expired ones too
@@ -108,6 +113,10 @@ class Replica {
     std::vector<NodeId> hints_unread;
     std::vector<ReplicaGetReply::HeldHint> hints;
   };
+  struct Read {
+    std::variant<LatchRead, Get> purpose;
+    std::optional<LeafCheck> leaf_check;
+  };
   struct Scan {
     NodeId from;
     RequestNumber request = 0;
@@ -117,6 +126,7 @@ class Replica {
     std::vector<ReplicaScanReply::PartitionFloor> floors;   // noted before the walk
     std::vector<Actor> closed;                              // then
     std::map<std::string, CausalContext> erased_meanwhile;  // by storage key: what was remembered of it
+    LeafCheck leaf_check;                                   // only with floors
   };
   // Gets of one key whose floors were noted.
   struct NotedGets {
@@ -148,7 +158,8 @@ class Replica {
   // What is known of the key beyond the store's memory: bytes just read from disk ("" absent), or nothing.
   Step try_change(Change& change, const std::string* bytes, Time now, WallMicros wall_now,
                   MessageOutbox& outbox);
-  Step wait_for_read(const Change& change, MessageOutbox& outbox);
+  bool needs_leaf_check(const Change& change, const RecordHead& newest) const;
+  Step wait_for_read(const Change& change, SumLeaf sum_leaf, MessageOutbox& outbox);
   void read(ReadRecord what, std::variant<LatchRead, Get> purpose, MessageOutbox& outbox);
   void run_latch(const KeyIdentity& key, const std::string* bytes, Time now, WallMicros wall_now,
                  MessageOutbox& outbox);
@@ -175,6 +186,7 @@ class Replica {
   void find_hints(Get& waiting) const;
   void begin(Get&& waiting, MessageOutbox& outbox);
   void on_hint_read(Get waiting, const RecordRead& read, MessageOutbox& outbox);
+  SumLeaf leaf_check_for(const Get& get) const;
   void answer_or_read(Get&& waiting, MessageOutbox& outbox);
   void on_record_read(Get&& waiting, RecordRead&& read, MessageOutbox& outbox);
   bool answered_from_memory(const Get& get, MessageOutbox& outbox);
@@ -201,8 +213,8 @@ class Replica {
   std::unordered_map<KeyIdentity, Latch> latches_;
   size_t latched_bytes_ = 0;
   Statistics statistics_;
-  std::unordered_map<uint64_t, std::variant<LatchRead, Get>> reads_;  // by ticket
-  std::unordered_map<uint64_t, Scan> scans_;                          // by ticket
+  std::unordered_map<uint64_t, Read> reads_;  // by ticket
+  std::unordered_map<uint64_t, Scan> scans_;  // by ticket
   std::unordered_map<KeyIdentity, NotedGets> noted_;
   uint64_t last_ticket_ = 0;
   std::multimap<BatchNumber, WaitingGet> gets_waiting_;

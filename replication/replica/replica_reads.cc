@@ -110,6 +110,14 @@ void Replica::begin(Get&& waiting, MessageOutbox& outbox) {
   answer_or_read(std::move(waiting), outbox);
 }
 
+// Only an answer with a floor can overrule another owner's version. An absence is checked every time. A
+// record that is there may be an older one that has come back, which is checked once in a boot.
+SumLeaf Replica::leaf_check_for(const Get& get) const {
+  const LeafId leaf = get.get.place.leaf;
+  if (!get.floor_noted || get.get.inspect || store_.leaves().at(leaf) == Leaf()) return SumLeaf::kNever;
+  return store_.is_leaf_verified(leaf) ? SumLeaf::kIfAbsent : SumLeaf::kAlways;
+}
+
 // Of committed state: it waits, once, while the key is being written.
 void Replica::answer_or_read(Get&& waiting, MessageOutbox& outbox) {
   const ReplicaGet& asked = waiting.get;
@@ -122,9 +130,12 @@ void Replica::answer_or_read(Get&& waiting, MessageOutbox& outbox) {
   std::string bytes;
   const Result<Lookup> found = store_.read_cached(asked.place, bytes, wanted_by(asked));
   if (!found.ok()) return answer(waiting, found.status(), {}, outbox);
-  if (*found != Lookup::kWouldBlock) return answer(waiting, {}, bytes, outbox);
+  SumLeaf sum_leaf = leaf_check_for(waiting);
+  if (sum_leaf == SumLeaf::kIfAbsent && *found == Lookup::kAbsent) sum_leaf = SumLeaf::kAlways;
+  if (*found != Lookup::kWouldBlock && sum_leaf != SumLeaf::kAlways)
+    return answer(waiting, {}, bytes, outbox);
   waiting.last_committed = store_.last_committed();
-  ReadRecord what{.place = asked.place, .deadline = asked.deadline};
+  ReadRecord what{.place = asked.place, .deadline = asked.deadline, .sum_leaf = sum_leaf};
   read(std::move(what), std::move(waiting), outbox);
 }
 
@@ -278,7 +289,10 @@ void Replica::on(NodeId from, ReplicaScan scan, Time now, MessageOutbox& outbox)
   const uint64_t ticket = ++last_ticket_;
   Scan& waiting = scans_.emplace(ticket, Scan{from, scan.request, scan.partitions, scan.after}).first->second;
   waiting.with_floors = scan.with_floors;
-  if (scan.with_floors) note_floors(waiting);
+  if (scan.with_floors) {
+    note_floors(waiting);
+    waiting.leaf_check = store_.begin_leaf_check();
+  }
   ReadSlice read{ticket,
                  {.bucket = std::move(scan.bucket),
                   .prefix = std::move(scan.prefix),
@@ -286,7 +300,8 @@ void Replica::on(NodeId from, ReplicaScan scan, Time now, MessageOutbox& outbox)
                   .partitions = std::move(scan.partitions),
                   .ring_partitions = settings_.placement.partitions,
                   .records_max = std::min<size_t>(scan.records_max, kScanRecordsMax),
-                  .values = scan.values},
+                  .values = scan.values,
+                  .sum_leaves = scan.with_floors},
                  scan.deadline};
   // A floor claims what is staged: of other keys of its partition too.
   const BatchNumber staged = scan.with_floors ? store_.last_staged() : 0;
@@ -314,6 +329,10 @@ void Replica::on(SliceRead read, MessageOutbox& outbox) {
   if (at == scans_.end()) return;
   Scan scan = std::move(at->second);
   scans_.erase(at);
+  if (scan.with_floors) {
+    if (Status status = store_.finish_leaf_check(scan.leaf_check, read.slice.sums); !status.ok())
+      read = {.status = std::move(status)};
+  }
   ReplicaScanReply reply{.request = scan.request, .replica = settings_.self};
   reply.floors = std::move(scan.floors);
   reply.closed = std::move(scan.closed);

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <array>
+#include <bitset>
 #include <cstdint>
 #include <memory>
 #include <span>
@@ -26,6 +27,7 @@ struct Leaf {
 // partition * 256 + leaf in it.
 using LeafId = uint32_t;
 using LeafPage = std::array<Leaf, kLeavesPerPartition>;
+using LeafSet = std::bitset<kLeavesPerPartition>;
 
 LeafId leaf_of(Token token, uint32_t partitions);
 

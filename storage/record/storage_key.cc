@@ -32,6 +32,13 @@ std::optional<StorageKeyParts> parse_storage_key(std::string_view bytes) {
   return parts;
 }
 
+Token token_at(std::string_view position) {
+  Token token = 0;
+  for (size_t i = 0; i < kTokenBytes; ++i)
+    token = token << 8 | (i < position.size() ? static_cast<uint8_t>(position[i]) : 0);
+  return token;
+}
+
 std::string first_storage_key(Partition partition, uint32_t partitions) {
   std::string bytes;
   append_token(first_token_of(partition, partitions), bytes);

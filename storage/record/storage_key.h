@@ -19,6 +19,8 @@ struct StorageKeyParts {
 };
 // Nothing when the bytes can't be a storage key.
 std::optional<StorageKeyParts> parse_storage_key(std::string_view bytes);
+// The token at a position in the key order. The position may be any string; a short one is padded with zeros.
+Token token_at(std::string_view position);
 
 // The lower end of a partition's range; the upper end is the next one's, or empty for the last.
 std::string first_storage_key(Partition partition, uint32_t partitions);

@@ -61,6 +61,7 @@ constexpr NamedPlant kPlants[] = {
     {"close-before-rounds", Plant::kCloseBeforeRounds, "lives are closed before hints and rounds are done",
      false},
     {"close-everywhere", Plant::kCloseEverywhere, "closed lives count in partitions that weren't owned then"},
+    {"trust-absence", Plant::kTrustAbsence, "a leaf that doesn't match its records is ignored", false},
     {"skip-dual-write", Plant::kSkipDualWrite, "in a change puts go to the present list alone"},
     {"two-epoch-cutover", Plant::kTwoEpochCutover, "the switch finishes a change, too", false},
     {"switch-before-transfer", Plant::kSwitchBeforeTransfer, "new owners are ready before any round"},

@@ -155,7 +155,7 @@ TEST(Scrubber, NotesTheLossOfARecordAndLeavesItsLeafSoThatNoRoundTakesItForDelet
     EXPECT_EQ(report.wrong_leaves, 1U);
     EXPECT_EQ(report.problems.size(), 1U);
     EXPECT_EQ(node.leaf_of_key(key), before);
-    EXPECT_EQ(node.scrubber.loss().code(), StatusCode::kCorruption);
+    EXPECT_EQ(node.fixture.store->loss().code(), StatusCode::kCorruption);
     EXPECT_EQ(node.noted_as_lost(), std::vector<Partition>{StoreFixture::place(key).partition});
   }
 }
@@ -212,7 +212,7 @@ TEST(Scrubber, IsNotMisledByWritesUnderWay) {
     if (report.wrong_leaves == 0) {
       EXPECT_EQ(node.scrub().wrong_leaves, spoils ? 1U : 0U);
     }
-    EXPECT_EQ(node.scrubber.loss().ok(), !spoils);
+    EXPECT_EQ(node.fixture.store->loss().ok(), !spoils);
   }
   EXPECT_GT(found, 30U);
 }
@@ -279,7 +279,7 @@ TEST(Scrubber, NamesWhatItCannotReadAndGoesOn) {
   const ScrubReport report = node.scrub();
   EXPECT_EQ(report.problems.size(), 1U);
   EXPECT_EQ(report.partitions, kTestPartitions);
-  EXPECT_TRUE(node.scrubber.loss().ok());
+  EXPECT_TRUE(node.fixture.store->loss().ok());
 }
 
 TEST(Scrubber, ByItselfItScrubsEveryPartitionOnceInAnInterval) {

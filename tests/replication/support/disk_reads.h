@@ -17,8 +17,11 @@ inline RecordRead read_from(Engine& engine, const ReadRecord& read) {
     result.status = hint.status();
     return result;
   }
-  const Result<Lookup> found = engine.get(Family::kData, read.place.storage_key, result.bytes);
-  if (!found.ok()) result.status = found.status();
+  Result<FoundRecord> found =
+      read_record(engine, read.place.storage_key, read.sum_leaf, read.ring_partitions);
+  if (!found.ok()) return {read.ticket, found.status(), {}, {}};
+  result.bytes = std::move(found->bytes);
+  result.sums = std::move(found->sums);
   return result;
 }
 

@@ -10,6 +10,7 @@
 
 #include "replication/coordinator/coordinator.h"
 #include "replication/replica/replica.h"
+#include "tests/replication/support/disk_reads.h"
 #include "tests/replication/support/dispatch.h"
 #include "tests/storage/support/store_fixture.h"
 
@@ -100,11 +101,8 @@ class PeerFixture {
   // The disk answers what was asked of it.
   void read_disk() {
     for (ReadRecord& read : std::exchange(reads, {})) {
-      RecordRead result{read.ticket, {}, {}};
-      const Result<Lookup> found = fixture.engine->get(Family::kData, read.place.storage_key, result.bytes);
-      if (!found.ok()) result.status = found.status();
       MessageOutbox outbox;
-      replica->on(std::move(result), now, wall_now, outbox);
+      replica->on(read_from(*fixture.engine, read), now, wall_now, outbox);
       carry(outbox);
     }
   }

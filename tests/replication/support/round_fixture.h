@@ -22,6 +22,7 @@
 #include "replication/replica/replica.h"
 #include "storage/engine/memory_engine.h"
 #include "storage/recovery.h"
+#include "tests/replication/support/disk_reads.h"
 #include "tests/storage/support/store_fixture.h"
 
 namespace ringkv {
@@ -413,10 +414,7 @@ class RoundFixture {
 
   void answer_read(Node& node, Message& message, MessageOutbox& outbox) {
     if (auto* read = std::get_if<ReadRecord>(&message)) {
-      RecordRead result{read->ticket, {}, {}};
-      const Result<Lookup> found = node.engine->get(Family::kData, read->place.storage_key, result.bytes);
-      if (!found.ok()) result.status = found.status();
-      node.replica->on(std::move(result), now, wall_now, outbox);
+      node.replica->on(read_from(*node.engine, *read), now, wall_now, outbox);
     } else if (auto* read = std::get_if<ReadRange>(&message)) {
       RangeRead result{read->ticket, {}, {}};
       if (slice_bytes_max != 0) read->step.bytes_max = slice_bytes_max;
