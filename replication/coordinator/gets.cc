@@ -146,13 +146,13 @@ bool Gets::advance_repair(RequestNumber request, GetRequest& get, Moment moment,
 }
 
 void Gets::repair(const GetRequest& get, RequestNumber request, const std::vector<NodeId>& owners,
-                  MessageOutbox& outbox) const {
+                  MessageOutbox& outbox) {
   if (owners.empty()) return;
-  environment_.statistics.count_read_repairs(owners.size());
   ReplicaPut copy = repair_of(get);
   copy.request = request;
   for (const NodeId owner : owners) {
     copy.place = owner == environment_.settings.self ? get.question().place : Place();
+    repairs_.on_sent(owner, copy);
     outbox.send(owner, copy);
   }
 }
@@ -177,7 +177,8 @@ void Gets::on(ReplicaGetReply&& reply, Moment moment, MessageOutbox& outbox) {
   if (at == gets_.end()) {
     std::optional<ReplicaPut> copy = stragglers_.on(reply);
     if (!copy) return;
-    environment_.statistics.count_read_repairs(1);
+    copy->request = reply.request;
+    repairs_.on_sent(reply.replica, *copy);
     if (reply.replica != environment_.settings.self) copy->place = Place();
     return outbox.send(reply.replica, std::move(*copy));
   }
@@ -193,6 +194,7 @@ void Gets::on(ReplicaGetReply&& reply, Moment moment, MessageOutbox& outbox) {
 }
 
 void Gets::on(const ReplicaPutAck& ack, Moment moment, MessageOutbox& outbox) {
+  repairs_.on_ack(ack);
   const auto at = gets_.find(ack.request);
   if (at == gets_.end()) return;
   if (ack.status.ok() && at->second.awaits_repair(ack.replica))
@@ -213,6 +215,7 @@ void Gets::finish(RequestNumber request, ClientReply&& reply, Time now, MessageO
 
 void Gets::wake(RequestNumber request, Moment moment, MessageOutbox& outbox) {
   stragglers_.expire(request, moment.now);
+  repairs_.expire(request, moment.now);
   const auto at = gets_.find(request);
   if (at == gets_.end()) return;
   GetRequest& get = at->second;
@@ -265,7 +268,7 @@ void Gets::on_view(Moment moment, MessageOutbox& outbox) {
   }
 }
 
-void Gets::on_link_restored(NodeId node, MessageOutbox& outbox) const {
+void Gets::on_link_restored(NodeId node, MessageOutbox& outbox) {
   for (const RequestNumber request : sorted_numbers(gets_)) {
     const GetRequest& get = gets_.at(request);
     if (const std::optional<GetRequest::Ask> again = get.unanswered(node)) ask(get, request, *again, outbox);

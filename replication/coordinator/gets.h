@@ -13,6 +13,7 @@
 #include "base/stall_watch.h"
 #include "replication/coordinator/get_request.h"
 #include "replication/coordinator/hedge_budget.h"
+#include "replication/coordinator/repair_watch.h"
 #include "replication/coordinator/request_environment.h"
 #include "replication/coordinator/stragglers.h"
 
@@ -36,11 +37,11 @@ class Gets {
   void wake(RequestNumber request, Moment moment, MessageOutbox& outbox);
   void on_ring(Moment moment, MessageOutbox& outbox);  // all begin anew
   void on_view(Moment moment, MessageOutbox& outbox);
-  void on_link_restored(NodeId node, MessageOutbox& outbox) const;
+  void on_link_restored(NodeId node, MessageOutbox& outbox);
   void fail_all(const Status& why, MessageOutbox& outbox);
 
   bool contains(RequestNumber request) const {
-    return gets_.contains(request) || stragglers_.contains(request);
+    return gets_.contains(request) || stragglers_.contains(request) || repairs_.contains(request);
   }
   size_t size() const { return gets_.size(); }
 
@@ -61,7 +62,7 @@ class Gets {
   bool advance_repair(RequestNumber request, GetRequest& get, Moment moment, MessageOutbox& outbox);
   void ask(const GetRequest& get, RequestNumber request, GetRequest::Ask ask, MessageOutbox& outbox) const;
   void repair(const GetRequest& get, RequestNumber request, const std::vector<NodeId>& owners,
-              MessageOutbox& outbox) const;
+              MessageOutbox& outbox);
   void set_alarm(RequestNumber request, const GetRequest& get);
   void finish(RequestNumber request, ClientReply&& reply, Time now, MessageOutbox& outbox);
   Pace& pace_of(NodeId node) { return paces_.try_emplace(node, usual_silence_).first->second; }
@@ -71,6 +72,7 @@ class Gets {
   RequestEnvironment& environment_;
   std::unordered_map<RequestNumber, GetRequest> gets_;
   Stragglers stragglers_;
+  RepairWatch repairs_{environment_.statistics};
   HedgeBudget hedges_;
   LatencyEstimate usual_silence_;  // of other nodes
   std::unordered_map<NodeId, Pace> paces_;

@@ -71,6 +71,8 @@ void RequestStatistics::add_to(Metrics& metrics) const {
   metrics.counter("get.read_repairs", read_repairs_, "Copies sent to owners that differed.");
   metrics.counter("get.read_repairs_awaited", awaited_repairs_,
                   "Read repairs acknowledged before their get was answered.");
+  metrics.counter("get.read_repairs_failed", failed_repairs_,
+                  "Read repairs that were refused, or not acknowledged by their get's deadline.");
   metrics.counter("request.stale_epochs", stale_epochs_, "Refusals by nodes that had a newer ring.");
   metrics.counter("request.overloaded", overloaded_, "Requests answered with OVERLOADED.");
   metrics.counter("put.retries_forgotten", retries_forgotten_,

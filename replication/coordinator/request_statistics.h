@@ -28,6 +28,7 @@ class RequestStatistics {
   void count_unconfirmed() { ++unconfirmed_; }
   void count_read_repairs(size_t copies) { read_repairs_ += copies; }
   void count_awaited_repair() { ++awaited_repairs_; }
+  void count_failed_repairs(size_t copies) { failed_repairs_ += copies; }
   void count_stale_epoch() { ++stale_epochs_; }
   void count_overloaded() { ++overloaded_; }
   void count_retry_forgotten() { ++retries_forgotten_; }
@@ -55,6 +56,7 @@ class RequestStatistics {
   uint64_t unconfirmed_ = 0;        // gets
   uint64_t read_repairs_ = 0;       // copies sent to owners that differed
   uint64_t awaited_repairs_ = 0;    // those of them that were acknowledged before their get was answered
+  uint64_t failed_repairs_ = 0;     // those that were refused, or not acknowledged in time
   uint64_t stale_epochs_ = 0;       // other nodes had a newer ring
   uint64_t overloaded_ = 0;         // answered so
   uint64_t retries_forgotten_ = 0;  // came when their first try may have been dropped from the table

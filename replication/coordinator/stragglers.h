@@ -19,7 +19,7 @@ class Stragglers {
   // Of a get that was resolved, if it still awaits somebody.
   void add(RequestNumber request, const GetRequest& get);
 
-  // The copy to send, if the reply is one of these and differs. It has no number: nobody waits for it.
+  // The copy to send, if the reply is one of these and differs. The caller gives it its number.
   std::optional<ReplicaPut> on(const ReplicaGetReply& reply);
 
   void expire(RequestNumber request, Time now);

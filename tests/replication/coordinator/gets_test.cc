@@ -30,6 +30,12 @@ struct Written {
   std::string key;
 };
 
+double failed_repairs(ClusterFixture& cluster, uint64_t node) {
+  Metrics metrics;
+  cluster.node(node).coordinator->statistics().add_to(metrics);
+  return metrics.statistics().at("get.read_repairs_failed");
+}
+
 TEST(Gets, AskOneOwnerForTheRecordAndTheOthersForADigest) {
   ClusterFixture cluster(4);
   const Written written(cluster, {});
@@ -113,6 +119,36 @@ TEST(Gets, ARepairThatFailsGoesOnToTheNextOwner) {
   EXPECT_FALSE(cluster.get(1, written.key).unconfirmed);
   EXPECT_TRUE(cluster.values(2, written.key).empty());
   EXPECT_EQ(cluster.values(3, written.key), Values{"v"});
+  cluster.pass(std::chrono::seconds(6));
+  EXPECT_EQ(failed_repairs(cluster, 1), 1);
+}
+
+TEST(Gets, ARepairThatIsNeverAcknowledgedCountsAsFailedAtTheDeadline) {
+  ClusterFixture cluster(3);
+  const Written written(cluster, {2, 3});
+  cluster.hold = [](const auto& letter) { return is_to<ReplicaPut>(letter, 2); };
+  const uint64_t request = cluster.ask(1, ClientGet{.key = written.key});
+  cluster.run();
+  cluster.pass(std::chrono::seconds(1));
+  ASSERT_NE(cluster.answer(request), nullptr);
+  EXPECT_EQ(failed_repairs(cluster, 1), 0);
+  cluster.pass(std::chrono::seconds(5));
+  EXPECT_EQ(failed_repairs(cluster, 1), 1);
+}
+
+TEST(Gets, ARepairThatAStragglerRefusesCountsAsFailed) {
+  ClusterFixture cluster(3);
+  const Written written(cluster, {2});
+  cluster.node(2).replica->refuse_puts("the disk is nearly full");
+  cluster.hold = [](const auto& letter) { return is_to<ReplicaGet>(letter, 2); };
+  const uint64_t request = cluster.ask(1, ClientGet{.key = written.key});
+  cluster.run();
+  cluster.pass(2 * Gets::kHedgeAfterUnmeasured);
+  cluster.run();
+  ASSERT_NE(cluster.answer(request), nullptr);
+  cluster.hold = nullptr;
+  cluster.run();
+  EXPECT_EQ(failed_repairs(cluster, 1), 1);
 }
 
 TEST(Gets, AreUnconfirmedWhereNoRepairSucceedsInTime) {
