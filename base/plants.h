@@ -48,6 +48,7 @@ enum class Plant : uint8_t {
   kCloseBeforeRounds,
   kCloseEverywhere,
   kTrustAbsence,
+  kUnpacedHints,
   // Changes of the ring
   kSkipDualWrite,
   kTwoEpochCutover,

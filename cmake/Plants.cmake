@@ -15,6 +15,7 @@ set(RINGKV_PLANTED_SOURCES
   replication/coordinator/get_request.cc
   replication/convergence/hint_delivery.cc
   replication/convergence/hint_keeper.cc
+  replication/convergence/hint_pacer.cc
   replication/coordinator/operation_table.cc
   replication/convergence/partition_round.cc
   replication/ring/preference_list.cc

@@ -24,6 +24,7 @@ CAUGHT_BY = {
     "forget-refused-hint": ("replication", "HintDeliveryTest.AHintThatIsRefusedIsPassedOver"),
     "close-before-rounds": ("replication", "BootClosing.ARoundHasToBeginAWhileAfterAllIsClear"),
     "trust-absence": ("simulation", "VanishedRecords.AreNotDeletedOnTheOtherOwnersByAGet"),
+    "unpaced-hints": ("simulation", "CatchUp.HintsArriveNoFasterThanThePace"),
     "two-epoch-cutover": ("replication", "RingChanges.AWeightMovesPartitionsAndHoldsFromTheEnd"),
     "drop-untaken": ("replication", "FormerRangesTest.StayWhileAnOwnerHasNotPulledThem"),
     "leave-with-hints": ("replication", "RingDriverTest.RemovesALeaverThatHasNothingToGive"),

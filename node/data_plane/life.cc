@@ -11,6 +11,15 @@
 namespace ringkv {
 namespace {
 
+// The pace is set every second. After a longer gap this node has stood still, and has missed writes.
+constexpr Duration kPaceGapOfAbsence = std::chrono::seconds(3);
+
+bool has_unreachable_member(const RingView& view) {
+  const std::vector<Member>& members = view.ring().description().members;
+  return std::any_of(members.begin(), members.end(),
+                     [&](const Member& member) { return !view.is_reachable(member.node); });
+}
+
 bool votes_alone(const Ring& ring, NodeId self) {
   const std::vector<Member>& members = ring.description().members;
   return std::none_of(members.begin(), members.end(),
@@ -107,6 +116,8 @@ void Life::dispatch(Outgoing& outgoing) {
   }
   Message& message = std::get<Message>(outgoing.message);
   if (outgoing.to == self_) return handle(message);
+  const auto* ack = std::get_if<ReplicaPutAck>(&message);
+  if (ack != nullptr && converging_ && convergence_.hint_pacer().delays(outgoing.to, *ack)) return;
   callbacks_.send(outgoing.to, peer_message(std::move(message)));
 }
 
@@ -155,6 +166,7 @@ void Life::on_message(NodeId, const StampPutAck& ack, MessageOutbox& outbox) {
 
 void Life::on_message(NodeId from, ReplicaPut&& put, MessageOutbox& outbox) {
   const auto [now, wall_now] = moment();
+  if (put.source == Source::kHint && from != self_) convergence_.hint_pacer().on_hint(from, put, now);
   replica_.on(from, std::move(put), now, wall_now, outbox);
 }
 
@@ -413,6 +425,10 @@ void Life::pace_transfers(TransferPace::Second second) {
   second.most_taken_in = std::max(second.most_taken_in, convergence_.pace().taken_in());
   second.requests = latencies.count();
   second.p99_us = latencies.quantile_us(0.99);
+  const Time now = environment_.clock.now();
+  second.member_is_away = has_unreachable_member(ring_view());
+  second.has_just_returned = !paced_at_ || now > *paced_at_ + kPaceGapOfAbsence;
+  paced_at_ = now;
   convergence_.pace_transfers(second);
 }
 
@@ -446,6 +462,7 @@ void Life::on_tick(Time now) {
   const Moment moment = this->moment();
   coordinator_.tick(now, moment.wall_now, outbox);
   if (converging_) convergence_.tick(moment, outbox);
+  hint_overflow_log_.look(convergence_.hint_keeper().overflows(), hints_.counts(), ring_view());
   if (!outbox.empty()) perform(outbox);
 }
 

@@ -17,6 +17,7 @@
 #include "base/request_kinds.h"
 #include "node/data_plane/data_plane.h"
 #include "node/data_plane/environment.h"
+#include "node/data_plane/hint_overflow_log.h"
 #include "node/data_plane/life_reads.h"
 #include "node/data_plane/store_opener.h"
 #include "replication/convergence/convergence.h"
@@ -210,6 +211,8 @@ class Life final : public DataPlane {
   Coordinator coordinator_;
   Convergence convergence_;
   bool converging_ = true;
+  HintOverflowLog hint_overflow_log_{environment_.log, settings_.hint_budget_bytes};
+  std::optional<Time> paced_at_;
   int64_t clock_correction_micros_ = 0;
   Moment cluster_time_;  // as set last
 

@@ -218,6 +218,7 @@ void Convergence::on_committed(BatchNumber batch, Moment moment, MessageOutbox& 
 
 void Convergence::tick(Moment moment, MessageOutbox& outbox) {
   delivery_.tick(moment, outbox);
+  hint_pacer_.tick(moment.now, outbox);
   rounds_.tick(moment, outbox);
   sweeper_.tick(moment, outbox);
   closing_.tick(

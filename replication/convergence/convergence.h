@@ -15,6 +15,7 @@
 #include "replication/convergence/former_ranges.h"
 #include "replication/convergence/hint_delivery.h"
 #include "replication/convergence/hint_keeper.h"
+#include "replication/convergence/hint_pacer.h"
 #include "replication/convergence/round_source.h"
 #include "replication/convergence/rounds.h"
 #include "replication/convergence/scrubber.h"
@@ -85,6 +86,8 @@ class Convergence {
   const Takeover& takeover() const { return environment_.takeover; }
   size_t taken_over() const { return environment_.takeover.ready(environment_.view, environment_.wholeness); }
   const TransferPace& pace() const { return environment_.pace; }
+  HintPacer& hint_pacer() { return hint_pacer_; }
+  const HintKeeper& hint_keeper() const { return keeper_; }
 
  private:
   struct Ready {
@@ -99,6 +102,7 @@ class Convergence {
   ConvergenceEnvironment environment_;
   HintKeeper keeper_;
   HintDelivery delivery_;
+  HintPacer hint_pacer_{environment_.pace};
   RoundSource source_;
   Rounds rounds_;
   Sweeper sweeper_;

@@ -191,7 +191,10 @@ void HintKeeper::stage(const Keep& keep, std::string_view record, std::string_vi
   const uint64_t added = held.empty() ? put.place.storage_key.size() + record.size() : record.size();
   const uint64_t budget = environment_.settings.hint_budget_bytes;
   if (added > held.size() && before + added - held.size() > budget) {
-    environment_.statistics.hints_overflown += before > 0 ? 1 : 0;
+    if (before > 0) {
+      ++environment_.statistics.hints_overflown;
+      ++overflows_[put.intended];
+    }
     return refuse(keep,
                   out_of_space(cat("key ", display_key(put.key), ": no hint is kept for ",
                                    environment_.view.name_of(put.intended), ", whose hints fill their ",

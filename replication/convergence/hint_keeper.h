@@ -11,6 +11,7 @@
 #pragma once
 
 #include <deque>
+#include <map>
 #include <string>
 #include <string_view>
 #include <unordered_map>
@@ -33,6 +34,8 @@ class HintKeeper {
   bool on(HintRead& read, Moment moment, MessageOutbox& outbox);  // false: another's
 
   size_t waiting() const { return waiting_; }
+  // For each intended node, the hints that were refused because earlier ones had filled its budget.
+  const std::map<NodeId, uint64_t>& overflows() const { return overflows_; }
 
  private:
   struct Keep {
@@ -70,6 +73,7 @@ class HintKeeper {
   std::unordered_map<uint64_t, std::string> by_ticket_;  // hint keys
   size_t waiting_ = 0;                                   // changes in latches
   size_t waiting_bytes_ = 0;
+  std::map<NodeId, uint64_t> overflows_;
 };
 
 }  // namespace ringkv

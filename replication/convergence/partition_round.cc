@@ -133,6 +133,7 @@ void PartitionRound::pull_leaves(Moment moment, MessageOutbox& outbox) {
 
 // What is staged counts too, and is on disk once it is committed.
 void PartitionRound::list_own(MessageOutbox& outbox) {
+  charge_for(with_records_ | keys_only_ | surplus_);
   own_position_.clear();
   own_listed_ = false;
   own_waits_for_ = environment_.store.last_staged();
@@ -218,7 +219,22 @@ bool PartitionRound::must_wait(Time now) {
   return true;
 }
 
+// Counts the keys that are here. Those that only the source has are charged when their records arrive.
+void PartitionRound::charge_for(const LeafSet& leaves) {
+  uint64_t filled = 0;
+  uint64_t keys = 0;
+  for (uint32_t leaf = 0; leaf < kLeavesPerPartition; ++leaf) {
+    if (!leaves[leaf]) continue;
+    const Leaf own = own_leaf(leaf);
+    filled += own != Leaf() ? 1 : 0;
+    keys += own.keys;
+  }
+  environment_.pace.charge_comparison(filled, keys);
+}
+
 void PartitionRound::begin(Walk walk, MessageOutbox& outbox) {
+  if (walk == Walk::kLacking) charge_for(lacking_);
+  if (walk == Walk::kKeysOnly) charge_for(keys_only_);
   walk_ = walk;
   walk_position_.clear();
   ask(outbox);

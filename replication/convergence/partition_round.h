@@ -93,6 +93,7 @@ class PartitionRound {
   void advance(Moment moment, MessageOutbox& outbox);
   void begin(Walk walk, MessageOutbox& outbox);
   bool must_wait(Time now);
+  void charge_for(const LeafSet& leaves);
   void ask(MessageOutbox& outbox);
   void settle(const RoundSlice& slice);
   void take(RoundSlice& slice, Moment moment, MessageOutbox& outbox);

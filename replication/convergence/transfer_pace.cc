@@ -1,6 +1,7 @@
 #include "replication/convergence/transfer_pace.h"
 
 #include <algorithm>
+#include <utility>
 
 namespace ringkv {
 namespace {
@@ -10,6 +11,10 @@ constexpr uint64_t kIsTransfer = 1'000'000;
 constexpr uint64_t kInVain = 3;  // seconds
 constexpr uint64_t kAnswerCostMax = uint64_t{1} << 20;
 constexpr int64_t kBurstPart = 10;  // of a second's pace
+constexpr uint64_t kCatchUpNewsSeconds = 5;
+// In bytes, as shares of the work of writing a record.
+constexpr uint64_t kCostOfComparedLeaf = kTransferCostOfRecord / 4;
+constexpr uint64_t kCostOfComparedKey = kTransferCostOfRecord / 8;
 constexpr auto kMicrosPerSecond = int64_t{1'000'000};
 
 }  // namespace
@@ -19,31 +24,46 @@ void TransferPace::on_second(const Second& second) {
   taken_in_now_ = 0;
   limit_ = second.limit == 0 ? 0 : std::clamp(second.limit, kLeastLimit, kMost);
   learn(second);
-  pace_ = limit_ != 0                   ? limit_
-          : second.least_of_others == 0 ? bears_
-                                        : std::min(bears_, second.least_of_others);
+  const uint64_t others_bear = second.has_just_returned ? kLeast : second.least_of_others;
+  const uint64_t all_bear = others_bear == 0 ? bears_ : std::min(bears_, others_bear);
+  pace_ = limit_ != 0 ? limit_ : all_bear;
+  hint_pace_ = std::max({limit_, all_bear, kLeast});
 }
 
-void TransferPace::learn_without_transfers(const Second& second) {
-  bears_ = kFirst;
+// The p99 of so few requests is their maximum, so the p99 of several seconds is the largest of theirs.
+std::optional<LatencySample> TransferPace::gather(const Second& second) {
+  if (second.requests < kRequestsFew) {
+    gathered_ = {};
+    return std::nullopt;
+  }
+  ++gathered_.seconds;
+  gathered_.requests += second.requests;
+  gathered_.p99_us = std::max(gathered_.p99_us, second.p99_us);
+  if (gathered_.requests < kRequestsEnough) return std::nullopt;
+  const Gathered all = std::exchange(gathered_, {});
+  return LatencySample{all.requests / all.seconds, all.p99_us};
+}
+
+void TransferPace::learn_without_transfers(const Second& second, const std::optional<LatencySample>& sample) {
+  const bool expects_catch_up = catch_up_seconds_ > 0;
+  bears_ = expects_catch_up && second.requests >= kRequestsFew ? kLeast : kFirst;
   grows_fast_ = true;
   least_p99_us_ = least_sum_us_ = least_seconds_ = 0;
-  if (second.requests < kRequestsEnough) return;
-  base_p99_us_ = base_p99_us_ == 0 ? second.p99_us : (9 * base_p99_us_ + second.p99_us) / 10;
+  if (sample && !expects_catch_up) usual_.add(*sample);
 }
 
-uint64_t TransferPace::tolerated_us() const {
+uint64_t TransferPace::tolerated_us(const LatencySample& sample) const {
   if (least_p99_us_ != 0) return least_p99_us_ + least_p99_us_ / 2 + kToleratedUs;
-  if (base_p99_us_ == 0) return kToleratedUnknownUs;
-  return std::max(2 * base_p99_us_, base_p99_us_ + kToleratedUs);
+  const std::optional<uint64_t> usual_us = usual_.p99_us(sample.requests_per_second);
+  return usual_us ? std::max(2 * *usual_us, *usual_us + kToleratedUs) : kToleratedUnknownUs;
 }
 
-bool TransferPace::helps_no_more(const Second& second) {
+bool TransferPace::helps_no_more(const LatencySample& sample) {
   if (least_p99_us_ != 0 || bears_ > kLeast) {
     least_sum_us_ = least_seconds_ = 0;
     return false;
   }
-  least_sum_us_ += second.p99_us;
+  least_sum_us_ += sample.p99_us;
   if (++least_seconds_ < kInVain) return false;
   least_p99_us_ = least_sum_us_ / least_seconds_;
   return true;
@@ -51,13 +71,17 @@ bool TransferPace::helps_no_more(const Second& second) {
 
 void TransferPace::learn(const Second& second) {
   strained_ = false;
-  if (second.most_taken_in < kIsTransfer) return learn_without_transfers(second);
+  if (catch_up_seconds_ > 0) --catch_up_seconds_;
+  if (second.member_is_away || second.has_just_returned) catch_up_seconds_ = kCatchUpNewsSeconds;
+  const std::optional<LatencySample> sample = gather(second);
+  if (second.most_taken_in < kIsTransfer) return learn_without_transfers(second, sample);
+  if (gathered_.requests > 0) return;  // The pace stays until there are enough requests to judge it.
   // More than is made use of proves nothing.
   const uint64_t proven = std::max(kFirst, 2 * second.most_taken_in);
-  strained_ = second.requests >= kRequestsEnough && second.p99_us > tolerated_us();
+  strained_ = sample && sample->p99_us > tolerated_us(*sample);
   if (!strained_) {
     bears_ = std::min({kMost, proven, grows_fast_ ? 2 * bears_ : bears_ + bears_ / 10});
-  } else if (helps_no_more(second)) {
+  } else if (helps_no_more(*sample)) {
     grows_fast_ = true;
   } else {
     bears_ = std::max(kLeast, std::min(bears_, second.most_taken_in) / 10 * 6);
@@ -95,6 +119,24 @@ void TransferPace::settle(uint64_t reserved, uint64_t bytes, uint64_t records) {
   balance_ += static_cast<int64_t>(reserved) - static_cast<int64_t>(cost);
   taken_in_now_ += cost;
   answer_cost_ = std::clamp<uint64_t>((7 * answer_cost_ + cost) / 8, 1024, kAnswerCostMax);
+}
+
+void TransferPace::charge_comparison(uint64_t leaves, uint64_t keys) {
+  if (limit_ != 0) return;
+  const uint64_t cost = std::min(leaves * kCostOfComparedLeaf + keys * kCostOfComparedKey, kAnswerCostMax);
+  balance_ -= static_cast<int64_t>(cost);
+  taken_in_now_ += cost;
+}
+
+// Very large hints exceed their share. They hold anti-entropy back by at most a second afterwards.
+Duration TransferPace::charge_hint(uint64_t bytes, Time now) {
+  const auto cost = static_cast<int64_t>(bytes + kTransferCostOfRecord);
+  taken_in_now_ += static_cast<uint64_t>(cost);
+  if (limit_ == 0) {
+    refill(now);
+    balance_ = std::max(balance_ - cost, std::min(balance_, -static_cast<int64_t>(pace_)));
+  }
+  return Duration(cost * kMicrosPerSecond / static_cast<int64_t>(hint_pace_ / 4 * 3));
 }
 
 }  // namespace ringkv

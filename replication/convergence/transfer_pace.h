@@ -1,25 +1,34 @@
-// How fast this node takes copies in by rounds: as fast as an operator has said, or else as fast as the
-// requests of clients bear. While somebody takes copies in, each node holds the latencies of the requests
-// that it coordinates against those from before: too long, and it bears less; else more. Until that has
-// happened once it grows fast, and carefully from then on, as TCP does (V. Jacobson, "Congestion avoidance
-// and control", 1988, but by a factor: what disks bear spans four orders of magnitude). Gossip tells the
-// others, and all go by the member that bears least: whoever sends, or shares a disk with a replica, is
-// spared too.
+// How fast this node takes copies in, by anti-entropy and as hints: as fast as an operator has said, or else
+// as fast as the requests of clients bear. While somebody takes copies in, each node holds the latencies of
+// the requests that it coordinates against those from before: too long, and it bears less; else more. Until
+// that has happened once it grows fast, and carefully from then on, as TCP does (V. Jacobson, "Congestion
+// avoidance and control", 1988, but by a factor: what disks bear spans four orders of magnitude). Gossip
+// tells the others, and all go by the member that bears least: whoever sends, or shares a disk with a
+// replica, is spared too.
 //
 // Requests are slower while the ring changes anyway, however slow transfers are: puts wait for two lists.
 // Where the least pace doesn't help for some seconds, what requests take then is what transfers are held
 // against.
 //
 // A record costs its bytes, and 512 more for the work that it makes. Asking reserves what an answer has cost
-// on average, so that many questions at once don't overshoot; the answer settles it.
+// on average, so that many questions at once don't overshoot; the answer settles it. Comparing
+// leaves and keys is charged too, because it keeps both nodes busy even when no record moves. Hints may use
+// three quarters of the pace (hint_pacer.h). An operator's limit counts only the records of anti-entropy.
+//
+// A member that was away starts to catch up the moment it returns, before any latency has been measured. So
+// while a member is away, a node that has clients bears only the least pace, and the catch-up grows from
+// there. The returning node goes at the least pace for its first second, until gossip has told it what the
+// others bear.
 //
 // A core: no clock of its own. Loop thread.
 #pragma once
 
 #include <cstdint>
+#include <optional>
 
 #include "base/limits.h"
 #include "base/time.h"
+#include "replication/convergence/usual_latency.h"
 
 namespace ringkv {
 
@@ -29,7 +38,9 @@ class TransferPace {
   static constexpr uint64_t kLeast = 2'000'000;   // or nothing would end
   static constexpr uint64_t kMost = 2'000'000'000;
   static constexpr uint64_t kLeastLimit = 1'024;
-  static constexpr uint64_t kRequestsEnough = 50;  // in a second, for their p99 to say something
+  static constexpr uint64_t kRequestsEnough = 50;  // for their p99 to say something
+  // A node with fewer requests in a second counts as idle. One with more gathers them until there are enough.
+  static constexpr uint64_t kRequestsFew = 10;
   // While requests are this much slower than before transfers bear less: twice, and so much on top, since a
   // p99 of little is noise.
   static constexpr uint64_t kToleratedUs = 1'000;
@@ -42,6 +53,8 @@ class TransferPace {
     uint64_t p99_us = 0;
     uint64_t least_of_others = 0;  // what the others bear; 0: nothing is known
     uint64_t most_taken_in = 0;    // by any member, this one too, in a second
+    bool member_is_away = false;
+    bool has_just_returned = false;  // this node has just started, or has stood still
   };
   void on_second(const Second& second);
 
@@ -53,6 +66,10 @@ class TransferPace {
   void settle(uint64_t reserved, uint64_t bytes, uint64_t records);
   // Of a question that is given up.
   void give_back(uint64_t reserved) { balance_ += static_cast<int64_t>(reserved); }
+  // Charges for leaves that are about to be read, here or at a source, and for the keys in them.
+  void charge_comparison(uint64_t leaves, uint64_t keys);
+  // Charges for a hint that has arrived. Returns how long the hints' share of the pace takes to pay for it.
+  Duration charge_hint(uint64_t bytes, Time now);
 
   uint64_t bytes_per_second() const { return pace_; }
   uint64_t limit() const { return limit_; }
@@ -61,18 +78,29 @@ class TransferPace {
   bool is_strained() const { return strained_; }   // requests are too slow here, in the last second
 
  private:
+  std::optional<LatencySample> gather(const Second& second);
   void learn(const Second& second);
-  void learn_without_transfers(const Second& second);
-  uint64_t tolerated_us() const;
-  bool helps_no_more(const Second& second);
+  void learn_without_transfers(const Second& second, const std::optional<LatencySample>& sample);
+  uint64_t tolerated_us(const LatencySample& sample) const;
+  bool helps_no_more(const LatencySample& sample);
   void refill(Time now);
+
+  // The requests of the last seconds, while they are too few for a sample.
+  struct Gathered {
+    uint64_t seconds = 0;
+    uint64_t requests = 0;
+    uint64_t p99_us = 0;
+  };
 
   uint64_t limit_ = 0;
   uint64_t bears_ = kFirst;
   uint64_t pace_ = kFirst;
-  uint64_t base_p99_us_ = 0;   // without transfers; 0: not known
-  uint64_t least_p99_us_ = 0;  // at the least pace, while these transfers last; 0: not known
-  uint64_t least_sum_us_ = 0;  // of the seconds in a row in which that has not helped
+  uint64_t hint_pace_ = kFirst;  // as pace_, but an operator's limit doesn't lower it
+  UsualLatency usual_;
+  Gathered gathered_;
+  uint64_t catch_up_seconds_ = 0;  // for so long a catch-up may have begun that gossip hasn't reported yet
+  uint64_t least_p99_us_ = 0;      // at the least pace, while these transfers last; 0: not known
+  uint64_t least_sum_us_ = 0;      // of the seconds in a row in which that has not helped
   uint64_t least_seconds_ = 0;
   bool strained_ = false;
   bool grows_fast_ = true;

@@ -112,7 +112,8 @@ void CommandLine::add_convergence() {
       app_, "throttle",
       "How fast each member takes copies in from others: so many bytes a second, or auto: as fast as the "
       "requests of clients bear (the default). Holds for all members, and for those that join, until "
-      "it is set again or all have been down at once; kvctl transfers shows it",
+      "it is set again or all have been down at once; kvctl transfers shows it. "
+      "A fixed rate doesn't slow hints down",
       "kvctl throttle 20MB");
   add_words(throttle, {{"RATE", "Bytes a second, like 20MB; or auto"}});
   when_given(throttle, [this, &throttle]() -> Verb { return ThrottleVerb{rate_of(words(throttle)[0])}; });

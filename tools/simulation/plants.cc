@@ -62,6 +62,7 @@ constexpr NamedPlant kPlants[] = {
      false},
     {"close-everywhere", Plant::kCloseEverywhere, "closed lives count in partitions that weren't owned then"},
     {"trust-absence", Plant::kTrustAbsence, "a leaf that doesn't match its records is ignored", false},
+    {"unpaced-hints", Plant::kUnpacedHints, "hints are acknowledged without regard to the pace", false},
     {"skip-dual-write", Plant::kSkipDualWrite, "in a change puts go to the present list alone"},
     {"two-epoch-cutover", Plant::kTwoEpochCutover, "the switch finishes a change, too", false},
     {"switch-before-transfer", Plant::kSwitchBeforeTransfer, "new owners are ready before any round"},

@@ -156,7 +156,59 @@ TEST(TransferPace, FewRequestsSayNothing) {
   EXPECT_FALSE(pace.is_strained());
 }
 
+TEST(TransferPace, TheRequestsOfALightLoadAreGatheredUntilTheySaySomething) {
+  TransferPace pace;
+  for (int i = 0; i < 30; ++i) pace.on_second({.requests = 20, .p99_us = 3'000});
+  for (int i = 0; i < 2; ++i) {
+    pace.on_second({.requests = 20, .p99_us = 9'000, .most_taken_in = 10 * kMB});
+    EXPECT_EQ(pace.bytes_per_second(), TransferPace::kFirst);
+  }
+  pace.on_second({.requests = 20, .p99_us = 9'000, .most_taken_in = 10 * kMB});
+  EXPECT_EQ(pace.bytes_per_second(), 6 * kMB);
+}
+
+TEST(TransferPace, ALightLoadIsNotJudgedByTheLatencyOfAHeavyOne) {
+  TransferPace pace;
+  for (int i = 0; i < 10; ++i) pace.on_second({.requests = 300, .p99_us = 2'800});
+  for (int i = 0; i < 30; ++i) pace.on_second({.requests = 20'000, .p99_us = 40'000});
+  pace.on_second({.requests = 300, .p99_us = 8'000, .most_taken_in = 10 * kMB});
+  EXPECT_TRUE(pace.is_strained());
+}
+
+TEST(TransferPace, ACatchUpStartsAtTheLeastPaceIfThereAreClients) {
+  TransferPace pace;
+  pace.on_second({.member_is_away = true});
+  EXPECT_EQ(pace.bytes_per_second(), TransferPace::kFirst);
+  pace.on_second({.requests = 300, .p99_us = 2'800, .member_is_away = true});
+  pace.on_second({.requests = 300, .p99_us = 2'800});
+  EXPECT_EQ(pace.bytes_per_second(), TransferPace::kLeast);
+  pace.on_second({.requests = 300, .p99_us = 2'800, .most_taken_in = 2 * kMB});
+  EXPECT_EQ(pace.bytes_per_second(), 2 * TransferPace::kLeast);
+  for (int i = 0; i < 5; ++i) pace.on_second({.requests = 300, .p99_us = 2'800});
+  EXPECT_EQ(pace.bytes_per_second(), TransferPace::kFirst);
+}
+
+TEST(TransferPace, AReturningNodeGoesAtTheLeastPaceUntilItHasHeardTheOthers) {
+  TransferPace pace;
+  pace.on_second({.least_of_others = 50 * kMB, .has_just_returned = true});
+  EXPECT_EQ(pace.bytes_per_second(), TransferPace::kLeast);
+  pace.on_second({.least_of_others = 4 * kMB});
+  EXPECT_EQ(pace.bytes_per_second(), 4 * kMB);
+}
+
 // ---- In rounds
+
+// The puller has everything, and reads all its keys to learn whether the source has deleted any.
+TEST(TransferPace, ComparingKeysIsChargedThoughNoRecordMoves) {
+  RoundFixture cluster(2, Duration{});
+  cluster.put_everywhere("at both", "v");
+  cluster.put(2, "stamped by the source", "v");
+  for (int i = 0; i < 400; ++i) cluster.put(1, "k" + std::to_string(i), "v");
+  cluster.run();
+  cluster.repaired(1);
+  cluster.node(1).convergence->pace_transfers({});
+  EXPECT_GE(cluster.node(1).convergence->pace().taken_in(), 400 * kTransferCostOfRecord / 8);
+}
 
 TEST(TransferPace, RoundsKeepToItAndEnd) {
   RoundFixture cluster(2, Duration{});
