@@ -22,12 +22,12 @@ class MessageLite;
 
 namespace ringkv {
 
-// The largest request is a plan of 1,000 steps, which takes about 150 KiB.
+// The largest request is a plan of 1,000 steps, which takes about 175 KiB.
 inline constexpr size_t kParsedRequestBytesMax = size_t{1} << 20;
-// The largest message between nodes holds the states of 2,000 members, which take about 3 MiB.
+// The largest message between nodes holds the states of 2,000 members, which take about 2 MiB.
 inline constexpr size_t kParsedPeerBodyBytesMax = size_t{8} << 20;
-// The largest reply is a page of 10,000 keys with a million tiny siblings, which takes about 12 MiB.
-inline constexpr size_t kParsedReplyBytesMax = size_t{32} << 20;
+// The largest reply is a page with a million one-byte siblings, which takes up to 32 MiB.
+inline constexpr size_t kParsedReplyBytesMax = size_t{48} << 20;
 
 class BoundedParser {
  public:

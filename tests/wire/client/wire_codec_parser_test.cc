@@ -135,20 +135,19 @@ TEST(BoundedParser, TheLargestRequestsAreAccepted) {
   }
 }
 
-// A list doubles when it grows, so lengths just above a power of two waste the most.
+// A list doubles when it grows, and 256 siblings waste the most. A key has no more one-byte values.
 TEST(BoundedParser, TheLargestPagesAreAccepted) {
-  for (const size_t siblings : {102, 128}) {
-    const size_t entries = (size_t{1} << 20) / (siblings + 2) + 1;
-    const ScanEntry entry{"ab", std::vector<std::string>(siblings, "v")};
-    WireCodec codec;
-    std::string bytes;
-    codec.encode(ClientReply{.body = ScanPage{std::vector<ScanEntry>(entries, entry), ""}}, 1, bytes);
+  const size_t siblings = 256;
+  const size_t entries = (size_t{1} << 20) / (siblings + 1) + 1;
+  const ScanEntry entry{"ab", std::vector<std::string>(siblings, "v")};
+  WireCodec codec;
+  std::string bytes;
+  codec.encode(ClientReply{.body = ScanPage{std::vector<ScanEntry>(entries, entry), ""}}, 1, bytes);
 
-    const Result<ClientReply> decoded = codec.decode_client_reply(frame_in(bytes));
+  const Result<ClientReply> decoded = codec.decode_client_reply(frame_in(bytes));
 
-    ASSERT_TRUE(decoded.ok()) << decoded.status().to_string();
-    EXPECT_EQ(std::get<ScanPage>(decoded->body).entries.size(), entries);
-  }
+  ASSERT_TRUE(decoded.ok()) << decoded.status().to_string();
+  EXPECT_EQ(std::get<ScanPage>(decoded->body).entries.size(), entries);
 }
 
 TEST(BoundedParser, TheLargestPeerMessagesAreAccepted) {
