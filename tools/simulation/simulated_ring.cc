@@ -149,6 +149,10 @@ void SimulatedRing::add_node(uint32_t number) {
   settings.on_directory_broken = [this, number](const Status& why) {
     note(*nodes_[number], Violation{"directory", why.message()});
   };
+  // No simulated fault loses a record silently. So either the leaf is wrong, or the node's check of it is.
+  settings.on_loss_noted = [this, number] {
+    note(*nodes_[number], Violation{"leaves", "it has found a leaf that doesn't match its data"});
+  };
   nodes_.push_back(std::make_unique<SimulatedNode>(world_, network_, std::move(settings)));
   SimulatedNode& node = *nodes_.back();
   node.set_on_life([this, &node](const Life& life) { check_node_leaves(node, life); });

@@ -384,6 +384,7 @@ void SimulatedNode::fail_disk(DiskCall call, uint64_t nth, DiskError error) {
 }
 
 void SimulatedNode::end_turn() {
+  if (life() != nullptr && life()->store().has_noted_loss()) settings_.on_loss_noted();
   process_->node.on_turn_end();
   host_.flush();
 }

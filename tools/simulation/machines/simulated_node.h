@@ -54,6 +54,8 @@ class SimulatedNode {
     OnWrite on_write = [](Family, std::string_view, std::string_view) {};
     // Its directory isn't what its last life has left.
     std::function<void(const Status&)> on_directory_broken = [](const Status&) {};
+    // The node has found that a Merkle leaf doesn't match its records, and is about to rebuild its leaves.
+    std::function<void()> on_loss_noted = [] {};
   };
 
   SimulatedNode(World& world, SimulatedNetwork& network, Settings settings);
