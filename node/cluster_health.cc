@@ -254,9 +254,13 @@ class HealthJudge {
   }
 
   std::vector<std::string> warnings_besides(const Outage& outage) const {
+    const auto is_leaving = [this](uint16_t one) {
+      return ring_.member(one).status == MemberStatus::kLeaving;
+    };
     Outage harmless;
-    harmless.absent =
-        members_where([&](uint16_t one) { return !answers(one) && !outage.absent.contains(one); });
+    // Nobody should be told to start a member that is already being replaced.
+    harmless.absent = members_where(
+        [&](uint16_t one) { return !answers(one) && !is_leaving(one) && !outage.absent.contains(one); });
     harmless.full = members_where(
         [&](uint16_t one) { return answers(one) && !takes_puts(one) && !outage.full.contains(one); });
     harmless.refilling =
@@ -265,9 +269,6 @@ class HealthJudge {
     const RingDescription& ring = ring_.description();
     if (!has_voter_majority())
       lines.emplace_back("the ring and the buckets cannot be changed until a majority of the voters is back");
-    const auto is_leaving = [this](uint16_t one) {
-      return ring_.member(one).status == MemberStatus::kLeaving;
-    };
     if (ring.change || !members_where(is_leaving).empty())
       lines.emplace_back("the ring is being changed; follow it with `kvctl plan show`");
     const auto lacks_vote = [this](uint16_t one) {

@@ -58,6 +58,14 @@ TEST_F(JudgeHealth, OneOfThreeDownIsAWarningAndTwoAreAnOutage) {
       "The cluster cannot serve reads or writes for any key because n2 and n3 are down;"));
 }
 
+TEST_F(JudgeHealth, AMemberThatIsBeingReplacedNeedNotBeStarted) {
+  make_members(3);
+  stop(3);
+  ring_.members[2].status = MemberStatus::kLeaving;
+  EXPECT_EQ(health().warnings,
+            std::vector<std::string>{"the ring is being changed; follow it with `kvctl plan show`"});
+}
+
 TEST_F(JudgeHealth, FallbackNodesTakeWritesButServeNoReads) {
   make_members(4);
   stop(2);
