@@ -1,5 +1,6 @@
 #include "storage/rocksdb/rocksdb_bad_sector.h"
 
+#include <algorithm>
 #include <cerrno>
 #include <cstring>
 #include <memory>
@@ -8,12 +9,14 @@
 #include <string>
 
 #include "base/text.h"
+#include "storage/rocksdb/rocksdb_tuning.h"
 
 namespace ringkv {
 namespace {
 
 constexpr int kTries = 3;
 constexpr int kPauseMicros = 20'000;
+constexpr size_t kSectorBytes = 4096;
 
 struct Extent {
   std::string file;
@@ -27,7 +30,7 @@ std::optional<Extent> unreadable_by(const rocksdb::Status& status) {
   const std::string end = cat(": ", std::strerror(EIO));
   std::string text = status.ToString();
   const size_t begin = text.find(kBegin);
-  if (!status.IsIOError() || begin == std::string::npos || !text.ends_with(".sst" + end)) return std::nullopt;
+  if (!status.IsIOError() || begin == std::string::npos || !text.ends_with(end)) return std::nullopt;
   text.resize(text.size() - end.size());
   std::istringstream words(text.substr(begin + kBegin.size()));
   Extent extent;
@@ -58,6 +61,51 @@ rocksdb::Status judge_io_error(rocksdb::Env& env, const std::filesystem::path& p
     if (!read_from_device(env, {.file = path / "CURRENT"}).ok()) return status;
   }
   return rocksdb::Status::Corruption("a bad sector", status.getState());
+}
+
+Result<std::string> SalvagingReader::next(size_t bytes) {
+  rocksdb::Status status = file_ ? rocksdb::Status() : open();
+  bytes = std::min(bytes, file_bytes_ - offset_);
+  std::string read;
+  if (status.ok()) status = append(offset_, bytes, read);
+  if (unreadable_by(status)) status = append_by_sector(bytes, read);
+  if (!status.ok()) return rocksdb_failure("reading", path_, status);
+  offset_ += read.size();
+  return read;
+}
+
+rocksdb::Status SalvagingReader::open() {
+  const rocksdb::Status status = env_.GetFileSize(path_, &file_bytes_);
+  return status.ok() ? env_.NewRandomAccessFile(path_, &file_, rocksdb::EnvOptions()) : status;
+}
+
+rocksdb::Status SalvagingReader::append(uint64_t offset, size_t bytes, std::string& to) const {
+  if (bytes == 0) return {};  // RocksDB takes an empty read for a failure.
+  std::string room(bytes, '\0');
+  rocksdb::Slice read;
+  rocksdb::Status status = file_->Read(offset, bytes, &read, room.data());
+  if (status.ok()) to.append(read.data(), read.size());
+  return status;
+}
+
+// Only the first error is judged, because that takes its time and a file may have thousands of bad sectors.
+rocksdb::Status SalvagingReader::append_by_sector(size_t bytes, std::string& to) {
+  for (size_t done = 0; done < bytes; done += kSectorBytes) {
+    const size_t sector_bytes = std::min(kSectorBytes, bytes - done);
+    rocksdb::Status status = append(offset_ + done, sector_bytes, to);
+    if (status.ok()) continue;
+    if (!unreadable_by(status)) return status;
+    if (!first_bad_sector_) {
+      if (!judge_io_error(env_, path_.parent_path(), status).IsCorruption()) return status;
+      first_bad_sector_ = offset_ + done;
+    }
+    to.append(sector_bytes, '\0');
+  }
+  return {};
+}
+
+Result<std::string> salvage_file(rocksdb::Env& env, const std::filesystem::path& path) {
+  return SalvagingReader(env, path).next(SIZE_MAX);
 }
 
 }  // namespace ringkv

@@ -12,11 +12,14 @@
 #include "storage/engine/lost_ranges.h"
 #include "storage/rocksdb/rocksdb_bad_sector.h"
 #include "storage/rocksdb/rocksdb_cursor.h"
+#include "storage/rocksdb/rocksdb_failed_open.h"
 #include "storage/rocksdb/rocksdb_log.h"
+#include "storage/rocksdb/rocksdb_log_recovery.h"
 #include "storage/rocksdb/rocksdb_lost_log.h"
 #include "storage/rocksdb/rocksdb_open.h"
 #include "storage/rocksdb/rocksdb_set_aside.h"
 #include "storage/rocksdb/rocksdb_tuning.h"
+#include "storage/rocksdb/rocksdb_write_guard.h"
 
 namespace ringkv {
 namespace {
@@ -78,8 +81,10 @@ class RocksdbBatch final : public Batch {
 
 class RocksdbEngine final : public Engine {
  public:
-  RocksdbEngine(std::filesystem::path path, OpenDatabase open, std::shared_ptr<rocksdb::Cache> block_cache)
+  RocksdbEngine(std::filesystem::path path, std::shared_ptr<rocksdb::Env> env, OpenDatabase open,
+                std::shared_ptr<rocksdb::Cache> block_cache)
       : path_(std::move(path)),
+        env_(std::move(env)),
         block_cache_(std::move(block_cache)),
         open_(std::move(open)),
         synced_up_to_(open_.database->GetLatestSequenceNumber()) {
@@ -225,6 +230,7 @@ class RocksdbEngine final : public Engine {
   }
 
   const std::filesystem::path path_;
+  const std::shared_ptr<rocksdb::Env> env_;  // must outlive the database
   const std::shared_ptr<rocksdb::Cache> block_cache_;
   const OpenDatabase open_;
   std::string identity_;  // RocksDB's, of the database
@@ -240,10 +246,12 @@ rocksdb::Status open_database(const RocksdbOptions& options, const RocksdbTuning
                               rocksdb::WALRecoveryMode mode, OpenDatabase& open) {
   rocksdb::DBOptions database_options = tuning.database;
   database_options.wal_recovery_mode = mode;
+  const FailedOpenCleanup cleanup(*database_options.env, options.path);
   rocksdb::DB* database = nullptr;
   const rocksdb::Status status =
       rocksdb::DB::Open(database_options, options.path.string(), tuning.families, &open.handles, &database);
   open.database.reset(database);
+  if (is_out_of_space(status)) cleanup.remove_new_files();
   return status;
 }
 
@@ -266,31 +274,31 @@ Status check_presence(const RocksdbOptions& options) {
 
 Result<OpenedEngine> open_rocksdb_on(rocksdb::Env& env, const RocksdbOptions& options, OpenMode mode) {
   if (Status status = check_presence(options); !status.ok()) return status;
-  if (Status status = check_manifest(options.path); !status.ok()) return status;
-  if (Status status = make_log_damage_plain(options.path); !status.ok()) return status;
-  const RocksdbTuning tuning = tune_rocksdb(env, options);
+  if (Status status = check_manifest(env, options.path); !status.ok()) return status;
+  const std::shared_ptr<rocksdb::Env> guarded_env = guard_writes(env);
+  const RocksdbTuning tuning = tune_rocksdb(*guarded_env, options);
+  const LostLog lost_log(env, options.path);
+  LogRecovery logs(env, options, tuning, lost_log);
+  if (Status status = logs.prepare(); !status.ok()) return status;
   SetAside set_aside(env, options.path, tuning);
   const Result<LostRanges> found = set_aside.run(mode);
   if (!found.ok()) return found.status();
   OpenDatabase open;
-  // The strictest mode refuses torn tails too, so that nothing RocksDB would tolerate goes by unseen; then
-  // the logs are read again to tell the torn from the damaged.
-  const LostLog lost_log(env, options.path);
+  // The strictest mode refuses torn tails too, so that nothing RocksDB would tolerate goes by unseen.
   rocksdb::Status status =
       open_database(options, tuning, rocksdb::WALRecoveryMode::kAbsoluteConsistency, open);
-  std::string damage;
   if (status.IsCorruption()) {
-    const JudgedLogs judged = judge_logs(options.path);
-    damage = judged.damage;
-    if (judged.verdict == LogVerdict::kWhole) damage = cat("RocksDB refused its log: ", status.ToString());
-    if (Status noted = damage.empty() ? Status() : lost_log.note(damage); !noted.ok()) return noted;
+    if (Status kept = logs.on_refused(status); !kept.ok()) return kept;
     status = open_database(options, tuning, rocksdb::WALRecoveryMode::kPointInTimeRecovery, open);
   }
   if (!status.ok())
     return rocksdb_failure("opening", options.path, judge_io_error(env, options.path, status));
   const Result<std::string> lost_by_log = lost_log.damage_of(*open.database);
   if (!lost_by_log.ok()) return lost_by_log.status();
-  auto engine = std::make_unique<RocksdbEngine>(options.path, std::move(open), tuning.block_cache);
+  auto engine =
+      std::make_unique<RocksdbEngine>(options.path, guarded_env, std::move(open), tuning.block_cache);
+  std::string damage = logs.on_opened();
+  if (!lost_by_log->empty()) damage = *lost_by_log;
   if (!damage.empty()) {
     const Status flushed = engine->flush();
     if (!flushed.ok()) return flushed;

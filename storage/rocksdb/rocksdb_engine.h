@@ -14,8 +14,12 @@ struct RocksdbOptions {
   bool may_create = true;                // false: there must be one, else CORRUPTION
 };
 
-// Opens, and first replays the log. Where the log is damaged, what was written before the damage is kept,
-// flushed to table files and synced before this returns, and `log_damage` says which file and where.
+// The part of RocksdbOptions::memory_bytes that memtables may take. Flushing them needs as much disk.
+uint64_t rocksdb_write_buffer_bytes(uint64_t memory_bytes);
+
+// Opens, and first replays the log. Where the log is damaged or gone, what was written before the damage is
+// kept, flushed to table files and synced before this returns, and `log_damage` says which file and where.
+// The original of a damaged log stays in damaged/ beside the database.
 // CORRUPTION when anything else is damaged, or when the database is gone or has lost its CURRENT file,
 // OUT_OF_SPACE, or UNAVAILABLE. Blocks; any thread.
 //

@@ -4,6 +4,9 @@
 
 #include "base/bytes.h"
 #include "base/crc32c.h"
+#include "storage/rocksdb/rocksdb_bad_sector.h"
+#include "storage/rocksdb/rocksdb_durable_files.h"
+#include "storage/rocksdb/rocksdb_log.h"
 #include "storage/rocksdb/rocksdb_tuning.h"
 
 // A mark: "sync" | u64 number | u32 CRC-32C of the database's identity and the number
@@ -39,38 +42,33 @@ std::string sync_mark(uint64_t synced_up_to, std::string_view database) {
   return mark;
 }
 
-rocksdb::Status LostLog::sync_directory() const {
-  std::unique_ptr<rocksdb::Directory> directory;
-  const rocksdb::Status status = env_.NewDirectory(path_, &directory);
-  return status.ok() ? directory->Fsync() : status;
+Status LostLog::note(const std::string& damage, std::string_view database) const {
+  const Result<std::vector<fs::path>> logs = list_logs(path_);
+  if (!logs.ok()) return logs.status();
+  uint64_t highest = 0;
+  for (const fs::path& file : *logs) {
+    const Result<std::string> log = salvage_file(env_, file);
+    if (!log.ok()) return log.status();
+    highest = std::max(highest, highest_mark(*log, database));
+  }
+  return write_note(highest, damage);
 }
 
+Status LostLog::note_as_lost(const std::string& damage) const { return write_note(UINT64_MAX, damage); }
+
 // An earlier note may tell of logs that are gone since: what it says stands.
-Status LostLog::note(const std::string& damage) const {
-  std::string database;
-  rocksdb::Status status = rocksdb::ReadFileToString(&env_, path_ / "IDENTITY", &database);
-  if (database.ends_with('\n')) database.pop_back();  // as DB::GetDbIdentity does
-  std::vector<std::string> files;
-  if (status.ok()) status = env_.GetChildren(path_, &files);
+Status LostLog::write_note(uint64_t highest_mark, const std::string& damage) const {
   std::string earlier;
-  if (status.ok() && env_.FileExists(note_).ok()) status = rocksdb::ReadFileToString(&env_, note_, &earlier);
-  uint64_t highest = ByteReader(earlier).u64();
-  for (const std::string& file : files) {
-    if (!status.ok()) break;
-    if (fs::path(file).extension() != ".log") continue;
-    std::string log;
-    status = rocksdb::ReadFileToString(&env_, path_ / file, &log);
-    highest = std::max(highest, highest_mark(log, database));
+  if (env_.FileExists(note_).ok()) {
+    const rocksdb::Status status = rocksdb::ReadFileToString(&env_, note_, &earlier);
+    if (!status.ok()) return rocksdb_failure("reading", note_, status);
+    if (ByteReader(earlier).u64() >= highest_mark) return sync_file_names(env_, path_);
   }
   std::string noted;
   ByteWriter writer(noted);
-  writer.u64(highest);
+  writer.u64(highest_mark);
   writer.bytes(damage);
-  const std::string unfinished = note_.string() + ".new";
-  if (status.ok()) status = rocksdb::WriteStringToFile(&env_, noted, unfinished, /*should_sync=*/true);
-  if (status.ok()) status = env_.RenameFile(unfinished, note_);
-  if (status.ok()) status = sync_directory();
-  return status.ok() ? Status() : rocksdb_failure("noting the damage of the log in", path_, status);
+  return replace_file(env_, note_, noted);
 }
 
 Result<std::string> LostLog::damage_of(rocksdb::DB& database) const {
@@ -84,10 +82,7 @@ Result<std::string> LostLog::damage_of(rocksdb::DB& database) const {
 }
 
 Status LostLog::on_remembered() const {
-  if (!env_.FileExists(note_).ok()) return {};
-  rocksdb::Status status = env_.DeleteFile(note_);
-  if (status.ok()) status = sync_directory();
-  return status.ok() ? Status() : rocksdb_failure("removing", note_, status);
+  return env_.FileExists(note_).ok() ? remove_file(env_, note_) : Status();
 }
 
 }  // namespace ringkv

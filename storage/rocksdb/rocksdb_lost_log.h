@@ -29,8 +29,10 @@ class LostLog {
       : env_(env), path_(path), note_(path / "DAMAGE") {}
 
   // Before RocksDB drops what stands behind the damage: what the marks tell is noted beside the log, where a
-  // start after kill -9 finds it.
-  Status note(const std::string& damage) const;
+  // start after kill -9 finds it. `database` is RocksDB's identity of it.
+  Status note(const std::string& damage, std::string_view database) const;
+  // The same for a log whose marks are gone or can't be read. Synced writes then count as lost.
+  Status note_as_lost(const std::string& damage) const;
 
   // Where the database that was opened since ends before what had been synced: the damage, in the words of
   // note().
@@ -40,7 +42,7 @@ class LostLog {
   Status on_remembered() const;
 
  private:
-  rocksdb::Status sync_directory() const;
+  Status write_note(uint64_t highest_mark, const std::string& damage) const;
 
   rocksdb::Env& env_;
   const std::filesystem::path path_;

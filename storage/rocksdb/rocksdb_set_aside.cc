@@ -10,6 +10,7 @@
 
 #include "base/text.h"
 #include "storage/rocksdb/rocksdb_bad_sector.h"
+#include "storage/rocksdb/rocksdb_durable_files.h"
 
 namespace ringkv {
 namespace {
@@ -59,7 +60,7 @@ bool is_damage(const rocksdb::Status& status) {
 }  // namespace
 
 SetAside::SetAside(rocksdb::Env& env, fs::path path, const RocksdbTuning& tuning)
-    : env_(env), path_(std::move(path)), damaged_(path_.parent_path() / "damaged"), tuning_(tuning) {}
+    : env_(env), path_(std::move(path)), damaged_(damaged_folder_of(path_)), tuning_(tuning) {}
 
 Result<LostRanges> SetAside::run(OpenMode mode) {
   Result<LostRanges> lost = read_note();
@@ -174,18 +175,21 @@ Status SetAside::remove(const std::vector<Table>& live, const LostRanges& lost) 
     const rocksdb::Status status = env_.RenameFile(from.string(), range.file);
     if (!status.ok()) return rocksdb_failure("moving", from, status);
   }
-  return sync(damaged_);
+  return sync_file_names(env_, damaged_);
 }
 
+// By default ldb takes its options from the database's OPTIONS file. Those are strict, and fail on a table
+// file that can't be opened.
 Status SetAside::remove_from_manifest(const Table& table) const {
   const rocksdb::Options options(lenient(tuning_.database), rocksdb::ColumnFamilyOptions());
-  const std::unique_ptr<rocksdb::LDBCommand> command(rocksdb::LDBCommand::InitFromCmdLineArgs(
-      {"unsafe_remove_sst_file", cat("--db=", path_.string()), std::to_string(table.number)}, options,
-      rocksdb::LDBOptions(), &tuning_.families));
+  const std::unique_ptr<rocksdb::LDBCommand> command(
+      rocksdb::LDBCommand::InitFromCmdLineArgs({"unsafe_remove_sst_file", cat("--db=", path_.string()),
+                                                "--try_load_options=false", std::to_string(table.number)},
+                                               options, rocksdb::LDBOptions(), &tuning_.families));
   command->Run();
   rocksdb::LDBCommandExecuteResult result = command->GetExecuteState();
   if (result.IsSucceed()) return {};
-  return unavailable(cat("setting ", (path_ / table.name).string(), " aside: ", result.ToString()));
+  return rocksdb_failure("setting aside", path_ / table.name, rocksdb::Status::Aborted(result.ToString()));
 }
 
 Result<LostRanges> SetAside::read_note() const {
@@ -199,31 +203,11 @@ Result<LostRanges> SetAside::read_note() const {
   return lost;
 }
 
-// After a crash at any moment the note is absent, or whole.
 Status SetAside::write_note(const LostRanges& lost) const {
-  rocksdb::Status status = env_.CreateDirIfMissing(damaged_.string());
-  if (!status.ok()) return rocksdb_failure("creating", damaged_, status);
-  if (Status synced = sync(damaged_.parent_path()); !synced.ok()) return synced;
-  const std::string note = (damaged_ / "NOTE").string();
-  status = rocksdb::WriteStringToFile(&env_, encode_lost_ranges(lost), note + ".new", true);
-  if (status.ok()) status = env_.RenameFile(note + ".new", note);
-  if (!status.ok()) return rocksdb_failure("writing", note, status);
-  return sync(damaged_);
+  if (Status made = make_damaged_folder(env_, path_); !made.ok()) return made;
+  return replace_file(env_, damaged_ / "NOTE", encode_lost_ranges(lost));
 }
 
-Status SetAside::on_remembered() {
-  if (!noted_) return {};
-  const fs::path note = damaged_ / "NOTE";
-  const rocksdb::Status status = env_.DeleteFile(note.string());
-  if (!status.ok()) return rocksdb_failure("deleting", note, status);
-  return sync(damaged_);
-}
-
-Status SetAside::sync(const fs::path& directory) const {
-  std::unique_ptr<rocksdb::Directory> opened;
-  rocksdb::Status status = env_.NewDirectory(directory.string(), &opened);
-  if (status.ok()) status = opened->Fsync();
-  return status.ok() ? Status() : rocksdb_failure("syncing", directory, status);
-}
+Status SetAside::on_remembered() { return noted_ ? remove_file(env_, damaged_ / "NOTE") : Status(); }
 
 }  // namespace ringkv

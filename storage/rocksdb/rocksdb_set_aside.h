@@ -51,7 +51,6 @@ class SetAside {
 
   Result<LostRanges> read_note() const;
   Status write_note(const LostRanges& lost) const;
-  Status sync(const std::filesystem::path& directory) const;
 
   rocksdb::Env& env_;
   const std::filesystem::path path_;

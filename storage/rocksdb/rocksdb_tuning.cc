@@ -8,6 +8,8 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <cerrno>
+#include <cstring>
 
 #include "base/text.h"
 #include "storage/rocksdb/rocksdb_bad_sector.h"
@@ -67,13 +69,32 @@ class GivingWay final : public rocksdb::EventListener {
   static void give_way() { [[maybe_unused]] thread_local const int once = ::nice(kBackgroundNiceness); }
 };
 
+// After ENOSPC, RocksDB resumes by itself whatever max_bgerror_resume_count says. We allow that only after a
+// compaction has failed, which is a soft error and stops no write. RocksDB then holds compactions back until
+// they fit; otherwise it would try again every second, and fill the disk each time.
+class NoResuming final : public rocksdb::EventListener {
+ public:
+  // The recovery from a soft error would also clear a later hard one, but never a fatal one.
+  void OnBackgroundError(rocksdb::BackgroundErrorReason, rocksdb::Status* error) override {
+    if (error->severity() == rocksdb::Status::kHardError)
+      *error = rocksdb::Status(*error, rocksdb::Status::kFatalError);
+  }
+  void OnErrorRecoveryBegin(rocksdb::BackgroundErrorReason, rocksdb::Status error, bool* resumes) override {
+    *resumes = error.severity() == rocksdb::Status::kSoftError;
+  }
+};
+
+uint64_t memtable_bytes_of(uint64_t memory_bytes) {
+  return std::clamp(memory_bytes / 8 * 3, kMemtableBytesMin, kMemtableBytesMax);
+}
+
 rocksdb::DBOptions database_options(rocksdb::Env& env) {
   rocksdb::DBOptions database;
   database.env = &env;
   database.create_if_missing = true;
   database.create_missing_column_families = true;
   database.max_background_jobs = 2;
-  database.listeners = {std::make_shared<GivingWay>()};
+  database.listeners = {std::make_shared<GivingWay>(), std::make_shared<NoResuming>()};
   database.max_open_files = 512;
   database.bytes_per_sync = kMiB;
   // All families leave the log together. Otherwise a rarely flushed family keeps an old log alive, and damage
@@ -83,6 +104,11 @@ rocksdb::DBOptions database_options(rocksdb::Env& env) {
   database.max_bgerror_resume_count = 0;
   // The log's sync marks are recognised by it (rocksdb_lost_log.h); its own file has no checksum.
   database.write_dbid_to_manifest = true;
+  // Damage is told from a torn end reliably only in a plain log (rocksdb_log.h), whatever the defaults
+  // become.
+  database.wal_compression = rocksdb::kNoCompression;
+  database.recycle_log_file_num = 0;
+  database.track_and_verify_wals_in_manifest = false;
   database.max_log_file_size = kMiB;
   database.keep_log_file_num = 3;
   database.max_manifest_file_size = 16 * kMiB;
@@ -93,10 +119,18 @@ rocksdb::DBOptions database_options(rocksdb::Env& env) {
 
 }  // namespace
 
+// RocksDB has no code for an exceeded quota, and passes some errors on as text only.
+bool is_out_of_space(const rocksdb::Status& status) {
+  if (status.ok()) return false;
+  const std::string text = status.ToString();
+  const auto names = [&text](int error) { return text.find(std::strerror(error)) != std::string::npos; };
+  return status.IsNoSpace() || names(ENOSPC) || names(EDQUOT);
+}
+
 Status rocksdb_failure(std::string_view what, const std::filesystem::path& path,
                        const rocksdb::Status& status) {
   std::string message = cat(what, " ", path.string(), ": ", status.ToString());
-  if (status.IsNoSpace()) return out_of_space(std::move(message));
+  if (is_out_of_space(status)) return out_of_space(std::move(message));
   if (status.IsCorruption()) return corruption(std::move(message));
   return unavailable(std::move(message));
 }
@@ -107,13 +141,15 @@ Status rocksdb_read_failure(const rocksdb::DB& database, const rocksdb::Status& 
   return status.IsPathNotFound() ? corruption(failure.message()) : failure;
 }
 
+// One memtable fills while another is flushed.
+uint64_t rocksdb_write_buffer_bytes(uint64_t memory_bytes) { return memtable_bytes_of(memory_bytes) * 3 / 2; }
+
 RocksdbTuning tune_rocksdb(rocksdb::Env& env, const RocksdbOptions& options) {
-  const uint64_t memtable_bytes =
-      std::clamp(options.memory_bytes / 8 * 3, kMemtableBytesMin, kMemtableBytesMax);
+  const uint64_t memtable_bytes = memtable_bytes_of(options.memory_bytes);
   RocksdbTuning tuning;
-  // One memtable fills while another is flushed. Each has its share for good: where blocks and memtables take
-  // memory from each other, the allocator comes to hold the most of both.
-  const uint64_t write_bytes = memtable_bytes * 3 / 2;
+  // Each has its share for good: where blocks and memtables take memory from each other, the allocator comes
+  // to hold the most of both.
+  const uint64_t write_bytes = rocksdb_write_buffer_bytes(options.memory_bytes);
   constexpr int kShardBits = 2;  // for few readers
   tuning.block_cache =
       rocksdb::NewLRUCache(std::max(options.memory_bytes, 2 * kMemtableBytesMin) - write_bytes, kShardBits);

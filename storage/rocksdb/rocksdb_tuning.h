@@ -20,6 +20,8 @@ struct RocksdbTuning {
   std::vector<rocksdb::ColumnFamilyDescriptor> families;
 };
 
+bool is_out_of_space(const rocksdb::Status& status);
+
 // The reason is RocksDB's own; it names the table file where a block is damaged.
 Status rocksdb_failure(std::string_view what, const std::filesystem::path& path,
                        const rocksdb::Status& status);

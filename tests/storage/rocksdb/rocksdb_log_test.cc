@@ -31,7 +31,7 @@ class RocksdbLog : public testing::Test {
     uint64_t keys = 0;
   };
   Opened open_with(std::string_view log) {
-    const fs::path path = directory_.path() / "damaged";
+    const fs::path path = directory_.path() / "db";
     copy_directory(killed_, path);
     write_file(path / log_.filename(), log);
     Opened first;
@@ -188,7 +188,7 @@ TEST_F(RocksdbLog, NoFlippedBitInTheManifestsHeadersLosesATable) {
   const std::string current = read_file(killed_ / "CURRENT");
   const std::string name = current.substr(0, current.size() - 1);
   const std::string manifest = read_file(killed_ / name);
-  const fs::path path = directory_.path() / "damaged";
+  const fs::path path = directory_.path() / "db";
   for (uint64_t at = 0; at < manifest.size(); at += 7 + ByteReader(manifest.substr(at + 4)).u32() % 65536) {
     for (const auto& [byte, bits] : {std::pair<uint64_t, uint8_t>{5, 0x40}, {6, 0x04}}) {
       SCOPED_TRACE(cat("record at ", at, ", byte ", byte));
@@ -222,18 +222,18 @@ TEST_F(RocksdbLog, JudgesAHoleOfZerosAsDamage) {
   log.resize((log.size() / kBlockBytes + 1) * kBlockBytes, '\0');
   log += whole_log_.substr(0, 1000);
   write_file(log_, log);
-  EXPECT_EQ(judge_logs(killed_).verdict, LogVerdict::kDamaged);
+  EXPECT_EQ(judge_logs(unsynced_env(), killed_)->verdict, LogVerdict::kDamaged);
 }
 
 // Only the newest log can be torn by kill -9: the one before was complete when the next was begun.
 TEST_F(RocksdbLog, JudgesACutInAnOlderLogAsDamage) {
-  EXPECT_EQ(judge_logs(killed_).verdict, LogVerdict::kWhole);
+  EXPECT_EQ(judge_logs(unsynced_env(), killed_)->verdict, LogVerdict::kWhole);
   write_file(log_, whole_log_.substr(0, whole_log_.size() - 10));
-  EXPECT_EQ(judge_logs(killed_).verdict, LogVerdict::kTorn);
+  EXPECT_EQ(judge_logs(unsynced_env(), killed_)->verdict, LogVerdict::kTorn);
   write_file(killed_ / "999999.log", "");
-  EXPECT_EQ(judge_logs(killed_).verdict, LogVerdict::kTorn) << "an empty log proves nothing";
+  EXPECT_EQ(judge_logs(unsynced_env(), killed_)->verdict, LogVerdict::kTorn) << "an empty log proves nothing";
   write_file(killed_ / "999999.log", whole_log_);
-  const JudgedLogs judged = judge_logs(killed_);
+  const JudgedLogs judged = *judge_logs(unsynced_env(), killed_);
   EXPECT_EQ(judged.verdict, LogVerdict::kDamaged);
   EXPECT_NE(judged.damage.find(log_.string()), std::string::npos) << judged.damage;
 }

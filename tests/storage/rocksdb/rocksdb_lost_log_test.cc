@@ -76,7 +76,7 @@ TEST_F(RocksdbLostLog, AWholeLogHasLostNothing) { EXPECT_EQ(told(), ""); }
 TEST_F(RocksdbLostLog, AKilledStartForgetsNothing) {
   flip_a_bit_at(synced_bytes_ / 2);
   rocksdb::Env& env = *rocksdb::Env::Default();
-  ASSERT_TRUE(LostLog(env, path_).note("the log is damaged").ok());
+  ASSERT_TRUE(LostLog(env, path_).note("the log is damaged", read_file(path_ / "IDENTITY")).ok());
   {
     RocksdbTuning tuning = tune_rocksdb(env, {.path = path_});
     tuning.database.wal_recovery_mode = rocksdb::WALRecoveryMode::kPointInTimeRecovery;

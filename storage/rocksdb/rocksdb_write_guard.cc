@@ -1,0 +1,130 @@
+#include "storage/rocksdb/rocksdb_write_guard.h"
+
+#include <rocksdb/file_system.h>
+
+#include <algorithm>
+#include <atomic>
+#include <cstdint>
+#include <filesystem>
+#include <mutex>
+#include <string>
+#include <utility>
+
+namespace ringkv {
+namespace {
+
+using rocksdb::IODebugContext;
+using rocksdb::IOOptions;
+using rocksdb::IOStatus;
+
+constexpr size_t kLogPreallocationBytesMax = size_t{12} << 20;
+
+// A file that loses what it can't write. `file` is null if it could not be created.
+class BestEffortFile final : public rocksdb::FSWritableFile {
+ public:
+  explicit BestEffortFile(std::unique_ptr<rocksdb::FSWritableFile> file) : file_(std::move(file)) {}
+
+  using FSWritableFile::Append;
+  IOStatus Append(const rocksdb::Slice& data, const IOOptions& options, IODebugContext* context) override {
+    if (file_) file_->Append(data, options, context).PermitUncheckedError();
+    return {};
+  }
+  IOStatus Close(const IOOptions& options, IODebugContext* context) override {
+    if (file_) file_->Close(options, context).PermitUncheckedError();
+    return {};
+  }
+  IOStatus Flush(const IOOptions&, IODebugContext*) override { return {}; }
+  IOStatus Sync(const IOOptions&, IODebugContext*) override { return {}; }
+
+ private:
+  const std::unique_ptr<rocksdb::FSWritableFile> file_;
+};
+
+// What all write-ahead logs of a database share. Any thread may call it.
+class WriteAheadLogs {
+ public:
+  uint64_t add() { return ++count_; }
+  bool is_current(uint64_t ordinal) const { return ordinal == count_; }
+
+  void on_sync_failed(const IOStatus& status) {
+    std::call_once(first_failure_, [&] {
+      failure_ = status;
+      has_failed_ = true;
+    });
+  }
+  IOStatus sync_failure() const { return has_failed_ ? failure_ : IOStatus(); }
+
+ private:
+  std::atomic<uint64_t> count_ = 0;
+  std::once_flag first_failure_;
+  IOStatus failure_;  // never changes once has_failed_ is set
+  std::atomic<bool> has_failed_ = false;
+};
+
+class WriteAheadLogFile final : public rocksdb::FSWritableFileOwnerWrapper {
+ public:
+  WriteAheadLogFile(std::unique_ptr<rocksdb::FSWritableFile> file, WriteAheadLogs& logs)
+      : FSWritableFileOwnerWrapper(std::move(file)), logs_(logs), ordinal_(logs.add()) {}
+
+  using FSWritableFileOwnerWrapper::Append;
+  IOStatus Append(const rocksdb::Slice& data, const IOOptions& options, IODebugContext* context) override {
+    const IOStatus earlier = logs_.sync_failure();
+    return earlier.ok() ? target()->Append(data, options, context) : earlier;
+  }
+  IOStatus Sync(const IOOptions& options, IODebugContext* context) override {
+    return after_sync(target()->Sync(options, context));
+  }
+  IOStatus Fsync(const IOOptions& options, IODebugContext* context) override {
+    return after_sync(target()->Fsync(options, context));
+  }
+  void SetPreallocationBlockSize(size_t bytes) override {
+    target()->SetPreallocationBlockSize(std::min(bytes, kLogPreallocationBytesMax));
+  }
+
+ private:
+  // A synced write syncs the current log last, so it still fails if the sync of a closed log has.
+  IOStatus after_sync(const IOStatus& status) {
+    if (!status.ok()) logs_.on_sync_failed(status);
+    return logs_.is_current(ordinal_) ? logs_.sync_failure() : IOStatus();
+  }
+
+  WriteAheadLogs& logs_;
+  const uint64_t ordinal_;
+};
+
+class WriteGuard final : public rocksdb::FileSystemWrapper {
+ public:
+  using FileSystemWrapper::FileSystemWrapper;
+  const char* Name() const override { return "WriteGuard"; }
+
+  // The base class creates the logger's file through NewWritableFile below. The wrapper would bypass that.
+  IOStatus NewLogger(const std::string& name, const IOOptions& options,
+                     std::shared_ptr<rocksdb::Logger>* logger, IODebugContext* context) override {
+    // NOLINTNEXTLINE(bugprone-parent-virtual-call)
+    return FileSystem::NewLogger(name, options, logger, context);
+  }
+
+  IOStatus NewWritableFile(const std::string& name, const rocksdb::FileOptions& options,
+                           std::unique_ptr<rocksdb::FSWritableFile>* file, IODebugContext* context) override {
+    const IOStatus status = target()->NewWritableFile(name, options, file, context);
+    const std::filesystem::path path = name;
+    if (path.filename() == "LOG") {
+      *file = std::make_unique<BestEffortFile>(status.ok() ? std::move(*file) : nullptr);
+      return {};
+    }
+    if (status.ok() && path.extension() == ".log")
+      *file = std::make_unique<WriteAheadLogFile>(std::move(*file), logs_);
+    return status;
+  }
+
+ private:
+  WriteAheadLogs logs_;
+};
+
+}  // namespace
+
+std::shared_ptr<rocksdb::Env> guard_writes(rocksdb::Env& env) {
+  return rocksdb::NewCompositeEnv(std::make_shared<WriteGuard>(env.GetFileSystem()));
+}
+
+}  // namespace ringkv
