@@ -43,7 +43,8 @@ struct ClientRouting {};
 
 // Only on nodes that were started for it.
 struct ClientFault {
-  enum class Kind : uint8_t { kDrop, kDelay, kHeal, kClock };
+  // The disk faults are for the node asked. They are never forwarded, so older members never see them.
+  enum class Kind : uint8_t { kDrop, kDelay, kHeal, kClock, kDiskFull, kDiskFree };
 
   Kind kind = Kind::kHeal;
   std::string peer;       // name of the member with which traffic is dropped or delayed; empty for kHeal

@@ -1,6 +1,7 @@
 #include "client/client_home.h"
 
 #include <algorithm>
+#include <functional>
 #include <utility>
 
 #include "base/text.h"
@@ -68,6 +69,11 @@ std::string ClientHome::failures() const {
   std::string text;
   for (const std::string& failure : failures) text += (text.empty() ? "" : "; ") + failure;
   return text;
+}
+
+StatusCode ClientHome::failure_code() const {
+  const bool all_full = std::all_of(given_.begin(), given_.end(), std::mem_fn(&ClientNode::is_disk_full));
+  return all_full ? StatusCode::kOutOfSpace : StatusCode::kUnavailable;
 }
 
 }  // namespace ringkv

@@ -32,6 +32,8 @@ class ClientHome {
 
   // Each node with the reason why it didn't serve in the last round.
   std::string failures() const;
+  // The code for a call that no node has served: OUT_OF_SPACE if all have said so, else UNAVAILABLE.
+  StatusCode failure_code() const;
 
  private:
   enum class Phase : uint8_t { kIdle, kPausing, kTrying, kServing };

@@ -78,6 +78,7 @@ Status ClientNode::welcome(ClientLink& link, const Welcome& welcome) {
   ground_.cluster = welcome.cluster;
   id_ = welcome.node;
   rest_ = kRestFirst;
+  disk_full_ = false;
   link.serve(welcome.boot);
   return {};
 }

@@ -48,6 +48,9 @@ class ClientNode {
   bool trying() const;  // dialed, and yet to serve
   bool unused() const;  // nothing waits for it
 
+  // Whether the latest try to connect was refused because the node's disk is full.
+  bool is_disk_full() const { return disk_full_; }
+  void set_disk_full(bool full) { disk_full_ = full; }
   Status welcome(ClientLink& link, const Welcome& welcome);  // not OK: it must not serve
   void on_failed(Time now);                                  // a connection that wasn't serving yet
   void on_lost(Time now);                                    // one that was
@@ -64,6 +67,7 @@ class ClientNode {
   ClientLink* filling_ = nullptr;
   Time rests_until_{};
   Duration rest_;  // after the next failure
+  bool disk_full_ = false;
 };
 
 }  // namespace ringkv

@@ -37,7 +37,8 @@ void ClientPool::tell_connected() {
   if (!on_connected_) return;
   const ClientHome& home = router_.home();
   if (home.round_failed()) {
-    std::exchange(on_connected_, nullptr)(unavailable(cat("no node answers: ", home.failures())));
+    std::exchange(on_connected_,
+                  nullptr)(Status(home.failure_code(), cat("no node answers: ", home.failures())));
   } else if (home.serving() && (fetched_ || !ground_.options.route)) {
     std::exchange(on_connected_, nullptr)({});
   }
@@ -94,7 +95,7 @@ Status ClientPool::take_frame(ClientLink& link, const Frame& frame) {
     on_served(link);
   } else {
     link.close();
-    on_failed(link, wrong.to_string());
+    on_failed(link, wrong.to_string(), wrong.code());
   }
   return {};
 }
@@ -119,7 +120,8 @@ void ClientPool::on_closed(ConnectionId connection, const Status& why) {
   }
 }
 
-void ClientPool::on_failed(ClientLink& link, const std::string& why) {
+void ClientPool::on_failed(ClientLink& link, const std::string& why, StatusCode code) {
+  link.node().set_disk_full(code == StatusCode::kOutOfSpace);
   router_.on_failed(link, why, clock_.now());
   if (routes()) fetch_later(refresh_pause_);
   requests_.on_failed(link);

@@ -463,7 +463,8 @@ Status ClientRequests::given_up(const Request& request, const std::string& why) 
   }
   if (sent && is_nameless_change(asked)) return unknown_change(asked, why);
   if (!sent && !request.refusal.ok() && !shut_down_) return request.refusal;
-  return unavailable(cat(subject_of(asked), why));
+  const bool unserved = !sent && !shut_down_ && !router_.any_serving();
+  return {unserved ? router_.home().failure_code() : StatusCode::kUnavailable, cat(subject_of(asked), why)};
 }
 
 std::string ClientRequests::what_was_missing(const Request& request) const {

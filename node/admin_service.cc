@@ -144,15 +144,16 @@ void AdminService::serve(const Requester& requester, const ClientFault& request,
         requester, forbidden(cat(parts_.name, " takes no faults: start it with --enable-faults for tests")));
   }
   const Member* peer = life_.ring().description().find_member(request.peer);
-  if (request.kind != ClientFault::Kind::kHeal && peer == nullptr) {
+  const bool cuts_traffic =
+      request.kind == ClientFault::Kind::kDrop || request.kind == ClientFault::Kind::kDelay;
+  if ((cuts_traffic || request.kind == ClientFault::Kind::kClock) && peer == nullptr) {
     return replies_.answer(requester,
                            invalid_argument(cat(display_key(request.peer), " is no member of the ring")));
   }
   if (request.kind == ClientFault::Kind::kClock && peer->node != member_.self()) {
     return life_.forward(life_.arrival(requester, deadline), {.body = request, .timeout = {}}, peer->node);
   }
-  if (request.kind != ClientFault::Kind::kHeal && request.kind != ClientFault::Kind::kClock &&
-      peer->node == member_.self()) {
+  if (cuts_traffic && peer->node == member_.self()) {
     return replies_.answer(
         requester, invalid_argument(cat(display_key(request.peer), " is no other member of the ring")));
   }
@@ -175,6 +176,9 @@ void AdminService::apply(const ClientFault& fault, const Member* peer) {
     case ClientFault::Kind::kClock:
       parts_.clock.skew(fault.offset_ms * 1000);
       return warn(cat("the clock is put wrong by ", fault.offset_ms, " ms"));
+    case ClientFault::Kind::kDiskFull:
+    case ClientFault::Kind::kDiskFree:
+      return parts_.disk_space.simulate_full(life_, fault.kind == ClientFault::Kind::kDiskFull);
   }
 }
 

@@ -10,6 +10,7 @@
 #include "base/admin_requests.h"
 #include "base/metrics.h"
 #include "node/data_plane/life.h"
+#include "node/disk_space_watch.h"
 #include "node/health_check.h"
 #include "node/membership/cluster_member.h"
 #include "node/peer/peer_faults.h"
@@ -26,6 +27,7 @@ class AdminService {
     bool enable_faults = false;
     PeerFaults& faults;
     SkewedClock& clock;
+    DiskSpaceWatch& disk_space;
     std::function<Metrics()> metrics;
   };
 

@@ -12,6 +12,7 @@
 #include <mutex>
 #include <new>
 #include <optional>
+#include <thread>
 #include <utility>
 
 #include "base/address.h"
@@ -37,6 +38,7 @@ namespace ringkv {
 namespace {
 
 constexpr Duration kStopPatience = std::chrono::seconds(20);
+constexpr Duration kDiskSpacePause = std::chrono::seconds(1);
 constexpr uint64_t kMemoryBytesMin = uint64_t{32} << 20;
 // The last one gives disk back, which may take hours.
 constexpr unsigned kReadWorkers = DiskReads::kForClients + DiskReads::kInBackground + 1;
@@ -211,6 +213,10 @@ class Peer final : public Db, private LoopHandler {
   }
 
   Status start(const Options& options) {
+    if (!directory_->privacy().ok()) {
+      log_.warning("storage", cat(directory_->privacy().message(), "; other users may be able to change the ",
+                                  "node's files. To avoid that, give it a subdirectory of the volume"));
+    }
     runtime_.set_transport_handler(node_->transport_handler());
     Result<Address> peer = open_door(kPeerListener, options.peer_address, options.advertised_peer_address);
     if (!peer.ok()) return peer.status();
@@ -384,7 +390,8 @@ class Peer final : public Db, private LoopHandler {
                      .drop_grace = options.drop_grace,
                      .token = &token_of},
             .disk_reserve_bytes = options.disk_reserve_bytes,
-            .write_buffer_bytes = options.memory_bytes / 2};
+            .write_buffer_bytes = rocksdb_write_buffer_bytes(memory.engine),
+            .wait_for_disk_space = options.wait_for_disk_space};
   }
 
   const ProcessMark process_;
@@ -411,6 +418,17 @@ class Peer final : public Db, private LoopHandler {
   Status close_status_;
 };
 
+Result<std::unique_ptr<Db>> open_peer(const Options& options) {
+  Result<std::unique_ptr<DataDirectory>> directory = DataDirectory::open(options.data_directory);
+  if (!directory.ok()) return directory.status();
+  SystemRandom random;
+  Result<Identity> identity = identity_of(**directory, options, random);
+  if (!identity.ok()) return identity.status();
+  auto peer = std::make_unique<Peer>(options, std::move(*directory), std::move(*identity));
+  if (Status status = peer->start(options); !status.ok()) return status;
+  return std::unique_ptr<Db>(std::move(peer));
+}
+
 }  // namespace
 
 Result<std::unique_ptr<Db>> Db::open(const Options& options) {
@@ -421,14 +439,18 @@ Result<std::unique_ptr<Db>> Db::open(const Options& options) {
   }
   if (Status status = check_bootstrap_expect(options); !status.ok()) return status;
   if (Status status = claim_rocksdb_for_this_process(); !status.ok()) return status;
-  Result<std::unique_ptr<DataDirectory>> directory = DataDirectory::open(options.data_directory);
-  if (!directory.ok()) return directory.status();
-  SystemRandom random;
-  Result<Identity> identity = identity_of(**directory, options, random);
-  if (!identity.ok()) return identity.status();
-  auto peer = std::make_unique<Peer>(options, std::move(*directory), std::move(*identity));
-  if (Status status = peer->start(options); !status.ok()) return status;
-  return std::unique_ptr<Db>(std::move(peer));
+  // A node that has its identity waits for space by itself, and tells its clients meanwhile. This loop is for
+  // the few small files that a first start writes before that.
+  Result<std::unique_ptr<Db>> db = open_peer(options);
+  const auto must_wait = [&] {
+    return options.wait_for_disk_space && db.status().code() == StatusCode::kOutOfSpace;
+  };
+  if (must_wait()) CallbackLog(options).error("node", cat("waits for disk space: ", db.status().to_string()));
+  while (must_wait()) {
+    std::this_thread::sleep_for(kDiskSpacePause);
+    db = open_peer(options);
+  }
+  return db;
 }
 
 }  // namespace ringkv

@@ -35,6 +35,11 @@ void DiskSpaceWatch::on_failed(const Life& life, const Status& why) {
   if (life.is_reclaiming() && why.code() != StatusCode::kOutOfSpace) reclaim_trigger_ = {};
 }
 
+void DiskSpaceWatch::simulate_full(Life& life, bool full) {
+  simulates_full_ = full;
+  keep_reserve(life, space_);
+}
+
 // The write buffers must still fit into table files. On a small disk they are more than 5 % of it.
 uint64_t DiskSpaceWatch::reserve_of(const Life::DiskSpace& space) const {
   if (settings_.reserve_bytes != 0) return settings_.reserve_bytes;
@@ -43,19 +48,23 @@ uint64_t DiskSpaceWatch::reserve_of(const Life::DiskSpace& space) const {
 }
 
 void DiskSpaceWatch::keep_reserve(Life& life, const Life::DiskSpace& space) {
-  free_bytes_ = space.free_bytes;
+  space_ = space;
   const uint64_t reserve = reserve_of(space);
   const bool refused = !life.coordinator().puts_refused().empty();
-  if (free_bytes_ < reserve) {
-    life.refuse_puts(cat("the disk of ", settings_.name, " has ", human_bytes(free_bytes_),
+  if (simulates_full_) {
+    life.refuse_puts(cat("the disk of ", settings_.name, " counts as full until `kvctl fault disk-full ",
+                         settings_.name, " off`"));
+  } else if (space.free_bytes < reserve) {
+    life.refuse_puts(cat("the disk of ", settings_.name, " has ", human_bytes(space.free_bytes),
                          " free, below its reserve of ", human_bytes(reserve),
                          ": free some space, or delete keys (with less than 512 MiB free, so many that the "
                          "rest fits into that); puts are taken again by themselves"));
-    if (!refused) log_.warning("storage", cat("puts are refused: ", life.coordinator().puts_refused()));
   } else if (refused) {
     life.take_puts();
-    log_.info("storage", cat("puts are taken again: ", human_bytes(free_bytes_), " free"));
+    log_.info("storage", cat("puts are taken again: ", human_bytes(space.free_bytes), " free"));
   }
+  if (const std::string& why = life.coordinator().puts_refused(); !refused && !why.empty())
+    log_.warning("storage", cat("puts are refused: ", why));
 }
 
 void DiskSpaceWatch::reclaim_if_due(Life& life, const Life::DiskSpace& space) {
@@ -67,7 +76,9 @@ void DiskSpaceWatch::reclaim_if_due(Life& life, const Life::DiskSpace& space) {
 }
 
 void DiskSpaceWatch::add_to(Metrics& metrics) const {
-  metrics.gauge("disk.free_bytes", free_bytes_, "Free bytes on the data directory's disk.");
+  metrics.gauge("disk.reserve_bytes", reserve_of(space_), "Puts are refused while fewer bytes are free.");
+  metrics.gauge("disk.free_bytes", simulates_full_ ? 0 : space_.free_bytes,
+                "Free bytes on the data directory's disk.");
 }
 
 }  // namespace ringkv

@@ -33,6 +33,8 @@ class DiskSpaceWatch {
   // Call while the node serves. Measures the disk if that is due.
   void on_tick(Life& life, Time now);
   void on_failed(const Life& life, const Status& why);
+  // For `kvctl fault disk-full`. Takes effect at once, and lasts over a reopening of the store.
+  void simulate_full(Life& life, bool full);
 
   void add_to(Metrics& metrics) const;
 
@@ -46,7 +48,8 @@ class DiskSpaceWatch {
 
   Time measured_at_{};
   bool measuring_ = false;
-  uint64_t free_bytes_ = 0;
+  Life::DiskSpace space_;  // as last measured
+  bool simulates_full_ = false;
   ReclaimTrigger reclaim_trigger_;
 };
 

@@ -163,7 +163,8 @@ void Node::on_opened(Result<OpenedStore> opened) {
   if (status.ok()) recovery_.on_opened(*opened);
   if (status.ok()) status = enter_cluster(*opened);
   if (status.ok()) return;
-  if (ready_) return fail_start(std::move(status));
+  const bool waits = settings_.wait_for_disk_space && status.code() == StatusCode::kOutOfSpace;
+  if (ready_ && !waits) return fail_start(std::move(status));
   recovery_.on_reopen_failed(status);
 }
 
@@ -216,6 +217,7 @@ Status Node::enter_cluster(OpenedStore& opened) {
                                                                  .enable_faults = settings_.enable_faults,
                                                                  .faults = faults_,
                                                                  .clock = clock_,
+                                                                 .disk_space = disk_space_,
                                                                  .metrics = [this] { return metrics(); }},
                                              settings_.founding_rules.nodes_expected);
   disk_space_.on_opened(*life_, space);
@@ -320,7 +322,7 @@ void Node::on_disputed(const Status& why) {
 
 void Node::on_failed(const Status& why) {
   recovery_.on_failed(why);
-  end_life(Status(why.code(), cat("the store failed: ", why.message())));
+  end_life(Status(why.code(), cat("the store failed: ", why.to_string())));
 }
 
 // True: this life ends, and the next one begins without the file. Else what can't be read is answered as
@@ -363,7 +365,7 @@ void Node::submit(const Caller& caller, ClientRequest request, Done done) {
 // A refusal names no boot, because nobody has checked whether an earlier try of the request was written.
 void Node::submit_numbered(const Caller& caller, ClientRequest request, const Requester& requester) {
   Status status = check_permitted(caller.principal, request);
-  if (status.ok() && (!serving() || stopping_)) status = unavailable(why_not_serving());
+  if (status.ok() && (!serving() || stopping_)) status = refusal_for_clients();
   if (status.ok()) return requests_->route(requester, std::move(request));
   if (requester.forwarded_by) return Replies(doors_, *life_).answer(requester, std::move(status));
   doors_.answer(requester, {.status = std::move(status), .epoch = epoch()});
@@ -403,7 +405,7 @@ void Node::on_tick(Time now) {
   if (requests_ != nullptr) requests_->on_tick(now);
   // Between two lives nobody introduces himself.
   if (founder_ || joiner_ || (member_ != nullptr && !failing_ && ended_.ok())) links_.on_tick(now);
-  if (!ready_ || failing_) reopen_when_quiet(now);
+  if (!ready_ || failing_ || recovery_.is_out_of_space()) reopen_when_quiet(now);
   if (serving() && !stopping_) disk_space_.on_tick(*life_, now);
   if (now >= door_checked_at_ + kDoorCheckPause) {
     door_checked_at_ = now;
@@ -467,6 +469,9 @@ void Node::end_stopping(Status status) {
 std::string Node::why_not_serving() const {
   if (!ended_.ok()) return ended_.message();
   if (stopping_) return cat(identity_.name, " is stopping: ask another node, or again when it is back");
+  if (recovery_.is_out_of_space())
+    return cat("the disk of ", identity_.name, " is full (", recovery_.failure(),
+               "): free some space, and it serves again by itself");
   if (failing_ || (!ready_ && !recovery_.failure().empty()))
     return cat(identity_.name, " reopens its store after a failure of its disk (", recovery_.failure(),
                "): try again");
@@ -476,9 +481,14 @@ std::string Node::why_not_serving() const {
   return cat(identity_.name, " is opening its store: try again");
 }
 
+Status Node::refusal_for_clients() const {
+  const bool is_full = ended_.ok() && !stopping_ && recovery_.is_out_of_space();
+  return is_full ? out_of_space(why_not_serving()) : unavailable(why_not_serving());
+}
+
 Result<Welcome> Node::welcome() const {
   // A boot that has failed, or isn't there yet, must not be taken for the one that a client's puts go to.
-  if (!serving()) return unavailable(why_not_serving());
+  if (!serving()) return refusal_for_clients();
   return Welcome{.protocol = kProtocolVersion,
                  .cluster = identity_.cluster,
                  .node = identity_.node,

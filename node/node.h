@@ -69,8 +69,9 @@ class Node final : public LoopHandler, public RequestService, private PeerRecept
     // second cluster. Called on the loop, once.
     std::function<void(const Status&)> on_left;
     Life::Settings life;
-    uint64_t disk_reserve_bytes = 0;  // 0: 5 % of the disk, at least the write buffers, at most 1 GiB
+    uint64_t disk_reserve_bytes = 0;  // as in Options
     uint64_t write_buffer_bytes = 0;
+    bool wait_for_disk_space = false;  // A start on a full disk is tried again instead of failing.
   };
 
   Node(Environment environment, Settings settings);
@@ -125,6 +126,7 @@ class Node final : public LoopHandler, public RequestService, private PeerRecept
   PeerHello hello() const;
   Result<Welcome> welcome() const;
   std::string why_not_serving() const;
+  Status refusal_for_clients() const;
 
   // ---- A disk that fails or is damaged
   void on_failed(const Status& why);

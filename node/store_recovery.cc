@@ -10,6 +10,8 @@ namespace {
 constexpr Duration kReopenPause = std::chrono::seconds(1);
 // Each try after damage reads all table files.
 constexpr Duration kReopenDamagedPause = std::chrono::minutes(1);
+// A disk may stay full for days, and the log may be on it.
+constexpr Duration kFullDiskLogPause = std::chrono::minutes(1);
 // Setting files aside can't mend a record that passes RocksDB's checksums but doesn't decode. Once all files
 // were found undamaged, further unreadable records cause no reopening for this long.
 constexpr Duration kUndamagedHolds = std::chrono::hours(1);
@@ -18,7 +20,7 @@ constexpr Duration kUndamagedHolds = std::chrono::hours(1);
 
 void StoreRecovery::on_failed(const Status& why) {
   if (why.code() == StatusCode::kCorruption && may_hold_damage()) open_mode_ = OpenMode::kSetDamagedAside;
-  log_.error("storage", cat("fenced until the store is opened anew: ", why.message()));
+  log_.error("storage", cat("fenced until the store is opened anew: ", why.to_string()));
   reopen_because(why);
 }
 
@@ -41,10 +43,12 @@ bool StoreRecovery::may_hold_damage() const {
 void StoreRecovery::reopen_because(const Status& why) {
   ++fences_;
   failure_ = why.message();
+  out_of_space_ = why.code() == StatusCode::kOutOfSpace;
   reopen_at_ = clock_.now();
 }
 
 void StoreRecovery::on_opened(const OpenedStore& opened) {
+  out_of_space_ = false;
   if (std::exchange(open_mode_, OpenMode::kPlain) == OpenMode::kSetDamagedAside && opened.lost.empty()) {
     found_undamaged_at_ = clock_.now();
     log_.warning("storage", "all table files were read and none is damaged");
@@ -75,7 +79,13 @@ void StoreRecovery::on_opened(const OpenedStore& opened) {
 }
 
 void StoreRecovery::on_reopen_failed(const Status& why) {
-  log_.error("node", cat("the store can't be opened yet: ", why.message()));
+  out_of_space_ = why.code() == StatusCode::kOutOfSpace;
+  if (!out_of_space_) {
+    log_.error("node", cat("the store can't be opened yet: ", why.message()));
+  } else if (clock_.now() >= log_full_disk_at_) {
+    log_full_disk_at_ = clock_.now() + kFullDiskLogPause;
+    log_.error("node", cat("waits for disk space, and then serves by itself: ", why.to_string()));
+  }
   failure_ = why.message();
   const bool damaged = why.code() == StatusCode::kCorruption;
   // This try may have set the files aside already, so it would prove nothing if the next one found none.

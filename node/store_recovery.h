@@ -32,6 +32,8 @@ class StoreRecovery {
 
   // The reason for the latest reopening; empty if there was none.
   const std::string& failure() const { return failure_; }
+  // Returns true while the store is closed because its disk is full.
+  bool is_out_of_space() const { return out_of_space_; }
   void add_to(Metrics& metrics) const;
 
  private:
@@ -42,6 +44,8 @@ class StoreRecovery {
   Log& log_;
 
   std::string failure_;
+  bool out_of_space_ = false;
+  Time log_full_disk_at_{};
   Time reopen_at_{};
   OpenMode open_mode_ = OpenMode::kPlain;   // for the next opening
   std::optional<Time> found_undamaged_at_;  // when all table files were last read without an error

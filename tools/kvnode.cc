@@ -72,8 +72,12 @@ int serve(Settings settings) {
     left.set_value(status);
     signals.end();
   };
+  settings.options.wait_for_disk_space = true;
   Result<std::unique_ptr<Db>> db = Db::open(settings.options);
-  if (!db.ok()) return fail(db.status());
+  if (!db.ok()) {
+    const int exit_code = fail(db.status());
+    return db.status().code() == StatusCode::kCorruption ? settings.corruption_exit_code : exit_code;
+  }
   signals.serve();
   std::cout << "ready name=" << (*db)->name() << " peer=" << (*db)->peer_address()
             << " client=" << (*db)->client_address() << " epoch=" << (*db)->epoch() << std::endl;

@@ -60,6 +60,11 @@ Status Admin::delay_traffic(std::string_view peer, std::chrono::milliseconds del
       .status;
 }
 
+Status Admin::simulate_full_disk(bool full) {
+  return ask({ClientFault{.kind = full ? ClientFault::Kind::kDiskFull : ClientFault::Kind::kDiskFree}, {}})
+      .status;
+}
+
 Status Admin::heal_traffic() { return ask({ClientFault{}, {}}).status; }
 
 Result<std::vector<HintInfo>> Admin::hints(std::string_view node) {

@@ -300,6 +300,9 @@ class Admin {
   Status heal_traffic();
   // The clock of a member goes wrong by so much; zero: right again.
   Status skew_clock(std::string_view node, std::chrono::milliseconds offset);
+  // The node asked acts as if its disk were below the reserve: it refuses puts with OUT_OF_SPACE, and still
+  // serves gets and deletes. That lasts until it is switched off or the node's process ends.
+  Status simulate_full_disk(bool full);
 
  private:
   struct ClientReply ask(struct ClientRequest request);

@@ -53,7 +53,8 @@ struct Options {
   Durability durability = Durability::kSynced;
   uint64_t memory_bytes = uint64_t{256} << 20;  // block cache, write buffers and caches of records together
 
-  // Below this much free disk puts are refused by name; 0: 5 % of the disk, at most 1 GiB.
+  // Below this much free disk puts are refused by name. Zero means 5 % of the disk, but at least the write
+  // buffers (48 MiB with the default memory_bytes, 96 MiB at most), and at most 1 GiB or half of the disk.
   uint64_t disk_reserve_bytes = 0;
 
   // What this node keeps for each node that can't be reached; past it the gap is closed when that node
@@ -90,6 +91,10 @@ struct Options {
   // Before a node with a fixed peer port founds a cluster, it listens this long for the members of an
   // existing cluster that expect a node at its address. They dial at least every two seconds.
   std::chrono::milliseconds bootstrap_wait{3'000};
+
+  // If the disk is too full to open the store, Db::open waits until there is room instead of failing with
+  // OUT_OF_SPACE. kvnode always waits.
+  bool wait_for_disk_space = false;
 };
 
 }  // namespace ringkv

@@ -208,7 +208,7 @@ bool ClientDoor::on_frame(ConnectionId id, Connection& connection, const Frame& 
 void ClientDoor::refuse(ConnectionId id, const Connection& connection, const Status& why) {
   ++statistics_.refused_frames;
   // That this node doesn't serve now is known, and every client that tries hears it.
-  const bool is_known = why.code() == StatusCode::kUnavailable;
+  const bool is_known = why.code() == StatusCode::kUnavailable || why.code() == StatusCode::kOutOfSpace;
   const std::string said = cat("client ", connection.caller.from, " ended: ", why.message());
   if (is_known) {
     log_.debug("node", said);

@@ -125,6 +125,10 @@ Result<std::unique_ptr<DataDirectory>> DataDirectory::open(const fs::path& direc
   if (!claim.ok()) return claim.status();
   if (Status status = sync_way_to(files, directory); !status.ok()) return status;
   if (Status status = check_format(files, directory); !status.ok()) return status;
+  // RocksDB would make its folder and files readable by everybody who can enter the directory.
+  if (!(*claim)->privacy.ok()) {
+    if (Status status = files.make_directory(directory / "db"); !status.ok()) return status;
+  }
   Result<Identity> identity = read_identity(files, directory);
   if (!identity.ok()) return identity.status();
   return std::unique_ptr<DataDirectory>(

@@ -1,12 +1,12 @@
 // A node's directory on disk:
 //
-//   DIR/        mode 0700
+//   DIR/        mode 0700, if the node owns it
 //     LOCK      the pid of the one process that has it open (held by an advisory lock)
 //     FORMAT    the version of everything below; a newer one is refused with both numbers
 //     IDENTITY  node id, disk id, name, cluster id: made once
 //     DISPUTED  if not empty: another cluster has claimed the address of this node, which had founded its own
 //     db/       RocksDB
-//     damaged/  table files of db/ that couldn't be read, set aside
+//     damaged/  the originals of damaged table files and logs of db/
 //     log/      for --log-file
 //
 #pragma once
@@ -47,6 +47,9 @@ class DataDirectory {
 
   DataDirectory(const DataDirectory&) = delete;
   DataDirectory& operator=(const DataDirectory&) = delete;
+
+  // Not OK if the directory could not be closed to other users. The node can work nevertheless.
+  const Status& privacy() const { return claim_->privacy; }
 
   bool has_identity() const { return static_cast<bool>(identity_.node); }
   const Identity& identity() const { return identity_; }

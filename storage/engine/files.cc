@@ -58,6 +58,13 @@ class HeldLock final : public Files::Claim {
   const CloseOnFork close_on_fork_;
 };
 
+// Only the owner may change the mode, and a container's volume often belongs to root.
+Status close_to_others(const fs::path& directory) {
+  struct stat found {};
+  if (::stat(directory.c_str(), &found) == 0 && (found.st_mode & 0777U) == 0700U) return {};
+  return ::chmod(directory.c_str(), 0700) == 0 ? Status() : system_failure("setting mode 0700 on", directory);
+}
+
 class SystemFiles final : public Files {
  public:
   bool exists(const Path& path) const override {
@@ -124,10 +131,13 @@ class SystemFiles final : public Files {
                            "; stop it first, or choose another directory"));
     }
     const std::string pid = cat(::getpid(), "\n");
-    if (!file->write(pid) || ::ftruncate(file->number(), static_cast<off_t>(pid.size())) != 0)
+    // The pid only serves the message above, so a full disk must not fail the claim.
+    const size_t written = file->write(pid) ? pid.size() : 0;
+    if (::ftruncate(file->number(), static_cast<off_t>(written)) != 0 && written != 0)
       return system_failure("writing", path);
-    if (::chmod(directory.c_str(), 0700) != 0) return system_failure("closing to others", directory);
-    return std::unique_ptr<Claim>(std::make_unique<HeldLock>(std::move(file)));
+    std::unique_ptr<Claim> lock = std::make_unique<HeldLock>(std::move(file));
+    lock->privacy = close_to_others(directory);
+    return lock;
   }
 
  private:

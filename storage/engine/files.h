@@ -24,6 +24,9 @@ class Files {
   // Held until it is destroyed, or its process ends.
   struct Claim {
     virtual ~Claim() = default;
+
+    // Not OK if other users can still enter the directory.
+    Status privacy;
   };
 
   virtual ~Files() = default;
@@ -40,7 +43,8 @@ class Files {
   virtual Status make_directory(const Path& path) = 0;
   // FORBIDDEN where this user, or that file system, never can.
   virtual Status sync_directory(const Path& path) = 0;
-  // For this process and its user alone. FORBIDDEN, with the pid, when another has it.
+  // For this process alone, and closed to other users if this one may do that. FORBIDDEN, with the pid, when
+  // another has it.
   virtual Result<std::unique_ptr<Claim>> claim(const Path& directory) = 0;
 };
 

@@ -62,6 +62,7 @@ TEST_F(SettingsTest, AFileSetsEverySettingThatPrintConfigPrints) {
                                                                      {"auto-remove-after", "1h"},
                                                                      {"enable-faults", "true"},
                                                                      {"insecure-network", "true"},
+                                                                     {"corruption-exit-code", "65"},
                                                                      {"log", "debug"},
                                                                      {"log-file", "f"}})
     given[name] = {text, name};

@@ -90,6 +90,17 @@ int run(Session& session, const SkewClockVerb& verb) {
   return skewed.ok() ? kDone : fail(skewed);
 }
 
+int run(Session& session, const DiskFullVerb& verb) {
+  const Result<ClusterStatus> status = session.admin().status();
+  if (!status.ok()) return fail(status.status());
+  const Result<MemberInfo> member = member_by_name(*status, verb.node);
+  if (!member.ok()) return fail(member.status());
+  const Status told = MemberAsker(session.target()).ask(*member, [&verb](Admin& admin) {
+    return admin.simulate_full_disk(verb.full);
+  });
+  return told.ok() ? kDone : fail(told);
+}
+
 // A member that is down has no faults left: they end with its process.
 int run(Session& session, const HealTrafficVerb&) {
   const Result<ClusterStatus> status = session.admin().status();

@@ -167,6 +167,11 @@ struct DelayTrafficVerb {
 
 struct HealTrafficVerb {};
 
+struct DiskFullVerb {
+  std::string node;
+  bool full = false;
+};
+
 struct SkewClockVerb {
   std::string node;
   std::chrono::milliseconds offset{0};
@@ -176,8 +181,8 @@ using Verb =
     std::variant<StatusVerb, HealthVerb, PutVerb, GetVerb, DeleteVerb, ExistsVerb, ScanVerb, LoadVerb,
                  DumpVerb, LocalGetVerb, ExplainVerb, RingVerb, StatsVerb, CreateBucketVerb, ChangeBucketVerb,
                  ListBucketsVerb, WaitVerb, DropTrafficVerb, DelayTrafficVerb, HealTrafficVerb, SkewClockVerb,
-                 HintsVerb, LagVerb, TransfersVerb, ThrottleVerb, RepairVerb, PurgeVerb, ScrubVerb, PlanVerb,
-                 ShowPlanVerb, CommitPlanVerb, CancelPlanVerb, ForceRingVerb>;
+                 DiskFullVerb, HintsVerb, LagVerb, TransfersVerb, ThrottleVerb, RepairVerb, PurgeVerb,
+                 ScrubVerb, PlanVerb, ShowPlanVerb, CommitPlanVerb, CancelPlanVerb, ForceRingVerb>;
 
 struct Invocation {
   Target target;

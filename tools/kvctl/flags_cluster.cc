@@ -151,7 +151,8 @@ void CommandLine::add_buckets() {
 
 void CommandLine::add_faults() {
   CLI::App& fault =
-      verb(app_, "fault", "Disturbs nodes that were started with --enable-faults: their traffic, or a clock",
+      verb(app_, "fault",
+           "Disturbs nodes that were started with --enable-faults: their traffic, a clock or a disk",
            "kvctl fault drop n1 n2; kvctl fault heal");
   fault.require_subcommand(0, 1);
   const std::vector<Word> pair = {{"A", "A member's name"}, {"B", "Another one's"}};
@@ -179,6 +180,17 @@ void CommandLine::add_faults() {
   when_given(clock, [this, &clock]() -> Verb {
     const auto typed = words(clock);
     return SkewClockVerb{typed[0], offset_of(typed[1])};
+  });
+
+  CLI::App& disk = verb(fault, "disk-full",
+                        "A member refuses puts as if its disk were full; it still serves gets and deletes",
+                        "kvctl fault disk-full n2 on; kvctl fault disk-full n2 off");
+  add_words(disk, {{"NODE", "The member's name"}, {"STATE", "on or off"}});
+  when_given(disk, [this, &disk]() -> Verb {
+    const auto typed = words(disk);
+    if (typed[1] != "on" && typed[1] != "off")
+      throw CLI::ValidationError("STATE", "'" + escaped(typed[1]) + "' is neither on nor off");
+    return DiskFullVerb{typed[0], typed[1] == "on"};
   });
 
   CLI::App& heal =

@@ -13,7 +13,7 @@ Status unconnected(const Verb& verb, const Status& why) {
   std::string operation;
   if (const auto* put = std::get_if<PutVerb>(&verb)) operation = put->write.operation_id;
   if (const auto* remove = std::get_if<DeleteVerb>(&verb)) operation = remove->write.operation_id;
-  if (operation.empty() || why.code() != StatusCode::kUnavailable) return why;
+  if (operation.empty() || !may_serve_later(why)) return why;
   return unknown_outcome("nothing new is known of operation id " + operation + ": " + why.message())
       .with_operation_id(operation);
 }

@@ -46,14 +46,17 @@ int fail(const Status& status) {
   return exit_code_of(status);
 }
 
+bool may_serve_later(const Status& not_connected) {
+  return not_connected.code() == StatusCode::kUnavailable || not_connected.code() == StatusCode::kOutOfSpace;
+}
+
 Result<Session> Session::open(const Target& target, bool routed) {
   ClientOptions options;
   options.route = routed;
   options.nodes = target.nodes;
   const Clock::time_point begun = Clock::now();
   Result<std::unique_ptr<Client>> client = Client::connect(options);
-  while (!client.ok() && client.status().code() == StatusCode::kUnavailable &&
-         Clock::now() - begun < target.patience) {
+  while (may_serve_later(client.status()) && Clock::now() - begun < target.patience) {
     std::this_thread::sleep_for(kTryAgainAfter);
     client = Client::connect(options);
   }

@@ -30,6 +30,9 @@ void complain(const std::string& message);
 // Complains and returns the exit code. An unknown outcome comes with how to learn it.
 int fail(const Status& status);
 
+// Returns true if connecting has failed because the nodes are down or their disks are full.
+bool may_serve_later(const Status& not_connected);
+
 class Session {
  public:
   // UNAVAILABLE, naming the addresses and how to start a node, when none answers within Target::patience.

@@ -61,5 +61,6 @@ int run(Session& session, const DropTrafficVerb& verb);
 int run(Session& session, const DelayTrafficVerb& verb);
 int run(Session& session, const HealTrafficVerb& verb);
 int run(Session& session, const SkewClockVerb& verb);
+int run(Session& session, const DiskFullVerb& verb);
 
 }  // namespace ringkv::tools

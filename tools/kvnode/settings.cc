@@ -1,10 +1,12 @@
 #include "tools/kvnode/settings.h"
 
 #include <algorithm>
+#include <charconv>
 #include <cstdlib>
 #include <optional>
 #include <utility>
 
+#include "ringkv/text.h"
 #include "tools/common/home_path.h"
 #include "tools/common/units.h"
 #include "tools/kvnode/setting_kinds.h"
@@ -43,6 +45,26 @@ Setting log_setting() {
        .get = [](const Settings& settings) { return static_cast<size_t>(settings.options.log_severity); },
        .set = [](Settings& settings,
                  size_t at) { settings.options.log_severity = static_cast<LogSeverity>(at); }});
+}
+
+// Codes above 125 are the shell's.
+Setting corruption_exit_code_setting() {
+  const auto set = [](Settings& settings, const std::string& text) {
+    int code = 0;
+    const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), code);
+    if (error != std::errc() || end != text.data() + text.size() || code < 1 || code > 125)
+      return invalid_argument("'" + escaped(text) + "' isn't an exit code from 1 to 125");
+    settings.corruption_exit_code = code;
+    return Status();
+  };
+  return {.name = "corruption-exit-code",
+          .value_name = "CODE",
+          .help =
+              "Exit code when the data directory is damaged beyond repair, so that a supervisor can stop "
+              "restarting the node (default 3, as for failures that may pass)",
+          .kind = Setting::Kind::kNumber,
+          .set = set,
+          .text = [](const Settings& settings) { return std::to_string(settings.corruption_exit_code); }};
 }
 
 Setting log_file_setting() {
@@ -150,9 +172,11 @@ const std::vector<Setting>& all_settings() {
                     &Options::memory_bytes),
       switch_setting("dev", "A single node to try: one copy, data in ./ringkv-data, no other flag needed",
                      [](Settings& settings) -> bool& { return settings.dev; }),
-      bytes_setting({"disk-reserve", "BYTES",
-                     "Below this much free disk puts are refused (default 0: 5 %, at most 1 GiB)"},
-                    &Options::disk_reserve_bytes),
+      bytes_setting(
+          {"disk-reserve", "BYTES",
+           "Below this much free disk puts are refused (default 0: 5 % of the disk, but at least the write "
+           "buffers, which are 48MiB with the default --memory; at most 1GiB or half of the disk)"},
+          &Options::disk_reserve_bytes),
       bytes_setting({"hint-budget", "BYTES",
                      "What is kept for each member that can't be reached (default 256MiB; 0: nothing)"},
                     &Options::hint_budget_bytes),
@@ -172,11 +196,13 @@ const std::vector<Setting>& all_settings() {
            "A member that a majority can't reach for so long, without a break, leaves by itself "
            "(default 0s: never). What members that were only cut off have acknowledged meanwhile is lost"},
           &Options::auto_remove_after),
-      switch_setting("enable-faults",
-                     "For tests: let kvctl fault drop and delay traffic between nodes, and skew clocks",
-                     [](Settings& settings) -> bool& { return settings.options.enable_faults; }),
+      switch_setting(
+          "enable-faults",
+          "For tests: let kvctl fault drop and delay traffic, skew clocks and simulate a full disk",
+          [](Settings& settings) -> bool& { return settings.options.enable_faults; }),
       switch_setting("insecure-network", "Serve on addresses that other machines reach, without encryption",
                      [](Settings& settings) -> bool& { return settings.insecure_network; }),
+      corruption_exit_code_setting(),
       log_setting(),
       log_file_setting(),
   };

@@ -19,6 +19,7 @@ struct Settings {
   bool dev = false;
   bool insecure_network = false;
   std::string log_file;  // empty: standard error
+  int corruption_exit_code = 3;
 };
 
 struct Setting {

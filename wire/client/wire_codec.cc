@@ -124,7 +124,7 @@ void fill(const ClientFault& fault, wire::ClientRequest& request) {
 }
 
 Result<ClientRequest::Body> body_from(const wire::Fault& message) {
-  if (message.kind() > static_cast<uint32_t>(ClientFault::Kind::kClock))
+  if (message.kind() > static_cast<uint32_t>(ClientFault::Kind::kDiskFree))
     return invalid_argument(cat("a fault of kind ", message.kind()));
   return ClientRequest::Body(ClientFault{static_cast<ClientFault::Kind>(message.kind()), message.peer(),
                                          message.delay_ms(), message.offset_ms()});
