@@ -177,8 +177,10 @@ TEST_F(RocksdbWriteGuard, RocksdbResumesByItselfAfterAFailedCompactionButNotAfte
   ASSERT_TRUE(rocksdb::DB::Open(rocksdb::Options(tuning.database, {}), path_, &opened).ok());
   const std::unique_ptr<rocksdb::DB> database(opened);
 
-  for (const char* value : {"1", "2"})
-    ASSERT_TRUE(database->Put({}, "k", value).ok() && database->Flush({}).ok());
+  for (int file = 0; file < 2; ++file) {  // They overlap, so compacting them writes a table file.
+    ASSERT_TRUE(database->Put({}, "a", "1").ok() && database->Put({}, "z", "1").ok());
+    ASSERT_TRUE(database->Flush({}).ok());
+  }
   disk_->appends_left = 0;
 
   EXPECT_TRUE(database->CompactRange({}, nullptr, nullptr).IsNoSpace());
