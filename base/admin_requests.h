@@ -61,6 +61,10 @@ struct ClientChangeBucket {
   Admin::BucketChange change;
 };
 
+struct ClientDropBucket {
+  std::string name;
+};
+
 // Of one node by name; empty: the one asked.
 struct ClientHints {
   std::string node;
@@ -81,6 +85,9 @@ struct ClientRepair {
   bool accept_loss = false;            // then takes what is left for the whole
 };
 struct ClientPurge {
+  std::string node;
+};
+struct ClientCompact {
   std::string node;
 };
 struct ClientScrub {

@@ -23,7 +23,7 @@ struct ClientRequestKinds {
                    ClientStatistics, ClientBuckets, ClientCreateBucket, ClientChangeBucket, ClientRouting,
                    ClientFault, ClientHints, ClientLag, ClientRepair, ClientPurge, ClientScrub,
                    ClientPartitionSizes, ClientPlanShow, ClientPlan, ClientCommitPlan, ClientCancelPlan,
-                   ClientTransfers, ClientThrottle, ClientForceRing>;
+                   ClientTransfers, ClientThrottle, ClientForceRing, ClientDropBucket, ClientCompact>;
 };
 extern template struct OneOf<ClientRequestKinds>;
 
@@ -38,7 +38,7 @@ struct ClientReplyKinds {
       std::variant<std::monostate, PutReceipt, GetResult, ExistsAnswer, ScanPage, LocalRecord, Explanation,
                    ClusterStatus, RingInfo, Statistics, std::vector<BucketInfo>, RoutingTable,
                    std::vector<HintInfo>, std::vector<LagInfo>, RepairReport, PurgeReport, ScrubReport,
-                   std::vector<PartitionSize>, PlanOutline, TransferReport, ForceReport>;
+                   std::vector<PartitionSize>, PlanOutline, TransferReport, ForceReport, CompactReport>;
 };
 extern template struct OneOf<ClientReplyKinds>;
 

@@ -18,8 +18,11 @@ using Features = std::set<std::string>;
 inline constexpr size_t kFeaturesMax = 64;
 inline constexpr size_t kFeatureBytesMax = 32;
 
+// Buckets have generations, and the ring records drops (format 5 in base/ring_description.cc).
+inline constexpr const char* kBucketDropFeature = "bucket-drop";
+
 // The features of this build. A name that has been released must stay in this list for good.
-inline Features supported_features() { return {}; }
+inline Features supported_features() { return {kBucketDropFeature}; }
 
 // Returns the needed features that are missing, separated by commas. It is empty if none is missing.
 inline std::string missing_features(const Features& needed, const Features& supported) {

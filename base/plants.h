@@ -49,6 +49,9 @@ enum class Plant : uint8_t {
   kCloseEverywhere,
   kTrustAbsence,
   kUnpacedHints,
+  // Dropped buckets
+  kReuseDroppedBucket,
+  kStoreDroppedRecords,
   // Changes of the ring
   kSkipDualWrite,
   kTwoEpochCutover,

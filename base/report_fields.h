@@ -217,6 +217,15 @@ struct Fields<PurgeReport> {
 };
 
 template <>
+struct Fields<CompactReport> {
+  template <class Visit>
+  static void each(Visit field) {
+    field(&CompactReport::bytes_before, {1, "bytes_before"});
+    field(&CompactReport::bytes_after, {2, "bytes_after"});
+  }
+};
+
+template <>
 struct Fields<ScrubReport> {
   template <class Visit>
   static void each(Visit field) {

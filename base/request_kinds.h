@@ -68,6 +68,8 @@ RINGKV_REQUEST_KIND(ClientPartitionSizes, "partition-sizes", kRead,       kAdmin
 RINGKV_REQUEST_KIND(ClientBuckets,        "bucket-list",     kRead,       kAdmin,       kNever,       kMonitor);
 RINGKV_REQUEST_KIND(ClientCreateBucket,   "bucket-create",   kChange,     kAdmin,       kNever,       kAdmin);
 RINGKV_REQUEST_KIND(ClientChangeBucket,   "bucket-set",      kChange,     kAdmin,       kNever,       kAdmin);
+RINGKV_REQUEST_KIND(ClientDropBucket,     "bucket-drop",     kChange,     kAdmin,       kNever,       kAdmin);
+RINGKV_REQUEST_KIND(ClientCompact,        "compact",         kRepeatable, kAdmin,       kToNamedNode, kAdmin);
 RINGKV_REQUEST_KIND(ClientPlanShow,       "plan-show",       kRead,       kAdmin,       kNever,       kMonitor);
 RINGKV_REQUEST_KIND(ClientPlan,           "plan",            kChange,     kAdmin,       kNever,       kAdmin);
 RINGKV_REQUEST_KIND(ClientCommitPlan,     "plan-commit",     kChange,     kAdmin,       kNever,       kAdmin);

@@ -12,7 +12,7 @@
 // One description has one encoding; the digest relies on it. (varint: LEB128; string: varint length, bytes.)
 //
 //   u8      format: 1; 2 with a change under way, a plan or nodes that wait; 3 with a member that is lost, or
-//           some that were removed automatically; 4 with features
+//           some that were removed automatically; 4 with features; 5 once a bucket has been dropped
 //   u64     lineage, from 1          u64 epoch, from 1          u64 cluster
 //   u8      open, 0 or 1
 //   string  hash name
@@ -20,9 +20,9 @@
 //   varint  replicas, 1 to 1,000
 //   varint  members, 1 to 1,000, in order of name; each
 //             u64 node (not 0, no two alike), u64 disk, string name, string rack (may be empty),
-//             f64 weight, u8 status, u8 voter: 0 no, 1 yes; formats 3 and 4 also 2: no, it is lost
+//             f64 weight, u8 status, u8 voter: 0 no, 1 yes; formats 3 to 5 also 2: no, it is lost
 //   varint  partitions, a power of two up to 65,536; for each a varint: its owner's position
-//   (formats 2 to 4)
+//   (formats 2 to 5)
 //     u8      a change is under way, 0 or 1; then
 //       u8      switched, 0 or 1          u64 commit id
 //       varint  replicas
@@ -32,13 +32,17 @@
 //       varint  replicas
 //       varint  members as above; partitions and their owners as above
 //     varint  nodes that wait, up to 1,000, as members above
-//   (formats 3 and 4)
+//   (formats 3 to 5)
 //     varint  members removed automatically, up to 1,000
-//   (format 4)
+//   (formats 4 and 5)
 //     varint  features, 1 to 64, in order; each a string of up to 32 bytes
 //   (format 1: varint 0)
 //   varint  buckets, in order of name, the first is ""; each
 //             string name, u8 conflict, varint read quorum, varint write quorum, varint ttl in ms
+//   (format 5)
+//     varint  the last epoch that dropped a bucket, from 1
+//     varint  names of dropped buckets, up to 100; each a string
+//     for each bucket above a varint: its generation
 //   string  secret, 32 bytes
 namespace ringkv {
 namespace {
@@ -47,6 +51,7 @@ constexpr uint8_t kFormatAtRest = 1;
 constexpr uint8_t kFormatInMotion = 2;
 constexpr uint8_t kFormatWithLosses = 3;
 constexpr uint8_t kFormatWithFeatures = 4;
+constexpr uint8_t kFormatWithDrops = 5;
 constexpr uint8_t kLostVoter = 2;
 constexpr size_t kNameBytesMax = 64;
 constexpr size_t kSecretBytes = 32;
@@ -86,6 +91,7 @@ bool any_lost(const std::vector<Member>& members) {
 }
 
 uint8_t format_of(const RingDescription& ring) {
+  if (ring.last_drop_epoch != 0) return kFormatWithDrops;
   if (!ring.features.empty()) return kFormatWithFeatures;
   const bool losses = ring.auto_removed > 0 || any_lost(ring.members) || any_lost(ring.waiting) ||
                       (ring.change && any_lost(ring.change->members)) ||
@@ -116,6 +122,13 @@ void write_bucket(ByteWriter& out, const BucketDescription& bucket) {
   out.varint(bucket.read_quorum);
   out.varint(bucket.write_quorum);
   out.varint(bucket.ttl_ms);
+}
+
+void write_drops(ByteWriter& out, const RingDescription& ring) {
+  out.varint(ring.last_drop_epoch);
+  out.varint(ring.dropped_names.size());
+  for (const std::string& name : ring.dropped_names) out.string(name);
+  for (const BucketDescription& bucket : ring.buckets) out.varint(bucket.generation);
 }
 
 // Past `max` the reader fails, so that the caller needs no check of its own.
@@ -199,6 +212,13 @@ BucketDescription read_bucket(ByteReader& in) {
   return bucket;
 }
 
+void read_drops(ByteReader& in, RingDescription& ring) {
+  ring.last_drop_epoch = in.varint();
+  ring.dropped_names.resize(at_most(in, in.count(1), kDroppedNamesMax));
+  for (std::string& name : ring.dropped_names) name = in.string(kNameBytesMax);
+  for (BucketDescription& bucket : ring.buckets) bucket.generation = in.varint();
+}
+
 // Reads to the first field that can't be true; then the reader has failed.
 RingDescription read_fields(ByteReader& in, uint8_t format) {
   RingDescription ring;
@@ -224,6 +244,7 @@ RingDescription read_fields(ByteReader& in, uint8_t format) {
   }
   ring.buckets.resize(in.count(kBucketBytesMin));
   for (BucketDescription& bucket : ring.buckets) bucket = read_bucket(in);
+  if (format >= kFormatWithDrops) read_drops(in, ring);
   ring.secret = in.string(kSecretBytes);
   return ring;
 }
@@ -312,6 +333,8 @@ std::optional<std::string> fault_of(const RingDescription& ring) {
   for (const std::string& feature : ring.features) {
     if (Status named = check_name("feature", feature); !named.ok()) return named.message();
   }
+  if (!ring.buckets.empty() && ring.buckets.front().generation != 0)
+    return "the default bucket has a generation";
   return fault_of(ring.buckets);
 }
 
@@ -348,6 +371,25 @@ const BucketDescription* RingDescription::find_bucket(std::string_view name) con
   return find_by_name(buckets, name);
 }
 
+const BucketDescription* RingDescription::find_stored_bucket(std::string_view stored) const {
+  const BucketDescription* bucket = find_bucket(plain_bucket(stored));
+  return bucket != nullptr && bucket->generation == bucket_generation(stored) ? bucket : nullptr;
+}
+
+// A bucket is made before it is dropped, so this ring knows of every generation up to its last drop.
+bool RingDescription::has_dropped(std::string_view stored) const {
+  return last_drop_epoch != 0 && bucket_generation(stored) <= last_drop_epoch &&
+         find_stored_bucket(stored) == nullptr;
+}
+
+RingDescription ring_for_clients(RingDescription ring) {
+  ring.features.clear();
+  ring.last_drop_epoch = 0;
+  ring.dropped_names.clear();
+  for (BucketDescription& bucket : ring.buckets) bucket.generation = 0;
+  return ring;
+}
+
 std::string encode_ring_description(const RingDescription& ring) {
   std::string bytes;
   ByteWriter out(bytes);
@@ -374,6 +416,7 @@ std::string encode_ring_description(const RingDescription& ring) {
   }
   out.varint(ring.buckets.size());
   for (const BucketDescription& bucket : ring.buckets) write_bucket(out, bucket);
+  if (format >= kFormatWithDrops) write_drops(out, ring);
   out.string(ring.secret);
   return bytes;
 }
@@ -381,9 +424,9 @@ std::string encode_ring_description(const RingDescription& ring) {
 Result<RingDescription> decode_ring_description(std::string_view bytes) {
   ByteReader in(bytes);
   const uint8_t format = in.u8();
-  if (in.ok() && (format < kFormatAtRest || format > kFormatWithFeatures)) {
+  if (in.ok() && (format < kFormatAtRest || format > kFormatWithDrops)) {
     return corruption(cat("ring description: format ", int{format}, ", this build reads ", int{kFormatAtRest},
-                          " to ", int{kFormatWithFeatures}));
+                          " to ", int{kFormatWithDrops}));
   }
   RingDescription ring = read_fields(in, format);
   if (!in.finished()) return corruption(cat("ring description: malformed (", bytes.size(), " bytes)"));

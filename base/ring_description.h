@@ -13,6 +13,7 @@
 
 #include "base/features.h"
 #include "base/ids.h"
+#include "base/stored_bucket.h"
 #include "base/token.h"
 #include "ringkv/plan.h"
 #include "ringkv/status.h"
@@ -23,6 +24,7 @@ inline constexpr uint32_t kPartitionsDefault = 4096;
 inline constexpr uint32_t kPartitionsMax = 65536;
 inline constexpr uint32_t kMembersMax = 1000;
 inline constexpr uint32_t kPlanStepsMax = 1000;
+inline constexpr uint32_t kDroppedNamesMax = 100;
 inline constexpr uint32_t kVirtualNodesDefault = 150;  // per unit of weight, for the hashed placer
 
 enum class PlacerKind : uint8_t { kBalanced = 0, kHashed = 1 };
@@ -48,6 +50,9 @@ struct BucketDescription {
   uint32_t read_quorum = 0;   // 0: quorum, half of the list rounded down plus one
   uint32_t write_quorum = 0;  // 0: quorum
   uint64_t ttl_ms = 0;        // 0: values don't expire by themselves
+  uint64_t generation = 0;    // the epoch that made it, or 0 if no bucket had been dropped before
+
+  std::string stored_name() const { return stored_bucket(name, generation); }
 
   friend bool operator==(const BucketDescription&, const BucketDescription&) = default;
 };
@@ -93,18 +98,28 @@ struct RingDescription {
   std::string secret;                      // 32 random bytes: keys the records' hashes
   // Members that were removed by the others' word alone since an operator last changed who is in the ring.
   uint32_t auto_removed = 0;
-  Features features;  // in use, so every member must have them
+  Features features;             // in use, so every member must have them
+  uint64_t last_drop_epoch = 0;  // the latest epoch that dropped a bucket; 0: none did
+  // The buckets that were dropped last and not made again, oldest first. A repeated drop of one succeeds.
+  std::vector<std::string> dropped_names = {};
 
   uint32_t partitions() const { return static_cast<uint32_t>(owners.size()); }
   const Member* find_member(std::string_view name) const;
   const Member* find_member(NodeId node) const;
   const Member* find_waiting(std::string_view name) const;
   const BucketDescription* find_bucket(std::string_view name) const;
+  // These two take a stored name (base/stored_bucket.h). A bucket that is neither found nor dropped belongs
+  // to a later ring.
+  const BucketDescription* find_stored_bucket(std::string_view stored) const;
+  bool has_dropped(std::string_view stored) const;
 
   friend bool operator==(const RingDescription&, const RingDescription&) = default;
 };
 
 std::string encode_ring_description(const RingDescription& ring);
+
+// Returns the ring without features and drops. Clients need neither, and released ones can't read them.
+RingDescription ring_for_clients(RingDescription ring);
 
 // Bytes from outside or from disk: CORRUPTION when malformed, or when it breaks a rule of this page (order,
 // bounds, owners that aren't members, weights outside (0, 100]).

@@ -72,6 +72,18 @@ std::string escaped(std::string_view bytes) {
   return text;
 }
 
+std::string unescaped(std::string_view text) {
+  constexpr size_t kEscapeBytes = 4;
+  std::string bytes;
+  while (!text.empty()) {
+    const bool may_be_escape = text.size() >= kEscapeBytes && text.starts_with("\\x");
+    const std::optional<uint64_t> byte = may_be_escape ? from_hex(text.substr(2, 2)) : std::nullopt;
+    bytes.push_back(byte ? static_cast<char>(*byte) : text.front());
+    text.remove_prefix(byte ? kEscapeBytes : 1);
+  }
+  return bytes;
+}
+
 std::string display_key(std::string_view key) {
   if (key.size() <= kDisplayedBytesMax) return "'" + escaped(key) + "'";
   return "'" + escaped(key.substr(0, kDisplayedBytesMax)) + "…' (" + std::to_string(key.size()) + " bytes)";

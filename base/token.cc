@@ -9,6 +9,7 @@
 #include <bit>
 #include <cstring>
 
+#include "base/stored_bucket.h"
 #include "ringkv/token.h"
 
 namespace ringkv {
@@ -17,7 +18,8 @@ KeyDigest digest_of(std::string_view bucket, std::string_view key) {
   SHA_CTX sha1;
   SHA1_Init(&sha1);
   if (!bucket.empty()) {
-    SHA1_Update(&sha1, bucket.data(), bucket.size());
+    const std::string_view name = plain_bucket(bucket);
+    SHA1_Update(&sha1, name.data(), name.size());
     SHA1_Update(&sha1, "", 1);
   }
   SHA1_Update(&sha1, key.data(), key.size());
@@ -27,7 +29,7 @@ KeyDigest digest_of(std::string_view bucket, std::string_view key) {
 }
 
 KeyIdentity identity_of(std::string_view bucket, std::string_view key) {
-  const auto bucket_bytes = static_cast<uint8_t>(bucket.size());  // names have at most 64
+  const auto bucket_bytes = static_cast<uint8_t>(bucket.size());  // at most kStoredBucketBytesMax
   SHA256_CTX sha256;
   SHA256_Init(&sha256);
   SHA256_Update(&sha256, &bucket_bytes, 1);

@@ -20,6 +20,7 @@ struct KeyDigest {
   friend bool operator==(const KeyDigest&, const KeyDigest&) = default;
 };
 
+// `bucket` may be a stored name (base/stored_bucket.h). Its generation is not hashed.
 KeyDigest digest_of(std::string_view bucket, std::string_view key);
 
 // Which key it is, wherever its bytes aren't at hand: caches, latches, pins. Not the SHA-1 above: that is the

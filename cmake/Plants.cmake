@@ -32,6 +32,7 @@ set(RINGKV_PLANTED_SOURCES
   node/node.cc
   replication/topology/ring_changes.cc
   replication/topology/ring_driver.cc
+  replication/topology/ring_edits.cc
   replication/topology/ring_features.cc
   node/data_plane/store_opener.cc
 )

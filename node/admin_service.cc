@@ -17,7 +17,8 @@ AdminService::AdminService(Environment& environment, Life& life, ClusterMember& 
       member_(member),
       replies_(doors, life),
       health_check_(environment.clock, doors, life, member, members_expected),
-      parts_(std::move(parts)) {}
+      parts_(std::move(parts)),
+      compactions_(life, replies_, parts_.name) {}
 
 void AdminService::serve(const Requester& requester, const ClientStatus& request, Time deadline) {
   if (!request.check_health)
@@ -45,6 +46,23 @@ void AdminService::serve(const Requester& requester, const ClientCreateBucket& r
 
 void AdminService::serve(const Requester& requester, const ClientChangeBucket& request, Time deadline) {
   change_buckets(requester, changed_bucket(request.name, request.change), deadline);
+}
+
+// The drop is checked first, because a mistyped name must not record the feature and so prevent a downgrade.
+void AdminService::serve(const Requester& requester, const ClientDropBucket& request, Time deadline) {
+  RingEdit drop = dropped_bucket(request.name);
+  if (Status status = drop(life_.ring().description()).status(); !status.ok())
+    return replies_.answer(requester, std::move(status));
+  if (refused_for_lack_of_voters(requester)) return;
+  environment_.log.info("node", cat("an operator drops bucket ", display_key(request.name)));
+  member_.use_feature(kBucketDropFeature, deadline, [this, requester, drop, deadline](Status recorded) {
+    if (!recorded.ok()) return replies_.answer(requester, std::move(recorded));
+    change_buckets(requester, drop, deadline);
+  });
+}
+
+void AdminService::serve(const Requester& requester, const ClientCompact&, Time deadline) {
+  compactions_.add(requester, deadline);
 }
 
 void AdminService::serve(const Requester& requester, const ClientPartitionSizes&, Time) {

@@ -9,6 +9,7 @@
 
 #include "base/admin_requests.h"
 #include "base/metrics.h"
+#include "node/compactions.h"
 #include "node/data_plane/life.h"
 #include "node/disk_space_watch.h"
 #include "node/health_check.h"
@@ -42,6 +43,8 @@ class AdminService {
   void serve(const Requester& requester, const ClientBuckets& request, Time deadline);
   void serve(const Requester& requester, const ClientCreateBucket& request, Time deadline);
   void serve(const Requester& requester, const ClientChangeBucket& request, Time deadline);
+  void serve(const Requester& requester, const ClientDropBucket& request, Time deadline);
+  void serve(const Requester& requester, const ClientCompact& request, Time deadline);
   void serve(const Requester& requester, const ClientFault& request, Time deadline);
   void serve(const Requester& requester, const ClientPartitionSizes& request, Time deadline);
   void serve(const Requester& requester, const ClientPlanShow& request, Time deadline);
@@ -50,6 +53,8 @@ class AdminService {
   void serve(const Requester& requester, const ClientCancelPlan& request, Time deadline);
   void serve(const Requester& requester, const ClientThrottle& request, Time deadline);
   void serve(const Requester& requester, const ClientForceRing& request, Time deadline);
+
+  void on_tick(Time now) { compactions_.on_tick(now); }
 
  private:
   bool refused_for_lack_of_voters(const Requester& requester);
@@ -64,6 +69,7 @@ class AdminService {
   const Replies replies_;
   HealthCheck health_check_;
   const Parts parts_;
+  Compactions compactions_;
 };
 
 }  // namespace ringkv

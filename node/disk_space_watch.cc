@@ -1,8 +1,10 @@
 #include "node/disk_space_watch.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "base/text.h"
+#include "storage/compaction.h"
 
 namespace ringkv {
 namespace {
@@ -11,10 +13,19 @@ constexpr Duration kDiskCheckPause = std::chrono::milliseconds(100);
 constexpr uint64_t kDiskReserveBytesMax = uint64_t{1} << 30;
 constexpr uint64_t kDiskReserveShare = 20;  // a twentieth of the disk
 
+GarbageTrigger::Live live_data_of(const Life& life) {
+  return {.keys = life.store().leaves().keys(), .bytes = life.store().leaves().bytes()};
+}
+
 }  // namespace
 
 void DiskSpaceWatch::on_opened(Life& life, const Life::DiskSpace& space) {
   measuring_ = false;  // the previous boot's measurement never comes back
+  reclaims_seen_ = 0;
+  if (!garbage_trigger_) {
+    const uint64_t stored = stored_bytes(life.engine());
+    garbage_trigger_.emplace(live_data_of(life), stored - std::min(stored, life.hints().total().bytes));
+  }
   keep_reserve(life, space);
 }
 
@@ -67,10 +78,20 @@ void DiskSpaceWatch::keep_reserve(Life& life, const Life::DiskSpace& space) {
     log_.warning("storage", cat("puts are refused: ", why));
 }
 
+bool DiskSpaceWatch::has_much_garbage(const Life& life) {
+  if (!garbage_trigger_) return false;
+  if (std::exchange(reclaims_seen_, life.reclaims_begun()) != life.reclaims_begun())
+    garbage_trigger_->on_rewrite(live_data_of(life));
+  return garbage_trigger_->is_due(live_data_of(life), measured_at_);
+}
+
 void DiskSpaceWatch::reclaim_if_due(Life& life, const Life::DiskSpace& space) {
-  if (life.is_reclaiming() ||
-      !reclaim_trigger_.is_due({life.store().leaves().bytes(), space.free_bytes, reserve_of(space)}))
-    return;
+  const uint64_t live_bytes = life.store().leaves().bytes();
+  // The new files must not push the disk below its reserve, where puts are refused.
+  const bool is_worthwhile = has_much_garbage(life) &&
+                             space.free_bytes > reserve_of(space) + ReclaimTrigger::room_needed(live_bytes);
+  if (life.is_reclaiming()) return;
+  if (!reclaim_trigger_.is_due({live_bytes, space.free_bytes, reserve_of(space)}) && !is_worthwhile) return;
   log_.info("storage", "the store is rewritten, so that what was deleted gives its disk back");
   life.reclaim_all();
 }

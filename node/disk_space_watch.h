@@ -1,11 +1,13 @@
-// Watches the free space on a node's disk. Below the reserve it has puts refused, and has the store rewritten
-// so that deleted data gives its space back.
+// Watches the free space on a node's disk. Below the reserve it has puts refused. It has the store rewritten
+// so that deleted data gives its space back: at once on a full disk, and otherwise when that is worth the
+// work.
 //
 // All calls happen on the loop thread.
 #pragma once
 
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <string>
 #include <utility>
 
@@ -13,6 +15,7 @@
 #include "base/metrics.h"
 #include "base/time.h"
 #include "node/data_plane/life.h"
+#include "node/garbage_trigger.h"
 #include "node/reclaim_trigger.h"
 
 namespace ringkv {
@@ -41,6 +44,7 @@ class DiskSpaceWatch {
  private:
   uint64_t reserve_of(const Life::DiskSpace& space) const;
   void keep_reserve(Life& life, const Life::DiskSpace& space);
+  bool has_much_garbage(const Life& life);
   void reclaim_if_due(Life& life, const Life::DiskSpace& space);
 
   Log& log_;
@@ -51,6 +55,8 @@ class DiskSpaceWatch {
   Life::DiskSpace space_;  // as last measured
   bool simulates_full_ = false;
   ReclaimTrigger reclaim_trigger_;
+  std::optional<GarbageTrigger> garbage_trigger_;  // from the first boot on
+  uint64_t reclaims_seen_ = 0;
 };
 
 }  // namespace ringkv

@@ -25,6 +25,7 @@ std::string subject_of(const ClientScan&) { return "the page"; }
 
 // Each returns the name of the bucket that must exist for the request.
 const std::string& bucket_needed_by(const ClientChangeBucket& request) { return request.name; }
+const std::string& bucket_needed_by(const ClientDropBucket& request) { return request.name; }
 template <class Request>
 requires std::is_same_v<decltype(Request::bucket), std::string>
 const std::string& bucket_needed_by(const Request& request) { return request.bucket; }
@@ -177,6 +178,7 @@ void NodeRequests::on_ring() {
 }
 
 void NodeRequests::on_tick(Time now) {
+  admin_.on_tick(now);
   if (first_puts_.empty()) return;
   refuse_first_puts(first_puts_.take_expired(now), "timed out");
   if (!life_.ring().description().open) open_ring();

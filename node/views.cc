@@ -144,10 +144,7 @@ RingInfo ring_info(const Ring& ring, bool owners) {
 
 RoutingTable routing_table(const Ring& ring, const StateGossip& states) {
   RoutingTable table;
-  // Clients need no feature, and released ones can't read a ring that lists any.
-  RingDescription description = ring.description();
-  description.features.clear();
-  table.description = encode_ring_description(description);
+  table.description = encode_ring_description(ring_for_clients(ring.description()));
   for (const Member& member : ring.description().members) {
     const PeerState* state = states.find(member.node);
     table.addresses.push_back({member.node, state == nullptr ? std::string() : state->client_address});

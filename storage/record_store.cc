@@ -244,6 +244,10 @@ void RecordStore::erase(const Place& place, const RecordHead& before, const Caus
   for (const Dot& dot : before.dots) remembered.vector.raise(dot.actor, dot.counter);
   floors_.add_erased(place.partition, remembered);
   highest_time_ = std::max(highest_time_, remembered.highest_time);
+  discard(place, before);
+}
+
+void RecordStore::discard(const Place& place, const RecordHead& before) {
   open_batch_->erase(Family::kData, place.storage_key);
   open_batch_->erase(Family::kDigests, transient_key(place.storage_key));
   update_leaf(place, before, {});

@@ -150,6 +150,8 @@ class RecordStore {
   // The record goes: nothing of it is live and its whole context lies under the floor, or there is nothing
   // left of it. `context` is what is remembered of it in erased(), with the dots of `before`.
   void erase(const Place& place, const RecordHead& before, const CausalContext& context);
+  // Erases a record of a dropped bucket. Its context is not remembered, because the floor may not cover it.
+  void discard(const Place& place, const RecordHead& before);
   // The index of transient records needn't name the key, unless it has become one since: then nothing
   // happens, nor where only the disk knows.
   void forget_transient(const Place& place);

@@ -25,6 +25,8 @@ CAUGHT_BY = {
     "close-before-rounds": ("replication", "BootClosing.ARoundHasToBeginAWhileAfterAllIsClear"),
     "trust-absence": ("simulation", "VanishedRecords.AreNotDeletedOnTheOtherOwnersByAGet"),
     "unpaced-hints": ("simulation", "CatchUp.HintsArriveNoFasterThanThePace"),
+    "reuse-dropped-bucket": ("simulation", "DroppedBuckets.StayEmptyWhenANodeReturnsWithWritesThatOnlyItHolds"),
+    "store-dropped-records": ("replication", "BucketEraserTest.AHintThatArrivesAfterTheWalkIsAcknowledgedAndNotStored"),
     "two-epoch-cutover": ("replication", "RingChanges.AWeightMovesPartitionsAndHoldsFromTheEnd"),
     "drop-untaken": ("replication", "FormerRangesTest.StayWhileAnOwnerHasNotPulledThem"),
     "leave-with-hints": ("replication", "RingDriverTest.RemovesALeaverThatHasNothingToGive"),

@@ -4,6 +4,7 @@
 #include <random>
 
 #include "base/client_message.h"
+#include "client/api/drop_progress.h"
 #include "client/api/plan_sizes.h"
 #include "client/api/reply_result.h"
 
@@ -49,6 +50,26 @@ Result<std::vector<BucketInfo>> Admin::buckets() {
 
 Status Admin::create_bucket(const BucketInfo& bucket) { return ask({ClientCreateBucket{bucket}, {}}).status; }
 
+Status Admin::drop_bucket(std::string_view name) {
+  return ask({ClientDropBucket{std::string(name)}, {}}).status;
+}
+
+Result<DropProgress> Admin::drop_progress() {
+  const Result<ClusterStatus> cluster = status();
+  if (!cluster.ok()) return cluster.status();
+  const Result<RingInfo> info = ring();
+  if (!info.ok()) return info.status();
+  std::vector<MemberFigures> members;
+  for (const MemberInfo& member : cluster->members) {
+    members.push_back(
+        {.name = member.name,
+         .partitions =
+             member.share * info->partitions * std::min<double>(info->replicas, info->members.size()),
+         .figures = member.state == "down" ? unavailable("it is down") : statistics(member.name)});
+  }
+  return drop_progress_of(members);
+}
+
 Status Admin::drop_traffic(std::string_view peer) {
   return ask({ClientFault{ClientFault::Kind::kDrop, std::string(peer), 0}, {}}).status;
 }
@@ -90,6 +111,14 @@ Result<RepairReport> Admin::repair(std::string_view node, std::optional<uint32_t
 
 Result<PurgeReport> Admin::purge(std::string_view node) {
   return result_from<PurgeReport>(ask({ClientPurge{std::string(node)}, {}}));
+}
+
+// A release without compaction takes the request for a purge (wire/client/wire.proto).
+Result<CompactReport> Admin::compact(std::string_view node) {
+  ClientReply reply = ask({ClientCompact{std::string(node)}, {}});
+  if (std::holds_alternative<PurgeReport>(reply.body))
+    return forbidden("compact needs a newer release on this member, and on the node that was asked");
+  return result_from<CompactReport>(std::move(reply));
 }
 
 Result<ScrubReport> Admin::scrub(std::string_view node) {

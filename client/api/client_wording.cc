@@ -46,6 +46,8 @@ std::string subject_of(const ClientRequest& request) {
     return cat("bucket '", escaped(create->bucket.name), "': ");
   if (const auto* change = std::get_if<ClientChangeBucket>(&request.body))
     return cat("bucket '", escaped(change->name), "': ");
+  if (const auto* drop = std::get_if<ClientDropBucket>(&request.body))
+    return cat("bucket '", escaped(drop->name), "': ");
   return "";
 }
 

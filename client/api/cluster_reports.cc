@@ -105,6 +105,16 @@ PurgeOfAll together(const Asked<PurgeReport>& asked) {
   return all;
 }
 
+CompactOfAll together(const Asked<CompactReport>& asked) {
+  CompactOfAll all;
+  for (const auto& [member, report] : asked.answers) {
+    all.sum.bytes_before += report.bytes_before;
+    all.sum.bytes_after += report.bytes_after;
+  }
+  all.unknown = names_of(asked.unanswered);
+  return all;
+}
+
 ScrubOfAll together(const Asked<ScrubReport>& asked) {
   ScrubOfAll all;
   for (const auto& [member, report] : asked.answers) {

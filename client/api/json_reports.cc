@@ -82,6 +82,14 @@ std::string to_json(const ForceReport& report) { return one_line(report_json(rep
 std::string to_json(const RepairOfAll& repair) { return sum_json(repair); }
 std::string to_json(const PurgeOfAll& purge) { return sum_json(purge); }
 std::string to_json(const ScrubOfAll& scrub) { return sum_json(scrub); }
+std::string to_json(const CompactOfAll& compact) { return sum_json(compact); }
+
+std::string to_json(const DropProgress& progress) {
+  return one_line({{"erased", progress.erased},
+                   {"share_done", progress.share_done},
+                   {"working", progress.working},
+                   {"unknown", progress.unknown}});
+}
 
 std::string to_json(const Statistics& statistics) {
   Json json = Json::object();

@@ -205,6 +205,20 @@ struct PurgeReport {
   std::vector<std::string> blocked_by;  // the oldest first
 };
 
+// The size of one node's table files and write buffers around a compaction.
+struct CompactReport {
+  uint64_t bytes_before = 0;
+  uint64_t bytes_after = 0;
+};
+
+// How far the members have come with erasing the records of dropped buckets.
+struct DropProgress {
+  uint64_t erased = 0;               // copies of records, since the last drop or the member's start
+  double share_done = 1;             // 0 to 1, of the members that answered
+  std::vector<std::string> working;  // members that have not finished
+  std::vector<std::string> unknown;  // members that gave no answer; they erase their copies when they return
+};
+
 struct ScrubReport {
   uint64_t partitions = 0;
   uint64_t records = 0;
@@ -252,6 +266,13 @@ class Admin {
     std::optional<uint64_t> ttl_ms = {};
   };
   Status change_bucket(std::string_view name, const BucketChange& change);
+  // Removes a bucket with all its keys. When this returns, the bucket is gone, and a new one of that name is
+  // empty. Each member erases its copies in the background, and resumes after a restart. Repeating the call
+  // succeeds, unless 100 other buckets were dropped since.
+  // A cluster's first drop needs a release with this call on every member, and prevents a downgrade.
+  Status drop_bucket(std::string_view name);
+  // Asks all members.
+  Result<DropProgress> drop_progress();
 
   // Each of one node: by name, or "" the one asked. The whole cluster's is the sum over status().members.
   Result<std::vector<HintInfo>> hints(std::string_view node = "");
@@ -265,6 +286,9 @@ class Admin {
   Result<RepairReport> repair(std::string_view node = "", std::optional<uint32_t> partition = {},
                               bool accept_loss = false);
   Result<PurgeReport> purge(std::string_view node = "");
+  // The node rewrites its files, so that erased records no longer take disk space; call purge() first. It
+  // serves meanwhile, and goes on after a time-out. OUT_OF_SPACE: there is no room for the new files.
+  Result<CompactReport> compact(std::string_view node = "");
   // The node reads all that it holds. At the first partition whose records don't fit their digests it
   // answers, reopens its store, checks the rest, and fetches what is lost from the other owners.
   Result<ScrubReport> scrub(std::string_view node = "");

@@ -68,6 +68,12 @@ struct PurgeOfAll {
 };
 PurgeOfAll together(const Asked<PurgeReport>& asked);
 
+struct CompactOfAll {
+  CompactReport sum;
+  std::vector<std::string> unknown;
+};
+CompactOfAll together(const Asked<CompactReport>& asked);
+
 struct ScrubOfAll {
   ScrubReport sum;
   std::vector<std::string> unknown;

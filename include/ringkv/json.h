@@ -36,6 +36,8 @@ std::string to_json(const LagOfAll& lag);
 std::string to_json(const TransfersOfAll& transfers);
 std::string to_json(const RepairOfAll& repair);
 std::string to_json(const PurgeOfAll& purge);
+std::string to_json(const CompactOfAll& compact);
+std::string to_json(const DropProgress& progress);
 std::string to_json(const ScrubOfAll& scrub);
 
 std::string to_json(const PlanReport& report);

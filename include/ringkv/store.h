@@ -121,6 +121,9 @@ struct ScanOptions {
 struct ScanEntry {
   std::string key;
   std::vector<std::string> values;
+  // When the first of the key's values expires, in ms since 1970. 0: none does, or the node is too old to
+  // tell.
+  uint64_t expires_at_ms = 0;
 };
 
 struct ScanPage {

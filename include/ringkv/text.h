@@ -14,6 +14,8 @@ std::optional<uint64_t> from_hex(std::string_view digits);  // 1 to 16 digits
 
 // Bytes outside printable ASCII, and the backslash, as \xHH.
 std::string escaped(std::string_view bytes);
+// The reverse: replaces each \xHH by its byte, and leaves everything else as it is.
+std::string unescaped(std::string_view text);
 
 // A key for an error message: quoted, escaped, cut after 64 bytes.
 std::string display_key(std::string_view key);

@@ -6,7 +6,7 @@
 #include "base/check.h"
 #include "base/plants.h"
 #include "base/text.h"
-#include "storage/record/storage_key.h"
+#include "storage/compaction.h"
 
 namespace ringkv {
 namespace {
@@ -60,7 +60,7 @@ Life::Life(Environment& environment, NodeId self, const Settings& settings, Open
                     .scrub_interval = settings.scrub_interval,
                     .drop_grace = settings.drop_grace,
                     .token = settings.token},
-                   *ring_, store_, hints_, wholeness_),
+                   *ring_, store_, hints_, wholeness_, opened.buckets_erased_record),
       cluster_time_{environment.clock.now(), environment.clock.wall_now()},
       reads_(
           environment.clock,
@@ -222,6 +222,7 @@ void Life::on_message(NodeId, const ClientAnswer& answer, MessageOutbox&) {
 void Life::on_message(NodeId, const ReclaimDisk& range, MessageOutbox&) {
   auto status = std::make_shared<Status>();
   ++reclaims_;
+  ++reclaims_begun_;
   run_off_loop(
       Lane::kRead,
       [range, status](Engine& engine) { *status = engine.reclaim(Family::kData, range.lower, range.upper); },
@@ -484,13 +485,20 @@ void Life::measure_disk(std::function<void(DiskSpace)> done) {
 }
 
 // Behind the deletes that are staged.
-void Life::reclaim_all() {
-  StorageKeyRange range = storage_key_range(0, ring_->partitions() - 1, ring_->partitions());
-  MessageOutbox outbox;
+void Life::reclaim_all(std::function<void(Result<CompactReport>)> done) {
+  auto report = std::make_shared<Result<CompactReport>>(CompactReport());
+  auto finish = [this, report, done = std::move(done)] {
+    --reclaims_;
+    if (!report->ok() && converging_) environment_.log.warning("storage", report->status().message());
+    if (done) done(*report);
+  };
+  ++reclaims_;
+  ++reclaims_begun_;
   store_.require_sync();
-  outbox.staged();
-  outbox.send(self_, ReclaimDisk{std::move(range.lower), std::move(range.upper)});
-  perform(outbox);
+  waiting_.emplace_back([this, report, finish = std::move(finish)] {
+    run_off_loop(
+        Lane::kRead, [report](Engine& engine) { *report = compact_store(engine); }, finish);
+  });
 }
 
 void Life::fail_all(const Status& why) {

@@ -132,8 +132,10 @@ class Life final : public DataPlane {
   };
   void measure_disk(std::function<void(DiskSpace)> done);
   // All that was deleted gives its disk back; takes as long as rewriting the store.
-  void reclaim_all();
+  // `done` may be empty. It is not called if the store fails first.
+  void reclaim_all(std::function<void(Result<CompactReport>)> done = nullptr);
   bool is_reclaiming() const { return reclaims_ > 0; }
+  uint64_t reclaims_begun() const { return reclaims_begun_; }
 
   // What the store holds for its disk.
   const Replica::Statistics& replica_statistics() const { return replica_.statistics(); }
@@ -225,7 +227,8 @@ class Life final : public DataPlane {
   bool commit_under_way_ = false;
   LifeReads reads_;
   size_t off_loop_ = 0;  // jobs that use the engine now
-  size_t reclaims_ = 0;  // of those
+  size_t reclaims_ = 0;  // under way, or waiting for a commit
+  uint64_t reclaims_begun_ = 0;
   bool failed_ = false;
   uint64_t commits_ = 0;
 

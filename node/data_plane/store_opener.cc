@@ -10,6 +10,7 @@
 #include "gossip/epoch_register.h"
 #include "gossip/older_copy.h"
 #include "gossip/peer_book.h"
+#include "replication/convergence/bucket_eraser.h"
 #include "replication/ring/placer.h"
 #include "storage/loss_recovery.h"
 
@@ -176,6 +177,7 @@ Status lose_log(Engine& engine, const Actor& last_life, const RingDescription& r
 Status settle(Engine& engine) {
   const std::unique_ptr<Batch> batch = engine.new_batch();
   batch->erase(Family::kMeta, kLostRangesKey);
+  batch->erase(Family::kMeta, kBucketsErasedKey);  // a lost file may have held erasures
   return engine.write(*batch, true);
 }
 
@@ -212,6 +214,8 @@ Result<OpenedStore> recover(OpenedEngine opened, RingDescription ring, const Act
   if (!acceptor.ok()) return acceptor.status();
   Result<std::string> older_copy = read_meta(engine, kOlderCopyKey);
   if (!older_copy.ok()) return older_copy.status();
+  Result<std::string> buckets_erased = read_meta(engine, kBucketsErasedKey);
+  if (!buckets_erased.ok()) return buckets_erased.status();
   Result<std::string> damage = read_meta(engine, kDamageKey);
   if (!damage.ok()) return damage.status();
   if (wholeness->incomplete() == 0) damage->clear();
@@ -224,6 +228,7 @@ Result<OpenedStore> recover(OpenedEngine opened, RingDescription ring, const Act
                      .peers_record = *std::move(peers),
                      .acceptor_record = *std::move(acceptor),
                      .older_copy_record = *std::move(older_copy),
+                     .buckets_erased_record = *std::move(buckets_erased),
                      .log_damage = std::move(opened.log_damage),
                      .lost = std::move(opened.lost),
                      .damage = *std::move(damage)};

@@ -10,7 +10,7 @@ constexpr Duration kReadyPause = std::chrono::milliseconds(100);  // a look at a
 }  // namespace
 
 Convergence::Convergence(const ConvergenceSettings& settings, const Ring& ring, RecordStore& store,
-                         HintStore& hints, Wholeness& wholeness)
+                         HintStore& hints, Wholeness& wholeness, std::string_view buckets_erased)
     : environment_(settings, ring, store, hints, wholeness),
       keeper_(environment_),
       delivery_(environment_),
@@ -19,7 +19,8 @@ Convergence::Convergence(const ConvergenceSettings& settings, const Ring& ring, 
       sweeper_(environment_),
       closing_(environment_),
       scrubber_(environment_),
-      former_(environment_) {
+      former_(environment_),
+      eraser_(environment_, buckets_erased) {
   wholeness.forget_foreign(ring, settings.self);
   environment_.takeover.set_ring(ring, settings.self);
   for (const Partition partition : environment_.takeover.orphaned(ring)) wholeness.make_whole(partition);
@@ -53,6 +54,7 @@ void Convergence::set_ring(const Ring& ring, Moment moment, MessageOutbox& outbo
   ready_ = {};
   rounds_.set_ring(moment, outbox);
   former_.set_ring(moment);
+  eraser_.on_ring();
   record_wholeness(outbox);
 }
 
@@ -156,6 +158,7 @@ void Convergence::on(NodeId, HintCovered covered, Moment moment, MessageOutbox& 
 }
 
 void Convergence::on(const ReplicaPutAck& ack, Moment moment, MessageOutbox& outbox) {
+  if (eraser_.on(ack, moment, outbox)) return;
   if (!delivery_.on(ack, moment, outbox)) rounds_.on(ack, moment, outbox);
 }
 
@@ -193,6 +196,7 @@ void Convergence::on(NodeId from, const RangesTaken& taken, Moment moment, Messa
 
 void Convergence::on(RangeRead read, Moment moment, MessageOutbox& outbox) {
   if (source_.on(read, outbox) || rounds_.on(read, moment, outbox)) return;
+  if (eraser_.on(read, moment, outbox)) return;
   scrubber_.on(read, moment, outbox);
 }
 
@@ -227,6 +231,7 @@ void Convergence::tick(Moment moment, MessageOutbox& outbox) {
   former_.tick(moment, outbox);
   environment_.missing.tick(environment_.view, environment_.wholeness.incomplete() > 0,
                             environment_.hints.counts(), moment.now);
+  eraser_.tick(moment, outbox);
   record_wholeness(outbox);
   look_ready(moment.now, outbox);
 }
@@ -271,6 +276,7 @@ void Convergence::add_to(Metrics& metrics, Time now, WallMicros wall_now) const 
   metrics.counter("scrub.records", counted.scrubbed_records, "Records checked by scrubs.");
   metrics.counter("scrub.problems", counted.scrub_problems, "Unreadable or altered records found by scrubs.");
   sweeper_.add_to(metrics, wall_now);
+  eraser_.add_to(metrics);
 }
 
 }  // namespace ringkv

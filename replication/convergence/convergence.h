@@ -6,11 +6,13 @@
 #pragma once
 
 #include <optional>
+#include <string_view>
 #include <vector>
 
 #include "base/cluster_view.h"
 #include "base/metrics.h"
 #include "replication/convergence/boot_closing.h"
+#include "replication/convergence/bucket_eraser.h"
 #include "replication/convergence/convergence_environment.h"
 #include "replication/convergence/former_ranges.h"
 #include "replication/convergence/hint_delivery.h"
@@ -25,8 +27,9 @@ namespace ringkv {
 
 class Convergence {
  public:
+  // `buckets_erased` is the stored value of kBucketsErasedKey.
   Convergence(const ConvergenceSettings& settings, const Ring& ring, RecordStore& store, HintStore& hints,
-              Wholeness& wholeness);
+              Wholeness& wholeness, std::string_view buckets_erased = {});
 
   void set_ring(const Ring& ring, Moment moment, MessageOutbox& outbox);
   // Nodes that can be reached again are sent their hints, and pulled from, at once.
@@ -109,6 +112,7 @@ class Convergence {
   BootClosing closing_;
   Scrubber scrubber_;
   FormerRanges former_;
+  BucketEraser eraser_;
   Ready ready_;
   Time ready_looked_at_{};
 };

@@ -126,7 +126,16 @@ void HintDelivery::send(NodeId node, Course& course, Hint hint, Time now, Messag
   const RingView& view = environment_.view;
   const std::optional<StorageKeyParts> parts = parse_storage_key(hint.storage_key);
   Result<RecordHead> head = decode_record_head(*hint.record);
-  const BucketDescription* bucket = parts ? view.ring().description().find_bucket(parts->bucket) : nullptr;
+  if (parts && head.ok() && view.ring().description().has_dropped(parts->bucket)) {
+    outbox.send(view.self(), HintCovered{.intended = node,
+                                         .bucket = std::string(parts->bucket),
+                                         .key = std::string(parts->key),
+                                         .context = std::move(head->context)});
+    course.passed_over = true;  // a busy keeper ignores the message, so the next turn must look again
+    return;
+  }
+  const BucketDescription* bucket =
+      parts ? view.ring().description().find_stored_bucket(parts->bucket) : nullptr;
   if (bucket == nullptr || !head.ok()) {  // damaged, or of a ring that is yet to come
     course.passed_over = true;
     return;

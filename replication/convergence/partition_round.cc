@@ -28,6 +28,12 @@ bool still_claims(const RoundSlice& slice, const Floor& before) {
   });
 }
 
+// A round ignores such a record on both sides. Each node erases its own (bucket_eraser.h).
+bool is_in_dropped_bucket(const RingView& view, std::string_view storage_key) {
+  const std::optional<StorageKeyParts> parts = parse_storage_key(storage_key);
+  return parts && view.ring().description().has_dropped(parts->bucket);
+}
+
 }  // namespace
 
 Leaf PartitionRound::own_leaf(uint32_t leaf) const {
@@ -309,6 +315,7 @@ void PartitionRound::take(RoundSlice& slice, Moment moment, MessageOutbox& outbo
 
 void PartitionRound::take(RoundSlice::Entry& entry, const std::shared_ptr<const Floor>& floor,
                           const SourceClaims& claims, Moment moment, MessageOutbox& outbox) {
+  if (is_in_dropped_bucket(environment_.view, entry.storage_key)) return;
   const auto held = own_.find(entry.storage_key);
   if (held != own_.end()) held->second.listed = true;
   const OwnKey* own = held == own_.end() ? nullptr : &held->second.own;
@@ -404,7 +411,7 @@ void PartitionRound::drop_equal_leaves() {
 
 void PartitionRound::drop_unlisted(Moment moment, MessageOutbox& outbox) {
   for (const auto& [storage_key, held] : std::exchange(own_, {})) {
-    if (held.listed) continue;
+    if (held.listed || is_in_dropped_bucket(environment_.view, storage_key)) continue;
     const std::vector<Dot> gone = gone_dots(held.own, {}, claims_);
     if (gone.empty()) continue;
     if (!held.own.transient) count_difference();
@@ -420,7 +427,7 @@ void PartitionRound::put(std::string_view storage_key, SharedBytes record, std::
                          Moment moment, MessageOutbox& outbox) {
   const std::optional<StorageKeyParts> parts = parse_storage_key(storage_key);
   const BucketDescription* bucket =
-      parts ? environment_.view.ring().description().find_bucket(parts->bucket) : nullptr;
+      parts ? environment_.view.ring().description().find_stored_bucket(parts->bucket) : nullptr;
   if (bucket == nullptr) return fail(corruption("a record of no bucket came"));
   const RequestNumber number = environment_.next_number();
   puts_.insert(number);

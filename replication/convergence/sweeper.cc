@@ -89,6 +89,7 @@ void Sweeper::look_at(const TransientSlice::Entry& entry, Moment moment, Message
   Place place = environment_.view.place(parts->bucket, parts->key);
   const RecordHead& head = entry.outline.head;
   if (head.absent() || !head.transient) return environment_.store.forget_transient(place);
+  if (environment_.view.ring().description().has_dropped(parts->bucket)) return;  // see BucketEraser
   ++found_.records;
   if (is_blocked(place.partition, head)) {
     ++found_.blocked;

@@ -40,7 +40,7 @@ void Coordinator::on(const Arrival& arrival, ClientPut put, MessageOutbox& outbo
   const Result<const BucketDescription*> bucket = check_put(environment_.view.ring().description(), put);
   if (!bucket.ok())
     return environment_.answer(arrival.requester, refusal(unchecked(arrival, put, bucket.status())), outbox);
-  Place place = environment_.view.place(put.bucket, put.key);
+  Place place = environment_.view.place((*bucket)->stored_name(), put.key);
   // First of all: a retry must not be refused as if nothing had been written.
   if (answered_as_retry(arrival, put, **bucket, place, outbox)) return;
   route(arrival, std::move(put), **bucket, std::move(place), outbox);
@@ -207,7 +207,7 @@ void Coordinator::read_for_retry(const Arrival& arrival, const ClientPut& put,
                                  const BucketDescription& bucket, const Place& place, MessageOutbox& outbox) {
   start_get(arrival,
             {.purpose = GetPurpose::kRetriedPut,
-             .bucket = put.bucket,
+             .bucket = bucket.stored_name(),
              .key = put.key,
              .place = place,
              .conflict = conflict_of(bucket),
@@ -224,9 +224,9 @@ void Coordinator::on(const Arrival& arrival, const ClientGet& get, MessageOutbox
   if (!bucket.ok()) return environment_.answer(arrival.requester, refusal(bucket.status()), outbox);
   start_get(arrival,
             {.purpose = get.values ? GetPurpose::kGet : GetPurpose::kExists,
-             .bucket = get.bucket,
+             .bucket = (*bucket)->stored_name(),
              .key = get.key,
-             .place = environment_.view.place(get.bucket, get.key),
+             .place = environment_.view.place((*bucket)->stored_name(), get.key),
              .conflict = conflict_of(**bucket),
              .r = get.r,
              .deadline = arrival.deadline},
@@ -245,9 +245,9 @@ void Coordinator::on(const Arrival& arrival, const ClientLocalGet& get, MessageO
   }
   start_get(arrival,
             {.purpose = GetPurpose::kLocalGet,
-             .bucket = get.bucket,
+             .bucket = (*bucket)->stored_name(),
              .key = get.key,
-             .place = environment_.view.place(get.bucket, get.key),
+             .place = environment_.view.place((*bucket)->stored_name(), get.key),
              .conflict = conflict_of(**bucket),
              .node = member->node,
              .deadline = arrival.deadline},
@@ -260,9 +260,9 @@ void Coordinator::on(const Arrival& arrival, const ClientExplain& explain, Messa
   if (!bucket.ok()) return environment_.answer(arrival.requester, refusal(bucket.status()), outbox);
   start_get(arrival,
             {.purpose = GetPurpose::kExplain,
-             .bucket = explain.bucket,
+             .bucket = (*bucket)->stored_name(),
              .key = explain.key,
-             .place = environment_.view.place(explain.bucket, explain.key),
+             .place = environment_.view.place((*bucket)->stored_name(), explain.key),
              .conflict = conflict_of(**bucket),
              .deadline = std::min(arrival.deadline, arrival.now + kExplainTimeout)},
             outbox);
@@ -294,7 +294,7 @@ void Coordinator::on(const Arrival& arrival, const ClientScan& scan, MessageOutb
   }
   const size_t limit = scan.limit == 0 ? ScanRequest::kEntriesMax : scan.limit;
   scans_.start(arrival.requester,
-               {.bucket = scan.bucket,
+               {.bucket = bucket->stored_name(),
                 .prefix = scan.prefix,
                 .after = *after,
                 .limit = std::min(limit, ScanRequest::kEntriesMax),

@@ -36,7 +36,7 @@ Result<GetRequest::Plan> Gets::plan(const GetRequest::Question& question, Time n
     }
     return plan;
   }
-  const BucketDescription* bucket = view.ring().description().find_bucket(question.bucket);
+  const BucketDescription* bucket = view.ring().description().find_stored_bucket(question.bucket);
   if (bucket == nullptr) return invalid_argument("there is no such bucket any more");
   const Result<uint32_t> read_quorum = quorum_for("r", question.r, bucket->read_quorum, owners);
   if (!read_quorum.ok()) return read_quorum.status();

@@ -52,7 +52,7 @@ void Puts::start(const Arrival& arrival, ClientPut&& put, const BucketDescriptio
   const size_t bytes = bytes_of(put);
   const uint64_t ttl_ms = put.ttl_ms.value_or(bucket.ttl_ms);
   stamp.place = place;
-  stamp.bucket = put.bucket;
+  stamp.bucket = bucket.stored_name();
   stamp.key = put.key;
   stamp.kind = put.tombstone ? VersionKind::kTombstone : VersionKind::kValue;
   stamp.value = std::move(put.value);
@@ -65,7 +65,7 @@ void Puts::start(const Arrival& arrival, ClientPut&& put, const BucketDescriptio
 
   environment_.held_bytes += bytes;
   const RequestNumber request = insert(PutRequest(arrival.requester,
-                                                  {.bucket = std::move(put.bucket),
+                                                  {.bucket = stamp.bucket,
                                                    .key = std::move(put.key),
                                                    .place = std::move(place),
                                                    .conflict = stamp.conflict,
@@ -103,7 +103,7 @@ void Puts::read_first(RequestNumber request, StampPut stamp, Time now, MessageOu
   const RingView& view = environment_.view;
   PutRequest& put = puts_.at(request);
   const std::vector<NodeId> owners = view.owners_of(put.asked().place.partition);
-  const BucketDescription* bucket = view.ring().description().find_bucket(put.asked().bucket);
+  const BucketDescription* bucket = view.ring().description().find_stored_bucket(put.asked().bucket);
   CHECK(bucket != nullptr);  // or the put has failed for it
   const Result<uint32_t> read_quorum = quorum_for("r", 0, bucket->read_quorum, owners.size());
   put.stage() = Reading{std::move(stamp), Quorum(owners, *read_quorum), {}};
@@ -316,11 +316,16 @@ void Puts::fail(RequestNumber request, const std::string& why, Time now, Message
   finish(request, put.may_be_written() ? unknown_outcome(put, why) : refusal(unavailable(why)), now, outbox);
 }
 
-// A forced ring may stem from one that is older than the bucket.
+// The bucket may have been dropped, and a forced ring may stem from one that is older than the bucket.
 bool Puts::fails_for_its_bucket(RequestNumber request, Time now, MessageOutbox& outbox) {
   const std::string& bucket = puts_.at(request).asked().bucket;
-  if (environment_.view.ring().description().find_bucket(bucket) != nullptr) return false;
-  fail(request, cat("the ring was forced, and has no bucket ", display_key(bucket)), now, outbox);
+  const RingDescription& ring = environment_.view.ring().description();
+  if (ring.find_stored_bucket(bucket) != nullptr) return false;
+  const std::string name = display_key(plain_bucket(bucket));
+  fail(request,
+       ring.has_dropped(bucket) ? cat("bucket ", name, " was dropped")
+                                : cat("the ring was forced, and has no bucket ", name),
+       now, outbox);
   return true;
 }
 

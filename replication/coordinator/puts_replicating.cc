@@ -28,7 +28,7 @@ void Puts::on(PutStamped stamped, Time now, MessageOutbox& outbox) {
 PutCopies Puts::copies_of(const PutRequest& put, Time now) const {
   const RingView& view = environment_.view;
   const PutRequest::Asked& asked = put.asked();
-  const BucketDescription* bucket = view.ring().description().find_bucket(asked.bucket);
+  const BucketDescription* bucket = view.ring().description().find_stored_bucket(asked.bucket);
   CHECK(bucket != nullptr);  // or the put has failed for it
   Result<WriteTargets> targets = write_targets(view, asked.place.partition, asked.w, bucket->write_quorum);
   // More than a ring that came meanwhile has: no number of owners is enough.

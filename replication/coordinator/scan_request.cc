@@ -26,6 +26,15 @@ size_t bytes_of(const ScanEntry& entry) {
   return bytes;
 }
 
+uint64_t first_expiry_of(const Record& record, uint64_t now_ms) {
+  uint64_t first = 0;
+  for (const Version& version : record.versions) {
+    if (!is_live(version, now_ms) || version.expires_at_ms == 0) continue;
+    first = first == 0 ? version.expires_at_ms : std::min(first, version.expires_at_ms);
+  }
+  return first;
+}
+
 }  // namespace
 
 // A cursor is some storage key, which begins with its token.
@@ -50,13 +59,15 @@ std::vector<NodeId> ScanRequest::usable_owners(const RingView& view, Partition p
 
 uint32_t ScanRequest::owners_needed(const RingView& view, Partition partition) const {
   const auto owners = static_cast<uint32_t>(view.ring().read_list(partition).size());
-  const BucketDescription* bucket = view.ring().description().find_bucket(question_.bucket);
+  const BucketDescription* bucket = view.ring().description().find_stored_bucket(question_.bucket);
   if (bucket == nullptr || bucket->read_quorum == 0) return majority_of(owners);
   return std::min(bucket->read_quorum, owners);
 }
 
 // Adds the partition to what its owners are asked, or says why it can't be read.
 Status ScanRequest::plan(const RingView& view, Partition partition) {
+  if (view.ring().description().has_dropped(question_.bucket))
+    return invalid_argument(cat("bucket ", display_key(plain_bucket(question_.bucket)), " was dropped"));
   const std::vector<NodeId> owners = view.owners_of(partition);
   const uint32_t needed = owners_needed(view, partition);
   std::vector<NodeId> usable = usable_owners(view, partition);
@@ -278,7 +289,7 @@ void ScanRequest::take(const Copies& found, const std::string& horizon, const Ri
 void ScanRequest::add(std::string_view storage_key, const Record& record, uint64_t now_ms) {
   const std::optional<StorageKeyParts> parts = parse_storage_key(storage_key);
   if (!parts || !record.has_live_value(now_ms)) return;
-  ScanEntry entry{std::string(parts->key), {}};
+  ScanEntry entry{std::string(parts->key), {}, first_expiry_of(record, now_ms)};
   if (question_.values) entry.values = live_values(record, now_ms);
   page_bytes_ += bytes_of(entry);
   entries_.push_back(std::move(entry));

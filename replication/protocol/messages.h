@@ -1,5 +1,6 @@
 // What the coordinator, the replicas and the shell say to each other. A node's own replica is addressed like
-// any other, through the outbox, so that a local and a remote copy have one path.
+// any other, through the outbox, so that a local and a remote copy have one path. Buckets are given by their
+// stored names (base/stored_bucket.h), except inside a client's request.
 #pragma once
 
 #include <cstdint>
@@ -377,6 +378,7 @@ struct TransientRead {
 struct EraseRecord {
   Place place;
   std::string storage_key;
+  RequestNumber request = 0;  // set for a record of a dropped bucket, which is answered by a ReplicaPutAck
 };
 
 // To the door that the request came through.

@@ -8,6 +8,7 @@
 #include "base/plants.h"
 #include "base/text.h"
 #include "replication/protocol/large_records.h"
+#include "storage/record/storage_key.h"
 
 namespace ringkv {
 namespace {
@@ -108,6 +109,10 @@ void Replica::on(NodeId from, ReplicaPut put, Time now, WallMicros wall_now, Mes
 }
 
 void Replica::on(EraseRecord erase, Time now, WallMicros wall_now, MessageOutbox& outbox) {
+  if (erase.request != 0) {
+    if (Status status = check_owned(erase.place, ""); !status.ok())
+      return refuse(erase, std::move(status), outbox);
+  }
   take(std::move(erase), now, wall_now, outbox);
 }
 
@@ -171,6 +176,12 @@ Replica::Step Replica::try_change(Change& change, const std::string* bytes, Time
     const auto* put = std::get_if<StampPut>(&change);  // an erasure has no deadline
     return refused(timed_out(put != nullptr ? put->key : std::get<Merge>(change).put.key, "written"));
   }
+  const bool is_dropped = is_of_dropped_bucket(place);
+  if (is_dropped && std::holds_alternative<StampPut>(change))
+    return refused(unavailable("its bucket was dropped, and nothing was written"));
+  // The sender may not know of the drop yet. It gets an acknowledgement, so that it doesn't try again.
+  if (is_dropped && std::holds_alternative<Merge>(change) && !planted(Plant::kStoreDroppedRecords))
+    return refused({});
   RecordHead newest;
   if (bytes == nullptr || store_.pending(place) != 0) {
     Result<std::optional<RecordHead>> found = store_.newest_head_at_hand(place);
@@ -181,6 +192,10 @@ Replica::Step Replica::try_change(Change& change, const std::string* bytes, Time
     Result<RecordHead> decoded = decode_record_head(*bytes);
     if (!decoded.ok()) return refused(decoded.status());
     newest = std::move(*decoded);
+  }
+  if (is_dropped && std::holds_alternative<EraseRecord>(change)) {
+    discard(std::get<EraseRecord>(change), newest, outbox);
+    return Step::kDone;
   }
   if (needs_leaf_check(change, newest)) return wait_for_read(change, SumLeaf::kAlways, outbox);
   store_.restore(newest.context);
@@ -412,6 +427,22 @@ void Replica::apply(const EraseRecord& erase, const RecordHead& newest, const Re
   outbox.staged();
 }
 
+bool Replica::is_of_dropped_bucket(const Place& place) const {
+  const RingDescription& ring = ring_->description();
+  if (ring.last_drop_epoch == 0) return false;
+  const std::optional<StorageKeyParts> parts = parse_storage_key(place.storage_key);
+  return parts && ring.has_dropped(parts->bucket);
+}
+
+void Replica::discard(const EraseRecord& erase, const RecordHead& newest, MessageOutbox& outbox) {
+  if (erase.request == 0) return;  // the sweeper asked before the drop, and hasn't checked the ownership
+  if (!newest.absent()) {
+    store_.discard(erase.place, newest);
+    outbox.staged();
+  }
+  outbox.send(settings_.self, ReplicaPutAck{erase.request, settings_.self, {}, {}});
+}
+
 // Who has noted what was known before, and reads now, may find it gone.
 void Replica::erase(const Place& place, const RecordHead& newest, const CausalContext& context) {
   store_.erase(place, newest, context);
@@ -459,6 +490,11 @@ void Replica::refuse(const Merge& merge, Status status, MessageOutbox& outbox) {
   if (merge.put.request == 0) return;
   outbox.send(merge.from,
               ReplicaPutAck{merge.put.request, settings_.self, named(merge.put.key, std::move(status)), {}});
+}
+
+void Replica::refuse(const EraseRecord& erase, Status status, MessageOutbox& outbox) {
+  if (erase.request == 0) return;
+  outbox.send(settings_.self, ReplicaPutAck{erase.request, settings_.self, std::move(status), {}});
 }
 
 void Replica::refuse_change(const Change& change, const Status& status, MessageOutbox& outbox) {

@@ -170,6 +170,8 @@ class Replica {
   void apply(Merge& merge, const RecordHead& newest, const Record* held, MessageOutbox& outbox);
   void apply(const EraseRecord& erase, const RecordHead& newest, const Record* held, WallMicros wall_now,
              MessageOutbox& outbox);
+  bool is_of_dropped_bucket(const Place& place) const;
+  void discard(const EraseRecord& erase, const RecordHead& newest, MessageOutbox& outbox);
   void stage(const Merge& merge, EncodedRecord record, const RecordHead& newest, MessageOutbox& outbox);
   void erase(const Place& place, const RecordHead& newest, const CausalContext& context);
   // A floor on either side speaks of this key too: contexts are raised by what it changes here.
@@ -179,7 +181,7 @@ class Replica {
   void acknowledge_unchanged(const Merge& merge, MessageOutbox& outbox);
   void refuse(const StampPut& put, Status status, MessageOutbox& outbox);
   void refuse(const Merge& merge, Status status, MessageOutbox& outbox);
-  void refuse(const EraseRecord&, const Status&, MessageOutbox&) {}
+  void refuse(const EraseRecord& erase, Status status, MessageOutbox& outbox);
   void refuse_change(const Change& change, const Status& status, MessageOutbox& outbox);
   Status check_space(const Merge& merge, const RecordHead& newest) const;
 

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/limits.h"
+#include "base/plants.h"
 #include "base/text.h"
 #include "replication/ring/placer.h"
 #include "replication/topology/member_tables.h"
@@ -43,7 +44,9 @@ Result<RingDescription> with_new_bucket(RingDescription ring, const BucketInfo& 
       .conflict = bucket.conflict == "lww" ? BucketConflict::kLastWriterWins : BucketConflict::kSiblings,
       .read_quorum = bucket.r,
       .write_quorum = bucket.w,
-      .ttl_ms = bucket.ttl_ms};
+      .ttl_ms = bucket.ttl_ms,
+      .generation = ring.last_drop_epoch == 0 || planted(Plant::kReuseDroppedBucket) ? 0 : ring.epoch + 1};
+  std::erase(ring.dropped_names, made.name);
   const auto behind = std::find_if(ring.buckets.begin(), ring.buckets.end(),
                                    [&](const BucketDescription& other) { return made.name < other.name; });
   ring.buckets.insert(behind, made);
@@ -64,6 +67,18 @@ Result<RingDescription> with_changed_bucket(RingDescription ring, std::string_vi
   if (Status status = check_quorums(ring, bucket->read_quorum, bucket->write_quorum); !status.ok())
     return status;
   if (Status status = check_ttl(bucket->ttl_ms); !status.ok()) return status;
+  return ring;
+}
+
+Result<RingDescription> without_bucket(RingDescription ring, const std::string& name) {
+  if (name.empty()) return invalid_argument("the default bucket can't be dropped");
+  std::vector<std::string>& dropped = ring.dropped_names;
+  if (std::find(dropped.begin(), dropped.end(), name) != dropped.end()) return ring;
+  if (std::erase_if(ring.buckets, [&](const BucketDescription& one) { return one.name == name; }) == 0)
+    return invalid_argument(cat("there is no bucket ", display_key(name), "; see `kvctl bucket list`"));
+  if (dropped.size() == kDroppedNamesMax) dropped.erase(dropped.begin());
+  dropped.push_back(name);
+  ring.last_drop_epoch = ring.epoch + 1;
   return ring;
 }
 
@@ -121,6 +136,10 @@ RingEdit changed_bucket(std::string_view name, const Admin::BucketChange& change
   return [name = std::string(name), change](const RingDescription& ring) {
     return with_changed_bucket(ring, name, change);
   };
+}
+
+RingEdit dropped_bucket(std::string_view name) {
+  return [name = std::string(name)](const RingDescription& ring) { return without_bucket(ring, name); };
 }
 
 RingEdit opened() {

@@ -16,6 +16,8 @@ using RingEdit = std::function<Result<RingDescription>(const RingDescription&)>;
 // INVALID_ARGUMENT says what is wrong with the bucket.
 RingEdit new_bucket(const BucketInfo& bucket);
 RingEdit changed_bucket(std::string_view name, const Admin::BucketChange& change);
+// The ring must use kBucketDropFeature before the result is proposed.
+RingEdit dropped_bucket(std::string_view name);
 
 // From now on there are data: joining is no longer done by this alone.
 RingEdit opened();

@@ -1,5 +1,6 @@
 // Keys of the `data` family: token (8 bytes, big-endian), bucket, a zero byte, key. So a partition is one
 // contiguous range, in token order: streamed and dropped sequentially. Bucket names have no zero byte.
+// The bucket is given by its stored name (base/stored_bucket.h).
 #pragma once
 
 #include <optional>

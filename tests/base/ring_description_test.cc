@@ -239,12 +239,12 @@ TEST(RingDescription, RefusesWhatBreaksARule) {
 
 TEST(RingDescription, RefusesAnotherFormatWithBothNumbers) {
   std::string bytes = encode_ring_description(two_nodes());
-  bytes[0] = 5;
+  bytes[0] = 6;
 
   const Result<RingDescription> decoded = decode_ring_description(bytes);
 
   ASSERT_FALSE(decoded.ok());
-  EXPECT_EQ(decoded.status().message(), "ring description: format 5, this build reads 1 to 4");
+  EXPECT_EQ(decoded.status().message(), "ring description: format 6, this build reads 1 to 5");
 }
 
 TEST(RingDescription, TruncatedOrExtendedBytesAreCorrupt) {
@@ -334,6 +334,45 @@ TEST(RingDescription, WithFeaturesIsFormat4) {
   EXPECT_EQ(*decode_ring_description(bytes), ring);
   ring.features = {"a b"};
   EXPECT_EQ(decode_ring_description(encode_ring_description(ring)).status().code(), StatusCode::kCorruption);
+}
+
+RingDescription after_drops() {
+  RingDescription ring;
+  ring.epoch = 9;
+  ring.cluster = {0xC1};
+  ring.members = {member(1, "n1", "a")};
+  ring.owners = {0};
+  ring.buckets = {{.name = ""}, {.name = "b", .generation = 8}};
+  ring.secret = std::string(32, 's');
+  ring.features = {"bucket-drop"};
+  ring.last_drop_epoch = 7;
+  ring.dropped_names = {"old"};
+  return ring;
+}
+
+TEST(RingDescription, AfterADropIsFormat5) {
+  const std::string bytes = *from_base64(
+      "BQEAAAAAAAAACQAAAAAAAADBAAAAAAAAAAAEc2hhMQADAQEAAAAAAAAAZQAAAAAAAAACbjEB"
+      "YQAAAAAAAPA/AAEBAAAAAAABC2J1Y2tldC1kcm9wAgAAAAAAAWIAAAAABwEDb2xkAAggc3Nz"
+      "c3Nzc3Nzc3Nzc3Nzc3Nzc3Nzc3Nzc3Nzc3Nzc3M=");
+
+  EXPECT_EQ(encode_ring_description(after_drops()), bytes);
+  EXPECT_EQ(*decode_ring_description(bytes), after_drops());
+}
+
+TEST(RingDescription, TellsDroppedBucketsFromThoseOfALaterRing) {
+  const RingDescription ring = after_drops();
+  EXPECT_EQ(ring.find_stored_bucket("b#8"), &ring.buckets[1]);
+  for (const char* dropped : {"old", "b", "b#6"}) {
+    EXPECT_TRUE(ring.has_dropped(dropped)) << dropped;
+    EXPECT_EQ(ring.find_stored_bucket(dropped), nullptr) << dropped;
+  }
+  for (const char* kept : {"", "b#8", "b#11", "later#10"}) EXPECT_FALSE(ring.has_dropped(kept)) << kept;
+  EXPECT_FALSE(two_nodes().has_dropped("later"));
+}
+
+TEST(RingDescription, AGenerationDoesNotMoveAKey) {
+  EXPECT_EQ(digest_of("b#8", "key"), digest_of("b", "key"));
 }
 
 }  // namespace

@@ -143,6 +143,11 @@ void fill(const ClientThrottle& throttle, wire::ClientRequest& request) {
 void fill(const ClientPurge& purge, wire::ClientRequest& request) {
   request.mutable_purge()->set_node(purge.node);
 }
+void fill(const ClientCompact& compact, wire::ClientRequest& request) {
+  request.mutable_purge()->set_node(compact.node);
+  request.set_compact(true);
+}
+void fill(const ClientDropBucket& drop, wire::ClientRequest& request) { request.set_drop_bucket(drop.name); }
 void fill(const ClientScrub& scrub, wire::ClientRequest& request) {
   request.mutable_scrub()->set_node(scrub.node);
 }
@@ -249,6 +254,8 @@ Result<ClientRequest::Body> body_from(const wire::ClientRequest& request, std::s
   if (request.has_transfers()) return Body(ClientTransfers{request.transfers().node()});
   if (request.has_throttle()) return Body(ClientThrottle{request.throttle()});
   if (request.has_repair()) return Body(body_from(request.repair()));
+  if (request.has_drop_bucket()) return Body(ClientDropBucket{request.drop_bucket()});
+  if (request.compact()) return Body(ClientCompact{request.purge().node()});
   if (request.has_purge()) return Body(ClientPurge{request.purge().node()});
   if (request.has_scrub()) return Body(ClientScrub{request.scrub().node()});
   if (request.has_partition_sizes()) return Body(ClientPartitionSizes{request.partition_sizes().node()});

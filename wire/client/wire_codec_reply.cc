@@ -148,6 +148,7 @@ void fill(const ScanPage& page, wire::ClientReply& reply, ValueList& values) {
   for (const ScanEntry& entry : page.entries) {
     wire::Entry& item = *message.add_entries();
     item.set_key(entry.key);
+    item.set_expires_at_ms(entry.expires_at_ms);
     for (const std::string& value : entry.values) {
       item.add_value_bytes(value.size());
       values.add(value);
@@ -160,7 +161,7 @@ ScanPage body_from(const wire::Page& message, ValueReader& values) {
   page.after = message.after();
   page.entries.reserve(static_cast<size_t>(message.entries_size()));
   for (const wire::Entry& item : message.entries())
-    page.entries.push_back({item.key(), values_from(item.value_bytes(), values)});
+    page.entries.push_back({item.key(), values_from(item.value_bytes(), values), item.expires_at_ms()});
   return page;
 }
 

@@ -2,6 +2,7 @@
 #include <utility>
 
 #include "base/ring_description.h"
+#include "base/stored_bucket.h"
 #include "base/text.h"
 #include "storage/record/record_codec.h"
 #include "wire/peer/peer_codec_bodies.h"
@@ -94,7 +95,7 @@ Status append_values(const ReplicaPut& put, WireCodec&, std::string& out) {
 
 ReplicaPut from_body(const peer_wire::ReplicaPut& body, PeerIncoming& in) {
   ReplicaPut put;
-  put.bucket = in.text(body.bucket(), kNameBytesMax, "bucket");
+  put.bucket = in.text(body.bucket(), kStoredBucketBytesMax, "bucket");
   put.key = in.text(body.key(), kKeyBytesMax, "key");
   if (put.key.empty()) in.fail("key");
   put.conflict = in.choice(body.conflict(), Conflict::kLastWriterWins, "conflict rule");
@@ -126,7 +127,7 @@ void fill(const ReplicaGet& get, peer_wire::ReplicaGet& body) {
 
 ReplicaGet from_body(const peer_wire::ReplicaGet& body, PeerIncoming& in) {
   ReplicaGet get;
-  get.bucket = in.text(body.bucket(), kNameBytesMax, "bucket");
+  get.bucket = in.text(body.bucket(), kStoredBucketBytesMax, "bucket");
   get.key = in.text(body.key(), kKeyBytesMax, "key");
   if (get.key.empty()) in.fail("key");
   get.digest = body.digest();
@@ -185,7 +186,7 @@ void fill(const ReplicaScan& scan, peer_wire::ReplicaScan& body) {
 
 ReplicaScan from_body(const peer_wire::ReplicaScan& body, PeerIncoming& in) {
   ReplicaScan scan;
-  scan.bucket = in.text(body.bucket(), kNameBytesMax, "bucket");
+  scan.bucket = in.text(body.bucket(), kStoredBucketBytesMax, "bucket");
   scan.prefix = body.prefix();
   scan.after = body.after();
   if (in.count(body.partitions_size(), kPartitionsMax, "partitions"))

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "base/ring_description.h"
+#include "base/stored_bucket.h"
 #include "storage/record/record_codec.h"
 #include "wire/peer/peer_codec_bodies.h"
 #include "wire/peer/peer_codec_packed.h"
@@ -134,7 +135,7 @@ Status append_values(const HintPut& put, WireCodec&, std::string& out) {
 HintPut from_body(const peer_wire::HintPut& body, PeerIncoming& in) {
   HintPut put;
   put.intended.value = body.intended();
-  put.bucket = in.text(body.bucket(), kNameBytesMax, "bucket");
+  put.bucket = in.text(body.bucket(), kStoredBucketBytesMax, "bucket");
   put.key = in.text(body.key(), kKeyBytesMax, "key");
   if (put.key.empty()) in.fail("key");
   put.conflict = in.choice(body.conflict(), Conflict::kLastWriterWins, "conflict rule");
@@ -158,7 +159,7 @@ Status append_values(const HintCovered& covered, WireCodec&, std::string& out) {
 HintCovered from_body(const peer_wire::HintCovered& body, PeerIncoming& in) {
   HintCovered covered;
   covered.intended.value = body.intended();
-  covered.bucket = in.text(body.bucket(), kNameBytesMax, "bucket");
+  covered.bucket = in.text(body.bucket(), kStoredBucketBytesMax, "bucket");
   covered.key = in.text(body.key(), kKeyBytesMax, "key");
   if (covered.key.empty()) in.fail("key");
   ByteReader reader(in.peek_values());

@@ -45,6 +45,12 @@ TEST(Admin, ChangesOfBucketsAreOkOrSayWhyNot) {
   EXPECT_EQ(store.last<ClientChangeBucket>().change.r, 1U);
 }
 
+TEST(Admin, CompactSaysThatAnOlderReleaseOnlyPurged) {
+  RecordingStore store;
+  store.reply.body = PurgeReport();
+  EXPECT_EQ(Admin(store).compact("n2").status().code(), StatusCode::kForbidden);
+}
+
 TEST(Admin, APlanIsDraftedCommittedAndCancelledByEpoch) {
   RecordingStore store;
   Admin admin(store);

@@ -1,0 +1,52 @@
+// Deletes many keys through any Store. To remove a whole bucket, Admin::drop_bucket is faster and atomic.
+//
+// Each key gets an ordinary delete, so these calls are not atomic: after a failure some keys are gone and
+// others are not. They keep up to 256 deletes under way, and try a delete up to five times while the cluster
+// can't take it. They wait, so they must not be called from a store's callback.
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "ringkv/status.h"
+#include "ringkv/store.h"
+
+namespace ringkv {
+
+struct RemoveOptions {
+  std::string bucket = {};  // empty: the default bucket
+  // These have the same meaning as in PutOptions.
+  uint32_t w = 0;
+  std::optional<Durability> durability = {};
+  bool primary = false;
+  std::chrono::milliseconds timeout = kRequestTimeoutDefault;  // of one request
+};
+
+// A key that is absent is no error. UNKNOWN_OUTCOME: at least one delete may or may not have been applied.
+Status remove_keys(Store& store, const std::vector<std::string>& keys, const RemoveOptions& options = {});
+
+struct RemoveProgress {
+  uint64_t removed = 0;   // keys, by this call
+  double share_done = 0;  // of the scan, 0 to 1
+  std::string after;      // a scan's cursor: all keys up to it are done. Empty at the end.
+};
+
+struct RemovePrefixOptions {
+  RemoveOptions remove = {};
+  std::string after = {};  // resumes at the RemoveProgress::after of an earlier call
+  // Called on the caller's thread after each page of the scan. Return false to stop.
+  std::function<bool(const RemoveProgress&)> on_progress = {};
+};
+
+// Deletes every key that begins with `prefix`, which must not be empty, and returns the last progress. A key
+// that is written meanwhile, or that only a hint holds, may survive. Repeating the call after a failure
+// deletes the rest; `after` only saves it the scan of what is done.
+Result<RemoveProgress> remove_prefix(Store& store, std::string_view prefix,
+                                     const RemovePrefixOptions& options = {});
+
+}  // namespace ringkv

@@ -1,0 +1,145 @@
+#include "replication/convergence/bucket_eraser.h"
+
+#include <algorithm>
+#include <charconv>
+#include <chrono>
+#include <iterator>
+#include <utility>
+
+#include "base/text.h"
+#include "storage/record/storage_key.h"
+
+namespace ringkv {
+namespace {
+
+constexpr Duration kEraserRetryPause = std::chrono::seconds(1);
+constexpr uint32_t kSavesPerWalk = 64;  // each costs a sync
+
+// Returns the first partition that is not known to be clear of the buckets dropped up to `drop_epoch`.
+Partition saved_position(std::string_view saved, uint64_t drop_epoch) {
+  const std::string epoch = cat(drop_epoch, " ");
+  Partition first = 0;
+  if (saved.starts_with(epoch))
+    std::from_chars(saved.data() + epoch.size(), saved.data() + saved.size(), first);
+  return first;
+}
+
+}  // namespace
+
+BucketEraser::BucketEraser(ConvergenceEnvironment& environment, std::string_view saved)
+    : environment_(environment), drop_epoch_(environment.view.ring().description().last_drop_epoch) {
+  if (drop_epoch_ != 0) start_at(saved_position(saved, drop_epoch_));
+}
+
+void BucketEraser::on_ring() {
+  const uint64_t drop_epoch = environment_.view.ring().description().last_drop_epoch;
+  if (std::exchange(drop_epoch_, drop_epoch) != drop_epoch) start_at(0);
+}
+
+void BucketEraser::start_at(Partition first) {
+  left_.clear();
+  for (Partition partition = first; partition < environment_.view.ring().partitions(); ++partition)
+    left_.insert(left_.end(), partition);
+  saved_ = first;
+  starts_after_ = environment_.store.last_staged();
+  walk_.reset();
+  rests_until_ = {};
+  erased_ = 0;
+}
+
+void BucketEraser::tick(Moment moment, MessageOutbox& outbox) {
+  if (left_.empty() || walk_ || moment.now < rests_until_) return;
+  if (environment_.store.last_committed() >= starts_after_) walk_next_partition(moment.now, outbox);
+}
+
+bool BucketEraser::owns(Partition partition) const {
+  return environment_.view.ring().is_owner(environment_.view.self(), partition);
+}
+
+// A partition that this node no longer owns must not be written to. It stays on the list until it has been
+// dropped as a whole, because the node may come to own it again before that.
+void BucketEraser::walk_next_partition(Time now, MessageOutbox& outbox) {
+  auto next = left_.begin();
+  while (next != left_.end() && !owns(*next))
+    next = environment_.store.has_anything_of(*next) ? std::next(next) : left_.erase(next);
+  save_position(outbox);
+  if (next == left_.end()) return retry_later(now);
+  walk_ = Walk{.partition = *next};
+  read_on(outbox);
+}
+
+void BucketEraser::read_on(MessageOutbox& outbox) {
+  walk_->ticket = environment_.next_number();
+  RangeStep step;
+  step.partition = walk_->partition;
+  step.ring_partitions = environment_.view.ring().partitions();
+  step.leaves.set();
+  step.after = walk_->after;
+  step.records = false;
+  outbox.send(environment_.settings.self, ReadRange{walk_->ticket, std::move(step)});
+}
+
+bool BucketEraser::on(RangeRead& read, Moment moment, MessageOutbox& outbox) {
+  if (!walk_ || read.ticket != walk_->ticket) return false;
+  if (!read.status.ok()) {
+    retry_later(moment.now);
+    return true;
+  }
+  const RingView& view = environment_.view;
+  for (RangeEntry& entry : read.slice.entries) {
+    const std::optional<StorageKeyParts> parts = parse_storage_key(entry.storage_key);
+    if (!parts || !view.ring().description().has_dropped(parts->bucket)) continue;
+    Place place = view.place(parts->bucket, parts->key);
+    const RequestNumber request = environment_.next_number();
+    walk_->erasures.insert(request);
+    outbox.send(view.self(), EraseRecord{std::move(place), std::move(entry.storage_key), request});
+  }
+  walk_->after = std::move(read.slice.last);
+  walk_->at_end = read.slice.at_end;
+  advance(moment.now, outbox);
+  return true;
+}
+
+bool BucketEraser::on(const ReplicaPutAck& ack, Moment moment, MessageOutbox& outbox) {
+  if (!walk_ || walk_->erasures.erase(ack.request) == 0) return false;
+  if (ack.status.ok()) {
+    ++erased_;
+    advance(moment.now, outbox);
+  } else {
+    retry_later(moment.now);
+  }
+  return true;
+}
+
+void BucketEraser::advance(Time now, MessageOutbox& outbox) {
+  if (!walk_->erasures.empty()) return;
+  if (!walk_->at_end) return read_on(outbox);
+  left_.erase(walk_->partition);
+  walk_.reset();
+  walk_next_partition(now, outbox);
+}
+
+void BucketEraser::retry_later(Time now) {
+  walk_.reset();
+  rests_until_ = now + kEraserRetryPause;
+}
+
+void BucketEraser::save_position(MessageOutbox& outbox) {
+  const Partition all = environment_.view.ring().partitions();
+  const Partition first = left_.empty() ? all : *left_.begin();
+  if (first < std::min(all, saved_ + std::max(all / kSavesPerWalk, 1U))) return;
+  saved_ = first;
+  outbox.record({std::string(kBucketsErasedKey), cat(drop_epoch_, " ", first)});
+}
+
+// Admin::drop_progress reads these.
+void BucketEraser::add_to(Metrics& metrics) const {
+  const auto owned = static_cast<uint64_t>(
+      std::count_if(left_.begin(), left_.end(), [this](Partition partition) { return owns(partition); }));
+  metrics.gauge("bucket_drop.epoch", drop_epoch_, "The latest epoch that dropped a bucket.");
+  metrics.gauge("bucket_drop.erased", erased_, "Records erased since the latest drop of a bucket.");
+  metrics.gauge("bucket_drop.partitions_left", owned,
+                "Owned partitions that may still hold records of dropped buckets.");
+}
+
+}  // namespace ringkv

@@ -1,0 +1,67 @@
+// Erases the records of dropped buckets from this node's store.
+//
+// A bucket's keys are spread over all partitions, so after each drop the eraser walks the whole store once, a
+// slice at a time. Nobody reads those records meanwhile, and the replica stores no new ones. The position is
+// saved, so that the walk resumes after a restart.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+
+#include "base/metrics.h"
+#include "replication/convergence/convergence_environment.h"
+
+namespace ringkv {
+
+// In Family::kMeta: "EPOCH PARTITION", both decimal. No partition below that one holds records of the buckets
+// that were dropped up to that epoch. If the record is missing, the walk starts at the first partition.
+inline constexpr std::string_view kBucketsErasedKey = "buckets-erased";
+
+class BucketEraser {
+ public:
+  // `saved` is the value of kBucketsErasedKey.
+  BucketEraser(ConvergenceEnvironment& environment, std::string_view saved);
+
+  // Call after the replica and the environment have the new ring.
+  void on_ring();
+  void tick(Moment moment, MessageOutbox& outbox);
+  // Both return false if the answer is not for the eraser.
+  bool on(RangeRead& read, Moment moment, MessageOutbox& outbox);
+  bool on(const ReplicaPutAck& ack, Moment moment, MessageOutbox& outbox);
+
+  void add_to(Metrics& metrics) const;
+
+ private:
+  // The walk over one partition. It waits either for a read or for erasures.
+  struct Walk {
+    Partition partition = 0;
+    std::string after = {};
+    uint64_t ticket = 0;
+    std::set<RequestNumber> erasures = {};
+    bool at_end = false;
+  };
+
+  void start_at(Partition first);
+  bool owns(Partition partition) const;
+  void walk_next_partition(Time now, MessageOutbox& outbox);
+  void read_on(MessageOutbox& outbox);
+  void advance(Time now, MessageOutbox& outbox);
+  void retry_later(Time now);
+  void save_position(MessageOutbox& outbox);
+
+  ConvergenceEnvironment& environment_;
+
+  uint64_t drop_epoch_ = 0;  // of the drop that the walk is for
+  std::set<Partition> left_;
+  Partition saved_ = 0;
+  BatchNumber starts_after_ = 0;  // the last batch that may hold records of a dropped bucket
+  std::optional<Walk> walk_;
+  Time rests_until_{};
+
+  uint64_t erased_ = 0;  // since that drop, in this boot
+};
+
+}  // namespace ringkv

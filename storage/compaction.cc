@@ -1,0 +1,23 @@
+#include "storage/compaction.h"
+
+#include <map>
+#include <string>
+
+namespace ringkv {
+
+uint64_t stored_bytes(const Engine& engine) {
+  std::map<std::string, uint64_t> figures = engine.statistics();
+  return figures["table_bytes"] + figures["memtable_bytes"];
+}
+
+Result<CompactReport> compact_store(Engine& engine) {
+  const uint64_t before = stored_bytes(engine);
+  // Keys have at most 16 bytes of ids and tokens before a bucket's name, which is ASCII.
+  const std::string above_all_keys(32, '\xff');
+  for (const Family family : {Family::kData, Family::kDigests, Family::kHints}) {
+    if (Status status = engine.reclaim(family, "", above_all_keys); !status.ok()) return status;
+  }
+  return CompactReport{.bytes_before = before, .bytes_after = stored_bytes(engine)};
+}
+
+}  // namespace ringkv
