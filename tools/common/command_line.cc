@@ -17,15 +17,26 @@ namespace {
 // In front of a word that CLI11 would misread. No word on a command line holds a zero byte.
 constexpr char kHidden = '\0';
 
-// "-5", "-2.5": no flag has such a name. Behind a flag it is that flag's value, and is left alone.
+// "-5", "-2.5". Behind a flag it is that flag's value, and is left alone.
 bool is_negative_number(const std::string& word, const std::string& before) {
   return word.size() > 1 && word[0] == '-' && word.find_first_not_of("0123456789.", 1) == std::string::npos &&
          !before.starts_with('-');
 }
 
+// The "-0" of `kvctl scan -0` looks like a number.
+bool is_flag_of_verb(const CLI::App& app, const std::vector<std::string>& words_before,
+                     const std::string& word) {
+  return !app.get_subcommands([&](const CLI::App* verb) {
+               return verb->get_option_no_throw(word) != nullptr &&
+                      std::find(words_before.begin(), words_before.end(), verb->get_name()) !=
+                          words_before.end();
+             })
+              .empty();
+}
+
 // CLI11 takes them from the last to the first. It would read "--context=" as "--context" and take the next
 // word for its value: split, the empty value stays one.
-std::vector<std::string> words_for(int argc, const char* const* argv) {
+std::vector<std::string> words_for(const CLI::App& app, int argc, const char* const* argv) {
   std::vector<std::string> words;
   bool flags_ended = false;
   for (int i = 1; i < argc; ++i) {
@@ -34,7 +45,8 @@ std::vector<std::string> words_for(int argc, const char* const* argv) {
     if (!flags_ended && word.size() > 3 && word.starts_with("--") && word.find('=') == word.size() - 1) {
       words.push_back(word.substr(0, word.size() - 1));
       words.emplace_back();
-    } else if (word == "++" || (!flags_ended && is_negative_number(word, argv[i - 1]))) {
+    } else if (word == "++" || (!flags_ended && is_negative_number(word, argv[i - 1]) &&
+                                !is_flag_of_verb(app, words, word))) {
       words.push_back(kHidden + word);
     } else {
       words.push_back(word);
@@ -186,7 +198,7 @@ std::optional<int> parse(CLI::App& app, int argc, const char* const* argv) {
   set_help_text(app);
   app.allow_extras();  // fault_of() names them better
   try {
-    app.parse(words_for(argc, argv));
+    app.parse(words_for(app, argc, argv));
   } catch (const CLI::ParseError& error) {
     // `kvctl wiat --help` is no question about kvctl.
     const auto unknown = fault_of(app);

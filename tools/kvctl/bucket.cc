@@ -1,10 +1,46 @@
+#include <algorithm>
+#include <chrono>
+#include <thread>
+
 #include "ringkv/json.h"
+#include "ringkv/text.h"
 #include "tools/common/replica_count.h"
+#include "tools/common/units.h"
 #include "tools/kvctl/plain_text.h"
+#include "tools/kvctl/progress.h"
 #include "tools/kvctl/standard_output.h"
 #include "tools/kvctl/verbs.h"
 
 namespace ringkv::tools {
+namespace {
+
+constexpr std::chrono::milliseconds kDropPollPause{200};
+
+int explain_drop(Session& session, const std::string& name) {
+  const Result<std::vector<BucketInfo>> buckets = session.admin().buckets();
+  if (!buckets.ok()) return fail(buckets.status());
+  if (std::none_of(buckets->begin(), buckets->end(), [&](const BucketInfo& one) { return one.name == name; }))
+    return fail(invalid_argument("there is no bucket " + display_key(name) + "; see `kvctl bucket list`"));
+  complain("nothing has happened; the same with --yes removes bucket " + display_key(name) +
+           " and all its keys for good");
+  return kConditionNotMet;
+}
+
+// Returns the last progress, when all members that answer are done or the time is up.
+Result<DropProgress> wait_for_erasure(Session& session, std::chrono::milliseconds timeout) {
+  const auto begun = std::chrono::steady_clock::now();
+  Progress shown("erased");
+  while (true) {
+    Result<DropProgress> progress = session.admin().drop_progress();
+    const auto waited =
+        std::chrono::duration_cast<std::chrono::milliseconds>(std::chrono::steady_clock::now() - begun);
+    if (!progress.ok() || progress->working.empty() || waited >= timeout) return progress;
+    shown.update(counted(progress->erased, "record"), progress->share_done);
+    std::this_thread::sleep_for(kDropPollPause);
+  }
+}
+
+}  // namespace
 
 int run(Session& session, const CreateBucketVerb& verb) {
   BucketInfo bucket = verb.bucket;
@@ -27,6 +63,25 @@ int run(Session& session, const ChangeBucketVerb& verb) {
   }
   const Status status = session.admin().change_bucket(verb.name, change);
   return status.ok() ? kDone : fail(status);
+}
+
+// The drop itself decides the exit code. The erasure needs nothing more from this command.
+int run(Session& session, const DropBucketVerb& verb) {
+  if (!verb.yes) return explain_drop(session, verb.name);
+  if (Status status = session.admin().drop_bucket(verb.name); !status.ok()) return fail(status);
+  complain("bucket " + display_key(verb.name) + " is dropped; the members erase their copies");
+  const Result<DropProgress> progress = wait_for_erasure(session, verb.timeout);
+  if (!progress.ok()) {
+    complain("they go on by themselves, but their progress is unknown: " + progress.status().to_string());
+    return kDone;
+  }
+  if (session.target().json) line_out(to_json(*progress));
+  complain("erased " + counted(progress->erased, "record") + ", counting each copy");
+  for (const std::string& member : progress->working)
+    complain(member + " has not finished, and goes on by itself; the same command shows its progress");
+  for (const std::string& member : progress->unknown)
+    complain(member + " gave no answer; it erases its copies when it returns");
+  return kDone;
 }
 
 int run(Session& session, const ListBucketsVerb&) {

@@ -134,6 +134,24 @@ int run(Session& session, const PurgeVerb& verb) {
   return finish(asked, session.target().json ? to_json(all) + '\n' : to_text(all));
 }
 
+int run(Session& session, const CompactVerb& verb) {
+  const Result<ClusterStatus> status = session.admin().status();
+  if (!status.ok()) return fail(status.status());
+  std::vector<MemberInfo> members = status->members;
+  std::erase_if(members, [&](const MemberInfo& one) { return !verb.node.empty() && one.name != verb.node; });
+  if (members.empty())
+    return fail(invalid_argument("no member of the ring is named " + display_key(verb.node)));
+  Admin patient(session.store(), verb.timeout);
+  MemberProgress progress("compact");
+  const auto purge_and_compact = [&](const std::string& name) -> Result<CompactReport> {
+    const Result<PurgeReport> purged = patient.purge(name);
+    return purged.ok() ? patient.compact(name) : purged.status();
+  };
+  const auto asked = ask_each(members, purge_and_compact, progress);
+  const CompactOfAll all = together(asked);
+  return finish(asked, session.target().json ? to_json(all) + '\n' : to_text(all));
+}
+
 // Records that don't fit what was written are a failure of their node's disk or memory.
 int run(Session& session, const ScrubVerb& verb) {
   const Result<ClusterStatus> status = session.admin().status();

@@ -42,6 +42,19 @@ int finish_write(const Session& session, const WriteFlags& flags, const Result<P
   return kDone;
 }
 
+// scan prints keys escaped, but KEY is taken as it is typed.
+void warn_if_escaped(Session& session, const std::string& key) {
+  const std::string meant = unescaped(key);
+  if (meant == key) return;
+  const Result<bool> exists = session.store().exists(key, session.get_options());
+  if (!exists.ok() || *exists) return;
+  complain(
+      "warning: there is no such key, and it looks escaped, as scan prints keys. del takes \\xHH literally. "
+      "To delete " +
+      display_key(meant) + ", give --key-b64 " + base64(meant) +
+      ", or pipe the output of scan or scan -0 into kvctl del --stdin");
+}
+
 }  // namespace
 
 int run(Session& session, const PutVerb& verb) {
@@ -55,6 +68,7 @@ int run(Session& session, const PutVerb& verb) {
 int run(Session& session, const DeleteVerb& verb) {
   const Result<PutOptions> options = session.write_options(verb.write);
   if (!options.ok()) return fail(options.status());
+  if (verb.write.operation_id.empty()) warn_if_escaped(session, verb.key);
   const Result<PutReceipt> receipt = session.store().remove(verb.key, *options);
   if (receipt.status().code() == StatusCode::kNotFound) return kDone;
   return finish_write(session, verb.write, receipt);

@@ -50,6 +50,19 @@ struct DeleteVerb {
   WriteFlags write;
 };
 
+struct DeletePrefixVerb {
+  std::string prefix;
+  std::string after;  // decoded
+  bool yes = false;
+  WriteFlags write;
+};
+
+// The keys come from standard input.
+struct DeleteListVerb {
+  bool raw = false;  // each key is known to end with a zero byte
+  WriteFlags write;
+};
+
 struct ExistsVerb {
   std::string key;
   uint32_t r = 0;
@@ -59,6 +72,7 @@ struct ScanVerb {
   std::string prefix;
   std::string after;   // decoded
   uint64_t limit = 0;  // 0: all
+  bool raw = false;    // each key is printed unescaped, and ends with a zero byte
 };
 
 struct LoadVerb {
@@ -106,6 +120,12 @@ struct ChangeBucketVerb {
   Admin::BucketChange change;
 };
 
+struct DropBucketVerb {
+  std::string name;
+  bool yes = false;
+  std::chrono::milliseconds timeout{0};  // for the members to erase their copies
+};
+
 struct ListBucketsVerb {};
 
 // Until it has become true; as long as Target::patience.
@@ -133,6 +153,11 @@ struct RepairVerb {
 };
 
 struct PurgeVerb {
+  std::chrono::milliseconds timeout{0};
+};
+
+struct CompactVerb {
+  std::string node;  // empty: all members
   std::chrono::milliseconds timeout{0};
 };
 
@@ -182,7 +207,8 @@ using Verb =
                  DumpVerb, LocalGetVerb, ExplainVerb, RingVerb, StatsVerb, CreateBucketVerb, ChangeBucketVerb,
                  ListBucketsVerb, WaitVerb, DropTrafficVerb, DelayTrafficVerb, HealTrafficVerb, SkewClockVerb,
                  DiskFullVerb, HintsVerb, LagVerb, TransfersVerb, ThrottleVerb, RepairVerb, PurgeVerb,
-                 ScrubVerb, PlanVerb, ShowPlanVerb, CommitPlanVerb, CancelPlanVerb, ForceRingVerb>;
+                 ScrubVerb, PlanVerb, ShowPlanVerb, CommitPlanVerb, CancelPlanVerb, ForceRingVerb,
+                 DeletePrefixVerb, DeleteListVerb, DropBucketVerb, CompactVerb>;
 
 struct Invocation {
   Target target;

@@ -109,8 +109,8 @@ void CommandLine::add_ring() {
 }
 
 void CommandLine::add_buckets() {
-  CLI::App& bucket =
-      verb(app_, "bucket", "Makes, changes and lists buckets", "kvctl bucket create sessions --ttl 30m");
+  CLI::App& bucket = verb(app_, "bucket", "Makes, changes, drops and lists buckets",
+                          "kvctl bucket create sessions --ttl 30m");
   bucket.require_subcommand(0, 1);
 
   CLI::App& create =
@@ -140,6 +140,21 @@ void CommandLine::add_buckets() {
     change_.name = words(set)[0];
     if (bucket_ttl_) change_.change.ttl_ms = static_cast<uint64_t>(bucket_ttl_->count());
     return change_;
+  });
+
+  CLI::App& drop =
+      verb(bucket, "drop",
+           "Removes a bucket with all its keys, for good, and waits while the members erase their "
+           "copies. They go on if this command is interrupted, and a member that is down does so when it "
+           "returns. After a cluster's first drop, releases without this command can't run in it",
+           "kvctl bucket drop sessions --yes");
+  add_words(drop, {{"NAME", "The bucket's name"}});
+  drop.add_flag("--yes", drop_.yes, "Do it; without this, nothing happens");
+  when_given(drop, [this, &drop]() -> Verb {
+    drop_.name = words(drop)[0];
+    if (drop_.name.empty()) throw CLI::ValidationError("NAME", "the default bucket can't be dropped");
+    drop_.timeout = take_work_timeout();
+    return drop_;
   });
 
   CLI::App& list = verb(bucket, "list", "Lists the buckets", "kvctl bucket list");

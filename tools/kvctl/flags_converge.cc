@@ -144,6 +144,18 @@ void CommandLine::add_convergence() {
     return PurgeVerb{take_work_timeout()};
   });
 
+  CLI::App& compact =
+      verb(app_, "compact",
+           "One member after the other purges and then rewrites its files, which frees the disk space "
+           "of deleted and expired values. Members do this by themselves once a tenth of their data "
+           "is gone",
+           "kvctl compact --timeout 1h");
+  add_words(compact, {{"NODE", "Only this member", true}});
+  when_given(compact, [this, &compact]() -> Verb {
+    const std::vector<std::string> typed = words(compact);
+    return CompactVerb{typed.empty() ? "" : typed[0], take_work_timeout()};
+  });
+
   CLI::App& scrub = verb(app_, "scrub",
                          "Every member reads and checks all that it holds, now; one that has lost records "
                          "reopens its store and refills",

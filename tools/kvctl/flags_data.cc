@@ -58,13 +58,56 @@ void CommandLine::add_get() {
 }
 
 void CommandLine::add_delete() {
-  CLI::App& del = verb(app_, "del", "Deletes a key; that it isn't there is no error", "kvctl del greeting");
-  add_words(del, {key_word()});
+  CLI::App& del = verb(
+      app_, "del", "Deletes a key, or many; that a key isn't there is no error",
+      "kvctl del greeting; kvctl del --prefix tmp: --yes; kvctl scan -0 | grep -z old | kvctl del --stdin");
+  add_words(del, {{"KEY", "The key's bytes; or --key-b64, --prefix or --stdin in its place", true}});
+  CLI::Option* prefix =
+      del.add_option("--prefix", delete_prefix_.prefix,
+                     "Delete all keys that begin with this. If it is interrupted, run it again")
+          ->type_name("P");
+  del.add_flag("--yes", delete_prefix_.yes, "With --prefix: do it; without this, only count the keys");
+  del.add_option_function<std::string>(
+         "--after",
+         [this](const std::string& text) { delete_prefix_.after = decoded_base64("--after", text); },
+         "With --prefix: skip the part that an interrupted run has reported as done")
+      ->type_name("CURSOR")
+      ->needs(prefix);
+  CLI::Option* input =
+      del.add_flag("--stdin", delete_from_input_,
+                   "Delete the keys on standard input, as scan or scan -0 prints them: one a line "
+                   "with \\xHH escapes, or raw with a zero byte after each")
+          ->excludes(prefix);
+  del.add_flag("--null", delete_list_.raw,
+               "With --stdin, also as -0: the keys are raw, even if no zero byte comes")
+      ->needs(input);
   add_write_flags(del, delete_.write);
-  when_given(del, [this, &del]() -> Verb {
-    delete_.key = words(del)[0];
+  when_given(del, [this, &del] { return given_delete(del); });
+}
+
+Verb CommandLine::given_delete(const CLI::App& del) {
+  std::vector<std::string> typed = words(del);
+  if (!delete_from_input_ && del.count("--prefix") == 0) {
+    if (typed.empty()) throw CLI::RequiredError("KEY");
+    delete_.key = typed[0];
     return delete_;
-  });
+  }
+  // -0 is not declared as a flag, because `kvctl del -0` deletes the key "-0".
+  if (delete_from_input_ && std::erase(typed, "-0") > 0) delete_list_.raw = true;
+  const std::string flag = delete_from_input_ ? "--stdin" : "--prefix";
+  if (!typed.empty()) throw CLI::ValidationError(flag, "it takes the place of KEY; give one of them");
+  for (const char* of_one_key : {"--context", "--op-id", "-v"}) {
+    if (del.count(of_one_key) > 0)
+      throw CLI::ValidationError(of_one_key, "it is for one key, not for " + flag);
+  }
+  if (delete_from_input_) return DeleteListVerb{delete_list_.raw, delete_.write};
+  if (delete_prefix_.prefix.empty()) {
+    throw CLI::ValidationError("--prefix",
+                               "it is empty; to delete all keys, use kvctl bucket drop, or "
+                               "kvctl scan | kvctl del --stdin");
+  }
+  return DeletePrefixVerb{as_typed(delete_prefix_.prefix), delete_prefix_.after, delete_prefix_.yes,
+                          delete_.write};
 }
 
 void CommandLine::add_exists() {
@@ -88,8 +131,12 @@ void CommandLine::add_scan() {
           "--after", [this](const std::string& text) { scan_.after = decoded_base64("--after", text); },
           "Go on after this cursor")
       ->type_name("CURSOR");
+  scan.add_flag("-0,--null", scan_.raw,
+                "Print each key's raw bytes and a zero byte, for xargs -0 or kvctl del --stdin. Without it, "
+                "backslashes and bytes outside printable ASCII are printed as \\xHH");
   when_given(scan, [this, &scan]() -> Verb {
     (void)words(scan);
+    if (scan_.raw && target_.json) throw CLI::ValidationError("-0", "it can't be combined with --json");
     scan_.prefix = as_typed(scan_.prefix);
     return scan_;
   });
@@ -108,7 +155,9 @@ void CommandLine::add_load_and_dump() {
   });
 
   CLI::App& dump =
-      verb(app_, "dump", "Prints all keys and values as JSON lines, in the order of their tokens",
+      verb(app_, "dump",
+           "Prints the keys and values of one bucket as JSON lines, in the order of their tokens. It is no "
+           "full backup: it warns of the other buckets, settings and expiry times that it leaves out",
            "kvctl dump > all.jsonl");
   when_given(dump, [this, &dump]() -> Verb {
     (void)words(dump);

@@ -1,4 +1,3 @@
-#include <algorithm>
 #include <chrono>
 #include <cstdio>
 #include <filesystem>
@@ -12,6 +11,7 @@
 #include "tools/common/units.h"
 #include "tools/kvctl/json_lines.h"
 #include "tools/kvctl/loader.h"
+#include "tools/kvctl/preflight.h"
 #include "tools/kvctl/progress.h"
 #include "tools/kvctl/verbs.h"
 
@@ -80,17 +80,6 @@ class ProgressFile {
   const std::set<uint64_t> members_;
   std::optional<LoadProgress> written_;
 };
-
-// Or every line would be refused, and count as done.
-Status check_bucket(Session& session) {
-  const std::string& name = session.target().bucket;
-  if (name.empty()) return {};
-  const Result<std::vector<BucketInfo>> buckets = session.admin().buckets();
-  if (!buckets.ok()) return buckets.status();
-  if (std::any_of(buckets->begin(), buckets->end(), [&](const BucketInfo& one) { return one.name == name; }))
-    return {};
-  return invalid_argument("there is no bucket '" + name + "'; `kvctl bucket create` makes one");
-}
 
 class Load {
  public:
@@ -234,6 +223,7 @@ class Load {
 }  // namespace
 
 int run(Session& session, const LoadVerb& verb) {
+  // Or every line would be refused, and count as done.
   if (const Status status = check_bucket(session); !status.ok()) return fail(status);
   const Result<ClusterStatus> cluster = session.admin().status();
   if (!cluster.ok()) return fail(cluster.status());

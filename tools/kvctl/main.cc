@@ -22,7 +22,9 @@ Status unconnected(const Verb& verb, const Status& why) {
 
 int run(const Invocation& invocation) {
   const bool waits = std::holds_alternative<WaitVerb>(invocation.verb);
-  const bool routed = std::holds_alternative<LoadVerb>(invocation.verb);
+  const bool routed = std::holds_alternative<LoadVerb>(invocation.verb) ||
+                      std::holds_alternative<DeletePrefixVerb>(invocation.verb) ||
+                      std::holds_alternative<DeleteListVerb>(invocation.verb);
   Result<Session> session = Session::open(invocation.target, routed);
   if (!session.ok()) {
     const int exit_code = fail(unconnected(invocation.verb, session.status()));

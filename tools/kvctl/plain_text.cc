@@ -260,6 +260,11 @@ std::string to_text(const PurgeOfAll& purge) {
   return text;
 }
 
+std::string to_text(const CompactOfAll& compact) {
+  return "compacted from " + human_bytes(compact.sum.bytes_before) + " to " +
+         human_bytes(compact.sum.bytes_after) + not_asked(compact.unknown);
+}
+
 std::string to_text(const ScrubOfAll& scrub) {
   std::string text = counted(scrub.sum.records, "record") + " in " +
                      counted(scrub.sum.partitions, "partition") + " read, " +

@@ -27,15 +27,29 @@ Progress::Progress(std::string verb, uint64_t bytes_total)
     : verb_(std::move(verb)), bytes_total_(bytes_total), terminal_(::isatty(STDERR_FILENO) != 0) {}
 
 void Progress::update(const Amount& done) {
+  if (is_due()) show(bytes_total_ > 0 ? bar(done.bytes, bytes_total_) : "", summary(done));
+}
+
+void Progress::update(const std::string& done, std::optional<double> share_done) {
+  if (!is_due()) return;
+  if (!share_done) return show("", done);
+  const auto percent = static_cast<uint64_t>(*share_done * 100);
+  show(bar(percent, 100), done + " (" + std::to_string(percent) + " % done)");
+}
+
+bool Progress::is_due() {
   const auto now = Clock::now();
-  if (now - shown_ < (terminal_ ? kBarEvery : std::chrono::milliseconds(kLineEvery))) return;
+  if (now - shown_ < (terminal_ ? kBarEvery : std::chrono::milliseconds(kLineEvery))) return false;
   shown_ = now;
+  return true;
+}
+
+void Progress::show(const std::string& bar, const std::string& done) {
   if (!terminal_) {
-    std::cerr << verb_ << ' ' << summary(done) << std::endl;
+    std::cerr << verb_ << ' ' << done << std::endl;
     return;
   }
-  std::cerr << "\r\x1b[K" << (bytes_total_ > 0 ? bar(done.bytes, bytes_total_) : "") << summary(done)
-            << std::flush;
+  std::cerr << "\r\x1b[K" << bar << done << std::flush;
   bar_there_ = true;
 }
 

@@ -3,6 +3,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <optional>
 #include <string>
 
 namespace ringkv::tools {
@@ -23,6 +24,9 @@ class Progress {
   // Cheap to call for each line.
   void update(const Amount& done);
 
+  // The same for work that is not counted in lines. `share_done` is 0 to 1, or nothing if it is unknown.
+  void update(const std::string& done, std::optional<double> share_done);
+
   // "61234 lines, 48.1 MiB in 3.2 s: 19135 lines/s"
   std::string summary(const Amount& done) const;
 
@@ -31,6 +35,9 @@ class Progress {
 
  private:
   using Clock = std::chrono::steady_clock;
+
+  bool is_due();
+  void show(const std::string& bar, const std::string& done);
 
   const std::string verb_;
   const uint64_t bytes_total_;

@@ -3,7 +3,8 @@
 
 #include "ringkv/json.h"
 #include "ringkv/text.h"
-#include "tools/kvctl/converged.h"
+#include "tools/kvctl/dump_omissions.h"
+#include "tools/kvctl/preflight.h"
 #include "tools/kvctl/progress.h"
 #include "tools/kvctl/standard_output.h"
 #include "tools/kvctl/verbs.h"
@@ -12,23 +13,19 @@ namespace ringkv::tools {
 namespace {
 
 constexpr uint64_t kNoLimit = std::numeric_limits<uint64_t>::max();
-constexpr std::chrono::milliseconds kHintsToldWithin{1000};
 
-void print_key(const ScanEntry& entry, bool json) {
-  line_out(json ? key_json(entry.key) : escaped(entry.key));
-}
-
-// A scan reads a quorum of owners, which needn't have what a hint stands in for. A backup is better than
-// none, so nobody is waited for long.
-void warn_of_hints(Session& session, const ClusterStatus& cluster) {
-  Admin admin(session.store(), kHintsToldWithin);
-  const std::optional<std::string> missing = missing_for_hints_drained(
-      ask_each(cluster.members, [&](const std::string& name) { return admin.hints(name); }));
-  if (!missing) return;
-  complain(
-      "warning: this dump may lack puts and deletes that a hint was counted for (`kvctl wait "
-      "hints-drained`): " +
-      *missing);
+// With -0 a key that holds a zero byte would be read as two other keys, so it is left out and named.
+bool print_key(const std::string& key, const ScanVerb& verb, bool json) {
+  if (!verb.raw) {
+    line_out(json ? key_json(key) : escaped(key));
+    return true;
+  }
+  if (key.find('\0') != std::string::npos) {
+    complain("key " + display_key(key) + " contains a zero byte, so -0 can't print it; scan without -0 can");
+    return false;
+  }
+  write_out(key + '\0');
+  return true;
 }
 
 }  // namespace
@@ -39,6 +36,7 @@ int run(Session& session, const ScanVerb& verb) {
   options.prefix = verb.prefix;
   options.after = verb.after;
   uint64_t left = verb.limit == 0 ? kNoLimit : verb.limit;
+  bool printed_all = true;
   do {
     options.limit = left == kNoLimit ? 0 : static_cast<uint32_t>(std::min<uint64_t>(left, UINT32_MAX));
     const Result<ScanPage> page = session.store().scan(options);
@@ -46,19 +44,22 @@ int run(Session& session, const ScanVerb& verb) {
       flush_out();
       return fail(page.status());
     }
-    for (const ScanEntry& entry : page->entries) print_key(entry, json);
+    for (const ScanEntry& entry : page->entries) printed_all &= print_key(entry.key, verb, json);
     if (left != kNoLimit) left -= std::min<uint64_t>(left, page->entries.size());
     options.after = page->after;
   } while (!options.after.empty() && left > 0);
   if (json) line_out(cursor_json(options.after));
   if (!json && !options.after.empty()) complain("there is more: --after " + base64(options.after));
-  return kDone;
+  return printed_all ? kDone : kWrongUse;
 }
 
 int run(Session& session, const DumpVerb&) {
   const Result<ClusterStatus> cluster = session.admin().status();
   if (!cluster.ok()) return fail(cluster.status());
-  warn_of_hints(session, *cluster);
+  warn_of_hints(session, *cluster, "this dump may lack puts and deletes");
+  const Result<std::vector<BucketInfo>> buckets = session.admin().buckets();
+  if (!buckets.ok()) return fail(buckets.status());
+  DumpOmissions omissions(*buckets, session.target().bucket);
   ScanOptions options = session.scan_options();
   options.values = true;
   Progress progress("dumped");
@@ -73,6 +74,7 @@ int run(Session& session, const DumpVerb&) {
       if (entry.values.empty()) continue;  // deleted since its key was found
       const std::string line = entry_json(entry);
       line_out(line);
+      omissions.note(entry);
       ++done.lines;
       done.bytes += line.size() + 1;
     }
@@ -82,6 +84,7 @@ int run(Session& session, const DumpVerb&) {
   flush_out();
   progress.clear();
   complain("dumped " + progress.summary(done));
+  for (const std::string& omission : omissions.warnings()) complain("warning: " + omission);
   return kDone;
 }
 

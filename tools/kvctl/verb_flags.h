@@ -43,6 +43,7 @@ class CommandLine {
   void add_put();
   void add_get();
   void add_delete();
+  Verb given_delete(const CLI::App& del);
   void add_exists();
   void add_scan();
   void add_load_and_dump();
@@ -78,6 +79,9 @@ class CommandLine {
   PutVerb put_;
   GetVerb get_;
   DeleteVerb delete_;
+  DeletePrefixVerb delete_prefix_;
+  DeleteListVerb delete_list_;
+  bool delete_from_input_ = false;
   ExistsVerb exists_;
   ScanVerb scan_;
   LoadVerb load_;
@@ -89,6 +93,7 @@ class CommandLine {
   BucketInfo bucket_;
   std::optional<std::chrono::milliseconds> bucket_ttl_;
   ChangeBucketVerb change_;
+  DropBucketVerb drop_;
   RepairVerb repair_;
   bool force_replacement_ = false;
   bool force_leave_ = false;

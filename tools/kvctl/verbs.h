@@ -15,6 +15,10 @@ int run(Session& session, const GetVerb& verb);
 int run(Session& session, const DeleteVerb& verb);
 int run(Session& session, const ExistsVerb& verb);
 
+// bulk_delete.cc
+int run(Session& session, const DeletePrefixVerb& verb);
+int run(Session& session, const DeleteListVerb& verb);
+
 // scan.cc
 int run(Session& session, const ScanVerb& verb);
 int run(Session& session, const DumpVerb& verb);
@@ -33,6 +37,7 @@ int run(Session& session, const StatsVerb& verb);
 // bucket.cc
 int run(Session& session, const CreateBucketVerb& verb);
 int run(Session& session, const ChangeBucketVerb& verb);
+int run(Session& session, const DropBucketVerb& verb);
 int run(Session& session, const ListBucketsVerb& verb);
 
 // wait.cc
@@ -45,6 +50,7 @@ int run(Session& session, const TransfersVerb& verb);
 int run(Session& session, const ThrottleVerb& verb);
 int run(Session& session, const RepairVerb& verb);
 int run(Session& session, const PurgeVerb& verb);
+int run(Session& session, const CompactVerb& verb);
 int run(Session& session, const ScrubVerb& verb);
 
 // plan.cc

@@ -1,0 +1,37 @@
+#include "tools/kvctl/preflight.h"
+
+#include <algorithm>
+#include <chrono>
+#include <optional>
+#include <vector>
+
+#include "tools/kvctl/asked.h"
+#include "tools/kvctl/converged.h"
+
+namespace ringkv::tools {
+namespace {
+
+constexpr std::chrono::milliseconds kHintsToldWithin{1000};
+
+}  // namespace
+
+Status check_bucket(Session& session) {
+  const std::string& name = session.target().bucket;
+  if (name.empty()) return {};
+  const Result<std::vector<BucketInfo>> buckets = session.admin().buckets();
+  if (!buckets.ok()) return buckets.status();
+  if (std::any_of(buckets->begin(), buckets->end(), [&](const BucketInfo& one) { return one.name == name; }))
+    return {};
+  return invalid_argument("there is no bucket '" + name + "'; `kvctl bucket create` makes one");
+}
+
+void warn_of_hints(Session& session, const ClusterStatus& cluster, const std::string& consequence) {
+  Admin admin(session.store(), kHintsToldWithin);
+  const std::optional<std::string> missing = missing_for_hints_drained(
+      ask_each(cluster.members, [&](const std::string& name) { return admin.hints(name); }));
+  if (!missing) return;
+  complain("warning: " + consequence +
+           " that a hint was counted for (`kvctl wait hints-drained`): " + *missing);
+}
+
+}  // namespace ringkv::tools
