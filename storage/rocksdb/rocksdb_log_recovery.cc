@@ -63,13 +63,13 @@ Status LogRecovery::prepare() {
     return lost_log_.note_as_lost(
         cat("the log file of ", options_.path.string(), " is gone, and with it the latest writes"));
   }
+  logs_ = *logs;
   const auto is_empty = [](const std::filesystem::path& log) {
     std::error_code error;
     return std::filesystem::file_size(log, error) == 0;
   };
   if (std::all_of(logs->begin(), logs->end(), is_empty)) return {};
 
-  logs_ = *logs;
   if (Status status = read_manifest(); !status.ok()) return status;
   Result<JudgedLogs> judged = judge_logs(env_, options_.path, start_);
   if (!judged.ok()) return judged.status();
@@ -84,12 +84,11 @@ Status LogRecovery::on_refused(const rocksdb::Status& refusal) {
   return keep_and_cut(cat("RocksDB refused its log: ", refusal.ToString()));
 }
 
-// RocksDB never reads a replayed log again, but leaves it in place if it held no batch. The next start would
-// take it for damage. If RocksDB has not refused a cut log, that log was such a leftover.
+// RocksDB never reads a replayed log again, but leaves it in place if it held no batch. Such a leftover would
+// hide from the next start that the current log is gone, or would look like new damage.
 std::string LogRecovery::on_opened() {
-  if (!refused_) return {};
   for (const std::filesystem::path& log : logs_) env_.DeleteFile(log).PermitUncheckedError();
-  return damage_;
+  return refused_ ? damage_ : "";  // RocksDB refuses every cut log but a leftover.
 }
 
 // RocksDB's own family has no table files, so none are opened.

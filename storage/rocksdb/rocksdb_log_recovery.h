@@ -37,7 +37,8 @@ class LogRecovery {
   // damage.
   Status on_refused(const rocksdb::Status& refusal);
 
-  // RocksDB has opened the database. Returns which log was damaged and where, for people; empty if none was.
+  // RocksDB has opened the database, so all that the logs held is in table files. Deletes them, and returns
+  // which one was damaged and where, for people; empty if none was.
   std::string on_opened();
 
  private:

@@ -223,6 +223,14 @@ TEST_F(RocksdbLogRecovery, AMissingLogCountsAsLostSyncedWrites) {
   EXPECT_NE(found.damage.find("is gone"), std::string::npos) << found.damage;
 }
 
+TEST_F(RocksdbLogRecovery, TheEmptyLogOfAnEarlierStartDoesNotHideAMissingOne) {
+  ASSERT_TRUE(open().ok());
+  put_numbered(*open()->engine, kAll, kAll + 1);
+  fs::remove(files_in(path_, ".log").back());
+
+  EXPECT_TRUE(recover().lost_synced_writes);
+}
+
 // Replaying the later log would leave a hole, and the store would claim to have the writes in it.
 TEST_F(RocksdbLogRecovery, ALogThatFollowsAMissingOneIsKeptAndNotReplayed) {
   const fs::path next = add_next_log();
