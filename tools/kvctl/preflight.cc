@@ -22,7 +22,8 @@ Status check_bucket(Session& session) {
   if (!buckets.ok()) return buckets.status();
   if (std::any_of(buckets->begin(), buckets->end(), [&](const BucketInfo& one) { return one.name == name; }))
     return {};
-  return invalid_argument("there is no bucket '" + name + "'; `kvctl bucket create` makes one");
+  // The list may lack a bucket that was created a moment ago. For a read, the node asks the others first.
+  return session.store().exists(name, session.get_options()).status();
 }
 
 void warn_of_hints(Session& session, const ClusterStatus& cluster, const std::string& consequence) {
