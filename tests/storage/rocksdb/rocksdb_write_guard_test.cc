@@ -184,7 +184,7 @@ TEST_F(RocksdbWriteGuard, RocksdbResumesByItselfAfterAFailedCompactionButNotAfte
   disk_->appends_left = 0;
 
   EXPECT_TRUE(database->CompactRange({}, nullptr, nullptr).IsNoSpace());
-  EXPECT_TRUE(witness->resumed);
+  EXPECT_TRUE(witness->resumed.exchange(false));  // After a refusal, later listeners are not called.
 
   EXPECT_TRUE(database->Put({}, "k", "3").IsNoSpace());
   EXPECT_FALSE(witness->resumed);
