@@ -24,6 +24,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <tuple>
 #include <vector>
 
 #include "ringkv/status.h"
@@ -124,6 +125,20 @@ struct ScanEntry {
   // When the first of the key's values expires, in ms since 1970. 0: none does, or the node is too old to
   // tell.
   uint64_t expires_at_ms = 0;
+
+  // `auto& [key, values] = entry` binds these two fields, however many others there are.
+  template <size_t kField>
+  auto& get() & {
+    return std::get<kField>(std::tie(key, values));
+  }
+  template <size_t kField>
+  const auto& get() const& {
+    return std::get<kField>(std::tie(key, values));
+  }
+  template <size_t kField>
+  auto&& get() && {
+    return std::move(get<kField>());
+  }
 };
 
 struct ScanPage {
@@ -156,3 +171,9 @@ class Store {
 };
 
 }  // namespace ringkv
+
+template <>
+struct std::tuple_size<ringkv::ScanEntry> : std::integral_constant<size_t, 2> {};
+template <size_t kField>
+struct std::tuple_element<kField, ringkv::ScanEntry>
+    : std::tuple_element<kField, std::tuple<std::string, std::vector<std::string>>> {};
