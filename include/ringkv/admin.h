@@ -257,7 +257,8 @@ class Admin {
   // Of the node named, or of the one asked.
   Result<Statistics> statistics(std::string_view node = "", bool reset_latencies = false);
   Result<std::vector<BucketInfo>> buckets();
-  // Once this has returned OK, every member serves requests for the bucket.
+  // Once this has returned OK, every member serves requests for the bucket. If the name was dropped before, a
+  // member that has been cut off since then still writes to the old bucket (docs/deleting.md).
   Status create_bucket(const BucketInfo& bucket);
   // Absent fields stay as they are. The way conflicts are resolved can't be changed.
   struct BucketChange {

@@ -30,14 +30,14 @@ KeysRead keys_in(const std::string& input, bool raw = false) {
 }
 
 TEST(KeyReader, UnescapesLinesAndSkipsEmptyOnes) {
-  EXPECT_EQ(keys_in("caf\\xc3\\xa9\n\ncafé\r\na\\b\\x4\nlast"),
+  EXPECT_EQ(keys_in("caf\\xc3\\xa9\n\ncafé\r\na\\b\\x4\nlast\n"),
             (KeysRead{"café", "café", "a\\b\\x4", "last"}));
   EXPECT_EQ(keys_in(""), KeysRead());
 }
 
 TEST(KeyReader, TakesKeysThatEndWithAZeroByteAsTheyAre) {
   EXPECT_EQ(keys_in(std::string("a\nb") + '\0' + "\\x41\r" + '\0'), (KeysRead{"a\nb", "\\x41\r"}));
-  EXPECT_EQ(keys_in("a\nb", /*raw=*/true), KeysRead{"a\nb"});
+  EXPECT_EQ(keys_in(std::string("a\nb") + '\0', /*raw=*/true), KeysRead{"a\nb"});
 }
 
 TEST(KeyReader, ReadsTheLongestKeysInBothForms) {
@@ -49,7 +49,17 @@ TEST(KeyReader, ReadsTheLongestKeysInBothForms) {
 TEST(KeyReader, ReadsBackEveryByteThatScanEscapes) {
   std::string key = "\\x41";
   for (int byte = 0; byte < 256; ++byte) key.push_back(static_cast<char>(byte));
-  EXPECT_EQ(keys_in(escaped(key)), KeysRead{key});
+  EXPECT_EQ(keys_in(escaped(key) + '\n'), KeysRead{key});
+}
+
+TEST(KeyReader, RefusesALastKeyThatMayBeCutOff) {
+  EXPECT_EQ(keys_in("user:11\nuser:1"),
+            (KeysRead{"user:11",
+                      "INVALID_ARGUMENT: line 2 of the input: 'user:1' doesn't end with a newline, so it may "
+                      "be cut off and is not deleted"}));
+  EXPECT_EQ(keys_in("user:1", /*raw=*/true),
+            KeysRead{"INVALID_ARGUMENT: key 1 of the input: 'user:1' doesn't end with a zero byte, so it may "
+                     "be cut off and is not deleted"});
 }
 
 TEST(KeyReader, NamesALineThatIsTooLong) {

@@ -50,6 +50,12 @@ Result<std::optional<std::string>> KeyReader::next() {
     }
     if (key.size() > kKeyBytesMax)
       return bad_entry(StatusCode::kTooLarge, "a key has at most " + std::to_string(kKeyBytesMax) + " bytes");
+    // A program that dies while it writes to the pipe leaves half of a key, too.
+    if (found == std::string::npos) {
+      return bad_entry(StatusCode::kInvalidArgument, display_key(key) + " doesn't end with a " +
+                                                         (raw_ ? "zero byte" : "newline") +
+                                                         ", so it may be cut off and is not deleted");
+    }
     if (!key.empty()) return std::optional(std::move(key));
   }
 }
