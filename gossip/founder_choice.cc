@@ -17,7 +17,7 @@ std::string disagreement_of(const SeedAnswer& seed) {
   if (seed.welcome->founder)
     return cat(seed_text(seed), " has chosen another founder; give every node the same --join list");
   return cat(seed_text(seed),
-             " has not met all of its own addresses yet, or runs without --bootstrap-expect");
+             " is not ready to found a cluster (see its log), or runs without --bootstrap-expect");
 }
 
 }  // namespace

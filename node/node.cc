@@ -77,12 +77,13 @@ void Node::on_founder_done(const Result<Address>& member) {
   founder_.reset();
   if (!member.ok()) return fail_start(member.status());
   if (!member->empty()) return join(*member);
-  if (!identity_.cluster) {
+  const bool founds = !identity_.cluster;
+  if (founds) {
     identity_.cluster = ClusterId{environment_.random.next() | 1};
     environment_.log.info("node", cat(identity_.name, " founds cluster ", hex(identity_.cluster.value)));
-    settings_.founding.bootstrap = founded_ = true;
+    settings_.founding.bootstrap = true;
   }
-  const Status kept = founded_ ? settings_.keep_cluster(identity_) : settings_.keep_dispute("");
+  const Status kept = founds ? settings_.keep_cluster(identity_) : settings_.keep_dispute("");
   if (!kept.ok()) return fail_start(kept);
   open();
 }
@@ -310,7 +311,8 @@ void Node::on_left(const Status& why) {
 bool Node::is_disputed_by(const PeerHello& hello) const {
   if (!claims_this_address(hello, identity_.cluster) || life_->ring().description().members.size() > 1)
     return false;
-  return hello.to_name == identity_.name || (founded_ && settings_.founding_rules.listen_for != Duration());
+  return hello.to_name == identity_.name ||
+         (settings_.founding.bootstrap && settings_.founding_rules.listen_for != Duration());
 }
 
 void Node::on_disputed(const Status& why) {

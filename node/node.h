@@ -161,7 +161,6 @@ class Node final : public LoopHandler, public RequestService, private PeerRecept
   std::unique_ptr<ClusterMember> member_;   // beside the life, unless the start has failed
   std::unique_ptr<NodeRequests> requests_;  // beside the member
   bool joined_ = false;                     // just now: the joiner may go
-  bool founded_ = false;                    // the cluster, in this process
   bool greeted_ = false;                    // the others have taken this life
   bool failing_ = false;                    // the life has failed and waits to be replaced
   Status ended_;  // why it never serves again: no member any more, or its start failed

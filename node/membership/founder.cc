@@ -76,7 +76,8 @@ Result<PeerWelcome> Founder::on_hello(const PeerHello& hello, Time now) {
   if (hello.channel != PeerChannel::kIdentify || hello.to || settings_.rules.nodes_expected == 0)
     return unavailable(why_waiting());
   PeerWelcome welcome = settings_.self;
-  welcome.founder = choice_.founder;
+  // A node whose address may be a member's must not help another node to found a cluster either.
+  if (!is_listening(now)) welcome.founder = choice_.founder;
   return welcome;
 }
 

@@ -35,7 +35,10 @@ class Bootstrap(unittest.TestCase):
         others = [self.cluster["n2"], self.cluster["n3"]]
         for node in others:
             node.end()
-        self.n1.start("--bootstrap-wait", "0s")
+        # A container may come back under another host name, and be restarted.
+        self.n1.name = "renamed"
+        self.n1.start("--bootstrap-wait", "0s").end()
+        self.n1.start()
         for node in others:
             node.start()
 

@@ -179,6 +179,34 @@ TEST(BootstrapExpect, EachNodeRejoinsAfterAWipe) {
   }
 }
 
+TEST(BootstrapExpect, AWipedMemberWithAWrongListDoesNotHelpToFoundASecondCluster) {
+  std::vector<Address> list_of_n1 = {"n2:7400", "n3:7400"};
+  SmallRing ring(5, nullptr, [&](SimulatedNode::Settings& settings) {
+    settings.bootstrap = false;
+    settings.founding_rules = {.nodes_expected = 3, .listen_for = kFounderListens};
+    settings.others = [&list_of_n1, name = settings.name]() -> std::vector<Address> {
+      if (name == "n1") return list_of_n1;
+      if (name <= "n3") return {"n1:7400", "n2:7400", "n3:7400"};
+      return {"n1:7400", "n4:7400", "n5:7400"};
+    };
+  });
+  for (const uint32_t number : {1, 2, 3}) ring.node(number).start();
+  ASSERT_TRUE(ring.pass_until([&] { return ring.knows(1, 3) && ring.knows(2, 3) && ring.knows(3, 3); }));
+  ring.pass(std::chrono::seconds(5));
+  list_of_n1 = {"n4:7400", "n5:7400"};
+
+  // Each wipe draws other node ids, and so another founder.
+  for (int wipe = 0; wipe < 6; ++wipe) {
+    for (const uint32_t number : {1, 4, 5}) {
+      if (ring.node(number).running()) ring.node(number).kill();
+      ring.node(number).wipe();
+      ring.node(number).start();
+    }
+    ring.pass(std::chrono::seconds(20));
+    for (const uint32_t number : {1, 4, 5}) ASSERT_FALSE(ring.node(number).serving()) << "n" << number;
+  }
+}
+
 // One random story. Any number of disks may be wiped, except the last one of a cluster that has acknowledged
 // a put.
 void check_founding_story(uint64_t seed, uint64_t& stories_with_puts) {
