@@ -1,0 +1,19 @@
+# The C++ examples of the manual become programs: PAGE_1, PAGE_2 and so on, for the page's code blocks in their order.
+function(manual_examples page count)
+  cmake_path(GET page STEM name)
+  string(TOLOWER example_${name} name)
+  foreach(number RANGE 1 ${count})
+    add_custom_command(OUTPUT ${name}_${number}.cc
+      COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/pages.py ${CMAKE_SOURCE_DIR}/${page} ${number} ${name}_${number}.cc
+      DEPENDS pages.py ${CMAKE_SOURCE_DIR}/${page})
+    add_executable(${name}_${number} ${name}_${number}.cc)
+    target_link_libraries(${name}_${number} PRIVATE ringkv)
+  endforeach()
+endfunction()
+
+manual_examples(README.md 1)
+manual_examples(docs/embedding.md 3)
+
+add_test(NAME manual COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/manual_test.py)
+set_tests_properties(manual PROPERTIES TIMEOUT 600
+  ENVIRONMENT "RINGKV_BIN=${CMAKE_BINARY_DIR}/bin;PYTHONDONTWRITEBYTECODE=1")
