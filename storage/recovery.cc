@@ -44,8 +44,8 @@ std::string encode(const OwnBoots& boots) {
 Result<OwnBoots> decode(std::string_view bytes) {
   ByteReader reader(bytes);
   if (const uint8_t version = reader.u8(); version != kBootsVersion) {
-    return corruption(cat("the list of this node's boots has version ", static_cast<int>(version), ", not ",
-                          static_cast<int>(kBootsVersion)));
+    return corruption(cat("the stored list of this node's runs has version ", static_cast<int>(version),
+                          ", not ", static_cast<int>(kBootsVersion)));
   }
   OwnBoots boots;
   boots.highest_time = reader.varint();
@@ -54,7 +54,7 @@ Result<OwnBoots> decode(std::string_view bytes) {
     const Boot boot{reader.u64()};
     boots.lives.emplace_back(boot, reader.varint());
   }
-  if (!reader.finished()) return corruption("the list of this node's boots is damaged");
+  if (!reader.finished()) return corruption("the stored list of this node's runs is damaged");
   return boots;
 }
 

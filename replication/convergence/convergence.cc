@@ -63,7 +63,7 @@ void Convergence::lose_all(MessageOutbox& outbox) {
   environment_.wholeness.forget_foreign(environment_.view.ring(), environment_.view.self());
   environment_.takeover.begin_again();
   ready_ = {};
-  rounds_.make_void(unavailable("what was here is lost"));
+  rounds_.make_void(unavailable("this node has lost data"));
   record_wholeness(outbox);
 }
 

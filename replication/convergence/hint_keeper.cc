@@ -47,7 +47,7 @@ void HintKeeper::on(NodeId from, HintPut put, Moment moment, MessageOutbox& outb
     if (outline.ok() && !outline->head.context.stripped) {
       keep.arriving = std::move(*outline);
     } else {
-      status = outline.ok() ? corruption("a record that isn't complete was sent") : outline.status();
+      status = outline.ok() ? corruption("another node sent an incomplete record") : outline.status();
     }
   }
   if (status.ok()) status = check_room(keep.put.record->size());
@@ -63,7 +63,7 @@ Status HintKeeper::check(const HintPut& put, Time now) const {
   };
   if (put.intended == environment_.settings.self) return invalid_argument(refused("it is this node itself"));
   if (environment_.view.ring().description().find_member(put.intended) == nullptr) {
-    return invalid_argument(refused("it is no member of the ring"));
+    return invalid_argument(refused("it is not a member of the ring"));
   }
   if (!environment_.puts_refused.empty()) return out_of_space(refused(environment_.puts_refused));
   if (now >= put.deadline) return unavailable(refused("timed out"));
@@ -173,8 +173,7 @@ void HintKeeper::apply(Keep& keep, const std::string& held, MessageOutbox& outbo
   const Record merged = merge_with(*ours, std::move(*arriving), put.conflict, Source::kPut);
   if (!within_limits(merged)) {
     return refuse(
-        keep,
-        too_many_siblings(cat("key ", display_key(put.key), ": its hint would have more versions than fit")),
+        keep, too_many_siblings(cat("key ", display_key(put.key), ": its hint would have too many versions")),
         outbox);
   }
   stage(keep, *environment_.store.encoded(put.place, put.key, merged).bytes, held, outbox);

@@ -284,7 +284,7 @@ bool PartitionRound::on(RoundSlice& slice, Moment moment, MessageOutbox& outbox)
   if (!slice.status.ok()) {
     fail(std::move(slice.status));
   } else if (!still_claims(slice, claims_.floor)) {
-    fail(unavailable("has lost some of what it had when the round began"));
+    fail(unavailable("has lost data during the comparison"));
   } else {
     take(slice, moment, outbox);
     go_behind(slice);
@@ -428,7 +428,7 @@ void PartitionRound::put(std::string_view storage_key, SharedBytes record, std::
   const std::optional<StorageKeyParts> parts = parse_storage_key(storage_key);
   const BucketDescription* bucket =
       parts ? environment_.view.ring().description().find_stored_bucket(parts->bucket) : nullptr;
-  if (bucket == nullptr) return fail(corruption("a record of no bucket came"));
+  if (bucket == nullptr) return fail(corruption("has sent a record of an unknown bucket"));
   const RequestNumber number = environment_.next_number();
   puts_.insert(number);
   outbox.send(environment_.settings.self,

@@ -121,7 +121,8 @@ Status RoundSource::check_keys(const RoundWalk& walk) const {
 void RoundSource::on(NodeId from, RoundWalk walk, MessageOutbox& outbox) {
   Status refusal = check_served(walk.partition);
   if (refusal.ok()) refusal = check_keys(walk);
-  if (refusal.ok() && walks_.size() >= kWalksMax) refusal = overloaded("too many rounds read here");
+  if (refusal.ok() && walks_.size() >= kWalksMax)
+    refusal = overloaded("too many comparisons are reading from this node");
   if (!refusal.ok()) {
     RoundSlice slice{.round = walk.round, .source = environment_.view.self(), .partition = walk.partition};
     slice.status = std::move(refusal);
@@ -171,7 +172,7 @@ bool RoundSource::on(RangeRead& read, MessageOutbox& outbox) {
   if (slice.status.ok()) slice.status = std::move(read.status);
   // What isn't there may have gone with a partition, not by what the floor says.
   if (walk.drops != environment_.drops)
-    slice.status = overloaded("something was dropped meanwhile: ask again");
+    slice.status = overloaded("data was dropped during the read: try again");
   for (const RangeEntry& entry : read.slice.entries) {
     if (slice.status.ok() && entry.record != nullptr)
       slice.status = check_sendable(entry.storage_key, entry.record->size());

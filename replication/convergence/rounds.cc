@@ -121,12 +121,12 @@ void Rounds::set_reachable(NodeId node, bool reachable, Moment moment, MessageOu
 }
 
 void Rounds::on_link_restored(NodeId node, Moment moment, MessageOutbox&) {
-  void_pulls_of(node, unavailable("what was sent may be lost"));
+  void_pulls_of(node, unavailable("the connection was interrupted"));
   soon(node, moment);
 }
 
 void Rounds::on_boot(NodeId node, Moment moment, MessageOutbox&) {
-  void_pulls_of(node, unavailable("has begun another life"));
+  void_pulls_of(node, unavailable("has restarted"));
   if (const auto at = sources_.find(node); at != sources_.end()) at->second.last_complete.reset();
   soon(node, moment);
 }
@@ -278,7 +278,8 @@ void Rounds::on(const Arrival& arrival, const ClientRepair& repair, MessageOutbo
   const RingView& view = environment_.view;
   learn_sources(moment);
   Status status = check_partition(repair.partition);
-  if (status.ok() && repairs_.size() >= kRepairsMax) status = overloaded("enough repairs are under way here");
+  if (status.ok() && repairs_.size() >= kRepairsMax)
+    status = overloaded("too many repairs are running on this node");
   if (!status.ok()) return environment_.answer(arrival.requester, refusal(std::move(status)), outbox);
 
   Repair begun{.requester = arrival.requester, .deadline = arrival.deadline, .pulls = {}, .report = {}};
@@ -351,7 +352,7 @@ void Rounds::accept_loss(Repair& repair) {
   if (refilling == 0) return;
   repair.report.problems.push_back(
       cat("no loss is accepted in ", refilling,
-          " partitions, of which an owner that was in reach has yet to give its copies: try again"));
+          " partitions yet, because a reachable owner has not sent its copies: try again"));
 }
 
 void Rounds::answer_repairs(Moment moment, MessageOutbox& outbox) {
@@ -361,7 +362,7 @@ void Rounds::answer_repairs(Moment moment, MessageOutbox& outbox) {
       accept_loss(repair);
     } else if (!repair.pulls.empty()) {
       environment_.answer(repair.requester,
-                          refusal(unavailable("repair: timed out; what it has begun goes on")), outbox);
+                          refusal(unavailable("repair: timed out; it continues in the background")), outbox);
       return true;
     }
     ClientReply reply;

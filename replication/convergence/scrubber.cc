@@ -63,7 +63,7 @@ void Scrubber::drop_late(Time now, MessageOutbox& outbox) {
 void Scrubber::break_off(const Waiting& waiting, const Status& why, MessageOutbox& outbox) {
   if (waiting.report.problems.empty()) return environment_.answer(waiting.requester, {.status = why}, outbox);
   ScrubReport report = waiting.report;
-  report.problems.push_back(cat("the scrub didn't come to its end: ", why.message()));
+  report.problems.push_back(cat("the scrub didn't finish: ", why.message()));
   environment_.answer(waiting.requester, {.body = std::move(report)}, outbox);
 }
 

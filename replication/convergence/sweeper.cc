@@ -31,8 +31,8 @@ uint64_t expiry_of(const RecordOutline& outline) {
 void Sweeper::tick(Moment moment, MessageOutbox& outbox) {
   std::erase_if(purges_, [&](const Purge& purge) {
     if (moment.now < purge.deadline) return false;
-    environment_.answer(purge.requester, refusal(unavailable("purge: timed out; it goes on by itself")),
-                        outbox);
+    environment_.answer(purge.requester,
+                        refusal(unavailable("purge: timed out; it continues in the background")), outbox);
     return true;
   });
   if (std::exchange(environment_.floors_raised, false)) due_ = true;
@@ -173,8 +173,9 @@ void Sweeper::answer_purges(const Status& status, MessageOutbox& outbox) {
 }
 
 std::string Sweeper::blocked_text(const Actor& actor, const Blocked& blocked) const {
-  return cat(blocked.records, " records wait until the writes of ", environment_.view.name_of(actor.node),
-             "'s life ", hex(actor.boot.value), " are known to be merged here");
+  return cat(blocked.records, blocked.records == 1 ? " record is" : " records are",
+             " kept until this node has synced with ", environment_.view.name_of(actor.node), " (run ",
+             hex(actor.boot.value), ")");
 }
 
 void Sweeper::add_to(Metrics& metrics, WallMicros wall_now) const {

@@ -70,8 +70,8 @@ ReplicaInfo replica_info(NodeId node, const RingView& view) {
 }
 
 std::string blocked_text(const Dot& dot, const RingView& view) {
-  return cat(view.name_of(dot.actor.node), "'s life ", hex(dot.actor.boot.value), ": its write ", dot.counter,
-             " isn't known to be merged here");
+  return cat("this node has yet to sync with ", view.name_of(dot.actor.node), " (run ",
+             hex(dot.actor.boot.value), ", write ", dot.counter, ")");
 }
 
 // An owner that hasn't answered is shown as not alive. Hints come after the owners.
@@ -88,6 +88,7 @@ Explanation explanation(const GetRequest& get, const RingView& view, uint64_t no
     replica.alive = true;
     replica.whole = reply->whole;
     replica.versions = version_infos(reply->record);
+    if (reply->record.has_live_value(now_ms)) continue;
     for (const Dot& dot : reply->blocked_by) replica.blocked_by.push_back(blocked_text(dot, view));
   }
   all.insert(all.end(), get.plan().others.begin(), get.plan().others.end());
@@ -125,10 +126,10 @@ ClientReply retried_put(const GetRequest& get, const RingView& view, bool confir
     return reply;
   }
   ClientReply reply;
-  reply.status = unknown_outcome(
-      cat("key ", display_key(question.key), ": the operation was first sent to another life of a node and ",
-          "its version isn't in the record: it was never written, or was replaced since; get the key to "
-          "see"));
+  reply.status = unknown_outcome(cat(
+      "key ", display_key(question.key), ": the operation was first sent to an earlier run of a node and ",
+      "its version isn't in the record: it was never written, or was replaced since; get the key to "
+      "see"));
   return reply;
 }
 
@@ -184,7 +185,7 @@ ClientReply get_failure(const GetRequest::Question& question, Status status) {
   if (question.purpose != GetPurpose::kRetriedPut) return reply;
   const std::string name = to_text(OperationName{question.operation, question.first_tried});
   reply.status =
-      unknown_outcome(cat("key ", display_key(question.key), ": what became of its first try isn't known (",
+      unknown_outcome(cat("key ", display_key(question.key), ": the outcome of its first try isn't known (",
                           reply.status.message(), "): repeat it with operation id ", name))
           .with_operation_id(name);
   return reply;

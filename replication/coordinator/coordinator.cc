@@ -91,7 +91,7 @@ void Coordinator::forward(const Arrival& arrival, ClientRequest request, NodeId 
 void Coordinator::on(const Arrival& arrival, ForwardedRequest request, MessageOutbox& outbox) {
   if (auto* put = std::get_if<ClientPut>(&request.body.body)) return on(arrival, std::move(*put), outbox);
   environment_.answer(arrival.requester,
-                      refusal(invalid_argument("only puts are handed on to the owner of a key")), outbox);
+                      refusal(invalid_argument("only puts are forwarded to the owner of a key")), outbox);
 }
 
 void Coordinator::on(ForwardedReply reply, Time now, WallMicros wall_now, MessageOutbox& outbox) {

@@ -49,7 +49,7 @@ std::optional<Forwards::Returned> Forwards::on(ForwardedReply reply, MessageOutb
   if (at == forwards_.end()) return std::nullopt;  // already answered
   Forward& forward = at->second;
   if (forward.resent && outcome_of(reply.reply.status) == OperationTable::Outcome::kRefused) {
-    lose(reply.request, unavailable(cat("asked again it said: ", reply.reply.status.message())), outbox);
+    lose(reply.request, unavailable(cat("the repeated request got: ", reply.reply.status.message())), outbox);
     return std::nullopt;
   }
   if (reply.reply.status.code() == StatusCode::kStaleEpoch && reply.reply.epoch > forward.epoch) {
@@ -135,7 +135,7 @@ void Forwards::lose(RequestNumber number, const Status& why, MessageOutbox& outb
   if (const ClientPut* put = forward.put(); put != nullptr && !forward.refused) {
     reply.status = unknown_outcome_of(
         put->key, {put->operation, environment_.settings.boot},
-        cat("it was handed to ", environment_.view.name_of(forward.to), ", and ", why.message()));
+        cat("it was forwarded to ", environment_.view.name_of(forward.to), ", and ", why.message()));
   }
   finish(number, reply, outbox);
 }

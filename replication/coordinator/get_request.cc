@@ -1,6 +1,7 @@
 #include "replication/coordinator/get_request.h"
 
 #include <algorithm>
+#include <vector>
 
 #include "base/check.h"
 #include "base/plants.h"
@@ -331,14 +332,29 @@ std::vector<NodeId> GetRequest::awaited() const {
 Status GetRequest::failure(const RingView& view, std::string_view what) const {
   OwnerFailures failures = failures_;
   StatusCode code = failure_code_;
+  std::vector<NodeId> readable;
   for (const Owner& owner : owners_) {
     if (owner.state == State::kFailed || !owner.may_be_asked) continue;
+    if (owner.state != State::kNotAsked) readable.push_back(owner.node);
     if (owner.state == State::kNotAsked) failures.add(owner.node, "can't be reached");
     if (owner.state == State::kAsked) failures.add(owner.node, "has not answered yet");
     if (owner.awaits_record) failures.add(owner.node, "has answered with a digest, and not with the record");
     if (owner.state != State::kAnswered || owner.awaits_record) code = StatusCode::kUnavailable;
   }
   if (code == StatusCode::kOk) code = StatusCode::kUnavailable;
+  // The owners that have yet to answer are not the cause if they are too few anyway.
+  if (!readable.empty() && readable.size() < plan_.read_quorum) {
+    OwnerFailures causes = failures_;
+    for (const Owner& owner : owners_) {
+      if (owner.may_be_asked && owner.state == State::kNotAsked) causes.add(owner.node, "can't be reached");
+    }
+    const std::string advice = question_.purpose == GetPurpose::kGet
+                                   ? cat(". --r ", readable.size(), " reads only from ",
+                                         view.names_of(readable), ", which may be out of date")
+                                   : "";
+    return {code, cat("key ", display_key(question_.key), ": a read needs ", plan_.read_quorum, " of its ",
+                      plan_.owners.size(), " replicas", causes.text(view), advice)};
+  }
   return {code, cat("key ", display_key(question_.key), ": ", what, " with ", usable(), " of ",
                     plan_.read_quorum, " answers", failures.text(view))};
 }

@@ -172,12 +172,12 @@ void Puts::advance_reading(RequestNumber request, Time now, MessageOutbox& outbo
   auto& reading = std::get<Reading>(put.stage());
   const Quorum& answers = reading.answers;
   if (!answers.possible()) {
-    return finish(
-        request,
-        refusal(unavailable(cat(
-            "key ", display_key(put.asked().key), ": ", answers.succeeded().size(), " of ", answers.needed(),
-            " owners said what they hold, and nothing was written", put.failures().text(environment_.view)))),
-        now, outbox);
+    return finish(request,
+                  refusal(unavailable(cat(
+                      "key ", display_key(put.asked().key), ": ", answers.succeeded().size(), " of ",
+                      answers.needed(), " owners answered the read before the write, and nothing was written",
+                      put.failures().text(environment_.view)))),
+                  now, outbox);
   }
   if (!answers.reached()) return;
   StampPut stamp = std::move(reading.stamp);
@@ -243,7 +243,7 @@ void Puts::expire(RequestNumber request, Time now, MessageOutbox& outbox) {
   finish(request,
          refusal(unavailable(cat("key ", display_key(put.asked().key), ": timed out with ",
                                  answers.succeeded().size(), " of ", answers.needed(),
-                                 " answers of what its owners hold, and nothing was written",
+                                 " answers to the read before the write, and nothing was written",
                                  put.failures().text(environment_.view)))),
          now, outbox);
 }

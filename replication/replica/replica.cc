@@ -97,7 +97,7 @@ void Replica::on(NodeId from, ReplicaPut put, Time now, WallMicros wall_now, Mes
       // A bare context may come from one that has made it up, without a hash.
       merge.as_it_came = !merge.arriving.head.dots.empty();
     } else {
-      status = outline.ok() ? corruption("a record that isn't complete was sent") : outline.status();
+      status = outline.ok() ? corruption("another node sent an incomplete record") : outline.status();
     }
   }
   const size_t held = store_.staged_bytes() + latched_bytes_;
@@ -118,11 +118,12 @@ void Replica::on(EraseRecord erase, Time now, WallMicros wall_now, MessageOutbox
 
 Status Replica::check_owned(const Place& place, std::string_view key) const {
   if (store_.is_dropping(place.partition)) {
-    return unavailable(cat("key ", display_key(key), ": what lay here of partition ", place.partition,
-                           " from an earlier ownership is just being dropped: try again"));
+    return unavailable(cat("key ", display_key(key),
+                           ": this node is still deleting its old copy of partition ", place.partition,
+                           "; try again"));
   }
   if (ring_->is_owner(settings_.self, place.partition)) return {};
-  return forbidden(cat("key ", display_key(key), " isn't this node's in epoch ", ring_->epoch()));
+  return forbidden(cat("key ", display_key(key), " is not owned by this node in epoch ", ring_->epoch()));
 }
 
 // Hints and rounds mean the data of two nodes, by whatever ring.
@@ -394,9 +395,8 @@ void Replica::apply(Merge& merge, const RecordHead& newest, const Record* held, 
                             ? merge_with(*held, std::move(*arriving), put.conflict, put.source)
                             : merge_over(newest, std::move(*arriving), put.conflict, put.source);
   if (!within_limits(merged)) {
-    return refuse(merge,
-                  too_many_siblings(cat("key ", display_key(put.key), " would have more versions than fit")),
-                  outbox);
+    return refuse(
+        merge, too_many_siblings(cat("key ", display_key(put.key), " would have too many versions")), outbox);
   }
   stage(merge, store_.encoded(put.place, put.key, merged), newest, outbox);
 }

@@ -65,10 +65,10 @@ Result<ReplicaGetReply> reply_from(std::string_view bytes, bool digest) {
 
 Status Replica::not_whole() const {
   if (settings_.damage.empty())
-    return unavailable("isn't whole yet: it is still fetching what it may have missed");
-  return unavailable(cat("isn't whole yet: it has lost ", settings_.damage,
-                         " and is fetching what that held from the other owners; without any, `kvctl repair "
-                         "--accept-loss` takes what is left for the whole"));
+    return unavailable("is still catching up and serves no reads yet (see `kvctl transfers`)");
+  return unavailable(cat("is still catching up: it has lost ", settings_.damage,
+                         " and is fetching that data from the other owners. If they are gone, `kvctl repair "
+                         "--accept-loss` serves what is left"));
 }
 
 void Replica::on(NodeId from, ReplicaGet get, Time now, MessageOutbox& outbox) {
@@ -277,7 +277,7 @@ void Replica::on(NodeId from, ReplicaScan scan, Time now, MessageOutbox& outbox)
   if (refusal.ok() && std::any_of(scan.partitions.begin(), scan.partitions.end(), lacks))
     refusal = not_whole();
   if (refusal.ok() && scan.with_floors && scan.partitions.size() > kFlooredPartitionsMax)
-    refusal = invalid_argument("floors of too many partitions were asked for");
+    refusal = invalid_argument("a scan asked for the delete history of too many partitions");
   if (refusal.ok() && scans_.size() >= settings_.reads_max) {
     refusal = overloaded(cat(scans_.size(), " scans wait for the disk"));
   }

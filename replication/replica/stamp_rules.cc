@@ -20,9 +20,8 @@ HybridTime latest_claimed(HybridTime highest_time, WallMicros wall_now) {
 Status check_claims(const StampPut& put, const StampingLife& life, WallMicros wall_now) {
   const CausalContext& claimed = put.context ? *put.context : put.seen;
   if (claimed.vector.counter_of(life.actor) > life.counter) {
-    return invalid_argument(
-        cat("key ", display_key(put.key),
-            ": the context claims to have seen what was never written: get the key again"));
+    return invalid_argument(cat("key ", display_key(put.key),
+                                ": the context names a version that was never written: get the key again"));
   }
   if (put.conflict == Conflict::kSiblings ||
       claimed.highest_time <= latest_claimed(life.highest_time, wall_now))
@@ -35,13 +34,12 @@ Status check_claims(const StampPut& put, const StampingLife& life, WallMicros wa
 
 Status check_size(const StampPut& put, const RecordHead& before, const Record& after) {
   if (after.versions.size() > kSiblingsMax && after.versions.size() >= before.dots.size()) {
-    return too_many_siblings(
-        cat("key ", display_key(put.key), " has ", before.dots.size(),
-            " siblings, the most there may be: get it and put one value with its context"));
+    return too_many_siblings(cat("key ", display_key(put.key), " has ", before.dots.size(),
+                                 " siblings, which is the limit: get it and put one value with its context"));
   }
   if (!within_limits(after)) {
     return invalid_argument(cat("key ", display_key(put.key), ": the context names more than ",
-                                kContextActorsMax, " lives of nodes: get the key again"));
+                                kContextActorsMax, " runs of nodes: get the key again"));
   }
   const uint64_t bytes = content_bytes(put.key, after);
   if (bytes > kRecordBytesMax && bytes >= before.content_bytes) {

@@ -35,7 +35,7 @@ Wholeness::Wholeness(uint32_t partitions) : incomplete_(partitions) {}
 Status Wholeness::load(std::string_view bytes) {
   if (bytes.empty()) return {};
   if (bytes.front() != kVersion || bytes.size() != 1 + (incomplete_.size() + 7) / 8)
-    return corruption("the list of partitions that aren't whole is damaged");
+    return corruption("the stored list of incomplete partitions is damaged");
   incomplete_count_ = 0;
   for (size_t partition = 0; partition < incomplete_.size(); ++partition) {
     incomplete_[partition] = (bytes[1 + partition / 8] >> partition % 8 & 1) != 0;

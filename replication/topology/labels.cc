@@ -20,8 +20,8 @@ Status check_label(std::string_view flag, const std::optional<Label>& given, Lab
   return invalid_argument(cat(self.name, " has ", flag, " ", holds, " in the ring (epoch ", ring.epoch,
                               "), and was started with --", flag, " ", wanted, ": start it with --", flag,
                               " ", holds, " or without the flag. To change it: `kvctl plan ", flag, " ",
-                              self.name, " ", wanted, "`, then `kvctl plan commit`; from then on --", flag,
-                              " ", wanted, " is right"));
+                              self.name, " ", wanted, "`, then `kvctl plan commit`; after that, use --", flag,
+                              " ", wanted));
 }
 
 }  // namespace

@@ -61,13 +61,13 @@ Status check_joiner(const RingDescription& ring, const Member& joiner) {
                          " already and can't join as ", joiner.name, " too"));
   }
   if (const Member* same = ring.find_waiting(joiner.name); same != nullptr && same->node != joiner.node) {
-    return forbidden(
-        cat("node ", hex(same->node.value), " waits to join under the name ", joiner.name, ": node ",
-            hex(joiner.node.value),
-            " needs another one (`kvctl plan cancel` while nothing is planned forgets who waits)"));
+    return forbidden(cat(
+        "node ", hex(same->node.value), " waits to join under the name ", joiner.name, ": node ",
+        hex(joiner.node.value),
+        " needs another one (`kvctl plan cancel` clears the list of waiting nodes if there is no draft)"));
   }
   if (ring.members.size() >= kMembersMax)
-    return forbidden(cat("the ring has ", kMembersMax, " members, the most there may be"));
+    return forbidden(cat("the ring has ", kMembersMax, " members, which is the limit"));
   return {};
 }
 

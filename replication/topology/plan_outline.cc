@@ -64,7 +64,8 @@ Status check_gone(const PlanReplace& replace, const Member& old, const CommitSig
                          replace.by, " --force` takes its place anyway"));
   }
   if (old.lost || sight.is_down(old.node)) return {};
-  return unavailable(cat(old.name, " doesn't answer, but isn't known to be down yet: try again in seconds"));
+  return unavailable(
+      cat(old.name, " doesn't answer, but isn't known to be down yet: try again in a few seconds"));
 }
 
 std::vector<const Member*> taking_over(const std::vector<const Member*>& present,
@@ -83,9 +84,9 @@ Status check_no_gain_of_lost(const RingDescription& ring) {
     for (const Member* gaining : taking_over(present.of(partition), next.of(partition))) {
       if (!gaining->lost) continue;
       const char* would =
-          is_in(present.of(partition), gaining) ? "keep copies of which there would be fewer" : "get copies";
+          is_in(present.of(partition), gaining) ? "keep copies while their number shrinks" : "get copies";
       return forbidden(cat(gaining->name, " was declared lost, and would ", would, ": `kvctl plan leave ",
-                           gaining->name, "` adds that it leaves too"));
+                           gaining->name, "` adds its removal to the plan"));
     }
   }
   return {};
@@ -153,11 +154,11 @@ class Outline {
       const Member* now = ring_.find_member(after.name);
       if (now == nullptr) continue;
       if (now->rack != after.rack)
-        all.push_back(
-            cat(after.name, " must be started with --rack ", after.rack, " from then on, or without"));
+        all.push_back(cat(after.name, " must be started with --rack ", after.rack,
+                          " from then on, or without that flag"));
       if (now->weight != after.weight)
-        all.push_back(
-            cat(after.name, " must be started with --weight ", after.weight, " from then on, or without"));
+        all.push_back(cat(after.name, " must be started with --weight ", after.weight,
+                          " from then on, or without that flag"));
     }
     return all;
   }
@@ -170,12 +171,12 @@ class Outline {
                           " racks are left for ", next_.copies(), " copies"));
     }
     if (next_.copies() < ahead_.replicas) {
-      all.push_back(cat("N is ", ahead_.replicas, ", but only ", next_.copies(),
-                        " members would have partitions: so many copies of each key"));
+      all.push_back(cat("each key would have ", next_.copies(), next_.copies() == 1 ? " copy" : " copies",
+                        " instead of ", ahead_.replicas, ", because only that many nodes would hold data"));
     }
     if (std::count_if(ahead_.members.begin(), ahead_.members.end(),
                       [](const Member& member) { return member.voter; }) == 2)
-      all.emplace_back("with two voters both must answer whenever the ring is to change");
+      all.emplace_back("with only two voters, both must be up for every later change of the cluster");
     if (without_live_copy_ > 0) {
       all.push_back(cat(without_live_copy_,
                         " partitions that move have no live copy now: their data can't be ",
@@ -187,8 +188,8 @@ class Outline {
                         "are back; if those are gone for good, see `kvctl ring force --help`"));
     }
     if (without_any_copy_ > 0) {
-      all.push_back(cat(without_any_copy_, " partitions that move have no copy any more, since all their ",
-                        "owners were declared lost: they begin empty"));
+      all.push_back(cat(without_any_copy_, " partitions that move have no copy left, because all their ",
+                        "owners were declared lost: they start empty"));
     }
     return all;
   }
@@ -236,7 +237,7 @@ std::vector<std::string> differences(const RingDescription& ring, const RingChan
       words.push_back(cat("the rack of ", member.name, " becomes ", after->rack));
   }
   if (change.replicas != ring.replicas)
-    words.push_back(cat("each key has ", change.replicas, " copies in place of ", ring.replicas));
+    words.push_back(cat("each key has ", change.replicas, " copies instead of ", ring.replicas));
   if (words.empty()) words.emplace_back("single partitions move");
   return words;
 }
@@ -248,14 +249,16 @@ void add_leavers(const RingDescription& ring, const PlanSight& sight, PlanReport
     const PeerState* state = sight.state_of(member.node);
     const bool is_up = sight.is_reachable(member.node);
     if (member.lost) {
-      report.warnings.push_back(cat(member.name, " was declared lost, owns nothing any more and goes next"));
+      report.warnings.push_back(
+          cat(member.name, " was declared lost, owns nothing any more and is removed next"));
       continue;
     }
-    report.warnings.push_back(cat(
-        member.name, " is leaving and owns nothing any more; ",
-        is_up ? "it ends" : "it can't be reached, and is removed after ten minutes of that, or ends",
-        " when it has delivered ", state == nullptr ? 0 : state->hints, " hints and the owners have pulled ",
-        state == nullptr ? 0 : state->former_untaken, " partitions from it"));
+    report.warnings.push_back(
+        cat(member.name, " is leaving and owns nothing any more; ",
+            is_up ? "it exits" : "it can't be reached. It is removed after ten minutes, or",
+            " when it has delivered ", state == nullptr ? 0 : state->hints,
+            " hints and the new owners have fetched ", state == nullptr ? 0 : state->former_untaken,
+            " partitions from it"));
   }
 }
 
@@ -305,10 +308,9 @@ Status check_commit(const RingDescription& ring, const CommitSight& sight) {
     const auto* leave = std::get_if<PlanLeave>(&step);
     const Member* leaver = leave == nullptr ? nullptr : ring.find_member(leave->name);
     if (leaver != nullptr && !leave->force && !leaver->lost && !sight.is_reachable(leaver->node)) {
-      return forbidden(cat(leaver->name,
-                           " is down, and can't hand over what only it has: `kvctl plan replace ",
+      return forbidden(cat(leaver->name, " is down, so it can't hand over its data: `kvctl plan replace ",
                            leaver->name, " NEW` gives its place to another node, `kvctl plan leave ",
-                           leaver->name, " --force` counts its disk as lost"));
+                           leaver->name, " --force` gives up the writes that only its disk holds"));
     }
     const auto* replace = std::get_if<PlanReplace>(&step);
     const Member* old = replace == nullptr ? nullptr : ring.find_member(replace->name);

@@ -39,7 +39,8 @@ class Target {
     const Result<Member*> leaver = find_staying(step.name);
     if (!leaver.ok()) return leaver.status();
     if (ring_.find_member(step.name) == nullptr)
-      return invalid_argument(cat(step.name, " is no member yet: `kvctl plan cancel` leaves it out"));
+      return invalid_argument(
+          cat(step.name, " is not a member yet: run `kvctl plan cancel` to drop its join"));
     (*leaver)->status = MemberStatus::kLeaving;
     (*leaver)->voter = false;
     return {};
@@ -50,7 +51,7 @@ class Target {
     const Result<Member*> old = find_staying(step.name);
     if (!old.ok()) return old.status();
     if (ring_.find_member(step.name) == nullptr)
-      return invalid_argument(cat(step.name, " is no member yet: there is nothing to replace"));
+      return invalid_argument(cat(step.name, " is not a member yet: there is nothing to replace"));
     const Result<Member> joiner = find_joiner(step.by);
     if (!joiner.ok()) return joiner.status();
     after_.erase(after_.begin() + (*old - after_.data()));
@@ -69,7 +70,7 @@ class Target {
     const Result<Member*> member = find_staying(step.name);
     if (!member.ok()) return member.status();
     if (!(step.weight > 0 && step.weight <= 100))
-      return invalid_argument(cat("a weight is more than 0 and at most 100, not ", step.weight));
+      return invalid_argument(cat("a weight must be more than 0 and at most 100, not ", step.weight));
     (*member)->weight = step.weight;
     return {};
   }
@@ -93,7 +94,7 @@ class Target {
   Status operator()(const PlanMove& step) {
     if (ring_.placer == PlacerKind::kHashed) {
       return invalid_argument(
-          "the hashed placer puts each partition where the members' names say: single ones can't be moved");
+          "single partitions can't be moved, because this cluster uses the hashed placer");
     }
     if (step.partition >= ring_.partitions()) {
       return invalid_argument(
@@ -109,10 +110,9 @@ class Target {
       return invalid_argument(
           cat(names_of(ring_.members), ring_.members.size() == 1
                                            ? " is the last member that has partitions"
-                                           : " can't all leave: somebody must keep the data"));
+                                           : " can't all leave: one node must keep the data"));
     }
-    if (after_.size() > kMembersMax)
-      return invalid_argument(cat(kMembersMax, " members are the most there may be"));
+    if (after_.size() > kMembersMax) return invalid_argument(cat(kMembersMax, " members are the limit"));
     RingChange change{.members = std::move(after_), .owners = {}, .replicas = replicas_};
     change.owners = placed(change.members);
     for (const PlanMove& move : moves_) {
@@ -122,7 +122,7 @@ class Target {
       change.owners[move.partition] = static_cast<uint16_t>(owner - change.members.data());
     }
     if (change.members == ring_.members && change.owners == ring_.owners && change.replicas == ring_.replicas)
-      return invalid_argument("nothing would move: everything is so already");
+      return invalid_argument("nothing would move: the plan changes nothing");
     return change;
   }
 
@@ -131,15 +131,21 @@ class Target {
   Result<Member*> find_staying(const std::string& name) {
     Member* member = find_in(after_, name);
     if (member == nullptr && ring_.find_member(name) != nullptr)
-      return invalid_argument(cat(name, " is replaced by this plan already"));
+      return invalid_argument(
+          cat(name, " is replaced by the draft already: run `kvctl plan cancel`, then this command again"));
     if (member == nullptr) return no_such_member(ring_, name);
-    if (is_leaving(*member)) return invalid_argument(cat(name, " is leaving already"));
+    const Member* today = ring_.find_member(name);
+    if (today != nullptr && is_leaving(*today)) return invalid_argument(cat(name, " is leaving already"));
+    if (is_leaving(*member)) {
+      return invalid_argument(cat("the draft already contains \"leave ", name,
+                                  "\" (not started). Run `kvctl plan cancel`, then this command again"));
+    }
     return member;
   }
 
   Result<Member> find_joiner(const std::string& name) const {
     if (ring_.find_member(name) != nullptr) return invalid_argument(cat(name, " is a member already"));
-    if (find_in(after_, name) != nullptr) return invalid_argument(cat(name, " joins by this plan already"));
+    if (find_in(after_, name) != nullptr) return invalid_argument(cat(name, " joins in the draft already"));
     if (const Member* joiner = ring_.find_waiting(name)) return *joiner;
     return invalid_argument(cat(
         "no node named ", display_key(name),
@@ -172,9 +178,9 @@ Status check_copies_stay(const RingDescription& ring, const RingChange& change) 
       std::min({size_t{change.replicas}, static_cast<size_t>(staying), owning(ring.owners)});
   const size_t left = owning(change.owners);
   if (left >= wanted) return {};
-  return forbidden(
-      cat("only ", left, " of the members would have partitions, and each key so many copies, not ", wanted,
-          ": give the others more weight, or move less; `kvctl plan replicas` is for fewer copies"));
+  return forbidden(cat(
+      "only ", left, " of the members would hold data, so each key would have that many copies instead of ",
+      wanted, ": give the others more weight, or move less; `kvctl plan replicas` is for fewer copies"));
 }
 
 }  // namespace

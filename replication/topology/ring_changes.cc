@@ -21,7 +21,7 @@ bool is_same_directory(const Member* known, const Member& joiner) {
 
 // One change at a time, and one that a leaver has left behind comes to its end first.
 Status check_may_begin(const RingDescription& ring) {
-  if (!ring.open) return forbidden("the ring has no data yet: members just join it");
+  if (!ring.open) return forbidden("the cluster has no data yet, so nodes join it without a plan");
   if (Status status = check_no_change(ring); !status.ok()) return status;
   if (Status status = check_no_leaver(ring); !status.ok()) return status;
   return check_no_plan(ring);
@@ -159,7 +159,7 @@ Result<RingDescription> with_vote(RingDescription ring, std::string_view name) {
 Status check_no_change(const RingDescription& ring) {
   if (!ring.change) return {};
   return unavailable(cat("another change of the ring is under way (epoch ", ring.epoch,
-                         "): `kvctl plan show` says how far it has come"));
+                         "): `kvctl plan show` shows its progress"));
 }
 
 Status check_no_leaver(const RingDescription& ring) {
@@ -173,8 +173,9 @@ Status check_no_leaver(const RingDescription& ring) {
 
 Status check_no_plan(const RingDescription& ring) {
   if (!ring.plan) return {};
-  return unavailable(cat("a plan is drafted (epoch ", ring.epoch,
-                         "): `kvctl plan show` shows it, `plan commit` begins it, `plan cancel` drops it"));
+  return unavailable(
+      cat("a plan is drafted (epoch ", ring.epoch,
+          "): `kvctl plan show` shows it, `plan commit` starts it, `plan cancel` discards it"));
 }
 
 Status check_may_join(const RingDescription& ring, const Member& joiner) {
@@ -220,7 +221,9 @@ Status check_auto_removal(const RingDescription& ring, const std::vector<std::st
   size_t found = 0;
   std::set<uint16_t> owners_left(ring.owners.begin(), ring.owners.end());  // who owns nothing holds no copy
   for (const Member& member : ring.members) {
-    if (member.lost) return forbidden(cat(member.name, " was declared lost: an operator plans what follows"));
+    if (member.lost)
+      return forbidden(cat(
+          member.name, " was declared lost, and an operator must remove or replace it with `kvctl plan`"));
     const bool goes = std::find(names.begin(), names.end(), member.name) != names.end();
     found += goes && member.status == MemberStatus::kNormal ? 1 : 0;
     voters += member.voter && !goes ? 1 : 0;
@@ -230,13 +233,14 @@ Status check_auto_removal(const RingDescription& ring, const std::vector<std::st
     return forbidden("not all of them are members that could leave");
   if (voters == 0) return forbidden("no voter would be left");
   if (owners_left.size() < ring.replicas) {
-    return forbidden(cat("nobody leaves unasked: ", owners_left.size(), " members would be left for ",
-                         ring.replicas, " copies of a key"));
+    return forbidden(cat("no node is removed automatically: only ", owners_left.size(),
+                         " members would be left for ", ring.replicas, " copies of a key"));
   }
   const size_t there_were = ring.members.size() + ring.auto_removed;
   if (2 * (ring.auto_removed + found) >= there_were) {
-    return forbidden(cat("nobody leaves unasked: with ", found, " more, ", ring.auto_removed + found, " of ",
-                         there_were, " would be gone, no minority: an operator must decide"));
+    return forbidden(cat("no node is removed automatically: with ", found, " more, ",
+                         ring.auto_removed + found, " of ", there_were,
+                         " would be gone, which is not a minority, so an operator must decide"));
   }
   return {};
 }
@@ -274,7 +278,10 @@ RingEdit finished(uint64_t epoch) {
 RingEdit cancelled(uint64_t epoch) {
   return [epoch](const RingDescription& ring) -> Result<RingDescription> {
     if (ring.epoch != epoch || !ring.change) return ring;
-    if (ring.change->switched) return forbidden("the ring has been switched: the way back is another change");
+    if (ring.change->switched)
+      return forbidden(
+          "it is too late to cancel, because the new owners already serve reads: undo the change with "
+          "another plan");
     return with_change_cancelled(ring);
   };
 }

@@ -117,7 +117,7 @@ std::optional<RingDriver::Step> RingDriver::next_of_begun(const RingView& view, 
                     std::chrono::duration_cast<std::chrono::minutes>(kGivenUpAfter).count(), " minutes")};
   }
   if (!all_ready(view, state_of) || has_untaken(view, state_of) || misses_a_gainer(view)) return std::nullopt;
-  return Step{switched(epoch), "gets are switched to the next owners"};
+  return Step{switched(epoch), "reads are switched to the new owners"};
 }
 
 bool RingDriver::is_of_now(const RingView& view, const Member& member, const PeerState* state) {
@@ -183,8 +183,9 @@ std::optional<RingDriver::Step> RingDriver::next_of_absent(const RingView& view,
     const PeerState* state = state_of(member.node);
     if (!may_go.ok() || !view.is_reachable(member.node) || state == nullptr) continue;
     if (state->incomplete_partitions == 0) continue;
-    may_go = unavailable(cat(member.name, " isn't whole, so copies couldn't move; if it waits for them: ",
-                             "kvctl repair --accept-loss"));
+    may_go = unavailable(cat(
+        member.name, " is still catching up, so copies can't move; if it waits for the absent nodes, run ",
+        "kvctl repair --accept-loss"));
   }
   if (!may_go.ok()) {
     why_absent_stay_ =

@@ -30,10 +30,10 @@ Status check_quorums(const RingDescription& ring, uint32_t r, uint32_t w) {
 Result<RingDescription> with_new_bucket(RingDescription ring, const BucketInfo& bucket) {
   if (Status status = check_name("bucket name", bucket.name); !status.ok()) return status;
   if (ring.find_bucket(bucket.name) != nullptr) {
-    return invalid_argument(cat("bucket ", display_key(bucket.name), " is there already"));
+    return invalid_argument(cat("bucket ", display_key(bucket.name), " exists already"));
   }
   if (ring.buckets.size() >= kBucketsMax)
-    return invalid_argument(cat("there are ", kBucketsMax, " buckets, the most there may be"));
+    return invalid_argument(cat("there are ", kBucketsMax, " buckets, which is the limit"));
   if (bucket.conflict != "siblings" && bucket.conflict != "lww") {
     return invalid_argument(cat("--conflict is siblings or lww, not ", display_key(bucket.conflict)));
   }
@@ -59,7 +59,7 @@ Result<RingDescription> with_changed_bucket(RingDescription ring, std::string_vi
                                    [&](const BucketDescription& other) { return other.name == name; });
   if (bucket == ring.buckets.end()) {
     return invalid_argument(
-        cat("there is no bucket ", display_key(name), "; `kvctl bucket create` makes one"));
+        cat("there is no bucket ", display_key(name), "; `kvctl bucket create` creates one"));
   }
   bucket->read_quorum = change.r.value_or(bucket->read_quorum);
   bucket->write_quorum = change.w.value_or(bucket->write_quorum);
@@ -114,8 +114,8 @@ Result<RingDescription> with_joiner(RingDescription ring, const Member& joiner) 
       same != nullptr && same->node == joiner.node && same->disk == joiner.disk)
     return ring;
   if (ring.open) {
-    return forbidden(cat("the ring has been open since its first put, so that ", joiner.name,
-                         " can't just join: its copies must move"));
+    return forbidden(cat("the cluster has taken its first put meanwhile, so ", joiner.name,
+                         " must join again and fetch its share of the data"));
   }
   if (Status status = check_may_join(ring, joiner); !status.ok()) return status;
   std::erase_if(ring.waiting, [&](const Member& one) { return one.name == joiner.name; });

@@ -44,13 +44,14 @@ std::string joined_names(const std::vector<Member>& members) {
 
 Status check_named(const RingDescription& ring, const std::vector<std::string>& lost,
                    const ForceSight& sight) {
-  if (lost.empty()) return invalid_argument("which members are gone for good? --lost NAME[,NAME…]");
+  if (lost.empty())
+    return invalid_argument("name the members that are gone for good with --lost NAME[,NAME…]");
   for (const std::string& name : lost) {
     const Member* member = ring.find_member(name);
     if (member == nullptr) return no_such_member(ring, name);
     if (sight.is_reachable(member->node)) {
       return forbidden(cat(name, " is up, and can't be declared lost; `kvctl plan leave ", name,
-                           "` has a member leave with its copies"));
+                           "` removes it without data loss"));
     }
   }
   return {};
@@ -61,7 +62,8 @@ Status check_known_down(const RingDescription& ring, const std::vector<std::stri
                         const ForceSight& sight) {
   for (const std::string& name : lost) {
     if (sight.health(ring.find_member(name)->node) != Health::kDown)
-      return unavailable(cat(name, " doesn't answer, but isn't known to be down yet: try again in seconds"));
+      return unavailable(
+          cat(name, " doesn't answer, but isn't known to be down yet: try again in a few seconds"));
   }
   return {};
 }
@@ -134,7 +136,7 @@ Status check_force(const RingDescription& ring, const std::vector<std::string>& 
     const std::vector<Member> all =
         those(ring, [&](const Member& member) { return !member.lost && !sight.is_reachable(member.node); });
     return forbidden(cat(names_of(silent),
-                         " can't be reached either: bring back, or declare lost too: --lost ",
+                         " can't be reached either: start them, or declare them lost too with --lost ",
                          joined_names(all)));
   }
   for (const Member& member : ring.members) {
@@ -144,7 +146,8 @@ Status check_force(const RingDescription& ring, const std::vector<std::string>& 
   }
   const Member* self = ring.find_member(sight.self);
   if (self != nullptr && self->status == MemberStatus::kJoining && !is_switched(ring))
-    return forbidden(cat(self->name, " is still joining, which force takes back: ask another member"));
+    return forbidden(
+        cat(self->name, " is still joining, and a forced ring would cancel that: ask another member"));
   return check_known_down(ring, lost, sight);
 }
 

@@ -24,7 +24,7 @@ Result<RingDescription> with_waiting(RingDescription ring, Member joiner) {
   if (Status status = check_no_change(ring); !status.ok()) return status;
   std::erase_if(ring.waiting, [&](const Member& one) { return one.node == joiner.node; });
   if (ring.waiting.size() >= kMembersMax)
-    return forbidden(cat(kMembersMax, " nodes wait to join, the most that may"));
+    return forbidden(cat(kMembersMax, " nodes wait to join, which is the limit"));
   insert_in_order(ring.waiting, joiner);
   return ring;
 }
@@ -58,9 +58,9 @@ Status check_leavers_own(const RingDescription& ring, const std::vector<PlanStep
     if (leave == nullptr) continue;
     const auto is_leaver = [&](uint16_t owner) { return ring.members[owner].name == leave->name; };
     if (std::any_of(ring.owners.begin(), ring.owners.end(), is_leaver)) continue;
-    return invalid_argument(
-        cat(leave->name,
-            " has no partition, and leaves by a plan in which nobody is replaced: one after the other"));
+    return invalid_argument(cat(leave->name,
+                                " has no partition, so it can't leave in a plan that replaces a node: use "
+                                "two plans, one after the other"));
   }
   return {};
 }
@@ -83,7 +83,7 @@ Result<RingDescription> with_planned(RingDescription ring, const std::vector<Pla
   if (plan.steps.empty()) return invalid_argument("a plan needs a step");
   if (std::count_if(plan.steps.begin(), plan.steps.end(), &is_replace) > 1)
     return invalid_argument(
-        "one member is replaced by a plan, since its vote goes with it: one after the other");
+        "a plan can replace only one member, because its vote is lost too: replace them one after the other");
   if (plan.steps.size() > kPlanStepsMax)
     return invalid_argument(cat(kPlanStepsMax, " steps are the most that one plan may have"));
   Result<RingChange> target = plan_target(ring, plan.steps);
@@ -95,8 +95,9 @@ Result<RingDescription> with_planned(RingDescription ring, const std::vector<Pla
 }
 
 Status changed_since(const RingDescription& ring, uint64_t epoch) {
-  return {StatusCode::kStaleEpoch, cat("the ring has changed since epoch ", epoch, ", it is at epoch ",
-                                       ring.epoch, " now: `kvctl plan show` again")};
+  return {StatusCode::kStaleEpoch,
+          cat("the ring has changed since epoch ", epoch, ", it is at epoch ", ring.epoch,
+              " now: check the draft with `kvctl plan show`, and commit again")};
 }
 
 Result<RingDescription> with_committed(const RingDescription& ring, uint64_t epoch, uint64_t commit_id) {

@@ -62,7 +62,7 @@ Status check_format(Files& files, const fs::path& directory) {
   if (!*contents) {
     for (const char* name : {"IDENTITY", "db"}) {
       if (!files.exists(directory / name)) continue;
-      return corruption(cat(path.string(), " is missing though there is ", name, " beside it"));
+      return corruption(cat(path.string(), " is missing, although there is ", name, " beside it"));
     }
     return write_file(files, path, cat(kFormatVersion, "\n"));
   }

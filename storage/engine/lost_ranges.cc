@@ -26,7 +26,7 @@ OpenedEngine::LostRange misfit_range(Partition first, Partition last, uint32_t p
   return {.first = storage_key(first_token_of(first, partitions), "", ""),
           .last = storage_key(last_token, "\xff", ""),
           .file = {},
-          .why = cat("the records of ", which, " don't fit their digests")};
+          .why = cat("the records of ", which, " don't match their hashes")};
 }
 
 std::string encode_lost_ranges(const LostRanges& ranges) {

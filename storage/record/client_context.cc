@@ -40,7 +40,7 @@ CausalContext read_context(ByteReader& reader) {
 }
 
 Status damaged() {
-  return invalid_argument("the context is damaged: pass on the bytes of a get as they are, or none");
+  return invalid_argument("the context is damaged: pass the context of a get unchanged, or none");
 }
 
 }  // namespace

@@ -155,8 +155,8 @@ class RocksdbEngine final : public Engine {
     options.bottommost_level_compaction = rocksdb::BottommostLevelCompaction::kForceOptimized;
     const rocksdb::Slice first = slice(lower), end = slice(upper);
     if (status.ok()) status = open_.database->CompactRange(options, handle(family), &first, &end);
-    if (status.IsIncomplete()) return unavailable("no disk is given back now: the store is to be closed");
-    return status.ok() ? Status() : rocksdb_failure("giving disk back", path_, status);
+    if (status.IsIncomplete()) return unavailable("the compaction was stopped, because the store is closing");
+    return status.ok() ? Status() : rocksdb_failure("compacting", path_, status);
   }
 
   void stop_reclaiming() override { reclaiming_stopped_ = true; }
@@ -267,7 +267,7 @@ Status check_presence(const RocksdbOptions& options) {
   if (!remains) return {};
   return corruption(cat("opening ", options.path.string(),
                         ": its CURRENT file is gone, and with it the data: restore ",
-                        options.path.parent_path().string(), " from a copy, or move it away to begin anew"));
+                        options.path.parent_path().string(), " from a copy, or move it away to start empty"));
 }
 
 }  // namespace

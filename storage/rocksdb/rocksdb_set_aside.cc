@@ -124,11 +124,12 @@ Result<LostRanges> SetAside::judge(const std::vector<Table>& live) const {
     std::string damage = damage_of(table);
     if (damage.empty()) continue;
     if (table.range.family == Family::kMeta) {
-      return corruption(cat("table file ", (path_ / table.name).string(), " is damaged (", damage,
-                            "), and with it what this node knows of itself: its ring, its votes, its lives. ",
-                            "Move ", path_.parent_path().string(),
-                            " away and join the cluster anew under the same name, to be filled by the other ",
-                            "members; or restore it from a copy"));
+      return corruption(
+          cat("table file ", (path_ / table.name).string(), " is damaged (", damage,
+              "), and with it this node's own metadata: its ring, votes and restart history. ", "Move ",
+              path_.parent_path().string(),
+              " away and join the cluster again under the same name, to be refilled by the other ",
+              "members; or restore it from a copy"));
     }
     OpenedEngine::LostRange range = table.range;
     range.why = std::move(damage);

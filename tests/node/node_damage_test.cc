@@ -83,7 +83,7 @@ TEST_F(DamagedNode, ARecordThatAScrubFindsMissingIsLostAndNotDeleted) {
   EXPECT_EQ(figure("store.keys"), 1);
   const Status refused = get(kDamaged);
   EXPECT_EQ(refused.code(), StatusCode::kUnavailable);
-  EXPECT_NE(refused.message().find("don't fit their digests"), std::string::npos) << refused.message();
+  EXPECT_NE(refused.message().find("don't match their hashes"), std::string::npos) << refused.message();
 }
 
 // The leaves are made anew then, and no scrub could find it any more.

@@ -360,8 +360,18 @@ TEST(GetsDeleted, ExplainNamesTheLivesThatATombstoneWaitsFor) {
   EXPECT_TRUE(cluster.put(1, {.key = key, .tombstone = true, .w = 3}).status.ok());
   const Explanation explanation = explained(cluster, 1, key);
   ASSERT_EQ(explanation.replicas[0].blocked_by.size(), 1U);
-  EXPECT_EQ(explanation.replicas[0].blocked_by[0].substr(0, 9), "n3's life");
-  EXPECT_EQ(explanation.replicas[2].blocked_by.at(0).substr(0, 9), "n1's life");
+  EXPECT_EQ(explanation.replicas[0].blocked_by[0].find("this node has yet to sync with n3 "), 0U);
+  EXPECT_EQ(explanation.replicas[2].blocked_by.at(0).find("this node has yet to sync with n1 "), 0U);
+}
+
+TEST(GetsDeleted, ExplainSaysNothingOfTombstonesForAValueThatHasYetToExpire) {
+  ClusterFixture cluster(3, 3, 0);
+  const std::string key = cluster.key_of(1);
+  EXPECT_TRUE(cluster.put(3, {.key = key, .value = "v", .w = 3, .ttl_ms = 3'600'000}).status.ok());
+  const Explanation explanation = explained(cluster, 1, key);
+  ASSERT_EQ(explanation.replicas.size(), 3U);
+  for (const ReplicaInfo& replica : explanation.replicas)
+    EXPECT_EQ(replica.blocked_by, Values()) << replica.node;
 }
 
 TEST(GetsDeleted, ExplainShowsHintsBehindTheOwnersAndWhoIsNotWhole) {

@@ -255,8 +255,10 @@ TEST(Gets, WithTooFewOwnersAreUnavailableAtOnceAndNameThem) {
   for (const uint64_t at : {1, 5}) {
     const uint64_t request = cluster.ask(at, ClientGet{.key = key});
     EXPECT_EQ(cluster.code(request), StatusCode::kUnavailable) << at;
-    EXPECT_NE(cluster.message(request).find("0 of 2 answers"), std::string::npos) << cluster.message(request);
-    EXPECT_NE(cluster.message(request).find("n2: can't be reached; n3: can't be reached"), std::string::npos);
+    EXPECT_EQ(cluster.message(request),
+              "key '" + key +
+                  "': a read needs 2 of its 3 replicas; n2: can't be reached; n3: can't be reached. --r 1 "
+                  "reads only from n1, which may be out of date");
   }
 }
 
@@ -369,7 +371,7 @@ TEST(Gets, AReplicaThatIsNotWholeDoesNotCountForReads) {
   const uint64_t request = cluster.ask(1, ClientGet{.key = written.key});
   cluster.run();
   EXPECT_EQ(cluster.code(request), StatusCode::kUnavailable);
-  EXPECT_NE(cluster.message(request).find("n2: isn't whole yet"), std::string::npos);
+  EXPECT_NE(cluster.message(request).find("n2: is still catching up"), std::string::npos);
 }
 
 TEST(Gets, ALocalGetShowsOneReplicaAloneWholeOrNot) {

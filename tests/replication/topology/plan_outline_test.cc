@@ -120,7 +120,8 @@ TEST_F(PlanOutlineTest, CountsAtALiveOwnerWhereTheSourceIsDown) {
 
 TEST_F(PlanOutlineTest, WarnsOfRacksCopiesAndVoters) {
   EXPECT_NE(outline(with({PlanLeave{"n4"}})).report.warnings.at(0).find("rack d"), std::string::npos);
-  EXPECT_NE(outline(with({PlanReplicas{5}})).report.warnings.at(0).find("N is 5"), std::string::npos);
+  EXPECT_NE(outline(with({PlanReplicas{5}})).report.warnings.at(0).find("copies instead of 5"),
+            std::string::npos);
   EXPECT_EQ(outline(with({PlanRack{"n2", "z"}})).report.warnings.at(0),
             "n2 must be started with --rack z from then on, or without");
   EXPECT_EQ(outline(with({PlanWeight{"n2", 0.5}})).report.warnings.at(0),

@@ -59,7 +59,7 @@ TEST_F(RingDriverTest, SwitchesOnceAllThatGainPartitionsAreReady) {
   states_[NodeId{4}].ready_epoch = 6;
   EXPECT_EQ(step(), "") << "that was another change";
   states_[NodeId{4}].ready_epoch = 7;
-  EXPECT_EQ(step(), "gets are switched to the next owners");
+  EXPECT_EQ(step(), "reads are switched to the new owners");
   EXPECT_TRUE(edited_->change->switched);
   states_.erase(NodeId{4});
   EXPECT_EQ(step(), "");
@@ -69,7 +69,7 @@ TEST_F(RingDriverTest, SwitchesOnceAllThatGainPartitionsAreReady) {
 TEST_F(RingDriverTest, DoesNotSwitchToOwnersOfWhichTooFewAreLeftSinceTheyWereReady) {
   states_[NodeId{4}].ready_epoch = 7;
   EXPECT_EQ(step({NodeId{2}, NodeId{4}}), "");
-  EXPECT_EQ(step({NodeId{4}}), "gets are switched to the next owners") << "two of three are there";
+  EXPECT_EQ(step({NodeId{4}}), "reads are switched to the new owners") << "two of three are there";
 }
 
 TEST_F(RingDriverTest, FinishesOnceAllThatAreUpHaveSwitched) {
@@ -246,12 +246,12 @@ TEST_F(AbsentMembers, AreCountedAsTheyAreRemoved) {
 TEST_F(RingDriverTest, WhatFormerOwnersHaveIsTakenBeforeTheSwitchWhereOwnersAreLost) {
   for (uint64_t node = 1; node <= 5; ++node) states_[NodeId{node}].ready_epoch = 7;
   states_[NodeId{2}].former_untaken = 1;
-  EXPECT_EQ(step(), "gets are switched to the next owners");
+  EXPECT_EQ(step(), "reads are switched to the new owners");
   description_.members[2].lost = true;
   description_.members[2].voter = false;
   EXPECT_EQ(step({NodeId{3}}), "");
   states_[NodeId{2}].former_untaken = 0;
-  EXPECT_EQ(step({NodeId{3}}), "gets are switched to the next owners");
+  EXPECT_EQ(step({NodeId{3}}), "reads are switched to the new owners");
 }
 
 TEST_F(AbsentMembers, NCopiesMustHaveRoom) {
@@ -277,7 +277,7 @@ TEST_F(AbsentMembers, StayWhileAnotherMemberIsNotWhole) {
   states_[NodeId{2}].incomplete_partitions = 1;
   RingDriver driver;
   EXPECT_EQ(step(driver, gone_, NodeId{1}, kStart, /*anew=*/true), "");
-  EXPECT_NE(driver.why_absent_stay().find("n2 isn't whole"), std::string::npos);
+  EXPECT_NE(driver.why_absent_stay().find("n2 is still catching up"), std::string::npos);
 }
 
 TEST_F(AbsentMembers, WhyTheyStayIsSaid) {
@@ -287,10 +287,10 @@ TEST_F(AbsentMembers, WhyTheyStayIsSaid) {
   EXPECT_EQ(driver.why_absent_stay(), "");
   description_.auto_removed = 4;
   step(driver, gone_, NodeId{1}, kStart);
-  EXPECT_EQ(
-      driver.why_absent_stay(),
-      "n5 stays a member, though a majority hasn't reached it for their --auto-remove-after: nobody leaves "
-      "unasked: with 1 more, 5 of 9 would be gone, no minority: an operator must decide");
+  EXPECT_EQ(driver.why_absent_stay(),
+            "n5 stays a member, though a majority hasn't reached it for their --auto-remove-after: no node "
+            "is removed automatically: with 1 more, 5 of 9 would be gone, which is not a minority, so an "
+            "operator must decide");
   step(driver, {}, NodeId{1}, kStart);
   EXPECT_EQ(driver.why_absent_stay(), "") << "it is back";
 }
@@ -301,7 +301,7 @@ TEST_F(RingDriverTest, WaitsForOwnersThatStayWhereListsShrink) {
   states_[NodeId{4}].ready_epoch = 7;
   EXPECT_EQ(step(), "");
   for (uint64_t node = 1; node <= 5; ++node) states_[NodeId{node}].ready_epoch = 7;
-  EXPECT_EQ(step(), "gets are switched to the next owners");
+  EXPECT_EQ(step(), "reads are switched to the new owners");
 }
 
 TEST_F(RingDriverTest, VotersThatAreUpTakeTurns) {

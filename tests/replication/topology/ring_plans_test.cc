@@ -135,6 +135,13 @@ TEST(RingPlans, OneChangeAtATime) {
   EXPECT_EQ(*waits(joiner(50, "n5"))(begun), begun) << "it waits already";
 }
 
+TEST(RingPlans, AStepThatContradictsTheDraftSaysHowToStartOver) {
+  const RingDescription drafted = stepped(*planned({PlanJoin{"n5"}, PlanLeave{"n3"}})(ring_with_waiting()));
+  EXPECT_EQ(planned({PlanReplace{"n3", "n4"}})(drafted).status(),
+            invalid_argument("the draft already contains \"leave n3\" (not started). Run `kvctl plan "
+                             "cancel`, then this command again"));
+}
+
 TEST(RingPlans, WhatCannotBeIsRefusedByName) {
   const RingDescription ring = ring_with_waiting();
   const std::vector<std::pair<PlanStep, std::string>> refused = {

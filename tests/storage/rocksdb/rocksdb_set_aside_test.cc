@@ -341,7 +341,7 @@ TEST(RocksdbSetAside, RefusesAndChangesNothingWhereANodesOwnRecordsAreDamaged) {
     const auto refused = open_aside(world.path);
     ASSERT_FALSE(refused.ok());
     EXPECT_EQ(refused.status().code(), StatusCode::kCorruption);
-    EXPECT_NE(refused.status().message().find("join the cluster anew"), std::string::npos);
+    EXPECT_NE(refused.status().message().find("join the cluster again"), std::string::npos);
     EXPECT_EQ(files_in(world.path, ".sst"), before);
   }
 }
