@@ -359,7 +359,57 @@ TEST(Flags, HelpDescribesEveryArgumentAndBracketsWhatMayBeMissing) {
   EXPECT_NE(parse({"stats", "--help"}).out.find("[NAME]"), std::string::npos);
   EXPECT_NE(parse({"local-get", "--help"}).out.find("] NODE KEY\n"), std::string::npos);
   EXPECT_NE(parse({"--help"}).out.find("Usage: kvctl [FLAG…] VERB\n"), std::string::npos);
-  EXPECT_NE(parse({"--help"}).out.find("\nVerbs:\n"), std::string::npos);
+  EXPECT_NE(parse({"plan", "--help"}).out.find("\nVerbs:\n"), std::string::npos);
+}
+
+TEST(Flags, HelpGroupsAllVerbsByTaskAndLeavesTheDetailToTheVerb) {
+  const std::string help = parse({"--help"}).out;
+
+  EXPECT_NE(help.find("\nRead and write keys:\n  put "), std::string::npos) << help;
+  EXPECT_EQ(help.find("\nVerbs:\n"), std::string::npos) << "a verb is in no group:\n" << help;
+  EXPECT_EQ(help.find("unsorted"), std::string::npos) << help;
+  EXPECT_NE(parse({"dump", "--help"}).out.find("unsorted"), std::string::npos);
+  EXPECT_NE(parse({"bucket", "create", "--help"}).out.find("--conflict siblings|lww "), std::string::npos);
+}
+
+TEST(Flags, HelpAndVersionAreVerbsToo) {
+  EXPECT_EQ(parse({"help"}).out, parse({"--help"}).out);
+  EXPECT_EQ(parse({"help", "plan", "leave"}).out, parse({"plan", "leave", "--help"}).out);
+  EXPECT_EQ(parse({"version"}).out, parse({"--version"}).out);
+  EXPECT_EQ(parse({"get", "help"}).verb<GetVerb>().key, "help");
+}
+
+TEST(Flags, SuggestsTheVerbThatWasMeant) {
+  for (const auto& [typed, meant] :
+       std::vector<std::pair<std::string, std::string>>{{"set", "put"},
+                                                        {"rm", "del"},
+                                                        {"ping", "status"},
+                                                        {"backup", "dump"},
+                                                        {"replace", "plan replace"},
+                                                        {"stauts", "status"}})
+    EXPECT_NE(parse({typed}).err.find("did you mean " + meant + "?"), std::string::npos) << typed;
+  EXPECT_NE(parse({"plan", "remove", "n3"}).err.find("did you mean leave?"), std::string::npos);
+}
+
+TEST(Flags, NeverGuessesAVerbThatDeletes) {
+  for (const auto& words : std::vector<std::vector<std::string>>{{"dell", "k"}, {"bucket", "crop", "b"}}) {
+    const Outcome outcome = parse(words);
+    EXPECT_EQ(outcome.exit_code(), 2);
+    EXPECT_EQ(outcome.err.find("did you mean"), std::string::npos) << outcome.err;
+  }
+}
+
+TEST(Flags, MentionsTwoDashesOnlyForAVerbThatTakesAKey) {
+  EXPECT_NE(parse({"get", "-x"}).err.find("put -- before a key"), std::string::npos);
+  EXPECT_EQ(parse({"status", "-x"}).err.find("put -- before a key"), std::string::npos);
+}
+
+TEST(Flags, SaysWhatIsWrongWithANumber) {
+  EXPECT_NE(parse({"throttle", "50"})
+                .err.find("50 means 50 bytes a second; the minimum is 1KiB. Did you mean 50MB?"),
+            std::string::npos);
+  EXPECT_NE(parse({"scan", "--limit", "many"}).err.find("--limit: 'many' isn't a valid value"),
+            std::string::npos);
 }
 
 TEST(Flags, VersionIsExitCodeZero) {

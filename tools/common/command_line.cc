@@ -52,6 +52,11 @@ std::vector<std::string> words_for(const CLI::App& app, int argc, const char* co
       words.push_back(word);
     }
   }
+  const bool has_verbs = !app.get_subcommands([](const CLI::App*) { return true; }).empty();
+  if (has_verbs && !words.empty() && (words[0] == "help" || words[0] == "version")) {
+    words.push_back("--" + words[0]);
+    words.erase(words.begin());
+  }
   std::reverse(words.begin(), words.end());
   return words;
 }
@@ -84,10 +89,39 @@ std::vector<std::string> verb_names(const CLI::App& app) {
   return names;
 }
 
-std::string with_nearest(std::string message, const std::string& word,
-                         const std::vector<std::string>& names) {
-  if (const auto meant = nearest(word, names)) message += "; did you mean " + *meant + "?";
-  return message;
+// Two swapped letters count as two edits, which would make "stauts" nearer to "stats" than to "status".
+std::optional<std::string> most_alike(const std::string& word, const std::vector<std::string>& names) {
+  std::vector<std::string> anagrams;
+  for (const std::string& name : names) {
+    if (std::is_permutation(word.begin(), word.end(), name.begin(), name.end())) anagrams.push_back(name);
+  }
+  const std::optional<std::string> anagram = nearest(word, anagrams);
+  return anagram ? anagram : nearest(word, names);
+}
+
+std::optional<std::string> verb_meant(const CLI::App& parent, const std::string& word,
+                                      const Guidance& guidance) {
+  if (word == "help") return "--help";
+  const std::string prefix = parent.get_parent() == nullptr ? "" : parent.get_name() + " ";
+  const auto synonym = guidance.synonyms.find(prefix + word);
+  if (synonym != guidance.synonyms.end()) return synonym->second;
+  std::optional<std::string> alike = most_alike(word, verb_names(parent));
+  if (alike && guidance.destructive.contains(prefix + *alike)) return std::nullopt;
+  return alike;
+}
+
+std::string suggestion(const std::optional<std::string>& meant) {
+  return meant ? "; did you mean " + *meant + "?" : "";
+}
+
+// CLI11 says "Could not convert: --limit = many".
+std::string plain_message(const CLI::ParseError& error) {
+  constexpr std::string_view kUnconverted = "Could not convert: ";
+  std::string message = error.what();
+  const size_t equals = message.find(" = ");
+  if (!message.starts_with(kUnconverted) || equals == std::string::npos) return message;
+  return message.substr(kUnconverted.size(), equals - kUnconverted.size()) + ": " +
+         display_key(message.substr(equals + 3)) + " isn't a valid value";
 }
 
 bool wants_verb(const CLI::App& app) { return !verb_names(app).empty(); }
@@ -104,7 +138,7 @@ std::string missing_verb(const CLI::App& verb) {
 }
 
 // What is wrong with the words that no flag, verb or argument took, or nothing.
-std::optional<std::string> fault_of(const CLI::App& app) {
+std::optional<std::string> fault_of(const CLI::App& app, const Guidance& guidance) {
   const CLI::App& verb = innermost(app);
   bool flags_ended = false;
   for (const std::string& remaining : app.remaining(true)) {
@@ -115,10 +149,13 @@ std::optional<std::string> fault_of(const CLI::App& app) {
     }
     if (!flags_ended && word.size() > 1 && word[0] == '-') {
       const std::string name = word.substr(0, word.find('='));
-      return with_nearest("unknown option " + name, name, option_names(app)) +
-             " (a key or value that begins with '-' comes after --)";
+      const bool takes_key = verb.get_option_no_throw("KEY") != nullptr;
+      return "unknown option " + name + suggestion(most_alike(name, option_names(app))) +
+             (takes_key ? " (put -- before a key or value that begins with '-')" : "");
     }
-    if (wants_verb(verb)) return with_nearest("unknown verb '" + escaped(word) + "'", word, verb_names(verb));
+    if (wants_verb(verb))
+      return "unknown verb '" + escaped(word) + "'" +
+             suggestion(verb_meant(verb, lower_case(word), guidance));
     return "'" + escaped(word) + "' is one argument too many";
   }
   if (wants_verb(verb) && !stands_alone(verb)) return missing_verb(verb);
@@ -187,27 +224,29 @@ int refuse(const CLI::App& app, const std::string& message) {
 }
 
 void describe(CLI::App& app, const std::string& example) {
-  app.footer("Example: " + example);
+  std::string text = "Example: ";
+  for (const char c : example) text += c == '\n' ? "\n         " : std::string(1, c);
+  app.footer(text);
   if (app.get_parent() == nullptr)
     app.set_version_flag("--version", app.get_name() + " " + version() + " (" + commit() + ")",
-                         "Print the version with its commit and end");
+                         "Print the version and commit, and exit");
 }
 
-std::optional<int> parse(CLI::App& app, int argc, const char* const* argv) {
+std::optional<int> parse(CLI::App& app, int argc, const char* const* argv, const Guidance& guidance) {
   let_the_last_win(app);
-  set_help_text(app);
+  set_help_text(app, guidance.groups);
   app.allow_extras();  // fault_of() names them better
   try {
     app.parse(words_for(app, argc, argv));
   } catch (const CLI::ParseError& error) {
     // `kvctl wiat --help` is no question about kvctl.
-    const auto unknown = fault_of(app);
+    const auto unknown = fault_of(app, guidance);
     const bool misled = unknown && unknown->starts_with("unknown verb");
     if (error.get_exit_code() == 0 && !misled) return app.exit(error, std::cout, std::cerr);
-    if (const auto fault = fault_of(app)) return refuse(app, *fault);
-    return refuse(app, error.what());
+    if (const auto fault = fault_of(app, guidance)) return refuse(app, *fault);
+    return refuse(app, plain_message(error));
   }
-  if (const auto fault = fault_of(app)) return refuse(app, *fault);
+  if (const auto fault = fault_of(app, guidance)) return refuse(app, *fault);
   warn_of_misspelled_node(app);
   return std::nullopt;
 }
@@ -257,8 +296,8 @@ CLI::Option* add_nodes(CLI::App& app, std::vector<std::string>& target) {
             target = *std::move(addresses);
             if (target.empty()) throw CLI::ValidationError("--node", "no address given");
           },
-          "Nodes to ask; the first that answers serves. The default port is 7401 "
-          "(or RINGKV_NODE; default 127.0.0.1:7401)")
+          "Client addresses of nodes; the first that answers is used. The default port is 7401 (default: "
+          "$RINGKV_NODE, or 127.0.0.1:7401)")
       ->type_name("HOST[:PORT][,…]")
       ->envname("RINGKV_NODE");
 }

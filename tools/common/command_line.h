@@ -7,26 +7,37 @@
 #include <CLI/CLI.hpp>
 #include <chrono>
 #include <cstdint>
+#include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
 #include "ringkv/status.h"
 #include "ringkv/store.h"
+#include "tools/common/help_text.h"
 
 namespace ringkv::tools {
 
 // For the end of a program's --help.
 inline constexpr const char* kUnitsHelp =
-    "Sizes follow Kubernetes: Ki, Mi, Gi and Ti are powers of 1024; K, M, G and T are powers of 1000 (1G is "
-    "10^9).\n"
+    "Sizes follow Kubernetes: Ki, Mi, Gi and Ti are powers of 1024; K, M, G and T are powers of 1000.\n"
     "Letter case and a final B make no difference. Durations look like 500ms, 10s, 1h30m or 7d.\n\n";
 
-// "--version" with the commit, and an example under "--help".
+// Helps a user to find a verb or flag. A verb inside another is written with both words: "plan leave".
+struct Guidance {
+  std::vector<HelpGroup> groups = {};
+  // From a word that other tools use to what is suggested in its place.
+  std::map<std::string, std::string> synonyms = {};
+  // These verbs delete something, so they are never suggested for a word that merely looks similar.
+  std::set<std::string> destructive = {};
+};
+
+// "--version" with the commit, and an example under "--help". The example may have several lines.
 void describe(CLI::App& app, const std::string& example);
 
 // The exit code with which the tool ends right away, or nothing: go on. All flags and verbs must be defined.
-std::optional<int> parse(CLI::App& app, int argc, const char* const* argv);
+std::optional<int> parse(CLI::App& app, int argc, const char* const* argv, const Guidance& guidance = {});
 
 // To CLI11 the words "++" and "-5" mean something, to us they are keys or numbers like any other: parse()
 // hides them, this brings them back.

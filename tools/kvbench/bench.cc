@@ -29,7 +29,8 @@ Status Bench::connect() {
     Result<std::unique_ptr<Client>> client = Client::connect(options);
     if (!client.ok())
       return {client.status().code(),
-              client.status().message() + "; tools/cluster up starts nodes, --node says where others are"};
+              client.status().message() +
+                  "; start nodes with tools/cluster up, or give their addresses with --node"};
     clients_.push_back(*std::move(client));
     // Other keys in each run: those of the run before are in the nodes' caches.
     generators_.push_back(std::make_unique<LoadGenerator>(*clients_.back(), keys_, settings_, requests,

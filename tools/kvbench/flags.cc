@@ -9,11 +9,12 @@ namespace {
 
 void add_load_flags(CLI::App& app, BenchSettings& settings) {
   app.add_option("--connections", settings.connections,
-                 "To each node; about so many are busy in all (default 8)")
-      ->check(CLI::Range(1, 10'000))
+                 "Connections to each node, up to 10000. About this many are busy in total (default: 8)")
+      ->check(CLI::Range(1, 10'000).description(""))
       ->type_name("C");
-  app.add_option("--depth", settings.depth, "Requests under way on each, at most (default 8)")
-      ->check(CLI::Range(1, 10'000))
+  app.add_option("--depth", settings.depth,
+                 "Maximum requests in flight on each connection, up to 10000 (default: 8)")
+      ->check(CLI::Range(1, 10'000).description(""))
       ->type_name("D");
   app.add_option_function<std::string>(
          "--value-size",
@@ -23,10 +24,10 @@ void add_load_flags(CLI::App& app, BenchSettings& settings) {
            if (*bytes > kValueBytesMax) throw CLI::ValidationError("--value-size", "at most 16MiB");
            settings.value_bytes = *bytes;
          },
-         "Bytes of each value (default 100)")
+         "Size of each value (default: 100 bytes)")
       ->type_name("B");
-  app.add_option("--keys", settings.keys, "bench:0 to bench:K-1 (default 100000)")
-      ->check(CLI::Range(uint64_t{1}, uint64_t{1} << 40))
+  app.add_option("--keys", settings.keys, "Number of keys, named bench:0 to bench:K-1 (default: 100000)")
+      ->check(CLI::Range(uint64_t{1}, uint64_t{1} << 40).description(""))
       ->type_name("K");
   app.add_option_function<std::string>(
          "--duration",
@@ -38,7 +39,7 @@ void add_load_flags(CLI::App& app, BenchSettings& settings) {
              throw CLI::ValidationError("--duration", "at least 100ms");
            settings.duration = *duration;
          },
-         "How long is counted, in seconds, after one second that isn't (default 10)")
+         "Seconds to measure, after a warm-up of one second (default: 10)")
       ->type_name("S");
 }
 
@@ -57,31 +58,35 @@ std::optional<std::string> unfit_for_compare(const CLI::App& app) {
 
 std::variant<BenchSettings, int> parse_bench_flags(int argc, const char* const* argv) {
   CLI::App app(
-      "Measures a node or a cluster: as many requests as DEPTH allows on each connection (a closed loop), or "
-      "OPS a "
-      "second. On a terminal it shows each second.",
+      "Measure the throughput and latency of a node or cluster.\n"
+      "By default, kvbench keeps --depth requests in flight on each connection (a closed loop). With --rate, "
+      "it sends at a fixed rate. On a terminal, it prints a line every second.",
       "kvbench");
   describe(app,
            "kvbench --workload ycsb-a --connections 48 --depth 1 --keys 100000 --duration 10\n"
-           "         kvbench --workload get --rate 5000      latencies count from when each was to start\n"
-           "         kvbench --compare --connections 48 --depth 1 --duration 3");
+           "kvbench --workload get --rate 5000\n"
+           "kvbench --compare --connections 48 --depth 1 --duration 3");
   app.footer(kUnitsHelp + app.get_footer());
   BenchSettings settings;
   std::string workload = "put";
   std::string distribution;
   bool no_load = false;
   add_nodes(app, settings.nodes);
-  app.add_option(
-         "--workload", workload,
-         "mixed: half gets, half puts. ycsb-a: half reads, half updates; -b: 95 % reads; -c: reads alone; "
-         "-d: 95 % reads of the latest, 5 % new keys; -f: half reads, half read-modify-write (default put)")
+  app.add_option("--workload", workload,
+                 "Mix of operations (default: put)\n"
+                 "mixed: half gets, half puts\n"
+                 "ycsb-a: half reads, half updates\n"
+                 "ycsb-b: 95 % reads, 5 % updates\n"
+                 "ycsb-c: only reads\n"
+                 "ycsb-d: 95 % reads of the latest keys, 5 % new keys\n"
+                 "ycsb-f: half reads, half read-modify-writes")
       ->transform(CLI::IsMember(workload_names(), CLI::ignore_case).description(""))
       ->type_name("put|get|mixed|ycsb-a|ycsb-b|ycsb-c|ycsb-d|ycsb-f");
   add_load_flags(app, settings);
-  app.add_option(
-         "--rate", settings.rate_per_second,
-         "Requests a second, of all connections together, whatever becomes of them (default: a closed loop)")
-      ->check(CLI::Range(0.1, 10'000'000.0))
+  app.add_option("--rate", settings.rate_per_second,
+                 "Send this many requests per second in total (0.1 to 10000000), whether or not they are "
+                 "answered. Latency counts from the time a request was due (default: a closed loop)")
+      ->check(CLI::Range(0.1, 10'000'000.0).description(""))
       ->type_name("OPS");
   app.add_option_function<std::string>(
          "--distribution",
@@ -90,16 +95,18 @@ std::variant<BenchSettings, int> parse_bench_flags(int argc, const char* const* 
            if (!parsed.ok()) throw CLI::ValidationError("--distribution", parsed.status().message());
            distribution = keyword_of(text);
          },
-         "Which keys are asked for; hotspot: the share F of requests is for bench:0 (default uniform; "
-         "ycsb-d: "
-         "latest, other ycsb: zipfian)")
+         "How keys are chosen. hotspot:F sends the fraction F of all requests to bench:0 (default: uniform; "
+         "latest for ycsb-d; zipfian for the other ycsb workloads)")
       ->type_name("uniform|zipfian|latest|hotspot:F");
-  add_replica_count(app, "--w", settings.w, "Acknowledgements that a put waits for");
-  add_replica_count(app, "--r", settings.r, "Answers that a get waits for");
-  add_durability(app, "--durability", settings.durability, "What an acknowledgement stands for");
-  app.add_flag("--no-load", no_load, "All but put: the keys are there already");
+  add_replica_count(app, "--w", settings.w, "Replicas that must acknowledge a put");
+  add_replica_count(app, "--r", settings.r, "Replicas that must answer a get");
+  add_durability(
+      app, "--durability", settings.durability,
+      "When a replica acknowledges: after syncing the write to disk (synced), or before (buffered)");
+  app.add_flag("--no-load", no_load,
+               "Do not store the keys first, as every workload except put otherwise does");
   app.add_flag("--compare", settings.compare,
-               "A table of what a bare program, redis-server, etcd and RocksDB reach beside these nodes");
+               "Also measure a minimal baseline program, redis-server, etcd and RocksDB, and print a table");
   app.add_flag("--json", settings.json, "Print the figures as JSON");
   if (const auto exit_code = parse(app, argc, argv)) return *exit_code;
   if (settings.compare) {

@@ -84,9 +84,8 @@ std::string to_text(const BenchSettings& settings, const Measurement& measuremen
       std::to_string(tally.unknown) + ", misses " + std::to_string(tally.misses) + '\n';
   if (tally.unsent > 0) {
     text += std::to_string(tally.unsent) +
-            " requests were due and couldn't be sent: the rate is more than this cluster takes with so many "
-            "under way. "
-            "Their waiting is in the latencies.\n";
+            " requests were due and couldn't be sent: the cluster can't sustain this rate with these "
+            "--connections and --depth. The latencies include their waiting time.\n";
   }
   if (!tally.last_error.empty()) text += "last error: " + tally.last_error + '\n';
   return text;

@@ -6,6 +6,60 @@
 #include "tools/common/help_text.h"
 
 namespace ringkv::tools {
+namespace {
+
+Guidance kvctl_guidance() {
+  return {.groups = {{"Read and write keys", {"put", "get", "del", "exists", "scan"}},
+                     {"Manage buckets, export and import", {"bucket", "dump", "load"}},
+                     {"Check the cluster", {"status", "health", "ring", "stats", "wait"}},
+                     {"Inspect replication", {"explain", "local-get", "lag", "hints", "transfers"}},
+                     {"Add, remove and replace nodes", {"plan", "throttle"}},
+                     {"Repair and clean up", {"repair", "scrub", "purge", "compact"}},
+                     {"Test failures", {"fault"}}},
+          .synonyms = {{"set", "put"},
+                       {"rm", "del"},
+                       {"delete", "del"},
+                       {"ls", "scan"},
+                       {"list", "scan"},
+                       {"keys", "scan"},
+                       {"members", "status"},
+                       {"nodes", "status"},
+                       {"ping", "status"},
+                       {"info", "status"},
+                       {"backup", "dump"},
+                       {"export", "dump"},
+                       {"restore", "load"},
+                       {"import", "load"},
+                       {"add", "plan join"},
+                       {"join", "plan join"},
+                       {"replace", "plan replace"},
+                       {"leave", "plan leave"},
+                       {"remove", "plan leave"},
+                       {"decommission", "plan leave"},
+                       {"commit", "plan commit"},
+                       {"cancel", "plan cancel"},
+                       {"version", "--version"},
+                       {"plan add", "join"},
+                       {"plan remove", "leave"},
+                       {"plan decommission", "leave"},
+                       {"plan apply", "commit"},
+                       {"bucket ls", "list"},
+                       {"bucket rm", "drop"},
+                       {"bucket delete", "drop"}},
+          .destructive = {"del", "purge", "bucket drop", "plan leave", "ring force"}};
+}
+
+std::string kvctl_exit_codes() {
+  return "Exit codes:\n" + help_entry("0", "Success") +
+         help_entry("1", "The key was not found, or a condition was not met") +
+         help_entry("2", "Wrong usage, INVALID_ARGUMENT or TOO_LARGE") +
+         help_entry("3", "The request failed, and nothing was written") +
+         help_entry("4", "UNKNOWN_OUTCOME: the write may have been applied; retry with --op-id") +
+         help_entry("5", "FORBIDDEN") +
+         help_entry("6", "The key has several values (siblings); get --json prints them all");
+}
+
+}  // namespace
 
 std::string decoded_base64(const std::string& flag, const std::string& text) {
   std::optional<std::string> bytes = from_base64(text);
@@ -15,15 +69,16 @@ std::string decoded_base64(const std::string& flag, const std::string& text) {
 
 CommandLine::CommandLine() {
   describe(app_, "kvctl put greeting hello && kvctl get greeting");
-  app_.footer(kUnitsHelp + app_.get_footer());
+  app_.footer(kvctl_exit_codes() + "\n" + kUnitsHelp + app_.get_footer() +
+              "\nFor the details of a verb, run kvctl VERB --help.");
   app_.require_subcommand(0, 1);
   app_.fallthrough();
   add_nodes(app_, target_.nodes);
   add_duration(app_, "--timeout", timeout_,
-               "How long one request may take (default 5s), a wait (default 60s), or repair, scrub, purge, "
-               "compact and bucket drop (default "
-               "10m)");
-  app_.add_option("--bucket", target_.bucket, "The bucket; without it the default one")->type_name("NAME");
+               "Time limit (default: 5s for a request; 60s for wait; 10m for each node in repair, scrub, "
+               "purge, compact and bucket drop)");
+  app_.add_option("--bucket", target_.bucket, "Bucket to use (default: the default bucket)")
+      ->type_name("NAME");
   app_.add_flag("--json", target_.json, "Print data as JSON");
   app_.add_option_function<std::string>(
           "--key-b64",
@@ -31,7 +86,7 @@ CommandLine::CommandLine() {
             key_base64_ = decoded_base64("--key-b64", text);
             key_base64_given_ = true;
           },
-          "The key in base64, in place of KEY")
+          "Give the key in base64, in place of KEY")
       ->type_name("KEY");
   add_put();
   add_get();
@@ -90,7 +145,7 @@ std::vector<std::string> CommandLine::words(const CLI::App& verb) const {
 }
 
 std::variant<Invocation, int> CommandLine::parse(int argc, const char* const* argv) {
-  if (const auto exit_code = tools::parse(app_, argc, argv)) return *exit_code;
+  if (const auto exit_code = tools::parse(app_, argc, argv, kvctl_guidance())) return *exit_code;
   target_.timeout = timeout_.value_or(kRequestTimeoutDefault);
   try {
     for (const Maker& maker : makers_) {

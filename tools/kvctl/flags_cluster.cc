@@ -30,34 +30,36 @@ std::chrono::milliseconds offset_of(const std::string& text) {
 }  // namespace
 
 void CommandLine::add_inspection() {
-  CLI::App& local =
-      verb(app_, "local-get", "What one replica holds of a key", "kvctl local-get n1 greeting --json");
+  CLI::App& local = verb(app_, "local-get",
+                         "Show one node's copy of a key\n"
+                         "No other replica is asked.",
+                         "kvctl local-get n1 greeting --json");
   add_words(local, {{"NODE", "The member's name"}, key_word()});
   when_given(local, [this, &local]() -> Verb {
     const auto typed = words(local);
     return LocalGetVerb{typed[0], typed[1]};
   });
 
-  CLI::App& explain =
-      verb(app_, "explain", "Where a key lives, and what each replica holds of it", "kvctl explain greeting");
+  CLI::App& explain = verb(app_, "explain", "Show a key's owners and the versions that each one holds",
+                           "kvctl explain greeting");
   add_words(explain, {key_word()});
   when_given(explain, [this, &explain]() -> Verb { return ExplainVerb{words(explain)[0]}; });
 
   CLI::App& status =
-      verb(app_, "status", "The cluster's health in one sentence, then its members and how they are",
-           "kvctl status -v");
+      verb(app_, "status", "Show the cluster's health and the state of each member", "kvctl status -v");
   status.add_flag("-v", status_.verbose,
-                  "With hints' bytes, clocks, partitions to refill, epochs and addresses");
+                  "Also show hint sizes, clocks, partitions still to be fetched, epochs and addresses");
   when_given(status, [this, &status]() -> Verb {
     (void)words(status);
     return status_;
   });
 
-  CLI::App& health =
-      verb(app_, "health",
-           "Exit code 0 if the cluster serves quorum reads and writes for all keys through the node asked; 1 "
-           "with the reasons if it does not; 3 if that node does not answer. Writes nothing",
-           "kvctl health --node 127.0.0.1:7401");
+  CLI::App& health = verb(app_, "health",
+                          "Check that all keys can be read and written, for scripts and probes\n"
+                          "The exit code is 0 if the cluster serves quorum reads and writes for all keys "
+                          "through the node that is asked. It is 1, with the reasons, if the cluster does "
+                          "not, and 3 if that node does not answer. The check writes nothing.",
+                          "kvctl health --node 127.0.0.1:7401");
   when_given(health, [this, &health]() -> Verb {
     (void)words(health);
     return HealthVerb{};
@@ -65,9 +67,10 @@ void CommandLine::add_inspection() {
 
   add_ring();
 
-  CLI::App& stats = verb(app_, "stats", "Counters and latencies of a node, as JSON", "kvctl stats n1");
-  add_words(stats, {{"NAME", "The member's name (default the one asked)", true}});
-  stats.add_flag("--reset-latencies", stats_.reset_latencies, "Begin latencies afresh after this");
+  CLI::App& stats = verb(app_, "stats", "Print a node's counters and latencies as JSON", "kvctl stats n1");
+  add_words(stats, {{"NAME", "The member's name (default: the node that kvctl is connected to)", true}});
+  stats.add_flag("--reset-latencies", stats_.reset_latencies,
+                 "Reset the latency statistics after printing them");
   when_given(stats, [this, &stats]() -> Verb {
     const auto typed = words(stats);
     if (!typed.empty()) stats_.node = typed[0];
@@ -76,20 +79,22 @@ void CommandLine::add_inspection() {
 }
 
 void CommandLine::add_ring() {
-  CLI::App& ring = verb(app_, "ring", "The ring's description", "kvctl ring --owners --json");
+  CLI::App& ring =
+      verb(app_, "ring", "Show the ring: its epoch, settings and members", "kvctl ring --owners --json");
   ring.require_subcommand(0);  // it stands alone too
-  ring.add_flag("--owners", ring_.owners, "With the owner of each partition");
+  ring.add_flag("--owners", ring_.owners, "Also list the owner of each partition");
 
   CLI::App& force = verb(
       ring, "force",
-      "For disasters: a majority of the voters, or too many of some keys' owners, are gone for good, and "
-      "those that are left go on without them. Says what that comes to; with --yes it is done. What only the "
-      "lost "
-      "had is lost, and their disks never come back; `kvctl plan leave` then moves what is "
-      "left",
-      "kvctl ring force --lost n3,n4,n5; kvctl ring force --lost n3,n4,n5 --yes");
-  force.add_option("--lost", lost_, "All members that are gone")->type_name("NAME[,NAME...]");
-  force.add_flag("--yes", force_yes_, "Do it");
+      "Recover from the permanent loss of several nodes\n"
+      "Use this only if a majority of the voters, or too many owners of some keys, are gone for good. The "
+      "remaining nodes then continue without them. Without --yes, the command only shows the consequences.\n"
+      "Data that only the lost nodes held is lost, and their data directories can never rejoin. Afterwards, "
+      "run `kvctl plan leave` for the lost nodes to move the remaining data.",
+      "kvctl ring force --lost n3,n4,n5\n"
+      "kvctl ring force --lost n3,n4,n5 --yes");
+  force.add_option("--lost", lost_, "All members that are permanently lost")->type_name("NAME[,NAME...]");
+  force.add_flag("--yes", force_yes_, "Really force the ring. Without --yes, nothing changes");
   when_given(force, [this, &force]() -> Verb {
     (void)words(force);
     if (lost_.empty()) throw CLI::RequiredError("--lost");
@@ -109,33 +114,38 @@ void CommandLine::add_ring() {
 }
 
 void CommandLine::add_buckets() {
-  CLI::App& bucket = verb(app_, "bucket", "Makes, changes, drops and lists buckets",
-                          "kvctl bucket create sessions --ttl 30m");
+  CLI::App& bucket =
+      verb(app_, "bucket", "Create, change, drop and list buckets", "kvctl bucket create sessions --ttl 30m");
   bucket.require_subcommand(0, 1);
 
   CLI::App& create =
-      verb(bucket, "create", "Makes a bucket", "kvctl bucket create sessions --conflict lww --ttl 30m");
+      verb(bucket, "create", "Create a bucket", "kvctl bucket create sessions --conflict lww --ttl 30m");
   add_words(create, {{"NAME", "The bucket's name: 1 to 64 of A-Z a-z 0-9 . _ -"}});
-  create.add_option("--conflict", bucket_.conflict, "What concurrent puts leave behind (default siblings)")
-      ->transform(CLI::IsMember({"siblings", "lww"}, CLI::ignore_case))
+  create
+      .add_option(
+          "--conflict", bucket_.conflict,
+          "How concurrent puts are resolved. siblings keeps all their values until a later put replaces "
+          "them. lww (last write wins) keeps only the value with the latest timestamp (default: siblings)")
+      ->transform(CLI::IsMember({"siblings", "lww"}, CLI::ignore_case).description(""))
       ->type_name("siblings|lww");
-  add_replica_count(create, "--r", bucket_.r, "Answers that a get waits for; all is stored as the current N");
+  add_replica_count(create, "--r", bucket_.r,
+                    "Replicas that must answer a get. \"all\" is stored as the current N");
   add_replica_count(create, "--w", bucket_.w,
-                    "Acknowledgements that a put waits for; all is stored as the current N");
-  add_duration(create, "--ttl", bucket_ttl_, "Values expire after this");
+                    "Replicas that must acknowledge a put. \"all\" is stored as the current N");
+  add_duration(create, "--ttl", bucket_ttl_, "Expire values after this time");
   when_given(create, [this, &create]() -> Verb {
     bucket_.name = words(create)[0];
     if (bucket_ttl_) bucket_.ttl_ms = static_cast<uint64_t>(bucket_ttl_->count());
     return CreateBucketVerb{bucket_};
   });
 
-  CLI::App& set = verb(bucket, "set", "Changes a bucket", "kvctl bucket set sessions --w 3");
+  CLI::App& set = verb(bucket, "set", "Change a bucket's settings", "kvctl bucket set sessions --w 3");
   add_words(set, {{"NAME", "The bucket's name"}});
   add_replica_count(set, "--r", change_.change.r,
-                    "Answers that a get waits for; all is stored as the current N");
+                    "Replicas that must answer a get. \"all\" is stored as the current N");
   add_replica_count(set, "--w", change_.change.w,
-                    "Acknowledgements that a put waits for; all is stored as the current N");
-  add_duration(set, "--ttl", bucket_ttl_, "Values put from now on expire after this");
+                    "Replicas that must acknowledge a put. \"all\" is stored as the current N");
+  add_duration(set, "--ttl", bucket_ttl_, "Expire values after this time. It applies only to future puts");
   when_given(set, [this, &set]() -> Verb {
     change_.name = words(set)[0];
     if (bucket_ttl_) change_.change.ttl_ms = static_cast<uint64_t>(bucket_ttl_->count());
@@ -144,12 +154,13 @@ void CommandLine::add_buckets() {
 
   CLI::App& drop =
       verb(bucket, "drop",
-           "Removes a bucket with all its keys, for good, and waits while the members erase their "
-           "copies. They go on if this command is interrupted, and a member that is down does so when it "
-           "returns. After a cluster's first drop, releases without this command can't run in it",
+           "Delete a bucket and all its keys permanently\n"
+           "The command waits while the members erase their copies. They continue if it is interrupted, and "
+           "a member that is down erases its copies when it returns. After the first drop in a cluster, "
+           "releases without this command can no longer run in that cluster.",
            "kvctl bucket drop sessions --yes");
   add_words(drop, {{"NAME", "The bucket's name"}});
-  drop.add_flag("--yes", drop_.yes, "Do it; without this, nothing happens");
+  drop.add_flag("--yes", drop_.yes, "Really drop the bucket. Without --yes, nothing changes");
   when_given(drop, [this, &drop]() -> Verb {
     drop_.name = words(drop)[0];
     if (drop_.name.empty()) throw CLI::ValidationError("NAME", "the default bucket can't be dropped");
@@ -157,7 +168,7 @@ void CommandLine::add_buckets() {
     return drop_;
   });
 
-  CLI::App& list = verb(bucket, "list", "Lists the buckets", "kvctl bucket list");
+  CLI::App& list = verb(bucket, "list", "List the buckets", "kvctl bucket list");
   when_given(list, [this, &list]() -> Verb {
     (void)words(list);
     return ListBucketsVerb{};
@@ -165,14 +176,15 @@ void CommandLine::add_buckets() {
 }
 
 void CommandLine::add_faults() {
-  CLI::App& fault =
-      verb(app_, "fault",
-           "Disturbs nodes that were started with --enable-faults: their traffic, a clock or a disk",
-           "kvctl fault drop n1 n2; kvctl fault heal");
+  CLI::App& fault = verb(app_, "fault",
+                         "Inject network, clock and disk faults\n"
+                         "The nodes must have been started with --enable-faults.",
+                         "kvctl fault drop n1 n2\n"
+                         "kvctl fault heal");
   fault.require_subcommand(0, 1);
-  const std::vector<Word> pair = {{"A", "A member's name"}, {"B", "Another one's"}};
+  const std::vector<Word> pair = {{"A", "A member's name"}, {"B", "Another member's name"}};
 
-  CLI::App& drop = verb(fault, "drop", "Nothing gets through between two members any more, either way",
+  CLI::App& drop = verb(fault, "drop", "Drop all traffic between two members, in both directions",
                         "kvctl fault drop n1 n2");
   add_words(drop, pair);
   when_given(drop, [this, &drop]() -> Verb {
@@ -180,26 +192,31 @@ void CommandLine::add_faults() {
     return DropTrafficVerb{typed[0], typed[1]};
   });
 
-  CLI::App& delay = verb(fault, "delay", "What goes between two members arrives later, either way",
+  CLI::App& delay = verb(fault, "delay", "Delay traffic between two members, in both directions",
                          "kvctl fault delay n1 n2 200");
-  add_words(delay, {pair[0], pair[1], {"MS", "Milliseconds each way"}});
+  add_words(delay, {pair[0], pair[1], {"MS", "The delay in each direction, in milliseconds"}});
   when_given(delay, [this, &delay]() -> Verb {
     const auto typed = words(delay);
     return DelayTrafficVerb{typed[0], typed[1], delay_of(typed[2])};
   });
 
-  CLI::App& clock =
-      verb(fault, "clock", "A member's clock goes wrong by so much, from then on; 0 puts it right",
-           "kvctl fault clock n2 +864000; kvctl fault clock n2 0");
-  add_words(clock, {{"NODE", "The member's name"}, {"SECONDS", "+S: it is fast; -S: it is slow"}});
+  CLI::App& clock = verb(fault, "clock",
+                         "Set a member's clock ahead or back\n"
+                         "The offset stays until you set it to 0.",
+                         "kvctl fault clock n2 +864000\n"
+                         "kvctl fault clock n2 0");
+  add_words(clock, {{"NODE", "The member's name"},
+                    {"SECONDS", "The offset: +S for a fast clock, -S for a slow one"}});
   when_given(clock, [this, &clock]() -> Verb {
     const auto typed = words(clock);
     return SkewClockVerb{typed[0], offset_of(typed[1])};
   });
 
   CLI::App& disk = verb(fault, "disk-full",
-                        "A member refuses puts as if its disk were full; it still serves gets and deletes",
-                        "kvctl fault disk-full n2 on; kvctl fault disk-full n2 off");
+                        "Simulate a full disk on a member\n"
+                        "The member refuses puts, but still serves gets and deletes.",
+                        "kvctl fault disk-full n2 on\n"
+                        "kvctl fault disk-full n2 off");
   add_words(disk, {{"NODE", "The member's name"}, {"STATE", "on or off"}});
   when_given(disk, [this, &disk]() -> Verb {
     const auto typed = words(disk);
@@ -209,7 +226,7 @@ void CommandLine::add_faults() {
   });
 
   CLI::App& heal =
-      verb(fault, "heal", "Ends all drops and delays, at every member that answers", "kvctl fault heal");
+      verb(fault, "heal", "End all drops and delays on every member that answers", "kvctl fault heal");
   when_given(heal, [this, &heal]() -> Verb {
     (void)words(heal);
     return HealTrafficVerb{};

@@ -23,11 +23,15 @@ uint64_t rate_of(std::string text) {
     throw CLI::ValidationError("RATE", display_key(text) + " could mean bits; give bytes, like 50MB");
   const Result<uint64_t> rate = parse_size(text);
   if (!rate.ok())
-    throw CLI::ValidationError("RATE",
-                               "'" + escaped(text) + "' is neither auto nor a size a second, like 50MB");
-  if (*rate < kRateMin)
-    throw CLI::ValidationError("RATE", "below 1KiB a second nothing would come to an end");
-  if (*rate > kRateMax) throw CLI::ValidationError("RATE", "2GB a second is the most");
+    throw CLI::ValidationError(
+        "RATE", "'" + escaped(text) + "' is neither auto nor a number of bytes per second, like 50MB");
+  if (*rate < kRateMin) {
+    const bool lacks_unit = *rate > 0 && text.find_first_not_of("0123456789") == std::string::npos;
+    throw CLI::ValidationError("RATE", escaped(text) + " means " + counted(*rate, "byte") +
+                                           " a second; the minimum is 1KiB" +
+                                           (lacks_unit ? ". Did you mean " + text + "MB?" : ""));
+  }
+  if (*rate > kRateMax) throw CLI::ValidationError("RATE", "the maximum is 2GB a second");
   return *rate;
 }
 
@@ -46,14 +50,13 @@ std::string node_name_of(const std::string& text) {
 
 void CommandLine::add_wait() {
   CLI::App& wait =
-      verb(app_, "wait", "Waits until something has become true", "kvctl wait joined --timeout 30s");
+      verb(app_, "wait", "Wait until nodes have joined or replicas agree", "kvctl wait joined --timeout 30s");
   wait.require_subcommand(0, 1);
 
   const auto add = [&](const std::string& name, const std::string& help, WaitVerb::For what) {
     CLI::App& waited = verb(wait, name, help, "kvctl wait " + name + " --timeout 30s");
     if (what == WaitVerb::For::kJoined)
-      add_words(waited,
-                {{"NAME", "Wait only for this node, until it is up, has its copies and votes", true}});
+      add_words(waited, {{"NAME", "Wait only until this node is up, has its data and is a voter", true}});
     when_given(waited, [this, &waited, what]() -> Verb {
       const auto typed = words(waited);
       target_.patience = timeout_.value_or(kWaitTimeoutDefault);
@@ -62,19 +65,21 @@ void CommandLine::add_wait() {
     });
   };
   add("joined",
-      "Exit code 0 once no member is joining or leaving, every new or refilled member has its vote, no "
-      "change of the ring is under way and a majority knows the ring; 1 when not in time, naming what is "
-      "missing",
+      "Wait until all membership changes have finished\n"
+      "The exit code is 0 once no member is joining or leaving, every new or rebuilt member is a voter, no "
+      "ring change is under way, and a majority knows the ring. If the time limit (--timeout, default 60s) "
+      "passes first, the exit code is 1 and kvctl says what is missing.",
       WaitVerb::For::kJoined);
   add("converged",
-      "Exit code 0 once all members are up and vote, no change of the ring is under way, no hint is left, "
-      "and a "
-      "comparison begun after that found every pair of copies equal; 1 when not in time, naming what is "
-      "missing",
+      "Wait until all replicas hold the same data\n"
+      "The exit code is 0 once all members are up and are voters, no ring change is under way, no hints are "
+      "left, and a comparison started after that found all copies equal. If the time limit (--timeout, "
+      "default 60s) passes first, the exit code is 1 and kvctl says what is missing.",
       WaitVerb::For::kConverged);
   add("hints-drained",
-      "Exit code 0 once every member was asked and none keeps a hint; 1 when not in time, naming what is "
-      "missing",
+      "Wait until all hints have been delivered\n"
+      "The exit code is 0 once every member has answered and none holds a hint. If the time limit "
+      "(--timeout, default 60s) passes first, the exit code is 1 and kvctl says what is missing.",
       WaitVerb::For::kHintsDrained);
 }
 
@@ -85,23 +90,27 @@ std::chrono::milliseconds CommandLine::take_work_timeout() {
 }
 
 void CommandLine::add_convergence() {
-  CLI::App& hints =
-      verb(app_, "hints", "What each member keeps for others that could not take it", "kvctl hints --json");
+  CLI::App& hints = verb(app_, "hints",
+                         "Show the writes that wait for delivery to other nodes\n"
+                         "A hint is a write that one node keeps for an owner that couldn't take it.",
+                         "kvctl hints --json");
   when_given(hints, [this, &hints]() -> Verb {
     (void)words(hints);
     return HintsVerb{};
   });
 
-  CLI::App& lag =
-      verb(app_, "lag", "For each pair of members, how long one has lacked a known write of the other",
-           "kvctl lag");
+  CLI::App& lag = verb(app_, "lag",
+                       "Show the replication state of each pair of nodes\n"
+                       "For each pair, it shows how long one node has been missing a known write of the "
+                       "other, when they last compared data, and how many writes are missing.",
+                       "kvctl lag");
   when_given(lag, [this, &lag]() -> Verb {
     (void)words(lag);
     return LagVerb{};
   });
 
   CLI::App& transfers =
-      verb(app_, "transfers", "What each member takes in from others now, how far it is and how fast it may",
+      verb(app_, "transfers", "Show data transfers between nodes, with progress and rate limits",
            "kvctl transfers --json");
   when_given(transfers, [this, &transfers]() -> Verb {
     (void)words(transfers);
@@ -110,25 +119,28 @@ void CommandLine::add_convergence() {
 
   CLI::App& throttle = verb(
       app_, "throttle",
-      "How fast each member takes copies in from others: so many bytes a second, or auto: as fast as the "
-      "requests of clients bear (the default). Holds for all members, and for those that join, until "
-      "it is set again or all have been down at once; kvctl transfers shows it. "
-      "A fixed rate doesn't slow hints down",
+      "Limit how fast each node receives data from other nodes\n"
+      "The default, auto, adapts the rate to the load from clients. The limit applies to all members, "
+      "including those that join later. It lasts until you set it again, or until all members have been down "
+      "at the same time. kvctl transfers shows it. A fixed rate does not slow the delivery of hints.",
       "kvctl throttle 20MB");
-  add_words(throttle, {{"RATE", "Bytes a second, like 20MB; or auto"}});
+  add_words(throttle, {{"RATE", "Bytes per second, like 20MB (from 1KiB to 2GB), or auto"}});
   when_given(throttle, [this, &throttle]() -> Verb { return ThrottleVerb{rate_of(words(throttle)[0])}; });
 
   CLI::App& repair = verb(app_, "repair",
-                          "Every member compares itself with all other owners now, and fetches what it lacks",
+                          "Compare all replicas now and copy what is missing\n"
+                          "Each member compares its data with all other owners and fetches what it lacks.",
                           "kvctl repair --timeout 1h");
   CLI::Option* partition =
-      repair.add_option("--partition", repair_.partition, "Only this one, by its owners (kvctl explain KEY)")
+      repair
+          .add_option("--partition", repair_.partition,
+                      "Repair only this partition. kvctl explain KEY shows the partition of a key")
           ->type_name("P");
   repair
-      .add_flag(
-          "--accept-loss", repair_.accept_loss,
-          "Where too few copies are left to tell what was lost: fetch what can be reached, take that for "
-          "the whole, and list the partitions")
+      .add_flag("--accept-loss", repair_.accept_loss,
+                "Use this when too few copies are left to tell what was lost. Fetch what can be reached, "
+                "then treat the surviving copies as complete, so that their partitions serve reads again. "
+                "Writes held only by lost nodes are given up. The affected partitions are listed")
       ->excludes(partition);
   when_given(repair, [this, &repair]() -> Verb {
     (void)words(repair);
@@ -136,29 +148,30 @@ void CommandLine::add_convergence() {
     return repair_;
   });
 
-  CLI::App& purge =
-      verb(app_, "purge", "Every member lets go now of the tombstones and expired values that nobody needs",
-           "kvctl purge --json");
+  CLI::App& purge = verb(app_, "purge",
+                         "Remove tombstones and expired values that are no longer needed\n"
+                         "This runs on every member now. To free the disk space too, use kvctl compact.",
+                         "kvctl purge --json");
   when_given(purge, [this, &purge]() -> Verb {
     (void)words(purge);
     return PurgeVerb{take_work_timeout()};
   });
 
-  CLI::App& compact =
-      verb(app_, "compact",
-           "One member after the other purges and then rewrites its files, which frees the disk space "
-           "of deleted and expired values. Members do this by themselves once a tenth of their data "
-           "is gone",
-           "kvctl compact --timeout 1h");
-  add_words(compact, {{"NODE", "Only this member", true}});
+  CLI::App& compact = verb(app_, "compact",
+                           "Free the disk space of deleted and expired values\n"
+                           "One member at a time purges and then rewrites its files. Members also do this by "
+                           "themselves once a tenth of their data is gone.",
+                           "kvctl compact --timeout 1h");
+  add_words(compact, {{"NODE", "Compact only this member", true}});
   when_given(compact, [this, &compact]() -> Verb {
     const std::vector<std::string> typed = words(compact);
     return CompactVerb{typed.empty() ? "" : typed[0], take_work_timeout()};
   });
 
   CLI::App& scrub = verb(app_, "scrub",
-                         "Every member reads and checks all that it holds, now; one that has lost records "
-                         "reopens its store and refills",
+                         "Check all stored data for damage\n"
+                         "Every member reads and checks all its data now. A member that has lost records "
+                         "reopens its store and fetches them from the other owners.",
                          "kvctl scrub --timeout 1h");
   when_given(scrub, [this, &scrub]() -> Verb {
     (void)words(scrub);

@@ -16,25 +16,34 @@ void CommandLine::add_write_flags(CLI::App& verb, WriteFlags& write) {
   verb.add_option_function<std::string>(
           "--context",
           [&write](const std::string& text) { write.context = Context(decoded_base64("--context", text)); },
-          "Replace what was read with this context (an empty one: nothing); without it the key is read first")
+          "Replace the versions that a get returned with this context. An empty context replaces nothing. "
+          "Without this flag, kvctl reads the key first")
       ->type_name("CONTEXT");
-  add_replica_count(verb, "--w", write.w, "Acknowledgements to wait for (default the bucket's: a quorum)");
-  add_durability(verb, "--durability", write.durability, "What an acknowledgement stands for");
+  add_replica_count(
+      verb, "--w", write.w,
+      "Replicas that must acknowledge the write (default: the bucket's setting, normally a quorum)");
+  add_durability(
+      verb, "--durability", write.durability,
+      "When a replica acknowledges: after syncing the write to disk (synced), or before (buffered)");
   verb.add_flag("--primary", write.primary,
-                "Count only acknowledgements of the key's owners, none of nodes that stand in for them");
-  verb.add_option("--op-id", write.operation_id, "Operation id of an earlier try with an unknown outcome")
+                "Count only acknowledgements from the key's owners, not from nodes that store a hint");
+  verb.add_option("--op-id", write.operation_id,
+                  "Retry a write whose outcome was unknown, with the operation id that it printed. The write "
+                  "is applied at most once")
       ->type_name("ID");
-  verb.add_flag("-v", write.receipt, "Print the receipt");
+  verb.add_flag("-v", write.receipt, "Print the epoch, the new context and which nodes acknowledged");
 }
 
 void CommandLine::add_put() {
-  CLI::App& put = verb(app_, "put", "Stores a value", "kvctl put greeting hello; date | kvctl put now -");
-  add_words(put,
-            {key_word(),
-             {"VALUE", "The value's bytes; - reads them from standard input; missing with --file", true}});
-  put.add_option("--file", put_.file, "The value is this file's content")->type_name("FILE");
+  CLI::App& put = verb(app_, "put", "Store a value",
+                       "kvctl put greeting hello\n"
+                       "date | kvctl put now -");
+  add_words(put, {key_word(),
+                  {"VALUE", "The value's bytes, or - to read them from standard input. Omit it with --file",
+                   true}});
+  put.add_option("--file", put_.file, "Read the value from this file")->type_name("FILE");
   add_write_flags(put, put_.write);
-  add_duration(put, "--ttl", put_.write.ttl, "The value expires after this");
+  add_duration(put, "--ttl", put_.write.ttl, "Expire the value after this time");
   when_given(put, [this, &put]() -> Verb {
     const auto typed = words(put);
     if (typed.size() == 1 && put_.file.empty()) throw CLI::RequiredError("VALUE (or -, or --file)");
@@ -48,9 +57,15 @@ void CommandLine::add_put() {
 }
 
 void CommandLine::add_get() {
-  CLI::App& get = verb(app_, "get", "Prints a value's bytes and nothing else", "kvctl get greeting --json");
+  CLI::App& get =
+      verb(app_, "get",
+           "Print a key's value\n"
+           "Only the value's bytes are printed, with no newline added. If the key has several concurrent "
+           "values (siblings), the exit code is 6; --json prints them all, with the context.",
+           "kvctl get greeting --json");
   add_words(get, {key_word()});
-  add_replica_count(get, "--r", get_.r, "Replicas to ask (default the bucket's: a quorum)");
+  add_replica_count(get, "--r", get_.r,
+                    "Replicas that must answer (default: the bucket's setting, normally a quorum)");
   when_given(get, [this, &get]() -> Verb {
     get_.key = words(get)[0];
     return get_;
@@ -58,15 +73,19 @@ void CommandLine::add_get() {
 }
 
 void CommandLine::add_delete() {
-  CLI::App& del = verb(
-      app_, "del", "Deletes a key, or many; that a key isn't there is no error",
-      "kvctl del greeting; kvctl del --prefix tmp: --yes; kvctl scan -0 | grep -z old | kvctl del --stdin");
+  CLI::App& del = verb(app_, "del",
+                       "Delete one key, or many\n"
+                       "Deleting a key that does not exist is not an error.",
+                       "kvctl del greeting\n"
+                       "kvctl del --prefix tmp: --yes\n"
+                       "kvctl scan -0 | grep -z old | kvctl del --stdin");
   add_words(del, {{"KEY", "The key's bytes; or --key-b64, --prefix or --stdin in its place", true}});
   CLI::Option* prefix =
       del.add_option("--prefix", delete_prefix_.prefix,
                      "Delete all keys that begin with this. If it is interrupted, run it again")
           ->type_name("P");
-  del.add_flag("--yes", delete_prefix_.yes, "With --prefix: do it; without this, only count the keys");
+  del.add_flag("--yes", delete_prefix_.yes,
+               "With --prefix: really delete. Without --yes, the keys are only counted");
   del.add_option_function<std::string>(
          "--after",
          [this](const std::string& text) { delete_prefix_.after = decoded_base64("--after", text); },
@@ -79,7 +98,7 @@ void CommandLine::add_delete() {
                    "with \\xHH escapes, or raw with a zero byte after each")
           ->excludes(prefix);
   del.add_flag("--null", delete_list_.raw,
-               "With --stdin, also as -0: the keys are raw, even if no zero byte comes")
+               "With --stdin: treat the keys as raw, even if the input has no zero byte. -0 means the same")
       ->needs(input);
   add_write_flags(del, delete_.write);
   when_given(del, [this, &del] { return given_delete(del); });
@@ -111,10 +130,13 @@ Verb CommandLine::given_delete(const CLI::App& del) {
 }
 
 void CommandLine::add_exists() {
-  CLI::App& exists = verb(app_, "exists", "Exit code 0 when the key has a value, 1 when not",
+  CLI::App& exists = verb(app_, "exists",
+                          "Check whether a key has a value\n"
+                          "The exit code is 0 if it has, and 1 if not.",
                           "kvctl exists greeting && echo there");
   add_words(exists, {key_word()});
-  add_replica_count(exists, "--r", exists_.r, "Replicas to ask (default the bucket's: a quorum)");
+  add_replica_count(exists, "--r", exists_.r,
+                    "Replicas that must answer (default: the bucket's setting, normally a quorum)");
   when_given(exists, [this, &exists]() -> Verb {
     exists_.key = words(exists)[0];
     return exists_;
@@ -122,14 +144,18 @@ void CommandLine::add_exists() {
 }
 
 void CommandLine::add_scan() {
-  CLI::App& scan = verb(app_, "scan", "Prints keys in the order of their tokens, one a line",
-                        "kvctl scan --prefix user: --limit 100");
-  scan.add_option("--prefix", scan_.prefix, "Only keys that begin with this")->type_name("P");
-  scan.add_option("--limit", scan_.limit, "At most so many keys; then a cursor on standard error")
+  CLI::App& scan =
+      verb(app_, "scan",
+           "List keys\n"
+           "Keys are printed one per line, in the order of their tokens (hashes), not alphabetically.",
+           "kvctl scan --prefix user: --limit 100");
+  scan.add_option("--prefix", scan_.prefix, "List only keys that begin with this prefix")->type_name("P");
+  scan.add_option("--limit", scan_.limit,
+                  "Stop after N keys, and print a cursor for --after on standard error")
       ->type_name("N");
   scan.add_option_function<std::string>(
           "--after", [this](const std::string& text) { scan_.after = decoded_base64("--after", text); },
-          "Go on after this cursor")
+          "Continue after this cursor")
       ->type_name("CURSOR");
   scan.add_flag("-0,--null", scan_.raw,
                 "Print each key's raw bytes and a zero byte, for xargs -0 or kvctl del --stdin. Without it, "
@@ -143,10 +169,14 @@ void CommandLine::add_scan() {
 }
 
 void CommandLine::add_load_and_dump() {
-  CLI::App& load = verb(app_, "load", R"(Stores JSON lines: {"key_b64": …, "value_b64": …})",
-                        "kvctl dump > all.jsonl; kvctl --node other:7401 load all.jsonl");
-  add_words(load, {{"FILE", "The lines; - reads them from standard input"}});
-  load.add_flag("--resume", load_.resume, "Go on after the last acknowledged line, kept in FILE.progress");
+  CLI::App& load = verb(app_, "load",
+                        "Import keys and values from JSON lines\n"
+                        "Each line has the form {\"key_b64\": …, \"value_b64\": …}, as kvctl dump writes it.",
+                        "kvctl --bucket carts dump > carts.jsonl\n"
+                        "kvctl --node other:7401 --bucket carts load carts.jsonl");
+  add_words(load, {{"FILE", "The file to import, or - for standard input"}});
+  load.add_flag("--resume", load_.resume,
+                "Continue after the last acknowledged line, which is recorded in FILE.progress");
   when_given(load, [this, &load]() -> Verb {
     load_.file = expanded_path("FILE", words(load)[0]);
     if (load_.resume && load_.file == "-")
@@ -154,11 +184,12 @@ void CommandLine::add_load_and_dump() {
     return load_;
   });
 
-  CLI::App& dump =
-      verb(app_, "dump",
-           "Prints the keys and values of one bucket as JSON lines, in the order of their tokens. It is no "
-           "full backup: it warns of the other buckets, settings and expiry times that it leaves out",
-           "kvctl dump > all.jsonl");
+  CLI::App& dump = verb(app_, "dump",
+                        "Export one bucket as JSON lines\n"
+                        "It exports the default bucket unless you give --bucket. The lines are unsorted (in "
+                        "token order). This is not a full backup: other buckets, bucket settings and expiry "
+                        "times are not included, and dump warns about what it leaves out.",
+                        "kvctl --bucket carts dump > carts.jsonl");
   when_given(dump, [this, &dump]() -> Verb {
     (void)words(dump);
     return DumpVerb{};

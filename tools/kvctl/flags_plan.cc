@@ -19,34 +19,39 @@ Number number_of(const std::string& what, const std::string& text) {
 }  // namespace
 
 void CommandLine::add_plan() {
-  CLI::App& plan =
-      verb(app_, "plan", "Changes who owns what: first a draft, then its forecast, then it begins",
-           "kvctl plan join n4 && kvctl plan commit && kvctl wait joined");
+  CLI::App& plan = verb(app_, "plan",
+                        "Draft, review and commit a change of the cluster\n"
+                        "Add steps to a draft with join, leave and the other verbs. Check the forecast with "
+                        "show, and start the change with commit. No data moves before that.",
+                        "kvctl plan join n4 && kvctl plan commit && kvctl wait joined");
   plan.require_subcommand(0, 1);
   add_planning(plan);
 
-  CLI::App& show = verb(plan, "show", "What is planned or under way, what it moves and how far it has come",
+  CLI::App& show = verb(plan, "show", "Show the draft or running change, what it moves, and its progress",
                         "kvctl plan show --json");
   when_given(show, [this, &show]() -> Verb {
     (void)words(show);
     return ShowPlanVerb{};
   });
 
-  CLI::App& commit = verb(plan, "commit", "Begins just what is planned", "kvctl plan commit");
+  CLI::App& commit = verb(plan, "commit", "Start the drafted change", "kvctl plan commit");
   add_words(
       commit,
-      {{"EPOCH", "Only what `kvctl plan show` has shown for this epoch (default the present one)", true}});
+      {{"EPOCH",
+        "Commit only the draft that `kvctl plan show` showed for this epoch (default: the current epoch)",
+        true}});
   when_given(commit, [this, &commit]() -> Verb {
     const auto typed = words(commit);
     if (typed.empty()) return CommitPlanVerb{};
     return CommitPlanVerb{number_of<uint64_t>("EPOCH", typed[0])};
   });
 
-  CLI::App& cancel =
-      verb(plan, "cancel",
-           "Drops what is planned, or takes a change back that is begun and not switched yet; where there is "
-           "neither, forgets the nodes that wait to join (who still asks is soon back)",
-           "kvctl plan cancel");
+  CLI::App& cancel = verb(plan, "cancel",
+                          "Discard the draft, or undo a change that has just started\n"
+                          "A change can be undone as long as its new owners don't serve reads yet. With "
+                          "neither a draft nor such a change, this clears the list of nodes that wait to "
+                          "join. A node that is still waiting soon reappears there.",
+                          "kvctl plan cancel");
   when_given(cancel, [this, &cancel]() -> Verb {
     (void)words(cancel);
     return CancelPlanVerb{};
@@ -56,7 +61,10 @@ void CommandLine::add_plan() {
 void CommandLine::add_planning(CLI::App& plan) {
   const Word name{"NAME", "The member's name"};
 
-  CLI::App& join = verb(plan, "join", "Nodes that wait (kvnode --plan-only) become members, all at once",
+  CLI::App& join = verb(plan, "join",
+                        "Add waiting nodes to the cluster\n"
+                        "Start the nodes with kvnode --plan-only first. They all join in one change. This "
+                        "only adds a step to the draft; kvctl plan commit starts it.",
                         "kvctl plan join n4 n5");
   CLI::Option* joiners = join.add_option_function<std::vector<std::string>>(
                                  "NAME", [](const std::vector<std::string>&) {}, "The nodes' names")
@@ -68,48 +76,68 @@ void CommandLine::add_planning(CLI::App& plan) {
     return verb;
   });
 
-  CLI::App& leave = verb(plan, "leave", "A member's copies move to the others; then it is no member any more",
+  CLI::App& leave = verb(plan, "leave",
+                         "Remove a member\n"
+                         "Its data moves to the other members first. This only adds a step to the draft; "
+                         "kvctl plan commit starts it.",
                          "kvctl plan leave n3");
   add_words(leave, {name});
-  leave.add_flag("--force", force_leave_, "Also when it is down: what only its disk has is lost");
+  leave.add_flag("--force", force_leave_,
+                 "Remove the member even if it is down. Data that only its disk holds is lost");
   when_given(leave, [this, &leave]() -> Verb {
     return PlanVerb{{PlanLeave{words(leave)[0], force_leave_}}};
   });
 
-  CLI::App& replace =
-      verb(plan, "replace", "A node that waits takes the place of a member that is gone for good",
-           "kvctl plan replace n3 n6");
-  add_words(replace, {{"OLD", "The member that is gone"}, {"NEW", "The node that waits"}});
-  replace.add_flag("--force", force_replacement_, "Also when OLD is up");
+  CLI::App& replace = verb(plan, "replace",
+                           "Replace a lost member with a waiting node\n"
+                           "Start the new node with kvnode --plan-only first. This only adds a step to the "
+                           "draft; kvctl plan commit starts it.",
+                           "kvctl plan replace n3 n6");
+  add_words(replace, {{"OLD", "The member that is permanently lost"},
+                      {"NEW", "The waiting node that takes its place"}});
+  replace.add_flag("--force", force_replacement_, "Replace OLD even if it is up");
   when_given(replace, [this, &replace]() -> Verb {
     const auto typed = words(replace);
     return PlanVerb{{PlanReplace{typed[0], typed[1], force_replacement_}}};
   });
 
-  CLI::App& weight = verb(plan, "weight", "A member's share of all copies, against the others' weights",
+  CLI::App& weight = verb(plan, "weight",
+                          "Change a member's share of the data\n"
+                          "Its share is proportional to its weight. This only adds a step to the draft; "
+                          "kvctl plan commit starts it.",
                           "kvctl plan weight n2 2");
-  add_words(weight, {name, {"W", "Above 0, at most 100"}});
+  add_words(weight, {name, {"W", "The new weight: above 0, at most 100"}});
   when_given(weight, [this, &weight]() -> Verb {
     const auto typed = words(weight);
     return PlanVerb{{PlanWeight{typed[0], number_of<double>("W", typed[1])}}};
   });
 
-  CLI::App& rack = verb(plan, "rack", "A member stands in another rack from now on", "kvctl plan rack n2 b");
-  add_words(rack, {name, {"R", "The rack"}});
+  CLI::App& rack = verb(plan, "rack",
+                        "Change a member's rack\n"
+                        "This only adds a step to the draft; kvctl plan commit starts it.",
+                        "kvctl plan rack n2 b");
+  add_words(rack, {name, {"R", "The new rack"}});
   when_given(rack, [this, &rack]() -> Verb {
     const auto typed = words(rack);
     return PlanVerb{{PlanRack{typed[0], typed[1]}}};
   });
 
-  CLI::App& replicas = verb(plan, "replicas", "Copies of each key", "kvctl plan replicas 5");
-  add_words(replicas, {{"N", "How many"}});
+  CLI::App& replicas = verb(plan, "replicas",
+                            "Change the number of copies of each key\n"
+                            "This only adds a step to the draft; kvctl plan commit starts it.",
+                            "kvctl plan replicas 5");
+  add_words(replicas, {{"N", "The new number of copies"}});
   when_given(replicas, [this, &replicas]() -> Verb {
     return PlanVerb{{PlanReplicas{number_of<uint32_t>("N", words(replicas)[0])}}};
   });
 
   CLI::App& move =
-      verb(plan, "move", "One partition goes to a member (balanced placer only)", "kvctl plan move 17 n2");
-  add_words(move, {{"PARTITION", "Its number (kvctl explain KEY)"}, {"NODE", "The member's name"}});
+      verb(plan, "move",
+           "Move one partition to a member\n"
+           "It needs the balanced placer. This only adds a step to the draft; kvctl plan commit starts it.",
+           "kvctl plan move 17 n2");
+  add_words(move, {{"PARTITION", "The partition's number. kvctl explain KEY shows the partition of a key"},
+                   {"NODE", "The member's name"}});
   when_given(move, [this, &move]() -> Verb {
     const auto typed = words(move);
     return PlanVerb{{PlanMove{number_of<uint32_t>("PARTITION", typed[0]), typed[1]}}};

@@ -64,7 +64,7 @@ class CommandLine {
   void add_plan();
   void add_planning(CLI::App& plan);
 
-  CLI::App app_{"Asks the nodes of a ringkv cluster.", "kvctl"};
+  CLI::App app_{"Read and write the keys of a ringkv cluster, and manage its nodes.", "kvctl"};
   Target target_;
   std::optional<std::chrono::milliseconds> timeout_;
   std::string key_base64_;

@@ -64,8 +64,9 @@ Status check_advertised(const DoorSettings& door) {
   const Result<HostPort> parsed = parse_address(door.advertised);
   if (!parsed.ok()) return invalid_argument(door.advertise_flag + ": " + parsed.status().message());
   if (parsed->port != 0 && parsed->host != "0.0.0.0" && parsed->host != "::") return {};
-  return invalid_argument(door.advertise_flag + " " + door.advertised +
-                          ": others can't dial that; give the address at which they find this node");
+  return invalid_argument(
+      door.advertise_flag + " " + door.advertised +
+      ": others can't connect to that address; give the address at which they can reach this node");
 }
 
 Status check_door(const DoorSettings& door, bool insecure_network) {
@@ -77,14 +78,13 @@ Status check_door(const DoorSettings& door, bool insecure_network) {
   if (!reach->loopback && !insecure_network)
     return invalid_argument(
         door.flag + " " + door.address +
-        " can be reached by other machines, and there is no TLS: anybody on the way could read and "
-        "change all data. Use a loopback address, or say --insecure-network if that network is "
-        "trusted");
+        " can be reached by other machines, and there is no TLS: anyone on the network could read and change "
+        "all data. Use a loopback address, or add --insecure-network if the network is trusted");
   if (!door.advertised.empty()) return check_advertised(door);
   if (!reach->wildcard) return {};
   return invalid_argument(door.flag + " " + door.address +
-                          " listens on every address of this machine, and others can't dial that: name the "
-                          "one at which they find this node with " +
+                          " listens on every address of this machine, so others don't know which one to "
+                          "connect to. Give the address at which they can reach this node with " +
                           door.advertise_flag + " HOST:PORT");
 }
 
@@ -99,16 +99,19 @@ Status check_origin(const Settings& settings) {
   const Options& options = settings.options;
   if (!options.join.empty() && options.bootstrap)
     return invalid_argument(
-        settings.dev ? "--dev founds a cluster of its own, and --join enters another: give one of them"
-                     : "--bootstrap founds a cluster, and --join enters another: give one of them");
+        settings.dev
+            ? "--dev creates its own cluster, and --join joins an existing one: give only one of them"
+            : "--bootstrap creates a new cluster, and --join joins an existing one: give only one of them, "
+              "or use --bootstrap-expect N with --join");
   if (!options.join.empty() && options.peer_address.empty())
     return invalid_argument("--join needs --peer HOST:PORT: the other members must reach this node");
   if (may_be_a_nodes(options.data_directory) || options.bootstrap || options.bootstrap_expect ||
       !options.join.empty())
     return {};
   return invalid_argument("no data in " + options.data_directory +
-                          ": --bootstrap founds a cluster there; --join HOST:PORT enters the cluster whose "
-                          "member has that peer address; --dev starts a single node to try");
+                          ". Use --bootstrap-expect N --join HOST:PORT,… to form a cluster of N nodes, "
+                          "--join HOST:PORT to join a cluster through a member's peer address, --bootstrap "
+                          "to create a cluster from this node alone, or --dev for a single test node");
 }
 
 }  // namespace
@@ -117,7 +120,7 @@ Status check_start(const Settings& settings) {
   const Options& options = settings.options;
   if (options.data_directory.empty())
     return invalid_argument(
-        "--data DIR is needed; or --dev for a single node to try, with its data in ./ringkv-data");
+        "--data DIR is required; or use --dev for a single test node, with its data in ./ringkv-data");
   if (Status origin = check_origin(settings); !origin.ok()) return origin;
   const Status peer =
       check_door({"--peer", options.peer_address, "--advertise-peer", options.advertised_peer_address},

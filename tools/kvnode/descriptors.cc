@@ -19,8 +19,9 @@ std::optional<std::string> raise_descriptor_limit() {
   }
   if (limit.rlim_cur >= kFewDescriptors) return std::nullopt;
   return "only " + std::to_string(limit.rlim_cur) +
-         " file descriptors: connections may be refused. Before kvnode starts: ulimit -n " +
-         std::to_string(kFewDescriptors) + " (as root), or LimitNOFILE= in its unit";
+         " file descriptors are allowed, so connections may be refused. Before starting kvnode, run ulimit "
+         "-n " +
+         std::to_string(kFewDescriptors) + " (as root), or set LimitNOFILE= in its systemd unit";
 }
 
 }  // namespace ringkv::tools

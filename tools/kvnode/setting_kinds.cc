@@ -43,7 +43,7 @@ Result<std::vector<std::string>> addresses_of(const std::string& text) {
   if (!addresses.ok()) return addresses;
   for (const std::string& address : *addresses) {
     if (parse_address(address)->port == 0)
-      return invalid_argument("'" + address + "': nobody is reached at port 0");
+      return invalid_argument("'" + address + "': can't connect to port 0; give the node's peer port");
   }
   return addresses;
 }
@@ -152,7 +152,7 @@ Setting optional_number_setting(SettingWords words, std::optional<double> Option
 }
 
 Setting optional_count_setting(SettingWords words, std::optional<uint32_t> Options::*field) {
-  return optional_setting<uint32_t>(std::move(words), field, "a count",
+  return optional_setting<uint32_t>(std::move(words), field, "a non-negative integer",
                                     [](uint32_t count) { return std::to_string(count); });
 }
 

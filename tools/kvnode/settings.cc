@@ -17,7 +17,10 @@ namespace {
 Setting placer_setting() {
   return choice_setting(
       {.name = "placer",
-       .help = "Founding: how partitions find owners (default balanced)",
+       .help = "How partitions are assigned to nodes (default: balanced)\n"
+               "balanced gives each node a share that matches its weight. hashed is classic consistent "
+               "hashing. It is used when the cluster is created. A joining node takes the value from the "
+               "cluster, and is refused if it was given a different one.",
        .names = {"balanced", "hashed"},
        .get = [](const Settings& settings) -> std::optional<size_t> {
          const std::optional<Placer>& placer = settings.options.placer;
@@ -29,7 +32,9 @@ Setting placer_setting() {
 Setting durability_setting() {
   return choice_setting(
       {.name = "durability",
-       .help = "What an acknowledgement stands for (default synced)",
+       .help = "When a write is acknowledged (default: synced)\n"
+               "synced acknowledges a write after it is synced to disk. buffered acknowledges it earlier, so "
+               "a power failure can lose the latest writes on this node.",
        .names = {"synced", "buffered"},
        .get = [](const Settings& settings) { return static_cast<size_t>(settings.options.durability); },
        .set = [](Settings& settings,
@@ -39,7 +44,7 @@ Setting durability_setting() {
 Setting log_setting() {
   return choice_setting(
       {.name = "log",
-       .help = "The least that is logged (default info)",
+       .help = "Lowest severity that is logged (default: info)",
        .names = {"debug", "info", "warning", "error"},
        .aliases = {{"warn", "warning"}, {"err", "error"}},
        .get = [](const Settings& settings) { return static_cast<size_t>(settings.options.log_severity); },
@@ -60,8 +65,10 @@ Setting corruption_exit_code_setting() {
   return {.name = "corruption-exit-code",
           .value_name = "CODE",
           .help =
-              "Exit code when the data directory is damaged beyond repair, so that a supervisor can stop "
-              "restarting the node (default 3, as for failures that may pass)",
+              "Exit code for a damaged data directory (default: 3)\n"
+              "The node exits with this code, from 1 to 125, when its data directory is damaged beyond "
+              "repair. Temporary failures also exit with 3, so set another code if a supervisor should stop "
+              "restarting the node.",
           .kind = Setting::Kind::kNumber,
           .set = set,
           .text = [](const Settings& settings) { return std::to_string(settings.corruption_exit_code); }};
@@ -70,7 +77,8 @@ Setting corruption_exit_code_setting() {
 Setting log_file_setting() {
   return {"log-file",
           "FILE",
-          "Where the log goes; SIGHUP reopens it (default standard error)",
+          "File to write the log to (default: standard error)\n"
+          "SIGHUP reopens the file, for log rotation.",
           Setting::Kind::kText,
           [](Settings& settings, const std::string& text) {
             const Result<std::string> path = expand_home(text);
@@ -78,12 +86,6 @@ Setting log_file_setting() {
             return path.status();
           },
           [](const Settings& settings) { return settings.log_file; }};
-}
-
-std::string environment_name(const std::string& name) {
-  std::string variable = "RINGKV_" + name;
-  for (char& c : variable) c = c == '-' ? '_' : (c >= 'a' && c <= 'z') ? static_cast<char>(c - 'a' + 'A') : c;
-  return variable;
 }
 
 Settings default_settings() {
@@ -113,94 +115,133 @@ Status set_from(const Setting& setting, const Given& given, Settings& settings) 
 
 const std::vector<Setting>& all_settings() {
   static const std::vector<Setting> settings = {
-      path_setting({"data", "DIR", "The data directory"}, &Options::data_directory),
-      text_setting(
-          {"name", "NAME", "1 to 64 of A-Z a-z 0-9 . _ -, unique in the cluster (default the host's name)"},
-          &Options::name),
+      path_setting({"data", "DIR",
+                    "Directory for the data of this node\n"
+                    "It is required, except with --dev."},
+                   &Options::data_directory),
+      text_setting({"name", "NAME",
+                    "Name of this node (default: the host name)\n"
+                    "A name is 1 to 64 of A-Z a-z 0-9 . _ - and must be unique in the cluster."},
+                   &Options::name),
       optional_text_setting(
           {"rack", "RACK",
-           "First start: copies of a key go to different racks first (default default); "
-           "afterwards the ring's holds, another is refused, and kvctl plan rack changes it"},
+           "Rack or zone of this node (default: \"default\")\n"
+           "The replicas of a key are spread over racks. After the first start, change it with `kvctl plan "
+           "rack`; the node refuses to start with a rack that differs from the one in the ring."},
           &Options::rack),
-      optional_number_setting(
-          {"weight", "W",
-           "First start: share of the ring beside other nodes' (default 1); afterwards as --rack"},
-          &Options::weight),
-      address_setting(
-          {"peer", "HOST:PORT", "Where other nodes are heard; port 0 picks one (default 127.0.0.1:7400)"},
-          &Options::peer_address, kPeerPortDefault),
-      address_setting(
-          {"client", "HOST:PORT", "Where clients are served; port 0 picks one (default 127.0.0.1:7401)"},
-          &Options::client_address, kClientPortDefault),
-      address_setting(
-          {"advertise-peer", "HOST:PORT",
-           "Where other nodes find this one (default as --peer; needed where that is 0.0.0.0 or [::])"},
-          &Options::advertised_peer_address, kPeerPortDefault),
-      address_setting(
-          {"advertise-client", "HOST:PORT", "Where clients find this node (the same for --client)"},
-          &Options::advertised_client_address, kClientPortDefault),
-      switch_setting("bootstrap", "First start: found a cluster",
+      optional_number_setting({"weight", "W",
+                               "Share of the data, relative to other nodes (default: 1)\n"
+                               "After the first start, change it with `kvctl plan weight`; the node refuses "
+                               "to start with a weight that differs from the one in the ring."},
+                              &Options::weight),
+      address_setting({"peer", "HOST:PORT",
+                       "Address to listen on for other nodes (default: 127.0.0.1:7400)\n"
+                       "Port 0 picks a free port."},
+                      &Options::peer_address, kPeerPortDefault),
+      address_setting({"client", "HOST:PORT",
+                       "Address to listen on for clients (default: 127.0.0.1:7401)\n"
+                       "Port 0 picks a free port."},
+                      &Options::client_address, kClientPortDefault),
+      address_setting({"advertise-peer", "HOST:PORT",
+                       "Address that other nodes connect to (default: same as --peer)\n"
+                       "It is required if --peer is 0.0.0.0 or [::]."},
+                      &Options::advertised_peer_address, kPeerPortDefault),
+      address_setting({"advertise-client", "HOST:PORT",
+                       "Address that clients connect to (default: same as --client)\n"
+                       "It is required if --client is 0.0.0.0 or [::]."},
+                      &Options::advertised_client_address, kClientPortDefault),
+      switch_setting("bootstrap",
+                     "Create a new cluster with this node as its first member\n"
+                     "It matters only while the data directory is empty. Prefer --bootstrap-expect: a node "
+                     "that restarts with --bootstrap after losing its disk creates a second cluster if no "
+                     "member reaches it in time.",
                      [](Settings& settings) -> bool& { return settings.options.bootstrap; }),
       optional_count_setting(
           {"bootstrap-expect", "N",
-           "Join the cluster of the nodes in --join, or found it if all of them are empty and "
-           "there are at least N. Safe on every node at every start"},
+           "Join the nodes in --join, or form a cluster once N are up\n"
+           "An empty node joins if any address in --join belongs to a cluster. A new cluster is created only "
+           "if all the addresses answer as empty nodes and there are at least N nodes, counting this one. It "
+           "is safe to give this flag and the same --join list to every node at every start."},
           &Options::bootstrap_expect),
       duration_setting({"bootstrap-timeout", "DURATION",
-                        "How long --bootstrap-expect waits for the other nodes (default 0s: no limit)"},
+                        "Time limit for --bootstrap-expect (default: 0s)\n"
+                        "The node exits if the other nodes have not appeared by then. 0s means no limit."},
                        &Options::bootstrap_timeout),
       duration_setting({"bootstrap-wait", "DURATION",
-                        "How long a founder first listens for members of an existing cluster (default 3s)"},
+                        "Time to listen before creating a cluster (default: 3s)\n"
+                        "If a member of an existing cluster connects during this time, the node does not "
+                        "create a second cluster."},
                        &Options::bootstrap_wait),
       addresses_setting({"join", "HOST:PORT[,HOST:PORT…]",
-                         "First start: join the cluster of any of these (peer addresses)"},
+                         "Peer addresses of nodes to join through\n"
+                         "An empty node joins the cluster of any of these nodes. In the configuration file, "
+                         "this may be a list."},
                         &Options::join),
-      duration_setting(
-          {"join-timeout", "DURATION", "How long to try to join while no member says to wait (default 30s)"},
-          &Options::join_timeout),
+      duration_setting({"join-timeout", "DURATION",
+                        "Give up joining if no member answers for this long (default: 30s)\n"
+                        "The time does not run while a member tells the node to wait."},
+                       &Options::join_timeout),
       switch_setting("plan-only",
-                     "First start: wait until `kvctl plan join NAME` and `plan commit` take it in",
+                     "Wait to be added by a plan instead of joining at once\n"
+                     "An empty node waits until you run `kvctl plan join NAME` or `kvctl plan replace OLD "
+                     "NAME`, and then `kvctl plan commit`.",
                      [](Settings& settings) -> bool& { return settings.options.plan_only; }),
-      optional_count_setting({"replicas", "N", "Founding: copies of each key (default 3)"},
-                             &Options::replicas),
       optional_count_setting(
-          {"partitions", "N", "Founding: parts of the ring, a power of two (default 4096)"},
-          &Options::partitions),
+          {"replicas", "N",
+           "Number of copies of each key (default: 3)\n"
+           "It is used when the cluster is created. A joining node takes the value from the cluster, and is "
+           "refused if it was given a different one. Change it later with `kvctl plan replicas`."},
+          &Options::replicas),
+      optional_count_setting({"partitions", "N",
+                              "Number of partitions of the ring (default: 4096)\n"
+                              "It must be a power of two, up to 65536, and can never be changed. It is used "
+                              "when the cluster is created. A joining node takes the value from the cluster, "
+                              "and is refused if it was given a different one."},
+                             &Options::partitions),
       placer_setting(),
       durability_setting(),
-      bytes_setting({"memory", "BYTES", "Caches and write buffers together (default 256MiB)"},
+      bytes_setting({"memory", "BYTES", "Memory for caches and write buffers together (default: 256MiB)"},
                     &Options::memory_bytes),
-      switch_setting("dev", "A single node to try: one copy, data in ./ringkv-data, no other flag needed",
+      switch_setting("dev",
+                     "Run a single node for experiments; needs no other flag\n"
+                     "The node keeps one copy of each key in ./ringkv-data and has no peer port.",
                      [](Settings& settings) -> bool& { return settings.dev; }),
-      bytes_setting(
-          {"disk-reserve", "BYTES",
-           "Below this much free disk puts are refused (default 0: 5 % of the disk, but at least the write "
-           "buffers, which are 48MiB with the default --memory; at most 1GiB or half of the disk)"},
-          &Options::disk_reserve_bytes),
+      bytes_setting({"disk-reserve", "BYTES",
+                     "Refuse puts below this much free disk space (default: 0, automatic)\n"
+                     "0 means 5 % of the disk, but at least the size of the write buffers (48MiB with the "
+                     "default --memory), and at most 1GiB or half of the disk."},
+                    &Options::disk_reserve_bytes),
       bytes_setting({"hint-budget", "BYTES",
-                     "What is kept for each member that can't be reached (default 256MiB; 0: nothing)"},
+                     "Space for hints for each unreachable node (default: 256MiB)\n"
+                     "Hints are writes that this node keeps for a member that can't be reached. Anti-entropy "
+                     "delivers the writes that exceed the budget. 0 turns hints off."},
                     &Options::hint_budget_bytes),
-      duration_setting(
-          {"anti-entropy-interval", "DURATION",
-           "How often it compares itself with each other owner (default 10s; 0s: when asked to)"},
-          &Options::round_interval),
+      duration_setting({"anti-entropy-interval", "DURATION",
+                        "How often to compare data with each other owner (default: 10s)\n"
+                        "With 0s, the node compares only on request, as with `kvctl repair`."},
+                       &Options::round_interval),
       duration_setting({"scrub-interval", "DURATION",
-                        "How often all data are read and checked (default 168h; 0s: when asked to)"},
+                        "How often to read and check all stored data (default: 168h)\n"
+                        "With 0s, the node checks only on `kvctl scrub`."},
                        &Options::scrub_interval),
       duration_setting({"drop-grace", "DURATION",
-                        "How long data of partitions that moved away are kept, unreadable, once their owners "
-                        "have them (default 10m)"},
+                        "How long to keep data that has moved to other nodes (default: 10m)\n"
+                        "The time starts when the new owners have the data. The kept copy can't be read."},
                        &Options::drop_grace),
       duration_setting(
           {"auto-remove-after", "DURATION",
-           "A member that a majority can't reach for so long, without a break, leaves by itself "
-           "(default 0s: never). What members that were only cut off have acknowledged meanwhile is lost"},
+           "Remove a member that is down for this long (default: 0s, never)\n"
+           "A member is removed when a majority has been unable to reach it for this long without a break. "
+           "If it was only cut off from the network, the writes that it acknowledged in that time are lost."},
           &Options::auto_remove_after),
-      switch_setting(
-          "enable-faults",
-          "For tests: let kvctl fault drop and delay traffic, skew clocks and simulate a full disk",
-          [](Settings& settings) -> bool& { return settings.options.enable_faults; }),
-      switch_setting("insecure-network", "Serve on addresses that other machines reach, without encryption",
+      switch_setting("enable-faults",
+                     "Allow `kvctl fault`; for tests only\n"
+                     "`kvctl fault` can then drop and delay traffic, skew clocks and simulate a full disk.",
+                     [](Settings& settings) -> bool& { return settings.options.enable_faults; }),
+      switch_setting("insecure-network",
+                     "Allow listening on addresses other than loopback\n"
+                     "There is no encryption. Anyone who can reach the ports can read and change all data, "
+                     "so use this only on a trusted network.",
                      [](Settings& settings) -> bool& { return settings.insecure_network; }),
       corruption_exit_code_setting(),
       log_setting(),
@@ -220,6 +261,12 @@ std::vector<std::string> setting_names() {
   std::vector<std::string> names;
   for (const Setting& setting : all_settings()) names.push_back(setting.name);
   return names;
+}
+
+std::string environment_name(const std::string& name) {
+  std::string variable = "RINGKV_" + name;
+  for (char& c : variable) c = c == '-' ? '_' : (c >= 'a' && c <= 'z') ? static_cast<char>(c - 'a' + 'A') : c;
+  return variable;
 }
 
 std::vector<std::string> setting_variables() {

@@ -27,7 +27,7 @@ struct Setting {
 
   std::string name;        // --disk-reserve, RINGKV_DISK_RESERVE, disk-reserve = …
   std::string value_name;  // in --help
-  std::string help;
+  std::string help;        // one line that ends in "(default: …)", then lines of detail
   Kind kind = Kind::kText;
   std::function<Status(Settings&, const std::string&)> set;
   std::function<std::optional<std::string>(const Settings&)> text;  // nothing: not given, and no default
@@ -37,6 +37,8 @@ struct Setting {
 const std::vector<Setting>& all_settings();
 const Setting* find_setting(std::string_view name);
 std::vector<std::string> setting_names();
+// Returns "RINGKV_DISK_RESERVE" for "disk-reserve".
+std::string environment_name(const std::string& name);
 // Returns the names of all environment variables that kvnode reads.
 std::vector<std::string> setting_variables();
 

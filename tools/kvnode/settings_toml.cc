@@ -29,8 +29,9 @@ std::optional<std::string> scalar_text(const toml::node& node) {
 // Returns the value as it would be typed after the setting's flag.
 Result<std::string> value_text(const Setting& setting, const toml::node& node) {
   if (std::optional<std::string> text = scalar_text(node)) return *std::move(text);
-  if (!setting.takes_list) return invalid_argument("must be a text, a number, true or false");
-  const Status wrong = invalid_argument(R"(must be a text or a list of texts, like ["n1:7400", "n2:7400"])");
+  if (!setting.takes_list) return invalid_argument("must be a string, a number, true or false");
+  const Status wrong =
+      invalid_argument(R"(must be a string or a list of strings, like ["n1:7400", "n2:7400"])");
   const toml::array* list = node.as_array();
   if (list == nullptr) return wrong;
   std::string text;

@@ -85,7 +85,8 @@ void Signals::on_end_signal(int signal) {
       return;
     case Stage::kEnding:
       if (signal == SIGALRM && has_room_on_standard_error())
-        std::fputs("kvnode: not all requests ended in time; ending without them\n", stderr);
+        std::fputs("kvnode: some requests did not finish in time; exiting without waiting for them\n",
+                   stderr);
       ::_exit(signal == SIGALRM ? 1 : 128 + signal);
   }
 }

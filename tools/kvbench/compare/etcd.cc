@@ -62,7 +62,7 @@ Status measure(const BenchSettings& settings, Row& row) {
   const std::optional<std::string> program = program_in_path("etcd");
   if (!program) return unavailable("not installed: apt-get install etcd-server");
   if (settings.value_bytes > EtcdProtocol::kValueBytesMax)
-    return unavailable("measured up to --value-size 16000");
+    return unavailable("it is measured only up to --value-size 16000");
   const Result<ScratchFolder> folder = ScratchFolder::make();
   if (!folder.ok()) return folder.status();
   const Result<std::vector<uint16_t>> ports = free_ports(2 * kNodes);

@@ -114,7 +114,7 @@ Status wait_for_port(ChildProcess& child, uint16_t port) {
     if (listens(port)) return {};
     std::this_thread::sleep_for(kLook);
   }
-  return unavailable("it doesn't serve; its last words: " + last_lines(child.output_));
+  return unavailable("it doesn't serve; its last output: " + last_lines(child.output_));
 }
 
 Result<std::vector<uint16_t>> free_ports(size_t count) {

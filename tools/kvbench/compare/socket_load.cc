@@ -111,9 +111,9 @@ class SocketLoad {
     connection.in.append(bytes.data(), static_cast<size_t>(got));
     ended_.clear();
     if (!connection.protocol->receive(connection.in, connection.out, ended_))
-      return unavailable("an answer isn't of the protocol");
+      return unavailable("received a malformed reply");
     for (const Protocol::Ended& ended : ended_) {
-      if (ended.slot >= settings_.depth) return unavailable("an answer to nothing that was asked");
+      if (ended.slot >= settings_.depth) return unavailable("received a reply that matches no request");
       on_end(connection, ended);
     }
     return {};
