@@ -271,7 +271,7 @@ std::optional<std::string> fault_of(const std::vector<Member>& members) {
   std::unordered_set<NodeId> nodes;
   for (const Member& member : members) {
     if (auto fault = fault_of(member)) return fault;
-    if (!nodes.insert(member.node).second) return "node " + member.name + " has another one's id";
+    if (!nodes.insert(member.node).second) return "node " + member.name + " has the same id as another node";
   }
   return std::nullopt;
 }
@@ -289,7 +289,7 @@ std::optional<std::string> fault_of_waiting(const RingDescription& ring) {
   if (auto fault = fault_of(ring.waiting)) return fault;
   for (const Member& one : ring.waiting) {
     if (ring.find_member(one.name) != nullptr || ring.find_member(one.node) != nullptr)
-      return "node " + one.name + " waits and is a member";
+      return "node " + one.name + " is both a member and waiting to join";
   }
   return std::nullopt;
 }
@@ -309,14 +309,16 @@ std::optional<std::string> fault_of_target(const RingDescription& ring, const Ri
     if (is_same_directory(ring.find_member(after.name), after)) continue;
     if (!planned) return "node " + after.name + " isn't a member before the change";
     if (!is_same_directory(ring.find_waiting(after.name), after))
-      return "node " + after.name + " of the plan neither is a member nor waits";
+      return "node " + after.name + " of the plan is neither a member nor waiting to join";
   }
   return std::nullopt;
 }
 
 std::optional<std::string> fault_of_motion(const RingDescription& ring) {
   if (auto fault = fault_of_waiting(ring)) return fault;
-  if (ring.change) return ring.plan ? "a plan beside a change" : fault_of_target(ring, *ring.change, false);
+  if (ring.change)
+    return ring.plan ? "it has both a plan and a change under way"
+                     : fault_of_target(ring, *ring.change, false);
   if (!ring.plan) return std::nullopt;
   if (ring.plan->steps.empty()) return "a plan without steps";
   return fault_of_target(ring, ring.plan->leads_to, true);
@@ -432,7 +434,8 @@ Result<RingDescription> decode_ring_description(std::string_view bytes) {
   if (!in.finished()) return corruption(cat("ring description: malformed (", bytes.size(), " bytes)"));
   if (auto fault = fault_of(ring)) return corruption("ring description: " + *fault);
   // A varint can be written longer than need be: then two byte strings, and two digests, would be one ring.
-  if (encode_ring_description(ring) != bytes) return corruption("ring description: not in its one encoding");
+  if (encode_ring_description(ring) != bytes)
+    return corruption("ring description: not in canonical encoding");
   return ring;
 }
 

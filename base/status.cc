@@ -1,5 +1,8 @@
 #include "ringkv/status.h"
 
+#include <cstdio>
+#include <cstdlib>
+
 namespace ringkv {
 
 std::string_view name_of(StatusCode code) {
@@ -42,6 +45,12 @@ Status too_many_siblings(std::string message) { return {StatusCode::kTooManySibl
 Status forbidden(std::string message) { return {StatusCode::kForbidden, std::move(message)}; }
 Status corruption(std::string message) { return {StatusCode::kCorruption, std::move(message)}; }
 Status out_of_space(std::string message) { return {StatusCode::kOutOfSpace, std::move(message)}; }
+
+void abort_on_failed_result(const Status& why) {
+  std::fprintf(stderr, "ringkv: the value of a failed Result was read; check ok() first. Its status: %s\n",
+               why.to_string().c_str());
+  std::abort();
+}
 
 struct Status::Details {
   std::string message;

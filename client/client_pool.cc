@@ -161,7 +161,7 @@ void ClientPool::watch(Time now) {
       continue;
     }
     link->close();
-    on_lost(*link, true, cat(link->node().address(), " has gone silent"));
+    on_lost(*link, true, cat(link->node().address(), " has stopped responding"));
   }
 }
 

@@ -52,12 +52,13 @@ Status ClientRequests::check(const ClientRequest& request) const {
   }
   if (request.timeout <= Duration::zero()) return invalid_argument("the timeout must be longer than 0");
   if (users_requests_ >= ground_.options.requests_max) {
-    return overloaded(cat(subject_of(request), users_requests_,
-                          " requests are under way in this client, as many as it takes; wait for some"));
+    return overloaded(
+        cat(subject_of(request), users_requests_,
+            " requests are under way in this client, which is its limit; wait for some to finish"));
   }
   if (request_bytes_ + bytes_of(request) > kClientRequestBytesMax) {
     return overloaded(cat(subject_of(request), "requests under way in this client already hold ",
-                          human_bytes(request_bytes_), "; wait for some"));
+                          human_bytes(request_bytes_), "; wait for some to finish"));
   }
   return {};
 }
@@ -333,7 +334,7 @@ Status ClientRequests::on_frame(ClientLink& link, const Frame& frame) {
 Status ClientRequests::take_reply(ClientLink& link, const Frame& frame, Request& request) {
   if (frame.type == FrameType::kClientReplyValues) {
     if (request.earlier_values.size() + frame.values.size() > kReplyBytesMax)
-      return invalid_argument("a reply that is larger than any");
+      return invalid_argument("a reply that exceeds the size limit");
     request.earlier_values += frame.values;
     return {};
   }

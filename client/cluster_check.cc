@@ -57,7 +57,7 @@ void ClusterCheck::finish() {
     nodes += cat(nodes.empty() ? "" : "; ", node, " belongs to cluster ", hex(cluster.value));
   std::exchange(done_, nullptr)(
       forbidden(cat("the given nodes belong to different clusters (", nodes,
-                    "). Check the list of nodes, and whether one of them has founded a new cluster after it "
+                    "). Check the list of nodes, and whether one of them has created a new cluster after it "
                     "lost its data directory")));
 }
 

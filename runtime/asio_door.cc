@@ -118,7 +118,7 @@ void AsioDoor::complain(Time now) {
   warn_(cat("connections turned away at the ", listener_.name, " port: ", std::exchange(turned_away_, 0),
             ", with ", connections_, " open; ",
             by_descriptors ? "the process needs more file descriptors: ulimit -n, or LimitNOFILE= in its unit"
-                           : "a node takes no more: let clients share connections"));
+                           : "that is a node's limit: let clients share connections"));
 }
 
 void AsioDoor::on_tick(Time now) {

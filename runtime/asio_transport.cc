@@ -187,7 +187,7 @@ struct AsioTransport::Impl {
   void dial(ConnectionId id, Endpoints endpoints) {
     Connection* connection = find_usable(id);
     if (connection == nullptr) return;
-    if (endpoints.empty()) return fail(id, unavailable("the name has no address"));
+    if (endpoints.empty()) return fail(id, unavailable("the host name resolves to no address"));
     connection->dial = std::make_shared<AsioDial>(
         context, std::move(endpoints), stalls_of_dialed,
         [this, id](Result<tcp::socket> socket) { on_dialed(id, std::move(socket)); });

@@ -74,13 +74,15 @@ struct LogFile::Impl {
 
   void say(spdlog::level::level_enum level, std::string_view line) {
     if (dropped > 0 && has_room())
-      logger.warn("log: {} lines were dropped, since nobody read them", std::exchange(dropped, 0));
+      logger.warn("log: {} lines were dropped, because nothing was reading standard error",
+                  std::exchange(dropped, 0));
     if (dropped == 0 && has_room()) return logger.log(level, "{}", line);
     ++dropped;
   }
 
   void mention_repeats() {
-    if (repeats > 0) say(last_level, cat("log: the line before came ", repeats, " times more"));
+    if (repeats > 0)
+      say(last_level, cat("log: last message repeated ", repeats == 1 ? "once" : cat(repeats, " times")));
     repeats = 0;
     mentioned = SteadyClock::now();
   }

@@ -27,6 +27,26 @@ void put_u32(std::string& out, size_t at, size_t value) {
   std::memcpy(out.data() + at, &narrow, sizeof narrow);
 }
 
+// Names the protocol whose messages begin like `bytes`, or returns an empty name.
+std::string_view foreign_protocol_of(std::string_view bytes) {
+  for (const char* start : {"GET ", "PUT ", "POST", "HEAD", "DELE", "OPTI", "PATC", "PRI ", "HTTP"}) {
+    if (bytes.starts_with(start)) return "HTTP";
+  }
+  const bool is_redis_array = bytes.size() > 1 && bytes[0] == '*' && bytes[1] >= '1' && bytes[1] <= '9';
+  if (is_redis_array || bytes.starts_with("PING")) return "Redis";
+  if (bytes.starts_with("\x16\x03")) return "TLS";
+  if (bytes.starts_with("SSH-")) return "SSH";
+  return {};
+}
+
+[[gnu::cold]] Status wrong_frame_length(std::string_view available, size_t bytes, size_t frame_bytes_max) {
+  const std::string_view protocol = foreign_protocol_of(available);
+  if (!protocol.empty())
+    return invalid_argument(cat(protocol, " traffic, but ringkv speaks only its own protocol"));
+  return invalid_argument(
+      cat("a frame of ", bytes, " bytes; ", kFrameHeaderBytes, " to ", frame_bytes_max, " are allowed here"));
+}
+
 }  // namespace
 
 Frame read_frame_header(std::string_view available) {
@@ -42,8 +62,7 @@ Result<std::optional<Frame>> read_frame(std::string_view available, size_t frame
   if (available.size() < kLengthBytes) return not_yet;
   const size_t bytes = kLengthBytes + get<uint32_t>(available, 0);
   if (bytes < kFrameHeaderBytes || bytes > frame_bytes_max)
-    return invalid_argument(cat("a frame of ", bytes, " bytes; ", kFrameHeaderBytes, " to ", frame_bytes_max,
-                                " are possible here"));
+    return wrong_frame_length(available, bytes, frame_bytes_max);
   if (available.size() < kFrameHeaderBytes) return not_yet;
 
   Frame frame = read_frame_header(available);

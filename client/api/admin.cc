@@ -144,8 +144,8 @@ PlanReport Admin::counted(PlanOutline outline) {
     if (held.ok()) {
       sizes.add(member, *held);
     } else {
-      outline.report.warnings.push_back("what " + member +
-                                        " would send isn't counted: " + held.status().message());
+      outline.report.warnings.push_back("the estimate leaves out the data that " + member +
+                                        " would send: " + held.status().message());
     }
   }
   return sizes.counted(std::move(outline));

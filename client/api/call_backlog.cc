@@ -17,8 +17,8 @@ size_t bytes_held_by(const ClientRequest& request) {
 }
 
 Status refusal_of(const ClientRequest& request, size_t calls, size_t bytes) {
-  const std::string why =
-      cat(calls, " calls of ", human_bytes(bytes), " wait for this store to take them; wait for some");
+  const std::string why = cat(calls, " calls of ", human_bytes(bytes),
+                              " are already queued for this store; wait for some to finish");
   const auto* put = std::get_if<ClientPut>(&request.body);
   if (put != nullptr && put->first_tried) return unknown_put(request, why);
   return overloaded(cat(subject_of(request), why));

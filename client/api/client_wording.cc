@@ -72,7 +72,7 @@ Status unknown_put(const ClientRequest& request, std::string_view why) {
   if (why.find(name) != std::string_view::npos)
     return unknown_outcome(std::string(why)).with_operation_id(name);
   return unknown_outcome(cat(subject_of(request), "it may have been written: ", why,
-                             "; repeat it with operation id ", name, " to learn, or to finish it"))
+                             "; repeat it with operation id ", name, " to apply it at most once"))
       .with_operation_id(name);
 }
 
@@ -80,11 +80,11 @@ Status unknown_change(const ClientRequest& request, std::string_view why) {
   if (std::holds_alternative<ClientFault>(request.body))
     return unknown_outcome(cat("the fault may have been set: ", why, "; set it again"));
   if (forces_ring(request))
-    return unknown_outcome(cat("the ring may have been forced: ", why, "; `kvctl ring` tells"));
+    return unknown_outcome(cat("the ring may have been forced: ", why, "; check with `kvctl ring`"));
   if (is_of_plan(request))
-    return unknown_outcome(cat("the plan may have been changed: ", why, "; `kvctl plan show` tells"));
+    return unknown_outcome(cat("the plan may have been changed: ", why, "; check with `kvctl plan show`"));
   return unknown_outcome(
-      cat(subject_of(request), "it may have been changed: ", why, "; list the buckets to learn"));
+      cat(subject_of(request), "it may have been changed: ", why, "; list the buckets to check"));
 }
 
 }  // namespace ringkv

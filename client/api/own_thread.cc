@@ -37,8 +37,8 @@ bool is_thread_of(const Store& store) { return loop_of == &store || borrowed_for
 Status check_may_wait_for(const Store& store) {
   if (!is_thread_of(store)) return {};
   return invalid_argument(
-      "a callback can't wait for its own store, which waits for the callback: make the call that takes a "
-      "callback, or make it from another thread");
+      "a callback can't make a blocking call on its own store, because that would deadlock: use the overload "
+      "that takes a callback, or call from another thread");
 }
 
 void call_back_in_turn(const Store& store, std::function<void()> callback) {

@@ -15,7 +15,7 @@ template <class T>
 Result<T> result_from(ClientReply reply) {
   if (!reply.status.ok()) return std::move(reply.status);
   if (T* body = std::get_if<T>(&reply.body)) return std::move(*body);
-  return corruption("the node answered something else than what it was asked");
+  return corruption("the node's reply does not match the type of the request");
 }
 
 // Waits for the callback of `submit`, which takes one and asks `store`.

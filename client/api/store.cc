@@ -34,7 +34,7 @@ Result<ClientRequest> put_request(std::string_view key, std::string_view value, 
     if (!name) {
       return invalid_argument(cat("'", escaped(options.operation_id),
                                   "' isn't an operation id; it has the form CLIENT.NUMBER@BOOT, as in the "
-                                  "message of the put that it comes from"));
+                                  "error message of the original put"));
     }
     put.operation = name->operation;
     put.first_tried = name->boot;

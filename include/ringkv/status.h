@@ -74,7 +74,10 @@ class [[nodiscard]] Status {
 [[gnu::cold]] Status corruption(std::string message);
 [[gnu::cold]] Status out_of_space(std::string message);
 
-// A value, or why there is none. Reading the value of a failed result ends the process.
+// For Result: prints `why` on standard error and aborts.
+[[noreturn, gnu::cold]] void abort_on_failed_result(const Status& why);
+
+// A value, or why there is none. Reading the value of a failed result prints its status and ends the process.
 template <class T>
 class [[nodiscard]] Result {
  public:
@@ -95,7 +98,7 @@ class [[nodiscard]] Result {
 
  private:
   T& checked() {
-    if (!value_) std::abort();
+    if (!value_) abort_on_failed_result(status_);
     return *value_;
   }
 

@@ -44,7 +44,7 @@ void ClientDoor::answer(const Requester& requester, const ClientReply& reply) {
   if (!connections_.contains(requester.connection)) return;  // hung up meanwhile
   if (!budget_.has_room_for_answer(value_bytes_of(reply))) {
     const Status why = overloaded(cat(human_bytes(budget_.unsent_bytes()),
-                                      " of answers wait for their clients to read them: try again"));
+                                      " of replies are waiting for clients to read them: try again"));
     return answer(requester, {.status = why, .epoch = reply.epoch, .boot = reply.boot});
   }
   codec_.encode(reply, requester.request, transport_.output(requester.connection));
@@ -53,9 +53,9 @@ void ClientDoor::answer(const Requester& requester, const ClientReply& reply) {
 
 void ClientDoor::end_slow_reader(ConnectionId id) {
   ++statistics_.dropped_slow_readers;
-  log_.warning("node",
-               cat("client ", connections_.at(id).caller.from, " doesn't read its answers: ended with ",
-                   human_bytes(transport_.unsent_bytes(id)), " unsent"));
+  log_.warning("node", cat("client ", connections_.at(id).caller.from,
+                           " doesn't read its answers and was disconnected with ",
+                           human_bytes(transport_.unsent_bytes(id)), " unsent"));
   end(id);
 }
 
@@ -96,7 +96,7 @@ size_t ClientDoor::on_bytes(ConnectionId id, std::string_view available) {
     const size_t frame_bytes_max = connection.welcomed ? kFrameBytesMax : kUnauthenticatedFrameBytesMax;
     const Result<std::optional<Frame>> frame = read_frame(available.substr(used), frame_bytes_max);
     if (!frame.ok()) {
-      refuse(id, connection, frame.status());
+      refuse(id, connection, Status(frame.status().code(), cat("it sent ", frame.status().message())));
       return available.size();
     }
     if (!frame->has_value()) return used + await_rest(id, connection, available.substr(used));
@@ -123,9 +123,9 @@ size_t ClientDoor::await_rest(ConnectionId id, Connection& connection, std::stri
   on_upload_grown(id, upload, begun.size());
   if (budget_.reserve_upload(upload.arrived - held)) return 0;
 
-  const Status why =
-      overloaded(cat("a request of ", human_bytes(frame.bytes), " isn't taken while ",
-                     human_bytes(budget_.upload_bytes()), " of requests have arrived in part: try again"));
+  const Status why = overloaded(cat("a request of ", human_bytes(frame.bytes), " is refused while ",
+                                    human_bytes(budget_.upload_bytes()),
+                                    " of partly received requests are buffered: try again"));
   budget_.release_upload(held);
   upload.refused = true;
   answer({id, frame.request}, {.status = why});
@@ -159,8 +159,9 @@ bool ClientDoor::on_hello(ConnectionId id, Connection& connection, const Frame& 
   const Result<Hello> hello = codec_.decode_hello(frame);
   Status refused = hello.status();
   if (hello.ok() && hello->protocol != kProtocolVersion) {
-    refused = invalid_argument(cat("protocol ", hello->protocol, " is not spoken here, only ",
-                                   kProtocolVersion, ": use a client of the same release"));
+    refused = invalid_argument(cat("the client uses protocol ", hello->protocol,
+                                   ", but this node supports only protocol ", kProtocolVersion,
+                                   ": use a client of the same release"));
   }
   const Result<Welcome> welcome = refused.ok() ? welcome_() : Result<Welcome>(refused);
   if (!welcome.ok()) return refuse(id, connection, welcome.status()), false;
@@ -170,7 +171,7 @@ bool ClientDoor::on_hello(ConnectionId id, Connection& connection, const Frame& 
     const auto older = by_client_.find(hello->client);
     if (older != by_client_.end()) {
       log_.info("node",
-                cat("a client greets again from ", connection.caller.from, ": its older connection ends"));
+                cat("a client reconnected from ", connection.caller.from, "; closing its older connection"));
       end(older->second);
     }
     by_client_[hello->client] = id;
@@ -193,7 +194,7 @@ bool ClientDoor::on_frame(ConnectionId id, Connection& connection, const Frame& 
     ++statistics_.refused_frames;
     const Status why =
         too_large(cat("a request of ", frame.message.size(), " bytes without its value; at most ",
-                      kRequestMessageBytesMax, " are possible"));
+                      kRequestMessageBytesMax, " are allowed"));
     log_.warning("node", cat("client ", connection.caller.from, " sent ", why.message()));
     answer({id, frame.request}, {.status = why});
     return owns(id);
@@ -209,7 +210,7 @@ void ClientDoor::refuse(ConnectionId id, const Connection& connection, const Sta
   ++statistics_.refused_frames;
   // That this node doesn't serve now is known, and every client that tries hears it.
   const bool is_known = why.code() == StatusCode::kUnavailable || why.code() == StatusCode::kOutOfSpace;
-  const std::string said = cat("client ", connection.caller.from, " ended: ", why.message());
+  const std::string said = cat("client ", connection.caller.from, " was disconnected: ", why.message());
   if (is_known) {
     log_.debug("node", said);
   } else {
@@ -255,7 +256,7 @@ void ClientDoor::end_slow_upload(ConnectionId id) {
       cat("a request of ", human_bytes(upload.bytes),
           " arrived too slowly: ", human_bytes(upload.progress_bytes), " in ", kUploadWindow.count(),
           " s, and the minimum is ", human_bytes(kUploadBytesPerSecondMin), " a second");
-  log_.warning("node", cat("client ", connection.caller.from, " ended: ", why));
+  log_.warning("node", cat("client ", connection.caller.from, " was disconnected: ", why));
   if (!upload.refused)
     codec_.encode(ClientReply{.status = unavailable(why)}, upload.request, transport_.output(id));
   end(id);

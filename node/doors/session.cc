@@ -51,10 +51,10 @@ void Session::wait(Number number, Write write) {
   const size_t bytes = bytes_of(put_of(write.request));
   if (waiting_.size() >= kWaitingMax || waiting_bytes_ + bytes > kWaitingBytesMax) {
     order_.give_up(write.key.identity, number);
-    return write.done(
-        {.status = overloaded(cat(subject_of(write.request), waiting_.size(), " writes of ",
-                                  human_bytes(waiting_bytes_),
-                                  " wait behind others of their keys in this process; wait for some"))});
+    return write.done({.status = overloaded(cat(subject_of(write.request), waiting_.size(), " writes of ",
+                                                human_bytes(waiting_bytes_),
+                                                " are queued behind earlier writes of the same keys in this "
+                                                "process; wait for some to finish"))});
   }
   waiting_bytes_ += bytes;
   deadlines_.emplace(write.deadline, number);

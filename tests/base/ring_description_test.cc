@@ -156,8 +156,8 @@ TEST(RingDescription, EveryFieldOfAPlanChangesTheDigest) {
 
 TEST(RingDescription, RefusesAPlanThatBreaksARule) {
   const std::vector<std::pair<std::string, std::function<void(RingDescription&)>>> breaks = {
-      {"neither is a member nor waits", [](auto& ring) { ring.waiting.clear(); }},
-      {"neither is a member nor waits", [](auto& ring) { ring.plan->leads_to.members[1].disk = {}; }},
+      {"neither a member nor waiting to join", [](auto& ring) { ring.waiting.clear(); }},
+      {"neither a member nor waiting to join", [](auto& ring) { ring.plan->leads_to.members[1].disk = {}; }},
       {"next owners", [](auto& ring) { ring.plan->leads_to.owners.assign(2, 0); }},
       {"no replicas", [](auto& ring) { ring.plan->leads_to.replicas = 0; }},
       {"malformed", [](auto& ring) { ring.plan->leads_to.owners[0] = 2; }},
@@ -165,10 +165,10 @@ TEST(RingDescription, RefusesAPlanThatBreaksARule) {
       {"malformed", [](auto& ring) { ring.plan->steps.assign(kPlanStepsMax + 1, PlanReplicas{1}); }},
       {"malformed", [](auto& ring) { ring.plan->steps[0] = PlanJoin{std::string(65, 'n')}; }},
       {"without steps", [](auto& ring) { ring.plan->steps.clear(); }},
-      {"beside a change", [](auto& ring) { ring.change = two_nodes().change; }},
-      {"waits and is a member",
+      {"both a plan and a change", [](auto& ring) { ring.change = two_nodes().change; }},
+      {"both a member and waiting to join",
        [](auto& ring) { ring.waiting.insert(ring.waiting.begin(), ring.members[0]); }},
-      {"waits and is a member", [](auto& ring) { ring.waiting[0].node = ring.members[0].node; }},
+      {"both a member and waiting to join", [](auto& ring) { ring.waiting[0].node = ring.members[0].node; }},
       {"order of name", [](auto& ring) { ring.waiting.push_back(ring.waiting[0]); }},
       {"weight", [](auto& ring) { ring.waiting[0].weight = 0; }},
   };
@@ -199,7 +199,7 @@ TEST(RingDescription, RefusesWhatBreaksARule) {
       {"weight", [](auto& ring) { ring.members[0].weight = -1; }},
       {"weight", [](auto& ring) { ring.members[0].weight = std::numeric_limits<double>::quiet_NaN(); }},
       {"no id", [](auto& ring) { ring.members[0].node = {}; }},
-      {"another one's id", [](auto& ring) { ring.members[0].node = ring.members[1].node; }},
+      {"same id as another node", [](auto& ring) { ring.members[0].node = ring.members[1].node; }},
       {"malformed", [](auto& ring) { ring.members[0].status = static_cast<MemberStatus>(3); }},
       {"malformed", [](auto& ring) { ring.placer = static_cast<PlacerKind>(2); }},
       {"malformed", [](auto& ring) { ring.owners[2] = 2; }},
@@ -285,7 +285,7 @@ TEST(RingDescription, AnOverlongVarintIsNotASecondEncoding) {
   const Result<RingDescription> decoded = decode_ring_description(bytes);
 
   ASSERT_FALSE(decoded.ok());
-  EXPECT_EQ(decoded.status().message(), "ring description: not in its one encoding");
+  EXPECT_EQ(decoded.status().message(), "ring description: not in canonical encoding");
 }
 
 // A length can claim anything; memory is asked for only as far as bytes are there.

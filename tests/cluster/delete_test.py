@@ -36,7 +36,7 @@ class ManyKeys(WithNode):
 
     def test_a_prefix_is_deleted_only_with_yes(self):
         self.load([b"tmp:%d" % i for i in range(600)] + [b"tmp:" + key for key in AWKWARD_KEYS] + [b"tmp", b"tmq:"])
-        self.assertIn("--yes deletes", self.complaint("del", "--prefix", "tmp:", code=NOT_FOUND))
+        self.assertIn("--yes to delete", self.complaint("del", "--prefix", "tmp:", code=NOT_FOUND))
         self.assertEqual(len(self.scan("tmp:")), 605)
 
         self.assertEqual(json.loads(self.ctl("--json", "del", "--prefix", "tmp:", "--yes")), {"deleted": 605})

@@ -20,13 +20,13 @@ class Resuming(WithNode):
         self.ctl("load", self.file_of("grows", line_of(b"g1", b"old")))
         self.ctl("put", "g1", "new")
         path = self.file_of("grows", line_of(b"g1", b"old"), line_of(b"g2", b"v"))
-        self.assertIn("behind line 1", self.complaint("load", "--resume", path, code=0))
+        self.assertIn("after line 1", self.complaint("load", "--resume", path, code=0))
         self.assertEqual((self.ctl("get", "g1"), self.ctl("get", "g2")), (b"new", b"v"))
 
     def test_is_refused_for_other_lines_of_the_same_length(self):
         self.ctl("load", self.file_of("replaced", line_of(b"r1", b"v")))
         path = self.file_of("replaced", line_of(b"r2", b"v"))
-        self.assertIn("other lines", self.complaint("load", "--resume", path, code=2))
+        self.assertIn("does not match", self.complaint("load", "--resume", path, code=2))
 
     def test_is_refused_for_another_bucket(self):
         self.ctl("bucket", "create", "first")

@@ -98,7 +98,8 @@ class Clients(unittest.TestCase):
         self.assertEqual(answer.returncode, DONE, answer.stderr)
         for client in clients:
             self.assertIn(b"the minimum is 16 KiB a second", client.receive()[1])
-            self.assertIn(f"client {client.address} ended: a request of 16 MiB arrived too slowly", self.node.err())
+            self.assertIn(f"client {client.address} was disconnected: a request of 16 MiB arrived too slowly",
+                          self.node.err())
         self.assertEqual(self.node.json("stats")["clients.dropped_slow_uploads"], 16)
 
     @unittest.skipUnless(LONG, "waits for 15 s")

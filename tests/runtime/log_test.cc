@@ -58,7 +58,18 @@ TEST_F(LogFileTest, ARepeatedLineIsCountedNotRepeated) {
 
   const auto lines = lines_of(path("a.log"));
   ASSERT_EQ(lines.size(), 3U);
-  EXPECT_NE(lines[1].find("999 times more"), std::string::npos) << lines[1];
+  EXPECT_NE(lines[1].find("last message repeated 999 times"), std::string::npos) << lines[1];
+}
+
+TEST_F(LogFileTest, ASingleRepeatIsCalledOnce) {
+  auto log = LogFile::open({.file = path("a.log"), .node = "n1"});
+  ASSERT_TRUE(log.ok());
+
+  for (const char* line : {"again", "again", "other"}) (*log)->write(LogSeverity::kInfo, "node", line);
+
+  const auto lines = lines_of(path("a.log"));
+  ASSERT_EQ(lines.size(), 3U);
+  EXPECT_TRUE(lines[1].ends_with("last message repeated once")) << lines[1];
 }
 
 TEST_F(LogFileTest, RepeatsAreMentionedWhenTheLogCloses) {

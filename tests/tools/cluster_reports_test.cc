@@ -137,8 +137,8 @@ TEST(RepairOfAll, ListsEachPartitionWhoseLossWasAcceptedOnce) {
   asked.answers = {{"n1", {.accepted_loss = {7, 9}}}, {"n2", {.accepted_loss = {3, 9}}}};
   const RepairOfAll repair = together(asked);
   EXPECT_EQ(Json::parse(to_json(repair))["accepted_loss"], Json({3, 7, 9}));
-  EXPECT_EQ(to_text(repair, true), "3 partitions taken for whole: 3 7 9\n");
-  EXPECT_EQ(to_text(RepairOfAll{}, true), "0 partitions taken for whole\n");
+  EXPECT_EQ(to_text(repair, true), "3 partitions marked as complete: 3 7 9\n");
+  EXPECT_EQ(to_text(RepairOfAll{}, true), "0 partitions marked as complete\n");
 }
 
 TEST(PurgeOfAll, SaysWhatMustStayAndWhy) {
@@ -154,7 +154,7 @@ TEST(PurgeOfAll, SaysWhatMustStayAndWhy) {
   EXPECT_EQ(json["blocked_by"], Json({"n1: n3's life 4a1b"}));
   EXPECT_EQ(json["partial"], true);
   EXPECT_EQ(json["unknown"], Json({"n3"}));
-  EXPECT_EQ(to_text(purge), "101 records let go, 2 must stay; no answer from n3\n  n1: n3's life 4a1b\n");
+  EXPECT_EQ(to_text(purge), "101 records erased, 2 kept for now; no answer from n3\n  n1: n3's life 4a1b\n");
 }
 
 TEST(ScrubOfAll, IsASumWithEveryProblemByName) {

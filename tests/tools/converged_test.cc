@@ -35,9 +35,9 @@ TEST(Converged, NeedsARingThatDoesNotChangeAndThatAllHave) {
 
   status = status_of({"up", "up", "up"});
   status.members[2].epoch = 6;
-  EXPECT_EQ(missing_for_comparison(status), "n3 has yet to take epoch 7");
+  EXPECT_EQ(missing_for_comparison(status), "n3 has not yet reached epoch 7");
   status.members[2].epoch = std::nullopt;
-  EXPECT_EQ(missing_for_comparison(status), "n3 has yet to take epoch 7");
+  EXPECT_EQ(missing_for_comparison(status), "n3 has not yet reached epoch 7");
 }
 
 TEST(HintsDrained, NamesWhereHintsAre) {

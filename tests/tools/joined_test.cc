@@ -73,7 +73,7 @@ TEST(Joined, SaysWhatIsWaitedFor) {
   member.hints = 1;
   member.handover_partitions = 2;
   EXPECT_EQ(missing_for_joined(status),
-            "n3 is leaving: others have yet to take 1 hint and copies of 2 partitions from it");
+            "n3 is leaving: it still has to hand over 1 hint and copies of 2 partitions");
 }
 
 TEST(Joined, IsNotWhileAChangeIsUnderWay) {
@@ -125,7 +125,7 @@ TEST(Joined, OfOneNodeWaitsUntilThatNodeIsACompleteMember) {
   EXPECT_EQ(missing_for_joined(status, "n3"), "n3 has no vote yet");
   EXPECT_EQ(missing_for_joined(status, "n1"), std::nullopt);
   member.voter = true;
-  EXPECT_EQ(missing_for_joined(status, "n3"), "n3 has yet to take epoch 3");
+  EXPECT_EQ(missing_for_joined(status, "n3"), "n3 has not yet reached epoch 3");
   member.epoch = 3;
   member.incomplete_partitions = 1;
   EXPECT_NE(missing_for_joined(status, "n3")->find("1 partition to refill"), std::string::npos);

@@ -47,7 +47,7 @@ TEST(LoadLine, NamesTheFieldThatIsWrong) {
       {R"({"key_b64":"a2V","value_b64":""})", "key_b64"},
       {R"({"key_b64":"a2V5"})", "value_b64"},
       {R"({"key_b64":"a2V5","value_b64":"!"})", "value_b64"},
-      {R"({"key_b64":"a2V5","value_b64":"","siblings_b64":[]})", "one of them"},
+      {R"({"key_b64":"a2V5","value_b64":"","siblings_b64":[]})", "exactly one of"},
       {R"({"key_b64":"a2V5","siblings_b64":[]})", "siblings_b64"},
       {R"({"key_b64":"a2V5","siblings_b64":[null]})", "siblings_b64"},
   };

@@ -120,7 +120,7 @@ TEST(PlainText, AnExplanationSaysAllThatIsKnownOfEachCopy) {
 
   for (const char* line :
        {"n1 (rack a): holds\n", "  the tombstone stays: n3's life 4a1b\n",
-        "n2 (rack a): holds nothing; it has yet to refill", "n3 (rack a): down\n",
+        "n2 (rack a): holds nothing; it is catching up on this partition", "n3 (rack a): down\n",
         "n4 (rack a): keeps a hint for n3\n", "anti-entropy", "R = 1 would answer: not found\n"})
     EXPECT_NE(text.find(line), std::string::npos) << line << " in:\n" << text;
 }

@@ -29,8 +29,8 @@ TEST(PlanText, SaysWhatMovesAndThatNothingHasHappened) {
             "n1    n4         340  5000   1.5 KiB\n"
             "n2    n4          12    70  20 bytes\n"
             "all              352  5070   1.5 KiB\n"
-            "takes about 12 s at the present 10 MiB/s a member (kvctl throttle)\n"
-            "1 partition with fewer than N live copies meanwhile\n"
+            "takes about 12 s at the current 10 MiB/s per member (see `kvctl throttle`)\n"
+            "1 partition with fewer than N live copies during the change\n"
             "warning: with two voters both must answer\n"
             "waiting to join: n4\n"
             "nothing has happened yet; `kvctl plan commit` begins it\n");
@@ -43,7 +43,7 @@ TEST(PlanText, SaysWhomAChangeWaitsFor) {
   report.stage = "begun";
   report.steps = {"n4 joins"};
   report.not_ready = {"n4"};
-  EXPECT_EQ(to_text(report), "begun, epoch 8: n4 joins\nno copy moves\nstill taking copies in: n4\n");
+  EXPECT_EQ(to_text(report), "begun, epoch 8: n4 joins\nno data moves\nstill receiving copies: n4\n");
 }
 
 TEST(PlanText, AsJsonHasWhatOthersRead) {
@@ -56,6 +56,18 @@ TEST(PlanText, AsJsonHasWhatOthersRead) {
   EXPECT_EQ(json["below_n"], 1);
   EXPECT_TRUE(json["rack_violations"].empty());
   EXPECT_EQ(json["stage"], "planned");
+}
+
+TEST(PlanText, AForcedRingSpeaksOfLossOnlyIfThereIsAny) {
+  ForceReport report;
+  report.partitions = 16;
+  EXPECT_NE(to_text(report).find("every partition still has a copy\n"), std::string::npos);
+  EXPECT_EQ(to_text(report).find("keys"), std::string::npos) << to_text(report);
+
+  report.without_copy = {3, 7};
+  report.fewer_than_needed = 5;
+  EXPECT_NE(to_text(report).find("2 of 16 partitions have no owner left"), std::string::npos);
+  EXPECT_NE(to_text(report).find("5 of 16 partitions have too few owners left"), std::string::npos);
 }
 
 TEST(PlanText, ARingShowsWhatIsUnderWay) {

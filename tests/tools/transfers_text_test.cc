@@ -23,12 +23,12 @@ TransfersOfAll some() {
 
 TEST(TransfersText, HasEachMemberWithItsPaceAndEachTransferWithItsProgress) {
   EXPECT_EQ(to_text(some()),
-            "NAME  TAKES IN   AT MOST   BY                            TO TAKE OVER  TO REFILL  TO LET GO\n"
+            "NAME  RECEIVING  LIMIT     SET BY                        TO TAKE OVER  TO REFILL  TO DELETE\n"
             "n3    0 bytes/s  10 MiB/s  auto: requests are slow here  -             0          0\n"
             "n4    9 MiB/s    10 MiB/s  kvctl throttle                512 of 2048   3          0\n"
-            "FROM  TO  PARTITIONS   KEYS  BYTES    FOR  LEFT\n"
-            "n1    n4  250 of 1000  5000  5 MiB    3s   9s\n"
-            "n2    n4  0 of 1048    0     0 bytes  0s   -\n");
+            "FROM  TO  PARTITIONS   KEYS  BYTES    ELAPSED  LEFT\n"
+            "n1    n4  250 of 1000  5000  5 MiB    3s       9s\n"
+            "n2    n4  0 of 1048    0     0 bytes  0s       -\n");
   EXPECT_NE(to_text(TransfersOfAll()).find("nothing is under way"), std::string::npos);
 }
 

@@ -90,6 +90,17 @@ TEST(Frame, AnImpossibleLengthIsRefusedAtOnce) {
   }
 }
 
+TEST(Frame, TheRefusalOfAnotherProtocolNamesIt) {
+  const auto refusal = [](std::string_view first) {
+    return read_frame(first, kUnauthenticatedFrameBytesMax).status().message();
+  };
+  EXPECT_EQ(refusal("GET / HTTP/1.1"), "HTTP traffic, but ringkv speaks only its own protocol");
+  EXPECT_TRUE(refusal("*1\r\n$4\r\nPING\r\n").starts_with("Redis traffic"));
+  EXPECT_TRUE(refusal("\x16\x03\x01\x02").starts_with("TLS traffic"));
+  EXPECT_TRUE(refusal("SSH-2.0").starts_with("SSH traffic"));
+  EXPECT_TRUE(refusal("\xFF\xFF\xFF\x7F").starts_with("a frame of "));
+}
+
 TEST(Frame, TheBoundIsTheCallers) {
   const std::string bytes = frame_of(std::string(5000, 'm'), "");
   EXPECT_TRUE(read_frame(bytes, bytes.size()).ok());

@@ -21,8 +21,8 @@ int explain_drop(Session& session, const std::string& name) {
   if (!buckets.ok()) return fail(buckets.status());
   if (std::none_of(buckets->begin(), buckets->end(), [&](const BucketInfo& one) { return one.name == name; }))
     return fail(invalid_argument("there is no bucket " + display_key(name) + "; see `kvctl bucket list`"));
-  complain("nothing has happened; the same with --yes removes bucket " + display_key(name) +
-           " and all its keys for good");
+  complain("nothing was changed; repeat the command with --yes to permanently delete bucket " +
+           display_key(name) + " and all its keys");
   return kConditionNotMet;
 }
 
@@ -72,13 +72,15 @@ int run(Session& session, const DropBucketVerb& verb) {
   complain("bucket " + display_key(verb.name) + " is dropped; the members erase their copies");
   const Result<DropProgress> progress = wait_for_erasure(session, verb.timeout);
   if (!progress.ok()) {
-    complain("they go on by themselves, but their progress is unknown: " + progress.status().to_string());
+    complain("the members continue in the background, but their progress is unknown: " +
+             progress.status().to_string());
     return kDone;
   }
   if (session.target().json) line_out(to_json(*progress));
   complain("erased " + counted(progress->erased, "record") + ", counting each copy");
   for (const std::string& member : progress->working)
-    complain(member + " has not finished, and goes on by itself; the same command shows its progress");
+    complain(member +
+             " has not finished and continues in the background; repeat the command to see its progress");
   for (const std::string& member : progress->unknown)
     complain(member + " gave no answer; it erases its copies when it returns");
   return kDone;

@@ -42,7 +42,7 @@ int count_matches(Session& session, const DeletePrefixVerb& verb) {
     keys += page->entries.size();
     options.after = page->after;
   } while (!options.after.empty() && std::chrono::steady_clock::now() < give_up_at);
-  complain("nothing has happened; the same with --yes deletes " +
+  complain("nothing was changed; repeat the command with --yes to delete " +
            std::string(options.after.empty() ? "" : "at least ") + counted(keys, "key") +
            " with the prefix " + display_key(verb.prefix));
   return kConditionNotMet;
@@ -82,7 +82,7 @@ int run(Session& session, const DeletePrefixVerb& verb) {
   if (!options.ok()) return fail(options.status());
   const Result<ClusterStatus> cluster = session.admin().status();
   if (!cluster.ok()) return fail(cluster.status());
-  warn_of_hints(session, *cluster, "this may miss keys of puts");
+  warn_of_hints(session, *cluster, "this may miss keys");
   Progress progress("deleted");
   RemoveProgress last{.after = verb.after};
   const auto on_progress = [&](const RemoveProgress& now) {

@@ -95,9 +95,9 @@ int run(Session& session, const ThrottleVerb& verb) {
   const std::string pace = verb.bytes_per_second == 0 ? "\"auto\"" : std::to_string(verb.bytes_per_second);
   line_out(session.target().json ? "{\"throttle\":" + pace + '}'
            : verb.bytes_per_second == 0
-               ? "members take copies in as fast as the requests of clients bear"
-               : "each member takes in at most " + human_bytes(verb.bytes_per_second) +
-                     " a second; all know within seconds");
+               ? "the limit is automatic: members receive copies as fast as client load allows"
+               : "each member receives at most " + human_bytes(verb.bytes_per_second) +
+                     " a second; the limit reaches all members within seconds");
   return kDone;
 }
 

@@ -29,7 +29,7 @@ std::optional<std::string> missing_for_comparison(const ClusterStatus& status) {
   if (auto missing = missing_for_stable_ring(status)) return missing;
   for (const MemberInfo& member : status.members) {
     if (member.epoch != status.epoch)
-      parts.push_back(member.name + " has yet to take epoch " + std::to_string(status.epoch));
+      parts.push_back(member.name + " has not yet reached epoch " + std::to_string(status.epoch));
   }
   return line_of(parts);
 }
@@ -51,7 +51,7 @@ std::optional<std::string> missing_for_equality(const Asked<RepairReport>& asked
     if (report.differences > 0)
       parts.push_back(counted(report.differences, "key") + " differed on " + member);
     if (report.partial && report.problems.empty())
-      parts.push_back(member + " could not compare itself with all others");
+      parts.push_back(member + " could not compare its data with all other owners");
     for (const std::string& problem : report.problems) parts.push_back(member + ": " + problem);
   }
   return line_of(parts);

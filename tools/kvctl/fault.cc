@@ -12,7 +12,7 @@ class MemberAsker {
   explicit MemberAsker(const Target& target) : target_(target) {}
 
   Status ask(const MemberInfo& member, const std::function<Status(Admin&)>& question) const {
-    if (member.client_address.empty()) return unavailable(member.name + ": no client address of it is known");
+    if (member.client_address.empty()) return unavailable(member.name + ": its client address is unknown");
     ClientOptions options;
     options.nodes = {member.client_address};
     options.route = false;

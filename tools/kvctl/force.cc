@@ -13,7 +13,7 @@ int run(Session& session, const ForceRingVerb& verb) {
   if (!report.ok()) return fail(report.status());
   write_out(session.target().json ? to_json(*report) + '\n' : to_text(*report));
   if (report->forced) return kDone;
-  std::cerr << "kvctl: nothing has happened; the same with --yes does it\n";
+  std::cerr << "kvctl: nothing was changed; repeat the command with --yes to force the ring\n";
   return kNotFound;
 }
 

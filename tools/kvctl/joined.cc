@@ -20,7 +20,7 @@ std::string held_by(const MemberInfo& member) {
   if (member.handover_partitions)
     held +=
         (held.empty() ? "" : " and ") + ("copies of " + counted(*member.handover_partitions, "partition"));
-  return held.empty() ? "" : ": others have yet to take " + held + " from it";
+  return held.empty() ? "" : ": it still has to hand over " + held;
 }
 
 std::string taken_over_by(const MemberInfo& member) {
@@ -107,7 +107,7 @@ std::optional<std::string> missing_of_member(const ClusterStatus& status, const 
   if (auto why = passing(member)) return why;
   if (auto why = missing_vote(status, member)) return why;
   if (member.epoch.value_or(0) < status.epoch)
-    return member.name + " has yet to take epoch " + std::to_string(status.epoch);
+    return member.name + " has not yet reached epoch " + std::to_string(status.epoch);
   // Partitions that it takes over in another node's change count as incomplete too.
   if (member.incomplete_partitions.value_or(0) + member.takeover_ready.value_or(0) >
       member.takeover_partitions.value_or(0))

@@ -20,7 +20,7 @@ Result<std::vector<std::string>> values_of(const Json& line) {
   const auto value = line.find("value_b64");
   const auto siblings = line.find("siblings_b64");
   if ((value == line.end()) == (siblings == line.end()))
-    return invalid_argument("needs value_b64 or siblings_b64, one of them");
+    return invalid_argument("needs exactly one of value_b64 and siblings_b64");
   if (value != line.end()) {
     Result<std::string> bytes = bytes_of(*value, "value_b64");
     if (!bytes.ok()) return bytes.status();

@@ -42,13 +42,13 @@ class ProgressFile {
     std::string bucket;
     if (!(in >> progress.position.line >> progress.position.checksum >> std::quoted(bucket, '\'') >>
           progress.refused))
-      return unfit("can't be read as progress");
+      return unfit("is not a valid progress file");
     if (bucket != bucket_)
-      return unfit("is of a load " + (bucket.empty() ? "without --bucket" : "with --bucket " + bucket));
+      return unfit("belongs to a load " + (bucket.empty() ? "without --bucket" : "with --bucket " + bucket));
     for (uint64_t member = 0; in >> member;) {
       if (members_.contains(member)) return progress;
     }
-    return unfit("is of a load into another cluster");
+    return unfit("belongs to a load into another cluster");
   }
 
   // False: it can't be written.
@@ -129,12 +129,12 @@ class Load {
     for (std::string line; at_.line < earlier->position.line && read_line(in, line);) {
     }
     if (reading_failed(in)) return unreadable();
-    if (at_ != earlier->position) return kept_.unfit("is of other lines than " + verb_.file + " has now");
+    if (at_ != earlier->position) return kept_.unfit("does not match the current contents of " + verb_.file);
     if (at_.line == 0) return {};
     loader_.skip(at_);
     refused_ = earlier->refused;
-    complain("goes on behind line " + std::to_string(at_.line) + ", up to which an earlier load has come" +
-             (refused_ == 0 ? "" : "; it has refused " + counted(refused_, "line")));
+    complain("resuming after line " + std::to_string(at_.line) + ", where an earlier load stopped" +
+             (refused_ == 0 ? "" : "; that load refused " + counted(refused_, "line")));
     return {};
   }
 
@@ -198,7 +198,7 @@ class Load {
     if (!status.ok()) {
       complain("stopped after " + counted(loader_.stored(), "stored key") + "; all lines up to " +
                std::to_string(loader_.acknowledged().line) + " are done" +
-               (keeps_progress_ ? "; the same command with --resume goes on" : ""));
+               (keeps_progress_ ? "; repeat the command with --resume to continue" : ""));
       complain(status.to_string());  // not fail(): a load has no --op-id
       return exit_code_of(status);
     }

@@ -63,7 +63,7 @@ std::string replica_text(const ReplicaInfo& replica) {
   } else {
     text += !replica.alive ? "down" : replica.versions.empty() ? "holds nothing" : "holds";
   }
-  if (!replica.whole) text += "; it has yet to refill this partition and doesn't count for reads";
+  if (!replica.whole) text += "; it is catching up on this partition and serves no reads for it yet";
   text += '\n' + versions_text(replica.versions);
   for (const std::string& why : replica.blocked_by) text += "  the tombstone stays: " + why + '\n';
   return text;
@@ -147,16 +147,18 @@ std::string warnings(const ClusterStatus& status) {
     }
     if (member.incomplete_partitions.value_or(0) > 0) {
       text += member.name + " has " + counted(*member.incomplete_partitions, "partition") +
-              " to refill, for which it doesn't count for reads\n";
+              " to refill, and serves no reads for them until it has caught up\n";
     }
     if (member.status == "normal" && member.share == 0) {
-      text += member.name + " has no partition and holds no copies, so keys may have fewer than N: " +
-              "`kvctl plan weight " + member.name + " W` gives it more\n";
+      text += member.name + " has no partition and holds no data, so keys may have fewer than N copies: " +
+              "`kvctl plan weight " + member.name + " W` raises its weight\n";
     }
     if (std::fabs(member.skew_seconds.value_or(0)) > kSkewSecondsMax)
-      text += member.name + "'s clock is " + decimal(*member.skew_seconds, 1) + "s off the asked node's\n";
+      text += member.name + "'s clock is " + decimal(*member.skew_seconds, 1) +
+              "s off the clock of the node asked\n";
   }
-  if (status.voters == 2) text += "with two voters both must answer whenever the ring is to change\n";
+  if (status.voters == 2)
+    text += "there are only two voters, so both must be up for any change of the ring\n";
   return text;
 }
 
@@ -241,7 +243,7 @@ std::string to_text(const LagOfAll& lag) {
 std::string to_text(const RepairOfAll& repair, bool accept_loss) {
   const RepairReport& sum = repair.sum;
   if (accept_loss) {
-    std::string text = counted(sum.accepted_loss.size(), "partition") + " taken for whole";
+    std::string text = counted(sum.accepted_loss.size(), "partition") + " marked as complete";
     constexpr size_t kListedMax = 32;
     for (size_t i = 0; i < std::min(sum.accepted_loss.size(), kListedMax); ++i)
       text += (i == 0 ? ": " : " ") + std::to_string(sum.accepted_loss[i]);
@@ -254,8 +256,8 @@ std::string to_text(const RepairOfAll& repair, bool accept_loss) {
 }
 
 std::string to_text(const PurgeOfAll& purge) {
-  std::string text = counted(purge.sum.erased, "record") + " let go, " + std::to_string(purge.sum.blocked) +
-                     " must stay" + not_asked(purge.unknown);
+  std::string text = counted(purge.sum.erased, "record") + " erased, " + std::to_string(purge.sum.blocked) +
+                     " kept for now" + not_asked(purge.unknown);
   for (const std::string& why : purge.sum.blocked_by) text += "  " + why + '\n';
   return text;
 }
@@ -272,7 +274,8 @@ std::string to_text(const ScrubOfAll& scrub) {
                      counted(scrub.sum.problems.size(), "problem") + not_asked(scrub.unknown);
   if (scrub.sum.busy_leaves == 0) return text;
   return text + "  " + counted(scrub.sum.busy_leaves, "digest") +
-         " not compared: keys there were being written all the time; scrub again when there is less load\n";
+         " not compared, because their keys were being written throughout the scrub; scrub again when there "
+         "is less load\n";
 }
 
 }  // namespace ringkv::tools

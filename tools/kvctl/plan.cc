@@ -14,9 +14,10 @@ int show(Session& session) {
 }
 
 std::string_view said_of_cancelled(std::string_view stage) {
-  if (stage == "planned") return "the plan is dropped; nodes that would have joined wait on";
-  if (stage == "begun") return "the change is taken back";
-  return "nothing was planned; nodes that waited are forgotten, and soon back if they still ask";
+  if (stage == "planned") return "the plan is dropped; nodes that would have joined keep waiting";
+  if (stage == "begun") return "the change is rolled back";
+  return "nothing was planned; the list of waiting nodes is cleared, and those that still ask to join will "
+         "reappear";
 }
 
 }  // namespace
@@ -40,8 +41,8 @@ int run(Session& session, const CommitPlanVerb& verb) {
   const std::string epoch = std::to_string(*begun);
   line_out(session.target().json
                ? "{\"epoch\":" + epoch + '}'
-               : "epoch " + epoch + " begins it; `kvctl plan show` says how far it has come, " +
-                     "`kvctl wait joined` waits for its end");
+               : "the change begins in epoch " + epoch + "; `kvctl plan show` shows its progress, and " +
+                     "`kvctl wait joined` waits until it is done");
   return kDone;
 }
 

@@ -42,7 +42,7 @@ std::string seconds_text(double seconds) {
 std::string end_of(const PlanReport& report) {
   if (report.stage == "planned") return "nothing has happened yet; `kvctl plan commit` begins it\n";
   if (report.not_ready.empty()) return "";
-  return (report.stage == "begun" ? "still taking copies in: " : "still to take the new ring: ") +
+  return (report.stage == "begun" ? "still receiving copies: " : "not yet on the new ring: ") +
          listed(report.not_ready) + '\n';
 }
 
@@ -52,13 +52,13 @@ std::string to_text(const PlanReport& report) {
   std::string text = headline(report);
   if (report.stage != "none") {
     if (report.moves.empty()) {
-      text += "no copy moves\n";
+      text += "no data moves\n";
     } else {
-      text += moves_text(report.moves) + "takes about " + seconds_text(report.seconds) + " at the present " +
-              human_bytes(report.bytes_per_second) + "/s a member (kvctl throttle)\n";
+      text += moves_text(report.moves) + "takes about " + seconds_text(report.seconds) + " at the current " +
+              human_bytes(report.bytes_per_second) + "/s per member (see `kvctl throttle`)\n";
     }
     if (report.below_n > 0)
-      text += counted(report.below_n, "partition") + " with fewer than N live copies meanwhile\n";
+      text += counted(report.below_n, "partition") + " with fewer than N live copies during the change\n";
   }
   for (const std::string& violation : report.rack_violations) text += "racks: " + violation + '\n';
   for (const std::string& warning : report.warnings) text += "warning: " + warning + '\n';
@@ -71,18 +71,22 @@ std::string to_text(const ForceReport& report) {
       report.forced ? "forced: epoch " + std::to_string(report.epoch) + " starts lineage " +
                           std::to_string(report.lineage) + '\n'
                     : "would follow epoch " + std::to_string(report.epoch) + " and start a new lineage\n";
-  text += "going on: " + listed(report.survivors) + '\n';
-  text += "lost for good: " + listed(report.lost) + "; they come back only empty\n";
+  text += "remaining members: " + listed(report.survivors) + '\n';
+  text += "lost for good: " + listed(report.lost) + "; they can rejoin only with an empty data directory\n";
   const std::string of = " of " + counted(report.partitions, "partition");
-  text += std::to_string(report.without_copy.size()) + of + " have no owner left: their keys are lost\n";
-  text +=
-      std::to_string(report.fewer_than_needed) + of +
-      " have owners left, but too few to have all that was acknowledged: some of their keys may be lost\n";
-  if (!report.ends.empty()) text += "dropped with it: " + report.ends + '\n';
+  text += report.without_copy.empty() ? "every partition still has a copy\n"
+                                      : std::to_string(report.without_copy.size()) + of +
+                                            " have no owner left: their keys are lost\n";
+  if (report.fewer_than_needed > 0) {
+    text +=
+        std::to_string(report.fewer_than_needed) + of +
+        " have too few owners left to be sure of every acknowledged write: some of their keys may be lost\n";
+  }
+  if (!report.ends.empty()) text += "also cancelled: " + report.ends + '\n';
   if (!report.forced) return text;
   text +=
-      "next, for each that is lost: `kvctl plan leave NAME`, or `plan replace NAME NEW`; then `kvctl plan "
-      "commit`\n";
+      "next, run `kvctl plan leave NAME` or `kvctl plan replace NAME NEW` for each lost member, then `kvctl "
+      "plan commit`\n";
   return text;
 }
 

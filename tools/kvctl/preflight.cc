@@ -32,7 +32,7 @@ void warn_of_hints(Session& session, const ClusterStatus& cluster, const std::st
       ask_each(cluster.members, [&](const std::string& name) { return admin.hints(name); }));
   if (!missing) return;
   complain("warning: " + consequence +
-           " that a hint was counted for (`kvctl wait hints-drained`): " + *missing);
+           " that are still held as hints (run `kvctl wait hints-drained` first): " + *missing);
 }
 
 }  // namespace ringkv::tools

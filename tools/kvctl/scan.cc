@@ -49,7 +49,8 @@ int run(Session& session, const ScanVerb& verb) {
     options.after = page->after;
   } while (!options.after.empty() && left > 0);
   if (json) line_out(cursor_json(options.after));
-  if (!json && !options.after.empty()) complain("there is more: --after " + base64(options.after));
+  if (!json && !options.after.empty())
+    complain("there are more keys; continue with --after " + base64(options.after));
   return printed_all ? kDone : kWrongUse;
 }
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <iostream>
+#include <string_view>
 #include <thread>
 
 #include "tools/common/replica_count.h"
@@ -42,7 +43,7 @@ void complain(const std::string& message) { std::cerr << "kvctl: " << message <<
 int fail(const Status& status) {
   complain(status.to_string());
   if (const std::string id = operation_id_in(status); !id.empty())
-    complain("it may have been written; the same command with --op-id " + id + " tells or repeats it");
+    complain("it may have been written; repeat the command with --op-id " + id + " to apply it at most once");
   return exit_code_of(status);
 }
 
@@ -62,9 +63,18 @@ Result<Session> Session::open(const Target& target, bool routed) {
   }
   if (client.ok()) return Session(target, begun, *std::move(client));
   if (client.status().code() != StatusCode::kUnavailable) return client.status();
+  // A node has answered, so the advice to start one would mislead.
+  if (client.status().message().find("is a peer port") != std::string::npos) {
+    if (target.nodes.size() > 1) return client.status();
+    return unavailable(target.nodes.front() +
+                       " is a peer port. kvctl needs the node's client port (default 7401)");
+  }
   std::string nodes;
   for (const std::string& node : target.nodes) nodes += (nodes.empty() ? "" : ", ") + node;
-  return unavailable("no node answers at " + nodes + " (" + client.status().message() +
+  constexpr std::string_view kSaidAlready = "no node answers: ";
+  std::string why = client.status().message();
+  if (why.starts_with(kSaidAlready)) why.erase(0, kSaidAlready.size());
+  return unavailable("no node answers at " + nodes + " (" + why +
                      ")\nTo start one: kvnode --dev (a single node to try), or tools/quickstart; "
                      "to ask another one: --node HOST:PORT");
 }
@@ -88,7 +98,7 @@ Result<PutOptions> Session::write_options(const WriteFlags& flags) {
   if (!w.ok()) {
     if (flags.operation_id.empty()) return w.status();
     // The earlier try may have been written, so this failure must not claim that nothing was.
-    return unknown_outcome("nothing new is known of operation id " + flags.operation_id + ": " +
+    return unknown_outcome("the outcome is still unknown for operation id " + flags.operation_id + ": " +
                            w.status().message())
         .with_operation_id(flags.operation_id);
   }

@@ -27,7 +27,8 @@ std::string why_text(const TransferReport& member) {
 }
 
 std::string members_text(const std::vector<TransferReport>& members) {
-  std::vector<Row> rows = {{"NAME", "TAKES IN", "AT MOST", "BY", "TO TAKE OVER", "TO REFILL", "TO LET GO"}};
+  std::vector<Row> rows = {
+      {"NAME", "RECEIVING", "LIMIT", "SET BY", "TO TAKE OVER", "TO REFILL", "TO DELETE"}};
   for (const TransferReport& member : members)
     rows.push_back({member.node, human_bytes(member.taken_in) + "/s",
                     human_bytes(member.bytes_per_second) + "/s", why_text(member),
@@ -40,7 +41,7 @@ std::string members_text(const std::vector<TransferReport>& members) {
 
 std::string to_text(const TransfersOfAll& transfers) {
   std::string text = members_text(transfers.members);
-  std::vector<Row> rows = {{"FROM", "TO", "PARTITIONS", "KEYS", "BYTES", "FOR", "LEFT"}};
+  std::vector<Row> rows = {{"FROM", "TO", "PARTITIONS", "KEYS", "BYTES", "ELAPSED", "LEFT"}};
   for (const TransferReport& member : transfers.members) {
     for (const TransferInfo& transfer : member.transfers)
       rows.push_back({transfer.from, transfer.to, done_of(transfer.partitions_done, transfer.partitions),

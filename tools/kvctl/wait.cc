@@ -64,10 +64,10 @@ void warn_of_incomplete(Admin& admin) {
   for (const auto& [member, statistics] : asked.answers) {
     const auto figure = statistics.find("partitions.incomplete");
     if (figure == statistics.end() || figure->second == 0) continue;
-    complain("all copies are equal, but " + member + " doesn't count for reads in " +
+    complain("all copies are equal, but " + member + " serves no reads for " +
              counted(static_cast<uint64_t>(figure->second), "partition") +
-             ": what it alone had acknowledged may be lost. Before another node stops: kvctl repair "
-             "--accept-loss");
+             ": writes that only it had acknowledged may be lost. Run `kvctl repair --accept-loss` before "
+             "you stop another node");
   }
 }
 

@@ -63,7 +63,7 @@ Result<ClientRequest::Body> body_from(const wire::Put& message, std::string_view
   put.w = message.w();
   if (message.has_durability()) {
     if (message.durability() > static_cast<uint32_t>(Durability::kBuffered))
-      return invalid_argument(cat("a put with durability ", message.durability()));
+      return invalid_argument(cat("a put with unknown durability ", message.durability()));
     put.durability = static_cast<Durability>(message.durability());
   }
   put.primary = message.primary();
@@ -125,7 +125,7 @@ void fill(const ClientFault& fault, wire::ClientRequest& request) {
 
 Result<ClientRequest::Body> body_from(const wire::Fault& message) {
   if (message.kind() > static_cast<uint32_t>(ClientFault::Kind::kDiskFree))
-    return invalid_argument(cat("a fault of kind ", message.kind()));
+    return invalid_argument(cat("a fault of unknown kind ", message.kind()));
   return ClientRequest::Body(ClientFault{static_cast<ClientFault::Kind>(message.kind()), message.peer(),
                                          message.delay_ms(), message.offset_ms()});
 }
@@ -315,7 +315,7 @@ Status WireCodec::encode(const ClientRequest& request, uint64_t request_number, 
   const size_t message_bytes = message.ByteSizeLong();
   const size_t bytes = kFrameHeaderBytes + message_bytes + value.size();
   if (bytes > kFrameBytesMax)
-    return too_large(cat("a request of ", bytes, " bytes; at most ", kFrameBytesMax, " are possible"));
+    return too_large(cat("a request of ", bytes, " bytes; at most ", kFrameBytesMax, " are allowed"));
 
   FrameWriter frame(out, FrameType::kClientRequest, request_number, epoch);
   message.AppendToString(&out);
@@ -331,6 +331,9 @@ void WireCodec::encode(const ClientReply& reply, uint64_t request_number, std::s
 }
 
 Result<Hello> WireCodec::decode_hello(const Frame& frame) {
+  if (frame.type == FrameType::kPeerHello || frame.type == FrameType::kJoinRequest)
+    return invalid_argument(
+        "a node connected to the client port; --join and --advertise-peer need the peer port");
   BoundedParser parser(kParsedRequestBytesMax);
   const auto parsed = parse(frame, FrameType::kHello, "greeting", parser, messages_->hello);
   if (!parsed.ok()) return parsed.status();
@@ -339,6 +342,9 @@ Result<Hello> WireCodec::decode_hello(const Frame& frame) {
 }
 
 Result<Welcome> WireCodec::decode_welcome(const Frame& frame) {
+  // kvctl recognizes this case by the words "is a peer port".
+  if (frame.type == FrameType::kPeerRefused)
+    return invalid_argument("this is a peer port; clients need the node's client port (default 7401)");
   BoundedParser parser(kParsedReplyBytesMax);
   if (frame.type == FrameType::kRefused) {
     const auto parsed = parse(frame, FrameType::kRefused, "refusal", parser, messages_->refusal);

@@ -52,7 +52,7 @@ Result<PlanStep> step_from(const wire::PlanStep& message) {
     case 6:
       return PlanStep(PlanMove{message.number(), message.name()});
     default:
-      return invalid_argument(cat("a step of a plan of kind ", message.kind()));
+      return invalid_argument(cat("a plan step of unknown kind ", message.kind()));
   }
 }
 
@@ -68,7 +68,7 @@ void fill_plan(const std::vector<PlanStep>& steps, wire::Plan& message) {
 
 Result<std::vector<PlanStep>> plan_from(const wire::Plan& message) {
   if (static_cast<uint32_t>(message.steps_size()) > kPlanStepsMax)
-    return invalid_argument(cat("a plan of ", message.steps_size(), " steps"));
+    return invalid_argument(cat("a plan of ", message.steps_size(), " steps, which is too many"));
   std::vector<PlanStep> steps;
   for (const wire::PlanStep& item : message.steps()) {
     Result<PlanStep> step = step_from(item);

@@ -116,7 +116,7 @@ Result<ClientReply::Body> body_from(const wire::Receipt& message) {
   receipt.acks.reserve(static_cast<size_t>(message.acks_size()));
   for (const wire::Acknowledgement& item : message.acks()) {
     if (item.kind() > static_cast<uint32_t>(Acknowledgement::Kind::kHint))
-      return invalid_argument(cat("an acknowledgement of kind ", item.kind()));
+      return invalid_argument(cat("an acknowledgement of unknown kind ", item.kind()));
     receipt.acks.push_back({item.node(), static_cast<Acknowledgement::Kind>(item.kind()), item.hint_for()});
   }
   return ClientReply::Body(std::move(receipt));
@@ -354,12 +354,12 @@ Result<ClientReply> WireReplyCodec::decode(const Frame& frame, std::string_view 
   reply.boot.value = message.boot();
   reply.seen = message.seen();
   if (message.status().code() > static_cast<uint32_t>(StatusCode::kOutOfSpace))
-    return invalid_argument(cat("a reply with status ", message.status().code()));
+    return invalid_argument(cat("a reply with unknown status ", message.status().code()));
   reply.status = Status(static_cast<StatusCode>(message.status().code()), message.status().message());
   ValueReader values(earlier_values, frame.values);
   Result<ClientReply::Body> body = body_from(message, values);
   if (!body.ok()) return body.status();
-  if (!values.finished()) return invalid_argument("a reply whose values don't have the lengths it says");
+  if (!values.finished()) return invalid_argument("a reply whose values don't match their declared lengths");
   reply.body = std::move(*body);
   return reply;
 }

@@ -42,7 +42,7 @@ void PeerIncoming::fail(std::string_view what) {
 }
 
 Status PeerIncoming::result() const {
-  if (!wrong_.empty()) return invalid_argument(cat("a message with a ", wrong_, " that can't be"));
+  if (!wrong_.empty()) return invalid_argument(cat("a message with an invalid ", wrong_));
   if (!values_.empty()) return invalid_argument(cat("a message with ", values_.size(), " bytes too many"));
   return {};
 }

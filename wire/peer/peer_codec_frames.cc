@@ -36,8 +36,7 @@ Status PeerFrameWriter::finish() {
   if (bytes > kPeerMessageBytesMax || body_bytes > kPeerBodyBytesMax) {
     undo();
     return too_large(cat("a message of ", bytes, " bytes to another node; at most ", kPeerMessageBytesMax,
-                         " are possible, and ", kPeerBodyBytesMax, " without records; this has ",
-                         body_bytes));
+                         " are allowed, and ", kPeerBodyBytesMax, " without records; this has ", body_bytes));
   }
   if (bytes <= kFrameBytesMax) {
     frame_.finish();
@@ -76,12 +75,19 @@ void PeerFrameWriter::split() {
 
 Status check_peer_body(const Frame& frame, FrameType type) {
   if (frame.type != type) {
+    if (frame.type == FrameType::kHello)
+      return invalid_argument("a client connected to the peer port; clients need the client port");
+    if (frame.type == FrameType::kRefused) {
+      return invalid_argument(cat("this is a client port; ",
+                                  type == FrameType::kJoinAnswer ? "--join needs" : "other nodes need",
+                                  " the node's peer port (default 7400)"));
+    }
     return invalid_argument(cat("a frame of type ", static_cast<int>(frame.type), " where type ",
                                 static_cast<int>(type), " was expected"));
   }
   if (frame.message.size() > kPeerBodyBytesMax)
     return invalid_argument(cat("a message of ", frame.message.size(), " bytes without its values; at most ",
-                                kPeerBodyBytesMax, " are possible"));
+                                kPeerBodyBytesMax, " are allowed"));
   return {};
 }
 

@@ -282,7 +282,7 @@ Status append_values(const ForwardedReply& forwarded, WireCodec& client_codec, s
   if (bytes <= kFrameBytesMax) return {};
   out.resize(start);
   const Status too_much = too_large(cat("the answer has ", bytes, " bytes, and at most ", kFrameBytesMax,
-                                        " pass through another node: ask a node that holds the key"));
+                                        " can be forwarded by another node: ask a node that holds the key"));
   client_codec.encode(ClientReply{too_much, {}, reply.epoch, reply.boot}, 0, out);
   return {};
 }

@@ -274,7 +274,7 @@ RoundLeaves from_body(const peer_wire::RoundLeaves& body, PeerIncoming& in) {
   ByteReader tail_reader(body.tail());
   leaves.tail.after = unpack_vector(tail_reader);
   leaves.tail.up_to = unpack_vector(tail_reader);
-  if (!tail_reader.finished()) in.fail("tail of a floor");
+  if (!tail_reader.finished()) in.fail("list of merged writes");
   return leaves;
 }
 
