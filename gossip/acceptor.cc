@@ -71,7 +71,8 @@ Result<VoteRecord> decode_vote_record(std::string_view bytes) {
   ByteReader in(bytes);
   const uint8_t format = in.u8();
   if (format != kFormat)
-    return corruption(cat("votes on disk: format ", int{format}, ", this build reads ", int{kFormat}));
+    return corruption(
+        cat("the votes on disk have format ", int{format}, ", but this release reads format ", int{kFormat}));
   const bool whole = in.u32() == crc32c(in.rest());
   VoteRecord votes;
   votes.lineage = in.u64();
@@ -82,8 +83,8 @@ Result<VoteRecord> decode_vote_record(std::string_view bytes) {
   votes.value = in.string(kDescriptionBytesMax);
   if (!whole || !in.finished() || !is_consistent(votes))
     return corruption(cat("the votes on disk are damaged (", bytes.size(),
-                          " bytes): a node that can't know what it promised must not vote; start it with an "
-                          "empty directory and join it again under its name"));
+                          " bytes), so this node cannot vote safely. Start it with an empty data directory "
+                          "and --join, under the same name"));
   return votes;
 }
 

@@ -34,9 +34,10 @@ EpochRegister::EpochRegister(const Voter& self, Electorate electorate, VoteRecor
 Status EpochRegister::propose(std::string description, Time now, Time deadline, GossipOutbox& outbox) {
   CHECK(!description.empty());
   if (proposer_ || outcome_)
-    return unavailable(cat("epoch ", electorate_.epoch + 1, " is being decided: try again"));
+    return unavailable(
+        cat("epoch ", electorate_.epoch + 1, " is being decided by another ring change; try again"));
   if (description.size() > kDescriptionBytesMax)
-    return too_large(cat("the ring description has ", description.size(), " bytes; at most ",
+    return too_large(cat("the ring description has ", description.size(), " bytes; the limit is ",
                          kDescriptionBytesMax, " (", human_bytes(kDescriptionBytesMax), ")"));
   proposer_.emplace(self_, electorate_, boot_of_, random_,
                     Proposer::Proposal{std::move(description), deadline, last_round_});

@@ -46,8 +46,8 @@ Status OlderCopy::load(std::string_view bytes) {
   ByteReader in(bytes);
   const uint8_t format = in.u8();
   if (format != kFormat)
-    return corruption(
-        cat("the note of an older copy: format ", int{format}, ", this build reads ", int{kFormat}));
+    return corruption(cat("the record that marks this data directory as an older copy has format ",
+                          int{format}, ", but this release reads format ", int{kFormat}));
   const bool whole = in.u32() == crc32c(in.rest());
   latest_heard_.first = in.u64();
   latest_heard_.second = in.u64();
@@ -57,8 +57,8 @@ Status OlderCopy::load(std::string_view bytes) {
   for (size_t i = 0; i < lost && in.ok(); ++i) lost_.push_back({in.u64()});
   if (!whole || !in.finished())
     return corruption(
-        cat("the note that this directory is an older copy is damaged (", bytes.size(),
-            " bytes): start this node with an empty directory and join it again under its name"));
+        cat("the record that marks this data directory as an older copy is damaged (", bytes.size(),
+            " bytes). Start this node with an empty data directory and --join, under the same name"));
   return {};
 }
 

@@ -10,7 +10,19 @@ namespace ringkv {
 namespace {
 
 std::string own_text(const PeerWelcome& self) {
-  return cat("this node is ", escaped(self.name), " (node ", hex(self.node.value), ")");
+  return cat(escaped(self.name), " (node ", hex(self.node.value), ")");
+}
+
+std::string two_clusters_text(const std::string& greeter, const PeerHello& hello, const PeerWelcome& self,
+                              ClusterId own) {
+  return cat(greeter, " expects node ", hex(hello.to.value), " of cluster ", hex(hello.cluster.value),
+             " at the address of ", own_text(self), ", which belongs to cluster ", hex(own.value), ". If ",
+             escaped(self.name),
+             " was started with --bootstrap on an empty disk, it is now a separate cluster: stop it and the "
+             "nodes that have joined it, move their data directories away and start them with --join ",
+             escaped(hello.peer_address),
+             ". Writes that they have accepted are not in the old cluster. Otherwise, give the two clusters "
+             "different peer addresses");
 }
 
 void begin_life(PeerBook::Entry& entry, DiskId disk, Boot boot) {
@@ -39,17 +51,18 @@ bool PeerBook::Greeter::has_later_ring() const {
 Status PeerBook::check_versions(const Greeter& greeter) const {
   const PeerHello& hello = greeter.hello;
   if (hello.protocol != versions_.protocol)
-    return invalid_argument(cat(greeter.to_text(), " speaks protocol ", hello.protocol, "; ", own_text(self_),
-                                " and speaks protocol ", versions_.protocol,
+    return invalid_argument(cat(greeter.to_text(), " speaks protocol ", hello.protocol, ", but ",
+                                own_text(self_), " speaks protocol ", versions_.protocol,
                                 ": run the same release on both"));
   if (hello.format != versions_.format)
-    return invalid_argument(cat(greeter.to_text(), " has a data directory of format ", hello.format, "; ",
-                                own_text(self_), " and has format ", versions_.format,
+    return invalid_argument(cat(greeter.to_text(), " has a data directory of format ", hello.format, ", but ",
+                                own_text(self_), " has format ", versions_.format,
                                 ": run the same release on both"));
   if (!hello.node || !hello.disk || !hello.boot)
-    return invalid_argument(cat("the greeting of ", greeter.to_text(), " lacks its node, disk or boot"));
+    return invalid_argument(
+        cat("the handshake of ", greeter.to_text(), " lacks its node id, disk id or boot id"));
   if (hello.peer_address.size() > kAddressBytesMax || hello.client_address.size() > kAddressBytesMax)
-    return invalid_argument(cat("node ", hex(hello.node.value), " greets with an address of more than ",
+    return invalid_argument(cat("node ", hex(hello.node.value), " advertises an address of more than ",
                                 kAddressBytesMax, " bytes"));
   return {};
 }
@@ -57,39 +70,36 @@ Status PeerBook::check_versions(const Greeter& greeter) const {
 Status PeerBook::check_cluster(const Greeter& greeter) const {
   const PeerHello& hello = greeter.hello;
   if (hello.cluster && hello.cluster != greeter.ring.cluster)
-    return forbidden(cat(greeter.to_text(), " belongs to cluster ", hex(hello.cluster.value), "; ",
-                         own_text(self_), " of cluster ", hex(greeter.ring.cluster.value),
-                         ": check the addresses that the nodes advertise and join"));
+    return forbidden(cat(greeter.to_text(), " belongs to cluster ", hex(hello.cluster.value), ", but ",
+                         own_text(self_), " belongs to cluster ", hex(greeter.ring.cluster.value),
+                         ": check the addresses in --join and --advertise-peer"));
   return {};
 }
 
 Status PeerBook::check_self(const Greeter& greeter) const {
   const PeerHello& hello = greeter.hello;
   if (hello.to && hello.to != self_.node) {
-    const bool foreign = hello.cluster && hello.cluster != greeter.ring.cluster;
-    const auto of = [foreign](ClusterId cluster) {
-      return foreign ? " of cluster " + hex(cluster.value) : "";
-    };
-    return unavailable(cat(greeter.to_text(), of(hello.cluster), " means node ", hex(hello.to.value),
-                           ", but ", own_text(self_), of(greeter.ring.cluster),
-                           ": do both advertise one address?"));
+    if (hello.cluster && hello.cluster != greeter.ring.cluster)
+      return unavailable(two_clusters_text(greeter.to_text(), hello, self_, greeter.ring.cluster));
+    return unavailable(cat(greeter.to_text(), " expects node ", hex(hello.to.value), " at the address of ",
+                           own_text(self_), ": check whether both advertise the same address"));
   }
   if (hello.node != self_.node) return {};
   if (hello.boot == self_.boot)
-    return forbidden(cat(own_text(self_), " and has dialed itself at ", escaped(hello.peer_address),
-                         ": nothing to do, but another node may advertise this address"));
-  return forbidden(cat(own_text(self_), ", and so says ", greeter.to_text(),
-                       ": a copy of this node's data directory runs there; stop one of the two for good, and "
-                       "join it with an empty directory if it is to be a node of its own"));
+    return forbidden(cat(own_text(self_), " has connected to itself at ", escaped(hello.peer_address),
+                         ": this is harmless, but check whether another node advertises the same address"));
+  return forbidden(cat(greeter.to_text(), " has the same identity as ", own_text(self_),
+                       ", so one runs on a copy of the other's data directory: stop one of the two for good. "
+                       "To use it as a separate node, start it with an empty directory and --join"));
 }
 
 Status PeerBook::check_not_lost(const Greeter& greeter, const Member& member) const {
   if (!member.lost) return {};
-  return forbidden(cat(greeter.to_text(), " was declared lost by `ring force`: the others, ",
-                       escaped(self_.name), " among them, go on without its data in lineage ",
-                       greeter.ring.lineage, " (epoch ", greeter.ring.epoch, "; its own is lineage ",
-                       greeter.hello.lineage, ", epoch ", greeter.hello.epoch,
-                       "). It comes back only empty: wipe its directory and join it anew"));
+  return forbidden(cat(greeter.to_text(), " was declared lost by `ring force`: ", escaped(self_.name),
+                       " and the other members continue without its data in lineage ", greeter.ring.lineage,
+                       " (epoch ", greeter.ring.epoch, "; the lost node has lineage ", greeter.hello.lineage,
+                       ", epoch ", greeter.hello.epoch,
+                       "). To bring it back, wipe its data directory and start it with --join"));
 }
 
 Status PeerBook::check_member(const Greeter& greeter) const {
@@ -101,24 +111,24 @@ Status PeerBook::check_member(const Greeter& greeter) const {
   if (greeter.has_later_ring()) {
     if (hello.channel == PeerChannel::kControl) return {};
     return unavailable(cat(greeter.to_text(), " isn't in the ring of epoch ", greeter.ring.epoch, " that ",
-                           escaped(self_.name), " holds, but has epoch ", hello.epoch,
-                           " itself: it is taken as soon as that has come here"));
+                           escaped(self_.name), " has, but has the newer epoch ", hello.epoch,
+                           ": it will be accepted as soon as that ring arrives"));
   }
   if (member == nullptr)
     return not_found(cat(greeter.to_text(), " is not a member of cluster ", hex(greeter.ring.cluster.value),
-                         " (ring of lineage ", greeter.ring.lineage, ", epoch ", greeter.ring.epoch, " at ",
-                         escaped(self_.name), "; its own is of lineage ", hello.lineage, ", epoch ",
-                         hello.epoch, "): ",
+                         " (", escaped(self_.name), " has lineage ", greeter.ring.lineage, ", epoch ",
+                         greeter.ring.epoch, "; ", escaped(hello.name), " has lineage ", hello.lineage,
+                         ", epoch ", hello.epoch, "): ",
                          hello.lineage < greeter.ring.lineage
                              ? "the ring was forced without it (`ring force`), or it was removed since"
                              : "it was removed, or has never joined",
                          "; start it with an empty directory and --join"));
   return forbidden(cat(greeter.to_text(), " has disk ", hex(hello.disk.value), ", but the ring of epoch ",
-                       greeter.ring.epoch, " at ", escaped(self_.name), " gives ", member->name, " disk ",
-                       hex(member->disk.value),
-                       ": its data directory was replaced; start the right one, or join an empty one under "
-                       "the name ",
-                       member->name, " while that is DOWN"));
+                       greeter.ring.epoch, " at ", escaped(self_.name), " lists ", member->name,
+                       " with disk ", hex(member->disk.value),
+                       ": this data directory was replaced. Start the node with the current one, or join "
+                       "with an empty directory under the name ",
+                       member->name, " while that member is down"));
 }
 
 bool PeerBook::names(const RingDescription& ring, NodeId node, DiskId disk) {
@@ -134,23 +144,25 @@ PeerBook::Verdict PeerBook::judge_boot(const Greeter& greeter) const {
     return {.kind = Verdict::Kind::kWelcome};
   if (known == nullptr) {
     if (entries_.size() < kPeersMax) return {.kind = Verdict::Kind::kWelcome};
-    return {.status = overloaded(cat(own_text(self_), " and remembers ", kPeersMax,
-                                     " nodes already: ", greeter.to_text(), " has to wait"))};
+    return {.status =
+                overloaded(cat(own_text(self_), " already knows ", kPeersMax,
+                               " nodes, which is the limit, and cannot accept ", greeter.to_text(), " yet"))};
   }
   if (is_over(hello.node, hello.boot))
-    return {.status = forbidden(cat(greeter.to_text(), " greets with boot ", hex(hello.boot.value),
-                                    ", which was replaced: it lives on with boot ", hex(known->boot.value),
-                                    " at ", escaped(known->peer_address),
-                                    "; a process was left running, or its directory was copied: stop the one "
-                                    "that is too many"))};
+    return {
+        .status = forbidden(cat(
+            greeter.to_text(), " connects as run ", hex(hello.boot.value), ", which was replaced by run ",
+            hex(known->boot.value), " at ", escaped(known->peer_address),
+            ". An old process is still running, or the data directory was copied: stop the extra process"))};
   // Where the ring has given the place to another disk, a majority has decided; nobody need be asked.
   if (known->boot == hello.boot || known->disk != hello.disk) return {.kind = Verdict::Kind::kWelcome};
   // A greeting that was long under way, of a life that has ended, can't pass for a new one.
   if (hello.generation <= known->generation)
-    return {.status = Status(StatusCode::kStaleEpoch,
-                             cat(greeter.to_text(), " greets in generation ", hello.generation, ", but ",
-                                 escaped(self_.name), " has met generation ", known->generation,
-                                 " of it: it has to greet in a later one"))};
+    return {.status =
+                Status(StatusCode::kStaleEpoch,
+                       cat(greeter.to_text(), " reports start number ", hello.generation, ", but ",
+                           escaped(self_.name), " has already seen its start number ", known->generation,
+                           " (restored from a backup?); it will retry with a higher number"))};
   return {.kind = Verdict::Kind::kAskFirst, .known = *known};
 }
 

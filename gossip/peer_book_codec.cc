@@ -90,13 +90,14 @@ Status PeerBook::load(std::string_view bytes) {
   ByteReader in(bytes);
   const uint8_t format = in.u8();
   if (format != kFormat && format != kFormatWithoutDisks)
-    return corruption(cat("peers on disk: format ", int{format}, ", this build reads ", int{kFormat}));
+    return corruption(cat("the list of peers on disk has format ", int{format},
+                          ", but this release reads format ", int{kFormat}));
   const bool whole = in.u32() == crc32c(in.rest());
   std::map<NodeId, Entry> entries = read_entries(in, format);
   if (!whole || !in.finished())
     return corruption(
         cat("the list of peers on disk is damaged (", bytes.size(),
-            " bytes): start this node with an empty directory and join it again under its name"));
+            " bytes). Start this node with an empty data directory and --join, under the same name"));
   entries_ = std::move(entries);
   return {};
 }

@@ -107,8 +107,8 @@ void Proposer::tick(Time now, GossipOutbox& outbox) {
 void Proposer::overtake(const Electorate& next) {
   const bool same_epoch = next.lineage == electorate_.lineage && next.epoch == epoch();
   if (same_epoch && next.digest == ring_digest(description_)) return finish({}, description_);
-  finish(unavailable(cat("epoch ", epoch(), " was taken by another change: look at the ring of epoch ",
-                         next.epoch, " and try again")),
+  finish(unavailable(cat("epoch ", epoch(), " was taken by another change, and the ring is now at epoch ",
+                         next.epoch, ": check `kvctl ring` and try again")),
          "");
   outcome_->overtaken = true;
 }
@@ -122,10 +122,10 @@ void Proposer::finish(Status status, std::string chosen) {
 }
 
 Status Proposer::timed_out() const {
-  return unavailable(
-      cat("epoch ", epoch(), " was not decided in time: ", answered_.size(), " of ", electorate_.seats.size(),
-          " voters answered, ", electorate_.majority(), " are needed",
-          offered_ ? "; some may have accepted this change, and then the next one completes it" : ""));
+  return unavailable(cat(
+      "epoch ", epoch(), " was not decided in time: ", answered_.size(), " of ", electorate_.seats.size(),
+      " voters answered, ", electorate_.majority(), " are needed",
+      offered_ ? "; some may have accepted this change, in which case the next change completes it" : ""));
 }
 
 }  // namespace ringkv

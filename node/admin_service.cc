@@ -109,14 +109,15 @@ void AdminService::serve(const Requester& requester, const ClientThrottle& reque
   const uint64_t limit = request.bytes_per_second;
   if (limit != 0 && (limit < TransferPace::kLeastLimit || limit > TransferPace::kMost)) {
     return replies_.answer(requester,
-                           invalid_argument(cat("a throttle is ", TransferPace::kLeastLimit, " to ",
+                           invalid_argument(cat("the throttle must be ", TransferPace::kLeastLimit, " to ",
                                                 TransferPace::kMost, " bytes a second, or none")));
   }
   member_.limit_transfers(limit);
   environment_.log.info(
-      "node", request.bytes_per_second == 0
-                  ? std::string("transfers follow the requests of clients")
-                  : cat("each member takes in at most ", request.bytes_per_second, " bytes a second"));
+      "node",
+      request.bytes_per_second == 0
+          ? std::string("throttle set to auto: the transfer rate adapts to the client load")
+          : cat("throttle set: each member receives at most ", request.bytes_per_second, " bytes a second"));
   replies_.answer(requester, {});
 }
 
@@ -159,21 +160,24 @@ void AdminService::change_buckets(const Requester& requester, RingEdit edit, Tim
 void AdminService::serve(const Requester& requester, const ClientFault& request, Time deadline) {
   if (!parts_.enable_faults) {
     return replies_.answer(
-        requester, forbidden(cat(parts_.name, " takes no faults: start it with --enable-faults for tests")));
+        requester,
+        forbidden(
+            cat(parts_.name, " does not allow fault injection; for tests, start it with --enable-faults")));
   }
   const Member* peer = life_.ring().description().find_member(request.peer);
   const bool cuts_traffic =
       request.kind == ClientFault::Kind::kDrop || request.kind == ClientFault::Kind::kDelay;
   if ((cuts_traffic || request.kind == ClientFault::Kind::kClock) && peer == nullptr) {
-    return replies_.answer(requester,
-                           invalid_argument(cat(display_key(request.peer), " is no member of the ring")));
+    return replies_.answer(
+        requester, invalid_argument(cat(display_key(request.peer), " is not a member of the cluster")));
   }
   if (request.kind == ClientFault::Kind::kClock && peer->node != member_.self()) {
     return life_.forward(life_.arrival(requester, deadline), {.body = request, .timeout = {}}, peer->node);
   }
   if (cuts_traffic && peer->node == member_.self()) {
-    return replies_.answer(
-        requester, invalid_argument(cat(display_key(request.peer), " is no other member of the ring")));
+    return replies_.answer(requester,
+                           invalid_argument(cat(display_key(request.peer),
+                                                " is not a member of the cluster, or is this node itself")));
   }
   replies_.answer(requester, {});
   apply(request, peer);
@@ -184,16 +188,16 @@ void AdminService::apply(const ClientFault& fault, const Member* peer) {
   switch (fault.kind) {
     case ClientFault::Kind::kHeal:
       parts_.faults.heal();
-      return warn("faults are healed");
+      return warn("injected faults cleared");
     case ClientFault::Kind::kDrop:
       parts_.faults.drop(peer->node);
-      return warn(cat("traffic with ", peer->name, " is dropped"));
+      return warn(cat("injected fault: traffic with ", peer->name, " is dropped"));
     case ClientFault::Kind::kDelay:
       parts_.faults.delay(peer->node, std::chrono::milliseconds(fault.delay_ms));
-      return warn(cat("traffic with ", peer->name, " is delayed"));
+      return warn(cat("injected fault: traffic with ", peer->name, " is delayed"));
     case ClientFault::Kind::kClock:
       parts_.clock.skew(fault.offset_ms * 1000);
-      return warn(cat("the clock is put wrong by ", fault.offset_ms, " ms"));
+      return warn(cat("injected fault: the clock is shifted by ", fault.offset_ms, " ms"));
     case ClientFault::Kind::kDiskFull:
     case ClientFault::Kind::kDiskFree:
       return parts_.disk_space.simulate_full(life_, fault.kind == ClientFault::Kind::kDiskFull);

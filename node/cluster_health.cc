@@ -245,9 +245,10 @@ class HealthJudge {
     say(outage.full, "has too little disk space to take writes; free some space there",
         "have too little disk space to take writes; free some space there", lines);
     say(outage.refilling,
-        "is still refilling after data loss; follow it with `kvctl transfers`, or see `kvctl repair --help` "
+        "is still catching up after data loss; follow it with `kvctl transfers`, or see `kvctl repair "
+        "--help` "
         "if too few copies are left",
-        "are still refilling after data loss; follow them with `kvctl transfers`, or see `kvctl repair "
+        "are still catching up after data loss; follow them with `kvctl transfers`, or see `kvctl repair "
         "--help` if too few copies are left",
         lines);
     return lines;

@@ -12,7 +12,9 @@ constexpr size_t kCompactRequestsMax = 100;
 
 void Compactions::add(const Requester& requester, Time deadline) {
   if (requests_.size() >= kCompactRequestsMax)
-    return replies_.answer(requester, overloaded(cat(requests_.size(), " requests to compact wait already")));
+    return replies_.answer(
+        requester,
+        overloaded(cat(requests_.size(), " compaction requests are already waiting; try again later")));
   requests_.push_back({requester, deadline});
 }
 
@@ -23,7 +25,7 @@ void Compactions::on_tick(Time now) {
       continue;
     }
     replies_.answer(request.requester, unavailable(cat("compact: timed out; ", name_,
-                                                       " finishes the rewrite that is under way")));
+                                                       " will still finish the compaction that is running")));
   }
   if (requests_.empty() || under_way_ || life_.is_reclaiming()) return;
   under_way_ = true;

@@ -134,16 +134,18 @@ Status check_bootstrap_expect(const Options& options) {
 // What stands against a first start with these options.
 Status check_first_start(const std::string& directory, const Options& options) {
   if (options.bootstrap && !options.join.empty())
-    return invalid_argument("--bootstrap founds a cluster and --join joins one: give one of them");
+    return invalid_argument("--bootstrap creates a cluster and --join joins one: give only one of them");
   if (options.bootstrap || (options.bootstrap_expect && options.join.empty())) return {};
   if (options.join.empty()) {
     return invalid_argument(
-        cat(directory, " holds no data yet: --bootstrap founds a cluster there, --join HOST:PORT joins ",
-            "one, --dev starts a single node to try things on"));
+        cat(directory,
+            " holds no data yet. Use --bootstrap (Options::bootstrap) to create a cluster, --join HOST:PORT "
+            "(Options::join) to join one, or --dev for a single test node"));
   }
   if (options.peer_address.empty())
     return invalid_argument(
-        "to join a cluster, its members must be able to reach this node: --peer HOST:PORT");
+        "to join a cluster, this node needs an address that the members can reach: set --peer HOST:PORT "
+        "(Options::peer_address)");
   for (const std::string& seed : options.join) {
     if (const Result<HostPort> address = host_port_from(seed); !address.ok())
       return invalid_argument(cat("--join: ", address.status().message()));
@@ -160,7 +162,7 @@ Result<Identity> identity_of(DataDirectory& directory, const Options& options, R
     if (!renamed) return directory.identity();
     return invalid_argument(cat(directory.path().string(), " belongs to node ",
                                 display_key(directory.identity().name), ", not ", display_key(options.name),
-                                ": start it under its own name, or give another directory"));
+                                ": use that name, or another data directory"));
   }
   if (Status status = check_first_start(directory.path().string(), options); !status.ok()) return status;
   if (directory.has_identity() && !renamed && !options.bootstrap) return directory.identity();
@@ -185,8 +187,8 @@ Result<Address> advertised(std::string_view flag, const Address& listening, cons
   const Result<HostPort> address = host_port_from(listening);
   if (!address.ok()) return address.status();
   if (address->host == "0.0.0.0" || address->host == "::") {
-    return invalid_argument(cat(listening, " is every address of this machine: --advertise-", flag,
-                                " HOST:PORT says which of them others find it at"));
+    return invalid_argument(cat(listening, " listens on every address of this machine: add --advertise-",
+                                flag, " HOST:PORT to say which one others should connect to"));
   }
   return listening;
 }
@@ -432,10 +434,11 @@ Result<std::unique_ptr<Db>> open_peer(const Options& options) {
 }  // namespace
 
 Result<std::unique_ptr<Db>> Db::open(const Options& options) {
-  if (options.data_directory.empty()) return invalid_argument("a data directory is needed: --data DIR");
+  if (options.data_directory.empty())
+    return invalid_argument("a data directory is needed: set --data DIR (Options::data_directory)");
   if (options.memory_bytes < kMemoryBytesMin) {
-    return invalid_argument(cat("--memory must be at least ", human_bytes(kMemoryBytesMin), ", not ",
-                                human_bytes(options.memory_bytes)));
+    return invalid_argument(cat("--memory (Options::memory_bytes) must be at least ",
+                                human_bytes(kMemoryBytesMin), ", not ", human_bytes(options.memory_bytes)));
   }
   if (Status status = check_bootstrap_expect(options); !status.ok()) return status;
   if (Status status = claim_rocksdb_for_this_process(); !status.ok()) return status;
@@ -445,7 +448,8 @@ Result<std::unique_ptr<Db>> Db::open(const Options& options) {
   const auto must_wait = [&] {
     return options.wait_for_disk_space && db.status().code() == StatusCode::kOutOfSpace;
   };
-  if (must_wait()) CallbackLog(options).error("node", cat("waits for disk space: ", db.status().to_string()));
+  if (must_wait())
+    CallbackLog(options).error("node", cat("waiting for disk space: ", db.status().to_string()));
   while (must_wait()) {
     std::this_thread::sleep_for(kDiskSpacePause);
     db = open_peer(options);

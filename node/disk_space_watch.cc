@@ -68,11 +68,11 @@ void DiskSpaceWatch::keep_reserve(Life& life, const Life::DiskSpace& space) {
   } else if (space.free_bytes < reserve) {
     life.refuse_puts(cat("the disk of ", settings_.name, " has ", human_bytes(space.free_bytes),
                          " free, below its reserve of ", human_bytes(reserve),
-                         ": free some space, or delete keys (with less than 512 MiB free, so many that the "
-                         "rest fits into that); puts are taken again by themselves"));
+                         ": free some space, or delete keys. With less than 512 MiB free, delete enough that "
+                         "the remaining data fits into the free space. Puts resume automatically"));
   } else if (refused) {
     life.take_puts();
-    log_.info("storage", cat("puts are taken again: ", human_bytes(space.free_bytes), " free"));
+    log_.info("storage", cat("puts are accepted again: ", human_bytes(space.free_bytes), " free"));
   }
   if (const std::string& why = life.coordinator().puts_refused(); !refused && !why.empty())
     log_.warning("storage", cat("puts are refused: ", why));
@@ -92,7 +92,7 @@ void DiskSpaceWatch::reclaim_if_due(Life& life, const Life::DiskSpace& space) {
                              space.free_bytes > reserve_of(space) + ReclaimTrigger::room_needed(live_bytes);
   if (life.is_reclaiming()) return;
   if (!reclaim_trigger_.is_due({live_bytes, space.free_bytes, reserve_of(space)}) && !is_worthwhile) return;
-  log_.info("storage", "the store is rewritten, so that what was deleted gives its disk back");
+  log_.info("storage", "compacting the store to free the disk space of deleted data");
   life.reclaim_all();
 }
 

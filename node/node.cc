@@ -17,6 +17,8 @@ Boot draw_boot(Random& random, const Identity& identity) {
   return Boot{planted(Plant::kReuseActor) ? identity.node.value : random.next()};
 }
 
+std::string address_or_none(const Address& address) { return address.empty() ? "none" : address; }
+
 }  // namespace
 
 Node::Node(Environment environment, Settings settings)
@@ -80,7 +82,7 @@ void Node::on_founder_done(const Result<Address>& member) {
   const bool founds = !identity_.cluster;
   if (founds) {
     identity_.cluster = ClusterId{environment_.random.next() | 1};
-    environment_.log.info("node", cat(identity_.name, " founds cluster ", hex(identity_.cluster.value)));
+    environment_.log.info("node", cat(identity_.name, " creates cluster ", hex(identity_.cluster.value)));
     settings_.founding.bootstrap = true;
   }
   const Status kept = founds ? settings_.keep_cluster(identity_) : settings_.keep_dispute("");
@@ -89,7 +91,7 @@ void Node::on_founder_done(const Result<Address>& member) {
 }
 
 void Node::join(const Address& first_seed) {
-  environment_.log.info("node", cat(identity_.name, " joins"));
+  environment_.log.info("node", cat(identity_.name, " is joining a cluster"));
   std::vector<Address> seeds = settings_.join;
   if (!first_seed.empty()) {
     std::erase_if(seeds,
@@ -124,7 +126,8 @@ void Node::on_joined(JoinAnswer answer) {
   if (!ring.ok()) return fail_start(ring.status());
   const Member* self = ring->find_member(identity_.name);
   if (self == nullptr || self->disk != identity_.disk)
-    return fail_start(corruption("the ring that came back from joining doesn't have this node"));
+    return fail_start(
+        corruption("the cluster accepted the join, but the ring that it sent does not list this node"));
   identity_.cluster = ring->cluster;
   identity_.node = self->node;  // a member's whose place it takes, or its own
   settings_.founding.joined_ring = std::move(answer.description);
@@ -179,7 +182,8 @@ Status Node::enter_cluster(OpenedStore& opened) {
   const Life::DiskSpace space{opened.engine->disk_free_bytes(), opened.engine->disk_size_bytes()};
   if (settings_.peer_address.empty() && opened.ring.members.size() > 1) {
     return invalid_argument(cat(identity_.name, " has ", opened.ring.members.size() - 1,
-                                " other members to talk to: --peer HOST:PORT says where"));
+                                " other members in its cluster and needs a peer address: set --peer "
+                                "HOST:PORT (Options::peer_address)"));
   }
   ClusterMember::Settings member{.self = {.protocol = kProtocolVersion,
                                           .format = kFormatVersion,
@@ -266,8 +270,11 @@ void Node::on_greeted(Status status) {
   }
   greeted_ = true;
   traffic_->start_serving_reads();
-  environment_.log.info("node", cat("serves with boot ", hex(life_->boot().value), ", epoch ", epoch(), ", ",
-                                    life_->store().leaves().keys(), " keys"));
+  environment_.log.info("node",
+                        cat("serving: ringkv ", settings_.release, ", cluster ", hex(identity_.cluster.value),
+                            ", peer ", address_or_none(settings_.peer_address), ", client ",
+                            address_or_none(settings_.client_address), ", epoch ", epoch(), ", ",
+                            life_->store().leaves().keys(), " keys, run ", hex(life_->boot().value)));
   if (ready_) std::exchange(ready_, nullptr)({});
 }
 
@@ -290,8 +297,12 @@ void Node::fail_start(Status status) {
 // Nothing is acknowledged from here on. The ring that says so gets on the disk yet: a later start must know.
 void Node::on_fenced(const Status& why) {
   if (!ended_.ok()) return;
-  ended_ = why;
   environment_.log.error("node", why.message());
+  stop_serving(why);
+}
+
+void Node::stop_serving(const Status& why) {
+  ended_ = why;
   member_->fail_all(why);
   member_->end_roll_call(why);
   life_->answer_all(why);
@@ -301,8 +312,14 @@ void Node::on_fenced(const Status& why) {
 
 void Node::on_left(const Status& why) {
   if (!ended_.ok()) return;
-  on_fenced(why.ok() ? forbidden(cat(identity_.name, " has left its cluster; its data are with the others"))
-                     : forbidden(cat("the joining of ", identity_.name, " was cancelled: ", why.message())));
+  if (why.ok()) {
+    const Status left =
+        forbidden(cat(identity_.name, " has left its cluster; the other members hold its data"));
+    environment_.log.info("node", left.message());
+    stop_serving(left);
+  } else {
+    on_fenced(forbidden(cat("the join of ", identity_.name, " was cancelled: ", why.message())));
+  }
   if (settings_.on_left) settings_.on_left(why.ok() ? Status() : ended_);
 }
 
@@ -332,7 +349,8 @@ void Node::on_failed(const Status& why) {
 bool Node::on_damaged(const Status& why) {
   if (failing_ || stopping_ || !ended_.ok()) return failing_;
   if (!recovery_.on_damaged(why)) return false;
-  end_life(unavailable(cat(identity_.name, " sets a damaged file aside: ask another node, or again soon")));
+  end_life(unavailable(
+      cat(identity_.name, " is setting a damaged file aside: ask another node, or try again soon")));
   return true;
 }
 
@@ -378,7 +396,7 @@ void Node::on_handed_over(const Requester& requester, ClientRequest request) {
   const std::string* target = target_of(request);
   if (target == nullptr || *target != identity_.name) {
     return Replies(doors_, *life_)
-        .answer(requester, invalid_argument("such a request isn't handed on to another node"));
+        .answer(requester, invalid_argument("this request cannot be forwarded to another node"));
   }
   submit_numbered(forwarding_member(), std::move(request), requester);
 }
@@ -424,7 +442,7 @@ void Node::on_turn_end() {
 }
 
 void Node::stop(Duration patience, std::function<void(Status)> done) {
-  environment_.log.info("node", "stops: finishes what was accepted");
+  environment_.log.info("node", "stopping: finishing the requests in progress");
   stopping_ = Stopping{environment_.clock.now() + patience, std::move(done)};
   founder_.reset();
   joiner_.reset();
@@ -462,7 +480,7 @@ void Node::end_stopping(Status status) {
   peer_door_.close_all();
   links_.close_all();
   if (!status.ok())
-    environment_.log.error("storage", cat("stopped without a last flush: ", status.message()));
+    environment_.log.error("storage", cat("stopped without a final flush: ", status.message()));
   const std::function<void(Status)> done = std::exchange(stopping_->done, nullptr);
   stopping_->step = Stopping::Step::kEnded;
   done(std::move(status));
@@ -470,14 +488,15 @@ void Node::end_stopping(Status status) {
 
 std::string Node::why_not_serving() const {
   if (!ended_.ok()) return ended_.message();
-  if (stopping_) return cat(identity_.name, " is stopping: ask another node, or again when it is back");
+  if (stopping_) return cat(identity_.name, " is stopping: ask another node, or try again when it is back");
   if (recovery_.is_out_of_space())
     return cat("the disk of ", identity_.name, " is full (", recovery_.failure(),
-               "): free some space, and it serves again by itself");
+               "): free some space, and the node resumes automatically");
   if (failing_ || (!ready_ && !recovery_.failure().empty()))
-    return cat(identity_.name, " reopens its store after a failure of its disk (", recovery_.failure(),
+    return cat(identity_.name, " is reopening its store after a disk failure (", recovery_.failure(),
                "): try again");
-  if (life_ != nullptr) return cat(identity_.name, " introduces itself to the other members: try again");
+  if (life_ != nullptr)
+    return cat(identity_.name, " is starting and still contacting the other members: try again");
   if (founder_) return founder_->why_waiting();
   if (joiner_) return cat(identity_.name, " is joining its cluster: try again");
   return cat(identity_.name, " is opening its store: try again");

@@ -118,6 +118,7 @@ class Node final : public LoopHandler, public RequestService, private PeerRecept
   void warn_of_labels();
   void fail_start(Status status);
   void on_fenced(const Status& why);
+  void stop_serving(const Status& why);
   void on_left(const Status& why);
   bool is_disputed_by(const PeerHello& hello) const;
   void on_disputed(const Status& why);

@@ -120,7 +120,7 @@ void NodeRequests::hand_over(const Requester& requester, ClientRequest&& request
   const Member* other = life_.ring().description().find_member(target);
   if (other == nullptr)
     return replies_.answer(requester,
-                           invalid_argument(cat("no member of the ring is named ", display_key(target))));
+                           invalid_argument(cat("no member of the cluster is named ", display_key(target))));
   life_.forward(life_.arrival(requester, deadline), {.body = std::move(request.body), .timeout = {}},
                 other->node);
 }
@@ -145,14 +145,14 @@ void NodeRequests::open_ring() {
 
 void NodeRequests::refuse_first_puts(const std::deque<FirstPuts::Waiting>& puts, std::string_view reason) {
   if (puts.empty()) return;
-  const std::string need =
-      lacks_members() ? cat("the cluster takes its first put when ", members_expected_,
-                            " nodes have joined (--bootstrap-expect), and it has ",
-                            life_.ring().description().members.size())
-                      : "the first put opens the ring, for which a majority of its voters must answer";
+  const std::string need = lacks_members()
+                               ? cat("the cluster accepts its first put when ", members_expected_,
+                                     " nodes have joined (--bootstrap-expect), and it has ",
+                                     life_.ring().description().members.size())
+                               : "the first put into a new cluster needs a majority of the voters";
   for (const FirstPuts::Waiting& waiting : puts) {
     replies_.refuse_put(waiting.requester, unavailable(cat("key ", display_key(waiting.put.key),
-                                                           " is not stored: ", need, " (", reason, ")")));
+                                                           " was not stored: ", need, " (", reason, ")")));
   }
 }
 
@@ -163,7 +163,7 @@ void NodeRequests::take_first_read(const Requester& requester, Request request, 
     if (status.ok()) return life_.on_request(life_.arrival(requester, deadline), std::move(request));
     replies_.answer(
         requester,
-        {status.code(), cat(subject_of(request), " is not read: ", name_,
+        {status.code(), cat(subject_of(request), " was not read: ", name_,
                             " knows of no put into this cluster yet, and a majority of the voters must "
                             "confirm that (",
                             status.message(), "); see `kvctl status`")});

@@ -20,18 +20,20 @@ constexpr Duration kUndamagedHolds = std::chrono::hours(1);
 
 void StoreRecovery::on_failed(const Status& why) {
   if (why.code() == StatusCode::kCorruption && may_hold_damage()) open_mode_ = OpenMode::kSetDamagedAside;
-  log_.error("storage", cat("fenced until the store is opened anew: ", why.to_string()));
+  log_.error("storage",
+             cat("the store has failed, and this node serves no requests until it has reopened it: ",
+                 why.to_string()));
   reopen_because(why);
 }
 
 bool StoreRecovery::on_damaged(const Status& why) {
   if (!may_hold_damage()) {
     if (std::exchange(damage_logged_, why.message()) != why.message())
-      log_.error("storage", cat("can't be read, though no table file is damaged: ", why.message()));
+      log_.error("storage", cat("a read failed, although no table file is damaged: ", why.message()));
     return false;
   }
   open_mode_ = OpenMode::kSetDamagedAside;
-  log_.error("storage", cat("reopened to set a damaged file aside: ", why.message()));
+  log_.error("storage", cat("reopening the store to set a damaged file aside: ", why.message()));
   reopen_because(why);
   return true;
 }
@@ -56,26 +58,25 @@ void StoreRecovery::on_opened(const OpenedStore& opened) {
   for (const OpenedEngine::LostRange& range : opened.lost) {
     if (range.file.empty()) {
       ++misfits_;
-      log_.error("storage", cat(range.why, ": the other owners' copies are fetched"));
+      log_.error("storage", cat(range.why, ": fetching the data from the other owners"));
       continue;
     }
     ++damaged_files_;
-    const char* what = range.family == Family::kHints     ? "hints for other nodes are lost with it"
-                       : range.family == Family::kDigests ? "what it held is made anew"
-                                                          : "the other owners' copies are fetched";
+    const char* what = range.family == Family::kHints     ? "the hints that it held for other nodes are lost"
+                       : range.family == Family::kDigests ? "rebuilding the Merkle tree data that it held"
+                                                          : "fetching the data from the other owners";
     log_.error("storage",
-               cat("a table file was damaged (", range.why, ") and is now ", range.file, ": ", what,
+               cat("a table file was damaged (", range.why, ") and was moved to ", range.file, ": ", what,
                    ", from key ", display_key(range.first), " to ", display_key(range.last)));
   }
   const bool has_lost = !opened.lost.empty() || !opened.log_damage.empty();
   if (opened.wholeness.incomplete() > 0 && has_lost) {
-    log_.warning(
-        "storage",
-        cat(opened.wholeness.incomplete(), " partitions aren't served for reads until rounds ",
-            "with their other owners have ended; where there are none any more: kvctl repair --accept-loss"));
+    log_.warning("storage", cat(opened.wholeness.incomplete(),
+                                " partitions serve no reads until they have caught up from their other "
+                                "owners. If no other owner is left, run `kvctl repair --accept-loss`"));
   }
   log_was_damaged_ = !opened.log_damage.empty();
-  if (log_was_damaged_) log_.error("storage", cat("the log was damaged: ", opened.log_damage));
+  if (log_was_damaged_) log_.error("storage", cat("the write-ahead log was damaged: ", opened.log_damage));
 }
 
 void StoreRecovery::on_reopen_failed(const Status& why) {
@@ -84,7 +85,7 @@ void StoreRecovery::on_reopen_failed(const Status& why) {
     log_.error("node", cat("the store can't be opened yet: ", why.message()));
   } else if (clock_.now() >= log_full_disk_at_) {
     log_full_disk_at_ = clock_.now() + kFullDiskLogPause;
-    log_.error("node", cat("waits for disk space, and then serves by itself: ", why.to_string()));
+    log_.error("node", cat("waiting for disk space; the node will resume automatically: ", why.to_string()));
   }
   failure_ = why.message();
   const bool damaged = why.code() == StatusCode::kCorruption;

@@ -15,7 +15,7 @@ void HintOverflowLog::look(const std::map<NodeId, uint64_t>& overflows, const Hi
     if (!std::exchange(logged.is_overflowing, true)) {
       log_.warning("hints", cat("the hints for ", view.name_of(node), " have filled their budget of ",
                                 human_bytes(budget_bytes_),
-                                " (--hint-budget): further hints are refused, and anti-entropy will bring it "
+                                " (--hint-budget): further hints are refused, and anti-entropy will deliver "
                                 "the writes that it misses"));
     }
     if (kept.contains(node)) continue;

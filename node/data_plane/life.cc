@@ -6,6 +6,7 @@
 #include "base/check.h"
 #include "base/plants.h"
 #include "base/text.h"
+#include "node/data_plane/ring_difference.h"
 #include "storage/compaction.h"
 
 namespace ringkv {
@@ -344,8 +345,10 @@ void Life::adopt_ring(RingDescription description, std::function<void()> on_disk
   coordinator_.set_ring(*ring, now, wall_now, outbox);
   convergence_.set_ring(*ring, {now, wall_now}, outbox);
   const bool was_alone = votes_alone(*ring_, self_);
+  environment_.log.info(
+      "node", cat("epoch ", ring->epoch(), ": ", ring_difference(ring_->description(), ring->description()),
+                  " (ring ", ring->digest(), ")"));
   ring_ = std::move(ring);
-  environment_.log.info("node", cat("epoch ", ring_->epoch(), ", ring ", ring_->digest()));
   perform(outbox);
   if (!was_alone || votes_alone(*ring_, self_)) {
     waiting_.emplace_back(std::move(on_disk));
@@ -402,17 +405,18 @@ void Life::set_boots(BootClosing::Boots boots) {
 
 void Life::set_clock(int64_t correction_micros, Duration doubt, bool is_confirmed) {
   if ((correction_micros != 0) != (clock_correction_micros_ != 0)) {
-    environment_.log.warning(
-        "node", correction_micros == 0
-                    ? std::string("this machine's clock agrees with the other members' again")
-                    : cat("this machine's clock is off by ", -correction_micros / 1'000'000,
-                          " s from the other members': the cluster's time is used; correct the clock"));
+    environment_.log.warning("node",
+                             correction_micros == 0
+                                 ? std::string("this machine's clock agrees with the other members' again")
+                                 : cat("this machine's clock is off by ", -correction_micros / 1'000'000,
+                                       " s from the other members' clocks. This node uses the cluster's time "
+                                       "instead; correct the clock"));
   }
   if (doubt > Duration::zero() && clock_doubt() == Duration::zero()) {
-    environment_.log.warning("node",
-                             cat("half of the clocks that are heard are ", doubt / std::chrono::seconds(1),
-                                 " s ahead of the others: what is put with a ttl may last so much longer; "
-                                 "correct the wrong ones"));
+    environment_.log.warning(
+        "node", cat("half of the reachable members' clocks are ", doubt / std::chrono::seconds(1),
+                    " s ahead of the others, so values with a TTL may expire that much later; correct the "
+                    "wrong clocks"));
   }
   coordinator_.set_clock_doubt(doubt);
   clock_correction_micros_ = correction_micros;

@@ -29,7 +29,7 @@ void read_into(Engine& engine, const ReadRecord& read, RecordRead& result) {
   result.sums = std::move(found.sums);
 }
 
-Status passed_over() { return unavailable("timed out before it was read"); }
+Status passed_over() { return unavailable("timed out while waiting for a disk read"); }
 
 }  // namespace
 

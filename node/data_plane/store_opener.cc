@@ -73,24 +73,27 @@ Result<RingDescription> check_or_found(Engine& engine, const Identity& identity,
     const bool is_member =
         ring->cluster == identity.cluster && self != nullptr && self->disk == identity.disk;
     if (is_member && self->lost) {
-      return forbidden(cat(identity.name, " was declared lost by `ring force` in lineage ", ring->lineage,
-                           ", epoch ", ring->epoch, "; what it holds is never served again. Empty the ",
-                           "directory to join anew"));
+      return forbidden(cat(
+          identity.name, " was declared lost by `ring force` in lineage ", ring->lineage, ", epoch ",
+          ring->epoch,
+          ". Its data will not be served again. To rejoin, empty the data directory and start with --join"));
     }
     if (is_member) return ring;
     if (ring->cluster == identity.cluster) {
-      return forbidden(cat(identity.name, " is no member of its cluster any more since epoch ", ring->epoch,
-                           ": ", self == nullptr ? "it was removed" : "another directory has taken its place",
-                           "; what it holds is never served again. Empty the directory to join anew"));
+      return forbidden(cat(
+          identity.name, " is no longer a member of its cluster as of epoch ", ring->epoch, ": ",
+          self == nullptr ? "it was removed" : "a node with another data directory has replaced it",
+          ". Its data will not be served again. To rejoin, empty the data directory and start with --join"));
     }
-    return corruption(cat("the ring in db/ is of cluster ", hex(ring->cluster.value),
-                          " and doesn't have node ", display_key(identity.name), " of IDENTITY (cluster ",
-                          hex(identity.cluster.value), "): they are not of one data directory"));
+    return corruption(cat("the ring in db/ belongs to cluster ", hex(ring->cluster.value),
+                          " and does not list node ", display_key(identity.name),
+                          " from the file IDENTITY (cluster ", hex(identity.cluster.value),
+                          "): db/ and IDENTITY come from different data directories"));
   }
   if (!founding.bootstrap) {
     return invalid_argument(
-        "there is no data here yet: --bootstrap founds a cluster, --join HOST:PORT joins one, --dev starts a "
-        "single node to try things on");
+        "the data directory holds no data yet. Use --bootstrap to create a cluster, --join HOST:PORT to join "
+        "one, or --dev for a single test node");
   }
   Result<RingDescription> ring = found_ring(identity, founding);
   if (!ring.ok()) return ring;

@@ -14,10 +14,10 @@ void log_lineage(Log& log, const RingDescription& present, const RingDescription
   for (const Member& member : next.members) {
     if (member.lost) lost += (lost.empty() ? "" : ", ") + member.name;
   }
-  log.warning("gossip",
-              cat("the ring was forced: epoch ", next.epoch, " starts lineage ", next.lineage,
-                  ", and follows epoch ", present.epoch, " of lineage ", present.lineage,
-                  " here. Declared lost: ", lost.empty() ? "nobody" : lost, "; what only they had is lost"));
+  log.warning("gossip", cat("the ring was forced: epoch ", next.epoch, " starts lineage ", next.lineage,
+                            " and replaces epoch ", present.epoch, " of lineage ", present.lineage,
+                            " on this node. Declared lost: ", lost.empty() ? "none" : lost,
+                            "; writes that only those nodes held are lost"));
 }
 
 void force_ring(ClusterMember& member, Environment& environment, const ClientForceRing& request,

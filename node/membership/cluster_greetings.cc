@@ -5,6 +5,7 @@
 
 #include "base/text.h"
 #include "node/membership/epoch_gate.h"
+#include "node/membership/founder.h"
 #include "node/membership/health_log.h"
 
 namespace ringkv {
@@ -106,10 +107,10 @@ void ClusterGreetings::on_seed(const Address& seed, const Result<PeerWelcome>& f
     // A member that has lost its disk and founded a second cluster must not keep the first one from starting.
     const Member* namesake = ring().description().find_member(found->name);
     if (namesake != nullptr && links_.address_of(namesake->node) == seed) return introduction_.on_seed(false);
-    return introduction_.on_foreign_seed(
-        forbidden(cat(settings_.self.name, " is a member of cluster ", hex(settings_.self.cluster.value),
-                      ", and ", found->name, " at ", seed, " of cluster ", hex(found->cluster.value),
-                      ": --join with its own members, or start an empty directory")));
+    return introduction_.on_foreign_seed(forbidden(cat(
+        settings_.self.name, " is a member of cluster ", hex(settings_.self.cluster.value), ", but ",
+        found->name, " at ", seed, " belongs to cluster ", hex(found->cluster.value),
+        ": give --join the addresses of this node's own cluster, or start with an empty data directory")));
   }
   const bool is_other = found.ok() && found->cluster && found->node != settings_.self.node;
   const bool is_own = is_other && ring().description().find_member(found->node) != nullptr;
@@ -131,7 +132,7 @@ void ClusterGreetings::on_seed(const Address& seed, const Result<PeerWelcome>& f
 void ClusterGreetings::on_hello(const PeerHello& hello, const Answer& answer) {
   if (hello.channel == PeerChannel::kIdentify) {
     if (hello.to && hello.to != settings_.self.node) {
-      return answer(unavailable(cat("node ", hex(hello.to.value), " was meant, and this is ",
+      return answer(unavailable(cat("expected node ", hex(hello.to.value), " at this address, but found ",
                                     settings_.self.name, ", node ", hex(settings_.self.node.value))));
     }
     return answer(welcome_for(hello));
@@ -141,6 +142,12 @@ void ClusterGreetings::on_hello(const PeerHello& hello, const Answer& answer) {
     case PeerBook::Verdict::Kind::kWelcome:
       return welcome(hello, answer);
     case PeerBook::Verdict::Kind::kRefuse:
+      // The refusal is UNAVAILABLE so that the other cluster's node keeps running, but it needs an operator
+      // now.
+      if (claims_this_address(hello, settings_.self.cluster)) {
+        refusals_.tell(hello.node, "two clusters use this address", forbidden(verdict.status.message()),
+                       environment_.clock.now());
+      }
       return answer(std::move(verdict.status));
     case PeerBook::Verdict::Kind::kAskFirst:
       break;
@@ -151,10 +158,10 @@ void ClusterGreetings::on_hello(const PeerHello& hello, const Answer& answer) {
       [this, alive = alive_, hello, answer, known = verdict.known](const Result<PeerWelcome>& found) {
         if (!*alive) return;
         if (found.ok() && found->node == hello.node && found->boot != hello.boot) {
-          return answer(forbidden(cat(
-              "node ", hello.name, " runs already at ", known.peer_address, ", and the one at ",
-              hello.peer_address, " has the same identity: one of the two directories is a copy; stop it, ",
-              "empty its directory and join it under a name of its own")));
+          return answer(forbidden(cat("node ", hello.name, " is already running at ", known.peer_address,
+                                      ", and the one at ", hello.peer_address,
+                                      " has the same identity, so one of the two data directories is a copy. "
+                                      "Stop the copy, empty its directory and join it under another name")));
         }
         // Much may have come while it was asked.
         const PeerBook::Verdict now = book_.judge(hello, ring().description());
@@ -204,7 +211,7 @@ bool ClusterGreetings::on_welcome(const PeerWelcome& welcome, const Address& add
   if (welcome.cluster != settings_.self.cluster || book_.is_over(welcome.node, welcome.boot)) return false;
   if (!PeerBook::names(ring().description(), welcome.node, welcome.disk)) return false;
   if (Status why = check_features(ring().description(), welcome.name, welcome.features); !why.ok()) {
-    refusals_.tell(welcome.node, "is not talked to", why, environment_.clock.now());
+    refusals_.tell(welcome.node, "not connecting to a member", why, environment_.clock.now());
     return false;
   }
   if (std::optional<MetaRecord> record = book_.accept(welcome, address)) {
@@ -234,7 +241,7 @@ void ClusterGreetings::raise_generation(uint64_t known) {
 }
 
 void ClusterGreetings::on_refused(NodeId node, const Status& why) {
-  refusals_.tell(node, cat("refused by ", log_name(ring().description(), node)), why,
+  refusals_.tell(node, cat("handshake refused by ", log_name(ring().description(), node)), why,
                  environment_.clock.now());
   if (why.code() == StatusCode::kStaleEpoch) {
     doubt_wholeness(node);
@@ -255,10 +262,9 @@ void ClusterGreetings::on_refused(NodeId node, const Status& why) {
 // directory lacks, and may be out of reach again before it can say which.
 void ClusterGreetings::doubt_wholeness(NodeId node) {
   if (std::exchange(doubts_wholeness_, true)) return;
-  environment_.log.warning(
-      "node",
-      cat("node ", hex(node.value), " has met ", settings_.self.name, " in a generation that its data ",
-          "directory doesn't remember: it fetches what it may lack before it answers reads"));
+  environment_.log.info(
+      "node", cat(log_name(ring().description(), node), " has seen a start of ", settings_.self.name,
+                  " that this data directory has no record of; catching up before serving reads"));
   data_plane_.lose_all();
 }
 

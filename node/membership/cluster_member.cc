@@ -78,21 +78,25 @@ ClusterMember::ClusterMember(Environment& environment, Settings settings, DataPl
                  const Member* member = ring().description().find_member(node);
                  return member == nullptr ? hex(node.value) : member->name;
                }),
-      newcomers_({.ring = [this]() -> const Ring& { return ring(); },
-                  .health = [this](NodeId node) { return detector_->health(node); },
-                  .address = [this](NodeId node) { return links_.address_of(node); },
-                  .states = [this] { return gossip_->all(); },
-                  .change_ring =
-                      [this](RingEdit edit, RingChanger::Done done) {
-                        change_ring(std::move(edit), environment_.clock.now() + kJoinDecidedWithin,
-                                    std::move(done));
-                      },
-                  .learn =
-                      [this](const PeerState& state) {
-                        gossip_->learn(state);
-                        learn_addresses();
-                      }},
-                 links) {
+      newcomers_(
+          {.self = settings_.self.node,
+           .ring = [this]() -> const Ring& { return ring(); },
+           .health = [this](NodeId node) { return detector_->health(node); },
+           .address =
+               [this](NodeId node) {
+                 return node == settings_.self.node ? settings_.self.peer_address : links_.address_of(node);
+               },
+           .states = [this] { return gossip_->all(); },
+           .change_ring =
+               [this](RingEdit edit, RingChanger::Done done) {
+                 change_ring(std::move(edit), environment_.clock.now() + kJoinDecidedWithin, std::move(done));
+               },
+           .learn =
+               [this](const PeerState& state) {
+                 gossip_->learn(state);
+                 learn_addresses();
+               }},
+          links) {
   epoch_on_disk_ = ring().epoch();
   driver_.set_ring(ring_view(), environment_.clock.now());
   make_cores();
@@ -213,13 +217,15 @@ void ClusterMember::on_welcomed_by(const PeerWelcome& welcome) {
 // What this directory holds is not all, and what it promised isn't known here any more.
 void ClusterMember::on_remembered_by(const PeerWelcome& welcome) {
   if (!older_copy_.on_remembered(welcome.boots_known)) return;
-  environment_.log.error(
-      "node",
-      cat(welcome.name, " has met ", settings_.self.name, " in a life that this data directory knows ",
-          "nothing of (the latest that it has met before: boot ", hex(welcome.boots_known.front().value),
-          "): it is an older copy of itself, put back from a backup perhaps. It fetches what it lacks "
-          "before it answers reads, and for two rings from now its vote counts only where all voters "
-          "answer"));
+  if (!std::exchange(older_copy_logged_, true)) {
+    const std::string& name = settings_.self.name;
+    environment_.log.error("node", cat("this data directory is an older copy of ", name,
+                                       " (restored from a backup?): ", welcome.name, " has seen a run of ",
+                                       name, " that it has no record of (the latest was ",
+                                       hex(welcome.boots_known.front().value), "). ", name,
+                                       " is catching up, and serves reads when it is done. For the next two "
+                                       "ring changes, its vote counts only if all voters are up"));
+  }
   data_plane_.lose_all();
   own_votes_void_ = register_.proposing();
   roll_call_.forget(settings_.self.node);
@@ -245,7 +251,7 @@ void ClusterMember::on_join(const JoinRequest& request, std::function<void(JoinA
   newcomers_.on_join(request, [this, alive = alive_, request, answer = std::move(answer)](JoinAnswer given) {
     if (*alive && !given.status.ok() && !given.not_yet) {
       environment_.log.warning("gossip", cat("node ", request.name, " at ", request.peer_address,
-                                             " doesn't join: ", given.status.message()));
+                                             " was not admitted: ", given.status.message()));
     }
     answer(std::move(given));
   });
@@ -331,11 +337,11 @@ void ClusterMember::drive_change(Time now) {
     if (!why_absent_stay_.empty()) environment_.log.warning("node", why_absent_stay_);
   }
   if (!step) return;
-  const std::string what = cat("proposes after epoch ", ring.epoch, ": ", step->what);
+  const std::string what = cat("proposing a ring change after epoch ", ring.epoch, ": ", step->what);
   step->is_loss ? environment_.log.warning("node", what) : environment_.log.info("node", what);
   change_ring(std::move(step->edit), now + RingDriver::kTurn, [this, alive = alive_](const Status& status) {
     if (*alive && !status.ok())
-      environment_.log.warning("node", cat("the change of the ring waits: ", status.message()));
+      environment_.log.warning("node", cat("the ring change is delayed: ", status.message()));
   });
 }
 
@@ -494,27 +500,28 @@ void ClusterMember::end_membership(const Ring& last, const Status& why) {
 void ClusterMember::adopt(std::string_view description, std::function<void()> on_disk) {
   Result<RingDescription> next = decode_ring_description(description);
   if (!next.ok() || next->cluster != settings_.self.cluster) {
-    environment_.log.error("gossip", cat("a ring that was sent here isn't taken: ",
-                                         next.ok() ? "it is another cluster's" : next.status().message()));
+    environment_.log.error("gossip",
+                           cat("ignored a ring that another node sent: ",
+                               next.ok() ? "it belongs to another cluster" : next.status().message()));
     return;
   }
   if (EpochGate::RingOrder(next->lineage, next->epoch) <= EpochGate::order_of(ring())) return;
   // This node was downgraded after it had listed the feature. The others refuse it once they have that ring.
   if (Status status = check_features(*next, settings_.self.name, settings_.self.features); !status.ok())
-    return environment_.log.error("gossip",
-                                  cat("a ring that was sent here is not taken: ", status.message()));
+    return environment_.log.error("gossip", cat("ignored a ring that another node sent: ", status.message()));
   log_lineage(environment_.log, ring().description(), *next);
   const Member* self = next->find_member(settings_.self.node);
   Status fenced;
   if (self != nullptr && self->disk == settings_.self.disk && self->lost) {
-    fenced = forbidden(cat(settings_.self.name, " was declared lost by `ring force` in lineage ",
-                           next->lineage, ", epoch ", next->epoch,
-                           "; what it holds is never served again. Empty the ", "directory to join anew"));
+    fenced = forbidden(cat(
+        settings_.self.name, " was declared lost by `ring force` in lineage ", next->lineage, ", epoch ",
+        next->epoch,
+        ". Its data will not be served again. To rejoin, empty the data directory and start with --join"));
   } else if (self == nullptr || self->disk != settings_.self.disk) {
-    fenced =
-        forbidden(cat(settings_.self.name, " is no member of the cluster any more since epoch ", next->epoch,
-                      ": ", self == nullptr ? "it was removed" : "another directory has taken its place",
-                      "; what it holds is never served again"));
+    fenced = forbidden(
+        cat(settings_.self.name, " is no longer a member of the cluster as of epoch ", next->epoch, ": ",
+            self == nullptr ? "it was removed" : "a node with another data directory has replaced it",
+            ". Its data will not be served again"));
   }
   const std::optional<Ring> last = fenced.ok() ? std::nullopt : std::optional<Ring>(ring());
   const std::vector<NodeId> before = others_;
@@ -546,7 +553,7 @@ void ClusterMember::forget_removed(const std::vector<NodeId>& before) {
   for (const NodeId node : removed) {
     health_log_.forget(node);
     callbacks_.on_removed(
-        node, not_found(cat("node ", hex(node.value), " is no member of this cluster any more since epoch ",
+        node, not_found(cat("node ", hex(node.value), " is no longer a member of this cluster as of epoch ",
                             ring().epoch())));
   }
 }

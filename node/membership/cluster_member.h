@@ -154,6 +154,7 @@ class ClusterMember final : private ClusterGreetings::Observer {
   ClusterGreetings greetings_;
   EpochRegister register_;
   OlderCopy older_copy_;
+  bool older_copy_logged_ = false;
   bool own_votes_void_ = false;  // those in the proposal under way
   TransferLimit transfer_limit_;
   Absences absences_;

@@ -91,7 +91,7 @@ void EpochGate::refuse_stale(NodeId from, const Ring& ring, const PeerMessage& m
   }
   refuse(
       from, ring, message,
-      {StatusCode::kStaleEpoch, cat("the request was routed by an earlier ring than epoch ", ring.epoch())});
+      {StatusCode::kStaleEpoch, cat("the request was routed with a ring older than epoch ", ring.epoch())});
 }
 
 void EpochGate::refuse(NodeId from, const Ring& ring, const PeerMessage& message, const Status& why) {
@@ -119,7 +119,8 @@ void EpochGate::hold(NodeId from, RingOrder theirs, const Ring& ring, PeerMessag
   const size_t bytes = bytes_of(message);
   if (held_.size() >= kHeldMax || held_bytes_ + bytes > kHeldBytesMax) {
     ++statistics_.dropped;
-    return refuse(from, ring, message, overloaded("too much waits here for a ring that is on its way"));
+    return refuse(from, ring, message,
+                  overloaded("too many requests are waiting for a newer ring to reach this node"));
   }
   ++statistics_.held;
   held_bytes_ += bytes;
@@ -147,7 +148,8 @@ void EpochGate::tick(const Ring& ring, Time now) {
     held_.pop_front();
     held_bytes_ -= bytes_of(held.message);
     ++statistics_.dropped;
-    refuse(held.from, ring, held.message, unavailable("the ring that it was routed by has not come here"));
+    refuse(held.from, ring, held.message,
+           unavailable("the request was routed with a newer ring that has not reached this node"));
   }
 }
 

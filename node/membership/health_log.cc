@@ -30,12 +30,12 @@ void HealthLog::look(const RingDescription& ring, NodeId node, const FailureDete
       return log_.info("gossip", cat(who, " answers this node again"));
     case Trouble::kDown:
       return log_.warning("gossip", cat(who,
-                                        " is DOWN: it has answered no probes for seconds, and requests go "
-                                        "around it. Look at its process and its network"));
+                                        " is DOWN: it has not answered probes for several seconds, so "
+                                        "requests go to other nodes. Check its process and its network"));
     case Trouble::kUnheard:  // nobody else can say so: to the others all is well
       return log_.warning("gossip", cat(who,
-                                        " is heard by others and doesn't answer this node: requests go "
-                                        "around it. Look at the network between the two"));
+                                        " answers other nodes but not this one, so requests go to other "
+                                        "nodes. Check the network between the two"));
   }
 }
 

@@ -18,6 +18,16 @@ bool is_final(const Status& status) {
          status.code() == StatusCode::kInvalidArgument;
 }
 
+// PeerErrands begins the failure of a connection with the address. Any other text is the seed's own answer.
+bool is_connection_failure(const Address& seed, const std::string& failure) {
+  return failure.starts_with(seed + ": ");
+}
+
+std::string seed_failure_text(const Address& seed, const std::string& name, const std::string& failure) {
+  return is_connection_failure(seed, failure) ? failure
+                                              : cat(seed, " is up but can't admit ", name, ": ", failure);
+}
+
 }  // namespace
 
 Joiner::Joiner(PeerLinks& links, Log& log, Settings settings, Done done)
@@ -58,7 +68,8 @@ void Joiner::on_answer(const Address& seed, JoinAnswer answer) {
   }
   std::string& known = failures_[seed];
   if (known != answer.status.message()) {
-    log_.info("node", cat(seed, " doesn't let it join yet: ", answer.status.message()));
+    log_.info("node", cat("not joined yet: ",
+                          seed_failure_text(seed, settings_.request.name, answer.status.message())));
     known = answer.status.message();
   }
 }
@@ -90,14 +101,18 @@ void Joiner::on_tick(Time now) {
 }
 
 Status Joiner::nobody_answered() const {
+  const std::string& name = settings_.request.name;
   std::string reasons;
+  bool any_answered = false;
   for (const Address& seed : settings_.seeds) {
-    const auto failure = failures_.find(seed);
-    reasons += cat(reasons.empty() ? "" : "; ", seed, ": ",
-                   failure == failures_.end() ? "didn't answer" : failure->second);
+    const auto known = failures_.find(seed);
+    const std::string failure = known == failures_.end() ? seed + ": no answer" : known->second;
+    any_answered = any_answered || !is_connection_failure(seed, failure);
+    reasons += cat(reasons.empty() ? "" : "; ", seed_failure_text(seed, name, failure));
   }
-  return unavailable(cat(settings_.request.name, " could not join the cluster in time: ", reasons,
-                         ". Are those the peer addresses of running members?"));
+  return unavailable(
+      cat(name, " could not join the cluster in time: ", reasons,
+          any_answered ? "" : ". Check that --join lists the peer addresses of running members"));
 }
 
 }  // namespace ringkv

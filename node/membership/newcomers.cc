@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "base/text.h"
+#include "replication/topology/member_tables.h"
 #include "replication/topology/ring_changes.h"
 #include "replication/topology/ring_plans.h"
 #include "storage/engine/data_directory.h"
@@ -19,9 +20,8 @@ template <class Given, class Text>
 Status check_setting(std::string_view flag, const std::optional<Given>& given, const Given& of_ring,
                      Text text) {
   if (!given || *given == of_ring) return {};
-  return invalid_argument(cat("--", flag, " ", text(*given),
-                              " doesn't fit this cluster, which was founded with ", text(of_ring),
-                              ": leave the flag out, or join another cluster"));
+  return invalid_argument(cat("--", flag, " ", text(*given), " does not match this cluster, which has ",
+                              text(of_ring), ": leave the flag out, or join another cluster"));
 }
 
 // What was given to the joiner must be the ring's: nobody should find out later that he got something else.
@@ -38,9 +38,9 @@ Status check_settings(const JoinRequest& request, const RingDescription& ring) {
 
 Status check_versions(const JoinRequest& request) {
   if (request.protocol != kProtocolVersion || request.format != kFormatVersion) {
-    return invalid_argument(cat("the joiner speaks protocol ", request.protocol, " and stores format ",
-                                request.format, ", this cluster ", kProtocolVersion, " and ", kFormatVersion,
-                                ": use the same release"));
+    return invalid_argument(cat("the joining node has protocol ", request.protocol, " and data format ",
+                                request.format, ", but this cluster has protocol ", kProtocolVersion,
+                                " and data format ", kFormatVersion, ": use the same release"));
   }
   if (Status status = check_name("node name", request.name); !status.ok()) return status;
   if (Status status = check_name("rack", request.rack); !status.ok()) return status;
@@ -64,7 +64,7 @@ JoinAnswer refusal_by_ring(Status why) {
 
 JoinAnswer told_to_wait(const std::string& name) {
   return refusal_by_ring(
-      unavailable(cat("a plan must take it in: `kvctl plan join ", name, "` and then `kvctl plan commit`")));
+      unavailable(cat("a plan must add it: run `kvctl plan join ", name, "` and then `kvctl plan commit`")));
 }
 
 // A feature may be recorded while the join is under way, so the ring that the edit is tried on decides.
@@ -144,7 +144,7 @@ void Newcomers::reach_back(const JoinRequest& request, const Answer& answer) {
                     answer(refusal(unavailable(cat(
                         "node ", request.name, " can't be reached back at ", request.peer_address, " (",
                         found.ok() ? cat("node ", found->name, " is there") : found.status().message(),
-                        "): the others must be able to connect to it; see --peer and --advertise-peer"))));
+                        "): the members must be able to connect to it; check --peer and --advertise-peer"))));
                   });
 }
 
@@ -159,7 +159,27 @@ void Newcomers::join(const JoinRequest& request, const Answer& answer) {
       answer);
 }
 
+// Without a majority the proposal would outlast the joiner's request, and the joiner would never learn why.
+// Only voters that are DOWN count as missing, because one that has just joined is unreachable for a moment.
+Status Newcomers::check_voters(const RingEdit& edit) const {
+  const RingDescription& ring = member_.ring().description();
+  size_t voters = 0;
+  std::vector<ringkv::Member> down;
+  for (const ringkv::Member& member : ring.members) {
+    if (!member.voter) continue;
+    ++voters;
+    if (member.node != member_.self && member_.health(member.node) == Health::kDown) down.push_back(member);
+  }
+  // An edit that fails has its own reason, for which no vote is needed.
+  if (2 * down.size() < voters || !edit(ring).ok()) return {};
+  return unavailable(cat(
+      "a join needs ", voters / 2 + 1, " of the ", voters, " voters, and these are down: ", names_of(down),
+      ". Start them with their data directories, or see `kvctl ring force --help` if those are lost"));
+}
+
 void Newcomers::wait(const JoinRequest& request, const Answer& answer) {
+  if (Status status = check_voters(waits(member_of(request))); !status.ok())
+    return answer(refusal(std::move(status)));
   member_.change_ring(if_it_has_the_features(request, waits(member_of(request))),
                       [alive = alive_, request, answer](Status status) {
                         if (!*alive) return;
@@ -171,24 +191,26 @@ void Newcomers::wait(const JoinRequest& request, const Answer& answer) {
 // answers where it was.
 void Newcomers::take_place(const JoinRequest& request, const ringkv::Member& member, const Answer& answer) {
   const Address address = member_.address(member.node);
-  const auto is_up = [request, name = member.name, address](std::string_view how) {
-    return forbidden(cat("the name ", name, " belongs to a member at ", address, ", which ", how,
-                         ": the newcomer at ", request.peer_address,
-                         " needs another name, or that node must be stopped first"));
-  };
-  const auto ask = [this, alive = alive_, request, answer, is_up, member](const Result<PeerWelcome>& found) {
+  const Status in_use =
+      forbidden(cat("the name ", member.name, " is used by the running node at ", address,
+                    ". Choose another name for the node at ", request.peer_address,
+                    " with --name (Options::name). To replace the running node, stop it first"));
+  if (member.node == member_.self) return answer(refusal(in_use));
+  const auto ask = [this, alive = alive_, request, answer, in_use, member](const Result<PeerWelcome>& found) {
     if (!*alive) return;
-    if (found.ok() && found->node == member.node) return answer(refusal(is_up("is up")));
+    if (found.ok() && found->node == member.node) return answer(refusal(in_use));
     if (member.rack != request.rack || member.weight != request.weight) {
-      return answer(refusal(invalid_argument(
-          cat("member ", member.name, " is in rack ", member.rack, " with weight ", member.weight,
-              ", and the newcomer that would take its place says rack ", request.rack, " and weight ",
-              request.weight, ": start it with the member's"))));
+      return answer(refusal(invalid_argument(cat(
+          "member ", member.name, " is in rack ", member.rack, " with weight ", member.weight,
+          ", but the joining node has the same name with rack ", request.rack, " and weight ", request.weight,
+          ". To replace that member, use its --rack and --weight. To add a node, choose another name with "
+          "--name (Options::name)"))));
     }
     if (member_.health(member.node) != Health::kDown) {
       return answer(refusal(unavailable(cat(
-          "the name ", member.name, " belongs to a member that doesn't answer but isn't known to be down ",
-          "yet: try again in some seconds"))));
+          "the name ", member.name,
+          " belongs to a member that doesn't answer but isn't known to be down yet. To replace that member, "
+          "try again in a few seconds. To add a node, choose another name with --name (Options::name)"))));
     }
     links_.identify(request.peer_address, request.node, kReachBackWithin,
                     [this, alive, request, answer, lost = member.disk](const Result<PeerWelcome>& back) {
@@ -196,10 +218,10 @@ void Newcomers::take_place(const JoinRequest& request, const ringkv::Member& mem
                       if (back.ok()) return replace(request, lost, answer);
                       answer(refusal(unavailable(cat("node ", request.name, " can't be reached back at ",
                                                      request.peer_address, " (", back.status().message(),
-                                                     "): see --peer and --advertise-peer"))));
+                                                     "): check --peer and --advertise-peer"))));
                     });
   };
-  if (address.empty()) return ask(unavailable("no address of it is known"));
+  if (address.empty()) return ask(unavailable("its address is not known"));
   links_.identify(address, member.node, kReachBackWithin, ask);
 }
 
@@ -208,6 +230,7 @@ void Newcomers::replace(const JoinRequest& request, DiskId lost, const Answer& a
 }
 
 void Newcomers::change(const JoinRequest& request, RingEdit edit, const Answer& answer) {
+  if (Status status = check_voters(edit); !status.ok()) return answer(refusal(std::move(status)));
   member_.change_ring(if_it_has_the_features(request, std::move(edit)),
                       [this, alive = alive_, request, answer](Status status) {
                         if (!*alive) return;

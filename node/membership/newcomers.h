@@ -22,6 +22,7 @@ class Newcomers {
  public:
   // What it looks at at each step, since rings and opinions change meanwhile.
   struct Member {
+    NodeId self;
     std::function<const Ring&()> ring;
     std::function<Health(NodeId)> health;
     std::function<Address(NodeId)> address;  // peer address; empty: unknown
@@ -42,6 +43,7 @@ class Newcomers {
   void replace(const JoinRequest& request, DiskId lost, const Answer& answer);
   void wait(const JoinRequest& request, const Answer& answer);
   void change(const JoinRequest& request, RingEdit edit, const Answer& answer);
+  Status check_voters(const RingEdit& edit) const;
   JoinAnswer accepted() const;
 
   const Member member_;

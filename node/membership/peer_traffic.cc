@@ -37,7 +37,7 @@ void PeerTraffic::on_message(NodeId from, EpochGate::RingOrder theirs, PeerMessa
   if (is_gossip) return;
   if (!serves_reads_ && is_read(message))
     return gate_.refuse(from, life_.ring(), message,
-                        unavailable("is starting: it hasn't heard all members yet"));
+                        unavailable("is starting and has not heard from all members yet"));
   gate_.on_message(from, theirs, life_.ring(), std::move(message), now);
 }
 

@@ -14,7 +14,8 @@ Result<RingDescription> RingChanger::next_of(const Change& change, const Ring& r
   if (!next.ok() || *next == present) return next;
   const Member* self = present.find_member(self_);
   if (self != nullptr && next->find_member(self_) == nullptr) {
-    return forbidden(cat(self->name, " would be no member of the cluster by this: ask another node"));
+    return forbidden(
+        cat(self->name, " cannot make a change that removes it from the cluster: ask another node"));
   }
   next->epoch = present.epoch + 1;
   return next;
@@ -24,7 +25,9 @@ void RingChanger::start(const Ring& ring, Time now, GossipOutbox& outbox) {
   while (!changes_.empty() && changes_.front().proposed.empty() && !register_.proposing()) {
     Change& change = changes_.front();
     if (now >= change.deadline) {
-      finish(change.tried ? undecided({}) : unavailable("the ring was changed by others until time ran out"));
+      finish(change.tried
+                 ? undecided({})
+                 : unavailable("timed out, because other ring changes kept coming first; try again"));
       continue;
     }
     const Result<RingDescription> next = next_of(change, ring);
@@ -73,10 +76,10 @@ Status RingChanger::undecided(const EpochRegister::Outcome& outcome) const {
     return text;
   };
   return unknown_outcome(
-      cat("the ring wasn't changed in time, and may yet be: a majority of its voters must agree",
+      cat("the ring change timed out, but may still take effect: a majority of the voters must agree",
           naming(", and these didn't answer: ", outcome.silent),
-          naming("; these are older copies of themselves, and count only where all voters answer (else: "
-                 "`kvctl ring force`): ",
+          naming("; these run on an older copy of their data directory, so their votes count only if all "
+                 "voters answer (if a voter is gone for good, see `kvctl ring force --help`): ",
                  outcome.forgetful),
           "; see `kvctl ring` and try again"));
 }

@@ -27,7 +27,8 @@ class RingChanger {
   // enough voters answered in time.
   // FORBIDDEN where this node would be no member any more; OVERLOADED when too many wait already.
   void change(RingEdit edit, Time deadline, Done done) {
-    if (changes_.size() >= kChangesMax) return done(overloaded("too many changes of the ring wait already"));
+    if (changes_.size() >= kChangesMax)
+      return done(overloaded("too many ring changes are waiting; try again later"));
     changes_.push_back({std::move(edit), deadline, std::move(done)});
   }
 

@@ -72,7 +72,7 @@ void RollCall::end_expired(const Electorate& ring, Time now) {
   }
   if (expired.empty()) return;
   end(std::move(expired),
-      unavailable(cat("timed out: ", answers_.size(), " of ", ring.seats.size(), " answered")));
+      unavailable(cat("timed out: ", answers_.size(), " of ", ring.seats.size(), " voters answered")));
 }
 
 void RollCall::end_all(const Status& status) {

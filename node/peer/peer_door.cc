@@ -73,7 +73,7 @@ size_t PeerDoor::on_bytes(ConnectionId id, std::string_view available) {
 bool PeerDoor::on_frame(ConnectionId id, Connection& connection, const Frame& frame) {
   if (std::holds_alternative<Welcomed>(connection.state)) return on_message(id, connection, frame);
   if (std::holds_alternative<Ungreeted>(connection.state)) return on_greeting(id, connection, frame);
-  refuse(id, connection, invalid_argument("it speaks before it has been answered"));
+  refuse(id, connection, invalid_argument("it sent a message before the handshake had finished"));
   return false;
 }
 
@@ -101,7 +101,7 @@ bool PeerDoor::on_hello(ConnectionId id, Connection& connection, const PeerHello
   }
   const Who who{hello.node, hello.boot, hello.channel};
   if (!make_room(who)) {
-    refuse(id, connection, overloaded("other connections of this node are being greeted"));
+    refuse(id, connection, overloaded("too many handshakes from the same node are in progress"));
     return false;
   }
   connection.state = Judged{who, clock_.now() + kJudgeWithin};
@@ -142,7 +142,8 @@ void PeerDoor::answer_hello(ConnectionId id, const Who& who, const Result<PeerWe
   }
   if (!answer.ok()) {
     ++statistics_.refused_greetings;
-    refusals_.tell(who.node, cat("node ", hex(who.node.value), " at ", connection->from, " isn't welcome"),
+    refusals_.tell(who.node,
+                   cat("refused a connection from node ", hex(who.node.value), " at ", connection->from),
                    answer.status(), clock_.now());
     codec_.encode_refusal(answer.status(), transport_.output(id));
     return end(id);
@@ -207,20 +208,22 @@ bool PeerDoor::on_message(ConnectionId id, Connection& connection, const Frame& 
 
 Status PeerDoor::take_part(Welcomed& welcomed, std::string_view values) {
   if (welcomed.parts.size() + values.size() > kPeerMessageBytesMax)
-    return invalid_argument(cat("a message of more than ", kPeerMessageBytesMax, " bytes"));
+    return invalid_argument(cat("a message is larger than the limit of ", kPeerMessageBytesMax, " bytes"));
   if (parts_bytes_ + values.size() > kPartsBytesMax)
-    return overloaded(cat("large messages of all nodes have more than ", human_bytes(kPartsBytesMax)));
+    return overloaded(
+        cat("the large messages being received from all nodes exceed ", human_bytes(kPartsBytesMax)));
   welcomed.parts.append(values);
   parts_bytes_ += values.size();
   return {};
 }
 
 Status PeerDoor::check(const Who& who, const PeerMessage& message) const {
-  if (channel_of(message) != who.channel) return invalid_argument("a message on the wrong connection");
+  if (channel_of(message) != who.channel)
+    return invalid_argument("a message arrived on the wrong connection");
   const std::optional<NodeId> speaker = std::visit(SpeakerOf(), message);
   if (!speaker || *speaker == who.node) return {};
   return forbidden(
-      cat("it has greeted as node ", hex(who.node.value), " and speaks as node ", hex(speaker->value)));
+      cat("it connected as node ", hex(who.node.value), " but sent a message as node ", hex(speaker->value)));
 }
 
 // ---- ending
@@ -228,8 +231,8 @@ Status PeerDoor::check(const Who& who, const PeerMessage& message) const {
 void PeerDoor::keep_only(NodeId node, Boot boot) {
   for (const auto& [id, who] : welcomed_of(node)) {
     if (who.boot == boot) continue;
-    const Status over =
-        forbidden(cat("node ", hex(node.value), " has started anew; this life of it is over"));
+    const Status over = forbidden(
+        cat("node ", hex(node.value), " has restarted; connections from its earlier run are refused"));
     codec_.encode_refusal(over, transport_.output(id));
     end(id);
   }
@@ -260,7 +263,8 @@ void PeerDoor::close_all() {
 
 void PeerDoor::refuse(ConnectionId id, const Connection& connection, const Status& why) {
   ++statistics_.refused_frames;
-  log_.warning("node", cat("a node's connection from ", connection.from, " ended: ", escaped(why.message())));
+  log_.warning("node",
+               cat("closed the peer connection from ", connection.from, ": ", escaped(why.message())));
   codec_.encode_refusal(why, transport_.output(id));
   end(id);
 }

@@ -101,7 +101,7 @@ void PeerErrands::on_frame(Errand& errand, const Frame& frame) {
 
 Status PeerErrands::take_part(Errand& errand, const Frame& frame) {
   if (errand.parts.size() + frame.values.size() > kPeerMessageBytesMax)
-    return invalid_argument(cat("an answer of more than ", kPeerMessageBytesMax, " bytes"));
+    return invalid_argument(cat("the answer is larger than the limit of ", kPeerMessageBytesMax, " bytes"));
   errand.parts.append(frame.values);
   return {};
 }

@@ -93,8 +93,8 @@ size_t PeerLink::drop_waiting() {
 Status PeerLink::send(const PeerMessage& message, const SenderRing& ring, Time now, Duration delay,
                       PeerCodec& codec, Transport& transport) {
   if (held_bytes(transport) > kLinkHeldBytesMax || waiting_.size() >= kLinkWaitingMessagesMax)
-    return overloaded(
-        cat(waiting_.size(), " messages of ", human_bytes(held_bytes(transport)), " wait already"));
+    return overloaded(cat(waiting_.size(), " messages (", human_bytes(held_bytes(transport)),
+                          ") are already waiting to be sent"));
   if (is_up() && waiting_.empty() && delay == Duration::zero())
     return codec.encode(message, ring, now, transport.output(connection()));
 

@@ -75,7 +75,7 @@ void PeerLinks::close_all() {
       statistics_.dropped_messages += link.reset();
     }
   }
-  errands_.cancel_all(unavailable("this node ends its connections"));
+  errands_.cancel_all(unavailable("this node is closing its connections"));
 }
 
 bool PeerLinks::owns(ConnectionId connection) const {
@@ -96,12 +96,12 @@ void PeerLinks::send(NodeId to, const PeerMessage& message, uint64_t lineage, ui
   const bool has_room = held <= kMuch || held_bytes_ <= kAllLinksHeldBytesMax;
   const Status sent =
       has_room ? link->send(message, {lineage, epoch}, clock_.now(), faults_.delay_of(to), codec_, transport_)
-               : overloaded("all links together hold too much");
+               : overloaded("too much data is waiting to be sent to other nodes");
   held_bytes_ += link->held_bytes(transport_) - held;
   watch(*link);
   if (sent.ok()) return;
   ++statistics_.dropped_messages;
-  log_.debug("node", cat("a message to node ", hex(to.value), " is dropped: ", sent.message()));
+  log_.debug("node", cat("a message to node ", hex(to.value), " was dropped: ", sent.message()));
 }
 
 // ---- a link's life
@@ -160,7 +160,7 @@ size_t PeerLinks::on_bytes(ConnectionId connection, std::string_view available) 
   } else if (!welcome.ok()) {
     fail(name, welcome.status());
   } else if (!find(name)->is_greeting()) {
-    fail(name, invalid_argument("it has welcomed this node twice"));
+    fail(name, invalid_argument("it answered the handshake twice"));
   } else {
     on_welcome(name, *welcome);
   }
@@ -171,15 +171,16 @@ void PeerLinks::on_welcome(const LinkName& name, PeerWelcome welcome) {
   const ConnectionId connection = find(name)->connection();
   const Address address = peers_.at(name.node).address;
   if (welcome.node != name.node) {
-    return fail(name, unavailable(cat("at ", address, " answers node ", hex(welcome.node.value),
-                                      ", not node ", hex(name.node.value))));
+    return fail(name, unavailable(cat(address, " is node ", hex(welcome.node.value),
+                                      ", not the expected node ", hex(name.node.value))));
   }
   // It has waited for a process that stood still: who answers is true yet, the time isn't.
   if (find(name)->is_overdue(clock_.now())) welcome.wall = 0;
   const bool accepted = callbacks_.on_welcome(welcome, address);
   const PeerLink* link = find(name);
   if (link == nullptr || link->connection() != connection) return;  // ended by what was called
-  if (!accepted) return fail(name, forbidden(cat("who answers at ", address, " may not be talked to")));
+  if (!accepted)
+    return fail(name, forbidden(cat("the node at ", address, " is not accepted as a current member")));
 
   PeerLink& greeted = *find(name);
   const bool maybe_lost = greeted.may_have_lost();

@@ -17,10 +17,11 @@ void RefusalLog::tell(NodeId node, std::string_view what, const Status& why, Tim
   const bool is_new = told.reason != why.message() || now > told.last + kLastsAfter;
   if (is_new) told = {.reason = why.message(), .first = now};
   told.last = now;
-  if (why.code() != StatusCode::kUnavailable || now >= told.first + kLastsAfter) {
+  const bool may_pass = why.code() == StatusCode::kUnavailable || why.code() == StatusCode::kStaleEpoch;
+  if (!may_pass || now >= told.first + kLastsAfter) {
     if (!std::exchange(told.warned, true)) log_.warning(room_, cat(what, ": ", why.message()));
   } else if (is_new) {
-    log_.info(room_, cat(what, ": ", why.message()));
+    log_.debug(room_, cat(what, ": ", why.message()));
   }
 }
 

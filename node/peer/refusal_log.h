@@ -1,6 +1,6 @@
 // Tells the log of refused greetings, which come again every second or two: once, until the reason is
-// another. UNAVAILABLE is part of each start and join, and no warning; but it becomes one when it lasts, as
-// it does where two nodes advertise one address.
+// another. UNAVAILABLE is part of each start and join, and STALE_EPOCH of each restore, so they are logged at
+// debug level. They become a warning when they last, as where two nodes advertise one address.
 #pragma once
 
 #include <map>

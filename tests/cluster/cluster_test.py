@@ -206,6 +206,10 @@ class Joining(unittest.TestCase):
     def test_a_name_that_is_up_is_refused_naming_both(self):
         self.assert_refused(self.newcomer(name="n2"), "n2", self.cluster["n2"].peer)
 
+    def test_the_name_of_the_node_that_is_asked_is_refused_as_in_use(self):
+        n2 = self.cluster["n2"]
+        self.assert_refused(self.newcomer(name="n2", peers=n2.peer), f"used by the running node at {n2.peer}", "--name")
+
     def test_a_copy_of_a_running_node_is_refused(self):
         original = self.cluster["n2"]
         twin = self.newcomer(name="n2")

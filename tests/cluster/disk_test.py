@@ -173,7 +173,7 @@ class FailedSync(unittest.TestCase):
                 self.assertFalse(trigger.exists())
                 wait_until(lambda: node.kvctl("put", "after", "v").returncode == DONE, "the store to be reopened")
                 self.assertEqual(node.json("stats")["store.fences"], 1)
-                self.assertIn("fenced", node.err())
+                self.assertIn("serves no requests until it has reopened", node.err())
                 node.end(signal.SIGKILL)
                 node.start()
                 for key in ("before", "after"):
@@ -207,7 +207,7 @@ class DamagedFiles(unittest.TestCase):
                 self.assertTrue(lossy, f"{key} is missing and nothing was said")
             else:
                 self.assertRegex(answer.stderr,
-                                 rb"(damaged/\d+\.sst|damaged log held) .*--accept-loss|sets a damaged file aside")
+                                 rb"(damaged/\d+\.sst|damaged log held) .*--accept-loss|setting a damaged file aside")
 
     def check_that_loss_can_be_accepted(self, node, values):
         """There is no other owner: what is left is served once an operator says so, and the node is as any other."""

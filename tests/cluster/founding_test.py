@@ -48,6 +48,22 @@ class Bootstrap(unittest.TestCase):
         self.assertEqual((code, self.n1.out()), (FORBIDDEN, b""), said)
 
 
+class Explanations(unittest.TestCase):
+    def test_a_node_logs_its_cluster_and_addresses_when_it_serves(self):
+        with Node() as node:
+            self.assertIn(f"cluster {node.identity()['cluster']}, peer {node.peer_address}, client {node.address},",
+                          node.err())
+
+    def test_a_joiner_is_told_which_voters_are_down(self):
+        with Cluster(2) as cluster:
+            n1, n2 = cluster["n1"], cluster["n2"]
+            self.assertEqual(n1.kvctl("put", "greeting", "hello").returncode, DONE)
+            wipe(n2)
+            n2.launch()
+            why = f"{n1.peer} is up but can't admit n2: a join needs 2 of the 2 voters, and these are down: n2"
+            wait_until(lambda: why in n2.err(), "n2 to say why it can't join")
+
+
 class BootstrapExpect(unittest.TestCase):
     def setUp(self):
         ports = free_ports(6)

@@ -32,6 +32,8 @@ class Gone(unittest.TestCase):
             change(n1, "leave n4")
             wait_joined(n1)
             self.assertEqual(n4.process.wait(30), DONE, n4.err())
+            self.assertRegex(n4.err(), r"\binfo\b.* n4 has left its cluster")
+            self.assertRegex(n1.err(), r"epoch \d+: .*n4 removed")
             digest = n1.json("ring")["digest"]
             code, said = n4.refused()
             self.assertEqual(code, FORBIDDEN, said)

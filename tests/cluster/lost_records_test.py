@@ -74,7 +74,7 @@ class LostRecords(unittest.TestCase):
             cluster.wait_all_up()
             wait_converged(cluster["n2"])
             self.assertEqual([statistic(n1, node, "store.keys") for node in cluster.live()], [KEYS] * 3)
-            self.assertIn("don't match their hashes: the other owners' copies are fetched", n1.err())
+            self.assertIn("don't match their hashes: fetching the data from the other owners", n1.err())
             self.assertEqual(n1.kvctl("scrub").returncode, DONE)
             self.assertEqual(dump(n1), EXPECTED)
 

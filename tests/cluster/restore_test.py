@@ -42,7 +42,7 @@ class Restore(unittest.TestCase):
             for node in cluster.live():
                 back_up(cluster, node)
             put_back(cluster, cluster.live())
-            self.assertIn("an older copy of itself", cluster["n2"].err())
+            self.assertIn("an older copy of n2", cluster["n2"].err())
             self.assert_grows(cluster)
 
     def test_one_of_two_nodes(self):
@@ -50,7 +50,8 @@ class Restore(unittest.TestCase):
             load(cluster["n1"], self.PAIRS)
             back_up(cluster, cluster["n2"])
             put_back(cluster, [cluster["n2"]])
-            self.assertIn("an older copy of itself", cluster["n2"].err())
+            self.assertEqual(cluster["n2"].err().count("an older copy of n2"), 1)
+            self.assertNotIn("start number", cluster["n1"].err() + cluster["n2"].err())
             self.assert_grows(cluster)
 
     def test_one_of_three_is_put_back_and_another_is_lost(self):
@@ -62,7 +63,7 @@ class Restore(unittest.TestCase):
             cluster.forget("n3")
             cluster.wait_for({"n1": "up", "n2": "up", "n3": "down"})
 
-            self.assertIn(b"older copies of themselves", n1.kvctl("bucket", "create", "b").stderr)
+            self.assertIn(b"older copy of their data directory", n1.kvctl("bucket", "create", "b").stderr)
             wait_until(lambda: n1.kvctl("ring", "force", "--lost", "n3", "--yes").returncode == DONE, "the force", 30)
             self.assertEqual(n1.kvctl("bucket", "create", "c").returncode, DONE)
             self.assertEqual(len(dump(n1)), len(self.PAIRS))

@@ -80,6 +80,7 @@ class Foreign(unittest.TestCase):
             for node in (n1, cluster["n2"]):
                 wait_until(lambda: all(cluster_id in node.err() for cluster_id in clusters) and "y2" in node.err(),
                            f"{node.name} to name both clusters", 30)
+            self.assertRegex(y2.err(), r"\bwarn.* two clusters use this address: .*--join")
             wait_joined(y1)
             cluster.wait_for({"n1": "up", "n2": "up", "n3": "down"}, [n1, cluster["n2"]])
             self.assertEqual(set(members(n1)), {"n1", "n2", "n3"})

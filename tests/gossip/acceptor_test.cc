@@ -194,7 +194,8 @@ TEST(VoteRecord, IsCorruptWhereItContradictsItself) {
 TEST(VoteRecord, OfALaterFormatIsRefusedWithBothNumbers) {
   std::string bytes = encode_vote_record(sample_votes());
   bytes[0] = 2;
-  EXPECT_EQ(decode_vote_record(bytes).status(), corruption("votes on disk: format 2, this build reads 1"));
+  EXPECT_EQ(decode_vote_record(bytes).status(),
+            corruption("the votes on disk have format 2, but this release reads format 1"));
 }
 
 }  // namespace

@@ -171,7 +171,8 @@ TEST(PeerBook, AGreetingForANodeOfAnotherClusterIsOnlyToldWhoIsThereNamingBoth) 
   stray.to = NodeId{3};
   stray.cluster = ClusterId{0xC2};
   fixture.expect_refused(stray, StatusCode::kUnavailable,
-                         {"n2", "00000000000000c2", "0000000000000003", "n1", "00000000000000c1"});
+                         {"n2", "00000000000000c2", "0000000000000003", "n1", "00000000000000c1",
+                          "--bootstrap on an empty disk", "--join 10.0.0.2:7402"});
 }
 
 TEST(PeerBook, RefusesItself) {
@@ -473,7 +474,8 @@ TEST(PeerBook, OfALaterFormatIsRefusedWithBothNumbers) {
   std::string bytes = sample_book().encode();
   bytes[0] = 3;
   PeerBook book(kOwn, {});
-  EXPECT_EQ(book.load(bytes), corruption("peers on disk: format 3, this build reads 2"));
+  EXPECT_EQ(book.load(bytes),
+            corruption("the list of peers on disk has format 3, but this release reads format 2"));
 }
 
 TEST(PeerBook, WhoWasDeclaredLostComesBackOnlyEmpty) {

@@ -83,7 +83,7 @@ TEST_F(JudgeHealth, OnlyPartitionsThatTooManyOwnersLackAreUnreadable) {
   EXPECT_TRUE(health().healthy);
   lose(3, {2, 3});
   EXPECT_EQ(health().unreadable_partitions, 1U);
-  EXPECT_TRUE(health().reasons.at(0).starts_with("n2 and n3 are still refilling"));
+  EXPECT_TRUE(health().reasons.at(0).starts_with("n2 and n3 are still catching up"));
 }
 
 TEST_F(JudgeHealth, AMemberThatOnlyCountsItsIncompletePartitionsMayLackAny) {

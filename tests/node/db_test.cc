@@ -69,7 +69,8 @@ TEST(Db, WrongOptionsAreRefusedByName) {
   EXPECT_NE(refused([](Options& o) { o.partitions = 1000; }).find("power of two"), std::string::npos);
   EXPECT_NE(refused([](Options& o) { o.weight = 0; }).find("weight"), std::string::npos);
   EXPECT_NE(refused([](Options& o) { o.name = "no spaces"; }).find("name"), std::string::npos);
-  EXPECT_NE(refused([](Options& o) { o.memory_bytes = 1; }).find("memory"), std::string::npos);
+  EXPECT_NE(refused([](Options& o) { o.memory_bytes = 1; }).find("--memory (Options::memory_bytes)"),
+            std::string::npos);
   EXPECT_NE(refused([](Options& o) { o.client_address = "127.0.0.1"; }).find("127.0.0.1"), std::string::npos);
 }
 

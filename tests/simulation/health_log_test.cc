@@ -54,7 +54,7 @@ TEST_F(HealthLogTest, LinksCallAMemberByItsNameToo) {
 TEST_F(HealthLogTest, ABrokenWayIsToldFromAMemberThatIsDown) {
   ring_.network().cut({"n1", "n3"});
   ring_.pass(seconds(4));
-  EXPECT_EQ(n1_says_of_n3(), Lines{"is heard"});
+  EXPECT_EQ(n1_says_of_n3(), Lines{"answers other"});
 }
 
 }  // namespace

@@ -251,7 +251,7 @@ TEST(LateMember, ANodeThatIsStoppingRefusesAForwardedRequestAtOnce) {
                    [&](const Status& status) { answer = status; });
   ring.pass(std::chrono::seconds(1));
 
-  EXPECT_EQ(answer, unavailable("n2 is stopping: ask another node, or again when it is back"));
+  EXPECT_EQ(answer, unavailable("n2 is stopping: ask another node, or try again when it is back"));
 }
 
 }  // namespace

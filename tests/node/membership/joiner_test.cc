@@ -61,6 +61,9 @@ TEST_F(JoinerTest, WhoHearsNobodyEndsInTime) {
   wait(seconds(2));
   ASSERT_TRUE(outcome_.has_value());
   EXPECT_EQ(outcome_->status.code(), StatusCode::kUnavailable);
+  EXPECT_EQ(outcome_->status.message(),
+            "n3 could not join the cluster in time: n1:1: no answer in time; n2:1: no answer in time. Check "
+            "that --join lists the peer addresses of running members");
 }
 
 TEST_F(JoinerTest, AMemberThatCannotServeYetIsNoReasonToWaitForLonger) {
@@ -68,20 +71,23 @@ TEST_F(JoinerTest, AMemberThatCannotServeYetIsNoReasonToWaitForLonger) {
     answer({unavailable("n1 is opening its store"), {}, {}});
     wait(seconds(1));
   }
-  EXPECT_TRUE(outcome_.has_value());
+  ASSERT_TRUE(outcome_.has_value());
+  const std::string message = outcome_->status.message();
+  EXPECT_NE(message.find("n1:1 is up but can't admit n3: n1 is opening its store"), std::string::npos)
+      << message;
+  EXPECT_EQ(message.find("--join"), std::string::npos) << "the addresses were right";
 }
 
 // For hours; and whoever reads the log sees why, not every second.
 TEST_F(JoinerTest, WhoIsToldToWaitWaitsAsLongAsMembersSaySo) {
   for (int i = 0; i < 600; ++i) {
-    answer(not_yet("a plan must take it in"));
+    answer(not_yet("a plan must add it"));
     wait(seconds(2));
   }
   EXPECT_FALSE(outcome_.has_value());
   EXPECT_GE(said_.info.size(), 10U);
   EXPECT_LE(said_.info.size(), 21U) << "once a minute";
-  EXPECT_NE(said_.info[0].find("n3 waits to join: a plan must take it in"), std::string::npos)
-      << said_.info[0];
+  EXPECT_NE(said_.info[0].find("n3 waits to join: a plan must add it"), std::string::npos) << said_.info[0];
 
   answer(not_yet("another change is under way"));
   wait(seconds(2));

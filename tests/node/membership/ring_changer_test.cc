@@ -43,7 +43,7 @@ TEST_F(RingChangerTest, ProposesNoRingInWhichItIsNoMember) {
   const RingEdit cancelling = withdrawn(ring_.epoch());
   const Status refused = change(NodeId{40}, cancelling);
   EXPECT_EQ(refused.code(), StatusCode::kForbidden);
-  EXPECT_EQ(refused.message(), "n4 would be no member of the cluster by this: ask another node");
+  EXPECT_EQ(refused.message(), "n4 cannot make a change that removes it from the cluster: ask another node");
   EXPECT_FALSE(register_.proposing());
   EXPECT_EQ(change(NodeId{1}, cancelling).message(), "nothing yet");
   EXPECT_TRUE(register_.proposing());

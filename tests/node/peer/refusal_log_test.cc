@@ -28,14 +28,20 @@ class RefusalLogTest : public testing::Test, public Log {
 };
 
 TEST_F(RefusalLogTest, WhatPassesIsNoWarningAtAnyStart) {
-  EXPECT_EQ(refused_for(seconds(5), unavailable("opens its store")), Levels{LogLevel::kInfo});
+  EXPECT_EQ(refused_for(seconds(5), unavailable("opens its store")), Levels{LogLevel::kDebug});
   now_ += std::chrono::hours(1);
-  EXPECT_EQ(refused_for(seconds(5), unavailable("opens its store")), Levels{LogLevel::kInfo});
+  EXPECT_EQ(refused_for(seconds(5), unavailable("opens its store")), Levels{LogLevel::kDebug});
+}
+
+TEST_F(RefusalLogTest, TheRefusalOfARestoredNodeIsAWarningOnlyIfItLasts) {
+  const Status stale(StatusCode::kStaleEpoch, "reports start number 3");
+  EXPECT_EQ(refused_for(seconds(5), stale), Levels{LogLevel::kDebug});
+  EXPECT_EQ(refused_for(seconds(10), stale), Levels{LogLevel::kWarning});
 }
 
 TEST_F(RefusalLogTest, WhatLastsIsWarnedOfOnce) {
   EXPECT_EQ(refused_for(seconds(100), unavailable("do both advertise one address?")),
-            (Levels{LogLevel::kInfo, LogLevel::kWarning}));
+            (Levels{LogLevel::kDebug, LogLevel::kWarning}));
 }
 
 TEST_F(RefusalLogTest, WhatCannotPassIsWarnedOfAtOnceAndAgainForAnotherReason) {
