@@ -42,7 +42,7 @@ struct PeerState {
   uint64_t hint_bytes = 0;
   uint64_t lag_ms = 0;                 // how long it has lacked a write that anti-entropy has found
   uint32_t incomplete_partitions = 0;  // that it has yet to refill
-  // For the closing of ended lives ("Closed lives" in ARCHITECTURE.md): a digest of the latest boots that it
+  // For the closing of ended lives (docs/internals/versions.md): a digest of the latest boots that it
   // has met of every member; and the digest for which it has found that all members agree, and that it keeps
   // no hint with a dot of any other life. 0: none yet.
   uint64_t boots_met = 0;

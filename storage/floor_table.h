@@ -1,6 +1,6 @@
 // The floors of a node's partitions: for each, "all dots up to here have been merged here, or are superseded
 // by what was merged here" (the server-wide clocks of DottedDB, one a partition; "Floors" in
-// ARCHITECTURE.md).
+// docs/internals/versions.md).
 //
 // What it holds of each partition:
 //   floor    actor -> counter, raised by rounds. The own lives aren't here: RecordStore knows them.

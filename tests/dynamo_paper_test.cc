@@ -1,6 +1,6 @@
 // Sentences of "Dynamo: Amazon's Highly Available Key-value Store" (DeCandia et al., SOSP 2007) that ringkv
-// holds itself to. Each test cites its section. Where ringkv deviates, ARCHITECTURE.md says so and there is
-// no test here.
+// holds itself to. Each test cites its section. Where ringkv deviates, docs/internals/requests.md says so and
+// there is no test here.
 #include <gtest/gtest.h>
 
 #include <set>

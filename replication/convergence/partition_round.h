@@ -1,5 +1,5 @@
 // One partition pulled from one source: from the source's leaves to the floor that is raised afterwards
-// ("Rounds and floors" in ARCHITECTURE.md).
+// (docs/internals/anti-entropy.md).
 //
 // Where few leaves differ, it pauses: if a leaf here becomes what the source's was, the difference was only a
 // write under way. Leaves that differ still are pulled some at a time, so that what is held stays small. Of

@@ -1,5 +1,5 @@
 // Lets go of what needn't be remembered any more: a tombstone, an expired value or a bare context whose whole
-// context lies under this node's own floor ("Tombstones go by floor" in ARCHITECTURE.md). It asks nobody.
+// context lies under this node's own floor (docs/internals/versions.md). It asks nobody.
 //
 // Walks the index of transient records, a step at a time, a whole turn again whenever floors have been raised
 // or values have expired; each record goes through its key's latch at the replica, and the next step waits

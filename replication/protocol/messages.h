@@ -227,7 +227,7 @@ struct SliceRead {
 };
 
 // ---- Rounds: one node pulls from another what it lacks of the partitions that both own, and then raises its
-// floors ("Rounds and floors" in ARCHITECTURE.md). `round` is the puller's number of it.
+// floors (docs/internals/anti-entropy.md). `round` is the puller's number of it.
 
 enum class DigestLevel : uint8_t {
   kPair = 0,        // one digest of all partitions that both own, in one epoch

@@ -8,7 +8,7 @@
 //
 // A version that the floor covers and the store doesn't hold counts as deleted. Before the replica lets that
 // overrule another owner's version, it checks the key's Merkle leaf against the records on disk. A mismatch
-// refuses the request and makes the store reopen as damaged ("Lost or deleted" in ARCHITECTURE.md).
+// refuses the request and makes the store reopen as damaged (docs/internals/storage.md).
 //
 // Of what comes from another node the place is computed here, by this node's ring.
 //

@@ -1,4 +1,4 @@
-// Edits that change who owns what in an open ring ("Data moves in three epochs" in ARCHITECTURE.md): each is
+// Edits that change who owns what in an open ring (docs/internals/ring-changes.md): each is
 // begun, switched and finished by an epoch of its own. As all edits (ring_edits.h) they are pure, and one
 // that finds its change made already returns the ring as it is.
 //

@@ -84,10 +84,10 @@ std::variant<NodeFlags, int> parse_node_flags(int argc, const char* const* argv)
   describe(app,
            "kvnode --dev\n"
            "# Three servers. Run this on each, at every start, with its own name and address:\n"
-           "kvnode --data /var/lib/ringkv --name n1 --peer 10.0.0.1 --client 10.0.0.1 \\\n"
+           "kvnode --data /var/lib/ringkv/data --name n1 --peer 10.0.0.1 --client 10.0.0.1 \\\n"
            "  --insecure-network --bootstrap-expect 3 --join 10.0.0.1,10.0.0.2,10.0.0.3\n"
            "# Add a fourth server later:\n"
-           "kvnode --data /var/lib/ringkv --name n4 --peer 10.0.0.4 --client 10.0.0.4 \\\n"
+           "kvnode --data /var/lib/ringkv/data --name n4 --peer 10.0.0.4 --client 10.0.0.4 \\\n"
            "  --insecure-network --join 10.0.0.1,10.0.0.2,10.0.0.3");
   app.set_help_all_flag("--help-all", "Print the details of all settings, exit codes and signals");
   if (std::find(words.begin(), words.end(), "--help-all") != words.end()) {

@@ -1,5 +1,6 @@
-// The invariants of ARCHITECTURE.md, held against what clients saw (I1 to I6, answers in time) and against
-// what a node keeps (its leaves against its data). Each judges alone; the first broken promise is named.
+// The invariants of docs/internals/invariants.md, held against what clients saw (I1 to I6, answers in time)
+// and against what a node keeps (its leaves against its data). Each judges alone; the first broken promise is
+// named.
 #pragma once
 
 #include <optional>

@@ -1,5 +1,6 @@
 // What must go on in the part of a ring that suffices, whatever stays broken around it (L1 to L3, L5, L6 of
-// ARCHITECTURE.md): judged by what its members say of themselves, and by what clients are answered there.
+// docs/internals/invariants.md): judged by what its members say of themselves, and by what clients are
+// answered there.
 #pragma once
 
 #include <map>

@@ -1,4 +1,5 @@
-// I1 to I6 of ARCHITECTURE.md, held against what clients saw of one key. The first broken promise is named.
+// I1 to I6 of docs/internals/invariants.md, held against what clients saw of one key. The first broken
+// promise is named.
 #pragma once
 
 #include <map>

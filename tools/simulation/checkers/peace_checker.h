@@ -1,5 +1,5 @@
-// What holds once faults have stopped (L1, L3, L6 of ARCHITECTURE.md), held against what clients are answered
-// then.
+// What holds once faults have stopped (L1, L3, L6 of docs/internals/invariants.md), held against what clients
+// are answered then.
 #pragma once
 
 #include <optional>
