@@ -86,7 +86,8 @@ class ManyKeys(WithNode):
                              (("del", "k", "--prefix", "p"), "place of KEY"), (("del", "k", "--stdin"), "place of KEY"),
                              (("del", "--stdin", "--op-id", "1.1@1"), "one key"), (("scan", "-0", "--json"), "--json"),
                              (("--bucket", "none", "del", "--stdin"), "no bucket"), (("compact", "n9"), "n9"),
-                             (("bucket", "drop", "none", "--yes"), "no bucket"), (("bucket", "drop", "none"), "no bucket"),
+                             (("bucket", "drop", "none", "--yes"), "no bucket"),
+                             (("bucket", "drop", "none"), "no bucket"),
                              (("bucket", "drop", "", "--yes"), "default bucket")]:
             with self.subTest(words=words):
                 self.assertIn(cause, self.complaint(*words, code=WRONG_USE))

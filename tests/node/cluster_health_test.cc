@@ -13,6 +13,7 @@ namespace {
 class JudgeHealth : public testing::Test {
  protected:
   void make_members(uint16_t count) {
+    if (count == 0) FAIL() << "a ring needs a member";
     ring_.open = true;
     ring_.buckets = {BucketDescription()};
     ring_.secret = std::string(32, 's');
