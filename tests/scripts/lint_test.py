@@ -106,6 +106,11 @@ class Lint(unittest.TestCase):
         self.write("node/new.h", "#pragma once\n\nstd::string name();\n")
         self.assert_failing("clang-tidy")
 
+    def test_a_header_is_checked_through_its_own_source(self):
+        self.write("node/new.h", INTEGER_DIVISION)
+        self.write("node/new.cc", '#include "node/new.h"\n')
+        self.assertIn("1 of 1 files", self.assert_failing("clang-tidy"))
+
     def test_a_clean_result_is_kept_until_the_file_a_header_or_the_configuration_changes(self):
         source = '#include "node/old.h"\n\ndouble half(Number number) { return 1.0 * (number / 2); }\n'
         settings = (self.tree / ".clang-tidy").read_text()

@@ -87,7 +87,15 @@ class Checks:
                       [path for path in self._new if is_shell(path)])
 
     def clang_tidy(self) -> bool:
-        return self._tidy([path for path in self._new if is_cpp(path)], self._exempt)
+        files = [path for path in self._new if is_cpp(path)]
+        return self._tidy([path for path in files if not self._is_checked_with_its_source(path)], self._exempt)
+
+    def _is_checked_with_its_source(self, path: Path) -> bool:
+        """A source that includes its header first shows that the header compiles alone, and reports its findings."""
+        source = path.with_suffix(".cc")
+        if path.suffix != ".h" or source not in self._new:
+            return False
+        return re.findall(r"^#include (\S+)", source.read_text(), re.MULTILINE)[:1] == [f'"{path}"']
 
     def clang_tidy_without_exemptions(self) -> bool:
         return self._tidy([path for path in self._all if path.suffix == ".cc" and not is_test(path)], set())
