@@ -21,11 +21,14 @@ AdminService::AdminService(Environment& environment, Life& life, ClusterMember& 
       compactions_(life, replies_, parts_.name) {}
 
 void AdminService::serve(const Requester& requester, const ClientStatus& request, Time deadline) {
-  if (!request.check_health)
-    return replies_.answer(requester, {}, cluster_status(life_, member_, member_.self()));
-  health_check_.run(deadline, [this, requester](ClusterStatus status) {
+  const auto answer = [this, requester](ClusterStatus status) {
+    // The joins that a new cluster still expects count as a change, so that `kvctl wait joined` waits for
+    // them.
+    if (health_check_.is_forming()) status.change_under_way = true;
     replies_.answer(requester, {}, std::move(status));
-  });
+  };
+  if (!request.check_health) return answer(cluster_status(life_, member_, member_.self()));
+  health_check_.run(deadline, answer);
 }
 
 void AdminService::serve(const Requester& requester, const ClientRing& request, Time) {

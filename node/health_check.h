@@ -32,6 +32,12 @@ class HealthCheck {
   // Calls `done` once, before the deadline, with a status that includes the health.
   void run(Time deadline, std::function<void(ClusterStatus)> done);
 
+  // True until the nodes of --bootstrap-expect have joined the new cluster.
+  bool is_forming() const {
+    const RingDescription& ring = life_.ring().description();
+    return !ring.open && ring.members.size() < members_expected_;
+  }
+
  private:
   using Reports = std::map<NodeId, TransferReport>;
 

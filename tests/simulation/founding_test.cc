@@ -156,11 +156,19 @@ TEST(BootstrapExpect, TheFounderAloneAcknowledgesNothing) {
   ring.split({founder});
   ASSERT_TRUE(ring.knows(founder, 1));
 
+  SimulatedClient client(ring.world(), ring.network(),
+                         {.name = "c1", .nodes = ring.node(founder).client_addresses(), .route = false});
+  const auto is_changing = [&] {
+    return std::get<ClusterStatus>(ring.ask(client, ClientStatus()).body).change_under_way;
+  };
+
   EXPECT_FALSE(ring.takes_put(founder));
+  EXPECT_TRUE(is_changing()) << "`kvctl wait joined` must wait";
 
   ring.heal();
   EXPECT_TRUE(ring.becomes_one_cluster());
   EXPECT_TRUE(ring.takes_put(founder));
+  EXPECT_FALSE(is_changing());
 }
 
 TEST(BootstrapExpect, EachNodeRejoinsAfterAWipe) {
