@@ -64,7 +64,8 @@ JoinAnswer refusal_by_ring(Status why) {
 
 JoinAnswer told_to_wait(const std::string& name) {
   return refusal_by_ring(
-      unavailable(cat("a plan must add it: run `kvctl plan join ", name, "` and then `kvctl plan commit`")));
+      unavailable(cat("a plan must add it: run `kvctl plan join ", name, "` or `kvctl plan replace OLD ",
+                      name, "`, and then `kvctl plan commit`")));
 }
 
 // A feature may be recorded while the join is under way, so the ring that the edit is tried on decides.

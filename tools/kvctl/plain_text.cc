@@ -131,8 +131,9 @@ std::string status_notes(const ClusterStatus& status) {
     text += "under way: " + listed(status.steps) + '\n';
   }
   if (!status.waiting.empty()) {
-    text += "waiting to join: " + listed(status.waiting) +
-            (status.stage == "none" ? "; `kvctl plan join NAME` drafts a plan for that\n" : "\n");
+    text +=
+        "waiting to join: " + listed(status.waiting) +
+        (status.stage == "none" ? "; use `kvctl plan join NAME` or `kvctl plan replace OLD NAME`\n" : "\n");
   }
   return text;
 }

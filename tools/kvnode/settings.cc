@@ -164,7 +164,7 @@ const std::vector<Setting>& all_settings() {
            "is safe to give this flag and the same --join list to every node at every start."},
           &Options::bootstrap_expect),
       duration_setting({"bootstrap-timeout", "DURATION",
-                        "Time limit for --bootstrap-expect (default: 0s)\n"
+                        "Time limit for --bootstrap-expect (default: 0s, no limit)\n"
                         "The node exits if the other nodes have not appeared by then. 0s means no limit."},
                        &Options::bootstrap_timeout),
       duration_setting({"bootstrap-wait", "DURATION",
