@@ -220,7 +220,9 @@ void PeerLinks::fail(const LinkName& name, const Status& why) {
   statistics_.dropped_messages += link.on_failed(clock_.now(), random_);
   watch(link);
   if (failed_before || name.channel != PeerChannel::kRequests) return;
-  log_.info("node", cat(callbacks_.name_of(name.node), " is unreachable: ", escaped(why.message())));
+  // A node that is asked to greet in a later generation does so at once.
+  const std::string line = cat(callbacks_.name_of(name.node), " is unreachable: ", escaped(why.message()));
+  why.code() == StatusCode::kStaleEpoch ? log_.debug("node", line) : log_.info("node", line);
   callbacks_.on_unreachable(name.node, why);
 }
 

@@ -94,9 +94,9 @@ TEST(PeerBook, AGreetingThatWasLongUnderWayIsNoLaterLife) {
   Fixture fixture;
   fixture.book.accept(hello_of_other({205}));
   PeerHello late = hello_of_other({204});
-  fixture.expect_refused(late, StatusCode::kStaleEpoch, {"n2", "generation 11", "n1", "generation 12"});
+  fixture.expect_refused(late, StatusCode::kStaleEpoch, {"n2", "start number 11", "n1", "start number 12"});
   late.generation = 12;
-  fixture.expect_refused(late, StatusCode::kStaleEpoch, {"generation 12"});
+  fixture.expect_refused(late, StatusCode::kStaleEpoch, {"start number 12"});
   late.generation = 13;  // a restored directory that has been told what was remembered of it
   EXPECT_EQ(fixture.judge(late).kind, Kind::kAskFirst);
 }

@@ -19,10 +19,10 @@ REPORTS = ("kvctl status", "kvctl health", "kvctl explain")
 
 
 def shape_of(output):
-    """Hides what differs between runs: numbers with their units, ids, versions, spacing, and the order of lines."""
+    """Hides what differs between runs: numbers with their units, ids, paths, spacing, and the order of lines."""
     # In `explain`, a time is followed by how the copy arrived. A hint and anti-entropy race to bring it.
     hidden = re.sub(r"(?<=\dZ)  .*?  ", " ", output)
-    hidden = re.sub(r"\S*\d\S*( (B|KiB|MiB|ms|s)\b)?", "#", hidden)
+    hidden = re.sub(r"(?<!\S)/\S+|\S*\d\S*( (B|KiB|MiB|ms|s)\b)?", "#", hidden)
     return sorted(" ".join(line.split()) for line in hidden.splitlines() if line.strip())
 
 

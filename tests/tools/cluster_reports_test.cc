@@ -176,7 +176,7 @@ TEST(ScrubOfAll, SaysWhatWasTooBusyToBeCompared) {
   asked.answers = {{"n1", {.busy_leaves = 2}}, {"n2", {.busy_leaves = 1}}};
 
   EXPECT_EQ(Json::parse(to_json(together(asked)))["busy_leaves"], 3);
-  EXPECT_NE(to_text(together(asked)).find("\n  3 digests not compared: "), std::string::npos);
+  EXPECT_NE(to_text(together(asked)).find("\n  3 digests not compared, because "), std::string::npos);
 }
 
 }  // namespace

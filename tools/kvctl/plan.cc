@@ -41,7 +41,7 @@ int run(Session& session, const CommitPlanVerb& verb) {
   const std::string epoch = std::to_string(*begun);
   line_out(session.target().json
                ? "{\"epoch\":" + epoch + '}'
-               : "the change begins in epoch " + epoch + "; `kvctl plan show` shows its progress, and " +
+               : "epoch " + epoch + " begins the change; `kvctl plan show` shows its progress, and " +
                      "`kvctl wait joined` waits until it is done");
   return kDone;
 }

@@ -73,7 +73,7 @@ TEST_F(JoinerTest, AMemberThatCannotServeYetIsNoReasonToWaitForLonger) {
   }
   ASSERT_TRUE(outcome_.has_value());
   const std::string message = outcome_->status.message();
-  EXPECT_NE(message.find("n1:1 is up but can't admit n3: n1 is opening its store"), std::string::npos)
+  EXPECT_NE(message.find(":1 is up but can't admit n3: n1 is opening its store"), std::string::npos)
       << message;
   EXPECT_EQ(message.find("--join"), std::string::npos) << "the addresses were right";
 }

@@ -90,7 +90,7 @@ TEST_F(RollCallTest, TheSilentAreAskedAgainUntilTheDeadline) {
   hear(held(1));
   EXPECT_EQ(pass(milliseconds(300)), (std::vector<uint64_t>{2, 3}));
   EXPECT_TRUE(pass(milliseconds(700)).empty());
-  EXPECT_EQ(first_, unavailable("timed out: 1 of 3 answered"));
+  EXPECT_EQ(first_, unavailable("timed out: 1 of 3 voters answered"));
 }
 
 TEST_F(RollCallTest, WhatWaitsIsBoundedAndItsRoomComesBack) {
