@@ -105,8 +105,9 @@ void ClusterGreetings::start(const std::vector<NodeId>& others, std::function<vo
 void ClusterGreetings::on_seed(const Address& seed, const Result<PeerWelcome>& found) {
   if (found.ok() && found->cluster && found->cluster != settings_.self.cluster) {
     // A member that has lost its disk and founded a second cluster must not keep the first one from starting.
-    const Member* namesake = ring().description().find_member(found->name);
-    if (namesake != nullptr && links_.address_of(namesake->node) == seed) return introduction_.on_seed(false);
+    for (const Member& member : ring().description().members) {
+      if (links_.address_of(member.node) == seed) return introduction_.on_seed(false);
+    }
     return introduction_.on_foreign_seed(forbidden(cat(
         settings_.self.name, " is a member of cluster ", hex(settings_.self.cluster.value), ", but ",
         found->name, " at ", seed, " belongs to cluster ", hex(found->cluster.value),
