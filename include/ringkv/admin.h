@@ -13,6 +13,7 @@
 #include "ringkv/status.h"
 #include "ringkv/store.h"
 
+#pragma GCC visibility push(default)
 namespace ringkv {
 
 struct MemberInfo {
@@ -338,3 +339,4 @@ class Admin {
 };
 
 }  // namespace ringkv
+#pragma GCC visibility pop

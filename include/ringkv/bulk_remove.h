@@ -16,6 +16,7 @@
 #include "ringkv/status.h"
 #include "ringkv/store.h"
 
+#pragma GCC visibility push(default)
 namespace ringkv {
 
 struct RemoveOptions {
@@ -50,3 +51,4 @@ Result<RemoveProgress> remove_prefix(Store& store, std::string_view prefix,
                                      const RemovePrefixOptions& options = {});
 
 }  // namespace ringkv
+#pragma GCC visibility pop

@@ -32,6 +32,7 @@
 #include "ringkv/status.h"
 #include "ringkv/store.h"
 
+#pragma GCC visibility push(default)
 namespace ringkv {
 
 struct ClientOptions {
@@ -63,3 +64,4 @@ class Client : public Store {
 };
 
 }  // namespace ringkv
+#pragma GCC visibility pop

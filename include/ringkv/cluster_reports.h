@@ -9,6 +9,7 @@
 
 #include "ringkv/admin.h"
 
+#pragma GCC visibility push(default)
 namespace ringkv {
 
 // The answers of the members to one question, and the reasons of those that gave none.
@@ -84,3 +85,4 @@ ScrubOfAll together(const Asked<ScrubReport>& asked);
 std::string reason_of(const Unanswered& unanswered);
 
 }  // namespace ringkv
+#pragma GCC visibility pop

@@ -26,6 +26,7 @@
 #include "ringkv/status.h"
 #include "ringkv/store.h"
 
+#pragma GCC visibility push(default)
 namespace ringkv {
 
 class Db : public Store {
@@ -46,3 +47,4 @@ class Db : public Store {
 };
 
 }  // namespace ringkv
+#pragma GCC visibility pop

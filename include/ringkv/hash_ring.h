@@ -19,6 +19,7 @@
 
 #include "ringkv/status.h"
 
+#pragma GCC visibility push(default)
 namespace ringkv {
 
 class HashRing {
@@ -66,3 +67,4 @@ class HashRing {
 };
 
 }  // namespace ringkv
+#pragma GCC visibility pop

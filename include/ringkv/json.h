@@ -11,6 +11,7 @@
 #include "ringkv/cluster_reports.h"
 #include "ringkv/store.h"
 
+#pragma GCC visibility push(default)
 namespace ringkv {
 
 // Which key a document is about, and how it names it: `key_b64` always, `key` when it is valid UTF-8.
@@ -54,3 +55,4 @@ std::string entry_json(const ScanEntry& entry);
 std::string utc_text(uint64_t unix_ms);
 
 }  // namespace ringkv
+#pragma GCC visibility pop

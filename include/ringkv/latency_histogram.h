@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <vector>
 
+#pragma GCC visibility push(default)
 namespace ringkv {
 
 class LatencyHistogram {
@@ -33,3 +34,4 @@ class LatencyHistogram {
 };
 
 }  // namespace ringkv
+#pragma GCC visibility pop

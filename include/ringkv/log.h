@@ -15,6 +15,7 @@
 #include "ringkv/options.h"
 #include "ringkv/status.h"
 
+#pragma GCC visibility push(default)
 namespace ringkv {
 
 struct LogTarget {
@@ -43,3 +44,4 @@ class LogFile {
 };
 
 }  // namespace ringkv
+#pragma GCC visibility pop

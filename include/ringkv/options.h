@@ -11,6 +11,7 @@
 
 #include "ringkv/store.h"
 
+#pragma GCC visibility push(default)
 namespace ringkv {
 
 enum class Placer : uint8_t { kBalanced, kHashed };
@@ -98,3 +99,4 @@ struct Options {
 };
 
 }  // namespace ringkv
+#pragma GCC visibility pop

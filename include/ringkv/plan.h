@@ -6,6 +6,7 @@
 #include <variant>
 #include <vector>
 
+#pragma GCC visibility push(default)
 namespace ringkv {
 
 // A node that waits to join (kvnode --plan-only) becomes a member.
@@ -81,3 +82,4 @@ struct PlanReport {
 };
 
 }  // namespace ringkv
+#pragma GCC visibility pop

@@ -12,6 +12,7 @@
 #include <string_view>
 #include <utility>
 
+#pragma GCC visibility push(default)
 namespace ringkv {
 
 enum class StatusCode : uint8_t {
@@ -107,3 +108,4 @@ class [[nodiscard]] Result {
 };
 
 }  // namespace ringkv
+#pragma GCC visibility pop

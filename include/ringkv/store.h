@@ -18,17 +18,28 @@
 #pragma once
 
 #include <chrono>
+#include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <iterator>
 #include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <tuple>
+#include <utility>
 #include <vector>
 
 #include "ringkv/status.h"
 
+namespace ringkv {
+// Internal types. They are declared here so that the shared library doesn't export them.
+struct ClientRequest;
+struct ClientReply;
+struct PlanOutline;
+}  // namespace ringkv
+
+#pragma GCC visibility push(default)
 namespace ringkv {
 
 inline constexpr size_t kKeyBytesMax = 65'535;
@@ -106,6 +117,8 @@ struct GetResult {
   uint64_t epoch = 0;
   bool unconfirmed =
       false;  // too few owners could be reached to be sure that no later read goes back in time
+  // When the first of the values expires, in ms since 1970. 0: none does, or the node is too old to tell.
+  uint64_t expires_at_ms = 0;
 
   bool found() const { return !values.empty(); }
 };
@@ -146,6 +159,92 @@ struct ScanPage {
   std::string after;               // the cursor of the next page; empty: this was the last
 };
 
+class Store;
+
+// All entries of a scan, for a range-based for loop. It fetches one page at a time, and can be walked once.
+// If a page can't be fetched, the last element is a failed Result. The store must outlive the range.
+//
+//   for (const auto& entry : store.scan_all({.prefix = "user:"})) {
+//     if (!entry.ok()) return entry.status();
+//     std::cout << entry->key << '\n';
+//   }
+class ScanRange {
+ public:
+  class Iterator {
+   public:
+    using value_type = Result<ScanEntry>;
+    using difference_type = std::ptrdiff_t;
+
+    Result<ScanEntry>& operator*() const { return *range_->current_; }
+    Iterator& operator++() {
+      range_->advance();
+      return *this;
+    }
+    void operator++(int) { ++*this; }
+    bool operator==(std::default_sentinel_t) const { return !range_->current_; }
+
+   private:
+    friend class ScanRange;
+    explicit Iterator(ScanRange* range) : range_(range) {}
+
+    ScanRange* range_;
+  };
+
+  ScanRange(Store& store, ScanOptions options) : store_(&store), options_(std::move(options)) {}
+
+  Iterator begin();
+  std::default_sentinel_t end() const { return {}; }
+
+ private:
+  void advance();
+
+  Store* store_;
+  ScanOptions options_;  // its `after` is the cursor of the next page
+  std::vector<ScanEntry> page_;
+  size_t next_in_page_ = 0;
+  bool begun_ = false;
+  bool last_page_ = false;
+  std::optional<Result<ScanEntry>> current_;  // nothing at the end
+};
+
+// One write of put_many. Its context, if it has one, is used instead of the context of the options.
+struct PutEntry {
+  std::string key;
+  std::string value;
+  std::optional<Context> context = {};
+};
+
+// What the function of Store::modify wants done with the key. A string converts to "store this value".
+class Modification {
+ public:
+  enum class Kind : uint8_t { kPut, kRemove, kKeep };
+
+  Modification(std::string value) : value_(std::move(value)) {}  // NOLINT: a value is a modification
+  Modification(const char* value) : value_(value) {}             // NOLINT
+  static Modification remove() { return Modification(Kind::kRemove); }
+  static Modification keep() { return Modification(Kind::kKeep); }  // writes nothing
+
+  Kind kind() const { return kind_; }
+  const std::string& value() const { return value_; }
+
+ private:
+  explicit Modification(Kind kind) : kind_(kind) {}
+
+  Kind kind_ = Kind::kPut;
+  std::string value_;
+};
+
+struct ModifyOptions {
+  std::string bucket = {};
+  uint32_t r = 0;  // as in GetOptions
+  uint32_t w = 0;  // this and the next three are as in PutOptions
+  std::optional<Durability> durability = {};
+  bool primary = false;
+  std::optional<std::chrono::milliseconds> ttl = {};
+  // For the read, the write and its repeats together. The time that the function takes doesn't count.
+  std::chrono::milliseconds timeout = kRequestTimeoutDefault;
+};
+
 class Store {
  public:
   virtual ~Store() = default;
@@ -155,6 +254,29 @@ class Store {
   Result<PutReceipt> remove(std::string_view key, const PutOptions& options = {});
   Result<bool> exists(std::string_view key, const GetOptions& options = {});
   Result<ScanPage> scan(const ScanOptions& options = {});
+
+  // Walks all pages of a scan. `limit` is the size of a page, and `timeout` applies to each page.
+  ScanRange scan_all(ScanOptions options = {}) { return {*this, std::move(options)}; }
+
+  // These two keep many requests in flight, and return one result for each key, in the order given. They are
+  // not atomic: some keys can fail while others succeed. The timeout applies to each key. Writes of one key
+  // happen in the order given.
+  std::vector<Result<GetResult>> get_many(const std::vector<std::string>& keys,
+                                          const GetOptions& options = {});
+  std::vector<Result<PutReceipt>> put_many(const std::vector<PutEntry>& entries,
+                                           const PutOptions& options = {});
+
+  // Reads the key, calls `function` with its siblings (none if the key doesn't exist), and writes what that
+  // returns in place of exactly those siblings. This is not a transaction: a concurrent write stays as a
+  // sibling, and the next modify receives both.
+  //
+  // The function runs at most once, on the caller's thread; an exception from it passes through, and nothing
+  // is written. While the outcome of the write is unknown, the write is repeated with its operation id, so it
+  // is applied at most once. UNKNOWN_OUTCOME means that it could not be settled within the timeout.
+  // After Modification::keep(), the receipt has the context that was read and no acknowledgements.
+  using Modifier = std::function<Modification(const std::vector<std::string>& siblings)>;
+  Result<PutReceipt> modify(std::string_view key, const Modifier& function,
+                            const ModifyOptions& options = {});
 
   template <class T>
   using Callback = std::function<void(Result<T>)>;
@@ -171,6 +293,7 @@ class Store {
 };
 
 }  // namespace ringkv
+#pragma GCC visibility pop
 
 template <>
 struct std::tuple_size<ringkv::ScanEntry> : std::integral_constant<size_t, 2> {};

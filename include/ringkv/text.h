@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#pragma GCC visibility push(default)
 namespace ringkv {
 
 std::string hex(uint64_t value);                            // 16 lower-case digits
@@ -31,3 +32,4 @@ std::string human_bytes(uint64_t bytes);
 std::optional<std::string> nearest(std::string_view word, const std::vector<std::string>& candidates);
 
 }  // namespace ringkv
+#pragma GCC visibility pop

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <string_view>
 
+#pragma GCC visibility push(default)
 namespace ringkv {
 
 // The first 8 bytes, big-endian, of SHA-1 (Dynamo paper, section 4.2, with SHA-1): of the key alone in the
@@ -11,3 +12,4 @@ namespace ringkv {
 uint64_t token_of_key(std::string_view key, std::string_view bucket = "");
 
 }  // namespace ringkv
+#pragma GCC visibility pop
