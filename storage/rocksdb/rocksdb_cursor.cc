@@ -3,18 +3,25 @@
 #include <rocksdb/table_properties.h>
 
 #include "storage/rocksdb/rocksdb_tuning.h"
+#include "storage/rocksdb/rocksdb_versions.h"
 
 namespace ringkv {
+namespace {
+
+constexpr bool kIgnoresErasures = ROCKSDB_MAJOR < 9;
+
+}  // namespace
 
 RocksdbCursor::RocksdbCursor(const Source& source, std::string_view lower, std::string_view upper)
     : source_(source),
       upper_(upper),
       upper_slice_(upper_),
       snapshot_(&source.database),
-      near_erasures_(source.erasures.flushed < source.erasures.begun) {
+      near_erasures_(kIgnoresErasures && source.erasures.flushed < source.erasures.begun) {
   rocksdb::ReadOptions options = read_options();
   if (!upper_.empty()) options.iterate_upper_bound = &upper_slice_;
   options.fill_cache = false;  // a walk over a partition would push out what clients read
+#if ROCKSDB_MAJOR < 9
   options.ignore_range_deletions = true;
   // Asked of each file as it is entered: before any key within its bounds is shown, which its tombstones
   // widen.
@@ -22,6 +29,7 @@ RocksdbCursor::RocksdbCursor(const Source& source, std::string_view lower, std::
     if (file.num_range_deletions > 0) near_erasures_ = true;
     return true;
   };
+#endif
   iterator_.reset(source_.database.NewIterator(options, source_.family));
   skip_to(lower);
 }

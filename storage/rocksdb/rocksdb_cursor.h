@@ -4,7 +4,7 @@
 // RocksDB's usual iterator won't do: up to version 8.5 it drops the error where the next file of a level
 // can't be opened or its first block read, and goes on without that level (facebook/rocksdb#11782). The fault
 // lies in its handling of range tombstones. So this one ignores them; and once it has come near one, it looks
-// each key up to see whether it is still there.
+// each key up to see whether it is still there. With version 9 or later it is the usual iterator.
 #pragma once
 
 #include <rocksdb/db.h>

@@ -19,6 +19,7 @@
 #include "storage/rocksdb/rocksdb_open.h"
 #include "storage/rocksdb/rocksdb_set_aside.h"
 #include "storage/rocksdb/rocksdb_tuning.h"
+#include "storage/rocksdb/rocksdb_versions.h"
 #include "storage/rocksdb/rocksdb_write_guard.h"
 
 namespace ringkv {
@@ -247,10 +248,8 @@ rocksdb::Status open_database(const RocksdbOptions& options, const RocksdbTuning
   rocksdb::DBOptions database_options = tuning.database;
   database_options.wal_recovery_mode = mode;
   const FailedOpenCleanup cleanup(*database_options.env, options.path);
-  rocksdb::DB* database = nullptr;
-  const rocksdb::Status status =
-      rocksdb::DB::Open(database_options, options.path.string(), tuning.families, &open.handles, &database);
-  open.database.reset(database);
+  const rocksdb::Status status = rocksdb::DB::Open(database_options, options.path.string(), tuning.families,
+                                                   &open.handles, OpenedInto(open.database).argument());
   if (is_out_of_space(status)) cleanup.remove_new_files();
   return status;
 }

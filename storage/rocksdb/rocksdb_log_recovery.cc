@@ -10,6 +10,7 @@
 
 #include "base/text.h"
 #include "storage/rocksdb/rocksdb_durable_files.h"
+#include "storage/rocksdb/rocksdb_versions.h"
 
 namespace ringkv {
 namespace {
@@ -37,9 +38,8 @@ class FlushedDatabase {
     options.create_if_missing = false;
     options.create_missing_column_families = false;
     std::vector<rocksdb::ColumnFamilyHandle*> handles;
-    rocksdb::DB* opened = nullptr;
-    status_ = rocksdb::DB::OpenForReadOnly(options, path, families, &handles, &opened);
-    database_.reset(opened);
+    status_ =
+        rocksdb::DB::OpenForReadOnly(options, path, families, &handles, OpenedInto(database_).argument());
     for (rocksdb::ColumnFamilyHandle* handle : handles) database_->DestroyColumnFamilyHandle(handle);
   }
 

@@ -11,6 +11,7 @@
 #include "base/text.h"
 #include "storage/rocksdb/rocksdb_bad_sector.h"
 #include "storage/rocksdb/rocksdb_durable_files.h"
+#include "storage/rocksdb/rocksdb_versions.h"
 
 namespace ringkv {
 namespace {
@@ -89,11 +90,10 @@ Result<LostRanges> SetAside::run(OpenMode mode) {
 }
 
 Result<std::vector<SetAside::Table>> SetAside::live_tables() const {
-  rocksdb::DB* opened = nullptr;
+  std::unique_ptr<rocksdb::DB> database;
   std::vector<rocksdb::ColumnFamilyHandle*> handles;
-  const rocksdb::Status status = rocksdb::DB::OpenForReadOnly(lenient(tuning_.database), path_.string(),
-                                                              tuning_.families, &handles, &opened);
-  const std::unique_ptr<rocksdb::DB> database(opened);
+  const rocksdb::Status status = rocksdb::DB::OpenForReadOnly(
+      lenient(tuning_.database), path_.string(), tuning_.families, &handles, OpenedInto(database).argument());
   if (!status.ok()) return rocksdb_failure("looking for damaged files in", path_, status);
   std::vector<rocksdb::LiveFileMetaData> files;
   database->GetLiveFilesMetaData(&files);

@@ -25,6 +25,9 @@ constexpr int kBackgroundNiceness = 5;
 
 std::shared_ptr<rocksdb::TableFactory> table_factory(const std::shared_ptr<rocksdb::Cache>& cache) {
   rocksdb::BlockBasedTableOptions table;
+  // The newest format that RocksDB 7.8 reads. Later versions default to newer ones, and a data directory must
+  // open in every build of ringkv.
+  table.format_version = 5;
   table.block_cache = cache;
   table.filter_policy.reset(rocksdb::NewBloomFilterPolicy(10));
   table.whole_key_filtering = true;

@@ -8,6 +8,8 @@
 #include <cstdio>
 #include <cstdlib>
 
+#include "storage/rocksdb/rocksdb_versions.h"
+
 namespace ringkv::bare {
 
 std::unique_ptr<rocksdb::DB> open_store(const std::string& directory) {
@@ -19,13 +21,13 @@ std::unique_ptr<rocksdb::DB> open_store(const std::string& directory) {
   table.filter_policy.reset(rocksdb::NewBloomFilterPolicy(10));
   table.block_cache = rocksdb::NewLRUCache(kCacheBytes);
   options.table_factory.reset(rocksdb::NewBlockBasedTableFactory(table));
-  rocksdb::DB* db = nullptr;
-  const rocksdb::Status status = rocksdb::DB::Open(options, directory, &db);
+  std::unique_ptr<rocksdb::DB> db;
+  const rocksdb::Status status = rocksdb::DB::Open(options, directory, OpenedInto(db).argument());
   if (!status.ok()) {
     std::fprintf(stderr, "opening %s: %s\n", directory.c_str(), status.ToString().c_str());
     std::exit(1);
   }
-  return std::unique_ptr<rocksdb::DB>(db);
+  return db;
 }
 
 }  // namespace ringkv::bare

@@ -8,6 +8,7 @@
 #include "base/bytes.h"
 #include "base/crc32c.h"
 #include "storage/engine/lost_ranges.h"
+#include "storage/rocksdb/rocksdb_versions.h"
 #include "tests/storage/support/failing_reads.h"
 #include "tests/storage/support/rocksdb_files.h"
 #include "tests/storage/support/temp_directory.h"
@@ -64,9 +65,10 @@ class RocksdbLogRecovery : public testing::Test {
     tuning.database.wal_recovery_mode = rocksdb::WALRecoveryMode::kSkipAnyCorruptedRecords;
     change(tuning.database);
     std::vector<rocksdb::ColumnFamilyHandle*> handles;
-    rocksdb::DB* opened = nullptr;
-    ASSERT_TRUE(rocksdb::DB::Open(tuning.database, path_, tuning.families, &handles, &opened).ok());
-    const std::unique_ptr<rocksdb::DB> database(opened);
+    std::unique_ptr<rocksdb::DB> database;
+    ASSERT_TRUE(
+        rocksdb::DB::Open(tuning.database, path_, tuning.families, &handles, OpenedInto(database).argument())
+            .ok());
     for (uint64_t key = kAll; key < kAll + 300; ++key)
       EXPECT_TRUE(database->Put({}, handles[1], numbered_key(key), numbered_value(key)).ok());
     for (rocksdb::ColumnFamilyHandle* handle : handles) database->DestroyColumnFamilyHandle(handle);

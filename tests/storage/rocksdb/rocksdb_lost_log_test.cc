@@ -5,6 +5,7 @@
 
 #include "storage/engine/lost_ranges.h"
 #include "storage/rocksdb/rocksdb_tuning.h"
+#include "storage/rocksdb/rocksdb_versions.h"
 #include "tests/storage/support/rocksdb_files.h"
 #include "tests/storage/support/temp_directory.h"
 
@@ -81,10 +82,11 @@ TEST_F(RocksdbLostLog, AKilledStartForgetsNothing) {
     RocksdbTuning tuning = tune_rocksdb(env, {.path = path_});
     tuning.database.wal_recovery_mode = rocksdb::WALRecoveryMode::kPointInTimeRecovery;
     std::vector<rocksdb::ColumnFamilyHandle*> handles;
-    rocksdb::DB* database = nullptr;
-    ASSERT_TRUE(rocksdb::DB::Open(tuning.database, path_, tuning.families, &handles, &database).ok());
+    std::unique_ptr<rocksdb::DB> database;
+    ASSERT_TRUE(
+        rocksdb::DB::Open(tuning.database, path_, tuning.families, &handles, OpenedInto(database).argument())
+            .ok());
     for (rocksdb::ColumnFamilyHandle* handle : handles) database->DestroyColumnFamilyHandle(handle);
-    delete database;
   }
   EXPECT_EQ(told(), "the log is damaged");
 }

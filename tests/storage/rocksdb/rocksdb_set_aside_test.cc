@@ -9,6 +9,7 @@
 #include <set>
 #include <thread>
 
+#include "storage/rocksdb/rocksdb_versions.h"
 #include "tests/storage/support/rocksdb_files.h"
 #include "tests/storage/support/temp_directory.h"
 
@@ -50,9 +51,10 @@ struct World {
     // Levels are made small, so that little data fills several.
     const RocksdbTuning tuning = small_levels();
     std::vector<rocksdb::ColumnFamilyHandle*> handles;
-    rocksdb::DB* raw = nullptr;
-    EXPECT_TRUE(rocksdb::DB::Open(tuning.database, path.string(), tuning.families, &handles, &raw).ok());
-    const std::unique_ptr<rocksdb::DB> database(raw);
+    std::unique_ptr<rocksdb::DB> database;
+    EXPECT_TRUE(rocksdb::DB::Open(tuning.database, path.string(), tuning.families, &handles,
+                                  OpenedInto(database).argument())
+                    .ok());
     for (int file = 0; file < 14; ++file) {
       for (const Family family : kSpread) {
         const uint64_t from = random.below(900);
@@ -286,9 +288,10 @@ TEST(RocksdbSetAside, TheDatabaseCompactsAndTakesWritesAfterwards) {
   }
   const RocksdbTuning tuning = world.small_levels();
   std::vector<rocksdb::ColumnFamilyHandle*> handles;
-  rocksdb::DB* raw = nullptr;
-  ASSERT_TRUE(rocksdb::DB::Open(tuning.database, world.path.string(), tuning.families, &handles, &raw).ok());
-  const std::unique_ptr<rocksdb::DB> database(raw);
+  std::unique_ptr<rocksdb::DB> database;
+  ASSERT_TRUE(rocksdb::DB::Open(tuning.database, world.path.string(), tuning.families, &handles,
+                                OpenedInto(database).argument())
+                  .ok());
   for (auto* handle : handles) {
     EXPECT_TRUE(database->CompactRange(rocksdb::CompactRangeOptions(), handle, nullptr, nullptr).ok());
     database->DestroyColumnFamilyHandle(handle);

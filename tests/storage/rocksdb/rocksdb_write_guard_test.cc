@@ -13,6 +13,7 @@
 #include <thread>
 
 #include "storage/rocksdb/rocksdb_tuning.h"
+#include "storage/rocksdb/rocksdb_versions.h"
 #include "tests/storage/support/rocksdb_files.h"
 #include "tests/storage/support/temp_directory.h"
 
@@ -173,9 +174,9 @@ TEST_F(RocksdbWriteGuard, RocksdbResumesByItselfAfterAFailedCompactionButNotAfte
   const std::shared_ptr<rocksdb::Env> guarded = guard_writes(*env_);
   RocksdbTuning tuning = tune_rocksdb(*guarded, {.path = path_});
   tuning.database.listeners.push_back(witness);
-  rocksdb::DB* opened = nullptr;
-  ASSERT_TRUE(rocksdb::DB::Open(rocksdb::Options(tuning.database, {}), path_, &opened).ok());
-  const std::unique_ptr<rocksdb::DB> database(opened);
+  std::unique_ptr<rocksdb::DB> database;
+  ASSERT_TRUE(
+      rocksdb::DB::Open(rocksdb::Options(tuning.database, {}), path_, OpenedInto(database).argument()).ok());
 
   for (int file = 0; file < 2; ++file) {  // They overlap, so compacting them writes a table file.
     ASSERT_TRUE(database->Put({}, "a", "1").ok() && database->Put({}, "z", "1").ok());
