@@ -1,16 +1,32 @@
+# The install components: programs (tools/CMakeLists.txt), library, development and static.
 include(GNUInstallDirs)
 include(CMakePackageConfigHelpers)
+set(package_folder ${CMAKE_INSTALL_LIBDIR}/cmake/ringkv)
 
-install(TARGETS ringkv EXPORT ringkvTargets ARCHIVE DESTINATION ${CMAKE_INSTALL_LIBDIR})
-if(RINGKV_BUILD_TOOLS)
-  install(TARGETS ringkv_simulation ringkv_command_line EXPORT ringkvTargets
-    ARCHIVE DESTINATION ${CMAKE_INSTALL_LIBDIR})
-endif()
-install(DIRECTORY include/ringkv DESTINATION ${CMAKE_INSTALL_INCLUDEDIR} FILES_MATCHING PATTERN "*.h")
+install(TARGETS ringkv_shared EXPORT ringkvSharedTargets
+  LIBRARY COMPONENT library NAMELINK_COMPONENT development
+  INCLUDES DESTINATION ${CMAKE_INSTALL_INCLUDEDIR})
+install(EXPORT ringkvSharedTargets NAMESPACE ringkv:: DESTINATION ${package_folder} COMPONENT development)
+install(DIRECTORY include/ringkv DESTINATION ${CMAKE_INSTALL_INCLUDEDIR} COMPONENT development
+  FILES_MATCHING PATTERN "*.h" PATTERN simulation.h EXCLUDE)
 install(FILES LICENSE DESTINATION ${CMAKE_INSTALL_DOCDIR})
-install(EXPORT ringkvTargets NAMESPACE ringkv:: DESTINATION ${CMAKE_INSTALL_LIBDIR}/cmake/ringkv)
-configure_package_config_file(cmake/ringkvConfig.cmake.in ${CMAKE_BINARY_DIR}/ringkvConfig.cmake
-  INSTALL_DESTINATION ${CMAKE_INSTALL_LIBDIR}/cmake/ringkv)
-write_basic_package_version_file(${CMAKE_BINARY_DIR}/ringkvConfigVersion.cmake COMPATIBILITY SameMinorVersion)
-install(FILES ${CMAKE_BINARY_DIR}/ringkvConfig.cmake ${CMAKE_BINARY_DIR}/ringkvConfigVersion.cmake
-  DESTINATION ${CMAKE_INSTALL_LIBDIR}/cmake/ringkv)
+
+configure_package_config_file(cmake/ringkvConfig.cmake.in ringkvConfig.cmake INSTALL_DESTINATION ${package_folder})
+write_basic_package_version_file(ringkvConfigVersion.cmake COMPATIBILITY AnyNewerVersion)
+install(FILES ${PROJECT_BINARY_DIR}/ringkvConfig.cmake ${PROJECT_BINARY_DIR}/ringkvConfigVersion.cmake
+  DESTINATION ${package_folder} COMPONENT development)
+
+# The paths in ringkv.pc are relative to the file, because `cmake --install --prefix` chooses the prefix later.
+file(RELATIVE_PATH pkgconfig_to_include ${CMAKE_INSTALL_FULL_LIBDIR}/pkgconfig ${CMAKE_INSTALL_FULL_INCLUDEDIR})
+configure_file(cmake/ringkv.pc.in ringkv.pc @ONLY)
+install(FILES ${PROJECT_BINARY_DIR}/ringkv.pc DESTINATION ${CMAKE_INSTALL_LIBDIR}/pkgconfig COMPONENT development)
+
+set(static_libraries ringkv)
+if(RINGKV_BUILD_TOOLS)
+  list(APPEND static_libraries ringkv_simulation ringkv_command_line)
+  install(FILES include/ringkv/simulation.h DESTINATION ${CMAKE_INSTALL_INCLUDEDIR}/ringkv COMPONENT static)
+endif()
+install(TARGETS ${static_libraries} EXPORT ringkvTargets ARCHIVE COMPONENT static
+  INCLUDES DESTINATION ${CMAKE_INSTALL_INCLUDEDIR})
+install(EXPORT ringkvTargets NAMESPACE ringkv:: DESTINATION ${package_folder} COMPONENT static)
+install(FILES cmake/ringkvDependencies.cmake DESTINATION ${package_folder} COMPONENT static)

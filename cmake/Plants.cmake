@@ -40,7 +40,7 @@ set(RINGKV_PLANTED_SOURCES
 function(ringkv_add_planted)
   add_library(ringkv_planted OBJECT EXCLUDE_FROM_ALL ${RINGKV_PLANTED_SOURCES})
   target_compile_definitions(ringkv_planted PRIVATE RINGKV_PLANTS)
-  target_include_directories(ringkv_planted PRIVATE ${CMAKE_SOURCE_DIR} ${CMAKE_SOURCE_DIR}/include)
+  target_include_directories(ringkv_planted PRIVATE ${PROJECT_SOURCE_DIR} ${PROJECT_SOURCE_DIR}/include)
   target_precompile_headers(ringkv_planted REUSE_FROM ringkv_headers)
   ringkv_unity(ringkv_planted APART gossip/older_copy.cc)
 endfunction()

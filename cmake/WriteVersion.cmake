@@ -1,6 +1,7 @@
 execute_process(COMMAND git -C ${SOURCE} rev-parse --short=12 HEAD
   OUTPUT_VARIABLE commit OUTPUT_STRIP_TRAILING_WHITESPACE ERROR_QUIET RESULT_VARIABLE failed)
-if(failed)
+# A copy without a .git of its own may lie in the repository of another project.
+if(failed OR NOT EXISTS ${SOURCE}/.git)
   set(commit "unknown")
 else()
   # With changes it is another program: a seed of the simulator may run otherwise.

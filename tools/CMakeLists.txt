@@ -1,11 +1,12 @@
 find_package(CLI11 2.1 REQUIRED)
+find_path(RINGKV_TOML_INCLUDE_DIR toml++/toml.h REQUIRED)
 
 # Everything but the mains, so that tests can link it. CLI11, nlohmann-json and toml++ are slow to compile: few files
 # meet each.
 file(GLOB common CONFIGURE_DEPENDS common/*.cc)
 list(FILTER common EXCLUDE REGEX "/allocator\\.cc$")
 add_library(ringkv_command_line STATIC ${common})
-target_include_directories(ringkv_command_line PUBLIC $<BUILD_INTERFACE:${CMAKE_SOURCE_DIR}>)
+target_include_directories(ringkv_command_line PUBLIC $<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}>)
 target_link_libraries(ringkv_command_line PUBLIC ringkv $<BUILD_INTERFACE:CLI11::CLI11>)
 target_compile_options(ringkv_command_line PRIVATE ${RINGKV_LITTLE_OPTIMISATION})
 ringkv_unity(ringkv_command_line)
@@ -36,9 +37,9 @@ endfunction()
 
 ringkv_tool(kvnode kvnode.cc)
 target_compile_options(ringkv_kvnode PRIVATE ${RINGKV_LITTLE_OPTIMISATION})  # settings and signals
+target_include_directories(ringkv_kvnode SYSTEM PRIVATE ${RINGKV_TOML_INCLUDE_DIR})
 ringkv_tool(kvctl kvctl/main.cc APART kvctl/transfers_text.cc)
 ringkv_tool(kvbench kvbench/main.cc APART kvbench/compare/processes.cc kvbench/compare/redis.cc)
-install(TARGETS kvnode kvctl kvbench)
 
 # The simulator stands on the cores, not on the public face. Users link it to run workloads of their own:
 # include/ringkv/simulation.h.
@@ -49,20 +50,19 @@ ringkv_unity(ringkv_simulation APART simulation/core_progress.cc simulation/seed
   simulation/machines/simulated_client.cc simulation/machines/simulated_engine.cc simulation/nemesis/twin.cc simulation/workload/cold_keys.cc)
 set_source_files_properties(simulation/seed_flags.cc PROPERTIES COMPILE_OPTIONS ${RINGKV_LITTLE_OPTIMISATION})
 add_library(ringkv::simulation ALIAS ringkv_simulation)
-target_include_directories(ringkv_simulation PUBLIC $<BUILD_INTERFACE:${CMAKE_SOURCE_DIR}>)
+target_include_directories(ringkv_simulation PUBLIC $<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}>)
 target_link_libraries(ringkv_simulation PUBLIC ringkv INTERFACE $<LINK_ONLY:ringkv_command_line>)
 set_target_properties(ringkv_simulation PROPERTIES EXPORT_NAME simulation)
 set_target_properties(ringkv_command_line PROPERTIES EXPORT_NAME command_line)
 add_executable(kvsim kvsim.cc)
 target_link_libraries(kvsim PRIVATE ringkv_planted ringkv_simulation)
-install(TARGETS kvsim)
 
 # Who embeds ringkv chooses an allocator himself. Sanitizers have their own.
 function(ringkv_use_jemalloc tool)
   if(NOT RINGKV_SANITIZE)
     # Static where there is an archive: a put calls it some hundred times.
     find_library(JEMALLOC_ARCHIVE NAMES jemalloc_pic jemalloc REQUIRED)
-    target_sources(${tool} PRIVATE ${CMAKE_SOURCE_DIR}/tools/common/allocator.cc)
+    target_sources(${tool} PRIVATE ${PROJECT_SOURCE_DIR}/tools/common/allocator.cc)
     target_link_libraries(${tool} PRIVATE ${JEMALLOC_ARCHIVE})
   endif()
 endfunction()
@@ -73,4 +73,8 @@ endforeach()
 # The placement laboratory stands on the ring code itself, not on the public face.
 ringkv_tool(ringlab ringlab/main.cc APART ringlab/bounded.cc ringlab/compare.cc ringlab/lookup.cc ringlab/spread.cc)
 target_link_libraries(ringkv_ringlab PUBLIC OpenSSL::Crypto)
-install(TARGETS ringlab)
+
+if(RINGKV_INSTALL)
+  set_target_properties(kvnode kvctl kvbench kvsim ringlab PROPERTIES INSTALL_RPATH_USE_LINK_PATH ON)
+  install(TARGETS kvnode kvctl kvbench kvsim ringlab COMPONENT programs)
+endif()

@@ -2,18 +2,18 @@
 find_package(benchmark REQUIRED)
 file(GLOB micro CONFIGURE_DEPENDS micro/*_bench.cc)
 add_executable(micro_bench EXCLUDE_FROM_ALL ${micro})
-target_include_directories(micro_bench PRIVATE ${CMAKE_SOURCE_DIR})
+target_include_directories(micro_bench PRIVATE ${PROJECT_SOURCE_DIR})
 target_link_libraries(micro_bench PRIVATE ringkv benchmark::benchmark_main)
 
 add_executable(rounds_bench EXCLUDE_FROM_ALL rounds_bench.cc)
-target_include_directories(rounds_bench PRIVATE ${CMAKE_SOURCE_DIR})
+target_include_directories(rounds_bench PRIVATE ${PROJECT_SOURCE_DIR})
 target_link_libraries(rounds_bench PRIVATE ringkv GTest::gtest)
 
 if(RINGKV_BUILD_TOOLS)
   # kvbench --compare runs it, so it lies beside kvbench.
   add_executable(bare_limit bare/bare_limit.cc bare/bare_node.cc bare/bare_store.cc bare/rocksdb_alone.cc)
-  target_include_directories(bare_limit PRIVATE ${CMAKE_SOURCE_DIR})
-  target_link_libraries(bare_limit PRIVATE ringkv_kvbench RocksDB::rocksdb)
+  target_include_directories(bare_limit PRIVATE ${PROJECT_SOURCE_DIR})
+  target_link_libraries(bare_limit PRIVATE ringkv_kvbench)
   ringkv_use_jemalloc(bare_limit)  # what it is compared with has no head start
 
   add_executable(request_trace instructions/request_trace.cc)

@@ -9,7 +9,7 @@ foreach(test IN LISTS cluster_tests)
   string(REGEX REPLACE "_test$" "" name ${name})
   add_test(NAME cluster.${name} COMMAND python3 ${test})
   set_tests_properties(cluster.${name} PROPERTIES TIMEOUT 600
-    ENVIRONMENT "RINGKV_BIN=${CMAKE_BINARY_DIR}/bin;PYTHONDONTWRITEBYTECODE=1")
+    ENVIRONMENT "RINGKV_BIN=${PROJECT_BINARY_DIR}/bin;PYTHONDONTWRITEBYTECODE=1")
 endforeach()
 # With --long these go on for longer.
 set_tests_properties(cluster.soak PROPERTIES TIMEOUT 5400)

@@ -4,8 +4,8 @@ function(manual_examples page count)
   string(TOLOWER example_${name} name)
   foreach(number RANGE 1 ${count})
     add_custom_command(OUTPUT ${name}_${number}.cc
-      COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/pages.py ${CMAKE_SOURCE_DIR}/${page} ${number} ${name}_${number}.cc
-      DEPENDS pages.py ${CMAKE_SOURCE_DIR}/${page})
+      COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/pages.py ${PROJECT_SOURCE_DIR}/${page} ${number} ${name}_${number}.cc
+      DEPENDS pages.py ${PROJECT_SOURCE_DIR}/${page})
     add_executable(${name}_${number} ${name}_${number}.cc)
     target_link_libraries(${name}_${number} PRIVATE ringkv)
   endforeach()
@@ -16,4 +16,4 @@ manual_examples(docs/embedding.md 3)
 
 add_test(NAME manual COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/manual_test.py)
 set_tests_properties(manual PROPERTIES TIMEOUT 600
-  ENVIRONMENT "RINGKV_BIN=${CMAKE_BINARY_DIR}/bin;PYTHONDONTWRITEBYTECODE=1")
+  ENVIRONMENT "RINGKV_BIN=${PROJECT_BINARY_DIR}/bin;PYTHONDONTWRITEBYTECODE=1")

@@ -8,5 +8,5 @@ foreach(test IN LISTS script_tests)
   string(REGEX REPLACE "_test$" "" name ${name})
   add_test(NAME scripts.${name} COMMAND python3 ${test})
   set_tests_properties(scripts.${name} PROPERTIES TIMEOUT 600
-    ENVIRONMENT "RINGKV_BIN=${CMAKE_BINARY_DIR}/bin;PYTHONDONTWRITEBYTECODE=1")
+    ENVIRONMENT "RINGKV_BIN=${PROJECT_BINARY_DIR}/bin;PYTHONDONTWRITEBYTECODE=1")
 endforeach()

@@ -19,4 +19,4 @@ set_tests_properties(simulation_seeds simulation_liveness_seeds PROPERTIES TIMEO
 # Each fault that can be planted is found: a check of the simulator itself.
 add_test(NAME simulation_plants COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/plants_test.py)
 set_tests_properties(simulation_plants PROPERTIES TIMEOUT 1800
-  ENVIRONMENT "RINGKV_BIN=${CMAKE_BINARY_DIR}/bin;PYTHONDONTWRITEBYTECODE=1")
+  ENVIRONMENT "RINGKV_BIN=${PROJECT_BINARY_DIR}/bin;PYTHONDONTWRITEBYTECODE=1")

@@ -1,0 +1,51 @@
+# Compiler settings. They apply to ringkv's own directories, and never to a parent project.
+set(CMAKE_CXX_STANDARD 20)
+set(CMAKE_CXX_STANDARD_REQUIRED ON)
+set(CMAKE_CXX_EXTENSIONS OFF)
+set(CMAKE_CXX_SCAN_FOR_MODULES OFF)
+set(CMAKE_POSITION_INDEPENDENT_CODE ON)
+# The public headers make their own declarations visible, with a pragma.
+set(CMAKE_CXX_VISIBILITY_PRESET hidden)
+set(CMAKE_VISIBILITY_INLINES_HIDDEN ON)
+
+# A parent project chooses its own output folders, optimisation and compiler cache.
+if(PROJECT_IS_TOP_LEVEL)
+  set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/bin)
+  set(CMAKE_LIBRARY_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/lib)
+  set(CMAKE_CXX_FLAGS_RELEASE "-O2 -g1 -fno-omit-frame-pointer -DNDEBUG")
+  set(CMAKE_CXX_FLAGS_DEBUG "-O1 -g1 -fno-omit-frame-pointer")
+  find_program(CCACHE ccache)
+endif()
+
+if(PROJECT_IS_TOP_LEVEL AND CCACHE)
+  # The first three settings let precompiled headers and several checkouts share one cache. DEPEND: by default ccache
+  # looks at preprocessed text, and gives an old precompiled header when only a comment has changed; GCC then takes the
+  # header with the new comment for another file, in spite of "#pragma once". NAMESPACE keeps such entries away.
+  set(CMAKE_CXX_COMPILER_LAUNCHER ${CMAKE_COMMAND} -E env
+      CCACHE_SLOPPINESS=pch_defines,time_macros CCACHE_BASEDIR=${PROJECT_SOURCE_DIR} CCACHE_NOHASHDIR=true
+      CCACHE_DEPEND=true CCACHE_NAMESPACE=ringkv ${CCACHE})
+  if(CMAKE_CXX_COMPILER_ID STREQUAL GNU)
+    add_compile_options(-fpch-preprocess)
+  else()
+    add_compile_options("SHELL:-Xclang -fno-pch-timestamp")
+  endif()
+endif()
+
+# Position-independent code must not keep the compiler from inlining within a file: nobody replaces our functions.
+add_compile_options($<$<CXX_COMPILER_ID:GNU>:-fno-semantic-interposition>)
+# A field that a designated initializer leaves out has its default; GCC warns of it nevertheless.
+add_compile_options(-Wall -Wextra -Wpedantic -Wno-missing-field-initializers)
+if(RINGKV_WERROR)
+  add_compile_options(-Werror)
+endif()
+if(RINGKV_SANITIZE)
+  add_compile_options(-fsanitize=${RINGKV_SANITIZE} -fno-sanitize-recover=all)
+  string(REPLACE ",fuzzer-no-link" "" link_sanitizers "${RINGKV_SANITIZE}")
+  add_link_options(-fsanitize=${link_sanitizers})
+  if(CMAKE_CXX_COMPILER_ID STREQUAL GNU)
+    # GCC 12 says these of right code that a sanitizer has rewritten; release builds keep them. -Wtsan is about fences
+    # that Asio doesn't need for order.
+    add_compile_options(-Wno-maybe-uninitialized -Wno-array-bounds -Wno-stringop-overflow -Wno-stringop-overread
+      -Wno-restrict -Wno-tsan)
+  endif()
+endif()

@@ -1,0 +1,35 @@
+# The static and the shared library. Both are linked from the same objects.
+get_property(modules GLOBAL PROPERTY RINGKV_MODULES)
+list(TRANSFORM modules REPLACE ".+" "$<TARGET_OBJECTS:\\0>" OUTPUT_VARIABLE objects)
+
+add_library(ringkv STATIC ${objects})
+target_link_libraries(ringkv PUBLIC ringkv::dependencies)
+
+add_library(ringkv_shared SHARED ${objects})
+target_link_libraries(ringkv_shared PRIVATE ringkv::shared_dependencies)
+# SOVERSION rises when a program must be compiled again: in C++, whenever a public struct or class changes its layout.
+set_target_properties(ringkv_shared PROPERTIES
+  OUTPUT_NAME ringkv EXPORT_NAME shared VERSION ${PROJECT_VERSION} SOVERSION 0
+  INSTALL_RPATH_USE_LINK_PATH ON LINK_DEPENDS ${CMAKE_CURRENT_LIST_DIR}/exported_symbols.map)
+# nodelete: the library's exit handler and RocksDB's threads outlive every Db, so dlclose must not unload the code.
+target_link_options(ringkv_shared PRIVATE
+  "LINKER:--version-script=${CMAKE_CURRENT_LIST_DIR}/exported_symbols.map" LINKER:-z,nodelete LINKER:--as-needed)
+if(NOT RINGKV_SANITIZE)
+  target_link_options(ringkv_shared PRIVATE LINKER:--no-undefined)
+endif()
+
+foreach(library ringkv ringkv_shared)
+  target_include_directories(${library} PUBLIC $<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}/include>)
+  target_compile_features(${library} PUBLIC cxx_std_20)
+  # A parent project builds only the one that it links.
+  if(NOT RINGKV_INSTALL)
+    set_target_properties(${library} PROPERTIES EXCLUDE_FROM_ALL ON)
+  endif()
+endforeach()
+
+add_library(ringkv::shared ALIAS ringkv_shared)
+if(BUILD_SHARED_LIBS AND NOT PROJECT_IS_TOP_LEVEL AND NOT RINGKV_BUILD_TOOLS)
+  add_library(ringkv::ringkv ALIAS ringkv_shared)
+else()
+  add_library(ringkv::ringkv ALIAS ringkv)
+endif()

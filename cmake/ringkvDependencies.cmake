@@ -1,0 +1,73 @@
+# Finds the libraries that ringkv is linked with. This file is installed too, for programs that link the static library.
+#
+# ringkv_find_dependencies(PROBLEM) sets PROBLEM to a sentence if one is missing. Otherwise it defines two targets:
+#
+#   ringkv::shared_dependencies   The shared RocksDB and Protobuf, and the other libraries.
+#   ringkv::dependencies          The same, but with static archives if RINGKV_STATIC_DEPENDENCIES is on.
+#
+# It is a function, so that the variables of the find modules stay out of the caller's scope.
+function(ringkv_find_dependencies problem)
+  set(${problem} "" PARENT_SCOPE)
+  if(TARGET ringkv::dependencies)
+    return()
+  endif()
+
+  find_package(Threads QUIET)
+  find_package(OpenSSL QUIET)
+  find_package(spdlog CONFIG QUIET)
+  # RocksDB's package accepts only its own major version, so we ask for none and compare below.
+  find_package(RocksDB CONFIG QUIET)
+  # From version 22 on, Protobuf needs Abseil, which only its own package links. Debian 12 doesn't ship that package.
+  if(NOT TARGET protobuf::libprotobuf)
+    find_package(Protobuf CONFIG QUIET)
+  endif()
+  if(NOT TARGET protobuf::libprotobuf)
+    find_package(Protobuf 3.21 MODULE QUIET)
+  endif()
+
+  set(missing "")
+  if(NOT Threads_FOUND)
+    list(APPEND missing "a thread library")
+  endif()
+  if(NOT OpenSSL_FOUND OR OPENSSL_VERSION VERSION_LESS 3.0)
+    list(APPEND missing "OpenSSL 3.0 or later")
+  endif()
+  if(NOT spdlog_FOUND)
+    list(APPEND missing "spdlog")
+  endif()
+  if(NOT RocksDB_FOUND)
+    list(APPEND missing "RocksDB 7.8 or later")
+  elseif(RocksDB_VERSION VERSION_LESS 7.8)
+    list(APPEND missing "RocksDB 7.8 or later (${RocksDB_DIR} has ${RocksDB_VERSION})")
+  endif()
+  if(NOT TARGET protobuf::libprotobuf)
+    list(APPEND missing "Protobuf 3.21 or later")
+  endif()
+  if(missing)
+    list(JOIN missing ", " missing)
+    set(${problem} "ringkv needs the development files of: ${missing}." PARENT_SCOPE)
+    return()
+  endif()
+
+  set(rocksdb RocksDB::rocksdb-shared)
+  if(NOT TARGET ${rocksdb})
+    set(rocksdb RocksDB::rocksdb)
+  endif()
+  set(protobuf protobuf::libprotobuf)
+  set(others OpenSSL::Crypto spdlog::spdlog Threads::Threads)
+  add_library(ringkv::shared_dependencies INTERFACE IMPORTED)
+  target_link_libraries(ringkv::shared_dependencies INTERFACE ${rocksdb} ${protobuf} ${others})
+
+  if(RINGKV_STATIC_DEPENDENCIES AND TARGET RocksDB::rocksdb)
+    set(rocksdb RocksDB::rocksdb)
+  endif()
+  # Only the find module sets this variable. An archive of version 22 or later would need Abseil's archives too.
+  if(RINGKV_STATIC_DEPENDENCIES AND Protobuf_LIBRARY_RELEASE AND Protobuf_VERSION VERSION_LESS 4)
+    cmake_path(REPLACE_FILENAME Protobuf_LIBRARY_RELEASE libprotobuf.a OUTPUT_VARIABLE archive)
+    if(EXISTS ${archive})
+      set(protobuf ${archive})
+    endif()
+  endif()
+  add_library(ringkv::dependencies INTERFACE IMPORTED)
+  target_link_libraries(ringkv::dependencies INTERFACE ${rocksdb} ${protobuf} ${others})
+endfunction()
