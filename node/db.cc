@@ -23,6 +23,7 @@
 #include "base/text.h"
 #include "client/api/call_backlog.h"
 #include "client/api/client_wording.h"
+#include "client/api/closed_store.h"
 #include "client/api/inherited_store.h"
 #include "client/api/own_thread.h"
 #include "node/doors/session.h"
@@ -318,7 +319,7 @@ class Peer final : public Db, private LoopHandler {
       done = of_repetition(*put, std::move(done));
     if (!is_thread_of(*this)) backlog_.hold_up_caller();
     if (post_while_serving([&] { return backlog_.task_for(std::move(request), std::move(done)); })) return;
-    const Status closed = unavailable(cat(identity_.name, " is closed"));
+    const Status closed = closed_store_error(identity_.name);
     call_back_in_turn(*this, [done = std::move(done), closed] { done({.status = closed}); });
   }
 

@@ -61,6 +61,7 @@ std::string to_json(const NamedKey& key, const GetResult& result) {
   for (const std::string& value : result.values) json["values"].push_back(base64(value));
   json["context"] = base64(result.context.bytes());
   json["epoch"] = result.epoch;
+  if (result.expires_at_ms != 0) json["expires_at"] = utc_text(result.expires_at_ms);
   if (result.unconfirmed) json["unconfirmed"] = true;
   return one_line(json);
 }

@@ -4,6 +4,8 @@
 
 #include "base/client_message.h"
 #include "base/text.h"
+#include "client/api/batch.h"
+#include "client/api/modify.h"
 #include "client/api/reply_result.h"
 
 namespace ringkv {
@@ -118,6 +120,21 @@ Result<ScanPage> Store::scan(const ScanOptions& options) {
   return result_from<ScanPage>(await_reply(*this, [&](auto done) {
     submit({std::move(scan), timeout_from(options.timeout)}, std::move(done));
   }));
+}
+
+std::vector<Result<GetResult>> Store::get_many(const std::vector<std::string>& keys,
+                                               const GetOptions& options) {
+  return get_batch(*this, keys, options);
+}
+
+std::vector<Result<PutReceipt>> Store::put_many(const std::vector<PutEntry>& entries,
+                                                const PutOptions& options) {
+  return put_batch(*this, entries, options);
+}
+
+Result<PutReceipt> Store::modify(std::string_view key, const Modifier& function,
+                                 const ModifyOptions& options) {
+  return read_and_modify(*this, key, function, options);
 }
 
 }  // namespace ringkv

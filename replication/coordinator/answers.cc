@@ -1,5 +1,6 @@
 #include "replication/coordinator/answers.h"
 
+#include <algorithm>
 #include <string>
 #include <utility>
 
@@ -154,6 +155,15 @@ PutReceipt receipt(const RingView& view, const std::vector<NodeId>& acknowledged
   return receipt;
 }
 
+uint64_t first_expiry_of(const Record& record, uint64_t now_ms) {
+  uint64_t first = 0;
+  for (const Version& version : record.versions) {
+    if (!is_live(version, now_ms) || version.expires_at_ms == 0) continue;
+    first = first == 0 ? version.expires_at_ms : std::min(first, version.expires_at_ms);
+  }
+  return first;
+}
+
 ClientReply get_reply(const GetRequest& get, const RingView& view, bool confirmed, uint64_t now_ms) {
   ClientReply reply;
   switch (get.question().purpose) {
@@ -161,7 +171,8 @@ ClientReply get_reply(const GetRequest& get, const RingView& view, bool confirme
       reply.body = GetResult{.values = live_values(get.record(), now_ms),
                              .context = context_of(get),
                              .epoch = view.ring().epoch(),
-                             .unconfirmed = !confirmed};
+                             .unconfirmed = !confirmed,
+                             .expires_at_ms = first_expiry_of(get.record(), now_ms)};
       break;
     case GetPurpose::kExists:
       reply.body = ExistsAnswer{get.record().has_live_value(now_ms)};

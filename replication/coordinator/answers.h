@@ -15,6 +15,9 @@ namespace ringkv {
 PutReceipt receipt(const RingView& view, const std::vector<NodeId>& acknowledged_by, bool synced,
                    const std::vector<PutCopies::Hint>& hints = {});
 
+// When the first of the record's live values expires, in ms since 1970. Returns 0 if none does.
+uint64_t first_expiry_of(const Record& record, uint64_t now_ms);
+
 // What a finished get comes to; UNKNOWN_OUTCOME where a retried put isn't found, or not on enough owners.
 // What the ring says of it (epoch) is filled in.
 ClientReply get_reply(const GetRequest& get, const RingView& view, bool confirmed, uint64_t now_ms);

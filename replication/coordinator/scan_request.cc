@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/text.h"
+#include "replication/coordinator/answers.h"
 #include "replication/coordinator/reply_merge.h"
 #include "replication/protocol/quorum.h"
 #include "storage/record/record_codec.h"
@@ -24,15 +25,6 @@ size_t bytes_of(const ScanEntry& entry) {
   size_t bytes = entry.key.size();
   for (const std::string& value : entry.values) bytes += value.size();
   return bytes;
-}
-
-uint64_t first_expiry_of(const Record& record, uint64_t now_ms) {
-  uint64_t first = 0;
-  for (const Version& version : record.versions) {
-    if (!is_live(version, now_ms) || version.expires_at_ms == 0) continue;
-    first = first == 0 ? version.expires_at_ms : std::min(first, version.expires_at_ms);
-  }
-  return first;
 }
 
 }  // namespace

@@ -5,8 +5,8 @@
 #include <optional>
 #include <vector>
 
+#include "ringkv/wait.h"
 #include "tools/kvctl/asked.h"
-#include "tools/kvctl/converged.h"
 
 namespace ringkv::tools {
 namespace {

@@ -127,6 +127,7 @@ void fill(const GetResult& result, wire::ClientReply& reply, ValueList& values) 
   message.set_context(result.context.bytes());
   message.set_epoch(result.epoch);
   message.set_unconfirmed(result.unconfirmed);
+  message.set_expires_at_ms(result.expires_at_ms);
   for (const std::string& value : result.values) {
     message.add_value_bytes(value.size());
     values.add(value);
@@ -135,7 +136,7 @@ void fill(const GetResult& result, wire::ClientReply& reply, ValueList& values) 
 
 GetResult body_from(const wire::Values& message, ValueReader& values) {
   return {values_from(message.value_bytes(), values), Context(message.context()), message.epoch(),
-          message.unconfirmed()};
+          message.unconfirmed(), message.expires_at_ms()};
 }
 
 void fill(const ExistsAnswer& answer, wire::ClientReply& reply, ValueList&) {

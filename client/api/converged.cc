@@ -1,10 +1,11 @@
-#include "tools/kvctl/converged.h"
+#include "client/api/converged.h"
 
+#include "client/api/counted.h"
+#include "client/api/joined.h"
 #include "ringkv/cluster_reports.h"
-#include "tools/common/units.h"
-#include "tools/kvctl/joined.h"
+#include "ringkv/wait.h"
 
-namespace ringkv::tools {
+namespace ringkv {
 namespace {
 
 // A line of at most so many parts: with many members it would be no line.
@@ -57,4 +58,4 @@ std::optional<std::string> missing_for_equality(const Asked<RepairReport>& asked
   return line_of(parts);
 }
 
-}  // namespace ringkv::tools
+}  // namespace ringkv

@@ -1,12 +1,13 @@
-// What `kvctl wait joined` waits for.
+// What wait_until_joined waits for.
 #pragma once
 
+#include <cstdint>
 #include <optional>
 #include <string>
 
 #include "ringkv/admin.h"
 
-namespace ringkv::tools {
+namespace ringkv {
 
 // Nothing once no member is joining or leaving, no change of the ring is under way, and a majority of the
 // members has the ring of the node asked, of which no newer one is known. Else one line that names what is
@@ -21,4 +22,7 @@ std::optional<std::string> missing_for_joined(const ClusterStatus& status);
 // also have the latest ring. Other members may still be joining or leaving.
 std::optional<std::string> missing_for_joined(const ClusterStatus& status, const std::string& name);
 
-}  // namespace ringkv::tools
+// Nothing once at least `wanted` members have joined the ring. Those that are leaving or lost don't count.
+std::optional<std::string> missing_members(const ClusterStatus& status, uint32_t wanted);
+
+}  // namespace ringkv

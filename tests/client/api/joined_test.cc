@@ -1,8 +1,8 @@
-#include "tools/kvctl/joined.h"
+#include "client/api/joined.h"
 
 #include <gtest/gtest.h>
 
-namespace ringkv::tools {
+namespace ringkv {
 namespace {
 
 // Members n1, n2, … that are up and at these epochs; 0: not known.
@@ -138,4 +138,4 @@ TEST(Joined, IsNotWhereTheNodeAskedIsBehind) {
 }
 
 }  // namespace
-}  // namespace ringkv::tools
+}  // namespace ringkv

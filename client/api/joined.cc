@@ -1,14 +1,19 @@
-#include "tools/kvctl/joined.h"
+#include "client/api/joined.h"
 
 #include <algorithm>
 #include <vector>
 
+#include "client/api/counted.h"
 #include "ringkv/text.h"
-#include "tools/common/units.h"
-#include "tools/kvctl/table.h"
 
-namespace ringkv::tools {
+namespace ringkv {
 namespace {
+
+std::string name_list(const std::vector<std::string>& names) {
+  std::string text;
+  for (const std::string& name : names) text += (text.empty() ? "" : ", ") + name;
+  return text.empty() ? "none" : text;
+}
 
 bool is_passing(const std::string& status) { return status == "joining" || status == "leaving"; }
 
@@ -55,7 +60,7 @@ std::optional<std::string> missing_majority(const ClusterStatus& status) {
   if (without.size() * 2 < members) return std::nullopt;
   return "epoch " + std::to_string(status.epoch) + " is known to only " +
          std::to_string(members - without.size()) + " of " + counted(members, "member") +
-         "; missing: " + listed(without);
+         "; missing: " + name_list(without);
 }
 
 std::optional<std::string> newer_ring(const ClusterStatus& status) {
@@ -143,4 +148,20 @@ std::optional<std::string> missing_for_joined(const ClusterStatus& status, const
   return missing_majority(status);
 }
 
-}  // namespace ringkv::tools
+std::optional<std::string> missing_members(const ClusterStatus& status, uint32_t wanted) {
+  std::vector<std::string> joined;
+  std::string others;
+  for (const MemberInfo& member : status.members) {
+    if (const auto why = passing(member)) {
+      others += "; " + *why;
+    } else if (member.status != "lost") {
+      joined.push_back(member.name);
+    }
+  }
+  if (joined.size() >= wanted) return std::nullopt;
+  if (!status.waiting.empty()) others += "; waiting for a plan: " + name_list(status.waiting);
+  return "the ring has " + std::to_string(joined.size()) + " of " + counted(wanted, "member") + " (" +
+         name_list(joined) + ")" + others;
+}
+
+}  // namespace ringkv

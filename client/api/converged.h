@@ -1,23 +1,19 @@
-// What `kvctl wait converged` and `kvctl wait hints-drained` wait for. Each returns nothing once it is true,
+// What wait_until_converged waits for. Each function returns nothing once its condition is true,
 // else one line that names what is missing.
 #pragma once
 
 #include <optional>
 #include <string>
-#include <vector>
 
 #include "ringkv/admin.h"
-#include "tools/kvctl/asked.h"
+#include "ringkv/cluster_reports.h"
 
-namespace ringkv::tools {
+namespace ringkv {
 
 // All members are up, none is joining or leaving, and all have the ring.
 std::optional<std::string> missing_for_comparison(const ClusterStatus& status);
 
-// Every member was asked, and keeps no hint: of one that wasn't, nobody knows.
-std::optional<std::string> missing_for_hints_drained(const Asked<std::vector<HintInfo>>& asked);
-
 // Every member has compared itself with every other owner of what it owns, and found nothing.
 std::optional<std::string> missing_for_equality(const Asked<RepairReport>& asked);
 
-}  // namespace ringkv::tools
+}  // namespace ringkv

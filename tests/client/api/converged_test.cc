@@ -1,8 +1,10 @@
-#include "tools/kvctl/converged.h"
+#include "client/api/converged.h"
 
 #include <gtest/gtest.h>
 
-namespace ringkv::tools {
+#include "ringkv/wait.h"
+
+namespace ringkv {
 namespace {
 
 ClusterStatus status_of(const std::vector<std::string>& states) {
@@ -87,4 +89,4 @@ TEST(Equality, StaysOneLineHoweverMuchIsMissing) {
 }
 
 }  // namespace
-}  // namespace ringkv::tools
+}  // namespace ringkv
