@@ -12,7 +12,12 @@ option(RINGKV_BUILD_TOOLS "Build kvnode, kvctl, kvbench, kvsim, ringlab and the 
 option(RINGKV_BUILD_TESTS "Build the tests" ${PROJECT_IS_TOP_LEVEL})
 option(RINGKV_BUILD_FUZZERS "Build the fuzzers (clang)" OFF)
 option(RINGKV_INSTALL "Generate the install rules" ${PROJECT_IS_TOP_LEVEL})
-option(RINGKV_WERROR "Treat compiler warnings as errors" ${PROJECT_IS_TOP_LEVEL})
+# Compilers newer than those that we test with bring new warnings, which must not stop a user's build.
+set(strict OFF)
+if(PROJECT_IS_TOP_LEVEL AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 15)
+  set(strict ON)
+endif()
+option(RINGKV_WERROR "Treat compiler warnings as errors" ${strict})
 # Static linking gives 9 to 19 % more puts a second, but the archives of Debian can't be linked into a shared object.
 option(RINGKV_STATIC_DEPENDENCIES "Link the static library with the archives of RocksDB and Protobuf, where they exist"
   ${PROJECT_IS_TOP_LEVEL})

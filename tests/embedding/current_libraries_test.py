@@ -1,0 +1,66 @@
+"""Builds ringkv with GCC 14 and the current RocksDB, Protobuf and Boost of conda-forge, and tests that build.
+
+The environment and the build stay in build/current-libraries. Delete that folder to get newer libraries.
+"""
+import shutil
+import signal
+import unittest
+
+from processes import BIN, DONE, LONG, ROOT, Node, dump, load
+from projects import output_of
+
+FOLDER = ROOT.resolve() / "build/current-libraries"
+ENVIRONMENT, BUILD = FOLDER / "environment", FOLDER / "build"
+PACKAGES = ("gxx=14", "cmake", "ninja", "rocksdb>=11", "libprotobuf>=6", "libboost-devel", "spdlog", "nlohmann_json",
+            "openssl", "xxhash", "cli11", "tomlplusplus", "jemalloc", "gtest", "benchmark")
+
+
+def in_environment(*command):
+    return output_of("micromamba", "run", "--prefix", ENVIRONMENT, *command)
+
+
+@unittest.skipUnless(LONG, "for --long")
+@unittest.skipUnless(shutil.which("micromamba"), "needs micromamba on the PATH")
+class CurrentLibraries(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        if not (ENVIRONMENT / "bin/g++").exists():
+            output_of("micromamba", "create", "--yes", "--prefix", ENVIRONMENT, "--override-channels", "--channel",
+                      "conda-forge", *PACKAGES)
+        in_environment("cmake", "-S", ROOT, "-B", BUILD, "-G", "Ninja", "-DCMAKE_BUILD_TYPE=Release",
+                       "-DCMAKE_CXX_COMPILER=g++", f"-DCMAKE_PREFIX_PATH={ENVIRONMENT}",
+                       "-DRINGKV_STATIC_DEPENDENCIES=OFF")
+        in_environment("cmake", "--build", BUILD, "--target", "ringkv_shared", "kvnode", "storage_test", "wire_test",
+                       "--", "-k", "0")
+
+    def test_the_build_uses_those_libraries(self):
+        libraries = output_of("ldd", BUILD / "bin/kvnode")
+        for name in ("librocksdb.so", "libprotobuf.so", "libabsl_"):
+            self.assertIn(f"{ENVIRONMENT}/lib/{name}", libraries)
+
+    def test_the_storage_tests_pass(self):
+        self.assertIn("[  PASSED  ]", output_of(BUILD / "bin/storage_test", "--gtest_brief=1"))
+
+    def test_the_protocol_tests_pass(self):
+        self.assertIn("[  PASSED  ]", output_of(BUILD / "bin/wire_test", "--gtest_brief=1"))
+
+    def test_a_data_directory_moves_between_the_builds(self):
+        """Each build leaves table files of its own, and records that are only in the log."""
+        expected = {}
+        with Node() as node:
+            for turn, folder in enumerate((BUILD / "bin", BIN, BUILD / "bin", BIN)):
+                node.end(signal.SIGKILL)
+                node.program = folder / "kvnode"
+                node.start()
+                self.assertEqual(dump(node), expected)
+                self.assertEqual(list(node.data.rglob("damaged")), [])
+                for place in ("table", "log"):
+                    pairs = [(f"{place}:{turn}:{i}", f"value {i} " * 10) for i in range(2000)]
+                    load(node, pairs)
+                    expected.update((key, {value}) for key, value in pairs)
+                    if place == "table":
+                        self.assertEqual(node.kvctl("compact").returncode, DONE)
+
+
+if __name__ == "__main__":
+    unittest.main()

@@ -1,0 +1,96 @@
+"""What `cmake --install` leaves: the shared library, the CMake package and the pkg-config file."""
+import os
+import pathlib
+import re
+import shutil
+import tempfile
+import unittest
+
+from processes import BIN, ROOT
+from projects import HERE, InScratchFolder, configure, output_of
+
+
+def defined_symbols(*arguments):
+    return {line.split(" ", 2)[2] for line in output_of("nm", "--defined-only", "--demangle", *arguments).splitlines()}
+
+
+class Installed(InScratchFolder):
+    @classmethod
+    def setUpClass(cls):
+        folder = pathlib.Path(cls.enterClassContext(tempfile.TemporaryDirectory()))
+        for component in ("library", "development", "static"):
+            output_of("cmake", "--install", BIN.parent, "--prefix", folder / "first", "--component", component)
+        cls.prefix = (folder / "first").rename(folder / "moved")  # An installation must work wherever it is put.
+        cls.library = next(cls.prefix.rglob("libringkv.so"))
+
+    def build(self, source, *options):
+        shutil.copytree(source, self.scratch / "source", dirs_exist_ok=True)
+        configure(self.scratch / "source", self.scratch / "build", f"-DCMAKE_PREFIX_PATH={self.prefix}", *options)
+        output_of("cmake", "--build", self.scratch / "build")
+        return self.scratch / "build"
+
+    def test_the_shared_library_has_a_soname(self):
+        self.assertRegex(output_of("objdump", "-p", self.library), r"SONAME +libringkv\.so\.0\n")
+
+    def test_the_shared_library_exports_only_what_the_headers_declare(self):
+        headers = [path.read_text() for path in (self.prefix / "include/ringkv").iterdir()]
+        words = set(re.findall(r"\w+", re.sub(r"//.*", "", "\n".join(headers))))
+        symbols = defined_symbols("--dynamic", self.library)
+        self.assertIn("ringkv::Db::open(ringkv::Options const&)", symbols)
+        for symbol in symbols:
+            name = re.sub(r"^(vtable|typeinfo|typeinfo name) for |(\[abi:|[(<]).*", "", symbol)
+            self.assertRegex(name, r"^ringkv(::|_)")
+            self.assertLessEqual(set(re.findall(r"\w+", name)), words, symbol)
+
+    def test_every_public_header_exports_its_declarations(self):
+        for path in (self.prefix / "include/ringkv").iterdir():
+            if path.name != "simulation.h":  # The simulator is only in a static library.
+                self.assertIn("#pragma GCC visibility push(default)", path.read_text(), path.name)
+
+    def test_the_examples_run(self):
+        build = self.build(ROOT / "examples")
+        for example in ("minimal", "shopping_cart", "c_example"):
+            program = next(path for path in build.rglob(example) if path.is_file())
+            output_of(program, self.scratch / example, timeout=120)
+
+    def test_both_libraries_work_in_plugins_that_are_loaded_and_unloaded(self):
+        build = self.build(HERE / "plugin")
+        for library in ("ringkv", "shared"):
+            plugin = build / f"libplugin_{library}.so"
+            self.assertEqual(output_of(build / "plugin_host", self.scratch / library, plugin, plugin), "1\n2\n")
+
+    def test_pkg_config_gives_the_flags_for_c(self):
+        environment = {**os.environ, "PKG_CONFIG_PATH": str(self.library.parent / "pkgconfig"),
+                       "LD_LIBRARY_PATH": str(self.library.parent)}
+        flags = output_of("pkg-config", "--cflags", "--libs", "ringkv", env=environment).split()
+        output_of("cc", *(ROOT / "examples/c").glob("*.c"), "-o", self.scratch / "program", *flags)
+        output_of(self.scratch / "program", self.scratch / "data", env=environment, timeout=120)
+
+    def write_project(self, *lines):
+        project = self.scratch / "project"
+        project.mkdir()
+        (project / "CMakeLists.txt").write_text("\n".join(["cmake_minimum_required(VERSION 3.25)", *lines]))
+        return project
+
+    def test_a_project_without_cxx_gets_the_shared_library(self):
+        source = next((ROOT.resolve() / "examples/c").glob("*.c"))
+        build = self.build(self.write_project(
+            "project(program C)", "find_package(ringkv REQUIRED)", f'add_executable(program "{source}")',
+            "target_link_libraries(program PRIVATE ringkv::ringkv)"))
+        output_of(build / "program", self.scratch / "data", timeout=120)
+
+    def test_finding_ringkv_leaves_the_choice_of_protobuf_to_the_project(self):
+        build = self.build(self.write_project(
+            "project(program CXX)", "find_package(ringkv REQUIRED)", "find_package(Protobuf REQUIRED)",
+            'file(WRITE ${CMAKE_BINARY_DIR}/found.txt "${Protobuf_USE_STATIC_LIBS}|${Protobuf_LIBRARY}")'))
+        self.assertRegex((build / "found.txt").read_text(), r"^\|.*/libprotobuf\.so$")
+
+    def test_a_missing_dependency_is_named_and_the_shared_library_needs_none(self):
+        project = self.write_project("project(program CXX)", "find_package(ringkv REQUIRED ${WANTED})")
+        with self.assertRaisesRegex(AssertionError, r"development files of: RocksDB 7\.8"):
+            self.build(project, "-DCMAKE_DISABLE_FIND_PACKAGE_RocksDB=ON")
+        self.build(project, "-DCMAKE_DISABLE_FIND_PACKAGE_RocksDB=ON", "-DWANTED=shared")
+
+
+if __name__ == "__main__":
+    unittest.main()
