@@ -42,6 +42,7 @@ const std::map<std::string, std::set<std::string>> kArrows = {
     {"node/data_plane", {"replication/coordinator", "replication/convergence", "wire/peer"}},
     {"node/membership", {"node/data_plane", "node/peer", "replication/topology"}},
     {"node/doors", {"wire/client", "client/api"}},
+    {"node/c_api", {"base"}},
     {"node", {"node/doors", "node/membership", "runtime", "storage/rocksdb"}},
     {"tools/simulation/world", {"base"}},
     {"tools/simulation/history", {"tools/simulation/world", "node", "client"}},

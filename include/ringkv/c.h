@@ -1,0 +1,313 @@
+// The C API of ringkv: a peer inside this process, or a client of nodes elsewhere. It is valid C99 and C++.
+// docs/c-api.md has an example. The C++ headers describe each call and option in more detail.
+//
+// Errors. A function that can fail returns a code. If it also has an `error` parameter and that is not NULL,
+// it sets *error to NULL on success and to a new error on failure. No C++ exception leaves a function.
+//
+// Ownership. The caller owns each handle that comes from a _create function or through an output parameter,
+// and releases it with the _free function of its type. Outputs are set to NULL on failure. A `const` pointer
+// that a function hands out is borrowed: it is valid until the handle that it came from is freed. Functions
+// copy their input, so options and buffers can be freed or reused as soon as a call returns.
+//
+// Bytes. Keys, values and contexts are a pointer and a size, and may hold any bytes. Those that the library
+// returns are followed by a NUL, which the size does not count. All other strings end at their first NUL.
+//
+// NULL. Where an argument is required, NULL gives RINGKV_INVALID_ARGUMENT. Bytes may be NULL if their size is
+// 0. An accessor returns 0 or NULL for a NULL handle or an index out of range. Freeing NULL does nothing.
+//
+// Threads. Any number of threads may use one store, and may share a handle that they pass as `const`. Other
+// handles need one thread at a time, unless a function says otherwise. No handle may be freed while in use.
+// After fork(), a store works only in the parent; ringkv/db.h has the details.
+//
+// Compatibility. All types are opaque. Later releases add functions and codes, and change none of these.
+#ifndef RINGKV_C_H_
+#define RINGKV_C_H_
+
+#include <stddef.h>
+#include <stdint.h>
+
+#pragma GCC visibility push(default)
+#ifdef __cplusplus
+extern "C" {
+#endif
+
+typedef struct ringkv_error_t ringkv_error_t;
+typedef struct ringkv_options_t ringkv_options_t;
+typedef struct ringkv_client_options_t ringkv_client_options_t;
+typedef struct ringkv_request_options_t ringkv_request_options_t;
+typedef struct ringkv_wait_options_t ringkv_wait_options_t;
+typedef struct ringkv_log_queue_t ringkv_log_queue_t;
+typedef struct ringkv_store_t ringkv_store_t;
+typedef struct ringkv_entry_t ringkv_entry_t;
+typedef struct ringkv_receipt_t ringkv_receipt_t;
+typedef struct ringkv_modification_t ringkv_modification_t;
+typedef struct ringkv_batch_t ringkv_batch_t;
+typedef struct ringkv_results_t ringkv_results_t;
+typedef struct ringkv_scan_t ringkv_scan_t;
+
+// The library's version, such as "0.1.0".
+const char* ringkv_version(void);
+
+// ---- Codes and errors
+
+typedef int ringkv_code_t;
+enum {
+  RINGKV_OK = 0,
+  RINGKV_NOT_FOUND = 1,  // a bucket or a member; a missing key is an entry without values
+  RINGKV_INVALID_ARGUMENT = 2,
+  RINGKV_TOO_LARGE = 3,
+  RINGKV_UNAVAILABLE = 4,
+  RINGKV_UNKNOWN_OUTCOME = 5,  // the only code after which a write may have happened
+  RINGKV_OVERLOADED = 6,
+  RINGKV_TOO_MANY_SIBLINGS = 7,
+  RINGKV_STALE_EPOCH = 8,
+  RINGKV_FORBIDDEN = 9,
+  RINGKV_CORRUPTION = 10,
+  RINGKV_OUT_OF_SPACE = 11,
+  RINGKV_CLOSED = 100,     // ringkv_close was called
+  RINGKV_CANCELLED = 101,  // the caller gave up a wait or a modify
+  RINGKV_INTERNAL = 102    // memory ran out, or another C++ exception was caught
+};
+
+enum { RINGKV_OUTCOME_OK = 0, RINGKV_OUTCOME_FAILED = 1, RINGKV_OUTCOME_UNKNOWN = 2 };
+
+// "UNAVAILABLE" and so on, or "?" for a number that is not a code. The string is static.
+const char* ringkv_code_name(ringkv_code_t code);
+
+ringkv_code_t ringkv_error_code(const ringkv_error_t* error);
+// FAILED means that nothing was written. UNKNOWN means that the write may have happened, or may yet happen.
+int ringkv_error_outcome(const ringkv_error_t* error);
+const char* ringkv_error_message(const ringkv_error_t* error);
+// The id for repeating a write whose outcome is unknown, or "".
+const char* ringkv_error_operation_id(const ringkv_error_t* error);
+void ringkv_error_free(ringkv_error_t* error);
+
+// ---- The log of a peer
+
+enum { RINGKV_LOG_DEBUG = 0, RINGKV_LOG_INFO = 1, RINGKV_LOG_WARNING = 2, RINGKV_LOG_ERROR = 3 };
+
+// The peer's threads call this function, possibly at the same time, until the store is closed. The peer
+// stands still meanwhile, so the function must be quick and must not use the store. The strings are valid
+// only during the call.
+typedef void (*ringkv_log_function_t)(void* argument, int severity, const char* module, const char* message);
+
+// A queue is the alternative for a reader that may be slow, such as a runtime with a global lock. The peer
+// never waits for it. It holds 10,000 lines; further lines are dropped, and a warning says how many.
+ringkv_log_queue_t* ringkv_log_queue_create(void);
+// Waits for a line and returns 1. The strings are valid until the next call. Returns 0 once the queue is
+// closed and empty, or if an argument is NULL.
+int ringkv_log_queue_next(ringkv_log_queue_t* queue, int* severity, const char** module,
+                          const char** message);
+// Takes no more lines. It may be called while another thread waits in ringkv_log_queue_next.
+void ringkv_log_queue_close(ringkv_log_queue_t* queue);
+// The queue may be freed before the store that logs to it.
+void ringkv_log_queue_free(ringkv_log_queue_t* queue);
+
+// ---- Options
+//
+// A _create function returns the defaults, or NULL if memory ran out. A setter that fails also makes every
+// call with those options fail, with a message that names the setter. Its result can therefore be ignored.
+// Durations are in milliseconds, and at most 100 years.
+
+enum { RINGKV_DURABILITY_SYNCED = 0, RINGKV_DURABILITY_BUFFERED = 1 };
+enum { RINGKV_PLACER_BALANCED = 0, RINGKV_PLACER_HASHED = 1 };
+
+// For ringkv_open. Each setter sets the field of that name in ringkv::Options (ringkv/options.h).
+ringkv_options_t* ringkv_options_create(void);
+void ringkv_options_free(ringkv_options_t* options);
+ringkv_code_t ringkv_options_set_bootstrap(ringkv_options_t* options, int bootstrap);
+ringkv_code_t ringkv_options_set_bootstrap_expect(ringkv_options_t* options, uint32_t nodes);
+ringkv_code_t ringkv_options_set_bootstrap_timeout(ringkv_options_t* options, uint64_t ms);
+ringkv_code_t ringkv_options_set_bootstrap_wait(ringkv_options_t* options, uint64_t ms);
+ringkv_code_t ringkv_options_add_join(ringkv_options_t* options, const char* address);
+ringkv_code_t ringkv_options_set_join_timeout(ringkv_options_t* options, uint64_t ms);
+ringkv_code_t ringkv_options_set_plan_only(ringkv_options_t* options, int plan_only);
+ringkv_code_t ringkv_options_set_replicas(ringkv_options_t* options, uint32_t replicas);
+ringkv_code_t ringkv_options_set_partitions(ringkv_options_t* options, uint32_t partitions);
+ringkv_code_t ringkv_options_set_placer(ringkv_options_t* options, int placer);
+ringkv_code_t ringkv_options_set_name(ringkv_options_t* options, const char* name);
+ringkv_code_t ringkv_options_set_rack(ringkv_options_t* options, const char* rack);
+ringkv_code_t ringkv_options_set_weight(ringkv_options_t* options, double weight);
+ringkv_code_t ringkv_options_set_peer_address(ringkv_options_t* options, const char* address);
+ringkv_code_t ringkv_options_set_client_address(ringkv_options_t* options, const char* address);
+ringkv_code_t ringkv_options_set_advertised_peer_address(ringkv_options_t* options, const char* address);
+ringkv_code_t ringkv_options_set_advertised_client_address(ringkv_options_t* options, const char* address);
+ringkv_code_t ringkv_options_set_durability(ringkv_options_t* options, int durability);
+ringkv_code_t ringkv_options_set_memory_bytes(ringkv_options_t* options, uint64_t bytes);
+ringkv_code_t ringkv_options_set_disk_reserve_bytes(ringkv_options_t* options, uint64_t bytes);
+ringkv_code_t ringkv_options_set_hint_budget_bytes(ringkv_options_t* options, uint64_t bytes);
+ringkv_code_t ringkv_options_set_wait_for_disk_space(ringkv_options_t* options, int wait);
+ringkv_code_t ringkv_options_set_round_interval(ringkv_options_t* options, uint64_t ms);
+ringkv_code_t ringkv_options_set_scrub_interval(ringkv_options_t* options, uint64_t ms);
+ringkv_code_t ringkv_options_set_drop_grace(ringkv_options_t* options, uint64_t ms);
+ringkv_code_t ringkv_options_set_auto_remove_after(ringkv_options_t* options, uint64_t ms);
+ringkv_code_t ringkv_options_set_log_severity(ringkv_options_t* options, int severity);
+// A peer has one log, so the later of these two calls counts. Without either, it logs nothing.
+ringkv_code_t ringkv_options_set_log(ringkv_options_t* options, ringkv_log_function_t log, void* argument);
+ringkv_code_t ringkv_options_set_log_queue(ringkv_options_t* options, ringkv_log_queue_t* queue);
+
+// For ringkv_connect. See ringkv::ClientOptions (ringkv/client.h). At least one node must be added.
+ringkv_client_options_t* ringkv_client_options_create(void);
+void ringkv_client_options_free(ringkv_client_options_t* options);
+ringkv_code_t ringkv_client_options_add_node(ringkv_client_options_t* options, const char* address);
+ringkv_code_t ringkv_client_options_set_connect_timeout(ringkv_client_options_t* options, uint64_t ms);
+ringkv_code_t ringkv_client_options_set_requests_max(ringkv_client_options_t* options, uint32_t requests);
+ringkv_code_t ringkv_client_options_set_connections(ringkv_client_options_t* options, uint32_t connections);
+ringkv_code_t ringkv_client_options_set_route(ringkv_client_options_t* options, int route);
+ringkv_code_t ringkv_client_options_set_pipeline_depth(ringkv_client_options_t* options, uint32_t requests);
+
+// For reads, writes and scans. See the options in ringkv/store.h. A call ignores what does not apply to it,
+// and takes NULL for the defaults.
+ringkv_request_options_t* ringkv_request_options_create(void);
+void ringkv_request_options_free(ringkv_request_options_t* options);
+ringkv_code_t ringkv_request_options_set_bucket(ringkv_request_options_t* options, const char* bucket);
+ringkv_code_t ringkv_request_options_set_timeout(ringkv_request_options_t* options, uint64_t ms);
+// For reads and modify.
+ringkv_code_t ringkv_request_options_set_r(ringkv_request_options_t* options, uint32_t answers);
+// For writes and modify.
+ringkv_code_t ringkv_request_options_set_w(ringkv_request_options_t* options, uint32_t acknowledgements);
+ringkv_code_t ringkv_request_options_set_durability(ringkv_request_options_t* options, int durability);
+ringkv_code_t ringkv_request_options_set_primary(ringkv_request_options_t* options, int primary);
+ringkv_code_t ringkv_request_options_set_ttl(ringkv_request_options_t* options, uint64_t ms);
+// For writes. A write replaces the values that its context covers. An empty context replaces nothing. NULL
+// unsets the context, and the write then replaces what its coordinator holds.
+ringkv_code_t ringkv_request_options_set_context(ringkv_request_options_t* options, const char* context,
+                                                 size_t size);
+ringkv_code_t ringkv_request_options_set_read_first(ringkv_request_options_t* options, int read_first);
+ringkv_code_t ringkv_request_options_set_operation_id(ringkv_request_options_t* options, const char* id);
+// For scans. By default they return values, and fetch as many entries at a time as fit into a page.
+ringkv_code_t ringkv_request_options_set_keys_only(ringkv_request_options_t* options, int keys_only);
+ringkv_code_t ringkv_request_options_set_page_size(ringkv_request_options_t* options, uint32_t entries);
+
+// For the waits, which take NULL for the defaults. See ringkv::WaitOptions (ringkv/wait.h).
+ringkv_wait_options_t* ringkv_wait_options_create(void);
+void ringkv_wait_options_free(ringkv_wait_options_t* options);
+ringkv_code_t ringkv_wait_options_set_timeout(ringkv_wait_options_t* options, uint64_t ms);
+ringkv_code_t ringkv_wait_options_set_members(ringkv_wait_options_t* options, uint32_t members);
+ringkv_code_t ringkv_wait_options_set_member(ringkv_wait_options_t* options, const char* name);
+// Ends all waits with these options, now and later, with RINGKV_CANCELLED. A wait first finishes the check
+// that it has begun. Any thread may call this function while another one waits.
+void ringkv_wait_options_cancel(ringkv_wait_options_t* options);
+
+// ---- Opening and closing
+
+// Starts a peer in this process, and waits until it serves. `options` may be NULL for an existing directory.
+ringkv_code_t ringkv_open(const char* directory, const ringkv_options_t* options, ringkv_store_t** store,
+                          ringkv_error_t** error);
+ringkv_code_t ringkv_connect(const ringkv_client_options_t* options, ringkv_store_t** store,
+                             ringkv_error_t** error);
+
+// Stops a peer and flushes its data, or disconnects a client. It may be called repeatedly, and while other
+// threads are in calls: requests that were accepted still finish, and waits end. Later calls fail with
+// RINGKV_CLOSED. An error means that something was not flushed.
+ringkv_code_t ringkv_close(ringkv_store_t* store, ringkv_error_t** error);
+// Closes the store if it is still open, and releases the handle.
+void ringkv_store_free(ringkv_store_t* store);
+
+// A peer's name, and its addresses with the real ports. They are "" for a client, and for an address on which
+// the peer does not listen.
+const char* ringkv_store_name(const ringkv_store_t* store);
+const char* ringkv_store_peer_address(const ringkv_store_t* store);
+const char* ringkv_store_client_address(const ringkv_store_t* store);
+
+// ---- Reading
+
+// A key that does not exist gives RINGKV_OK and an entry without values.
+ringkv_code_t ringkv_get(ringkv_store_t* store, const ringkv_request_options_t* options, const char* key,
+                         size_t key_size, ringkv_entry_t** entry, ringkv_error_t** error);
+ringkv_code_t ringkv_exists(ringkv_store_t* store, const ringkv_request_options_t* options, const char* key,
+                            size_t key_size, int* exists, ringkv_error_t** error);
+
+// An entry is a key with its values. More than one value means that there are siblings. `size` may be NULL.
+const char* ringkv_entry_key(const ringkv_entry_t* entry, size_t* size);
+size_t ringkv_entry_value_count(const ringkv_entry_t* entry);
+const char* ringkv_entry_value(const ringkv_entry_t* entry, size_t index, size_t* size);
+// Only the entry of a get has a context. For others the result is empty.
+const char* ringkv_entry_context(const ringkv_entry_t* entry, size_t* size);
+// When the first of the values expires, in milliseconds since 1970, or 0 if none does.
+uint64_t ringkv_entry_expires_at_ms(const ringkv_entry_t* entry);
+// Nonzero if too few owners answered to be sure that no later read returns an older value.
+int ringkv_entry_unconfirmed(const ringkv_entry_t* entry);
+void ringkv_entry_free(ringkv_entry_t* entry);
+
+// ---- Writing. `receipt` may be NULL.
+
+ringkv_code_t ringkv_put(ringkv_store_t* store, const ringkv_request_options_t* options, const char* key,
+                         size_t key_size, const char* value, size_t value_size, ringkv_receipt_t** receipt,
+                         ringkv_error_t** error);
+ringkv_code_t ringkv_delete(ringkv_store_t* store, const ringkv_request_options_t* options, const char* key,
+                            size_t key_size, ringkv_receipt_t** receipt, ringkv_error_t** error);
+
+// The context for the next write. It is empty if siblings remain, or if the write was a repeat.
+const char* ringkv_receipt_context(const ringkv_receipt_t* receipt, size_t* size);
+const char* ringkv_receipt_operation_id(const ringkv_receipt_t* receipt);
+// The names of the nodes that acknowledged the write.
+size_t ringkv_receipt_ack_count(const ringkv_receipt_t* receipt);
+const char* ringkv_receipt_ack_node(const ringkv_receipt_t* receipt, size_t index);
+void ringkv_receipt_free(ringkv_receipt_t* receipt);
+
+// Reads the key, calls `function`, and writes what it decides in place of exactly the values that it saw. The
+// function runs at most once, on the caller's thread, and may use the store. It decides by calling one of the
+// three functions below. If it calls none, nothing is written and the result is RINGKV_CANCELLED. `current`
+// has the key and its values. Both handles are valid only during the call.
+typedef void (*ringkv_modify_function_t)(void* argument, const ringkv_entry_t* current,
+                                         ringkv_modification_t* modification);
+ringkv_code_t ringkv_modify(ringkv_store_t* store, const ringkv_request_options_t* options, const char* key,
+                            size_t key_size, ringkv_modify_function_t function, void* argument,
+                            ringkv_receipt_t** receipt, ringkv_error_t** error);
+ringkv_code_t ringkv_modification_put(ringkv_modification_t* modification, const char* value, size_t size);
+ringkv_code_t ringkv_modification_delete(ringkv_modification_t* modification);
+ringkv_code_t ringkv_modification_keep(ringkv_modification_t* modification);
+
+// ---- Many keys at once
+//
+// These calls keep many requests in flight, and are not atomic. RINGKV_OK means that there is a result for
+// each key, in the order given. Each of those results can still be an error.
+
+ringkv_code_t ringkv_get_many(ringkv_store_t* store, const ringkv_request_options_t* options, size_t count,
+                              const char* const* keys, const size_t* key_sizes, ringkv_results_t** results,
+                              ringkv_error_t** error);
+ringkv_code_t ringkv_put_many(ringkv_store_t* store, const ringkv_request_options_t* options,
+                              const ringkv_batch_t* batch, ringkv_results_t** results,
+                              ringkv_error_t** error);
+
+// The writes of a ringkv_put_many. `context` may be NULL. If one put cannot be added, ringkv_put_many fails
+// and writes nothing.
+ringkv_batch_t* ringkv_batch_create(void);
+ringkv_code_t ringkv_batch_put(ringkv_batch_t* batch, const char* key, size_t key_size, const char* value,
+                               size_t value_size, const char* context, size_t context_size);
+void ringkv_batch_free(ringkv_batch_t* batch);
+
+// For each index, one of the three accessors returns a handle and the other two return NULL.
+size_t ringkv_results_count(const ringkv_results_t* results);
+const ringkv_error_t* ringkv_results_error(const ringkv_results_t* results, size_t index);
+const ringkv_entry_t* ringkv_results_entry(const ringkv_results_t* results, size_t index);
+const ringkv_receipt_t* ringkv_results_receipt(const ringkv_results_t* results, size_t index);
+void ringkv_results_free(ringkv_results_t* results);
+
+// ---- Scanning
+
+// Begins a scan of the keys that have this prefix. They come in hash order, and are not a snapshot.
+ringkv_code_t ringkv_scan(ringkv_store_t* store, const ringkv_request_options_t* options, const char* prefix,
+                          size_t prefix_size, ringkv_scan_t** scan, ringkv_error_t** error);
+// Sets *entry to the next entry, or to NULL at the end. The entry is borrowed until the next call. After an
+// error, the next call tries again at the same place. Once the store is closed or freed, the result is
+// RINGKV_CLOSED.
+ringkv_code_t ringkv_scan_next(ringkv_scan_t* scan, const ringkv_entry_t** entry, ringkv_error_t** error);
+void ringkv_scan_free(ringkv_scan_t* scan);
+
+// ---- Waiting, as `kvctl wait` does. A timeout gives RINGKV_UNAVAILABLE, and names what is missing.
+
+ringkv_code_t ringkv_wait_until_joined(ringkv_store_t* store, const ringkv_wait_options_t* options,
+                                       ringkv_error_t** error);
+ringkv_code_t ringkv_wait_until_converged(ringkv_store_t* store, const ringkv_wait_options_t* options,
+                                          ringkv_error_t** error);
+ringkv_code_t ringkv_wait_until_hints_drained(ringkv_store_t* store, const ringkv_wait_options_t* options,
+                                              ringkv_error_t** error);
+
+#ifdef __cplusplus
+}  // extern "C"
+#endif
+#pragma GCC visibility pop
+
+#endif  // RINGKV_C_H_

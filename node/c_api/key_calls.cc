@@ -1,0 +1,123 @@
+// The calls for one key: get, exists, put, delete and modify.
+#include <cstddef>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "node/c_api/errors.h"
+#include "node/c_api/results.h"
+#include "node/c_api/settings.h"
+#include "node/c_api/store_handle.h"
+#include "ringkv/c.h"
+#include "ringkv/store.h"
+
+using ringkv::c_api::borrow;
+using ringkv::c_api::bytes_from;
+using ringkv::c_api::clear_output;
+using ringkv::c_api::guarded;
+using ringkv::c_api::or_defaults;
+using ringkv::c_api::required;
+using ringkv::c_api::set;
+using ringkv::c_api::value_of;
+
+struct ringkv_modification_t : ringkv::c_api::Settings<std::optional<ringkv::Modification>> {};
+
+namespace {
+
+template <class Write>
+ringkv_code_t write_with_receipt(ringkv_receipt_t** receipt, ringkv_error_t** error, const Write& write) {
+  clear_output(receipt);
+  const auto body = [&] {
+    ringkv::PutReceipt written = value_of(write());
+    if (receipt != nullptr) *receipt = new ringkv_receipt_t{std::move(written)};
+  };
+  return guarded(error, body, RINGKV_UNKNOWN_OUTCOME);
+}
+
+// Calls the function of a ringkv_modify. Throws if the function makes no decision.
+ringkv::Modification decision_of(ringkv_modify_function_t function, void* argument,
+                                 const ringkv_entry_t& current) {
+  ringkv_modification_t modification;
+  ringkv_error_t* thrown = nullptr;
+  // Nothing is written yet, so an exception from a C++ caller's function must not count as an unknown
+  // outcome.
+  if (guarded(&thrown, [&] { function(argument, &current, &modification); }) != RINGKV_OK) {
+    const std::unique_ptr<ringkv_error_t, void (*)(ringkv_error_t*)> owned(thrown, ringkv_error_free);
+    ringkv::c_api::refuse(RINGKV_INTERNAL, owned->message);
+  }
+  const std::optional<ringkv::Modification>& decision = modification.checked();
+  if (!decision) ringkv::c_api::refuse(RINGKV_CANCELLED, "the function of modify made no decision");
+  return *decision;
+}
+
+}  // namespace
+
+ringkv_code_t ringkv_get(ringkv_store_t* store, const ringkv_request_options_t* options, const char* key,
+                         size_t key_size, ringkv_entry_t** entry, ringkv_error_t** error) {
+  clear_output(entry);
+  return guarded(error, [&] {
+    ringkv_entry_t*& output = required(entry, "entry");
+    const std::string_view wanted = bytes_from(key, key_size, "key");
+    ringkv::GetResult read = value_of(borrow(store)->get(wanted, or_defaults(options).for_get()));
+    output = new ringkv_entry_t{.key = std::string(wanted), .read = std::move(read)};
+  });
+}
+
+ringkv_code_t ringkv_exists(ringkv_store_t* store, const ringkv_request_options_t* options, const char* key,
+                            size_t key_size, int* exists, ringkv_error_t** error) {
+  clear_output(exists);
+  return guarded(error, [&] {
+    int& output = required(exists, "exists");
+    output =
+        value_of(borrow(store)->exists(bytes_from(key, key_size, "key"), or_defaults(options).for_get()));
+  });
+}
+
+ringkv_code_t ringkv_put(ringkv_store_t* store, const ringkv_request_options_t* options, const char* key,
+                         size_t key_size, const char* value, size_t value_size, ringkv_receipt_t** receipt,
+                         ringkv_error_t** error) {
+  return write_with_receipt(receipt, error, [&] {
+    return borrow(store)->put(bytes_from(key, key_size, "key"), bytes_from(value, value_size, "value"),
+                              or_defaults(options).put);
+  });
+}
+
+ringkv_code_t ringkv_delete(ringkv_store_t* store, const ringkv_request_options_t* options, const char* key,
+                            size_t key_size, ringkv_receipt_t** receipt, ringkv_error_t** error) {
+  return write_with_receipt(receipt, error, [&] {
+    return borrow(store)->remove(bytes_from(key, key_size, "key"), or_defaults(options).put);
+  });
+}
+
+ringkv_code_t ringkv_modify(ringkv_store_t* store, const ringkv_request_options_t* options, const char* key,
+                            size_t key_size, ringkv_modify_function_t function, void* argument,
+                            ringkv_receipt_t** receipt, ringkv_error_t** error) {
+  return write_with_receipt(receipt, error, [&] {
+    required(function, "function");
+    const std::string_view wanted = bytes_from(key, key_size, "key");
+    const auto decide = [&](const std::vector<std::string>& siblings) {
+      // A runtime that has closed the store on its way out must not be called back.
+      store->closable->require_open();
+      ringkv::Modification decision =
+          decision_of(function, argument, {.key = std::string(wanted), .read = {.values = siblings}});
+      store->closable->require_open();
+      return decision;
+    };
+    return borrow(store)->modify(wanted, decide, or_defaults(options).for_modify());
+  });
+}
+
+ringkv_code_t ringkv_modification_put(ringkv_modification_t* modification, const char* value, size_t size) {
+  return set(modification, __func__, [&](auto& to) { to = std::string(bytes_from(value, size, "value")); });
+}
+
+ringkv_code_t ringkv_modification_delete(ringkv_modification_t* modification) {
+  return set(modification, __func__, [](auto& to) { to = ringkv::Modification::remove(); });
+}
+
+ringkv_code_t ringkv_modification_keep(ringkv_modification_t* modification) {
+  return set(modification, __func__, [](auto& to) { to = ringkv::Modification::keep(); });
+}

@@ -1,0 +1,127 @@
+// The handles that a C caller fills in step by step: options and batches.
+#pragma once
+
+#include <atomic>
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/limits.h"
+#include "base/text.h"
+#include "node/c_api/errors.h"
+#include "ringkv/c.h"
+#include "ringkv/client.h"
+#include "ringkv/options.h"
+#include "ringkv/store.h"
+#include "ringkv/wait.h"
+
+namespace ringkv::c_api {
+
+// A value that setters change. It remembers the first setter that failed, so that no call can run with only
+// a part of what its caller asked for.
+template <class T>
+class Settings {
+ public:
+  Settings() = default;
+  Settings(const Settings&) = delete;
+  Settings& operator=(const Settings&) = delete;
+  ~Settings() { ringkv_error_free(failure_); }
+
+  // `setter` is the name of the exported function.
+  template <class Change>
+  ringkv_code_t change(const char* setter, const Change& change) {
+    if (failure_ != nullptr) return failure_->code;
+    last_setter_ = setter;
+    return guarded(&failure_, [&] { change(value_); });
+  }
+
+  // Throws if a setter has failed.
+  const T& checked() const {
+    if (failure_ != nullptr) refuse(failure_->code, cat(last_setter_, ": ", failure_->message));
+    return value_;
+  }
+
+ private:
+  T value_;
+  ringkv_error_t* failure_ = nullptr;  // owned
+  const char* last_setter_ = "";
+};
+
+template <class T, class Change>
+ringkv_code_t set(Settings<T>* settings, const char* setter, const Change& change) {
+  return settings == nullptr ? RINGKV_INVALID_ARGUMENT : settings->change(setter, change);
+}
+
+template <class T>
+const T& or_defaults(const Settings<T>* settings) {
+  // Never destroyed, because other threads may still make calls while the process exits.
+  static const T* const defaults = new T();
+  return settings == nullptr ? *defaults : settings->checked();
+}
+
+// The limit keeps the duration from overflowing when it is converted to nanoseconds.
+inline std::chrono::milliseconds duration_from(uint64_t ms) {
+  if (ms > kTtlMillisecondsMax) refuse(RINGKV_INVALID_ARGUMENT, cat(ms, " ms is longer than 100 years"));
+  return std::chrono::milliseconds(ms);
+}
+
+// The constants of ringkv/c.h have the numbers of the C++ enumerators, from 0 to `last`.
+template <class Enum>
+Enum enum_from(int number, Enum last) {
+  if (number < 0 || number > static_cast<int>(last))
+    refuse(RINGKV_INVALID_ARGUMENT, cat(number, " is not one of the constants for this option"));
+  return static_cast<Enum>(number);
+}
+
+// NULL means no context, which differs from an empty one.
+inline std::optional<Context> context_from(const char* data, size_t size) {
+  if (data == nullptr && size == 0) return std::nullopt;
+  return Context(std::string(bytes_from(data, size, "context")));
+}
+
+// The options of all kinds of request together.
+struct RequestOptions {
+  GetOptions for_get() const { return {.bucket = put.bucket, .r = r, .timeout = put.timeout}; }
+
+  ScanOptions for_scan(std::string_view prefix) const {
+    return {.bucket = put.bucket,
+            .prefix = std::string(prefix),
+            .limit = page_size,
+            .values = !keys_only,
+            .timeout = put.timeout};
+  }
+
+  ModifyOptions for_modify() const {
+    return {.bucket = put.bucket,
+            .r = r,
+            .w = put.w,
+            .durability = put.durability,
+            .primary = put.primary,
+            .ttl = put.ttl,
+            .timeout = put.timeout};
+  }
+
+  PutOptions put;
+  uint32_t r = 0;
+  uint32_t page_size = 0;
+  bool keys_only = false;
+};
+
+// Unlike the C++ options, these have no default node.
+struct ConnectOptions : ClientOptions {
+  ConnectOptions() { nodes.clear(); }
+};
+
+}  // namespace ringkv::c_api
+
+struct ringkv_options_t : ringkv::c_api::Settings<ringkv::Options> {};
+struct ringkv_client_options_t : ringkv::c_api::Settings<ringkv::c_api::ConnectOptions> {};
+struct ringkv_request_options_t : ringkv::c_api::Settings<ringkv::c_api::RequestOptions> {};
+struct ringkv_batch_t : ringkv::c_api::Settings<std::vector<ringkv::PutEntry>> {};
+struct ringkv_wait_options_t : ringkv::c_api::Settings<ringkv::WaitOptions> {
+  std::atomic<bool> cancelled = false;
+};

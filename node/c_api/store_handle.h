@@ -1,0 +1,46 @@
+// The store behind a ringkv_store_t. It can be closed while other threads are in calls.
+#pragma once
+
+#include <atomic>
+#include <memory>
+#include <string>
+
+#include "base/forks.h"
+#include "ringkv/c.h"
+#include "ringkv/db.h"
+#include "ringkv/status.h"
+#include "ringkv/store.h"
+
+namespace ringkv::c_api {
+
+// Each call holds a reference to the store while it runs. A Client has no close(), so it disconnects when the
+// last of those references is gone. Any thread may use this class.
+class ClosableStore {
+ public:
+  explicit ClosableStore(std::shared_ptr<Db> peer);
+  explicit ClosableStore(std::shared_ptr<Store> client);
+
+  // Both throw RINGKV_CLOSED after close().
+  std::shared_ptr<Store> borrow() const;
+  void require_open() const;
+
+  Status close();
+
+ private:
+  const std::shared_ptr<Db> peer_;  // null for a client
+  mutable ForkSafeMutex mutex_;
+  std::shared_ptr<Store> store_;  // under the mutex; null after close()
+  std::atomic<bool> closed_ = false;
+};
+
+// Throws if the handle is NULL or closed.
+std::shared_ptr<Store> borrow(const ringkv_store_t* store);
+
+}  // namespace ringkv::c_api
+
+struct ringkv_store_t {
+  std::shared_ptr<ringkv::c_api::ClosableStore> closable;  // shared with scans, which may outlive the handle
+  std::string name;
+  std::string peer_address;
+  std::string client_address;
+};

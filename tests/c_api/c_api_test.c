@@ -1,0 +1,331 @@
+// Tests ringkv/c.h from C99, through a peer and through a client of that peer. Every handle is freed, so the
+// program can run under a leak checker.
+#define _XOPEN_SOURCE 700  // NOLINT: this is the name that POSIX gives it
+
+#include <ftw.h>
+#include <pthread.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <time.h>
+
+#include "ringkv/c.h"
+
+#define REQUIRE(condition) require((condition), #condition, __LINE__)
+#define OK(call) REQUIRE((call) == RINGKV_OK)
+#define BYTES(literal) literal, sizeof(literal) - 1
+// `call` must pass &error.
+#define FAILS(call, code, words) REQUIRE(failed_with((call), (code), (words)))
+
+static ringkv_error_t* error;
+
+static void require(int holds, const char* condition, int line) {
+  if (holds) return;
+  fprintf(stderr, "c_api_test.c:%d: %s\n%s\n", line, condition, error ? ringkv_error_message(error) : "");
+  exit(1);
+}
+
+static int failed_with(ringkv_code_t returned, ringkv_code_t code, const char* words) {
+  if (returned != code || ringkv_error_code(error) != code || !strstr(ringkv_error_message(error), words))
+    return 0;
+  REQUIRE(ringkv_error_outcome(error) == RINGKV_OUTCOME_FAILED);
+  REQUIRE(strcmp(ringkv_error_operation_id(error), "") == 0);
+  ringkv_error_free(error);
+  error = NULL;
+  return 1;
+}
+
+static int has_value(const ringkv_entry_t* entry, const char* value, size_t value_size) {
+  for (size_t i = 0; i < ringkv_entry_value_count(entry); ++i) {
+    size_t size = 0;
+    const char* bytes = ringkv_entry_value(entry, i, &size);
+    if (size == value_size && memcmp(bytes, value, size) == 0 && bytes[size] == '\0') return 1;
+  }
+  return 0;
+}
+
+static int holds_only(ringkv_store_t* store, const char* key, size_t key_size, const char* value,
+                      size_t size) {
+  ringkv_entry_t* entry = NULL;
+  OK(ringkv_get(store, NULL, key, key_size, &entry, &error));
+  const int holds = ringkv_entry_value_count(entry) == 1 && has_value(entry, value, size);
+  ringkv_entry_free(entry);
+  return holds;
+}
+
+static int exists(ringkv_store_t* store, const char* key, size_t key_size) {
+  int found = -1;
+  OK(ringkv_exists(store, NULL, key, key_size, &found, &error));
+  return found;
+}
+
+static void test_put_get_and_delete(ringkv_store_t* store) {
+  ringkv_receipt_t* receipt = NULL;
+  OK(ringkv_put(store, NULL, BYTES("a\0b"), BYTES("x\0y"), &receipt, &error));
+  REQUIRE(error == NULL && ringkv_receipt_ack_count(receipt) == 1);
+  REQUIRE(strcmp(ringkv_receipt_ack_node(receipt, 0), "n1") == 0 && !ringkv_receipt_ack_node(receipt, 1));
+  REQUIRE(strlen(ringkv_receipt_operation_id(receipt)) > 0);
+  ringkv_receipt_free(receipt);
+  REQUIRE(holds_only(store, BYTES("a\0b"), BYTES("x\0y")) && !exists(store, BYTES("a")));
+
+  OK(ringkv_put(store, NULL, BYTES("a\0b"), NULL, 0, NULL, NULL));
+  REQUIRE(holds_only(store, BYTES("a\0b"), BYTES("")));
+
+  ringkv_entry_t* entry = NULL;
+  OK(ringkv_delete(store, NULL, BYTES("a\0b"), NULL, &error));
+  OK(ringkv_get(store, NULL, BYTES("a\0b"), &entry, &error));
+  REQUIRE(ringkv_entry_value_count(entry) == 0 && ringkv_entry_value(entry, 0, NULL) == NULL);
+  ringkv_entry_free(entry);
+}
+
+static void test_siblings_context_and_expiry(ringkv_store_t* store) {
+  ringkv_request_options_t* options = ringkv_request_options_create();
+  OK(ringkv_put(store, NULL, BYTES("cart"), BYTES("milk"), NULL, &error));
+  OK(ringkv_request_options_set_context(options, "", 0));
+  OK(ringkv_put(store, options, BYTES("cart"), BYTES("eggs"), NULL, &error));
+
+  ringkv_entry_t* entry = NULL;
+  OK(ringkv_get(store, NULL, BYTES("cart"), &entry, &error));
+  REQUIRE(ringkv_entry_value_count(entry) == 2 && ringkv_entry_expires_at_ms(entry) == 0);
+  REQUIRE(has_value(entry, BYTES("milk")) && has_value(entry, BYTES("eggs")));
+  size_t size = 0;
+  const char* context = ringkv_entry_context(entry, &size);
+  OK(ringkv_request_options_set_context(options, context, size));
+  ringkv_entry_free(entry);
+
+  OK(ringkv_request_options_set_ttl(options, 3600000));
+  const uint64_t in_an_hour = ((uint64_t)time(NULL) + 3600) * 1000;
+  OK(ringkv_put(store, options, BYTES("cart"), BYTES("both"), NULL, &error));
+  OK(ringkv_get(store, NULL, BYTES("cart"), &entry, &error));
+  REQUIRE(ringkv_entry_value_count(entry) == 1 && has_value(entry, BYTES("both")));
+  REQUIRE(ringkv_entry_expires_at_ms(entry) >= in_an_hour - 1000);
+  REQUIRE(ringkv_entry_expires_at_ms(entry) < in_an_hour + 600000);
+  ringkv_entry_free(entry);
+  ringkv_request_options_free(options);
+}
+
+static void decide(void* what, const ringkv_entry_t* current, ringkv_modification_t* modification) {
+  REQUIRE(strcmp(ringkv_entry_key(current, NULL), "m") == 0);
+  if (strcmp(what, "put") == 0)
+    ringkv_modification_put(modification, has_value(current, BYTES("old")) ? "new" : "???", 3);
+  if (strcmp(what, "put NULL") == 0) ringkv_modification_put(modification, NULL, 3);
+  if (strcmp(what, "keep") == 0) ringkv_modification_keep(modification);
+  if (strcmp(what, "delete") == 0) ringkv_modification_delete(modification);
+  if (strcmp(what, "end the thread") == 0) pthread_exit(what);
+}
+
+static void* modify_and_end_the_thread(void* store) {
+  ringkv_modify(store, NULL, BYTES("m"), decide, "end the thread", NULL, NULL);
+  return NULL;
+}
+
+static void test_modify(ringkv_store_t* store) {
+  OK(ringkv_put(store, NULL, BYTES("m"), BYTES("old"), NULL, &error));
+  OK(ringkv_modify(store, NULL, BYTES("m"), decide, "put", NULL, &error));
+  OK(ringkv_modify(store, NULL, BYTES("m"), decide, "keep", NULL, &error));
+  FAILS(ringkv_modify(store, NULL, BYTES("m"), decide, "nothing", NULL, &error), RINGKV_CANCELLED,
+        "decision");
+  FAILS(ringkv_modify(store, NULL, BYTES("m"), decide, "put NULL", NULL, &error), RINGKV_INVALID_ARGUMENT,
+        "ringkv_modification_put");
+  pthread_t thread;
+  void* ended_with = NULL;
+  REQUIRE(pthread_create(&thread, NULL, modify_and_end_the_thread, store) == 0);
+  REQUIRE(pthread_join(thread, &ended_with) == 0 && ended_with != NULL);
+  REQUIRE(holds_only(store, BYTES("m"), BYTES("new")));
+  OK(ringkv_modify(store, NULL, BYTES("m"), decide, "delete", NULL, &error));
+  REQUIRE(!exists(store, BYTES("m")));
+}
+
+static void test_many_keys_have_a_result_each(ringkv_store_t* store) {
+  const char* const keys[] = {"many1", "", "many3"};
+  const size_t sizes[] = {5, 0, 5};
+  ringkv_batch_t* batch = ringkv_batch_create();
+  for (int i = 0; i < 3; ++i) OK(ringkv_batch_put(batch, keys[i], sizes[i], keys[i], sizes[i], NULL, 0));
+  ringkv_results_t* results = NULL;
+  OK(ringkv_put_many(store, NULL, batch, &results, &error));
+  REQUIRE(ringkv_results_count(results) == 3 && ringkv_results_receipt(results, 2) != NULL);
+  REQUIRE(ringkv_error_code(ringkv_results_error(results, 1)) == RINGKV_INVALID_ARGUMENT);
+  REQUIRE(!ringkv_results_error(results, 0) && !ringkv_results_receipt(results, 3));
+  ringkv_results_free(results);
+
+  REQUIRE(ringkv_batch_put(batch, NULL, 1, NULL, 0, NULL, 0) == RINGKV_INVALID_ARGUMENT);
+  FAILS(ringkv_put_many(store, NULL, batch, &results, &error), RINGKV_INVALID_ARGUMENT, "ringkv_batch_put");
+  REQUIRE(results == NULL);
+  ringkv_batch_free(batch);
+
+  OK(ringkv_get_many(store, NULL, 3, keys, sizes, &results, &error));
+  REQUIRE(has_value(ringkv_results_entry(results, 2), BYTES("many3")) && ringkv_results_error(results, 1));
+  REQUIRE(strcmp(ringkv_entry_key(ringkv_results_entry(results, 0), NULL), "many1") == 0);
+  ringkv_results_free(results);
+}
+
+static void test_scan_walks_all_pages(ringkv_store_t* store) {
+  for (char key[] = "s:0"; key[2] <= '9'; ++key[2]) OK(ringkv_put(store, NULL, key, 3, key, 3, NULL, &error));
+  ringkv_request_options_t* options = ringkv_request_options_create();
+  OK(ringkv_request_options_set_page_size(options, 3));
+  ringkv_scan_t* scan = NULL;
+  OK(ringkv_scan(store, options, BYTES("s:"), &scan, &error));
+  ringkv_request_options_free(options);
+  unsigned seen = 0;
+  const ringkv_entry_t* entry = NULL;
+  while (ringkv_scan_next(scan, &entry, &error) == RINGKV_OK && entry != NULL) {
+    const char* key = ringkv_entry_key(entry, NULL);
+    REQUIRE(has_value(entry, key, 3));
+    seen += 1U << (key[2] - '0');
+  }
+  REQUIRE(error == NULL && seen == 1023);
+  OK(ringkv_scan_next(scan, &entry, &error));
+  REQUIRE(entry == NULL);
+  ringkv_scan_free(scan);
+}
+
+static void test_waits(ringkv_store_t* store) {
+  OK(ringkv_wait_until_joined(store, NULL, &error));
+  OK(ringkv_wait_until_hints_drained(store, NULL, &error));
+  OK(ringkv_wait_until_converged(store, NULL, &error));
+  ringkv_wait_options_t* options = ringkv_wait_options_create();
+  OK(ringkv_wait_options_set_members(options, 2));
+  OK(ringkv_wait_options_set_timeout(options, 1));
+  FAILS(ringkv_wait_until_joined(store, options, &error), RINGKV_UNAVAILABLE, "not joined");
+  ringkv_wait_options_cancel(options);
+  FAILS(ringkv_wait_until_joined(store, options, &error), RINGKV_CANCELLED, "cancelled");
+  ringkv_wait_options_free(options);
+}
+
+static void test_null_arguments_are_errors(ringkv_store_t* store) {
+  const ringkv_code_t invalid = RINGKV_INVALID_ARGUMENT;
+  ringkv_store_t* other = store;
+  ringkv_results_t* results = NULL;
+  const ringkv_entry_t* entry = NULL;
+  FAILS(ringkv_open(NULL, NULL, &other, &error), invalid, "directory must not be NULL");
+  REQUIRE(other == NULL);
+  FAILS(ringkv_connect(NULL, &other, &error), invalid, "options");
+  FAILS(ringkv_put(NULL, NULL, BYTES("k"), BYTES("v"), NULL, &error), invalid, "store");
+  FAILS(ringkv_put(store, NULL, NULL, 1, BYTES("v"), NULL, &error), invalid, "key");
+  FAILS(ringkv_put(store, NULL, BYTES("k"), NULL, 1, NULL, &error), invalid, "value");
+  FAILS(ringkv_get(store, NULL, BYTES("k"), NULL, &error), invalid, "entry");
+  FAILS(ringkv_modify(store, NULL, BYTES("k"), NULL, NULL, NULL, &error), invalid, "function");
+  FAILS(ringkv_get_many(store, NULL, 1, NULL, NULL, &results, &error), invalid, "keys");
+  FAILS(ringkv_put_many(store, NULL, NULL, &results, &error), invalid, "batch");
+  FAILS(ringkv_scan_next(NULL, &entry, &error), invalid, "scan");
+  FAILS(ringkv_wait_until_joined(NULL, NULL, &error), invalid, "store");
+  FAILS(ringkv_close(NULL, &error), invalid, "store");
+  REQUIRE(ringkv_options_set_name(NULL, "n") == invalid);
+  REQUIRE(!ringkv_entry_key(NULL, NULL) && !ringkv_results_entry(NULL, 0) && !ringkv_store_name(NULL));
+  ringkv_store_free(NULL);
+  ringkv_error_free(NULL);
+}
+
+static void test_a_failed_setter_fails_the_call(ringkv_store_t* store) {
+  ringkv_request_options_t* options = ringkv_request_options_create();
+  REQUIRE(ringkv_request_options_set_ttl(options, UINT64_MAX) == RINGKV_INVALID_ARGUMENT);
+  ringkv_request_options_set_w(options, 1);
+  FAILS(ringkv_put(store, options, BYTES("k"), BYTES("v"), NULL, &error), RINGKV_INVALID_ARGUMENT, "set_ttl");
+  ringkv_request_options_free(options);
+
+  // No std::string can have this size, so the setter meets a C++ exception.
+  options = ringkv_request_options_create();
+  REQUIRE(ringkv_request_options_set_context(options, "", SIZE_MAX) == RINGKV_INTERNAL);
+  FAILS(ringkv_put(store, options, BYTES("k"), BYTES("v"), NULL, &error), RINGKV_INTERNAL, "exception");
+  ringkv_request_options_free(options);
+  REQUIRE(!exists(store, BYTES("k")));
+}
+
+// Frees the store.
+static void test_calls_after_close_fail(ringkv_store_t* store) {
+  ringkv_scan_t* scan = NULL;
+  const ringkv_entry_t* entry = NULL;
+  OK(ringkv_scan(store, NULL, NULL, 0, &scan, &error));
+  OK(ringkv_close(store, &error));
+  OK(ringkv_close(store, &error));
+  FAILS(ringkv_delete(store, NULL, BYTES("k"), NULL, &error), RINGKV_CLOSED, "closed");
+  ringkv_store_free(store);
+  FAILS(ringkv_scan_next(scan, &entry, &error), RINGKV_CLOSED, "closed");
+  ringkv_scan_free(scan);
+}
+
+static void test_calls(ringkv_store_t* store) {
+  test_put_get_and_delete(store);
+  test_siblings_context_and_expiry(store);
+  test_modify(store);
+  test_many_keys_have_a_result_each(store);
+  test_scan_walks_all_pages(store);
+  test_waits(store);
+  test_null_arguments_are_errors(store);
+  test_a_failed_setter_fails_the_call(store);
+}
+
+static void count_line(void* lines, int severity, const char* module, const char* message) {
+  if (severity >= RINGKV_LOG_INFO && *module != '\0' && *message != '\0')
+    __atomic_add_fetch((int*)lines, 1, __ATOMIC_RELAXED);
+}
+
+static void test_a_peer_and_its_client(const char* directory) {
+  int log_lines = 0;
+  ringkv_store_t* peer = NULL;
+  ringkv_options_t* options = ringkv_options_create();
+  ringkv_options_set_bootstrap(options, 1);
+  ringkv_options_set_replicas(options, 1);
+  ringkv_options_set_partitions(options, 16);
+  ringkv_options_set_name(options, "n1");
+  ringkv_options_set_client_address(options, "127.0.0.1:0");
+  ringkv_options_set_log(options, count_line, &log_lines);
+  OK(ringkv_open(directory, options, &peer, &error));
+  ringkv_options_free(options);
+  REQUIRE(strcmp(ringkv_store_name(peer), "n1") == 0 && strcmp(ringkv_store_peer_address(peer), "") == 0);
+
+  ringkv_store_t* client = NULL;
+  FAILS(ringkv_open(directory, NULL, &client, &error), RINGKV_FORBIDDEN, directory);
+  ringkv_client_options_t* client_options = ringkv_client_options_create();
+  FAILS(ringkv_connect(client_options, &client, &error), RINGKV_INVALID_ARGUMENT, "node");
+  ringkv_client_options_add_node(client_options, ringkv_store_client_address(peer));
+  OK(ringkv_connect(client_options, &client, &error));
+  ringkv_client_options_free(client_options);
+
+  test_calls(client);
+  test_calls(peer);
+  test_calls_after_close_fail(client);
+  test_calls_after_close_fail(peer);
+  REQUIRE(log_lines > 0);
+}
+
+static void test_a_reopened_peer_has_its_data_and_logs_to_a_queue(const char* directory) {
+  ringkv_log_queue_t* queue = ringkv_log_queue_create();
+  ringkv_options_t* options = ringkv_options_create();
+  ringkv_options_set_log_queue(options, queue);
+  ringkv_store_t* peer = NULL;
+  OK(ringkv_open(directory, options, &peer, &error));
+  ringkv_options_free(options);
+  REQUIRE(holds_only(peer, BYTES("cart"), BYTES("both")));
+
+  ringkv_log_queue_close(queue);
+  int lines = 0;
+  int severity = 0;
+  const char* module = NULL;
+  const char* message = NULL;
+  while (ringkv_log_queue_next(queue, &severity, &module, &message))
+    count_line(&lines, severity, module, message);
+  REQUIRE(lines > 0);
+  ringkv_log_queue_free(queue);
+  ringkv_store_free(peer);
+}
+
+static int remove_entry(const char* path, const struct stat* status, int kind, struct FTW* walk) {
+  (void)status;
+  (void)kind;
+  (void)walk;
+  return remove(path);
+}
+
+int main(void) {
+  REQUIRE(strcmp(ringkv_code_name(RINGKV_UNKNOWN_OUTCOME), "UNKNOWN_OUTCOME") == 0);
+  REQUIRE(strcmp(ringkv_code_name(RINGKV_CLOSED), "CLOSED") == 0 && strcmp(ringkv_code_name(-1), "?") == 0);
+
+  char directory[] = "/tmp/ringkv-c-api-XXXXXX";
+  REQUIRE(mkdtemp(directory) != NULL);
+  test_a_peer_and_its_client(directory);
+  test_a_reopened_peer_has_its_data_and_logs_to_a_queue(directory);
+  REQUIRE(nftw(directory, remove_entry, 16, FTW_DEPTH | FTW_PHYS) == 0);
+  printf("the C API of ringkv %s works\n", ringkv_version());
+  return 0;
+}
