@@ -142,7 +142,7 @@ class DamagedVolume(unittest.TestCase):
 
     def test_the_unit_does_not_restart_a_node_that_is_damaged_beyond_repair(self):
         unit = configparser.ConfigParser(strict=False, interpolation=None)
-        unit.read(ROOT / "tools/kvnode.service")
+        unit.read(ROOT / "packaging/kvnode.service")
         final_codes = [int(code) for code in unit["Service"]["RestartPreventExitStatus"].split()]
         with Node() as node:
             node.end()

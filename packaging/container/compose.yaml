@@ -1,0 +1,47 @@
+# Three ringkv nodes on one machine. In the root of the checkout:
+#   tools/package && docker compose -f packaging/container/compose.yaml up --build --detach
+
+x-node: &node
+  build:
+    context: ../..
+    dockerfile: packaging/container/Dockerfile
+  restart: unless-stopped
+  # A node takes up to 30 seconds to finish its requests.
+  stop_grace_period: 40s
+
+x-cluster: &cluster
+  RINGKV_BOOTSTRAP_EXPECT: "3"
+  RINGKV_JOIN: n1:7400,n2:7400,n3:7400
+  # ringkv has no TLS and no authentication, so the ports below are published only on loopback.
+  RINGKV_INSECURE_NETWORK: "true"
+
+services:
+  n1:
+    <<: *node
+    hostname: n1
+    environment:
+      <<: *cluster
+      RINGKV_NAME: n1
+    ports: ["127.0.0.1:7401:7401"]
+    volumes: ["n1:/var/lib/ringkv"]
+  n2:
+    <<: *node
+    hostname: n2
+    environment:
+      <<: *cluster
+      RINGKV_NAME: n2
+    ports: ["127.0.0.1:7411:7401"]
+    volumes: ["n2:/var/lib/ringkv"]
+  n3:
+    <<: *node
+    hostname: n3
+    environment:
+      <<: *cluster
+      RINGKV_NAME: n3
+    ports: ["127.0.0.1:7421:7401"]
+    volumes: ["n3:/var/lib/ringkv"]
+
+volumes:
+  n1: {name: ringkv-n1}
+  n2: {name: ringkv-n2}
+  n3: {name: ringkv-n3}

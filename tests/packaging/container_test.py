@@ -1,0 +1,111 @@
+"""The container's start-up script, run directly with the settings of the Compose file. No container engine is used."""
+import json
+import os
+import pathlib
+import re
+import subprocess
+import tempfile
+import tomllib
+import unittest
+
+from processes import BIN, ROOT, WAIT_S, WRONG_USE, free_ports, wait_until
+
+CONTAINER = ROOT / "packaging/container"
+START = CONTAINER / "start-node"
+PATH = {"PATH": f"{BIN}:{os.environ['PATH']}"}
+
+
+def compose_services():
+    # python3-yaml belongs to the system's Python, which need not be the one that runs this test.
+    convert = "import json, sys, yaml; json.dump(yaml.safe_load(sys.stdin), sys.stdout)"
+    return json.loads(subprocess.check_output(["/usr/bin/python3", "-c", convert],
+                                              input=(CONTAINER / "compose.yaml").read_bytes()))["services"]
+
+
+def start_node(*words, **variables):
+    return subprocess.run([START, *words], env=PATH | variables, capture_output=True, text=True, timeout=WAIT_S)
+
+
+class Settings(unittest.TestCase):
+    def settings(self, *flags, **variables):
+        done = start_node(*flags, "--print-config", **variables)
+        self.assertEqual(done.returncode, 0, done.stderr)
+        return tomllib.loads(done.stdout)
+
+    def test_each_service_is_reachable_as_the_others_and_the_host_expect(self):
+        services = compose_services()
+        for name, service in services.items():
+            settings = self.settings(HOSTNAME=service["hostname"], **service["environment"])
+            self.assertEqual([settings[key] for key in ("peer", "client", "advertise-peer", "advertise-client")],
+                             ["0.0.0.0:7400", "0.0.0.0:7401", f"{name}:7400", f"{name}:7401"])
+            self.assertEqual(settings["join"].split(","), [f"{other}:7400" for other in services])
+            self.assertEqual(service["volumes"], [f"{name}:{pathlib.Path(settings['data']).parent}"])
+            self.assertRegex(",".join(service["ports"]), r"^127\.0\.0\.1:\d+:7401$")
+
+    def test_the_advertised_port_follows_the_listening_one(self):
+        settings = self.settings("--bootstrap", "--insecure-network", HOSTNAME="box", RINGKV_PEER="[::]:7500",
+                                 RINGKV_CLIENT="[::]")
+        self.assertEqual([settings["advertise-peer"], settings["advertise-client"]], ["box:7500", "box:7401"])
+
+    def test_a_configuration_file_is_not_overridden(self):
+        with tempfile.NamedTemporaryFile("w") as file:
+            print('data = "/elsewhere"', file=file, flush=True)
+            self.assertEqual(self.settings("--config", file.name)["data"], "/elsewhere")
+            self.assertEqual(self.settings(RINGKV_CONFIG=file.name)["data"], "/elsewhere")
+
+    def test_the_operator_must_confirm_that_the_network_is_trusted(self):
+        with tempfile.TemporaryDirectory() as folder:
+            done = start_node("--bootstrap", RINGKV_DATA=folder, HOSTNAME="127.0.0.1")
+        self.assertEqual(done.returncode, WRONG_USE)
+        self.assertIn("--insecure-network", done.stderr)
+
+    def test_another_program_is_run_as_it_is(self):
+        self.assertRegex(start_node("kvctl", "--version").stdout, "^kvctl ")
+
+
+class ThreeNodes(unittest.TestCase):
+    """Loopback ports stand for the containers' addresses, and folders for their volumes."""
+
+    def setUp(self):
+        self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        self.services = compose_services()
+        containers = [f"{name}:{port}" for name in self.services for port in (7400, 7401)]
+        self.address = {inside: f"127.0.0.1:{port}" for inside, port in zip(containers, free_ports(len(containers)))}
+
+    def start(self, name):
+        variables = self.services[name]["environment"]
+        node = subprocess.Popen([START], stdout=subprocess.DEVNULL, env=PATH | variables | {
+            "HOSTNAME": "127.0.0.1", "RINGKV_DATA": str(self.folder / name), "RINGKV_BOOTSTRAP_WAIT": "0s",
+            "RINGKV_PEER": self.address[f"{name}:7400"], "RINGKV_CLIENT": self.address[f"{name}:7401"],
+            "RINGKV_JOIN": ",".join(self.address[peer] for peer in variables["RINGKV_JOIN"].split(",")),
+            "RINGKV_LOG": "error"})
+        self.addCleanup(node.wait)
+        self.addCleanup(node.kill)
+        return node
+
+    def run_in(self, name, *command):
+        return start_node(*command, RINGKV_NODE=self.address[f"{name}:7401"])
+
+    def is_healthy(self, name):
+        check = re.search(r"^HEALTHCHECK .* CMD (.*)", (CONTAINER / "Dockerfile").read_text(), re.MULTILINE)[1]
+        return self.run_in(name, *json.loads(check)).returncode == 0
+
+    def test_they_form_a_cluster_and_keep_its_data_when_they_are_recreated(self):
+        self.assertFalse(self.is_healthy("n1"))
+        nodes = [self.start(name) for name in self.services]
+        wait_until(lambda: all(map(self.is_healthy, self.services)), "three healthy nodes")
+        self.assertEqual(self.run_in("n1", "kvctl", "wait", "joined").returncode, 0)
+        self.assertEqual(self.run_in("n1", "kvctl", "put", "greeting", "hello", "--w", "3").returncode, 0)
+
+        for node in nodes:
+            node.terminate()
+        self.assertEqual([node.wait(WAIT_S) for node in nodes], [0, 0, 0])
+        for name in ("n2", "n3"):
+            self.start(name)
+
+        wait_until(lambda: self.is_healthy("n3"), "two of the three nodes to serve")
+        self.assertEqual(self.run_in("n3", "kvctl", "get", "greeting").stdout, "hello")
+
+
+if __name__ == "__main__":
+    unittest.main()
