@@ -15,8 +15,9 @@ function(ringkv_find_dependencies problem)
   find_package(Threads QUIET)
   find_package(OpenSSL QUIET)
   find_package(spdlog CONFIG QUIET)
-  # RocksDB's package accepts only its own major version, so we ask for none and compare below.
-  find_package(RocksDB CONFIG QUIET)
+  # RocksDB's package accepts only its own major version, so we ask for none and compare below. It isn't QUIET,
+  # because it also fails when one of its compression libraries is missing, and then says which.
+  find_package(RocksDB CONFIG)
   # From version 22 on, Protobuf needs Abseil, which only its own package links. Debian 12 doesn't ship that package.
   if(NOT TARGET protobuf::libprotobuf)
     find_package(Protobuf CONFIG QUIET)

@@ -12,7 +12,7 @@ from projects import output_of
 FOLDER = ROOT.resolve() / "build/current-libraries"
 ENVIRONMENT, BUILD = FOLDER / "environment", FOLDER / "build"
 PACKAGES = ("gxx=14", "cmake", "ninja", "rocksdb>=11", "libprotobuf>=6", "libboost-devel", "spdlog", "nlohmann_json",
-            "openssl", "xxhash", "cli11", "tomlplusplus", "jemalloc", "gtest", "benchmark")
+            "openssl", "xxhash", "cli11", "tomlplusplus", "jemalloc", "zlib", "gtest", "benchmark")
 
 
 def in_environment(*command):
