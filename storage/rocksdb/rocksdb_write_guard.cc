@@ -35,6 +35,9 @@ class BestEffortFile final : public rocksdb::FSWritableFile {
   }
   IOStatus Flush(const IOOptions&, IODebugContext*) override { return {}; }
   IOStatus Sync(const IOOptions&, IODebugContext*) override { return {}; }
+  uint64_t GetFileSize(const IOOptions& options, IODebugContext* context) override {
+    return file_ ? file_->GetFileSize(options, context) : 0;
+  }
 
  private:
   const std::unique_ptr<rocksdb::FSWritableFile> file_;
