@@ -247,14 +247,17 @@ const char* ringkv_receipt_ack_node(const ringkv_receipt_t* receipt, size_t inde
 void ringkv_receipt_free(ringkv_receipt_t* receipt);
 
 // Reads the key, calls `function`, and writes what it decides in place of exactly the values that it saw. The
-// function runs at most once, on the caller's thread, and may use the store. It decides by calling one of the
-// three functions below. If it calls none, nothing is written and the result is RINGKV_CANCELLED. `current`
-// has the key and its values. Both handles are valid only during the call.
-typedef void (*ringkv_modify_function_t)(void* argument, const ringkv_entry_t* current,
-                                         ringkv_modification_t* modification);
+// function runs at most once, on the caller's thread, and may use the store. It decides by calling
+// ringkv_modification_put, _delete or _keep. If it calls none of them, nothing is written and the result is
+// RINGKV_CANCELLED. The modification is valid only during the call.
+typedef void (*ringkv_modify_function_t)(ringkv_modification_t* modification);
 ringkv_code_t ringkv_modify(ringkv_store_t* store, const ringkv_request_options_t* options, const char* key,
                             size_t key_size, ringkv_modify_function_t function, void* argument,
                             ringkv_receipt_t** receipt, ringkv_error_t** error);
+// The `argument` of ringkv_modify.
+void* ringkv_modification_argument(const ringkv_modification_t* modification);
+// The key and the values that were read.
+const ringkv_entry_t* ringkv_modification_current(const ringkv_modification_t* modification);
 ringkv_code_t ringkv_modification_put(ringkv_modification_t* modification, const char* value, size_t size);
 ringkv_code_t ringkv_modification_delete(ringkv_modification_t* modification);
 ringkv_code_t ringkv_modification_keep(ringkv_modification_t* modification);

@@ -23,7 +23,10 @@ using ringkv::c_api::required;
 using ringkv::c_api::set;
 using ringkv::c_api::value_of;
 
-struct ringkv_modification_t : ringkv::c_api::Settings<std::optional<ringkv::Modification>> {};
+struct ringkv_modification_t : ringkv::c_api::Settings<std::optional<ringkv::Modification>> {
+  void* argument = nullptr;
+  ringkv_entry_t current;
+};
 
 namespace {
 
@@ -38,13 +41,14 @@ ringkv_code_t write_with_receipt(ringkv_receipt_t** receipt, ringkv_error_t** er
 }
 
 // Calls the function of a ringkv_modify. Throws if the function makes no decision.
-ringkv::Modification decision_of(ringkv_modify_function_t function, void* argument,
-                                 const ringkv_entry_t& current) {
+ringkv::Modification decision_of(ringkv_modify_function_t function, void* argument, ringkv_entry_t current) {
   ringkv_modification_t modification;
+  modification.argument = argument;
+  modification.current = std::move(current);
   ringkv_error_t* thrown = nullptr;
   // Nothing is written yet, so an exception from a C++ caller's function must not count as an unknown
   // outcome.
-  if (guarded(&thrown, [&] { function(argument, &current, &modification); }) != RINGKV_OK) {
+  if (guarded(&thrown, [&] { function(&modification); }) != RINGKV_OK) {
     const std::unique_ptr<ringkv_error_t, void (*)(ringkv_error_t*)> owned(thrown, ringkv_error_free);
     ringkv::c_api::refuse(RINGKV_INTERNAL, owned->message);
   }
@@ -108,6 +112,14 @@ ringkv_code_t ringkv_modify(ringkv_store_t* store, const ringkv_request_options_
     };
     return borrow(store)->modify(wanted, decide, or_defaults(options).for_modify());
   });
+}
+
+void* ringkv_modification_argument(const ringkv_modification_t* modification) {
+  return modification ? modification->argument : nullptr;
+}
+
+const ringkv_entry_t* ringkv_modification_current(const ringkv_modification_t* modification) {
+  return modification ? &modification->current : nullptr;
 }
 
 ringkv_code_t ringkv_modification_put(ringkv_modification_t* modification, const char* value, size_t size) {

@@ -2,8 +2,10 @@
 enable_language(C)
 add_executable(c_api_test c_api_test.c)
 set_target_properties(c_api_test PROPERTIES C_STANDARD 99 C_STANDARD_REQUIRED ON C_EXTENSIONS OFF LINKER_LANGUAGE CXX)
-# The project's options include some that only a C++ compiler knows.
-set_property(TARGET c_api_test PROPERTY COMPILE_OPTIONS -Wall -Wextra -Wpedantic -Wstrict-prototypes -Werror)
+# Only a C++ compiler knows this option.
+get_target_property(options c_api_test COMPILE_OPTIONS)
+list(REMOVE_ITEM options -Wno-subobject-linkage)
+set_property(TARGET c_api_test PROPERTY COMPILE_OPTIONS ${options} -Wstrict-prototypes)
 target_link_libraries(c_api_test PRIVATE ringkv::shared Threads::Threads)
 add_test(NAME c_api COMMAND c_api_test)
 set_tests_properties(c_api PROPERTIES TIMEOUT 600)

@@ -104,7 +104,9 @@ static void test_siblings_context_and_expiry(ringkv_store_t* store) {
   ringkv_request_options_free(options);
 }
 
-static void decide(void* what, const ringkv_entry_t* current, ringkv_modification_t* modification) {
+static void decide(ringkv_modification_t* modification) {
+  char* what = ringkv_modification_argument(modification);
+  const ringkv_entry_t* current = ringkv_modification_current(modification);
   REQUIRE(strcmp(ringkv_entry_key(current, NULL), "m") == 0);
   if (strcmp(what, "put") == 0)
     ringkv_modification_put(modification, has_value(current, BYTES("old")) ? "new" : "???", 3);
