@@ -12,7 +12,7 @@ function(manual_examples page count)
 endfunction()
 
 manual_examples(README.md 1)
-manual_examples(docs/embedding.md 3)
+manual_examples(docs/embedding.md 4)
 
 add_test(NAME manual COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/manual_test.py)
 set_tests_properties(manual PROPERTIES TIMEOUT 600

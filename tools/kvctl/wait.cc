@@ -1,5 +1,7 @@
 #include "ringkv/wait.h"
 
+#include <algorithm>
+#include <chrono>
 #include <optional>
 #include <string>
 
@@ -9,6 +11,8 @@
 
 namespace ringkv::tools {
 namespace {
+
+constexpr std::chrono::milliseconds kOneRequestMin{100};  // --timeout 0 still checks once
 
 struct Wanted {
   std::string name;
@@ -32,8 +36,9 @@ Wanted wanted_for(const WaitVerb& verb) {
 int run(Session& session, const WaitVerb& verb) {
   std::optional<MemberProgress> progress;  // destroying it clears its line
   std::string last_missing;
-  WaitOptions options{
-      .timeout = session.patience_left(), .member = verb.member, .request_timeout = session.target().timeout};
+  WaitOptions options{.timeout = session.patience_left(),
+                      .member = verb.member,
+                      .request_timeout = std::max(session.target().timeout, kOneRequestMin)};
   options.on_comparing = [&](const std::string& member, size_t number, size_t of) {
     if (!progress) progress.emplace("comparing");
     progress->begin(member, {.number = number, .of = of});
