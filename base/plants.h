@@ -25,6 +25,7 @@ enum class Plant : uint8_t {
   kMergeDropsSibling,
   kOwnClockAlone,
   kRepairOverwrites,
+  kReportPastExpiry,
   // Quorums
   kDoubleAtWrap,
   kIgnoreRack,

@@ -12,6 +12,7 @@ set(RINGKV_PLANTED_SOURCES
   gossip/proposer.cc
   replication/convergence/boot_closing.cc
   replication/convergence/former_ranges.cc
+  replication/coordinator/answers.cc
   replication/coordinator/get_request.cc
   replication/convergence/hint_delivery.cc
   replication/convergence/hint_keeper.cc

@@ -23,6 +23,7 @@ CAUGHT_BY = {
     "cancel-uncovered-hint": ("replication", "HintKeeperTest.ALateAcknowledgementCancelsExactlyWhatItAcknowledges"),
     "forget-refused-hint": ("replication", "HintDeliveryTest.AHintThatIsRefusedIsPassedOver"),
     "close-before-rounds": ("replication", "BootClosing.ARoundHasToBeginAWhileAfterAllIsClear"),
+    "report-past-expiry": ("simulation", "GetExpiry.IsThatOfTheFirstLiveSiblingToExpire"),
     "trust-absence": ("simulation", "VanishedRecords.AreNotDeletedOnTheOtherOwnersByAGet"),
     "unpaced-hints": ("simulation", "CatchUp.HintsArriveNoFasterThanThePace"),
     "reuse-dropped-bucket": ("simulation", "DroppedBuckets.StayEmptyWhenANodeReturnsWithWritesThatOnlyItHolds"),

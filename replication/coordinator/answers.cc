@@ -4,6 +4,7 @@
 #include <string>
 #include <utility>
 
+#include "base/plants.h"
 #include "base/text.h"
 #include "replication/coordinator/reply_merge.h"
 #include "storage/record/record_codec.h"
@@ -158,7 +159,8 @@ PutReceipt receipt(const RingView& view, const std::vector<NodeId>& acknowledged
 uint64_t first_expiry_of(const Record& record, uint64_t now_ms) {
   uint64_t first = 0;
   for (const Version& version : record.versions) {
-    if (!is_live(version, now_ms) || version.expires_at_ms == 0) continue;
+    if (version.expires_at_ms == 0) continue;
+    if (!is_live(version, now_ms) && !planted(Plant::kReportPastExpiry)) continue;
     first = first == 0 ? version.expires_at_ms : std::min(first, version.expires_at_ms);
   }
   return first;

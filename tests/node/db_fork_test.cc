@@ -18,6 +18,7 @@
 #include "ringkv/client.h"
 #include "ringkv/db.h"
 #include "ringkv/log.h"
+#include "ringkv/wait.h"
 #include "tests/runtime/support/raw_socket.h"
 #include "tests/storage/support/temp_directory.h"
 
@@ -64,6 +65,10 @@ class DbAfterFork : public testing::Test {
     expect_refused(store.put("key", "other").status());
     expect_refused(store.scan().status());
     expect_refused(Admin(store).status().status());
+    expect_refused(store.get_many({"key"}).at(0).status());
+    expect_refused(store.put_many({{"key", "other"}}).at(0).status());
+    expect_refused(store.modify("key", [](const auto&) { return "other"; }).status());
+    expect_refused(wait_until_joined(store));
     Status called_back;
     store.get("key", {}, [&](const Result<GetResult>& got) { called_back = got.status(); });
     expect_refused(called_back);

@@ -61,6 +61,7 @@ constexpr NamedPlant kPlants[] = {
     {"close-before-rounds", Plant::kCloseBeforeRounds, "lives are closed before hints and rounds are done",
      false},
     {"close-everywhere", Plant::kCloseEverywhere, "closed lives count in partitions that weren't owned then"},
+    {"report-past-expiry", Plant::kReportPastExpiry, "a get reports the expiry of an expired value", false},
     {"trust-absence", Plant::kTrustAbsence, "a leaf that doesn't match its records is ignored", false},
     {"unpaced-hints", Plant::kUnpacedHints, "hints are acknowledged without regard to the pace", false},
     {"reuse-dropped-bucket", Plant::kReuseDroppedBucket, "a bucket made again gets no new generation", false},

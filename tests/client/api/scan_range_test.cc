@@ -1,0 +1,70 @@
+#include <gtest/gtest.h>
+
+#include <iterator>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "ringkv/store.h"
+#include "tests/client/support/scripted_store.h"
+
+namespace ringkv {
+namespace {
+
+static_assert(std::input_iterator<ScanRange::Iterator>);
+
+class ScanAll : public testing::Test {
+ protected:
+  using Replies = std::vector<ClientReply>;
+  using Words = std::vector<std::string>;
+
+  static ClientReply page(const Words& keys, const std::string& after) {
+    ScanPage page{.after = after};
+    for (const std::string& key : keys) page.entries.push_back({.key = key});
+    return {.body = std::move(page)};
+  }
+  // Each key, or each error.
+  static Words walk(ScanRange range) {
+    Words seen;
+    for (const auto& entry : range) seen.push_back(entry.ok() ? entry->key : entry.status().to_string());
+    return seen;
+  }
+};
+
+TEST_F(ScanAll, FollowsTheCursorThroughEmptyPages) {
+  ScriptedStore store(
+      Replies{page({}, "1"), page({"a", "b"}, "2"), page({}, "3"), page({"c"}, "4"), page({}, "")});
+
+  EXPECT_EQ(walk(store.scan_all({.prefix = "p", .after = "0"})), (Words{"a", "b", "c"}));
+
+  ASSERT_EQ(store.asked.size(), 5U);
+  for (size_t i = 0; i < store.asked.size(); ++i) {
+    EXPECT_EQ(store.request<ClientScan>(i).after, std::to_string(i));
+    EXPECT_EQ(store.request<ClientScan>(i).prefix, "p");
+  }
+}
+
+TEST_F(ScanAll, IsEmptyForAnEmptyStore) {
+  ScriptedStore store(Replies{page({}, "")});
+
+  EXPECT_EQ(walk(store.scan_all()), Words{});
+}
+
+TEST_F(ScanAll, EndsWithTheErrorOfAPageThatFails) {
+  ScriptedStore store(Replies{page({"a"}, "1"), {.status = unavailable("down")}, page({"b"}, "")});
+
+  EXPECT_EQ(walk(store.scan_all()), (Words{"a", "UNAVAILABLE: down"}));
+}
+
+TEST_F(ScanAll, FetchesAPageOnlyWhenItIsReached) {
+  ScriptedStore store(Replies{page({"a"}, "1")});
+  ScanRange range = store.scan_all();
+  EXPECT_TRUE(store.asked.empty());
+
+  EXPECT_EQ((*range.begin())->key, "a");
+  EXPECT_EQ((*range.begin())->key, "a");
+  EXPECT_EQ(store.asked.size(), 1U);
+}
+
+}  // namespace
+}  // namespace ringkv

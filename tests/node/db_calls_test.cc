@@ -1,0 +1,207 @@
+// get_many, put_many, modify, scan_all and the waits, on real peers and clients.
+#include <gtest/gtest.h>
+
+#include <chrono>
+#include <cstdlib>
+#include <future>
+#include <memory>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "ringkv/admin.h"
+#include "ringkv/client.h"
+#include "ringkv/db.h"
+#include "ringkv/wait.h"
+#include "tests/storage/support/temp_directory.h"
+
+namespace ringkv {
+namespace {
+
+class RealPeers : public testing::Test {
+ protected:
+  using Values = std::vector<std::string>;
+
+  static constexpr std::chrono::seconds kSlowMachine{60};
+
+  // The first peer founds the cluster, and the others join it.
+  Db& add_peer(uint32_t replicas) {
+    const std::string name = "n" + std::to_string(peers_.size() + 1);
+    Options options{.data_directory = (directory_.path() / name).string(),
+                    .bootstrap = peers_.empty(),
+                    .replicas = replicas,
+                    .partitions = 64,
+                    .name = name,
+                    .peer_address = "127.0.0.1:0",
+                    .client_address = "127.0.0.1:0",
+                    .enable_faults = true,
+                    .durability = Durability::kBuffered};
+    if (!peers_.empty()) options.join = {peers_.front()->peer_address()};
+    return *peers_.emplace_back(*Db::open(options));
+  }
+
+  static Values keys_of(const std::vector<PutEntry>& entries) {
+    Values keys;
+    for (const PutEntry& entry : entries) keys.push_back(entry.key);
+    return keys;
+  }
+
+  static void expect_round_trip(Store& store, const std::vector<PutEntry>& entries) {
+    for (const auto& put : store.put_many(entries, {.timeout = kSlowMachine}))
+      ASSERT_TRUE(put.ok()) << put.status().to_string();
+    const auto got = store.get_many(keys_of(entries), {.timeout = kSlowMachine});
+    ASSERT_EQ(got.size(), entries.size());
+    for (size_t i = 0; i < got.size(); ++i) {
+      ASSERT_TRUE(got[i].ok()) << got[i].status().to_string();
+      ASSERT_TRUE(got[i]->values == Values{entries[i].value}) << entries[i].key;
+    }
+  }
+
+  static std::vector<PutEntry> numbered_entries(size_t count, size_t padding_bytes = 0) {
+    std::vector<PutEntry> entries;
+    for (size_t i = 0; i < count; ++i)
+      entries.push_back({"key" + std::to_string(i), std::to_string(i) + std::string(padding_bytes, 'v')});
+    return entries;
+  }
+
+  TempDirectory directory_;
+  std::vector<std::unique_ptr<Db>> peers_;
+};
+
+// The parameter says whether the calls go through a Client.
+class StoreCalls : public RealPeers, public testing::WithParamInterface<bool> {
+ protected:
+  Db& db_ = add_peer(1);
+  const std::unique_ptr<Client> client_ = *Client::connect({.nodes = {db_.client_address()}});
+  Store& store_ = GetParam() ? static_cast<Store&>(*client_) : db_;
+};
+
+INSTANTIATE_TEST_SUITE_P(DbAndClient, StoreCalls, testing::Bool());
+
+TEST_P(StoreCalls, TakeMoreKeysThanTheStoreQueues) { expect_round_trip(store_, numbered_entries(100'000)); }
+
+TEST_P(StoreCalls, TakeMoreBytesThanTheStoreQueues) {
+  // A node takes 64 MiB of requests, and a client 256 MiB.
+  expect_round_trip(store_,
+                    numbered_entries(std::getenv("RINGKV_LONG") != nullptr ? 80 : 24, size_t{4} << 20));
+}
+
+TEST_P(StoreCalls, FailOnlyForTheKeysThatAreWrong) {
+  const std::vector<PutEntry> entries = {
+      {"a", "1"}, {"", "2"}, {"large", std::string(kValueBytesMax + 1, 'v')}, {"a", "3"}};
+
+  const auto puts = store_.put_many(entries);
+  const auto gets = store_.get_many(keys_of(entries));
+
+  EXPECT_TRUE(puts.at(0).ok());
+  EXPECT_EQ(puts.at(1).status().code(), StatusCode::kInvalidArgument);
+  EXPECT_EQ(puts.at(2).status().code(), StatusCode::kTooLarge);
+  EXPECT_EQ(gets.at(1).status().code(), StatusCode::kInvalidArgument);
+  EXPECT_FALSE(gets.at(2)->found());
+  EXPECT_EQ(gets.at(3)->values, Values{"3"});
+}
+
+TEST_P(StoreCalls, ScanAllSeesEachKeyOnce) {
+  const std::vector<PutEntry> entries = numbered_entries(100);
+  expect_round_trip(store_, entries);
+  ASSERT_TRUE(store_.put("other", "v").ok());
+
+  std::multiset<std::string> seen;
+  for (const auto& entry : store_.scan_all({.prefix = "key", .limit = 7})) seen.insert(entry->key);
+
+  const Values keys = keys_of(entries);
+  EXPECT_EQ(seen, std::multiset<std::string>(keys.begin(), keys.end()));
+}
+
+TEST_P(StoreCalls, ModifyKeepsAConcurrentWriteForTheNextModify) {
+  const auto interrupted = [&](const Values& siblings) {
+    EXPECT_TRUE(siblings.empty());
+    EXPECT_TRUE(store_.put("k", "theirs").ok());
+    return "ours";
+  };
+  const auto count = [](const Values& siblings) { return std::to_string(siblings.size()); };
+  const auto remove = [](const Values&) { return Modification::remove(); };
+
+  ASSERT_TRUE(store_.modify("k", interrupted).ok());
+  ASSERT_TRUE(store_.modify("k", count).ok());
+  EXPECT_EQ(store_.get("k")->values, Values{"2"});
+
+  EXPECT_TRUE(store_.modify("k", remove).ok());
+  EXPECT_FALSE(store_.get("k")->found());
+  EXPECT_TRUE(store_.modify("k", remove).ok());
+}
+
+TEST_P(StoreCalls, AGetReportsTheStoredExpiry) {
+  ASSERT_TRUE(store_.put("k", "v", {.ttl = std::chrono::hours(1)}).ok());
+
+  EXPECT_EQ(store_.get("k")->expires_at_ms, Admin(store_).local_get("n1", "k")->versions.at(0).expires_at_ms);
+}
+
+TEST_P(StoreCalls, FailInACallbackInsteadOfDeadlocking) {
+  std::promise<std::vector<Status>> inside;
+  store_.get("k", {}, [&](const Result<GetResult>&) {
+    inside.set_value({store_.get_many({"k"}).at(0).status(), store_.put_many({{"k", "v"}}).at(0).status(),
+                      store_.modify("k", [](const Values&) { return "v"; }).status(),
+                      (*store_.scan_all().begin()).status(), wait_until_joined(store_)});
+  });
+
+  for (const Status& status : inside.get_future().get())
+    EXPECT_NE(status.message().find("would deadlock"), std::string::npos) << status.to_string();
+}
+
+TEST_F(RealPeers, ABatchFitsItselfToAClientWithFewRequests) {
+  const auto client = *Client::connect({.nodes = {add_peer(1).client_address()}, .requests_max = 3});
+
+  expect_round_trip(*client, numbered_entries(500));
+}
+
+TEST_F(RealPeers, AClosedDbFailsWaitsAndBatchesWithItsOwnError) {
+  Db& db = add_peer(1);
+  ASSERT_TRUE(db.close().ok());
+
+  for (const auto wait : {&wait_until_joined, &wait_until_converged, &wait_until_hints_drained})
+    EXPECT_EQ(wait(db, {}), unavailable("n1 is closed"));
+  EXPECT_EQ(db.put_many(numbered_entries(1000)).back().status(), unavailable("n1 is closed"));
+}
+
+TEST_F(RealPeers, WaitsEndWhenTheLastPeerHasJoinedAndHasItsCopies) {
+  Db& first = add_peer(2);
+  ASSERT_TRUE(first.put("k", "v").ok());
+  EXPECT_EQ(wait_until_joined(first, {.timeout = {}, .members = 2}).code(), StatusCode::kUnavailable);
+
+  auto joined = std::async(std::launch::async, [&] { return wait_until_joined(first, {.members = 2}); });
+  Db& second = add_peer(2);
+
+  EXPECT_EQ(joined.get(), Status());
+  EXPECT_EQ(wait_until_converged(second), Status());
+  EXPECT_EQ(wait_until_hints_drained(second), Status());
+  EXPECT_TRUE(Admin(second).local_get("n2", "k")->found);
+}
+
+// n1 stores the write, but n2 is cut off between the read and the write.
+TEST_F(RealPeers, AModifyThatStaysUnknownIsAppliedOnceAndCanBeSettledLater) {
+  Db& db = add_peer(2);
+  add_peer(2);
+  ASSERT_EQ(wait_until_converged(db, {.members = 2}), Status());
+  int calls = 0;
+  const auto cut_off = [&](const Values&) {
+    ++calls;
+    EXPECT_TRUE(Admin(db).drop_traffic("n2").ok());
+    return "v";
+  };
+
+  const Status unsettled = db.modify("k", cut_off, {.timeout = std::chrono::seconds(1)}).status();
+  ASSERT_EQ(unsettled.code(), StatusCode::kUnknownOutcome) << unsettled.to_string();
+  ASSERT_TRUE(Admin(db).heal_traffic().ok());
+  ASSERT_EQ(wait_until_converged(db), Status());
+  const auto repeated = db.put("k", "v", {.context = Context(), .operation_id = unsettled.operation_id()});
+
+  EXPECT_EQ(repeated.status(), Status());
+  EXPECT_EQ(calls, 1);
+  for (const char* node : {"n1", "n2"})
+    EXPECT_EQ(Admin(db).local_get(node, "k")->versions.size(), 1U) << node;
+}
+
+}  // namespace
+}  // namespace ringkv
