@@ -21,6 +21,7 @@ FLAGS = ("-xc++", "-std=c++20", "-I.", "-Iinclude", "-isystem", str(GENERATED), 
          "-DSPDLOG_COMPILED_LIB", "-DSPDLOG_FMT_EXTERNAL")
 # In its default mode the static analyzer follows every assertion into GoogleTest, which can double a file's time.
 TEST_FLAGS = (*FLAGS, "-Xclang", "-analyzer-config", "-Xclang", "mode=shallow")
+C_FLAGS = ("-xc", "-std=c99", "-Iinclude")
 
 FINDING = re.compile(r"^(?:(.+?):\d+:\d+: )?(?:warning|error): .*\[([\w.,-]+)\]$", re.MULTILINE)
 INCLUDED = re.compile(r"^\.+ (.+)\n", re.MULTILINE)  # a line that clang prints for -H
@@ -68,7 +69,7 @@ class ClangTidy:
         return not self._protos or subprocess.run(command, stderr=subprocess.STDOUT, check=False).returncode == 0
 
     def _findings_in(self, path: Path) -> str:
-        flags = TEST_FLAGS if path.parts[0] == "tests" else FLAGS
+        flags = C_FLAGS if path.suffix == ".c" else TEST_FLAGS if path.parts[0] == "tests" else FLAGS
         run = subprocess.run(["clang-tidy", "--quiet", str(path), "--", "-H", *flags],
                              capture_output=True, text=True, errors="replace", check=False)
         heads = list(FINDING.finditer(run.stdout))

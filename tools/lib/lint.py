@@ -1,6 +1,6 @@
 """Runs the formatter and the linters. `tools/test lint`, `tools/test format` and `tools/test tidy` call this.
 
-clang-format checks every C++ file. The linters check every file that .ci/lint-exempt does not list.
+clang-format checks every C and C++ file. The linters check every file that .ci/lint-exempt does not list.
 """
 import argparse
 import os
@@ -34,7 +34,7 @@ def has_interpreter(path: Path, names: str) -> bool:
 
 
 def is_cpp(path: Path) -> bool:
-    return path.suffix in (".cc", ".h")
+    return path.suffix in (".c", ".cc", ".h")
 
 
 def is_python(path: Path) -> bool:

@@ -1,0 +1,17 @@
+"""ringkv, a Dynamo-style key-value store. `open` starts a peer in this process, and `connect` makes a client.
+
+    with ringkv.open("data", bootstrap=True, replicas=1) as db:
+        db.put("greeting", b"hello")
+        assert db.get("greeting").values == [b"hello"]
+"""
+from ._errors import Code, Error, FailedError, UnknownOutcomeError
+from ._library import library_version
+from ._modify import DELETE, KEEP, Action
+from ._opening import connect, open
+from ._results import GetResult, Receipt, ScanEntry
+from ._store import Store
+
+__version__ = library_version()
+
+__all__ = ["DELETE", "KEEP", "Action", "Code", "Error", "FailedError", "GetResult", "Receipt", "ScanEntry", "Store",
+           "UnknownOutcomeError", "connect", "open"]

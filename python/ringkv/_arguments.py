@@ -1,0 +1,114 @@
+"""Checks Python arguments and converts them for the C API. ctypes alone would truncate integers and strings."""
+from __future__ import annotations
+
+import operator
+from collections.abc import Iterable
+from ctypes import c_char_p, c_double, c_int, c_uint32
+from datetime import timedelta
+from typing import Any, Literal, Union, get_args
+
+from ._library import SIGNATURES, Handle, lib
+
+Bytes = Union[bytes, bytearray, memoryview]
+Key = Union[str, Bytes]
+Duration = Union[float, timedelta]  # a number counts seconds
+# The names are in the order of their constants in ringkv/c.h.
+Durability = Literal["synced", "buffered"]
+Placer = Literal["balanced", "hashed"]
+
+_CHOICES = {"durability": get_args(Durability), "placer": get_args(Placer)}
+_DURATIONS = {"timeout", "ttl", "connect_timeout", "join_timeout", "bootstrap_timeout", "bootstrap_wait",
+              "round_interval", "scrub_interval", "drop_grace", "auto_remove_after"}
+_DURATION_SECONDS_MAX = 100 * 366 * 24 * 3600
+
+
+def _wrong_type(name: str, expected: str, value: object) -> TypeError:
+    return TypeError(f"{name} must be {expected}, not {type(value).__name__}")
+
+
+def bytes_of(name: str, value: object, expected: str = "bytes") -> bytes:
+    if not isinstance(value, (bytes, bytearray, memoryview)):
+        raise _wrong_type(name, expected, value)
+    return bytes(value)
+
+
+def key_of(key: object, name: str = "a key") -> bytes:
+    return key.encode() if isinstance(key, str) else bytes_of(name, key, "str or bytes")
+
+
+def without_nul(name: str, string: bytes) -> bytes:
+    if b"\0" in string:
+        raise ValueError(f"{name} must not contain a NUL character")
+    return string
+
+
+def _text_of(name: str, value: object) -> bytes:
+    if not isinstance(value, str):
+        raise _wrong_type(name, "str", value)
+    return without_nul(name, value.encode())
+
+
+def _unsigned_of(name: str, value: Any, bits: int) -> int:
+    if isinstance(value, bool) or not hasattr(value, "__index__"):
+        raise _wrong_type(name, "int", value)
+    number = operator.index(value)
+    if not 0 <= number < 1 << bits:
+        raise ValueError(f"{name} must be between 0 and {(1 << bits) - 1}, not {number}")
+    return number
+
+
+def _number_of(name: str, value: object, expected: str = "a number") -> float:
+    if isinstance(value, bool) or not isinstance(value, (int, float)):
+        raise _wrong_type(name, expected, value)
+    return value
+
+
+def _milliseconds_of(name: str, value: object) -> int:
+    seconds = value.total_seconds() if isinstance(value, timedelta) else _number_of(name, value, "seconds or timedelta")
+    if not 0 <= seconds <= _DURATION_SECONDS_MAX:
+        raise ValueError(f"{name} must be between 0 seconds and 100 years, not {value}")
+    # Zero often means "never", so a short duration must not become zero.
+    return max(round(seconds * 1000), 1) if seconds > 0 else 0
+
+
+def _option_of(name: str, value: object, c_type: type) -> object:
+    if name in _DURATIONS:
+        return _milliseconds_of(name, value)
+    if name in _CHOICES:
+        if value not in _CHOICES[name]:
+            raise ValueError(f"{name} must be {' or '.join(map(repr, _CHOICES[name]))}, not {value!r}")
+        return _CHOICES[name].index(value)
+    if c_type is c_char_p:
+        return _text_of(name, value)
+    if c_type is c_double:
+        return float(_number_of(name, value))
+    if c_type is c_int:
+        if value not in (True, False):
+            raise _wrong_type(name, "bool", value)
+        return bool(value)
+    return _unsigned_of(name, value, 32 if c_type is c_uint32 else 64)
+
+
+def options_of(kind: str, **values: object) -> Handle:
+    """Returns a ringkv_KIND_t with these values. None keeps the library's default.
+
+    A setter that fails makes the call with these options fail, so its result needs no check here.
+    """
+    options = Handle.create(kind)
+    for name, value in values.items():
+        if value is None:
+            continue
+        setter = getattr(lib, f"ringkv_{kind}_set_{name}")
+        if name == "context":
+            context = bytes_of(name, value)
+            setter(options, context, len(context))
+        else:
+            setter(options, _option_of(name, value, SIGNATURES[f"{kind}_set_{name}"][-1]))
+    return options
+
+
+def addresses_of(name: str, addresses: str | Iterable[str]) -> list[bytes]:
+    """A single string may list several addresses, with commas between them, as the programs' flags do."""
+    if isinstance(addresses, str):
+        addresses = [address.strip() for address in addresses.split(",") if address.strip()]
+    return [_text_of(f"an address in {name}", address) for address in addresses]

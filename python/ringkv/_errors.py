@@ -1,0 +1,58 @@
+"""The status codes, and one exception class for each outcome of a call that did not succeed."""
+from __future__ import annotations
+
+import enum
+
+
+class Code(enum.IntEnum):
+    """Why a call did not succeed. The numbers are those of ringkv/c.h."""
+
+    NOT_FOUND = 1
+    INVALID_ARGUMENT = 2
+    TOO_LARGE = 3
+    UNAVAILABLE = 4
+    UNKNOWN_OUTCOME = 5
+    OVERLOADED = 6
+    TOO_MANY_SIBLINGS = 7
+    STALE_EPOCH = 8
+    FORBIDDEN = 9
+    CORRUPTION = 10
+    OUT_OF_SPACE = 11
+    CLOSED = 100
+    CANCELLED = 101
+    INTERNAL = 102
+
+    @classmethod
+    def _missing_(cls, value: object) -> Code:
+        """A newer library may have codes that this module does not know."""
+        return cls.INTERNAL
+
+
+class Error(Exception):
+    """The base class of ringkv's exceptions."""
+
+    __module__ = "ringkv"
+
+    def __init__(self, code: Code, message: str) -> None:
+        super().__init__(code, message)
+        self.code = Code(code)
+        self.message = message
+
+    def __str__(self) -> str:
+        return f"{self.code.name}: {self.message}"
+
+
+class FailedError(Error):
+    """The call failed, and nothing was written."""
+
+    __module__ = "ringkv"
+
+
+class UnknownOutcomeError(Error):
+    """The write may have happened, or may yet happen. Repeat it with `operation_id` to apply it at most once."""
+
+    __module__ = "ringkv"
+
+    def __init__(self, code: Code, message: str, operation_id: str = "") -> None:
+        super().__init__(code, message)
+        self.operation_id = operation_id

@@ -1,0 +1,175 @@
+"""Loads libringkv and declares the functions of ringkv/c.h. ctypes releases the GIL during each of them."""
+from __future__ import annotations
+
+import ctypes
+import os
+import sys
+from collections.abc import Callable
+from ctypes import c_char_p, c_double, c_int, c_size_t, c_uint32, c_uint64, c_void_p
+from pathlib import Path
+from typing import Any
+
+from ._errors import Code, Error, FailedError, UnknownOutcomeError
+
+SONAME = "libringkv.so.0"
+OUTCOME_UNKNOWN = 2
+MODIFY_FUNCTION = ctypes.CFUNCTYPE(None, c_void_p)
+
+_BYTES = (c_char_p, c_size_t)
+_REQUEST = (c_void_p, c_void_p)  # the store and the options
+_OUTPUTS = (c_void_p, c_void_p)  # the result and the error
+
+# The setters of each kind of options, by the type of their value.
+_SETTERS: dict[str, dict[type, str]] = {
+    "options": {
+        c_int: "set_bootstrap set_plan_only set_placer set_durability set_wait_for_disk_space set_log_severity",
+        c_uint32: "set_bootstrap_expect set_replicas set_partitions",
+        c_uint64: "set_bootstrap_timeout set_bootstrap_wait set_join_timeout set_memory_bytes set_disk_reserve_bytes "
+                  "set_hint_budget_bytes set_round_interval set_scrub_interval set_drop_grace set_auto_remove_after",
+        c_double: "set_weight",
+        c_char_p: "add_join set_name set_rack set_peer_address set_client_address set_advertised_peer_address "
+                  "set_advertised_client_address",
+        c_void_p: "set_log_queue",
+    },
+    "client_options": {
+        c_int: "set_route",
+        c_uint32: "set_requests_max set_connections set_pipeline_depth",
+        c_uint64: "set_connect_timeout",
+        c_char_p: "add_node",
+    },
+    "request_options": {
+        c_int: "set_durability set_primary set_read_first set_keys_only",
+        c_uint32: "set_r set_w set_page_size",
+        c_uint64: "set_timeout set_ttl",
+        c_char_p: "set_bucket set_operation_id",
+    },
+    "wait_options": {c_uint32: "set_members", c_uint64: "set_timeout", c_char_p: "set_member"},
+}
+
+# Each function's result type, followed by the types of its parameters. The names lack the prefix "ringkv_".
+SIGNATURES: dict[str, tuple[Any, ...]] = {
+    **{f"{kind}_{name}": (c_int, c_void_p, value)
+       for kind, setters in _SETTERS.items() for value, names in setters.items() for name in names.split()},
+    **{f"{kind}_create": (c_void_p,) for kind in (*_SETTERS, "batch", "log_queue")},
+    **{f"{kind}_free": (None, c_void_p)
+       for kind in (*_SETTERS, "batch", "log_queue", "error", "store", "entry", "receipt", "results", "scan")},
+    "version": (c_char_p,),
+    "error_code": (c_int, c_void_p),
+    "error_outcome": (c_int, c_void_p),
+    "error_message": (c_char_p, c_void_p),
+    "error_operation_id": (c_char_p, c_void_p),
+    "log_queue_next": (c_int, c_void_p, c_void_p, c_void_p, c_void_p),
+    "log_queue_close": (None, c_void_p),
+    "request_options_set_context": (c_int, c_void_p, *_BYTES),
+    "wait_options_cancel": (None, c_void_p),
+    "open": (c_int, c_char_p, c_void_p, *_OUTPUTS),
+    "connect": (c_int, c_void_p, *_OUTPUTS),
+    "close": (c_int, c_void_p, c_void_p),
+    "store_name": (c_char_p, c_void_p),
+    "store_peer_address": (c_char_p, c_void_p),
+    "store_client_address": (c_char_p, c_void_p),
+    "get": (c_int, *_REQUEST, *_BYTES, *_OUTPUTS),
+    "exists": (c_int, *_REQUEST, *_BYTES, *_OUTPUTS),
+    "entry_key": (c_void_p, c_void_p, c_void_p),
+    "entry_value_count": (c_size_t, c_void_p),
+    "entry_value": (c_void_p, c_void_p, c_size_t, c_void_p),
+    "entry_context": (c_void_p, c_void_p, c_void_p),
+    "entry_expires_at_ms": (c_uint64, c_void_p),
+    "entry_unconfirmed": (c_int, c_void_p),
+    "put": (c_int, *_REQUEST, *_BYTES, *_BYTES, *_OUTPUTS),
+    "delete": (c_int, *_REQUEST, *_BYTES, *_OUTPUTS),
+    "receipt_context": (c_void_p, c_void_p, c_void_p),
+    "receipt_operation_id": (c_char_p, c_void_p),
+    "receipt_ack_count": (c_size_t, c_void_p),
+    "receipt_ack_node": (c_char_p, c_void_p, c_size_t),
+    "modify": (c_int, *_REQUEST, *_BYTES, MODIFY_FUNCTION, c_void_p, *_OUTPUTS),
+    "modification_current": (c_void_p, c_void_p),
+    "modification_put": (c_int, c_void_p, *_BYTES),
+    "modification_delete": (c_int, c_void_p),
+    "modification_keep": (c_int, c_void_p),
+    "get_many": (c_int, *_REQUEST, c_size_t, c_void_p, c_void_p, *_OUTPUTS),
+    "put_many": (c_int, *_REQUEST, c_void_p, *_OUTPUTS),
+    "batch_put": (c_int, c_void_p, *_BYTES, *_BYTES, *_BYTES),
+    "results_count": (c_size_t, c_void_p),
+    "results_error": (c_void_p, c_void_p, c_size_t),
+    "results_entry": (c_void_p, c_void_p, c_size_t),
+    "results_receipt": (c_void_p, c_void_p, c_size_t),
+    "scan": (c_int, *_REQUEST, *_BYTES, *_OUTPUTS),
+    "scan_next": (c_int, c_void_p, *_OUTPUTS),
+    "wait_until_joined": (c_int, *_REQUEST, c_void_p),
+    "wait_until_converged": (c_int, *_REQUEST, c_void_p),
+    "wait_until_hints_drained": (c_int, *_REQUEST, c_void_p),
+}
+
+
+def _load() -> ctypes.CDLL:
+    bundled = Path(__file__).with_name(SONAME)
+    path = os.environ.get("RINGKV_LIBRARY") or (str(bundled) if bundled.exists() else SONAME)
+    try:
+        library = ctypes.CDLL(path)
+        for name, (result, *parameters) in SIGNATURES.items():
+            function = getattr(library, f"ringkv_{name}")
+            function.restype, function.argtypes = result, parameters
+    except (OSError, AttributeError) as error:
+        raise ImportError(f"ringkv cannot use its library {path}: {error}. Install the package python3-ringkv, run "
+                          f"`pip install .` in a checkout of ringkv, or set RINGKV_LIBRARY to the path of a {SONAME} "
+                          "of this release.", name="ringkv", path=path) from None
+    return library
+
+
+lib = _load()
+
+
+class Handle(c_void_p):
+    """Owns a ringkv_KIND_t, and frees it when the last reference is gone.
+
+    A running call holds a reference to each of its arguments, so no thread can free a handle that another one uses.
+    """
+
+    def __init__(self, kind: str) -> None:
+        """The handle is NULL until a call fills it in."""
+        super().__init__()
+        self.kind = kind
+
+    @classmethod
+    def create(cls, kind: str) -> Handle:
+        handle = cls(kind)
+        handle.value = getattr(lib, f"ringkv_{kind}_create")()
+        if not handle:
+            raise MemoryError
+        return handle
+
+    def __del__(self, is_finalizing: Callable[[], bool] = sys.is_finalizing) -> None:
+        # While the interpreter ends, a daemon thread may still be in a call, and this module's globals may be gone.
+        if self.value and not is_finalizing():
+            pointer, self.value = self.value, None
+            getattr(lib, f"ringkv_{self.kind}_free")(pointer)
+
+
+def text_of(string: bytes) -> str:
+    return string.decode(errors="backslashreplace")
+
+
+def library_version() -> str:
+    return text_of(lib.ringkv_version())
+
+
+def exception_of(error: Handle | int) -> Error:
+    code, message = Code(lib.ringkv_error_code(error)), text_of(lib.ringkv_error_message(error))
+    if lib.ringkv_error_outcome(error) == OUTCOME_UNKNOWN:
+        return UnknownOutcomeError(code, message, text_of(lib.ringkv_error_operation_id(error)))
+    return FailedError(code, message)
+
+
+def call(function: Callable[..., int], *arguments: object) -> None:
+    """Calls a function whose last parameter is `error`, and raises that error."""
+    error = Handle("error")
+    if function(*arguments, ctypes.byref(error)):
+        raise exception_of(error)
+
+
+def call_for(kind: str, function: Callable[..., int], *arguments: object) -> Handle:
+    """Calls a function that hands out a ringkv_KIND_t through its last parameter before `error`."""
+    output = Handle(kind)
+    call(function, *arguments, ctypes.byref(output))
+    return output

@@ -1,0 +1,43 @@
+"""Forwards a peer's log to `logging`.
+
+The peer puts its lines into a bounded queue in the library, and a Python thread takes them out. The peer's own threads
+therefore never wait for the GIL or for a handler.
+"""
+from __future__ import annotations
+
+import ctypes
+import logging
+import threading
+
+from ._library import Handle, lib, text_of
+
+_LEVELS = (logging.DEBUG, logging.INFO, logging.WARNING, logging.ERROR)  # by the severities of ringkv/c.h
+_FLUSH_SECONDS_MAX = 1.0  # The thread that closes may hold a lock that a handler needs.
+
+_logger = logging.getLogger("ringkv")
+_logger.addHandler(logging.NullHandler())
+
+
+class LogForwarder:
+    def __init__(self, options: Handle, peer: str) -> None:
+        """Makes a peer with these options log here. Each message begins with `peer`."""
+        self._peer = peer
+        self._queue = Handle.create("log_queue")
+        lib.ringkv_options_set_log_queue(options, self._queue)
+        lib.ringkv_options_set_log_severity(options, 0 if _logger.isEnabledFor(logging.DEBUG) else 1)
+        self._thread = threading.Thread(target=self._forward, name="ringkv-log", daemon=True)
+        self._thread.start()
+
+    def stop(self) -> None:
+        """The thread ends once it has forwarded the lines that are in the queue."""
+        lib.ringkv_log_queue_close(self._queue)
+
+    def wait_until_stopped(self) -> None:
+        if threading.current_thread() is not self._thread:
+            self._thread.join(_FLUSH_SECONDS_MAX)
+
+    def _forward(self) -> None:
+        severity, module, message = ctypes.c_int(), ctypes.c_char_p(), ctypes.c_char_p()
+        while lib.ringkv_log_queue_next(self._queue, *map(ctypes.byref, (severity, module, message))):
+            logger = _logger.getChild(text_of(module.value or b"node"))
+            logger.log(_LEVELS[severity.value], "%s: %s", self._peer, text_of(message.value or b""))

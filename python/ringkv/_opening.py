@@ -1,0 +1,89 @@
+"""The two ways to get a Store."""
+from __future__ import annotations
+
+import os
+from collections.abc import Iterable
+
+from ._arguments import Durability, Duration, Placer, addresses_of, options_of, without_nul
+from ._interruptible import interruptible
+from ._library import Handle, call_for, lib
+from ._lifetime import Lifetime
+from ._log import LogForwarder
+from ._store import Store
+
+
+def _open_peer(directory: bytes, options: Handle, log_name: str | None) -> Store:
+    log = None if log_name is None else LogForwarder(options, log_name)
+    try:
+        return Store(Lifetime(call_for("store", lib.ringkv_open, directory, options), log))
+    except BaseException:
+        if log:
+            log.stop()
+            log.wait_until_stopped()
+        raise
+
+
+def open(directory: str | bytes | os.PathLike[str] | os.PathLike[bytes], *,
+         bootstrap: bool = False,
+         join: str | Iterable[str] = (),
+         name: str | None = None,
+         rack: str | None = None,
+         weight: float | None = None,
+         replicas: int | None = None,
+         partitions: int | None = None,
+         placer: Placer | None = None,
+         peer_address: str | None = None,
+         client_address: str | None = None,
+         advertised_peer_address: str | None = None,
+         advertised_client_address: str | None = None,
+         join_timeout: Duration | None = None,
+         plan_only: bool = False,
+         bootstrap_expect: int | None = None,
+         bootstrap_timeout: Duration | None = None,
+         bootstrap_wait: Duration | None = None,
+         durability: Durability | None = None,
+         memory_bytes: int | None = None,
+         disk_reserve_bytes: int | None = None,
+         wait_for_disk_space: bool = False,
+         hint_budget_bytes: int | None = None,
+         round_interval: Duration | None = None,
+         scrub_interval: Duration | None = None,
+         drop_grace: Duration | None = None,
+         auto_remove_after: Duration | None = None,
+         log: bool = True) -> Store:
+    """Starts a peer in this process, and waits until it serves.
+
+    At its first start, a peer founds a cluster (`bootstrap`) or joins one through the peer addresses in `join`. It
+    listens for other peers at `peer_address` and for clients at `client_address`. Both are HOST:PORT, and port 0 picks
+    a free one. With `log`, its messages go to the logger "ringkv".
+
+    The other options are the fields of the same names in ringkv/options.h, and None keeps their defaults.
+    """
+    path = without_nul("the directory", os.fsencode(directory))
+    options = options_of(
+        "options", bootstrap=bootstrap, name=name, rack=rack, weight=weight, replicas=replicas, partitions=partitions,
+        placer=placer, peer_address=peer_address, client_address=client_address,
+        advertised_peer_address=advertised_peer_address, advertised_client_address=advertised_client_address,
+        join_timeout=join_timeout, plan_only=plan_only, bootstrap_expect=bootstrap_expect,
+        bootstrap_timeout=bootstrap_timeout, bootstrap_wait=bootstrap_wait, durability=durability,
+        memory_bytes=memory_bytes, disk_reserve_bytes=disk_reserve_bytes, wait_for_disk_space=wait_for_disk_space,
+        hint_budget_bytes=hint_budget_bytes, round_interval=round_interval, scrub_interval=scrub_interval,
+        drop_grace=drop_grace, auto_remove_after=auto_remove_after)
+    for address in addresses_of("join", join):
+        lib.ringkv_options_add_join(options, address)
+    log_name = (name or os.fsdecode(path)) if log else None
+    return interruptible(lambda: _open_peer(path, options, log_name))
+
+
+def connect(nodes: str | Iterable[str], *, connect_timeout: Duration | None = None, connections: int | None = None,
+            requests_max: int | None = None, pipeline_depth: int | None = None, route: bool = True) -> Store:
+    """Connects to a cluster through the first of `nodes` that answers. Each is the HOST:PORT of a client port.
+
+    The client sends each request to an owner of its key. With route=False it talks only to `nodes`. The other options
+    are the fields of the same names in ringkv/client.h, and None keeps their defaults.
+    """
+    options = options_of("client_options", connect_timeout=connect_timeout, connections=connections,
+                         requests_max=requests_max, pipeline_depth=pipeline_depth, route=route)
+    for address in addresses_of("nodes", nodes):
+        lib.ringkv_client_options_add_node(options, address)
+    return Store(Lifetime(call_for("store", lib.ringkv_connect, options)))
