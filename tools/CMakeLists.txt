@@ -37,6 +37,8 @@ endfunction()
 
 ringkv_tool(kvnode kvnode.cc)
 target_compile_options(ringkv_kvnode PRIVATE ${RINGKV_LITTLE_OPTIMISATION})  # settings and signals
+# GCC 13 and later refuse a precompiled header of another optimisation level.
+set_target_properties(ringkv_kvnode PROPERTIES DISABLE_PRECOMPILE_HEADERS ON)
 target_include_directories(ringkv_kvnode SYSTEM PRIVATE ${RINGKV_TOML_INCLUDE_DIR})
 ringkv_tool(kvctl kvctl/main.cc APART kvctl/transfers_text.cc)
 ringkv_tool(kvbench kvbench/main.cc APART kvbench/compare/processes.cc kvbench/compare/redis.cc)
@@ -48,7 +50,8 @@ add_library(ringkv_simulation STATIC ${simulation})
 target_precompile_headers(ringkv_simulation REUSE_FROM ringkv_headers)
 ringkv_unity(ringkv_simulation APART simulation/core_progress.cc simulation/seed_flags.cc
   simulation/machines/simulated_client.cc simulation/machines/simulated_engine.cc simulation/nemesis/twin.cc simulation/workload/cold_keys.cc)
-set_source_files_properties(simulation/seed_flags.cc PROPERTIES COMPILE_OPTIONS ${RINGKV_LITTLE_OPTIMISATION})
+set_source_files_properties(simulation/seed_flags.cc PROPERTIES
+  COMPILE_OPTIONS ${RINGKV_LITTLE_OPTIMISATION} SKIP_PRECOMPILE_HEADERS ON)
 add_library(ringkv::simulation ALIAS ringkv_simulation)
 target_include_directories(ringkv_simulation PUBLIC $<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}>)
 target_link_libraries(ringkv_simulation PUBLIC ringkv INTERFACE $<LINK_ONLY:ringkv_command_line>)

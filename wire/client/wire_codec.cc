@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/text.h"
+#include "wire/append_message.h"
 #include "wire/client/wire.pb.h"
 #include "wire/client/wire_codec_parser.h"
 #include "wire/client/wire_codec_plans.h"
@@ -30,7 +31,7 @@ Result<const Message*> parse(const Frame& frame, FrameType type, std::string_vie
 template <class Message>
 void write_frame(const Message& message, FrameType type, uint64_t epoch, std::string& out) {
   FrameWriter frame(out, type, 0, epoch);
-  message.AppendToString(&out);
+  append_message(message, out);
   frame.finish();
 }
 
@@ -318,7 +319,7 @@ Status WireCodec::encode(const ClientRequest& request, uint64_t request_number, 
     return too_large(cat("a request of ", bytes, " bytes; at most ", kFrameBytesMax, " are allowed"));
 
   FrameWriter frame(out, FrameType::kClientRequest, request_number, epoch);
-  message.AppendToString(&out);
+  append_message(message, out);
   frame.begin_values();
   out.append(value);
   frame.finish();

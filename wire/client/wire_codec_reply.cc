@@ -4,6 +4,7 @@
 
 #include "base/bytes.h"
 #include "base/text.h"
+#include "wire/append_message.h"
 #include "wire/client/wire.pb.h"
 #include "wire/client/wire_codec.h"
 #include "wire/client/wire_codec_parser.h"
@@ -334,7 +335,7 @@ void WireReplyCodec::encode(const ClientReply& reply, uint64_t request_number, s
 
   write_parts_ahead(message_bytes, request_number, reply.epoch, values, out);
   FrameWriter frame(out, FrameType::kClientReply, request_number, reply.epoch);
-  message.AppendToString(&out);
+  append_message(message, out);
   frame.begin_values();
   values.append_next(values.bytes(), out);
   frame.finish();

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/text.h"
+#include "wire/append_message.h"
 #include "wire/peer/peer_codec_bodies.h"
 #include "wire/peer/peer_codec_frames.h"
 #include "wire/peer/peer_wire.pb.h"
@@ -87,7 +88,7 @@ Status PeerCodec::encode(const PeerMessage& message, const SenderRing& ring, Tim
           if constexpr (requires { sent.deadline; }) body.set_timeout_us(remaining_us(sent.deadline, now));
           body.set_lineage(ring.lineage);
           PeerFrameWriter frame(out, PeerBody<Message>::kFrameType, request_number_of(sent), ring.epoch);
-          body.AppendToString(&out);
+          append_message(body, out);
           frame.begin_values();
           Status appended = append_values(sent, client_codec_, out);
           if (appended.ok()) return frame.finish();

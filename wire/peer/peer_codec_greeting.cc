@@ -3,6 +3,7 @@
 
 #include "base/ring_description.h"
 #include "gossip/peer_book.h"
+#include "wire/append_message.h"
 #include "wire/peer/peer_codec.h"
 #include "wire/peer/peer_codec_bodies.h"
 #include "wire/peer/peer_codec_frames.h"
@@ -14,7 +15,7 @@ namespace {
 template <class Body>
 void write_frame(const Body& body, FrameType type, uint64_t epoch, std::string& out) {
   FrameWriter frame(out, type, 0, epoch);
-  body.AppendToString(&out);
+  append_message(body, out);
   frame.finish();
 }
 
@@ -190,7 +191,7 @@ void PeerCodec::encode(const JoinAnswer& answer, std::string& out) {
   for (const PeerState& peer : answer.peers) fill(peer, *body.add_peers());
   body.set_not_yet(answer.not_yet);
   PeerFrameWriter frame(out, FrameType::kJoinAnswer, 0, 0);
-  body.AppendToString(&out);
+  append_message(body, out);
   frame.begin_values();
   out.append(answer.description);
   const Status written = frame.finish();
