@@ -24,7 +24,9 @@ def interruptible(function: Callable[[], T]) -> T:
     if threading.current_thread() is not main or not main.is_alive():
         return function()
     future: Future[T] = Future()
-    threading.Thread(target=_complete, args=(future, function), name="ringkv-call", daemon=True).start()
+    thread = threading.Thread(target=_complete, args=(future, function), name="ringkv-call", daemon=True)
+    thread.start()
     while not future.done():
         wait([future], _POLL_SECONDS)
+    thread.join()  # Until it ends, it holds a reference to the result.
     return future.result()

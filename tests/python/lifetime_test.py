@@ -114,7 +114,6 @@ class Log(TestCase):
         with self.assertLogs("ringkv", logging.INFO) as logs:
             with logging.getLogger("ringkv").handlers[0].lock, self.open_peer() as db:
                 db.put("k", b"v")
-            self.resources.close()
             wait_until(lambda: logs.records and not threads_named("ringkv-log"), "the held lines")
 
 
