@@ -36,12 +36,20 @@ Status still_unknown(std::string_view key, const Status& last, const std::string
 Result<PutReceipt> write_until_settled(Store& store, std::string_view key, const Modification& change,
                                        PutOptions options) {
   const auto deadline = std::chrono::steady_clock::now() + options.timeout;
+  std::chrono::steady_clock::time_point try_began;
   const auto write = [&] {
+    try_began = std::chrono::steady_clock::now();
     options.timeout = time_for_try(time_until(deadline));
     return change.kind() == Modification::Kind::kRemove ? store.remove(key, options)
                                                         : store.put(key, change.value(), options);
   };
   Result<PutReceipt> receipt = write();
+  // A try that wrote nothing after most of its time has probably timed out. The caller allows more time.
+  const auto ran_out_of_time = [&] { return time_until(try_began + options.timeout / 2).count() <= 0; };
+  while (says_nothing_was_written(receipt.status()) && ran_out_of_time() &&
+         time_until(deadline) > kWriteTryMin)
+    receipt = write();
+
   options.operation_id = operation_id_in(receipt.status());
   if (receipt.status().code() != StatusCode::kUnknownOutcome || options.operation_id.empty()) return receipt;
 

@@ -25,6 +25,8 @@ class RealPeers : public testing::Test {
 
   static constexpr std::chrono::seconds kSlowMachine{60};
 
+  static bool is_long_run() { return std::getenv("RINGKV_LONG") != nullptr; }
+
   // The first peer founds the cluster, and the others join it.
   Db& add_peer(uint32_t replicas) {
     const std::string name = "n" + std::to_string(peers_.size() + 1);
@@ -79,12 +81,14 @@ class StoreCalls : public RealPeers, public testing::WithParamInterface<bool> {
 
 INSTANTIATE_TEST_SUITE_P(DbAndClient, StoreCalls, testing::Bool());
 
-TEST_P(StoreCalls, TakeMoreKeysThanTheStoreQueues) { expect_round_trip(store_, numbered_entries(100'000)); }
+TEST_P(StoreCalls, TakeMoreKeysThanTheStoreQueues) {
+  // A node takes 20,000 requests, and a client 10,000.
+  expect_round_trip(store_, numbered_entries(is_long_run() ? 100'000 : 25'000));
+}
 
 TEST_P(StoreCalls, TakeMoreBytesThanTheStoreQueues) {
   // A node takes 64 MiB of requests, and a client 256 MiB.
-  expect_round_trip(store_,
-                    numbered_entries(std::getenv("RINGKV_LONG") != nullptr ? 80 : 24, size_t{4} << 20));
+  expect_round_trip(store_, numbered_entries(is_long_run() ? 80 : 24, size_t{4} << 20));
 }
 
 TEST_P(StoreCalls, FailOnlyForTheKeysThatAreWrong) {
@@ -184,6 +188,7 @@ TEST_F(RealPeers, AModifyThatStaysUnknownIsAppliedOnceAndCanBeSettledLater) {
   Db& db = add_peer(2);
   add_peer(2);
   ASSERT_EQ(wait_until_converged(db, {.members = 2}), Status());
+  ASSERT_TRUE(db.put("other", "v").ok());  // a cluster's first put fails cleanly without a majority
   int calls = 0;
   const auto cut_off = [&](const Values&) {
     ++calls;
@@ -191,7 +196,7 @@ TEST_F(RealPeers, AModifyThatStaysUnknownIsAppliedOnceAndCanBeSettledLater) {
     return "v";
   };
 
-  const Status unsettled = db.modify("k", cut_off, {.timeout = std::chrono::seconds(1)}).status();
+  const Status unsettled = db.modify("k", cut_off, {.timeout = std::chrono::seconds(2)}).status();
   ASSERT_EQ(unsettled.code(), StatusCode::kUnknownOutcome) << unsettled.to_string();
   ASSERT_TRUE(Admin(db).heal_traffic().ok());
   ASSERT_EQ(wait_until_converged(db), Status());

@@ -4,6 +4,8 @@
 #include <stdexcept>
 #include <string>
 #include <thread>
+#include <utility>
+#include <variant>
 #include <vector>
 
 #include "ringkv/store.h"
@@ -91,6 +93,19 @@ TEST_F(Modify, DoesNotRepeatAWriteThatFailedOrHasNoId) {
     EXPECT_EQ(store.modify("k", join_).status(), first);
     EXPECT_EQ(store.asked.size(), 2U);
   }
+}
+
+TEST_F(Modify, UsesTheRestOfTheTimeoutAfterATryThatTimedOutAndWroteNothing) {
+  bool is_first_try = true;
+  ScriptedStore store([&](const ClientRequest& request) -> ClientReply {
+    if (std::holds_alternative<ClientGet>(request.body)) return read_;
+    if (!std::exchange(is_first_try, false)) return written_;
+    std::this_thread::sleep_for(request.timeout * 3 / 5);
+    return {.status = unavailable("timed out")};
+  });
+
+  EXPECT_TRUE(store.modify("k", join_, {.timeout = std::chrono::seconds(2)}).ok());
+  EXPECT_EQ(calls_, 1);
 }
 
 TEST_F(Modify, DoesNotRunTheFunctionIfTheReadFails) {
