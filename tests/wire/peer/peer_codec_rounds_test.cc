@@ -38,7 +38,7 @@ template <class Body>
 bool is_taken(FrameType type, const Body& body, std::string_view values = {}) {
   std::string bytes;
   FrameWriter frame(bytes, type, 0, 0);
-  body.AppendToString(&bytes);
+  EXPECT_TRUE(body.AppendToString(&bytes));
   frame.begin_values();
   bytes.append(values);
   frame.finish();

@@ -58,7 +58,7 @@ template <class Body>
 Result<ReceivedPeerMessage> decoded_body(FrameType type, const Body& body, std::string_view values = {}) {
   std::string bytes;
   FrameWriter frame(bytes, type, 0, 0);
-  body.AppendToString(&bytes);
+  EXPECT_TRUE(body.AppendToString(&bytes));
   frame.begin_values();
   bytes.append(values);
   frame.finish();
