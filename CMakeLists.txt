@@ -1,6 +1,10 @@
 cmake_minimum_required(VERSION 3.25)
 set(parent_version "${CMAKE_PROJECT_VERSION}")
+set(RINGKV_CONSUMER_HAS_CXX ${CMAKE_CXX_COMPILER_LOADED})
 project(ringkv VERSION 0.1.0 LANGUAGES CXX)
+if(PROJECT_IS_TOP_LEVEL)
+  set(RINGKV_CONSUMER_HAS_CXX ON)
+endif()
 if(NOT PROJECT_IS_TOP_LEVEL AND parent_version STREQUAL "")
   # project() gives our version to a parent project that has none of its own.
   foreach(part "" _MAJOR _MINOR _PATCH _TWEAK)

@@ -20,7 +20,10 @@ endif()
 
 foreach(library ringkv ringkv_shared)
   target_include_directories(${library} PUBLIC $<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}/include>)
-  target_compile_features(${library} PUBLIC cxx_std_20)
+  target_compile_features(${library} PUBLIC $<INSTALL_INTERFACE:cxx_std_20>)
+  if(RINGKV_CONSUMER_HAS_CXX)
+    target_compile_features(${library} PUBLIC $<BUILD_INTERFACE:cxx_std_20>)
+  endif()
   # A parent project builds only the one that it links.
   if(NOT RINGKV_INSTALL)
     set_target_properties(${library} PROPERTIES EXCLUDE_FROM_ALL ON)
@@ -28,7 +31,8 @@ foreach(library ringkv ringkv_shared)
 endforeach()
 
 add_library(ringkv::shared ALIAS ringkv_shared)
-if(BUILD_SHARED_LIBS AND NOT PROJECT_IS_TOP_LEVEL AND NOT RINGKV_BUILD_TOOLS)
+# A project without C++ could not link the static library, which needs the C++ runtime.
+if(NOT PROJECT_IS_TOP_LEVEL AND NOT RINGKV_BUILD_TOOLS AND (BUILD_SHARED_LIBS OR NOT RINGKV_CONSUMER_HAS_CXX))
   add_library(ringkv::ringkv ALIAS ringkv_shared)
 else()
   add_library(ringkv::ringkv ALIAS ringkv)

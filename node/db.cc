@@ -40,6 +40,7 @@ namespace {
 
 constexpr Duration kStopPatience = std::chrono::seconds(20);
 constexpr Duration kDiskSpacePause = std::chrono::seconds(1);
+constexpr Duration kCancelCheckPause = std::chrono::milliseconds(50);
 constexpr uint64_t kMemoryBytesMin = uint64_t{32} << 20;
 // The last one gives disk back, which may take hours.
 constexpr unsigned kReadWorkers = DiskReads::kForClients + DiskReads::kInBackground + 1;
@@ -234,7 +235,11 @@ class Peer final : public Db, private LoopHandler {
     runtime_.post([&] { node_->start([&ready](Status status) { ready.set_value(std::move(status)); }); });
     runtime_.start(*this);
     started_ = true;
-    Status status = ready.get_future().get();
+    std::future<Status> outcome = ready.get_future();
+    while (options.is_open_cancelled && outcome.wait_for(kCancelCheckPause) != std::future_status::ready) {
+      if (options.is_open_cancelled()) runtime_.post([this] { node_->cancel_start(); });
+    }
+    Status status = outcome.get();
     const std::lock_guard lock(mutex_);
     serves_ = status.ok();
     return status;
@@ -452,6 +457,8 @@ Result<std::unique_ptr<Db>> Db::open(const Options& options) {
   if (must_wait())
     CallbackLog(options).error("node", cat("waiting for disk space: ", db.status().to_string()));
   while (must_wait()) {
+    if (options.is_open_cancelled && options.is_open_cancelled())
+      return unavailable("the start was cancelled");
     std::this_thread::sleep_for(kDiskSpacePause);
     db = open_peer(options);
   }

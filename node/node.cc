@@ -75,6 +75,12 @@ void Node::start(std::function<void(Status)> ready) {
       environment_.clock.now(), [this](const Result<Address>& member) { on_founder_done(member); });
 }
 
+void Node::cancel_start() {
+  if (!ready_ || opening_) return;
+  founder_.reset();
+  fail_start(unavailable("the start was cancelled"));
+}
+
 void Node::on_founder_done(const Result<Address>& member) {
   founder_.reset();
   if (!member.ok()) return fail_start(member.status());

@@ -82,6 +82,9 @@ class Node final : public LoopHandler, public RequestService, private PeerRecept
   // Joins if it must, opens the store, introduces itself; `ready` is called once: it serves, or why it can't.
   void start(std::function<void(Status)> ready);
 
+  // Fails a start that is waiting. Does nothing while the store is being opened, or once the start has ended.
+  void cancel_start();
+
   // Takes no more requests, finishes what was accepted (for at most `patience`), then calls `done`: nothing
   // runs off the loop any more and all that was acknowledged is on disk.
   void stop(Duration patience, std::function<void(Status)> done);

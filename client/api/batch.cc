@@ -115,9 +115,19 @@ class BatchRun {
       return false;
     }
     window_.on_answered(request.bytes, answer_bytes_of(result));
+    if (result.status().code() == StatusCode::kUnknownOutcome) {
+      refuse_followers(request);
+    } else if (request.follower) {
+      ready_.push_front(*request.follower);
+    }
     results_[index] = std::move(result);
-    if (request.follower) ready_.push_front(*request.follower);
     return true;
+  }
+
+  // A write with an unknown outcome may still be applied, and would then replace a later write of its key.
+  void refuse_followers(const BatchRequest& request) {
+    for (auto later = request.follower; later; later = requests_[*later].follower)
+      results_[*later] = unavailable("not sent, because an earlier write of this key has an unknown outcome");
   }
 
   const std::vector<BatchRequest> requests_;

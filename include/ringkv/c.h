@@ -65,7 +65,7 @@ enum {
   RINGKV_CORRUPTION = 10,
   RINGKV_OUT_OF_SPACE = 11,
   RINGKV_CLOSED = 100,     // ringkv_close was called
-  RINGKV_CANCELLED = 101,  // the caller gave up a wait or a modify
+  RINGKV_CANCELLED = 101,  // the caller gave up an open, a wait or a modify
   RINGKV_INTERNAL = 102    // memory ran out, or another C++ exception was caught
 };
 
@@ -145,6 +145,9 @@ ringkv_code_t ringkv_options_set_log_severity(ringkv_options_t* options, int sev
 // A peer has one log, so the later of these two calls counts. Without either, it logs nothing.
 ringkv_code_t ringkv_options_set_log(ringkv_options_t* options, ringkv_log_function_t log, void* argument);
 ringkv_code_t ringkv_options_set_log_queue(ringkv_options_t* options, ringkv_log_queue_t* queue);
+// Makes each ringkv_open with these options give up waiting, now and later, with RINGKV_CANCELLED. Any thread
+// may call this function while another one opens.
+void ringkv_options_cancel(ringkv_options_t* options);
 
 // For ringkv_connect. See ringkv::ClientOptions (ringkv/client.h). At least one node must be added.
 ringkv_client_options_t* ringkv_client_options_create(void);

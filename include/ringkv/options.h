@@ -96,6 +96,10 @@ struct Options {
   // If the disk is too full to open the store, Db::open waits until there is room instead of failing with
   // OUT_OF_SPACE. kvnode always waits.
   bool wait_for_disk_space = false;
+
+  // Db::open asks this function on the caller's thread, about 20 times a second, while it waits. Once it
+  // returns true, Db::open fails with UNAVAILABLE. A store that is being opened from disk is opened first.
+  std::function<bool()> is_open_cancelled = {};
 };
 
 }  // namespace ringkv

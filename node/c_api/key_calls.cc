@@ -40,6 +40,19 @@ ringkv_code_t write_with_receipt(ringkv_receipt_t** receipt, ringkv_error_t** er
   return guarded(error, body, RINGKV_UNKNOWN_OUTCOME);
 }
 
+// A write that repeats an earlier one stays unknown when the store is closed: the first try may have
+// happened.
+std::shared_ptr<ringkv::Store> borrow_for_write(const ringkv_store_t* store,
+                                                const ringkv::PutOptions& options) {
+  try {
+    return borrow(store);
+  } catch (const ringkv_error_t& refusal) {
+    if (refusal.code != RINGKV_CLOSED || options.operation_id.empty()) throw;
+    throw ringkv_error_t{RINGKV_UNKNOWN_OUTCOME, "the write was not repeated, because the store is closed",
+                         options.operation_id};
+  }
+}
+
 // Calls the function of a ringkv_modify. Throws if the function makes no decision.
 ringkv::Modification decision_of(ringkv_modify_function_t function, void* argument, ringkv_entry_t current) {
   ringkv_modification_t modification;
@@ -84,15 +97,17 @@ ringkv_code_t ringkv_put(ringkv_store_t* store, const ringkv_request_options_t* 
                          size_t key_size, const char* value, size_t value_size, ringkv_receipt_t** receipt,
                          ringkv_error_t** error) {
   return write_with_receipt(receipt, error, [&] {
-    return borrow(store)->put(bytes_from(key, key_size, "key"), bytes_from(value, value_size, "value"),
-                              or_defaults(options).put);
+    const ringkv::PutOptions& put = or_defaults(options).put;
+    return borrow_for_write(store, put)
+        ->put(bytes_from(key, key_size, "key"), bytes_from(value, value_size, "value"), put);
   });
 }
 
 ringkv_code_t ringkv_delete(ringkv_store_t* store, const ringkv_request_options_t* options, const char* key,
                             size_t key_size, ringkv_receipt_t** receipt, ringkv_error_t** error) {
   return write_with_receipt(receipt, error, [&] {
-    return borrow(store)->remove(bytes_from(key, key_size, "key"), or_defaults(options).put);
+    const ringkv::PutOptions& put = or_defaults(options).put;
+    return borrow_for_write(store, put)->remove(bytes_from(key, key_size, "key"), put);
   });
 }
 

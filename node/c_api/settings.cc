@@ -227,6 +227,10 @@ ringkv_code_t ringkv_wait_options_set_member(ringkv_wait_options_t* options, con
   return set(options, __func__, [&](auto& to) { to.member = text_from(name, "name"); });
 }
 
+void ringkv_options_cancel(ringkv_options_t* options) {
+  if (options != nullptr) options->cancelled = true;
+}
+
 void ringkv_wait_options_cancel(ringkv_wait_options_t* options) {
   if (options != nullptr) options->cancelled = true;
 }

@@ -118,7 +118,9 @@ struct ConnectOptions : ClientOptions {
 
 }  // namespace ringkv::c_api
 
-struct ringkv_options_t : ringkv::c_api::Settings<ringkv::Options> {};
+struct ringkv_options_t : ringkv::c_api::Settings<ringkv::Options> {
+  std::atomic<bool> cancelled = false;
+};
 struct ringkv_client_options_t : ringkv::c_api::Settings<ringkv::c_api::ConnectOptions> {};
 struct ringkv_request_options_t : ringkv::c_api::Settings<ringkv::c_api::RequestOptions> {};
 struct ringkv_batch_t : ringkv::c_api::Settings<std::vector<ringkv::PutEntry>> {};

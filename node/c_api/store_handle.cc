@@ -54,7 +54,11 @@ ringkv_code_t ringkv_open(const char* directory, const ringkv_options_t* options
     ringkv_store_t*& opened = required(store, "store");
     ringkv::Options complete = ringkv::c_api::or_defaults(options);
     complete.data_directory = ringkv::c_api::text_from(directory, "directory");
-    const std::shared_ptr<ringkv::Db> peer = value_of(ringkv::Db::open(complete));
+    complete.is_open_cancelled = [options] { return options != nullptr && options->cancelled; };
+    auto outcome = ringkv::Db::open(complete);
+    if (!outcome.ok() && complete.is_open_cancelled())
+      ringkv::c_api::refuse(RINGKV_CANCELLED, outcome.status().message());
+    const std::shared_ptr<ringkv::Db> peer = value_of(std::move(outcome));
     opened = new ringkv_store_t{.closable = std::make_shared<ClosableStore>(peer),
                                 .name = peer->name(),
                                 .peer_address = peer->peer_address(),

@@ -61,6 +61,7 @@ SIGNATURES: dict[str, tuple[Any, ...]] = {
     "log_queue_next": (c_int, c_void_p, c_void_p, c_void_p, c_void_p),
     "log_queue_close": (None, c_void_p),
     "request_options_set_context": (c_int, c_void_p, *_BYTES),
+    "options_cancel": (None, c_void_p),
     "wait_options_cancel": (None, c_void_p),
     "open": (c_int, c_char_p, c_void_p, *_OUTPUTS),
     "connect": (c_int, c_void_p, *_OUTPUTS),

@@ -4,12 +4,17 @@ from __future__ import annotations
 import atexit
 import contextlib
 import os
+import threading
+from collections.abc import Iterator
 
 from ._errors import Error
 from ._library import Handle, call, lib
 from ._log import LogForwarder
 
 _open: set[Lifetime] = set()
+_opening: dict[threading.Event, Handle] = {}  # the options of each open under way; the event is set when it ends
+os.register_at_fork(after_in_child=_opening.clear)
+_exiting = threading.Event()
 
 
 class Lifetime:
@@ -40,7 +45,25 @@ class Lifetime:
                 self.close(flush_log=flush_log)
 
 
+@contextlib.contextmanager
+def opening(options: Handle) -> Iterator[None]:
+    """Surrounds the opening of a peer. The library must not be in the middle of that when the process exits."""
+    ended = threading.Event()
+    _opening[ended] = options
+    try:
+        if _exiting.is_set() and threading.current_thread() is not threading.main_thread():
+            raise SystemExit  # It ends this thread quietly.
+        yield
+    finally:
+        _opening.pop(ended, None)
+        ended.set()
+
+
 @atexit.register
 def _close_all() -> None:
+    _exiting.set()
+    for ended, options in list(_opening.items()):
+        lib.ringkv_options_cancel(options)
+        ended.wait()
     for lifetime in list(_open):
         lifetime.close_if_open(flush_log=True)

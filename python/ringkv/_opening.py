@@ -7,7 +7,7 @@ from collections.abc import Iterable
 from ._arguments import Durability, Duration, Placer, addresses_of, options_of, without_nul
 from ._interruptible import interruptible
 from ._library import Handle, call_for, lib
-from ._lifetime import Lifetime
+from ._lifetime import Lifetime, opening
 from ._log import LogForwarder
 from ._store import Store
 
@@ -15,7 +15,8 @@ from ._store import Store
 def _open_peer(directory: bytes, options: Handle, log_name: str | None) -> Store:
     log = None if log_name is None else LogForwarder(options, log_name)
     try:
-        return Store(Lifetime(call_for("store", lib.ringkv_open, directory, options), log))
+        with opening(options):
+            return Store(Lifetime(call_for("store", lib.ringkv_open, directory, options), log))
     except BaseException:
         if log:
             log.stop()
@@ -72,7 +73,10 @@ def open(directory: str | bytes | os.PathLike[str] | os.PathLike[bytes], *,
     for address in addresses_of("join", join):
         lib.ringkv_options_add_join(options, address)
     log_name = (name or os.fsdecode(path)) if log else None
-    return interruptible(lambda: _open_peer(path, options, log_name))
+    try:
+        return interruptible(lambda: _open_peer(path, options, log_name))
+    finally:
+        lib.ringkv_options_cancel(options)  # After Ctrl-C, the peer must not go on waiting in the background.
 
 
 def connect(nodes: str | Iterable[str], *, connect_timeout: Duration | None = None, connections: int | None = None,

@@ -44,7 +44,7 @@ class Store:
     durability: "synced" waits for the disk. "buffered" survives a crash of the process, but not a power cut.
     primary: only acknowledgements of the key's owners count, not those of fallback nodes.
     ttl: the value expires after this duration.
-    timeout: the call returns within this duration. The default is 5 seconds.
+    timeout: the limit for one key, or for one page of a scan. The default is 5 seconds.
     """
 
     __module__ = "ringkv"

@@ -79,6 +79,14 @@ class Installed(InScratchFolder):
             "target_link_libraries(program PRIVATE ringkv::ringkv)"))
         output_of(build / "program", self.scratch / "data", timeout=120)
 
+    def test_the_package_is_found_through_a_link_to_its_library_folder(self):
+        (self.scratch / "lib").symlink_to(self.prefix / "lib")
+        build = self.build(self.write_project(
+            "project(program C)", "find_package(ringkv REQUIRED)",
+            "get_target_property(folder ringkv::shared INTERFACE_INCLUDE_DIRECTORIES)",
+            'file(WRITE ${CMAKE_BINARY_DIR}/found.txt "${folder}")'), f"-DCMAKE_PREFIX_PATH={self.scratch}")
+        self.assertEqual((build / "found.txt").read_text(), str(self.prefix.resolve() / "include"))
+
     def test_finding_ringkv_leaves_the_choice_of_protobuf_to_the_project(self):
         build = self.build(self.write_project(
             "project(program CXX)", "find_package(ringkv REQUIRED)", "find_package(Protobuf REQUIRED)",

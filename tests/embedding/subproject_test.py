@@ -30,6 +30,18 @@ class AddSubdirectory(InScratchFolder):
         self.assertIn("libringkv.so", commands)
         self.assertNotIn("libringkv.a", commands)
 
+    def test_a_project_without_cxx_gets_the_shared_library(self):
+        source = next((ROOT.resolve() / "examples/c").glob("*.c"))
+        (self.scratch / "CMakeLists.txt").write_text(f"""
+            cmake_minimum_required(VERSION 3.25)
+            project(program C)
+            add_subdirectory("{ROOT.resolve()}" ringkv)
+            add_executable(program "{source}")
+            target_link_libraries(program PRIVATE ringkv::ringkv)""")
+        configure(self.scratch, self.scratch / "build")
+        link = output_of("ninja", "-C", self.scratch / "build", "-t", "commands", "program").splitlines()[-1]
+        self.assertIn("libringkv.so", link)
+
     def test_no_setting_reaches_the_parent(self):
         self.configure()
         before, after = (set((self.scratch / name).read_text().splitlines()) for name in ("before.txt", "after.txt"))

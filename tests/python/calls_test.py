@@ -146,6 +146,11 @@ class Outcomes(TestCase):
         self.assertEqual(receipt.operation_id, error.operation_id)
         self.assertEqual(peer.get("k").values, [b"v"])
 
+        client.close()  # The first try has happened, so a repeat must not say that nothing was written.
+        with self.assertRaises(ringkv.UnknownOutcomeError) as caught:
+            client.put("k", b"v", context=b"", operation_id=error.operation_id)
+        self.assertEqual(caught.exception.operation_id, error.operation_id)
+
     def test_connect_fails_if_no_node_answers(self):
         address = f"127.0.0.1:{free_ports(1)[0]}"
         with self.assert_fails(Code.UNAVAILABLE, address):

@@ -102,6 +102,34 @@ class CtrlC(TestCase):
                 print("interrupted")
             """, "interrupted\n")
 
+    def test_the_process_exits_cleanly_while_another_thread_opens_a_peer(self):
+        for milliseconds in range(0, 40, 4):
+            self.assert_script_prints(f"""
+                import threading, time, ringkv
+                def open_peer():
+                    try:
+                        ringkv.open("data{milliseconds}", bootstrap=True, replicas=1)
+                    except ringkv.Error:
+                        pass
+                threading.Thread(target=open_peer, daemon=True).start()
+                time.sleep({milliseconds} / 1000)
+                print("done")
+                """, "done\n")
+
+    def test_an_interrupted_open_gives_its_directory_back(self):
+        self.assert_script_prints(f"""
+            import signal, threading, ringkv
+            signal.signal(signal.SIGALRM, signal.default_int_handler)
+            signal.setitimer(signal.ITIMER_REAL, 0.3)
+            try:
+                ringkv.open("data", bootstrap_expect=2, peer_address="127.0.0.1:0", join="127.0.0.1:{free_ports(1)[0]}")
+            except KeyboardInterrupt:
+                for thread in threading.enumerate():
+                    if thread.name == "ringkv-call":
+                        thread.join()
+            print(ringkv.open("data", bootstrap=True, replicas=1).exists("k"))
+            """, "False\n")
+
 
 class Log(TestCase):
     def test_lines_reach_logging(self):

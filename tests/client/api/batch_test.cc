@@ -63,6 +63,18 @@ TEST(PutMany, RefusesAnOperationId) {
   EXPECT_TRUE(store.asked.empty());
 }
 
+TEST(PutMany, SendsNoFurtherWriteOfAKeyAfterAnUnknownOutcome) {
+  ScriptedStore store(BatchReplies{{.status = unknown_outcome("timed out")}, {.body = PutReceipt{}}});
+
+  const auto results = store.put_many({{"k", "1"}, {"k", "2"}, {"other", "3"}, {"k", "4"}});
+
+  EXPECT_EQ(results.at(0).status().code(), StatusCode::kUnknownOutcome);
+  EXPECT_EQ(results.at(1).status().code(), StatusCode::kUnavailable);
+  EXPECT_TRUE(results.at(2).ok());
+  EXPECT_EQ(results.at(3).status().code(), StatusCode::kUnavailable);
+  EXPECT_EQ(store.asked.size(), 2U);
+}
+
 TEST(PutMany, KeepsTheOrderOfAKeysWritesWhenOneIsSentAgain) {
   std::string applied;
   bool refuse = true;
