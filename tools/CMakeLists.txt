@@ -60,13 +60,27 @@ set_target_properties(ringkv_command_line PROPERTIES EXPORT_NAME command_line)
 add_executable(kvsim kvsim.cc)
 target_link_libraries(kvsim PRIVATE ringkv_planted ringkv_simulation)
 
-# Who embeds ringkv chooses an allocator himself. Sanitizers have their own.
+# Our own programs use jemalloc. A program that embeds ringkv chooses its own allocator, and sanitizers bring theirs.
+# An archive is preferred, because a put calls the allocator some hundred times.
+find_library(JEMALLOC_ARCHIVE NAMES jemalloc_pic jemalloc)
+set(jemalloc_symbols "")
+if(JEMALLOC_ARCHIVE)
+  execute_process(COMMAND ${CMAKE_NM} --defined-only ${JEMALLOC_ARCHIVE} OUTPUT_VARIABLE jemalloc_symbols ERROR_QUIET)
+  execute_process(COMMAND ${CMAKE_NM} --defined-only --dynamic ${JEMALLOC_ARCHIVE} OUTPUT_VARIABLE dynamic ERROR_QUIET)
+  string(APPEND jemalloc_symbols "${dynamic}")
+endif()
+# Some builds of jemalloc replace free() but not aligned_alloc(), which Asio uses. The program would then crash.
+if(jemalloc_symbols MATCHES " aligned_alloc\n")
+  set(RINGKV_JEMALLOC ${JEMALLOC_ARCHIVE} CACHE INTERNAL "")
+else()
+  message(STATUS "No jemalloc with aligned_alloc was found, so the programs use the C library's allocator")
+  set(RINGKV_JEMALLOC "" CACHE INTERNAL "")
+endif()
+
 function(ringkv_use_jemalloc tool)
-  if(NOT RINGKV_SANITIZE)
-    # Static where there is an archive: a put calls it some hundred times.
-    find_library(JEMALLOC_ARCHIVE NAMES jemalloc_pic jemalloc REQUIRED)
+  if(RINGKV_JEMALLOC AND NOT RINGKV_SANITIZE)
     target_sources(${tool} PRIVATE ${PROJECT_SOURCE_DIR}/tools/common/allocator.cc)
-    target_link_libraries(${tool} PRIVATE ${JEMALLOC_ARCHIVE})
+    target_link_libraries(${tool} PRIVATE ${RINGKV_JEMALLOC})
   endif()
 endfunction()
 foreach(tool kvnode kvbench kvsim)

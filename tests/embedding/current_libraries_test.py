@@ -11,6 +11,7 @@ from projects import output_of
 
 FOLDER = ROOT.resolve() / "build/current-libraries"
 ENVIRONMENT, BUILD = FOLDER / "environment", FOLDER / "build"
+# This jemalloc lacks aligned_alloc, so the build must leave it out.
 PACKAGES = ("gxx=14", "cmake", "ninja", "rocksdb>=11", "libprotobuf>=6", "libboost-devel", "spdlog", "nlohmann_json",
             "openssl", "xxhash", "cli11", "tomlplusplus", "jemalloc", "zlib", "gtest", "benchmark")
 

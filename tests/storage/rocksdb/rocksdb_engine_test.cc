@@ -185,7 +185,8 @@ TEST(RocksdbEngine, NeverServesAFlippedBitOfATableFile) {
     put_numbered(*opened->engine, 0, kKeys);
     ASSERT_TRUE(opened->engine->flush().ok());
   }
-  const fs::path table = files_in(whole, ".sst").front();
+  const auto size_of = [](const fs::path& file) { return fs::file_size(file); };
+  const fs::path table = std::ranges::max(files_in(whole, ".sst"), {}, size_of);
   int refused = 0;
   for (uint64_t seed = 1; seed <= 60; ++seed) {
     SeededRandom random(seed);

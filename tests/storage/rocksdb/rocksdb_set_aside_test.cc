@@ -259,11 +259,12 @@ TEST(RocksdbSetAside, LosesWhatTheDamagedTablesHeldAndNothingElse) {
       }
       all_lost.insert(lost.begin(), lost.end());
       world.expect_values_but(all_lost, *opened->engine);
+      ASSERT_TRUE(settle(*opened->engine).ok());
+      opened->engine.reset();  // An open database may delete a file while it is being copied.
       // On a copy: when a cursor's snapshot goes, RocksDB rewrites the lowest tables that hold deletes.
       const TempDirectory copy;
       copy_directory(world.path, copy.path() / "db");
       World::expect_whole_walks(*open_small_rocksdb(copy.path() / "db")->engine);
-      ASSERT_TRUE(settle(*opened->engine).ok());
     }
     auto opened = open_aside(world.path);
     ASSERT_TRUE(opened.ok());
