@@ -87,7 +87,7 @@ class FreshSystem(unittest.TestCase):
         self.assertEqual(self.root.run(*get), "hello")
 
     def test_the_unit_is_valid_and_only_a_removal_touches_the_service(self):
-        self.root.apt("install", "systemd")
+        self.root.apt("install", "systemd", "procps")  # procps now, because its own scripts talk to systemd
         # The package's scripts now believe that systemd runs, and their requests to it go to a log.
         (self.root.path / "run/systemd/system").mkdir(parents=True, exist_ok=True)
         self.root.run("sh", "-ec", """cd /usr/bin; printf '#!/bin/sh\\necho "$@" >>/requests\\n' >deb-systemd-invoke
@@ -112,6 +112,8 @@ class FreshSystem(unittest.TestCase):
 
         self.install("libringkv-dev")
         self.root.apt("install", "g++", "cmake", "make", "pkgconf")
+        # With /bin first on the PATH, CMake finds the package through the link from /lib to /usr/lib.
+        self.root.run("env", "PATH=/bin:/usr/bin", "cmake", "-S", "/examples", "-B", "/build-through-link")
         self.root.run("sh", "-ec", """cmake -S /examples -B /build; cmake --build /build --parallel 2
                                       cc /examples/c/*.c $(pkg-config --cflags --libs ringkv) -o /c_example""")
         cart = next(path for path in self.root.path.glob("build/**/shopping_cart") if path.is_file())
