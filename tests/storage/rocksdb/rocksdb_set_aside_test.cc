@@ -238,7 +238,8 @@ TEST(RocksdbSetAside, LosesWhatTheDamagedTablesHeldAndNothingElse) {
       for (uint64_t i = 1 + random.below(3); i > 0; --i) {
         auto table = world.tables.begin();
         std::advance(table, random.below(world.tables.size()));
-        if (all_lost.contains(table->first) || !hit.insert(table->first).second) continue;
+        // Newer versions of RocksDB may have compacted the table when the database was opened the last time.
+        if (!fs::exists(world.path / table->first) || !hit.insert(table->first).second) continue;
         damage(world.path / table->first, static_cast<Damage>(random.below(6)), random);
         levels.insert(table->second.level);
         families.insert(table->second.family);
