@@ -12,6 +12,11 @@ inline constexpr ListenerId kNoListener{0};
 
 inline constexpr Listener kClientListener{
     .id = ListenerId{1}, .name = "client", .descriptors_percent = 50, .stalls = Stalls::kTolerated};
+inline constexpr Listener kHttpListener{.id = ListenerId{3},
+                                        .name = "http",
+                                        .descriptors_percent = kClientListener.descriptors_percent,
+                                        .stalls = Stalls::kTolerated,
+                                        .counts_with = kClientListener.id};
 inline constexpr Listener kPeerListener{.id = ListenerId{2}, .name = "peer", .descriptors_percent = 25};
 
 }  // namespace ringkv

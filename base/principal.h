@@ -5,6 +5,7 @@
 #include <string>
 #include <string_view>
 
+#include "base/listeners.h"
 #include "base/transport.h"
 
 namespace ringkv {
@@ -45,11 +46,14 @@ struct Principal {
 
 struct Caller {
   Principal principal;
-  Address from;  // empty: not over the network
+  Address from;                   // empty: not over the network
+  ListenerId door = kNoListener;  // the port that the request came through
 };
 
 // Nobody is authenticated, so whoever reaches a port may do everything.
-inline Caller anonymous_caller(const Address& from) { return {{"anonymous", Role::kAdmin}, from}; }
+inline Caller anonymous_caller(const Address& from, ListenerId door = kClientListener.id) {
+  return {{"anonymous", Role::kAdmin}, from, door};
+}
 // The program that embeds the node.
 inline Caller this_process() { return {{"this process", Role::kAdmin}, {}}; }
 // Another member forwards a request. It has checked the original caller.

@@ -35,6 +35,8 @@ struct Listener {
   // The port takes connections until they use this share of the descriptors that the process may open.
   unsigned descriptors_percent = 0;
   Stalls stalls = Stalls::kEndConnection;
+  // Another port whose share of the descriptors this one uses too, or zero.
+  ListenerId counts_with{};
 };
 
 // What the other end of a connection has proved about itself in the handshake. Plain TCP proves nothing.

@@ -1,1 +1,2 @@
 ringkv_room(node ARROWS client wire runtime gossip replication storage base APART membership/newcomers.cc)
+target_link_libraries(ringkv_node PRIVATE nlohmann_json::nlohmann_json)

@@ -26,6 +26,7 @@
 #include "client/api/closed_store.h"
 #include "client/api/inherited_store.h"
 #include "client/api/own_thread.h"
+#include "node/doors/http/browser_guard.h"
 #include "node/doors/session.h"
 #include "node/node.h"
 #include "ringkv/version.h"
@@ -195,6 +196,15 @@ Result<Address> advertised(std::string_view flag, const Address& listening, cons
   return listening;
 }
 
+std::vector<std::string> http_hosts_of(const Options& options) {
+  std::vector<std::string> hosts = options.http_hosts;
+  for (const Address& address : {options.http_address, options.client_address, options.peer_address,
+                                 options.advertised_client_address, options.advertised_peer_address}) {
+    if (const Result<HostPort> parts = host_port_from(address); parts.ok()) hosts.push_back(parts->host);
+  }
+  return hosts;
+}
+
 class Peer final : public Db, private LoopHandler {
  public:
   Peer(const Options& options, std::unique_ptr<DataDirectory> directory, Identity identity)
@@ -227,6 +237,11 @@ class Peer final : public Db, private LoopHandler {
     Result<Address> client =
         open_door(kClientListener, options.client_address, options.advertised_client_address);
     if (!client.ok()) return client.status();
+    if (!options.http_address.empty()) {
+      Result<Address> http = listen(kHttpListener, options.http_address);
+      if (!http.ok()) return http.status();
+      http_address_ = *http;
+    }
     peer_address_ = *peer;
     client_address_ = *client;
     node_->set_addresses(peer_address_, client_address_);
@@ -248,6 +263,7 @@ class Peer final : public Db, private LoopHandler {
   const std::string& name() const override { return identity_.name; }
   std::string peer_address() const override { return peer_address_; }
   std::string client_address() const override { return client_address_; }
+  std::string http_address() const override { return http_address_; }
 
   uint64_t epoch() const override {
     if (process_.is_inherited()) return 0;
@@ -288,11 +304,15 @@ class Peer final : public Db, private LoopHandler {
     return status;
   }
 
+  Result<Address> listen(const Listener& listener, const Address& at) {
+    return runtime_.listen(at, listener,
+                           [this](const std::string& complaint) { log_.warning("node", complaint); });
+  }
+
   // "" when there is none; else as it is advertised, with the real port.
   Result<Address> open_door(const Listener& listener, const Address& at, const Address& given) {
     if (at.empty()) return Address();
-    Result<Address> real = runtime_.listen(
-        at, listener, [this](const std::string& complaint) { log_.warning("node", complaint); });
+    Result<Address> real = listen(listener, at);
     if (!real.ok()) return real;
     return advertised(listener.name, *real, given);
   }
@@ -332,8 +352,7 @@ class Peer final : public Db, private LoopHandler {
                                                         std::function<void(ClientReply)> done) {
     const ClientPut named{.key = put.key, .operation = put.operation, .first_tried = put.first_tried};
     return [named, done = std::move(done)](ClientReply reply) {
-      if (!reply.status.ok() && !is_last_word(reply, named.first_tried, /*repetition_may_come=*/true))
-        reply.status = unknown_put({named}, reply.status.message());
+      keep_repetition_unknown(named, reply);
       done(std::move(reply));
     };
   }
@@ -399,7 +418,8 @@ class Peer final : public Db, private LoopHandler {
                      .token = &token_of},
             .disk_reserve_bytes = options.disk_reserve_bytes,
             .write_buffer_bytes = rocksdb_write_buffer_bytes(memory.engine),
-            .wait_for_disk_space = options.wait_for_disk_space};
+            .wait_for_disk_space = options.wait_for_disk_space,
+            .http_hosts = http_hosts_of(options)};
   }
 
   const ProcessMark process_;
@@ -419,6 +439,7 @@ class Peer final : public Db, private LoopHandler {
   std::optional<Closing> closing_;  // of the loop; until the node is told to stop
   Address peer_address_;
   Address client_address_;
+  Address http_address_;
   mutable std::mutex mutex_;
   bool serves_ = false;  // under the mutex
   bool started_ = false;
@@ -447,6 +468,7 @@ Result<std::unique_ptr<Db>> Db::open(const Options& options) {
                                 human_bytes(kMemoryBytesMin), ", not ", human_bytes(options.memory_bytes)));
   }
   if (Status status = check_bootstrap_expect(options); !status.ok()) return status;
+  if (Status status = BrowserGuard::check_host_names(options.http_hosts); !status.ok()) return status;
   if (Status status = claim_rocksdb_for_this_process(); !status.ok()) return status;
   // A node that has its identity waits for space by itself, and tells its clients meanwhile. This loop is for
   // the few small files that a first start writes before that.

@@ -35,6 +35,13 @@ Node::Node(Environment environment, Settings settings)
       door_(
           environment_.transport, environment_.clock, environment_.log, [this] { return welcome(); }, *this,
           doors_.budget()),
+      http_({.transport = environment_.transport,
+             .clock = environment_.clock,
+             .random = environment_.random,
+             .log = environment_.log,
+             .service = *this,
+             .budget = doors_.budget()},
+            settings_.http_hosts),
       peer_door_(environment_.transport, environment_.clock, environment_.log, faults_, *this),
       links_(environment_.transport, environment_.clock, environment_.random, environment_.log, faults_,
              link_callbacks()),
@@ -47,6 +54,7 @@ Node::Node(Environment environment, Settings settings)
       alive_(std::make_shared<bool>(true)) {
   doors_.add(kClientListener.id, door_);
   router_.add(kClientListener.id, door_);
+  router_.add(kHttpListener.id, http_);
   router_.add(kPeerListener.id, peer_door_);
 }
 
@@ -413,6 +421,7 @@ Metrics Node::metrics() const {
   member_->add_to(metrics);
   traffic_->add_to(metrics);
   door_.add_to(metrics);
+  http_.add_to(metrics);
   recovery_.add_to(metrics);
   disk_space_.add_to(metrics);
   return metrics;
@@ -440,6 +449,7 @@ void Node::on_tick(Time now) {
     doors_.on_tick(now);
     peer_door_.on_tick(now);
   }
+  http_.on_tick(now);
   finish_stopping(now);
 }
 
@@ -483,6 +493,7 @@ void Node::finish_stopping(Time now) {
 void Node::end_stopping(Status status) {
   environment_.log.info("node", "stopped");
   doors_.close_all(cat(identity_.name, " has stopped"));
+  http_.close_all();
   peer_door_.close_all();
   links_.close_all();
   if (!status.ok())

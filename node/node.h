@@ -22,6 +22,7 @@
 #include "node/disk_space_watch.h"
 #include "node/doors/client_door.h"
 #include "node/doors/doors.h"
+#include "node/doors/http/http_door.h"
 #include "node/doors/request_service.h"
 #include "node/membership/cluster_member.h"
 #include "node/membership/founder.h"
@@ -71,7 +72,8 @@ class Node final : public LoopHandler, public RequestService, private PeerRecept
     Life::Settings life;
     uint64_t disk_reserve_bytes = 0;  // as in Options
     uint64_t write_buffer_bytes = 0;
-    bool wait_for_disk_space = false;  // A start on a full disk is tried again instead of failing.
+    bool wait_for_disk_space = false;     // A start on a full disk is tried again instead of failing.
+    std::vector<std::string> http_hosts;  // the names that the HTTP port answers to
   };
 
   Node(Environment environment, Settings settings);
@@ -151,6 +153,7 @@ class Node final : public LoopHandler, public RequestService, private PeerRecept
   Identity identity_;
   Doors doors_;
   ClientDoor door_;
+  HttpDoor http_;
   PeerFaults faults_;
   PeerDoor peer_door_;
   PeerLinks links_;

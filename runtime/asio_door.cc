@@ -55,13 +55,14 @@ bool says_what_it_binds(std::string host) {
 
 }  // namespace
 
-AsioDoor::AsioDoor(boost::asio::io_context& context, const Listener& listener, OnAccepted on_accepted,
-                   Warn warn)
+AsioDoor::AsioDoor(boost::asio::io_context& context, const Listener& listener, size_t& connections,
+                   OnAccepted on_accepted, Warn warn)
     : context_(context),
       listener_(listener),
       on_accepted_(std::move(on_accepted)),
       warn_(std::move(warn)),
       connections_max_(connections_max(listener)),
+      connections_(connections),
       acceptor_(context) {}
 
 AsioDoor::~AsioDoor() { close(); }

@@ -23,8 +23,10 @@ class AsioDoor {
   using OnAccepted = std::function<void(AsioDoor&, Tcp::socket, const Tcp::endpoint& from)>;
   using Warn = std::function<void(const std::string& warning)>;  // may be empty
 
-  // Lives as long as its connections and the context.
-  AsioDoor(boost::asio::io_context& context, const Listener& listener, OnAccepted on_accepted, Warn warn);
+  // Lives as long as its connections and the context. It counts its open connections in `connections`, which
+  // it may share with other doors.
+  AsioDoor(boost::asio::io_context& context, const Listener& listener, size_t& connections,
+           OnAccepted on_accepted, Warn warn);
   ~AsioDoor();
   AsioDoor(const AsioDoor&) = delete;
   AsioDoor& operator=(const AsioDoor&) = delete;
@@ -52,13 +54,13 @@ class AsioDoor {
   const OnAccepted on_accepted_;
   const Warn warn_;
   const size_t connections_max_;
+  size_t& connections_;
 
   Tcp::acceptor acceptor_;
   std::optional<CloseOnFork> close_on_fork_;  // while the acceptor is open
   bool waiting_ = false;
   int spare_descriptor_ = -1;  // given up to accept and close when there is no other
-  size_t connections_ = 0;
-  size_t turned_away_ = 0;  // since the last complaint
+  size_t turned_away_ = 0;     // since the last complaint
   Time complain_from_{};
 };
 

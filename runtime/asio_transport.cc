@@ -434,7 +434,8 @@ struct AsioTransport::Impl {
   TransportHandler* handler = nullptr;
   StreamOpener open_stream = open_plain_stream;
   Stalls stalls_of_dialed = Stalls::kEndConnection;
-  std::vector<std::unique_ptr<AsioDoor>> doors;  // closed ones too: their connections point at them
+  std::unordered_map<ListenerId, size_t> accepted_counts;  // of open connections
+  std::vector<std::unique_ptr<AsioDoor>> doors;            // closed ones too: their connections point at them
   std::unordered_map<ConnectionId, std::unique_ptr<Connection>> connections;
   ConnectionId last_id = 0;
   std::vector<ConnectionId> dirty;     // have new output, or are to end
@@ -456,8 +457,9 @@ void AsioTransport::set_stalls_of_dialed(Stalls stalls) { impl_->stalls_of_diale
 
 Result<Address> AsioTransport::listen(const Address& address, const Listener& listener,
                                       std::function<void(const std::string&)> warn) {
+  const ListenerId counted_as = listener.counts_with == ListenerId() ? listener.id : listener.counts_with;
   auto opened = std::make_unique<AsioDoor>(
-      impl_->context, listener,
+      impl_->context, listener, impl_->accepted_counts[counted_as],
       [this](AsioDoor& from_door, tcp::socket socket, const tcp::endpoint& from) {
         impl_->accepted(from_door, std::move(socket), from);
       },

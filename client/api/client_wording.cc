@@ -76,6 +76,20 @@ Status unknown_put(const ClientRequest& request, std::string_view why) {
       .with_operation_id(name);
 }
 
+void keep_repetition_unknown(const ClientPut& repeated, ClientReply& reply) {
+  if (!reply.status.ok() && !is_last_word(reply, repeated.first_tried, /*repetition_may_come=*/true))
+    reply.status = unknown_put({repeated}, reply.status.message());
+}
+
+void name_operation(ClientReply& reply, const OperationId& operation, Boot first_tried) {
+  const OperationName name{operation, first_tried ? first_tried : reply.boot};
+  if (auto* receipt = std::get_if<PutReceipt>(&reply.body)) {
+    receipt->operation_id = to_text(name);
+  } else if (reply.status.code() == StatusCode::kUnknownOutcome && reply.status.operation_id().empty()) {
+    reply.status = reply.status.with_operation_id(to_text(name));
+  }
+}
+
 Status unknown_change(const ClientRequest& request, std::string_view why) {
   if (std::holds_alternative<ClientFault>(request.body))
     return unknown_outcome(cat("the fault may have been set: ", why, "; set it again"));

@@ -36,6 +36,12 @@ bool is_last_word(const ClientReply& failure, Boot first_tried, bool repetition_
 
 // UNKNOWN_OUTCOME, with the name by which the operation can be repeated.
 Status unknown_put(const ClientRequest& request, std::string_view why);
+// For a put that its caller has repeated with an operation id. Unless the failure in `reply` holds for the
+// first try too, it becomes UNKNOWN_OUTCOME.
+void keep_repetition_unknown(const ClientPut& repeated, ClientReply& reply);
+// Adds the operation id to a receipt or an unknown outcome. An answer that another node gave for a forwarded
+// put arrives without it.
+void name_operation(ClientReply& reply, const OperationId& operation, Boot first_tried);
 Status unknown_change(const ClientRequest& request, std::string_view why);
 
 }  // namespace ringkv

@@ -44,6 +44,9 @@ class Db : public Store {
   // what was acknowledged as synced is on disk all the same. Of two calls both wait, and say the same. The
   // destructor closes too.
   virtual Status close() = 0;
+
+  // Where HTTP is served, with the real port. Empty if it is not.
+  virtual std::string http_address() const { return {}; }
 };
 
 }  // namespace ringkv

@@ -100,6 +100,12 @@ struct Options {
   // Db::open asks this function on the caller's thread, about 20 times a second, while it waits. Once it
   // returns true, Db::open fails with UNAVAILABLE. A store that is being opened from disk is opened first.
   std::function<bool()> is_open_cancelled = {};
+
+  // HOST:PORT for the REST API, the metrics and the console (docs/http.md). Port 0 picks one. Empty: no HTTP.
+  std::string http_address = {};
+  // Host names under which that port is reached, besides IP addresses, localhost and the hosts of the
+  // addresses above. Requests for other names are refused, which protects against DNS rebinding.
+  std::vector<std::string> http_hosts = {};
 };
 
 }  // namespace ringkv

@@ -18,6 +18,12 @@ std::string escaped(std::string_view bytes);
 // The reverse: replaces each \xHH by its byte, and leaves everything else as it is.
 std::string unescaped(std::string_view text);
 
+// Changes ASCII letters only.
+std::string lower_case(std::string_view text);
+
+// Removes blanks, tabs and line ends from both ends.
+std::string_view without_blanks(std::string_view text);
+
 // A key for an error message: quoted, escaped, cut after 64 bytes.
 std::string display_key(std::string_view key);
 

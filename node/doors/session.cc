@@ -8,17 +8,6 @@ namespace {
 
 const ClientPut& put_of(const ClientRequest& request) { return std::get<ClientPut>(request.body); }
 
-// A receipt and an unknown outcome carry the id by which the operation can be repeated. An answer that
-// another node gave for a forwarded put arrives without it.
-void name_operation(ClientReply& reply, const OperationId& operation, Boot first_tried) {
-  const OperationName name{operation, first_tried ? first_tried : reply.boot};
-  if (auto* receipt = std::get_if<PutReceipt>(&reply.body)) {
-    receipt->operation_id = to_text(name);
-  } else if (reply.status.code() == StatusCode::kUnknownOutcome && reply.status.operation_id().empty()) {
-    reply.status = reply.status.with_operation_id(to_text(name));
-  }
-}
-
 }  // namespace
 
 Session::Session(uint64_t client, Caller caller, const Clock& clock, RequestService& service)

@@ -1,0 +1,106 @@
+#include "node/doors/http/batch_route.h"
+
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "base/text.h"
+#include "node/doors/http/batch_run.h"
+#include "node/doors/http/json_fields.h"
+
+namespace ringkv {
+namespace {
+
+void refuse_batch_fields(JsonFields& fields, std::string_view op, const std::vector<std::string>& names) {
+  for (const std::string& name : names) {
+    if (fields.find(name) != nullptr) fields.refuse(name, cat("doesn't apply to a ", op));
+  }
+}
+
+void read_batch_write(JsonFields& fields, ClientPut& put) {
+  if (put.tombstone) {
+    refuse_batch_fields(fields, "delete", {"value", "value_b64", "ttl"});
+  } else if (std::optional<std::string> value = fields.bytes("value")) {
+    put.value = *std::move(value);
+  } else {
+    fields.require("value");
+  }
+  if (const auto ttl = fields.duration("ttl")) {
+    if (ttl->count() == 0) fields.refuse("ttl", "must be at least 1ms");
+    put.ttl_ms = ttl->count();
+  }
+  if (const std::optional<std::string> text = fields.text("context")) {
+    const Result<std::string> context = context_from_text(*text);
+    if (!context.ok()) fields.refuse("context", cat("is wrong: ", context.status().message()));
+    put.context = context.ok() ? *context : "";
+  }
+}
+
+// `get` and `put` hold what the parameters say.
+Result<HttpBatchRun::Operation> batch_operation_from(const nlohmann::json& object, size_t index,
+                                                     ClientGet get, ClientPut put) {
+  static const std::vector<std::string> kKnown = {"op",        "key",     "key_b64", "value",
+                                                  "value_b64", "context", "ttl"};
+  JsonFields fields(object, "ops[" + std::to_string(index) + "]", kKnown);
+  fields.require("op");
+  const std::string op = fields.text("op").value_or("");
+  std::optional<std::string> key = fields.bytes("key");
+  if (!key) fields.require("key");
+  put.tombstone = op == "delete";
+  if (op == "get") {
+    refuse_batch_fields(fields, op, {"value", "value_b64", "context", "ttl"});
+  } else if (op == "put" || op == "delete") {
+    read_batch_write(fields, put);
+  } else {
+    fields.refuse("op", cat("must be get, put or delete, not ", display_key(op)));
+  }
+  if (!fields.status().ok()) return fields.status();
+  (op == "get" ? get.key : put.key) = *std::move(key);
+  return op == "get" ? HttpBatchRun::Operation(std::move(get)) : HttpBatchRun::Operation(std::move(put));
+}
+
+// If one operation is malformed, none runs.
+Result<std::vector<HttpBatchRun::Operation>> batch_operations_of(HttpCall& call) {
+  const ClientGet get = read_settings_of(call.parameters);
+  const ClientPut put = write_settings_of(call.parameters);
+  if (!call.parameters.status().ok()) return call.parameters.status();
+  const Result<nlohmann::json> body = parse_json_body(std::exchange(call.request.body, {}));
+  if (!body.ok()) return body.status();
+  JsonFields fields(*body, "the body", {"ops"});
+  fields.require("ops");
+  const nlohmann::json* list = fields.list("ops");
+  if (!fields.status().ok()) return fields.status();
+  if (list->size() > kBatchOperationsMax)
+    return too_large(
+        cat("a batch has at most ", kBatchOperationsMax, " operations, and this one has ", list->size()));
+  std::vector<HttpBatchRun::Operation> operations;
+  for (const nlohmann::json& object : *list) {
+    Result<HttpBatchRun::Operation> operation = batch_operation_from(object, operations.size(), get, put);
+    if (!operation.ok()) return operation.status();
+    operations.push_back(*std::move(operation));
+  }
+  return operations;
+}
+
+}  // namespace
+
+void add_batch_route(HttpRoutes& routes, const std::shared_ptr<KeyOperations>& operations,
+                     const Clock& clock) {
+  const auto handle = [operations, &clock](const HttpCallPtr& call) {
+    const Duration timeout = call->timeout();
+    Result<std::vector<HttpBatchRun::Operation>> batch = batch_operations_of(*call);
+    if (call->failed(batch.status())) return;
+    std::make_shared<HttpBatchRun>(call, operations, clock, *std::move(batch), timeout)->run();
+  };
+  // The node checks the role of each write.
+  routes.add({.method = "POST",
+              .path = "/v1/batch",
+              .role = Role::kRead,
+              .parameters = {"r", "w", "durability", "primary", "bucket", "timeout"},
+              .body = HttpRoute::Body::kJson,
+              .body_bytes_max = kBatchBytesMax,
+              .handle = handle});
+}
+
+}  // namespace ringkv

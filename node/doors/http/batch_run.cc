@@ -1,0 +1,108 @@
+#include "node/doors/http/batch_run.h"
+
+#include <map>
+#include <string_view>
+#include <utility>
+
+#include "base/text.h"
+
+namespace ringkv {
+namespace {
+
+// Many writes at once share a sync. Gets are fewer, because each answer may be large.
+constexpr size_t kBatchWritesUnderWayMax = 128;
+constexpr size_t kBatchGetsUnderWayMax = 16;
+
+HttpResponse answer_too_large() {
+  return error_response(too_large(cat("the gets of a batch may return at most ",
+                                      human_bytes(kBatchAnswerBytesMax), ": ask for this key again")));
+}
+
+}  // namespace
+
+HttpBatchRun::HttpBatchRun(HttpCallPtr call, std::shared_ptr<KeyOperations> keys, const Clock& clock,
+                           std::vector<Operation> operations, Duration timeout)
+    : call_(std::move(call)), keys_(std::move(keys)), clock_(clock), deadline_(clock.now() + timeout) {
+  for (Operation& operation : operations) steps_.push_back({.operation = std::move(operation)});
+  std::map<std::string_view, size_t> last_step_of;
+  for (size_t i = 0; i < steps_.size(); ++i) {
+    const auto key =
+        std::visit([](const auto& request) { return std::string_view(request.key); }, steps_[i].operation);
+    const auto [last, is_first] = last_step_of.try_emplace(key, i);
+    if (is_first) {
+      ready_.push_back(i);
+    } else {
+      steps_[std::exchange(last->second, i)].follower = i;
+    }
+  }
+}
+
+void HttpBatchRun::run() {
+  if (std::exchange(running_, true)) return;
+  while (!ready_.empty() && has_room_for(steps_[ready_.front()])) {
+    const size_t index = ready_.front();
+    ready_.pop_front();
+    start(index);
+  }
+  running_ = false;
+  if (under_way_ == 0) respond();
+}
+
+bool HttpBatchRun::has_room_for(const Step& step) const {
+  return under_way_ < (std::holds_alternative<ClientGet>(step.operation) ? kBatchGetsUnderWayMax
+                                                                         : kBatchWritesUnderWayMax);
+}
+
+void HttpBatchRun::start(size_t index) {
+  ++under_way_;
+  Step& step = steps_[index];
+  const auto done = [self = shared_from_this(), index](HttpResponse response) {
+    self->on_result(index, std::move(response));
+  };
+  const Duration left = deadline_ - clock_.now();
+  if (left <= Duration())
+    return done(error_response(unavailable("not started, because the batch has timed out")));
+  if (auto* get = std::get_if<ClientGet>(&step.operation)) {
+    if (answer_bytes_ > kBatchAnswerBytesMax) return done(answer_too_large());
+    return KeyOperations::get(*call_, std::move(*get), left, KeyOperations::Format::kJson, done);
+  }
+  // The earlier write may still be applied, and would then replace this one.
+  if (step.follows_unknown_write)
+    return done(error_response(
+        unavailable("not started, because an earlier write of this key has an unknown outcome")));
+  keys_->write(*call_, std::get<ClientPut>(std::move(step.operation)), left, done);
+}
+
+void HttpBatchRun::on_result(size_t index, HttpResponse response) {
+  Step& step = steps_[index];
+  if (std::holds_alternative<ClientGet>(step.operation) && response.status == 200) {
+    answer_bytes_ += response.body.size();
+    if (answer_bytes_ > kBatchAnswerBytesMax) response = answer_too_large();
+  }
+  // Each body is a JSON object with fields. The status goes in front of them.
+  step.result = R"({"status":)" + std::to_string(response.status) + ',';
+  if (response.status == 404) {
+    for (const HttpHeader& header : response.headers) {
+      if (header.name == "Ringkv-Context") step.result += R"("context":")" + header.value + R"(",)";
+    }
+  }
+  step.result.append(response.body, 1);
+  if (step.follower) {
+    steps_[*step.follower].follows_unknown_write = step.follows_unknown_write || response.status == 504;
+    ready_.push_back(*step.follower);
+  }
+  --under_way_;
+  run();
+}
+
+void HttpBatchRun::respond() const {
+  HttpResponse response{.body = R"({"results":[)"};
+  for (const Step& step : steps_) {
+    if (&step != &steps_.front()) response.body += ',';
+    response.body += step.result;
+  }
+  response.body += "]}";
+  call_->respond(response);
+}
+
+}  // namespace ringkv

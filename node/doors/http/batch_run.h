@@ -1,0 +1,55 @@
+// Runs the operations of one batch. Those of one key run in order, and those of different keys together.
+#pragma once
+
+#include <cstddef>
+#include <deque>
+#include <memory>
+#include <optional>
+#include <string>
+#include <variant>
+#include <vector>
+
+#include "base/time.h"
+#include "node/doors/http/http_call.h"
+#include "node/doors/http/key_operations.h"
+
+namespace ringkv {
+
+inline constexpr size_t kBatchAnswerBytesMax = size_t{32} << 20;  // of the gets together
+
+class HttpBatchRun : public std::enable_shared_from_this<HttpBatchRun> {
+ public:
+  using Operation = std::variant<ClientGet, ClientPut>;
+
+  // The timeout is for the whole batch.
+  HttpBatchRun(HttpCallPtr call, std::shared_ptr<KeyOperations> keys, const Clock& clock,
+               std::vector<Operation> operations, Duration timeout);
+
+  // Responds to the call when all operations have their results.
+  void run();
+
+ private:
+  struct Step {
+    Operation operation;
+    std::optional<size_t> follower = {};  // the next step of the same key
+    bool follows_unknown_write = false;
+    std::string result = {};
+  };
+
+  bool has_room_for(const Step& step) const;
+  void start(size_t index);
+  void on_result(size_t index, HttpResponse response);
+  void respond() const;
+
+  const HttpCallPtr call_;
+  const std::shared_ptr<KeyOperations> keys_;
+  const Clock& clock_;
+  const Time deadline_;
+  std::vector<Step> steps_;
+  std::deque<size_t> ready_;
+  size_t under_way_ = 0;
+  size_t answer_bytes_ = 0;
+  bool running_ = false;  // A result can come from within start().
+};
+
+}  // namespace ringkv

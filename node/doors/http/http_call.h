@@ -1,0 +1,56 @@
+// One HTTP request that a route is answering. Its handler keeps the pointer until it has responded.
+//
+// All calls happen on the loop thread.
+#pragma once
+
+#include <algorithm>
+#include <chrono>
+#include <functional>
+#include <memory>
+#include <string>
+#include <utility>
+
+#include "base/client_message.h"
+#include "base/principal.h"
+#include "base/time.h"
+#include "node/doors/http/http_errors.h"
+#include "node/doors/http/parameters.h"
+#include "node/doors/request_service.h"
+#include "wire/http/http_message.h"
+
+namespace ringkv {
+
+struct HttpCall {
+  static constexpr std::chrono::milliseconds kTimeoutMax = std::chrono::hours(24);
+
+  // The parameter `timeout`.
+  Duration timeout(std::chrono::milliseconds otherwise = kRequestTimeoutDefault) {
+    return std::min(parameters.duration("timeout").value_or(otherwise), kTimeoutMax);
+  }
+
+  // Asks this node on behalf of the caller. `done` is called exactly once, perhaps from within this call.
+  void submit(ClientRequest asked, RequestService::Done done) const {
+    service->submit(caller, std::move(asked), std::move(done));
+  }
+
+  // One of these two must be called exactly once. They do nothing if the client has gone.
+  void respond(const HttpResponse& response) const { on_response(response); }
+  void fail(const Status& status) const { respond(error_response(status)); }
+
+  // If `status` is an error, responds with it and returns true.
+  bool failed(const Status& status) const {
+    if (!status.ok()) fail(status);
+    return !status.ok();
+  }
+
+  HttpRequest request;
+  std::string tail;  // what the path has in place of the route's {placeholder}, percent-decoded
+  Parameters parameters;
+  Caller caller;
+  RequestService* service = nullptr;
+  std::function<void(const HttpResponse&)> on_response;
+};
+
+using HttpCallPtr = std::shared_ptr<HttpCall>;
+
+}  // namespace ringkv

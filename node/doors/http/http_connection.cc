@@ -1,0 +1,214 @@
+#include "node/doors/http/http_connection.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "base/text.h"
+#include "node/doors/http/http_errors.h"
+
+namespace ringkv {
+namespace {
+
+// After so many pipelined requests, other connections get their turn. The transport offers the remaining
+// bytes again when the responses have left.
+constexpr int kRequestsPerTurnMax = 32;
+constexpr size_t kClosingBytesMax = size_t{64} << 10;
+
+bool expects_continue(const HttpRequest& request) {
+  const std::string* expect = request.header("expect");
+  return expect != nullptr && !request.is_http_1_0 && lower_case(*expect) == "100-continue";
+}
+
+// A proxy may send the target as http://HOST/PATH. That host then replaces the Host header.
+void move_host_out_of_target(HttpRequest& request) {
+  constexpr std::string_view kScheme = "http://";
+  if (!request.target.starts_with(kScheme)) return;
+  const size_t path = std::min(request.target.find('/', kScheme.size()), request.target.size());
+  request.headers.insert(request.headers.begin(),
+                         {"host", request.target.substr(kScheme.size(), path - kScheme.size())});
+  request.target = path == request.target.size() ? "/" : request.target.substr(path);
+}
+
+HttpResponse too_slow(std::string_view message) {
+  return error_response(408, name_of(StatusCode::kUnavailable), message);
+}
+
+}  // namespace
+
+HttpConnection::HttpConnection(Shared& shared, ConnectionId id, Caller caller)
+    : shared_(shared), id_(id), caller_(std::move(caller)), deadline_(shared.node.clock.now() + kIdleMax) {}
+
+size_t HttpConnection::on_bytes(std::string_view available) {
+  size_t used = 0;
+  for (int requests = 0; used < available.size();) {
+    if (state_ == State::kDraining || state_ == State::kEnded || drops_input_) return available.size();
+    if (state_ == State::kAnswering) return used + hold_input(available.size() - used);
+    if (state_ == State::kIdle) {
+      if (++requests > kRequestsPerTurnMax || shared_.node.transport.unsent_bytes(id_) > kUnsentBytesMax)
+        return used + hold_input(available.size() - used);
+      framing_ = {};
+      enter(State::kHeader, kHeaderWithin);
+    }
+    const size_t taken = read(available.substr(used));
+    if (taken == 0 && (state_ == State::kHeader || state_ == State::kBody)) break;
+    used += taken;
+  }
+  return used;
+}
+
+size_t HttpConnection::read(std::string_view available) {
+  const Result<size_t> used = parser_.read(available);
+  if (!used.ok()) {
+    const Status& why = used.status();
+    refuse_and_close(why.code() == StatusCode::kTooLarge
+                         ? error_response(431, name_of(why.code()), why.message())
+                         : error_response(why));
+    return available.size();
+  }
+  if (parser_.stage() == HttpRequestParser::Stage::kHeader) return *used;
+  if (state_ == State::kHeader) {
+    on_header();
+  } else {
+    on_body_grown();
+  }
+  if (state_ == State::kBody && parser_.stage() == HttpRequestParser::Stage::kDone) dispatch();
+  return *used;
+}
+
+void HttpConnection::on_header() {
+  HttpRequest& request = parser_.request();
+  move_host_out_of_target(request);
+  framing_ = {.is_http_1_0 = request.is_http_1_0,
+              .keep_alive = request.keep_alive,
+              .with_body = request.method != "HEAD"};
+  is_read_ = request.method == "GET" || request.method == "HEAD";
+  if (const Status host = shared_.guard.check_host(request); host.ok()) {
+    verdict_ = shared_.routes.match(request, caller_.principal);
+  } else {
+    verdict_ = error_response(host);
+  }
+  const bool waits = parser_.stage() == HttpRequestParser::Stage::kBody && expects_continue(request);
+  // The small body of a refused request is read and dropped, so that the connection can stay open.
+  const bool is_small = request.body_bytes && *request.body_bytes <= DoorBudget::kSmallBytesMax;
+  if (const auto* refusal = std::get_if<HttpResponse>(&verdict_); refusal != nullptr && (waits || !is_small))
+    return refuse_and_close(*refusal);
+  if (waits) write_http_continue(shared_.node.transport.output(id_));
+  body_bytes_before_window_ = 0;
+  enter(State::kBody, kBodyWindow);
+}
+
+void HttpConnection::on_body_grown() {
+  const size_t bytes = parser_.request().body.size();
+  if (const auto* match = std::get_if<HttpMatch>(&verdict_)) {
+    if (const Status status = check_body_bytes(*match->route, bytes); !status.ok())
+      return refuse_and_close(error_response(status));
+  }
+  if (!reserve(bytes)) {
+    refuse_and_close(error_response(overloaded(cat(human_bytes(shared_.node.budget.upload_bytes()),
+                                                   " of unfinished requests are buffered: try again"))));
+  }
+}
+
+void HttpConnection::dispatch() {
+  HttpRequest request = parser_.take();
+  state_ = State::kAnswering;
+  if (const auto* refusal = std::get_if<HttpResponse>(&verdict_)) return respond(*refusal);
+  auto& match = std::get<HttpMatch>(verdict_);
+  // The body stays in the budget until the response, because a batch holds its values for that long.
+  answered_body_bytes_ = request.body.size();
+  match.route->handle(std::make_shared<HttpCall>(
+      HttpCall{.request = std::move(request),
+               .tail = std::move(match.tail),
+               .parameters = std::move(match.parameters),
+               .caller = caller_,
+               .service = &shared_.node.service,
+               .on_response = [connection = weak_from_this()](const HttpResponse& response) {
+                 if (const auto alive = connection.lock()) alive->respond(response);
+               }}));
+}
+
+// The transport keeps pipelined requests until their turn comes. Returns how many bytes to drop instead.
+size_t HttpConnection::hold_input(size_t bytes) {
+  if (reserve(answered_body_bytes_ + bytes)) return 0;
+  drops_input_ = true;
+  if (state_ == State::kIdle) enter(State::kDraining, kIdleMax);
+  return bytes;
+}
+
+// Makes `bytes` the amount that this connection has in the budget. A small amount is always allowed.
+bool HttpConnection::reserve(size_t bytes) {
+  if (bytes <= DoorBudget::kSmallBytesMax) bytes = 0;
+  shared_.node.budget.release_upload(std::exchange(reserved_bytes_, 0));
+  if (!shared_.node.budget.reserve_upload(bytes)) return false;
+  reserved_bytes_ = bytes;
+  return true;
+}
+
+void HttpConnection::respond(const HttpResponse& response) {
+  if (state_ == State::kEnded) return;
+  HttpSurroundings& node = shared_.node;
+  // The response to a write must not be replaced, because it tells the outcome.
+  if (is_read_ && framing_.with_body && !node.budget.has_room_for_answer(response.body.size())) {
+    return respond(
+        error_response(overloaded(cat(human_bytes(node.budget.unsent_bytes()),
+                                      " of replies are waiting for clients to read them: try again"))));
+  }
+  answered_body_bytes_ = 0;
+  reserve(0);
+  if (drops_input_) framing_.keep_alive = false;
+  write_http_response(response, framing_, node.transport.output(id_));
+  unsent_bytes_ = node.transport.unsent_bytes(id_);
+  enter(framing_.keep_alive ? State::kIdle : State::kDraining, kIdleMax);
+  // The transport gives a closed connection only a few seconds, which a large response may exceed.
+  if (state_ == State::kDraining && unsent_bytes_ <= kClosingBytesMax) return end();
+  node.budget.on_answered(id_);
+}
+
+void HttpConnection::refuse_and_close(const HttpResponse& refusal) {
+  ++shared_.refused_requests;
+  parser_.take();
+  framing_.keep_alive = false;
+  respond(refusal);
+}
+
+void HttpConnection::enter(State state, Duration patience) {
+  state_ = state;
+  deadline_ = shared_.node.clock.now() + patience;
+}
+
+void HttpConnection::check_time(Time now, Duration stalled) {
+  deadline_ += stalled;
+  const size_t unsent = shared_.node.transport.unsent_bytes(id_);
+  const bool is_reading = unsent < std::exchange(unsent_bytes_, unsent);
+  if (state_ == State::kDraining && unsent <= kClosingBytesMax) return end();
+  if (is_reading && (state_ == State::kIdle || state_ == State::kDraining)) deadline_ = now + kIdleMax;
+  if (now < deadline_ || state_ == State::kAnswering) return;
+  if (state_ == State::kHeader)
+    return refuse_and_close(too_slow(cat("the headers did not arrive within ", kHeaderWithin.count(), " s")));
+  if (state_ != State::kBody) return end();
+  const size_t bytes = parser_.request().body.size();
+  if (bytes - std::exchange(body_bytes_before_window_, bytes) < kBodyBytesPerSecondMin * kBodyWindow.count())
+    return refuse_and_close(
+        too_slow(cat("the body arrived at less than ", human_bytes(kBodyBytesPerSecondMin), " a second")));
+  deadline_ = now + kBodyWindow;
+}
+
+void HttpConnection::end_slow_reader() {
+  shared_.node.log.warning(
+      "node", cat("HTTP client ", caller_.from, " doesn't read its answers and was disconnected with ",
+                  human_bytes(shared_.node.transport.unsent_bytes(id_)), " unsent"));
+  end();
+}
+
+void HttpConnection::end() {
+  shared_.node.transport.close(id_);
+  release();
+}
+
+void HttpConnection::release() {
+  state_ = State::kEnded;
+  reserve(0);
+  shared_.on_ended(id_);
+}
+
+}  // namespace ringkv

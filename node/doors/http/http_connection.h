@@ -1,0 +1,104 @@
+// One connection to the HTTP port. It reads a request, hands it to its route, writes the response, and only
+// then reads the next one. Pipelined requests therefore run in order.
+//
+// All calls happen on the loop thread. Whoever calls a method must hold a shared_ptr meanwhile.
+#pragma once
+
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <string_view>
+#include <variant>
+
+#include "base/log.h"
+#include "base/principal.h"
+#include "base/random.h"
+#include "base/time.h"
+#include "base/transport.h"
+#include "node/doors/door_budget.h"
+#include "node/doors/http/browser_guard.h"
+#include "node/doors/http/http_routes.h"
+#include "node/doors/request_service.h"
+#include "wire/http/http_codec.h"
+
+namespace ringkv {
+
+// The parts of the node that the HTTP port uses. They outlive it.
+struct HttpSurroundings {
+  Transport& transport;
+  const Clock& clock;
+  Random& random;
+  Log& log;
+  RequestService& service;
+  DoorBudget& budget;
+};
+
+class HttpConnection : public std::enable_shared_from_this<HttpConnection> {
+ public:
+  static constexpr std::chrono::seconds kHeaderWithin{10};
+  static constexpr std::chrono::seconds kIdleMax{60};
+  // A body must keep up this rate, on average over each window.
+  static constexpr size_t kBodyBytesPerSecondMin = size_t{16} << 10;
+  static constexpr std::chrono::seconds kBodyWindow{10};
+
+  // What all connections of a door share.
+  struct Shared {
+    HttpSurroundings node;
+    BrowserGuard guard;
+    HttpRoutes routes;
+    std::function<void(ConnectionId)> on_ended;
+    uint64_t refused_requests = 0;  // that ended their connection
+  };
+
+  HttpConnection(Shared& shared, ConnectionId id, Caller caller);
+
+  size_t on_bytes(std::string_view available);
+  // `stalled` is how long the node itself has stood still since the last call. It doesn't count as the
+  // client's time.
+  void check_time(Time now, Duration stalled);
+
+  // Closes the connection. The transport still sends its output for a few seconds.
+  void end();
+  // For a connection that the transport has closed.
+  void release();
+  void end_slow_reader();
+
+ private:
+  enum class State : uint8_t {
+    kIdle,
+    kHeader,
+    kBody,
+    kAnswering,
+    kDraining,  // The last response is being sent.
+    kEnded,
+  };
+
+  size_t read(std::string_view available);
+  void on_header();
+  void on_body_grown();
+  void dispatch();
+  size_t hold_input(size_t bytes);
+  bool reserve(size_t bytes);
+  void respond(const HttpResponse& response);
+  void refuse_and_close(const HttpResponse& refusal);
+  void enter(State state, Duration patience);
+
+  Shared& shared_;
+  const ConnectionId id_;
+  const Caller caller_;
+  HttpRequestParser parser_;
+  State state_ = State::kIdle;
+  Time deadline_;
+  HttpFraming framing_;
+  bool is_read_ = false;                           // the present request is a GET or a HEAD
+  std::variant<HttpMatch, HttpResponse> verdict_;  // on the present request's header
+  size_t reserved_bytes_ = 0;                      // in the budget
+  size_t answered_body_bytes_ = 0;
+  bool drops_input_ = false;  // There was no room for it, so this connection ends after its present response.
+  size_t body_bytes_before_window_ = 0;
+  size_t unsent_bytes_ = 0;  // when it was last checked
+};
+
+}  // namespace ringkv

@@ -1,0 +1,68 @@
+#include "node/doors/http/http_door.h"
+
+#include <utility>
+
+#include "node/doors/http/batch_route.h"
+#include "node/doors/http/key_operations.h"
+#include "node/doors/http/key_routes.h"
+
+namespace ringkv {
+namespace {
+
+constexpr Duration kHttpCheckPause = std::chrono::milliseconds(250);
+constexpr Duration kHttpStalledAfter = std::chrono::seconds(2);
+
+}  // namespace
+
+HttpDoor::HttpDoor(const HttpSurroundings& node, const std::vector<std::string>& hosts)
+    : shared_{.node = node, .guard = BrowserGuard(hosts)} {
+  shared_.on_ended = [this](ConnectionId connection) {
+    shared_.node.budget.remove(connection);
+    connections_.erase(connection);
+  };
+  const auto operations = std::make_shared<KeyOperations>(node.random);
+  add_key_routes(routes(), operations);
+  add_batch_route(routes(), operations, node.clock);
+}
+
+void HttpDoor::on_tick(Time now) {
+  if (now < checked_at_ + kHttpCheckPause) return;
+  const Duration gap = checked_at_ == Time() ? Duration() : now - checked_at_;
+  checked_at_ = now;
+  for (const auto& connection : all_connections())
+    connection->check_time(now, gap > kHttpStalledAfter ? gap : Duration());
+}
+
+void HttpDoor::close_all() {
+  for (const auto& connection : all_connections()) connection->end();
+}
+
+// A copy, because a connection that ends removes itself from the map.
+std::vector<std::shared_ptr<HttpConnection>> HttpDoor::all_connections() const {
+  std::vector<std::shared_ptr<HttpConnection>> all;
+  for (const auto& [id, connection] : connections_) all.push_back(connection);
+  return all;
+}
+
+void HttpDoor::add_to(Metrics& metrics) const {
+  metrics.gauge("http.connections", connections_.size(), "Open HTTP connections.");
+  metrics.counter("http.refused_requests", shared_.refused_requests,
+                  "HTTP requests whose refusal ended their connection.");
+}
+
+void HttpDoor::on_accepted(ConnectionId connection, ListenerId listener, const Remote& from) {
+  connections_.emplace(connection, std::make_shared<HttpConnection>(
+                                       shared_, connection, anonymous_caller(from.address, listener)));
+  shared_.node.budget.add(
+      connection, [this, connection] { std::shared_ptr(connections_.at(connection))->end_slow_reader(); });
+}
+
+size_t HttpDoor::on_bytes(ConnectionId connection, std::string_view available) {
+  return std::shared_ptr(connections_.at(connection))->on_bytes(available);
+}
+
+void HttpDoor::on_closed(ConnectionId connection, const Status&) {
+  std::shared_ptr(connections_.at(connection))->release();
+}
+
+}  // namespace ringkv

@@ -1,0 +1,93 @@
+#include "node/doors/http/http_routes.h"
+
+#include <algorithm>
+#include <optional>
+
+#include "base/text.h"
+#include "node/doors/http/browser_guard.h"
+#include "node/doors/http/http_errors.h"
+
+namespace ringkv {
+namespace {
+
+// What the path has in place of the placeholder, or nothing if the route has another path.
+std::optional<std::string_view> tail_of(const HttpRoute& route, std::string_view path) {
+  const std::string_view fixed = route.path.substr(0, route.path.find('{'));
+  const bool matches = fixed.size() == route.path.size() ? path == fixed : path.starts_with(fixed);
+  return matches ? std::optional(path.substr(fixed.size())) : std::nullopt;
+}
+
+// A page of another origin can send a form without asking first, but not with this type.
+bool lacks_json_type(const HttpRequest& request) {
+  const std::string* type = request.header("content-type");
+  if (type == nullptr) return request.body_bytes != 0;
+  return lower_case(without_blanks(std::string_view(*type).substr(0, type->find(';')))) != "application/json";
+}
+
+std::variant<HttpMatch, HttpResponse> checked_match(const HttpRoute& route, const HttpRequest& request,
+                                                    std::string_view encoded_tail, std::string_view query) {
+  if (route.body == HttpRoute::Body::kJson && lacks_json_type(request))
+    return error_response(415, name_of(StatusCode::kInvalidArgument),
+                          "this route needs Content-Type: application/json");
+  if (const Status status = check_body_bytes(route, request.body_bytes.value_or(0)); !status.ok())
+    return error_response(status);
+  Result<std::string> tail = percent_decoded(encoded_tail);
+  if (!tail.ok()) return error_response(tail.status());
+  Result<Parameters> parameters = Parameters::parse(query, route.parameters);
+  if (!parameters.ok()) return error_response(parameters.status());
+  return HttpMatch{&route, *std::move(tail), *std::move(parameters)};
+}
+
+}  // namespace
+
+Status check_body_bytes(const HttpRoute& route, uint64_t bytes) {
+  if (route.body == HttpRoute::Body::kNone && bytes > 0)
+    return invalid_argument(cat(route.method, " ", route.path, " takes no body"));
+  if (bytes <= route.body_bytes_max) return {};
+  return too_large(cat("the body of ", route.method, " ", route.path, " may have at most ",
+                       human_bytes(route.body_bytes_max)));
+}
+
+std::variant<HttpMatch, HttpResponse> HttpRoutes::match(const HttpRequest& request,
+                                                        const Principal& principal) const {
+  const std::string_view target = request.target;
+  const std::string_view path = target.substr(0, target.find('?'));
+  const std::string_view query = target.substr(std::min(path.size() + 1, target.size()));
+  if (path.starts_with("/v1") || path == "/metrics") {
+    if (const Status status = BrowserGuard::check_origin(request); !status.ok())
+      return error_response(status);
+  }
+  const std::string_view method = request.method == "HEAD" ? std::string_view("GET") : request.method;
+  for (const HttpRoute& route : routes_) {
+    const std::optional<std::string_view> tail = route.method == method ? tail_of(route, path) : std::nullopt;
+    if (!tail) continue;
+    if (!principal.has(route.role))
+      return error_response(forbidden(cat(principal.name, " lacks the role ", name_of(route.role))));
+    return checked_match(route, request, *tail, query);
+  }
+  return refusal_of_path(request.method, path);
+}
+
+HttpResponse HttpRoutes::refusal_of_path(std::string_view method, std::string_view path) const {
+  std::string allowed;
+  std::vector<std::string> paths;
+  for (const HttpRoute& route : routes_) {
+    paths.emplace_back(route.path);
+    if (tail_of(route, path))
+      allowed += cat(allowed.empty() ? "" : ", ", route.method, route.method == "GET" ? ", HEAD" : "");
+  }
+  if (allowed.empty()) {
+    constexpr size_t kComparedBytesMax = 64;
+    const std::optional<std::string> meant = nearest(path.substr(0, kComparedBytesMax), paths);
+    return error_response(
+        404, "NO_SUCH_ROUTE",
+        cat("there is no route ", display_key(path), meant ? cat("; did you mean ", *meant, "? ") : "; ",
+            "/openapi.json lists all routes"));
+  }
+  HttpResponse response = error_response(
+      405, "WRONG_METHOD", cat(display_key(path), " takes ", allowed, ", but not ", display_key(method)));
+  response.headers.push_back({"Allow", allowed});
+  return response;
+}
+
+}  // namespace ringkv

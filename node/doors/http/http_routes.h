@@ -1,0 +1,57 @@
+// The table of routes. It decides from the header alone whether a request may go on.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <deque>
+#include <functional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <variant>
+#include <vector>
+
+#include "base/principal.h"
+#include "node/doors/http/http_call.h"
+#include "node/doors/http/parameters.h"
+#include "wire/http/http_message.h"
+
+namespace ringkv {
+
+struct HttpRoute {
+  enum class Body : uint8_t { kNone, kRaw, kJson };
+
+  std::string_view method;  // A route for GET serves HEAD too.
+  std::string_view path;    // It may end in a {placeholder}, which matches all the rest.
+  Role role = Role::kAdmin;
+  std::vector<std::string> parameters = {};  // all that it takes
+  Body body = Body::kNone;
+  size_t body_bytes_max = size_t{1} << 20;
+  std::function<void(const HttpCallPtr&)> handle;
+};
+
+struct HttpMatch {
+  const HttpRoute* route = nullptr;
+  std::string tail;
+  Parameters parameters;
+};
+
+class HttpRoutes {
+ public:
+  void add(HttpRoute route) { routes_.push_back(std::move(route)); }
+  const std::deque<HttpRoute>& all() const { return routes_; }
+
+  // Finds the route, and checks the origin, the role, the parameters and what the header says of the body.
+  // Returns the refusal if one of those is wrong.
+  std::variant<HttpMatch, HttpResponse> match(const HttpRequest& request, const Principal& principal) const;
+
+ private:
+  HttpResponse refusal_of_path(std::string_view method, std::string_view path) const;
+
+  std::deque<HttpRoute> routes_;
+};
+
+// TOO_LARGE or INVALID_ARGUMENT if the route doesn't take a body of that size.
+Status check_body_bytes(const HttpRoute& route, uint64_t bytes);
+
+}  // namespace ringkv

@@ -1,0 +1,149 @@
+#include "node/doors/http/key_operations.h"
+
+#include <limits>
+#include <optional>
+#include <utility>
+
+#include "base/text.h"
+#include "client/api/client_wording.h"
+#include "client/api/json_document.h"
+#include "ringkv/json.h"
+
+namespace ringkv {
+namespace {
+
+// A longer context could not be sent back within the limit of the request's header.
+constexpr size_t kContextInHeaderBytesMax = size_t{16} << 10;
+
+void add_context_header(const Context& context, HttpResponse& response) {
+  if (!context.empty() && context.bytes().size() <= kContextInHeaderBytesMax)
+    response.headers.push_back({"Ringkv-Context", base64(context.bytes())});
+}
+
+HttpResponse siblings_response(std::string_view key, const GetResult& got) {
+  HttpResponse response = error_response(
+      409, "SIBLINGS",
+      cat("key ", display_key(key), " has ", got.values.size(),
+          " concurrent values: merge them, and PUT the result with this context in Ringkv-Context"));
+  Json body = Json::parse(response.body);
+  for (const std::string& value : got.values) body["values"].push_back(base64(value));
+  body["context"] = base64(got.context.bytes());
+  response.body = one_line(body);
+  return response;
+}
+
+// A browser must never show a stored value as a page of this origin.
+HttpResponse raw_response(std::string value) {
+  HttpResponse response{.content_type = "application/octet-stream", .body = std::move(value)};
+  response.headers.reserve(8);
+  response.headers.push_back({"Content-Disposition", "attachment"});
+  response.headers.push_back({"Content-Security-Policy", "sandbox"});
+  return response;
+}
+
+HttpResponse get_response(const NamedKey& key, KeyOperations::Format format, GetResult got) {
+  HttpResponse response;
+  if (!got.found()) {
+    response = error_response(not_found(cat("key ", display_key(key.key), " was not found")));
+  } else if (format == KeyOperations::Format::kJson) {
+    response.body = to_json(key, got);
+  } else {
+    response =
+        got.values.size() > 1 ? siblings_response(key.key, got) : raw_response(std::move(got.values[0]));
+  }
+  add_context_header(got.context, response);
+  response.headers.push_back({"Ringkv-Epoch", std::to_string(got.epoch)});
+  if (got.found()) response.headers.push_back({"Ringkv-Type", "string"});
+  if (got.expires_at_ms != 0)
+    response.headers.push_back({"Ringkv-Expires-At", std::to_string(got.expires_at_ms)});
+  if (got.unconfirmed) response.headers.push_back({"Ringkv-Unconfirmed", "true"});
+  return response;
+}
+
+HttpResponse write_response(const ClientPut& named, ClientReply reply) {
+  if (named.first_tried) keep_repetition_unknown(named, reply);
+  name_operation(reply, named.operation, named.first_tried);
+  HttpResponse response;
+  if (const auto* receipt = std::get_if<PutReceipt>(&reply.body)) {
+    response.body = to_json(*receipt);
+    add_context_header(receipt->context, response);
+    response.headers.push_back({"Ringkv-Epoch", std::to_string(receipt->epoch)});
+    response.headers.push_back({"Ringkv-Operation-Id", receipt->operation_id});
+    return response;
+  }
+  response = key_error_response(reply.status);
+  if (!reply.status.operation_id().empty()) {
+    response.headers.push_back({"Ringkv-Operation-Id", reply.status.operation_id()});
+  } else if (const Boot boot = named.first_tried ? named.first_tried : reply.boot) {
+    response.headers.push_back({"Ringkv-Operation-Id", to_text(OperationName{named.operation, boot})});
+  }
+  return response;
+}
+
+uint32_t replica_count(Parameters& parameters, std::string_view name) {
+  return static_cast<uint32_t>(parameters.number(name, 1, std::numeric_limits<uint8_t>::max()).value_or(0));
+}
+
+}  // namespace
+
+Result<std::string> key_of_call(HttpCall& call) {
+  std::optional<std::string> key = call.parameters.base64("key_b64");
+  if (!call.parameters.status().ok()) return call.parameters.status();
+  if (key && !call.tail.empty())
+    return invalid_argument("give the key either in the path or as key_b64, not both");
+  if (!key && call.tail.empty())
+    return invalid_argument("the key is missing: add it to the path, or give key_b64");
+  return key ? *std::move(key) : call.tail;
+}
+
+Result<std::string> context_from_text(std::string_view text) {
+  if (text == "none") return std::string();
+  std::optional<std::string> context = from_any_base64(text);
+  if (!context)
+    return invalid_argument(
+        cat(display_key(text), " isn't a context: send it back as a get gave it, or send none"));
+  return *std::move(context);
+}
+
+ClientPut write_settings_of(Parameters& parameters) {
+  ClientPut put{.bucket = parameters.text("bucket").value_or(""),
+                .w = replica_count(parameters, "w"),
+                .primary = parameters.flag("primary")};
+  if (const std::optional<size_t> durability = parameters.choice("durability", {"synced", "buffered"}))
+    put.durability = *durability == 0 ? Durability::kSynced : Durability::kBuffered;
+  return put;
+}
+
+ClientGet read_settings_of(Parameters& parameters) {
+  return {.bucket = parameters.text("bucket").value_or(""), .r = replica_count(parameters, "r")};
+}
+
+HttpResponse key_error_response(const Status& status) {
+  return error_response(status.code() == StatusCode::kNotFound ? invalid_argument(status.message()) : status);
+}
+
+void KeyOperations::get(const HttpCall& call, ClientGet get, Duration timeout, Format format,
+                        Respond respond) {
+  auto done = [key = get.key, bucket = get.bucket, format, respond = std::move(respond)](ClientReply reply) {
+    auto* got = std::get_if<GetResult>(&reply.body);
+    respond(got == nullptr ? key_error_response(reply.status)
+                           : get_response({key, bucket}, format, std::move(*got)));
+  };
+  call.submit({std::move(get), timeout}, std::move(done));
+}
+
+void KeyOperations::write(const HttpCall& call, ClientPut put, Duration timeout, Respond respond) {
+  if (!put.operation) {
+    if (!last_operation_) last_operation_.client = random_.next() | 1;
+    ++last_operation_.sequence;
+    put.operation = last_operation_;
+  }
+  put.read_first = !put.context;
+  auto done = [named = ClientPut{.key = put.key, .operation = put.operation, .first_tried = put.first_tried},
+               respond = std::move(respond)](ClientReply reply) {
+    respond(write_response(named, std::move(reply)));
+  };
+  call.submit({std::move(put), timeout}, std::move(done));
+}
+
+}  // namespace ringkv

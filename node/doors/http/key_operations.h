@@ -1,0 +1,47 @@
+// Gets and writes of single keys with their HTTP responses. The routes for one key and the batch share them.
+//
+// HTTP has no session: a write without a context reads first, so it follows every acknowledged write.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <string>
+#include <string_view>
+
+#include "base/client_message.h"
+#include "base/random.h"
+#include "node/doors/http/http_call.h"
+
+namespace ringkv {
+
+// The key in the path, or in the parameter key_b64 if the path has none.
+Result<std::string> key_of_call(HttpCall& call);
+
+// A context in kvctl's spelling, or "none", which replaces nothing.
+Result<std::string> context_from_text(std::string_view text);
+
+// Reads the parameters that all writes of a call share: bucket, w, durability and primary.
+ClientPut write_settings_of(Parameters& parameters);
+// Reads bucket and r.
+ClientGet read_settings_of(Parameters& parameters);
+
+// For the requests about keys, a bucket that doesn't exist is a 400, so that 404 always means "no such key".
+HttpResponse key_error_response(const Status& status);
+
+class KeyOperations {
+ public:
+  enum class Format : uint8_t { kRaw, kJson };
+  using Respond = std::function<void(HttpResponse)>;
+
+  explicit KeyOperations(Random& random) : random_(random) {}
+
+  static void get(const HttpCall& call, ClientGet get, Duration timeout, Format format, Respond respond);
+  // Gives the write an operation id, unless it repeats one.
+  void write(const HttpCall& call, ClientPut put, Duration timeout, Respond respond);
+
+ private:
+  Random& random_;
+  OperationId last_operation_;
+};
+
+}  // namespace ringkv

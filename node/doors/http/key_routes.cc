@@ -1,0 +1,149 @@
+#include "node/doors/http/key_routes.h"
+
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "base/text.h"
+#include "ringkv/json.h"
+
+namespace ringkv {
+namespace {
+
+constexpr uint64_t kScanLimitDefault = 1'000;
+constexpr uint64_t kScanLimitMax = 10'000;
+
+KeyOperations::Respond responder_of(const HttpCallPtr& call) {
+  return [call](const HttpResponse& response) { call->respond(response); };
+}
+
+void handle_get(const HttpCallPtr& call) {
+  Result<std::string> key = key_of_call(*call);
+  ClientGet get = read_settings_of(call->parameters);
+  const bool as_json = call->parameters.choice("format", {"raw", "json"}) == 1;
+  const Duration timeout = call->timeout();
+  if (call->failed(key.status()) || call->failed(call->parameters.status())) return;
+  get.key = *std::move(key);
+  KeyOperations::get(*call, std::move(get), timeout,
+                     as_json ? KeyOperations::Format::kJson : KeyOperations::Format::kRaw,
+                     responder_of(call));
+}
+
+// To ignore one of these headers would do something else than the client has asked for.
+Status check_unsupported_headers(const HttpRequest& request) {
+  for (const char* name : {"If-Match", "If-None-Match", "If-Unmodified-Since"}) {
+    if (request.header(lower_case(name)) == nullptr) continue;
+    return invalid_argument(cat(name,
+                                " promises compare-and-set, which ringkv doesn't have: send the "
+                                "Ringkv-Context of a get to replace exactly what you have seen"));
+  }
+  if (request.header("content-range") != nullptr)
+    return invalid_argument("Content-Range isn't supported: a value is written whole");
+  return {};
+}
+
+Status read_write_headers(const HttpRequest& request, ClientPut& put) {
+  if (const std::string* text = request.header("ringkv-context")) {
+    Result<std::string> context = context_from_text(*text);
+    if (!context.ok()) return invalid_argument(cat("Ringkv-Context: ", context.status().message()));
+    put.context = *std::move(context);
+  }
+  if (const std::string* text = request.header("ringkv-operation-id")) {
+    const std::optional<OperationName> name = operation_name_from(*text);
+    if (!name)
+      return invalid_argument(
+          cat("Ringkv-Operation-Id: ", display_key(*text), " isn't an id from an earlier answer"));
+    put.operation = name->operation;
+    put.first_tried = name->boot;
+  }
+  return check_unsupported_headers(request);
+}
+
+void handle_write(KeyOperations& operations, const HttpCallPtr& call) {
+  Result<std::string> key = key_of_call(*call);
+  ClientPut put = write_settings_of(call->parameters);
+  if (const auto ttl = call->parameters.duration("ttl")) put.ttl_ms = ttl->count();
+  const Duration timeout = call->timeout();
+  if (call->failed(key.status()) || call->failed(call->parameters.status()) ||
+      call->failed(read_write_headers(call->request, put)))
+    return;
+  put.key = *std::move(key);
+  put.tombstone = call->request.method == "DELETE";
+  put.value = std::move(call->request.body);
+  operations.write(*call, std::move(put), timeout, responder_of(call));
+}
+
+std::string page_json(const ScanPage& page, bool with_values) {
+  std::string json = R"({"entries":[)";
+  for (const ScanEntry& entry : page.entries) {
+    if (&entry != &page.entries.front()) json += ',';
+    json += key_json(entry.key);
+    json.pop_back();  // More fields follow.
+    if (with_values) {
+      json += R"(,"values":[)";
+      for (const std::string& value : entry.values)
+        json += (&value == &entry.values.front() ? "\"" : ",\"") + base64(value) + '"';
+      json += ']';
+    }
+    if (entry.expires_at_ms != 0) json += R"(,"expires_at":")" + utc_text(entry.expires_at_ms) + '"';
+    json += '}';
+  }
+  return json + R"(],"after":)" + (page.after.empty() ? "null" : '"' + url_safe_base64(page.after) + '"') +
+         '}';
+}
+
+void handle_scan(const HttpCallPtr& call) {
+  Parameters& parameters = call->parameters;
+  ClientScan scan{.bucket = parameters.text("bucket").value_or(""),
+                  .prefix = parameters.bytes("prefix").value_or(""),
+                  .after = parameters.base64("after").value_or(""),
+                  .limit = static_cast<uint32_t>(
+                      parameters.number("limit", 1, kScanLimitMax).value_or(kScanLimitDefault)),
+                  .values = parameters.flag("values")};
+  const Duration timeout = call->timeout();
+  if (call->failed(parameters.status())) return;
+  const bool with_values = scan.values;
+  call->submit({std::move(scan), timeout}, [call, with_values](const ClientReply& reply) {
+    const auto* page = std::get_if<ScanPage>(&reply.body);
+    call->respond(page == nullptr ? key_error_response(reply.status)
+                                  : HttpResponse{.body = page_json(*page, with_values)});
+  });
+}
+
+}  // namespace
+
+void add_key_routes(HttpRoutes& routes, const std::shared_ptr<KeyOperations>& operations) {
+  const auto write = [operations](const HttpCallPtr& call) { handle_write(*operations, call); };
+  for (const std::string_view path : {"/v1/kv/{key}", "/v1/kv"}) {
+    const auto with = [path](std::vector<std::string> own) {
+      own.insert(own.end(), {"bucket", "timeout"});
+      if (path == "/v1/kv") own.emplace_back("key_b64");
+      return own;
+    };
+    routes.add({.method = "GET",
+                .path = path,
+                .role = Role::kRead,
+                .parameters = with({"r", "format"}),
+                .handle = handle_get});
+    routes.add({.method = "PUT",
+                .path = path,
+                .role = Role::kWrite,
+                .parameters = with({"w", "ttl", "durability", "primary"}),
+                .body = HttpRoute::Body::kRaw,
+                .body_bytes_max = kValueBytesMax,
+                .handle = write});
+    routes.add({.method = "DELETE",
+                .path = path,
+                .role = Role::kWrite,
+                .parameters = with({"w", "durability", "primary"}),
+                .handle = write});
+  }
+  routes.add({.method = "GET",
+              .path = "/v1/keys",
+              .role = Role::kRead,
+              .parameters = {"prefix", "prefix_b64", "limit", "after", "values", "bucket", "timeout"},
+              .handle = handle_scan});
+}
+
+}  // namespace ringkv

@@ -1,0 +1,13 @@
+// The routes /v1/kv and /v1/keys.
+#pragma once
+
+#include <memory>
+
+#include "node/doors/http/http_routes.h"
+#include "node/doors/http/key_operations.h"
+
+namespace ringkv {
+
+void add_key_routes(HttpRoutes& routes, const std::shared_ptr<KeyOperations>& operations);
+
+}  // namespace ringkv

@@ -1,0 +1,55 @@
+// The query of a URL, and the checks that it shares with the fields of a JSON body.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "base/time.h"
+#include "ringkv/status.h"
+
+namespace ringkv {
+
+// Decodes each %XX once. A plus stays a plus.
+Result<std::string> percent_decoded(std::string_view text);
+
+// Reads the standard and the URL-safe alphabet, with or without padding.
+std::optional<std::string> from_any_base64(std::string_view text);
+std::string url_safe_base64(std::string_view bytes);
+
+// INVALID_ARGUMENT for a name that is not one of `known`. It suggests the nearest one. `kind` is "parameter"
+// or "field".
+Status check_known(std::string_view kind, std::string_view name, const std::vector<std::string>& known);
+
+// A getter returns nothing if its parameter is absent or wrong. status() has the first error, so a handler
+// reads all its parameters and then checks once.
+class Parameters {
+ public:
+  // Refuses a parameter that is unknown or given twice. A plus stands for a blank, as in HTML forms.
+  static Result<Parameters> parse(std::string_view query, const std::vector<std::string>& known);
+
+  std::optional<std::string> text(std::string_view name) const;
+  std::optional<std::string> base64(std::string_view name);
+  // The parameter NAME, or its twin NAME_b64.
+  std::optional<std::string> bytes(const std::string& name);
+  std::optional<uint64_t> number(std::string_view name, uint64_t least, uint64_t most);
+  // Longer than zero, and written as for kvctl.
+  std::optional<std::chrono::milliseconds> duration(std::string_view name);
+  // "true", "1" and an empty value are true. "false" and "0" are false, and so is an absent parameter.
+  bool flag(std::string_view name);
+  // The position of the value in `words`.
+  std::optional<size_t> choice(std::string_view name, const std::vector<std::string>& words);
+
+  const Status& status() const { return status_; }
+
+ private:
+  std::nullopt_t refuse(std::string_view name, std::string_view why);
+
+  std::vector<std::pair<std::string, std::string>> values_;
+  Status status_;
+};
+
+}  // namespace ringkv
