@@ -56,6 +56,18 @@ void notify(LogFile& log, std::string_view state) {
   if (!told.ok()) log.write(LogSeverity::kWarning, "kvnode", told.message());
 }
 
+// --dev must still start when the HTTP port that it opens by default is taken.
+Result<std::unique_ptr<Db>> open_node(const Settings& settings, LogFile& log) {
+  Options options = settings.options;
+  Result<std::unique_ptr<Db>> db = Db::open(options);
+  if (db.ok() || !settings.http_is_optional ||
+      !db.status().message().starts_with("can't listen on " + options.http_address + ":"))
+    return db;
+  log.write(LogSeverity::kWarning, "kvnode", "starting without HTTP (see --http): " + db.status().message());
+  options.http_address.clear();
+  return Db::open(options);
+}
+
 int serve(Settings settings) {
   Result<std::unique_ptr<LogFile>> opened =
       LogFile::open({.file = settings.log_file, .node = name_in_log(settings.options)});
@@ -73,14 +85,16 @@ int serve(Settings settings) {
     signals.end();
   };
   settings.options.wait_for_disk_space = true;
-  Result<std::unique_ptr<Db>> db = Db::open(settings.options);
+  Result<std::unique_ptr<Db>> db = open_node(settings, log);
   if (!db.ok()) {
     const int exit_code = fail(db.status());
     return db.status().code() == StatusCode::kCorruption ? settings.corruption_exit_code : exit_code;
   }
   signals.serve();
+  const std::string http = (*db)->http_address();
   std::cout << "ready name=" << (*db)->name() << " peer=" << (*db)->peer_address()
-            << " client=" << (*db)->client_address() << " epoch=" << (*db)->epoch() << std::endl;
+            << " client=" << (*db)->client_address() << " epoch=" << (*db)->epoch()
+            << (http.empty() ? "" : " http=" + http) << std::endl;
   notify(log, "READY=1");
   signals.wait_for_end();
   notify(log, "STOPPING=1");

@@ -74,9 +74,12 @@ atexit.register(lambda: [reservation.close() for reservation in port_reservation
 
 
 class Node:
-    """One kvnode; a context manager that ends it and removes its directory."""
+    """One kvnode; a context manager that ends it and removes its directory.
 
-    def __init__(self, *flags, name="n1", origin=("--bootstrap", "--replicas", "1"), peer=0, client=0):
+    `http` is True for any free HTTP port, or the number of one.
+    """
+
+    def __init__(self, *flags, name="n1", origin=("--bootstrap", "--replicas", "1"), peer=0, client=0, http=False):
         self.directory = pathlib.Path(tempfile.mkdtemp(prefix="ringkv-test-"))
         self.program = BIN / "kvnode"
         self.name = name
@@ -84,6 +87,8 @@ class Node:
         self.origin = origin  # how it comes to a ring at its first start
         self.peer = f"127.0.0.1:{peer}"
         self.client = f"127.0.0.1:{client}"
+        self.http = f"127.0.0.1:{0 if http is True else http}" if http else None
+        self.url = f"http://{self.http}" if http and http is not True else None  # With port 0, `ready` tells it.
         # No other cluster knows a test's ports. This is a variable because the first release has no such flag.
         self.variables = {"RINGKV_BOOTSTRAP_WAIT": "0s"}
         self.process = None
@@ -92,7 +97,7 @@ class Node:
 
     def command(self, *flags):
         return [self.program, "--data", self.directory / "data", "--name", self.name, "--peer", self.peer,
-                "--client", self.client, *self.origin, *self.flags, *flags]
+                "--client", self.client, *(("--http", self.http) if self.http else ()), *self.origin, *self.flags, *flags]
 
     def launch(self, *flags):
         """Starts it and waits for nothing."""
@@ -103,10 +108,11 @@ class Node:
 
     def wait_ready(self):
         wait_until(lambda: b"\n" in self.out() or self.process.poll() is not None, "the ready line")
-        ready = re.fullmatch(rb"ready name=(\S+) peer=(\S*) client=(\S+) epoch=(\d+)\n", self.out())
+        ready = re.fullmatch(rb"ready name=(\S+) peer=(\S*) client=(\S+) epoch=(\d+)(?: http=(\S+))?\n", self.out())
         if not ready:
             raise AssertionError(f"not ready: {self.out()!r}, {self.err()}")
         self.peer_address, self.address = ready[2].decode(), ready[3].decode()
+        self.url = f"http://{ready[5].decode()}" if ready[5] else None
         return self
 
     def start(self, *flags):
@@ -157,8 +163,9 @@ class Node:
 class Cluster:
     """Nodes n1, n2, … of one ring, in racks a, b, c in turn, each with ports of its own that it keeps."""
 
-    def __init__(self, nodes=5, flags=(), spare=2):
+    def __init__(self, nodes=5, flags=(), spare=2, http=False):
         self.ports = free_ports(2 * (nodes + spare))
+        self.http_ports = free_ports(nodes + spare) if http else None
         self.flags = flags
         self.nodes = {}
         self.count = nodes
@@ -168,7 +175,8 @@ class Cluster:
         peers = [f"127.0.0.1:{self.ports[2 * i]}" for i in range(self.count) if i + 1 != number]
         origin = ("--bootstrap",) if number == 1 else ("--join", ",".join(peers))
         settings = {"name": f"n{number}", "origin": origin, "peer": self.ports[2 * number - 2],
-                    "client": self.ports[2 * number - 1], **settings}
+                    "client": self.ports[2 * number - 1], "http": self.http_ports and self.http_ports[number - 1],
+                    **settings}
         return Node("--rack", "abc"[(number - 1) % 3], "--enable-faults", *self.flags, **settings)
 
     def add(self, number):
@@ -438,7 +446,7 @@ class ClusterTool(unittest.TestCase):
 
     def nodes(self):
         """HOST:PORT,… of all that serve clients, as `env` prints it."""
-        return self.tool("env").stdout.strip().removeprefix("export RINGKV_NODE=")
+        return self.tool("env").stdout.splitlines()[0].removeprefix("export RINGKV_NODE=")
 
     def ctl(self, *words, code=0):
         answer = kvctl("--node", self.nodes(), *words, timeout=120)

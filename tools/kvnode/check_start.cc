@@ -14,12 +14,12 @@ namespace {
 
 namespace fs = std::filesystem;
 
-// One of a node's two doors, and how its flags are called.
+// One of a node's ports, and the names of its flags.
 struct DoorSettings {
   std::string flag;
-  std::string address;  // empty: no such door
-  std::string advertise_flag;
-  std::string advertised;  // empty: as `address`
+  std::string address;              // empty: no such door
+  std::string advertise_flag = {};  // empty: the address is not advertised
+  std::string advertised = {};      // empty: as `address`
 };
 
 // What an address of this machine lets in.
@@ -81,7 +81,7 @@ Status check_door(const DoorSettings& door, bool insecure_network) {
         " can be reached by other machines, and there is no TLS: anyone on the network could read and change "
         "all data. Use a loopback address, or add --insecure-network if the network is trusted");
   if (!door.advertised.empty()) return check_advertised(door);
-  if (!reach->wildcard) return {};
+  if (!reach->wildcard || door.advertise_flag.empty()) return {};
   return invalid_argument(door.flag + " " + door.address +
                           " listens on every address of this machine, so others don't know which one to "
                           "connect to. Give the address at which they can reach this node with " +
@@ -126,9 +126,11 @@ Status check_start(const Settings& settings) {
       check_door({"--peer", options.peer_address, "--advertise-peer", options.advertised_peer_address},
                  settings.insecure_network);
   if (!peer.ok()) return peer;
-  return check_door(
+  const Status client = check_door(
       {"--client", options.client_address, "--advertise-client", options.advertised_client_address},
       settings.insecure_network);
+  if (!client.ok()) return client;
+  return check_door({"--http", options.http_address}, settings.insecure_network);
 }
 
 }  // namespace ringkv::tools

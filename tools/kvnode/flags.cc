@@ -27,7 +27,9 @@ void add_setting(CLI::App& app, const Setting& setting, GivenSettings& given) {
 
 std::vector<HelpGroup> setting_groups() {
   return {{"Basics", {"--dev", "--data", "--name", "--rack", "--weight", "--config", "--print-config"}},
-          {"Network", {"--peer", "--client", "--advertise-peer", "--advertise-client", "--insecure-network"}},
+          {"Network",
+           {"--peer", "--client", "--http", "--http-host", "--advertise-peer", "--advertise-client",
+            "--insecure-network"}},
           {"Creating or joining a cluster",
            {"--bootstrap-expect", "--join", "--bootstrap", "--plan-only", "--bootstrap-timeout",
             "--bootstrap-wait", "--join-timeout"}},
@@ -54,7 +56,8 @@ std::string node_reference_text() {
                     "at once, with exit code 128 plus the number of the signal") +
          help_entry("SIGHUP", "Reopen the log file") + "\n" +
          help_paragraphs(
-             "A host without a port means port 7400 in peer addresses and 7401 in client addresses. A "
+             "A host without a port means port 7400 in peer addresses, 7401 in client addresses and 7403 in "
+             "--http. A "
              "leading ~/ in a path is $HOME. In variables and files a switch is true, 1, yes or on, or "
              "false, 0, no or off.") +
          kUnitsHelp;

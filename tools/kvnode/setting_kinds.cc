@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <charconv>
+#include <sstream>
 #include <utility>
 
 #include "ringkv/text.h"
@@ -134,6 +135,18 @@ Setting addresses_setting(SettingWords words, std::vector<std::string> Options::
       [field](const Settings& settings) { return joined(settings.options.*field, ','); });
   addresses.takes_list = true;
   return addresses;
+}
+
+Setting names_setting(SettingWords words, std::vector<std::string> Options::*field) {
+  Setting names = addresses_setting(std::move(words), field);
+  names.set = [field](Settings& settings, const std::string& text) {
+    std::vector<std::string>& list = settings.options.*field;
+    list.clear();
+    std::istringstream entries{std::string(without_blanks(text))};
+    for (std::string entry; std::getline(entries, entry, ',');) list.emplace_back(without_blanks(entry));
+    return Status();
+  };
+  return names;
 }
 
 Setting optional_text_setting(SettingWords words, std::optional<std::string> Options::*field) {

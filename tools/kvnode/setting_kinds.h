@@ -29,6 +29,7 @@ Setting address_setting(SettingWords words, std::string Options::*field, uint16_
 Setting bytes_setting(SettingWords words, uint64_t Options::*field);
 Setting duration_setting(SettingWords words, std::chrono::milliseconds Options::*field);
 Setting addresses_setting(SettingWords words, std::vector<std::string> Options::*field);  // peer addresses
+Setting names_setting(SettingWords words, std::vector<std::string> Options::*field);      // comma-separated
 // One that was never given differs from any that was.
 Setting optional_text_setting(SettingWords words, std::optional<std::string> Options::*field);
 Setting optional_number_setting(SettingWords words, std::optional<double> Options::*field);

@@ -142,6 +142,17 @@ const std::vector<Setting>& all_settings() {
                        "Address to listen on for clients (default: 127.0.0.1:7401)\n"
                        "Port 0 picks a free port."},
                       &Options::client_address, kClientPortDefault),
+      address_setting({"http", "HOST:PORT",
+                       "Address for the REST API, metrics and the console (default: none)\n"
+                       "Port 0 picks a free port. With --dev and without --client, the default is "
+                       "127.0.0.1:7403 if that port is free. An empty address turns HTTP off."},
+                      &Options::http_address, kHttpPortDefault),
+      names_setting({"http-host", "NAME[,NAME…]",
+                     "Further host names that HTTP clients may use\n"
+                     "The HTTP port answers to IP addresses, localhost and the hosts in this node's own "
+                     "addresses. It refuses other names, which protects against DNS rebinding. In the "
+                     "configuration file, this may be a list."},
+                    &Options::http_hosts),
       address_setting({"advertise-peer", "HOST:PORT",
                        "Address that other nodes connect to (default: same as --peer)\n"
                        "It is required if --peer is 0.0.0.0 or [::]."},
@@ -204,7 +215,8 @@ const std::vector<Setting>& all_settings() {
                     &Options::memory_bytes),
       switch_setting("dev",
                      "Run a single node for experiments; needs no other flag\n"
-                     "The node keeps one copy of each key in ./ringkv-data and has no peer port.",
+                     "The node keeps one copy of each key in ./ringkv-data and has no peer port. Unless "
+                     "--client is given, it also serves HTTP on 127.0.0.1:7403.",
                      [](Settings& settings) -> bool& { return settings.dev; }),
       bytes_setting({"disk-reserve", "BYTES",
                      "Refuse puts below this much free disk space (default: 0, automatic)\n"
@@ -291,6 +303,10 @@ Result<Settings> settings_of(const GivenSettings& given) {
     if (!status.ok()) return status;
   }
   Settings settings = asked.dev ? dev_settings() : default_settings();
+  if (asked.dev && !given.contains("client") && !given.contains("http")) {
+    settings.options.http_address = "127.0.0.1:" + std::to_string(kHttpPortDefault);
+    settings.http_is_optional = true;
+  }
   for (const auto& [name, value] : given) {
     const Status status = set_from(*find_setting(name), value, settings);
     if (!status.ok()) return status;

@@ -20,6 +20,7 @@ struct Settings {
   bool insecure_network = false;
   std::string log_file;  // empty: standard error
   int corruption_exit_code = 3;
+  bool http_is_optional = false;  // Only --dev asked for the HTTP port, so the node may start without it.
 };
 
 struct Setting {
