@@ -32,6 +32,7 @@ include(cmake/Dependencies.cmake)
 include(cmake/Plants.cmake)
 include(cmake/Compile.cmake)
 include(cmake/Room.cmake)
+include(cmake/Embed.cmake)
 include(cmake/Version.cmake)
 
 # One line a room; each states its arrows. tests/layering_test.cc enforces them.

@@ -1,0 +1,98 @@
+// Asks the members of the cluster one question without blocking, and lets all callers of a route share the
+// resulting document.
+//
+// All calls happen on the loop thread. A callback may run from within the call that takes it.
+#pragma once
+
+#include <chrono>
+#include <cstddef>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "base/client_message.h"
+#include "base/time.h"
+#include "client/api/reply_result.h"
+#include "node/doors/http/http_call.h"
+#include "ringkv/cluster_reports.h"
+
+namespace ringkv {
+
+// How long a report waits for a member.
+inline constexpr Duration kMemberPatience = std::chrono::seconds(1);
+
+// Makes the request for the member of that name.
+using MemberQuestion = std::function<ClientRequest::Body(const std::string& member)>;
+
+// Asks all of `members` at once. `done` gets their replies in the same order, after at most kMemberPatience.
+void collect_replies(const HttpCall& call, const std::vector<std::string>& members,
+                     const MemberQuestion& question, std::function<void(std::vector<ClientReply>)> done);
+
+template <class Report>
+void add_reply(const std::string& member, ClientReply reply, Asked<Report>& asked) {
+  Result<Report> report = result_from<Report>(std::move(reply));
+  if (report.ok()) {
+    asked.answers.push_back({member, *std::move(report)});
+  } else {
+    asked.unanswered.push_back({member, report.status()});
+  }
+}
+
+// Like collect_replies(), for replies that hold a Report.
+template <class Report>
+void ask_members(const HttpCall& call, const std::vector<std::string>& members,
+                 const MemberQuestion& question, std::function<void(Asked<Report>)> done) {
+  collect_replies(call, members, question,
+                  [members, done = std::move(done)](std::vector<ClientReply> replies) {
+                    Asked<Report> asked;
+                    for (size_t i = 0; i < members.size(); ++i)
+                      add_reply(members[i], std::move(replies[i]), asked);
+                    done(std::move(asked));
+                  });
+}
+
+std::vector<std::string> member_names(const RingInfo& ring);
+
+// Adds the field `unreachable` to a JSON object that has other fields.
+std::string with_unreachable(std::string document, const std::vector<Unanswered>& unanswered);
+
+// The response of one route. It is gathered at most once a second, however many callers ask for it. A change
+// of this node's ring discards it, so a caller never sees an older ring than the node has.
+//
+// It must outlive the calls that it is given.
+class SharedResponse {
+ public:
+  static constexpr Duration kFreshFor = std::chrono::seconds(1);
+
+  using Respond = std::function<void(const HttpResponse&)>;
+  // Asks `members`, which are all members of the ring, on behalf of `call`. It must call `respond` exactly
+  // once, and must not respond to `call` itself.
+  using Gather =
+      std::function<void(const HttpCallPtr& call, const std::vector<std::string>& members, Respond respond)>;
+
+  SharedResponse(const Clock& clock, Gather gather) : clock_(clock), gather_(std::move(gather)) {}
+
+  // Responds from the last gathering if that is fresh or still under way, and else from a new one.
+  void serve(const HttpCallPtr& call);
+  // The next call begins a new gathering.
+  void forget() { last_.reset(); }
+
+ private:
+  struct Gathering {
+    Time begun;
+    std::string ring_digest;
+    std::optional<HttpResponse> response = {};
+    std::vector<HttpCallPtr> waiting = {};
+  };
+
+  void serve_by_ring(const HttpCallPtr& call, const RingInfo& ring);
+
+  const Clock& clock_;
+  const Gather gather_;
+  std::shared_ptr<Gathering> last_;  // shared with the callback, which may come after forget()
+};
+
+}  // namespace ringkv
