@@ -96,6 +96,9 @@ struct ClientScrub {
 struct ClientPartitionSizes {
   std::string node;
 };
+struct ClientHistory {
+  std::string node;
+};
 
 struct ClientPlanShow {};
 
@@ -138,6 +141,25 @@ struct PlanOutline {
 
   PlanReport report;  // without moves and seconds
   std::vector<Share> shares;
+};
+
+// The gets, puts, deletes and scans that clients asked of one node in one interval.
+struct HistorySample {
+  uint64_t requests = 0;
+  uint64_t errors = 0;
+  uint64_t gets = 0;
+  uint64_t puts = 0;
+  std::vector<uint64_t> durations = {};  // by the buckets of DurationHistogram, without trailing zeros
+
+  friend bool operator==(const HistorySample&, const HistorySample&) = default;
+};
+
+// One node's part of /v1/history. It names no time of day, because the members' clocks may differ.
+struct HistoryReport {
+  std::vector<HistorySample> samples;  // of consecutive intervals, oldest first
+  uint64_t age_ms = 0;                 // how long ago the last sample ended
+  uint64_t disk_free_bytes = 0;
+  uint64_t disk_reserve_bytes = 0;
 };
 
 }  // namespace ringkv

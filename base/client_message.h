@@ -23,7 +23,8 @@ struct ClientRequestKinds {
                    ClientStatistics, ClientBuckets, ClientCreateBucket, ClientChangeBucket, ClientRouting,
                    ClientFault, ClientHints, ClientLag, ClientRepair, ClientPurge, ClientScrub,
                    ClientPartitionSizes, ClientPlanShow, ClientPlan, ClientCommitPlan, ClientCancelPlan,
-                   ClientTransfers, ClientThrottle, ClientForceRing, ClientDropBucket, ClientCompact>;
+                   ClientTransfers, ClientThrottle, ClientForceRing, ClientDropBucket, ClientCompact,
+                   ClientHistory>;
 };
 extern template struct OneOf<ClientRequestKinds>;
 
@@ -34,11 +35,11 @@ struct ClientRequest {
 };
 
 struct ClientReplyKinds {
-  using Variant =
-      std::variant<std::monostate, PutReceipt, GetResult, ExistsAnswer, ScanPage, LocalRecord, Explanation,
-                   ClusterStatus, RingInfo, Statistics, std::vector<BucketInfo>, RoutingTable,
-                   std::vector<HintInfo>, std::vector<LagInfo>, RepairReport, PurgeReport, ScrubReport,
-                   std::vector<PartitionSize>, PlanOutline, TransferReport, ForceReport, CompactReport>;
+  using Variant = std::variant<std::monostate, PutReceipt, GetResult, ExistsAnswer, ScanPage, LocalRecord,
+                               Explanation, ClusterStatus, RingInfo, Statistics, std::vector<BucketInfo>,
+                               RoutingTable, std::vector<HintInfo>, std::vector<LagInfo>, RepairReport,
+                               PurgeReport, ScrubReport, std::vector<PartitionSize>, PlanOutline,
+                               TransferReport, ForceReport, CompactReport, HistoryReport>;
 };
 extern template struct OneOf<ClientReplyKinds>;
 

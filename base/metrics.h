@@ -28,6 +28,8 @@ class DurationHistogram {
 
   // For each bound, how many durations were at most that long. The last entry counts all.
   std::vector<uint64_t> cumulative_counts() const;
+  // For each bucket, how many durations fell into it.
+  const std::array<uint64_t, kBoundsUs.size() + 1>& counts() const { return counts_; }
   uint64_t sum_us() const { return sum_us_; }
 
  private:

@@ -69,6 +69,8 @@ enum class Plant : uint8_t {
   // Founding
   kFoundOverMember,
   kFoundDespiteSilence,
+  // Monitoring
+  kCountForwardedPut,
   // HTTP
   kFailHttpRepetition,
 };

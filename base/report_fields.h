@@ -67,6 +67,7 @@ struct Fields<MemberInfo> {
     field(&MemberInfo::version, {21, "version", Form::kNullIfEmpty, Shown::kInStatus});
     field(&MemberInfo::voter, {22, "voter", Form::kPlain, Shown::kInStatus});
     field(&MemberInfo::stale, {23, "stale", Form::kPlain, Shown::kInStatus});
+    field(&MemberInfo::down_seconds, {24, "down_seconds", Form::kPlain, Shown::kInStatus});
   }
 };
 
@@ -82,6 +83,7 @@ struct Fields<ClusterHealth> {
     field(&ClusterHealth::partitions, {6, "partitions"});
     field(&ClusterHealth::unreadable_partitions, {7, "unreadable_partitions"});
     field(&ClusterHealth::unwritable_partitions, {8, "unwritable_partitions"});
+    field(&ClusterHealth::unavailable_partitions, {9, "unavailable_partitions"});
   }
 };
 
@@ -302,6 +304,29 @@ struct Fields<ForceReport> {
     field(&ForceReport::without_copy, {7, "without_copy"});
     field(&ForceReport::fewer_than_needed, {8, "fewer_than_needed"});
     field(&ForceReport::ends, {9, "ends"});
+  }
+};
+
+template <>
+struct Fields<HistorySample> {
+  template <class Visit>
+  static void each(Visit field) {
+    field(&HistorySample::requests, {1, "requests"});
+    field(&HistorySample::errors, {2, "errors"});
+    field(&HistorySample::gets, {3, "gets"});
+    field(&HistorySample::puts, {4, "puts"});
+    field(&HistorySample::durations, {5, "durations"});
+  }
+};
+
+template <>
+struct Fields<HistoryReport> {
+  template <class Visit>
+  static void each(Visit field) {
+    field(&HistoryReport::samples, {1, "samples"});
+    field(&HistoryReport::age_ms, {2, "age_ms"});
+    field(&HistoryReport::disk_free_bytes, {3, "disk_free_bytes"});
+    field(&HistoryReport::disk_reserve_bytes, {4, "disk_reserve_bytes"});
   }
 };
 

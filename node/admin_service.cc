@@ -39,6 +39,10 @@ void AdminService::serve(const Requester& requester, const ClientRouting&, Time)
   replies_.answer(requester, {}, routing_table(life_.ring(), member_.states()));
 }
 
+void AdminService::serve(const Requester& requester, const ClientHistory&, Time) {
+  replies_.answer(requester, {}, parts_.history());
+}
+
 void AdminService::serve(const Requester& requester, const ClientBuckets&, Time) {
   replies_.answer(requester, {}, bucket_infos(life_.ring().description()));
 }

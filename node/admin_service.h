@@ -30,6 +30,7 @@ class AdminService {
     SkewedClock& clock;
     DiskSpaceWatch& disk_space;
     std::function<Metrics()> metrics;
+    std::function<HistoryReport()> history = [] { return HistoryReport(); };
   };
 
   AdminService(Environment& environment, Life& life, ClusterMember& member, Doors& doors, Parts parts,
@@ -40,6 +41,7 @@ class AdminService {
   void serve(const Requester& requester, const ClientRing& request, Time deadline);
   void serve(const Requester& requester, const ClientRouting& request, Time deadline);
   void serve(const Requester& requester, const ClientStatistics& request, Time deadline);
+  void serve(const Requester& requester, const ClientHistory& request, Time deadline);
   void serve(const Requester& requester, const ClientBuckets& request, Time deadline);
   void serve(const Requester& requester, const ClientCreateBucket& request, Time deadline);
   void serve(const Requester& requester, const ClientChangeBucket& request, Time deadline);

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <functional>
 #include <map>
+#include <numeric>
 #include <set>
 #include <span>
 #include <string>
@@ -26,6 +27,7 @@ struct Outage {
   std::string bucket;
   uint32_t unreadable = 0;
   uint32_t unwritable = 0;
+  std::vector<Partition> partitions;  // unreadable or unwritable, in order
   Positions absent;
   Positions refilling;
   Positions full;
@@ -76,6 +78,11 @@ class HealthJudge {
     health.partitions = ring_.partitions();
     health.unreadable_partitions = outage.unreadable;
     health.unwritable_partitions = outage.unwritable;
+    health.unavailable_partitions = outage.partitions;
+    if (outage.unwritable == ring_.partitions()) {
+      health.unavailable_partitions.resize(ring_.partitions());
+      std::iota(health.unavailable_partitions.begin(), health.unavailable_partitions.end(), 0U);
+    }
     health.reasons = problems_of(outage);
     if (awaits_members) {
       health.reasons.push_back(cat("only ", conditions_.size(), " of the ", settings_.members_expected,
@@ -170,11 +177,12 @@ class HealthJudge {
     std::map<std::vector<uint16_t>, bool> writable;  // by both lists, which many partitions share
     std::vector<uint16_t> holders;
     for (Partition partition = 0; partition < ring_.partitions(); ++partition) {
-      check_reads(partition, bucket, outage);
+      const bool is_readable = check_reads(partition, bucket, outage);
       holders.assign(ring_.preference_list(partition).begin(), ring_.preference_list(partition).end());
       for (const uint16_t owner : ring_.next_preference_list(partition)) holders.push_back(owner);
       const auto [known, is_new] = writable.try_emplace(holders);
       if (is_new) known->second = is_writable(partition, bucket);
+      if (!is_readable || !known->second) outage.partitions.push_back(partition);
       if (known->second) continue;
       ++outage.unwritable;
       for (const uint16_t owner : holders) {
@@ -184,15 +192,17 @@ class HealthJudge {
     return outage;
   }
 
-  void check_reads(Partition partition, const BucketDescription& bucket, Outage& outage) const {
+  // Returns whether the partition is readable.
+  bool check_reads(Partition partition, const BucketDescription& bucket, Outage& outage) const {
     const std::span<const uint16_t> owners = ring_.read_list(partition);
     const auto serves = [&](uint16_t owner) { return serves_reads(owner, partition); };
     const auto serving = static_cast<uint32_t>(std::count_if(owners.begin(), owners.end(), serves));
-    if (serving >= at_least_a_majority(bucket.read_quorum, owners.size())) return;
+    if (serving >= at_least_a_majority(bucket.read_quorum, owners.size())) return true;
     ++outage.unreadable;
     for (const uint16_t owner : owners) {
       if (!serves(owner)) (answers(owner) ? outage.refilling : outage.absent).insert(owner);
     }
+    return false;
   }
 
   bool is_writable(Partition partition, const BucketDescription& bucket) const {

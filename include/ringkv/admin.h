@@ -43,6 +43,9 @@ struct MemberInfo {
   // Whether it votes on ring changes. A new or wiped member gets its vote once it has all its copies.
   std::optional<bool> voter = {};
   bool stale = false;  // the member does not answer, so its figures are the last ones that it reported
+  // How long the node asked has been unable to reach it. Nothing if it is up, or if that node didn't see it
+  // go.
+  std::optional<double> down_seconds = {};
 };
 
 // Whether the cluster serves requests that are sent to one node. Each bucket is judged by its own r and w,
@@ -57,6 +60,7 @@ struct ClusterHealth {
   uint32_t partitions = 0;  // of the ring
   uint32_t unreadable_partitions = 0;
   uint32_t unwritable_partitions = 0;
+  std::vector<uint32_t> unavailable_partitions = {};  // the numbers of the unreadable and unwritable ones
 };
 
 struct ClusterStatus {

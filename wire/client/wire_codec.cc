@@ -148,6 +148,10 @@ void fill(const ClientCompact& compact, wire::ClientRequest& request) {
   request.mutable_purge()->set_node(compact.node);
   request.set_compact(true);
 }
+void fill(const ClientHistory& history, wire::ClientRequest& request) {
+  request.mutable_hints()->set_node(history.node);
+  request.set_history(true);
+}
 void fill(const ClientDropBucket& drop, wire::ClientRequest& request) { request.set_drop_bucket(drop.name); }
 void fill(const ClientScrub& scrub, wire::ClientRequest& request) {
   request.mutable_scrub()->set_node(scrub.node);
@@ -250,6 +254,7 @@ Result<ClientRequest::Body> body_from(const wire::ClientRequest& request, std::s
   if (request.has_change_bucket()) return Body(body_from(request.change_bucket()));
   if (request.has_routing()) return Body(ClientRouting{});
   if (request.has_fault()) return body_from(request.fault());
+  if (request.history()) return Body(ClientHistory{request.hints().node()});
   if (request.has_hints()) return Body(ClientHints{request.hints().node()});
   if (request.has_lag()) return Body(ClientLag{request.lag().node()});
   if (request.has_transfers()) return Body(ClientTransfers{request.transfers().node()});

@@ -72,6 +72,7 @@ void fill_report(const ClientReply::Body& report, wire::ClientReply& reply) {
   if (const auto* body = std::get_if<RepairReport>(&report)) return reply.set_repair(encode_report(*body));
   if (const auto* body = std::get_if<PurgeReport>(&report)) return reply.set_purge(encode_report(*body));
   if (const auto* body = std::get_if<CompactReport>(&report)) return reply.set_compact(encode_report(*body));
+  if (const auto* body = std::get_if<HistoryReport>(&report)) return reply.set_history(encode_report(*body));
   if (const auto* body = std::get_if<ScrubReport>(&report)) return reply.set_scrub(encode_report(*body));
   if (const auto* body = std::get_if<std::vector<PartitionSize>>(&report))
     return reply.set_partition_sizes(encode_report(*body));
@@ -91,6 +92,7 @@ Result<ClientReply::Body> report_from(const wire::ClientReply& reply) {
   if (reply.has_repair()) return decode_report<RepairReport>(reply.repair());
   if (reply.has_purge()) return decode_report<PurgeReport>(reply.purge());
   if (reply.has_compact()) return decode_report<CompactReport>(reply.compact());
+  if (reply.has_history()) return decode_report<HistoryReport>(reply.history());
   if (reply.has_scrub()) return decode_report<ScrubReport>(reply.scrub());
   if (reply.has_partition_sizes()) return decode_report<std::vector<PartitionSize>>(reply.partition_sizes());
   if (reply.has_plan()) return decode_report<PlanOutline>(reply.plan());
