@@ -138,17 +138,10 @@ Result<PlanReport> Admin::show_plan() {
 }
 
 PlanReport Admin::counted(PlanOutline outline) {
-  PlanSizes sizes;
-  for (const std::string& member : members_to_count(outline)) {
-    const Result<std::vector<PartitionSize>> held = partition_sizes(member);
-    if (held.ok()) {
-      sizes.add(member, *held);
-    } else {
-      outline.report.warnings.push_back("the estimate leaves out the data that " + member +
-                                        " would send: " + held.status().message());
-    }
-  }
-  return sizes.counted(std::move(outline));
+  Asked<std::vector<PartitionSize>> asked;
+  for (const std::string& member : members_to_count(outline))
+    add_reply(member, ask({ClientPartitionSizes{member}, {}}), asked);
+  return counted_plan(std::move(outline), asked);
 }
 
 Result<uint64_t> Admin::commit_plan(uint64_t from_epoch) {

@@ -84,6 +84,14 @@ std::string to_json(const PurgeOfAll& purge) { return sum_json(purge); }
 std::string to_json(const ScrubOfAll& scrub) { return sum_json(scrub); }
 std::string to_json(const CompactOfAll& compact) { return sum_json(compact); }
 
+std::string bucket_json(const BucketInfo& bucket) { return one_line(report_json(bucket)); }
+std::string commit_json(uint64_t epoch) { return one_line({{"epoch", epoch}}); }
+std::string cancel_json(std::string_view stage) { return one_line({{"cancelled", stage}}); }
+
+std::string throttle_json(uint64_t bytes_per_second) {
+  return one_line({{"throttle", value_json(bytes_per_second, Form::kAutoIfZero, Shown::kAlways)}});
+}
+
 std::string to_json(const DropProgress& progress) {
   return one_line({{"erased", progress.erased},
                    {"share_done", progress.share_done},

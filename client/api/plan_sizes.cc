@@ -56,4 +56,14 @@ PlanReport PlanSizes::counted(PlanOutline outline) const {
   return report;
 }
 
+PlanReport counted_plan(PlanOutline outline, const Asked<std::vector<PartitionSize>>& asked) {
+  PlanSizes sizes;
+  for (const auto& answer : asked.answers) sizes.add(answer.member, answer.report);
+  for (const Unanswered& one : asked.unanswered) {
+    outline.report.warnings.push_back("the estimate leaves out the data that " + one.member +
+                                      " would send: " + one.why.message());
+  }
+  return sizes.counted(std::move(outline));
+}
+
 }  // namespace ringkv

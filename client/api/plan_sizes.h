@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "base/admin_requests.h"
+#include "ringkv/cluster_reports.h"
 
 namespace ringkv {
 
@@ -28,5 +29,8 @@ class PlanSizes {
 
   std::map<std::string, std::map<Partition, Size>> held_;
 };
+
+// The report of `outline`, by the sizes that members_to_count() gave. It warns of those that gave none.
+PlanReport counted_plan(PlanOutline outline, const Asked<std::vector<PartitionSize>>& asked);
 
 }  // namespace ringkv

@@ -8,6 +8,7 @@
 
 #include "base/client_message.h"
 #include "client/api/own_thread.h"
+#include "ringkv/cluster_reports.h"
 
 namespace ringkv {
 
@@ -16,6 +17,17 @@ Result<T> result_from(ClientReply reply) {
   if (!reply.status.ok()) return std::move(reply.status);
   if (T* body = std::get_if<T>(&reply.body)) return std::move(*body);
   return corruption("the node's reply does not match the type of the request");
+}
+
+// Adds the reply of `member` to the answers, or its error to the reasons of those that gave none.
+template <class Report>
+void add_reply(const std::string& member, ClientReply reply, Asked<Report>& asked) {
+  Result<Report> report = result_from<Report>(std::move(reply));
+  if (report.ok()) {
+    asked.answers.push_back({member, *std::move(report)});
+  } else {
+    asked.unanswered.push_back({member, report.status()});
+  }
 }
 
 // Waits for the callback of `submit`, which takes one and asks `store`.

@@ -92,8 +92,7 @@ int run(Session& session, const TransfersVerb&) {
 
 int run(Session& session, const ThrottleVerb& verb) {
   if (Status status = session.admin().throttle(verb.bytes_per_second); !status.ok()) return fail(status);
-  const std::string pace = verb.bytes_per_second == 0 ? "\"auto\"" : std::to_string(verb.bytes_per_second);
-  line_out(session.target().json ? "{\"throttle\":" + pace + '}'
+  line_out(session.target().json ? throttle_json(verb.bytes_per_second)
            : verb.bytes_per_second == 0
                ? "the limit is automatic: members receive copies as fast as client load allows"
                : "each member receives at most " + human_bytes(verb.bytes_per_second) +

@@ -1,37 +1,19 @@
 #include <algorithm>
 #include <cctype>
 
+#include "ringkv/admin_input.h"
 #include "ringkv/text.h"
-#include "tools/common/typed_text.h"
-#include "tools/common/units.h"
 #include "tools/kvctl/verb_flags.h"
 
 namespace ringkv::tools {
 namespace {
 
 constexpr std::chrono::milliseconds kWaitTimeoutDefault{60'000};
-constexpr std::chrono::milliseconds kWorkTimeoutDefault{600'000};
 constexpr size_t kNodeNameBytesMax = 64;
-constexpr uint64_t kRateMin = 1024;
-constexpr uint64_t kRateMax = 2'000'000'000;
 
-// "50MB", "50MB/s"; "auto" is 0.
-uint64_t rate_of(std::string text) {
-  if (keyword_of(text) == "auto") return 0;
-  if (text.ends_with("/s")) text.resize(text.size() - 2);
-  if (text.ends_with("Kb") || text.ends_with("Mb") || text.ends_with("Gb"))
-    throw CLI::ValidationError("RATE", display_key(text) + " could mean bits; give bytes, like 50MB");
-  const Result<uint64_t> rate = parse_size(text);
-  if (!rate.ok())
-    throw CLI::ValidationError(
-        "RATE", "'" + escaped(text) + "' is neither auto nor a number of bytes per second, like 50MB");
-  if (*rate < kRateMin) {
-    const bool lacks_unit = *rate > 0 && text.find_first_not_of("0123456789") == std::string::npos;
-    throw CLI::ValidationError("RATE", escaped(text) + " means " + counted(*rate, "byte") +
-                                           " a second; the minimum is 1KiB" +
-                                           (lacks_unit ? ". Did you mean " + text + "MB?" : ""));
-  }
-  if (*rate > kRateMax) throw CLI::ValidationError("RATE", "the maximum is 2GB a second");
+uint64_t rate_of(const std::string& text) {
+  const Result<uint64_t> rate = parse_rate(text);
+  if (!rate.ok()) throw CLI::ValidationError("RATE", rate.status().message());
   return *rate;
 }
 

@@ -1,19 +1,27 @@
 #include <charconv>
 
+#include "ringkv/admin_input.h"
 #include "ringkv/text.h"
 #include "tools/kvctl/verb_flags.h"
 
 namespace ringkv::tools {
 namespace {
 
-template <class Number>
-Number number_of(const std::string& what, const std::string& text) {
-  Number number{};
+uint64_t epoch_of(const std::string& text) {
+  uint64_t number = 0;
   const char* end = text.data() + text.size();
   const auto [read_to, error] = std::from_chars(text.data(), end, number);
   if (error != std::errc() || read_to != end)
-    throw CLI::ValidationError(what, "'" + escaped(text) + "' isn't a number");
+    throw CLI::ValidationError("EPOCH", "'" + escaped(text) + "' isn't a number");
   return number;
+}
+
+PlanVerb plan_verb(const CLI::App& step, std::vector<std::string> words, bool force = false) {
+  words.insert(words.begin(), step.get_name());
+  if (force) words.emplace_back("--force");
+  Result<std::vector<PlanStep>> steps = parse_plan_steps(std::move(words));
+  if (!steps.ok()) throw CLI::ValidationError(steps.status().message());
+  return {*std::move(steps)};
 }
 
 }  // namespace
@@ -43,7 +51,7 @@ void CommandLine::add_plan() {
   when_given(commit, [this, &commit]() -> Verb {
     const auto typed = words(commit);
     if (typed.empty()) return CommitPlanVerb{};
-    return CommitPlanVerb{number_of<uint64_t>("EPOCH", typed[0])};
+    return CommitPlanVerb{epoch_of(typed[0])};
   });
 
   CLI::App& cancel = verb(plan, "cancel",
@@ -69,11 +77,9 @@ void CommandLine::add_planning(CLI::App& plan) {
   CLI::Option* joiners = join.add_option_function<std::vector<std::string>>(
                                  "NAME", [](const std::vector<std::string>&) {}, "The nodes' names")
                              ->type_name("");
-  when_given(join, [joiners]() -> Verb {
+  when_given(join, [&join, joiners]() -> Verb {
     if (joiners->count() == 0) throw CLI::RequiredError("NAME");
-    PlanVerb verb;
-    for (const std::string& joiner : joiners->results()) verb.steps.emplace_back(PlanJoin{joiner});
-    return verb;
+    return plan_verb(join, joiners->results());
   });
 
   CLI::App& leave = verb(plan, "leave",
@@ -84,9 +90,7 @@ void CommandLine::add_planning(CLI::App& plan) {
   add_words(leave, {name});
   leave.add_flag("--force", force_leave_,
                  "Remove the member even if it is down. Data that only its disk holds is lost");
-  when_given(leave, [this, &leave]() -> Verb {
-    return PlanVerb{{PlanLeave{words(leave)[0], force_leave_}}};
-  });
+  when_given(leave, [this, &leave]() -> Verb { return plan_verb(leave, words(leave), force_leave_); });
 
   CLI::App& replace = verb(plan, "replace",
                            "Replace a lost member with a waiting node\n"
@@ -96,10 +100,8 @@ void CommandLine::add_planning(CLI::App& plan) {
   add_words(replace, {{"OLD", "The member that is permanently lost"},
                       {"NEW", "The waiting node that takes its place"}});
   replace.add_flag("--force", force_replacement_, "Replace OLD even if it is up");
-  when_given(replace, [this, &replace]() -> Verb {
-    const auto typed = words(replace);
-    return PlanVerb{{PlanReplace{typed[0], typed[1], force_replacement_}}};
-  });
+  when_given(replace,
+             [this, &replace]() -> Verb { return plan_verb(replace, words(replace), force_replacement_); });
 
   CLI::App& weight = verb(plan, "weight",
                           "Change a member's share of the data\n"
@@ -107,29 +109,21 @@ void CommandLine::add_planning(CLI::App& plan) {
                           "kvctl plan commit starts it.",
                           "kvctl plan weight n2 2");
   add_words(weight, {name, {"W", "The new weight: above 0, at most 100"}});
-  when_given(weight, [this, &weight]() -> Verb {
-    const auto typed = words(weight);
-    return PlanVerb{{PlanWeight{typed[0], number_of<double>("W", typed[1])}}};
-  });
+  when_given(weight, [this, &weight]() -> Verb { return plan_verb(weight, words(weight)); });
 
   CLI::App& rack = verb(plan, "rack",
                         "Change a member's rack\n"
                         "This only adds a step to the draft; kvctl plan commit starts it.",
                         "kvctl plan rack n2 b");
   add_words(rack, {name, {"R", "The new rack"}});
-  when_given(rack, [this, &rack]() -> Verb {
-    const auto typed = words(rack);
-    return PlanVerb{{PlanRack{typed[0], typed[1]}}};
-  });
+  when_given(rack, [this, &rack]() -> Verb { return plan_verb(rack, words(rack)); });
 
   CLI::App& replicas = verb(plan, "replicas",
                             "Change the number of copies of each key\n"
                             "This only adds a step to the draft; kvctl plan commit starts it.",
                             "kvctl plan replicas 5");
   add_words(replicas, {{"N", "The new number of copies"}});
-  when_given(replicas, [this, &replicas]() -> Verb {
-    return PlanVerb{{PlanReplicas{number_of<uint32_t>("N", words(replicas)[0])}}};
-  });
+  when_given(replicas, [this, &replicas]() -> Verb { return plan_verb(replicas, words(replicas)); });
 
   CLI::App& move =
       verb(plan, "move",
@@ -138,10 +132,7 @@ void CommandLine::add_planning(CLI::App& plan) {
            "kvctl plan move 17 n2");
   add_words(move, {{"PARTITION", "The partition's number. kvctl explain KEY shows the partition of a key"},
                    {"NODE", "The member's name"}});
-  when_given(move, [this, &move]() -> Verb {
-    const auto typed = words(move);
-    return PlanVerb{{PlanMove{number_of<uint32_t>("PARTITION", typed[0]), typed[1]}}};
-  });
+  when_given(move, [this, &move]() -> Verb { return plan_verb(move, words(move)); });
 }
 
 }  // namespace ringkv::tools

@@ -40,7 +40,7 @@ int run(Session& session, const CommitPlanVerb& verb) {
   if (!begun.ok()) return fail(begun.status());
   const std::string epoch = std::to_string(*begun);
   line_out(session.target().json
-               ? "{\"epoch\":" + epoch + '}'
+               ? commit_json(*begun)
                : "epoch " + epoch + " begins the change; `kvctl plan show` shows its progress, and " +
                      "`kvctl wait joined` waits until it is done");
   return kDone;
@@ -50,8 +50,7 @@ int run(Session& session, const CancelPlanVerb&) {
   const Result<RingInfo> ring = session.admin().ring();
   if (!ring.ok()) return fail(ring.status());
   if (Status status = session.admin().cancel_plan(ring->epoch); !status.ok()) return fail(status);
-  line_out(session.target().json ? "{\"cancelled\":\"" + ring->stage + "\"}"
-                                 : said_of_cancelled(ring->stage));
+  line_out(session.target().json ? cancel_json(ring->stage) : said_of_cancelled(ring->stage));
   return kDone;
 }
 

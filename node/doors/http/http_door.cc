@@ -3,8 +3,14 @@
 #include <utility>
 
 #include "node/doors/http/batch_route.h"
+#include "node/doors/http/bucket_routes.h"
 #include "node/doors/http/key_operations.h"
 #include "node/doors/http/key_routes.h"
+#include "node/doors/http/maintenance_routes.h"
+#include "node/doors/http/openapi_route.h"
+#include "node/doors/http/plan_routes.h"
+#include "node/doors/http/report_routes.h"
+#include "node/doors/http/shared_reports.h"
 
 namespace ringkv {
 namespace {
@@ -23,6 +29,12 @@ HttpDoor::HttpDoor(const HttpSurroundings& node, const std::vector<std::string>&
   const auto operations = std::make_shared<KeyOperations>(node.random);
   add_key_routes(routes(), operations);
   add_batch_route(routes(), operations, node.clock);
+  const auto reports = std::make_shared<SharedReports>(node.clock);
+  add_report_routes(routes(), reports);
+  add_bucket_routes(routes());
+  add_plan_routes(routes(), reports, node.random);
+  add_maintenance_routes(routes(), reports);
+  add_openapi_route(routes());
 }
 
 void HttpDoor::on_tick(Time now) {

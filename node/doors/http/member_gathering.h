@@ -31,16 +31,6 @@ using MemberQuestion = std::function<ClientRequest::Body(const std::string& memb
 void collect_replies(const HttpCall& call, const std::vector<std::string>& members,
                      const MemberQuestion& question, std::function<void(std::vector<ClientReply>)> done);
 
-template <class Report>
-void add_reply(const std::string& member, ClientReply reply, Asked<Report>& asked) {
-  Result<Report> report = result_from<Report>(std::move(reply));
-  if (report.ok()) {
-    asked.answers.push_back({member, *std::move(report)});
-  } else {
-    asked.unanswered.push_back({member, report.status()});
-  }
-}
-
 // Like collect_replies(), for replies that hold a Report.
 template <class Report>
 void ask_members(const HttpCall& call, const std::vector<std::string>& members,
@@ -58,6 +48,15 @@ std::vector<std::string> member_names(const RingInfo& ring);
 
 // Adds the field `unreachable` to a JSON object that has other fields.
 std::string with_unreachable(std::string document, const std::vector<Unanswered>& unanswered);
+
+// Sends `document` with the members that gave no answer. As for kvctl, it is an error only if none answered.
+template <class Report>
+HttpResponse response_of_members(const Asked<Report>& asked, std::string document) {
+  if (!asked.answers.empty() || asked.unanswered.empty())
+    return {.body = with_unreachable(std::move(document), asked.unanswered)};
+  const Unanswered& first = asked.unanswered.front();
+  return error_response(Status(first.why.code(), reason_of(first)));
+}
 
 // The response of one route. It is gathered at most once a second, however many callers ask for it. A change
 // of this node's ring discards it, so a caller never sees an older ring than the node has.

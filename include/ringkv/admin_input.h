@@ -1,0 +1,27 @@
+// What an operator types for the calls of Admin. kvctl and the HTTP port both read it with these functions.
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "ringkv/plan.h"
+#include "ringkv/status.h"
+
+#pragma GCC visibility push(default)
+namespace ringkv {
+
+// How long one member may take for a repair, a scrub, a purge or a compaction.
+inline constexpr std::chrono::milliseconds kWorkTimeoutDefault{600'000};
+
+// Reads the words that follow `kvctl plan`, such as {"leave", "n3", "--force"}. A join of several nodes gives
+// one step for each. Whether the steps suit the cluster is for Admin::plan() to say.
+Result<std::vector<PlanStep>> parse_plan_steps(std::vector<std::string> words);
+
+// Reads the bytes a second for Admin::throttle(): "50MB" or "50MB/s", from 1 KiB to 2 GB. "auto" gives 0.
+Result<uint64_t> parse_rate(std::string_view text);
+
+}  // namespace ringkv
+#pragma GCC visibility pop

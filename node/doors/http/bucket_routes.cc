@@ -1,0 +1,81 @@
+#include "node/doors/http/bucket_routes.h"
+
+#include <cstdint>
+#include <limits>
+#include <string>
+#include <variant>
+#include <vector>
+
+#include "base/text.h"
+#include "client/api/json_document.h"
+#include "node/doors/http/admin_body.h"
+#include "node/doors/http/admin_calls.h"
+#include "ringkv/json.h"
+
+namespace ringkv {
+namespace {
+
+// The node checks r and w against the number of copies.
+Admin::BucketChange bucket_settings_of(JsonFields& fields) {
+  constexpr uint64_t kCountMax = std::numeric_limits<uint8_t>::max();
+  Admin::BucketChange change;
+  if (const auto r = fields.number("r", 0, kCountMax)) change.r = static_cast<uint32_t>(*r);
+  if (const auto w = fields.number("w", 0, kCountMax)) change.w = static_cast<uint32_t>(*w);
+  if (const auto ttl = fields.duration("ttl")) change.ttl_ms = ttl->count();
+  return change;
+}
+
+void handle_list_buckets(const HttpCallPtr& call) {
+  ask_node<std::vector<BucketInfo>>(
+      call, {ClientBuckets{}, kRequestTimeoutDefault},
+      [call](const std::vector<BucketInfo>& buckets) { call->respond({.body = to_json(buckets)}); });
+}
+
+void handle_create_bucket(const HttpCallPtr& call, JsonFields& fields) {
+  fields.require("name");
+  const Admin::BucketChange settings = bucket_settings_of(fields);
+  BucketInfo bucket{.name = fields.text("name").value_or(""),
+                    .r = settings.r.value_or(0),
+                    .w = settings.w.value_or(0),
+                    .ttl_ms = settings.ttl_ms.value_or(0)};
+  bucket.conflict = fields.text("conflict").value_or(bucket.conflict);
+  if (bucket.conflict != "siblings" && bucket.conflict != "lww")
+    fields.refuse("conflict", cat("must be siblings or lww, not ", display_key(bucket.conflict)));
+  if (call->failed(fields.status())) return;
+  make_change(call, ClientCreateBucket{bucket},
+              [call, bucket] { call->respond({.status = 201, .body = bucket_json(bucket)}); });
+}
+
+// The document has only the name if the node is stopping, or the bucket has been dropped meanwhile.
+std::string changed_bucket_json(const std::string& name, const ClientReply& reply) {
+  if (const auto* buckets = std::get_if<std::vector<BucketInfo>>(&reply.body)) {
+    for (const BucketInfo& bucket : *buckets) {
+      if (bucket.name == name) return bucket_json(bucket);
+    }
+  }
+  return one_line({{"name", name}});
+}
+
+void handle_change_bucket(const HttpCallPtr& call, JsonFields& fields) {
+  const Admin::BucketChange change = bucket_settings_of(fields);
+  if (fields.find("conflict") != nullptr)
+    fields.refuse("conflict", "can't be changed once the bucket exists");
+  if (call->failed(fields.status())) return;
+  if (!change.r && !change.w && !change.ttl_ms)
+    return call->fail(invalid_argument("the body changes nothing: give r, w or ttl"));
+  make_change(call, ClientChangeBucket{call->tail, change}, [call] {
+    call->submit({ClientBuckets{}, kRequestTimeoutDefault}, [call](const ClientReply& reply) {
+      call->respond({.body = changed_bucket_json(call->tail, reply)});
+    });
+  });
+}
+
+}  // namespace
+
+void add_bucket_routes(HttpRoutes& routes) {
+  routes.add({.method = "GET", .path = "/v1/buckets", .role = Role::kMonitor, .handle = handle_list_buckets});
+  routes.add(admin_route("POST", "/v1/buckets", {"name", "conflict", "r", "w", "ttl"}, handle_create_bucket));
+  routes.add(admin_route("PATCH", "/v1/buckets/{name}", {"conflict", "r", "w", "ttl"}, handle_change_bucket));
+}
+
+}  // namespace ringkv

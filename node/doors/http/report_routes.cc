@@ -1,0 +1,84 @@
+#include "node/doors/http/report_routes.h"
+
+#include <chrono>
+#include <functional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "node/doors/http/admin_calls.h"
+#include "node/doors/http/key_operations.h"
+#include "ringkv/json.h"
+
+namespace ringkv {
+namespace {
+
+constexpr auto kReportTimeoutDefault = std::chrono::duration_cast<std::chrono::milliseconds>(kMemberPatience);
+
+template <class Report>
+void show_report(const HttpCallPtr& call, ClientRequest::Body question) {
+  const Duration timeout = call->timeout(kReportTimeoutDefault);
+  if (call->failed(call->parameters.status())) return;
+  ask_node<Report>(call, {std::move(question), timeout},
+                   [call](const Report& report) { call->respond({.body = to_json(report)}); });
+}
+
+void handle_ring(SharedReports& reports, const HttpCallPtr& call) {
+  const bool owners = call->parameters.flag("owners");
+  if (!call->parameters.flag("changes")) return show_report<RingInfo>(call, ClientRing{owners});
+  if (call->failed(call->parameters.status())) return;
+  (owners ? reports.ring_with_owners_and_changes : reports.ring_with_changes).serve(call);
+}
+
+void handle_stats(const HttpCallPtr& call) {
+  show_report<Statistics>(call, ClientStatistics{call->parameters.text("node").value_or("")});
+}
+
+// Fills in the key and the bucket of `question`.
+template <class Report, class Question>
+void show_key_report(const HttpCallPtr& call, Question question) {
+  Result<std::string> key = key_of_call(*call);
+  const Duration timeout = call->timeout(kReportTimeoutDefault);
+  if (call->failed(key.status()) || call->failed(call->parameters.status())) return;
+  question.key = *std::move(key);
+  question.bucket = call->parameters.text("bucket").value_or("");
+  ask_node<Report>(call, {question, timeout}, [call, question](const Report& report) {
+    call->respond({.body = to_json({.key = question.key, .bucket = question.bucket}, report)});
+  });
+}
+
+void handle_explain(const HttpCallPtr& call) { show_key_report<Explanation>(call, ClientExplain{}); }
+
+void handle_local(const HttpCallPtr& call) {
+  const std::string node = call->parameters.text("node").value_or("");
+  if (node.empty())
+    return call->fail(invalid_argument("the parameter node is missing: name the member whose copy to show"));
+  show_key_report<LocalRecord>(call, ClientLocalGet{.node = node});
+}
+
+}  // namespace
+
+void add_report_routes(HttpRoutes& routes, const std::shared_ptr<SharedReports>& reports) {
+  const auto add = [&routes](std::string_view path, Role role, std::vector<std::string> parameters,
+                             std::function<void(const HttpCallPtr&)> handle) {
+    routes.add({.method = "GET",
+                .path = path,
+                .role = role,
+                .parameters = std::move(parameters),
+                .handle = std::move(handle)});
+  };
+  add("/v1/status", Role::kMonitor, {}, [reports](const HttpCallPtr& call) { reports->status.serve(call); });
+  add("/v1/hints", Role::kMonitor, {}, [reports](const HttpCallPtr& call) { reports->hints.serve(call); });
+  add("/v1/lag", Role::kMonitor, {}, [reports](const HttpCallPtr& call) { reports->lag.serve(call); });
+  add("/v1/transfers", Role::kMonitor, {},
+      [reports](const HttpCallPtr& call) { reports->transfers.serve(call); });
+  add("/v1/ring", Role::kMonitor, {"owners", "changes"},
+      [reports](const HttpCallPtr& call) { handle_ring(*reports, call); });
+  add("/v1/stats", Role::kMonitor, {"node", "timeout"}, handle_stats);
+  add("/v1/explain/{key}", Role::kRead, {"bucket", "timeout"}, handle_explain);
+  add("/v1/explain", Role::kRead, {"key_b64", "bucket", "timeout"}, handle_explain);
+  add("/v1/local/{key}", Role::kRead, {"node", "bucket", "timeout"}, handle_local);
+  add("/v1/local", Role::kRead, {"key_b64", "node", "bucket", "timeout"}, handle_local);
+}
+
+}  // namespace ringkv

@@ -1,0 +1,122 @@
+#include "node/doors/http/shared_reports.h"
+
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "client/api/json_document.h"
+#include "client/api/plan_sizes.h"
+#include "client/api/reply_result.h"
+#include "ringkv/json.h"
+
+namespace ringkv {
+namespace {
+
+using MemberNames = std::vector<std::string>;
+
+// Calls `done` with this node's report. An error goes to `respond`.
+template <class Report>
+void gather_here(const HttpCall& call, ClientRequest::Body question, const SharedResponse::Respond& respond,
+                 std::function<void(Report)> done) {
+  // A health check waits for the members for half of its timeout.
+  call.submit({std::move(question), 2 * kMemberPatience},
+              [respond, done = std::move(done)](ClientReply reply) {
+                Result<Report> report = result_from<Report>(std::move(reply));
+                if (!report.ok()) return respond(error_response(report.status()));
+                done(*std::move(report));
+              });
+}
+
+void gather_status(const HttpCallPtr& call, const MemberNames&, const SharedResponse::Respond& respond) {
+  const auto show = [respond](const ClusterStatus& status) {
+    std::vector<Unanswered> silent;
+    for (const MemberInfo& member : status.members) {
+      if (member.stale) silent.push_back({member.name, {}});
+    }
+    respond({.body = with_unreachable(to_json(status), silent)});
+  };
+  gather_here<ClusterStatus>(*call, ClientStatus{.check_health = true}, respond, show);
+}
+
+template <class Request>
+ClientRequest::Body question_for(const std::string& member) {
+  return Request{member};
+}
+
+template <class Request, class Report>
+void gather_sum(const HttpCallPtr& call, const MemberNames& members, const SharedResponse::Respond& respond) {
+  ask_members<Report>(*call, members, question_for<Request>, [respond](const Asked<Report>& asked) {
+    respond(response_of_members(asked, to_json(together(asked))));
+  });
+}
+
+// Both questions are asked at once, so that a frozen member costs one second and not two.
+void gather_lag(const HttpCallPtr& call, const MemberNames& members, const SharedResponse::Respond& respond) {
+  struct Parts {
+    std::optional<Asked<std::vector<LagInfo>>> lags;
+    std::optional<Asked<std::vector<HintInfo>>> hints;
+  };
+  const auto parts = std::make_shared<Parts>();
+  const auto store_in = [parts, respond](auto& part) {
+    return [parts, respond, &part](auto asked) {
+      part = std::move(asked);
+      if (parts->lags && parts->hints)
+        respond(response_of_members(*parts->lags, to_json(together(*parts->lags, *parts->hints))));
+    };
+  };
+  ask_members<std::vector<LagInfo>>(*call, members, question_for<ClientLag>, store_in(parts->lags));
+  ask_members<std::vector<HintInfo>>(*call, members, question_for<ClientHints>, store_in(parts->hints));
+}
+
+std::string with_moving_partitions(std::string ring, const PlanOutline& outline) {
+  if (outline.report.stage == "none") return ring;
+  std::set<Partition> moving;
+  for (const PlanOutline::Share& share : outline.shares)
+    moving.insert(share.partitions.begin(), share.partitions.end());
+  ring.insert(ring.size() - 1, R"(,"moving_partitions":)" + one_line(moving));
+  return ring;
+}
+
+// The node answers both questions at once, so they are about the same ring.
+SharedResponse::Gather ring_gatherer(bool owners) {
+  return [owners](const HttpCallPtr& call, const MemberNames&, const SharedResponse::Respond& respond) {
+    gather_here<RingInfo>(*call, ClientRing{owners}, respond, [call, respond](const RingInfo& ring) {
+      gather_here<PlanOutline>(*call, ClientPlanShow{}, respond,
+                               [respond, document = to_json(ring)](const PlanOutline& outline) {
+                                 respond({.body = with_moving_partitions(document, outline)});
+                               });
+    });
+  };
+}
+
+}  // namespace
+
+void gather_plan(const HttpCallPtr& call, const SharedResponse::Respond& respond) {
+  gather_here<PlanOutline>(*call, ClientPlanShow{}, respond, [call, respond](PlanOutline outline) {
+    const std::set<std::string> members = members_to_count(outline);
+    ask_members<std::vector<PartitionSize>>(
+        *call, {members.begin(), members.end()}, question_for<ClientPartitionSizes>,
+        [respond, outline = std::move(outline)](const Asked<std::vector<PartitionSize>>& sizes) {
+          respond({.body = with_unreachable(to_json(counted_plan(outline, sizes)), sizes.unanswered)});
+        });
+  });
+}
+
+SharedReports::SharedReports(const Clock& clock)
+    : status(clock, gather_status),
+      hints(clock, gather_sum<ClientHints, std::vector<HintInfo>>),
+      lag(clock, gather_lag),
+      transfers(clock, gather_sum<ClientTransfers, TransferReport>),
+      plan(clock, [](const HttpCallPtr& call, const MemberNames&,
+                     const SharedResponse::Respond& respond) { gather_plan(call, respond); }),
+      ring_with_changes(clock, ring_gatherer(false)),
+      ring_with_owners_and_changes(clock, ring_gatherer(true)) {}
+
+void SharedReports::forget() {
+  for (SharedResponse* report : {&status, &hints, &lag, &transfers, &plan}) report->forget();
+}
+
+}  // namespace ringkv
