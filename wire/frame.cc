@@ -5,6 +5,7 @@
 #include "base/check.h"
 #include "base/crc32c.h"
 #include "base/text.h"
+#include "wire/foreign_traffic.h"
 
 namespace ringkv {
 namespace {
@@ -27,22 +28,15 @@ void put_u32(std::string& out, size_t at, size_t value) {
   std::memcpy(out.data() + at, &narrow, sizeof narrow);
 }
 
-// Names the protocol whose messages begin like `bytes`, or returns an empty name.
-std::string_view foreign_protocol_of(std::string_view bytes) {
-  for (const char* start : {"GET ", "PUT ", "POST", "HEAD", "DELE", "OPTI", "PATC", "PRI ", "HTTP"}) {
-    if (bytes.starts_with(start)) return "HTTP";
-  }
-  const bool is_redis_array = bytes.size() > 1 && bytes[0] == '*' && bytes[1] >= '1' && bytes[1] <= '9';
-  if (is_redis_array || bytes.starts_with("PING")) return "Redis";
-  if (bytes.starts_with("\x16\x03")) return "TLS";
-  if (bytes.starts_with("SSH-")) return "SSH";
-  return {};
-}
-
 [[gnu::cold]] Status wrong_frame_length(std::string_view available, size_t bytes, size_t frame_bytes_max) {
+  // kvctl recognizes this case by the words "is an HTTP port".
+  if (available.starts_with("HTTP"))
+    return invalid_argument(
+        "this is an HTTP port; clients need the node's client port (default 7401), and other nodes its peer "
+        "port (default 7400)");
   const std::string_view protocol = foreign_protocol_of(available);
   if (!protocol.empty())
-    return invalid_argument(cat(protocol, " traffic, but ringkv speaks only its own protocol"));
+    return invalid_argument(cat(protocol, " traffic, but this port speaks only ringkv's own protocol"));
   return invalid_argument(
       cat("a frame of ", bytes, " bytes; ", kFrameHeaderBytes, " to ", frame_bytes_max, " are allowed here"));
 }

@@ -6,6 +6,7 @@
 
 #include "base/listeners.h"
 #include "base/text.h"
+#include "wire/foreign_traffic.h"
 
 namespace ringkv {
 namespace {
@@ -96,6 +97,7 @@ size_t ClientDoor::on_bytes(ConnectionId id, std::string_view available) {
     const size_t frame_bytes_max = connection.welcomed ? kFrameBytesMax : kUnauthenticatedFrameBytesMax;
     const Result<std::optional<Frame>> frame = read_frame(available.substr(used), frame_bytes_max);
     if (!frame.ok()) {
+      if (!connection.welcomed) answer_stray_http(available, "client", transport_.output(id));
       refuse(id, connection, Status(frame.status().code(), cat("it sent ", frame.status().message())));
       return available.size();
     }

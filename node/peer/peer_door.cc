@@ -5,6 +5,7 @@
 
 #include "base/text.h"
 #include "node/peer/peer_channel.h"
+#include "wire/foreign_traffic.h"
 
 namespace ringkv {
 namespace {
@@ -60,6 +61,7 @@ size_t PeerDoor::on_bytes(ConnectionId id, std::string_view available) {
     const size_t frame_bytes_max = welcomed ? kFrameBytesMax : kUnauthenticatedFrameBytesMax;
     const Result<std::optional<Frame>> frame = read_frame(available.substr(used), frame_bytes_max);
     if (!frame.ok()) {
+      if (!welcomed) answer_stray_http(available, "peer", transport_.output(id));
       refuse(id, *connection, frame.status());
       return available.size();
     }

@@ -94,7 +94,8 @@ TEST(Frame, TheRefusalOfAnotherProtocolNamesIt) {
   const auto refusal = [](std::string_view first) {
     return read_frame(first, kUnauthenticatedFrameBytesMax).status().message();
   };
-  EXPECT_EQ(refusal("GET / HTTP/1.1"), "HTTP traffic, but ringkv speaks only its own protocol");
+  EXPECT_EQ(refusal("GET / HTTP/1.1"), "HTTP traffic, but this port speaks only ringkv's own protocol");
+  EXPECT_TRUE(refusal("HTTP/1.1 400 Bad Request").starts_with("this is an HTTP port"));
   EXPECT_TRUE(refusal("*1\r\n$4\r\nPING\r\n").starts_with("Redis traffic"));
   EXPECT_TRUE(refusal("\x16\x03\x01\x02").starts_with("TLS traffic"));
   EXPECT_TRUE(refusal("SSH-2.0").starts_with("SSH traffic"));

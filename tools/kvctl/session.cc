@@ -64,10 +64,11 @@ Result<Session> Session::open(const Target& target, bool routed) {
   if (client.ok()) return Session(target, begun, *std::move(client));
   if (client.status().code() != StatusCode::kUnavailable) return client.status();
   // A node has answered, so the advice to start one would mislead.
-  if (client.status().message().find("is a peer port") != std::string::npos) {
+  for (const std::string wrong_port : {"is a peer port", "is an HTTP port"}) {
+    if (client.status().message().find(wrong_port) == std::string::npos) continue;
     if (target.nodes.size() > 1) return client.status();
-    return unavailable(target.nodes.front() +
-                       " is a peer port. kvctl needs the node's client port (default 7401)");
+    return unavailable(target.nodes.front() + " " + wrong_port +
+                       ". kvctl needs the node's client port (default 7401)");
   }
   std::string nodes;
   for (const std::string& node : target.nodes) nodes += (nodes.empty() ? "" : ", ") + node;
