@@ -132,6 +132,8 @@ ringkv_code_t ringkv_options_set_peer_address(ringkv_options_t* options, const c
 ringkv_code_t ringkv_options_set_client_address(ringkv_options_t* options, const char* address);
 ringkv_code_t ringkv_options_set_advertised_peer_address(ringkv_options_t* options, const char* address);
 ringkv_code_t ringkv_options_set_advertised_client_address(ringkv_options_t* options, const char* address);
+ringkv_code_t ringkv_options_set_http_address(ringkv_options_t* options, const char* address);
+ringkv_code_t ringkv_options_add_http_host(ringkv_options_t* options, const char* host);
 ringkv_code_t ringkv_options_set_durability(ringkv_options_t* options, int durability);
 ringkv_code_t ringkv_options_set_memory_bytes(ringkv_options_t* options, uint64_t bytes);
 ringkv_code_t ringkv_options_set_disk_reserve_bytes(ringkv_options_t* options, uint64_t bytes);
@@ -212,6 +214,7 @@ void ringkv_store_free(ringkv_store_t* store);
 const char* ringkv_store_name(const ringkv_store_t* store);
 const char* ringkv_store_peer_address(const ringkv_store_t* store);
 const char* ringkv_store_client_address(const ringkv_store_t* store);
+const char* ringkv_store_http_address(const ringkv_store_t* store);
 
 // ---- Reading
 

@@ -83,6 +83,14 @@ ringkv_code_t ringkv_options_set_advertised_client_address(ringkv_options_t* opt
              [&](auto& to) { to.advertised_client_address = text_from(address, "address"); });
 }
 
+ringkv_code_t ringkv_options_set_http_address(ringkv_options_t* options, const char* address) {
+  return set(options, __func__, [&](auto& to) { to.http_address = text_from(address, "address"); });
+}
+
+ringkv_code_t ringkv_options_add_http_host(ringkv_options_t* options, const char* host) {
+  return set(options, __func__, [&](auto& to) { to.http_hosts.emplace_back(text_from(host, "host")); });
+}
+
 ringkv_code_t ringkv_options_set_durability(ringkv_options_t* options, int durability) {
   return set(options, __func__,
              [&](auto& to) { to.durability = enum_from(durability, ringkv::Durability::kBuffered); });

@@ -62,7 +62,8 @@ ringkv_code_t ringkv_open(const char* directory, const ringkv_options_t* options
     opened = new ringkv_store_t{.closable = std::make_shared<ClosableStore>(peer),
                                 .name = peer->name(),
                                 .peer_address = peer->peer_address(),
-                                .client_address = peer->client_address()};
+                                .client_address = peer->client_address(),
+                                .http_address = peer->http_address()};
   });
 }
 
@@ -95,4 +96,8 @@ const char* ringkv_store_peer_address(const ringkv_store_t* store) {
 
 const char* ringkv_store_client_address(const ringkv_store_t* store) {
   return store ? store->client_address.c_str() : nullptr;
+}
+
+const char* ringkv_store_http_address(const ringkv_store_t* store) {
+  return store ? store->http_address.c_str() : nullptr;
 }

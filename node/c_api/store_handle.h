@@ -43,4 +43,5 @@ struct ringkv_store_t {
   std::string name;
   std::string peer_address;
   std::string client_address;
+  std::string http_address;
 };

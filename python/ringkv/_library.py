@@ -28,7 +28,7 @@ _SETTERS: dict[str, dict[type, str]] = {
                   "set_hint_budget_bytes set_round_interval set_scrub_interval set_drop_grace set_auto_remove_after",
         c_double: "set_weight",
         c_char_p: "add_join set_name set_rack set_peer_address set_client_address set_advertised_peer_address "
-                  "set_advertised_client_address",
+                  "set_advertised_client_address set_http_address add_http_host",
         c_void_p: "set_log_queue",
     },
     "client_options": {
@@ -69,6 +69,7 @@ SIGNATURES: dict[str, tuple[Any, ...]] = {
     "store_name": (c_char_p, c_void_p),
     "store_peer_address": (c_char_p, c_void_p),
     "store_client_address": (c_char_p, c_void_p),
+    "store_http_address": (c_char_p, c_void_p),
     "get": (c_int, *_REQUEST, *_BYTES, *_OUTPUTS),
     "exists": (c_int, *_REQUEST, *_BYTES, *_OUTPUTS),
     "entry_key": (c_void_p, c_void_p, c_void_p),

@@ -37,6 +37,8 @@ def open(directory: str | bytes | os.PathLike[str] | os.PathLike[bytes], *,
          client_address: str | None = None,
          advertised_peer_address: str | None = None,
          advertised_client_address: str | None = None,
+         http_address: str | None = None,
+         http_hosts: str | Iterable[str] = (),
          join_timeout: Duration | None = None,
          plan_only: bool = False,
          bootstrap_expect: int | None = None,
@@ -56,7 +58,8 @@ def open(directory: str | bytes | os.PathLike[str] | os.PathLike[bytes], *,
 
     At its first start, a peer founds a cluster (`bootstrap`) or joins one through the peer addresses in `join`. It
     listens for other peers at `peer_address` and for clients at `client_address`. Both are HOST:PORT, and port 0 picks
-    a free one. With `log`, its messages go to the logger "ringkv".
+    a free one. With `http_address`, it also serves the REST API, metrics and the console. With `log`, its messages go
+    to the logger "ringkv".
 
     The other options are the fields of the same names in ringkv/options.h, and None keeps their defaults.
     """
@@ -69,9 +72,11 @@ def open(directory: str | bytes | os.PathLike[str] | os.PathLike[bytes], *,
         bootstrap_timeout=bootstrap_timeout, bootstrap_wait=bootstrap_wait, durability=durability,
         memory_bytes=memory_bytes, disk_reserve_bytes=disk_reserve_bytes, wait_for_disk_space=wait_for_disk_space,
         hint_budget_bytes=hint_budget_bytes, round_interval=round_interval, scrub_interval=scrub_interval,
-        drop_grace=drop_grace, auto_remove_after=auto_remove_after)
+        drop_grace=drop_grace, auto_remove_after=auto_remove_after, http_address=http_address)
     for address in addresses_of("join", join):
         lib.ringkv_options_add_join(options, address)
+    for host in addresses_of("http_hosts", http_hosts):
+        lib.ringkv_options_add_http_host(options, host)
     log_name = (name or os.fsdecode(path)) if log else None
     try:
         return interruptible(lambda: _open_peer(path, options, log_name))

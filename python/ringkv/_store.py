@@ -69,6 +69,11 @@ class Store:
         """The HOST:PORT to which clients can connect. It is empty for a client, or without that listener."""
         return text_of(lib.ringkv_store_client_address(self._handle))
 
+    @property
+    def http_address(self) -> str:
+        """The HOST:PORT at which HTTP is served. It is empty for a client, or without that listener."""
+        return text_of(lib.ringkv_store_http_address(self._handle))
+
     def get(self, key: Key, *, bucket: str | None = None, r: int | None = None,
             timeout: Duration | None = None) -> GetResult:
         """Reads a key. If it does not exist, the result has no values."""

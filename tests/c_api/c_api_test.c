@@ -271,6 +271,8 @@ static void test_a_peer_and_its_client(const char* directory) {
   ringkv_options_set_partitions(options, 16);
   ringkv_options_set_name(options, "n1");
   ringkv_options_set_client_address(options, "127.0.0.1:0");
+  ringkv_options_set_http_address(options, "127.0.0.1:0");
+  ringkv_options_add_http_host(options, "kv.example.com");
   ringkv_options_set_log(options, count_line, &log_lines);
   OK(ringkv_open(directory, options, &peer, &error));
   ringkv_options_free(options);
@@ -283,6 +285,10 @@ static void test_a_peer_and_its_client(const char* directory) {
   ringkv_client_options_add_node(client_options, ringkv_store_client_address(peer));
   OK(ringkv_connect(client_options, &client, &error));
   ringkv_client_options_free(client_options);
+
+  REQUIRE(strncmp(ringkv_store_http_address(peer), "127.0.0.1:", 10) == 0);
+  REQUIRE(strcmp(ringkv_store_http_address(peer), "127.0.0.1:0") != 0);
+  REQUIRE(strcmp(ringkv_store_http_address(client), "") == 0);
 
   test_calls(client);
   test_calls(peer);

@@ -1,6 +1,7 @@
 """The calls of a Store, on an embedded peer and on a client of a kvnode, and the checks of their arguments."""
 import copy
 import ctypes
+import http.client
 import pickle
 import re
 import unittest
@@ -195,6 +196,18 @@ class Arguments(TestCase):
             auto_remove_after=0, log=False)
         self.assertEqual((db.name, db.client_address), ("n1", "127.0.0.1:9"))
         self.assertRegex(db.peer_address, r"^127\.0\.0\.1:[1-9]")
+        self.assertEqual(db.http_address, "")
+
+    def test_a_peer_serves_http_under_the_given_names(self):
+        db = self.open_peer(http_address="127.0.0.1:0", http_hosts=["kv.example.com"])
+        db.put("k", b"v")
+        connection = http.client.HTTPConnection(db.http_address, timeout=WAIT_S)
+        self.addCleanup(connection.close)
+
+        connection.request("GET", "/v1/kv/k", headers={"Host": "kv.example.com"})
+        self.assertEqual(connection.getresponse().read(), b"v")
+        connection.request("GET", "/v1/kv/k", headers={"Host": "other.example.com"})
+        self.assertEqual(connection.getresponse().status, 403)
 
 
 class Header(unittest.TestCase):
