@@ -1,4 +1,5 @@
 #include "tools/common/command_line.h"
+#include "tools/common/replica_count.h"
 #include "tools/common/typed_text.h"
 #include "tools/common/units.h"
 #include "tools/kvbench/flag_kinds.h"
@@ -46,11 +47,39 @@ void add_load_flags(CLI::App& app, BenchSettings& settings) {
 // What has no meaning for the other systems, or means something else there.
 std::optional<std::string> unfit_for_compare(const CLI::App& app) {
   for (const char* flag :
-       {"--workload", "--rate", "--distribution", "--durability", "--no-load", "--w", "--r"}) {
+       {"--workload", "--rate", "--distribution", "--durability", "--no-load", "--w", "--r", "--http"}) {
     if (app.count(flag) > 0)
       return std::string("--compare measures puts, buffered and synced, and gets of ") +
              "uniform keys, in closed loops; leave out " + flag;
   }
+  return std::nullopt;
+}
+
+void add_http_flag(CLI::App& app, BenchSettings& settings) {
+  app.add_option_function<std::string>(
+         "--http",
+         [&settings](std::string text) {
+           if (text.starts_with("http://")) text.erase(0, std::string_view("http://").size());
+           if (text.ends_with('/')) text.pop_back();
+           const Result<std::vector<std::string>> addresses = complete_addresses(text, kHttpPortDefault);
+           if (!addresses.ok()) throw CLI::ValidationError("--http", addresses.status().message());
+           if (addresses->empty()) throw CLI::ValidationError("--http", "no address given");
+           settings.http = *addresses;
+         },
+         "Use these HTTP ports in place of --node, with --connections keep-alive connections in total. It "
+         "measures put, get or mixed on uniform keys, in a closed loop. The default port is 7403")
+      ->type_name("HOST[:PORT][,…]");
+}
+
+std::optional<std::string> unfit_for_http(const BenchSettings& settings) {
+  if (settings.workload != Workload::kPut && settings.workload != Workload::kGet &&
+      settings.workload != Workload::kMixed)
+    return "--http measures only the workloads put, get and mixed";
+  if (settings.rate_per_second) return "--http measures a closed loop; leave out --rate";
+  if (settings.distribution != Distribution())
+    return "--http measures uniform keys; leave out --distribution";
+  if (settings.r > kReplicaCountMax || settings.w > kReplicaCountMax)
+    return "with --http, give --r and --w as numbers";
   return std::nullopt;
 }
 
@@ -65,6 +94,7 @@ std::variant<BenchSettings, int> parse_bench_flags(int argc, const char* const* 
   describe(app,
            "kvbench --workload ycsb-a --connections 48 --depth 1 --keys 100000 --duration 10\n"
            "kvbench --workload get --rate 5000\n"
+           "kvbench --workload get --http 127.0.0.1:7403 --connections 48 --depth 1\n"
            "kvbench --compare --connections 48 --depth 1 --duration 3");
   app.footer(kUnitsHelp + app.get_footer());
   BenchSettings settings;
@@ -72,6 +102,7 @@ std::variant<BenchSettings, int> parse_bench_flags(int argc, const char* const* 
   std::string distribution;
   bool no_load = false;
   add_nodes(app, settings.nodes);
+  add_http_flag(app, settings);
   app.add_option("--workload", workload,
                  "Mix of operations (default: put)\n"
                  "mixed: half gets, half puts\n"
@@ -116,6 +147,9 @@ std::variant<BenchSettings, int> parse_bench_flags(int argc, const char* const* 
   settings.distribution =
       distribution.empty() ? distribution_of(settings.workload) : *parse_distribution(distribution);
   settings.load = !no_load;
+  if (!settings.http.empty()) {
+    if (const auto unfit = unfit_for_http(settings)) return refuse(app, *unfit);
+  }
   return settings;
 }
 

@@ -8,6 +8,7 @@
 #include "tools/common/replica_count.h"
 #include "tools/kvbench/bench.h"
 #include "tools/kvbench/compare/comparison.h"
+#include "tools/kvbench/http_bench.h"
 #include "tools/kvbench/report.h"
 #include "tools/kvbench/settings.h"
 
@@ -30,14 +31,19 @@ Status resolve_replica_counts(BenchSettings& settings) {
   return {};
 }
 
+Result<Measurement> measure(BenchSettings& settings, bool by_second) {
+  if (!settings.http.empty()) return run_http_bench(settings);
+  if (const Status resolved = resolve_replica_counts(settings); !resolved.ok()) return resolved;
+  return run_bench(settings, by_second);
+}
+
 int run(int argc, char** argv) {
   const auto parsed = parse_bench_flags(argc, argv);
   if (const int* exit_code = std::get_if<int>(&parsed)) return *exit_code;
   BenchSettings settings = std::get<BenchSettings>(parsed);
   const bool by_second = ::isatty(STDERR_FILENO) != 0;
   if (settings.compare) return compare(settings, by_second) ? 0 : kFailed;
-  const Status resolved = resolve_replica_counts(settings);
-  const Result<Measurement> measurement = resolved.ok() ? run_bench(settings, by_second) : resolved;
+  const Result<Measurement> measurement = measure(settings, by_second);
   if (!measurement.ok()) {
     std::cerr << "kvbench: " << measurement.status().to_string() << '\n';
     return kFailed;

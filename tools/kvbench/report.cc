@@ -21,8 +21,8 @@ Json durability_or_null(const std::optional<Durability>& durability) {
 double rounded(double value) { return std::round(value * 10) / 10; }
 
 std::string load_text(const BenchSettings& settings) {
-  std::string text = std::to_string(settings.connections) + " connections, " +
-                     std::to_string(settings.depth) + " under way on each, values of " +
+  std::string text = std::to_string(settings.connections) + (settings.http.empty() ? "" : " HTTP") +
+                     " connections, " + std::to_string(settings.depth) + " under way on each, values of " +
                      human_bytes(settings.value_bytes) + ", keys " + name_of(settings.distribution);
   if (settings.rate_per_second)
     text += ", " + std::to_string(std::llround(*settings.rate_per_second)) + " a second";
@@ -46,6 +46,7 @@ std::string second_text(uint32_t second, const Tally& tally) {
 std::string to_json(const BenchSettings& settings, const Measurement& measurement) {
   const Tally& tally = measurement.tally;
   const LatencyHistogram& latency = tally.latency_us;
+  const bool by_http = !settings.http.empty();
   const Json json = {{"ops_per_s", rounded(measurement.per_second())},
                      {"p50_us", latency.quantile_us(0.5)},
                      {"p95_us", latency.quantile_us(0.95)},
@@ -58,7 +59,7 @@ std::string to_json(const BenchSettings& settings, const Measurement& measuremen
                      {"unsent", tally.unsent},
                      {"ops", tally.answered},
                      {"workload", name_of(settings.workload)},
-                     {"node", settings.nodes},
+                     {"node", by_http ? settings.http : settings.nodes},
                      {"connections", settings.connections},
                      {"depth", settings.depth},
                      {"value_size", settings.value_bytes},
@@ -68,7 +69,8 @@ std::string to_json(const BenchSettings& settings, const Measurement& measuremen
                      {"distribution", name_of(settings.distribution)},
                      {"w", count_or_null(settings.w)},
                      {"r", count_or_null(settings.r)},
-                     {"durability", durability_or_null(settings.durability)}};
+                     {"durability", durability_or_null(settings.durability)},
+                     {"protocol", by_http ? "http" : "native"}};
   return json.dump() + '\n';
 }
 

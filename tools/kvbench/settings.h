@@ -40,6 +40,7 @@ Distribution distribution_of(Workload workload);
 
 struct BenchSettings {
   std::vector<std::string> nodes = {"127.0.0.1:7401"};
+  std::vector<std::string> http;  // If there are any, these HTTP addresses are used in place of `nodes`.
   Workload workload = Workload::kPut;
   uint32_t connections = 8;
   uint32_t depth = 8;  // requests under way on each connection, at most

@@ -8,6 +8,8 @@
 #include <string_view>
 #include <vector>
 
+#include "ringkv/status.h"
+
 namespace ringkv::tools {
 
 class Protocol {
@@ -16,6 +18,7 @@ class Protocol {
     uint32_t slot = 0;
     bool ok = true;
     bool found = true;
+    Status error = {};  // why it is not ok, if the protocol tells that
   };
 
   virtual ~Protocol() = default;

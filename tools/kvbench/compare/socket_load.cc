@@ -1,6 +1,6 @@
 #include "tools/kvbench/compare/socket_load.h"
 
-#include <arpa/inet.h>
+#include <netdb.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 #include <sys/epoll.h>
@@ -25,6 +25,25 @@ constexpr size_t kReadBytes = 65'536;
 constexpr uint64_t kValueOffsets = 4096;
 
 Status system_failure(const std::string& what) { return unavailable(what + ": " + std::strerror(errno)); }
+
+Result<int> connect_socket(const HostPort& server) {
+  const std::string port = std::to_string(server.port);
+  const std::string action = "connecting to " + server.host + ":" + port;
+  addrinfo hints{};
+  hints.ai_socktype = SOCK_STREAM;
+  addrinfo* found = nullptr;
+  if (const int error = ::getaddrinfo(server.host.c_str(), port.c_str(), &hints, &found); error != 0)
+    return unavailable(action + ": " + ::gai_strerror(error));
+  const std::unique_ptr<addrinfo, decltype(&::freeaddrinfo)> owner(found, ::freeaddrinfo);
+  Status failure;
+  for (const addrinfo* entry = found; entry != nullptr; entry = entry->ai_next) {
+    const int descriptor = ::socket(entry->ai_family, SOCK_STREAM | SOCK_CLOEXEC, 0);
+    if (descriptor >= 0 && ::connect(descriptor, entry->ai_addr, entry->ai_addrlen) == 0) return descriptor;
+    failure = system_failure(action);
+    if (descriptor >= 0) ::close(descriptor);
+  }
+  return failure;
+}
 
 struct Connection {
   int descriptor = -1;
@@ -51,7 +70,7 @@ class SocketLoad {
 
   Result<Measurement> run() {
     for (uint32_t i = 0; i < settings_.connections; ++i) {
-      if (const Status status = connect(settings_.ports[i % settings_.ports.size()]); !status.ok())
+      if (const Status status = connect(settings_.servers[i % settings_.servers.size()]); !status.ok())
         return status;
     }
     from_ = Clock::now() + (work_ == SocketWork::kStoreEach ? Clock::duration() : kWarmUp);
@@ -70,16 +89,12 @@ class SocketLoad {
   }
 
  private:
-  Status connect(uint16_t port) {
+  Status connect(const HostPort& server) {
+    const Result<int> descriptor = connect_socket(server);
+    if (!descriptor.ok()) return descriptor.status();
     auto connection = std::make_unique<Connection>();
-    connection->descriptor = ::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
-    sockaddr_in address{};
-    address.sin_family = AF_INET;
-    address.sin_port = htons(port);
-    address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
+    connection->descriptor = *descriptor;
     const int one = 1;
-    if (::connect(connection->descriptor, reinterpret_cast<const sockaddr*>(&address), sizeof address) != 0)
-      return system_failure("connecting to 127.0.0.1:" + std::to_string(port));
     ::setsockopt(connection->descriptor, IPPROTO_TCP, TCP_NODELAY, &one, sizeof one);
     connection->protocol = settings_.protocol();
     connection->starts.resize(settings_.depth);
@@ -124,8 +139,9 @@ class SocketLoad {
     if (last_answer_ >= from_) {
       const auto took =
           std::chrono::duration_cast<std::chrono::microseconds>(last_answer_ - connection.starts[ended.slot]);
-      tally_.count(ended.ok ? Status() : unavailable("refused"), static_cast<uint64_t>(took.count()),
-                   !ended.found, work_ == SocketWork::kStoreEach || last_answer_ < until_);
+      tally_.count(ended.ok || !ended.error.ok() ? ended.error : unavailable("refused"),
+                   static_cast<uint64_t>(took.count()), !ended.found,
+                   work_ == SocketWork::kStoreEach || last_answer_ < until_);
     }
     --under_way_;
     send_next(connection, ended.slot);
@@ -139,7 +155,7 @@ class SocketLoad {
     ++under_way_;
     const std::string key =
         connection.protocol->key_of(work_ == SocketWork::kStoreEach ? stored_++ : random_() % settings_.keys);
-    if (work_ == SocketWork::kGet) {
+    if (work_ == SocketWork::kGet || (work_ == SocketWork::kMixed && random_() % 2 == 0)) {
       connection.protocol->get(slot, key, connection.out);
     } else {
       connection.protocol->put(slot, key, any_value(), connection.out);

@@ -10,13 +10,14 @@
 #include <vector>
 
 #include "ringkv/status.h"
+#include "tools/common/units.h"
 #include "tools/kvbench/compare/protocol.h"
 #include "tools/kvbench/report.h"
 
 namespace ringkv::tools {
 
 struct SocketLoadSettings {
-  std::vector<uint16_t> ports;  // on 127.0.0.1; connections go round them
+  std::vector<HostPort> servers;  // The connections go to these in turn.
   std::function<std::unique_ptr<Protocol>()> protocol;
   uint32_t connections = 48;
   uint32_t depth = 1;
@@ -29,6 +30,7 @@ enum class SocketWork : uint8_t {
   kStoreEach,  // each key once, whatever the duration
   kPut,
   kGet,
+  kMixed,  // half gets, half puts
 };
 
 // UNAVAILABLE: a connection failed, or what came wasn't the protocol.

@@ -8,7 +8,10 @@ constexpr uint32_t kFillingDepth = 16;
 }  // namespace
 
 SocketLoadSettings socket_load_of(const BenchSettings& settings, const std::vector<uint16_t>& ports) {
-  return {.ports = ports,
+  std::vector<HostPort> servers;
+  servers.reserve(ports.size());
+  for (const uint16_t port : ports) servers.push_back({"127.0.0.1", port});
+  return {.servers = servers,
           .protocol = {},
           .connections = settings.connections,
           .depth = settings.depth,
