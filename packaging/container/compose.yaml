@@ -22,7 +22,7 @@ services:
     environment:
       <<: *cluster
       RINGKV_NAME: n1
-    ports: ["127.0.0.1:7401:7401"]
+    ports: ["127.0.0.1:7401:7401", "127.0.0.1:7403:7403"]
     volumes: ["n1:/var/lib/ringkv"]
   n2:
     <<: *node
@@ -30,7 +30,7 @@ services:
     environment:
       <<: *cluster
       RINGKV_NAME: n2
-    ports: ["127.0.0.1:7411:7401"]
+    ports: ["127.0.0.1:7411:7401", "127.0.0.1:7413:7403"]
     volumes: ["n2:/var/lib/ringkv"]
   n3:
     <<: *node
@@ -38,7 +38,7 @@ services:
     environment:
       <<: *cluster
       RINGKV_NAME: n3
-    ports: ["127.0.0.1:7421:7401"]
+    ports: ["127.0.0.1:7421:7401", "127.0.0.1:7423:7403"]
     volumes: ["n3:/var/lib/ringkv"]
 
 volumes:

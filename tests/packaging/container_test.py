@@ -1,4 +1,5 @@
 """The container's start-up script, run directly with the settings of the Compose file. No container engine is used."""
+import http.client
 import json
 import os
 import pathlib
@@ -40,7 +41,13 @@ class Settings(unittest.TestCase):
                              ["0.0.0.0:7400", "0.0.0.0:7401", f"{name}:7400", f"{name}:7401"])
             self.assertEqual(settings["join"].split(","), [f"{other}:7400" for other in services])
             self.assertEqual(service["volumes"], [f"{name}:{pathlib.Path(settings['data']).parent}"])
-            self.assertRegex(",".join(service["ports"]), r"^127\.0\.0\.1:\d+:7401$")
+            self.assertRegex(",".join(service["ports"]), r"^127\.0\.0\.1:\d+:7401,127\.0\.0\.1:\d+:7403$")
+            self.assertEqual(settings["http"], "0.0.0.0:7403")
+
+    def test_http_listens_on_the_host_of_the_client_port_unless_it_is_turned_off(self):
+        for client, http in (("127.0.0.1:7501", "127.0.0.1:7403"), ("[::]", "[::]:7403"), ("[::1]:1", "[::1]:7403")):
+            self.assertEqual(self.settings(RINGKV_CLIENT=client)["http"], http)
+        self.assertEqual(self.settings(RINGKV_HTTP="")["http"], "")
 
     def test_the_advertised_port_follows_the_listening_one(self):
         settings = self.settings("--bootstrap", "--insecure-network", HOSTNAME="box", RINGKV_PEER="[::]:7500",
@@ -69,7 +76,7 @@ class ThreeNodes(unittest.TestCase):
     def setUp(self):
         self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
         self.services = compose_services()
-        containers = [f"{name}:{port}" for name in self.services for port in (7400, 7401)]
+        containers = [f"{name}:{port}" for name in self.services for port in (7400, 7401, 7403)]
         self.address = {inside: f"127.0.0.1:{port}" for inside, port in zip(containers, free_ports(len(containers)))}
 
     def start(self, name):
@@ -78,7 +85,7 @@ class ThreeNodes(unittest.TestCase):
             "HOSTNAME": "127.0.0.1", "RINGKV_DATA": str(self.folder / name), "RINGKV_BOOTSTRAP_WAIT": "0s",
             "RINGKV_PEER": self.address[f"{name}:7400"], "RINGKV_CLIENT": self.address[f"{name}:7401"],
             "RINGKV_JOIN": ",".join(self.address[peer] for peer in variables["RINGKV_JOIN"].split(",")),
-            "RINGKV_LOG": "error"})
+            "RINGKV_HTTP": self.address[f"{name}:7403"], "RINGKV_LOG": "error"})
         self.addCleanup(node.wait)
         self.addCleanup(node.kill)
         return node
@@ -105,6 +112,10 @@ class ThreeNodes(unittest.TestCase):
 
         wait_until(lambda: self.is_healthy("n3"), "two of the three nodes to serve")
         self.assertEqual(self.run_in("n3", "kvctl", "get", "greeting").stdout, "hello")
+        connection = http.client.HTTPConnection(self.address["n3:7403"], timeout=WAIT_S)
+        self.addCleanup(connection.close)
+        connection.request("GET", "/v1/kv/greeting")
+        self.assertEqual(connection.getresponse().read(), b"hello")
 
 
 if __name__ == "__main__":

@@ -39,6 +39,8 @@ TEST_F(SettingsTest, AFileSetsEverySettingThatPrintConfigPrints) {
                                                                      {"weight", "2.5"},
                                                                      {"peer", "127.0.0.1:1"},
                                                                      {"client", "127.0.0.1:0"},
+                                                                     {"http", "127.0.0.1"},
+                                                                     {"http-host", "a.example, b"},
                                                                      {"advertise-peer", "h:2"},
                                                                      {"advertise-client", "[::1]:3"},
                                                                      {"bootstrap", "true"},
@@ -78,6 +80,8 @@ TEST_F(SettingsTest, AFileSetsEverySettingThatPrintConfigPrints) {
 
   EXPECT_EQ(to_toml(*again), printed);
   EXPECT_EQ(again->options.data_directory, "d \"x\"");
+  EXPECT_EQ(again->options.http_address, "127.0.0.1:7403");
+  EXPECT_EQ(again->options.http_hosts, (std::vector<std::string>{"a.example", "b"}));
   EXPECT_EQ(again->options.weight, 2.5);
   EXPECT_EQ(again->options.memory_bytes, uint64_t{1} << 30);
   EXPECT_EQ(again->options.placer, Placer::kHashed);
@@ -206,6 +210,19 @@ TEST_F(SettingsTest, DevIsASingleNodeAndGivesWayToWhatIsGiven) {
   EXPECT_EQ(settings_of({})->options.peer_address, "127.0.0.1:7400");
 }
 
+TEST_F(SettingsTest, OnlyDevWithoutAClientAddressOpensHttpUnasked) {
+  const auto dev_with = [](GivenSettings given) {
+    given["dev"] = {"true", "--dev"};
+    return *settings_of(given);
+  };
+  EXPECT_EQ(settings_of({})->options.http_address, "");
+  EXPECT_EQ(dev_with({}).options.http_address, "127.0.0.1:7403");
+  EXPECT_TRUE(dev_with({}).http_is_optional);
+  EXPECT_EQ(dev_with(flag("client", "127.0.0.1:0")).options.http_address, "");
+  EXPECT_EQ(dev_with(flag("http", "")).options.http_address, "");
+  EXPECT_FALSE(dev_with(flag("http", "127.0.0.1:7403")).http_is_optional);
+}
+
 TEST_F(SettingsTest, WithoutDataAStartNamesTheWaysToGetSome) {
   Settings settings;
   settings.options.data_directory = (directory_ / "data").string();
@@ -270,6 +287,14 @@ TEST_F(DoorSettingsTest, AnAddressThatOthersReachNeedsConsent) {
       EXPECT_TRUE(check_start(settings).ok()) << address << ": " << check_start(settings).message();
     }
   }
+}
+
+TEST_F(DoorSettingsTest, AnHttpAddressThatOthersReachNeedsConsentButIsNotAdvertised) {
+  Settings settings = bootstrapping();
+  settings.options.http_address = "0.0.0.0:7403";
+  EXPECT_TRUE(check_start(settings).message().starts_with("--http 0.0.0.0:7403 can be reached"));
+  settings.insecure_network = true;
+  EXPECT_TRUE(check_start(settings).ok());
 }
 
 TEST_F(DoorSettingsTest, ADoorOnEveryAddressSaysAtWhichOneItIsFound) {

@@ -57,9 +57,8 @@ std::string node_reference_text() {
          help_entry("SIGHUP", "Reopen the log file") + "\n" +
          help_paragraphs(
              "A host without a port means port 7400 in peer addresses, 7401 in client addresses and 7403 in "
-             "--http. A "
-             "leading ~/ in a path is $HOME. In variables and files a switch is true, 1, yes or on, or "
-             "false, 0, no or off.") +
+             "--http. A leading ~/ in a path is $HOME. In variables and files a switch is true, 1, yes or "
+             "on, or false, 0, no or off.") +
          kUnitsHelp;
 }
 
