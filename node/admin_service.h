@@ -30,7 +30,7 @@ class AdminService {
     SkewedClock& clock;
     DiskSpaceWatch& disk_space;
     std::function<Metrics()> metrics;
-    std::function<HistoryReport()> history = [] { return HistoryReport(); };
+    std::function<HistoryReport()> history;
   };
 
   AdminService(Environment& environment, Life& life, ClusterMember& member, Doors& doors, Parts parts,

@@ -31,6 +31,7 @@
 #include "node/node.h"
 #include "ringkv/version.h"
 #include "runtime/asio_runtime.h"
+#include "runtime/process_metrics.h"
 #include "runtime/system_random.h"
 #include "storage/engine/data_directory.h"
 #include "storage/rocksdb/rocksdb_engine.h"
@@ -241,6 +242,7 @@ class Peer final : public Db, private LoopHandler {
       Result<Address> http = listen(kHttpListener, options.http_address);
       if (!http.ok()) return http.status();
       http_address_ = *http;
+      runtime_.time_turns(turn_durations_);
     }
     peer_address_ = *peer;
     client_address_ = *client;
@@ -419,7 +421,20 @@ class Peer final : public Db, private LoopHandler {
             .disk_reserve_bytes = options.disk_reserve_bytes,
             .write_buffer_bytes = rocksdb_write_buffer_bytes(memory.engine),
             .wait_for_disk_space = options.wait_for_disk_space,
-            .http_hosts = http_hosts_of(options)};
+            .http_hosts = http_hosts_of(options),
+            .add_host_metrics = [this](Metrics& metrics) { add_host_metrics(metrics); }};
+  }
+
+  void add_host_metrics(Metrics& metrics) const {
+    for (const Listener& listener : {kClientListener, kHttpListener, kPeerListener}) {
+      metrics
+          .counter("ringkv_connections_refused_total", runtime_.connections_refused(listener.id),
+                   "Connections that were closed at once, because too many were open.")
+          .labels = {{"door", std::string(listener.name)}};
+    }
+    metrics.histogram("ringkv_loop_turn_duration_seconds", {}, turn_durations_,
+                      "Time that the event loop worked in one turn.");
+    add_process_metrics(metrics);
   }
 
   const ProcessMark process_;
@@ -428,6 +443,7 @@ class Peer final : public Db, private LoopHandler {
   std::unique_ptr<DataDirectory> directory_;  // outlives the engine: holds the lock
   const Identity identity_;
   std::atomic<bool> founded_ = identity_.founded;  // from then on db/ is never made anew
+  DurationHistogram turn_durations_;
   mutable AsioRuntime runtime_;
   std::unique_ptr<Node> node_;
   Session session_{random_.next() | 1, this_process(), runtime_, *node_};

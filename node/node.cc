@@ -31,7 +31,7 @@ Node::Node(Environment environment, Settings settings)
                    std::move(environment.open_engine)},
       settings_(std::move(settings)),
       identity_(settings_.identity),
-      doors_(environment_.transport),
+      doors_(environment_.transport, request_counts_),
       door_(
           environment_.transport, environment_.clock, environment_.log, [this] { return welcome(); }, *this,
           doors_.budget()),
@@ -51,6 +51,7 @@ Node::Node(Environment environment, Settings settings)
                                      .reserve_bytes = settings_.disk_reserve_bytes,
                                      .write_buffer_bytes = settings_.write_buffer_bytes,
                                      .is_serving = [this] { return serving(); }}),
+      monitor_(monitor_sources(), http_.routes()),
       alive_(std::make_shared<bool>(true)) {
   doors_.add(kClientListener.id, door_);
   router_.add(kClientListener.id, door_);
@@ -152,7 +153,10 @@ void Node::on_joined(JoinAnswer answer) {
 
 void Node::open() {
   opening_ = true;
-  if (life_ != nullptr) next_boot_ = draw_boot(environment_.random, identity_);
+  if (life_ != nullptr) {
+    next_boot_ = draw_boot(environment_.random, identity_);
+    monitor_.page().keep_counts_of(*life_);
+  }
   auto opened = std::make_shared<std::optional<Result<OpenedStore>>>();
   // A failed life's engine must be closed before its files are opened again; both may wait for the disk.
   std::shared_ptr<Engine> old = life_ == nullptr ? nullptr : life_->release_engine();
@@ -231,14 +235,16 @@ Status Node::enter_cluster(OpenedStore& opened) {
     return entered.status();
   }
   member_ = *std::move(entered);
-  requests_ = std::make_unique<NodeRequests>(environment_, *life_, *member_, doors_,
-                                             AdminService::Parts{.name = identity_.name,
-                                                                 .enable_faults = settings_.enable_faults,
-                                                                 .faults = faults_,
-                                                                 .clock = clock_,
-                                                                 .disk_space = disk_space_,
-                                                                 .metrics = [this] { return metrics(); }},
-                                             settings_.founding_rules.nodes_expected);
+  requests_ =
+      std::make_unique<NodeRequests>(environment_, *life_, *member_, doors_,
+                                     AdminService::Parts{.name = identity_.name,
+                                                         .enable_faults = settings_.enable_faults,
+                                                         .faults = faults_,
+                                                         .clock = clock_,
+                                                         .disk_space = disk_space_,
+                                                         .metrics = [this] { return metrics(); },
+                                                         .history = [this] { return monitor_.history(); }},
+                                     settings_.founding_rules.nodes_expected);
   disk_space_.on_opened(*life_, space);
   member_->start([this](Status status) { on_greeted(std::move(status)); });
   return {};
@@ -257,7 +263,8 @@ Life::Callbacks Node::life_callbacks() {
           .serve = [this](const Requester& requester,
                           ClientRequest request) { on_handed_over(requester, std::move(request)); },
           .damaged = [this](const Status& why) { return on_damaged(why); },
-          .failed = [this](const Status& why) { on_failed(why); }};
+          .failed = [this](const Status& why) { on_failed(why); },
+          .committed = [this](Duration took) { monitor_.page().on_committed(took); }};
 }
 
 ClusterMember::Callbacks Node::member_callbacks() {
@@ -392,12 +399,19 @@ void Node::reopen_when_quiet(Time now) {
 
 void Node::submit(const Caller& caller, ClientRequest request, Done done) {
   const Boot boot = life_ == nullptr ? Boot() : life_->boot();
-  const Requester requester = doors_.add_call(request, boot, environment_.clock.now(), std::move(done));
-  submit_numbered(caller, std::move(request), requester);
+  const Requester requester = doors_.add_call(request, boot, environment_.clock.now(), std::move(done),
+                                              request_counts_.ticket_for(caller, request));
+  admit(caller, std::move(request), requester);
+}
+
+void Node::submit_numbered(const Caller& caller, ClientRequest request, const Requester& requester) {
+  Requester counted = requester;
+  counted.ticket = request_counts_.ticket_for(caller, request);
+  admit(caller, std::move(request), counted);
 }
 
 // A refusal names no boot, because nobody has checked whether an earlier try of the request was written.
-void Node::submit_numbered(const Caller& caller, ClientRequest request, const Requester& requester) {
+void Node::admit(const Caller& caller, ClientRequest&& request, const Requester& requester) {
   Status status = check_permitted(caller.principal, request);
   if (status.ok() && (!serving() || stopping_)) status = refusal_for_clients();
   if (status.ok()) return requests_->route(requester, std::move(request));
@@ -412,19 +426,46 @@ void Node::on_handed_over(const Requester& requester, ClientRequest request) {
     return Replies(doors_, *life_)
         .answer(requester, invalid_argument("this request cannot be forwarded to another node"));
   }
-  submit_numbered(forwarding_member(), std::move(request), requester);
+  admit(forwarding_member(), std::move(request), requester);
 }
 
 Metrics Node::metrics() const {
   Metrics metrics;
   add_metrics(*life_, metrics);
+  add_engine_metrics(*life_, metrics);
   member_->add_to(metrics);
   traffic_->add_to(metrics);
+  add_lasting_metrics(metrics);
+  return metrics;
+}
+
+void Node::add_lasting_metrics(Metrics& metrics) const {
+  metrics.gauge("peer_port.connections", peer_door_.statistics().connections_now,
+                "Open connections from other nodes.");
   door_.add_to(metrics);
   http_.add_to(metrics);
   recovery_.add_to(metrics);
   disk_space_.add_to(metrics);
-  return metrics;
+}
+
+Monitor::Sources Node::monitor_sources() {
+  return {.clock = clock_,
+          .requests = request_counts_,
+          .node =
+              [this] {
+                return NodeSight{.identity = identity_,
+                                 .life = life_.get(),
+                                 .member = member_.get(),
+                                 .why_not_ready = serving() && !stopping_ ? "" : why_not_serving(),
+                                 .is_out_of_space = recovery_.is_out_of_space()};
+              },
+          .lasting_statistics =
+              [this] {
+                Metrics metrics;
+                add_lasting_metrics(metrics);
+                return metrics.statistics();
+              },
+          .add_host_metrics = settings_.add_host_metrics};
 }
 
 void Node::on_tick(Time now) {
@@ -450,6 +491,7 @@ void Node::on_tick(Time now) {
     peer_door_.on_tick(now);
   }
   http_.on_tick(now);
+  monitor_.on_tick(now);
   finish_stopping(now);
 }
 
@@ -604,6 +646,10 @@ void Node::on_join(const JoinRequest& request, std::function<void(JoinAnswer)> a
 
 void Node::on_peer_message(NodeId from, uint64_t lineage, uint64_t epoch, PeerMessage&& message) {
   if (member_ == nullptr || failing_ || !ended_.ok()) return;
+  if (planted(Plant::kCountForwardedPut)) {
+    if (const auto* forwarded = std::get_if<ForwardedRequest>(&message))
+      request_counts_.count(request_counts_.ticket_for(forwarding_member(), forwarded->body), {});
+  }
   traffic_->on_message(from, {lineage, epoch}, std::move(message));
 }
 

@@ -23,11 +23,13 @@
 #include "node/doors/client_door.h"
 #include "node/doors/doors.h"
 #include "node/doors/http/http_door.h"
+#include "node/doors/request_counts.h"
 #include "node/doors/request_service.h"
 #include "node/membership/cluster_member.h"
 #include "node/membership/founder.h"
 #include "node/membership/joiner.h"
 #include "node/membership/peer_traffic.h"
+#include "node/monitoring/monitor.h"
 #include "node/node_requests.h"
 #include "node/peer/peer_door.h"
 #include "node/peer/peer_faults.h"
@@ -74,6 +76,7 @@ class Node final : public LoopHandler, public RequestService, private PeerRecept
     uint64_t write_buffer_bytes = 0;
     bool wait_for_disk_space = false;     // A start on a full disk is tried again instead of failing.
     std::vector<std::string> http_hosts;  // the names that the HTTP port answers to
+    std::function<void(Metrics&)> add_host_metrics;  // what /metrics says of the process and its loop
   };
 
   Node(Environment environment, Settings settings);
@@ -96,6 +99,7 @@ class Node final : public LoopHandler, public RequestService, private PeerRecept
 
   // Only while the node serves.
   Metrics metrics() const;
+  Monitor& monitor() { return monitor_; }
 
   TransportHandler& transport_handler() { return router_; }
 
@@ -133,6 +137,9 @@ class Node final : public LoopHandler, public RequestService, private PeerRecept
   Result<Welcome> welcome() const;
   std::string why_not_serving() const;
   Status refusal_for_clients() const;
+  void admit(const Caller& caller, ClientRequest&& request, const Requester& requester);
+  void add_lasting_metrics(Metrics& metrics) const;
+  Monitor::Sources monitor_sources();
 
   // ---- A disk that fails or is damaged
   void on_failed(const Status& why);
@@ -151,6 +158,7 @@ class Node final : public LoopHandler, public RequestService, private PeerRecept
   Environment environment_;
   Settings settings_;
   Identity identity_;
+  RequestCounts request_counts_{clock_};
   Doors doors_;
   ClientDoor door_;
   HttpDoor http_;
@@ -160,6 +168,7 @@ class Node final : public LoopHandler, public RequestService, private PeerRecept
   ConnectionRouter router_;
   StoreRecovery recovery_;
   DiskSpaceWatch disk_space_;
+  Monitor monitor_;
 
   std::unique_ptr<Founder> founder_;        // while it looks for an existing cluster
   std::unique_ptr<Joiner> joiner_;          // while it joins

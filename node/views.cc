@@ -116,6 +116,8 @@ ClusterStatus cluster_status(const Life& life, const ClusterMember& member, Node
       if (is_reachable) hint_holders.push_back(state);
     }
     if (!is_reachable) show_down(info);
+    if (const std::optional<Duration> down = member.down_for(node))
+      info.down_seconds = static_cast<double>(*down / std::chrono::milliseconds(1)) / 1e3;
   }
   for (const PeerState* holder : hint_holders) add_hint_waits(ring, *holder, status.members);
   return status;

@@ -161,6 +161,7 @@ AsioDoor::Accepted AsioDoor::accept_one() {
   if (error == errors::connection_aborted || error == errors::interrupted) return Accepted::kOne;
   if (!error && connections_ >= connections_max_) {
     ++turned_away_;
+    ++refused_;
     return Accepted::kOne;  // and closed
   }
   if (!error) socket.non_blocking(true, error);
@@ -174,6 +175,7 @@ AsioDoor::Accepted AsioDoor::accept_one() {
 
 void AsioDoor::refuse_one() {
   ++turned_away_;
+  ++refused_;
   ::close(std::exchange(spare_descriptor_, -1));
   error_code ignored;
   {

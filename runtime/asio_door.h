@@ -39,6 +39,7 @@ class AsioDoor {
   void on_tick(Time now);
 
   const Listener& listener() const { return listener_; }
+  uint64_t refused() const { return refused_; }  // connections that were closed at once
 
  private:
   enum class Accepted { kOne, kNone, kNoDescriptors };
@@ -61,6 +62,7 @@ class AsioDoor {
   bool waiting_ = false;
   int spare_descriptor_ = -1;  // given up to accept and close when there is no other
   size_t turned_away_ = 0;     // since the last complaint
+  uint64_t refused_ = 0;
   Time complain_from_{};
 };
 

@@ -13,6 +13,7 @@
 #include <ctime>
 #include <deque>
 #include <mutex>
+#include <optional>
 #include <thread>
 #include <utility>
 #include <vector>
@@ -124,18 +125,27 @@ struct AsioRuntime::Impl {
     while (!stopping || unfinished_before_stop > 0 || transport.is_ending()) {
       events = 1;
       context.run_one();
+      note_work();
       while (events < kEventsATurn && context.poll_one() > 0) ++events;
       handler->on_turn_end();
       transport.flush();
       // Only now: where cores are few, a thread that is woken takes this one's, and what the turn has to send
       // would wait for its work.
       for (LaneThreads& lane : lanes) lane.wake();
+      if (turn_began_at) turn_durations->add(now() - *turn_began_at);
+      turn_began_at.reset();
     }
+  }
+
+  // run_one() both waits and runs the turn's first event, so the events that may take long call this first.
+  void note_work() {
+    if (turn_durations != nullptr && !turn_began_at) turn_began_at = now();
   }
 
   void tick() {
     tick_timer.expires_after(kTickEvery);
     tick_timer.async_wait([this](const boost::system::error_code&) {
+      note_work();
       const Time time = now();
       transport.on_tick(time);
       handler->on_tick(time);
@@ -155,6 +165,7 @@ struct AsioRuntime::Impl {
 
   // A turn's worth; what is left comes before anything that is posted later.
   void run_posted() {
+    note_work();
     if (running.empty()) {
       const std::lock_guard lock(posted_mutex);
       running.swap(posted);
@@ -207,6 +218,8 @@ struct AsioRuntime::Impl {
   asio::steady_timer tick_timer;
   AsioTransport transport;
   LoopHandler* handler = nullptr;
+  DurationHistogram* turn_durations = nullptr;
+  std::optional<Time> turn_began_at;
 
   std::mutex posted_mutex;
   std::vector<Task> posted;   // under the mutex
@@ -230,6 +243,10 @@ void AsioRuntime::set_stream_opener(StreamOpener open) {
   impl_->transport.set_stream_opener(std::move(open));
 }
 void AsioRuntime::set_stalls_of_dialed(Stalls stalls) { impl_->transport.set_stalls_of_dialed(stalls); }
+void AsioRuntime::time_turns(DurationHistogram& durations) {
+  impl_->turn_durations = &durations;
+  impl_->transport.set_on_input([impl = impl_.get()] { impl->note_work(); });
+}
 void AsioRuntime::start(LoopHandler& handler) { impl_->start(handler); }
 void AsioRuntime::stop() { impl_->stop(); }
 void AsioRuntime::post(std::function<void()> task) { impl_->post(std::move(task)); }
@@ -240,6 +257,9 @@ Result<Address> AsioRuntime::listen(const Address& address, const Listener& list
   return impl_->transport.listen(address, listener, std::move(warn));
 }
 void AsioRuntime::stop_listening() { impl_->transport.stop_listening(); }
+uint64_t AsioRuntime::connections_refused(ListenerId listener) const {
+  return impl_->transport.connections_refused(listener);
+}
 
 Time AsioRuntime::now() const { return Impl::now(); }
 

@@ -11,6 +11,7 @@
 
 #include "base/executor.h"
 #include "base/loop.h"
+#include "base/metrics.h"
 #include "base/time.h"
 #include "base/transport.h"
 #include "ringkv/status.h"
@@ -36,6 +37,10 @@ class AsioRuntime final : public Clock, public Executor {
   // Before start. Like Listener::stalls, for the connections that this runtime dials.
   void set_stalls_of_dialed(Stalls stalls);
 
+  // Before start. Adds the duration of each turn, without its wait, to `durations`, which must outlive
+  // stop().
+  void time_turns(DurationHistogram& durations);
+
   // Once. The handler must outlive stop().
   void start(LoopHandler& handler);
 
@@ -56,6 +61,8 @@ class AsioRuntime final : public Clock, public Executor {
   Result<Address> listen(const Address& address, const Listener& listener,
                          std::function<void(const std::string&)> warn = {});
   void stop_listening();  // all doors; connections stay
+  // On the loop. How many connections the port has turned away.
+  uint64_t connections_refused(ListenerId listener) const;
 
   Time now() const override;
   WallMicros wall_now() const override;

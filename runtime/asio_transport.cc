@@ -297,6 +297,7 @@ struct AsioTransport::Impl {
   }
 
   void take_in(Connection& connection, std::string_view fresh) {
+    if (on_input) on_input();
     if (!connection.input.empty()) {
       connection.input.append(fresh);
       return deliver_input(connection);
@@ -435,7 +436,8 @@ struct AsioTransport::Impl {
   StreamOpener open_stream = open_plain_stream;
   Stalls stalls_of_dialed = Stalls::kEndConnection;
   std::unordered_map<ListenerId, size_t> accepted_counts;  // of open connections
-  std::vector<std::unique_ptr<AsioDoor>> doors;            // closed ones too: their connections point at them
+  std::function<void()> on_input;
+  std::vector<std::unique_ptr<AsioDoor>> doors;  // closed ones too: their connections point at them
   std::unordered_map<ConnectionId, std::unique_ptr<Connection>> connections;
   ConnectionId last_id = 0;
   std::vector<ConnectionId> dirty;     // have new output, or are to end
@@ -472,6 +474,14 @@ Result<Address> AsioTransport::listen(const Address& address, const Listener& li
 void AsioTransport::stop_listening() {
   for (const auto& door : impl_->doors) door->close();
 }
+
+uint64_t AsioTransport::connections_refused(ListenerId listener) const {
+  uint64_t refused = 0;
+  for (const auto& door : impl_->doors) refused += door->listener().id == listener ? door->refused() : 0;
+  return refused;
+}
+
+void AsioTransport::set_on_input(std::function<void()> on_input) { impl_->on_input = std::move(on_input); }
 
 void AsioTransport::flush() { impl_->flush(); }
 

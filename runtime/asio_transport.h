@@ -36,6 +36,9 @@ class AsioTransport final : public Transport {
   Result<Address> listen(const Address& address, const Listener& listener,
                          std::function<void(const std::string&)> warn);
   void stop_listening();
+  uint64_t connections_refused(ListenerId listener) const;
+  // `on_input` is called before the handler gets bytes that have just arrived.
+  void set_on_input(std::function<void()> on_input);
 
   // At the end of a turn: one write for each connection with new output.
   void flush();

@@ -277,6 +277,7 @@ void Life::on_turn_end() {
   reads_.on_turn_end();
   if (failed_ || commit_under_way_ || !store_.has_staged()) return;
   commit_under_way_ = true;
+  commit_began_at_ = environment_.clock.now();
   committing_.swap(waiting_);
   auto commit = std::make_shared<Commit>(store_.take());
   auto status = std::make_shared<Status>();
@@ -297,6 +298,7 @@ void Life::on_committed(const Commit& commit, Status status) {
     return;
   }
   ++commits_;
+  callbacks_.committed(environment_.clock.now() - commit_began_at_);
   store_.committed(commit);
   std::vector<Waiting> done = std::exchange(committing_, {});
   for (Waiting& waiting : done) {

@@ -53,6 +53,7 @@ class Life final : public DataPlane {
     std::function<bool(const Status&)> damaged;
     std::function<void(Status)>
         failed;  // the disk refused a write, or lost records: nothing more is acknowledged in this life
+    std::function<void(Duration)> committed;  // a batch is on disk, and took that long
   };
 
   Life(Environment& environment, NodeId self, const Settings& settings, OpenedStore opened,
@@ -225,6 +226,7 @@ class Life final : public DataPlane {
   std::vector<Waiting> waiting_;     // for the open batch, in order
   std::vector<Waiting> committing_;  // for the one that is being written
   bool commit_under_way_ = false;
+  Time commit_began_at_;
   LifeReads reads_;
   size_t off_loop_ = 0;  // jobs that use the engine now
   size_t reclaims_ = 0;  // under way, or waiting for a commit

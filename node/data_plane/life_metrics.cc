@@ -29,11 +29,14 @@ void add_metrics(const Life& life, Metrics& metrics) {
   metrics.counter("hints.damaged", life.hints().damaged(), "Hints that could not be read.");
   metrics.gauge("partitions.incomplete", life.wholeness().incomplete(),
                 "Partitions that are catching up and serve no reads.");
-  for (const auto& [name, value] : life.engine().statistics())
-    metrics.gauge("engine." + name, value, "A figure that the storage engine reports.");
   coordinator.statistics().add_to(metrics);
   const Moment moment = life.moment();
   life.convergence().add_to(metrics, moment.now, moment.wall_now);
+}
+
+void add_engine_metrics(const Life& life, Metrics& metrics) {
+  for (const auto& [name, value] : life.engine().statistics())
+    metrics.gauge("engine." + name, value, "A figure that the storage engine reports.");
 }
 
 }  // namespace ringkv

@@ -7,5 +7,7 @@
 namespace ringkv {
 
 void add_metrics(const Life& life, Metrics& metrics);
+// This may wait for a lock of the storage engine, so /metrics leaves it out.
+void add_engine_metrics(const Life& life, Metrics& metrics);
 
 }  // namespace ringkv

@@ -2,12 +2,14 @@
 
 namespace ringkv {
 
-Requester Doors::add_call(const ClientRequest& request, Boot boot, Time now, LocalCalls::Done done) {
-  return {.request = calls_.add(request, boot, now, std::move(done)), .door = kNoListener};
+Requester Doors::add_call(const ClientRequest& request, Boot boot, Time now, LocalCalls::Done done,
+                          const RequestTicket& ticket) {
+  return {.request = calls_.add(request, boot, now, std::move(done), ticket), .door = kNoListener};
 }
 
 void Doors::answer(const Requester& requester, const ClientReply& reply) {
   if (requester.door == kNoListener) return calls_.answer(requester.request, reply);
+  counts_.count(requester.ticket, reply.status);
   for (const auto& [listener, door] : doors_) {
     if (listener == requester.door) return door->answer(requester, reply);
   }

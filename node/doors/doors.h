@@ -13,6 +13,7 @@
 #include "base/transport.h"
 #include "node/doors/door_budget.h"
 #include "node/doors/local_calls.h"
+#include "node/doors/request_counts.h"
 
 namespace ringkv {
 
@@ -29,14 +30,17 @@ class RequestDoor : public ListenerHandler {
 
 class Doors {
  public:
-  explicit Doors(const Transport& transport) : budget_(transport) {}
+  // Each answer to a request with a ticket is counted in `counts`.
+  Doors(const Transport& transport, RequestCounts& counts)
+      : counts_(counts), budget_(transport), calls_(counts) {}
 
   // The door must stay valid as long as this object is used.
   void add(ListenerId listener, RequestDoor& door) { doors_.emplace_back(listener, &door); }
   DoorBudget& budget() { return budget_; }
 
   // Keeps the callback of a request to the given boot, and returns the address under which it is answered.
-  Requester add_call(const ClientRequest& request, Boot boot, Time now, LocalCalls::Done done);
+  Requester add_call(const ClientRequest& request, Boot boot, Time now, LocalCalls::Done done,
+                     const RequestTicket& ticket = {});
 
   void answer(const Requester& requester, const ClientReply& reply);
 
@@ -46,6 +50,7 @@ class Doors {
   void close_all(std::string_view why);
 
  private:
+  RequestCounts& counts_;
   DoorBudget budget_;
   LocalCalls calls_;
   std::vector<std::pair<ListenerId, RequestDoor*>> doors_;

@@ -8,8 +8,12 @@
 
 namespace ringkv {
 
-uint64_t LocalCalls::add(const ClientRequest& request, Boot boot, Time now, Done done) {
-  Call call{.done = std::move(done), .deadline = now + request.timeout, .is_read = is_read(request)};
+uint64_t LocalCalls::add(const ClientRequest& request, Boot boot, Time now, Done done,
+                         const RequestTicket& ticket) {
+  Call call{.done = std::move(done),
+            .deadline = now + request.timeout,
+            .ticket = ticket,
+            .is_read = is_read(request)};
   if (const auto* put = std::get_if<ClientPut>(&request.body)) {
     call.put = {put->operation, put->first_tried ? put->first_tried : boot};
     call.key = put->key;
@@ -20,7 +24,9 @@ uint64_t LocalCalls::add(const ClientRequest& request, Boot boot, Time now, Done
 
 void LocalCalls::answer(uint64_t number, const ClientReply& reply) {
   const auto call = calls_.extract(number);
-  if (!call.empty()) call.mapped().done(reply);
+  if (call.empty()) return;
+  counts_.count(call.mapped().ticket, reply.status);
+  call.mapped().done(reply);
 }
 
 void LocalCalls::give_up_overdue(Time now) { give_up(now - kGrace, "timed out without an answer"); }

@@ -12,6 +12,7 @@
 
 #include "base/client_message.h"
 #include "base/time.h"
+#include "node/doors/request_counts.h"
 
 namespace ringkv {
 
@@ -22,8 +23,10 @@ class LocalCalls {
   // Whoever serves a request answers by its deadline, and can say more.
   static constexpr Duration kGrace = std::chrono::seconds(1);
 
+  explicit LocalCalls(RequestCounts& counts) : counts_(counts) {}
+
   // Its number. `boot`: the life that is asked.
-  uint64_t add(const ClientRequest& request, Boot boot, Time now, Done done);
+  uint64_t add(const ClientRequest& request, Boot boot, Time now, Done done, const RequestTicket& ticket);
   // Nothing happens when it has been answered.
   void answer(uint64_t number, const ClientReply& reply);
 
@@ -35,6 +38,7 @@ class LocalCalls {
   struct Call {
     Done done;
     Time deadline;
+    RequestTicket ticket;
     bool is_read = false;
     OperationName put;  // zero: it is none
     std::string key;    // of a put
@@ -44,6 +48,7 @@ class LocalCalls {
 
   void give_up(Time due_by, std::string_view why);
 
+  RequestCounts& counts_;
   std::unordered_map<uint64_t, Call> calls_;
   uint64_t last_number_ = 0;
 };

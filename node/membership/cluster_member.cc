@@ -170,6 +170,12 @@ std::optional<int64_t> ClusterMember::skew_micros(NodeId node) const {
   return clock_.offset_micros(node, wall, now);
 }
 
+std::optional<Duration> ClusterMember::down_for(NodeId node) const {
+  const auto since = down_since_.find(node);
+  if (since == down_since_.end()) return std::nullopt;
+  return environment_.clock.now() - since->second;
+}
+
 template <class Call>
 void ClusterMember::with_outbox(Call call) {
   GossipOutbox outbox;
@@ -413,6 +419,11 @@ void ClusterMember::update_view() {
   }
   std::sort(view.unreachable.begin(), view.unreachable.end());
   if (view == view_) return;
+  std::erase_if(down_since_, [&view](const auto& entry) { return view.is_reachable(entry.first); });
+  for (const NodeId node : view.unreachable) {
+    // A reading of its clock shows that it has answered within the last minute.
+    if (view_.is_reachable(node) && skew_micros(node)) down_since_[node] = environment_.clock.now();
+  }
   view_ = view;
   // Who makes a quorum from now on may have just said that this node's clock is wrong.
   look_at_clock();

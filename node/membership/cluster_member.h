@@ -6,6 +6,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <set>
@@ -102,6 +103,8 @@ class ClusterMember final : private ClusterGreetings::Observer {
   RingChosen chosen_ring() const;
   // Of its clock against ours; nothing: it was not heard within a minute.
   std::optional<int64_t> skew_micros(NodeId node) const;
+  // How long it has been unreachable. Nothing if it is reachable, or if this boot did not see it go.
+  std::optional<Duration> down_for(NodeId node) const;
   bool is_forgetful() const { return older_copy_.is_forgetful(register_.electorate()); }
   // Names the voters that can't be reached, if the others are no majority. Otherwise it is empty.
   std::string lacking_voters() const;
@@ -171,6 +174,7 @@ class ClusterMember final : private ClusterGreetings::Observer {
 
   uint64_t epoch_on_disk_ = 0;
   ClusterView view_;
+  std::map<NodeId, Time> down_since_;
   std::vector<NodeId> others_;  // members of the ring, without this node
   std::set<NodeId> behind_;     // welcomed this node by an older ring
   Time ticks_at_{};

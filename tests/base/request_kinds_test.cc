@@ -32,7 +32,7 @@ TEST(RequestKinds, EachOtherRoleMayAskForItsKindsAlone) {
   Names monitor = permitted_for(Role::kMonitor);
   monitor.erase("stats");  // depends on its flag; see below
   EXPECT_EQ(monitor, (Names{"routing", "hints", "lag", "transfers", "status", "ring", "partition-sizes",
-                            "bucket-list", "plan-show"}));
+                            "history", "bucket-list", "plan-show"}));
 }
 
 TEST(RequestKinds, AFlagCanChangeTheEffectAndTheRole) {

@@ -81,6 +81,7 @@ constexpr NamedPlant kPlants[] = {
     {"use-feature-early", Plant::kUseFeatureEarly, "a feature is recorded though a member lacks it", false},
     {"found-over-member", Plant::kFoundOverMember, "a founder ignores members that dial its address", false},
     {"found-despite-silence", Plant::kFoundDespiteSilence, "a silent address counts as empty", false},
+    {"count-forwarded-put", Plant::kCountForwardedPut, "an owner counts a forwarded put again", false},
 };
 
 }  // namespace

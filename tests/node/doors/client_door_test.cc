@@ -81,7 +81,8 @@ class ClientDoorTranscript : public testing::Test, private RequestService {
   WireCodec codec;
   Result<Welcome> welcome = Welcome{.node = NodeId{1}, .name = "n1", .boot = Boot{1}};
   std::vector<Requester> asked;
-  Doors doors{transport};
+  RequestCounts counts{clock};
+  Doors doors{transport, counts};
   ClientDoor door;
 };
 

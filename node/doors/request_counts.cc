@@ -1,0 +1,94 @@
+#include "node/doors/request_counts.h"
+
+#include <optional>
+#include <string>
+#include <variant>
+
+#include "base/listeners.h"
+
+namespace ringkv {
+namespace {
+
+// Each list of labels is in the order of its enumeration.
+enum CountedDoor : uint8_t { kCountedClient, kCountedHttp, kCountedEmbedded };
+constexpr std::array kDoorLabels = {"client", "http", "embedded"};
+enum CountedOp : uint8_t { kCountedGet, kCountedPut, kCountedDelete, kCountedScan };
+constexpr std::array kOpLabels = {"get", "put", "delete", "scan"};
+enum CountedOutcome : uint8_t { kCountedOk, kCountedFailed, kCountedUnknown };
+constexpr std::array kOutcomeLabels = {"ok", "failed", "unknown"};
+
+CountedDoor counted_door(ListenerId door) {
+  if (door == kClientListener.id) return kCountedClient;
+  return door == kHttpListener.id ? kCountedHttp : kCountedEmbedded;
+}
+
+std::optional<CountedOp> counted_op(const ClientRequest& request) {
+  if (std::holds_alternative<ClientGet>(request.body)) return kCountedGet;
+  if (const auto* put = std::get_if<ClientPut>(&request.body))
+    return put->tombstone ? kCountedDelete : kCountedPut;
+  if (std::holds_alternative<ClientScan>(request.body)) return kCountedScan;
+  return std::nullopt;
+}
+
+}  // namespace
+
+RequestTicket RequestCounts::ticket_for(const Caller& caller, const ClientRequest& request) const {
+  const std::optional<CountedOp> op = counted_op(request);
+  if (!op) return {};
+  return {.series = static_cast<uint8_t>(1 + counted_door(caller.door) * kOps + *op),
+          .arrived_at = clock_.now()};
+}
+
+void RequestCounts::count(const RequestTicket& ticket, const Status& outcome) {
+  if (ticket.series == 0) return;
+  const size_t series = ticket.series - 1U;
+  durations_[series % kOps].add(clock_.now() - ticket.arrived_at);
+  if (outcome.ok()) {
+    ++requests_[series][kCountedOk];
+    return;
+  }
+  ++requests_[series][outcome.code() == StatusCode::kUnknownOutcome ? kCountedUnknown : kCountedFailed];
+  // A later release may answer a forwarded put with a code that this one doesn't know.
+  if (const auto code = static_cast<size_t>(outcome.code()); code < kCodes) ++errors_[code];
+}
+
+HistorySample RequestCounts::totals() const {
+  HistorySample totals;
+  for (size_t series = 0; series < requests_.size(); ++series) {
+    const uint64_t errors = requests_[series][kCountedFailed] + requests_[series][kCountedUnknown];
+    const uint64_t requests = requests_[series][kCountedOk] + errors;
+    totals.requests += requests;
+    totals.errors += errors;
+    if (series % kOps == kCountedGet) totals.gets += requests;
+    if (series % kOps == kCountedPut) totals.puts += requests;
+  }
+  totals.durations.resize(durations_.front().counts().size());
+  for (const DurationHistogram& of_op : durations_) {
+    for (size_t bucket = 0; bucket < totals.durations.size(); ++bucket)
+      totals.durations[bucket] += of_op.counts()[bucket];
+  }
+  return totals;
+}
+
+void RequestCounts::add_to(Metrics& metrics) const {
+  for (size_t series = 0; series < requests_.size(); ++series) {
+    for (size_t outcome = 0; outcome < kOutcomes; ++outcome) {
+      metrics
+          .counter("ringkv_requests_total", requests_[series][outcome],
+                   "Requests that clients asked of this node.")
+          .labels = {{"door", kDoorLabels.at(series / kOps)},
+                     {"op", kOpLabels.at(series % kOps)},
+                     {"outcome", kOutcomeLabels.at(outcome)}};
+    }
+  }
+  for (size_t code = 1; code < kCodes; ++code) {
+    metrics.counter("ringkv_request_errors_total", errors_[code], "Requests that ended with an error.")
+        .labels = {{"code", std::string(name_of(static_cast<StatusCode>(code)))}};
+  }
+  for (size_t op = 0; op < kOps; ++op) {
+    metrics.histogram("ringkv_request_duration_seconds", {{"op", kOpLabels.at(op)}}, durations_[op],
+                      "Time from a request's arrival to its answer.");
+  }
+}
+
+}  // namespace ringkv

@@ -1,0 +1,45 @@
+// Counts the gets, puts, deletes and scans that clients ask of this node, for as long as the process lives.
+// A request that another member has forwarded is not counted, so the nodes' counts add up to the cluster's.
+//
+// All calls happen on the loop thread.
+#pragma once
+
+#include <array>
+#include <cstddef>
+#include <cstdint>
+
+#include "base/client_message.h"
+#include "base/metrics.h"
+#include "base/principal.h"
+#include "base/requester.h"
+#include "base/time.h"
+
+namespace ringkv {
+
+class RequestCounts {
+ public:
+  explicit RequestCounts(const Clock& clock) : clock_(clock) {}
+
+  // Call when a request arrives. The ticket of any other kind of request counts nothing.
+  RequestTicket ticket_for(const Caller& caller, const ClientRequest& request) const;
+  // Call once, when the request is answered.
+  void count(const RequestTicket& ticket, const Status& outcome);
+
+  // All requests so far. Its durations have every bucket.
+  HistorySample totals() const;
+  // Adds the metrics under the names that /metrics gives them.
+  void add_to(Metrics& metrics) const;
+
+ private:
+  static constexpr size_t kDoors = 3;
+  static constexpr size_t kOps = 4;
+  static constexpr size_t kOutcomes = 3;
+  static constexpr size_t kCodes = static_cast<size_t>(StatusCode::kOutOfSpace) + 1;
+
+  const Clock& clock_;
+  std::array<std::array<uint64_t, kOutcomes>, kDoors * kOps> requests_{};  // by series, then by outcome
+  std::array<uint64_t, kCodes> errors_{};
+  std::array<DurationHistogram, kOps> durations_{};
+};
+
+}  // namespace ringkv

@@ -1,0 +1,45 @@
+// The metrics of /metrics. Most are figures of `kvctl stats` under another name. Those start at zero whenever
+// the store is reopened, so this class keeps the counts of earlier boots and adds them.
+//
+// All calls happen on the loop thread.
+#pragma once
+
+#include <string>
+
+#include "base/metrics.h"
+#include "base/time.h"
+#include "node/data_plane/life.h"
+#include "node/membership/cluster_member.h"
+#include "node/monitoring/partition_census.h"
+#include "ringkv/admin.h"
+#include "storage/engine/data_directory.h"
+
+namespace ringkv {
+
+// What monitoring sees of a node at one moment.
+struct NodeSight {
+  const Identity& identity;
+  const Life* life = nullptr;             // nullptr while the store is closed
+  const ClusterMember* member = nullptr;  // nullptr without a life, and after a failed start
+  std::string why_not_ready;              // empty if it is ready
+  bool is_out_of_space = false;           // its store is closed because the disk is full
+};
+
+class MetricsPage {
+ public:
+  void on_committed(Duration took) { commit_durations_.add(took); }
+  // Call before a life is destroyed.
+  void keep_counts_of(const Life& life);
+
+  // `lasting` has the statistics of the node's parts that outlive a boot.
+  void add_to(Metrics& metrics, const NodeSight& node, Statistics lasting);
+
+ private:
+  void add_ring(Metrics& metrics, const NodeSight& node);
+
+  Statistics earlier_counts_;
+  DurationHistogram commit_durations_;
+  PartitionCensus census_;
+};
+
+}  // namespace ringkv

@@ -1,0 +1,51 @@
+// Serves /healthz, /readyz, /metrics and /v1/history, and keeps what they show. It lives as long as its node,
+// so the first three answer whatever state the store is in.
+//
+// All calls happen on the loop thread.
+#pragma once
+
+#include <functional>
+
+#include "base/admin_requests.h"
+#include "base/metrics.h"
+#include "base/time.h"
+#include "node/doors/http/http_routes.h"
+#include "node/doors/http/member_gathering.h"
+#include "node/doors/request_counts.h"
+#include "node/monitoring/metrics_page.h"
+#include "node/monitoring/request_history.h"
+
+namespace ringkv {
+
+class Monitor {
+ public:
+  struct Sources {
+    const Clock& clock;
+    const RequestCounts& requests;
+    std::function<NodeSight()> node;
+    std::function<Statistics()> lasting_statistics;  // of the node's parts that outlive a boot
+    std::function<void(Metrics&)> add_host_metrics;  // of the process and its event loop; may be empty
+  };
+
+  // Adds the routes, which must not be used after this object is gone.
+  Monitor(Sources sources, HttpRoutes& routes);
+  Monitor(const Monitor&) = delete;
+  Monitor& operator=(const Monitor&) = delete;
+
+  void on_tick(Time now) { history_.on_tick({now, sources_.clock.wall_now()}); }
+  MetricsPage& page() { return page_; }
+
+  Metrics metrics();
+  HistoryReport history();
+
+ private:
+  void serve_readiness(const HttpCallPtr& call);
+
+  const Sources sources_;
+  MetricsPage page_;
+  RequestHistory history_;
+  SharedResponse quorum_response_;
+  SharedResponse history_response_;
+};
+
+}  // namespace ringkv
