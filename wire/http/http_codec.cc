@@ -1,5 +1,6 @@
 #include "wire/http/http_codec.h"
 
+#include <algorithm>
 #include <boost/beast/core/buffers_range.hpp>
 #include <boost/beast/http/empty_body.hpp>
 #include <boost/beast/http/parser.hpp>
@@ -33,6 +34,9 @@ Status malformed_http(const error_code& error) {
   if (error == http::error::header_limit) return header_too_large();
   if (error == http::error::bad_method)
     return invalid_argument("this is not HTTP: this port takes plain HTTP/1.1, without TLS");
+  if (error == http::error::bad_version || error == http::error::bad_target)
+    return invalid_argument(
+        "the request line must be METHOD TARGET HTTP/1.1 and end with CRLF; write a blank in a URL as %20");
   if (error == http::error::bad_content_length || error == http::error::bad_transfer_encoding)
     return invalid_argument("a request needs either one valid Content-Length or Transfer-Encoding: chunked");
   return invalid_argument(cat("the request is not valid HTTP/1.1: ", error.message()));
@@ -85,11 +89,8 @@ Result<size_t> HttpRequestParser::read(std::string_view bytes) {
 
 Result<size_t> HttpRequestParser::read_header(std::string_view bytes) {
   auto& parser = *beast_->parser;
-  // Some clients send an empty line after a body.
-  size_t used = parser.got_some() ? 0 : std::min(bytes.find_first_not_of("\r\n"), bytes.size());
   error_code error;
-  if (used < bytes.size())
-    used += parser.put(boost::asio::buffer(bytes.data() + used, bytes.size() - used), error);
+  const size_t used = parser.put(boost::asio::buffer(bytes.data(), bytes.size()), error);
   if (error && error != http::error::need_more) return malformed_http(error);
   // Beast's own limit applies to the request line and to the headers separately.
   if (header_bytes_ + (parser.is_header_done() ? used : bytes.size()) > kHttpHeaderBytesMax)
@@ -121,6 +122,8 @@ Status HttpRequestParser::copy_header() {
 
 Result<size_t> HttpRequestParser::read_body(std::string_view bytes) {
   auto& parser = *beast_->parser;
+  // Beast doesn't limit a chunk's size line or the trailers, and it throws on a trailer of 64 KiB.
+  if (parser.chunked()) bytes = bytes.substr(0, kHttpHeaderBytesMax);
   std::string& body = parser.get().body();
   error_code error;
   body.swap(request_.body);
@@ -129,7 +132,7 @@ Result<size_t> HttpRequestParser::read_body(std::string_view bytes) {
   if (error && error != http::error::need_more) return malformed_http(error);
   if (parser.is_done()) {
     stage_ = Stage::kDone;
-  } else if (bytes.size() - used > kHttpHeaderBytesMax) {
+  } else if (used == 0 && bytes.size() == kHttpHeaderBytesMax) {
     return invalid_argument(
         cat("a chunk's size line and the trailers may take at most ", human_bytes(kHttpHeaderBytesMax)));
   }

@@ -25,9 +25,9 @@ class HttpRequestParser {
   HttpRequestParser();
   ~HttpRequestParser();
 
-  // Returns how many bytes it has used; the rest must be offered again. It stops at the end of the header, so
-  // that the caller can judge that first. It doesn't limit the body: the caller watches request().body.
-  // TOO_LARGE is for the header, and INVALID_ARGUMENT for anything malformed.
+  // Returns how many bytes it has used; the rest must be offered again, at once if it has used any. It stops
+  // at the end of the header, so that the caller can judge that first. It doesn't limit the body: the caller
+  // watches request().body. TOO_LARGE is for the header, and INVALID_ARGUMENT for anything malformed.
   Result<size_t> read(std::string_view bytes);
 
   Stage stage() const { return stage_; }

@@ -60,11 +60,21 @@ Result<HttpBatchRun::Operation> batch_operation_from(const nlohmann::json& objec
   return op == "get" ? HttpBatchRun::Operation(std::move(get)) : HttpBatchRun::Operation(std::move(put));
 }
 
+Status check_batch_headers(const HttpRequest& request) {
+  if (request.header("ringkv-context") != nullptr)
+    return invalid_argument("a batch takes no Ringkv-Context: give each write its own field context");
+  if (request.header("ringkv-operation-id") != nullptr)
+    return invalid_argument(
+        "a batch takes no Ringkv-Operation-Id: repeat each write by itself, with PUT or DELETE");
+  return check_unsupported_headers(request);
+}
+
 // If one operation is malformed, none runs.
 Result<std::vector<HttpBatchRun::Operation>> batch_operations_of(HttpCall& call) {
   const ClientGet get = read_settings_of(call.parameters);
   const ClientPut put = write_settings_of(call.parameters);
   if (!call.parameters.status().ok()) return call.parameters.status();
+  if (Status status = check_batch_headers(call.request); !status.ok()) return status;
   const Result<nlohmann::json> body = parse_json_body(std::exchange(call.request.body, {}));
   if (!body.ok()) return body.status();
   JsonFields fields(*body, "the body", {"ops"});
@@ -85,13 +95,13 @@ Result<std::vector<HttpBatchRun::Operation>> batch_operations_of(HttpCall& call)
 
 }  // namespace
 
-void add_batch_route(HttpRoutes& routes, const std::shared_ptr<KeyOperations>& operations,
-                     const Clock& clock) {
-  const auto handle = [operations, &clock](const HttpCallPtr& call) {
+void add_batch_route(HttpRoutes& routes, const std::shared_ptr<KeyOperations>& operations, const Clock& clock,
+                     DoorBudget& budget) {
+  const auto handle = [operations, &clock, &budget](const HttpCallPtr& call) {
     const Duration timeout = call->timeout();
     Result<std::vector<HttpBatchRun::Operation>> batch = batch_operations_of(*call);
     if (call->failed(batch.status())) return;
-    std::make_shared<HttpBatchRun>(call, operations, clock, *std::move(batch), timeout)->run();
+    std::make_shared<HttpBatchRun>(call, operations, clock, budget, *std::move(batch), timeout)->run();
   };
   // The node checks the role of each write.
   routes.add({.method = "POST",

@@ -5,6 +5,7 @@
 #include <memory>
 
 #include "base/time.h"
+#include "node/doors/door_budget.h"
 #include "node/doors/http/http_routes.h"
 #include "node/doors/http/key_operations.h"
 
@@ -13,7 +14,7 @@ namespace ringkv {
 inline constexpr size_t kBatchOperationsMax = 1'000;
 inline constexpr size_t kBatchBytesMax = size_t{32} << 20;
 
-void add_batch_route(HttpRoutes& routes, const std::shared_ptr<KeyOperations>& operations,
-                     const Clock& clock);
+void add_batch_route(HttpRoutes& routes, const std::shared_ptr<KeyOperations>& operations, const Clock& clock,
+                     DoorBudget& budget);
 
 }  // namespace ringkv

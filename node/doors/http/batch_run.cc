@@ -13,16 +13,20 @@ namespace {
 constexpr size_t kBatchWritesUnderWayMax = 128;
 constexpr size_t kBatchGetsUnderWayMax = 16;
 
-HttpResponse answer_too_large() {
-  return error_response(too_large(cat("the gets of a batch may return at most ",
-                                      human_bytes(kBatchAnswerBytesMax), ": ask for this key again")));
+Status answer_too_large() {
+  return too_large(cat("the gets of a batch may return at most ", human_bytes(kBatchAnswerBytesMax),
+                       ": ask for this key again"));
 }
 
 }  // namespace
 
 HttpBatchRun::HttpBatchRun(HttpCallPtr call, std::shared_ptr<KeyOperations> keys, const Clock& clock,
-                           std::vector<Operation> operations, Duration timeout)
-    : call_(std::move(call)), keys_(std::move(keys)), clock_(clock), deadline_(clock.now() + timeout) {
+                           DoorBudget& budget, std::vector<Operation> operations, Duration timeout)
+    : call_(std::move(call)),
+      keys_(std::move(keys)),
+      clock_(clock),
+      budget_(budget),
+      deadline_(clock.now() + timeout) {
   for (Operation& operation : operations) steps_.push_back({.operation = std::move(operation)});
   std::map<std::string_view, size_t> last_step_of;
   for (size_t i = 0; i < steps_.size(); ++i) {
@@ -63,8 +67,13 @@ void HttpBatchRun::start(size_t index) {
   if (left <= Duration())
     return done(error_response(unavailable("not started, because the batch has timed out")));
   if (auto* get = std::get_if<ClientGet>(&step.operation)) {
-    if (answer_bytes_ > kBatchAnswerBytesMax) return done(answer_too_large());
-    return KeyOperations::get(*call_, std::move(*get), left, KeyOperations::Format::kJson, done);
+    if (answer_bytes_ > kBatchAnswerBytesMax) return done(error_response(answer_too_large()));
+    // `done` keeps this object alive.
+    const auto admit_result = [this, key_bytes = get->key.size()](const GetResult& got) {
+      return admit(key_bytes, got);
+    };
+    return KeyOperations::get(*call_, std::move(*get), left, KeyOperations::Format::kJson, done,
+                              admit_result);
   }
   // The earlier write may still be applied, and would then replace this one.
   if (step.follows_unknown_write)
@@ -73,12 +82,28 @@ void HttpBatchRun::start(size_t index) {
   keys_->write(*call_, std::get<ClientPut>(std::move(step.operation)), left, done);
 }
 
+// Counts a get's result as base64. The document has the key twice.
+Status HttpBatchRun::admit(size_t key_bytes, const GetResult& got) {
+  if (!got.found()) return {};
+  size_t bytes = 2 * key_bytes + got.context.bytes().size();
+  for (const std::string& value : got.values) bytes += value.size();
+  bytes += bytes / 3;
+  if (answer_bytes_ + bytes > kBatchAnswerBytesMax) {
+    answer_bytes_ += bytes;  // The remaining gets are not even started.
+    return answer_too_large();
+  }
+  if (answer_bytes_ + bytes > DoorBudget::kSmallBytesMax) {
+    if (!budget_.reserve_upload(bytes))
+      return overloaded(cat(human_bytes(budget_.upload_bytes()),
+                            " of unfinished requests are buffered: ask for this key again"));
+    reserved_bytes_ += bytes;
+  }
+  answer_bytes_ += bytes;
+  return {};
+}
+
 void HttpBatchRun::on_result(size_t index, HttpResponse response) {
   Step& step = steps_[index];
-  if (std::holds_alternative<ClientGet>(step.operation) && response.status == 200) {
-    answer_bytes_ += response.body.size();
-    if (answer_bytes_ > kBatchAnswerBytesMax) response = answer_too_large();
-  }
   // Each body is a JSON object with fields. The status goes in front of them.
   step.result = R"({"status":)" + std::to_string(response.status) + ',';
   if (response.status == 404) {
@@ -96,6 +121,7 @@ void HttpBatchRun::on_result(size_t index, HttpResponse response) {
 }
 
 void HttpBatchRun::respond() const {
+  budget_.release_upload(reserved_bytes_);
   HttpResponse response{.body = R"({"results":[)"};
   for (const Step& step : steps_) {
     if (&step != &steps_.front()) response.body += ',';

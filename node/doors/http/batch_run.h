@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "base/time.h"
+#include "node/doors/door_budget.h"
 #include "node/doors/http/http_call.h"
 #include "node/doors/http/key_operations.h"
 
@@ -22,7 +23,7 @@ class HttpBatchRun : public std::enable_shared_from_this<HttpBatchRun> {
   using Operation = std::variant<ClientGet, ClientPut>;
 
   // The timeout is for the whole batch.
-  HttpBatchRun(HttpCallPtr call, std::shared_ptr<KeyOperations> keys, const Clock& clock,
+  HttpBatchRun(HttpCallPtr call, std::shared_ptr<KeyOperations> keys, const Clock& clock, DoorBudget& budget,
                std::vector<Operation> operations, Duration timeout);
 
   // Responds to the call when all operations have their results.
@@ -38,18 +39,21 @@ class HttpBatchRun : public std::enable_shared_from_this<HttpBatchRun> {
 
   bool has_room_for(const Step& step) const;
   void start(size_t index);
+  Status admit(size_t key_bytes, const GetResult& got);
   void on_result(size_t index, HttpResponse response);
   void respond() const;
 
   const HttpCallPtr call_;
   const std::shared_ptr<KeyOperations> keys_;
   const Clock& clock_;
+  DoorBudget& budget_;
   const Time deadline_;
   std::vector<Step> steps_;
   std::deque<size_t> ready_;
   size_t under_way_ = 0;
   size_t answer_bytes_ = 0;
-  bool running_ = false;  // A result can come from within start().
+  size_t reserved_bytes_ = 0;  // in the budget, for the results that wait for the others
+  bool running_ = false;       // A result can come from within start().
 };
 
 }  // namespace ringkv

@@ -1,8 +1,11 @@
 #include "node/doors/http/http_connection.h"
 
 #include <algorithm>
+#include <optional>
+#include <string>
 #include <utility>
 
+#include "base/data_requests.h"
 #include "base/text.h"
 #include "node/doors/http/http_errors.h"
 
@@ -13,6 +16,7 @@ namespace {
 // bytes again when the responses have left.
 constexpr int kRequestsPerTurnMax = 32;
 constexpr size_t kClosingBytesMax = size_t{64} << 10;
+constexpr size_t kCheaplyMovedBytesMax = size_t{16} << 10;
 
 bool expects_continue(const HttpRequest& request) {
   const std::string* expect = request.header("expect");
@@ -38,12 +42,24 @@ HttpResponse too_slow(std::string_view message) {
 HttpConnection::HttpConnection(Shared& shared, ConnectionId id, Caller caller)
     : shared_(shared), id_(id), caller_(std::move(caller)), deadline_(shared.node.clock.now() + kIdleMax) {}
 
+// The transport moves the rest of its input whenever some is used. Doing that for each request of a long
+// pipeline would take quadratic time, so used bytes are reported once they are a fair share of the input.
 size_t HttpConnection::on_bytes(std::string_view available) {
+  held_bytes_ = 0;
+  served_bytes_ += serve(available.substr(served_bytes_));
+  if (held_bytes_ > kCheaplyMovedBytesMax && served_bytes_ < held_bytes_ / 16) return 0;
+  return std::exchange(served_bytes_, 0);
+}
+
+size_t HttpConnection::serve(std::string_view available) {
   size_t used = 0;
   for (int requests = 0; used < available.size();) {
     if (state_ == State::kDraining || state_ == State::kEnded || drops_input_) return available.size();
     if (state_ == State::kAnswering) return used + hold_input(available.size() - used);
     if (state_ == State::kIdle) {
+      // Some clients send an empty line after a body. It doesn't begin a request.
+      used = std::min(available.find_first_not_of("\r\n", used), available.size());
+      if (used == available.size()) break;
       if (++requests > kRequestsPerTurnMax || shared_.node.transport.unsent_bytes(id_) > kUnsentBytesMax)
         return used + hold_input(available.size() - used);
       framing_ = {};
@@ -53,6 +69,7 @@ size_t HttpConnection::on_bytes(std::string_view available) {
     if (taken == 0 && (state_ == State::kHeader || state_ == State::kBody)) break;
     used += taken;
   }
+  if (state_ == State::kIdle || state_ == State::kHeader) reserve(0);
   return used;
 }
 
@@ -104,8 +121,8 @@ void HttpConnection::on_body_grown() {
       return refuse_and_close(error_response(status));
   }
   if (!reserve(bytes)) {
-    refuse_and_close(error_response(overloaded(cat(human_bytes(shared_.node.budget.upload_bytes()),
-                                                   " of unfinished requests are buffered: try again"))));
+    refuse_for_now(error_response(overloaded(cat(human_bytes(shared_.node.budget.upload_bytes()),
+                                                 " of unfinished requests are buffered: try again"))));
   }
 }
 
@@ -114,7 +131,8 @@ void HttpConnection::dispatch() {
   state_ = State::kAnswering;
   if (const auto* refusal = std::get_if<HttpResponse>(&verdict_)) return respond(*refusal);
   auto& match = std::get<HttpMatch>(verdict_);
-  // The body stays in the budget until the response, because a batch holds its values for that long.
+  // The body stays in the budget until the response, because a batch holds its values for that long, even
+  // if the client hangs up.
   answered_body_bytes_ = request.body.size();
   match.route->handle(std::make_shared<HttpCall>(
       HttpCall{.request = std::move(request),
@@ -122,14 +140,18 @@ void HttpConnection::dispatch() {
                .parameters = std::move(match.parameters),
                .caller = caller_,
                .service = &shared_.node.service,
-               .on_response = [connection = weak_from_this()](const HttpResponse& response) {
-                 if (const auto alive = connection.lock()) alive->respond(response);
+               .on_response = [connection = shared_from_this()](const HttpResponse& response) {
+                 connection->respond(response);
                }}));
 }
 
 // The transport keeps pipelined requests until their turn comes. Returns how many bytes to drop instead.
 size_t HttpConnection::hold_input(size_t bytes) {
-  if (reserve(answered_body_bytes_ + bytes)) return 0;
+  if (reserve(answered_body_bytes_ + bytes)) {
+    held_bytes_ = bytes;
+    return 0;
+  }
+  reserve(answered_body_bytes_);
   drops_input_ = true;
   if (state_ == State::kIdle) enter(State::kDraining, kIdleMax);
   return bytes;
@@ -138,6 +160,7 @@ size_t HttpConnection::hold_input(size_t bytes) {
 // Makes `bytes` the amount that this connection has in the budget. A small amount is always allowed.
 bool HttpConnection::reserve(size_t bytes) {
   if (bytes <= DoorBudget::kSmallBytesMax) bytes = 0;
+  if (bytes == reserved_bytes_) return true;
   shared_.node.budget.release_upload(std::exchange(reserved_bytes_, 0));
   if (!shared_.node.budget.reserve_upload(bytes)) return false;
   reserved_bytes_ = bytes;
@@ -145,6 +168,8 @@ bool HttpConnection::reserve(size_t bytes) {
 }
 
 void HttpConnection::respond(const HttpResponse& response) {
+  answered_body_bytes_ = 0;
+  reserve(held_bytes_);
   if (state_ == State::kEnded) return;
   HttpSurroundings& node = shared_.node;
   // The response to a write must not be replaced, because it tells the outcome.
@@ -153,8 +178,6 @@ void HttpConnection::respond(const HttpResponse& response) {
         error_response(overloaded(cat(human_bytes(node.budget.unsent_bytes()),
                                       " of replies are waiting for clients to read them: try again"))));
   }
-  answered_body_bytes_ = 0;
-  reserve(0);
   if (drops_input_) framing_.keep_alive = false;
   write_http_response(response, framing_, node.transport.output(id_));
   unsent_bytes_ = node.transport.unsent_bytes(id_);
@@ -169,6 +192,18 @@ void HttpConnection::refuse_and_close(const HttpResponse& refusal) {
   parser_.take();
   framing_.keep_alive = false;
   respond(refusal);
+}
+
+// The refusal says that nothing was written. That is not known of a write that repeats an earlier one.
+void HttpConnection::refuse_for_now(const HttpResponse& refusal) {
+  const std::string* id = parser_.request().header("ringkv-operation-id");
+  const std::optional<OperationName> name = id == nullptr ? std::nullopt : operation_name_from(*id);
+  if (!name) return refuse_and_close(refusal);
+  const Status status = unknown_outcome(
+      "it may have been written before, and the node could not receive this repetition: repeat it again");
+  HttpResponse response = error_response(status.with_operation_id(to_text(*name)));
+  response.headers.push_back({"Ringkv-Operation-Id", to_text(*name)});
+  refuse_and_close(response);
 }
 
 void HttpConnection::enter(State state, Duration patience) {
@@ -188,7 +223,7 @@ void HttpConnection::check_time(Time now, Duration stalled) {
   if (state_ != State::kBody) return end();
   const size_t bytes = parser_.request().body.size();
   if (bytes - std::exchange(body_bytes_before_window_, bytes) < kBodyBytesPerSecondMin * kBodyWindow.count())
-    return refuse_and_close(
+    return refuse_for_now(
         too_slow(cat("the body arrived at less than ", human_bytes(kBodyBytesPerSecondMin), " a second")));
   deadline_ = now + kBodyWindow;
 }
@@ -207,7 +242,8 @@ void HttpConnection::end() {
 
 void HttpConnection::release() {
   state_ = State::kEnded;
-  reserve(0);
+  held_bytes_ = 0;
+  reserve(answered_body_bytes_);
   shared_.on_ended(id_);
 }
 

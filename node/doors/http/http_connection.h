@@ -75,6 +75,7 @@ class HttpConnection : public std::enable_shared_from_this<HttpConnection> {
     kEnded,
   };
 
+  size_t serve(std::string_view available);
   size_t read(std::string_view available);
   void on_header();
   void on_body_grown();
@@ -83,6 +84,7 @@ class HttpConnection : public std::enable_shared_from_this<HttpConnection> {
   bool reserve(size_t bytes);
   void respond(const HttpResponse& response);
   void refuse_and_close(const HttpResponse& refusal);
+  void refuse_for_now(const HttpResponse& refusal);
   void enter(State state, Duration patience);
 
   Shared& shared_;
@@ -96,6 +98,8 @@ class HttpConnection : public std::enable_shared_from_this<HttpConnection> {
   std::variant<HttpMatch, HttpResponse> verdict_;  // on the present request's header
   size_t reserved_bytes_ = 0;                      // in the budget
   size_t answered_body_bytes_ = 0;
+  size_t held_bytes_ = 0;     // of pipelined requests that wait in the transport
+  size_t served_bytes_ = 0;   // at the start of the transport's input, which has not been told of them yet
   bool drops_input_ = false;  // There was no room for it, so this connection ends after its present response.
   size_t body_bytes_before_window_ = 0;
   size_t unsent_bytes_ = 0;  // when it was last checked

@@ -28,7 +28,7 @@ HttpDoor::HttpDoor(const HttpSurroundings& node, const std::vector<std::string>&
   };
   const auto operations = std::make_shared<KeyOperations>(node.random);
   add_key_routes(routes(), operations);
-  add_batch_route(routes(), operations, node.clock);
+  add_batch_route(routes(), operations, node.clock, node.budget);
   const auto reports = std::make_shared<SharedReports>(node.clock);
   add_report_routes(routes(), reports);
   add_bucket_routes(routes());

@@ -29,6 +29,12 @@ std::variant<HttpMatch, HttpResponse> checked_match(const HttpRoute& route, cons
   if (route.body == HttpRoute::Body::kJson && lacks_json_type(request))
     return error_response(415, name_of(StatusCode::kInvalidArgument),
                           "this route needs Content-Type: application/json");
+  // A get would return the compressed bytes without saying so.
+  const std::string* encoding = request.header("content-encoding");
+  if (route.body != HttpRoute::Body::kNone && encoding != nullptr && lower_case(*encoding) != "identity")
+    return error_response(
+        415, name_of(StatusCode::kInvalidArgument),
+        cat("Content-Encoding ", display_key(*encoding), " isn't supported: send the body without it"));
   if (const Status status = check_body_bytes(route, request.body_bytes.value_or(0)); !status.ok())
     return error_response(status);
   Result<std::string> tail = percent_decoded(encoded_tail);

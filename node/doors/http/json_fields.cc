@@ -21,9 +21,14 @@ std::string parser_message(std::string_view what) {
 
 Result<nlohmann::json> parse_json_body(std::string_view body) {
   if (without_blanks(body).empty()) return nlohmann::json::object();
+  // The parser would take a zero byte for the end of the body.
+  if (body.find('\0') != std::string_view::npos)
+    return invalid_argument(
+        "the body isn't valid JSON in UTF-8: it has zero bytes, as UTF-16 or compressed data do");
   using Event = nlohmann::json::parse_event_t;
   size_t values = 0;
   std::vector<std::vector<std::string>> names(kJsonDepthMax + 2);  // of the open object at each depth
+  std::vector<size_t> elements(kJsonDepthMax + 2);  // of the open array or object at each depth
   // The parser's callback can stop it only by throwing.
   const auto check = [&](int level, Event event, const nlohmann::json& parsed) {
     const auto depth = static_cast<size_t>(level);
@@ -37,8 +42,12 @@ Result<nlohmann::json> parse_json_body(std::string_view body) {
       if (names[depth].size() == kFieldsMax)
         throw invalid_argument(cat("an object has more than ", kFieldsMax, " fields"));
       names[depth].push_back(name);
-    } else if (event != Event::object_end && event != Event::array_end && ++values > kJsonValuesMax) {
-      throw too_large(cat("the body has more than ", kJsonValuesMax, " JSON values; split it"));
+    } else if (event != Event::object_end && event != Event::array_end) {
+      if (++values > kJsonValuesMax)
+        throw too_large(cat("the body has more than ", kJsonValuesMax, " JSON values; split it"));
+      if (++elements[depth] > kJsonArrayElementsMax)
+        throw too_large("an array has too many elements: a batch or a plan takes at most 1000");
+      elements[depth + 1] = 0;
     }
     if (event == Event::object_start) names[depth + 1].clear();
     return true;

@@ -16,6 +16,8 @@ namespace ringkv {
 // These limits keep a body of many tiny values from taking far more memory than its bytes.
 inline constexpr size_t kJsonDepthMax = 8;
 inline constexpr size_t kJsonValuesMax = 20'000;
+// After each object, the parser looks through the whole array around it, which takes quadratic time.
+inline constexpr size_t kJsonArrayElementsMax = 2'000;
 
 // An empty body counts as {}. A field that an object has twice is an error.
 Result<nlohmann::json> parse_json_body(std::string_view body);

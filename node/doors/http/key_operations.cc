@@ -105,6 +105,19 @@ Result<std::string> context_from_text(std::string_view text) {
   return *std::move(context);
 }
 
+// To ignore one of these headers would do something else than the client has asked for.
+Status check_unsupported_headers(const HttpRequest& request) {
+  for (const char* name : {"If-Match", "If-None-Match", "If-Unmodified-Since"}) {
+    if (request.header(lower_case(name)) == nullptr) continue;
+    return invalid_argument(cat(name,
+                                " promises compare-and-set, which ringkv doesn't have: send the "
+                                "Ringkv-Context of a get to replace exactly what you have seen"));
+  }
+  if (request.header("content-range") != nullptr)
+    return invalid_argument("Content-Range isn't supported: a value is written whole");
+  return {};
+}
+
 ClientPut write_settings_of(Parameters& parameters) {
   ClientPut put{.bucket = parameters.text("bucket").value_or(""),
                 .w = replica_count(parameters, "w"),
@@ -122,12 +135,15 @@ HttpResponse key_error_response(const Status& status) {
   return error_response(status.code() == StatusCode::kNotFound ? invalid_argument(status.message()) : status);
 }
 
-void KeyOperations::get(const HttpCall& call, ClientGet get, Duration timeout, Format format,
-                        Respond respond) {
-  auto done = [key = get.key, bucket = get.bucket, format, respond = std::move(respond)](ClientReply reply) {
+void KeyOperations::get(const HttpCall& call, ClientGet get, Duration timeout, Format format, Respond respond,
+                        Admit admit) {
+  auto done = [key = get.key, bucket = get.bucket, format, respond = std::move(respond),
+               admit = std::move(admit)](ClientReply reply) {
     auto* got = std::get_if<GetResult>(&reply.body);
-    respond(got == nullptr ? key_error_response(reply.status)
-                           : get_response({key, bucket}, format, std::move(*got)));
+    if (got == nullptr) return respond(key_error_response(reply.status));
+    if (const Status status = admit ? admit(*got) : Status(); !status.ok())
+      return respond(error_response(status));
+    respond(get_response({key, bucket}, format, std::move(*got)));
   };
   call.submit({std::move(get), timeout}, std::move(done));
 }

@@ -20,6 +20,9 @@ Result<std::string> key_of_call(HttpCall& call);
 // A context in kvctl's spelling, or "none", which replaces nothing.
 Result<std::string> context_from_text(std::string_view text);
 
+// Refuses the headers of a write that promise what ringkv can't do.
+Status check_unsupported_headers(const HttpRequest& request);
+
 // Reads the parameters that all writes of a call share: bucket, w, durability and primary.
 ClientPut write_settings_of(Parameters& parameters);
 // Reads bucket and r.
@@ -32,10 +35,13 @@ class KeyOperations {
  public:
   enum class Format : uint8_t { kRaw, kJson };
   using Respond = std::function<void(HttpResponse)>;
+  // May refuse a result before the time is spent to encode it.
+  using Admit = std::function<Status(const GetResult&)>;
 
   explicit KeyOperations(Random& random) : random_(random) {}
 
-  static void get(const HttpCall& call, ClientGet get, Duration timeout, Format format, Respond respond);
+  static void get(const HttpCall& call, ClientGet get, Duration timeout, Format format, Respond respond,
+                  Admit admit = {});
   // Gives the write an operation id, unless it repeats one.
   void write(const HttpCall& call, ClientPut put, Duration timeout, Respond respond);
 

@@ -30,19 +30,6 @@ void handle_get(const HttpCallPtr& call) {
                      responder_of(call));
 }
 
-// To ignore one of these headers would do something else than the client has asked for.
-Status check_unsupported_headers(const HttpRequest& request) {
-  for (const char* name : {"If-Match", "If-None-Match", "If-Unmodified-Since"}) {
-    if (request.header(lower_case(name)) == nullptr) continue;
-    return invalid_argument(cat(name,
-                                " promises compare-and-set, which ringkv doesn't have: send the "
-                                "Ringkv-Context of a get to replace exactly what you have seen"));
-  }
-  if (request.header("content-range") != nullptr)
-    return invalid_argument("Content-Range isn't supported: a value is written whole");
-  return {};
-}
-
 Status read_write_headers(const HttpRequest& request, ClientPut& put) {
   if (const std::string* text = request.header("ringkv-context")) {
     Result<std::string> context = context_from_text(*text);
@@ -74,6 +61,18 @@ void handle_write(KeyOperations& operations, const HttpCallPtr& call) {
   operations.write(*call, std::move(put), timeout, responder_of(call));
 }
 
+// A cursor is a position in the order of tokens, and ends with a key that may be too long for a URL. The
+// shorter position lies just behind that key. It passes another key only if both have the same 64-bit token.
+std::string cursor_for_url(const std::string& cursor) {
+  constexpr size_t kPositionBytesMax = size_t{2} << 10;
+  std::string position = from_base64(cursor).value_or("");
+  if (position.size() <= kPositionBytesMax) return url_safe_base64(cursor);
+  // The search ends at the zero byte in front of the key, if not before.
+  position.resize(position.find_last_not_of('\xff', kPositionBytesMax - 1) + 1);
+  position.back() = static_cast<char>(position.back() + 1);
+  return url_safe_base64(base64(position));
+}
+
 std::string page_json(const ScanPage& page, bool with_values) {
   std::string json = R"({"entries":[)";
   for (const ScanEntry& entry : page.entries) {
@@ -89,7 +88,7 @@ std::string page_json(const ScanPage& page, bool with_values) {
     if (entry.expires_at_ms != 0) json += R"(,"expires_at":")" + utc_text(entry.expires_at_ms) + '"';
     json += '}';
   }
-  return json + R"(],"after":)" + (page.after.empty() ? "null" : '"' + url_safe_base64(page.after) + '"') +
+  return json + R"(],"after":)" + (page.after.empty() ? "null" : '"' + cursor_for_url(page.after) + '"') +
          '}';
 }
 
