@@ -29,6 +29,7 @@ set(RINGKV_PLANTED_SOURCES
   node/membership/epoch_gate.cc
   node/membership/founder.cc
   node/node_requests.cc
+  node/doors/http/key_operations.cc
   node/data_plane/life.cc
   node/node.cc
   replication/topology/ring_changes.cc

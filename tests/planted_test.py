@@ -38,6 +38,7 @@ CAUGHT_BY = {
     "use-feature-early": ("simulation", "MixedReleases.AFeatureIsFirstUsedWhenTheLastMemberHasBeenUpgraded"),
     "found-over-member": ("simulation", "Bootstrap.AWipedFounderStopsBeforeItServes"),
     "found-despite-silence": ("simulation", "BootstrapExpect.WipesAndPartitionsNeverMakeASecondCluster"),
+    "fail-http-repetition": ("simulation", "HttpRepetition.IsNotReportedAsFailedByANodeThatCannotServe"),
 }
 
 

@@ -82,6 +82,8 @@ constexpr NamedPlant kPlants[] = {
     {"found-over-member", Plant::kFoundOverMember, "a founder ignores members that dial its address", false},
     {"found-despite-silence", Plant::kFoundDespiteSilence, "a silent address counts as empty", false},
     {"count-forwarded-put", Plant::kCountForwardedPut, "an owner counts a forwarded put again", false},
+    {"fail-http-repetition", Plant::kFailHttpRepetition, "a repeated HTTP write is reported as failed",
+     false},
 };
 
 }  // namespace

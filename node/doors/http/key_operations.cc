@@ -4,6 +4,7 @@
 #include <optional>
 #include <utility>
 
+#include "base/plants.h"
 #include "base/text.h"
 #include "client/api/client_wording.h"
 #include "client/api/json_document.h"
@@ -61,7 +62,7 @@ HttpResponse get_response(const NamedKey& key, KeyOperations::Format format, Get
 }
 
 HttpResponse write_response(const ClientPut& named, ClientReply reply) {
-  if (named.first_tried) keep_repetition_unknown(named, reply);
+  if (named.first_tried && !planted(Plant::kFailHttpRepetition)) keep_repetition_unknown(named, reply);
   name_operation(reply, named.operation, named.first_tried);
   HttpResponse response;
   if (const auto* receipt = std::get_if<PutReceipt>(&reply.body)) {

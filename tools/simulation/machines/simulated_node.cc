@@ -15,6 +15,7 @@ constexpr Duration kAnsweredWithin = std::chrono::seconds(5);
 constexpr uint32_t kReplicas = 3;
 constexpr uint64_t kDamagedAtMostOneIn = 2;
 constexpr uint32_t kPeerPort = 7400;
+constexpr uint32_t kHttpPort = 7403;
 constexpr uint32_t kClientPorts[] = {7401, 7411};
 
 CoordinatorBounds drawn_bounds(const Faults& faults, Random& random) {
@@ -144,6 +145,8 @@ Address SimulatedNode::peer_address() const {
   return cat(doors_.machine, ":", kPeerPort + 100 * doors_.moves);
 }
 
+Address SimulatedNode::http_address() const { return cat(doors_.machine, ":", kHttpPort); }
+
 Address SimulatedNode::client_address() const {
   return cat(doors_.machine, ":", kClientPorts[doors_.moves % std::size(kClientPorts)]);
 }
@@ -162,6 +165,7 @@ void SimulatedNode::start() {
   host_.attach(process_->node.transport_handler(), [this] { end_turn(); });
   host_.listen(peer_address(), kPeerListener);
   host_.listen(client_address(), kClientListener);
+  host_.listen(http_address(), kHttpListener);
   process_->node.start([this](const Status& status) {
     if (status.ok()) return;
     // A program that can't open its store, or joins nobody, ends.

@@ -110,6 +110,7 @@ class SimulatedNode {
   // The client doors that it may have at home: the one of today, or the other.
   std::vector<Address> client_addresses() const;
   Address peer_address() const;
+  Address http_address() const;
 
   const Life* life() const { return running() ? process_->node.life() : nullptr; }
   bool can_reach(NodeId other) const { return process_->node.member()->view().is_reachable(other); }
