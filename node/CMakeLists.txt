@@ -1,3 +1,5 @@
 ringkv_room(node ARROWS client wire runtime gossip replication storage base APART membership/newcomers.cc)
 target_link_libraries(ringkv_node PRIVATE nlohmann_json::nlohmann_json)
 ringkv_embed(ringkv_node embedded_openapi_file doors/http/openapi.json)
+file(GLOB console_files CONFIGURE_DEPENDS ../console/*.html ../console/*.css ../console/*.js ../console/*.svg)
+ringkv_embed(ringkv_node embedded_console_file ${console_files})

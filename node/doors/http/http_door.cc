@@ -4,6 +4,7 @@
 
 #include "node/doors/http/batch_route.h"
 #include "node/doors/http/bucket_routes.h"
+#include "node/doors/http/console_routes.h"
 #include "node/doors/http/key_operations.h"
 #include "node/doors/http/key_routes.h"
 #include "node/doors/http/maintenance_routes.h"
@@ -35,6 +36,7 @@ HttpDoor::HttpDoor(const HttpSurroundings& node, const std::vector<std::string>&
   add_plan_routes(routes(), reports, node.random);
   add_maintenance_routes(routes(), reports);
   add_openapi_route(routes());
+  add_console_routes(routes());
 }
 
 void HttpDoor::on_tick(Time now) {

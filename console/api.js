@@ -1,0 +1,58 @@
+// Fetches documents from the node that served the page. The console sends nothing but these GET requests.
+
+/** @import {Explanation, Snapshot} from "./documents.js" */
+
+// A node waits one second for the other members, so a longer silence means that the node itself is stuck.
+const TIMEOUT_MS = 4000;
+
+/**
+ * @param {string} target relative to /v1/
+ * @returns {Promise<any>} It rejects with an Error whose message is meant for the user.
+ */
+async function get(target) {
+  let response, body;
+  try {
+    response = await fetch(`v1/${target}`, { signal: AbortSignal.timeout(TIMEOUT_MS) });
+    body = await response.json();
+  } catch {
+    throw new Error(`${location.host} does not answer`);
+  }
+  if (!response.ok) throw new Error(body.error?.message ?? `${location.host} answered ${response.status}`);
+  return body;
+}
+
+/** @param {string} target */
+const getOrNull = (target) => get(target).catch(() => null);
+
+/**
+ * Rejects if the node gives no status. The ring can be large, so it is fetched only when its epoch changes.
+ * @param {Snapshot?} previous
+ * @returns {Promise<Snapshot>}
+ */
+export async function fetchSnapshot(previous) {
+  const [status, lag, hints, transfers, history] = await Promise.all([
+    get("status"),
+    ...["lag", "hints", "transfers", "history"].map(getOrNull),
+  ]);
+  const isSameRing = previous?.ring?.epoch === status.epoch && previous?.status.lineage === status.lineage &&
+    previous?.status.cluster_id === status.cluster_id;
+  const kept = isSameRing ? previous : null;
+  const [ring, buckets, plan] = await Promise.all([
+    kept?.ring ?? getOrNull("ring?owners=true&changes=true"),
+    kept?.buckets ?? getOrNull("buckets"),
+    status.stage === "none" ? null : getOrNull("plan"),
+  ]);
+  return { status, ring, buckets, lag, hints, transfers, plan, history };
+}
+
+/**
+ * The key goes into the query, because a browser would normalise a path such as "a/../b".
+ * @param {string} key one character for each byte
+ * @param {string} bucket
+ * @returns {Promise<Explanation>}
+ */
+export function fetchExplanation(key, bucket) {
+  const query = new URLSearchParams({ key_b64: btoa(key).replaceAll("+", "-").replaceAll("/", "_") });
+  if (bucket !== "") query.set("bucket", bucket);
+  return get(`explain?${query}`);
+}

@@ -1,0 +1,158 @@
+// The types of the node's JSON documents, as far as the console reads them. /openapi.json has the full schemas.
+// Fields that are optional here are left out by nodes of an older release.
+
+/**
+ * @typedef {object} Member
+ * @property {string} name
+ * @property {string} state up, down, joining or leaving
+ * @property {string} rack
+ * @property {number} share of all copies, from 0 to 1
+ * @property {number?} keys
+ * @property {number?} bytes
+ * @property {number?} hints
+ * @property {number?} lag_s
+ * @property {number?} skew_s
+ * @property {number?} incomplete_partitions
+ * @property {number?} [down_seconds]
+ * @property {string?} version
+ * @property {boolean} stale The member does not answer, and its figures are the last that it reported.
+ */
+
+/**
+ * @typedef {object} Health
+ * @property {boolean} healthy
+ * @property {string} node
+ * @property {string} summary
+ * @property {string[]} reasons
+ * @property {string[]} warnings
+ * @property {number[]} [unavailable_partitions]
+ */
+
+/**
+ * @typedef {object} Status
+ * @property {number} epoch
+ * @property {number} lineage
+ * @property {string?} cluster_id
+ * @property {Member[]} members
+ * @property {string} stage none, planned, begun or switched
+ * @property {string[]} steps
+ * @property {string[]} waiting
+ * @property {Health?} health
+ */
+
+/**
+ * @typedef {object} Ring
+ * @property {number} epoch
+ * @property {number} replicas
+ * @property {number} partitions a power of two
+ * @property {string[]} owners the first owner of each partition
+ * @property {number[]} [moving_partitions]
+ */
+
+/**
+ * @typedef {object} LagPair
+ * @property {string} from
+ * @property {string} to
+ * @property {number?} lag_s how long `to` has lacked a known write of `from`
+ * @property {number?} compared_s
+ * @property {number} behind writes of `from` that `to` is not known to have
+ * @property {string?} problem
+ */
+
+/** @typedef {{pairs: LagPair[], unreachable: string[]}} Lag */
+/** @typedef {{for: string, held_by: string, hints: number, bytes: number, waiting_s: number?}} HintPair */
+/** @typedef {{hints: number, bytes: number, peers: HintPair[], unreachable: string[]}} Hints */
+
+/**
+ * @typedef {object} Transfer
+ * @property {string} from
+ * @property {string} to
+ * @property {number} partitions
+ * @property {number} partitions_done
+ * @property {number} bytes
+ * @property {number} seconds since it began
+ */
+
+/**
+ * @typedef {object} Receiver
+ * @property {string} name
+ * @property {number} taken_in bytes in the last second
+ * @property {string?} paused
+ * @property {number} to_take_over
+ * @property {number} taken_over
+ * @property {Transfer[]} transfers
+ */
+
+/** @typedef {{members: Receiver[], unreachable: string[]}} Transfers */
+
+/**
+ * @typedef {object} Plan
+ * @property {{from: string, to: string, partitions: number, bytes: number}[]} moves
+ * @property {number} seconds
+ * @property {string[]} rack_violations
+ * @property {string[]} warnings
+ * @property {string[]} not_ready
+ */
+
+/**
+ * @typedef {object} Sample
+ * @property {number} time_ms
+ * @property {number} requests_per_s
+ * @property {number} errors_per_s
+ * @property {number?} p50_us
+ * @property {number?} p99_us
+ */
+
+/**
+ * @typedef {object} History
+ * @property {number} interval_s
+ * @property {Sample[]} samples oldest first
+ * @property {{name: string, disk_free_bytes: number?, disk_reserve_bytes: number?}[]} members
+ * @property {string[]} unreachable
+ */
+
+/**
+ * @typedef {object} Version
+ * @property {string} value_b64
+ * @property {string} dot
+ * @property {boolean} tombstone
+ * @property {string} time
+ * @property {string} [expires_at]
+ * @property {string} source
+ */
+
+/**
+ * @typedef {object} Replica
+ * @property {string} node
+ * @property {string} rack
+ * @property {boolean} alive
+ * @property {Version[]} versions
+ * @property {string} [hint_for]
+ * @property {boolean} [whole]
+ * @property {string[]} [blocked_by]
+ */
+
+/**
+ * @typedef {object} Explanation
+ * @property {string} key_b64
+ * @property {string} token
+ * @property {number} partition
+ * @property {number} epoch
+ * @property {Replica[]} replicas
+ * @property {string[]} would_answer for R = 1, 2 and so on
+ */
+
+/**
+ * Everything that one refresh has learned. A document that could not be fetched is null.
+ * @typedef {object} Snapshot
+ * @property {Status} status
+ * @property {Ring?} ring
+ * @property {{name: string}[]?} buckets
+ * @property {Lag?} lag
+ * @property {Hints?} hints
+ * @property {Transfers?} transfers
+ * @property {Plan?} plan
+ * @property {History?} history
+ */
+
+export {};

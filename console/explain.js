@@ -1,0 +1,106 @@
+// The form that explains a key: its place on the ring, each replica's versions, and what a read would answer.
+
+import { fetchExplanation } from "./api.js";
+import { byId, html, update } from "./dom.js";
+import { bytes, count, escaped, unescaped } from "./format.js";
+import { note, sign, swatch } from "./widgets.js";
+
+/** @import {Explanation, Replica, Snapshot, Version} from "./documents.js" */
+/** @import {Palette} from "./palette.js" */
+
+const VALUE_BYTES_SHOWN = 1024;
+
+/** @param {Version} version */
+function versionElement({ value_b64: encoded, tombstone, source, time, expires_at: expiry, dot }) {
+  const value = atob(encoded);
+  const facts = [`by ${source}`, time, expiry && `expires ${expiry}`,
+    value.length > VALUE_BYTES_SHOWN && `the first ${bytes(VALUE_BYTES_SHOWN)} of ${bytes(value.length)}`];
+  return html("div", "version",
+    value === "" ? note(tombstone ? "deleted" : "empty value") : html("p", "value mono", escaped(value.slice(0, VALUE_BYTES_SHOWN))),
+    html("p", "muted", [...facts, dot].filter(Boolean).join(" · ")));
+}
+
+/** @param {Replica} replica */
+function conditionOf({ alive, versions, hint_for: intended, whole }) {
+  if (intended) return `keeps a hint for ${intended}`;
+  if (!alive) return "does not answer";
+  const holds = versions.length > 1 ? `holds ${versions.length} versions` : versions.length ? "holds 1 version" : "holds nothing";
+  return whole === false ? `${holds}, and is still catching up` : holds;
+}
+
+/**
+ * @param {Replica} replica
+ * @param {Palette} palette
+ */
+function replicaElement(replica, palette) {
+  return html("li", { class: "replica", "data-member": replica.node },
+    html("p", "spread",
+      html("span", {}, swatch(palette.of(replica.node)), html("strong", {}, replica.node), html("span", "muted", ` rack ${replica.rack}`)),
+      html("span", "muted", !replica.alive && sign("bad"), conditionOf(replica))),
+    ...replica.versions.map(versionElement),
+    ...(replica.blocked_by ?? []).map((why) => note(`The tombstone stays: ${why}`)));
+}
+
+/**
+ * @param {Explanation} explanation
+ * @param {Palette} palette
+ */
+function explanationElements({ key_b64: key, token, partition, epoch, replicas, would_answer: answers }, palette) {
+  return [
+    html("div", {}, html("p", "key mono", escaped(atob(key))), note(`Token ${token}, partition ${count(partition)}, epoch ${epoch}`)),
+    html("ul", { class: "answers", "aria-label": "What a read would answer" }, ...answers.map((answer, i) =>
+      html("li", {}, sign(answer === "found" ? "good" : answer === "unavailable" ? "bad" : "unknown"), `R = ${i + 1}: ${answer}`))),
+    html("ol", "scroll", ...replicas.map((replica) => replicaElement(replica, palette))),
+  ];
+}
+
+export class ExplainPanel {
+  #key = /** @type {HTMLInputElement} */ (byId("explain-key"));
+  #bucket = /** @type {HTMLSelectElement} */ (byId("explain-bucket"));
+  #onPartition;
+  /** @type {Palette?} */
+  #palette = null;
+  /** @type {Snapshot["buckets"]} */
+  #buckets = null;
+  #questions = 0;
+
+  /** @param {(partition: number?) => void} onPartition is told where the key lies */
+  constructor(onPartition) {
+    this.#onPartition = onPartition;
+    byId("explain-form").addEventListener("submit", (event) => {
+      event.preventDefault();
+      void this.#ask();
+    });
+  }
+
+  /**
+   * @param {Snapshot} snapshot
+   * @param {Palette} palette
+   */
+  show({ buckets }, palette) {
+    if (buckets !== null && buckets !== this.#buckets) {
+      const chosen = this.#bucket.value;
+      this.#bucket.replaceChildren(
+        ...buckets.map(({ name }) => new Option(name || "default bucket", name, false, name === chosen)));
+      this.#buckets = buckets;
+    }
+    // An explanation is not fetched again, but its colours must follow those of the ring.
+    for (const replica of byId("explanation").querySelectorAll(".replica"))
+      replica.querySelector(".swatch")?.replaceWith(swatch(palette.of(replica.getAttribute("data-member") ?? "")));
+    this.#palette = palette;
+  }
+
+  async #ask() {
+    const question = ++this.#questions;
+    /** @type {Explanation | Error} */
+    const answer = await fetchExplanation(unescaped(this.#key.value), this.#bucket.value).catch((error) => error);
+    if (question !== this.#questions || this.#palette === null) return;
+    if (answer instanceof Error) {
+      update(byId("explanation"), html("p", {}, sign("bad"), answer.message));
+      this.#onPartition(null);
+    } else {
+      update(byId("explanation"), ...explanationElements(answer, this.#palette));
+      this.#onPartition(answer.partition);
+    }
+  }
+}

@@ -1,0 +1,64 @@
+// The top of the page: where the figures come from and how old they are, the verdict, and the totals.
+
+import { byId, html, update } from "./dom.js";
+import { UNKNOWN, bytes, count, duration } from "./format.js";
+import { judge } from "./verdict.js";
+import { sign, withCode } from "./widgets.js";
+
+/** @import {Snapshot} from "./documents.js" */
+/** @import {Verdict} from "./verdict.js" */
+
+/** @type {string} */
+let announcedTone = "";
+
+/** @param {Verdict} verdict */
+function showVerdict({ tone, sentence, details }) {
+  update(byId("headline"),
+    html("h1", {}, sign(tone), html("span", {}, sentence)),
+    html("ul", {}, ...details.map((detail) => html("li", {}, ...withCode(detail)))));
+  document.title = `${sentence} · ringkv`;
+  // The sentence may contain a running time, which a screen reader should not read out on every refresh.
+  if (tone !== announcedTone) update(byId("announcement"), sentence);
+  announcedTone = tone;
+}
+
+/** @param {Snapshot} snapshot */
+function totalsOf({ status: { members, epoch }, ring }) {
+  /** @param {"keys" | "bytes"} field */
+  const sum = (field) => members.reduce((total, member) => total + (member[field] ?? 0), 0);
+  const copies = ring && Math.min(ring.replicas, members.filter((member) => member.share > 0).length);
+  return [
+    ["Nodes up", `${members.filter((member) => member.state !== "down" && !member.stale).length} of ${members.length}`],
+    ["Keys", copies ? (copies > 1 && sum("keys") > 0 ? "≈ " : "") + count(sum("keys") / copies) : UNKNOWN],
+    ["All copies", bytes(sum("bytes"))],
+    ["Replicas", ring ? `N = ${ring.replicas}` : UNKNOWN],
+    ["Epoch", count(epoch)],
+  ];
+}
+
+/** @param {Snapshot} snapshot */
+export function showHeadline(snapshot) {
+  const { cluster_id: cluster, health } = snapshot.status;
+  document.body.classList.remove("stale");
+  showVerdict(judge(snapshot));
+  update(byId("source"), cluster && `Cluster ${cluster}`, health && `, as seen by ${health.node}`);
+  update(byId("freshness"), sign("good"), "Live");
+  update(byId("totals"),
+    ...totalsOf(snapshot).map(([name, value]) => html("div", {}, html("dt", {}, name), html("dd", {}, value))));
+}
+
+/**
+ * Greys the figures, and replaces the verdict, which may no longer hold.
+ * @param {string} reason
+ * @param {number?} ageSeconds of the figures, or null if there have never been any
+ */
+export function showOutdated(reason, ageSeconds) {
+  const age = ageSeconds === null ? null : duration(Math.max(1, Math.round(ageSeconds)));
+  document.body.classList.add("stale");
+  showVerdict({
+    tone: "unknown",
+    sentence: age === null ? "This node has not reported on the cluster yet" : `These figures are ${age} old`,
+    details: [`${reason}. The page keeps trying. Open another node's console, or run \`kvctl status\`.`],
+  });
+  update(byId("freshness"), sign("unknown"), "Not live");
+}
