@@ -5,6 +5,7 @@
 // Loop thread.
 #pragma once
 
+#include <algorithm>
 #include <utility>
 #include <vector>
 
@@ -20,11 +21,15 @@ class ConnectionRouter final : public TransportHandler {
   // Every listener needs a handler before it accepts a connection.
   void add(ListenerId listener, ListenerHandler& handler) { handlers_.emplace_back(listener, &handler); }
 
+  ListenerHandler& handler_of(ListenerId listener) const {
+    const auto found = std::find_if(handlers_.begin(), handlers_.end(),
+                                    [listener](const auto& entry) { return entry.first == listener; });
+    CHECK(found != handlers_.end());
+    return *found->second;
+  }
+
   void on_accepted(ConnectionId connection, ListenerId listener, const Remote& from) override {
-    for (const auto& [id, handler] : handlers_) {
-      if (id == listener) return handler->on_accepted(connection, listener, from);
-    }
-    CHECK(!"a listener has no handler");
+    handler_of(listener).on_accepted(connection, listener, from);
   }
   void on_connected(ConnectionId connection, const VerifiedIdentity& identity) override {
     links_.on_connected(connection, identity);

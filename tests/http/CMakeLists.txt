@@ -3,7 +3,11 @@ file(GLOB http_tests CONFIGURE_DEPENDS *_test.py)
 foreach(test IN LISTS http_tests)
   cmake_path(GET test STEM name)
   string(REGEX REPLACE "_test$" "" name ${name})
-  add_test(NAME http.${name} COMMAND python3 ${test})
+  set(python python3)
+  if(name STREQUAL openapi)
+    set(python /usr/bin/python3)  # It needs Debian's python3-jsonschema, which another Python doesn't see.
+  endif()
+  add_test(NAME http.${name} COMMAND ${python} ${test})
   set_tests_properties(http.${name} PROPERTIES TIMEOUT 600 ENVIRONMENT
     "RINGKV_BIN=${PROJECT_BINARY_DIR}/bin;PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/cluster;PYTHONDONTWRITEBYTECODE=1")
 endforeach()

@@ -1,0 +1,175 @@
+"""/openapi.json is valid OpenAPI, and real answers fit it. It needs Debian's Python, for python3-jsonschema."""
+import json
+import pathlib
+import signal
+import unittest
+
+import jsonschema
+
+from processes import ROOT, Cluster, load, wait_joined, wait_until
+from support import request
+
+SOURCE = ROOT / "node/doors/http/openapi.json"
+DOCUMENT = json.loads(SOURCE.read_bytes())
+OPENAPI_SCHEMA = pathlib.Path("/usr/share/openapi-specification/schemas/v3.0/schema.json")
+OPERATIONS = {(method.upper(), path): operation for path, methods in DOCUMENT["paths"].items()
+              for method, operation in methods.items()}
+JSON = "application/json"
+
+
+def resolved(part):
+    """Replaces every reference by what it points to."""
+    if isinstance(part, list):
+        return [resolved(one) for one in part]
+    if not isinstance(part, dict):
+        return part
+    if "$ref" in part:
+        _, _, kind, name = part["$ref"].split("/")
+        return resolved(DOCUMENT["components"][kind][name])
+    return {name: resolved(value) for name, value in part.items()}
+
+
+def strict(schema):
+    """Turns an OpenAPI schema into a JSON schema that also refuses the fields which it doesn't describe."""
+    schema = dict(schema)
+    if schema.get("nullable"):
+        schema["type"] = [schema["type"], "null"]
+    if "items" in schema:
+        schema["items"] = strict(schema["items"])
+    if "properties" in schema:
+        schema["properties"] = {name: strict(field) for name, field in schema["properties"].items()}
+        schema["additionalProperties"] = False
+    return schema
+
+
+def validate(value, schema):
+    jsonschema.Draft4Validator(strict(schema)).validate(value)
+
+
+class Document(unittest.TestCase):
+    def test_it_is_openapi_3_0(self):
+        jsonschema.Draft4Validator(json.loads(OPENAPI_SCHEMA.read_bytes())).validate(DOCUMENT)
+        self.assertEqual(len({operation["operationId"] for operation in OPERATIONS.values()}), len(OPERATIONS))
+
+    def test_its_examples_fit_their_schemas(self):
+        bodies = [body for operation in map(resolved, OPERATIONS.values())
+                  for part in (operation.get("requestBody", {}), *operation["responses"].values())
+                  for body in part.get("content", {}).values() if "example" in body]
+        self.assertGreater(len(bodies), len(OPERATIONS))
+        for body in bodies:
+            validate(body["example"], body["schema"])
+
+
+class Answers(unittest.TestCase):
+    def check(self, status, method, target, body=None, headers=None, json=None):
+        """Makes a request, and holds its answer to the document. The JSON body of a good request is held to it too."""
+        path = target.partition("?")[0]
+        route = next(route for route in OPERATIONS if route[0] == method
+                     and (path.startswith(route[1].partition("{")[0]) if "{" in route[1] else path == route[1]))
+        operation = resolved(OPERATIONS[route])
+        answer = request(self.node, method, target, body, headers, json)
+        self.assertEqual(answer.status, status, (target, answer))
+        if status < 300:
+            self.succeeded.add(route)
+            if json is not None:
+                validate(json, operation["requestBody"]["content"][JSON]["schema"])
+        response = operation["responses"]["default" if "Origin" in (headers or {}) else str(status)]
+        content_type = answer.headers["Content-Type"].partition(";")[0]
+        self.assertIn(content_type, response["content"])
+        own_headers = {name for name in answer.headers if name.startswith(("Ringkv-", "Retry-"))}
+        self.assertLessEqual(own_headers, set(response.get("headers", ())), target)
+        if content_type == JSON:
+            validate(answer.json, response["content"][JSON]["schema"])
+        return answer
+
+    def check_reports(self):
+        for target in ("status", "ring", "ring?owners=true&changes=true", "hints", "lag", "transfers", "stats",
+                       "history", "plan", "buckets", "explain/k", "explain/gone", "explain?key_b64=_w",
+                       "local/k?node=n1", "local?key_b64=_w&node=n1"):
+            self.check(200, "GET", f"/v1/{target}")
+        for target in ("/healthz", "/readyz", "/metrics"):
+            self.check(200, "GET", target)
+
+    def check_keys(self):
+        for target in ("/v1/kv/gone?", "/v1/kv?key_b64=_w&"):
+            self.check(200, "PUT", target + "ttl=1h", "v")
+            self.check(200, "GET", target + "format=raw")
+            self.check(200, "GET", target + "format=json")
+            self.check(200, "GET", "/v1/keys?values=true&limit=1")
+            self.check(200, "DELETE", target + "w=3")
+            self.check(404, "GET", target + "r=3")
+        for value in "ab":
+            self.check(200, "PUT", "/v1/kv/k?w=3&ttl=1h", value, {"Ringkv-Context": "none"})
+        self.check(409, "GET", "/v1/kv/k")
+        self.check(200, "GET", "/v1/keys")
+        self.check(200, "POST", "/v1/batch", json={"ops": [
+            {"op": "put", "key": "b", "value_b64": "dg==", "ttl": "1h", "context": "none"}, {"op": "get", "key": "b"},
+            {"op": "delete", "key": "b"}, {"op": "get", "key": "b"}]})
+
+    def check_refusals(self):
+        for (method, path), operation in OPERATIONS.items():
+            target = path.replace("{", "").replace("}", "")
+            if path.startswith("/v1"):
+                self.check(403, method, target, headers={"Origin": "http://elsewhere.example"})
+            if "parameters" in operation:
+                self.check(400, method, target + "?wrong=1")
+            if JSON in operation.get("requestBody", {}).get("content", ()):
+                self.check(400, method, target, json={"wrong": 1})
+                self.check(415, method, target, "{}", {"Content-Type": "text/plain"})
+            if "requestBody" in operation:
+                self.check(413, method, target, headers={"Content-Type": JSON, "Content-Length": str(1 << 30)})
+        for method, target, status in (("GET", "/v2", 404), ("POST", "/v1/status", 405)):
+            answer = request(self.node, method, target)
+            self.assertEqual(answer.status, status)
+            validate(answer.json, resolved(DOCUMENT["components"]["schemas"]["Error"]))
+
+    def check_changes(self, cluster):
+        self.check(201, "POST", "/v1/buckets", json={"name": "b", "conflict": "lww", "r": 1, "w": 2, "ttl": "1h"})
+        self.check(200, "PATCH", "/v1/buckets/b", json={"r": 0})
+        for work in ("repair", "scrub", "purge"):
+            self.check(200, "POST", f"/v1/{work}", json={"node": "n2"})
+        self.check(200, "PUT", "/v1/throttle", json={"rate": "auto"})
+        self.check(200, "PUT", "/v1/throttle", json={"rate": "1KiB"})  # The join then stays under way.
+        load(self.node, ((f"k{i}", "v" * 10_000) for i in range(300)))
+        cluster.launch_waiting(5)
+        epoch = self.check(200, "POST", "/v1/plan", json={"steps": [["join", "n5"]]}).json["from_epoch"]
+        self.check(409, "POST", "/v1/plan/commit", json={"epoch": epoch - 1})
+        self.check(200, "POST", "/v1/plan/commit", json={"epoch": epoch})
+        wait_until(lambda: any(one["transfers"] for one in self.check(200, "GET", "/v1/transfers").json["members"]),
+                   "a transfer")
+        self.check_reports()
+        self.check(409, "POST", "/v1/plan/cancel", json={"epoch": epoch})
+        epoch = self.check(200, "GET", "/v1/plan").json["from_epoch"]
+        self.assertEqual(self.check(200, "POST", "/v1/plan/cancel", json={"epoch": epoch}).json, {"cancelled": "begun"})
+
+    def check_failures(self, cluster):
+        cluster["n3"].end(signal.SIGKILL)
+        wait_until(lambda: cluster.states(self.node)["n3"] == "down", "n3 to be down")
+        self.check(200, "PUT", "/v1/kv/k?w=3", "a hint for n3")
+        wait_until(lambda: self.check(200, "GET", "/v1/hints").json["peers"], "the hint")
+        self.check_reports()
+        self.check(200, "POST", "/v1/repair")
+        self.check(503, "GET", "/v1/stats?node=n3")
+        for name in ("n2", "n4"):
+            cluster[name].process.send_signal(signal.SIGSTOP)
+        self.check(504, "PUT", "/v1/kv/k?timeout=200ms", "v", {"Ringkv-Context": "none"})
+        self.check(503, "GET", "/v1/kv/k?timeout=200ms")
+        wait_until(lambda: request(self.node, "GET", "/readyz?quorum=true").status == 503, "the quorum to be missed")
+        self.check(503, "GET", "/readyz?quorum=true")
+
+    def test_the_answers_of_every_route_fit_the_document(self):
+        self.succeeded = set()
+        with Cluster(4, ("--partitions", "64"), http=True) as cluster:
+            wait_joined(cluster["n1"])
+            self.node = cluster["n1"]
+            self.assertEqual(self.check(200, "GET", "/openapi.json").body, SOURCE.read_bytes())
+            self.check_keys()
+            self.check_reports()
+            self.check_refusals()
+            self.check_changes(cluster)
+            self.check_failures(cluster)
+        self.assertEqual(self.succeeded, set(OPERATIONS))
+
+
+if __name__ == "__main__":
+    unittest.main()
