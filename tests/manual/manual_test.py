@@ -63,6 +63,15 @@ class Examples(unittest.TestCase):
         for command, shown in [*steps, *commands(ROOT / "docs/consistency.md"), cleanup]:
             self.check(shell, command.replace("tools/cluster up", own_ports), shown)
 
+    def test_the_first_example_of_the_readme_works(self):
+        shell = Shell(self.folder)
+        self.addCleanup(shell.run, "tools/cluster destroy")
+        self.assertEqual(shell.run(f"tools/cluster up --nodes 3 --base-port {free_ports(40)[0]}").returncode, 0)
+        example = next(block for block in code_blocks(ROOT / "README.md", "sh") if "curl" in block)
+        answer = shell.run("set -e\n" + example.replace("curl", "curl --silent --fail --noproxy 127.0.0.1"))
+        self.assertEqual(answer.returncode, 0, answer.stdout)
+        self.assertRegex(answer.stdout, r'"operation_id":"[^"]+"}\s*hello')
+
     def test_the_cpp_examples_work_on_an_empty_directory_and_again(self):
         outputs = {"README.md": ["hello\n"],
                    "docs/embedding.md": ["hello\n", "bread\neggs\nmilk\n", "Ada expires\nGrace expires\n2 sessions\n",
