@@ -372,7 +372,9 @@ void ClusterMember::update_own_state(Time now) {
 
 void ClusterMember::limit_transfers(uint64_t bytes_per_second) {
   transfer_limit_.set(bytes_per_second, environment_.clock.wall_now());
+  // The limit applies at once, so that a report which follows this call shows it.
   state_updated_at_ = {};
+  update_own_state(environment_.clock.now());
 }
 
 // Who can't be reached takes nothing in, but may know a limit.

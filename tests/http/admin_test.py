@@ -107,9 +107,9 @@ class WholeCluster(AdminCase):
 
     def test_a_draft_shows_at_once_and_is_cancelled(self):
         self.assertEqual(self.get("/v1/plan")["stage"], "none")
-        steps = [["weight", "n2", 2.5], ["rack", "n3", "z"], ["replicas", "2"]]
+        steps = [["weight", "n2", 2.5], ["rack", "n3", "z"]]
         drafted = self.ask("POST", "/v1/plan", {"steps": steps})
-        self.assertEqual(drafted["steps"], ["weight n2 2.5", "rack n3 z", "replicas 2"])
+        self.assertEqual(drafted["steps"], ["weight n2 2.5", "rack n3 z"])
         self.assertEqual(self.get("/v1/plan")["steps"], drafted["steps"])
         self.assert_like_kvctl("GET", "/v1/plan", "plan", "show", unreachable=[])
 

@@ -117,6 +117,7 @@ class Answers(unittest.TestCase):
                 self.check(400, method, target, json={"wrong": 1})
                 self.check(415, method, target, "{}", {"Content-Type": "text/plain"})
             if "requestBody" in operation:
+                self.check(415, method, target, "{}", {"Content-Type": JSON, "Content-Encoding": "gzip"})
                 self.check(413, method, target, headers={"Content-Type": JSON, "Content-Length": str(1 << 30)})
         for method, target, status in (("GET", "/v2", 404), ("POST", "/v1/status", 405)):
             answer = request(self.node, method, target)
@@ -140,7 +141,8 @@ class Answers(unittest.TestCase):
         self.check_reports()
         self.check(409, "POST", "/v1/plan/cancel", json={"epoch": epoch})
         epoch = self.check(200, "GET", "/v1/plan").json["from_epoch"]
-        self.assertEqual(self.check(200, "POST", "/v1/plan/cancel", json={"epoch": epoch}).json, {"cancelled": "begun"})
+        cancelled = self.check(200, "POST", "/v1/plan/cancel", json={"epoch": epoch})
+        self.assertEqual(cancelled.json, {"cancelled": "begun"})
 
     def check_failures(self, cluster):
         cluster["n3"].end(signal.SIGKILL)
