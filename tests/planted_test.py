@@ -39,6 +39,7 @@ CAUGHT_BY = {
     "found-over-member": ("simulation", "Bootstrap.AWipedFounderStopsBeforeItServes"),
     "found-despite-silence": ("simulation", "BootstrapExpect.WipesAndPartitionsNeverMakeASecondCluster"),
     "fail-http-repetition": ("simulation", "HttpRepetition.IsNotReportedAsFailedByANodeThatCannotServe"),
+    "count-forwarded-put": ("simulation", "RequestCounting.AForwardedPutCountsOnlyWhereItsClientAsked"),
 }
 
 

@@ -59,6 +59,16 @@ TEST_F(JudgeHealth, OneOfThreeDownIsAWarningAndTwoAreAnOutage) {
       "The cluster cannot serve reads or writes for any key because n2 and n3 are down;"));
 }
 
+TEST_F(JudgeHealth, NamesTheUnavailablePartitions) {
+  make_members(3);
+  stop(3);
+  EXPECT_TRUE(health().unavailable_partitions.empty());
+  lose(2, {4, 9});
+  EXPECT_EQ(health().unavailable_partitions, (std::vector<uint32_t>{4, 9}));
+  fill_disk(1);
+  EXPECT_EQ(health().unavailable_partitions.size(), 16U);
+}
+
 TEST_F(JudgeHealth, AMemberThatIsBeingReplacedNeedNotBeStarted) {
   make_members(3);
   stop(3);

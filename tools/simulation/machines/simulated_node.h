@@ -143,6 +143,7 @@ class SimulatedNode {
 
   // What the present life has counted; nothing where it doesn't serve.
   Statistics figures() const;
+  Monitor& monitor() { return process_->node.monitor(); }  // while it runs
   // Adds them up, as the life's end would.
   void count_figures();
 
