@@ -121,8 +121,8 @@ class SocketLoad {
     std::array<char, kReadBytes> bytes;
     const ssize_t got = ::recv(connection.descriptor, bytes.data(), bytes.size(), MSG_DONTWAIT);
     if (got < 0 && (errno == EAGAIN || errno == EINTR)) return {};
+    if (got == 0 || (got < 0 && errno == ECONNRESET)) return closed();
     if (got < 0) return system_failure("reading an answer");
-    if (got == 0) return unavailable("the connection was closed");
     connection.in.append(bytes.data(), static_cast<size_t>(got));
     ended_.clear();
     if (!connection.protocol->receive(connection.in, connection.out, ended_))
@@ -134,8 +134,14 @@ class SocketLoad {
     return {};
   }
 
+  Status closed() const {
+    return unavailable("the connection was closed" +
+                       (last_error_.ok() ? "" : " after: " + last_error_.message()));
+  }
+
   void on_end(Connection& connection, const Protocol::Ended& ended) {
     last_answer_ = Clock::now();
+    if (!ended.error.ok()) last_error_ = ended.error;
     if (last_answer_ >= from_) {
       const auto took =
           std::chrono::duration_cast<std::chrono::microseconds>(last_answer_ - connection.starts[ended.slot]);
@@ -173,6 +179,7 @@ class SocketLoad {
                                   connection.out.size() - sent, MSG_NOSIGNAL | MSG_DONTWAIT);
       if (took < 0 && errno == EINTR) continue;
       if (took < 0 && errno == EAGAIN) break;
+      if (took < 0 && (errno == EPIPE || errno == ECONNRESET)) return closed();
       if (took < 0) return system_failure("sending a request");
       sent += static_cast<size_t>(took);
     }
@@ -200,6 +207,7 @@ class SocketLoad {
   uint64_t under_way_ = 0;
   uint64_t stored_ = 0;
   Tally tally_;
+  Status last_error_;  // also during the warm-up
 };
 
 }  // namespace
