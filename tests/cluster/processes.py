@@ -97,7 +97,8 @@ class Node:
 
     def command(self, *flags):
         return [self.program, "--data", self.directory / "data", "--name", self.name, "--peer", self.peer,
-                "--client", self.client, *(("--http", self.http) if self.http else ()), *self.origin, *self.flags, *flags]
+                "--client", self.client, *(("--http", self.http) if self.http else ()),
+                *self.origin, *self.flags, *flags]
 
     def launch(self, *flags):
         """Starts it and waits for nothing."""

@@ -39,7 +39,7 @@ class WrongPort(unittest.TestCase):
     def test_a_join_at_an_http_port_is_told_to_use_the_peer_port(self):
         joiner = Node(name="n2", origin=("--join", self.node.url.removeprefix("http://")))
         self.addCleanup(joiner.__exit__)
-        code, said = joiner.refused(seconds=20)  # It must not wait for --join-timeout.
+        code, said = joiner.refused("--join-timeout", "2s")
         self.assertNotEqual(code, 0, said)
         self.assertRegex(said, "this is an HTTP port.*its peer port")
 

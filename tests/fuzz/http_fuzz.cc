@@ -1,7 +1,7 @@
 // libFuzzer: any bytes at the HTTP port, in pieces of any size, with a node that answers early, late or with
 // errors. Every response must be well-formed, and nothing may be left in the budget at the end.
 //
-// The first two bytes seed the pieces, the answers and the clock. In the rest, 0x01 stands for 8 KiB of the
+// The first two bytes seed the pieces, the answers and the clock. In the rest, "^*" stands for 8 KiB of the
 // byte after it, so that short inputs reach the limits.
 #include <algorithm>
 #include <chrono>
@@ -243,8 +243,9 @@ std::string expanded(std::string_view bytes) {
   constexpr size_t kRunBytes = size_t{8} << 10, kExpandedBytesMax = size_t{128} << 10;
   std::string all;
   for (size_t at = 0; at < bytes.size(); ++at) {
-    const bool is_run = bytes[at] == '\x01' && at + 1 < bytes.size() && all.size() < kExpandedBytesMax;
-    if (is_run) ++at;
+    const bool is_run =
+        bytes.substr(at, 2) == "^*" && at + 2 < bytes.size() && all.size() < kExpandedBytesMax;
+    if (is_run) at += 2;
     all.append(is_run ? kRunBytes : 1, bytes[at]);
   }
   return all;

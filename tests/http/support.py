@@ -1,4 +1,4 @@
-"""An HTTP client for tests. It sends the target exactly as given, uses no proxy and raises nothing for an error status."""
+"""An HTTP client for tests. It sends the target exactly as given, and raises nothing for an error status."""
 import http.client
 import json as json_module
 

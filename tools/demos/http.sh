@@ -1,5 +1,6 @@
 # The HTTP port: keys with curl, siblings, the rate of gets against the native protocol's, metrics in a real Prometheus, and the
 # console in headless Chromium. `tools/demo http speed` only measures the rate.
+# shellcheck shell=bash disable=SC2317  # `claim` calls the functions that it is given.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 . tools/lib/claims.sh
@@ -85,7 +86,8 @@ a_put_ends_siblings() { put_cart "$(last_context)" bread,eggs,milk && same bread
 promtool_is_silent() {
   local url said
   for url in "${urls[@]}"; do
-    said=$(http "$url/metrics" | promtool check metrics 2>&1) && same '' "$said" || { echo "$said"; return 1; }
+    said=$(http "$url/metrics" | promtool check metrics 2>&1) || { echo "$said"; return 1; }
+    same '' "$said" || return 1
   done
 }
 
@@ -144,7 +146,7 @@ claim "after 1,000 puts the nodes' requests_total have risen by exactly 1,000" p
 claim_speed
 tools/cluster down --dir "$dir"
 claim "a real Prometheus scrapes a cluster, MemberDown fires after a kill, and every dashboard query returns data" \
-  suite PROM
+  suite alerts_test.py RealPrometheus
 claim "headless Chromium shows the console without an error or a foreign request" \
   suite console_test.py -k without_errors_or_foreign_requests
 claim "it shows a killed node within 10 s" suite console_test.py -k killed_nodes_are_shown
