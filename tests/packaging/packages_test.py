@@ -100,7 +100,8 @@ class FreshSystem(unittest.TestCase):
         self.assertEqual(set(requests.read_text().splitlines()), {"--system daemon-reload"})
         self.assertEqual(list(self.root.path.glob("etc/systemd/system/*/kvnode.service")), [])
         self.assertEqual(self.root.run("sh", "-c", "systemd-analyze verify --man=no kvnode.service 2>&1"), "")
-        for path in ("man/man1/kvnode.1.gz", "bash-completion/completions/kvctl", "zsh/vendor-completions/_kvctl"):
+        for path in ("man/man1/kvnode.1.gz", "bash-completion/completions/kvctl", "zsh/vendor-completions/_kvctl",
+                     "ringkv/monitoring/alerts.yml", "ringkv/monitoring/grafana.json"):
             self.assertTrue((self.root.path / "usr/share" / path).is_file(), path)
         self.root.apt("remove", "ringkv")
         self.assertIn("stop kvnode.service", requests.read_text().splitlines())

@@ -1,0 +1,117 @@
+"""The files of tools/monitoring, with the real promtool and a real Prometheus on loopback."""
+import json
+import pathlib
+import re
+import signal
+import subprocess
+import tempfile
+import unittest
+import urllib.parse
+
+import yaml
+from processes import LONG, ROOT, WAIT_S, Cluster, free_ports, wait_until
+from prometheus import MONITORING, program, promtool
+from support import request
+
+
+def read_yaml(name):
+    return yaml.safe_load((MONITORING / name).read_text())
+
+
+RULES = read_yaml("alerts.yml")["groups"][0]["rules"]
+DASHBOARD = json.loads((MONITORING / "grafana.json").read_text())
+
+
+class Files(unittest.TestCase):
+    def test_promtool_accepts_the_configuration_and_the_rules(self):
+        for words in (("check", "config", MONITORING / "prometheus.yml"),
+                      ("test", "rules", MONITORING / "alerts_test.yml")):
+            code, output = promtool(*words)
+            self.assertEqual(code, 0, output)
+
+    def test_each_alert_is_tested_firing_and_quiet(self):
+        tested = {(check["alertname"], bool(check["exp_alerts"]))
+                  for test in read_yaml("alerts_test.yml")["tests"] for check in test["alert_rule_test"]}
+        self.assertEqual(tested, {(rule["alert"], fires) for rule in RULES for fires in (True, False)})
+
+    def test_each_alert_has_a_severity_a_summary_and_a_section_with_a_command(self):
+        sections = dict(re.findall(r"^### (Ringkv\w+)\n([^#]*)", (ROOT / "docs/monitoring.md").read_text(),
+                                   re.MULTILINE))
+        self.assertEqual(list(sections), [rule["alert"] for rule in RULES])
+        for rule in RULES:
+            self.assertIn(rule["labels"]["severity"], ("warning", "critical"))
+            self.assertTrue(rule["annotations"]["summary"])
+            self.assertIn("`kvctl ", sections[rule["alert"]])
+
+
+class RealPrometheus(unittest.TestCase):
+    def start_prometheus(self, cluster):
+        """Uses the shipped files with other targets and intervals. Only --long keeps the rules' waiting times."""
+        folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        configuration = read_yaml("prometheus.yml")
+        configuration["global"] = {"scrape_interval": "500ms", "evaluation_interval": "500ms"}
+        configuration["scrape_configs"][0]["static_configs"][0]["targets"] = [node.http for node in cluster.live()]
+        (folder / "prometheus.yml").write_text(yaml.safe_dump(configuration))
+        rules = (MONITORING / "alerts.yml").read_text()
+        (folder / "alerts.yml").write_text(rules if LONG else rules.replace("for: 1m\n", "for: 1s\n"))
+        self.address = f"127.0.0.1:{free_ports(1)[0]}"
+        log = self.enterContext(open(folder / "log", "wb"))
+        server = subprocess.Popen([program("prometheus"), "--config.file", folder / "prometheus.yml",
+                                   "--storage.tsdb.path",
+                                   folder / "data", "--web.listen-address", self.address], stdout=log, stderr=log)
+        self.addCleanup(server.wait, WAIT_S)
+        self.addCleanup(server.kill)
+
+        def is_ready():
+            self.assertIsNone(server.poll(), (folder / "log").read_text())
+            try:
+                return request(self.address, "GET", "/-/ready").status == 200
+            except ConnectionError:
+                return False
+
+        wait_until(is_ready, "Prometheus to start")
+
+    def query(self, expression):
+        """Returns the labels of each series that has a number."""
+        answer = request(self.address, "GET", "/api/v1/query?" + urllib.parse.urlencode({"query": expression}))
+        self.assertEqual(answer.status, 200, (expression, answer))
+        return [series["metric"] for series in answer.json["data"]["result"] if series["value"][1] != "NaN"]
+
+    def firing(self):
+        return {(alert["alertname"], alert.get("member") or alert.get("instance"))
+                for alert in self.query('ALERTS{alertstate="firing", alertname!="RingkvDiskLow"}')}
+
+    def dashboard_queries(self):
+        """Fills in the variables as Grafana does, with all values of each."""
+        values = {"__rate_interval": "1m"}
+
+        def filled(text):
+            return re.sub(r"\$(\w+)", lambda variable: values[variable[1]], text)
+
+        for variable in DASHBOARD["templating"]["list"]:
+            if variable["type"] == "query":
+                selector, label = re.fullmatch(r"label_values\((.*), (\w+)\)", filled(variable["query"])).groups()
+                values[variable["name"]] = "|".join({series[label] for series in self.query(selector)})
+        return [filled(target["expr"]) for panel in DASHBOARD["panels"] for target in panel.get("targets", [])]
+
+    def test_it_scrapes_a_cluster_fills_the_dashboard_and_alerts_after_a_kill(self):
+        cluster = self.enterContext(Cluster(3, http=True))
+        self.start_prometheus(cluster)
+        wait_until(lambda: len(self.query("count_over_time(ringkv_ready[1m]) >= 2")) == 3, "two scrapes of each node")
+        self.assertEqual(request(cluster["n1"], "PUT", "/v1/kv/k", "v").status, 200)
+
+        queries = self.dashboard_queries()
+        self.assertGreater(len(queries), 30)
+        for expression in queries:
+            wait_until(lambda: self.query(expression), f"data for {expression}")
+        for name in {name for rule in RULES for name in re.findall(r"\b(?:ringkv|process)_\w+", rule["expr"])}:
+            self.assertTrue(self.query(name), f"an alert uses {name}, which no node has")
+        self.assertEqual(self.firing(), set())
+
+        cluster["n3"].end(signal.SIGKILL)
+        expected = {("RingkvMemberDown", "n3"), ("RingkvNodeDown", cluster["n3"].http)}
+        wait_until(lambda: self.firing() == expected, f"{expected} to fire", 60 + WAIT_S)
+
+
+if __name__ == "__main__":
+    unittest.main()

@@ -1,0 +1,94 @@
+# Alert rules for ringkv. docs/monitoring.md has a section for each, which says what to run.
+# After a change, run `promtool test rules alerts_test.yml`.
+groups:
+  - name: ringkv
+    rules:
+      - alert: RingkvNodeDown
+        expr: up{job=~"ringkv.*"} == 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "Prometheus can't scrape {{ $labels.instance }}."
+
+      - alert: RingkvMemberDown
+        expr: min by (job, member) (ringkv_member_up) == 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "Member {{ $labels.member }} is down, or some nodes can't reach it."
+
+      - alert: RingkvPartitionsUnavailable
+        expr: max by (job) (ringkv_partitions_unavailable) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $value }} partitions have no quorum, so requests for their keys fail."
+
+      - alert: RingkvRequestsFailing
+        expr: |
+          sum by (job) (rate(ringkv_request_errors_total{code=~"UNKNOWN_OUTCOME|UNAVAILABLE|OVERLOADED"}[2m]))
+            / sum by (job) (rate(ringkv_requests_total[2m])) > 0.01
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "More than 1% of the requests fail or have an unknown outcome."
+
+      - alert: RingkvSlowRequests
+        expr: |
+          histogram_quantile(0.99,
+            sum by (job, op, le) (rate(ringkv_request_duration_seconds_bucket{op=~"get|put"}[2m]))) > 0.1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "The 99th percentile of {{ $labels.op }} requests is above 100 ms."
+
+      - alert: RingkvNotConverging
+        expr: ringkv_convergence_lag_seconds > 300 and ringkv_member_up == 1
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has lacked writes of {{ $labels.member }} for more than 5 minutes."
+
+      - alert: RingkvHintsStuck
+        expr: ringkv_hints > 0 and ringkv_member_up == 1
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} can't deliver its hints to {{ $labels.member }}, which is up."
+
+      - alert: RingkvDiskLow
+        expr: ringkv_disk_free_bytes < 2 * ringkv_disk_reserve_bytes and ringkv_ready == 1
+        labels: {severity: warning}
+        annotations:
+          summary: "The free disk space of {{ $labels.instance }} is below twice its reserve."
+
+      - alert: RingkvPutsRefused
+        expr: ringkv_puts_refused == 1
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} refuses puts because its disk is full."
+
+      # The last line is for damage that a node finds while it starts, before its first scrape.
+      - alert: RingkvStoreDamaged
+        expr: |
+          increase(ringkv_store_fences_total[1h]) > 0
+            or increase(ringkv_damaged_files_total[1h]) > 0
+            or (ringkv_damaged_files_total > 0 and time() - process_start_time_seconds < 3600)
+        labels: {severity: warning}
+        annotations:
+          summary: "The store of {{ $labels.instance }} has failed or found a damaged file within the last hour."
+
+      - alert: RingkvClockSkew
+        expr: ringkv_clock_skew_seconds > 2
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The clock of {{ $labels.instance }} is more than 2 seconds off the cluster's."
+
+      - alert: RingkvRingChangeStuck
+        expr: |
+          max by (job) (ringkv_ring_change_under_way) == 1
+            and sum by (job) (rate(ringkv_transfer_bytes_total[2m])) == 0
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: "The ring is being changed, but no data has moved for 30 minutes."

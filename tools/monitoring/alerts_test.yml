@@ -1,0 +1,235 @@
+# Shows each alert firing and staying quiet: promtool test rules alerts_test.yml
+# Each series has one value a minute.
+rule_files:
+  - alerts.yml
+
+tests:
+  - name: RingkvNodeDown
+    interval: 1m
+    input_series:
+      - series: 'up{job="ringkv", instance="a"}'
+        values: 1 1 0 0 0 1
+      - series: 'up{job="ringkv", instance="b"}'
+        values: 1 0 1 1 1 1
+    alert_rule_test:
+      - {eval_time: 2m, alertname: RingkvNodeDown, exp_alerts: []}
+      - eval_time: 3m
+        alertname: RingkvNodeDown
+        exp_alerts:
+          - exp_labels: {severity: warning, job: ringkv, instance: a}
+            exp_annotations: {summary: "Prometheus can't scrape a."}
+      - {eval_time: 5m, alertname: RingkvNodeDown, exp_alerts: []}
+
+  - name: RingkvMemberDown
+    interval: 1m
+    input_series:
+      - series: 'ringkv_member_up{job="ringkv", instance="a", member="n3"}'
+        values: 1 1 0 0 0 1
+      - series: 'ringkv_member_up{job="ringkv", instance="b", member="n3"}'
+        values: 1 1 0 0 0 1
+      - series: 'ringkv_member_up{job="ringkv", instance="a", member="n2"}'
+        values: 1 0 1 1 1 1
+    alert_rule_test:
+      - {eval_time: 2m, alertname: RingkvMemberDown, exp_alerts: []}
+      - eval_time: 3m
+        alertname: RingkvMemberDown
+        exp_alerts:
+          - exp_labels: {severity: warning, job: ringkv, member: n3}
+            exp_annotations: {summary: "Member n3 is down, or some nodes can't reach it."}
+      - {eval_time: 5m, alertname: RingkvMemberDown, exp_alerts: []}
+
+  - name: RingkvPartitionsUnavailable
+    interval: 1m
+    input_series:
+      - series: 'ringkv_partitions_unavailable{job="ringkv", instance="a"}'
+        values: 0 0 12 12 12 0
+      - series: 'ringkv_partitions_unavailable{job="ringkv", instance="b"}'
+        values: 0x5
+    alert_rule_test:
+      - {eval_time: 2m, alertname: RingkvPartitionsUnavailable, exp_alerts: []}
+      - eval_time: 3m
+        alertname: RingkvPartitionsUnavailable
+        exp_alerts:
+          - exp_labels: {severity: critical, job: ringkv}
+            exp_annotations: {summary: "12 partitions have no quorum, so requests for their keys fail."}
+      - {eval_time: 5m, alertname: RingkvPartitionsUnavailable, exp_alerts: []}
+
+  - name: RingkvRequestsFailing
+    interval: 1m
+    input_series:
+      - series: 'ringkv_requests_total{job="ringkv", instance="a"}'
+        values: 0+1000x20
+      - series: 'ringkv_request_errors_total{job="ringkv", instance="a", code="UNAVAILABLE"}'
+        values: 0+5x10 70+20x9
+      - series: 'ringkv_request_errors_total{job="ringkv", instance="a", code="INVALID_ARGUMENT"}'
+        values: 0+500x20
+    alert_rule_test:
+      - {eval_time: 10m, alertname: RingkvRequestsFailing, exp_alerts: []}
+      - {eval_time: 14m, alertname: RingkvRequestsFailing, exp_alerts: []}
+      - eval_time: 18m
+        alertname: RingkvRequestsFailing
+        exp_alerts:
+          - exp_labels: {severity: critical, job: ringkv}
+            exp_annotations: {summary: "More than 1% of the requests fail or have an unknown outcome."}
+
+  - name: RingkvSlowRequests
+    interval: 1m
+    input_series:
+      - series: 'ringkv_request_duration_seconds_bucket{job="ringkv", instance="a", op="put", le="0.1"}'
+        values: 0+950x15
+      - series: 'ringkv_request_duration_seconds_bucket{job="ringkv", instance="a", op="put", le="0.25"}'
+        values: 0+1000x15
+      - series: 'ringkv_request_duration_seconds_bucket{job="ringkv", instance="a", op="put", le="+Inf"}'
+        values: 0+1000x15
+      - series: 'ringkv_request_duration_seconds_bucket{job="ringkv", instance="a", op="get", le="0.1"}'
+        values: 0+995x15
+      - series: 'ringkv_request_duration_seconds_bucket{job="ringkv", instance="a", op="get", le="0.25"}'
+        values: 0+1000x15
+      - series: 'ringkv_request_duration_seconds_bucket{job="ringkv", instance="a", op="get", le="+Inf"}'
+        values: 0+1000x15
+      - series: 'ringkv_request_duration_seconds_bucket{job="ringkv", instance="a", op="scan", le="0.1"}'
+        values: 0+0x15
+      - series: 'ringkv_request_duration_seconds_bucket{job="ringkv", instance="a", op="scan", le="0.25"}'
+        values: 0+1000x15
+      - series: 'ringkv_request_duration_seconds_bucket{job="ringkv", instance="a", op="scan", le="+Inf"}'
+        values: 0+1000x15
+    alert_rule_test:
+      - {eval_time: 9m, alertname: RingkvSlowRequests, exp_alerts: []}
+      - eval_time: 12m
+        alertname: RingkvSlowRequests
+        exp_alerts:
+          - exp_labels: {severity: warning, job: ringkv, op: put}
+            exp_annotations: {summary: "The 99th percentile of put requests is above 100 ms."}
+
+  - name: RingkvNotConverging
+    interval: 1m
+    input_series:
+      - series: 'ringkv_convergence_lag_seconds{job="ringkv", instance="a", member="n2"}'
+        values: 0+60x7
+      - series: 'ringkv_convergence_lag_seconds{job="ringkv", instance="a", member="n3"}'
+        values: 0+60x7
+      - series: 'ringkv_member_up{job="ringkv", instance="a", member="n2"}'
+        values: 1x7
+      - series: 'ringkv_member_up{job="ringkv", instance="a", member="n3"}'
+        values: 0x7
+    alert_rule_test:
+      - {eval_time: 5m, alertname: RingkvNotConverging, exp_alerts: []}
+      - eval_time: 6m
+        alertname: RingkvNotConverging
+        exp_alerts:
+          - exp_labels: {severity: warning, job: ringkv, instance: a, member: n2}
+            exp_annotations: {summary: "a has lacked writes of n2 for more than 5 minutes."}
+
+  - name: RingkvHintsStuck
+    interval: 1m
+    input_series:
+      - series: 'ringkv_hints{job="ringkv", instance="a", member="n2"}'
+        values: 7x16
+      - series: 'ringkv_hints{job="ringkv", instance="a", member="n3"}'
+        values: 7x16
+      - series: 'ringkv_member_up{job="ringkv", instance="a", member="n2"}'
+        values: 1x16
+      - series: 'ringkv_member_up{job="ringkv", instance="a", member="n3"}'
+        values: 0x16
+    alert_rule_test:
+      - {eval_time: 14m, alertname: RingkvHintsStuck, exp_alerts: []}
+      - eval_time: 15m
+        alertname: RingkvHintsStuck
+        exp_alerts:
+          - exp_labels: {severity: warning, job: ringkv, instance: a, member: n2}
+            exp_annotations: {summary: "a can't deliver its hints to n2, which is up."}
+
+  - name: RingkvDiskLow
+    interval: 1m
+    input_series:
+      - series: 'ringkv_disk_free_bytes{job="ringkv", instance="a"}'
+        values: 0 200 199
+      - series: 'ringkv_disk_reserve_bytes{job="ringkv", instance="a"}'
+        values: 100x2
+      - series: 'ringkv_ready{job="ringkv", instance="a"}'
+        values: 0 1 1
+    alert_rule_test:
+      - {eval_time: 0m, alertname: RingkvDiskLow, exp_alerts: []}
+      - {eval_time: 1m, alertname: RingkvDiskLow, exp_alerts: []}
+      - eval_time: 2m
+        alertname: RingkvDiskLow
+        exp_alerts:
+          - exp_labels: {severity: warning, job: ringkv, instance: a}
+            exp_annotations: {summary: "The free disk space of a is below twice its reserve."}
+
+  - name: RingkvPutsRefused
+    interval: 1m
+    input_series:
+      - series: 'ringkv_puts_refused{job="ringkv", instance="a"}'
+        values: 0 1 0
+    alert_rule_test:
+      - {eval_time: 0m, alertname: RingkvPutsRefused, exp_alerts: []}
+      - eval_time: 1m
+        alertname: RingkvPutsRefused
+        exp_alerts:
+          - exp_labels: {severity: critical, job: ringkv, instance: a}
+            exp_annotations: {summary: "a refuses puts because its disk is full."}
+      - {eval_time: 2m, alertname: RingkvPutsRefused, exp_alerts: []}
+
+  - name: RingkvStoreDamaged
+    interval: 1m
+    input_series:
+      - series: 'ringkv_store_fences_total{job="ringkv", instance="a"}'
+        values: 0 0 1x250
+      - series: 'ringkv_damaged_files_total{job="ringkv", instance="b"}'
+        values: 0x79 1x170
+      - series: 'ringkv_damaged_files_total{job="ringkv", instance="c"}'
+        values: _x160 1x90
+      - series: 'process_start_time_seconds{job="ringkv", instance="c"}'
+        values: _x160 9600x90
+    alert_rule_test:
+      - {eval_time: 1m, alertname: RingkvStoreDamaged, exp_alerts: []}
+      - eval_time: 3m
+        alertname: RingkvStoreDamaged
+        exp_alerts:
+          - exp_labels: {severity: warning, job: ringkv, instance: a}
+            exp_annotations: {summary: "The store of a has failed or found a damaged file within the last hour."}
+      - {eval_time: 70m, alertname: RingkvStoreDamaged, exp_alerts: []}
+      - eval_time: 90m
+        alertname: RingkvStoreDamaged
+        exp_alerts:
+          - exp_labels: {severity: warning, job: ringkv, instance: b}
+            exp_annotations: {summary: "The store of b has failed or found a damaged file within the last hour."}
+      - eval_time: 170m
+        alertname: RingkvStoreDamaged
+        exp_alerts:
+          - exp_labels: {severity: warning, job: ringkv, instance: c}
+            exp_annotations: {summary: "The store of c has failed or found a damaged file within the last hour."}
+      - {eval_time: 230m, alertname: RingkvStoreDamaged, exp_alerts: []}
+
+  - name: RingkvClockSkew
+    interval: 1m
+    input_series:
+      - series: 'ringkv_clock_skew_seconds{job="ringkv", instance="a"}'
+        values: 2.5x6
+      - series: 'ringkv_clock_skew_seconds{job="ringkv", instance="b"}'
+        values: 1.9x6
+    alert_rule_test:
+      - {eval_time: 4m, alertname: RingkvClockSkew, exp_alerts: []}
+      - eval_time: 5m
+        alertname: RingkvClockSkew
+        exp_alerts:
+          - exp_labels: {severity: warning, job: ringkv, instance: a}
+            exp_annotations: {summary: "The clock of a is more than 2 seconds off the cluster's."}
+
+  - name: RingkvRingChangeStuck
+    interval: 1m
+    input_series:
+      - series: 'ringkv_ring_change_under_way{job="ringkv", instance="a"}'
+        values: 1x75 0x40
+      - series: 'ringkv_transfer_bytes_total{job="ringkv", instance="a", direction="received"}'
+        values: 0+1000x40 40000x75
+    alert_rule_test:
+      - {eval_time: 40m, alertname: RingkvRingChangeStuck, exp_alerts: []}
+      - {eval_time: 65m, alertname: RingkvRingChangeStuck, exp_alerts: []}
+      - eval_time: 74m
+        alertname: RingkvRingChangeStuck
+        exp_alerts:
+          - exp_labels: {severity: warning, job: ringkv}
+            exp_annotations: {summary: "The ring is being changed, but no data has moved for 30 minutes."}
+      - {eval_time: 115m, alertname: RingkvRingChangeStuck, exp_alerts: []}
