@@ -40,7 +40,7 @@ class Shell:
         script = f"set -a -o pipefail; . ./variables; {command}\ncode=$?; export -p > variables; exit $code"
         return subprocess.run(["bash", "-c", script], cwd=self.folder, stdin=subprocess.DEVNULL, text=True,
                               stdout=subprocess.PIPE, stderr=subprocess.STDOUT, timeout=3 * WAIT_S,
-                              env={**clean_environment(), "RINGKV_BIN": os.fspath(BIN.resolve())})
+                              env={**clean_environment(), "no_proxy": "*", "RINGKV_BIN": os.fspath(BIN.resolve())})
 
 
 class Examples(unittest.TestCase):
@@ -60,7 +60,8 @@ class Examples(unittest.TestCase):
         shell = Shell(self.folder)
         self.addCleanup(shell.run, cleanup[0])
         own_ports = f"tools/cluster up --base-port {free_ports(40)[0]}"
-        for command, shown in [*steps, *commands(ROOT / "docs/consistency.md"), cleanup]:
+        steps += [*commands(ROOT / "docs/consistency.md"), *commands(ROOT / "docs/http.md")]
+        for command, shown in [*steps, cleanup]:
             self.check(shell, command.replace("tools/cluster up", own_ports), shown)
 
     def test_the_first_example_of_the_readme_works(self):
