@@ -34,7 +34,9 @@ export async function fetchSnapshot(previous) {
     get("status"),
     ...["lag", "hints", "transfers", "history"].map(getOrNull),
   ]);
-  const isSameRing = previous?.ring?.epoch === status.epoch && previous?.status.lineage === status.lineage &&
+  const isSameRing =
+    previous?.ring?.epoch === status.epoch &&
+    previous?.status.lineage === status.lineage &&
     previous?.status.cluster_id === status.cluster_id;
   const kept = isSameRing ? previous : null;
   const [ring, buckets, plan] = await Promise.all([

@@ -7,15 +7,25 @@ import { meter, noAnswerNote, note, shortTable, sign, withCode } from "./widgets
 /** @import {Plan, Receiver, Snapshot, Status, Transfer} from "./documents.js" */
 /** @import {Palette} from "./palette.js" */
 
-const STAGES = [["planned", "Planned"], ["begun", "Copying"], ["switched", "Switched"]];
+const STAGES = [
+  ["planned", "Planned"],
+  ["begun", "Copying"],
+  ["switched", "Switched"],
+];
 
 /** @param {Plan} plan */
 function draftPart({ moves, seconds }) {
   return [
-    moves.length > 0 && shortTable(["From", "To", "Partitions", "Bytes"], 2,
-      moves.map((move) => [move.from, move.to, count(move.partitions), bytes(move.bytes)])),
-    note(`${seconds >= 1 ? `The moves take about ${duration(seconds)}. ` : ""}` +
-      "`kvctl plan commit` begins the change, and `kvctl plan cancel` drops it."),
+    moves.length > 0 &&
+      shortTable(
+        ["From", "To", "Partitions", "Bytes"],
+        2,
+        moves.map((move) => [move.from, move.to, count(move.partitions), bytes(move.bytes)]),
+      ),
+    note(
+      `${seconds >= 1 ? `The moves take about ${duration(seconds)}. ` : ""}` +
+        "`kvctl plan commit` begins the change, and `kvctl plan cancel` drops it.",
+    ),
   ];
 }
 
@@ -28,8 +38,13 @@ function planPart({ stage, steps }, plan) {
   const warnings = plan ? [...plan.rack_violations, ...plan.warnings] : [];
   return [
     html("p", {}, html("strong", {}, steps.join(", "))),
-    html("ol", "stages", ...STAGES.map(([, title], i) =>
-      html("li", { class: i <= reached && "reached", "aria-current": i === reached && "step" }, title))),
+    html(
+      "ol",
+      "stages",
+      ...STAGES.map(([, title], i) =>
+        html("li", { class: i <= reached && "reached", "aria-current": i === reached && "step" }, title),
+      ),
+    ),
     ...(plan && stage === "planned" ? draftPart(plan) : []),
     plan && plan.not_ready.length > 0 && note(`The next stage waits for ${listed(plan.not_ready)}.`),
     ...warnings.map((warning) => html("p", {}, sign("warning"), ...withCode(warning))),
@@ -38,7 +53,12 @@ function planPart({ stage, steps }, plan) {
 
 /** @type {(title: string, facts: string, share: number, colour: string) => Element} */
 const progress = (title, facts, share, colour) =>
-  html("li", "progress", html("div", "spread", html("span", {}, title), html("span", "muted", facts)), meter(share, colour));
+  html(
+    "li",
+    "progress",
+    html("div", "spread", html("span", {}, title), html("span", "muted", facts)),
+    meter(share, colour),
+  );
 
 /**
  * The rate and the time left are averages since the transfer began, as in `kvctl transfers`.
@@ -55,11 +75,23 @@ function transferFacts({ partitions, partitions_done: done, bytes: moved, second
  * @param {Palette} palette
  */
 function receiverItems({ name, to_take_over: all, taken_over: done, taken_in: speed, paused, transfers }, palette) {
-  const items = transfers.map((transfer) => progress(`${transfer.from} → ${transfer.to}`, transferFacts(transfer),
-    transfer.partitions_done / (transfer.partitions || 1), palette.of(transfer.from)));
+  const items = transfers.map((transfer) =>
+    progress(
+      `${transfer.from} → ${transfer.to}`,
+      transferFacts(transfer),
+      transfer.partitions_done / (transfer.partitions || 1),
+      palette.of(transfer.from),
+    ),
+  );
   if (all > 0) {
-    items.unshift(progress(`${name} takes over ${counted(all, "partition")}`, `${count(done)} done · ${bytes(speed)}/s`,
-      done / all, palette.of(name)));
+    items.unshift(
+      progress(
+        `${name} takes over ${counted(all, "partition")}`,
+        `${count(done)} done · ${bytes(speed)}/s`,
+        done / all,
+        palette.of(name),
+      ),
+    );
   }
   if (paused) items.push(html("li", {}, sign("warning"), `Transfers to ${name} are paused: ${paused}`));
   return items;
@@ -72,12 +104,20 @@ function receiverItems({ name, to_take_over: all, taken_over: done, taken_in: sp
 export function showChanges({ status, plan, transfers }, palette) {
   const items = transfers?.members.flatMap((receiver) => receiverItems(receiver, palette)) ?? [];
   const hasPlan = status.stage !== "none";
-  update(byId("changes-body"),
+  update(
+    byId("changes-body"),
     ...(hasPlan ? planPart(status, plan) : []),
-    !hasPlan && items.length === 0 && html("p", "empty", html("strong", {}, "No change is planned"),
-      ...withCode("`kvctl plan` adds, removes and replaces nodes. The plan and its transfers appear here.")),
+    !hasPlan &&
+      items.length === 0 &&
+      html(
+        "p",
+        "empty",
+        html("strong", {}, "No change is planned"),
+        ...withCode("`kvctl plan` adds, removes and replaces nodes. The plan and its transfers appear here."),
+      ),
     items.length > 0 && html("ul", "stack scroll", ...items),
     status.waiting.length > 0 &&
       note(`Waiting to join: ${listed(status.waiting)}.${hasPlan ? "" : " `kvctl plan join NAME` adds a node."}`),
-    transfers ? noAnswerNote(transfers.unreachable) : note("The node did not send the transfers."));
+    transfers ? noAnswerNote(transfers.unreachable) : note("The node did not send the transfers."),
+  );
 }

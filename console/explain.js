@@ -13,18 +13,28 @@ const VALUE_BYTES_SHOWN = 1024;
 /** @param {Version} version */
 function versionElement({ value_b64: encoded, tombstone, source, time, expires_at: expiry, dot }) {
   const value = atob(encoded);
-  const facts = [`by ${source}`, time, expiry && `expires ${expiry}`,
-    value.length > VALUE_BYTES_SHOWN && `the first ${bytes(VALUE_BYTES_SHOWN)} of ${bytes(value.length)}`];
-  return html("div", "version",
-    value === "" ? note(tombstone ? "deleted" : "empty value") : html("p", "value mono", escaped(value.slice(0, VALUE_BYTES_SHOWN))),
-    html("p", "muted", [...facts, dot].filter(Boolean).join(" · ")));
+  const facts = [
+    `by ${source}`,
+    time,
+    expiry && `expires ${expiry}`,
+    value.length > VALUE_BYTES_SHOWN && `the first ${bytes(VALUE_BYTES_SHOWN)} of ${bytes(value.length)}`,
+  ];
+  return html(
+    "div",
+    "version",
+    value === ""
+      ? note(tombstone ? "deleted" : "empty value")
+      : html("p", "value mono", escaped(value.slice(0, VALUE_BYTES_SHOWN))),
+    html("p", "muted", [...facts, dot].filter(Boolean).join(" · ")),
+  );
 }
 
 /** @param {Replica} replica */
 function conditionOf({ alive, versions, hint_for: intended, whole }) {
   if (intended) return `keeps a hint for ${intended}`;
   if (!alive) return "does not answer";
-  const holds = versions.length > 1 ? `holds ${versions.length} versions` : versions.length ? "holds 1 version" : "holds nothing";
+  const holds =
+    versions.length > 1 ? `holds ${versions.length} versions` : versions.length ? "holds 1 version" : "holds nothing";
   return whole === false ? `${holds}, and is still catching up` : holds;
 }
 
@@ -33,12 +43,24 @@ function conditionOf({ alive, versions, hint_for: intended, whole }) {
  * @param {Palette} palette
  */
 function replicaElement(replica, palette) {
-  return html("li", { class: "replica", "data-member": replica.node },
-    html("p", "spread",
-      html("span", {}, swatch(palette.of(replica.node)), html("strong", {}, replica.node), html("span", "muted", ` rack ${replica.rack}`)),
-      html("span", "muted", !replica.alive && sign("bad"), conditionOf(replica))),
+  return html(
+    "li",
+    { class: "replica", "data-member": replica.node },
+    html(
+      "p",
+      "spread",
+      html(
+        "span",
+        {},
+        swatch(palette.of(replica.node)),
+        html("strong", {}, replica.node),
+        html("span", "muted", ` rack ${replica.rack}`),
+      ),
+      html("span", "muted", !replica.alive && sign("bad"), conditionOf(replica)),
+    ),
     ...replica.versions.map(versionElement),
-    ...(replica.blocked_by ?? []).map((why) => note(`The tombstone stays: ${why}`)));
+    ...(replica.blocked_by ?? []).map((why) => note(`The tombstone stays: ${why}`)),
+  );
 }
 
 /**
@@ -47,9 +69,24 @@ function replicaElement(replica, palette) {
  */
 function explanationElements({ key_b64: key, token, partition, epoch, replicas, would_answer: answers }, palette) {
   return [
-    html("div", {}, html("p", "key mono", escaped(atob(key))), note(`Token ${token}, partition ${count(partition)}, epoch ${epoch}`)),
-    html("ul", { class: "answers", "aria-label": "What a read would answer" }, ...answers.map((answer, i) =>
-      html("li", {}, sign(answer === "found" ? "good" : answer === "unavailable" ? "bad" : "unknown"), `R = ${i + 1}: ${answer}`))),
+    html(
+      "div",
+      {},
+      html("p", "key mono", escaped(atob(key))),
+      note(`Token ${token}, partition ${count(partition)}, epoch ${epoch}, at ${new Date().toLocaleTimeString()}`),
+    ),
+    html(
+      "ul",
+      { class: "answers", "aria-label": "What a read would answer" },
+      ...answers.map((answer, i) =>
+        html(
+          "li",
+          {},
+          sign(answer === "found" ? "good" : answer === "unavailable" ? "bad" : "unknown"),
+          `R = ${i + 1}: ${answer}`,
+        ),
+      ),
+    ),
     html("ol", "scroll", ...replicas.map((replica) => replicaElement(replica, palette))),
   ];
 }
@@ -57,16 +94,16 @@ function explanationElements({ key_b64: key, token, partition, epoch, replicas, 
 export class ExplainPanel {
   #key = /** @type {HTMLInputElement} */ (byId("explain-key"));
   #bucket = /** @type {HTMLSelectElement} */ (byId("explain-bucket"));
-  #onPartition;
+  #onAnswer;
   /** @type {Palette?} */
   #palette = null;
   /** @type {Snapshot["buckets"]} */
   #buckets = null;
   #questions = 0;
 
-  /** @param {(partition: number?) => void} onPartition is told where the key lies */
-  constructor(onPartition) {
-    this.#onPartition = onPartition;
+  /** @param {(explanation: Explanation?) => void} onAnswer gets null if the request has failed */
+  constructor(onAnswer) {
+    this.#onAnswer = onAnswer;
     byId("explain-form").addEventListener("submit", (event) => {
       event.preventDefault();
       void this.#ask();
@@ -81,7 +118,8 @@ export class ExplainPanel {
     if (buckets !== null && buckets !== this.#buckets) {
       const chosen = this.#bucket.value;
       this.#bucket.replaceChildren(
-        ...buckets.map(({ name }) => new Option(name || "default bucket", name, false, name === chosen)));
+        ...buckets.map(({ name }) => new Option(name || "default bucket", name, false, name === chosen)),
+      );
       this.#buckets = buckets;
     }
     // An explanation is not fetched again, but its colours must follow those of the ring.
@@ -97,10 +135,10 @@ export class ExplainPanel {
     if (question !== this.#questions || this.#palette === null) return;
     if (answer instanceof Error) {
       update(byId("explanation"), html("p", {}, sign("bad"), answer.message));
-      this.#onPartition(null);
+      this.#onAnswer(null);
     } else {
       update(byId("explanation"), ...explanationElements(answer, this.#palette));
-      this.#onPartition(answer.partition);
+      this.#onAnswer(answer);
     }
   }
 }

@@ -13,9 +13,11 @@ let announcedTone = "";
 
 /** @param {Verdict} verdict */
 function showVerdict({ tone, sentence, details }) {
-  update(byId("headline"),
+  update(
+    byId("headline"),
     html("h1", {}, sign(tone), html("span", {}, sentence)),
-    html("ul", {}, ...details.map((detail) => html("li", {}, ...withCode(detail)))));
+    html("ul", {}, ...details.map((detail) => html("li", {}, ...withCode(detail)))),
+  );
   document.title = `${sentence} · ringkv`;
   // The sentence may contain a running time, which a screen reader should not read out on every refresh.
   if (tone !== announcedTone) update(byId("announcement"), sentence);
@@ -27,9 +29,13 @@ function totalsOf({ status: { members, epoch }, ring }) {
   /** @param {"keys" | "bytes"} field */
   const sum = (field) => members.reduce((total, member) => total + (member[field] ?? 0), 0);
   const copies = ring && Math.min(ring.replicas, members.filter((member) => member.share > 0).length);
+  const areKeysKnown = members.every((member) => member.keys !== null || member.share === 0);
   return [
     ["Nodes up", `${members.filter((member) => member.state !== "down" && !member.stale).length} of ${members.length}`],
-    ["Keys", copies ? (copies > 1 && sum("keys") > 0 ? "≈ " : "") + count(sum("keys") / copies) : UNKNOWN],
+    [
+      "Keys",
+      copies && areKeysKnown ? (copies > 1 && sum("keys") > 0 ? "≈ " : "") + count(sum("keys") / copies) : UNKNOWN,
+    ],
     ["All copies", bytes(sum("bytes"))],
     ["Replicas", ring ? `N = ${ring.replicas}` : UNKNOWN],
     ["Epoch", count(epoch)],
@@ -43,8 +49,10 @@ export function showHeadline(snapshot) {
   showVerdict(judge(snapshot));
   update(byId("source"), cluster && `Cluster ${cluster}`, health && `, as seen by ${health.node}`);
   update(byId("freshness"), sign("good"), "Live");
-  update(byId("totals"),
-    ...totalsOf(snapshot).map(([name, value]) => html("div", {}, html("dt", {}, name), html("dd", {}, value))));
+  update(
+    byId("totals"),
+    ...totalsOf(snapshot).map(([name, value]) => html("div", {}, html("dt", {}, name), html("dd", {}, value))),
+  );
 }
 
 /**

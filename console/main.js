@@ -20,7 +20,7 @@ const OUTDATED_MS = 7000;
 const ring = new RingPanel();
 const members = new MembersPanel();
 const rates = new RatesPanel();
-const explain = new ExplainPanel((partition) => ring.markKey(partition));
+const explain = new ExplainPanel((explanation) => ring.markKey(explanation));
 
 /** @type {{snapshot: Snapshot, timeMs: number}?} */
 let latest = null;

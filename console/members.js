@@ -53,14 +53,31 @@ const COLUMNS = [
   },
   { ...figure("Keys", (row) => row.keys, format.count), isReported: true },
   { ...figure("Bytes", (row) => row.bytes, format.bytes), isReported: true },
-  figure("Free disk", (row) => row.free, format.bytes, (free, row) => free < 2 * row.reserve),
+  figure(
+    "Free disk",
+    (row) => row.free,
+    format.bytes,
+    (free, row) => free < 2 * row.reserve,
+  ),
   { ...figure("Hints", (row) => row.hints, format.count), isReported: true },
-  figure("Lag", (row) => row.lag_s, format.duration, (seconds) => seconds >= LAG_WARNING_S),
-  figure("Skew", (row) => row.skew_s, format.skew, (seconds) => Math.abs(seconds) > SKEW_WARNING_S),
+  figure(
+    "Lag",
+    (row) => row.lag_s,
+    format.duration,
+    (seconds) => seconds >= LAG_WARNING_S,
+  ),
+  figure(
+    "Skew",
+    (row) => row.skew_s,
+    format.skew,
+    (seconds) => Math.abs(seconds) > SKEW_WARNING_S,
+  ),
   {
     title: "Version",
     value: (row) => row.version || null,
-    content: (row) => [html("span", { class: "muted", title: row.version }, row.version?.replace(/(\+.{7}).*/, "$1") || format.UNKNOWN)],
+    content: (row) => [
+      html("span", { class: "muted", title: row.version }, row.version?.replace(/(\+.{7}).*/, "$1") || format.UNKNOWN),
+    ],
   },
 ];
 
@@ -109,8 +126,11 @@ export class MembersPanel {
   show(snapshot, palette) {
     this.#rows = rowsOf(snapshot, palette);
     const racks = new Set(this.#rows.map((row) => row.rack)).size;
-    update(byId("members-note"), this.#rows.some((row) => row.stale) && "* last reported figure · ",
-      `${format.counted(this.#rows.length, "member")} in ${format.counted(racks, "rack")}`);
+    update(
+      byId("members-note"),
+      this.#rows.some((row) => row.stale) && "* last reported figure · ",
+      `${format.counted(this.#rows.length, "member")} in ${format.counted(racks, "rack")}`,
+    );
     this.#draw();
   }
 
@@ -127,25 +147,35 @@ export class MembersPanel {
    */
   #compare = (a, b) => {
     const [x, y] = [a, b].map((row) => this.#sortedBy?.value(row) ?? null);
-    const order = x === null || y === null
-      ? Number(x === null) - Number(y === null)
-      : this.#direction * (typeof x === "number" ? x - Number(y) : format.compareNames(x, String(y)));
+    const order =
+      x === null || y === null
+        ? Number(x === null) - Number(y === null)
+        : this.#direction * (typeof x === "number" ? x - Number(y) : format.compareNames(x, String(y)));
     return order || format.compareNames(a.rack, b.rack) || format.compareNames(a.name, b.name);
   };
 
   #draw() {
     const rows = [...this.#rows].sort(this.#compare);
     const racks = [...new Set(rows.map((row) => row.rack))].map((rack) => rows.filter((row) => row.rack === rack));
-    update(this.#table,
-      html("thead", {}, html("tr", {}, html("th", { scope: "col" }, "Rack"), ...COLUMNS.map((column) => this.#heading(column)))),
-      ...racks.map((rack) => html("tbody", {}, ...rack.map((row) => this.#row(row, rack)))));
+    update(
+      this.#table,
+      html(
+        "thead",
+        {},
+        html("tr", {}, html("th", { scope: "col" }, "Rack"), ...COLUMNS.map((column) => this.#heading(column))),
+      ),
+      ...racks.map((rack) => html("tbody", {}, ...rack.map((row) => this.#row(row, rack)))),
+    );
   }
 
   /** @param {Column} column */
   #heading(column) {
     const order = column === this.#sortedBy && (this.#direction > 0 ? "ascending" : "descending");
-    return html("th", { scope: "col", class: column.isNumber && "number", "aria-sort": order },
-      html("button", { type: "button", "data-column": column.title }, column.title));
+    return html(
+      "th",
+      { scope: "col", class: column.isNumber && "number", "aria-sort": order },
+      html("button", { type: "button", "data-column": column.title }, column.title),
+    );
   }
 
   /**
@@ -154,12 +184,20 @@ export class MembersPanel {
    */
   #row(row, rack) {
     const [name, ...others] = COLUMNS;
-    return html("tr", { "data-member": row.name, tabindex: 0, class: row.name === this.#marked && "marked" },
+    return html(
+      "tr",
+      { "data-member": row.name, tabindex: 0, class: row.name === this.#marked && "marked" },
       row === rack[0] && html("th", { scope: "rowgroup", rowspan: rack.length }, row.rack),
       html("th", { scope: "row" }, ...name.content(row)),
       ...others.map((column) => {
         const isOld = row.stale && column.isReported && column.value(row) !== null;
-        return html("td", `${column.isNumber ? "number" : ""} ${isOld ? "old" : ""}`, ...column.content(row), isOld && "*");
-      }));
+        return html(
+          "td",
+          `${column.isNumber ? "number" : ""} ${isOld ? "old" : ""}`,
+          ...column.content(row),
+          isOld && "*",
+        );
+      }),
+    );
   }
 }

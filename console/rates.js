@@ -78,8 +78,11 @@ export class RatesPanel {
     const pointer = this.#pointer;
     const pointed = pointer === null ? undefined : history.samples.find((sample) => this.#xOf(sample) >= pointer);
     const scope = history.unreachable.length > 0 ? `Without ${listed(history.unreachable)}` : "Whole cluster";
-    update(byId("rates-note"),
-      `${scope}, ${pointed ? `at ${new Date(pointed.time_ms).toLocaleTimeString()}` : `in steps of ${history.interval_s} s`}`);
+    update(
+      byId("rates-note"),
+      scope,
+      pointed ? `, at ${new Date(pointed.time_ms).toLocaleTimeString()}` : `, in steps of ${history.interval_s} s`,
+    );
     update(byId("charts"), ...CHARTS.map((chart) => this.#figure(chart, history, pointed)));
   }
 
@@ -94,17 +97,37 @@ export class RatesPanel {
     const top = roundedUp(peak);
     const captions = series.map(({ name, classes, value }) => {
       const known = shown ? value(shown) : null;
-      return html("span", {}, html("span", `stroke ${classes}`), name, html("strong", {}, known === null ? UNKNOWN : text(known)));
+      return html(
+        "span",
+        {},
+        html("span", `stroke ${classes}`),
+        name,
+        html("strong", {}, known === null ? UNKNOWN : text(known)),
+      );
     });
-    return html("figure", "chart",
+    return html(
+      "figure",
+      "chart",
       html("figcaption", {}, ...captions),
       html("div", "axis number", text(top)),
-      html("div", "plot",
-        svg("svg", { viewBox: `0 0 ${SIZE} ${SIZE}`, preserveAspectRatio: "none", role: "img", "aria-label": `Peak: ${text(peak)}` },
+      html(
+        "div",
+        "plot",
+        svg(
+          "svg",
+          {
+            viewBox: `0 0 ${SIZE} ${SIZE}`,
+            preserveAspectRatio: "none",
+            role: "img",
+            "aria-label": `Peak: ${text(peak)}`,
+          },
           svg("path", { class: "rules", d: [0, SIZE / 2, SIZE].map((y) => `M0 ${y}H${SIZE}`).join("") }),
           ...series.flatMap((one, i) => this.#paths(one, history, top, i === 0)),
-          pointed && svg("path", { class: "cursor", d: `M${this.#xOf(pointed)} 0V${SIZE}` }))),
-      html("div", "axis spread", html("span", {}, `${duration(this.#spanMs / 1000)} ago`), html("span", {}, "now")));
+          pointed && svg("path", { class: "cursor", d: `M${this.#xOf(pointed)} 0V${SIZE}` }),
+        ),
+      ),
+      html("div", "axis spread", html("span", {}, `${duration(this.#spanMs / 1000)} ago`), html("span", {}, "now")),
+    );
   }
 
   /**
@@ -126,7 +149,11 @@ export class RatesPanel {
       previousMs = sample.time_ms;
     }
     return [
-      isFilled && svg("path", { class: `area ${classes}`, d: runs.map((run) => `M${run[0][0]} ${SIZE}L${run.join(" ")}V${SIZE}Z`).join("") }),
+      isFilled &&
+        svg("path", {
+          class: `area ${classes}`,
+          d: runs.map((run) => `M${run[0][0]} ${SIZE}L${run.join(" ")}V${SIZE}Z`).join(""),
+        }),
       svg("path", { class: `line ${classes}`, d: runs.map((run) => `M${run[0]}L${run.join(" ")}`).join("") }),
     ];
   }

@@ -6,11 +6,13 @@ import { STRIP_PARTITIONS, describePartition, ringDetail } from "./ring_detail.j
 import * as shapes from "./ring_shapes.js";
 import { note } from "./widgets.js";
 
-/** @import {Member, Ring, Snapshot} from "./documents.js" */
+/** @import {Explanation, Member, Ring, Snapshot} from "./documents.js" */
 /** @import {Palette} from "./palette.js" */
 /** @import {RingScene} from "./ring_detail.js" */
 /** @typedef {{name: string, owned: number, lane: shapes.Lane, element: Element}} Track */
 
+// A thinner track has no room for outlines, so it needs another style to stand out.
+const THIN_WIDTH = 4;
 const LABELLED_WIDTH_MIN = 9;
 const LABEL_LENGTH_MAX = 5;
 const CENTRE_LENGTH_MAX = 9;
@@ -20,6 +22,24 @@ const CENTRE_LENGTH_MAX = 9;
  * @type {(name: string, length: number) => string}
  */
 const shortened = (name, length) => (name.length <= length ? name : `…${name.slice(1 - length)}`);
+
+/** @type {(name: string, lane: shapes.Lane) => Element} */
+const label = (name, { radius, width }) =>
+  svg("text", { class: "label", y: -radius, "font-size": Math.min(width, 12) }, shortened(name, LABEL_LENGTH_MAX));
+
+/**
+ * Names the racks where the tracks are too thin for the members' names.
+ * @param {Member[]} members in the order of the tracks
+ */
+function rackLabels(members) {
+  const lanes = shapes.lanesOf(members.length);
+  if (lanes[0].width >= LABELLED_WIDTH_MIN) return [];
+  return [...new Set(members.map((member) => member.rack))].flatMap((rack) => {
+    const own = lanes.filter((_, i) => members[i].rack === rack);
+    const lane = { radius: (own[0].radius + own[own.length - 1].radius) / 2, width: own.length * own[0].width };
+    return lane.width >= LABELLED_WIDTH_MIN ? [label(rack, lane)] : [];
+  });
+}
 
 /**
  * @param {Ring} ring
@@ -36,16 +56,21 @@ function tracksOf(ring, names) {
     name: names[i],
     owned: owned.get(names[i])?.length ?? 0,
     lane,
-    element: svg("g", { "data-member": names[i] },
+    element: svg(
+      "g",
+      { "data-member": names[i] },
       svg("path", { class: "lane", d: shapes.circlePath(lane.radius), "stroke-width": lane.width }),
       svg("path", { class: "arcs", d: shapes.arcsPath(counts[i], countMax, lane) }),
-      lane.width >= LABELLED_WIDTH_MIN && svg("text", { y: -lane.radius }, shortened(names[i], LABEL_LENGTH_MAX))),
+      lane.width >= LABELLED_WIDTH_MIN && label(names[i], lane),
+    ),
   }));
 }
 
 /** @param {[string, string][]} lines the class and the text of each line; the first is the large one */
 const centreText = (lines) =>
-  lines.map(([classes, text], i) => svg("text", { class: classes, y: (i === 0 ? 0 : 8 + 18 * i) - 7 * (lines.length - 1) }, text));
+  lines.map(([classes, text], i) =>
+    svg("text", { class: classes, y: (i === 0 ? 0 : 8 + 18 * i) - 7 * (lines.length - 1) }, text),
+  );
 
 export class RingPanel {
   #picture = byId("ring-picture");
@@ -61,8 +86,8 @@ export class RingPanel {
   #rim = [];
   /** @type {string?} */
   #marked = null;
-  /** @type {number?} */
-  #keyPartition = null;
+  /** @type {Explanation?} */
+  #key = null;
   #cursor = 0;
 
   constructor() {
@@ -98,9 +123,13 @@ export class RingPanel {
     const down = new Set(this.#members.filter((member) => member.state === "down").map((member) => member.name));
     this.#scene = { owners: ring.owners, moving: new Set(moving), unavailable: new Set(unavailable), down, palette };
     this.#rim = [
+      ...rackLabels(this.#members),
       svg("path", { class: "dial", d: shapes.dialPath() }),
       svg("path", { class: "moving", d: shapes.movingPath(shapes.countBySector(moving, ring.partitions)) }),
-      svg("path", { class: "unavailable", d: shapes.unavailablePath(shapes.countBySector(unavailable, ring.partitions)) }),
+      svg("path", {
+        class: "unavailable",
+        d: shapes.unavailablePath(shapes.countBySector(unavailable, ring.partitions)),
+      }),
     ];
     this.#moveCursor(this.#cursor);
   }
@@ -111,25 +140,32 @@ export class RingPanel {
     this.#draw();
   }
 
-  /** @param {number?} partition that of the key that is being explained */
-  markKey(partition) {
-    this.#keyPartition = partition;
-    this.#moveCursor(partition ?? this.#cursor);
+  /** @param {Explanation?} key */
+  markKey(key) {
+    this.#key = key;
+    this.#moveCursor(key?.partition ?? this.#cursor);
   }
 
   /** @param {PointerEvent} event */
   #onPointer(event) {
     const box = this.#picture.getBoundingClientRect();
     const position = shapes.positionAt(event.clientX - box.x - box.width / 2, event.clientY - box.y - box.height / 2);
-    if (attributeAt(event, "data-member") !== null) this.#moveCursor(Math.floor(position * (this.#ring?.partitions ?? 0)));
+    if (attributeAt(event, "data-member") !== null)
+      this.#moveCursor(Math.floor(position * (this.#ring?.partitions ?? 0)));
   }
 
   /** @param {KeyboardEvent} event */
   #onKey(event) {
     /** @type {Record<string, number | undefined>} */
     const steps = {
-      ArrowRight: 1, ArrowUp: 1, ArrowLeft: -1, ArrowDown: -1,
-      PageUp: STRIP_PARTITIONS, PageDown: -STRIP_PARTITIONS, Home: -Infinity, End: Infinity,
+      ArrowRight: 1,
+      ArrowUp: 1,
+      ArrowLeft: -1,
+      ArrowDown: -1,
+      PageUp: STRIP_PARTITIONS,
+      PageDown: -STRIP_PARTITIONS,
+      Home: -Infinity,
+      End: Infinity,
     };
     const step = steps[event.key];
     if (step === undefined || event.altKey || event.ctrlKey || event.metaKey) return;
@@ -147,22 +183,48 @@ export class RingPanel {
     const scene = this.#scene;
     if (scene === null) return;
     const marked = this.#tracks.find((track) => track.name === this.#marked);
-    for (const { name, element } of this.#tracks) {
-      const classes = ["track", scene.palette.of(name), scene.down.has(name) && "down", marked && marked.name !== name && "dimmed"]
-        .filter(Boolean).join(" ");
+    for (const { name, lane, element } of this.#tracks) {
+      const classes = [
+        "track",
+        scene.palette.of(name),
+        scene.down.has(name) && "down",
+        lane.width < THIN_WIDTH && "thin",
+        marked && (marked.name === name ? "marked" : "dimmed"),
+      ]
+        .filter(Boolean)
+        .join(" ");
       if (element.getAttribute("class") !== classes) element.setAttribute("class", classes);
     }
     const partitions = scene.owners.length;
-    update(byId("ring-overlay"),
-      ...this.#rim.map((element) => element.cloneNode()),
-      svg("path", { class: "cursor", d: shapes.cursorPath(this.#cursor, partitions, this.#tracks[this.#tracks.length - 1].lane) }),
-      this.#keyPartition !== null &&
-        svg("text", { class: "toned busy", ...shapes.pointAt((this.#keyPartition + 0.5) / partitions, shapes.LABEL_RADIUS) }, "key"),
-      ...centreText(marked ? this.#linesOfMember(marked) : this.#linesOfRing(scene)));
+    update(
+      byId("ring-overlay"),
+      ...this.#rim.map((element) => element.cloneNode(true)),
+      svg("path", {
+        class: "cursor",
+        d: shapes.cursorPath(this.#cursor, partitions, this.#tracks[this.#tracks.length - 1].lane),
+      }),
+      ...this.#keyMarks(partitions),
+      ...centreText(marked ? this.#linesOfMember(marked) : this.#linesOfRing(scene)),
+    );
     update(byId("ring-detail"), ...ringDetail(scene, this.#cursor, marked?.name ?? null));
     this.#picture.setAttribute("aria-valuemax", String(partitions - 1));
     this.#picture.setAttribute("aria-valuenow", String(this.#cursor));
     this.#picture.setAttribute("aria-valuetext", describePartition(scene, this.#cursor));
+  }
+
+  /**
+   * A label on the rim, and a dot on the track of each owner. The owners may differ in another epoch.
+   * @param {number} partitions
+   */
+  #keyMarks(partitions) {
+    if (this.#key === null) return [];
+    const position = shapes.sectorMiddle(this.#key.partition, partitions);
+    const replicas = this.#key.epoch === this.#ring?.epoch ? this.#key.replicas : [];
+    const dots = this.#tracks
+      .filter(({ name }) => replicas.some((replica) => replica.node === name && !replica.hint_for))
+      .map(({ lane }) => shapes.pointAt(position, lane.radius))
+      .map(({ x, y }) => svg("circle", { class: "holder", cx: x, cy: y, r: 5 }));
+    return [svg("text", { class: "toned busy", ...shapes.pointAt(position, shapes.LABEL_RADIUS) }, "key"), ...dots];
   }
 
   /**
@@ -171,8 +233,11 @@ export class RingPanel {
    */
   #linesOfMember({ name, owned }) {
     const share = this.#members.find((member) => member.name === name)?.share ?? 0;
-    return [["large", shortened(name, CENTRE_LENGTH_MAX)], ["medium", `first owner of ${count(owned)}`],
-      ["medium", `${percent(share)} of all copies`]];
+    return [
+      ["large", shortened(name, CENTRE_LENGTH_MAX)],
+      ["medium", `first owner of ${count(owned)}`],
+      ["medium", `${percent(share)} of all copies`],
+    ];
   }
 
   /**
@@ -181,7 +246,10 @@ export class RingPanel {
    */
   #linesOfRing({ owners, moving, unavailable }) {
     /** @type {[string, string][]} */
-    const lines = [["large", count(owners.length)], ["medium", owners.length === 1 ? "partition" : "partitions"]];
+    const lines = [
+      ["large", count(owners.length)],
+      ["medium", owners.length === 1 ? "partition" : "partitions"],
+    ];
     if (unavailable.size > 0) lines.push(["medium toned bad", `${count(unavailable.size)} unavailable`]);
     if (moving.size > 0) lines.push(["medium toned busy", `${count(moving.size)} moving`]);
     return lines;

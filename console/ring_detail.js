@@ -23,8 +23,14 @@ export const STRIP_PARTITIONS = 32;
  */
 export function describePartition({ owners, moving, unavailable, down }, partition) {
   const owner = owners[partition];
-  return [`Partition ${count(partition)}`, `first owner ${owner}${down.has(owner) ? " (down)" : ""}`,
-    moving.has(partition) && "moving", unavailable.has(partition) && "unavailable"].filter(Boolean).join(", ");
+  return [
+    `Partition ${count(partition)}`,
+    `first owner ${owner}${down.has(owner) ? " (down)" : ""}`,
+    moving.has(partition) && "moving",
+    unavailable.has(partition) && "unavailable",
+  ]
+    .filter(Boolean)
+    .join(", ");
 }
 
 /**
@@ -35,12 +41,16 @@ export function describePartition({ owners, moving, unavailable, down }, partiti
  */
 function cell(scene, partition, x, marked) {
   const owner = scene.owners[partition];
-  const classes = `cell ${scene.palette.of(owner)} ${scene.down.has(owner) ? "down" : ""} ${marked && marked !== owner ? "dimmed" : ""}`;
-  return svg("g", { "data-partition": partition },
+  const states = [scene.down.has(owner) && "down", marked && marked !== owner && "dimmed"];
+  const classes = ["cell", scene.palette.of(owner), ...states].filter(Boolean).join(" ");
+  return svg(
+    "g",
+    { "data-partition": partition },
     svg("title", {}, describePartition(scene, partition)),
     svg("rect", { class: classes, x: x + 1, y: 8, width: 12, height: 16, rx: 2 }),
     scene.unavailable.has(partition) && svg("rect", { class: "unavailable", x: x + 1, y: 1, width: 12, height: 4 }),
-    scene.moving.has(partition) && svg("path", { class: "moving", d: `M${x + 5} 0l5 3l-5 3z` }));
+    scene.moving.has(partition) && svg("path", { class: "moving", d: `M${x + 5} 0l5 3l-5 3z` }),
+  );
 }
 
 /**
@@ -52,15 +62,25 @@ export function ringDetail(scene, cursor, marked) {
   const shown = Math.min(STRIP_PARTITIONS, scene.owners.length);
   const first = cursor - (cursor % shown);
   return [
-    html("p", "spread",
+    html(
+      "p",
+      "spread",
       html("span", {}, describePartition(scene, cursor)),
-      html("span", "muted", `Close-up of ${count(first)}–${count(first + shown - 1)}`)),
-    svg("svg", { class: "partitions", viewBox: `0 0 ${14 * shown} 26`, preserveAspectRatio: "none", "aria-hidden": "true" },
+      html("span", "muted", `Close-up of ${count(first)}–${count(first + shown - 1)}`),
+    ),
+    svg(
+      "svg",
+      { class: "partitions", viewBox: `0 0 ${14 * shown} 26`, preserveAspectRatio: "none", "aria-hidden": "true" },
       ...Array.from({ length: shown }, (_, i) => cell(scene, first + i, 14 * i, marked)),
-      svg("rect", { class: "cursor", x: 14 * (cursor - first), y: 6.7, width: 14, height: 18.6, rx: 3 })),
-    html("p", "muted", "Each member has a track, which is thicker where it is the first owner of more partitions.",
+      svg("rect", { class: "cursor", x: 14 * (cursor - first), y: 6.7, width: 14, height: 18.6, rx: 3 }),
+    ),
+    html(
+      "p",
+      "muted",
+      "Each track shows where one member is the first owner.",
       scene.down.size > 0 && " A hollow track is down.",
       scene.moving.size > 0 && " Arrowheads mark moving partitions.",
-      scene.unavailable.size > 0 && " Red blocks on the rim mark unavailable partitions."),
+      scene.unavailable.size > 0 && " Red blocks on the rim mark unavailable partitions.",
+    ),
   ];
 }

@@ -82,9 +82,11 @@ export function countBySector(some, partitions) {
  * @param {(from: number, to: number, count: number) => string} shape
  */
 function sectorsPath(counts, shape) {
-  const margin = 0.17 / SECTORS_MAX;
+  const margin = 0.1 / SECTORS_MAX;
   const size = 1 / counts.length;
-  return Array.from(counts, (count, i) => (count === 0 ? "" : shape(i * size + margin, (i + 1) * size - margin, count))).join("");
+  return Array.from(counts, (count, i) =>
+    count === 0 ? "" : shape(i * size + margin, (i + 1) * size - margin, count),
+  ).join("");
 }
 
 /**
@@ -107,7 +109,8 @@ export function movingPath(counts) {
   return sectorsPath(counts, (from, to) => {
     const middle = (from + to) / 2;
     const half = 0.0019;
-    return `M${at(middle - half, OUTER_RADIUS + 11)}L${at(middle + half, OUTER_RADIUS + 14)} ${at(middle - half, OUTER_RADIUS + 17)}Z`;
+    const [base, tip, top] = [11, 14, 17].map((offset) => OUTER_RADIUS + offset);
+    return `M${at(middle - half, base)}L${at(middle + half, tip)} ${at(middle - half, top)}Z`;
   });
 }
 
@@ -120,8 +123,21 @@ export const unavailablePath = (counts) =>
 
 /** A circle with a tick at each sixteenth of the token space. */
 export function dialPath() {
-  const ticks = Array.from({ length: 17 }, (_, i) => `M${at(i / 16, OUTER_RADIUS + 5)}L${at(i / 16, OUTER_RADIUS + 10)}`);
+  const ticks = Array.from(
+    { length: 17 },
+    (_, i) => `M${at(i / 16, OUTER_RADIUS + 5)}L${at(i / 16, OUTER_RADIUS + 10)}`,
+  );
   return circlePath(OUTER_RADIUS + 5) + ticks.join("");
+}
+
+/**
+ * The position of the middle of the sector that contains a partition.
+ * @param {number} partition
+ * @param {number} partitions
+ */
+export function sectorMiddle(partition, partitions) {
+  const sectors = Math.min(partitions, SECTORS_MAX);
+  return (Math.floor((partition * sectors) / partitions) + 0.5) / sectors;
 }
 
 /**
@@ -131,9 +147,9 @@ export function dialPath() {
  * @param {Lane} innermost
  */
 export function cursorPath(partition, partitions, innermost) {
-  const sectors = Math.min(partitions, SECTORS_MAX);
-  const sector = Math.floor((partition * sectors) / partitions);
-  return band(sector / sectors, (sector + 1) / sectors, innermost.radius - innermost.width / 2 - 3, OUTER_RADIUS + 5);
+  const middle = sectorMiddle(partition, partitions);
+  const half = 0.5 / Math.min(partitions, SECTORS_MAX);
+  return band(middle - half, middle + half, innermost.radius - innermost.width / 2 - 3, OUTER_RADIUS + 5);
 }
 
-export const LABEL_RADIUS = OUTER_RADIUS + 23;
+export const LABEL_RADIUS = OUTER_RADIUS + 25;

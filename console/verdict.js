@@ -14,14 +14,15 @@ export const SKEW_WARNING_S = 2;
  * The node's own messages begin in lower case. Those that begin with a member's name must stay so.
  * @param {string} message
  */
-const asSentence = (message) => `${message.replace(/^(the|each|only) /, (word) => word[0].toUpperCase() + word.slice(1))}.`;
+const asSentence = (message) =>
+  `${message.replace(/^(the|each|only) /, (word) => word[0].toUpperCase() + word.slice(1))}.`;
 
 /** @param {Member[]} down */
 function downClause(down) {
   const names = listed(down.map((member) => member.name));
   const seconds = Math.round(Math.min(...down.map((member) => member.down_seconds ?? 0)));
   if (seconds === 0) return `${names} ${down.length === 1 ? "is" : "are"} down`;
-  return `${names} ${down.length === 1 ? "has" : "have"} been down for ${duration(seconds)}`;
+  return `${names} ${down.length === 1 ? "has been down for" : "have been down for at least"} ${duration(seconds)}`;
 }
 
 /**
@@ -46,20 +47,32 @@ function statusDetails(status) {
  * @returns {[Tone, string, string?]} the tone, the end of the sentence, and advice
  */
 function judgeCopies({ status, lag, hints }) {
-  if (lag === null || hints === null || lag.unreachable.length > 0 || hints.unreachable.length > 0 ||
-    lag.pairs.some((pair) => pair.lag_s === null))
+  if (
+    lag === null ||
+    hints === null ||
+    lag.unreachable.length > 0 ||
+    hints.unreachable.length > 0 ||
+    lag.pairs.some((pair) => pair.lag_s === null)
+  )
     return ["unknown", "but not all have reported on their copies", "Run `kvctl lag` to see which have not."];
   const failing = lag.pairs.find((pair) => pair.problem);
   if (failing) {
-    return ["warning", `but ${failing.to} cannot compare its copies with ${failing.from}`,
-      `${failing.from}: ${failing.problem}. Run \`kvctl lag\` for all pairs.`];
+    return [
+      "warning",
+      `but ${failing.to} cannot compare its copies with ${failing.from}`,
+      `${failing.from}: ${failing.problem}. Run \`kvctl lag\` for all pairs.`,
+    ];
   }
   if (hints.hints > 0)
     return ["busy", `${counted(hints.hints, "hint")} still to be delivered`, "Follow them with `kvctl hints`."];
   const seconds = [...lag.pairs, ...status.members].reduce((most, one) => Math.max(most, one.lag_s ?? 0), 0);
   if (seconds >= LAG_WARNING_S)
-    return ["warning", `but copies lag by ${duration(seconds)}`, "Run `kvctl lag`, or `kvctl repair` to compare all copies now."];
-  if (seconds > 0) return ["good", `copies lag by at most ${duration(seconds)}`];
+    return [
+      "warning",
+      `but copies lag by ${duration(seconds)}`,
+      "Run `kvctl lag`, or `kvctl repair` to compare all copies now.",
+    ];
+  if (seconds > 0) return ["good", `copies lag by up to ${duration(seconds)}`];
   const isConfirmed = lag.pairs.length > 0 && lag.pairs.every((pair) => pair.behind === 0 && pair.compared_s !== null);
   return ["good", isConfirmed ? "copies agree" : "no copy is known to lag"];
 }
@@ -80,7 +93,8 @@ export function judge(snapshot) {
   const stillServing = "but all keys can be read and written";
   if (down.length > 0) return { tone: "warning", sentence: `${downClause(down)}, ${stillServing}`, details };
   const silent = members.filter((member) => member.stale).map((member) => member.name);
-  if (silent.length > 0) return { tone: "warning", sentence: `No answer from ${listed(silent)}, ${stillServing}`, details };
+  if (silent.length > 0)
+    return { tone: "warning", sentence: `No answer from ${listed(silent)}, ${stillServing}`, details };
 
   const allUp = members.length === 1 ? "The only node is up" : `All ${members.length} nodes are up`;
   if (status.stage === "begun" || status.stage === "switched")

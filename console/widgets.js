@@ -21,8 +21,12 @@ const ROWS_SHOWN_MAX = 8;
  */
 export function sign(tone) {
   const [shape, glyph] = SIGNS[tone];
-  return svg("svg", { class: `sign ${tone}`, viewBox: "0 0 16 16", "aria-hidden": "true" },
-    svg("path", { class: "shape", d: shape }), svg("path", { class: "glyph", d: glyph }));
+  return svg(
+    "svg",
+    { class: `sign ${tone}`, viewBox: "0 0 16 16", "aria-hidden": "true" },
+    svg("path", { class: "shape", d: shape }),
+    svg("path", { class: "glyph", d: glyph }),
+  );
 }
 
 /** @param {string} colour a class from the palette */
@@ -34,8 +38,11 @@ export const swatch = (colour) => html("span", `swatch ${colour}`);
  * @param {string} colour
  */
 export const meter = (share, colour = "") =>
-  svg("svg", { class: `meter ${colour}`, "aria-hidden": "true" },
-    svg("rect", { width: `${(100 * share).toFixed(1)}%`, height: "100%" }));
+  svg(
+    "svg",
+    { class: `meter ${colour}`, "aria-hidden": "true" },
+    svg("rect", { width: `${(100 * share).toFixed(1)}%`, height: "100%" }),
+  );
 
 /**
  * Sets the `commands` in a message as code.
@@ -57,10 +64,23 @@ export const noAnswerNote = (names) => names.length > 0 && note(`No answer from 
  */
 export function shortTable(headings, nameColumns, rows) {
   /** @type {(tag: string, cells: string[]) => Element} */
-  const row = (tag, cells) => html("tr", {}, ...cells.map((cell, i) => html(tag, i < nameColumns ? "" : "number", cell)));
+  const row = (tag, cells) =>
+    html("tr", {}, ...cells.map((cell, i) => html(tag, i < nameColumns ? "" : "number", cell)));
   const hidden = rows.length - ROWS_SHOWN_MAX;
-  return html("div", "scroll list",
-    html("table", {}, html("thead", {}, row("th", headings)),
-      html("tbody", {}, ...rows.slice(0, ROWS_SHOWN_MAX).map((cells) => row("td", cells)),
-        hidden > 0 && html("tr", {}, html("td", { class: "muted", colspan: headings.length }, `and ${count(hidden)} more`)))));
+  return html(
+    "div",
+    "scroll list",
+    html(
+      "table",
+      {},
+      html("thead", {}, row("th", headings)),
+      html(
+        "tbody",
+        {},
+        ...rows.slice(0, ROWS_SHOWN_MAX).map((cells) => row("td", cells)),
+        hidden > 0 &&
+          html("tr", {}, html("td", { class: "muted", colspan: headings.length }, `and ${count(hidden)} more`)),
+      ),
+    ),
+  );
 }
