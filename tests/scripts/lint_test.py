@@ -61,6 +61,18 @@ class Lint(unittest.TestCase):
                 self.assert_failing()
             (self.tree / name).unlink()
 
+    def test_eslint_rejects_markup_from_strings_in_the_console_and_faults_in_test_scripts(self):
+        self.write("console/show.js", "document.body.innerHTML = location.hash;\n")
+        self.write("tests/driver.cjs", "const unused = 1;\n")
+        output = self.assert_failing("eslint")
+        self.assertIn("no-restricted-properties", output)
+        self.assertIn("no-unused-vars", output)
+
+    def test_tsc_checks_the_consoles_types_strictly(self):
+        self.write("console/tsconfig.json", (ROOT / "console/tsconfig.json").read_text())
+        self.write("console/size.js", "/** @param {string?} text */\nexport const size = (text) => text.length;\n")
+        self.assertIn("possibly 'null'", self.assert_failing("tsc"))
+
     def test_clang_format_checks_exempt_files_too(self):
         self.write("node/half.cc", CLEAN_CPP.replace(" / ", "/"))
         self.exempt("node/half.cc")

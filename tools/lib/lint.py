@@ -13,6 +13,8 @@ from pathlib import Path
 from clang_tidy import ClangTidy
 
 EXEMPT_LIST = Path(".ci/lint-exempt")
+TOOLS = Path(__file__).resolve().parents[1]
+NODE_MODULES = TOOLS.parent / "build/javascript/node_modules"
 IGNORED_FOLDERS = {".git", "build", "cluster", "ringkv-data"}  # at the top of a tree that has no git history
 
 
@@ -86,6 +88,16 @@ class Checks:
         return passes(["shellcheck", "--external-sources", "--format=gcc"],
                       [path for path in self._new if is_shell(path)])
 
+    def eslint(self) -> bool:
+        config = TOOLS / "javascript/eslint.config.cjs"
+        return passes([str(NODE_MODULES / ".bin/eslint"), "--config", str(config), "--max-warnings=0"],
+                      [path for path in self._new if path.suffix in (".js", ".cjs", ".mjs")])
+
+    def tsc(self) -> bool:
+        """Checks the JSDoc types in each folder that has a tsconfig.json."""
+        return all([passes([str(NODE_MODULES / ".bin/tsc"), "--project"], [path])
+                    for path in self._new if path.name == "tsconfig.json"])
+
     def clang_tidy(self) -> bool:
         files = [path for path in self._new if is_cpp(path)]
         return self._tidy([path for path in files if not self._is_checked_with_its_source(path)], self._exempt)
@@ -107,7 +119,8 @@ class Checks:
 
 MODES: dict[str, dict[str, Callable[[Checks], bool]]] = {
     "lint": {"exempt-list": Checks.exempt_list, "clang-format": Checks.clang_format, "flake8": Checks.flake8,
-             "mypy": Checks.mypy, "shellcheck": Checks.shellcheck, "clang-tidy": Checks.clang_tidy},
+             "mypy": Checks.mypy, "shellcheck": Checks.shellcheck, "eslint": Checks.eslint, "tsc": Checks.tsc,
+             "clang-tidy": Checks.clang_tidy},
     "format": {"clang-format": Checks.clang_format},
     "tidy": {"clang-tidy": Checks.clang_tidy_without_exemptions},
 }
@@ -119,6 +132,7 @@ def main() -> int:
     parser.add_argument("--root", type=Path, default=Path(__file__).parents[2], help="the source tree to check")
     arguments = parser.parse_args()
     os.chdir(arguments.root)
+    os.environ["NODE_PATH"] = str(NODE_MODULES)
 
     checks = Checks()
     results = []
