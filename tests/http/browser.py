@@ -1,0 +1,77 @@
+"""Headless Chromium with one page, driven through browser.cjs. Set RINGKV_CHROMIUM if it is not on the PATH."""
+import json
+import os
+import pathlib
+import shutil
+import subprocess
+import time
+
+from processes import ROOT, WAIT_S
+
+
+class Browser:
+    def __enter__(self):
+        chromium = os.environ.get("RINGKV_CHROMIUM") or shutil.which("chromium")
+        modules = ROOT / "build/javascript/node_modules"
+        assert chromium and modules.exists(), "Chromium or Playwright is missing: run tools/install-packages tests"
+        self.driver = subprocess.Popen(["node", pathlib.Path(__file__).with_suffix(".cjs"), chromium], text=True,
+                                       encoding="utf-8", stdin=subprocess.PIPE, stdout=subprocess.PIPE,
+                                       env={**os.environ, "NODE_PATH": str(modules)})
+        return self
+
+    def __exit__(self, *_):
+        self.driver.communicate(timeout=WAIT_S)
+
+    def command(self, *words):
+        print(json.dumps(words), file=self.driver.stdin, flush=True)
+        answer = json.loads(self.driver.stdout.readline() or '{"error": "the browser driver has exited"}')
+        assert "error" not in answer, answer["error"]
+        return answer["result"]
+
+    def open(self, url, documents=None, width=1440):
+        """`documents` maps names such as "status" to the answers that the page gets in place of the node's."""
+        options = {"viewport": {"width": width, "height": 900}, "colorScheme": "light"}
+        self.command("reset", options, documents, WAIT_S * 1000)
+        self.page("goto", url)
+
+    def replace_documents(self, documents):
+        self.command("replaceDocuments", documents)
+
+    def page(self, method, *parameters):
+        """Calls a method of Playwright's Page."""
+        self.command("page", method, *parameters)
+
+    def press(self, *keys):
+        for key in keys:
+            self.command("press", key)
+
+    def type(self, text):
+        self.command("type", text)
+
+    def evaluate(self, expression):
+        return self.command("evaluate", expression)
+
+    def each(self, selector, expression):
+        """The value of a JavaScript expression for each element `e` that matches."""
+        return self.evaluate(f"[...document.querySelectorAll({json.dumps(selector)})].map(e => {expression})")
+
+    def texts(self, selector):
+        return self.each(selector, "e.textContent")
+
+    def wait_for_text(self, selector, part, seconds=WAIT_S):
+        """Returns the whole text of the first element that matches and contains `part`."""
+        deadline = time.monotonic() + seconds
+        while True:
+            texts = self.texts(selector)
+            if found := [text for text in texts if part in text]:
+                return found[0]
+            assert time.monotonic() < deadline, f"{selector} does not show {part!r} after {seconds} s, but {texts}"
+            time.sleep(0.1)
+
+    def errors(self):
+        """Errors and warnings on the browser's console, uncaught exceptions and dialogs since the page was opened."""
+        return self.command("events")["errors"]
+
+    def requests(self):
+        """The method and the URL of each request since the page was opened."""
+        return self.command("events")["requests"]

@@ -1,0 +1,25 @@
+"""Made-up answers of a healthy cluster, for sizes and states that a test cannot produce quickly with real nodes."""
+import random
+
+
+def healthy_cluster(size, partitions, racks=3):
+    names = [f"n{number}" for number in range(1, size + 1)]
+    members = [{"name": name, "state": "up", "rack": f"r{i % racks}", "share": 1 / size, "keys": 3000 * (i + 1),
+                "bytes": 1 << 30, "hints": 0, "lag_s": 0, "skew_s": 0, "incomplete_partitions": 0, "down_seconds": None,
+                "version": "0.1.0", "stale": False} for i, name in enumerate(names)]
+    health = {"healthy": True, "node": "n1", "summary": "", "reasons": [], "warnings": [], "unavailable_partitions": []}
+    pairs = [{"from": one, "to": other, "lag_s": 0, "compared_s": 1, "behind": 0, "problem": None}
+             for one in names for other in names if one != other]
+    samples = [{"time_ms": 1_800_000_000_000 + 5000 * i, "requests_per_s": 1000 + i, "errors_per_s": 0,
+                "p50_us": 250, "p99_us": 1500} for i in range(180)]
+    return {
+        "status": {"epoch": 7, "lineage": 1, "cluster_id": "00000000000000c1", "members": members, "stage": "none",
+                   "steps": [], "waiting": [], "health": health},
+        "ring": {"epoch": 7, "replicas": 3, "partitions": partitions,
+                 "owners": random.Random(1).choices(names, k=partitions)},
+        "buckets": [{"name": ""}],
+        "lag": {"pairs": pairs, "unreachable": []},
+        "hints": {"hints": 0, "bytes": 0, "peers": [], "unreachable": []},
+        "transfers": {"members": [], "unreachable": []},
+        "history": {"interval_s": 5, "samples": samples, "members": [], "unreachable": []},
+    }

@@ -1,0 +1,301 @@
+"""The console in headless Chromium. With `--screenshots FOLDER`, the tests save pictures of the page there."""
+import argparse
+import base64
+import pathlib
+import signal
+import sys
+import unittest
+
+from browser import Browser
+from console_documents import healthy_cluster
+from processes import ROOT, Cluster, Node, change, load, transfers_held_back, wait_joined, wait_until
+from support import request
+
+MARKUP = "<img src=x onerror=alert(1)>"
+SERVED_FILES = [path for path in (ROOT / "console").iterdir() if path.suffix in (".html", ".css", ".js", ".svg")]
+screenshot_folder = None
+browser = Browser()
+
+
+def setUpModule():
+    unittest.enterModuleContext(browser)
+
+
+def screenshot(name):
+    if screenshot_folder:
+        browser.page("screenshot", {"path": str(screenshot_folder / f"{name}.png"), "fullPage": True})
+
+
+def member_names():
+    return browser.texts("#members [scope=row]")
+
+
+def explain(key):
+    browser.page("fill", "#explain-key", key)
+    browser.press("Enter")
+
+
+def page_overflow():
+    return browser.evaluate("document.documentElement.scrollWidth - document.documentElement.clientWidth")
+
+
+class RealCluster(unittest.TestCase):
+    """The tests share a cluster, and each leaves all of its nodes running."""
+
+    @classmethod
+    def setUpClass(cls):
+        cls.cluster = cls.enterClassContext(Cluster(3, http=True))
+        cls.node = cls.cluster["n1"]
+        wait_joined(cls.node)
+        load(cls.node, ((f"key{i}", "x" * 500) for i in range(2000)))
+
+    def open(self, **settings):
+        browser.open(self.node.url, **settings)
+        browser.wait_for_text("h1", f"All {len(self.cluster.nodes)} nodes are up")
+
+    def test_a_healthy_cluster_is_shown_without_errors_or_foreign_requests(self):
+        self.open()
+        browser.wait_for_text("h1", "copies agree")
+        self.assertCountEqual(member_names(), self.cluster.nodes)
+        self.assertCountEqual(browser.texts(".track text"), self.cluster.nodes)
+        self.assertEqual(browser.texts("#totals dd")[3:], ["N = 3", str(self.node.json("status")["epoch"])])
+        self.assertEqual(browser.texts("#ring-overlay text"), ["4,096", "partitions"])
+        self.assertEqual(browser.texts(".lag-grid .toned"), ["0 s"] * len(self.node.json("lag")["pairs"]))
+        self.assertRegex(browser.texts("[data-member=n2] td")[4], r"^[\d.]+ [MGT]iB$")  # free disk
+        self.assertEqual(len(browser.texts(".chart")), 3)
+
+        def fetches_of(route):
+            return sum(f"/v1/{route}" in url for _, url in browser.requests())
+
+        wait_until(lambda: fetches_of("lag") >= 3, "two refreshes")
+        self.assertEqual(fetches_of("ring"), 1)
+        self.assertEqual([(method, url) for method, url in browser.requests()
+                          if method != "GET" or not url.startswith(self.node.url + "/")], [])
+        self.assertEqual(browser.errors(), [])
+        screenshot("light")
+        light = browser.each("body", "getComputedStyle(e).backgroundColor")
+        browser.page("emulateMedia", {"colorScheme": "dark"})
+        self.assertNotEqual(browser.each("body", "getComputedStyle(e).backgroundColor"), light)
+        screenshot("dark")
+
+    def test_markup_in_a_key_or_a_value_is_shown_as_text(self):
+        self.node.kvctl("put", MARKUP, MARKUP)
+        self.open()
+        explain(MARKUP)
+        self.assertEqual(browser.wait_for_text("#explanation .key", "img"), MARKUP)
+        self.assertEqual(set(browser.texts("#explanation .value")), {MARKUP})
+        self.assertEqual(browser.texts("main img"), [])
+        self.assertEqual(browser.errors(), [])
+
+    def test_explain_takes_any_bytes_and_escapes_and_cuts_values(self):
+        key = base64.urlsafe_b64encode(b"../\xff\xc3\xa9").decode()
+        self.assertEqual(request(self.node, "POST", "/v1/buckets", json={"name": "carts"}).status, 201)
+        put = request(self.node, "PUT", f"/v1/kv?key_b64={key}&bucket=carts&w=3", b"\0\\" + b"a" * 2046)
+        self.assertEqual(put.status, 200)
+        expected = request(self.node, "GET", f"/v1/explain?key_b64={key}&bucket=carts").json
+        self.open()
+        browser.page("selectOption", "#explain-bucket", "carts")
+        explain(r"../\xffé")
+        self.assertEqual(browser.wait_for_text("#explanation .key", ".."), r"../\xff\xc3\xa9")
+        self.assertEqual(browser.texts("#explanation .value"), [r"\x00\x5c" + "a" * 1022] * 3)
+        self.assertIn("the first 1.0 KiB of 2.0 KiB", browser.texts(".version")[0])
+        self.assertEqual(browser.texts(".replica strong"), [replica["node"] for replica in expected["replicas"]])
+        self.assertEqual(browser.texts(".answers li"), ["R = 1: found", "R = 2: found", "R = 3: found"])
+        self.assertEqual(len(browser.texts("#ring .holder")), 3)
+        self.assertEqual(browser.each("#ring-picture", "e.ariaValueNow"), [str(expected["partition"])])
+
+    def test_everything_works_by_keyboard(self):
+        def tab_to(selector):
+            for _ in range(40):
+                browser.press("Tab")
+                if browser.each(selector, "e === document.activeElement") == [True]:
+                    return
+            self.fail(f"Tab does not reach {selector}")
+
+        self.open()
+        tab_to("#ring-picture")
+        browser.press("End", "ArrowLeft")
+        owner = self.node.json("ring", "--owners")["owners"][4094]
+        self.assertEqual(browser.each("#ring-picture", "e.ariaValueText"), [f"Partition 4,094, first owner {owner}"])
+        tab_to("[data-column=Member]")
+        browser.press("Enter")
+        self.assertEqual(member_names()[0], "n1")
+        browser.press("Space")
+        self.assertEqual(member_names()[0], max(self.cluster.nodes))
+        self.assertEqual(browser.texts("[aria-sort=descending]"), ["Member"])
+        tab_to("#members [data-member=n2]")
+        self.assertEqual(browser.texts(".track:not(.dimmed)"), ["n2"])
+        tab_to("#explain-key")
+        browser.type("absent\n")
+        browser.wait_for_text(".answers li", "R = 2: not found")
+        self.assertEqual(browser.errors(), [])
+
+    def test_the_page_fits_360_pixels(self):
+        self.open(width=360)
+        explain("key7")
+        browser.wait_for_text("#explanation .value", "xxx")
+        self.assertEqual(page_overflow(), 0)
+        screenshot("narrow")
+
+    def test_killed_nodes_are_shown_and_the_figures_grey_when_the_pages_own_node_stops(self):
+        self.addCleanup(self.restart_all)
+        self.open()
+        self.cluster["n3"].end(signal.SIGKILL)
+        browser.wait_for_text("#members [data-member=n3]", "down", seconds=10)
+        self.assertRegex(browser.texts("h1")[0],
+                         r"^n3 (is down|has been down for \d+ s), but all keys can be read and written$")
+        self.assertEqual(browser.texts("#headline code"), ["kvctl plan replace --help"])
+        self.assertEqual(browser.texts(".track.down"), ["n3"])
+        load(self.node, ((f"key{i}", "x" * 500) for i in range(20)))
+        browser.wait_for_text("h1", "n3 has been down for")
+        screenshot("node-down")
+
+        self.cluster["n2"].end(signal.SIGKILL)
+        browser.wait_for_text("h1", "The cluster cannot serve")
+        unavailable = len(request(self.node, "GET", "/v1/status").json["health"]["unavailable_partitions"])
+        browser.wait_for_text("#ring-overlay text", f"{unavailable:,} unavailable")
+        self.assertEqual(browser.errors(), [])
+        screenshot("unavailable")
+
+        self.node.end()
+        self.assertRegex(browser.wait_for_text("h1", "old"), r"^These figures are \d+ s old$")
+        self.assertEqual(set(browser.each(".figures", "getComputedStyle(e).filter")), {"grayscale(1)"})
+        screenshot("stale")
+
+        self.restart_all()
+        browser.wait_for_text("h1", "nodes are up")
+        self.assertEqual(set(browser.each(".figures", "getComputedStyle(e).filter")), {"none"})
+
+    def restart_all(self):
+        for node in [node.launch() for node in self.cluster.nodes.values() if node not in self.cluster.live()]:
+            node.wait_ready()
+        self.cluster.wait_all_up()
+        wait_joined(self.node)
+
+    def test_a_join_is_shown_from_the_draft_to_its_end(self):
+        self.open()
+        self.cluster.launch_waiting(4)
+        self.addCleanup(wait_joined, self.node)
+        self.addCleanup(self.node.kvctl, "throttle", "auto")
+        with transfers_held_back(self.node):
+            self.node.kvctl("plan", "join", "n4")
+            browser.wait_for_text("#changes [aria-current]", "Planned")
+            browser.wait_for_text("#changes tbody td", "n4")
+            screenshot("planned")
+            change(self.node)
+            browser.wait_for_text("h1", "the ring is changing: n4 joins")
+            self.assertEqual(browser.texts("#changes [aria-current]"), ["Copying"])
+            moving = request(self.node, "GET", "/v1/ring?owners=true&changes=true").json["moving_partitions"]
+            browser.wait_for_text("#ring-overlay text", f"{len(moving):,} moving")
+            browser.wait_for_text("#members [data-member=n4]", "joining")
+            browser.wait_for_text(".progress", "n1 → n4")
+            screenshot("join")
+        self.cluster["n4"].wait_ready()
+        wait_joined(self.node)
+        browser.wait_for_text("#changes", "No change is planned")
+        self.assertEqual(browser.texts("#ring-overlay text"), ["4,096", "partitions"])
+        self.assertEqual(browser.errors(), [])
+
+
+class OneNode(unittest.TestCase):
+    """A real node serves the files, and most tests replace its documents."""
+
+    @classmethod
+    def setUpClass(cls):
+        cls.node = cls.enterClassContext(Node("--partitions", "1", http=True))
+
+    def show(self, documents, **settings):
+        """Returns the headline."""
+        browser.open(self.node.url, documents, **settings)
+        return browser.wait_for_text("h1", "")
+
+    def test_the_files_are_served_with_their_policy_and_are_under_200_kb(self):
+        types = {".html": "text/html", ".css": "text/css", ".js": "text/javascript", ".svg": "image/svg+xml"}
+        for path in SERVED_FILES:
+            answer = request(self.node, "GET", "/" if path.name == "index.html" else f"/console/{path.name}")
+            self.assertEqual(answer.body, path.read_bytes(), path.name)
+            self.assertEqual(answer.headers.get_content_type(), types[path.suffix])
+            self.assertEqual(answer.headers["Content-Security-Policy"], "default-src 'self'; frame-ancestors 'none'")
+            self.assertEqual(answer.headers["X-Content-Type-Options"], "nosniff")
+        self.assertLess(sum(path.stat().st_size for path in SERVED_FILES), 200_000)
+        for name in ("", "index.html", "absent.js", "tsconfig.json", "../README.md"):
+            answer = request(self.node, "GET", f"/console/{name}")
+            self.assertEqual((answer.status, answer.json["error"]["code"]), (404, "NO_SUCH_ROUTE"), name)
+
+    def test_the_smallest_cluster_is_shown(self):
+        self.assertEqual(self.show(None), "The only node is up")
+        self.assertEqual(browser.texts("#ring-overlay text"), ["1", "partition"])
+        self.assertEqual(browser.errors(), [])
+        screenshot("one-node")
+
+    def test_the_largest_ring_takes_one_path_for_each_member(self):
+        documents = healthy_cluster(100, 65536, racks=5)
+        documents["lag"]["pairs"][0]["lag_s"] = 75
+        self.assertEqual(self.show(documents), "All 100 nodes are up, but copies lag by 75 s")
+        self.assertEqual(len(member_names()), 100)
+        self.assertEqual(browser.each("#ring .arcs", "e.getBBox().width > 150"), [True] * 100)
+        self.assertEqual(browser.texts("#ring .label"), ["r0", "r1", "r2", "r3", "r4"])
+        self.assertLess(len(browser.each("*", "0")), 4000)
+        self.assertEqual(browser.texts("#convergence tbody td"), ["n2", "n1", "75 s"])
+        screenshot("large")
+
+        def colours():
+            return len(set(browser.each("#ring .arcs", "getComputedStyle(e).fill")))
+
+        self.assertEqual(colours(), 5)
+        browser.page("click", "#colouring [value=owner]")
+        self.assertEqual(colours(), 8)
+        browser.page("hover", "#members [data-member=n6]")
+        self.assertEqual(browser.each(".track:not(.dimmed)", "e.dataset.member"), ["n6"])
+        screenshot("large-marked")
+        self.assertIn(f"first owner of {documents['ring']['owners'].count('n6')}", browser.texts("#ring-overlay text"))
+        browser.page("setViewportSize", {"width": 360, "height": 700})
+        self.assertEqual(page_overflow(), 0)
+        self.assertEqual(browser.errors(), [])
+
+    def test_figures_are_summed_sorted_and_charted(self):
+        documents = healthy_cluster(4, 64, racks=2)
+        documents["status"]["members"][2]["keys"] = None
+        transfer = {"from": "n1", "to": "n2", "partitions": 40, "partitions_done": 10, "bytes": 20 << 20, "seconds": 10}
+        documents["transfers"]["members"] = [{"name": "n2", "to_take_over": 0, "transfers": [transfer]}]
+        self.show(documents)
+        self.assertEqual(browser.texts("#totals dd"), ["4 of 4", "–", "4.0 GiB", "N = 3", "7"])
+        self.assertEqual(browser.texts(".chart strong"), ["1,179", "0", "250 µs", "1.5 ms"])
+        self.assertEqual(browser.texts(".progress .muted"), ["10 of 40 · 2.0 MiB/s · 30 s left"])
+        self.assertEqual(member_names(), ["n1", "n3", "n2", "n4"])
+        browser.page("click", "[data-column=Keys]")
+        self.assertEqual(member_names(), ["n4", "n2", "n1", "n3"])
+        screenshot("few-partitions")
+
+    def test_the_headline_claims_agreement_only_when_it_is_known(self):
+        cases = [
+            ("copies agree", lambda documents: None),
+            ("no copy is known to lag", lambda documents: documents["lag"]["pairs"][0].update(behind=1)),
+            ("no copy is known to lag", lambda documents: documents["lag"]["pairs"][0].update(compared_s=None)),
+            ("copies lag by up to 2 s", lambda documents: documents["lag"]["pairs"][0].update(lag_s=2)),
+            ("n2 cannot compare its copies", lambda documents: documents["lag"]["pairs"][0].update(problem="x")),
+            ("not all have reported on their copies", lambda documents: documents["lag"].update(unreachable=["n2"])),
+            ("not all have reported on their copies", lambda documents: documents.pop("hints")),
+            ("3 hints still to be delivered", lambda documents: documents["hints"].update(hints=3)),
+            ("n2 is catching up", lambda documents: documents["status"]["members"][1].update(incomplete_partitions=1)),
+            ("No answer from n2", lambda documents: documents["status"]["members"][1].update(stale=True)),
+            ("health is not known", lambda documents: documents["status"].update(health=None)),
+        ]
+        self.show(healthy_cluster(3, 8))
+        for expected, alter in cases:
+            with self.subTest(expected):
+                documents = healthy_cluster(3, 8)
+                alter(documents)
+                browser.replace_documents(documents)
+                browser.page("reload")
+                headline = browser.wait_for_text("h1", "")
+                self.assertIn(expected, headline)
+                self.assertEqual("agree" in headline, expected == "copies agree")
+
+
+if __name__ == "__main__":
+    parser = argparse.ArgumentParser(add_help=False)
+    parser.add_argument("--screenshots", type=pathlib.Path)
+    arguments, others = parser.parse_known_args()
+    screenshot_folder = arguments.screenshots
+    unittest.main(argv=[sys.argv[0], *others])
