@@ -202,9 +202,12 @@ void MetricsPage::add_to(Metrics& metrics, const NodeSight& node, Statistics las
 }
 
 void MetricsPage::add_ring(Metrics& metrics, const NodeSight& node) {
-  const Ring* ring = node.member == nullptr ? nullptr : &node.life->ring();
+  const Ring* ring = nullptr;
   PartitionCensus::Counts counts;
-  if (ring != nullptr) {
+  double skew_seconds = 0;
+  if (node.member != nullptr) {
+    ring = &node.life->ring();
+    skew_seconds = clock_skew_seconds(*node.member);
     counts = census_.count({.ring = *ring,
                             .view = node.member->view(),
                             .self = node.identity.node,
@@ -221,7 +224,7 @@ void MetricsPage::add_ring(Metrics& metrics, const NodeSight& node) {
   metrics
       .gauge("ringkv_clock_skew_seconds", 0,
              "How far this node's clock is from the median of the members' clocks.")
-      .value = ring == nullptr ? 0 : clock_skew_seconds(*node.member);
+      .value = skew_seconds;
 }
 
 }  // namespace ringkv
