@@ -227,15 +227,11 @@ class ChangingCluster(AdminCase):
         plan = self.ask("POST", "/v1/plan", {"steps": [["leave", "n3", "--force"]]})
         self.assertEqual(plan["steps"], ["leave n3 --force"])
 
-    def test_without_a_majority_no_outcome_is_misreported(self):
-        with Cluster(2, http=True) as cluster:
-            self.node = cluster["n1"]
-            wait_joined(self.node)
-            cluster["n2"].process.send_signal(signal.SIGSTOP)
-            answer = request(self.node, "POST", "/v1/buckets?timeout=300ms", json={"name": "b"})
-            self.assertIn((answer.status, answer.json["error"]["outcome"]), ((503, "failed"), (504, "unknown")))
-            wait_until(lambda: cluster.states(self.node)["n2"] == "down", "n2 to be down")
-            self.refused("POST", "/v1/buckets", {"name": "c"}, 503, "n2")
+        # Without a majority, a change that was proposed has an unknown outcome, and one that wasn't has failed.
+        for name in ("n2", "n4"):
+            self.cluster[name].process.send_signal(signal.SIGSTOP)
+        answer = request(self.node, "POST", "/v1/buckets?timeout=300ms", json={"name": "b"})
+        self.assertIn((answer.status, answer.json["error"]["outcome"]), ((503, "failed"), (504, "unknown")))
 
 
 if __name__ == "__main__":

@@ -16,7 +16,7 @@ inline constexpr size_t kAdminBodyBytesMax = size_t{64} << 10;
 
 // Calls `done` with the report, or responds with the error.
 template <class Report>
-void ask_node(const HttpCallPtr& call, ClientRequest request, std::function<void(const Report&)> done) {
+void ask_node(const HttpCallPtr& call, ClientRequest&& request, std::function<void(const Report&)> done) {
   call->submit(std::move(request), [call, done = std::move(done)](ClientReply reply) {
     const Result<Report> report = result_from<Report>(std::move(reply));
     if (!report.ok()) return call->respond(key_error_response(report.status()));

@@ -31,7 +31,7 @@ Result<std::vector<PlanStep>> steps_of_body(JsonFields& fields) {
   fields.require("steps");
   const nlohmann::json* entries = fields.list("steps");
   if (entries != nullptr && entries->empty()) fields.refuse("steps", "is empty");
-  if (!fields.status().ok()) return fields.status();
+  if (entries == nullptr || !fields.status().ok()) return fields.status();
   std::vector<PlanStep> all;
   for (size_t i = 0; i < entries->size(); ++i) {
     const Result<std::vector<PlanStep>> steps = steps_of_entry((*entries)[i]);
