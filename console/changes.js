@@ -7,6 +7,8 @@ import { meter, noAnswerNote, note, shortTable, sign, withCode } from "./widgets
 /** @import {Plan, Receiver, Snapshot, Status, Transfer} from "./documents.js" */
 /** @import {Palette} from "./palette.js" */
 
+// An estimate from less progress than this can be wrong by hours.
+const PROGRESS_ESTIMATED_MIN = 0.02;
 const STAGES = [
   ["planned", "Planned"],
   ["begun", "Copying"],
@@ -66,7 +68,7 @@ const progress = (title, facts, share, colour) =>
  */
 function transferFacts({ partitions, partitions_done: done, bytes: moved, seconds }) {
   const facts = `${count(done)} of ${count(partitions)}`;
-  if (done === 0 || seconds < 1) return `${facts} · starting`;
+  if (done <= partitions * PROGRESS_ESTIMATED_MIN || seconds < 1) return `${facts} · starting`;
   return `${facts} · ${bytes(moved / seconds)}/s · ${duration(Math.ceil((seconds * (partitions - done)) / done))} left`;
 }
 

@@ -97,10 +97,18 @@ function lagMap(names, cells) {
   );
 }
 
+/** @type {(names: string[], lag: Lag?, hints: Hints?) => Element} */
+function lagPart(names, lag, hints) {
+  if (names.length === 1) return note("There is no other member to compare with.");
+  if (lag === null) return note("The node did not send the lag.");
+  return (names.length <= TABLE_MEMBERS_MAX ? lagTable : lagMap)(names, cellsOf(names, lag, hints));
+}
+
 /** @param {Hints?} hints */
 function hintsPart(hints) {
   if (hints === null) return note("The node did not send the hints.");
-  if (hints.peers.length === 0)
+  const waiting = hints.peers.filter((peer) => peer.hints > 0);
+  if (waiting.length === 0)
     return html(
       "p",
       {},
@@ -110,7 +118,7 @@ function hintsPart(hints) {
   return shortTable(
     ["Held by", "For", "Hints", "Bytes", "Waiting"],
     2,
-    [...hints.peers]
+    waiting
       .sort((a, b) => b.hints - a.hints)
       .map((peer) => [
         peer.held_by,
@@ -137,10 +145,9 @@ function refillsPart(members) {
 /** @param {Snapshot} snapshot */
 export function showConvergence({ status, lag, hints }) {
   const names = status.members.map((member) => member.name).sort(compareNames);
-  const grid = names.length <= TABLE_MEMBERS_MAX ? lagTable : lagMap;
   update(
     byId("convergence-body"),
-    lag ? grid(names, cellsOf(names, lag, hints)) : note("The node did not send the lag."),
+    lagPart(names, lag, hints),
     hintsPart(hints),
     refillsPart(status.members),
     noAnswerNote(lag?.unreachable ?? []),

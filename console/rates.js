@@ -6,7 +6,7 @@ import { note } from "./widgets.js";
 
 /** @import {History, Sample} from "./documents.js" */
 /** @typedef {{name: string, classes: string, value: (sample: Sample) => number?}} Series */
-/** @typedef {{series: Series[], text: (value: number) => string}} Chart */
+/** @typedef {{series: Series[], text: (value: number) => string, topMin: number}} Chart */
 
 const MINUTE_MS = 60000;
 // The plots' coordinates run from 0 to this on both axes, and are stretched to fit.
@@ -14,23 +14,24 @@ const SIZE = 1000;
 
 /** @type {Chart[]} */
 const CHARTS = [
-  { series: [{ name: "Requests/s", classes: "c0", value: (sample) => sample.requests_per_s }], text: rate },
-  { series: [{ name: "Errors/s", classes: "c7", value: (sample) => sample.errors_per_s }], text: rate },
+  { series: [{ name: "Requests/s", classes: "c0", value: (sample) => sample.requests_per_s }], text: rate, topMin: 1 },
+  { series: [{ name: "Errors/s", classes: "c7", value: (sample) => sample.errors_per_s }], text: rate, topMin: 1 },
   {
     series: [
       { name: "Latency p50", classes: "c1", value: (sample) => sample.p50_us },
       { name: "p99", classes: "c5 dashed", value: (sample) => sample.p99_us },
     ],
     text: latency,
+    topMin: 1000,
   },
 ];
 
 /**
- * The top of an axis: a round number that is at least 1 and at least `value`.
+ * The top of an axis: a round number that is at least `value`.
  * @param {number} value
  */
 function roundedUp(value) {
-  const unit = 10 ** Math.floor(Math.log10(Math.max(value, 1)));
+  const unit = 10 ** Math.floor(Math.log10(value));
   return unit * ([1, 2, 3, 4, 6, 8].find((step) => step * unit >= value) ?? 10);
 }
 
@@ -91,10 +92,10 @@ export class RatesPanel {
    * @param {History} history
    * @param {Sample | undefined} pointed
    */
-  #figure({ series, text }, history, pointed) {
+  #figure({ series, text, topMin }, history, pointed) {
     const shown = pointed ?? history.samples.at(-1);
     const peak = Math.max(0, ...series.flatMap(({ value }) => history.samples.map((sample) => value(sample) ?? 0)));
-    const top = roundedUp(peak);
+    const top = roundedUp(Math.max(peak, topMin));
     const captions = series.map(({ name, classes, value }) => {
       const known = shown ? value(shown) : null;
       return html(

@@ -70,7 +70,12 @@ export function ringDetail(scene, cursor, marked) {
     ),
     svg(
       "svg",
-      { class: "partitions", viewBox: `0 0 ${14 * shown} 26`, preserveAspectRatio: "none", "aria-hidden": "true" },
+      {
+        class: "partitions",
+        viewBox: `0 0 ${14 * STRIP_PARTITIONS} 26`,
+        preserveAspectRatio: "none",
+        "aria-hidden": "true",
+      },
       ...Array.from({ length: shown }, (_, i) => cell(scene, first + i, 14 * i, marked)),
       svg("rect", { class: "cursor", x: 14 * (cursor - first), y: 6.7, width: 14, height: 18.6, rx: 3 }),
     ),

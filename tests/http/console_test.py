@@ -267,6 +267,14 @@ class OneNode(unittest.TestCase):
         self.assertEqual(member_names(), ["n4", "n2", "n1", "n3"])
         screenshot("few-partitions")
 
+    def test_the_page_says_which_documents_it_lacks(self):
+        self.assertEqual(self.show({}), "This node has not reported on the cluster yet")
+        self.show({"status": healthy_cluster(3, 8)["status"]})
+        self.assertEqual(member_names(), ["n1", "n2", "n3"])
+        self.assertEqual([text for text in browser.texts("p") if "did not send" in text],
+                         [f"The node did not send {what}."
+                          for what in ("the ring", "its history", "the lag", "the hints", "the transfers")])
+
     def test_the_headline_claims_agreement_only_when_it_is_known(self):
         cases = [
             ("copies agree", lambda documents: None),
