@@ -8,7 +8,11 @@ cd "$(dirname "$0")/../.."
 . tools/lib/node.sh
 
 case ${1:-} in '' | speed) ;; *) echo "tools/demo http: unknown argument '$1'; there is only: speed" >&2; exit 2 ;; esac
-[ -n "${RINGKV_BIN:-}" ] || tools/build kvnode kvctl kvbench
+if [ -z "${RINGKV_BIN:-}" ]; then
+  [ "${1:-}" = speed ] || tools/install-packages tests
+  tools/build kvnode kvctl kvbench
+fi
+PATH=$PWD/build/prometheus/usr/bin:$PATH
 bin=${RINGKV_BIN:-$PWD/build/release/bin}
 scratch=$(mktemp -d)
 dir=$scratch/cluster
