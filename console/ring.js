@@ -69,7 +69,7 @@ function tracksOf(ring, names) {
 /** @param {[string, string][]} lines the class and the text of each line; the first is the large one */
 const centreText = (lines) =>
   lines.map(([classes, text], i) =>
-    svg("text", { class: classes, y: (i === 0 ? 0 : 8 + 18 * i) - 7 * (lines.length - 1) }, text),
+    svg("text", { class: classes, y: (i === 0 ? 0 : 9 + 20 * i) - 8 * (lines.length - 1) }, text),
   );
 
 export class RingPanel {
@@ -121,7 +121,14 @@ export class RingPanel {
     const moving = ring.moving_partitions ?? [];
     const unavailable = status.health?.unavailable_partitions ?? [];
     const down = new Set(this.#members.filter((member) => member.state === "down").map((member) => member.name));
-    this.#scene = { owners: ring.owners, moving: new Set(moving), unavailable: new Set(unavailable), down, palette };
+    this.#scene = {
+      owners: ring.owners,
+      moving: new Set(moving),
+      movingWord: status.stage === "planned" ? "to be moved" : "moving",
+      unavailable: new Set(unavailable),
+      down,
+      palette,
+    };
     this.#rim = [
       ...rackLabels(this.#members),
       svg("path", { class: "dial", d: shapes.dialPath() }),
@@ -244,14 +251,14 @@ export class RingPanel {
    * @param {RingScene} scene
    * @returns {[string, string][]}
    */
-  #linesOfRing({ owners, moving, unavailable }) {
+  #linesOfRing({ owners, moving, movingWord, unavailable }) {
     /** @type {[string, string][]} */
     const lines = [
       ["large", count(owners.length)],
       ["medium", owners.length === 1 ? "partition" : "partitions"],
     ];
     if (unavailable.size > 0) lines.push(["medium toned bad", `${count(unavailable.size)} unavailable`]);
-    if (moving.size > 0) lines.push(["medium toned busy", `${count(moving.size)} moving`]);
+    if (moving.size > 0) lines.push(["medium toned busy", `${count(moving.size)} ${movingWord}`]);
     return lines;
   }
 }

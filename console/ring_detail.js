@@ -10,6 +10,7 @@ import { count } from "./format.js";
  * @typedef {object} RingScene
  * @property {string[]} owners
  * @property {Set<number>} moving
+ * @property {string} movingWord A plan that is only drafted moves nothing yet.
  * @property {Set<number>} unavailable
  * @property {Set<string>} down
  * @property {Palette} palette
@@ -21,12 +22,12 @@ export const STRIP_PARTITIONS = 32;
  * @param {RingScene} scene
  * @param {number} partition
  */
-export function describePartition({ owners, moving, unavailable, down }, partition) {
+export function describePartition({ owners, moving, movingWord, unavailable, down }, partition) {
   const owner = owners[partition];
   return [
     `Partition ${count(partition)}`,
     `first owner ${owner}${down.has(owner) ? " (down)" : ""}`,
-    moving.has(partition) && "moving",
+    moving.has(partition) && movingWord,
     unavailable.has(partition) && "unavailable",
   ]
     .filter(Boolean)
@@ -84,7 +85,7 @@ export function ringDetail(scene, cursor, marked) {
       "muted",
       "Each track shows where one member is the first owner.",
       scene.down.size > 0 && " A hollow track is down.",
-      scene.moving.size > 0 && " Arrowheads mark moving partitions.",
+      scene.moving.size > 0 && " Arrowheads mark the partitions of the plan.",
       scene.unavailable.size > 0 && " Red blocks on the rim mark unavailable partitions.",
     ),
   ];

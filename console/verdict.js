@@ -46,7 +46,7 @@ function statusDetails(status) {
  * @param {Snapshot} snapshot
  * @returns {[Tone, string, string?]} the tone, the end of the sentence, and advice
  */
-function judgeCopies({ status, lag, hints }) {
+function judgeCopies({ status, lag, hints, transfers }) {
   if (
     lag === null ||
     hints === null ||
@@ -73,7 +73,9 @@ function judgeCopies({ status, lag, hints }) {
       "Run `kvctl lag`, or `kvctl repair` to compare all copies now.",
     ];
   if (seconds > 0) return ["good", `copies lag by up to ${duration(seconds)}`];
-  const isConfirmed = lag.pairs.length > 0 && lag.pairs.every((pair) => pair.behind === 0 && pair.compared_s !== null);
+  const isQuiet = transfers !== null && transfers.members.every((member) => member.transfers.length === 0);
+  const isConfirmed =
+    isQuiet && lag.pairs.length > 0 && lag.pairs.every((pair) => pair.behind === 0 && pair.compared_s !== null);
   return ["good", isConfirmed ? "copies agree" : "no copy is known to lag"];
 }
 

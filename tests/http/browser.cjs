@@ -3,30 +3,34 @@
 const readline = require("node:readline");
 const { chromium } = require("playwright-core");
 
-let browser, page;
-let events = {};
-let canned = {};
+let page;
+let events = { errors: [], requests: [] };
+
+function answerFrom(documents) {
+  return page.route("**/v1/**", (route) => {
+    const json = documents[new URL(route.request().url()).pathname.slice("/v1/".length)];
+    return route.fulfill(json ? { json } : { status: 503, json: { error: { message: "no such document" } } });
+  });
+}
+
+function recordEvents() {
+  page.on("framenavigated", () => (events = { errors: [], requests: [] }));
+  page.on("console", (message) => ["error", "warning"].includes(message.type()) && events.errors.push(message.text()));
+  page.on("pageerror", (error) => events.errors.push(error.stack));
+  page.on("request", (request) => events.requests.push([request.method(), request.url()]));
+  page.on("dialog", (dialog) => {
+    events.errors.push(`dialog: ${dialog.message()}`);
+    return dialog.dismiss();
+  });
+}
 
 const commands = {
-  // Replaces the page with an empty one. Routes under /v1/ are answered from `documents` if that is given.
-  async reset(options, documents, timeoutMs) {
-    await page?.context().close();
-    page = await (await browser.newContext(options)).newPage();
+  // Routes under /v1/ are answered from `documents` if that is given.
+  async open(url, documents, timeoutMs) {
     page.setDefaultTimeout(timeoutMs);
-    const { errors, requests } = (events = { errors: [], requests: [] });
-    page.on("console", (message) => ["error", "warning"].includes(message.type()) && errors.push(message.text()));
-    page.on("pageerror", (error) => errors.push(error.stack));
-    page.on("dialog", (dialog) => errors.push(`dialog: ${dialog.message()}`) && dialog.dismiss());
-    page.on("request", (request) => requests.push([request.method(), request.url()]));
-    if (documents === null) return;
-    canned = documents;
-    await page.route("**/v1/**", (route) => {
-      const json = canned[new URL(route.request().url()).pathname.slice("/v1/".length)];
-      return route.fulfill(json ? { json } : { status: 503, json: { error: { message: "not canned" } } });
-    });
-  },
-  replaceDocuments(documents) {
-    canned = documents;
+    await page.unrouteAll({ behavior: "ignoreErrors" });
+    if (documents !== null) await answerFrom(documents);
+    await page.goto(url);
   },
   events: () => events,
   press: (key) => page.keyboard.press(key),
@@ -39,8 +43,10 @@ const commands = {
 };
 
 async function main() {
-  browser = await chromium.launch({ executablePath: process.argv[2], args: ["--disable-gpu", "--disable-quic"] });
+  const browser = await chromium.launch({ executablePath: process.argv[2], args: ["--disable-gpu", "--disable-quic"] });
   try {
+    page = await browser.newPage();
+    recordEvents();
     for await (const line of readline.createInterface({ input: process.stdin })) {
       const [name, ...parameters] = JSON.parse(line);
       try {

@@ -30,12 +30,9 @@ class Browser:
 
     def open(self, url, documents=None, width=1440):
         """`documents` maps names such as "status" to the answers that the page gets in place of the node's."""
-        options = {"viewport": {"width": width, "height": 900}, "colorScheme": "light"}
-        self.command("reset", options, documents, WAIT_S * 1000)
-        self.page("goto", url)
-
-    def replace_documents(self, documents):
-        self.command("replaceDocuments", documents)
+        self.page("setViewportSize", {"width": width, "height": 900})
+        self.page("emulateMedia", {"colorScheme": "light"})
+        self.command("open", url, documents, WAIT_S * 1000)
 
     def page(self, method, *parameters):
         """Calls a method of Playwright's Page."""

@@ -1,6 +1,7 @@
 """The console in headless Chromium. With `--screenshots FOLDER`, the tests save pictures of the page there."""
 import argparse
 import base64
+import json
 import pathlib
 import signal
 import sys
@@ -44,13 +45,14 @@ class RealCluster(unittest.TestCase):
 
     @classmethod
     def setUpClass(cls):
-        cls.cluster = cls.enterClassContext(Cluster(3, http=True))
+        cls.cluster = cls.enterClassContext(Cluster(3, flags=("--anti-entropy-interval", "1s"), http=True))
         cls.node = cls.cluster["n1"]
         wait_joined(cls.node)
         load(cls.node, ((f"key{i}", "x" * 500) for i in range(2000)))
 
     def open(self, **settings):
         browser.open(self.node.url, **settings)
+        browser.page("hover", ".brand")  # The pointer of an earlier test would mark a member.
         browser.wait_for_text("h1", f"All {len(self.cluster.nodes)} nodes are up")
 
     def test_a_healthy_cluster_is_shown_without_errors_or_foreign_requests(self):
@@ -67,8 +69,9 @@ class RealCluster(unittest.TestCase):
         def fetches_of(route):
             return sum(f"/v1/{route}" in url for _, url in browser.requests())
 
-        wait_until(lambda: fetches_of("lag") >= 3, "two refreshes")
-        self.assertEqual(fetches_of("ring"), 1)
+        rings, refreshes = fetches_of("ring"), fetches_of("status")
+        wait_until(lambda: fetches_of("status") >= refreshes + 2, "a whole refresh")
+        self.assertEqual(fetches_of("ring"), rings)
         self.assertEqual([(method, url) for method, url in browser.requests()
                           if method != "GET" or not url.startswith(self.node.url + "/")], [])
         self.assertEqual(browser.errors(), [])
@@ -181,6 +184,7 @@ class RealCluster(unittest.TestCase):
             self.node.kvctl("plan", "join", "n4")
             browser.wait_for_text("#changes [aria-current]", "Planned")
             browser.wait_for_text("#changes tbody td", "n4")
+            browser.wait_for_text("#ring-overlay text", "to be moved")
             screenshot("planned")
             change(self.node)
             browser.wait_for_text("h1", "the ring is changing: n4 joins")
@@ -258,7 +262,7 @@ class OneNode(unittest.TestCase):
         documents["status"]["members"][2]["keys"] = None
         transfer = {"from": "n1", "to": "n2", "partitions": 40, "partitions_done": 10, "bytes": 20 << 20, "seconds": 10}
         documents["transfers"]["members"] = [{"name": "n2", "to_take_over": 0, "transfers": [transfer]}]
-        self.show(documents)
+        self.assertEqual(self.show(documents), "All 4 nodes are up, no copy is known to lag")
         self.assertEqual(browser.texts("#totals dd"), ["4 of 4", "–", "4.0 GiB", "N = 3", "7"])
         self.assertEqual(browser.texts(".chart strong"), ["1,179", "0", "250 µs", "1.5 ms"])
         self.assertEqual(browser.texts(".progress .muted"), ["10 of 40 · 2.0 MiB/s · 30 s left"])
@@ -283,7 +287,7 @@ class OneNode(unittest.TestCase):
             ("copies lag by up to 2 s", lambda documents: documents["lag"]["pairs"][0].update(lag_s=2)),
             ("n2 cannot compare its copies", lambda documents: documents["lag"]["pairs"][0].update(problem="x")),
             ("not all have reported on their copies", lambda documents: documents["lag"].update(unreachable=["n2"])),
-            ("not all have reported on their copies", lambda documents: documents.pop("hints")),
+            ("not all have reported on their copies", lambda documents: documents.update(hints=None)),
             ("3 hints still to be delivered", lambda documents: documents["hints"].update(hints=3)),
             ("n2 is catching up", lambda documents: documents["status"]["members"][1].update(incomplete_partitions=1)),
             ("No answer from n2", lambda documents: documents["status"]["members"][1].update(stale=True)),
@@ -294,9 +298,8 @@ class OneNode(unittest.TestCase):
             with self.subTest(expected):
                 documents = healthy_cluster(3, 8)
                 alter(documents)
-                browser.replace_documents(documents)
-                browser.page("reload")
-                headline = browser.wait_for_text("h1", "")
+                headline = browser.evaluate(
+                    f"import('/console/verdict.js').then(module => module.judge({json.dumps(documents)}).sentence)")
                 self.assertIn(expected, headline)
                 self.assertEqual("agree" in headline, expected == "copies agree")
 
