@@ -279,7 +279,7 @@ class EmbeddedPeer(MetricsCase):
         with ringkv.open(folder, bootstrap=True, replicas=1, http_address="127.0.0.1:0", durability="buffered",
                          log=False) as store:
             for number in range(1000):
-                store.put(f"k{number}", "v")
+                store.put(f"k{number}", b"v")
             scrape = Scrape(f"http://{store.http_address}")
         self.assertEqual(scrape.sum("ringkv_requests_total", door="embedded", op="put", outcome="ok"), 1000)
         self.assertEqual(scrape.sum("ringkv_requests_total"), 1000)
