@@ -18,6 +18,8 @@ class HttpRepetition : public testing::Test {
   // n1 stores the value, but no other replica hears of it before the timeout.
   void SetUp() override {
     ring_.found();
+    // The first put into a new cluster needs a majority, and is refused without one.
+    ASSERT_EQ(caller_.call(1, "PUT /v1/kv/first", "", "v").status(), 200);
     ring_.pass(std::chrono::seconds(5));
     cut_off("n1");
     const HttpCaller::Response first = put(1, "");
