@@ -15,6 +15,7 @@
 #include "tools/common/units.h"
 #include "tools/kvbench/compare/processes.h"
 #include "tools/kvbench/compare/socket_load.h"
+#include "tools/kvbench/compare/socket_measurement.h"
 #include "tools/kvbench/flag_kinds.h"
 #include "tools/kvbench/report.h"
 
@@ -53,13 +54,8 @@ Result<Measurement> run_nodes(const BenchSettings& settings) {
   if (!ports.ok()) return ports.status();
   std::vector<tools::ChildProcess> nodes;
   if (const Status status = start_nodes(settings, folder->path(), *ports, nodes); !status.ok()) return status;
-  tools::SocketLoadSettings load{.ports = *ports,
-                                 .protocol = [] { return std::make_unique<BareProtocol>(); },
-                                 .connections = settings.connections,
-                                 .depth = settings.depth,
-                                 .value_bytes = settings.value_bytes,
-                                 .keys = settings.keys,
-                                 .duration = settings.duration};
+  tools::SocketLoadSettings load = tools::socket_load_of(settings, *ports);
+  load.protocol = [] { return std::make_unique<BareProtocol>(); };
   if (settings.workload == tools::Workload::kPut) return run_socket_load(load, tools::SocketWork::kPut);
   tools::SocketLoadSettings filling = load;
   filling.depth = kFillingDepth;
