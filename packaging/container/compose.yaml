@@ -12,6 +12,7 @@ x-node: &node
 x-cluster: &cluster
   RINGKV_BOOTSTRAP_EXPECT: "3"
   RINGKV_JOIN: n1:7400,n2:7400,n3:7400
+  RINGKV_HTTP: 0.0.0.0:7403
   # ringkv has no TLS and no authentication, so the ports below are published only on loopback.
   RINGKV_INSECURE_NETWORK: "true"
 

@@ -44,10 +44,8 @@ class Settings(unittest.TestCase):
             self.assertRegex(",".join(service["ports"]), r"^127\.0\.0\.1:\d+:7401,127\.0\.0\.1:\d+:7403$")
             self.assertEqual(settings["http"], "0.0.0.0:7403")
 
-    def test_http_listens_on_the_host_of_the_client_port_unless_it_is_turned_off(self):
-        for client, host in (("127.0.0.1:7501", "127.0.0.1"), ("[::]", "[::]"), ("[::1]:1", "[::1]")):
-            self.assertEqual(self.settings(RINGKV_CLIENT=client)["http"], f"{host}:7403")
-        self.assertEqual(self.settings(RINGKV_HTTP="")["http"], "")
+    def test_http_is_off_unless_it_is_given(self):
+        self.assertEqual(self.settings()["http"], "")
 
     def test_the_advertised_port_follows_the_listening_one(self):
         settings = self.settings("--bootstrap", "--insecure-network", HOSTNAME="box", RINGKV_PEER="[::]:7500",

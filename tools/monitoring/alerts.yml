@@ -11,7 +11,8 @@ groups:
           summary: "Prometheus can't scrape {{ $labels.instance }}."
 
       - alert: RingkvMemberDown
-        expr: min by (job, member) (ringkv_member_up) == 0
+        # A node that waits for a plan has no cluster yet, and is nobody's member.
+        expr: min by (job, member) (ringkv_member_up unless on (job, instance) ringkv_node_info{cluster=""}) == 0
         for: 1m
         labels: {severity: warning}
         annotations:

@@ -29,6 +29,10 @@ tests:
         values: 1 1 0 0 0 1
       - series: 'ringkv_member_up{job="ringkv", instance="a", member="n2"}'
         values: 1 0 1 1 1 1
+      - series: 'ringkv_member_up{job="ringkv", instance="waiting", member="n4"}'
+        values: 0x5
+      - series: 'ringkv_node_info{job="ringkv", instance="waiting", name="n4"}'
+        values: 1x5
     alert_rule_test:
       - {eval_time: 2m, alertname: RingkvMemberDown, exp_alerts: []}
       - eval_time: 3m

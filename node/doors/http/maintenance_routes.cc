@@ -38,6 +38,13 @@ struct MaintenanceRun {
     const size_t next = run->asked.answers.size() + run->asked.unanswered.size();
     if (next == run->members.size()) {
       run->reports->forget();
+      if (run->asked.answers.empty()) {
+        // A member that hasn't answered may be working. A 503 would invite the client to start it again.
+        for (const Unanswered& silent : run->asked.unanswered) {
+          if (silent.why.code() == StatusCode::kUnavailable)
+            return run->call->fail(unknown_outcome(cat("the work may be going on: ", reason_of(silent))));
+        }
+      }
       return run->call->respond(response_of_members(run->asked, to_json(together(run->asked))));
     }
     run->call->submit({Request{run->members[next]}, run->timeout}, [run, next](ClientReply reply) {
