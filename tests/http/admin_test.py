@@ -214,12 +214,12 @@ class ChangingCluster(AdminCase):
 
         # n3 is alone in its rack, so it owns every key.
         self.cluster["n3"].process.send_signal(signal.SIGSTOP)
+        silent = request(self.node, "POST", "/v1/repair?timeout=200ms", json={"node": "n3"})
+        self.assertEqual((silent.status, silent.json["error"]["outcome"]), (504, "unknown"))
         self.assert_named("n3")
         self.cluster["n3"].end(signal.SIGKILL)
         wait_until(lambda: self.cluster.states(self.node)["n3"] == "down", "n3 to be down")
         self.assert_named("n3")
-        silent = request(self.node, "POST", "/v1/repair?timeout=200ms", json={"node": "n3"})
-        self.assertEqual((silent.status, silent.json["error"]["outcome"]), (504, "unknown"))
         repaired = self.ask("POST", "/v1/repair")
         self.assertEqual((repaired["partial"], repaired["unreachable"]), (True, ["n3"]))
         self.refused("POST", "/v1/scrub", {"node": "n3"}, 503, "n3")

@@ -34,7 +34,7 @@ HttpDoor::HttpDoor(const HttpSurroundings& node, const std::vector<std::string>&
   add_report_routes(routes(), reports);
   add_bucket_routes(routes());
   add_plan_routes(routes(), reports, node.random);
-  add_maintenance_routes(routes(), reports);
+  add_maintenance_routes(routes(), reports, node.clock);
   add_openapi_route(routes());
   add_console_routes(routes());
 }

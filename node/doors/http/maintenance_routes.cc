@@ -38,52 +38,58 @@ struct MaintenanceRun {
     const size_t next = run->asked.answers.size() + run->asked.unanswered.size();
     if (next == run->members.size()) {
       run->reports->forget();
-      if (run->asked.answers.empty()) {
-        // A member that hasn't answered may be working. A 503 would invite the client to start it again.
-        for (const Unanswered& silent : run->asked.unanswered) {
-          if (silent.why.code() == StatusCode::kUnavailable)
-            return run->call->fail(unknown_outcome(cat("the work may be going on: ", reason_of(silent))));
-        }
-      }
+      // A 503 would invite the client to start the work again.
+      if (run->asked.answers.empty() && run->timed_out)
+        return run->call->fail(
+            unknown_outcome(cat("the work may be going on: ", reason_of(*run->timed_out))));
       return run->call->respond(response_of_members(run->asked, to_json(together(run->asked))));
     }
-    run->call->submit({Request{run->members[next]}, run->timeout}, [run, next](ClientReply reply) {
+    const Time begun = run->clock.now();
+    run->call->submit({Request{run->members[next]}, run->timeout}, [run, next, begun](ClientReply reply) {
+      // A member that is known to be down fails at once. A late failure means that the work may have begun.
+      if (reply.status.code() == StatusCode::kUnavailable && run->clock.now() - begun >= run->timeout / 2)
+        run->timed_out = {run->members[next], reply.status};
       add_reply(run->members[next], std::move(reply), run->asked);
       ask_next(run);
     });
   }
 
+  const Clock& clock;
   HttpCallPtr call;
   std::shared_ptr<SharedReports> reports;
   Duration timeout;  // for each member
   std::vector<std::string> members;
   Asked<Report> asked = {};
+  std::optional<Unanswered> timed_out = {};
 };
 
 template <class Request, class Report>
-HttpRoute maintenance_route(std::string_view path, const std::shared_ptr<SharedReports>& reports) {
-  return admin_route("POST", path, {"node"}, [reports](const HttpCallPtr& call, JsonFields& fields) {
+HttpRoute maintenance_route(std::string_view path, const std::shared_ptr<SharedReports>& reports,
+                            const Clock& clock) {
+  return admin_route("POST", path, {"node"}, [reports, &clock](const HttpCallPtr& call, JsonFields& fields) {
     const std::optional<std::string> node = fields.text("node");
     if (node && node->empty()) fields.refuse("node", "is empty: leave it out to mean all members");
     const Duration timeout = call->timeout(kWorkTimeoutDefault);
     if (call->failed(fields.status()) || call->failed(call->parameters.status())) return;
-    ask_node<RingInfo>(call, {ClientRing{}, timeout}, [call, reports, node, timeout](const RingInfo& ring) {
-      using Run = MaintenanceRun<Request, Report>;
-      Run::ask_next(std::make_shared<Run>(
-          Run{call, reports, timeout, node ? std::vector<std::string>{*node} : member_names(ring)}));
-    });
+    ask_node<RingInfo>(
+        call, {ClientRing{}, timeout}, [call, reports, node, timeout, &clock](const RingInfo& ring) {
+          using Run = MaintenanceRun<Request, Report>;
+          Run::ask_next(std::make_shared<Run>(Run{
+              clock, call, reports, timeout, node ? std::vector<std::string>{*node} : member_names(ring)}));
+        });
   });
 }
 
 }  // namespace
 
-void add_maintenance_routes(HttpRoutes& routes, const std::shared_ptr<SharedReports>& reports) {
+void add_maintenance_routes(HttpRoutes& routes, const std::shared_ptr<SharedReports>& reports,
+                            const Clock& clock) {
   routes.add(admin_route(
       "PUT", "/v1/throttle", {"rate"},
       [reports](const HttpCallPtr& call, JsonFields& fields) { handle_throttle(call, fields, reports); }));
-  routes.add(maintenance_route<ClientRepair, RepairReport>("/v1/repair", reports));
-  routes.add(maintenance_route<ClientScrub, ScrubReport>("/v1/scrub", reports));
-  routes.add(maintenance_route<ClientPurge, PurgeReport>("/v1/purge", reports));
+  routes.add(maintenance_route<ClientRepair, RepairReport>("/v1/repair", reports, clock));
+  routes.add(maintenance_route<ClientScrub, ScrubReport>("/v1/scrub", reports, clock));
+  routes.add(maintenance_route<ClientPurge, PurgeReport>("/v1/purge", reports, clock));
 }
 
 }  // namespace ringkv

@@ -8,6 +8,7 @@
 
 namespace ringkv {
 
-void add_maintenance_routes(HttpRoutes& routes, const std::shared_ptr<SharedReports>& reports);
+void add_maintenance_routes(HttpRoutes& routes, const std::shared_ptr<SharedReports>& reports,
+                            const Clock& clock);
 
 }  // namespace ringkv
