@@ -205,7 +205,7 @@ void MetricsPage::add_ring(Metrics& metrics, const NodeSight& node) {
   const Ring* ring = nullptr;
   PartitionCensus::Counts counts;
   double skew_seconds = 0;
-  if (node.member != nullptr) {
+  if (node.life != nullptr && node.member != nullptr) {
     ring = &node.life->ring();
     skew_seconds = clock_skew_seconds(*node.member);
     counts = census_.count({.ring = *ring,

@@ -60,8 +60,8 @@ bool HttpBatchRun::has_room_for(const Step& step) const {
 void HttpBatchRun::start(size_t index) {
   ++under_way_;
   Step& step = steps_[index];
-  const auto done = [self = shared_from_this(), index](HttpResponse response) {
-    self->on_result(index, std::move(response));
+  const auto done = [self = shared_from_this(), index](const HttpResponse& response) {
+    self->on_result(index, response);
   };
   const Duration left = deadline_ - clock_.now();
   if (left <= Duration())
@@ -102,7 +102,7 @@ Status HttpBatchRun::admit(size_t key_bytes, const GetResult& got) {
   return {};
 }
 
-void HttpBatchRun::on_result(size_t index, HttpResponse response) {
+void HttpBatchRun::on_result(size_t index, const HttpResponse& response) {
   Step& step = steps_[index];
   // Each body is a JSON object with fields. The status goes in front of them.
   step.result = R"({"status":)" + std::to_string(response.status) + ',';

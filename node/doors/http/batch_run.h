@@ -40,7 +40,7 @@ class HttpBatchRun : public std::enable_shared_from_this<HttpBatchRun> {
   bool has_room_for(const Step& step) const;
   void start(size_t index);
   Status admit(size_t key_bytes, const GetResult& got);
-  void on_result(size_t index, HttpResponse response);
+  void on_result(size_t index, const HttpResponse& response);
   void respond() const;
 
   const HttpCallPtr call_;
