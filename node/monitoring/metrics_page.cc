@@ -124,7 +124,7 @@ struct MemberFigures {
 std::vector<MemberFigures> member_figures(const NodeSight& node) {
   std::vector<MemberFigures> all = {
       {.name = node.identity.name, .up = node.why_not_ready.empty() ? 1.0 : 0.0}};
-  if (node.member == nullptr) return all;
+  if (node.life == nullptr || node.member == nullptr) return all;
   const HintCounts& hints = node.life->hints().counts();
   const Time now = node.life->moment().now;
   for (const Member& member : node.life->ring().description().members) {
