@@ -9,7 +9,7 @@
 
 namespace ringkv {
 
-// What a node notes when a client's request arrives, to count it with its answer
+// A node notes this when a client's request arrives, to count it with its answer
 // (node/doors/request_counts.h).
 struct RequestTicket {
   uint8_t series = 0;  // zero: the request is not counted

@@ -1,4 +1,4 @@
-// What wait_until_converged waits for. Each function returns nothing once its condition is true,
+// The conditions of wait_until_converged. Each function returns nothing once its condition is true,
 // else one line that names what is missing.
 #pragma once
 

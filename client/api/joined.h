@@ -1,4 +1,4 @@
-// What wait_until_joined waits for.
+// The conditions of wait_until_joined.
 #pragma once
 
 #include <cstdint>

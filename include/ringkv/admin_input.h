@@ -1,4 +1,4 @@
-// What an operator types for the calls of Admin. kvctl and the HTTP port both read it with these functions.
+// These functions parse an operator's input for the calls of Admin. kvctl and the HTTP port share them.
 #pragma once
 
 #include <chrono>

@@ -46,8 +46,8 @@ std::string to_json(const ForceReport& report);
 
 std::string bucket_json(const BucketInfo& bucket);
 
-// What follows a change: the epoch that a commit began, the stage that was cancelled, the new limit (0:
-// auto).
+// These documents report a change: the epoch that a commit began, the stage that was cancelled, the new limit
+// (0: auto).
 std::string commit_json(uint64_t epoch);
 std::string cancel_json(std::string_view stage);
 std::string throttle_json(uint64_t bytes_per_second);

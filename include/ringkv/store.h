@@ -214,7 +214,7 @@ struct PutEntry {
   std::optional<Context> context = {};
 };
 
-// What the function of Store::modify wants done with the key. A string converts to "store this value".
+// The function of Store::modify returns this decision. A string converts to "store this value".
 class Modification {
  public:
   enum class Kind : uint8_t { kPut, kRemove, kKeep };
