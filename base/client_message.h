@@ -12,6 +12,7 @@
 #include "base/ids.h"
 #include "base/one_of.h"
 #include "base/requester.h"
+#include "base/security_requests.h"
 #include "base/time.h"
 #include "ringkv/status.h"
 
@@ -24,7 +25,7 @@ struct ClientRequestKinds {
                    ClientFault, ClientHints, ClientLag, ClientRepair, ClientPurge, ClientScrub,
                    ClientPartitionSizes, ClientPlanShow, ClientPlan, ClientCommitPlan, ClientCancelPlan,
                    ClientTransfers, ClientThrottle, ClientForceRing, ClientDropBucket, ClientCompact,
-                   ClientHistory>;
+                   ClientHistory, ClientSecurity>;
 };
 extern template struct OneOf<ClientRequestKinds>;
 
@@ -39,7 +40,7 @@ struct ClientReplyKinds {
                                Explanation, ClusterStatus, RingInfo, Statistics, std::vector<BucketInfo>,
                                RoutingTable, std::vector<HintInfo>, std::vector<LagInfo>, RepairReport,
                                PurgeReport, ScrubReport, std::vector<PartitionSize>, PlanOutline,
-                               TransferReport, ForceReport, CompactReport, HistoryReport>;
+                               TransferReport, ForceReport, CompactReport, HistoryReport, SecurityReport>;
 };
 extern template struct OneOf<ClientReplyKinds>;
 
@@ -52,6 +53,7 @@ struct ClientReply {
   // After a put: the context of the whole record that resulted, siblings too. Not for the user: a context of
   // siblings that he hasn't seen would let him replace them; for ClientPut::seen of the next blind put.
   std::string seen;
+  std::string outcome = {};  // of an update: an encoded UpdateOutcome (base/update_codec.h)
 };
 
 }  // namespace ringkv

@@ -28,6 +28,12 @@ struct ClientPut {
   std::string seen;
   OperationId operation;
   Boot first_tried;  // the boot that this operation was sent to before; zero: this is the first try
+  // The id of the caller's API token, or zero. Operation ids count only within one token. The node that the
+  // client asks sets it, whatever the client sent.
+  uint64_t token = 0;
+  // An update travels, is counted and is repeated like a put. Its `value` holds the operations
+  // (base/update_codec.h), and it uses neither contexts nor `ttl_ms`.
+  bool is_update = false;
 };
 
 // What a put holds while it is under way.
@@ -38,6 +44,8 @@ struct ClientGet {
   std::string key;
   uint32_t r = 0;
   bool values = true;  // false: only whether there are any
+  // Only within a node. The reply is an ExistsAnswer, and its `outcome` is that of one Operation::read().
+  bool joined = false;
 };
 
 struct ClientScan {

@@ -21,8 +21,14 @@ inline constexpr size_t kFeatureBytesMax = 32;
 // Buckets have generations, and the ring records drops (format 5 in base/ring_description.cc).
 inline constexpr const char* kBucketDropFeature = "bucket-drop";
 
+// The ring holds keys and tokens (format 6), and members ask each other ClientSecurity requests.
+inline constexpr const char* kTlsFeature = "tls";
+
+// Members forward updates to each other, and store records of format 2 (storage/record/record_codec.cc).
+inline constexpr const char* kTypedValuesFeature = "typed-values";
+
 // The features of this build. A name that has been released must stay in this list for good.
-inline Features supported_features() { return {kBucketDropFeature}; }
+inline Features supported_features() { return {kBucketDropFeature, kTlsFeature, kTypedValuesFeature}; }
 
 // Returns the needed features that are missing, separated by commas. It is empty if none is missing.
 inline std::string missing_features(const Features& needed, const Features& supported) {

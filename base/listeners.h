@@ -17,6 +17,11 @@ inline constexpr Listener kHttpListener{.id = ListenerId{3},
                                         .descriptors_percent = kClientListener.descriptors_percent,
                                         .stalls = Stalls::kTolerated,
                                         .counts_with = kClientListener.id};
+inline constexpr Listener kRespListener{.id = ListenerId{4},
+                                        .name = "resp",
+                                        .descriptors_percent = kClientListener.descriptors_percent,
+                                        .stalls = Stalls::kTolerated,
+                                        .counts_with = kClientListener.id};
 inline constexpr Listener kPeerListener{.id = ListenerId{2}, .name = "peer", .descriptors_percent = 25};
 
 }  // namespace ringkv

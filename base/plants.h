@@ -73,6 +73,28 @@ enum class Plant : uint8_t {
   kCountForwardedPut,
   // HTTP
   kFailHttpRepetition,
+  // Security
+  kTrustUnprovenGreeting,
+  kBelieveUnprovenAnswer,
+  kKeepUnprovenConnection,
+  kSendJoinSecretUnchecked,
+  kJoinWithoutToken,
+  kReadmitOldCertificate,
+  kShareOperationIds,
+  // Typed values
+  kFoldShares,
+  kUpdateWithoutRead,
+  kUpdateIgnoresFloor,
+  kLatestSiblingWins,
+  kJoinExpired,
+  kTouchRenewsBase,
+  kRestampForgottenUpdate,
+  kWrapIncrement,
+  kTypedInLww,
+  kUpdateWithoutFeature,
+  kAnswerUnconfirmedUpdate,
+  // The Redis port
+  kReorderRespCommands,
 };
 
 #ifdef RINGKV_PLANTS

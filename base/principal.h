@@ -2,11 +2,14 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "base/listeners.h"
 #include "base/transport.h"
+#include "ringkv/status.h"
 
 namespace ringkv {
 
@@ -34,25 +37,41 @@ constexpr std::string_view name_of(Role role) {
   return "unknown";
 }
 
+// One role of an API token.
+struct Grant {
+  Role role = Role::kNone;
+  // Only for kRead and kWrite. Nothing means all buckets, and an empty name is the default bucket.
+  std::optional<std::string> bucket = {};
+
+  friend bool operator==(const Grant&, const Grant&) = default;
+};
+
+// Reads "read", "read:BUCKET", "read:*", the same with "write", "monitor" and "admin".
+Result<Grant> grant_from(std::string_view text);
+std::string to_text(const Grant& grant);
+
 struct Principal {
   std::string name;
-  Role role = Role::kNone;
+  Role role = Role::kNone;         // for all buckets
+  std::vector<Grant> grants = {};  // in addition
+  uint64_t token = 0;              // the id of its API token; zero: it has none
 
-  bool has(Role needed) const {
-    return needed == Role::kNone || role == needed || role == Role::kAdmin ||
-           (role == Role::kWrite && needed == Role::kRead);
-  }
+  // For kRead and kWrite, this asks whether it has the role for at least one bucket.
+  bool has(Role needed) const;
+  bool has(Role needed, std::string_view bucket) const;
 };
 
 struct Caller {
   Principal principal;
   Address from;                   // empty: not over the network
   ListenerId door = kNoListener;  // the port that the request came through
+  bool encrypted = false;         // its connection
+  bool anonymous = false;         // It has proved neither a token nor a member's key.
 };
 
-// Nobody is authenticated, so whoever reaches a port may do everything.
+// Unless the cluster requires tokens, whoever reaches a port may do everything.
 inline Caller anonymous_caller(const Address& from, ListenerId door = kClientListener.id) {
-  return {{"anonymous", Role::kAdmin}, from, door};
+  return {.principal = {"anonymous", Role::kAdmin}, .from = from, .door = door, .anonymous = true};
 }
 // The program that embeds the node.
 inline Caller this_process() { return {{"this process", Role::kAdmin}, {}}; }

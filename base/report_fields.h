@@ -9,6 +9,7 @@
 #include <string_view>
 
 #include "base/admin_requests.h"
+#include "base/security_requests.h"
 #include "ringkv/admin.h"
 #include "ringkv/plan.h"
 
@@ -21,7 +22,7 @@ enum class Form : uint8_t {
   kPlain,        // an optional field without a value is null in JSON
   kHex,          // an id: fixed64 on the wire, and 16 hex digits in JSON
   kNullIfEmpty,  // text
-  kUnlessEmpty,  // a list that JSON leaves out if it is empty
+  kUnlessEmpty,  // a list or text that JSON leaves out if it is empty
   kAutoIfZero,   // a limit: zero is "auto" in JSON
 };
 
@@ -327,6 +328,104 @@ struct Fields<HistoryReport> {
     field(&HistoryReport::age_ms, {2, "age_ms"});
     field(&HistoryReport::disk_free_bytes, {3, "disk_free_bytes"});
     field(&HistoryReport::disk_reserve_bytes, {4, "disk_reserve_bytes"});
+  }
+};
+
+template <>
+struct Fields<TokenInfo> {
+  template <class Visit>
+  static void each(Visit field) {
+    field(&TokenInfo::name, {1, "name"});
+    field(&TokenInfo::id, {2, "id", Form::kHex});
+    field(&TokenInfo::roles, {3, "roles"});
+    field(&TokenInfo::created_at_ms, {4, "created_at_ms"});
+    field(&TokenInfo::expires_at_ms, {5, "expires_at_ms"});
+  }
+};
+
+template <>
+struct Fields<NewToken> {
+  template <class Visit>
+  static void each(Visit field) {
+    field(&NewToken::info, {1, "info"});
+    field(&NewToken::token, {2, "token"});
+    field(&NewToken::ca_pem, {3, "ca"});
+    field(&NewToken::nodes, {4, "nodes"});
+  }
+};
+
+template <>
+struct Fields<JoinTokenInfo> {
+  template <class Visit>
+  static void each(Visit field) {
+    field(&JoinTokenInfo::id, {1, "id", Form::kHex});
+    field(&JoinTokenInfo::expires_at_ms, {2, "expires_at_ms"});
+    field(&JoinTokenInfo::token, {3, "token", Form::kUnlessEmpty});
+  }
+};
+
+template <>
+struct Fields<Revocation> {
+  template <class Visit>
+  static void each(Visit field) {
+    field(&Revocation::unconfirmed, {1, "unconfirmed"});
+  }
+};
+
+template <>
+struct Fields<CallerInfo> {
+  template <class Visit>
+  static void each(Visit field) {
+    field(&CallerInfo::name, {1, "name"});
+    field(&CallerInfo::roles, {2, "roles"});
+    field(&CallerInfo::expires_at_ms, {3, "expires_at_ms"});
+    field(&CallerInfo::encrypted, {4, "encrypted"});
+    field(&CallerInfo::mode, {5, "mode"});
+  }
+};
+
+template <>
+struct Fields<MemberTls> {
+  template <class Visit>
+  static void each(Visit field) {
+    field(&MemberTls::name, {1, "name"});
+    field(&MemberTls::problem, {2, "problem", Form::kNullIfEmpty});
+    field(&MemberTls::fingerprint, {3, "fingerprint", Form::kNullIfEmpty});
+    field(&MemberTls::starts_at_ms, {4, "starts_at_ms"});
+    field(&MemberTls::expires_at_ms, {5, "expires_at_ms"});
+    field(&MemberTls::domain, {6, "domain", Form::kNullIfEmpty});
+    field(&MemberTls::has_ca_keys, {7, "has_ca_keys"});
+    field(&MemberTls::plain_requests, {8, "plain_requests"});
+    field(&MemberTls::tokenless_requests, {9, "tokenless_requests"});
+    field(&MemberTls::open_key_use_seconds, {10, "open_key_use_s"});
+    field(&MemberTls::epoch, {11, "epoch"});
+  }
+};
+
+template <>
+struct Fields<TlsStatus> {
+  template <class Visit>
+  static void each(Visit field) {
+    field(&TlsStatus::mode, {1, "mode"});
+    field(&TlsStatus::domain, {2, "domain", Form::kNullIfEmpty});
+    field(&TlsStatus::rotating, {3, "rotating"});
+    field(&TlsStatus::members, {4, "members"});
+    field(&TlsStatus::warnings, {5, "warnings"});
+  }
+};
+
+template <>
+struct Fields<SecurityReport> {
+  template <class Visit>
+  static void each(Visit field) {
+    field(&SecurityReport::caller, {1, "caller"});
+    field(&SecurityReport::new_token, {2, "new_token"});
+    field(&SecurityReport::tokens, {3, "tokens"});
+    field(&SecurityReport::join_tokens, {4, "join_tokens"});
+    field(&SecurityReport::revocation, {5, "revocation"});
+    field(&SecurityReport::status, {6, "status"});
+    field(&SecurityReport::member, {7, "member"});
+    field(&SecurityReport::pem, {8, "pem"});
   }
 };
 

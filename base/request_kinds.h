@@ -78,12 +78,13 @@ RINGKV_REQUEST_KIND(ClientCancelPlan,     "plan-cancel",     kChange,     kAdmin
 RINGKV_REQUEST_KIND(ClientThrottle,       "throttle",        kRepeatable, kAdmin,       kNever,       kAdmin);
 RINGKV_REQUEST_KIND(ClientForceRing,      "ring-force",      kChange,     kAdmin,       kNever,       kAdmin);
 RINGKV_REQUEST_KIND(ClientFault,          "fault",           kChange,     kAdmin,       kToNamedNode, kAdmin);
+RINGKV_REQUEST_KIND(ClientSecurity,       "security",        kChange,     kAdmin,       kToNamedNode, kAdmin);
 
 #undef RINGKV_REQUEST_KIND
 // clang-format on
 
 // Returns the row of the request's kind, adjusted for its flags: a forced ring that isn't applied only reads,
-// and resetting the latencies is an administrator's change.
+// and resetting the latencies is an administrator's change. Each SecurityAction has a row of its own.
 RequestTraits traits_of(const ClientRequest& request);
 
 // Returns the name of the member that must serve the request, or nullptr if any member can.

@@ -12,7 +12,8 @@
 // One description has one encoding; the digest relies on it. (varint: LEB128; string: varint length, bytes.)
 //
 //   u8      format: 1; 2 with a change under way, a plan or nodes that wait; 3 with a member that is lost, or
-//           some that were removed automatically; 4 with features; 5 once a bucket has been dropped
+//           some that were removed automatically; 4 with features; 5 once a bucket has been dropped;
+//           6 with TLS
 //   u64     lineage, from 1          u64 epoch, from 1          u64 cluster
 //   u8      open, 0 or 1
 //   string  hash name
@@ -20,9 +21,9 @@
 //   varint  replicas, 1 to 1,000
 //   varint  members, 1 to 1,000, in order of name; each
 //             u64 node (not 0, no two alike), u64 disk, string name, string rack (may be empty),
-//             f64 weight, u8 status, u8 voter: 0 no, 1 yes; formats 3 to 5 also 2: no, it is lost
+//             f64 weight, u8 status, u8 voter: 0 no, 1 yes; formats 3 to 6 also 2: no, it is lost
 //   varint  partitions, a power of two up to 65,536; for each a varint: its owner's position
-//   (formats 2 to 5)
+//   (formats 2 to 6)
 //     u8      a change is under way, 0 or 1; then
 //       u8      switched, 0 or 1          u64 commit id
 //       varint  replicas
@@ -32,17 +33,18 @@
 //       varint  replicas
 //       varint  members as above; partitions and their owners as above
 //     varint  nodes that wait, up to 1,000, as members above
-//   (formats 3 to 5)
+//   (formats 3 to 6)
 //     varint  members removed automatically, up to 1,000
-//   (formats 4 and 5)
+//   (formats 4 to 6)
 //     varint  features, 1 to 64, in order; each a string of up to 32 bytes
 //   (format 1: varint 0)
 //   varint  buckets, in order of name, the first is ""; each
 //             string name, u8 conflict, varint read quorum, varint write quorum, varint ttl in ms
-//   (format 5)
-//     varint  the last epoch that dropped a bucket, from 1
+//   (formats 5 and 6)
+//     varint  the last epoch that dropped a bucket; 0 only in format 6
 //     varint  names of dropped buckets, up to 100; each a string
 //     for each bucket above a varint: its generation
+//   (format 6) keys and tokens, as drawn in ring_security.cc
 //   string  secret, 32 bytes
 namespace ringkv {
 namespace {
@@ -52,6 +54,7 @@ constexpr uint8_t kFormatInMotion = 2;
 constexpr uint8_t kFormatWithLosses = 3;
 constexpr uint8_t kFormatWithFeatures = 4;
 constexpr uint8_t kFormatWithDrops = 5;
+constexpr uint8_t kFormatWithTls = 6;
 constexpr uint8_t kLostVoter = 2;
 constexpr size_t kNameBytesMax = 64;
 constexpr size_t kSecretBytes = 32;
@@ -91,6 +94,7 @@ bool any_lost(const std::vector<Member>& members) {
 }
 
 uint8_t format_of(const RingDescription& ring) {
+  if (ring.security.is_on()) return kFormatWithTls;
   if (ring.last_drop_epoch != 0) return kFormatWithDrops;
   if (!ring.features.empty()) return kFormatWithFeatures;
   const bool losses = ring.auto_removed > 0 || any_lost(ring.members) || any_lost(ring.waiting) ||
@@ -245,6 +249,7 @@ RingDescription read_fields(ByteReader& in, uint8_t format) {
   ring.buckets.resize(in.count(kBucketBytesMin));
   for (BucketDescription& bucket : ring.buckets) bucket = read_bucket(in);
   if (format >= kFormatWithDrops) read_drops(in, ring);
+  if (format >= kFormatWithTls) ring.security = read_ring_security(in);
   ring.secret = in.string(kSecretBytes);
   return ring;
 }
@@ -385,6 +390,8 @@ bool RingDescription::has_dropped(std::string_view stored) const {
 }
 
 RingDescription ring_for_clients(RingDescription ring) {
+  ring.secret.assign(kSecretBytes, '\0');
+  ring.security = {};
   ring.features.clear();
   ring.last_drop_epoch = 0;
   ring.dropped_names.clear();
@@ -419,6 +426,7 @@ std::string encode_ring_description(const RingDescription& ring) {
   out.varint(ring.buckets.size());
   for (const BucketDescription& bucket : ring.buckets) write_bucket(out, bucket);
   if (format >= kFormatWithDrops) write_drops(out, ring);
+  if (format >= kFormatWithTls) write_ring_security(out, ring.security);
   out.string(ring.secret);
   return bytes;
 }
@@ -426,9 +434,9 @@ std::string encode_ring_description(const RingDescription& ring) {
 Result<RingDescription> decode_ring_description(std::string_view bytes) {
   ByteReader in(bytes);
   const uint8_t format = in.u8();
-  if (in.ok() && (format < kFormatAtRest || format > kFormatWithDrops)) {
+  if (in.ok() && (format < kFormatAtRest || format > kFormatWithTls)) {
     return corruption(cat("ring description: format ", int{format}, ", this build reads ", int{kFormatAtRest},
-                          " to ", int{kFormatWithDrops}));
+                          " to ", int{kFormatWithTls}));
   }
   RingDescription ring = read_fields(in, format);
   if (!in.finished()) return corruption(cat("ring description: malformed (", bytes.size(), " bytes)"));

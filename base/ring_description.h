@@ -13,6 +13,7 @@
 
 #include "base/features.h"
 #include "base/ids.h"
+#include "base/ring_security.h"
 #include "base/stored_bucket.h"
 #include "base/token.h"
 #include "ringkv/plan.h"
@@ -102,6 +103,7 @@ struct RingDescription {
   uint64_t last_drop_epoch = 0;  // the latest epoch that dropped a bucket; 0: none did
   // The buckets that were dropped last and not made again, oldest first. A repeated drop of one succeeds.
   std::vector<std::string> dropped_names = {};
+  RingSecurity security = {};
 
   uint32_t partitions() const { return static_cast<uint32_t>(owners.size()); }
   const Member* find_member(std::string_view name) const;
@@ -118,7 +120,8 @@ struct RingDescription {
 
 std::string encode_ring_description(const RingDescription& ring);
 
-// Returns the ring without features and drops. Clients need neither, and released ones can't read them.
+// Returns the ring without features, drops and security, and with zeros for its secret. Clients need none of
+// those, and released ones can't read the first three.
 RingDescription ring_for_clients(RingDescription ring);
 
 // Bytes from outside or from disk: CORRUPTION when malformed, or when it breaks a rule of this page (order,

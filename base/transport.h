@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "ringkv/status.h"
 
@@ -41,7 +42,17 @@ struct Listener {
 
 // What the other end of a connection has proved about itself in the handshake. Plain TCP proves nothing.
 struct VerifiedIdentity {
-  std::string name;  // empty: nothing was proved
+  std::string name;  // Over TLS, the SHA-256 of its public key in hex. Empty: nothing was proved.
+  bool encrypted = false;
+  // The SHA-256, in hex, of the root certificate that its chain leads to, whatever the dates say. If that is
+  // one of the operator's roots, all of those are listed. A self-signed certificate has none.
+  std::vector<std::string> roots = {};
+  // These three are only set on a node that uses the operator's PKI. The names are in lower case, and are
+  // only listed if the certificate is valid, chains to one of the operator's roots, and serves for client and
+  // server.
+  std::vector<std::string> dns_names = {};
+  uint64_t starts_at_ms = 0;  // of the certificate, since 1970
+  std::string problem = {};   // why the certificate is not valid
 
   friend bool operator==(const VerifiedIdentity&, const VerifiedIdentity&) = default;
 };
@@ -83,7 +94,8 @@ class Transport {
   virtual ~Transport() = default;
 
   // Starts to connect; on_connected or on_closed follows, never from within this call. The connection fails
-  // unless the other end proves the `expected` identity. An empty one accepts whoever answers.
+  // unless the other end proves the `expected` name. An empty one accepts whoever answers. A node speaks TLS
+  // only if `expected.encrypted` is set.
   virtual ConnectionId connect(const Address& to, const VerifiedIdentity& expected) = 0;
 
   // Bytes to send are appended here; they leave at the end of the loop's turn, in one write. For a connection

@@ -5,6 +5,7 @@
 #include <future>
 #include <mutex>
 #include <new>
+#include <set>
 #include <utility>
 
 #include "base/address.h"
@@ -13,9 +14,12 @@
 #include "client/api/call_backlog.h"
 #include "client/api/inherited_store.h"
 #include "client/api/own_thread.h"
+#include "client/api/reply_result.h"
+#include "client/client_login.h"
 #include "client/client_pool.h"
 #include "client/client_routes.h"
 #include "client/cluster_check.h"
+#include "ringkv/ring_outline.h"
 #include "runtime/asio_runtime.h"
 #include "runtime/system_random.h"
 
@@ -24,12 +28,13 @@ namespace {
 
 class AsioClient final : public Client, private LoopHandler {
  public:
-  explicit AsioClient(const ClientOptions& options)
+  AsioClient(const ClientOptions& options, StreamOpener opener)
       : runtime_("ringkv-client", 0),
         pool_(options, runtime_.transport(), runtime_, random_),
         backlog_(std::bind_front(&ClientPool::submit, &pool_),
                  std::max<size_t>(CallBacklog::kCallsMax, options.requests_max)) {
     runtime_.set_transport_handler(check_);
+    runtime_.set_stream_opener(std::move(opener));
     // A node stops reading from us while a slow callback leaves its answers unread.
     runtime_.set_stalls_of_dialed(Stalls::kTolerated);
     runtime_.post([this] { become_thread_of(*this); });
@@ -84,6 +89,12 @@ class AsioClient final : public Client, private LoopHandler {
     return routes ? routes->names_of_owners(bucket, key) : std::vector<std::string>();
   }
 
+  Result<RoutingTable> ask_for_routes(Duration timeout) {
+    return result_from<RoutingTable>(await_reply(*this, [&](auto done) {
+      submit({ClientRouting{}, timeout}, std::move(done));
+    }));
+  }
+
  private:
   void submit(ClientRequest request, std::function<void(ClientReply)> done) override {
     if (process_.is_inherited()) return refuse_inherited_call(*this, request, std::move(done));
@@ -128,15 +139,32 @@ class AsioClient final : public Client, private LoopHandler {
 }  // namespace
 
 Result<std::unique_ptr<Client>> Client::connect(const ClientOptions& options) {
-  if (options.nodes.empty()) return invalid_argument("no node was given to connect to");
-  for (const std::string& node : options.nodes) {
+  const Result<ClientLogin> login = login_of(options);
+  if (!login.ok()) return login.status();
+  if (login->options.nodes.empty()) return invalid_argument("no node was given to connect to");
+  for (const std::string& node : login->options.nodes) {
     const Result<HostPort> address = host_port_from(node);
     if (!address.ok()) return address.status();
   }
-  auto client = std::make_unique<AsioClient>(options);
-  const Status served = client->wait_until_served(options);
+  auto client = std::make_unique<AsioClient>(login->options, login->opener);
+  const Status served = client->wait_until_served(login->options);
   if (!served.ok()) return served;
   return std::unique_ptr<Client>(std::move(client));
+}
+
+Result<RingOutline> ring_outline(Client& client, std::chrono::milliseconds timeout) {
+  auto* const connected = dynamic_cast<AsioClient*>(&client);
+  if (connected == nullptr) return invalid_argument("the client does not come from Client::connect");
+  const Result<RoutingTable> table =
+      connected->ask_for_routes(std::min<std::chrono::milliseconds>(timeout, std::chrono::hours(24)));
+  if (!table.ok()) return table.status();
+  const Result<std::shared_ptr<const ClientRoutes>> routes = ClientRoutes::from(*table, nullptr);
+  if (!routes.ok()) return routes.status();
+  const RingDescription& ring = (*routes)->ring().description();
+  const std::set<uint16_t> owners(ring.owners.begin(), ring.owners.end());
+  RingOutline outline{.copies = std::min<uint32_t>(ring.replicas, static_cast<uint32_t>(owners.size()))};
+  for (const Member& member : ring.members) outline.member_ids.push_back(member.node.value);
+  return outline;
 }
 
 }  // namespace ringkv

@@ -37,6 +37,7 @@ void ClientHome::serve(size_t at) {
   at_ = at;
   phase_ = Phase::kServing;
   pause_ = kPauseFirst;
+  denied_ = false;
 }
 
 void ClientHome::on_served(const ClientNode& node) {
@@ -51,6 +52,8 @@ void ClientHome::on_failed(const ClientNode& node, const std::string& why, Time 
   at_ = (at_ + 1) % given_.size();
   if (++tried_ < given_.size()) return try_node(now);
   last_round_ = std::exchange(round_, {});
+  const auto denials = std::count_if(given_.begin(), given_.end(), std::mem_fn(&ClientNode::is_denied));
+  denied_ = 2 * static_cast<size_t>(denials) > given_.size();
   phase_ = Phase::kPausing;
   // Half of it random, so that the clients of a node that restarts don't come at once.
   until_ = now + pause_ / 2 + Duration(random_.below(static_cast<uint64_t>(pause_.count()) / 2 + 1));
@@ -71,7 +74,12 @@ std::string ClientHome::failures() const {
   return text;
 }
 
+std::string ClientHome::failure_text() const {
+  return cat(denied_ ? "can't log in: " : "no node answers: ", failures());
+}
+
 StatusCode ClientHome::failure_code() const {
+  if (denied_) return StatusCode::kForbidden;
   const bool all_full = std::all_of(given_.begin(), given_.end(), std::mem_fn(&ClientNode::is_disk_full));
   return all_full ? StatusCode::kOutOfSpace : StatusCode::kUnavailable;
 }

@@ -32,8 +32,14 @@ class ClientHome {
 
   // Each node with the reason why it didn't serve in the last round.
   std::string failures() const;
-  // The code for a call that no node has served: OUT_OF_SPACE if all have said so, else UNAVAILABLE.
+  // True if no node has served since a round in which most of them refused our login or had a certificate
+  // that we refused. A minority may merely lag or be set up wrongly, while the others restart.
+  bool denied() const { return denied_; }
+  // The code for a call that no node has served: FORBIDDEN if denied(), OUT_OF_SPACE if all have said so, and
+  // otherwise UNAVAILABLE.
   StatusCode failure_code() const;
+  // The message for such a call.
+  std::string failure_text() const;
 
  private:
   enum class Phase : uint8_t { kIdle, kPausing, kTrying, kServing };
@@ -52,6 +58,7 @@ class ClientHome {
   Duration pause_;                  // after the next failed round
   std::vector<std::string> round_;  // failures of this round
   std::vector<std::string> last_round_;
+  bool denied_ = false;
 };
 
 }  // namespace ringkv

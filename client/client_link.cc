@@ -2,14 +2,16 @@
 
 namespace ringkv {
 
-void ClientLink::dial(const Address& address, Time give_up_at) {
+void ClientLink::dial(const Address& address, Time give_up_at, const VerifiedIdentity& expected) {
   phase_ = Phase::kDialing;
   give_up_at_ = give_up_at;
-  connection_ = transport_.connect(address, {});
+  connection_ = transport_.connect(address, expected);
   table_.emplace(connection_, this);
 }
 
-void ClientLink::greet(WireCodec& codec) { codec.encode(Hello{kProtocolVersion, place_}, output()); }
+void ClientLink::greet(WireCodec& codec, const std::string& token) {
+  codec.encode(Hello{kProtocolVersion, place_, token}, output());
+}
 
 void ClientLink::serve(Boot boot) {
   phase_ = Phase::kServing;

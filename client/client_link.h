@@ -45,8 +45,8 @@ class ClientLink {
   bool usable() const { return serving() && !silent_; }
   bool overdue(Time now) const { return dialing() && now >= give_up_at_; }
 
-  void dial(const Address& address, Time give_up_at);
-  void greet(WireCodec& codec);
+  void dial(const Address& address, Time give_up_at, const VerifiedIdentity& expected = {});
+  void greet(WireCodec& codec, const std::string& token);
   void serve(Boot boot);
   void close();  // by us
   void end();    // the connection is gone

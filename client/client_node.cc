@@ -1,6 +1,7 @@
 #include "client/client_node.h"
 
 #include <algorithm>
+#include <functional>
 #include <utility>
 
 #include "base/text.h"
@@ -12,6 +13,13 @@ constexpr Duration kRestFirst = std::chrono::milliseconds(50);
 constexpr Duration kRestMax = std::chrono::seconds(1);
 
 // What was acknowledged by one cluster must not be looked for in another.
+// Each TLS handshake costs milliseconds. If hundreds began together, none would end within the time limit.
+constexpr size_t kTlsDialsAtOnceMax = 16;
+
+bool may_use_tls(const ClientOptions& options) {
+  return !options.ca_pem.empty() || !options.credentials_file.empty() || !options.data_directory.empty();
+}
+
 Status check(const Welcome& welcome, ClusterId cluster) {
   if (welcome.protocol != kProtocolVersion) {
     return forbidden(cat("it speaks version ", welcome.protocol, " of the protocol, this client version ",
@@ -33,9 +41,16 @@ ClientNode::ClientNode(ClientGround& ground, Address address, bool given)
 }
 
 void ClientNode::dial(Time now) {
+  size_t dialing = std::count_if(links_.begin(), links_.end(), std::mem_fn(&ClientLink::dialing));
   for (ClientLink& link : links_) {
-    if (link.idle()) link.dial(address_, now + ground_.options.connect_timeout);
+    if (!link.idle()) continue;
+    if (may_use_tls(ground_.options) && ++dialing > kTlsDialsAtOnceMax) return;
+    link.dial(address_, now + ground_.options.connect_timeout, {.encrypted = !ground_.options.token.empty()});
   }
+}
+
+void ClientNode::dial_more(Time now) {
+  if (may_use_tls(ground_.options) && links_.size() > kTlsDialsAtOnceMax) want(now);
 }
 
 void ClientNode::want(Time now) {
@@ -79,6 +94,7 @@ Status ClientNode::welcome(ClientLink& link, const Welcome& welcome) {
   id_ = welcome.node;
   rest_ = kRestFirst;
   disk_full_ = false;
+  denied_ = false;
   link.serve(welcome.boot);
   return {};
 }

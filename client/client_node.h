@@ -40,6 +40,8 @@ class ClientNode {
   // Connects all that isn't; `want` only when it has rested since it failed last.
   void dial(Time now);
   void want(Time now);
+  // With TLS, only a few connections are dialed at a time. Call this when one of them has begun to serve.
+  void dial_more(Time now);
   void hang_up();
 
   // For the next request, by ClientOptions::pipeline_depth; nullptr: none is usable now.
@@ -51,6 +53,9 @@ class ClientNode {
   // Whether the latest try to connect was refused because the node's disk is full.
   bool is_disk_full() const { return disk_full_; }
   void set_disk_full(bool full) { disk_full_ = full; }
+  // Whether the latest try to connect failed because of our login or the node's certificate.
+  bool is_denied() const { return denied_; }
+  void set_denied(bool denied) { denied_ = denied; }
   Status welcome(ClientLink& link, const Welcome& welcome);  // not OK: it must not serve
   void on_failed(Time now);                                  // a connection that wasn't serving yet
   void on_lost(Time now);                                    // one that was
@@ -68,6 +73,7 @@ class ClientNode {
   Time rests_until_{};
   Duration rest_;  // after the next failure
   bool disk_full_ = false;
+  bool denied_ = false;
 };
 
 }  // namespace ringkv

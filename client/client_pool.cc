@@ -37,8 +37,7 @@ void ClientPool::tell_connected() {
   if (!on_connected_) return;
   const ClientHome& home = router_.home();
   if (home.round_failed()) {
-    std::exchange(on_connected_,
-                  nullptr)(Status(home.failure_code(), cat("no node answers: ", home.failures())));
+    std::exchange(on_connected_, nullptr)(Status(home.failure_code(), home.failure_text()));
   } else if (home.serving() && (fetched_ || !ground_.options.route)) {
     std::exchange(on_connected_, nullptr)({});
   }
@@ -51,8 +50,9 @@ ClientLink* ClientPool::link_of(ConnectionId connection) const {
   return found == ground_.links.end() ? nullptr : found->second;
 }
 
-void ClientPool::on_connected(ConnectionId connection, const VerifiedIdentity&) {
-  if (ClientLink* link = link_of(connection)) link->greet(codec_);
+void ClientPool::on_connected(ConnectionId connection, const VerifiedIdentity& identity) {
+  if (ClientLink* link = link_of(connection))
+    link->greet(codec_, identity.encrypted ? ground_.options.token : std::string());
 }
 
 size_t ClientPool::on_bytes(ConnectionId connection, std::string_view available) {
@@ -95,13 +95,15 @@ Status ClientPool::take_frame(ClientLink& link, const Frame& frame) {
     on_served(link);
   } else {
     link.close();
-    on_failed(link, wrong.to_string(), wrong.code());
+    // A node of another cluster or release has not judged our login.
+    on_failed(link, wrong.to_string(), welcome.ok() ? StatusCode::kUnavailable : wrong.code());
   }
   return {};
 }
 
 void ClientPool::on_served(ClientLink& link) {
   router_.on_served(link);
+  link.node().dial_more(clock_.now());
   if (!routes()) want_routes(link);
   tell_connected();
   requests_.send_waiting(link);
@@ -116,12 +118,13 @@ void ClientPool::on_closed(ConnectionId connection, const Status& why) {
     on_lost(*link, false,
             cat("the connection to ", link->node().address(), " was lost (", why.message(), ")"));
   } else {
-    on_failed(*link, why.message());
+    on_failed(*link, why.message(), why.code());
   }
 }
 
 void ClientPool::on_failed(ClientLink& link, const std::string& why, StatusCode code) {
   link.node().set_disk_full(code == StatusCode::kOutOfSpace);
+  link.node().set_denied(code == StatusCode::kForbidden);
   router_.on_failed(link, why, clock_.now());
   if (routes()) fetch_later(refresh_pause_);
   requests_.on_failed(link);

@@ -30,7 +30,7 @@ class ClientPool final : public TransportHandler {
   ClientPool(const ClientOptions& options, Transport& transport, Clock& clock, Random& random);
 
   // Once: OK when a node serves and has told the ring or failed to; UNAVAILABLE when a round of all given
-  // nodes found none, naming each with its reason.
+  // nodes found none, naming each with its reason. It is FORBIDDEN instead if ClientHome::denied().
   void connect(std::function<void(const Status&)> done);
 
   // See ClientRequests.
@@ -45,7 +45,7 @@ class ClientPool final : public TransportHandler {
   const std::shared_ptr<const ClientRoutes>& routes() const { return router_.routes(); }
 
   void on_accepted(ConnectionId, ListenerId, const Remote&) override {}
-  void on_connected(ConnectionId connection, const VerifiedIdentity&) override;
+  void on_connected(ConnectionId connection, const VerifiedIdentity& identity) override;
   size_t on_bytes(ConnectionId connection, std::string_view available) override;
   void on_closed(ConnectionId connection, const Status& why) override;
 

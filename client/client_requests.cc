@@ -5,6 +5,7 @@
 #include "base/check.h"
 #include "base/limits.h"
 #include "base/text.h"
+#include "base/update_codec.h"
 #include "client/api/client_wording.h"
 
 namespace ringkv {
@@ -17,6 +18,15 @@ constexpr Duration kRetryPauseMax = std::chrono::milliseconds(800);
 constexpr Duration kTimeoutMax = std::chrono::hours(24);
 // The node answers this much earlier, since it can say more about what it lacked than we can.
 constexpr Duration kNodeAnswersEarlierMax = std::chrono::milliseconds(100);
+// A node of a release without updates answers one with these words, and closes the connection.
+constexpr std::string_view kRefusalOfUpdate = "a request with values that isn't a put";
+
+Status check_write_size(const ClientPut& put) {
+  if (!put.is_update) return check_value(put.key, put.value.size());
+  if (put.value.size() <= kUpdateBytesMax) return {};
+  return too_large(cat("key ", display_key(put.key), ": an update has ", put.value.size(),
+                       " bytes, and the limit is ", kUpdateBytesMax));
+}
 
 size_t bytes_of(const ClientRequest& request) {
   const auto* put = std::get_if<ClientPut>(&request.body);
@@ -47,7 +57,7 @@ Status ClientRequests::check(const ClientRequest& request) const {
     if (!wrong.ok()) return wrong;
   }
   if (const auto* put = std::get_if<ClientPut>(&request.body)) {
-    const Status wrong = check_value(put->key, put->value.size());
+    const Status wrong = check_write_size(*put);
     if (!wrong.ok()) return wrong;
   }
   if (request.timeout <= Duration::zero()) return invalid_argument("the timeout must be longer than 0");
@@ -105,7 +115,7 @@ void ClientRequests::take(Request&& request) {
   users_requests_ += request.own ? 0 : 1;
   deadlines_.emplace_hint(deadlines_.end(), request.deadline, number);
   Request& taken = requests_.emplace(number, std::move(request)).first->second;
-  if (taken.is_put() && !write_order_.enter(taken.key->identity, number)) {
+  if (taken.is_ordered() && !write_order_.enter(taken.key->identity, number)) {
     taken.at = At::kBehindAnother;
     return;
   }
@@ -142,7 +152,8 @@ void ClientRequests::dispatch(Number number, Request& request) {
     choice = router_.choose({.key = request.key ? &request.key->digest : nullptr,
                              .first_tried = put == nullptr ? Boot() : put->first_tried,
                              .passed_over = request.passed_over,
-                             .is_put = request.is_put()},
+                             .is_put = request.is_put(),
+                             .is_update = request.is_update()},
                             now);
   }
   if (choice.link == nullptr) {
@@ -171,7 +182,7 @@ void ClientRequests::send(Number number, Request& request) {
 
 Status ClientRequests::encode(Number number, Request& request, Duration left) {
   auto* put = std::get_if<ClientPut>(&request.request.body);
-  const bool blind = put != nullptr && !put->context;
+  const bool blind = put != nullptr && !put->context && !put->is_update;
   if (blind) put->seen = seen_.seen(request.key->identity);
   const Duration timeout =
       std::exchange(request.request.timeout, left - std::min(left / 20, kNodeAnswersEarlierMax));
@@ -207,6 +218,16 @@ void ClientRequests::send_waiting() {
     for (const Number number : std::exchange(unserved_, {})) make_ready(number);
   }
   send_ready();
+  fail_locked_out();
+}
+
+// Requests that the callbacks submit wait for the next tick, or this might never end.
+void ClientRequests::fail_locked_out() {
+  const Number last = last_number_;
+  while (!unserved_.empty() && *unserved_.begin() <= last && router_.is_locked_out()) {
+    const Number number = *unserved_.begin();
+    finish(number, {given_up(requests_.at(number), router_.home().failure_text()), {}, 0, {}, ""});
+  }
 }
 
 // Takes it from where it is; it is in none of the places afterwards.
@@ -295,10 +316,30 @@ void ClientRequests::repeat_lost(Number number, Request& request, const std::str
   link->queue.insert(next);
 }
 
+// Without this, the updates would be repeated until their deadline, and end with an unknown outcome.
+void ClientRequests::on_refusal(ClientLink& link, const Frame& frame) {
+  if (codec_.decode_welcome(frame).status().message() != kRefusalOfUpdate) return;
+  const std::string why = cat("the node at ", link.node().address(),
+                              " runs an older release, which has no updates; upgrade all members first");
+  const Boot older = link.boot();
+  for (const Number number : numbers_at(link)) {
+    const auto found = requests_.find(number);
+    if (found == requests_.end() || !found->second.is_update()) continue;
+    const ClientRequest& update = found->second.request;
+    const Boot first_tried = std::get<ClientPut>(update.body).first_tried;
+    finish(number, {.status = first_tried && first_tried != older ? unknown_put(update, why)
+                                                                  : forbidden(subject_of(update) + why)});
+  }
+}
+
 void ClientRequests::on_quiet(ClientLink& link, ClientLink::Quiet quiet) {
-  // Any answer will do, and it finds nobody.
-  if (quiet == ClientLink::Quiet::kToBeAsked)
-    (void)codec_.encode({ClientBuckets{}, ClientLink::kAnswersWithin}, ++last_number_, 0, link.output());
+  if (quiet == ClientLink::Quiet::kToBeAsked) {
+    // Any answer will do, and it finds nobody. Older releases don't know whoami, and a token may lack the
+    // right to list buckets, which the node would audit as a refusal.
+    ClientRequest probe{ClientBuckets{}, ClientLink::kAnswersWithin};
+    if (!ground_.options.token.empty()) probe.body = ClientSecurity{.action = SecurityAction::kWhoAmI};
+    (void)codec_.encode(probe, ++last_number_, 0, link.output());
+  }
   if (quiet == ClientLink::Quiet::kSilent) move_reads_off(link);
 }
 
@@ -320,6 +361,7 @@ void ClientRequests::on_routes() {
 
 Status ClientRequests::on_frame(ClientLink& link, const Frame& frame) {
   if (frame.type == FrameType::kStillReading) return {};
+  if (frame.type == FrameType::kRefused) on_refusal(link, frame);
   const auto found = requests_.find(frame.request);
   if (found == requests_.end()) {  // too late: it has been answered, by its hedge perhaps
     if (frame.request == link.abandoned_get) link.node().stalls(/*of_puts=*/false).on_heard(clock_.now());
@@ -427,7 +469,7 @@ void ClientRequests::finish(Number number, ClientReply&& reply) {
   users_requests_ -= request.own ? 0 : 1;
   if (behind) {
     write_order_.give_up(request.key->identity, number);
-  } else if (request.is_put()) {
+  } else if (request.is_ordered()) {
     const Number next = write_order_.leave(request.key->identity);
     if (next != 0) make_ready(next);
   }
@@ -475,7 +517,7 @@ std::string ClientRequests::what_was_missing(const Request& request) const {
   const std::string failures = router_.home().failures();
   if (router_.any_serving() || failures.empty())
     return cat("it couldn't be sent to ", router_.home().node().address(), " in time");
-  return cat("no node answers: ", failures);
+  return router_.home().failure_text();
 }
 
 void ClientRequests::shut_down() {

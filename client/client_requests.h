@@ -10,12 +10,14 @@
 // - After an answer that says that nothing was written, as a new operation: OVERLOADED with growing pauses,
 //   UNAVAILABLE a few times, STALE_EPOCH once the routes were fetched anew; each time with another owner
 //   first.
-// Everything else is final.
+// Everything else is final. While the nodes refuse this client's login, requests fail without waiting for
+// their deadlines.
 //
 // A get that waits at a node which stalls is asked of another owner too, once, and the first confirmed value
 // answers it (Dean and Barroso, "The tail at scale", 2013: hedged requests).
 //
-// Writes of one key follow each other; what waits behind another counts as under way.
+// Puts and deletes of one key follow each other; what waits behind another counts as under way. Updates are
+// repeated like puts, but don't wait for other writes.
 #pragma once
 
 #include <cstdint>
@@ -118,6 +120,8 @@ class ClientRequests {
 
     bool is_get() const { return std::holds_alternative<ClientGet>(request.body); }
     bool is_put() const { return std::holds_alternative<ClientPut>(request.body); }
+    bool is_update() const { return is_put() && std::get<ClientPut>(request.body).is_update; }
+    bool is_ordered() const { return is_put() && !is_update(); }  // by write_order_
   };
   using Requests = std::unordered_map<Number, Request>;
 
@@ -127,6 +131,7 @@ class ClientRequests {
 
   void make_ready(Number number);
   bool does_anybody_serve();
+  void fail_locked_out();
   void send_ready();
   void dispatch(Number number, Request& request);
   void send(Number number, Request& request);
@@ -137,6 +142,7 @@ class ClientRequests {
   std::vector<Number> numbers_at(const ClientLink& link) const;
 
   void repeat_lost(Number number, Request& request, const std::string& why);
+  void on_refusal(ClientLink& link, const Frame& frame);
   void move_reads_off(ClientLink& link);
   Status take_reply(ClientLink& link, const Frame& frame, Request& request);
   void learn(const Request& request, const ClientReply& reply);

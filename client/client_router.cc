@@ -49,7 +49,7 @@ ClientLink* ClientRouter::owner_for(const Wanted& wanted, Time now) {
     ClientLink* link = node->usable();
     if (link == nullptr) {
       node->want(now);
-    } else if (wanted.passed_over > 0 || !node->stalls(wanted.is_put).is_stalled(now)) {
+    } else if (wanted.passed_over > 0 || wanted.is_update || !node->stalls(wanted.is_put).is_stalled(now)) {
       return link;
     } else if (first_stalled == nullptr) {
       first_stalled = link;
@@ -76,6 +76,12 @@ ClientLink* ClientRouter::any_usable() {
 
 bool ClientRouter::any_serving() const {
   return std::any_of(nodes_.begin(), nodes_.end(), [](const auto& item) { return item.second->serving(); });
+}
+
+bool ClientRouter::is_locked_out() const {
+  return home_.denied() && std::none_of(nodes_.begin(), nodes_.end(), [](const auto& item) {
+           return item.second->serving() || item.second->trying();
+         });
 }
 
 const std::vector<ClientLink*>& ClientRouter::links() {

@@ -1,7 +1,8 @@
 // To which node a client's request goes. Puts and gets go to the first owner of their key, in preference
 // order, that can be reached; a node that isn't connected, that failed a moment ago or is silent is passed
-// over and tried beside; one that stalls comes last. Everything else, and all while no routes are known or no
-// owner is reachable, goes to the given node that serves, or to any: a node takes any request.
+// over and tried beside; one that stalls comes last, except for an update. Everything else, and all while no
+// routes are known or no owner is reachable, goes to the given node that serves, or to any: a node takes any
+// request.
 #pragma once
 
 #include <cstdint>
@@ -26,6 +27,7 @@ class ClientRouter {
     Boot first_tried;                // of a repeated put: whoever is this boot, if that is known
     uint32_t passed_over = 0;        // so many owners have refused it already
     bool is_put = false;
+    bool is_update = false;  // Another owner would only forward it to the one that stalls.
   };
   struct Choice {
     ClientLink* link = nullptr;  // nullptr: nobody serves now
@@ -43,6 +45,8 @@ class ClientRouter {
   ClientHome& home() { return home_; }
   const ClientHome& home() const { return home_; }
   bool any_serving() const;
+  // True if the given nodes refuse this client, and no other node serves or is being dialed.
+  bool is_locked_out() const;
   // Of all nodes; it holds until the next call, or tick.
   const std::vector<ClientLink*>& links();
 

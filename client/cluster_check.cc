@@ -11,7 +11,9 @@ void ClusterCheck::start(const ClientOptions& options, std::function<void(const 
   if (options.nodes.size() < 2) return done({});
   done_ = std::move(done);
   ends_at_ = clock_.now() + options.connect_timeout;
-  for (const Address& address : options.nodes) unanswered_.emplace(transport_.connect(address, {}), address);
+  token_ = options.token;
+  for (const Address& address : options.nodes)
+    unanswered_.emplace(transport_.connect(address, {.encrypted = !token_.empty()}), address);
 }
 
 void ClusterCheck::on_tick(Time now) {
@@ -20,7 +22,8 @@ void ClusterCheck::on_tick(Time now) {
 
 void ClusterCheck::on_connected(ConnectionId connection, const VerifiedIdentity& identity) {
   if (!unanswered_.contains(connection)) return next_.on_connected(connection, identity);
-  codec_.encode(Hello{kProtocolVersion, random_.next() | 1}, transport_.output(connection));
+  codec_.encode(Hello{kProtocolVersion, random_.next() | 1, identity.encrypted ? token_ : std::string()},
+                transport_.output(connection));
 }
 
 size_t ClusterCheck::on_bytes(ConnectionId connection, std::string_view available) {

@@ -50,6 +50,7 @@ class ClusterCheck final : public TransportHandler {
   WireCodec codec_;
 
   std::function<void(const Status&)> done_;
+  std::string token_;
   std::map<ConnectionId, Address> unanswered_;
   std::map<ClusterId, std::string> clusters_;  // each with the first node that answered for it
   Time ends_at_{};

@@ -6,6 +6,11 @@ set(RINGKV_PLANTED_SOURCES
   storage/record/record.cc
   storage/record/record_merge.cc
   storage/record_store.cc
+  storage/typed/apply_update.cc
+  storage/typed/cell.cc
+  storage/typed/typed_state.cc
+  replication/coordinator/coordinator.cc
+  replication/replica/update_stamp.cc
   gossip/acceptor.cc
   gossip/founder_choice.cc
   gossip/older_copy.cc
@@ -29,13 +34,17 @@ set(RINGKV_PLANTED_SOURCES
   node/membership/epoch_gate.cc
   node/membership/founder.cc
   node/node_requests.cc
+  node/doors/access_control.cc
   node/doors/http/key_operations.cc
+  node/doors/resp/command_order.cc
   node/data_plane/life.cc
   node/node.cc
   replication/topology/ring_changes.cc
   replication/topology/ring_driver.cc
   replication/topology/ring_edits.cc
   replication/topology/ring_features.cc
+  replication/topology/ring_keys.cc
+  node/peer/peer_guard.cc
   node/data_plane/store_opener.cc
 )
 

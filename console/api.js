@@ -1,24 +1,34 @@
 // Fetches documents from the node that served the page. The console sends nothing but these GET requests.
 
+import { storedToken } from "./login.js";
+
 /** @import {Explanation, Snapshot} from "./documents.js" */
 
 // A node waits one second for the other members, so a longer silence means that the node itself is stuck.
 const TIMEOUT_MS = 4000;
+
+/** The node wants a token, or one with another role. */
+export class AccessError extends Error {}
 
 /**
  * @param {string} target relative to /v1/
  * @returns {Promise<any>} It rejects with an Error whose message is meant for the user.
  */
 async function get(target) {
+  const token = storedToken();
+  /** @type {Record<string, string>} */
+  const headers = token === null ? {} : { Authorization: `Bearer ${token}` };
   let response, body;
   try {
-    response = await fetch(`v1/${target}`, { signal: AbortSignal.timeout(TIMEOUT_MS) });
+    response = await fetch(`v1/${target}`, { headers, signal: AbortSignal.timeout(TIMEOUT_MS) });
     body = await response.json();
   } catch {
     throw new Error(`${location.host} does not answer`);
   }
-  if (!response.ok) throw new Error(body.error?.message ?? `${location.host} answered ${response.status}`);
-  return body;
+  if (response.ok) return body;
+  const message = body.error?.message ?? `${location.host} answered ${response.status}`;
+  const needsLogin = response.status === 401 || (response.status === 403 && token !== null);
+  throw needsLogin ? new AccessError(message) : new Error(message);
 }
 
 /** @param {string} target */
@@ -30,8 +40,10 @@ const getOrNull = (target) => get(target).catch(() => null);
  * @returns {Promise<Snapshot>}
  */
 export async function fetchSnapshot(previous) {
+  // The first request goes alone, so that a missing token is refused and audited only once.
+  const firstStatus = previous === null ? await get("status") : null;
   const [status, lag, hints, transfers, history] = await Promise.all([
-    get("status"),
+    firstStatus ?? get("status"),
     ...["lag", "hints", "transfers", "history"].map(getOrNull),
   ]);
   const isSameRing =

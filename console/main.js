@@ -1,11 +1,12 @@
 // Connects the panels, and refreshes them while the page is visible.
 
-import { fetchSnapshot } from "./api.js";
+import { AccessError, fetchSnapshot } from "./api.js";
 import { showChanges } from "./changes.js";
 import { showConvergence } from "./convergence.js";
 import { attributeAt, byId } from "./dom.js";
 import { ExplainPanel } from "./explain.js";
 import { showHeadline, showOutdated } from "./headline.js";
+import { Login } from "./login.js";
 import { MembersPanel } from "./members.js";
 import { COLOURS, Palette } from "./palette.js";
 import { RatesPanel } from "./rates.js";
@@ -17,6 +18,7 @@ const REFRESH_MS = 2000;
 // Figures of this age are greyed even if no request has failed, for example when a hidden tab comes back.
 const OUTDATED_MS = 7000;
 
+const login = new Login();
 const ring = new RingPanel();
 const members = new MembersPanel();
 const rates = new RatesPanel();
@@ -54,12 +56,17 @@ function checkAge() {
 }
 
 async function refresh() {
+  if (login.isAsking) return;
   checkAge();
   if (document.hidden || isRefreshing) return;
   isRefreshing = true;
   /** @type {Snapshot | Error} */
   const answer = await fetchSnapshot(latest?.snapshot ?? null).catch((error) => error);
   isRefreshing = false;
+  if (answer instanceof AccessError) {
+    login.ask(answer.message);
+    return;
+  }
   if (answer instanceof Error) {
     failure = answer.message;
     checkAge();

@@ -11,6 +11,7 @@
 #include "base/ids.h"
 #include "base/peer_state.h"
 #include "base/ring_description.h"
+#include "base/secret_tokens.h"
 #include "base/time.h"
 #include "base/transport.h"
 #include "ringkv/status.h"
@@ -97,6 +98,9 @@ struct JoinRequest {
   std::optional<PlacerKind> placer;
   bool plan_only = false;  // waits until a plan takes it in
   Features features;
+  TokenSecret token = {};        // of its join token; only sent to a member that has proved its cluster
+  VerifiedIdentity proved = {};  // not sent: the receiver takes it from the connection
+  Address from = {};             // likewise
 };
 
 struct JoinAnswer {
@@ -104,6 +108,7 @@ struct JoinAnswer {
   std::string description;       // of a ring that has the joiner as a member
   std::vector<PeerState> peers;  // where the others are
   bool not_yet = false;          // a refusal for now: it may go on asking until it is taken in
+  std::string ca_keys = {};      // for a new member of a cluster with its own CA; see Keyring::export_keys
 };
 
 }  // namespace ringkv

@@ -4,6 +4,7 @@
 
 #include "base/text.h"
 #include "node/membership/cluster_forcing.h"
+#include "node/security/security_requests.h"
 #include "node/views.h"
 #include "replication/topology/plan_outline.h"
 #include "replication/topology/ring_plans.h"
@@ -18,7 +19,23 @@ AdminService::AdminService(Environment& environment, Life& life, ClusterMember& 
       replies_(doors, life),
       health_check_(environment.clock, doors, life, member, members_expected),
       parts_(std::move(parts)),
-      compactions_(life, replies_, parts_.name) {}
+      compactions_(life, replies_, parts_.name),
+      survey_(environment.clock, doors, life, member, parts_.keyring, parts_.fill_open_use) {}
+
+void AdminService::on_tick(Time now) {
+  compactions_.on_tick(now);
+  survey_.on_tick(now);
+}
+
+void AdminService::serve(const Requester& requester, const ClientSecurity& request, Time deadline) {
+  const auto answer = [this, requester](Result<SecurityReport> report) {
+    report.ok() ? replies_.answer(requester, {}, *std::move(report))
+                : replies_.answer(requester, report.status());
+  };
+  serve_security(
+      {environment_.clock, member_, parts_.links, survey_, parts_.keyring, request, deadline, answer},
+      static_cast<bool>(requester.forwarded_by));
+}
 
 void AdminService::serve(const Requester& requester, const ClientStatus& request, Time deadline) {
   const auto answer = [this, requester](ClusterStatus status) {
@@ -142,13 +159,9 @@ void AdminService::serve(const Requester& requester, const ClientForceRing& requ
 
 // What can't be agreed on isn't proposed: what became of it would be unknown.
 bool AdminService::refused_for_lack_of_voters(const Requester& requester) {
-  const std::string missing = member_.lacking_voters();
-  if (missing.empty()) return false;
-  replies_.answer(requester, unavailable(cat("a majority of the ", member_.voters(),
-                                             " voters must agree to any change of the ring, and ",
-                                             "these can't be reached: ", missing,
-                                             "; if they are gone for good, see `kvctl ring force --help`")));
-  return true;
+  const Status status = member_.check_voters_reachable();
+  if (!status.ok()) replies_.answer(requester, status);
+  return !status.ok();
 }
 
 void AdminService::change_ring(const Requester& requester, RingEdit edit, Time deadline) {

@@ -8,6 +8,7 @@
 #include <string>
 
 #include "base/admin_requests.h"
+#include "base/keyring.h"
 #include "base/metrics.h"
 #include "node/compactions.h"
 #include "node/data_plane/life.h"
@@ -16,6 +17,7 @@
 #include "node/membership/cluster_member.h"
 #include "node/peer/peer_faults.h"
 #include "node/replies.h"
+#include "node/security/tls_survey.h"
 #include "node/skewed_clock.h"
 
 namespace ringkv {
@@ -31,6 +33,9 @@ class AdminService {
     DiskSpaceWatch& disk_space;
     std::function<Metrics()> metrics;
     std::function<HistoryReport()> history;
+    PeerLinks& links;
+    Keyring* keyring = nullptr;
+    TlsSurvey::FillOpenUse fill_open_use;
   };
 
   AdminService(Environment& environment, Life& life, ClusterMember& member, Doors& doors, Parts parts,
@@ -55,8 +60,9 @@ class AdminService {
   void serve(const Requester& requester, const ClientCancelPlan& request, Time deadline);
   void serve(const Requester& requester, const ClientThrottle& request, Time deadline);
   void serve(const Requester& requester, const ClientForceRing& request, Time deadline);
+  void serve(const Requester& requester, const ClientSecurity& request, Time deadline);
 
-  void on_tick(Time now) { compactions_.on_tick(now); }
+  void on_tick(Time now);
 
  private:
   bool refused_for_lack_of_voters(const Requester& requester);
@@ -72,6 +78,7 @@ class AdminService {
   HealthCheck health_check_;
   const Parts parts_;
   Compactions compactions_;
+  TlsSurvey survey_;
 };
 
 }  // namespace ringkv

@@ -28,11 +28,14 @@
 #include "client/api/own_thread.h"
 #include "node/doors/http/browser_guard.h"
 #include "node/doors/session.h"
+#include "node/host_security.h"
 #include "node/node.h"
+#include "node/security_options.h"
 #include "ringkv/version.h"
 #include "runtime/asio_runtime.h"
 #include "runtime/process_metrics.h"
 #include "runtime/system_random.h"
+#include "runtime/tls_random.h"
 #include "storage/engine/data_directory.h"
 #include "storage/rocksdb/rocksdb_engine.h"
 #include "storage/rocksdb/rocksdb_forks.h"
@@ -44,6 +47,7 @@ constexpr Duration kStopPatience = std::chrono::seconds(20);
 constexpr Duration kDiskSpacePause = std::chrono::seconds(1);
 constexpr Duration kCancelCheckPause = std::chrono::milliseconds(50);
 constexpr uint64_t kMemoryBytesMin = uint64_t{32} << 20;
+constexpr size_t kRingSecretBytes = 32;
 // The last one gives disk back, which may take hours.
 constexpr unsigned kReadWorkers = DiskReads::kForClients + DiskReads::kInBackground + 1;
 
@@ -81,21 +85,12 @@ std::string host_name() {
   return name.data();
 }
 
-std::string random_secret(Random& random) {
-  std::string secret;
-  while (secret.size() < 32) {
-    const uint64_t bits = random.next();
-    secret.append(reinterpret_cast<const char*>(&bits), sizeof bits);
-  }
-  return secret;
-}
-
 std::optional<PlacerKind> placer_kind(std::optional<Placer> placer) {
   if (!placer) return std::nullopt;
   return *placer == Placer::kHashed ? PlacerKind::kHashed : PlacerKind::kBalanced;
 }
 
-Founding founding_of(const Options& options, Random& random) {
+Founding founding_of(const Options& options) {
   const Founding defaults;
   return {.bootstrap = options.bootstrap,
           .replicas = options.replicas.value_or(defaults.replicas),
@@ -103,7 +98,7 @@ Founding founding_of(const Options& options, Random& random) {
           .placer = placer_kind(options.placer).value_or(defaults.placer),
           .rack = options.rack.value_or(defaults.rack),
           .weight = options.weight.value_or(defaults.weight),
-          .secret = random_secret(random)};
+          .secret = secret_random_bytes(kRingSecretBytes)};
 }
 
 Identity drawn_identity(const Options& options, Random& random) {
@@ -139,6 +134,7 @@ Status check_bootstrap_expect(const Options& options) {
 Status check_first_start(const std::string& directory, const Options& options) {
   if (options.bootstrap && !options.join.empty())
     return invalid_argument("--bootstrap creates a cluster and --join joins one: give only one of them");
+  if (Status status = check_security_of_first_start(options); !status.ok()) return status;
   if (options.bootstrap || (options.bootstrap_expect && options.join.empty())) return {};
   if (options.join.empty()) {
     return invalid_argument(
@@ -174,7 +170,7 @@ Result<Identity> identity_of(DataDirectory& directory, const Options& options, R
   if (Status status = check_name("node name", made.name); !status.ok()) return status;
   // Before it is bound to a name: a start with a wrong flag leaves nothing behind.
   if (options.bootstrap || options.bootstrap_expect) {
-    const Result<RingDescription> ring = found_ring(made, founding_of(options, random));
+    const Result<RingDescription> ring = found_ring(made, founding_of(options));
     if (!ring.ok()) return ring.status();
   }
   if (Status status = directory.write_identity(made); !status.ok()) return status;
@@ -197,15 +193,6 @@ Result<Address> advertised(std::string_view flag, const Address& listening, cons
   return listening;
 }
 
-std::vector<std::string> http_hosts_of(const Options& options) {
-  std::vector<std::string> hosts = options.http_hosts;
-  for (const Address& address : {options.http_address, options.client_address, options.peer_address,
-                                 options.advertised_client_address, options.advertised_peer_address}) {
-    if (const Result<HostPort> parts = host_port_from(address); parts.ok()) hosts.push_back(parts->host);
-  }
-  return hosts;
-}
-
 class Peer final : public Db, private LoopHandler {
  public:
   Peer(const Options& options, std::unique_ptr<DataDirectory> directory, Identity identity)
@@ -213,7 +200,7 @@ class Peer final : public Db, private LoopHandler {
         directory_(std::move(directory)),
         identity_(std::move(identity)),
         runtime_(identity_.name, kReadWorkers),
-        node_(std::make_unique<Node>(environment(options), settings(options))) {}
+        security_(options, runtime_, log_) {}
 
   ~Peer() override {
     CHECK(node_ == nullptr || !is_thread_of(*this));  // a callback must not destroy its store
@@ -232,6 +219,11 @@ class Peer final : public Db, private LoopHandler {
       log_.warning("storage", cat(directory_->privacy().message(), "; other users may be able to change the ",
                                   "node's files. To avoid that, give it a subdirectory of the volume"));
     }
+    if (Status status = security_.open(options, identity_); !status.ok()) return status;
+    Node::Settings node_settings = settings(options);
+    security_.add_to(node_settings, options);
+    node_ = std::make_unique<Node>(environment(options), std::move(node_settings));
+    session_ = std::make_unique<Session>(random_.next() | 1, this_process(), runtime_, *node_);
     runtime_.set_transport_handler(node_->transport_handler());
     Result<Address> peer = open_door(kPeerListener, options.peer_address, options.advertised_peer_address);
     if (!peer.ok()) return peer.status();
@@ -244,12 +236,23 @@ class Peer final : public Db, private LoopHandler {
       http_address_ = *http;
       runtime_.time_turns(turn_durations_);
     }
+    if (!options.resp_address.empty()) {
+      Result<Address> resp = listen(kRespListener, options.resp_address);
+      if (!resp.ok()) return resp.status();
+      resp_address_ = *resp;
+    }
     peer_address_ = *peer;
     client_address_ = *client;
     node_->set_addresses(peer_address_, client_address_);
+    security_.on_listening();
     std::promise<Status> ready;
     runtime_.post([this] { become_thread_of(*this); });
-    runtime_.post([&] { node_->start([&ready](Status status) { ready.set_value(std::move(status)); }); });
+    runtime_.post([&] {
+      node_->start([this, &ready](Status status) {
+        if (status.ok()) security_.on_started(*node_);
+        ready.set_value(std::move(status));
+      });
+    });
     runtime_.start(*this);
     started_ = true;
     std::future<Status> outcome = ready.get_future();
@@ -266,6 +269,7 @@ class Peer final : public Db, private LoopHandler {
   std::string peer_address() const override { return peer_address_; }
   std::string client_address() const override { return client_address_; }
   std::string http_address() const override { return http_address_; }
+  std::string resp_address() const override { return resp_address_; }
 
   uint64_t epoch() const override {
     if (process_.is_inherited()) return 0;
@@ -277,6 +281,15 @@ class Peer final : public Db, private LoopHandler {
     const auto tell = [&] { epoch.set_value(node_->epoch()); };
     if (!post_while_serving([&] { return tell; })) return 0;
     return epoch.get_future().get();
+  }
+
+  Status reload_tls() override {
+    if (process_.is_inherited()) return inherited_store_error();
+    if (is_thread_of(*this)) return security_.reload();
+    std::promise<Status> reloaded;
+    const auto reload = [&] { reloaded.set_value(security_.reload()); };
+    if (!post_while_serving([&] { return reload; })) return closed_store_error(identity_.name);
+    return reloaded.get_future().get();
   }
 
   Status close() override {
@@ -302,6 +315,7 @@ class Peer final : public Db, private LoopHandler {
     }
     runtime_.stop();
     node_.reset();
+    security_.close();
     directory_.reset();
     return status;
   }
@@ -352,8 +366,7 @@ class Peer final : public Db, private LoopHandler {
 
   static std::function<void(ClientReply)> of_repetition(const ClientPut& put,
                                                         std::function<void(ClientReply)> done) {
-    const ClientPut named{.key = put.key, .operation = put.operation, .first_tried = put.first_tried};
-    return [named, done = std::move(done)](ClientReply reply) {
+    return [named = name_of_write(put), done = std::move(done)](ClientReply reply) {
       keep_repetition_unknown(named, reply);
       done(std::move(reply));
     };
@@ -361,7 +374,8 @@ class Peer final : public Db, private LoopHandler {
 
   void on_tick(Time now) override {
     node_->on_tick(now);
-    session_.on_tick(now);
+    session_->on_tick(now);
+    security_.on_tick(now, *node_);
   }
   void on_turn_end() override {
     if (closing_) stop_node_once_it_has_all_writes();
@@ -371,7 +385,7 @@ class Peer final : public Db, private LoopHandler {
   // Those that wait behind another were accepted too, and a node that stops would refuse them.
   void stop_node_once_it_has_all_writes() {
     const Duration left = std::max(Duration(), closing_->until - runtime_.now());
-    if (session_.has_waiting() && left > Duration()) return;
+    if (session_->has_waiting() && left > Duration()) return;
     node_->stop(left, std::exchange(closing_, std::nullopt)->done);
   }
 
@@ -393,7 +407,7 @@ class Peer final : public Db, private LoopHandler {
   Node::Settings settings(const Options& options) {
     const MemoryShares memory(options.memory_bytes);
     return {.identity = identity_,
-            .founding = founding_of(options, random_),
+            .founding = founding_of(options),
             .founding_rules = founding_rules_of(options),
             .disputed = directory_->is_disputed(),
             .join = options.join,
@@ -422,11 +436,12 @@ class Peer final : public Db, private LoopHandler {
             .write_buffer_bytes = rocksdb_write_buffer_bytes(memory.engine),
             .wait_for_disk_space = options.wait_for_disk_space,
             .http_hosts = http_hosts_of(options),
-            .add_host_metrics = [this](Metrics& metrics) { add_host_metrics(metrics); }};
+            .add_host_metrics = [this](Metrics& metrics) { add_host_metrics(metrics); },
+            .resp_cross_key = options.resp_cross_key};
   }
 
   void add_host_metrics(Metrics& metrics) const {
-    for (const Listener& listener : {kClientListener, kHttpListener, kPeerListener}) {
+    for (const Listener& listener : {kClientListener, kHttpListener, kPeerListener, kRespListener}) {
       metrics
           .counter("ringkv_connections_refused_total", runtime_.connections_refused(listener.id),
                    "Connections that were closed at once, because too many were open.")
@@ -434,6 +449,7 @@ class Peer final : public Db, private LoopHandler {
     }
     metrics.histogram("ringkv_loop_turn_duration_seconds", {}, turn_durations_,
                       "Time that the event loop worked in one turn.");
+    security_.add_to(metrics);
     add_process_metrics(metrics);
   }
 
@@ -445,9 +461,12 @@ class Peer final : public Db, private LoopHandler {
   std::atomic<bool> founded_ = identity_.founded;  // from then on db/ is never made anew
   DurationHistogram turn_durations_;
   mutable AsioRuntime runtime_;
+  HostSecurity security_;
   std::unique_ptr<Node> node_;
-  Session session_{random_.next() | 1, this_process(), runtime_, *node_};
-  CallBacklog backlog_{std::bind_front(&Session::submit, &session_)};
+  std::unique_ptr<Session> session_;  // beside the node
+  CallBacklog backlog_{[this](ClientRequest&& request, CallBacklog::Done&& done) {
+    session_->submit(std::move(request), std::move(done));
+  }};
   struct Closing {
     Time until;
     std::function<void(Status)> done;
@@ -456,6 +475,7 @@ class Peer final : public Db, private LoopHandler {
   Address peer_address_;
   Address client_address_;
   Address http_address_;
+  Address resp_address_;
   mutable std::mutex mutex_;
   bool serves_ = false;  // under the mutex
   bool started_ = false;
@@ -484,6 +504,7 @@ Result<std::unique_ptr<Db>> Db::open(const Options& options) {
                                 human_bytes(kMemoryBytesMin), ", not ", human_bytes(options.memory_bytes)));
   }
   if (Status status = check_bootstrap_expect(options); !status.ok()) return status;
+  if (Status status = check_security_options(options); !status.ok()) return status;
   if (Status status = BrowserGuard::check_host_names(options.http_hosts); !status.ok()) return status;
   if (Status status = claim_rocksdb_for_this_process(); !status.ok()) return status;
   // A node that has its identity waits for space by itself, and tells its clients meanwhile. This loop is for

@@ -8,6 +8,7 @@
 
 #include "node/cluster_health.h"
 #include "node/views.h"
+#include "replication/topology/ring_access.h"
 
 namespace ringkv {
 
@@ -53,6 +54,8 @@ ClusterStatus HealthCheck::judge(const Reports& reports) const {
   status.health = judge_health(
       life_.ring(), member_.self(), conditions,
       {.hints_enabled = life_.coordinator().keeps_hints(), .members_expected = members_expected_});
+  for (std::string& warning : security_warnings(life_.ring().description().security))
+    status.health->warnings.push_back(std::move(warning));
   return status;
 }
 

@@ -4,9 +4,12 @@
 
 #include "base/listeners.h"
 #include "base/plants.h"
+#include "base/redaction.h"
 #include "base/request_kinds.h"
 #include "base/text.h"
 #include "node/data_plane/life_metrics.h"
+#include "node/doors/resp/resp_door.h"
+#include "node/security/start_checks.h"
 
 namespace ringkv {
 namespace {
@@ -31,20 +34,28 @@ Node::Node(Environment environment, Settings settings)
                    std::move(environment.open_engine)},
       settings_(std::move(settings)),
       identity_(settings_.identity),
+      access_(clock_, {.node = identity_.name,
+                       .has_keyring = settings_.keyring != nullptr,
+                       .is_serving = [this] { return serving(); },
+                       .write_audit = settings_.audit,
+                       .audit_data = settings_.audit_data}),
       doors_(environment_.transport, request_counts_),
       door_(
           environment_.transport, environment_.clock, environment_.log, [this] { return welcome(); }, *this,
-          doors_.budget()),
+          doors_.budget(), access_.gatekeeper()),
       http_({.transport = environment_.transport,
              .clock = environment_.clock,
              .random = environment_.random,
              .log = environment_.log,
              .service = *this,
-             .budget = doors_.budget()},
+             .budget = doors_.budget(),
+             .gatekeeper = access_.gatekeeper()},
             settings_.http_hosts),
-      peer_door_(environment_.transport, environment_.clock, environment_.log, faults_, *this),
+      resp_(make_resp_door()),
+      guard_(guard_settings()),
+      peer_door_(environment_.transport, environment_.clock, environment_.log, faults_, *this, guard_),
       links_(environment_.transport, environment_.clock, environment_.random, environment_.log, faults_,
-             link_callbacks()),
+             link_callbacks(), guard_),
       router_(links_),
       recovery_(environment_.clock, environment_.log),
       disk_space_(environment_.log, {.name = identity_.name,
@@ -55,11 +66,28 @@ Node::Node(Environment environment, Settings settings)
       alive_(std::make_shared<bool>(true)) {
   doors_.add(kClientListener.id, door_);
   router_.add(kClientListener.id, door_);
+  doors_.add(kRespListener.id, *resp_);
+  router_.add(kRespListener.id, *resp_);
   router_.add(kHttpListener.id, http_);
   router_.add(kPeerListener.id, peer_door_);
 }
 
 Node::~Node() { *alive_ = false; }
+
+std::unique_ptr<RespDoor> Node::make_resp_door() {
+  return std::make_unique<RespDoor>(
+      RespSurroundings{.transport = environment_.transport,
+                       .clock = environment_.clock,
+                       .random = environment_.random,
+                       .log = environment_.log,
+                       .service = *this,
+                       .budget = doors_.budget(),
+                       .gatekeeper = access_.gatekeeper(),
+                       .ring = [this] { return life_ == nullptr ? nullptr : &life_->ring().description(); },
+                       .token = settings_.life.token,
+                       .node_name = identity_.name,
+                       .cross_key = settings_.resp_cross_key});
+}
 
 void Node::set_addresses(Address peer_address, Address client_address) {
   settings_.peer_address = std::move(peer_address);
@@ -113,25 +141,27 @@ void Node::join(const Address& first_seed) {
                   [&](const Address& seed) { return seed == first_seed || seed == settings_.peer_address; });
     seeds.insert(seeds.begin(), first_seed);
   }
-  joiner_ = std::make_unique<Joiner>(links_, environment_.log,
-                                     Joiner::Settings{.request = {.protocol = kProtocolVersion,
-                                                                  .format = kFormatVersion,
-                                                                  .node = identity_.node,
-                                                                  .disk = identity_.disk,
-                                                                  .boot = next_boot_,
-                                                                  .name = identity_.name,
-                                                                  .rack = settings_.founding.rack,
-                                                                  .weight = settings_.founding.weight,
-                                                                  .peer_address = settings_.peer_address,
-                                                                  .client_address = settings_.client_address,
-                                                                  .replicas = settings_.replicas_expected,
-                                                                  .partitions = settings_.partitions_expected,
-                                                                  .placer = settings_.placer_expected,
-                                                                  .plan_only = settings_.plan_only,
-                                                                  .features = settings_.features},
-                                                      .seeds = std::move(seeds),
-                                                      .patience = settings_.join_timeout},
-                                     [this](JoinAnswer answer) { on_joined(std::move(answer)); });
+  joiner_ = std::make_unique<Joiner>(
+      links_, environment_.log,
+      Joiner::Settings{.request = {.protocol = kProtocolVersion,
+                                   .format = kFormatVersion,
+                                   .node = identity_.node,
+                                   .disk = identity_.disk,
+                                   .boot = next_boot_,
+                                   .name = identity_.name,
+                                   .rack = settings_.founding.rack,
+                                   .weight = settings_.founding.weight,
+                                   .peer_address = settings_.peer_address,
+                                   .client_address = settings_.client_address,
+                                   .replicas = settings_.replicas_expected,
+                                   .partitions = settings_.partitions_expected,
+                                   .placer = settings_.placer_expected,
+                                   .plan_only = settings_.plan_only,
+                                   .features = settings_.features,
+                                   .token = settings_.join_secret.value_or(JoinSecret()).token},
+                       .seeds = std::move(seeds),
+                       .patience = settings_.join_timeout},
+      [this](JoinAnswer answer) { on_joined(std::move(answer)); });
   joiner_->start(environment_.clock.now());
 }
 
@@ -148,10 +178,49 @@ void Node::on_joined(JoinAnswer answer) {
   settings_.founding.joined_ring = std::move(answer.description);
   joined_ = true;
   joined_peers_ = std::move(answer.peers);
+  joined_ca_keys_ = std::move(answer.ca_keys);
   open();
 }
 
+// A start that is interrupted before the ring is on disk founds the cluster again, with another CA.
+Status Node::found_with_tls() {
+  Founding& founding = settings_.founding;
+  if (settings_.keyring == nullptr || !founding.bootstrap || identity_.founded || joined_ ||
+      founding.security.is_on())
+    return {};
+  Result<FoundedSecurity> founded =
+      found_security(*settings_.keyring, identity_, environment_.clock.wall_now() / 1000);
+  if (!founded.ok()) return founded.status();
+  founding.security = std::move(founded->security);
+  founders_token_ = std::move(founded->join_token);
+  return {};
+}
+
+Status Node::start_keeping_keys() {
+  if (settings_.keyring == nullptr) return {};
+  key_keeper_ = std::make_unique<KeyKeeper>(environment_, doors_, *life_, *member_, *settings_.keyring,
+                                            [this](AuditEvent event) { audit(std::move(event)); });
+  Status status = key_keeper_->start(joined_ca_keys_, founders_token_);
+  if (!status.ok()) return status;
+  joined_ca_keys_.clear();
+  founders_token_ = {};
+  return {};
+}
+
+void Node::audit(AuditEvent event) { access_.audit(std::move(event)); }
+
+PeerGuard::Settings Node::guard_settings() {
+  return {.ring = [this] { return life_ == nullptr ? nullptr : &life_->ring().description(); },
+          .self = [this] { return hello(); },
+          .audit = [this](AuditEvent event) { audit(std::move(event)); },
+          .join_root = settings_.join_secret.value_or(JoinSecret()).root,
+          .domain = settings_.keyring == nullptr ? "" : settings_.keyring->certificate().domain,
+          .has_key = settings_.keyring != nullptr};
+}
+
 void Node::open() {
+  if (Status status = ready_ ? found_with_tls() : Status(); !status.ok())
+    return fail_start(std::move(status));
   opening_ = true;
   if (life_ != nullptr) {
     next_boot_ = draw_boot(environment_.random, identity_);
@@ -160,6 +229,7 @@ void Node::open() {
   auto opened = std::make_shared<std::optional<Result<OpenedStore>>>();
   // A failed life's engine must be closed before its files are opened again; both may wait for the disk.
   std::shared_ptr<Engine> old = life_ == nullptr ? nullptr : life_->release_engine();
+  key_keeper_.reset();
   requests_.reset();
   member_.reset();
   links_.close_all();  // what the life before has dialed: refusals of it are not the next one's
@@ -197,6 +267,12 @@ Status Node::enter_cluster(OpenedStore& opened) {
   }
   if (Status status = check_features(opened.ring, identity_.name, settings_.features); !status.ok())
     return status;
+  if (Status status = check_keyring_fits(opened.ring, identity_, settings_.keyring); !status.ok())
+    return status;
+  if (settings_.require_tls) {
+    if (Status status = check_tls_is_required(opened.ring.security); !status.ok()) return status;
+  }
+  access_.on_ring(opened.ring);
   const Life::DiskSpace space{opened.engine->disk_free_bytes(), opened.engine->disk_size_bytes()};
   if (settings_.peer_address.empty() && opened.ring.members.size() > 1) {
     return invalid_argument(cat(identity_.name, " has ", opened.ring.members.size() - 1,
@@ -229,24 +305,33 @@ Status Node::enter_cluster(OpenedStore& opened) {
       [this](NodeId from, GossipMessage message) { member_->on_gossip(from, std::move(message)); });
   Result<std::unique_ptr<ClusterMember>> entered =
       ClusterMember::make(environment_, std::move(member), *life_, links_, *traffic_, member_callbacks());
-  if (!entered.ok()) {
+  Status status = entered.status();
+  if (status.ok()) {
+    member_ = *std::move(entered);
+    status = start_keeping_keys();
+  }
+  if (!status.ok()) {
+    key_keeper_.reset();
+    member_.reset();
     traffic_.reset();
     life_.reset();
-    return entered.status();
+    return status;
   }
-  member_ = *std::move(entered);
-  requests_ =
-      std::make_unique<NodeRequests>(environment_, *life_, *member_, doors_,
-                                     AdminService::Parts{.name = identity_.name,
-                                                         .enable_faults = settings_.enable_faults,
-                                                         .faults = faults_,
-                                                         .clock = clock_,
-                                                         .disk_space = disk_space_,
-                                                         .metrics = [this] { return metrics(); },
-                                                         .history = [this] { return monitor_.history(); }},
-                                     settings_.founding_rules.nodes_expected);
+  requests_ = std::make_unique<NodeRequests>(
+      environment_, *life_, *member_, doors_,
+      AdminService::Parts{.name = identity_.name,
+                          .enable_faults = settings_.enable_faults,
+                          .faults = faults_,
+                          .clock = clock_,
+                          .disk_space = disk_space_,
+                          .metrics = [this] { return metrics(); },
+                          .history = [this] { return monitor_.history(); },
+                          .links = links_,
+                          .keyring = settings_.keyring,
+                          .fill_open_use = [this](MemberTls& report) { access_.fill_open_use(report); }},
+      settings_.founding_rules.nodes_expected);
   disk_space_.on_opened(*life_, space);
-  member_->start([this](Status status) { on_greeted(std::move(status)); });
+  member_->start([this](Status greeted) { on_greeted(std::move(greeted)); });
   return {};
 }
 
@@ -270,6 +355,13 @@ Life::Callbacks Node::life_callbacks() {
 ClusterMember::Callbacks Node::member_callbacks() {
   return {.on_ring =
               [this] {
+                access_.on_ring(life_->ring().description());
+                // This node has lost its key since the others learned it.
+                if (settings_.keyring == nullptr && life_->ring().description().security.is_on())
+                  return on_fenced(check_keyring_fits(life_->ring().description(), identity_, nullptr));
+                peer_door_.check_proofs();
+                links_.check_proofs();
+                if (key_keeper_ != nullptr) key_keeper_->on_ring();
                 warn_of_labels();
                 requests_->on_ring();
               },
@@ -310,6 +402,7 @@ void Node::warn_of_labels() {
 void Node::fail_start(Status status) {
   ended_ = status;
   joiner_.reset();
+  key_keeper_.reset();
   requests_.reset();
   member_.reset();
   std::exchange(ready_, nullptr)(std::move(status));
@@ -338,6 +431,8 @@ void Node::on_left(const Status& why) {
         forbidden(cat(identity_.name, " has left its cluster; the other members hold its data"));
     environment_.log.info("node", left.message());
     stop_serving(left);
+    const Status erased = settings_.keyring == nullptr ? Status() : settings_.keyring->erase();
+    if (!erased.ok()) environment_.log.error("node", cat("the keys were not erased: ", erased.message()));
   } else {
     on_fenced(forbidden(cat("the join of ", identity_.name, " was cancelled: ", why.message())));
   }
@@ -412,11 +507,29 @@ void Node::submit_numbered(const Caller& caller, ClientRequest request, const Re
 
 // A refusal names no boot, because nobody has checked whether an earlier try of the request was written.
 void Node::admit(const Caller& caller, ClientRequest&& request, const Requester& requester) {
-  Status status = check_permitted(caller.principal, request);
+  Status status = access_.admit(caller, request);
+  const Requester asker = status.ok() ? audited(caller, request, requester) : requester;
   if (status.ok() && (!serving() || stopping_)) status = refusal_for_clients();
-  if (status.ok()) return requests_->route(requester, std::move(request));
-  if (requester.forwarded_by) return Replies(doors_, *life_).answer(requester, std::move(status));
-  doors_.answer(requester, {.status = std::move(status), .epoch = epoch()});
+  if (status.ok() && asks_for(request, SecurityAction::kWhoAmI)) {
+    return Replies(doors_, *life_)
+        .answer(asker, {}, SecurityReport{.caller = access_.gatekeeper().describe(caller)});
+  }
+  if (status.ok()) return requests_->route(asker, std::move(request));
+  if (asker.forwarded_by) return Replies(doors_, *life_).answer(asker, std::move(status));
+  doors_.answer(asker, {.status = std::move(status), .epoch = epoch()});
+}
+
+// The answer to an audited request passes through a call, so that its entry is written even if the client
+// has gone or no answer comes. A forwarded request was audited by the node that the client asked.
+Requester Node::audited(const Caller& caller, const ClientRequest& request, const Requester& requester) {
+  AccessControl::AuditOutcome write_entry =
+      requester.forwarded_by ? nullptr : access_.begin_audit(caller, request);
+  if (!write_entry) return requester;
+  return doors_.add_call(request, life_ == nullptr ? Boot() : life_->boot(), environment_.clock.now(),
+                         [this, requester, write_entry = std::move(write_entry)](const ClientReply& reply) {
+                           write_entry(reply);
+                           doors_.answer(requester, reply);
+                         });
 }
 
 // Another member may only forward a request that names this node, so that no request travels in a circle.
@@ -444,6 +557,7 @@ void Node::add_lasting_metrics(Metrics& metrics) const {
                 "Open connections from other nodes.");
   door_.add_to(metrics);
   http_.add_to(metrics);
+  resp_->add_to(metrics);
   recovery_.add_to(metrics);
   disk_space_.add_to(metrics);
 }
@@ -465,7 +579,11 @@ Monitor::Sources Node::monitor_sources() {
                 add_lasting_metrics(metrics);
                 return metrics.statistics();
               },
-          .add_host_metrics = settings_.add_host_metrics};
+          .add_host_metrics =
+              [this](Metrics& metrics) {
+                access_.add_to(metrics);
+                if (settings_.add_host_metrics) settings_.add_host_metrics(metrics);
+              }};
 }
 
 void Node::on_tick(Time now) {
@@ -482,6 +600,7 @@ void Node::on_tick(Time now) {
   // Between two lives nobody introduces himself.
   if (founder_ || joiner_ || (member_ != nullptr && !failing_ && ended_.ok())) links_.on_tick(now);
   if (!ready_ || failing_ || recovery_.is_out_of_space()) reopen_when_quiet(now);
+  if (serving() && !stopping_ && key_keeper_ != nullptr) key_keeper_->on_tick(now);
   if (serving() && !stopping_) disk_space_.on_tick(*life_, now);
   if (now >= door_checked_at_ + kDoorCheckPause) {
     door_checked_at_ = now;
@@ -490,7 +609,10 @@ void Node::on_tick(Time now) {
     doors_.on_tick(now);
     peer_door_.on_tick(now);
   }
+  door_.check_logins(now);
+  resp_->check_logins(now);
   http_.on_tick(now);
+  access_.on_tick(now);
   monitor_.on_tick(now);
   finish_stopping(now);
 }
@@ -536,6 +658,7 @@ void Node::end_stopping(Status status) {
   environment_.log.info("node", "stopped");
   doors_.close_all(cat(identity_.name, " has stopped"));
   http_.close_all();
+  access_.on_stopped();
   peer_door_.close_all();
   links_.close_all();
   if (!status.ok())
@@ -549,11 +672,11 @@ std::string Node::why_not_serving() const {
   if (!ended_.ok()) return ended_.message();
   if (stopping_) return cat(identity_.name, " is stopping: ask another node, or try again when it is back");
   if (recovery_.is_out_of_space())
-    return cat("the disk of ", identity_.name, " is full (", recovery_.failure(),
+    return cat("the disk of ", identity_.name, " is full (", without_keys(recovery_.failure()),
                "): free some space, and the node resumes automatically");
   if (failing_ || (!ready_ && !recovery_.failure().empty()))
-    return cat(identity_.name, " is reopening its store after a disk failure (", recovery_.failure(),
-               "): try again");
+    return cat(identity_.name, " is reopening its store after a disk failure (",
+               without_keys(recovery_.failure()), "): try again");
   if (life_ != nullptr)
     return cat(identity_.name, " is starting and still contacting the other members: try again");
   if (founder_) return founder_->why_waiting();
@@ -638,10 +761,23 @@ void Node::on_hello(const PeerHello& hello, std::function<void(Result<PeerWelcom
 }
 
 void Node::on_join(const JoinRequest& request, std::function<void(JoinAnswer)> answer) {
-  if (serving() && !stopping_) return member_->on_join(request, std::move(answer));
-  JoinAnswer refusal;
-  refusal.status = unavailable(why_not_serving());
-  answer(std::move(refusal));
+  if (!serving() || stopping_) return answer({.status = unavailable(why_not_serving())});
+  member_->on_join(request, [this, alive = alive_, request, answer = std::move(answer)](JoinAnswer given) {
+    if (!*alive) return;
+    // The ring is the one in the answer, so the joiner has proved its key if the mode is not off.
+    if (given.status.ok() && life_->ring().description().security.is_on())
+      given.ca_keys = settings_.keyring->export_keys();
+    if (!given.not_yet) {
+      audit({.who = request.name,
+             .from = request.from,
+             .door = "peer",
+             .action = "join",
+             .target = request.name,
+             .outcome = given.status.ok() ? "ok" : given.status.to_string(),
+             .is_refusal = !given.status.ok()});
+    }
+    answer(std::move(given));
+  });
 }
 
 void Node::on_peer_message(NodeId from, uint64_t lineage, uint64_t epoch, PeerMessage&& message) {

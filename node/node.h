@@ -12,14 +12,18 @@
 #include <string>
 #include <vector>
 
+#include "base/audit_event.h"
 #include "base/client_message.h"
+#include "base/keyring.h"
 #include "base/loop.h"
 #include "base/metrics.h"
+#include "base/secret_tokens.h"
 #include "node/connection_router.h"
 #include "node/data_plane/environment.h"
 #include "node/data_plane/life.h"
 #include "node/data_plane/store_opener.h"
 #include "node/disk_space_watch.h"
+#include "node/doors/access_control.h"
 #include "node/doors/client_door.h"
 #include "node/doors/doors.h"
 #include "node/doors/http/http_door.h"
@@ -33,7 +37,9 @@
 #include "node/node_requests.h"
 #include "node/peer/peer_door.h"
 #include "node/peer/peer_faults.h"
+#include "node/peer/peer_guard.h"
 #include "node/peer/peer_links.h"
+#include "node/security/key_keeper.h"
 #include "node/skewed_clock.h"
 #include "node/store_recovery.h"
 #include "replication/topology/labels.h"
@@ -41,6 +47,8 @@
 #include "storage/engine/data_directory.h"
 
 namespace ringkv {
+
+class RespDoor;
 
 class Node final : public LoopHandler, public RequestService, private PeerReception {
  public:
@@ -76,7 +84,13 @@ class Node final : public LoopHandler, public RequestService, private PeerRecept
     uint64_t write_buffer_bytes = 0;
     bool wait_for_disk_space = false;     // A start on a full disk is tried again instead of failing.
     std::vector<std::string> http_hosts;  // the names that the HTTP port answers to
-    std::function<void(Metrics&)> add_host_metrics;  // what /metrics says of the process and its loop
+    std::function<void(Metrics&)> add_host_metrics;         // what /metrics says of the process and its loop
+    Keyring* keyring = nullptr;                             // outlives the node; nullptr: it has no key
+    std::optional<JoinSecret> join_secret = {};             // needs a keyring
+    bool require_tls = false;                               // as in Options
+    std::function<void(std::string json_line)> audit = {};  // called on the loop; it must not block
+    bool audit_data = false;
+    bool resp_cross_key = false;  // as in Options
   };
 
   Node(Environment environment, Settings settings);
@@ -96,6 +110,9 @@ class Node final : public LoopHandler, public RequestService, private PeerRecept
 
   void submit(const Caller& caller, ClientRequest request, Done done) override;
   void submit_numbered(const Caller& caller, ClientRequest request, const Requester& requester) override;
+
+  // Adds an entry to the audit log.
+  void audit(AuditEvent event);
 
   // Only while the node serves.
   Metrics metrics() const;
@@ -138,14 +155,21 @@ class Node final : public LoopHandler, public RequestService, private PeerRecept
   std::string why_not_serving() const;
   Status refusal_for_clients() const;
   void admit(const Caller& caller, ClientRequest&& request, const Requester& requester);
+  Requester audited(const Caller& caller, const ClientRequest& request, const Requester& requester);
   void add_lasting_metrics(Metrics& metrics) const;
   Monitor::Sources monitor_sources();
+  std::unique_ptr<RespDoor> make_resp_door();
 
   // ---- A disk that fails or is damaged
   void on_failed(const Status& why);
   bool on_damaged(const Status& why);
   void end_life(const Status& reason);
   void reopen_when_quiet(Time now);
+
+  // ---- Keys
+  Status found_with_tls();
+  Status start_keeping_keys();
+  PeerGuard::Settings guard_settings();
 
   // ---- Other nodes
   PeerLinks::Callbacks link_callbacks();
@@ -159,10 +183,13 @@ class Node final : public LoopHandler, public RequestService, private PeerRecept
   Settings settings_;
   Identity identity_;
   RequestCounts request_counts_{clock_};
+  AccessControl access_;
   Doors doors_;
   ClientDoor door_;
   HttpDoor http_;
+  const std::unique_ptr<RespDoor> resp_;
   PeerFaults faults_;
+  PeerGuard guard_;
   PeerDoor peer_door_;
   PeerLinks links_;
   ConnectionRouter router_;
@@ -176,12 +203,15 @@ class Node final : public LoopHandler, public RequestService, private PeerRecept
   std::unique_ptr<PeerTraffic> traffic_;    // beside the life
   std::unique_ptr<ClusterMember> member_;   // beside the life, unless the start has failed
   std::unique_ptr<NodeRequests> requests_;  // beside the member
+  std::unique_ptr<KeyKeeper> key_keeper_;   // beside the member, if there is a keyring
   bool joined_ = false;                     // just now: the joiner may go
   bool greeted_ = false;                    // the others have taken this life
   bool failing_ = false;                    // the life has failed and waits to be replaced
   Status ended_;  // why it never serves again: no member any more, or its start failed
   std::vector<PeerState> joined_peers_;
-  std::string labels_warned_;  // what was last said of them
+  std::string joined_ca_keys_;  // until the keyring has them
+  TokenSecret founders_token_;  // likewise
+  std::string labels_warned_;   // what was last said of them
   std::function<void(Status)> ready_;
   Boot next_boot_;
   bool opening_ = false;

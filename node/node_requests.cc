@@ -57,9 +57,11 @@ NodeRequests::NodeRequests(Environment& environment, Life& life, ClusterMember& 
 
 void NodeRequests::route(const Requester& requester, ClientRequest&& request) {
   const Time deadline = environment_.clock.now() + request.timeout;
-  // AdminService forwards a fault itself, after checking that this node takes faults at all.
-  const std::string* target =
-      std::holds_alternative<ClientFault>(request.body) ? nullptr : target_of(request);
+  // AdminService forwards a fault itself, after checking that this node takes faults at all. It never
+  // forwards a client's request about security.
+  const bool stays = std::holds_alternative<ClientFault>(request.body) ||
+                     std::holds_alternative<ClientSecurity>(request.body);
+  const std::string* target = stays ? nullptr : target_of(request);
   if (target != nullptr && *target != name_) return hand_over(requester, std::move(request), deadline);
   std::visit([&](auto& body) { serve(requester, std::move(body), deadline); }, request.body);
 }
@@ -126,11 +128,48 @@ void NodeRequests::hand_over(const Requester& requester, ClientRequest&& request
 }
 
 void NodeRequests::take_put(const Requester& requester, ClientPut put, Time deadline) {
+  if (put.is_update && !life_.ring().description().features.contains(kTypedValuesFeature) &&
+      !planted(Plant::kUpdateWithoutFeature))
+    return take_first_update(requester, std::move(put), deadline);
   if (life_.ring().description().open)
     return life_.on_request(life_.arrival(requester, deadline), std::move(put));
   if (Status status = first_puts_.add({requester, std::move(put), deadline}); !status.ok())
     return replies_.refuse_put(requester, std::move(status));
   open_ring();
+}
+
+// The update is checked first, because a mistake must not record the feature and so prevent a downgrade.
+void NodeRequests::take_first_update(const Requester& requester, ClientPut put, Time deadline) {
+  Status status = check_put(life_.ring().description(), put).status();
+  if (status.ok()) status = decode_update(put.value).status();
+  if (status.ok()) status = first_updates_.add({requester, std::move(put), deadline});
+  if (!status.ok()) return replies_.refuse_put(requester, std::move(status));
+  if (recording_feature_) return;
+  if (const Status voters = member_.check_voters_reachable(); !voters.ok())
+    return refuse_first_updates(first_updates_.take(), voters);
+  recording_feature_ = true;
+  member_.use_feature(kTypedValuesFeature, environment_.clock.now() + kOpenedWithin,
+                      [this](const Status& recorded) {
+                        recording_feature_ = false;
+                        if (!recorded.ok()) refuse_first_updates(first_updates_.take(), recorded);
+                      });
+}
+
+void NodeRequests::refuse_first_updates(const std::deque<FirstPuts::Waiting>& updates, const Status& why) {
+  // It may be unknown whether the ring has changed, but the updates have certainly not been applied.
+  const StatusCode code = why.code() == StatusCode::kForbidden ? why.code() : StatusCode::kUnavailable;
+  for (const FirstPuts::Waiting& waiting : updates) {
+    replies_.refuse_put(
+        waiting.requester,
+        {code, cat("key ", display_key(waiting.put.key),
+                   " was not updated, because the first update of a cluster must be recorded in its ring: ",
+                   why.message())});
+  }
+}
+
+void NodeRequests::refuse_waiting(std::string_view reason) {
+  refuse_first_puts(first_puts_.take(), reason);
+  refuse_first_updates(first_updates_.take(), unavailable(std::string(reason)));
 }
 
 // If a founder acknowledged a put before the others have joined, its disk would be the only copy.
@@ -172,6 +211,10 @@ void NodeRequests::take_first_read(const Requester& requester, Request request, 
 }
 
 void NodeRequests::on_ring() {
+  if (life_.ring().description().features.contains(kTypedValuesFeature)) {
+    for (FirstPuts::Waiting& waiting : first_updates_.take())
+      take_put(waiting.requester, std::move(waiting.put), waiting.deadline);
+  }
   if (!life_.ring().description().open || first_puts_.empty()) return;
   for (FirstPuts::Waiting& waiting : first_puts_.take())
     life_.on_request(life_.arrival(waiting.requester, waiting.deadline), std::move(waiting.put));
@@ -179,6 +222,8 @@ void NodeRequests::on_ring() {
 
 void NodeRequests::on_tick(Time now) {
   admin_.on_tick(now);
+  if (!first_updates_.empty())
+    refuse_first_updates(first_updates_.take_expired(now), unavailable("timed out"));
   if (first_puts_.empty()) return;
   refuse_first_puts(first_puts_.take_expired(now), "timed out");
   if (!life_.ring().description().open) open_ring();

@@ -29,8 +29,8 @@ class NodeRequests {
   // Call after a ring was adopted.
   void on_ring();
   void on_tick(Time now);
-  // Refuses the puts that wait for the ring to open.
-  void refuse_waiting(std::string_view reason) { refuse_first_puts(first_puts_.take(), reason); }
+  // Refuses the puts that wait for the ring to open, and the updates that wait for their feature.
+  void refuse_waiting(std::string_view reason);
 
  private:
   template <class Request>
@@ -42,6 +42,8 @@ class NodeRequests {
   void call_roll(RollCall::Read read);
   void hand_over(const Requester& requester, ClientRequest&& request, Time deadline);
   void take_put(const Requester& requester, ClientPut put, Time deadline);
+  void take_first_update(const Requester& requester, ClientPut put, Time deadline);
+  void refuse_first_updates(const std::deque<FirstPuts::Waiting>& updates, const Status& why);
   bool lacks_members() const { return life_.ring().description().members.size() < members_expected_; }
   void open_ring();
   void refuse_first_puts(const std::deque<FirstPuts::Waiting>& puts, std::string_view reason);
@@ -57,6 +59,8 @@ class NodeRequests {
   const uint32_t members_expected_;
   FirstPuts first_puts_;
   bool opening_ring_ = false;
+  FirstPuts first_updates_;  // wait until the ring records that all members can read typed values
+  bool recording_feature_ = false;
 };
 
 }  // namespace ringkv

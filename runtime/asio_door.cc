@@ -99,6 +99,7 @@ Result<Address> AsioDoor::open(const Address& text) {
             "' resolves to here. Other machines can't connect to it: give this machine's network address, or "
             "correct the name in /etc/hosts"));
   }
+  bound_address_ = address_text(real);
   spare_descriptor_ = open_spare();
   wait();
   return HostPort{address->host, real.port()}.to_text();

@@ -39,6 +39,7 @@ class AsioDoor {
   void on_tick(Time now);
 
   const Listener& listener() const { return listener_; }
+  const Address& bound_address() const { return bound_address_; }
   uint64_t refused() const { return refused_; }  // connections that were closed at once
 
  private:
@@ -58,6 +59,7 @@ class AsioDoor {
   size_t& connections_;
 
   Tcp::acceptor acceptor_;
+  Address bound_address_;
   std::optional<CloseOnFork> close_on_fork_;  // while the acceptor is open
   bool waiting_ = false;
   int spare_descriptor_ = -1;  // given up to accept and close when there is no other

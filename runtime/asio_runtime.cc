@@ -1,8 +1,5 @@
 #include "runtime/asio_runtime.h"
 
-#include <pthread.h>
-#include <signal.h>
-
 #include <algorithm>
 #include <array>
 #include <boost/asio/executor_work_guard.hpp>
@@ -20,6 +17,7 @@
 
 #include "base/check.h"
 #include "runtime/asio_transport.h"
+#include "runtime/threads.h"
 
 namespace ringkv {
 namespace {
@@ -31,18 +29,6 @@ constexpr std::chrono::milliseconds kTickEvery{10};
 // A turn ends after so many events even when more are ready: peers that never pause must not keep answers
 // back.
 constexpr size_t kEventsATurn = 512;
-
-// Starts a thread that no signal of the process is delivered to.
-std::thread start_thread(const std::string& name, Task body) {
-  sigset_t all, before;
-  ::sigfillset(&all);
-  ::pthread_sigmask(SIG_SETMASK, &all, &before);
-  std::thread thread(std::move(body));
-  ::pthread_sigmask(SIG_SETMASK, &before, nullptr);
-  constexpr size_t kNameBytesMax = 15;  // Linux
-  ::pthread_setname_np(thread.native_handle(), name.substr(0, kNameBytesMax).c_str());
-  return thread;
-}
 
 // Threads with one queue.
 class LaneThreads {
@@ -259,6 +245,9 @@ Result<Address> AsioRuntime::listen(const Address& address, const Listener& list
 void AsioRuntime::stop_listening() { impl_->transport.stop_listening(); }
 uint64_t AsioRuntime::connections_refused(ListenerId listener) const {
   return impl_->transport.connections_refused(listener);
+}
+Address AsioRuntime::bound_address(ListenerId listener) const {
+  return impl_->transport.bound_address(listener);
 }
 
 Time AsioRuntime::now() const { return Impl::now(); }

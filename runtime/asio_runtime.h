@@ -63,6 +63,8 @@ class AsioRuntime final : public Clock, public Executor {
   void stop_listening();  // all doors; connections stay
   // On the loop. How many connections the port has turned away.
   uint64_t connections_refused(ListenerId listener) const;
+  // The IP address and port that a listener was bound to. Empty: there is no such listener.
+  Address bound_address(ListenerId listener) const;
 
   Time now() const override;
   WallMicros wall_now() const override;

@@ -5,6 +5,7 @@
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/tcp.hpp>
 #include <boost/asio/post.hpp>
+#include <chrono>
 #include <memory>
 #include <optional>
 #include <unordered_map>
@@ -19,6 +20,7 @@
 #include "runtime/asio_dial.h"
 #include "runtime/asio_door.h"
 #include "runtime/asio_socket.h"
+#include "runtime/handshake_queue.h"
 #include "runtime/host_names.h"
 
 namespace ringkv {
@@ -35,7 +37,8 @@ constexpr size_t kOwnBufferBytesMax = size_t{4} << 10;  // that an idle connecti
 constexpr size_t kSpareBuffersMax = 32;
 // Of closed connections together; nobody else counts it any more.
 constexpr size_t kRestBytesMax = size_t{256} << 20;
-constexpr Duration kHandshakeWithin = std::chrono::seconds(10);
+// No request is served during a step of a TLS handshake. A turn begins no further step after this time.
+constexpr Duration kHandshakeTimeATurn = std::chrono::milliseconds(1);
 constexpr Duration kSendRestWithin = std::chrono::seconds(5);
 constexpr Duration kLingerFor = std::chrono::milliseconds(900);
 
@@ -76,7 +79,7 @@ struct AsioTransport::Impl {
     tcp::socket socket;
     std::optional<CloseOnFork> close_on_fork;
     std::unique_ptr<Stream> stream;  // once the socket is connected
-    Remote remote;                   // accepted: its address; dialed: the identity that is expected
+    Remote remote;                   // its address, and the identity that is expected if it was dialed
     State state = State::kConnecting;
     AsioDoor* door = nullptr;  // through which it was accepted
     std::string input;         // what the handler has left
@@ -87,7 +90,8 @@ struct AsioTransport::Impl {
     bool reading = false;      // waits to be readable
     bool writing = false;      // waits to be writable
     bool paused = false;       // more than kUnsentBytesMax unsent, and not yet below half
-    Time end_by{};             // in the handshake, closing, lingering
+    std::optional<Time> handshake_since;
+    Time end_by{};  // closing, lingering
   };
 
   explicit Impl(asio::io_context& io_context) : context(io_context), resolver(io_context) {}
@@ -111,6 +115,7 @@ struct AsioTransport::Impl {
     if (found == connections.end()) return;
     Connection& connection = *found->second;
     if (connection.door != nullptr) connection.door->on_connection_gone();
+    costly_handshakes.remove(id);
     release_buffer(connection.input);
     release_buffer(connection.output);
     connection.stream.reset();
@@ -200,7 +205,8 @@ struct AsioTransport::Impl {
     if (!socket.ok()) return fail(id, socket.status());
     connection->dial.reset();
     connection->adopt(*std::move(socket));
-    begin_handshake(*connection, {.expected = connection->remote.identity});
+    begin_handshake(*connection,
+                    {.expected = connection->remote.identity, .dialed = connection->remote.address});
   }
 
   void accepted(AsioDoor& door, tcp::socket socket, const tcp::endpoint& from) {
@@ -235,11 +241,33 @@ struct AsioTransport::Impl {
     const Stream::Progress progress = connection->stream->handshake();
     if (!progress.failure.ok()) return fail(id, progress.failure);
     if (progress.wait == Stream::Wait::kNothing) return on_handshake_done(*connection);
+    if (progress.wait == Stream::Wait::kAdmission) {
+      connection->handshake_since.reset();
+      return costly_handshakes.add(id, connection->door->listener().id);
+    }
     connection->socket.async_wait(wait_type_of(progress.wait, tcp::socket::wait_read),
-                                  [this, id](const error_code& failed) { continue_handshake(id, failed); });
+                                  [this, id](const error_code& failed) {
+                                    if (failed || !costly_handshakes.mark_ready(id))
+                                      continue_handshake(id, failed);
+                                  });
+  }
+
+  // Called at the end of a turn, so that each turn has only a few steps.
+  void schedule_costly_handshakes() {
+    if (!costly_handshakes.has_ready() || std::exchange(steps_are_posted, true)) return;
+    asio::post(context, [this] {
+      steps_are_posted = false;
+      if (on_input) on_input();
+      const auto until = std::chrono::steady_clock::now() + kHandshakeTimeATurn;
+      while (costly_handshakes.has_ready()) {
+        continue_handshake(costly_handshakes.take_ready(now), {});
+        if (std::chrono::steady_clock::now() >= until) break;
+      }
+    });
   }
 
   void on_handshake_done(Connection& connection) {
+    costly_handshakes.remove(connection.id);
     connection.state = State::kOpen;
     connection.established = true;
     const Remote remote{std::exchange(connection.remote, {}).address, connection.stream->identity()};
@@ -254,13 +282,15 @@ struct AsioTransport::Impl {
     for (const ConnectionId id : std::exchange(handshaking, {})) {
       Connection* connection = find_in_handshake(id);
       if (connection == nullptr) continue;
-      if (connection->end_by == Time()) connection->end_by = now + kHandshakeWithin;
-      if (now < connection->end_by) {
+      const Time since = connection->handshake_since.value_or(now);
+      connection->handshake_since = since;
+      if (now - since < connection->stream->handshake_limit()) {
         handshaking.push_back(id);
       } else {
         fail(id, unavailable("the handshake timed out"));
       }
     }
+    for (const ConnectionId id : costly_handshakes.evict_stalled(now)) remove(id);
   }
 
   // ---- reading
@@ -340,6 +370,7 @@ struct AsioTransport::Impl {
       write(*connection);
     }
     flushing.clear();
+    schedule_costly_handshakes();
   }
 
   void write(Connection& connection) {
@@ -443,6 +474,8 @@ struct AsioTransport::Impl {
   std::vector<ConnectionId> dirty;     // have new output, or are to end
   std::vector<ConnectionId> flushing;  // empty but in flush()
   std::vector<ConnectionId> handshaking;
+  HandshakeQueue costly_handshakes;
+  bool steps_are_posted = false;
   std::vector<ConnectionId> ending;
   std::vector<std::string> spare_buffers;
   std::string nowhere;  // output for connections that are gone
@@ -481,6 +514,13 @@ uint64_t AsioTransport::connections_refused(ListenerId listener) const {
   return refused;
 }
 
+Address AsioTransport::bound_address(ListenerId listener) const {
+  for (const auto& door : impl_->doors) {
+    if (door->listener().id == listener) return door->bound_address();
+  }
+  return {};
+}
+
 void AsioTransport::set_on_input(std::function<void()> on_input) { impl_->on_input = std::move(on_input); }
 
 void AsioTransport::flush() { impl_->flush(); }
@@ -500,7 +540,7 @@ void AsioTransport::on_tick(Time now) {
 
 ConnectionId AsioTransport::connect(const Address& to, const VerifiedIdentity& expected) {
   Impl::Connection& connection = impl_->add();
-  connection.remote.identity = expected;
+  connection.remote = {to, expected};
   const ConnectionId id = connection.id;
   asio::post(impl_->context, [impl = impl_.get(), id, to] { impl->resolve(id, to); });
   return id;

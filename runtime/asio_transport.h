@@ -37,6 +37,7 @@ class AsioTransport final : public Transport {
                          std::function<void(const std::string&)> warn);
   void stop_listening();
   uint64_t connections_refused(ListenerId listener) const;
+  Address bound_address(ListenerId listener) const;
   // `on_input` is called before the handler gets bytes that have just arrived.
   void set_on_input(std::function<void()> on_input);
 

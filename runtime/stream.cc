@@ -16,6 +16,7 @@ class PlainStream final : public Stream {
   PlainStream(int socket, VerifiedIdentity expected) : socket_(socket), expected_(std::move(expected)) {}
 
   Progress handshake() override {
+    if (expected_.encrypted) return {.failure = forbidden("TLS is needed, but this node has no key")};
     if (expected_.name.empty()) return {};
     return {.failure =
                 forbidden(cat("plain TCP can't prove that the other end is ", display_key(expected_.name)))};

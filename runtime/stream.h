@@ -12,6 +12,7 @@
 #include <span>
 #include <string_view>
 
+#include "base/time.h"
 #include "base/transport.h"
 #include "ringkv/status.h"
 
@@ -19,7 +20,16 @@ namespace ringkv {
 
 class Stream {
  public:
-  enum class Wait : uint8_t { kNothing, kReadable, kWritable };
+  enum class Wait : uint8_t {
+    kNothing,
+    kReadable,
+    kWritable,
+    // The handshake of an accepted connection is about to become costly. The transport goes on with it when
+    // the port has room (runtime/handshake_queue.h). A stream asks for this at most once.
+    kAdmission,
+  };
+
+  static constexpr Duration kHandshakeWithin = std::chrono::seconds(10);
 
   struct Progress {
     size_t bytes = 0;            // read or written
@@ -32,6 +42,8 @@ class Stream {
   // The transport repeats this call until it fails or has nothing to wait for. Only then does it read or
   // write.
   virtual Progress handshake() = 0;
+  // The time counts from the start of the connection, and again from Wait::kAdmission.
+  virtual Duration handshake_limit() const { return kHandshakeWithin; }
   // Valid after the handshake.
   virtual VerifiedIdentity identity() const = 0;
 
@@ -50,12 +62,13 @@ class Stream {
 struct StreamOrigin {
   std::optional<ListenerId> listener;  // nothing: this process dialed it
   VerifiedIdentity expected = {};      // of a dialed connection; see Transport::connect
+  Address dialed = {};                 // as it was given to Transport::connect
 };
 
 // The socket outlives the stream.
 using StreamOpener = std::function<std::unique_ptr<Stream>(int socket, const StreamOrigin& origin)>;
 
-// Plain TCP. It proves no identity, so its handshake fails if one is expected.
+// Plain TCP. It proves no identity, so its handshake fails if a name or encryption is expected.
 std::unique_ptr<Stream> open_plain_stream(int socket, const StreamOrigin& origin);
 
 }  // namespace ringkv

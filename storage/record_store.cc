@@ -107,6 +107,11 @@ BatchNumber& RecordStore::last_change_near(const Place& place) {
   return last_changes_[std::hash<KeyIdentity>()(place.identity) % kChangesToldApart];
 }
 
+std::shared_ptr<const std::string> RecordStore::staged_record(const Place& place) const {
+  const auto pinned = pinned_.find(place.identity);
+  return pinned == pinned_.end() ? nullptr : pinned->second.record.bytes;
+}
+
 BatchNumber RecordStore::pending(const Place& place) const {
   const auto pinned = pinned_.find(place.identity);
   return pinned == pinned_.end() ? 0 : pinned->second.batch;

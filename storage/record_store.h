@@ -69,6 +69,9 @@ class RecordStore {
     return newest_head(place, &odds_of_changes_);
   }
 
+  // The bytes of a key's staged record, if this life has stamped it. Otherwise nullptr.
+  std::shared_ptr<const std::string> staged_record(const Place& place) const;
+
   // The head of the committed record, where memory knows it. Nothing: it must be read.
   std::optional<RecordHead> committed_head(const Place& place);
 

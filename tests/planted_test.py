@@ -11,6 +11,7 @@ import unittest
 
 SOURCE = pathlib.Path(__file__).parents[1]
 BIN = pathlib.Path(os.environ.get("RINGKV_BIN", SOURCE / "build/release/bin"))
+PREFIX = os.environ.get("RINGKV_CAUGHT_BY", "")  # chooses the faults whose tests have names that begin with this
 
 CAUGHT_BY = {
     "serve-after-damage": ("node", "StoreOpener.PartitionsThatLostRecordsAreNotWholeAndTheLeavesFitWhatIsLeft"),
@@ -40,6 +41,25 @@ CAUGHT_BY = {
     "found-despite-silence": ("simulation", "BootstrapExpect.WipesAndPartitionsNeverMakeASecondCluster"),
     "fail-http-repetition": ("simulation", "HttpRepetition.IsNotReportedAsFailedByANodeThatCannotServe"),
     "count-forwarded-put": ("simulation", "RequestCounting.AForwardedPutCountsOnlyWhereItsClientAsked"),
+    "trust-unproven-greeting": ("simulation", "UnprovenPeers.AStrangerThatClaimsALaterRingChangesNothing"),
+    "believe-unproven-answer": ("simulation", "UnprovenPeers.ARefusalAtAMembersAddressExpelsNobody"),
+    "keep-unproven-connection": ("simulation", "PlainPeers.AreNotHeardTenSecondsAfterTlsWasEnabled"),
+    "send-join-secret-unchecked": ("simulation", "JoinTokens.TheSecretIsNotSentToAServerOfAnotherCa"),
+    "join-without-token": ("simulation", "JoinTokens.OneWithAWrongSecretIsRefused"),
+    "readmit-old-certificate": ("simulation", "OperatorsPki.ARemovedNameNeedsALaterCertificateThanItsLatest"),
+    "share-operation-ids": ("simulation", "ApiTokens.AnOperationIdCountsOnlyWithinItsToken"),
+    "fold-shares": ("simulation", "Updates.AtTwoOwnersCountTheSharesOfEarlierBootsOnce"),
+    "update-without-read": ("simulation", "Updates.SeeWhatTheirOwnerHasMissed"),
+    "update-ignores-floor": ("simulation", "Updates.DoNotReviveWhatWasDeletedAndPurgedDuringTheirRead"),
+    "latest-sibling-wins": ("simulation", "Updates.OfASetRemoveOnlyTheAddsThatTheySaw"),
+    "join-expired": ("simulation", "Updates.DoNotJoinASiblingThatHasExpired"),
+    "touch-renews-base": ("simulation", "Updates.OfTheExpiryNeverUndoAConcurrentSet"),
+    "restamp-forgotten-update": ("simulation", "Updates.ThatAreRepeatedAtAnotherBootStayUnknown"),
+    "wrap-increment": ("simulation", "Updates.NeverIncrementPast64BitsThoughAJoinMay"),
+    "typed-in-lww": ("simulation", "Updates.OfCountersHashesAndSetsAreRefusedWhereTheLastWriterWins"),
+    "update-without-feature": ("simulation", "Updates.AreRefusedUntilEveryMemberReadsTypedValues"),
+    "answer-unconfirmed-update": ("simulation", "Updates.ThatWriteNothingAreAnsweredOnlyOnceWhatTheySawIsConfirmed"),
+    "reorder-resp-commands": ("simulation", "RespPort.RunsTheCommandsOfOneKeyInOrder"),
 }
 
 
@@ -50,7 +70,9 @@ def run(room, test, *plant):
 
 class Planted(unittest.TestCase):
     def test_each_is_caught(self):
-        for plant, (room, test) in CAUGHT_BY.items():
+        chosen = {plant: (room, test) for plant, (room, test) in CAUGHT_BY.items() if test.startswith(PREFIX)}
+        self.assertTrue(chosen)
+        for plant, (room, test) in chosen.items():
             with self.subTest(plant=plant):
                 clean = run(room, test)
                 self.assertEqual(clean.returncode, 0, clean.stdout)

@@ -6,13 +6,16 @@
 #include <future>
 #include <iostream>
 #include <memory>
+#include <mutex>
 
+#include "ringkv/admin.h"
 #include "ringkv/db.h"
 #include "ringkv/log.h"
 #include "tools/common/environment.h"
 #include "tools/common/standard_descriptors.h"
 #include "tools/kvnode/descriptors.h"
 #include "tools/kvnode/flags.h"
+#include "tools/kvnode/join_token.h"
 #include "tools/kvnode/service_notice.h"
 #include "tools/kvnode/setting_warnings.h"
 #include "tools/kvnode/settings.h"
@@ -31,7 +34,9 @@ Result<Settings> effective_settings(const NodeFlags& flags) {
   const auto warn = [](const std::vector<std::string>& warnings) {
     for (const std::string& warning : warnings) std::cerr << "kvnode: warning: " << warning << '\n';
   };
-  warn(unknown_variable_warnings(ringkv_variables(), setting_variables()));
+  std::vector<std::string> known_variables = setting_variables();
+  known_variables.emplace_back(kJoinTokenVariable);
+  warn(unknown_variable_warnings(ringkv_variables(), known_variables));
   GivenSettings given;
   if (!flags.config.empty()) {
     Result<GivenSettings> file = settings_from_file(flags.config);
@@ -56,24 +61,64 @@ void notify(LogFile& log, std::string_view state) {
   if (!told.ok()) log.write(LogSeverity::kWarning, "kvnode", told.message());
 }
 
-// --dev must still start when the HTTP port that it opens by default is taken.
+// --dev must still start when a port that it opens by default is taken.
 Result<std::unique_ptr<Db>> open_node(const Settings& settings, LogFile& log) {
   Options options = settings.options;
-  Result<std::unique_ptr<Db>> db = Db::open(options);
-  if (db.ok() || !settings.http_is_optional ||
-      !db.status().message().starts_with("can't listen on " + options.http_address + ":"))
-    return db;
-  log.write(LogSeverity::kWarning, "kvnode", "starting without HTTP (see --http): " + db.status().message());
-  options.http_address.clear();
-  return Db::open(options);
+  while (true) {
+    Result<std::unique_ptr<Db>> db = Db::open(options);
+    if (db.ok()) return db;
+    const std::string why = db.status().message();
+    const auto is_taken = [&](const std::string& address) {
+      return !address.empty() && why.starts_with("can't listen on " + address + ":");
+    };
+    if (settings.http_is_optional && is_taken(options.http_address)) {
+      log.write(LogSeverity::kWarning, "kvnode", "starting without HTTP (see --http): " + why);
+      options.http_address.clear();
+    } else if (settings.resp_is_optional && is_taken(options.resp_address)) {
+      log.write(LogSeverity::kWarning, "kvnode", "starting without the Redis port (see --resp): " + why);
+      options.resp_address.clear();
+    } else {
+      return db;
+    }
+  }
 }
 
-int serve(Settings settings) {
+// Lets the thread that takes SIGHUP reach the node while the node is open.
+class TlsReloader {
+ public:
+  void set_node(Db* db) {
+    const std::lock_guard lock(mutex_);
+    db_ = db;
+  }
+
+  // The node logs a failure itself.
+  void reload() {
+    const std::lock_guard lock(mutex_);
+    if (db_ != nullptr) (void)db_->reload_tls();
+  }
+
+ private:
+  std::mutex mutex_;
+  Db* db_ = nullptr;
+};
+
+void warn_if_tls_is_required(Db& db, LogFile& log) {
+  const Result<CallerInfo> caller = Admin(db).whoami();
+  if (!caller.ok() || caller->mode != "required") return;
+  log.write(LogSeverity::kWarning, "kvnode",
+            "--insecure-network has no effect, because this cluster requires TLS and tokens; remove it");
+}
+
+int serve(Settings settings, const GivenJoinToken& join_token) {
   Result<std::unique_ptr<LogFile>> opened =
       LogFile::open({.file = settings.log_file, .node = name_in_log(settings.options)});
   if (!opened.ok()) return fail(opened.status());
   LogFile& log = **opened;
-  Signals signals([&log] { log.reopen(); });
+  TlsReloader tls;
+  Signals signals([&] {
+    log.reopen();
+    tls.reload();
+  });
   if (const auto warning = raise_descriptor_limit()) log.write(LogSeverity::kWarning, "kvnode", *warning);
   settings.options.log = [&log](LogSeverity severity, std::string_view room, std::string_view message) {
     log.write(severity, room, message);
@@ -87,17 +132,21 @@ int serve(Settings settings) {
   settings.options.wait_for_disk_space = true;
   Result<std::unique_ptr<Db>> db = open_node(settings, log);
   if (!db.ok()) {
-    const int exit_code = fail(db.status());
+    const int exit_code = fail(with_token_place(db.status(), join_token));
     return db.status().code() == StatusCode::kCorruption ? settings.corruption_exit_code : exit_code;
   }
   signals.serve();
+  tls.set_node(db->get());
+  if (settings.insecure_network) warn_if_tls_is_required(**db, log);
   const std::string http = (*db)->http_address();
+  const std::string resp = (*db)->resp_address();
   std::cout << "ready name=" << (*db)->name() << " peer=" << (*db)->peer_address()
             << " client=" << (*db)->client_address() << " epoch=" << (*db)->epoch()
-            << (http.empty() ? "" : " http=" + http) << std::endl;
+            << (http.empty() ? "" : " http=" + http) << (resp.empty() ? "" : " resp=" + resp) << std::endl;
   notify(log, "READY=1");
   signals.wait_for_end();
   notify(log, "STOPPING=1");
+  tls.set_node(nullptr);
   const Status closed = (*db)->close();
   // What was acknowledged is as safe as it was said to be; only the last flush is missing.
   if (!closed.ok()) log.write(LogSeverity::kWarning, "kvnode", closed.message());
@@ -117,9 +166,13 @@ int run(int argc, char** argv) {
     std::cout << to_toml(*settings);
     return 0;
   }
+  const Result<GivenJoinToken> join_token = read_join_token(*settings);
+  if (!join_token.ok()) return fail(join_token.status());
+  settings->options.join_token = join_token->text;
   const Status status = check_start(*settings);
   if (!status.ok()) return fail(status);
-  return serve(*std::move(settings));
+  settings->options.require_tls = must_require_tls(*settings);
+  return serve(*std::move(settings), *join_token);
 }
 
 }  // namespace

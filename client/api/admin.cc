@@ -9,10 +9,33 @@
 #include "client/api/reply_result.h"
 
 namespace ringkv {
+namespace {
+
+template <class Part>
+Result<Part> part_of(const Result<SecurityReport>& report, Part SecurityReport::*part) {
+  if (!report.ok()) return report.status();
+  return (*report).*part;
+}
+
+template <class Part>
+Result<Part> part_of(const Result<SecurityReport>& report, std::optional<Part> SecurityReport::*part) {
+  if (!report.ok()) return report.status();
+  if (!((*report).*part)) return corruption("the node's answer lacks the report that was asked for");
+  return *((*report).*part);
+}
+
+// The node refuses zero with the allowed range.
+uint64_t ttl_ms_of(std::chrono::milliseconds ttl) { return ttl.count() < 0 ? 0 : ttl.count(); }
+
+}  // namespace
 
 ClientReply Admin::ask(ClientRequest request) {
   request.timeout = std::min<std::chrono::milliseconds>(timeout_, std::chrono::hours(24));
   return await_reply(store_, [&](auto done) { store_.submit(std::move(request), std::move(done)); });
+}
+
+Result<SecurityReport> Admin::ask_security(ClientSecurity request) {
+  return result_from<SecurityReport>(ask({std::move(request), {}}));
 }
 
 Result<ClusterStatus> Admin::status() { return result_from<ClusterStatus>(ask({ClientStatus{}, {}})); }
@@ -166,6 +189,69 @@ Status Admin::skew_clock(std::string_view node, std::chrono::milliseconds offset
 
 Status Admin::change_bucket(std::string_view name, const BucketChange& change) {
   return ask({ClientChangeBucket{std::string(name), change}, {}}).status;
+}
+
+Result<NewToken> Admin::create_token(std::string_view name, std::vector<std::string> roles,
+                                     std::optional<std::chrono::milliseconds> ttl) {
+  ClientSecurity request{
+      .action = SecurityAction::kCreateToken, .name = std::string(name), .roles = std::move(roles)};
+  if (ttl) request.ttl_ms = ttl_ms_of(*ttl);
+  return part_of(ask_security(std::move(request)), &SecurityReport::new_token);
+}
+
+Result<std::vector<TokenInfo>> Admin::tokens() {
+  return part_of(ask_security({SecurityAction::kListTokens}), &SecurityReport::tokens);
+}
+
+Result<Revocation> Admin::revoke_token(std::string_view name) {
+  return part_of(ask_security({SecurityAction::kRevokeToken, std::string(name)}),
+                 &SecurityReport::revocation);
+}
+
+Result<CallerInfo> Admin::whoami() {
+  return part_of(ask_security({SecurityAction::kWhoAmI}), &SecurityReport::caller);
+}
+
+Result<JoinTokenInfo> Admin::create_join_token(std::chrono::milliseconds ttl) {
+  const Result<SecurityReport> report =
+      ask_security({.action = SecurityAction::kCreateJoinToken, .ttl_ms = ttl_ms_of(ttl)});
+  if (!report.ok()) return report.status();
+  if (report->join_tokens.size() != 1) return corruption("the node's answer lacks the new join token");
+  return report->join_tokens.front();
+}
+
+Result<std::vector<JoinTokenInfo>> Admin::join_tokens() {
+  return part_of(ask_security({SecurityAction::kListJoinTokens}), &SecurityReport::join_tokens);
+}
+
+Result<Revocation> Admin::revoke_join_token(uint64_t id) {
+  return part_of(ask_security({.action = SecurityAction::kRevokeJoinToken, .id = id}),
+                 &SecurityReport::revocation);
+}
+
+Result<TlsStatus> Admin::tls_status() {
+  return part_of(ask_security({SecurityAction::kTlsStatus}), &SecurityReport::status);
+}
+
+Result<std::string> Admin::tls_ca() {
+  return part_of(ask_security({SecurityAction::kTlsCa}), &SecurityReport::pem);
+}
+
+Result<TlsStatus> Admin::enable_tls() {
+  return part_of(ask_security({SecurityAction::kEnableTls}), &SecurityReport::status);
+}
+
+Result<TlsStatus> Admin::require_tls(bool force) {
+  return part_of(ask_security({.action = SecurityAction::kRequireTls, .force = force}),
+                 &SecurityReport::status);
+}
+
+Result<TlsStatus> Admin::rotate_ca() {
+  return part_of(ask_security({SecurityAction::kRotateCa}), &SecurityReport::status);
+}
+
+Result<TlsStatus> Admin::finish_ca_rotation() {
+  return part_of(ask_security({SecurityAction::kFinishRotation}), &SecurityReport::status);
 }
 
 }  // namespace ringkv

@@ -62,7 +62,7 @@ bool says_nothing_was_written(const Status& status) {
 }
 
 bool is_last_word(const ClientReply& failure, Boot first_tried, bool repetition_may_come) {
-  return failure.boot == first_tried &&
+  return failure.boot == first_tried && failure.status.code() != StatusCode::kForbidden &&
          (!repetition_may_come || failure.status.code() == StatusCode::kInvalidArgument);
 }
 
@@ -71,9 +71,16 @@ Status unknown_put(const ClientRequest& request, std::string_view why) {
   const std::string name = to_text(OperationName{put.operation, put.first_tried});
   if (why.find(name) != std::string_view::npos)
     return unknown_outcome(std::string(why)).with_operation_id(name);
-  return unknown_outcome(cat(subject_of(request), "it may have been written: ", why,
-                             "; repeat it with operation id ", name, " to apply it at most once"))
+  return unknown_outcome(
+             cat(subject_of(request),
+                 put.is_update ? "the update may have been applied: " : "it may have been written: ", why,
+                 "; repeat it with operation id ", name, " to apply it at most once"))
       .with_operation_id(name);
+}
+
+ClientPut name_of_write(const ClientPut& put) {
+  return {
+      .key = put.key, .operation = put.operation, .first_tried = put.first_tried, .is_update = put.is_update};
 }
 
 void keep_repetition_unknown(const ClientPut& repeated, ClientReply& reply) {
@@ -93,6 +100,10 @@ void name_operation(ClientReply& reply, const OperationId& operation, Boot first
 Status unknown_change(const ClientRequest& request, std::string_view why) {
   if (std::holds_alternative<ClientFault>(request.body))
     return unknown_outcome(cat("the fault may have been set: ", why, "; set it again"));
+  if (std::holds_alternative<ClientSecurity>(request.body)) {
+    return unknown_outcome(cat("the change may have been made: ", why,
+                               "; check with `kvctl token list`, `join-token list` or `tls status`"));
+  }
   if (forces_ring(request))
     return unknown_outcome(cat("the ring may have been forced: ", why, "; check with `kvctl ring`"));
   if (is_of_plan(request))

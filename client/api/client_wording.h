@@ -31,11 +31,13 @@ bool says_nothing_was_written(const Status& status);
 
 // Whether a repetition's failure holds for its whole operation. Only the boot that was tried first knows of
 // the first try, and shuts it out should it come late; but it takes another repetition that does, unless that
-// is as wrong as this one.
+// is as wrong as this one. FORBIDDEN never holds: the node checks rights before it looks for the first try.
 bool is_last_word(const ClientReply& failure, Boot first_tried, bool repetition_may_come);
 
 // UNKNOWN_OUTCOME, with the name by which the operation can be repeated.
 Status unknown_put(const ClientRequest& request, std::string_view why);
+// A copy of `put` with only the fields that unknown_put() and the functions below read.
+ClientPut name_of_write(const ClientPut& put);
 // For a put that its caller has repeated with an operation id. Unless the failure in `reply` holds for the
 // first try too, it becomes UNKNOWN_OUTCOME.
 void keep_repetition_unknown(const ClientPut& repeated, ClientReply& reply);

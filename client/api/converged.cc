@@ -58,4 +58,23 @@ std::optional<std::string> missing_for_equality(const Asked<RepairReport>& asked
   return line_of(parts);
 }
 
+std::optional<std::string> missing_for_recent_equality(const Asked<std::vector<LagInfo>>& asked,
+                                                       double seconds) {
+  std::vector<std::string> parts;
+  for (const Unanswered& one : asked.unanswered) parts.push_back(reason_of(one));
+  for (const auto& [member, lags] : asked.answers) {
+    for (const LagInfo& lag : lags) {
+      if (!lag.problem.empty()) {
+        parts.push_back(member + ", comparing with " + lag.from + ": " + lag.problem);
+      } else if (!lag.compared_seconds || *lag.compared_seconds > seconds) {
+        parts.push_back(member + " has not yet compared its data with " + lag.from +
+                        " (only an admin can start that)");
+      } else if (lag.differing_partitions > 0) {
+        parts.push_back(counted(lag.differing_partitions, "partition") + " differed on " + member);
+      }
+    }
+  }
+  return line_of(parts);
+}
+
 }  // namespace ringkv

@@ -4,6 +4,7 @@
 
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "ringkv/admin.h"
 #include "ringkv/cluster_reports.h"
@@ -15,5 +16,9 @@ std::optional<std::string> missing_for_comparison(const ClusterStatus& status);
 
 // Every member has compared itself with every other owner of what it owns, and found nothing.
 std::optional<std::string> missing_for_equality(const Asked<RepairReport>& asked);
+
+// The same, for comparisons that the members have begun by themselves in the last `seconds`.
+std::optional<std::string> missing_for_recent_equality(const Asked<std::vector<LagInfo>>& asked,
+                                                       double seconds);
 
 }  // namespace ringkv

@@ -51,7 +51,8 @@ Json report_json(const Report& report, Shown document) {
   reports::Fields<Report>::each([&](auto member, const Field& field) {
     if (field.shown != Shown::kAlways && field.shown != document) return;
     Json value = value_json(report.*member, field.form, document);
-    if (field.form != Form::kUnlessEmpty || !value.empty()) json[std::string(field.json)] = std::move(value);
+    const bool is_empty = value.empty() || value == "";
+    if (field.form != Form::kUnlessEmpty || !is_empty) json[std::string(field.json)] = std::move(value);
   });
   return json;
 }
@@ -83,6 +84,23 @@ std::string to_json(const RepairOfAll& repair) { return sum_json(repair); }
 std::string to_json(const PurgeOfAll& purge) { return sum_json(purge); }
 std::string to_json(const ScrubOfAll& scrub) { return sum_json(scrub); }
 std::string to_json(const CompactOfAll& compact) { return sum_json(compact); }
+
+std::string to_json(const std::vector<TokenInfo>& tokens) { return one_line(value_json(tokens)); }
+std::string to_json(const std::vector<JoinTokenInfo>& tokens) { return one_line(value_json(tokens)); }
+std::string to_json(const JoinTokenInfo& token) { return one_line(report_json(token)); }
+std::string to_json(const Revocation& revocation) { return one_line(report_json(revocation)); }
+std::string to_json(const CallerInfo& caller) { return one_line(report_json(caller)); }
+std::string to_json(const TlsStatus& status) { return one_line(report_json(status)); }
+
+std::string to_json(const NewToken& token) {
+  Json json = report_json(token.info);
+  json["token"] = token.token;
+  return one_line(json);
+}
+
+std::string credentials_json(const NewToken& token) {
+  return one_line({{"nodes", token.nodes}, {"ca", token.ca_pem}, {"token", token.token}});
+}
 
 std::string bucket_json(const BucketInfo& bucket) { return one_line(report_json(bucket)); }
 std::string commit_json(uint64_t epoch) { return one_line({{"epoch", epoch}}); }

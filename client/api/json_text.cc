@@ -4,6 +4,7 @@
 #include <ctime>
 
 #include "client/api/json_document.h"
+#include "client/api/json_entries.h"
 #include "ringkv/text.h"
 #include "ringkv/token.h"
 
@@ -35,6 +36,10 @@ Json versions_json(const std::vector<VersionInfo>& versions) {
                  {"time", utc_text(version.time_us / 1000)}};
     if (version.expires_at_ms) json["expires_at"] = utc_text(*version.expires_at_ms);
     json["source"] = version.source;
+    if (!version.type.empty()) {
+      json["type"] = version.type;
+      json["state"] = version.state;
+    }
     list.push_back(std::move(json));
   }
   return list;
@@ -52,6 +57,40 @@ std::string_view kind_text(Acknowledgement::Kind kind) {
   return "";
 }
 
+// `fields` are more fields for the object, each with a comma in front.
+std::string with_fields(std::string object, const std::string& fields) {
+  object.insert(object.size() - 1, fields);
+  return object;
+}
+
+std::string result_fault_json(const OperationResult& result) {
+  return result.fault == OperationFault::kNone ? "null" : one_line(message_of(result.fault));
+}
+
+std::string result_value_json(const OperationResult& result) {
+  if (!result.value) return "null";
+  const Value& value = *result.value;
+  std::string fields = value.type == ValueType::kString ? R"(,"value_b64":")" + base64(value.bytes) + '"'
+                                                        : type_fields_json(value.type, value.entries);
+  if (value.expires_at_ms != 0) fields += R"(,"expires_at":")" + utc_text(value.expires_at_ms) + '"';
+  fields.front() = '{';
+  return fields + '}';
+}
+
+// A field with one element for each result, or nothing if all of them would be null.
+template <class Element>
+std::string results_field(const std::string& name, const UpdateResult& update, const Element& element_of) {
+  std::string field = ",\"" + name + "\":[";
+  bool all_null = true;
+  for (const OperationResult& result : update.results) {
+    const std::string element = element_of(result);
+    all_null = all_null && element == "null";
+    field += element + ',';
+  }
+  field.back() = ']';
+  return all_null ? "" : field;
+}
+
 }  // namespace
 
 std::string to_json(const NamedKey& key, const GetResult& result) {
@@ -63,7 +102,7 @@ std::string to_json(const NamedKey& key, const GetResult& result) {
   json["epoch"] = result.epoch;
   if (result.expires_at_ms != 0) json["expires_at"] = utc_text(result.expires_at_ms);
   if (result.unconfirmed) json["unconfirmed"] = true;
-  return one_line(json);
+  return with_fields(one_line(json), type_fields_json(result.type, result.entries));
 }
 
 std::string to_json(const NamedKey& key, bool exists) {
@@ -112,6 +151,16 @@ std::string to_json(const PutReceipt& receipt) {
   return one_line(json);
 }
 
+// The numbers are strings, because many readers of JSON would round them to 53 bits.
+std::string to_json(const UpdateResult& result) {
+  Json json = {{"results", Json::array()}, {"written", result.written}};
+  for (const OperationResult& one : result.results) json["results"].push_back(std::to_string(one.number));
+  const std::string receipt = to_json(result.receipt);
+  return with_fields(one_line(json), results_field("faults", result, result_fault_json) +
+                                         results_field("values", result, result_value_json) + ',' +
+                                         receipt.substr(1, receipt.size() - 2));
+}
+
 std::string key_json(std::string_view key) { return one_line(key_document(key)); }
 
 std::string cursor_json(std::string_view cursor) {
@@ -122,6 +171,8 @@ std::string cursor_json(std::string_view cursor) {
 
 std::string entry_json(const ScanEntry& entry) {
   std::string line = R"({"key_b64":")" + base64(entry.key);
+  // Without value_b64, an older kvctl refuses the line instead of loading it as a string.
+  if (entry.type != ValueType::kString) return line + '"' + type_fields_json(entry.type, entry.entries) + '}';
   if (entry.values.size() == 1) return line + R"(","value_b64":")" + base64(entry.values.front()) + "\"}";
   line += R"(","siblings_b64":[)";
   for (size_t i = 0; i < entry.values.size(); ++i)

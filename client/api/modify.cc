@@ -75,6 +75,10 @@ Result<PutReceipt> read_and_modify(Store& store, std::string_view key, const Sto
 
   Result<GetResult> read = store.get(key, {.bucket = options.bucket, .r = options.r, .timeout = timeout});
   if (!read.ok()) return read.status();
+  if (read->type != ValueType::kString) {
+    return invalid_argument(cat("key ", display_key(key), " holds a ", name_of(read->type),
+                                ", which modify would turn into a string; change it with an update"));
+  }
   const std::chrono::milliseconds left = time_until(deadline);
   if (left.count() <= 0) {
     return unavailable(cat("key ", display_key(key), ": the read took the whole timeout of ",

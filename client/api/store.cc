@@ -4,9 +4,11 @@
 
 #include "base/client_message.h"
 #include "base/text.h"
+#include "base/update_codec.h"
 #include "client/api/batch.h"
 #include "client/api/modify.h"
 #include "client/api/reply_result.h"
+#include "client/api/update_reply.h"
 
 namespace ringkv {
 namespace {
@@ -36,7 +38,7 @@ Result<ClientRequest> put_request(std::string_view key, std::string_view value, 
     if (!name) {
       return invalid_argument(cat("'", escaped(options.operation_id),
                                   "' isn't an operation id; it has the form CLIENT.NUMBER@BOOT, as in the "
-                                  "error message of the original put"));
+                                  "error message of the original write"));
     }
     put.operation = name->operation;
     put.first_tried = name->boot;
@@ -47,6 +49,22 @@ Result<ClientRequest> put_request(std::string_view key, std::string_view value, 
 Result<ClientRequest> remove_request(std::string_view key, const PutOptions& options) {
   Result<ClientRequest> request = put_request(key, "", options);
   if (request.ok()) std::get<ClientPut>(request->body).tombstone = true;
+  return request;
+}
+
+Result<ClientRequest> update_request(std::string_view key, const std::vector<Operation>& operations,
+                                     const UpdateOptions& options) {
+  Result<ClientRequest> request = put_request(key, "",
+                                              {.bucket = options.bucket,
+                                               .w = options.w,
+                                               .durability = options.durability,
+                                               .primary = options.primary,
+                                               .operation_id = options.operation_id,
+                                               .timeout = options.timeout});
+  if (!request.ok()) return request;
+  auto& put = std::get<ClientPut>(request->body);
+  put.is_update = true;
+  put.value = encode_update(operations, options.keep_going);
   return request;
 }
 
@@ -87,6 +105,32 @@ void Store::remove(std::string_view key, const PutOptions& options, Callback<Put
 void Store::get(std::string_view key, const GetOptions& options, Callback<GetResult> done) {
   submit(get_request(key, options, true),
          [done = std::move(done)](ClientReply reply) { done(result_from<GetResult>(std::move(reply))); });
+}
+
+void Store::update(std::string_view key, const std::vector<Operation>& operations,
+                   const UpdateOptions& options, Callback<UpdateResult> done) {
+  Result<ClientRequest> request = update_request(key, operations, options);
+  if (!request.ok()) return done(request.status());
+  submit(std::move(*request), [count = operations.size(), done = std::move(done)](ClientReply reply) {
+    done(update_result_from(std::move(reply), count));
+  });
+}
+
+Result<UpdateResult> Store::update(std::string_view key, const std::vector<Operation>& operations,
+                                   const UpdateOptions& options) {
+  Result<ClientRequest> request = update_request(key, operations, options);
+  if (!request.ok()) return request.status();
+  return update_result_from(
+      await_reply(*this, [&](auto done) { submit(*std::move(request), std::move(done)); }),
+      operations.size());
+}
+
+Result<int64_t> Store::increment(std::string_view key, int64_t amount, const UpdateOptions& options) {
+  UpdateOptions strict = options;
+  strict.keep_going = false;  // A number can't name a fault.
+  const Result<UpdateResult> updated = update(key, {Operation::increment(amount)}, strict);
+  if (!updated.ok()) return updated.status();
+  return updated->results.front().number;
 }
 
 Result<PutReceipt> Store::put(std::string_view key, std::string_view value, const PutOptions& options) {

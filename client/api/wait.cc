@@ -49,6 +49,7 @@ class ClusterWait {
           options_.member.empty() ? admin().status() : admin().checked_status();
       if (is_closed_store_error(cluster.status()) || cluster.status() == inherited_store_error())
         return cluster.status();
+      if (cluster.status().code() == StatusCode::kForbidden) return cluster.status();
       Missing missing =
           cluster.ok() ? missing_members(*cluster, options_.members) : cluster.status().to_string();
       if (!missing) missing = (this->*check)(*cluster);
@@ -77,7 +78,7 @@ class ClusterWait {
   Missing converged(const ClusterStatus& cluster) {
     if (Missing missing = missing_for_comparison(cluster)) return missing;
     if (Missing missing = hints_drained(cluster)) return missing;
-    if (Missing missing = missing_for_equality(compare_copies(cluster.members))) return missing;
+    if (Missing missing = unequal_copies(cluster.members)) return missing;
     const Result<ClusterStatus> afterwards = admin().status();
     if (!afterwards.ok()) return afterwards.status().to_string();
     if (Missing missing = missing_for_joined(*afterwards)) return missing;
@@ -97,6 +98,21 @@ class ClusterWait {
     if (!options_.member.empty() && check != &ClusterWait::joined)
       return invalid_argument("WaitOptions::member applies only to wait_until_joined");
     return {};
+  }
+
+  // Only an admin may start a comparison. Other callers wait for those that the members make by themselves.
+  Missing unequal_copies(const std::vector<MemberInfo>& members) {
+    if (may_compare_) {
+      const Asked<RepairReport> repairs = compare_copies(members);
+      may_compare_ =
+          std::none_of(repairs.unanswered.begin(), repairs.unanswered.end(),
+                       [](const Unanswered& one) { return one.why.code() == StatusCode::kForbidden; });
+      if (may_compare_) return missing_for_equality(repairs);
+    }
+    const std::chrono::duration<double> waited = std::chrono::steady_clock::now() - begun_;
+    Asked<std::vector<LagInfo>> lags;
+    for (const MemberInfo& member : members) add_answer(member.name, admin().lag(member.name), lags);
+    return missing_for_recent_equality(lags, waited.count());
   }
 
   Asked<RepairReport> compare_copies(const std::vector<MemberInfo>& members) {
@@ -136,6 +152,7 @@ class ClusterWait {
 
   Store& store_;
   const WaitOptions& options_;
+  bool may_compare_ = true;
   const std::chrono::steady_clock::time_point begun_ = std::chrono::steady_clock::now();
 };
 

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "ringkv/plan.h"
+#include "ringkv/security.h"
 #include "ringkv/status.h"
 #include "ringkv/store.h"
 
@@ -112,6 +113,10 @@ struct VersionInfo {
   uint64_t time_us = 0;                   // hybrid time, microseconds since 1970
   std::optional<uint64_t> expires_at_ms;  // since 1970
   std::string source;                     // put, read-repair, hint, anti-entropy, transfer
+  // "cell", "hash" or "set" if the version holds a state that merges by itself. `value` is then what this
+  // version alone would show, and `state` has one line for each share, field or member, up to 1,000.
+  std::string type = {};
+  std::vector<std::string> state = {};
 };
 
 // What one replica holds of a key.
@@ -334,7 +339,37 @@ class Admin {
   // serves gets and deletes. That lasts until it is switched off or the node's process ends.
   Status simulate_full_disk(bool full);
 
+  // ---- Security (docs/security.md). Changes need a majority of the voters.
+
+  // A cluster has at most 1,000 tokens, each with 1 to 32 roles. Without `ttl` the token does not expire.
+  Result<NewToken> create_token(std::string_view name, std::vector<std::string> roles,
+                                std::optional<std::chrono::milliseconds> ttl = {});
+  Result<std::vector<TokenInfo>> tokens();
+  // Also ends the token's open connections. NOT_FOUND: there is no token of that name.
+  Result<Revocation> revoke_token(std::string_view name);
+  Result<CallerInfo> whoami();
+
+  // A join token admits any number of nodes until it expires. A cluster has at most 100.
+  Result<JoinTokenInfo> create_join_token(std::chrono::milliseconds ttl = std::chrono::hours(1));
+  Result<std::vector<JoinTokenInfo>> join_tokens();
+  Result<Revocation> revoke_join_token(uint64_t id);
+
+  // Asks all members.
+  Result<TlsStatus> tls_status();
+  // The certificates that clients must trust, as PEM.
+  Result<std::string> tls_ca();
+  // Goes from mode `off` to `optional`. Every member must be up and have a key. There is no way back.
+  Result<TlsStatus> enable_tls();
+  // Goes from `optional` to `required`. Without `force`, it is refused if a member does not answer, or if a
+  // plain or tokenless client has read or written a key in the last minute.
+  Result<TlsStatus> require_tls(bool force = false);
+  // Makes a second CA. Give clients the new tls_ca(), then call finish_ca_rotation().
+  Result<TlsStatus> rotate_ca();
+  // Switches to the second CA, and voids all join tokens.
+  Result<TlsStatus> finish_ca_rotation();
+
  private:
+  Result<struct SecurityReport> ask_security(struct ClientSecurity request);
   struct ClientReply ask(struct ClientRequest request);
   PlanReport counted(struct PlanOutline outline);
 

@@ -44,6 +44,9 @@ typedef struct ringkv_modification_t ringkv_modification_t;
 typedef struct ringkv_batch_t ringkv_batch_t;
 typedef struct ringkv_results_t ringkv_results_t;
 typedef struct ringkv_scan_t ringkv_scan_t;
+typedef struct ringkv_token_t ringkv_token_t;
+typedef struct ringkv_operations_t ringkv_operations_t;
+typedef struct ringkv_update_result_t ringkv_update_result_t;
 
 // The library's version, such as "0.1.0".
 const char* ringkv_version(void);
@@ -134,6 +137,8 @@ ringkv_code_t ringkv_options_set_advertised_peer_address(ringkv_options_t* optio
 ringkv_code_t ringkv_options_set_advertised_client_address(ringkv_options_t* options, const char* address);
 ringkv_code_t ringkv_options_set_http_address(ringkv_options_t* options, const char* address);
 ringkv_code_t ringkv_options_add_http_host(ringkv_options_t* options, const char* host);
+ringkv_code_t ringkv_options_set_resp_address(ringkv_options_t* options, const char* address);
+ringkv_code_t ringkv_options_set_resp_cross_key(ringkv_options_t* options, int cross_key);
 ringkv_code_t ringkv_options_set_durability(ringkv_options_t* options, int durability);
 ringkv_code_t ringkv_options_set_memory_bytes(ringkv_options_t* options, uint64_t bytes);
 ringkv_code_t ringkv_options_set_disk_reserve_bytes(ringkv_options_t* options, uint64_t bytes);
@@ -147,11 +152,31 @@ ringkv_code_t ringkv_options_set_log_severity(ringkv_options_t* options, int sev
 // A peer has one log, so the later of these two calls counts. Without either, it logs nothing.
 ringkv_code_t ringkv_options_set_log(ringkv_options_t* options, ringkv_log_function_t log, void* argument);
 ringkv_code_t ringkv_options_set_log_queue(ringkv_options_t* options, ringkv_log_queue_t* queue);
+// TLS and the audit log (docs/security.md).
+ringkv_code_t ringkv_options_set_tls(ringkv_options_t* options, int tls);
+ringkv_code_t ringkv_options_set_join_token(ringkv_options_t* options, const char* token);
+ringkv_code_t ringkv_options_add_tls_san(ringkv_options_t* options, const char* name);
+ringkv_code_t ringkv_options_set_tls_lifetime(ringkv_options_t* options, uint64_t ms);
+ringkv_code_t ringkv_options_set_tls_cert(ringkv_options_t* options, const char* path);
+ringkv_code_t ringkv_options_set_tls_key(ringkv_options_t* options, const char* path);
+ringkv_code_t ringkv_options_set_tls_ca(ringkv_options_t* options, const char* path);
+ringkv_code_t ringkv_options_set_tls_domain(ringkv_options_t* options, const char* domain);
+ringkv_code_t ringkv_options_set_require_tls(ringkv_options_t* options, int require);
+ringkv_code_t ringkv_options_set_audit_file(ringkv_options_t* options, const char* path);
+ringkv_code_t ringkv_options_set_audit_data(ringkv_options_t* options, int audit_data);
+// The peer calls this function with each line of its audit log, on a thread of its own, until the store is
+// closed. The line is valid only during the call.
+typedef void (*ringkv_audit_function_t)(void* argument, const char* json);
+ringkv_code_t ringkv_options_set_audit(ringkv_options_t* options, ringkv_audit_function_t audit,
+                                       void* argument);
+// Puts those lines into a queue instead, with the module "audit.entry". It may be the queue of the log.
+ringkv_code_t ringkv_options_set_audit_queue(ringkv_options_t* options, ringkv_log_queue_t* queue);
 // Makes each ringkv_open with these options give up waiting, now and later, with RINGKV_CANCELLED. Any thread
 // may call this function while another one opens.
 void ringkv_options_cancel(ringkv_options_t* options);
 
-// For ringkv_connect. See ringkv::ClientOptions (ringkv/client.h). At least one node must be added.
+// For ringkv_connect. See ringkv::ClientOptions (ringkv/client.h). At least one node must be added, unless a
+// credentials file or a data directory names one.
 ringkv_client_options_t* ringkv_client_options_create(void);
 void ringkv_client_options_free(ringkv_client_options_t* options);
 ringkv_code_t ringkv_client_options_add_node(ringkv_client_options_t* options, const char* address);
@@ -160,6 +185,11 @@ ringkv_code_t ringkv_client_options_set_requests_max(ringkv_client_options_t* op
 ringkv_code_t ringkv_client_options_set_connections(ringkv_client_options_t* options, uint32_t connections);
 ringkv_code_t ringkv_client_options_set_route(ringkv_client_options_t* options, int route);
 ringkv_code_t ringkv_client_options_set_pipeline_depth(ringkv_client_options_t* options, uint32_t requests);
+// For a cluster with TLS. Give a credentials file, or a CA and a token, or a data directory.
+ringkv_code_t ringkv_client_options_set_credentials_file(ringkv_client_options_t* options, const char* path);
+ringkv_code_t ringkv_client_options_set_ca_pem(ringkv_client_options_t* options, const char* pem);
+ringkv_code_t ringkv_client_options_set_token(ringkv_client_options_t* options, const char* token);
+ringkv_code_t ringkv_client_options_set_data_directory(ringkv_client_options_t* options, const char* path);
 
 // For reads, writes and scans. See the options in ringkv/store.h. A call ignores what does not apply to it,
 // and takes NULL for the defaults.
@@ -169,7 +199,7 @@ ringkv_code_t ringkv_request_options_set_bucket(ringkv_request_options_t* option
 ringkv_code_t ringkv_request_options_set_timeout(ringkv_request_options_t* options, uint64_t ms);
 // For reads and modify.
 ringkv_code_t ringkv_request_options_set_r(ringkv_request_options_t* options, uint32_t answers);
-// For writes and modify.
+// For writes, updates and modify. An update takes no ttl, because its operations set the expiry.
 ringkv_code_t ringkv_request_options_set_w(ringkv_request_options_t* options, uint32_t acknowledgements);
 ringkv_code_t ringkv_request_options_set_durability(ringkv_request_options_t* options, int durability);
 ringkv_code_t ringkv_request_options_set_primary(ringkv_request_options_t* options, int primary);
@@ -180,6 +210,9 @@ ringkv_code_t ringkv_request_options_set_context(ringkv_request_options_t* optio
                                                  size_t size);
 ringkv_code_t ringkv_request_options_set_read_first(ringkv_request_options_t* options, int read_first);
 ringkv_code_t ringkv_request_options_set_operation_id(ringkv_request_options_t* options, const char* id);
+// For updates, which also take an operation id. By default an operation with a fault fails the whole update.
+// With this option that operation is skipped, and its result names the fault.
+ringkv_code_t ringkv_request_options_set_keep_going(ringkv_request_options_t* options, int keep_going);
 // For scans. By default they return values, and fetch as many entries at a time as fit into a page.
 ringkv_code_t ringkv_request_options_set_keys_only(ringkv_request_options_t* options, int keys_only);
 ringkv_code_t ringkv_request_options_set_page_size(ringkv_request_options_t* options, uint32_t entries);
@@ -215,6 +248,7 @@ const char* ringkv_store_name(const ringkv_store_t* store);
 const char* ringkv_store_peer_address(const ringkv_store_t* store);
 const char* ringkv_store_client_address(const ringkv_store_t* store);
 const char* ringkv_store_http_address(const ringkv_store_t* store);
+const char* ringkv_store_resp_address(const ringkv_store_t* store);
 
 // ---- Reading
 
@@ -234,6 +268,13 @@ const char* ringkv_entry_context(const ringkv_entry_t* entry, size_t* size);
 uint64_t ringkv_entry_expires_at_ms(const ringkv_entry_t* entry);
 // Nonzero if too few owners answered to be sure that no later read returns an older value.
 int ringkv_entry_unconfirmed(const ringkv_entry_t* entry);
+// A counter is a string. A hash or set has one value, which shows it as JSON, and it has items: the exact
+// fields or members, in order of their names. The value of a member is empty.
+enum { RINGKV_TYPE_STRING = 0, RINGKV_TYPE_HASH = 1, RINGKV_TYPE_SET = 2 };
+int ringkv_entry_type(const ringkv_entry_t* entry);
+size_t ringkv_entry_item_count(const ringkv_entry_t* entry);
+const char* ringkv_entry_item_name(const ringkv_entry_t* entry, size_t index, size_t* size);
+const char* ringkv_entry_item_value(const ringkv_entry_t* entry, size_t index, size_t* size);
 void ringkv_entry_free(ringkv_entry_t* entry);
 
 // ---- Writing. `receipt` may be NULL.
@@ -255,7 +296,7 @@ void ringkv_receipt_free(ringkv_receipt_t* receipt);
 // Reads the key, calls `function`, and writes what it decides in place of exactly the values that it saw. The
 // function runs at most once, on the caller's thread, and may use the store. It decides by calling
 // ringkv_modification_put, _delete or _keep. If it calls none of them, nothing is written and the result is
-// RINGKV_CANCELLED. The modification is valid only during the call.
+// RINGKV_CANCELLED. The modification is valid only during the call. A hash or set is refused.
 typedef void (*ringkv_modify_function_t)(ringkv_modification_t* modification);
 ringkv_code_t ringkv_modify(ringkv_store_t* store, const ringkv_request_options_t* options, const char* key,
                             size_t key_size, ringkv_modify_function_t function, void* argument,
@@ -267,6 +308,84 @@ const ringkv_entry_t* ringkv_modification_current(const ringkv_modification_t* m
 ringkv_code_t ringkv_modification_put(ringkv_modification_t* modification, const char* value, size_t size);
 ringkv_code_t ringkv_modification_delete(ringkv_modification_t* modification);
 ringkv_code_t ringkv_modification_keep(ringkv_modification_t* modification);
+
+// ---- Updates: counters, hashes and sets. See ringkv/update.h and docs/data-types.md.
+
+// Each comment says which setters apply, and what the number of the result is.
+enum {
+  RINGKV_OP_READ = 0,            // 1 if the key exists
+  RINGKV_OP_SET = 1,             // value, expiry, flags; 1 if it was set
+  RINGKV_OP_DELETE = 2,          // flags; 1 if the key existed
+  RINGKV_OP_INCREMENT = 3,       // amount; the new value
+  RINGKV_OP_APPEND = 4,          // value; the new length
+  RINGKV_OP_EXPIRE = 5,          // expiry, flags; 1 if the expiry was changed
+  RINGKV_OP_HASH_SET = 6,        // items, flags; how many fields are new
+  RINGKV_OP_HASH_DELETE = 7,     // items; how many fields were removed
+  RINGKV_OP_HASH_INCREMENT = 8,  // one item, amount; the field's new value
+  RINGKV_OP_SET_ADD = 9,         // items; how many members are new
+  RINGKV_OP_SET_REMOVE = 10      // items; how many members were removed
+};
+enum {
+  RINGKV_EXPIRY_DEFAULT = 0,  // after the bucket's ttl, if it has one
+  RINGKV_EXPIRY_KEEP = 1,
+  RINGKV_EXPIRY_NEVER = 2,
+  RINGKV_EXPIRY_AFTER = 3,  // `ms` from now
+  RINGKV_EXPIRY_AT = 4      // `ms` since 1970
+};
+// These can be combined with |. They are the fields of ringkv::Operation with the same names.
+enum {
+  RINGKV_FLAG_IF_ABSENT = 1,
+  RINGKV_FLAG_IF_PRESENT = 2,
+  RINGKV_FLAG_IF_LATER = 4,
+  RINGKV_FLAG_IF_EARLIER = 8,
+  RINGKV_FLAG_GET = 16
+};
+// Why an operation changed nothing.
+enum {
+  RINGKV_FAULT_NONE = 0,
+  RINGKV_FAULT_WRONG_TYPE = 1,
+  RINGKV_FAULT_NOT_AN_INTEGER = 2,
+  RINGKV_FAULT_OVERFLOW = 3,
+  RINGKV_FAULT_TOO_LARGE = 4,
+  RINGKV_FAULT_INVALID_EXPIRY = 5,
+  RINGKV_FAULT_LAST_WRITER_WINS = 6
+};
+// One sentence for people, or "" for a number that is not a fault. The string is static.
+const char* ringkv_fault_message(int fault);
+
+// The operations of one update. ringkv_operations_add appends one, and the functions after it change the last
+// one. If any of these calls fails, ringkv_update fails and writes nothing.
+ringkv_operations_t* ringkv_operations_create(void);
+void ringkv_operations_free(ringkv_operations_t* operations);
+ringkv_code_t ringkv_operations_add(ringkv_operations_t* operations, int kind);
+ringkv_code_t ringkv_operations_set_value(ringkv_operations_t* operations, const char* value, size_t size);
+// Adds a field or a member. Only RINGKV_OP_HASH_SET takes a value that is not empty.
+ringkv_code_t ringkv_operations_add_item(ringkv_operations_t* operations, const char* name, size_t name_size,
+                                         const char* value, size_t value_size);
+ringkv_code_t ringkv_operations_set_amount(ringkv_operations_t* operations, int64_t amount);
+ringkv_code_t ringkv_operations_set_expiry(ringkv_operations_t* operations, int kind, int64_t ms);
+ringkv_code_t ringkv_operations_set_flags(ringkv_operations_t* operations, int flags);
+
+// Applies the operations to one key, in order and in one step. `result` may be NULL.
+ringkv_code_t ringkv_update(ringkv_store_t* store, const ringkv_request_options_t* options, const char* key,
+                            size_t key_size, const ringkv_operations_t* operations,
+                            ringkv_update_result_t** result, ringkv_error_t** error);
+// Adds to a counter, and sets *value to its new value. `value` may be NULL.
+ringkv_code_t ringkv_increment(ringkv_store_t* store, const ringkv_request_options_t* options,
+                               const char* key, size_t key_size, int64_t amount, int64_t* value,
+                               ringkv_error_t** error);
+
+// There is one result for each operation.
+size_t ringkv_update_result_count(const ringkv_update_result_t* result);
+int64_t ringkv_update_result_number(const ringkv_update_result_t* result, size_t index);
+int ringkv_update_result_fault(const ringkv_update_result_t* result, size_t index);
+// What the key held, for RINGKV_OP_READ and RINGKV_FLAG_GET. It is NULL for other operations, and if the key
+// did not exist. Here a hash or set has only its items, and no value.
+const ringkv_entry_t* ringkv_update_result_entry(const ringkv_update_result_t* result, size_t index);
+// Zero if the operations changed nothing.
+int ringkv_update_result_written(const ringkv_update_result_t* result);
+const ringkv_receipt_t* ringkv_update_result_receipt(const ringkv_update_result_t* result);
+void ringkv_update_result_free(ringkv_update_result_t* result);
 
 // ---- Many keys at once
 //
@@ -304,6 +423,32 @@ ringkv_code_t ringkv_scan(ringkv_store_t* store, const ringkv_request_options_t*
 // RINGKV_CLOSED.
 ringkv_code_t ringkv_scan_next(ringkv_scan_t* scan, const ringkv_entry_t** entry, ringkv_error_t** error);
 void ringkv_scan_free(ringkv_scan_t* scan);
+
+// ---- TLS and tokens. See ringkv/admin.h and docs/security.md.
+
+// Makes a peer read its certificate, key and CA files again, and reopen its audit log. After an error, the
+// old files stay in use.
+ringkv_code_t ringkv_reload_tls(ringkv_store_t* store, ringkv_error_t** error);
+
+// A client needs the role admin for the next three calls.
+// `roles` are such as "read", "write:BUCKET" and "monitor". With a `ttl_ms` of 0, the token never expires.
+ringkv_code_t ringkv_create_token(ringkv_store_t* store, const char* name, size_t role_count,
+                                  const char* const* roles, uint64_t ttl_ms, ringkv_token_t** token,
+                                  ringkv_error_t** error);
+// Sets *unconfirmed to the number of members that may still accept the token. `unconfirmed` may be NULL.
+ringkv_code_t ringkv_revoke_token(ringkv_store_t* store, const char* name, size_t* unconfirmed,
+                                  ringkv_error_t** error);
+// The token admits any number of nodes until it expires.
+ringkv_code_t ringkv_create_join_token(ringkv_store_t* store, uint64_t ttl_ms, ringkv_token_t** token,
+                                       ringkv_error_t** error);
+
+// The secret. The cluster keeps only its hash.
+const char* ringkv_token_text(const ringkv_token_t* token);
+// The certificates that a client must trust, and the content of a credentials file. Both are "" for a join
+// token.
+const char* ringkv_token_ca_pem(const ringkv_token_t* token);
+const char* ringkv_token_credentials(const ringkv_token_t* token);
+void ringkv_token_free(ringkv_token_t* token);
 
 // ---- Waiting, as `kvctl wait` does. A timeout gives RINGKV_UNAVAILABLE, and names what is missing.
 

@@ -47,6 +47,21 @@ struct ClientOptions {
   // A connection takes requests until so many are under way on it, then the one with the fewest does: what is
   // asked together leaves in one packet.
   uint32_t pipeline_depth = 16;
+
+  // ---- For a cluster with TLS (docs/security.md). Give at most one of these three ways.
+
+  // A JSON file with `nodes`, `ca` and `token`, as `kvctl token create --out` writes it. Its nodes are used
+  // if `nodes` above is empty or has its default.
+  std::string credentials_file = {};
+
+  // The certificates to trust, as PEM text. With them the client speaks only TLS, and checks each node's
+  // chain and host name.
+  std::string ca_pem = {};
+  std::string token = {};  // It needs `ca_pem`, because a token is never sent in plain.
+
+  // The data directory of a node that runs on this machine. The client talks only to that node, and proves
+  // the node's own key, which makes it an administrator. `nodes` is ignored.
+  std::string data_directory = {};
 };
 
 class Client : public Store {

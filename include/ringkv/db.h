@@ -47,6 +47,13 @@ class Db : public Store {
 
   // Where HTTP is served, with the real port. Empty if it is not.
   virtual std::string http_address() const { return {}; }
+
+  // Reads the files of Options::tls_cert, tls_key and tls_ca again, and reopens the audit log. Connections
+  // stay open. An error names the file and its fault, and the old files then stay in use.
+  virtual Status reload_tls() { return {}; }
+
+  // Where Redis clients are served, with the real port. Empty if they are not.
+  virtual std::string resp_address() const { return {}; }
 };
 
 }  // namespace ringkv

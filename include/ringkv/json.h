@@ -25,6 +25,7 @@ std::string to_json(const NamedKey& key, bool exists);
 std::string to_json(const NamedKey& key, const Explanation& explanation);
 std::string to_json(const NamedKey& key, const LocalRecord& record);
 std::string to_json(const PutReceipt& receipt);
+std::string to_json(const UpdateResult& result);
 std::string to_json(const ClusterStatus& status);
 std::string to_json(const ClusterHealth& health);
 std::string to_json(const RingInfo& ring);
@@ -43,6 +44,16 @@ std::string to_json(const ScrubOfAll& scrub);
 
 std::string to_json(const PlanReport& report);
 std::string to_json(const ForceReport& report);
+
+std::string to_json(const std::vector<TokenInfo>& tokens);
+std::string to_json(const NewToken& token);
+std::string to_json(const std::vector<JoinTokenInfo>& tokens);
+std::string to_json(const JoinTokenInfo& token);
+std::string to_json(const Revocation& revocation);
+std::string to_json(const CallerInfo& caller);
+std::string to_json(const TlsStatus& status);
+// The content of a credentials file: {"nodes": […], "ca": "…", "token": "…"}.
+std::string credentials_json(const NewToken& token);
 
 std::string bucket_json(const BucketInfo& bucket);
 

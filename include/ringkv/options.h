@@ -106,6 +106,42 @@ struct Options {
   // Host names under which that port is reached, besides IP addresses, localhost and the hosts of the
   // addresses above. Requests for other names are refused, which protects against DNS rebinding.
   std::vector<std::string> http_hosts = {};
+
+  // ---- Security (docs/security.md)
+
+  // Gives the node a key. With `bootstrap`, the new cluster gets a CA and requires TLS and tokens on its
+  // ports. A join token and `tls_cert` imply it, and the data directory remembers it.
+  bool tls = false;
+  // Admits this node to a cluster that uses TLS. It is only read at the first start.
+  std::string join_token = {};
+  // More host names and IP addresses for the certificates that the node issues to itself. They always have
+  // the listening and advertised hosts, localhost, 127.0.0.1 and ::1.
+  std::vector<std::string> tls_san = {};
+  // Of those certificates; at least one minute.
+  std::chrono::milliseconds tls_lifetime{std::chrono::hours(90 * 24)};
+
+  // Your own PKI instead of the cluster's CA. Give all four or none, and do the same on all members. The
+  // first three are PEM files. The certificate must have the DNS name NAME.DOMAIN.
+  std::string tls_cert = {};
+  std::string tls_key = {};
+  std::string tls_ca = {};
+  std::string tls_domain = {};
+
+  // Db::open fails with INVALID_ARGUMENT unless the cluster requires TLS and tokens. kvnode sets this for an
+  // address that is not loopback, unless it has --insecure-network.
+  bool require_tls = false;
+
+  // The audit log is written unless the cluster's TLS mode is `off`. Empty: audit.log in the data directory.
+  std::string audit_file = {};
+  bool audit_data = false;  // Reads and writes of keys are logged too.
+  // Gets each line of the audit log, without its newline, on a thread of its own. If it is set, a file is
+  // written only if `audit_file` names one.
+  std::function<void(std::string_view json)> audit = {};
+
+  // HOST:PORT for Redis clients (docs/redis.md). Port 0 picks one. Empty: there is no such port.
+  std::string resp_address = {};
+  // Allows RENAME, and MULTI over several keys. They are carried out key by key, and are not atomic.
+  bool resp_cross_key = false;
 };
 
 }  // namespace ringkv

@@ -31,6 +31,7 @@
 #include <vector>
 
 #include "ringkv/status.h"
+#include "ringkv/update.h"
 
 namespace ringkv {
 // Internal types. They are declared here so that the shared library doesn't export them.
@@ -119,6 +120,10 @@ struct GetResult {
       false;  // too few owners could be reached to be sure that no later read goes back in time
   // When the first of the values expires, in ms since 1970. 0: none does, or the node is too old to tell.
   uint64_t expires_at_ms = 0;
+  // A counter, hash or set always has one value. That of a hash is a JSON object and that of a set a JSON
+  // array, in which bytes that are not UTF-8 become U+FFFD. `entries` has their exact bytes.
+  ValueType type = ValueType::kString;
+  std::vector<ValueEntry> entries = {};
 
   bool found() const { return !values.empty(); }
 };
@@ -138,6 +143,8 @@ struct ScanEntry {
   // When the first of the key's values expires, in ms since 1970. 0: none does, or the node is too old to
   // tell.
   uint64_t expires_at_ms = 0;
+  ValueType type = ValueType::kString;
+  std::vector<ValueEntry> entries = {};  // as in GetResult, if the scan asks for values
 
   // `auto& [key, values] = entry` binds these two fields, however many others there are.
   template <size_t kField>
@@ -245,6 +252,24 @@ struct ModifyOptions {
   std::chrono::milliseconds timeout = kRequestTimeoutDefault;
 };
 
+struct UpdateOptions {
+  std::string bucket = {};
+  uint32_t w = 0;  // this and the next three are as in PutOptions
+  std::optional<Durability> durability = {};
+  bool primary = false;
+  std::string operation_id = {};
+  // False: if an operation has a fault, the update fails and writes nothing. True: that operation is skipped,
+  // and its result names the fault.
+  bool keep_going = false;
+  std::chrono::milliseconds timeout = kRequestTimeoutDefault;
+};
+
+struct UpdateResult {
+  std::vector<OperationResult> results;  // one for each operation
+  bool written = false;                  // False if the operations changed nothing.
+  PutReceipt receipt = {};
+};
+
 class Store {
  public:
   virtual ~Store() = default;
@@ -278,6 +303,14 @@ class Store {
   Result<PutReceipt> modify(std::string_view key, const Modifier& function,
                             const ModifyOptions& options = {});
 
+  // Applies the operations to one key, in order and in one step (docs/data-types.md). Unlike puts, the
+  // updates of one key that are under way at once may be applied in any order. The first update of a cluster
+  // needs a release with this call on every member, and prevents a downgrade.
+  Result<UpdateResult> update(std::string_view key, const std::vector<Operation>& operations,
+                              const UpdateOptions& options = {});
+  // Adds to a counter, and returns its new value.
+  Result<int64_t> increment(std::string_view key, int64_t amount = 1, const UpdateOptions& options = {});
+
   template <class T>
   using Callback = std::function<void(Result<T>)>;
 
@@ -285,6 +318,8 @@ class Store {
            Callback<PutReceipt> done);
   void get(std::string_view key, const GetOptions& options, Callback<GetResult> done);
   void remove(std::string_view key, const PutOptions& options, Callback<PutReceipt> done);
+  void update(std::string_view key, const std::vector<Operation>& operations, const UpdateOptions& options,
+              Callback<UpdateResult> done);
 
  private:
   friend class Admin;

@@ -15,6 +15,7 @@
 #include "ringkv/store.h"
 
 using ringkv::c_api::borrow;
+using ringkv::c_api::borrow_for_write;
 using ringkv::c_api::bytes_from;
 using ringkv::c_api::clear_output;
 using ringkv::c_api::guarded;
@@ -38,19 +39,6 @@ ringkv_code_t write_with_receipt(ringkv_receipt_t** receipt, ringkv_error_t** er
     if (receipt != nullptr) *receipt = new ringkv_receipt_t{std::move(written)};
   };
   return guarded(error, body, RINGKV_UNKNOWN_OUTCOME);
-}
-
-// A write that repeats an earlier one stays unknown when the store is closed: the first try may have
-// happened.
-std::shared_ptr<ringkv::Store> borrow_for_write(const ringkv_store_t* store,
-                                                const ringkv::PutOptions& options) {
-  try {
-    return borrow(store);
-  } catch (const ringkv_error_t& refusal) {
-    if (refusal.code != RINGKV_CLOSED || options.operation_id.empty()) throw;
-    throw ringkv_error_t{RINGKV_UNKNOWN_OUTCOME, "the write was not repeated, because the store is closed",
-                         options.operation_id};
-  }
 }
 
 // Calls the function of a ringkv_modify. Throws if the function makes no decision.
@@ -98,7 +86,7 @@ ringkv_code_t ringkv_put(ringkv_store_t* store, const ringkv_request_options_t* 
                          ringkv_error_t** error) {
   return write_with_receipt(receipt, error, [&] {
     const ringkv::PutOptions& put = or_defaults(options).put;
-    return borrow_for_write(store, put)
+    return borrow_for_write(store, put.operation_id)
         ->put(bytes_from(key, key_size, "key"), bytes_from(value, value_size, "value"), put);
   });
 }
@@ -107,7 +95,7 @@ ringkv_code_t ringkv_delete(ringkv_store_t* store, const ringkv_request_options_
                             size_t key_size, ringkv_receipt_t** receipt, ringkv_error_t** error) {
   return write_with_receipt(receipt, error, [&] {
     const ringkv::PutOptions& put = or_defaults(options).put;
-    return borrow_for_write(store, put)->remove(bytes_from(key, key_size, "key"), put);
+    return borrow_for_write(store, put.operation_id)->remove(bytes_from(key, key_size, "key"), put);
   });
 }
 

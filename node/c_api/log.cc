@@ -125,3 +125,11 @@ ringkv_code_t ringkv_options_set_log_queue(ringkv_options_t* options, ringkv_log
     };
   });
 }
+
+ringkv_code_t ringkv_options_set_audit_queue(ringkv_options_t* options, ringkv_log_queue_t* queue) {
+  return ringkv::c_api::set(options, __func__, [&](ringkv::Options& to) {
+    to.audit = [lines = ringkv::c_api::required(queue, "queue").lines](std::string_view json) {
+      lines->push({ringkv::LogSeverity::kInfo, "audit.entry", std::string(json)});
+    };
+  });
+}

@@ -37,6 +37,18 @@ uint64_t ringkv_entry_expires_at_ms(const ringkv_entry_t* entry) {
 
 int ringkv_entry_unconfirmed(const ringkv_entry_t* entry) { return entry && entry->read.unconfirmed; }
 
+int ringkv_entry_type(const ringkv_entry_t* entry) { return entry ? static_cast<int>(entry->read.type) : 0; }
+
+size_t ringkv_entry_item_count(const ringkv_entry_t* entry) { return entry ? entry->read.entries.size() : 0; }
+
+const char* ringkv_entry_item_name(const ringkv_entry_t* entry, size_t index, size_t* size) {
+  return hand_out(index < ringkv_entry_item_count(entry) ? &entry->read.entries[index].name : nullptr, size);
+}
+
+const char* ringkv_entry_item_value(const ringkv_entry_t* entry, size_t index, size_t* size) {
+  return hand_out(index < ringkv_entry_item_count(entry) ? &entry->read.entries[index].value : nullptr, size);
+}
+
 void ringkv_entry_free(ringkv_entry_t* entry) { delete entry; }
 
 const char* ringkv_receipt_context(const ringkv_receipt_t* receipt, size_t* size) {

@@ -25,7 +25,10 @@ struct ringkv_scan_t {
     }
     ringkv::ScanEntry& entry = page_[next_in_page_++];
     current_ = {.key = std::move(entry.key),
-                .read = {.values = std::move(entry.values), .expires_at_ms = entry.expires_at_ms}};
+                .read = {.values = std::move(entry.values),
+                         .expires_at_ms = entry.expires_at_ms,
+                         .type = entry.type,
+                         .entries = std::move(entry.entries)}};
     return &current_;
   }
 

@@ -91,6 +91,14 @@ ringkv_code_t ringkv_options_add_http_host(ringkv_options_t* options, const char
   return set(options, __func__, [&](auto& to) { to.http_hosts.emplace_back(text_from(host, "host")); });
 }
 
+ringkv_code_t ringkv_options_set_resp_address(ringkv_options_t* options, const char* address) {
+  return set(options, __func__, [&](auto& to) { to.resp_address = text_from(address, "address"); });
+}
+
+ringkv_code_t ringkv_options_set_resp_cross_key(ringkv_options_t* options, int cross_key) {
+  return set(options, __func__, [&](auto& to) { to.resp_cross_key = cross_key != 0; });
+}
+
 ringkv_code_t ringkv_options_set_durability(ringkv_options_t* options, int durability) {
   return set(options, __func__,
              [&](auto& to) { to.durability = enum_from(durability, ringkv::Durability::kBuffered); });
@@ -208,6 +216,10 @@ ringkv_code_t ringkv_request_options_set_read_first(ringkv_request_options_t* op
 
 ringkv_code_t ringkv_request_options_set_operation_id(ringkv_request_options_t* options, const char* id) {
   return set(options, __func__, [&](auto& to) { to.put.operation_id = text_from(id, "id"); });
+}
+
+ringkv_code_t ringkv_request_options_set_keep_going(ringkv_request_options_t* options, int keep_going) {
+  return set(options, __func__, [&](auto& to) { to.keep_going = keep_going != 0; });
 }
 
 ringkv_code_t ringkv_request_options_set_keys_only(ringkv_request_options_t* options, int keys_only) {

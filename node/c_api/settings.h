@@ -105,10 +105,21 @@ struct RequestOptions {
             .timeout = put.timeout};
   }
 
+  UpdateOptions for_update() const {
+    return {.bucket = put.bucket,
+            .w = put.w,
+            .durability = put.durability,
+            .primary = put.primary,
+            .operation_id = put.operation_id,
+            .keep_going = keep_going,
+            .timeout = put.timeout};
+  }
+
   PutOptions put;
   uint32_t r = 0;
   uint32_t page_size = 0;
   bool keys_only = false;
+  bool keep_going = false;
 };
 
 // Unlike the C++ options, these have no default node.

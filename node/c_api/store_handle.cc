@@ -37,6 +37,16 @@ std::shared_ptr<Store> borrow(const ringkv_store_t* store) {
   return required(store, "store").closable->borrow();
 }
 
+std::shared_ptr<Store> borrow_for_write(const ringkv_store_t* store, const std::string& operation_id) {
+  try {
+    return borrow(store);
+  } catch (const ringkv_error_t& refusal) {
+    if (refusal.code != RINGKV_CLOSED || operation_id.empty()) throw;
+    throw ringkv_error_t{RINGKV_UNKNOWN_OUTCOME, "the write was not repeated, because the store is closed",
+                         operation_id};
+  }
+}
+
 }  // namespace ringkv::c_api
 
 using ringkv::c_api::clear_output;
@@ -63,7 +73,8 @@ ringkv_code_t ringkv_open(const char* directory, const ringkv_options_t* options
                                 .name = peer->name(),
                                 .peer_address = peer->peer_address(),
                                 .client_address = peer->client_address(),
-                                .http_address = peer->http_address()};
+                                .http_address = peer->http_address(),
+                                .resp_address = peer->resp_address()};
   });
 }
 
@@ -100,4 +111,8 @@ const char* ringkv_store_client_address(const ringkv_store_t* store) {
 
 const char* ringkv_store_http_address(const ringkv_store_t* store) {
   return store ? store->http_address.c_str() : nullptr;
+}
+
+const char* ringkv_store_resp_address(const ringkv_store_t* store) {
+  return store ? store->resp_address.c_str() : nullptr;
 }

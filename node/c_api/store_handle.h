@@ -35,6 +35,9 @@ class ClosableStore {
 
 // Throws if the handle is NULL or closed.
 std::shared_ptr<Store> borrow(const ringkv_store_t* store);
+// A write that repeats an earlier one stays unknown when the store is closed: the first try may have
+// happened.
+std::shared_ptr<Store> borrow_for_write(const ringkv_store_t* store, const std::string& operation_id);
 
 }  // namespace ringkv::c_api
 
@@ -44,4 +47,5 @@ struct ringkv_store_t {
   std::string peer_address;
   std::string client_address;
   std::string http_address;
+  std::string resp_address;
 };

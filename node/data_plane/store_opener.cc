@@ -280,6 +280,8 @@ Result<RingDescription> found_ring(const Identity& identity, const Founding& fou
                     : place_balanced({}, {}, ring.members, founding.partitions, founding.replicas);
   ring.buckets = {BucketDescription()};
   ring.secret = founding.secret;
+  ring.security = founding.security;
+  if (ring.security.is_on()) ring.features.insert(kTlsFeature);
   return ring;
 }
 

@@ -26,6 +26,7 @@ struct Founding {
   std::string rack = "default";
   double weight = 1;
   std::string secret;  // 32 random bytes
+  RingSecurity security = {};
 };
 
 struct OpenedStore {

@@ -33,23 +33,30 @@ size_t value_bytes_of(const ClientReply& reply) {
 }  // namespace
 
 ClientDoor::ClientDoor(Transport& transport, const Clock& clock, Log& log, WelcomeOf welcome,
-                       RequestService& service, DoorBudget& budget)
+                       RequestService& service, DoorBudget& budget, const Gatekeeper& gatekeeper)
     : transport_(transport),
       clock_(clock),
       log_(log),
       welcome_(std::move(welcome)),
       service_(service),
-      budget_(budget) {}
+      budget_(budget),
+      gatekeeper_(gatekeeper) {}
 
 void ClientDoor::answer(const Requester& requester, const ClientReply& reply) {
-  if (!connections_.contains(requester.connection)) return;  // hung up meanwhile
+  const auto connection = connections_.find(requester.connection);
+  if (connection == connections_.end()) return;  // hung up meanwhile
+  --connection->second.unanswered;
+  write_answer(requester.connection, requester.request, reply);
+}
+
+void ClientDoor::write_answer(ConnectionId id, uint64_t request, const ClientReply& reply) {
   if (!budget_.has_room_for_answer(value_bytes_of(reply))) {
     const Status why = overloaded(cat(human_bytes(budget_.unsent_bytes()),
                                       " of replies are waiting for clients to read them: try again"));
-    return answer(requester, {.status = why, .epoch = reply.epoch, .boot = reply.boot});
+    return write_answer(id, request, {.status = why, .epoch = reply.epoch, .boot = reply.boot});
   }
-  codec_.encode(reply, requester.request, transport_.output(requester.connection));
-  budget_.on_answered(requester.connection);
+  codec_.encode(reply, request, transport_.output(id));
+  budget_.on_answered(id);
 }
 
 void ClientDoor::end_slow_reader(ConnectionId id) {
@@ -78,7 +85,8 @@ void ClientDoor::add_to(Metrics& metrics) const {
 }
 
 void ClientDoor::on_accepted(ConnectionId connection, ListenerId, const Remote& from) {
-  connections_.emplace(connection, Connection{.caller = anonymous_caller(from.address),
+  connections_.emplace(connection, Connection{.caller = {.from = from.address},
+                                              .proved = from.identity,
                                               .greet_by = clock_.now() + kGreetWithin});
   budget_.add(connection, [this, connection] { end_slow_reader(connection); });
   ++statistics_.connections_now;
@@ -130,7 +138,7 @@ size_t ClientDoor::await_rest(ConnectionId id, Connection& connection, std::stri
                                     " of partly received requests are buffered: try again"));
   budget_.release_upload(held);
   upload.refused = true;
-  answer({id, frame.request}, {.status = why});
+  write_answer(id, frame.request, {.status = why});
   return begun.size();
 }
 
@@ -167,21 +175,47 @@ bool ClientDoor::on_hello(ConnectionId id, Connection& connection, const Frame& 
   }
   const Result<Welcome> welcome = refused.ok() ? welcome_() : Result<Welcome>(refused);
   if (!welcome.ok()) return refuse(id, connection, welcome.status()), false;
+  Result<Caller> caller =
+      gatekeeper_.log_in({connection.caller.from, connection.proved}, kClientListener.id, hello->token);
+  if (!caller.ok()) return refuse(id, connection, caller.status()), false;
+  connection.caller = *std::move(caller);
 
   // What a client sent on a connection that it has given up must not come behind what it repeats on this one.
   if (hello->client != 0) {
-    const auto older = by_client_.find(hello->client);
+    const ClientKey key{connection.caller.principal.token, hello->client};
+    const auto older = by_client_.find(key);
     if (older != by_client_.end()) {
       log_.info("node",
                 cat("a client reconnected from ", connection.caller.from, "; closing its older connection"));
       end(older->second);
     }
-    by_client_[hello->client] = id;
+    by_client_[key] = id;
     connection.client = hello->client;
   }
   connection.welcomed = true;
   codec_.encode(*welcome, 0, transport_.output(id));
   return true;
+}
+
+bool ClientDoor::check_login(Connection& connection) {
+  if (!connection.logged_out.ok()) return false;
+  Status login = gatekeeper_.check(connection.caller, connection.proved);
+  if (login.ok()) return true;
+  gatekeeper_.report_refusal(connection.caller, "disconnect", "", login);
+  connection.logged_out = std::move(login);
+  connection.end_by = clock_.now() + kLoginGrace;
+  return false;
+}
+
+void ClientDoor::check_logins(Time now) {
+  if (gatekeeper_.mode() == TlsMode::kOff || now < logins_checked_at_ + kLoginCheckPause) return;
+  logins_checked_at_ = now;
+  std::vector<ConnectionId> ended;
+  for (auto& [id, connection] : connections_) {
+    if (!connection.welcomed || check_login(connection)) continue;
+    if (connection.unanswered == 0 || now >= connection.end_by) ended.push_back(id);
+  }
+  for (const ConnectionId id : ended) refuse(id, connections_.at(id), connections_.at(id).logged_out);
 }
 
 void ClientDoor::end(ConnectionId id) {
@@ -198,11 +232,16 @@ bool ClientDoor::on_frame(ConnectionId id, Connection& connection, const Frame& 
         too_large(cat("a request of ", frame.message.size(), " bytes without its value; at most ",
                       kRequestMessageBytesMax, " are allowed"));
     log_.warning("node", cat("client ", connection.caller.from, " sent ", why.message()));
-    answer({id, frame.request}, {.status = why});
+    write_answer(id, frame.request, {.status = why});
     return owns(id);
   }
   Result<ClientRequest> request = codec_.decode_client_request(frame);
   if (!request.ok()) return refuse(id, connection, request.status()), false;
+  if (!check_login(connection)) {
+    write_answer(id, frame.request, {.status = connection.logged_out});
+    return owns(id);
+  }
+  ++connection.unanswered;
   service_.submit_numbered(connection.caller, std::move(*request),
                            {.connection = id, .request = frame.request, .door = kClientListener.id});
   return true;
@@ -210,8 +249,9 @@ bool ClientDoor::on_frame(ConnectionId id, Connection& connection, const Frame& 
 
 void ClientDoor::refuse(ConnectionId id, const Connection& connection, const Status& why) {
   ++statistics_.refused_frames;
-  // That this node doesn't serve now is known, and every client that tries hears it.
-  const bool is_known = why.code() == StatusCode::kUnavailable || why.code() == StatusCode::kOutOfSpace;
+  // It is already known that this node doesn't serve now, and a refused login is in the audit log.
+  const bool is_known = why.code() == StatusCode::kUnavailable || why.code() == StatusCode::kOutOfSpace ||
+                        why.code() == StatusCode::kForbidden;
   const std::string said = cat("client ", connection.caller.from, " was disconnected: ", why.message());
   if (is_known) {
     log_.debug("node", said);
@@ -225,7 +265,7 @@ void ClientDoor::refuse(ConnectionId id, const Connection& connection, const Sta
 void ClientDoor::on_closed(ConnectionId id, const Status&) {
   const auto connection = connections_.find(id);
   if (connection == connections_.end()) return;
-  const auto known = by_client_.find(connection->second.client);
+  const auto known = by_client_.find({connection->second.caller.principal.token, connection->second.client});
   if (known != by_client_.end() && known->second == id) by_client_.erase(known);
   budget_.remove(id);
   end_upload(connection->second.upload);

@@ -7,7 +7,9 @@
 #include <chrono>
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <unordered_map>
+#include <utility>
 
 #include "base/client_message.h"
 #include "base/log.h"
@@ -15,6 +17,7 @@
 #include "base/time.h"
 #include "base/transport.h"
 #include "node/doors/doors.h"
+#include "node/doors/gatekeeper.h"
 #include "node/doors/request_service.h"
 #include "wire/client/wire_codec.h"
 
@@ -41,12 +44,15 @@ class ClientDoor final : public RequestDoor {
   static constexpr std::chrono::seconds kUploadWindow{10};
 
   ClientDoor(Transport& transport, const Clock& clock, Log& log, WelcomeOf welcome, RequestService& service,
-             DoorBudget& budget);
+             DoorBudget& budget, const Gatekeeper& gatekeeper = Gatekeeper::without_logins());
 
   void answer(const Requester& requester, const ClientReply& reply) override;
 
   // Ends connections that never greet or that send a large request too slowly.
   void on_tick(Time now) override;
+
+  // Ends the connections whose login has ended. Call it on every tick of the loop.
+  void check_logins(Time now);
 
   void close_all() override;
 
@@ -72,15 +78,26 @@ class ClientDoor final : public RequestDoor {
   };
 
   struct Connection {
-    Caller caller;
+    Caller caller;  // It has no role until it is welcomed.
+    VerifiedIdentity proved;
     Time greet_by;
     bool welcomed = false;
     uint64_t client = 0;  // as it greeted; 0: it gave none
     Upload upload;
+    uint64_t unanswered = 0;
+    // Why its login has ended. It then waits for its last answers, until `end_by` at the latest.
+    Status logged_out;
+    Time end_by;
   };
+
+  // A client's id counts only within one token, so that nobody can end the connections of another.
+  using ClientKey = std::pair<uint64_t, uint64_t>;  // the token's id and the client's
 
   // True: go on with this connection.
   bool on_hello(ConnectionId id, Connection& connection, const Frame& frame);
+  // False: its login has ended.
+  bool check_login(Connection& connection);
+  void write_answer(ConnectionId id, uint64_t request, const ClientReply& reply);
   void end(ConnectionId id);
   bool is_too_slow(ConnectionId id, Upload& upload, Time now);
   void end_slow_upload(ConnectionId id);
@@ -100,9 +117,11 @@ class ClientDoor final : public RequestDoor {
   const WelcomeOf welcome_;
   RequestService& service_;
   DoorBudget& budget_;
+  const Gatekeeper& gatekeeper_;
   WireCodec codec_;
   std::unordered_map<ConnectionId, Connection> connections_;
-  std::unordered_map<uint64_t, ConnectionId> by_client_;
+  std::map<ClientKey, ConnectionId> by_client_;
+  Time logins_checked_at_;
   Time last_tick_;
   Statistics statistics_;
 };

@@ -42,6 +42,7 @@ class LocalCalls {
     bool is_read = false;
     OperationName put;  // zero: it is none
     std::string key;    // of a put
+    bool is_update = false;
 
     Status given_up(std::string_view why) const;
   };

@@ -10,22 +10,23 @@ namespace ringkv {
 namespace {
 
 // Each list of labels is in the order of its enumeration.
-enum CountedDoor : uint8_t { kCountedClient, kCountedHttp, kCountedEmbedded };
-constexpr std::array kDoorLabels = {"client", "http", "embedded"};
-enum CountedOp : uint8_t { kCountedGet, kCountedPut, kCountedDelete, kCountedScan };
-constexpr std::array kOpLabels = {"get", "put", "delete", "scan"};
+enum CountedDoor : uint8_t { kCountedClient, kCountedHttp, kCountedEmbedded, kCountedResp };
+constexpr std::array kDoorLabels = {"client", "http", "embedded", "resp"};
+enum CountedOp : uint8_t { kCountedGet, kCountedPut, kCountedDelete, kCountedScan, kCountedUpdate };
+constexpr std::array kOpLabels = {"get", "put", "delete", "scan", "update"};
 enum CountedOutcome : uint8_t { kCountedOk, kCountedFailed, kCountedUnknown };
 constexpr std::array kOutcomeLabels = {"ok", "failed", "unknown"};
 
 CountedDoor counted_door(ListenerId door) {
   if (door == kClientListener.id) return kCountedClient;
+  if (door == kRespListener.id) return kCountedResp;
   return door == kHttpListener.id ? kCountedHttp : kCountedEmbedded;
 }
 
 std::optional<CountedOp> counted_op(const ClientRequest& request) {
   if (std::holds_alternative<ClientGet>(request.body)) return kCountedGet;
   if (const auto* put = std::get_if<ClientPut>(&request.body))
-    return put->tombstone ? kCountedDelete : kCountedPut;
+    return put->is_update ? kCountedUpdate : put->tombstone ? kCountedDelete : kCountedPut;
   if (std::holds_alternative<ClientScan>(request.body)) return kCountedScan;
   return std::nullopt;
 }
@@ -60,7 +61,7 @@ HistorySample RequestCounts::totals() const {
     totals.requests += requests;
     totals.errors += errors;
     if (series % kOps == kCountedGet) totals.gets += requests;
-    if (series % kOps == kCountedPut) totals.puts += requests;
+    if (series % kOps == kCountedPut || series % kOps == kCountedUpdate) totals.puts += requests;
   }
   totals.durations.resize(durations_.front().counts().size());
   for (const DurationHistogram& of_op : durations_) {

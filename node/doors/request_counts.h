@@ -1,4 +1,4 @@
-// Counts the gets, puts, deletes and scans that clients ask of this node, for as long as the process lives.
+// Counts the gets, puts, deletes, scans and updates that clients ask of this node, since the process started.
 // A request that another member has forwarded is not counted, so the nodes' counts add up to the cluster's.
 //
 // All calls happen on the loop thread.
@@ -31,8 +31,8 @@ class RequestCounts {
   void add_to(Metrics& metrics) const;
 
  private:
-  static constexpr size_t kDoors = 3;
-  static constexpr size_t kOps = 4;
+  static constexpr size_t kDoors = 4;
+  static constexpr size_t kOps = 5;
   static constexpr size_t kOutcomes = 3;
   static constexpr size_t kCodes = static_cast<size_t>(StatusCode::kOutOfSpace) + 1;
 

@@ -23,7 +23,7 @@ void Session::submit(ClientRequest request, Done done) {
   if (!put->operation) put->operation = {client_, number};
   const Time deadline = clock_.now() + request.timeout;
   Write write{std::move(request), std::move(done), *key, deadline};
-  if (order_.enter(key->identity, number)) return begin(std::move(write));
+  if (put_of(write.request).is_update || order_.enter(key->identity, number)) return begin(std::move(write));
   wait(number, std::move(write));
 }
 
@@ -59,14 +59,14 @@ Session::Write Session::end_waiting(Number number) {
 
 void Session::begin(Write write) {
   auto& put = std::get<ClientPut>(write.request.body);
-  if (!put.context) put.seen = seen_.seen(write.key.identity);
+  if (!put.context && !put.is_update) put.seen = seen_.seen(write.key.identity);
   auto on_reply = [this, key = write.key, operation = put.operation, first_tried = put.first_tried,
-                   done = std::move(write.done)](ClientReply reply) {
+                   is_ordered = !put.is_update, done = std::move(write.done)](ClientReply reply) {
     --submitted_;
     seen_.note(key, reply);
     name_operation(reply, operation, first_tried);
     done(std::move(reply));
-    begin_next(key.identity);
+    if (is_ordered) begin_next(key.identity);
   };
   ++submitted_;
   service_.submit(caller_, std::move(write.request), std::move(on_reply));

@@ -1,6 +1,6 @@
 // One caller's sequence of requests to this node, with the promises of a Client (client_requests.h). Its
-// writes get operation ids. Its writes of a key go one after another, in the order of the calls. Its blind
-// puts replace what it has seen of the key, whatever coordinator they come to.
+// writes get operation ids. Its puts and deletes of a key go one after another, in the order of the calls;
+// updates don't wait. Its blind puts replace what it has seen of the key, whatever coordinator they come to.
 //
 // The process around a Db has one session. A protocol whose clients don't keep this state themselves needs
 // one for each connection. A session may be destroyed only when it is idle(), and not from a callback.

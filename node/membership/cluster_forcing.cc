@@ -5,6 +5,7 @@
 #include "base/text.h"
 #include "node/membership/cluster_member.h"
 #include "replication/topology/ring_force.h"
+#include "replication/topology/ring_keys.h"
 
 namespace ringkv {
 
@@ -41,8 +42,11 @@ void force_ring(ClusterMember& member, Environment& environment, const ClientFor
   if (Status status = check_force(present, request.lost, sight); !status.ok()) return done(status);
   ForceReport report = force_report(present, request.lost);
   if (!request.apply) return done(std::move(report));
-  const RingDescription next = forced_ring(present, request.lost, environment.clock.wall_now(),
-                                           static_cast<uint16_t>(environment.random.next()));
+  RingDescription next =
+      without_departed_keys(present, forced_ring(present, request.lost, environment.clock.wall_now(),
+                                                 static_cast<uint16_t>(environment.random.next())));
+  // Without a majority, this node may have missed a revocation.
+  if (!can_decide(present, sight)) next.security.join_tokens.clear();
   const std::string encoded = encode_ring_description(next);
   if (const Result<RingDescription> readable = decode_ring_description(encoded); !readable.ok())
     return done(readable.status());

@@ -63,9 +63,15 @@ PeerWelcome ClusterGreetings::welcome_for(const PeerHello& hello) const {
 void ClusterGreetings::ask_seeds() {
   seeds_asked_at_ = environment_.clock.now();
   for (const Address& seed : settings_.seeds) {
-    links_.identify(seed, {}, kGreetWithin, [this, alive = alive_, seed](const Result<PeerWelcome>& found) {
-      if (*alive) on_seed(seed, found);
-    });
+    // With TLS, a member refuses to identify itself to a node that was removed. That node then greets it
+    // here, and is told so.
+    const auto refused_by = [this, alive = alive_, seed](NodeId member) {
+      if (*alive && member != settings_.self.node) greet_at_seed(member, seed);
+    };
+    links_.identify_seed(seed, kGreetWithin, refused_by,
+                         [this, alive = alive_, seed](const Result<PeerWelcome>& found) {
+                           if (*alive) on_seed(seed, found);
+                         });
   }
 }
 
@@ -121,13 +127,16 @@ void ClusterGreetings::on_seed(const Address& seed, const Result<PeerWelcome>& f
     // Said here, since its welcome may not be taken: of a stranger, or of a new life at a new address.
     observer_.on_remembered_by(*found);
     introduction_.on_ring_heard({found->lineage, found->epoch});
-    if (!observer_.has_state_of(found->node) || !links_.is_reachable(found->node))
-      links_.set_address(found->node, seed);
-    introduction_.on_found(found->node);
-    links_.greet(found->node);
+    greet_at_seed(found->node, seed);
     if (!is_own) strangers_.insert(found->node);
   }
   introduction_.on_seed(is_own);
+}
+
+void ClusterGreetings::greet_at_seed(NodeId node, const Address& seed) {
+  if (!observer_.has_state_of(node) || !links_.is_reachable(node)) links_.set_address(node, seed);
+  introduction_.on_found(node);
+  links_.greet(node);
 }
 
 void ClusterGreetings::on_hello(const PeerHello& hello, const Answer& answer) {

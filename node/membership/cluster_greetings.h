@@ -90,6 +90,7 @@ class ClusterGreetings {
   PeerWelcome welcome_for(const PeerHello& hello) const;
   void welcome(const PeerHello& hello, const Answer& answer);
   void ask_seeds();
+  void greet_at_seed(NodeId node, const Address& seed);
   void on_seed(const Address& seed, const Result<PeerWelcome>& found);
   void doubt_wholeness(NodeId node);
   void ask_for_generation(NodeId node);

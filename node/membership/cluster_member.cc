@@ -95,7 +95,8 @@ ClusterMember::ClusterMember(Environment& environment, Settings settings, DataPl
                [this](const PeerState& state) {
                  gossip_->learn(state);
                  learn_addresses();
-               }},
+               },
+           .wall_now = [this] { return environment_.clock.wall_now(); }},
           links) {
   epoch_on_disk_ = ring().epoch();
   driver_.set_ring(ring_view(), environment_.clock.now());
@@ -253,11 +254,13 @@ void ClusterMember::on_expelled(const Status& why) {
 }
 
 void ClusterMember::on_join(const JoinRequest& request, std::function<void(JoinAnswer)> answer) {
-  environment_.log.info("gossip", cat("node ", request.name, " at ", request.peer_address, " asks to join"));
+  environment_.log.info(
+      "gossip", cat("node ", escaped(request.name), " at ", escaped(request.peer_address), " asks to join"));
   newcomers_.on_join(request, [this, alive = alive_, request, answer = std::move(answer)](JoinAnswer given) {
     if (*alive && !given.status.ok() && !given.not_yet) {
-      environment_.log.warning("gossip", cat("node ", request.name, " at ", request.peer_address,
-                                             " was not admitted: ", given.status.message()));
+      environment_.log.warning("gossip",
+                               cat("node ", escaped(request.name), " at ", escaped(request.peer_address),
+                                   " was not admitted: ", given.status.message()));
     }
     answer(std::move(given));
   });
@@ -592,6 +595,14 @@ std::string ClusterMember::lacking_voters() const {
     if (member.voter && !view_.is_reachable(member.node)) missing.push_back(member);
   }
   return 2 * missing.size() < voters() ? "" : names_of(missing);
+}
+
+Status ClusterMember::check_voters_reachable() const {
+  const std::string missing = lacking_voters();
+  if (missing.empty()) return {};
+  return unavailable(cat("a majority of the ", voters(), " voters must agree to any change of the ring, and ",
+                         "these can't be reached: ", missing,
+                         "; if they are gone for good, see `kvctl ring force --help`"));
 }
 
 }  // namespace ringkv

@@ -72,6 +72,7 @@ class ClusterMember final : private ClusterGreetings::Observer {
   void on_tick(Time now);
 
   ClusterGreetings& greetings() { return greetings_; }
+  const ClusterGreetings& greetings() const { return greetings_; }
   void on_join(const JoinRequest& request, std::function<void(JoinAnswer)> answer);
   void on_gossip(NodeId from, GossipMessage message);  // from this node too
 
@@ -108,6 +109,8 @@ class ClusterMember final : private ClusterGreetings::Observer {
   bool is_forgetful() const { return older_copy_.is_forgetful(register_.electorate()); }
   // Names the voters that can't be reached, if the others are no majority. Otherwise it is empty.
   std::string lacking_voters() const;
+  // UNAVAILABLE, naming those voters, if a change of the ring would have to wait for them.
+  Status check_voters_reachable() const;
   void add_to(Metrics& metrics) const;
 
  private:

@@ -5,6 +5,7 @@
 #include "base/text.h"
 #include "replication/topology/member_tables.h"
 #include "replication/topology/ring_changes.h"
+#include "replication/topology/ring_keys.h"
 #include "replication/topology/ring_plans.h"
 #include "storage/engine/data_directory.h"
 #include "wire/client/wire_codec.h"
@@ -85,6 +86,10 @@ ringkv::Member member_of(const JoinRequest& request) {
           .weight = request.weight};
 }
 
+Applicant applicant_of(const JoinRequest& request) {
+  return {request.name, request.disk, request.proved, request.token};
+}
+
 PeerState state_of(const JoinRequest& request, NodeId node) {
   PeerState state;
   state.node = node;
@@ -96,7 +101,18 @@ PeerState state_of(const JoinRequest& request, NodeId node) {
 
 }  // namespace
 
-JoinAnswer Newcomers::accepted() const {
+Status Newcomers::check_proof(const JoinRequest& request) const {
+  return check_applicant(member_.ring().description(), applicant_of(request), member_.wall_now() / 1000);
+}
+
+RingEdit Newcomers::guarded(const JoinRequest& request, RingEdit edit) const {
+  return if_it_has_the_features(
+      request, with_key_of(applicant_of(request), member_.wall_now() / 1000, std::move(edit)));
+}
+
+// The proof is checked again, because the cluster may have enabled TLS since the request came.
+JoinAnswer Newcomers::accepted(const JoinRequest& request) const {
+  if (Status status = check_proof(request); !status.ok()) return refusal(std::move(status));
   JoinAnswer answer;
   answer.description = member_.ring().encoded();
   answer.peers = member_.states();
@@ -111,9 +127,10 @@ JoinAnswer Newcomers::accepted() const {
 void Newcomers::on_join(const JoinRequest& request, Answer answer) {
   const RingDescription& ring = member_.ring().description();
   if (Status status = check_versions(request); !status.ok()) return answer(refusal(std::move(status)));
-  if (Status status = check_settings(request, ring); !status.ok()) return answer(refusal(std::move(status)));
   if (Status status = check_features(ring, request.name, request.features); !status.ok())
     return answer(refusal(std::move(status)));
+  if (Status status = check_proof(request); !status.ok()) return answer(refusal(std::move(status)));
+  if (Status status = check_settings(request, ring); !status.ok()) return answer(refusal(std::move(status)));
   const ringkv::Member* same_name = ring.find_member(request.name);
   if (same_name == nullptr) {
     // Asked before anything is waited for; the edit asks again.
@@ -130,23 +147,25 @@ void Newcomers::on_join(const JoinRequest& request, Answer answer) {
   // A plan has taken it in, or it has joined and the answer got lost.
   if (same_name->disk == request.disk) {
     member_.learn(state_of(request, same_name->node));
-    return answer(accepted());
+    return answer(accepted(request));
   }
   take_place(request, *same_name, answer);
 }
 
 // Whoever can't be reached would only ever be DOWN; and another node at that address isn't he.
 void Newcomers::reach_back(const JoinRequest& request, const Answer& answer) {
-  links_.identify(request.peer_address, request.node, kReachBackWithin,
-                  [this, alive = alive_, request, answer](const Result<PeerWelcome>& found) {
-                    if (!*alive) return;
-                    if (found.ok() && found->node == request.node)
-                      return request.plan_only ? wait(request, answer) : join(request, answer);
-                    answer(refusal(unavailable(cat(
-                        "node ", request.name, " can't be reached back at ", request.peer_address, " (",
-                        found.ok() ? cat("node ", found->name, " is there") : found.status().message(),
-                        "): the members must be able to connect to it; check --peer and --advertise-peer"))));
-                  });
+  links_.identify(
+      request.peer_address, request.node, kReachBackWithin,
+      [this, alive = alive_, request, answer](const Result<PeerWelcome>& found) {
+        if (!*alive) return;
+        if (found.ok() && found->node == request.node)
+          return request.plan_only ? wait(request, answer) : join(request, answer);
+        answer(refusal(unavailable(
+            cat("node ", request.name, " can't be reached back at ", request.peer_address, " (",
+                found.ok() ? cat("node ", found->name, " is there") : found.status().message(),
+                "): the members must be able to connect to it; check --peer and --advertise-peer"))));
+      },
+      request.proved.name);
 }
 
 void Newcomers::join(const JoinRequest& request, const Answer& answer) {
@@ -181,7 +200,7 @@ Status Newcomers::check_voters(const RingEdit& edit) const {
 void Newcomers::wait(const JoinRequest& request, const Answer& answer) {
   if (Status status = check_voters(waits(member_of(request))); !status.ok())
     return answer(refusal(std::move(status)));
-  member_.change_ring(if_it_has_the_features(request, waits(member_of(request))),
+  member_.change_ring(guarded(request, waits(member_of(request))),
                       [alive = alive_, request, answer](Status status) {
                         if (!*alive) return;
                         answer(status.ok() ? told_to_wait(request.name) : refusal_by_ring(std::move(status)));
@@ -213,14 +232,16 @@ void Newcomers::take_place(const JoinRequest& request, const ringkv::Member& mem
           " belongs to a member that doesn't answer but isn't known to be down yet. To replace that member, "
           "try again in a few seconds. To add a node, choose another name with --name (Options::name)"))));
     }
-    links_.identify(request.peer_address, request.node, kReachBackWithin,
-                    [this, alive, request, answer, lost = member.disk](const Result<PeerWelcome>& back) {
-                      if (!*alive) return;
-                      if (back.ok()) return replace(request, lost, answer);
-                      answer(refusal(unavailable(cat("node ", request.name, " can't be reached back at ",
-                                                     request.peer_address, " (", back.status().message(),
-                                                     "): check --peer and --advertise-peer"))));
-                    });
+    links_.identify(
+        request.peer_address, request.node, kReachBackWithin,
+        [this, alive, request, answer, lost = member.disk](const Result<PeerWelcome>& back) {
+          if (!*alive) return;
+          if (back.ok()) return replace(request, lost, answer);
+          answer(refusal(
+              unavailable(cat("node ", request.name, " can't be reached back at ", request.peer_address, " (",
+                              back.status().message(), "): check --peer and --advertise-peer"))));
+        },
+        request.proved.name);
   };
   if (address.empty()) return ask(unavailable("its address is not known"));
   links_.identify(address, member.node, kReachBackWithin, ask);
@@ -232,13 +253,13 @@ void Newcomers::replace(const JoinRequest& request, DiskId lost, const Answer& a
 
 void Newcomers::change(const JoinRequest& request, RingEdit edit, const Answer& answer) {
   if (Status status = check_voters(edit); !status.ok()) return answer(refusal(std::move(status)));
-  member_.change_ring(if_it_has_the_features(request, std::move(edit)),
+  member_.change_ring(guarded(request, std::move(edit)),
                       [this, alive = alive_, request, answer](Status status) {
                         if (!*alive) return;
                         if (!status.ok()) return answer(refusal_by_ring(std::move(status)));
                         const ringkv::Member* member = member_.ring().description().find_member(request.name);
                         if (member != nullptr) member_.learn(state_of(request, member->node));
-                        answer(accepted());
+                        answer(accepted(request));
                       });
 }
 

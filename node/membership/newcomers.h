@@ -29,6 +29,7 @@ class Newcomers {
     std::function<std::vector<PeerState>()> states;
     std::function<void(RingEdit, RingChanger::Done)> change_ring;
     std::function<void(const PeerState&)> learn;  // where the new member is
+    std::function<WallMicros()> wall_now;
   };
   using Answer = std::function<void(JoinAnswer)>;
 
@@ -44,7 +45,9 @@ class Newcomers {
   void wait(const JoinRequest& request, const Answer& answer);
   void change(const JoinRequest& request, RingEdit edit, const Answer& answer);
   Status check_voters(const RingEdit& edit) const;
-  JoinAnswer accepted() const;
+  Status check_proof(const JoinRequest& request) const;
+  RingEdit guarded(const JoinRequest& request, RingEdit edit) const;
+  JoinAnswer accepted(const JoinRequest& request) const;
 
   const Member member_;
   PeerLinks& links_;

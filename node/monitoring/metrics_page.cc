@@ -82,6 +82,7 @@ std::vector<RenamedFamily> renamed_families() {
        "Open connections that a port has accepted.",
        {{"clients.connections", {{"door", "client"}}},
         {"http.connections", {{"door", "http"}}},
+        {"resp.connections", {{"door", "resp"}}},
         {"peer_port.connections", {{"door", "peer"}}}}},
   };
 }

@@ -128,8 +128,10 @@ void Monitor::serve_readiness(const HttpCallPtr& call) {
   if (call->failed(call->parameters.status())) return;
   if (const std::string why = sources_.node().why_not_ready; !why.empty())
     return call->respond(readiness_response({why}));
-  if (wants_quorum) return quorum_response_.serve(call);
-  call->respond(readiness_response({}));
+  if (!wants_quorum) return call->respond(readiness_response({}));
+  // A probe has no role, and learns only the reasons from the status.
+  call->caller = report_gatherer();
+  quorum_response_.serve(call);
 }
 
 Metrics Monitor::metrics() {

@@ -13,6 +13,9 @@ namespace {
 constexpr Duration kGreetWithin = std::chrono::seconds(10);
 constexpr Duration kJudgeWithin = std::chrono::seconds(10);
 constexpr Duration kJoinWithin = std::chrono::seconds(60);  // it may take several epochs
+// When a cluster enables TLS, its members adopt that ring at different times. A plain connection is heard
+// until the one that replaces it stands, or for this long.
+constexpr Duration kPlainHeardFor = std::chrono::seconds(8);
 
 // Of one node and channel: the one that is heard, and one that is being judged to take its place.
 constexpr size_t kConnectionsPerChannelMax = 2;
@@ -38,8 +41,13 @@ struct SpeakerOf {
 }  // namespace
 
 PeerDoor::PeerDoor(Transport& transport, const Clock& clock, Log& log, const PeerFaults& faults,
-                   PeerReception& reception)
-    : transport_(transport), clock_(clock), log_(log), faults_(faults), reception_(reception) {}
+                   PeerReception& reception, const PeerGuard& guard)
+    : transport_(transport),
+      clock_(clock),
+      log_(log),
+      faults_(faults),
+      reception_(reception),
+      guard_(guard) {}
 
 PeerDoor::Connection* PeerDoor::find(ConnectionId id) {
   const auto found = connections_.find(id);
@@ -47,7 +55,8 @@ PeerDoor::Connection* PeerDoor::find(ConnectionId id) {
 }
 
 void PeerDoor::on_accepted(ConnectionId connection, ListenerId, const Remote& from) {
-  connections_.emplace(connection, Connection{from.address, Ungreeted{clock_.now() + kGreetWithin}});
+  connections_.emplace(connection,
+                       Connection{from.address, Ungreeted{clock_.now() + kGreetWithin}, from.identity});
   ++statistics_.connections_now;
   ++statistics_.connections_total;
 }
@@ -101,6 +110,10 @@ bool PeerDoor::on_hello(ConnectionId id, Connection& connection, const PeerHello
     connection.state = Silenced{clock_.now() + kGreetWithin};
     return true;
   }
+  if (const Status why = guard_.check_greeting(hello, {connection.from, connection.proved}); !why.ok()) {
+    refuse_greeting(id, connection, hello.node, why);
+    return false;
+  }
   const Who who{hello.node, hello.boot, hello.channel};
   if (!make_room(who)) {
     refuse(id, connection, overloaded("too many handshakes from the same node are in progress"));
@@ -135,6 +148,15 @@ bool PeerDoor::make_room(const Who& who) {
   return others < kConnectionsPerChannelMax;
 }
 
+void PeerDoor::refuse_greeting(ConnectionId id, const Connection& connection, NodeId node,
+                               const Status& why) {
+  ++statistics_.refused_greetings;
+  refusals_.tell(node, cat("refused a connection from node ", hex(node.value), " at ", connection.from), why,
+                 clock_.now());
+  codec_.encode_refusal(why, transport_.output(id));
+  end(id);
+}
+
 void PeerDoor::answer_hello(ConnectionId id, const Who& who, const Result<PeerWelcome>& answer) {
   Connection* connection = find(id);
   if (connection == nullptr || !std::holds_alternative<Judged>(connection->state)) return;
@@ -142,14 +164,7 @@ void PeerDoor::answer_hello(ConnectionId id, const Who& who, const Result<PeerWe
     connection->state = Silenced{clock_.now() + kGreetWithin};
     return;
   }
-  if (!answer.ok()) {
-    ++statistics_.refused_greetings;
-    refusals_.tell(who.node,
-                   cat("refused a connection from node ", hex(who.node.value), " at ", connection->from),
-                   answer.status(), clock_.now());
-    codec_.encode_refusal(answer.status(), transport_.output(id));
-    return end(id);
-  }
+  if (!answer.ok()) return refuse_greeting(id, *connection, who.node, answer.status());
   codec_.encode(*answer, transport_.output(id));
   if (who.channel == PeerChannel::kIdentify) return end(id);
 
@@ -160,11 +175,13 @@ void PeerDoor::answer_hello(ConnectionId id, const Who& who, const Result<PeerWe
   }
 }
 
-bool PeerDoor::on_join(ConnectionId id, Connection& connection, const JoinRequest& request) {
+bool PeerDoor::on_join(ConnectionId id, Connection& connection, JoinRequest request) {
   if (faults_.drops(request.node)) {
     connection.state = Silenced{clock_.now() + kGreetWithin};
     return true;
   }
+  request.proved = connection.proved;
+  request.from = connection.from;
   connection.state = Joining{clock_.now() + kJoinWithin};
   reception_.on_join(request, [this, alive = std::weak_ptr<bool>(alive_), id](const JoinAnswer& answer) {
     if (!alive.expired()) answer_join(id, answer);
@@ -256,6 +273,24 @@ std::vector<std::pair<ConnectionId, PeerDoor::Who>> PeerDoor::welcomed_of(NodeId
   return found;
 }
 
+void PeerDoor::check_proofs() {
+  std::vector<ConnectionId> unproven;
+  for (auto& [id, connection] : connections_) {
+    const auto* judged = std::get_if<Judged>(&connection.state);
+    const auto* welcomed = std::get_if<Welcomed>(&connection.state);
+    if (judged == nullptr && welcomed == nullptr) continue;
+    if (guard_.still_proves((judged != nullptr ? judged->who : welcomed->who).node, connection.proved))
+      continue;
+    if (connection.proved.encrypted || judged != nullptr) {
+      unproven.push_back(id);
+    } else if (!connection.plain_until) {
+      connection.plain_until = clock_.now() + kPlainHeardFor;
+    }
+  }
+  // The node dials again, and the answer to that greeting tells it why.
+  for (const ConnectionId id : unproven) end(id);
+}
+
 void PeerDoor::close_all() {
   for (const auto& [id, connection] : connections_) transport_.close(id);
   connections_.clear();
@@ -296,7 +331,8 @@ void PeerDoor::on_tick(Time now) {
   };
   std::vector<ConnectionId> due;
   for (const auto& [id, connection] : connections_) {
-    if (std::visit(IsDue{now}, connection.state)) due.push_back(id);
+    if (std::visit(IsDue{now}, connection.state) || now >= connection.plain_until.value_or(Time::max()))
+      due.push_back(id);
   }
   for (const ConnectionId id : due) end(id);
 }

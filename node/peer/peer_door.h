@@ -8,6 +8,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <unordered_map>
 #include <utility>
@@ -19,6 +20,7 @@
 #include "base/transport.h"
 #include "gossip/greeting.h"
 #include "node/peer/peer_faults.h"
+#include "node/peer/peer_guard.h"
 #include "node/peer/refusal_log.h"
 #include "wire/peer/peer_codec.h"
 #include "wire/peer/peer_message.h"
@@ -47,12 +49,14 @@ class PeerDoor final : public ListenerHandler {
   };
 
   PeerDoor(Transport& transport, const Clock& clock, Log& log, const PeerFaults& faults,
-           PeerReception& reception);
+           PeerReception& reception, const PeerGuard& guard = PeerGuard::none());
 
   // Ends the connections of every other life of the node.
   void keep_only(NodeId node, Boot boot);
   // All of that node; it is told why.
   void refuse(NodeId node, const Status& why);
+  // Call after a ring was adopted. Ends the connections that no longer prove their node.
+  void check_proofs();
   // Ends all connections, those whose greeting is still being judged too.
   void close_all();
   void on_tick(Time now);  // ends connections that never greet
@@ -90,6 +94,8 @@ class PeerDoor final : public ListenerHandler {
   struct Connection {
     Address from;
     std::variant<Ungreeted, Judged, Joining, Silenced, Welcomed> state;
+    VerifiedIdentity proved = {};
+    std::optional<Time> plain_until = {};  // It was accepted before the cluster enabled TLS.
   };
 
   Connection* find(ConnectionId id);
@@ -97,13 +103,14 @@ class PeerDoor final : public ListenerHandler {
   bool on_frame(ConnectionId id, Connection& connection, const Frame& frame);
   bool on_greeting(ConnectionId id, Connection& connection, const Frame& frame);
   bool on_hello(ConnectionId id, Connection& connection, const PeerHello& hello);
-  bool on_join(ConnectionId id, Connection& connection, const JoinRequest& request);
+  bool on_join(ConnectionId id, Connection& connection, JoinRequest request);
   bool on_message(ConnectionId id, Connection& connection, const Frame& frame);
   Status take_part(Welcomed& welcomed, std::string_view values);
   Status check(const Who& who, const PeerMessage& message) const;
 
   bool make_room(const Who& who);
   std::vector<std::pair<ConnectionId, Who>> welcomed_of(NodeId node) const;
+  void refuse_greeting(ConnectionId id, const Connection& connection, NodeId node, const Status& why);
   void answer_hello(ConnectionId id, const Who& who, const Result<PeerWelcome>& answer);
   void answer_join(ConnectionId id, const JoinAnswer& answer);
   void refuse(ConnectionId id, const Connection& connection, const Status& why);
@@ -114,6 +121,7 @@ class PeerDoor final : public ListenerHandler {
   Log& log_;
   const PeerFaults& faults_;
   PeerReception& reception_;
+  const PeerGuard& guard_;
   RefusalLog refusals_{log_, "node"};
   PeerCodec codec_;
 

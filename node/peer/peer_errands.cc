@@ -12,6 +12,8 @@ namespace {
 void answer_failed(PeerErrands::Question& question, const Status& why) {
   if (auto* identify = std::get_if<PeerErrands::Identify>(&question)) {
     identify->done(why);
+  } else if (auto* handshake = std::get_if<PeerErrands::Handshake>(&question)) {
+    handshake->done(why);
   } else {
     std::get<PeerErrands::Join>(question).done(JoinAnswer{why, {}, {}});
   }
@@ -19,13 +21,26 @@ void answer_failed(PeerErrands::Question& question, const Status& why) {
 
 }  // namespace
 
-PeerErrands::PeerErrands(Transport& transport, const PeerFaults& faults, PeerCodec& codec)
-    : transport_(transport), faults_(faults), codec_(codec) {}
+PeerErrands::PeerErrands(Transport& transport, const PeerFaults& faults, PeerCodec& codec,
+                         const PeerGuard& guard)
+    : transport_(transport), faults_(faults), codec_(codec), guard_(guard) {}
+
+bool PeerErrands::needs_tls(const Question& question) const {
+  if (const auto* identify = std::get_if<Identify>(&question))
+    return guard_.demands_proof() || identify->encrypted || !identify->key.empty();
+  return std::holds_alternative<Handshake>(question) || guard_.joins_by_tls();
+}
+
+Status PeerErrands::check_prover(const Errand& errand, const PeerWelcome& welcome) const {
+  const std::string& key = std::get<Identify>(errand.question).key;
+  if (key.empty()) return guard_.check_answer(welcome.node, errand.proved);
+  return errand.proved.name == key ? Status() : unavailable("the node that answers has another key");
+}
 
 void PeerErrands::ask(const Address& address, Question question, Time now, Duration patience) {
   const auto* identify = std::get_if<Identify>(&question);
   const bool dropped = identify != nullptr && faults_.drops(identify->hello.to);
-  errands_.push_back({dropped ? 0 : transport_.connect(address, {}),
+  errands_.push_back({dropped ? 0 : transport_.connect(address, {.encrypted = needs_tls(question)}),
                       address,
                       now + patience,
                       patience,
@@ -50,16 +65,21 @@ PeerErrands::Errand PeerErrands::take(Errands::iterator errand) {
   return taken;
 }
 
-void PeerErrands::on_connected(ConnectionId connection, Time now) {
+void PeerErrands::on_connected(ConnectionId connection, const VerifiedIdentity& proved, Time now) {
   const auto errand = find(connection);
   if (errand == errands_.end()) return;
   errand->by = now + errand->patience;
-  std::string& out = transport_.output(connection);
-  if (const auto* identify = std::get_if<Identify>(&errand->question)) {
-    codec_.encode(identify->hello, out);
-  } else {
-    codec_.encode(std::get<Join>(errand->question).request, out);
-  }
+  errand->proved = proved;
+  if (const auto* identify = std::get_if<Identify>(&errand->question))
+    return codec_.encode(identify->hello, transport_.output(connection));
+  if (std::holds_alternative<Handshake>(errand->question))
+    return std::get<Handshake>(take(errand).question).done(proved);
+  const Status seed = guard_.check_seed(proved);
+  if (seed.ok())
+    return codec_.encode(std::get<Join>(errand->question).request, transport_.output(connection));
+  if (seed.code() == StatusCode::kUnavailable) return fail(connection, seed);
+  Errand refused = take(errand);
+  answer_failed(refused.question, seed);
 }
 
 size_t PeerErrands::on_bytes(ConnectionId connection, std::string_view available) {
@@ -86,8 +106,13 @@ void PeerErrands::on_frame(Errand& errand, const Frame& frame) {
   if (std::holds_alternative<Identify>(errand.question)) {
     Result<PeerWelcome> welcome = codec_.decode_welcome(frame);
     if (welcome.ok() && faults_.drops(welcome->node)) return;  // silence, until its time is over
+    if (const Status why = welcome.ok() ? check_prover(errand, *welcome) : Status(); !why.ok())
+      return fail(connection, why);
     Errand done = take(find(connection));
-    return std::get<Identify>(done.question).done(std::move(welcome));
+    const Identify& question = std::get<Identify>(done.question);
+    const NodeId refuser = welcome.ok() ? NodeId() : guard_.proven_node(done.proved);
+    if (refuser && question.refused_by) question.refused_by(refuser);
+    return question.done(std::move(welcome));
   }
   if (frame.type == FrameType::kPeerValues) {
     const Status taken = take_part(errand, frame);

@@ -17,14 +17,15 @@ constexpr size_t kMuch = size_t{4} << 20;
 }  // namespace
 
 PeerLinks::PeerLinks(Transport& transport, const Clock& clock, Random& random, Log& log,
-                     const PeerFaults& faults, Callbacks callbacks)
+                     const PeerFaults& faults, Callbacks callbacks, const PeerGuard& guard)
     : transport_(transport),
       clock_(clock),
       random_(random),
       log_(log),
       faults_(faults),
       callbacks_(std::move(callbacks)),
-      errands_(transport, faults, codec_) {}
+      guard_(guard),
+      errands_(transport, faults, codec_, guard) {}
 
 PeerLink* PeerLinks::find(const LinkName& name) {
   const auto peer = peers_.find(name.node);
@@ -54,6 +55,21 @@ void PeerLinks::forget(NodeId node) {
   if (peer == peers_.end()) return;
   for (PeerLink& link : peer->second.links) hang_up(link);
   peers_.erase(peer);
+}
+
+void PeerLinks::check_proofs() {
+  if (!guard_.demands_proof()) return;
+  for (auto& [node, peer] : peers_) {
+    for (const PeerChannel channel : kChannels) {
+      PeerLink& link = peer.link(channel);
+      const VerifiedIdentity& proved = peer.proof(channel);
+      if (link.connection() == 0 || (link.is_up() ? guard_.still_proves(node, proved) : proved.encrypted))
+        continue;
+      hang_up(link);
+      link.on_lost(clock_.now());
+      dial({node, channel});
+    }
+  }
 }
 
 void PeerLinks::greet(NodeId node) {
@@ -111,7 +127,8 @@ void PeerLinks::dial(const LinkName& name) {
   ++statistics_.dials;
   ConnectionId connection = 0;
   if (!faults_.drops(name.node)) {
-    connection = transport_.connect(peer.address, {});
+    peer.proof(name.channel) = {.encrypted = guard_.demands_proof() || told_to_use_tls_};
+    connection = transport_.connect(peer.address, peer.proof(name.channel));
     by_connection_.emplace(connection, name);
   }
   peer.link(name.channel).on_dialed(connection, clock_.now());
@@ -125,13 +142,16 @@ void PeerLinks::hang_up(PeerLink& link) {
   transport_.close(connection);
 }
 
-void PeerLinks::on_connected(ConnectionId connection, const VerifiedIdentity&) {
-  if (errands_.owns(connection)) return errands_.on_connected(connection, clock_.now());
+void PeerLinks::on_connected(ConnectionId connection, const VerifiedIdentity& proved) {
+  if (errands_.owns(connection)) return errands_.on_connected(connection, proved, clock_.now());
   const auto found = by_connection_.find(connection);
   if (found == by_connection_.end()) return;
   const LinkName name = found->second;
   find(name)->on_connected(clock_.now());
+  peers_.at(name.node).proof(name.channel) = proved;
   if (faults_.drops(name.node)) return;
+  // The greeting is no secret, so it goes to an unproven node too. It keeps a wiped member from founding a
+  // second cluster.
   PeerHello hello = callbacks_.hello();
   hello.to = name.node;
   hello.to_name = callbacks_.member_name_of(name.node);
@@ -145,6 +165,11 @@ size_t PeerLinks::on_bytes(ConnectionId connection, std::string_view available) 
   if (found == by_connection_.end()) return available.size();
   const LinkName name = found->second;
   if (faults_.drops(name.node)) return available.size();
+  if (const Status why = guard_.check_answer(name.node, peers_.at(name.node).proof(name.channel));
+      !why.ok()) {
+    fail(name, unavailable(cat(peers_.at(name.node).address, ": ", why.message())));
+    return available.size();
+  }
 
   const auto frame = read_frame(available, kUnauthenticatedFrameBytesMax);
   if (frame.ok() && !frame->has_value()) return 0;
@@ -193,6 +218,12 @@ void PeerLinks::on_welcome(const LinkName& name, PeerWelcome welcome) {
 
 void PeerLinks::on_refused(const LinkName& name, const Status& why) {
   ++statistics_.refusals;
+  // This is not reported as a failure, or a starting node would serve before any member has judged it.
+  if (guard_.is_told_to_use_tls(why) && !peers_.at(name.node).proof(name.channel).encrypted) {
+    told_to_use_tls_ = true;
+    hang_up(*find(name));
+    return dial(name);
+  }
   const ConnectionId connection = find(name)->connection();
   callbacks_.on_refused(name.node, why);
   const PeerLink* link = find(name);
@@ -262,11 +293,35 @@ void PeerLinks::on_link_due(const LinkName& name, Time now) {
 // ---- questions to an address
 
 void PeerLinks::identify(const Address& address, NodeId to, Duration timeout,
-                         std::function<void(Result<PeerWelcome>)> done) {
-  PeerHello hello = callbacks_.hello();
-  hello.to = to;
-  hello.channel = PeerChannel::kIdentify;
-  errands_.ask(address, PeerErrands::Identify{std::move(hello), std::move(done)}, clock_.now(), timeout);
+                         std::function<void(Result<PeerWelcome>)> done, const std::string& joiner_key) {
+  ask_identity(address, {.hello = {.to = to}, .done = std::move(done), .key = joiner_key}, timeout);
+}
+
+void PeerLinks::identify_seed(const Address& address, Duration timeout,
+                              std::function<void(NodeId)> refused_by,
+                              std::function<void(Result<PeerWelcome>)> done) {
+  ask_identity(address, {.hello = {}, .done = std::move(done), .refused_by = std::move(refused_by)}, timeout);
+}
+
+// Of the question's greeting, only `to` is set. A question that is refused for being plain is asked again.
+void PeerLinks::ask_identity(const Address& address, const PeerErrands::Identify& question,
+                             Duration timeout) {
+  PeerErrands::Identify asked = question;
+  asked.hello = callbacks_.hello();
+  asked.hello.to = question.hello.to;
+  asked.hello.channel = PeerChannel::kIdentify;
+  asked.encrypted = told_to_use_tls_;
+  asked.done = [this, address, question, timeout, was_told = told_to_use_tls_](Result<PeerWelcome> welcome) {
+    if (was_told || !guard_.is_told_to_use_tls(welcome.status())) return question.done(std::move(welcome));
+    told_to_use_tls_ = true;
+    ask_identity(address, question, timeout);
+  };
+  errands_.ask(address, std::move(asked), clock_.now(), timeout);
+}
+
+void PeerLinks::shake_hands(const Address& address, Duration timeout,
+                            std::function<void(Result<VerifiedIdentity>)> done) {
+  errands_.ask(address, PeerErrands::Handshake{std::move(done)}, clock_.now(), timeout);
 }
 
 void PeerLinks::join(const Address& address, const JoinRequest& request, Duration timeout,

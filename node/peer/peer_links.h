@@ -52,7 +52,7 @@ class PeerLinks final : public TransportHandler {
   };
 
   PeerLinks(Transport& transport, const Clock& clock, Random& random, Log& log, const PeerFaults& faults,
-            Callbacks callbacks);
+            Callbacks callbacks, const PeerGuard& guard = PeerGuard::none());
   PeerLinks(const PeerLinks&) = delete;
   PeerLinks& operator=(const PeerLinks&) = delete;
 
@@ -60,6 +60,10 @@ class PeerLinks final : public TransportHandler {
   void set_address(NodeId node, const Address& address);
   Address address_of(NodeId node) const;  // empty: none is known
   void forget(NodeId node);
+
+  // Call after a ring was adopted. A link that no longer proves its node is dialed anew, and what is sent
+  // meanwhile waits for the new connection.
+  void check_proofs();
 
   // Dials both links of the node now if it can, whether or not there is something to send.
   void greet(NodeId node);
@@ -72,8 +76,16 @@ class PeerLinks final : public TransportHandler {
   bool is_reachable(NodeId node) const;  // not known to be unreachable
 
   // Who is there? UNAVAILABLE: the connection, or then the answer, takes longer than the time.
+  // With TLS, only a member's answer counts, or that of a joiner which proves `joiner_key`.
   void identify(const Address& address, NodeId to, Duration timeout,
-                std::function<void(Result<PeerWelcome>)> done);
+                std::function<void(Result<PeerWelcome>)> done, const std::string& joiner_key = {});
+  // The same for whoever is at that address. If a proven member refuses, `refused_by` is called before
+  // `done`.
+  void identify_seed(const Address& address, Duration timeout, std::function<void(NodeId)> refused_by,
+                     std::function<void(Result<PeerWelcome>)> done);
+  // Makes a TLS handshake in any mode, and says nothing.
+  void shake_hands(const Address& address, Duration timeout,
+                   std::function<void(Result<VerifiedIdentity>)> done);
   // To one of the addresses; UNAVAILABLE in the answer's status when nobody answers there in time.
   void join(const Address& address, const JoinRequest& request, Duration timeout,
             std::function<void(JoinAnswer)> done);
@@ -86,7 +98,7 @@ class PeerLinks final : public TransportHandler {
   const Statistics& statistics() const { return statistics_; }
 
   void on_accepted(ConnectionId, ListenerId, const Remote&) override {}
-  void on_connected(ConnectionId connection, const VerifiedIdentity&) override;
+  void on_connected(ConnectionId connection, const VerifiedIdentity& proved) override;
   size_t on_bytes(ConnectionId connection, std::string_view available) override;
   void on_closed(ConnectionId connection, const Status& why) override;
 
@@ -96,7 +108,10 @@ class PeerLinks final : public TransportHandler {
   struct Peer {
     Address address;
     std::array<PeerLink, kChannels.size()> links;  // by channel
+    // What each link's connection has proved. While it is being dialed, only `encrypted` is set.
+    std::array<VerifiedIdentity, kChannels.size()> proofs;
 
+    VerifiedIdentity& proof(PeerChannel channel) { return proofs[static_cast<size_t>(channel)]; }
     PeerLink& link(PeerChannel channel) { return links[static_cast<size_t>(channel)]; }
     const PeerLink& link(PeerChannel channel) const { return links[static_cast<size_t>(channel)]; }
   };
@@ -114,6 +129,7 @@ class PeerLinks final : public TransportHandler {
   void watch(const PeerLink& link) { due_at_ = std::min(due_at_, link.due_at()); }
   void on_link_due(const LinkName& name, Time now);
   void count_held_bytes();
+  void ask_identity(const Address& address, const PeerErrands::Identify& question, Duration timeout);
 
   Transport& transport_;
   const Clock& clock_;
@@ -121,11 +137,15 @@ class PeerLinks final : public TransportHandler {
   Log& log_;
   const PeerFaults& faults_;
   const Callbacks callbacks_;
+  const PeerGuard& guard_;
   PeerCodec codec_;
   PeerErrands errands_;
 
   std::map<NodeId, Peer> peers_;  // in order, so that a simulation repeats itself
   std::unordered_map<ConnectionId, LinkName> by_connection_;
+  // The cluster has enabled TLS in a ring that this node may have missed. If the others don't know its
+  // present address, it gets that ring only by dialing them with TLS.
+  bool told_to_use_tls_ = false;
   size_t held_bytes_ = 0;      // by all links; counted at each tick, between them only added to
   Time due_at_ = Time::max();  // no link is due sooner
   Statistics statistics_;

@@ -13,7 +13,8 @@ COPY packaging/container/start-node /usr/local/bin/
 
 USER 7400:7400
 VOLUME /var/lib/ringkv
-EXPOSE 7400 7401 7403
+EXPOSE 7400 7401 7402 7403
 # kvctl asks 127.0.0.1:7401. Set RINGKV_NODE if the node listens elsewhere.
+# With TLS, override the check: --health-cmd 'kvctl --data /var/lib/ringkv/data health'
 HEALTHCHECK --interval=10s --timeout=10s --start-period=60s CMD ["kvctl", "health"]
 ENTRYPOINT ["start-node"]

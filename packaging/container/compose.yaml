@@ -1,4 +1,5 @@
-# Three ringkv nodes on one machine. In the root of the checkout:
+# Three ringkv nodes on one machine, without TLS, for experiments. compose.tls.yaml has the same nodes with TLS and tokens.
+# In the root of the checkout:
 #   tools/package && docker compose -f packaging/container/compose.yaml up --build --detach
 
 x-node: &node
@@ -12,8 +13,9 @@ x-node: &node
 x-cluster: &cluster
   RINGKV_BOOTSTRAP_EXPECT: "3"
   RINGKV_JOIN: n1:7400,n2:7400,n3:7400
+  RINGKV_RESP: 0.0.0.0:7402
   RINGKV_HTTP: 0.0.0.0:7403
-  # ringkv has no TLS and no authentication, so the ports below are published only on loopback.
+  # Whoever reaches these nodes may do everything, so the ports below are published only on loopback.
   RINGKV_INSECURE_NETWORK: "true"
 
 services:
@@ -23,7 +25,7 @@ services:
     environment:
       <<: *cluster
       RINGKV_NAME: n1
-    ports: ["127.0.0.1:7401:7401", "127.0.0.1:7403:7403"]
+    ports: ["127.0.0.1:7401:7401", "127.0.0.1:7402:7402", "127.0.0.1:7403:7403"]
     volumes: ["n1:/var/lib/ringkv"]
   n2:
     <<: *node
@@ -31,7 +33,7 @@ services:
     environment:
       <<: *cluster
       RINGKV_NAME: n2
-    ports: ["127.0.0.1:7411:7401", "127.0.0.1:7413:7403"]
+    ports: ["127.0.0.1:7411:7401", "127.0.0.1:7412:7402", "127.0.0.1:7413:7403"]
     volumes: ["n2:/var/lib/ringkv"]
   n3:
     <<: *node
@@ -39,7 +41,7 @@ services:
     environment:
       <<: *cluster
       RINGKV_NAME: n3
-    ports: ["127.0.0.1:7421:7401", "127.0.0.1:7423:7403"]
+    ports: ["127.0.0.1:7421:7401", "127.0.0.1:7422:7402", "127.0.0.1:7423:7403"]
     volumes: ["n3:/var/lib/ringkv"]
 
 volumes:

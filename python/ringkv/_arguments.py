@@ -2,6 +2,7 @@
 from __future__ import annotations
 
 import operator
+import os
 from collections.abc import Iterable
 from ctypes import c_char_p, c_double, c_int, c_uint32
 from datetime import timedelta
@@ -11,6 +12,7 @@ from ._library import SIGNATURES, Handle, lib
 
 Bytes = Union[bytes, bytearray, memoryview]
 Key = Union[str, Bytes]
+Path = Union[str, bytes, "os.PathLike[str]", "os.PathLike[bytes]"]
 Duration = Union[float, timedelta]  # a number counts seconds
 # The names are in the order of their constants in ringkv/c.h.
 Durability = Literal["synced", "buffered"]
@@ -18,7 +20,8 @@ Placer = Literal["balanced", "hashed"]
 
 _CHOICES = {"durability": get_args(Durability), "placer": get_args(Placer)}
 _DURATIONS = {"timeout", "ttl", "connect_timeout", "join_timeout", "bootstrap_timeout", "bootstrap_wait",
-              "round_interval", "scrub_interval", "drop_grace", "auto_remove_after"}
+              "round_interval", "scrub_interval", "drop_grace", "auto_remove_after", "tls_lifetime"}
+_PATHS = {"tls_cert", "tls_key", "tls_ca", "audit_file", "credentials_file", "data_directory"}
 _DURATION_SECONDS_MAX = 100 * 366 * 24 * 3600
 
 
@@ -42,19 +45,23 @@ def without_nul(name: str, string: bytes) -> bytes:
     return string
 
 
-def _text_of(name: str, value: object) -> bytes:
+def string_of(name: str, value: object) -> bytes:
     if not isinstance(value, str):
         raise _wrong_type(name, "str", value)
     return without_nul(name, value.encode())
 
 
-def _unsigned_of(name: str, value: Any, bits: int) -> int:
+def _integer_of(name: str, value: Any, least: int, most: int) -> int:
     if isinstance(value, bool) or not hasattr(value, "__index__"):
         raise _wrong_type(name, "int", value)
     number = operator.index(value)
-    if not 0 <= number < 1 << bits:
-        raise ValueError(f"{name} must be between 0 and {(1 << bits) - 1}, not {number}")
+    if not least <= number <= most:
+        raise ValueError(f"{name} must be between {least} and {most}, not {number}")
     return number
+
+
+def signed_of(name: str, value: object) -> int:
+    return _integer_of(name, value, -2**63, 2**63 - 1)
 
 
 def _number_of(name: str, value: object, expected: str = "a number") -> float:
@@ -63,7 +70,7 @@ def _number_of(name: str, value: object, expected: str = "a number") -> float:
     return value
 
 
-def _milliseconds_of(name: str, value: object) -> int:
+def milliseconds_of(name: str, value: object) -> int:
     seconds = value.total_seconds() if isinstance(value, timedelta) else _number_of(name, value, "seconds or timedelta")
     if not 0 <= seconds <= _DURATION_SECONDS_MAX:
         raise ValueError(f"{name} must be between 0 seconds and 100 years, not {value}")
@@ -73,20 +80,24 @@ def _milliseconds_of(name: str, value: object) -> int:
 
 def _option_of(name: str, value: object, c_type: type) -> object:
     if name in _DURATIONS:
-        return _milliseconds_of(name, value)
+        return milliseconds_of(name, value)
+    if name in _PATHS:
+        if not isinstance(value, (str, bytes, os.PathLike)):
+            raise _wrong_type(name, "a path", value)
+        return without_nul(name, os.fsencode(value))
     if name in _CHOICES:
         if value not in _CHOICES[name]:
             raise ValueError(f"{name} must be {' or '.join(map(repr, _CHOICES[name]))}, not {value!r}")
         return _CHOICES[name].index(value)
     if c_type is c_char_p:
-        return _text_of(name, value)
+        return string_of(name, value)
     if c_type is c_double:
         return float(_number_of(name, value))
     if c_type is c_int:
         if value not in (True, False):
             raise _wrong_type(name, "bool", value)
         return bool(value)
-    return _unsigned_of(name, value, 32 if c_type is c_uint32 else 64)
+    return _integer_of(name, value, 0, 2**32 - 1 if c_type is c_uint32 else 2**64 - 1)
 
 
 def options_of(kind: str, **values: object) -> Handle:
@@ -107,8 +118,12 @@ def options_of(kind: str, **values: object) -> Handle:
     return options
 
 
+def strings_of(name: str, strings: str | Iterable[str]) -> list[bytes]:
+    """A single string may list several, with commas between them, as the programs' flags do."""
+    if isinstance(strings, str):
+        strings = [string.strip() for string in strings.split(",") if string.strip()]
+    return [string_of(name, string) for string in strings]
+
+
 def addresses_of(name: str, addresses: str | Iterable[str]) -> list[bytes]:
-    """A single string may list several addresses, with commas between them, as the programs' flags do."""
-    if isinstance(addresses, str):
-        addresses = [address.strip() for address in addresses.split(",") if address.strip()]
-    return [_text_of(f"an address in {name}", address) for address in addresses]
+    return strings_of(f"an address in {name}", addresses)

@@ -5,7 +5,7 @@ import ctypes
 import os
 import sys
 from collections.abc import Callable
-from ctypes import c_char_p, c_double, c_int, c_size_t, c_uint32, c_uint64, c_void_p
+from ctypes import c_char_p, c_double, c_int, c_int64, c_size_t, c_uint32, c_uint64, c_void_p
 from pathlib import Path
 from typing import Any
 
@@ -22,23 +22,26 @@ _OUTPUTS = (c_void_p, c_void_p)  # the result and the error
 # The setters of each kind of options, by the type of their value.
 _SETTERS: dict[str, dict[type, str]] = {
     "options": {
-        c_int: "set_bootstrap set_plan_only set_placer set_durability set_wait_for_disk_space set_log_severity",
+        c_int: "set_bootstrap set_plan_only set_placer set_durability set_wait_for_disk_space set_log_severity "
+               "set_tls set_require_tls set_audit_data set_resp_cross_key",
         c_uint32: "set_bootstrap_expect set_replicas set_partitions",
         c_uint64: "set_bootstrap_timeout set_bootstrap_wait set_join_timeout set_memory_bytes set_disk_reserve_bytes "
-                  "set_hint_budget_bytes set_round_interval set_scrub_interval set_drop_grace set_auto_remove_after",
+                  "set_hint_budget_bytes set_round_interval set_scrub_interval set_drop_grace set_auto_remove_after "
+                  "set_tls_lifetime",
         c_double: "set_weight",
         c_char_p: "add_join set_name set_rack set_peer_address set_client_address set_advertised_peer_address "
-                  "set_advertised_client_address set_http_address add_http_host",
-        c_void_p: "set_log_queue",
+                  "set_advertised_client_address set_http_address add_http_host set_join_token add_tls_san "
+                  "set_tls_cert set_tls_key set_tls_ca set_tls_domain set_audit_file set_resp_address",
+        c_void_p: "set_log_queue set_audit_queue",
     },
     "client_options": {
         c_int: "set_route",
         c_uint32: "set_requests_max set_connections set_pipeline_depth",
         c_uint64: "set_connect_timeout",
-        c_char_p: "add_node",
+        c_char_p: "add_node set_credentials_file set_ca_pem set_token set_data_directory",
     },
     "request_options": {
-        c_int: "set_durability set_primary set_read_first set_keys_only",
+        c_int: "set_durability set_primary set_read_first set_keys_only set_keep_going",
         c_uint32: "set_r set_w set_page_size",
         c_uint64: "set_timeout set_ttl",
         c_char_p: "set_bucket set_operation_id",
@@ -50,9 +53,10 @@ _SETTERS: dict[str, dict[type, str]] = {
 SIGNATURES: dict[str, tuple[Any, ...]] = {
     **{f"{kind}_{name}": (c_int, c_void_p, value)
        for kind, setters in _SETTERS.items() for value, names in setters.items() for name in names.split()},
-    **{f"{kind}_create": (c_void_p,) for kind in (*_SETTERS, "batch", "log_queue")},
+    **{f"{kind}_create": (c_void_p,) for kind in (*_SETTERS, "batch", "log_queue", "operations")},
     **{f"{kind}_free": (None, c_void_p)
-       for kind in (*_SETTERS, "batch", "log_queue", "error", "store", "entry", "receipt", "results", "scan")},
+       for kind in (*_SETTERS, "batch", "log_queue", "error", "store", "entry", "receipt", "results", "scan",
+                    "token", "operations", "update_result")},
     "version": (c_char_p,),
     "error_code": (c_int, c_void_p),
     "error_outcome": (c_int, c_void_p),
@@ -70,6 +74,7 @@ SIGNATURES: dict[str, tuple[Any, ...]] = {
     "store_peer_address": (c_char_p, c_void_p),
     "store_client_address": (c_char_p, c_void_p),
     "store_http_address": (c_char_p, c_void_p),
+    "store_resp_address": (c_char_p, c_void_p),
     "get": (c_int, *_REQUEST, *_BYTES, *_OUTPUTS),
     "exists": (c_int, *_REQUEST, *_BYTES, *_OUTPUTS),
     "entry_key": (c_void_p, c_void_p, c_void_p),
@@ -78,6 +83,10 @@ SIGNATURES: dict[str, tuple[Any, ...]] = {
     "entry_context": (c_void_p, c_void_p, c_void_p),
     "entry_expires_at_ms": (c_uint64, c_void_p),
     "entry_unconfirmed": (c_int, c_void_p),
+    "entry_type": (c_int, c_void_p),
+    "entry_item_count": (c_size_t, c_void_p),
+    "entry_item_name": (c_void_p, c_void_p, c_size_t, c_void_p),
+    "entry_item_value": (c_void_p, c_void_p, c_size_t, c_void_p),
     "put": (c_int, *_REQUEST, *_BYTES, *_BYTES, *_OUTPUTS),
     "delete": (c_int, *_REQUEST, *_BYTES, *_OUTPUTS),
     "receipt_context": (c_void_p, c_void_p, c_void_p),
@@ -89,6 +98,20 @@ SIGNATURES: dict[str, tuple[Any, ...]] = {
     "modification_put": (c_int, c_void_p, *_BYTES),
     "modification_delete": (c_int, c_void_p),
     "modification_keep": (c_int, c_void_p),
+    "operations_add": (c_int, c_void_p, c_int),
+    "operations_set_value": (c_int, c_void_p, *_BYTES),
+    "operations_add_item": (c_int, c_void_p, *_BYTES, *_BYTES),
+    "operations_set_amount": (c_int, c_void_p, c_int64),
+    "operations_set_expiry": (c_int, c_void_p, c_int, c_int64),
+    "operations_set_flags": (c_int, c_void_p, c_int),
+    "update": (c_int, *_REQUEST, *_BYTES, c_void_p, *_OUTPUTS),
+    "increment": (c_int, *_REQUEST, *_BYTES, c_int64, *_OUTPUTS),
+    "update_result_count": (c_size_t, c_void_p),
+    "update_result_number": (c_int64, c_void_p, c_size_t),
+    "update_result_fault": (c_int, c_void_p, c_size_t),
+    "update_result_entry": (c_void_p, c_void_p, c_size_t),
+    "update_result_written": (c_int, c_void_p),
+    "update_result_receipt": (c_void_p, c_void_p),
     "get_many": (c_int, *_REQUEST, c_size_t, c_void_p, c_void_p, *_OUTPUTS),
     "put_many": (c_int, *_REQUEST, c_void_p, *_OUTPUTS),
     "batch_put": (c_int, c_void_p, *_BYTES, *_BYTES, *_BYTES),
@@ -98,6 +121,13 @@ SIGNATURES: dict[str, tuple[Any, ...]] = {
     "results_receipt": (c_void_p, c_void_p, c_size_t),
     "scan": (c_int, *_REQUEST, *_BYTES, *_OUTPUTS),
     "scan_next": (c_int, c_void_p, *_OUTPUTS),
+    "reload_tls": (c_int, c_void_p, c_void_p),
+    "create_token": (c_int, c_void_p, c_char_p, c_size_t, c_void_p, c_uint64, *_OUTPUTS),
+    "revoke_token": (c_int, c_void_p, c_char_p, *_OUTPUTS),
+    "create_join_token": (c_int, c_void_p, c_uint64, *_OUTPUTS),
+    "token_text": (c_char_p, c_void_p),
+    "token_ca_pem": (c_char_p, c_void_p),
+    "token_credentials": (c_char_p, c_void_p),
     "wait_until_joined": (c_int, *_REQUEST, c_void_p),
     "wait_until_converged": (c_int, *_REQUEST, c_void_p),
     "wait_until_hints_drained": (c_int, *_REQUEST, c_void_p),

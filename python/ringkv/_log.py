@@ -1,4 +1,4 @@
-"""Forwards a peer's log to `logging`.
+"""Forwards a peer's log to `logging`, and its audit log to a function.
 
 The peer puts its lines into a bounded queue in the library, and a Python thread takes them out. The peer's own threads
 therefore never wait for the GIL or for a handler.
@@ -8,10 +8,12 @@ from __future__ import annotations
 import ctypes
 import logging
 import threading
+from collections.abc import Callable
 
 from ._library import Handle, lib, text_of
 
 _LEVELS = (logging.DEBUG, logging.INFO, logging.WARNING, logging.ERROR)  # by the severities of ringkv/c.h
+_AUDIT_MODULE = b"audit.entry"  # see ringkv_options_set_audit_queue
 _FLUSH_SECONDS_MAX = 1.0  # The thread that closes may hold a lock that a handler needs.
 
 _logger = logging.getLogger("ringkv")
@@ -19,12 +21,16 @@ _logger.addHandler(logging.NullHandler())
 
 
 class LogForwarder:
-    def __init__(self, options: Handle, peer: str) -> None:
+    def __init__(self, options: Handle, peer: str, *, log: bool, audit: Callable[[str], object] | None) -> None:
         """Makes a peer with these options log here. Each message begins with `peer`."""
         self._peer = peer
+        self._audit = audit
         self._queue = Handle.create("log_queue")
-        lib.ringkv_options_set_log_queue(options, self._queue)
-        lib.ringkv_options_set_log_severity(options, 0 if _logger.isEnabledFor(logging.DEBUG) else 1)
+        if log:
+            lib.ringkv_options_set_log_queue(options, self._queue)
+            lib.ringkv_options_set_log_severity(options, 0 if _logger.isEnabledFor(logging.DEBUG) else 1)
+        if audit is not None:
+            lib.ringkv_options_set_audit_queue(options, self._queue)
         self._thread = threading.Thread(target=self._forward, name="ringkv-log", daemon=True)
         self._thread.start()
 
@@ -39,5 +45,11 @@ class LogForwarder:
     def _forward(self) -> None:
         severity, module, message = ctypes.c_int(), ctypes.c_char_p(), ctypes.c_char_p()
         while lib.ringkv_log_queue_next(self._queue, *map(ctypes.byref, (severity, module, message))):
+            if self._audit is not None and module.value == _AUDIT_MODULE:
+                try:
+                    self._audit(text_of(message.value or b""))
+                except Exception:
+                    _logger.exception("%s: the audit function failed", self._peer)
+                continue
             logger = _logger.getChild(text_of(module.value or b"node"))
             logger.log(_LEVELS[severity.value], "%s: %s", self._peer, text_of(message.value or b""))

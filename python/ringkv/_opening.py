@@ -2,9 +2,9 @@
 from __future__ import annotations
 
 import os
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 
-from ._arguments import Durability, Duration, Placer, addresses_of, options_of, without_nul
+from ._arguments import Durability, Duration, Path, Placer, addresses_of, options_of, without_nul
 from ._interruptible import interruptible
 from ._library import Handle, call_for, lib
 from ._lifetime import Lifetime, opening
@@ -12,8 +12,9 @@ from ._log import LogForwarder
 from ._store import Store
 
 
-def _open_peer(directory: bytes, options: Handle, log_name: str | None) -> Store:
-    log = None if log_name is None else LogForwarder(options, log_name)
+def _open_peer(directory: bytes, options: Handle, name: str, wants_log: bool,
+               audit: Callable[[str], object] | None) -> Store:
+    log = LogForwarder(options, name, log=wants_log, audit=audit) if wants_log or audit is not None else None
     try:
         with opening(options):
             return Store(Lifetime(call_for("store", lib.ringkv_open, directory, options), log))
@@ -39,6 +40,8 @@ def open(directory: str | bytes | os.PathLike[str] | os.PathLike[bytes], *,
          advertised_client_address: str | None = None,
          http_address: str | None = None,
          http_hosts: str | Iterable[str] = (),
+         resp_address: str | None = None,
+         resp_cross_key: bool = False,
          join_timeout: Duration | None = None,
          plan_only: bool = False,
          bootstrap_expect: int | None = None,
@@ -53,16 +56,33 @@ def open(directory: str | bytes | os.PathLike[str] | os.PathLike[bytes], *,
          scrub_interval: Duration | None = None,
          drop_grace: Duration | None = None,
          auto_remove_after: Duration | None = None,
+         tls: bool = False,
+         join_token: str | None = None,
+         tls_san: str | Iterable[str] = (),
+         tls_lifetime: Duration | None = None,
+         tls_cert: Path | None = None,
+         tls_key: Path | None = None,
+         tls_ca: Path | None = None,
+         tls_domain: str | None = None,
+         require_tls: bool = False,
+         audit_file: Path | None = None,
+         audit_data: bool = False,
+         audit: Callable[[str], object] | None = None,
          log: bool = True) -> Store:
     """Starts a peer in this process, and waits until it serves.
 
     At its first start, a peer founds a cluster (`bootstrap`) or joins one through the peer addresses in `join`. It
     listens for other peers at `peer_address` and for clients at `client_address`. Both are HOST:PORT, and port 0 picks
-    a free one. With `http_address`, it also serves the REST API, metrics and the console. With `log`, its messages go
-    to the logger "ringkv".
+    a free one. With `http_address`, it also serves the REST API, metrics and the console. With `resp_address`, it
+    serves Redis clients. With `log`, its messages go to the logger "ringkv".
+
+    With `tls` and `bootstrap`, the new cluster requires TLS and tokens. Other peers then need a `join_token`. `audit`
+    is called with each line of the audit log, on a thread of its own.
 
     The other options are the fields of the same names in ringkv/options.h, and None keeps their defaults.
     """
+    if audit is not None and not callable(audit):
+        raise TypeError(f"audit must be a function, not {type(audit).__name__}")
     path = without_nul("the directory", os.fsencode(directory))
     options = options_of(
         "options", bootstrap=bootstrap, name=name, rack=rack, weight=weight, replicas=replicas, partitions=partitions,
@@ -72,27 +92,37 @@ def open(directory: str | bytes | os.PathLike[str] | os.PathLike[bytes], *,
         bootstrap_timeout=bootstrap_timeout, bootstrap_wait=bootstrap_wait, durability=durability,
         memory_bytes=memory_bytes, disk_reserve_bytes=disk_reserve_bytes, wait_for_disk_space=wait_for_disk_space,
         hint_budget_bytes=hint_budget_bytes, round_interval=round_interval, scrub_interval=scrub_interval,
-        drop_grace=drop_grace, auto_remove_after=auto_remove_after, http_address=http_address)
+        drop_grace=drop_grace, auto_remove_after=auto_remove_after, http_address=http_address, tls=tls,
+        join_token=join_token, tls_lifetime=tls_lifetime, tls_cert=tls_cert, tls_key=tls_key, tls_ca=tls_ca,
+        tls_domain=tls_domain, require_tls=require_tls, audit_file=audit_file, audit_data=audit_data,
+        resp_address=resp_address, resp_cross_key=resp_cross_key)
     for address in addresses_of("join", join):
         lib.ringkv_options_add_join(options, address)
     for host in addresses_of("http_hosts", http_hosts):
         lib.ringkv_options_add_http_host(options, host)
-    log_name = (name or os.fsdecode(path)) if log else None
+    for host in addresses_of("tls_san", tls_san):
+        lib.ringkv_options_add_tls_san(options, host)
     try:
-        return interruptible(lambda: _open_peer(path, options, log_name))
+        return interruptible(lambda: _open_peer(path, options, name or os.fsdecode(path), log, audit))
     finally:
         lib.ringkv_options_cancel(options)  # After Ctrl-C, the peer must not go on waiting in the background.
 
 
-def connect(nodes: str | Iterable[str], *, connect_timeout: Duration | None = None, connections: int | None = None,
-            requests_max: int | None = None, pipeline_depth: int | None = None, route: bool = True) -> Store:
+def connect(nodes: str | Iterable[str] = (), *, connect_timeout: Duration | None = None, connections: int | None = None,
+            requests_max: int | None = None, pipeline_depth: int | None = None, route: bool = True,
+            credentials_file: Path | None = None, ca_pem: str | None = None, token: str | None = None,
+            data_directory: Path | None = None) -> Store:
     """Connects to a cluster through the first of `nodes` that answers. Each is the HOST:PORT of a client port.
+
+    For a cluster with TLS, give a `credentials_file`, or `ca_pem` and `token`, or the `data_directory` of a node on
+    this machine. The file and the directory name nodes themselves.
 
     The client sends each request to an owner of its key. With route=False it talks only to `nodes`. The other options
     are the fields of the same names in ringkv/client.h, and None keeps their defaults.
     """
     options = options_of("client_options", connect_timeout=connect_timeout, connections=connections,
-                         requests_max=requests_max, pipeline_depth=pipeline_depth, route=route)
+                         requests_max=requests_max, pipeline_depth=pipeline_depth, route=route,
+                         credentials_file=credentials_file, ca_pem=ca_pem, token=token, data_directory=data_directory)
     for address in addresses_of("nodes", nodes):
         lib.ringkv_client_options_add_node(options, address)
     return Store(Lifetime(call_for("store", lib.ringkv_connect, options)))

@@ -3,15 +3,18 @@ from __future__ import annotations
 
 import ctypes
 import dataclasses
+import enum
 from collections.abc import Callable
 from datetime import datetime, timedelta, timezone
-from typing import TypeVar
+from typing import Literal, TypeVar, get_args
 
 from ._errors import Error
 from ._library import Handle, exception_of, lib, text_of
 
 T = TypeVar("T")
+ValueType = Literal["string", "hash", "set"]  # in the order of their constants in ringkv/c.h
 _EPOCH = datetime(1970, 1, 1, tzinfo=timezone.utc)
+_LATEST_MS = (datetime.max.replace(tzinfo=timezone.utc) - _EPOCH) // timedelta(milliseconds=1)
 
 
 @dataclasses.dataclass(frozen=True)
@@ -22,6 +25,9 @@ class GetResult:
     context: bytes  # a write with this context replaces exactly these values
     expires_at: datetime | None  # when the first of the values expires
     unconfirmed: bool  # too few owners answered to be sure that no later read returns an older value
+    type: ValueType = "string"  # A counter is a string. A hash or set has one value, which shows it as JSON.
+    fields: dict[bytes, bytes] = dataclasses.field(default_factory=dict)  # of a hash
+    members: frozenset[bytes] = frozenset()  # of a set
 
     @property
     def found(self) -> bool:
@@ -36,8 +42,11 @@ class ScanEntry:
     """One key of a scan."""
 
     key: bytes
-    values: list[bytes]  # empty with keys_only
+    values: list[bytes]  # empty with keys_only, as are fields and members
     expires_at: datetime | None
+    type: ValueType = "string"
+    fields: dict[bytes, bytes] = dataclasses.field(default_factory=dict)
+    members: frozenset[bytes] = frozenset()
 
 
 @dataclasses.dataclass(frozen=True)
@@ -49,13 +58,58 @@ class Receipt:
     acks: list[str]  # the names of the nodes that acknowledged the write
 
 
+class Fault(enum.Enum):
+    """Why an operation of an update changed nothing. The numbers are those of ringkv/c.h."""
+
+    WRONG_TYPE = 1
+    NOT_AN_INTEGER = 2
+    OVERFLOW = 3
+    TOO_LARGE = 4
+    INVALID_EXPIRY = 5
+    LAST_WRITER_WINS = 6
+
+
+@dataclasses.dataclass(frozen=True)
+class Value:
+    """What a key held at one step of an update."""
+
+    string: bytes  # empty for a hash or set
+    expires_at: datetime | None
+    type: ValueType
+    fields: dict[bytes, bytes]
+    members: frozenset[bytes]
+
+
+@dataclasses.dataclass(frozen=True)
+class OperationResult:
+    """The result of one operation of an update."""
+
+    number: int  # Each method of Operation says what it means.
+    value: Value | None  # for Operation.read and with get=True, if the key existed
+    fault: Fault | None  # only with keep_going
+
+
+@dataclasses.dataclass(frozen=True)
+class UpdateResult:
+    """What an update did."""
+
+    results: list[OperationResult]  # one for each operation
+    written: bool  # false if the operations changed nothing
+    receipt: Receipt
+
+    @property
+    def numbers(self) -> list[int]:
+        return [result.number for result in self.results]
+
+
 def _copy(accessor: Callable[..., int], *arguments: object) -> bytes:
     size = ctypes.c_size_t()
     return ctypes.string_at(accessor(*arguments, ctypes.byref(size)), size.value)
 
 
 def _expiry_of(entry: Handle | int) -> datetime | None:
-    milliseconds = lib.ringkv_entry_expires_at_ms(entry)
+    # An update can set an expiry beyond the year 9999, which a datetime cannot hold.
+    milliseconds = min(lib.ringkv_entry_expires_at_ms(entry), _LATEST_MS)
     return _EPOCH + timedelta(milliseconds=milliseconds) if milliseconds else None
 
 
@@ -63,19 +117,42 @@ def values_of(entry: Handle | int) -> list[bytes]:
     return [_copy(lib.ringkv_entry_value, entry, index) for index in range(lib.ringkv_entry_value_count(entry))]
 
 
+def _contents_of(entry: Handle | int) -> tuple[ValueType, dict[bytes, bytes], frozenset[bytes]]:
+    """Returns the type, the fields and the members."""
+    kind: ValueType = get_args(ValueType)[lib.ringkv_entry_type(entry)]
+    if kind == "string":
+        return kind, {}, frozenset()
+    names = [_copy(lib.ringkv_entry_item_name, entry, index) for index in range(lib.ringkv_entry_item_count(entry))]
+    if kind == "set":
+        return kind, {}, frozenset(names)
+    fields = {name: _copy(lib.ringkv_entry_item_value, entry, index) for index, name in enumerate(names)}
+    return kind, fields, frozenset()
+
+
 def get_result_of(entry: Handle | int) -> GetResult:
     return GetResult(values_of(entry), _copy(lib.ringkv_entry_context, entry), _expiry_of(entry),
-                     bool(lib.ringkv_entry_unconfirmed(entry)))
+                     bool(lib.ringkv_entry_unconfirmed(entry)), *_contents_of(entry))
 
 
 def scan_entry_of(entry: int) -> ScanEntry:
-    return ScanEntry(_copy(lib.ringkv_entry_key, entry), values_of(entry), _expiry_of(entry))
+    return ScanEntry(_copy(lib.ringkv_entry_key, entry), values_of(entry), _expiry_of(entry), *_contents_of(entry))
 
 
 def receipt_of(receipt: Handle | int) -> Receipt:
     acks = [text_of(lib.ringkv_receipt_ack_node(receipt, index))
             for index in range(lib.ringkv_receipt_ack_count(receipt))]
     return Receipt(_copy(lib.ringkv_receipt_context, receipt), text_of(lib.ringkv_receipt_operation_id(receipt)), acks)
+
+
+def update_result_of(result: Handle) -> UpdateResult:
+    def at(index: int) -> OperationResult:
+        entry, fault = lib.ringkv_update_result_entry(result, index), lib.ringkv_update_result_fault(result, index)
+        value = Value(b"".join(values_of(entry)), _expiry_of(entry), *_contents_of(entry)) if entry else None
+        return OperationResult(lib.ringkv_update_result_number(result, index), value, Fault(fault) if fault else None)
+
+    return UpdateResult([at(index) for index in range(lib.ringkv_update_result_count(result))],
+                        bool(lib.ringkv_update_result_written(result)),
+                        receipt_of(lib.ringkv_update_result_receipt(result)))
 
 
 def results_of(results: Handle, accessor: Callable[[Handle, int], int], convert: Callable[[int], T]) -> list[T | Error]:

@@ -6,13 +6,16 @@ import sys
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from typing import Any, NoReturn, Optional, Union
 
-from ._arguments import Bytes, Durability, Duration, Key, bytes_of, key_of, options_of
+from ._arguments import Bytes, Durability, Duration, Key, bytes_of, key_of, options_of, signed_of
 from ._errors import Error
 from ._interruptible import interruptible
 from ._library import Handle, call, call_for, lib, text_of
 from ._lifetime import Lifetime
 from ._modify import Modifier, modify
-from ._results import GetResult, Receipt, ScanEntry, get_result_of, receipt_of, results_of, scan_entry_of
+from ._operations import Operation, operations_of
+from ._results import (GetResult, Receipt, ScanEntry, UpdateResult, get_result_of, receipt_of, results_of,
+                       scan_entry_of, update_result_of)
+from ._tokens import NewToken, create_join_token, create_token, revoke_token
 
 PutItem = Union[tuple[Key, Bytes], tuple[Key, Bytes, Optional[bytes]]]  # a key, a value and perhaps a context
 
@@ -74,6 +77,11 @@ class Store:
         """The HOST:PORT at which HTTP is served. It is empty for a client, or without that listener."""
         return text_of(lib.ringkv_store_http_address(self._handle))
 
+    @property
+    def resp_address(self) -> str:
+        """The HOST:PORT to which Redis clients can connect. It is empty for a client, or without that listener."""
+        return text_of(lib.ringkv_store_resp_address(self._handle))
+
     def get(self, key: Key, *, bucket: str | None = None, r: int | None = None,
             timeout: Duration | None = None) -> GetResult:
         """Reads a key. If it does not exist, the result has no values."""
@@ -125,6 +133,32 @@ class Store:
         options = _request(bucket=bucket, r=r, w=w, durability=durability, primary=primary, ttl=ttl, timeout=timeout)
         return modify(self._handle, options, key_of(key), function)
 
+    def update(self, key: Key, operations: Iterable[Operation], *, bucket: str | None = None, keep_going: bool = False,
+               w: int | None = None, durability: Durability | None = None, primary: bool = False,
+               operation_id: str | None = None, timeout: Duration | None = None) -> UpdateResult:
+        """Applies operations to one counter, hash, set or string, in order and in one step.
+
+        Concurrent updates merge by themselves. If an operation has a fault, the update fails and writes nothing. With
+        `keep_going` that operation is skipped instead, and its result names the fault.
+        """
+        key = key_of(key)
+        options = _request(bucket=bucket, keep_going=keep_going, w=w, durability=durability, primary=primary,
+                           operation_id=operation_id, timeout=timeout)
+        return update_result_of(call_for("update_result", lib.ringkv_update, self._handle, options, key, len(key),
+                                         operations_of(operations)))
+
+    def increment(self, key: Key, amount: int = 1, *, bucket: str | None = None, w: int | None = None,
+                  durability: Durability | None = None, primary: bool = False, operation_id: str | None = None,
+                  timeout: Duration | None = None) -> int:
+        """Adds to a counter, and returns its new value. A key that does not exist counts as 0."""
+        key = key_of(key)
+        options = _request(bucket=bucket, w=w, durability=durability, primary=primary, operation_id=operation_id,
+                           timeout=timeout)
+        value = ctypes.c_int64()
+        call(lib.ringkv_increment, self._handle, options, key, len(key), signed_of("amount", amount),
+             ctypes.byref(value))
+        return value.value
+
     def get_many(self, keys: Iterable[Key], *, bucket: str | None = None, r: int | None = None,
                  timeout: Duration | None = None) -> list[GetResult | Error]:
         """Reads many keys with many requests in flight. Returns a result or an exception for each key, in order."""
@@ -172,6 +206,25 @@ class Store:
     def wait_until_hints_drained(self, *, members: int | None = None, timeout: Duration | None = None) -> None:
         """Waits until every member answers and holds no hints."""
         self._wait(lib.ringkv_wait_until_hints_drained, members=members, timeout=timeout)
+
+    def create_token(self, name: str, roles: str | Iterable[str], *, ttl: Duration | None = None) -> NewToken:
+        """Creates an API token with roles such as "read", "write:BUCKET", "write:*", "monitor" and "admin"."""
+        return create_token(self._handle, name, roles, ttl)
+
+    def revoke_token(self, name: str) -> int:
+        """Revokes an API token. Returns the number of members that have not confirmed it and may still accept it."""
+        return revoke_token(self._handle, name)
+
+    def create_join_token(self, *, ttl: Duration = 3600) -> str:
+        """Returns a token that admits any number of new peers until it expires."""
+        return create_join_token(self._handle, ttl)
+
+    def reload_tls(self) -> None:
+        """Makes a peer read tls_cert, tls_key and tls_ca again, and reopen its audit log.
+
+        After an error, the old files stay in use.
+        """
+        call(lib.ringkv_reload_tls, self._handle)
 
     def close(self) -> None:
         """Stops a peer and flushes its data, or disconnects a client.

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/random.h"
+#include "base/redaction.h"
 #include "base/text.h"
 #include "replication/convergence/round_source.h"
 
@@ -242,6 +243,9 @@ void Rounds::count(const Pull& pull, Moment moment) {
     source.rests_until = moment.now + rest_after(pull);
   } else {
     source.problem = pull.status().message();
+    // With tokens, the role monitor may read this.
+    if (environment_.view.ring().description().security.is_on())
+      source.problem = without_keys(std::move(source.problem));
     const Duration pause = kRetryAfter * (1U << std::min(source.failures++, 10U));
     source.next_at = std::min(source.next_at, moment.now + pause);
   }

@@ -6,9 +6,12 @@
 
 #include "base/plants.h"
 #include "base/text.h"
+#include "base/update_codec.h"
 #include "replication/coordinator/reply_merge.h"
+#include "replication/coordinator/scoped_operation.h"
 #include "storage/record/record_codec.h"
 #include "storage/scan.h"
+#include "storage/typed/typed_view.h"
 
 namespace ringkv {
 namespace {
@@ -29,10 +32,6 @@ std::string_view name_of(Source source) {
   return "unknown";
 }
 
-std::string dot_text(const Dot& dot) {
-  return cat(hex(dot.actor.node.value), "-", hex(dot.actor.boot.value), ":", dot.counter);
-}
-
 std::vector<VersionInfo> version_infos(const Record& record) {
   std::vector<VersionInfo> infos;
   for (const Version& version : record.versions) {
@@ -43,6 +42,11 @@ std::vector<VersionInfo> version_infos(const Record& record) {
     info.time_us = version.time;
     if (version.expires_at_ms != 0) info.expires_at_ms = version.expires_at_ms;
     info.source = name_of(version.source);
+    if (!is_typed(version.kind)) continue;
+    VersionView typed = view_of(version);
+    info.value = std::move(typed.value);
+    info.type = std::move(typed.type);
+    info.state = std::move(typed.lines);
   }
   return infos;
 }
@@ -114,8 +118,9 @@ Explanation explanation(const GetRequest& get, const RingView& view, uint64_t no
 // record.
 ClientReply retried_put(const GetRequest& get, const RingView& view, bool confirmed) {
   const GetRequest::Question& question = get.question();
+  const OperationId operation = ScopedOperation(question.operation, question.api_token).stored();
   for (const Version& version : get.record().versions) {
-    if (version.operation != question.operation) continue;
+    if (version.operation != operation) continue;
     if (!confirmed) {
       return get_failure(question, unavailable("its version is there, but too few owners could be reached"));
     }
@@ -125,6 +130,7 @@ ClientReply retried_put(const GetRequest& get, const RingView& view, bool confir
     reply.seen = context_of(get).bytes();
     if (get.record().versions.size() == 1) receipt.context = Context(reply.seen);
     reply.body = std::move(receipt);
+    reply.outcome = question.outcome;
     return reply;
   }
   ClientReply reply;
@@ -132,6 +138,34 @@ ClientReply retried_put(const GetRequest& get, const RingView& view, bool confir
       "key ", display_key(question.key), ": the operation was first sent to an earlier run of a node and ",
       "its version isn't in the record: it was never written, or was replaced since; get the key to "
       "see"));
+  return reply;
+}
+
+// The answer to a get or an exists that shows the join of the siblings.
+ClientReply joined_reply(const GetRequest& get, const RingView& view, bool confirmed, uint64_t now_ms) {
+  ClientReply reply;
+  Result<std::optional<Value>> joined = joined_value(get.record(), now_ms);
+  if (!joined.ok()) {
+    reply.status = corruption(cat("key ", display_key(get.question().key), ": ", joined.status().message()));
+    return reply;
+  }
+  std::optional<Value>& value = *joined;
+  const GetPurpose purpose = get.question().purpose;
+  if (purpose != GetPurpose::kGet) {
+    reply.body = ExistsAnswer{value.has_value()};
+    UpdateOutcome outcome{.now_ms = now_ms};
+    outcome.results.push_back({.number = value ? 1 : 0, .value = std::move(value)});
+    if (purpose == GetPurpose::kJoined) reply.outcome = encode_outcome(outcome);
+    return reply;
+  }
+  GetResult result{.context = context_of(get), .epoch = view.ring().epoch(), .unconfirmed = !confirmed};
+  if (value) {
+    result.values = {shown_value(*value)};
+    result.expires_at_ms = value->expires_at_ms;
+    result.type = value->type;
+    result.entries = std::move(value->entries);
+  }
+  reply.body = std::move(result);
   return reply;
 }
 
@@ -167,9 +201,14 @@ uint64_t first_expiry_of(const Record& record, uint64_t now_ms) {
 }
 
 ClientReply get_reply(const GetRequest& get, const RingView& view, bool confirmed, uint64_t now_ms) {
+  const bool is_joined = has_live_typed_version(get.record(), now_ms);
   ClientReply reply;
   switch (get.question().purpose) {
+    case GetPurpose::kJoined:
+    case GetPurpose::kBeforeUpdate:
+      return joined_reply(get, view, confirmed, now_ms);
     case GetPurpose::kGet:
+      if (is_joined) return joined_reply(get, view, confirmed, now_ms);
       reply.body = GetResult{.values = live_values(get.record(), now_ms),
                              .context = context_of(get),
                              .epoch = view.ring().epoch(),
@@ -177,6 +216,7 @@ ClientReply get_reply(const GetRequest& get, const RingView& view, bool confirme
                              .expires_at_ms = first_expiry_of(get.record(), now_ms)};
       break;
     case GetPurpose::kExists:
+      if (is_joined) return joined_reply(get, view, confirmed, now_ms);
       reply.body = ExistsAnswer{get.record().has_live_value(now_ms)};
       break;
     case GetPurpose::kLocalGet:

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/limits.h"
+#include "base/plants.h"
 #include "base/text.h"
 #include "replication/coordinator/answers.h"
 
@@ -25,6 +26,16 @@ Status unchecked(const Arrival& arrival, const ClientPut& put, const Status& why
 // client names, which hands it on as a first try if it is no owner. Were there two, both could stamp it.
 bool begins_anew(const Arrival& arrival, const ClientPut& put, Boot boot) {
   return arrival.requester.forwarded_by ? !put.first_tried : put.first_tried == boot;
+}
+
+// A full disk still takes those.
+bool only_removes(const ClientPut& put) {
+  if (!put.is_update) return put.tombstone;
+  const Result<Update> update = decode_update(put.value);
+  return update.ok() &&
+         std::all_of(update->operations.begin(), update->operations.end(), [](const Operation& operation) {
+           return operation.kind == Operation::Kind::kDelete || operation.kind == Operation::Kind::kRead;
+         });
 }
 
 }  // namespace
@@ -58,11 +69,16 @@ void Coordinator::route(const Arrival& arrival, ClientPut&& put, const BucketDes
         outbox);
   }
   Status room = check_room(load(arrival), bytes_of(put));
-  if (is_owner && !put.tombstone && !puts_refused_.empty()) {
+  // Conditions are exact, and counters have no siblings, as long as one owner stamps all updates of a key.
+  const auto first = std::find_if(owners.begin(), owners.end(),
+                                  [this](NodeId owner) { return environment_.view.is_reachable(owner); });
+  const bool stamps = is_owner && (!put.is_update || arrival.requester.forwarded_by ||
+                                   first == owners.end() || *first == environment_.settings.self);
+  if (stamps && !puts_refused_.empty() && !only_removes(put)) {
     room = out_of_space(cat("key ", display_key(put.key), " is not stored: ", puts_refused_));
   }
   if (!room.ok()) return environment_.refuse(arrival, put, place.token, std::move(room), outbox);
-  if (!is_owner) return hand_on(arrival, std::move(put), place.token, owners, outbox);
+  if (!stamps) return hand_on(arrival, std::move(put), place.token, owners, outbox);
   puts_.start(arrival, std::move(put), bucket, std::move(place), outbox);
 }
 
@@ -107,7 +123,7 @@ void Coordinator::take_back(const Forwards::Returned& returned, Moment moment, M
                           .deadline = returned.deadline,
                           .now = moment.now,
                           .wall_now = moment.wall_now};
-    const OperationTable::Entry* known = environment_.operations.find(returned.put.operation);
+    const OperationTable::Entry* known = environment_.operations.find(scoped_operation(returned.put));
     const bool under_way = known != nullptr && known->outcome == OperationTable::Outcome::kUnderWay;
     if (returned.full.empty() || under_way) {
       on(arrival, returned.put, outbox);
@@ -128,6 +144,15 @@ void Coordinator::hand_on_again(const Arrival& arrival, const Forwards::Returned
   });
   if (next == owners.end())
     return environment_.refuse(arrival, returned.put, place.token, returned.why_full, outbox);
+  // An update comes back to this owner if those before it are full.
+  if (*next == environment_.settings.self) {
+    const Result<const BucketDescription*> bucket = check_put(view.ring().description(), returned.put);
+    if (!bucket.ok() || !puts_refused_.empty())
+      return environment_.refuse(arrival, returned.put, place.token,
+                                 bucket.ok() ? returned.why_full : bucket.status(), outbox);
+    return puts_.start(arrival, ClientPut(returned.put), **bucket,
+                       view.place((*bucket)->stored_name(), returned.put.key), outbox);
+  }
   forwards_.start(arrival, {.body = returned.put}, *next, returned.full, outbox);
 }
 
@@ -135,20 +160,21 @@ bool Coordinator::answered_as_retry(const Arrival& arrival, const ClientPut& put
                                     const BucketDescription& bucket, const Place& place,
                                     MessageOutbox& outbox) {
   if (!put.operation) return false;
-  if (environment_.operations.find(put.operation) != nullptr) {
+  if (environment_.operations.find(scoped_operation(put)) != nullptr) {
     return answered_from_table(arrival, put, bucket, place, outbox);
   }
-  if (!put.first_tried && !environment_.operations.was_overtaken(put.operation)) return false;
+  if (!put.first_tried && !environment_.operations.was_overtaken(scoped_operation(put))) return false;
   // The boot that it was sent to first would know it, had it come; only one that may have forgotten it, or
   // another boot, can't tell a try that never came from one that was superseded.
   const bool is_first_boot = put.first_tried == environment_.settings.boot;
-  if (is_first_boot && !environment_.operations.may_have_forgotten(put.operation)) {
-    environment_.operations.note_overtaken(put.operation);
+  if (is_first_boot && !environment_.operations.may_have_forgotten(scoped_operation(put))) {
+    environment_.operations.note_overtaken(scoped_operation(put));
     return false;
   }
+  if (put.is_update && planted(Plant::kRestampForgottenUpdate)) return false;
   if (is_first_boot) environment_.statistics.count_retry_forgotten();
   // From now on this life has spoken of it, and may be named as the one that knows: it must never stamp it.
-  environment_.operations.begin(put.operation,
+  environment_.operations.begin(scoped_operation(put),
                                 {.request = environment_.numbers.next(),
                                  .token = place.token,
                                  .outcome = OperationTable::Outcome::kUnknown,
@@ -161,7 +187,7 @@ bool Coordinator::answered_as_retry(const Arrival& arrival, const ClientPut& put
 bool Coordinator::answered_from_table(const Arrival& arrival, const ClientPut& put,
                                       const BucketDescription& bucket, const Place& place,
                                       MessageOutbox& outbox) {
-  const OperationTable::Entry known = *environment_.operations.find(put.operation);
+  const OperationTable::Entry known = *environment_.operations.find(scoped_operation(put));
   const auto answer = [&](ClientReply reply) {
     environment_.answer(arrival.requester, std::move(reply), outbox);
     return true;
@@ -182,18 +208,20 @@ bool Coordinator::answered_from_table(const Arrival& arrival, const ClientPut& p
       reply.body =
           receipt(view, chosen_by(known.acknowledged, view.owners_of(place.partition)), known.synced);
       reply.seen = known.seen;
+      if (put.is_update) reply.outcome = environment_.operations.outcome_of(scoped_operation(put));
+      if (put.is_update && reply.outcome.empty()) break;
       return answer(std::move(reply));
     }
     case OperationTable::Outcome::kRefused:
       if (begins_anew(arrival, put, environment_.settings.boot)) {
-        environment_.operations.forget(put.operation);
+        environment_.operations.forget(scoped_operation(put));
         return false;
       }
       // A first try that comes late, on a connection that its client has given up: he has been told that
       // nothing was written.
       if (!put.first_tried) return answer(refusal(unavailable("this operation was refused before")));
       // The life that it names may have handed it to another owner since. And this one speaks of it now.
-      environment_.operations.decide(put.operation, OperationTable::Outcome::kUnknown, 0, {});
+      environment_.operations.decide(scoped_operation(put), OperationTable::Outcome::kUnknown, 0, {});
       break;
     case OperationTable::Outcome::kUnknown:
       break;
@@ -205,6 +233,17 @@ bool Coordinator::answered_from_table(const Arrival& arrival, const ClientPut& p
 // Whether the operation was applied stands in the record, as long as its version is there.
 void Coordinator::read_for_retry(const Arrival& arrival, const ClientPut& put,
                                  const BucketDescription& bucket, const Place& place, MessageOutbox& outbox) {
+  std::string outcome = put.is_update ? environment_.operations.outcome_of(scoped_operation(put)) : "";
+  if (put.is_update && outcome.empty()) {
+    const OperationName name{put.operation, put.first_tried ? put.first_tried : environment_.settings.boot};
+    return environment_.answer(
+        arrival.requester,
+        refusal(unknown_outcome(cat("key ", display_key(put.key),
+                                    ": the update may have been applied, but this node does not have its "
+                                    "results; get the key to see"))
+                    .with_operation_id(to_text(name))),
+        outbox);
+  }
   start_get(arrival,
             {.purpose = GetPurpose::kRetriedPut,
              .bucket = bucket.stored_name(),
@@ -214,7 +253,9 @@ void Coordinator::read_for_retry(const Arrival& arrival, const ClientPut& put,
              .deadline = arrival.deadline,
              .operation = put.operation,
              .first_tried = put.first_tried ? put.first_tried : environment_.settings.boot,
-             .w = put.w},
+             .w = put.w,
+             .api_token = put.token,
+             .outcome = std::move(outcome)},
             outbox);
 }
 
@@ -223,7 +264,9 @@ void Coordinator::on(const Arrival& arrival, const ClientGet& get, MessageOutbox
       check_target(environment_.view.ring().description(), get.bucket, get.key);
   if (!bucket.ok()) return environment_.answer(arrival.requester, refusal(bucket.status()), outbox);
   start_get(arrival,
-            {.purpose = get.values ? GetPurpose::kGet : GetPurpose::kExists,
+            {.purpose = get.joined   ? GetPurpose::kJoined
+                        : get.values ? GetPurpose::kGet
+                                     : GetPurpose::kExists,
              .bucket = (*bucket)->stored_name(),
              .key = get.key,
              .place = environment_.view.place((*bucket)->stored_name(), get.key),

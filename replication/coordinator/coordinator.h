@@ -3,11 +3,13 @@
 // request is answered once, by its deadline.
 //
 // Any node takes any request. A put that this node may not stamp, since it is no owner of the key, goes to
-// the first owner that can be reached; everything else is coordinated here.
+// the first owner that can be reached; so does an update, even from another owner. Everything else is
+// coordinated here.
 //
 // A core: no I/O, no clock of its own. Loop thread.
 #pragma once
 
+#include <functional>
 #include <string>
 
 #include "base/cluster_view.h"
@@ -28,8 +30,8 @@ class Coordinator {
   // The ring is borrowed and must outlive its use: until the next set_ring.
   Coordinator(const Settings& settings, const Ring& ring)
       : environment_(settings, ring),
-        puts_(environment_),
-        gets_(environment_),
+        gets_(environment_, std::bind_front(&Puts::on_read, &puts_)),
+        puts_(environment_, gets_),
         scans_(environment_),
         forwards_(environment_) {}
 
@@ -107,8 +109,8 @@ class Coordinator {
 
   RequestEnvironment environment_;
   std::string puts_refused_;
-  Puts puts_;
   Gets gets_;
+  Puts puts_;
   Scans scans_;
   Forwards forwards_;
 };

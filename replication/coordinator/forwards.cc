@@ -25,7 +25,8 @@ void Forwards::start(const Arrival& arrival, ClientRequest request, NodeId to, s
     put->first_tried = {};
     if (put->operation) {
       const Token token = environment_.view.place(put->bucket, put->key).token;
-      environment_.operations.begin(put->operation, {.request = number, .token = token}, forward.deadline);
+      environment_.operations.begin(scoped_operation(*put), {.request = number, .token = token},
+                                    forward.deadline);
     }
   }
   environment_.held_bytes += forward.held_bytes;
@@ -55,8 +56,13 @@ std::optional<Forwards::Returned> Forwards::on(ForwardedReply reply, MessageOutb
   if (reply.reply.status.code() == StatusCode::kStaleEpoch && reply.reply.epoch > forward.epoch) {
     environment_.statistics.count_stale_epoch();
     forward.refused = true;
-    if (forward.put() == nullptr || environment_.view.ring().epoch() <= forward.epoch) return std::nullopt;
-    return take_back(reply.request);
+    // If the newer ring isn't here yet, on_ring() goes on with the request.
+    if (environment_.view.ring().epoch() <= forward.epoch) return std::nullopt;
+    if (forward.put() != nullptr) return take_back(reply.request);
+    forward.refused = false;
+    forward.epoch = environment_.view.ring().epoch();
+    send(reply.request, forward, outbox);
+    return std::nullopt;
   }
   if (reply.reply.status.code() == StatusCode::kOutOfSpace && forward.put() != nullptr) {
     forward.full.push_back(forward.to);
@@ -99,7 +105,7 @@ Forwards::Returned Forwards::take_back(RequestNumber number) {
     // It begins anew like its client's retry of what was refused; a first try that comes late does not.
     // (Its entry may have been dropped meanwhile.)
     const Token token = environment_.view.place(returned.put.bucket, returned.put.key).token;
-    environment_.operations.begin(returned.put.operation,
+    environment_.operations.begin(scoped_operation(returned.put),
                                   {.request = environment_.numbers.next(),
                                    .token = token,
                                    .outcome = OperationTable::Outcome::kRefused},
@@ -122,7 +128,8 @@ void Forwards::finish(RequestNumber number, const ClientReply& reply, MessageOut
     }
   }
   if (forward.put() == nullptr || !forward.put()->operation) return;
-  environment_.operations.decide(forward.put()->operation, outcome_of(reply.status), 0, reply.seen);
+  environment_.operations.decide(scoped_operation(*forward.put()), outcome_of(reply.status), 0, reply.seen);
+  environment_.operations.keep_outcome(scoped_operation(*forward.put()), reply.outcome);
 }
 
 // Its answer won't come.

@@ -24,7 +24,7 @@
 namespace ringkv {
 
 // What the answer is for: all of them are a read of the key's replicas.
-enum class GetPurpose : uint8_t { kGet, kExists, kLocalGet, kExplain, kRetriedPut };
+enum class GetPurpose : uint8_t { kGet, kExists, kLocalGet, kExplain, kRetriedPut, kJoined, kBeforeUpdate };
 
 // For people: shows what replicas hold, whole or not, and changes nothing.
 constexpr bool is_inspection(GetPurpose purpose) {
@@ -49,6 +49,9 @@ class GetRequest {
     OperationId operation;
     Boot first_tried;
     uint32_t w = 0;
+    uint64_t api_token = 0;    // the operation's
+    std::string outcome = {};  // of that operation, if it is an update
+    RequestNumber update = 0;  // kBeforeUpdate: the update that waits for this read
   };
   // What the question comes to by one ring.
   struct Plan {

@@ -88,6 +88,8 @@ void Gets::plan_other_list(const GetRequest::Question& question, const BucketDes
 void Gets::start(const Requester& requester, GetRequest::Question&& question, Moment moment,
                  MessageOutbox& outbox) {
   Result<GetRequest::Plan> plan = this->plan(question, moment.now);
+  if (!plan.ok() && question.update != 0)
+    return on_read_(question.update, plan.status(), false, moment.now, outbox);
   if (!plan.ok()) return environment_.answer(requester, get_failure(question, plan.status()), outbox);
   const RequestNumber request = environment_.numbers.next();
   hedges_.on_get();
@@ -130,6 +132,7 @@ void Gets::advance(RequestNumber request, Moment moment, MessageOutbox& outbox) 
     if (progress == GetRequest::Progress::kWaits) return set_alarm(request, get);
     get.resolve(view.hasher());
   }
+  if (get.question().update != 0) return hand_to_update(request, moment.now, outbox);
   if (!advance_repair(request, get, moment, outbox)) set_alarm(request, get);
 }
 
@@ -206,11 +209,24 @@ void Gets::on(const ReplicaPutAck& ack, Moment moment, MessageOutbox& outbox) {
 void Gets::finish(RequestNumber request, ClientReply&& reply, Time now, MessageOutbox& outbox) {
   const auto at = gets_.find(request);
   const GetRequest& get = at->second;
+  if (const RequestNumber update = get.question().update; update != 0) {
+    environment_.held_bytes -= get.held_bytes();
+    gets_.erase(at);
+    return on_read_(update, std::move(reply.status), false, now, outbox);
+  }
   environment_.statistics.count(kind_of(get.question().purpose), reply.status, now - get.started());
   environment_.answer(get.requester(), std::move(reply), outbox);
   environment_.held_bytes -= get.held_bytes();
   if (get.resolved()) stragglers_.add(request, get);
   gets_.erase(at);
+}
+
+void Gets::hand_to_update(RequestNumber request, Time now, MessageOutbox& outbox) {
+  const auto taken = gets_.extract(request);
+  const GetRequest& get = taken.mapped();
+  environment_.held_bytes -= get.held_bytes();
+  const bool confirmed = get.confirmation(environment_.view, now) == GetRequest::Confirmation::kConfirmed;
+  on_read_(get.question().update, get.record(), confirmed, now, outbox);
 }
 
 void Gets::wake(RequestNumber request, Moment moment, MessageOutbox& outbox) {
@@ -231,6 +247,7 @@ void Gets::wake(RequestNumber request, Moment moment, MessageOutbox& outbox) {
     return finish(request, get_failure(get.question(), get.failure(view, "timed out")), moment.now, outbox);
   }
   if (!get.resolved()) get.resolve(view.hasher());
+  if (get.question().update != 0) return hand_to_update(request, moment.now, outbox);
   finish(request, get_reply(get, view, false, milliseconds(moment.wall_now)), moment.now, outbox);
 }
 
@@ -279,7 +296,9 @@ void Gets::on_link_restored(NodeId node, MessageOutbox& outbox) {
 void Gets::fail_all(const Status& why, MessageOutbox& outbox) {
   for (const RequestNumber request : sorted_numbers(gets_)) {
     const GetRequest& get = gets_.at(request);
-    environment_.answer(get.requester(), get_failure(get.question(), unavailable(why.message())), outbox);
+    // An update has failed by itself.
+    if (get.question().update == 0)
+      environment_.answer(get.requester(), get_failure(get.question(), unavailable(why.message())), outbox);
     environment_.held_bytes -= get.held_bytes();
   }
   gets_.clear();

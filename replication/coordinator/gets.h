@@ -5,8 +5,10 @@
 // time. Owners that differ are repaired: on the way, as far as the confirmation needs them, or afterwards.
 #pragma once
 
+#include <functional>
 #include <optional>
 #include <unordered_map>
+#include <utility>
 #include <vector>
 
 #include "base/latency_estimate.h"
@@ -25,7 +27,13 @@ class Gets {
   // Until some other node's answers have been measured.
   static constexpr Duration kHedgeAfterUnmeasured = std::chrono::milliseconds(50);
 
-  explicit Gets(RequestEnvironment& environment) : environment_(environment) {}
+  // Gets the merged record of a read for an update, and whether that is confirmed. Such a read repairs
+  // nobody, because the update sends the owners its own record.
+  using OnRead = std::function<void(RequestNumber update, Result<Record> read, bool confirmed, Time now,
+                                    MessageOutbox&)>;
+
+  Gets(RequestEnvironment& environment, OnRead on_read)
+      : environment_(environment), on_read_(std::move(on_read)) {}
 
   // The question was checked, and there is room for it.
   void start(const Requester& requester, GetRequest::Question&& question, Moment moment,
@@ -65,11 +73,13 @@ class Gets {
               MessageOutbox& outbox);
   void set_alarm(RequestNumber request, const GetRequest& get);
   void finish(RequestNumber request, ClientReply&& reply, Time now, MessageOutbox& outbox);
+  void hand_to_update(RequestNumber request, Time now, MessageOutbox& outbox);
   Pace& pace_of(NodeId node) { return paces_.try_emplace(node, usual_silence_).first->second; }
   Duration usual_of(NodeId node) const;
   Duration allowance(NodeId node) const { return hedges_.allowance(usual_of(node)); }
 
   RequestEnvironment& environment_;
+  const OnRead on_read_;
   std::unordered_map<RequestNumber, GetRequest> gets_;
   Stragglers stragglers_;
   RepairWatch repairs_{environment_.statistics};

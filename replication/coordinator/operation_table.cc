@@ -8,16 +8,16 @@ namespace ringkv {
 
 OperationTable::OperationTable(size_t entries_max) : entries_max_(entries_max), forgotten_up_to_(kTraces) {}
 
-OperationTable::Entry* OperationTable::find(const OperationId& operation) {
+OperationTable::Entry* OperationTable::find(const ScopedOperation& operation) {
   const auto at = entries_.find(operation);
   return at == entries_.end() || planted(Plant::kForgetOperations) ? nullptr : &at->second;
 }
 
-bool OperationTable::may_have_forgotten(const OperationId& operation) const {
-  return operation.sequence <= forgotten_up_to_[trace_of(operation)];
+bool OperationTable::may_have_forgotten(const ScopedOperation& operation) const {
+  return operation.id.sequence <= forgotten_up_to_[trace_of(operation)];
 }
 
-void OperationTable::note_overtaken(const OperationId& operation) {
+void OperationTable::note_overtaken(const ScopedOperation& operation) {
   if (!overtaken_.insert(operation).second) return;
   overtaken_in_order_.push_back(operation);
   if (overtaken_in_order_.size() <= kOvertakenMax) return;
@@ -25,7 +25,7 @@ void OperationTable::note_overtaken(const OperationId& operation) {
   overtaken_in_order_.pop_front();
 }
 
-void OperationTable::begin(const OperationId& operation, const Entry& entry, Time deadline) {
+void OperationTable::begin(const ScopedOperation& operation, const Entry& entry, Time deadline) {
   if (expiries_count_ >= entries_max_) drop_first_of(oldest());
   entries_[operation] = entry;
   const Duration kept_until = (deadline + kKeptAfterDeadline).time_since_epoch();
@@ -34,13 +34,30 @@ void OperationTable::begin(const OperationId& operation, const Entry& entry, Tim
   ++expiries_count_;
 }
 
-void OperationTable::decide(const OperationId& operation, Outcome outcome, uint32_t acknowledged,
+void OperationTable::decide(const ScopedOperation& operation, Outcome outcome, uint32_t acknowledged,
                             std::string seen) {
   Entry* entry = find(operation);
   if (entry == nullptr) return;
   entry->outcome = outcome;
   entry->acknowledged = acknowledged;
   entry->seen = std::move(seen);
+}
+
+void OperationTable::keep_outcome(const ScopedOperation& operation, const std::string& outcome) {
+  if (outcome.empty()) return;
+  const auto [kept, is_new] = outcomes_.try_emplace(operation);
+  if (is_new) outcomes_in_order_.push_back(operation);
+  outcome_bytes_ += outcome.size() - kept->second.size();
+  kept->second = outcome;
+  while (outcome_bytes_ > kOutcomeBytesMax || outcomes_.size() > entries_max_) {
+    outcome_bytes_ -= outcomes_.extract(outcomes_in_order_.front()).mapped().size();
+    outcomes_in_order_.pop_front();
+  }
+}
+
+std::string OperationTable::outcome_of(const ScopedOperation& operation) const {
+  const auto kept = outcomes_.find(operation);
+  return kept == outcomes_.end() ? std::string() : kept->second;
 }
 
 void OperationTable::forget_who_acknowledged() {
@@ -73,7 +90,7 @@ void OperationTable::drop_first_of(Expiries::iterator step) {
   if (at == entries_.end() || at->second.request != dropped.request) return;
   entries_.erase(at);
   uint64_t& trace = forgotten_up_to_[trace_of(dropped.operation)];
-  trace = std::max(trace, dropped.operation.sequence);
+  trace = std::max(trace, dropped.operation.id.sequence);
 }
 
 uint32_t bits_of(const std::vector<NodeId>& list, const std::vector<NodeId>& chosen) {

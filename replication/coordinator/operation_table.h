@@ -17,6 +17,7 @@
 #include "base/ids.h"
 #include "base/time.h"
 #include "base/token.h"
+#include "replication/coordinator/scoped_operation.h"
 
 namespace ringkv {
 
@@ -24,6 +25,7 @@ class OperationTable {
  public:
   static constexpr Duration kKeptAfterDeadline = std::chrono::seconds(60);
   static constexpr size_t kEntriesMax = 65'536;
+  static constexpr size_t kOutcomeBytesMax = size_t{16} << 20;  // of all updates together
   static constexpr size_t kOvertakenMax = 65'536;
 
   enum class Outcome : uint8_t { kUnderWay, kApplied, kUnknown, kRefused };
@@ -42,21 +44,25 @@ class OperationTable {
   explicit OperationTable(size_t entries_max = kEntriesMax);
 
   // Nothing: this life has not seen it, or has forgotten it.
-  Entry* find(const OperationId& operation);
+  Entry* find(const ScopedOperation& operation);
 
   // True for an operation that isn't found and may yet have been here.
-  bool may_have_forgotten(const OperationId& operation) const;
+  bool may_have_forgotten(const ScopedOperation& operation) const;
 
   // A retry has come before its first try, which a connection may hold back for longer than entries are kept.
   // That is rare, and remembered apart from them: until it has happened to as many others as there is room
   // for.
-  void note_overtaken(const OperationId& operation);
-  bool was_overtaken(const OperationId& operation) const { return overtaken_.contains(operation); }
+  void note_overtaken(const ScopedOperation& operation);
+  bool was_overtaken(const ScopedOperation& operation) const { return overtaken_.contains(operation); }
 
-  void begin(const OperationId& operation, const Entry& entry, Time deadline);
-  void decide(const OperationId& operation, Outcome outcome, uint32_t acknowledged, std::string seen);
+  void begin(const ScopedOperation& operation, const Entry& entry, Time deadline);
+  void decide(const ScopedOperation& operation, Outcome outcome, uint32_t acknowledged, std::string seen);
+  // The results of an update, which its record does not hold. The oldest are dropped first.
+  void keep_outcome(const ScopedOperation& operation, const std::string& outcome);
+  // Empty if it is not kept.
+  std::string outcome_of(const ScopedOperation& operation) const;
   // It wrote nothing and begins anew.
-  void forget(const OperationId& operation) { entries_.erase(operation); }
+  void forget(const ScopedOperation& operation) { entries_.erase(operation); }
 
   // The lists have changed.
   void forget_who_acknowledged();
@@ -66,7 +72,7 @@ class OperationTable {
 
  private:
   struct Expiry {
-    OperationId operation;
+    ScopedOperation operation;
     uint64_t request = 0;
     uint64_t serial = 0;  // in the order of begin()
   };
@@ -75,18 +81,21 @@ class OperationTable {
   static constexpr size_t kTraces = 16'384;
   static constexpr Duration kExpiryStep = std::chrono::milliseconds(100);
 
-  size_t trace_of(const OperationId& operation) const { return operation.client % kTraces; }
+  size_t trace_of(const ScopedOperation& operation) const { return operation.stored().client % kTraces; }
   Expiries::iterator oldest();
   void drop_first_of(Expiries::iterator step);
 
   const size_t entries_max_;
-  std::unordered_map<OperationId, Entry> entries_;
+  std::unordered_map<ScopedOperation, Entry> entries_;
   Expiries expiries_;
   uint64_t last_serial_ = 0;
   size_t expiries_count_ = 0;
   std::vector<uint64_t> forgotten_up_to_;  // by trace: the highest sequence dropped
-  std::unordered_set<OperationId> overtaken_;
-  std::deque<OperationId> overtaken_in_order_;
+  std::unordered_map<ScopedOperation, std::string> outcomes_;
+  std::deque<ScopedOperation> outcomes_in_order_;
+  size_t outcome_bytes_ = 0;
+  std::unordered_set<ScopedOperation> overtaken_;
+  std::deque<ScopedOperation> overtaken_in_order_;
 };
 
 // A choice from a list by positions, of the first 32.

@@ -30,6 +30,7 @@ class PutRequest {
     OperationId operation;
     size_t held_bytes = 0;
     bool tombstone = false;
+    uint64_t api_token = 0;  // the operation's
   };
 
   // It asks owners what there is to replace; nothing has been stamped.
@@ -37,6 +38,11 @@ class PutRequest {
     StampPut stamp;
     Quorum answers;
     CausalContext held;
+  };
+  // An update waits for its read, which Gets makes. Nothing has been stamped.
+  struct Updating {
+    StampPut stamp;
+    StampUpdate update;
   };
   // The own replica has been asked, and may have stamped it.
   struct Stamping {};
@@ -48,7 +54,7 @@ class PutRequest {
     PutCopies copies;
     bool answered = false;  // it lingers for its slow owners
   };
-  using Stage = std::variant<Stamping, Reading, Replicating>;
+  using Stage = std::variant<Stamping, Reading, Updating, Replicating>;
 
   PutRequest(Requester requester, Asked asked, Time started)
       : asked_(std::move(asked)), requesters_{requester}, started_(started) {}
@@ -58,7 +64,9 @@ class PutRequest {
 
   Stage& stage() { return stage_; }
   const Stage& stage() const { return stage_; }
-  bool may_be_written() const { return !std::holds_alternative<Reading>(stage_); }
+  bool may_be_written() const {
+    return !std::holds_alternative<Reading>(stage_) && !std::holds_alternative<Updating>(stage_);
+  }
   bool is_answered() const {
     const auto* replicating = std::get_if<Replicating>(&stage_);
     return replicating != nullptr && replicating->answered;
@@ -69,6 +77,15 @@ class PutRequest {
   // Of an owner that was sent the record, or of a node that was asked to keep it for one. Returns the hints
   // that aren't needed any more.
   std::vector<PutCopies::Hint> on_ack(const ReplicaPutAck& ack);
+
+  // Of an update that the replica has applied. If it is unchanged, the record that goes out is the one that
+  // it saw.
+  void set_outcome(std::string outcome, bool unchanged) {
+    outcome_ = std::move(outcome);
+    unchanged_ = unchanged;
+  }
+  const std::string& outcome() const { return outcome_; }
+  bool is_unchanged() const { return unchanged_; }
 
   OwnerFailures& failures() { return failures_; }
   const OwnerFailures& failures() const { return failures_; }
@@ -83,6 +100,8 @@ class PutRequest {
   Time started_;
   Stage stage_;
   OwnerFailures failures_;
+  std::string outcome_;
+  bool unchanged_ = false;
 };
 
 }  // namespace ringkv

@@ -1,6 +1,7 @@
 #include "replication/coordinator/puts.h"
 
 #include <algorithm>
+#include <memory>
 #include <utility>
 
 #include "base/check.h"
@@ -12,6 +13,7 @@ namespace ringkv {
 namespace {
 
 using Reading = PutRequest::Reading;
+using Updating = PutRequest::Updating;
 using Stamping = PutRequest::Stamping;
 using Replicating = PutRequest::Replicating;
 
@@ -50,6 +52,12 @@ void Puts::start(const Arrival& arrival, ClientPut&& put, const BucketDescriptio
                                outbox);
   }
   const size_t bytes = bytes_of(put);
+  Result<Update> update = put.is_update ? decode_update(std::exchange(put.value, {})) : Update();
+  if (!update.ok()) {
+    const Status why(update.status().code(),
+                     cat("key ", display_key(put.key), ": ", update.status().message()));
+    return environment_.refuse(arrival, put, place.token, why, outbox);
+  }
   const uint64_t ttl_ms = put.ttl_ms.value_or(bucket.ttl_ms);
   stamp.place = place;
   stamp.bucket = bucket.stored_name();
@@ -58,7 +66,7 @@ void Puts::start(const Arrival& arrival, ClientPut&& put, const BucketDescriptio
   stamp.value = std::move(put.value);
   const WallMicros latest_now = arrival.wall_now + static_cast<WallMicros>(environment_.clock_doubt.count());
   stamp.expires_at_ms = ttl_ms == 0 || put.tombstone ? 0 : milliseconds(latest_now) + ttl_ms;
-  stamp.operation = put.operation;
+  stamp.operation = scoped_operation(put).stored();
   stamp.conflict = conflict_of(bucket);
   stamp.sync = put.durability.value_or(environment_.settings.durability) == Durability::kSynced;
   stamp.deadline = arrival.deadline;
@@ -75,10 +83,21 @@ void Puts::start(const Arrival& arrival, ClientPut&& put, const BucketDescriptio
                                                    .deadline = arrival.deadline,
                                                    .operation = put.operation,
                                                    .held_bytes = bytes,
-                                                   .tombstone = put.tombstone},
+                                                   .tombstone = put.tombstone,
+                                                   .api_token = put.token},
                                                   arrival.now));
   // Alone, a replica knows all that there is.
-  if (!alone && !stamp.context && (put.read_first || put.tombstone)) {
+  if (put.is_update) {
+    StampUpdate asked{*std::move(update), bytes,
+                      milliseconds(static_cast<WallMicros>(environment_.clock_doubt.count())), bucket.ttl_ms};
+    stamp.context.reset();
+    stamp.seen = {};
+    if (!alone)
+      return read_for_update(request, {std::move(stamp), std::move(asked)}, {arrival.now, arrival.wall_now},
+                             outbox);
+    stamp.update = std::make_shared<const StampUpdate>(std::move(asked));
+    this->stamp(request, std::move(stamp), outbox);
+  } else if (!alone && !stamp.context && (put.read_first || put.tombstone)) {
     read_first(request, std::move(stamp), arrival.now, outbox);
   } else {
     this->stamp(request, std::move(stamp), outbox);
@@ -90,12 +109,51 @@ RequestNumber Puts::insert(PutRequest&& put) {
   const PutRequest::Asked& asked = put.asked();
   environment_.numbers.wake(request, asked.deadline);
   if (asked.operation && !put.is_answered()) {
-    environment_.operations.begin(asked.operation,
+    environment_.operations.begin({asked.operation, asked.api_token},
                                   {.request = request, .token = asked.place.token, .synced = asked.sync},
                                   asked.deadline);
   }
   puts_.emplace(request, std::move(put));
   return request;
+}
+
+void Puts::read_for_update(RequestNumber request, Updating updating, Moment moment, MessageOutbox& outbox) {
+  PutRequest& put = puts_.at(request);
+  put.stage() = std::move(updating);
+  const PutRequest::Asked& asked = put.asked();
+  gets_.start({},
+              {.purpose = GetPurpose::kBeforeUpdate,
+               .bucket = asked.bucket,
+               .key = asked.key,
+               .place = asked.place,
+               .conflict = asked.conflict,
+               .deadline = asked.deadline,
+               .update = request},
+              moment, outbox);
+}
+
+void Puts::on_read(RequestNumber update, Result<Record> read, bool confirmed, Time now,
+                   MessageOutbox& outbox) {
+  const auto at = puts_.find(update);
+  if (at == puts_.end() || fails_for_its_bucket(update, now, outbox)) return;
+  // The put's own alarm has passed, so nothing would end its wait for a busy replica.
+  if (read.ok() && now >= at->second.asked().deadline)
+    read = unavailable(cat("key ", display_key(at->second.asked().key), ": timed out while it was read"));
+  if (!read.ok()) {
+    const Status why(read.status().code(), cat(read.status().message(), "; nothing was written"));
+    return finish(update, refusal(why), now, outbox);
+  }
+  const std::vector<NodeId> owners = environment_.view.owners_of(at->second.asked().place.partition);
+  if (std::find(owners.begin(), owners.end(), environment_.settings.self) == owners.end())
+    return finish(update, refusal(unavailable("the ring has changed and nothing was written: try again")),
+                  now, outbox);
+  Updating updating = std::move(std::get<Updating>(at->second.stage()));
+  // The replica checks this context as it does that of a put that has read first.
+  updating.stamp.context = CausalContext{read->context.vector};
+  updating.update.read = *std::move(read);
+  updating.update.confirmed = confirmed;
+  updating.stamp.update = std::make_shared<const StampUpdate>(std::move(updating.update));
+  stamp(update, std::move(updating.stamp), outbox);
 }
 
 // Only contexts are wanted, so digests do.
@@ -193,10 +251,14 @@ void Puts::finish(RequestNumber request, ClientReply&& reply, Time now, MessageO
   const RequestKind kind = put.asked().tombstone ? RequestKind::kDelete : RequestKind::kPut;
   environment_.statistics.count(kind, reply.status, now - put.started());
   if (put.asked().operation) {
-    environment_.operations.decide(put.asked().operation, outcome_of(reply.status), acknowledged_bits(put),
-                                   reply.seen);
+    environment_.operations.decide({put.asked().operation, put.asked().api_token}, outcome_of(reply.status),
+                                   acknowledged_bits(put), reply.seen);
+    // A refused update may be tried again, and must not then be answered with these results.
+    if (outcome_of(reply.status) != OperationTable::Outcome::kRefused)
+      environment_.operations.keep_outcome({put.asked().operation, put.asked().api_token}, put.outcome());
   }
-  const bool applied = reply.status.ok();
+  if (reply.status.ok()) reply.outcome = put.outcome();
+  const bool applied = reply.status.ok() && !put.is_unchanged();
   const std::vector<Requester>& requesters = put.requesters();
   for (size_t i = 0; i + 1 < requesters.size(); ++i) environment_.answer(requesters[i], reply, outbox);
   environment_.answer(requesters.back(), std::move(reply), outbox);
@@ -215,12 +277,18 @@ ClientReply Puts::receipt_of(const PutRequest& put) const {
   ClientReply reply;
   const PutCopies& copies = replicating.copies;
   reply.body = receipt(environment_.view, copies.held_by(), put.asked().sync, copies.hints_kept());
+  if (put.is_unchanged()) return reply;
   reply.seen = encode_client_context(replicating.context, put.asked().place.token);
   if (!replicating.siblings_stay) std::get<PutReceipt>(reply.body).context = Context(reply.seen);
   return reply;
 }
 
 ClientReply Puts::unknown_outcome(const PutRequest& put, std::string_view reason) const {
+  if (put.is_unchanged()) {
+    return refusal(unavailable(cat("key ", display_key(put.asked().key),
+                                   ": nothing was written, and what the update saw is not confirmed: ",
+                                   reason, put.failures().text(environment_.view))));
+  }
   return refusal(unknown_outcome_of(put.asked().key, {put.asked().operation, environment_.settings.boot},
                                     cat(reason, put.failures().text(environment_.view))));
 }
@@ -228,6 +296,7 @@ ClientReply Puts::unknown_outcome(const PutRequest& put, std::string_view reason
 void Puts::wake(RequestNumber request, Time now, MessageOutbox& outbox) {
   const auto at = puts_.find(request);
   if (at == puts_.end()) return;
+  if (std::holds_alternative<Updating>(at->second.stage())) return;  // its read ends by the same deadline
   if (now < at->second.asked().deadline) return advance(request, now, outbox);
   if (at->second.is_answered()) return end_lingering(at);
   expire(request, now, outbox);
@@ -253,6 +322,7 @@ void Puts::on_ring(Time now, MessageOutbox& outbox) {
   for (const RequestNumber old : sorted_numbers(puts_)) {
     // What is being stamped is this node's own affair; it goes out by the ring of the moment when it is.
     if (std::holds_alternative<Stamping>(puts_.at(old).stage())) continue;
+    if (std::holds_alternative<Updating>(puts_.at(old).stage())) continue;  // its read begins anew by itself
     if (fails_for_its_bucket(old, now, outbox)) continue;
     const std::vector<NodeId> owners = view.owners_of(puts_.at(old).asked().place.partition);
     const bool is_owner = std::find(owners.begin(), owners.end(), view.self()) != owners.end();

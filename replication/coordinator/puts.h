@@ -7,12 +7,15 @@
 // its hint cancelled, so that slow nodes alone leave no hints behind. Bounded: a put that doesn't fit any
 // more has its hints kept at once, and is forgotten.
 //
+// An update first waits for a read of its key. From its stamp on it is a put like any other.
+//
 // Of a write there are three answers: ok; refused, before anything was stamped; unknown, afterwards.
 #pragma once
 
 #include <unordered_map>
 #include <vector>
 
+#include "replication/coordinator/gets.h"
 #include "replication/coordinator/put_request.h"
 #include "replication/coordinator/request_environment.h"
 
@@ -23,7 +26,7 @@ class Puts {
   static constexpr size_t kLingeringMax = 10'000;
   static constexpr size_t kLingeringBytesMax = size_t{32} << 20;
 
-  explicit Puts(RequestEnvironment& environment) : environment_(environment) {}
+  Puts(RequestEnvironment& environment, Gets& gets) : environment_(environment), gets_(gets) {}
 
   // The put was checked, this node owns its key, and there is room for it.
   void start(const Arrival& arrival, ClientPut&& put, const BucketDescription& bucket, Place&& place,
@@ -34,6 +37,7 @@ class Puts {
   bool on(const ReplicaGetReply& reply, Time now, MessageOutbox& outbox);
   bool on(const ReplicaPutAck& ack, Time now, MessageOutbox& outbox);
 
+  void on_read(RequestNumber update, Result<Record> read, bool confirmed, Time now, MessageOutbox& outbox);
   void on(PutStamped stamped, Time now, MessageOutbox& outbox);
   void on(const StampPutAck& ack, Time now, MessageOutbox& outbox);
 
@@ -54,6 +58,8 @@ class Puts {
   using Table = std::unordered_map<RequestNumber, PutRequest>;
 
   RequestNumber insert(PutRequest&& put);
+  void read_for_update(RequestNumber request, PutRequest::Updating updating, Moment moment,
+                       MessageOutbox& outbox);
   void read_first(RequestNumber request, StampPut stamp, Time now, MessageOutbox& outbox);
   void ask(NodeId owner, RequestNumber request, const PutRequest& put, MessageOutbox& outbox) const;
   void stamp(RequestNumber request, StampPut&& stamp, MessageOutbox& outbox);
@@ -85,6 +91,7 @@ class Puts {
   uint32_t acknowledged_bits(const PutRequest& put) const;
 
   RequestEnvironment& environment_;
+  Gets& gets_;
   Table puts_;
   size_t lingering_ = 0;  // of them
   size_t lingering_bytes_ = 0;

@@ -18,8 +18,15 @@ void Puts::on(PutStamped stamped, Time now, MessageOutbox& outbox) {
   if (at == puts_.end()) return;  // answered, as of unknown outcome: it will be found by reads
   if (fails_for_its_bucket(stamped.request, now, outbox)) return;
   PutRequest& put = at->second;
+  put.set_outcome(std::move(stamped.outcome), stamped.unchanged);
+  if (stamped.record == nullptr) {
+    ClientReply reply;
+    reply.body = PutReceipt{.epoch = environment_.view.ring().epoch()};
+    return finish(stamped.request, std::move(reply), now, outbox);
+  }
   put.stage() = Replicating{std::move(stamped.record), std::move(stamped.context), stamped.siblings_stay,
                             copies_of(put, now)};
+  if (stamped.unchanged) send_copy(environment_.settings.self, stamped.request, put, outbox);
   send_out(stamped.request, put, now, outbox);
   advance(stamped.request, now, outbox);
 }

@@ -21,7 +21,7 @@ void RequestEnvironment::refuse(const Arrival& arrival, const ClientPut& put, To
                                 MessageOutbox& outbox) {
   if (put.operation && put.first_tried) {
     operations.begin(
-        put.operation,
+        scoped_operation(put),
         {.request = numbers.next(), .token = token, .outcome = OperationTable::Outcome::kRefused, .seen = {}},
         arrival.deadline);
   }

@@ -9,6 +9,8 @@
 #include "storage/record/record_codec.h"
 #include "storage/record/storage_key.h"
 #include "storage/scan.h"
+#include "storage/typed/typed_state.h"
+#include "storage/typed/typed_view.h"
 
 namespace ringkv {
 namespace {
@@ -24,7 +26,16 @@ size_t bytes_of(const ReplicaScanReply& reply) {
 size_t bytes_of(const ScanEntry& entry) {
   size_t bytes = entry.key.size();
   for (const std::string& value : entry.values) bytes += value.size();
+  for (const ValueEntry& one : entry.entries) bytes += one.name.size() + one.value.size();
   return bytes;
+}
+
+// A page may end at a record of another bucket, whose key the client must not learn. The cursor then moves on
+// to a position that passes no key of the scanned bucket.
+std::string without_foreign_key(const std::string& position, std::string_view bucket) {
+  const std::optional<StorageKeyParts> parts = parse_storage_key(position);
+  if (!parts || parts->bucket == bucket) return position;
+  return position.substr(0, sizeof(Token)) + (parts->bucket < bucket ? std::string(bucket) : "\xff");
 }
 
 }  // namespace
@@ -250,44 +261,58 @@ Status ScanRequest::finish_round(const RingView& view, uint64_t now_ms) {
   if (ask_again) {
     with_floors_until_ = window_end_.empty() ? view.ring().partitions() : partition_at(window_end_, view);
   } else {
-    take(*std::move(found), horizon, view, now_ms);
+    if (Status status = take(*std::move(found), horizon, view, now_ms); !status.ok()) return status;
   }
   parts_.clear();
   held_bytes_ = 0;
   return {};
 }
 
-void ScanRequest::take(Copies found, const std::string& horizon, const RingView& view, uint64_t now_ms) {
+Status ScanRequest::take(Copies found, const std::string& horizon, const RingView& view, uint64_t now_ms) {
   for (auto& [storage_key, copies] : found) {
     if (entries_.size() >= question_.limit || page_bytes_ >= kPageBytesMax) {
       full_ = true;
-      return;
+      return {};
     }
     ++records_seen_;
     const Partition partition = partition_at(storage_key, view);
     Record record = differ(partition, copies, view, now_ms) ? resolved(partition, std::move(copies))
                                                             : std::move(copies.front().record);
     if (question_.conflict == Conflict::kLastWriterWins) keep_winner(record);
-    add(storage_key, record, now_ms);
+    if (Status status = add(storage_key, record, now_ms); !status.ok()) return status;
     position_ = storage_key;
   }
   at_end_ = horizon.empty();
   position_ = horizon;
   full_ = entries_.size() >= question_.limit || page_bytes_ >= kPageBytesMax ||
           records_seen_ >= kRecordsSeenMax || ++rounds_ >= kRoundsMax;
+  return {};
 }
 
-void ScanRequest::add(std::string_view storage_key, const Record& record, uint64_t now_ms) {
+// Without values, a hash or set is listed even if the join of its siblings is empty.
+Status ScanRequest::add(std::string_view storage_key, const Record& record, uint64_t now_ms) {
   const std::optional<StorageKeyParts> parts = parse_storage_key(storage_key);
-  if (!parts || !record.has_live_value(now_ms)) return;
+  if (!parts || !record.has_live_value(now_ms)) return {};
   ScanEntry entry{std::string(parts->key), {}, first_expiry_of(record, now_ms)};
-  if (question_.values) entry.values = live_values(record, now_ms);
+  entry.type = type_of(latest_live(record, now_ms)->kind);
+  if (question_.values && has_live_typed_version(record, now_ms)) {
+    Result<std::optional<Value>> joined = joined_value(record, now_ms);
+    if (!joined.ok()) return corruption(cat("key ", display_key(entry.key), ": ", joined.status().message()));
+    if (!*joined) return {};
+    entry.values = {shown_value(**joined)};
+    entry.expires_at_ms = (*joined)->expires_at_ms;
+    entry.entries = std::move((*joined)->entries);
+  } else if (question_.values) {
+    entry.values = live_values(record, now_ms);
+  }
   page_bytes_ += bytes_of(entry);
   entries_.push_back(std::move(entry));
+  return {};
 }
 
 ScanPage ScanRequest::take_page() {
-  return {std::move(entries_), at_end_ ? std::string() : base64(position_)};
+  return {std::move(entries_),
+          at_end_ ? std::string() : base64(without_foreign_key(position_, question_.bucket))};
 }
 
 }  // namespace ringkv

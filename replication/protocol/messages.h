@@ -15,6 +15,7 @@
 #include "base/one_of.h"
 #include "base/outbox.h"
 #include "base/time.h"
+#include "base/update_codec.h"
 #include "storage/floor_tail.h"
 #include "storage/hint_store.h"
 #include "storage/place.h"
@@ -33,6 +34,16 @@ inline constexpr RequestNumber kBackground = RequestNumber{1} << 63;
 // Encoded records go to several nodes, and stay for those that are slow: shared, never copied.
 using SharedBytes = std::shared_ptr<const std::string>;
 
+// What a StampPut carries if it is an update. The replica then computes the kind, the value and the expiry.
+struct StampUpdate {
+  Update update;
+  size_t bytes = 0;  // of the operations
+  uint64_t doubt_ms = 0;
+  uint64_t bucket_ttl_ms = 0;
+  Record read = {};        // the merge of what r owners hold
+  bool confirmed = false;  // So many owners hold that record that no later read goes back in time.
+};
+
 // To a replica that owns the key: make a new version of it.
 struct StampPut {
   RequestNumber request = 0;
@@ -48,6 +59,7 @@ struct StampPut {
   Conflict conflict = Conflict::kSiblings;
   bool sync = true;
   Time deadline;
+  std::shared_ptr<const StampUpdate> update = {};
 };
 
 // To its coordinator, ahead of the record on its way to the disk: what goes to the other owners.
@@ -56,6 +68,10 @@ struct PutStamped {
   SharedBytes record;          // encoded, its context filled
   CausalContext context;       // of that record
   bool siblings_stay = false;  // beside the new version: its writer has not seen them
+  std::string outcome = {};    // of an update
+  // The update wrote nothing, and no StampPutAck follows. `record` is what it saw, which all owners are to be
+  // sent, this one too. It is nullptr if that is confirmed already.
+  bool unchanged = false;
 };
 
 struct StampPutAck {

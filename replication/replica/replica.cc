@@ -8,6 +8,7 @@
 #include "base/plants.h"
 #include "base/text.h"
 #include "replication/protocol/large_records.h"
+#include "replication/replica/update_stamp.h"
 #include "storage/record/storage_key.h"
 
 namespace ringkv {
@@ -69,7 +70,8 @@ Time Replica::deadline_of(const Change& change) {
 size_t Replica::bytes_of(const Change& change) {
   const Place& place = place_of_change(change);
   if (const auto* put = std::get_if<StampPut>(&change)) {
-    return put->key.size() + place.storage_key.size() + put->value.size();
+    return put->key.size() + place.storage_key.size() +
+           (put->update != nullptr ? put->update->bytes : put->value.size());
   }
   const auto* merge = std::get_if<Merge>(&change);
   if (merge == nullptr) return place.storage_key.size();
@@ -227,9 +229,16 @@ Replica::Step Replica::try_change(Change& change, const std::string* bytes, Time
 
   // Siblings may stay, so their values are needed: from the disk, once all that is under way on the key is
   // there.
+  // An update need not wait if the staged record is at hand, so the updates of a hot key share commits.
+  SharedBytes staged;
   if (const BatchNumber batch = store_.pending(place); batch != 0) {
-    latches_waiting_.emplace(batch, place.identity);
-    return Step::kWaits;
+    const auto* put = std::get_if<StampPut>(&change);
+    if (put != nullptr && put->update != nullptr) staged = store_.staged_record(place);
+    if (staged == nullptr) {
+      latches_waiting_.emplace(batch, place.identity);
+      return Step::kWaits;
+    }
+    bytes = staged.get();
   }
   std::string cached;
   if (bytes == nullptr) {
@@ -292,6 +301,7 @@ void Replica::run_latch(const KeyIdentity& key, const std::string* bytes, Time n
 }
 
 bool Replica::needs_values(const StampPut& put, const RecordHead& newest) {
+  if (put.update != nullptr) return !newest.dots.empty() && needs_present_value(put.update->update);
   return !replaces_all(put.context, newest.dots);
 }
 
@@ -303,8 +313,15 @@ void Replica::apply(StampPut& put, const RecordHead& newest, const Record* held,
   if (newest.context.vector.counter_of(life.actor) > life.counter) {
     return refuse(put, corruption("its record claims writes that this node has yet to make"), outbox);
   }
-  Record after = stamped_record(put, held != nullptr ? *held : Record{newest.context, {}}, store_.next_dot(),
-                                life.highest_time, wall_now);
+  Record current = held != nullptr ? *held : Record{newest.context, {}};
+  std::string outcome;
+  if (put.update != nullptr) {
+    const Result<UpdateOutcome> prepared = prepare_update(put, current, store_, wall_now);
+    if (!prepared.ok()) return refuse(put, prepared.status(), outbox);
+    outcome = encode_outcome(*prepared);
+    if (!prepared->written) return report_unchanged(put, std::move(current), std::move(outcome), outbox);
+  }
+  Record after = stamped_record(put, std::move(current), store_.next_dot(), life.highest_time, wall_now);
   shed_closed(store_, put.place.partition, newest.dots, after.context);
   if (Status status = check_size(put, newest, after); !status.ok())
     return refuse(put, std::move(status), outbox);
@@ -312,12 +329,28 @@ void Replica::apply(StampPut& put, const RecordHead& newest, const Record* held,
   EncodedRecord encoded = store_.encoded(put.place, put.key, after);
   // Before the own record: the others write while this disk does. A counter that the disk then loses dies
   // with its boot.
-  outbox.send(settings_.self,
-              PutStamped{put.request, encoded.bytes, std::move(after.context), after.versions.size() > 1});
+  outbox.send(settings_.self, PutStamped{put.request, encoded.bytes, std::move(after.context),
+                                         after.versions.size() > 1, std::move(outcome)});
   store_.stage(put.place, std::move(encoded), newest);
   if (put.sync) store_.require_sync();
   outbox.staged();
   outbox.send(settings_.self, StampPutAck{put.request, settings_.self, {}});
+}
+
+void Replica::report_unchanged(const StampPut& put, Record current, std::string outcome,
+                               MessageOutbox& outbox) {
+  PutStamped stamped{.request = put.request,
+                     .context = current.context,
+                     .siblings_stay = true,
+                     .outcome = std::move(outcome),
+                     .unchanged = true};
+  if (const std::optional<Record> seen = record_to_confirm(*put.update, std::move(current))) {
+    if (!within_limits(*seen))
+      return refuse(put, too_many_siblings(cat("key ", display_key(put.key), " has too many versions")),
+                    outbox);
+    stamped.record = store_.encoded(put.place, put.key, *seen).bytes;
+  }
+  outbox.send(settings_.self, std::move(stamped));
 }
 
 void Replica::apply_floors(Merge& merge, RecordHead& newest) {

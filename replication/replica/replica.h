@@ -167,6 +167,7 @@ class Replica {
   // `held` is given where needs_values() said so.
   void apply(StampPut& put, const RecordHead& newest, const Record* held, WallMicros wall_now,
              MessageOutbox& outbox);
+  void report_unchanged(const StampPut& put, Record current, std::string outcome, MessageOutbox& outbox);
   void apply(Merge& merge, const RecordHead& newest, const Record* held, MessageOutbox& outbox);
   void apply(const EraseRecord& erase, const RecordHead& newest, const Record* held, WallMicros wall_now,
              MessageOutbox& outbox);

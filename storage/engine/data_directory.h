@@ -5,6 +5,8 @@
 //     FORMAT    the version of everything below; a newer one is refused with both numbers
 //     IDENTITY  node id, disk id, name, cluster id: made once
 //     DISPUTED  if not empty: another cluster has claimed the address of this node, which had founded its own
+//     LOCAL     where programs on this machine reach the node (runtime/local_node.h)
+//     tls/      keys and certificates; beside it join.token and audit.log (docs/security.md)
 //     db/       RocksDB
 //     damaged/  the originals of damaged table files and logs of db/
 //     log/      for --log-file

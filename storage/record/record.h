@@ -22,7 +22,9 @@ namespace ringkv {
 // Microseconds since 1970, and later than the hybrid time of everything that it covers.
 using HybridTime = uint64_t;
 
-enum class VersionKind : uint8_t { kValue = 0, kTombstone = 1 };
+// The last three are typed: their value is a state that merges by itself (storage/typed/typed_state.h).
+enum class VersionKind : uint8_t { kValue = 0, kTombstone = 1, kCell = 2, kHash = 3, kSet = 4 };
+constexpr bool is_typed(VersionKind kind) { return kind >= VersionKind::kCell; }
 
 // How a copy arrived here; shown by `explain`, outside the record's hash.
 enum class Source : uint8_t { kPut = 0, kReadRepair = 1, kHint = 2, kAntiEntropy = 3, kTransfer = 4 };

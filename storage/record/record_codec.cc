@@ -9,10 +9,12 @@
 #include "base/bytes.h"
 #include "base/check.h"
 #include "base/text.h"
+#include "base/update_codec.h"
 
-// A record, format 1; numbers without a size are varints:
+// A record has format 2 if one of its versions is typed, and otherwise format 1. Numbers without a size are
+// varints:
 //
-//   u8   format (1)
+//   u8   format (1 or 2)
 //   u64  u64   hash, low and high
 //        content bytes
 //   u64  highest time of the context
@@ -22,7 +24,8 @@
 //        versions, then each:         actor's index, counter   dots, in order, each once
 //   ---------------------------------------------------------- the head ends here
 //   of each version:
-//     u8   bit 0 kind, bits 1-3 source, bit 4 has an expiry, bit 5 has an operation
+//     u8   bit 0 kind, bits 1-3 source, bit 4 has an expiry, bit 5 has an operation,
+//          bits 6-7 (only in format 2) 1 a cell, 2 a hash, 3 a set
 //          highest time - time, modulo 2^64 (0 where there is one version)
 //          expiry in ms                        with bit 4
 //     u64  operation's client, its sequence    with bit 5
@@ -37,18 +40,22 @@ namespace ringkv {
 namespace {
 
 constexpr uint8_t kFormat = 1;
+constexpr uint8_t kFormatTyped = 2;
 constexpr uint8_t kKindBit = 0x01;
 constexpr int kSourceShift = 1;
 constexpr uint8_t kSourceBits = 0x07 << kSourceShift;
 constexpr uint8_t kExpiryBit = 0x10;
 constexpr uint8_t kOperationBit = 0x20;
-constexpr uint8_t kKnownBits = kKindBit | kSourceBits | kExpiryBit | kOperationBit;
+constexpr int kTypeShift = 6;
 
 constexpr size_t kActorBytes = 16;
 constexpr size_t kHeadBytesUsual = 40;
 constexpr size_t kEntryBytesUsual = kActorBytes + 5;
 constexpr size_t kVersionBytesUsual = 48;  // without its value
 constexpr size_t kReferenceBytesMin = 2;   // index and counter
+
+// A cell has its shares beside the largest string.
+size_t value_bytes_max(VersionKind kind) { return is_typed(kind) ? kUpdateBytesMax : kValueBytesMax; }
 
 // Both lists are in order of actor.
 std::vector<Actor> actors_of(const Record& record) {
@@ -70,7 +77,8 @@ uint64_t index_of(const std::vector<Actor>& actors, const Actor& actor) {
 
 void write_head(const Record& record, const Hash128& hash, uint64_t content_bytes, ByteWriter& writer) {
   const std::vector<Actor> actors = actors_of(record);
-  writer.u8(kFormat);
+  const auto has_state = [](const Version& version) { return is_typed(version.kind); };
+  writer.u8(std::any_of(record.versions.begin(), record.versions.end(), has_state) ? kFormatTyped : kFormat);
   writer.u64(hash.low);
   writer.u64(hash.high);
   writer.varint(content_bytes);
@@ -101,6 +109,7 @@ void write_attributes(const Version& version, HybridTime highest_time, ByteWrite
   CHECK(!tombstone || version.value.empty());
   auto bits = static_cast<uint8_t>(static_cast<uint8_t>(version.source) << kSourceShift);
   if (tombstone) bits |= kKindBit;
+  if (is_typed(version.kind)) bits |= (static_cast<uint8_t>(version.kind) - 1) << kTypeShift;
   if (version.expires_at_ms != 0) bits |= kExpiryBit;
   if (version.operation) bits |= kOperationBit;
   writer.u8(bits);
@@ -201,12 +210,16 @@ RecordHead read_head(ByteReader& reader) {
 }
 
 // All of a version but its value; returns the bytes of that.
-size_t read_attributes(const Dot& dot, HybridTime highest_time, ByteReader& reader, Version& version) {
+size_t read_attributes(bool may_be_typed, const Dot& dot, HybridTime highest_time, ByteReader& reader,
+                       Version& version) {
   const uint8_t bits = reader.u8();
   const uint8_t source = (bits & kSourceBits) >> kSourceShift;
-  if ((bits & ~kKnownBits) != 0 || source > static_cast<uint8_t>(Source::kTransfer)) reader.fail();
+  const uint8_t type = bits >> kTypeShift;
+  if (type != 0 && (!may_be_typed || (bits & kKindBit) != 0)) reader.fail();
+  if (source > static_cast<uint8_t>(Source::kTransfer)) reader.fail();
   version.dot = dot;
   version.kind = (bits & kKindBit) != 0 ? VersionKind::kTombstone : VersionKind::kValue;
+  if (type != 0) version.kind = static_cast<VersionKind>(type + 1);
   version.source = static_cast<Source>(source);
   version.time = highest_time - reader.varint();
   if ((bits & kExpiryBit) != 0) {
@@ -218,8 +231,8 @@ size_t read_attributes(const Dot& dot, HybridTime highest_time, ByteReader& read
     version.operation.sequence = reader.varint();
     if (!version.operation) reader.fail();
   }
-  const size_t value_bytes = version.kind == VersionKind::kValue ? reader.varint() : 0;
-  if (value_bytes > kValueBytesMax) reader.fail();
+  const size_t value_bytes = version.kind == VersionKind::kTombstone ? 0 : reader.varint();
+  if (value_bytes > value_bytes_max(version.kind)) reader.fail();
   return value_bytes;
 }
 
@@ -233,8 +246,9 @@ bool is_value_that_stays(ByteReader next) {
 Status read_format(ByteReader& reader) {
   const uint8_t format = reader.u8();
   if (!reader.ok()) return empty_record();
-  if (format == kFormat) return {};
-  return corruption(cat("a record has format ", int{format}, "; this version reads format ", int{kFormat}));
+  if (format == kFormat || format == kFormatTyped) return {};
+  return corruption(cat("a record has format ", int{format}, "; this version reads formats ", int{kFormat},
+                        " and ", int{kFormatTyped}));
 }
 
 Status malformed(std::string_view bytes) {
@@ -248,8 +262,9 @@ Status empty_record() { return corruption("a record of 0 bytes"); }
 bool within_limits(const Record& record) {
   return record.versions.size() <= kRecordVersionsMax &&
          record.context.vector.entries().size() <= kContextActorsMax &&
-         std::all_of(record.versions.begin(), record.versions.end(),
-                     [](const Version& version) { return version.value.size() <= kValueBytesMax; });
+         std::all_of(record.versions.begin(), record.versions.end(), [](const Version& version) {
+           return version.value.size() <= value_bytes_max(version.kind);
+         });
 }
 
 RecordHead head_of(const Record& record, const Hash128& hash, uint64_t content_bytes) {
@@ -283,7 +298,8 @@ Result<Record> decode_record(std::string_view bytes, Hash128& stored_hash) {
   Record record{std::move(head.context), std::vector<Version>(head.dots.size())};
   std::array<size_t, kRecordVersionsMax> value_bytes;
   for (size_t i = 0; i < head.dots.size(); ++i)
-    value_bytes[i] = read_attributes(head.dots[i], record.context.highest_time, reader, record.versions[i]);
+    value_bytes[i] = read_attributes(bytes[0] == kFormatTyped, head.dots[i], record.context.highest_time,
+                                     reader, record.versions[i]);
   for (size_t i = 0; i < head.dots.size(); ++i) record.versions[i].value = reader.bytes(value_bytes[i]);
   if (!reader.finished()) return malformed(bytes);
   stored_hash = head.hash;
@@ -298,8 +314,8 @@ Result<RecordOutline> decode_record_outline(std::string_view bytes) {
   size_t value_bytes = 0;
   outline.versions.reserve(outline.head.dots.size());
   for (const Dot& dot : outline.head.dots) {
-    value_bytes +=
-        read_attributes(dot, outline.head.context.highest_time, reader, outline.versions.emplace_back());
+    value_bytes += read_attributes(bytes[0] == kFormatTyped, dot, outline.head.context.highest_time, reader,
+                                   outline.versions.emplace_back());
   }
   reader.bytes(value_bytes);
   if (!reader.finished()) return malformed(bytes);
@@ -315,7 +331,7 @@ Result<RecordHead> decode_record_head(std::string_view bytes) {
   for (size_t i = 0; i < head.dots.size() && head.transient; ++i) {
     head.transient = !is_value_that_stays(reader);
     if (Version passed; head.transient)
-      read_attributes(head.dots[i], head.context.highest_time, reader, passed);
+      read_attributes(bytes[0] == kFormatTyped, head.dots[i], head.context.highest_time, reader, passed);
   }
   if (!reader.ok()) return malformed(bytes);
   return head;

@@ -69,7 +69,7 @@ uint64_t content_bytes(std::string_view key, const Record& record) {
   uint64_t bytes = 0;
   bool has_value = false;
   for (const Version& version : record.versions) {
-    has_value = has_value || version.kind == VersionKind::kValue;
+    has_value = has_value || version.kind != VersionKind::kTombstone;
     bytes += version.value.size();
   }
   return has_value ? key.size() + bytes : 0;

@@ -239,12 +239,12 @@ TEST(RingDescription, RefusesWhatBreaksARule) {
 
 TEST(RingDescription, RefusesAnotherFormatWithBothNumbers) {
   std::string bytes = encode_ring_description(two_nodes());
-  bytes[0] = 6;
+  bytes[0] = 7;
 
   const Result<RingDescription> decoded = decode_ring_description(bytes);
 
   ASSERT_FALSE(decoded.ok());
-  EXPECT_EQ(decoded.status().message(), "ring description: format 6, this build reads 1 to 5");
+  EXPECT_EQ(decoded.status().message(), "ring description: format 7, this build reads 1 to 6");
 }
 
 TEST(RingDescription, TruncatedOrExtendedBytesAreCorrupt) {

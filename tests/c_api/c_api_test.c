@@ -246,12 +246,56 @@ static void test_calls_after_close_fail(ringkv_store_t* store) {
   ringkv_scan_free(scan);
 }
 
+static void test_counters(ringkv_store_t* store) {
+  int64_t value = 0;
+  OK(ringkv_put(store, NULL, BYTES("count"), BYTES("5"), NULL, &error));
+  OK(ringkv_increment(store, NULL, BYTES("count"), -7, &value, &error));
+  REQUIRE(value == -2 && holds_only(store, BYTES("count"), BYTES("-2")));
+  FAILS(ringkv_increment(store, NULL, BYTES("count"), INT64_MIN, NULL, &error), RINGKV_INVALID_ARGUMENT,
+        "64 bits");
+}
+
+static void test_an_update_has_a_result_for_each_operation(ringkv_store_t* store) {
+  ringkv_operations_t* operations = ringkv_operations_create();
+  OK(ringkv_operations_add(operations, RINGKV_OP_HASH_SET));
+  OK(ringkv_operations_add_item(operations, BYTES("a\0b"), BYTES("x\0y")));
+  OK(ringkv_operations_add(operations, RINGKV_OP_INCREMENT));
+  OK(ringkv_operations_add(operations, RINGKV_OP_READ));
+  OK(ringkv_operations_add(operations, RINGKV_OP_DELETE));
+  ringkv_update_result_t* result = NULL;
+  FAILS(ringkv_update(store, NULL, BYTES("hash"), operations, &result, &error), RINGKV_INVALID_ARGUMENT,
+        ringkv_fault_message(RINGKV_FAULT_WRONG_TYPE));
+
+  ringkv_request_options_t* options = ringkv_request_options_create();
+  OK(ringkv_request_options_set_keep_going(options, 1));
+  OK(ringkv_update(store, options, BYTES("hash"), operations, &result, &error));
+  REQUIRE(ringkv_update_result_count(result) == 4 && ringkv_update_result_written(result));
+  REQUIRE(ringkv_update_result_number(result, 0) == 1 && ringkv_update_result_entry(result, 0) == NULL);
+  REQUIRE(ringkv_update_result_fault(result, 1) == RINGKV_FAULT_WRONG_TYPE);
+  const ringkv_entry_t* entry = ringkv_update_result_entry(result, 2);
+  REQUIRE(ringkv_entry_type(entry) == RINGKV_TYPE_HASH && ringkv_entry_item_count(entry) == 1);
+  size_t size = 0;
+  REQUIRE(memcmp(ringkv_entry_item_name(entry, 0, &size), "a\0b", 4) == 0 && size == 3);
+  REQUIRE(memcmp(ringkv_entry_item_value(entry, 0, &size), "x\0y", 4) == 0 && size == 3);
+  REQUIRE(ringkv_entry_item_name(entry, 1, NULL) == NULL && ringkv_update_result_entry(result, 4) == NULL);
+  ringkv_update_result_free(result);
+  ringkv_request_options_free(options);
+
+  FAILS(ringkv_update(store, NULL, BYTES("hash"), NULL, NULL, &error), RINGKV_INVALID_ARGUMENT, "operations");
+  REQUIRE(ringkv_operations_add(operations, 11) == RINGKV_INVALID_ARGUMENT);
+  FAILS(ringkv_update(store, NULL, BYTES("hash"), operations, NULL, &error), RINGKV_INVALID_ARGUMENT,
+        "ringkv_operations_add");
+  ringkv_operations_free(operations);
+}
+
 static void test_calls(ringkv_store_t* store) {
   test_put_get_and_delete(store);
   test_siblings_context_and_expiry(store);
   test_modify(store);
   test_many_keys_have_a_result_each(store);
   test_scan_walks_all_pages(store);
+  test_counters(store);
+  test_an_update_has_a_result_for_each_operation(store);
   test_waits(store);
   test_null_arguments_are_errors(store);
   test_a_failed_setter_fails_the_call(store);

@@ -489,6 +489,22 @@ TEST_F(StalledOwner, IsAskedLastUntilItIsHeardAgain) {
   EXPECT_EQ(sent_to(2).size(), 1U);
 }
 
+TEST_F(ClientRingTranscript, UpdatesOfAKeyOverlapAndStayWithAnOwnerThatStalls) {
+  know_all();
+  submit_put(key_of(2));
+  clock.advance(milliseconds(1));
+  answer_from(2, sent_one_to(2).number, {}, PutReceipt{});
+  submit_put(key_of(2));
+  (void)sent_one_to(2);
+  pass(milliseconds(100));
+  submit_put(key_of(2, 1));
+  ASSERT_EQ(sent_to(3).size(), 1U) << "a put avoids n2 now";
+
+  for (int i = 0; i < 2; ++i) submit(ClientPut{.key = key_of(2), .value = "operations", .is_update = true});
+
+  EXPECT_EQ(sent_to(2).size(), 2U);
+}
+
 TEST_F(ClientRingTranscript, WhatAnOwnerHasRefusedGoesToTheNextThoughThatStalls) {
   know_all();
   submit_get(key_of(3));

@@ -199,7 +199,7 @@ class AutoRemoval(unittest.TestCase):
             load(n1, 50)
             before = epoch(n1)
             for name in ("n3", "n4", "n5"):
-                cluster[name].process.send_signal(signal.SIGSTOP)
+                cluster[name].freeze()
             time.sleep(8)
             self.assertEqual(epoch(n1), before)
             for name in ("n3", "n4", "n5"):

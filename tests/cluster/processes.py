@@ -19,6 +19,7 @@ import unittest
 
 ROOT = pathlib.Path(__file__).parents[2]
 BIN = pathlib.Path(os.environ.get("RINGKV_BIN", pathlib.Path(__file__).parents[2] / "build/release/bin"))
+NODE_MODULES = ROOT / "build/javascript/node_modules"  # NODE_PATH for the npm packages of tools/javascript
 WAIT_S = 60  # for anything; a sanitizer's build on a busy machine is slow
 LONG = bool(os.environ.get("RINGKV_LONG"))
 DONE, NOT_FOUND, WRONG_USE, FAILED, UNKNOWN, FORBIDDEN = range(6)  # exit codes
@@ -76,10 +77,12 @@ atexit.register(lambda: [reservation.close() for reservation in port_reservation
 class Node:
     """One kvnode; a context manager that ends it and removes its directory.
 
-    `http` is True for any free HTTP port, or the number of one.
+    `http` is True for any free HTTP port, or the number of one. `resp` is the same for the Redis port, which is then
+    at `resp_address` and `resp_port`. If `credentials` names a file, kvctl uses it, and `url` begins with https.
     """
 
-    def __init__(self, *flags, name="n1", origin=("--bootstrap", "--replicas", "1"), peer=0, client=0, http=False):
+    def __init__(self, *flags, name="n1", origin=("--bootstrap", "--replicas", "1"), peer=0, client=0, http=False,
+                 credentials=None, resp=False):
         self.directory = pathlib.Path(tempfile.mkdtemp(prefix="ringkv-test-"))
         self.program = BIN / "kvnode"
         self.name = name
@@ -88,17 +91,27 @@ class Node:
         self.peer = f"127.0.0.1:{peer}"
         self.client = f"127.0.0.1:{client}"
         self.http = f"127.0.0.1:{0 if http is True else http}" if http else None
-        self.url = f"http://{self.http}" if http and http is not True else None  # With port 0, `ready` tells it.
+        self.resp = f"127.0.0.1:{0 if resp is True else resp}" if resp else None
+        self.resp_address = self.resp if resp is not True else None
+        self.credentials = credentials
+        self.url = self.url_of(self.http) if http and http is not True else None  # With port 0, `ready` tells it.
         # No other cluster knows a test's ports. This is a variable because the first release has no such flag.
         self.variables = {"RINGKV_BOOTSTRAP_WAIT": "0s"}
         self.process = None
         self.address = None  # of its clients
         self.peer_address = None
 
+    @property
+    def resp_port(self):
+        return int(self.resp_address.rpartition(":")[2])
+
+    def url_of(self, address):
+        return f"{'https' if self.credentials else 'http'}://{address}"
+
     def command(self, *flags):
         return [self.program, "--data", self.directory / "data", "--name", self.name, "--peer", self.peer,
                 "--client", self.client, *(("--http", self.http) if self.http else ()),
-                *self.origin, *self.flags, *flags]
+                *(("--resp", self.resp) if self.resp else ()), *self.origin, *self.flags, *flags]
 
     def launch(self, *flags):
         """Starts it and waits for nothing."""
@@ -109,11 +122,13 @@ class Node:
 
     def wait_ready(self):
         wait_until(lambda: b"\n" in self.out() or self.process.poll() is not None, "the ready line")
-        ready = re.fullmatch(rb"ready name=(\S+) peer=(\S*) client=(\S+) epoch=(\d+)(?: http=(\S+))?\n", self.out())
+        ready = re.fullmatch(rb"ready name=(\S+) peer=(\S*) client=(\S+) epoch=(\d+)(?: http=(\S+))?(?: resp=(\S+))?\n",
+                             self.out())
         if not ready:
             raise AssertionError(f"not ready: {self.out()!r}, {self.err()}")
         self.peer_address, self.address = ready[2].decode(), ready[3].decode()
-        self.url = f"http://{ready[5].decode()}" if ready[5] else None
+        self.url = self.url_of(ready[5].decode()) if ready[5] else None
+        self.resp_address = ready[6].decode() if ready[6] else None
         return self
 
     def start(self, *flags):
@@ -139,13 +154,19 @@ class Node:
     def err(self):
         return (self.directory / "err").read_text(errors="replace")
 
+    def freeze(self):
+        """Stops the process with SIGSTOP. Its threads can go on for a moment, so this waits for them."""
+        self.process.send_signal(signal.SIGSTOP)
+        os.waitid(os.P_PID, self.process.pid, os.WSTOPPED | os.WEXITED | os.WNOWAIT)
+
     def end(self, how=signal.SIGTERM):
         """The exit code; negative: the signal."""
         self.process.send_signal(how)
         return self.process.wait(WAIT_S)
 
     def kvctl(self, *words, stdin=b"", timeout=WAIT_S):
-        return kvctl("--node", self.address, *words, stdin=stdin, timeout=timeout)
+        login = ("--credentials", self.credentials) if self.credentials else ()
+        return kvctl("--node", self.address, *login, *words, stdin=stdin, timeout=timeout)
 
     def json(self, *words):
         answer = self.kvctl("--json", *words)
@@ -162,21 +183,34 @@ class Node:
 
 
 class Cluster:
-    """Nodes n1, n2, … of one ring, in racks a, b, c in turn, each with ports of its own that it keeps."""
+    """Nodes n1, n2, … of one ring, in racks a, b, c in turn, each with ports of its own that it keeps.
 
-    def __init__(self, nodes=5, flags=(), spare=2, http=False):
+    With `tls`, the cluster requires TLS and tokens. Once it has started, `credentials` is an admin's credentials file,
+    `token` is that admin's token, `ca_file` holds the CA bundle, and `join_token_file` holds the founder's join token.
+    """
+
+    def __init__(self, nodes=5, flags=(), spare=2, http=False, tls=False, resp=False):
         self.ports = free_ports(2 * (nodes + spare))
         self.http_ports = free_ports(nodes + spare) if http else None
+        self.resp_ports = free_ports(nodes + spare) if resp else None
         self.flags = flags
         self.nodes = {}
         self.count = nodes
+        self.secrets = pathlib.Path(tempfile.mkdtemp(prefix="ringkv-test-")) if tls else None
+        self.credentials = self.secrets and self.secrets / "admin.json"
+        self.ca_file = self.secrets and self.secrets / "ca.pem"
+        self.join_token_file = self.secrets and self.secrets / "join.token"
+        self.token = None
 
     def node(self, number, **settings):
         """A node that knows all the others; n1 founds. Not started."""
         peers = [f"127.0.0.1:{self.ports[2 * i]}" for i in range(self.count) if i + 1 != number]
         origin = ("--bootstrap",) if number == 1 else ("--join", ",".join(peers))
+        if self.secrets:
+            origin += ("--tls",) if number == 1 else ("--join-token-file", self.join_token_file)
         settings = {"name": f"n{number}", "origin": origin, "peer": self.ports[2 * number - 2],
                     "client": self.ports[2 * number - 1], "http": self.http_ports and self.http_ports[number - 1],
+                    "resp": self.resp_ports and self.resp_ports[number - 1], "credentials": self.credentials,
                     **settings}
         return Node("--rack", "abc"[(number - 1) % 3], "--enable-faults", *self.flags, **settings)
 
@@ -221,10 +255,22 @@ class Cluster:
     def ring_digests(self):
         return {node.json("ring")["digest"] for node in self.live()}
 
+    def collect_secrets(self, founder):
+        """Copies the founder's join token, and makes the credentials of the token `admin`."""
+        wait_until((founder.data / "join.token").exists, "the founder's join token")
+        shutil.copy(founder.data / "join.token", self.join_token_file)
+        answer = kvctl("--data", founder.data, "token", "create", "admin", "--role", "admin", "--out", self.credentials)
+        assert answer.returncode == DONE, answer.stderr
+        credentials = json.loads(self.credentials.read_text())
+        self.token = credentials["token"]
+        self.ca_file.write_text(credentials["ca"])
+
     def __enter__(self):
         try:
             for number in range(1, self.count + 1):
-                self.add(number).start()
+                node = self.add(number).start()
+                if self.secrets and number == 1:
+                    self.collect_secrets(node)
             self.wait_all_up()
         except BaseException:
             self.__exit__()
@@ -234,6 +280,8 @@ class Cluster:
     def __exit__(self, *_):
         for node in self.nodes.values():
             node.__exit__()
+        if self.secrets:
+            shutil.rmtree(self.secrets, ignore_errors=True)
 
 
 def run(program, *words, stdin=b"", timeout=WAIT_S, env=None):

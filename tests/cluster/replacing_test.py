@@ -160,7 +160,7 @@ class Replaced(unittest.TestCase):
                 change(n1, "replace n3 n6 --force")
                 n6.wait_ready()
                 wait_until(lambda: plan(n1)["stage"] != "begun", "n6 to have taken its copies")
-                n3.process.send_signal(signal.SIGSTOP)
+                n3.freeze()
                 wait_joined(n1)
                 keys = [f"late:{i}" for i in range(200)]
                 puts = [client.begin_put(key, "v") for key in keys]
@@ -189,7 +189,7 @@ class Replaced(unittest.TestCase):
             n1, n3, n4 = (cluster[name] for name in ("n1", "n3", "n4"))
             load(n1, pairs(100).items())
             kill(cluster, "n3")
-            n4.process.send_signal(signal.SIGSTOP)
+            n4.freeze()
             asked = [node for node in cluster.live() if node is not n4]
             cluster.wait_for({**dict.fromkeys(cluster.nodes, "up"), "n3": "down", "n4": "down"}, asked)
             load(n1, hinted.items())
@@ -201,7 +201,7 @@ class Replaced(unittest.TestCase):
             # The new owner is silent as soon as it has its copies; what is for it waits, and nothing for n3.
             n7 = replace(cluster, "n3", 7)
             wait_until(lambda: plan(n1)["stage"] != "begun", "n7 to have taken its copies")
-            n7.process.send_signal(signal.SIGSTOP)
+            n7.freeze()
             wait_until(lambda: plan(n1)["stage"] == "none", "n3 to be gone")
             load(n1, pairs(300, "later").items())
             wait_until(lambda: kept_for() == {"n7"}, "what is kept to be for n7")

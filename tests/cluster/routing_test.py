@@ -46,7 +46,7 @@ class Behind(unittest.TestCase):
             n1, n4 = cluster["n1"], cluster["n4"]
             load(n1, ((f"before:{i}", "v") for i in range(1000)))
             with Clients(through(n4)) as (client,):
-                n4.process.send_signal(signal.SIGSTOP)
+                n4.freeze()
                 cluster.add(6).start()
                 wait_joined(n1)
                 puts = [client.begin_put(key, "v") for key in keys]

@@ -332,7 +332,7 @@ class KilledDuringLoad(unittest.TestCase):
 
     def test_a_load_goes_on_after_the_node_was_killed_with_a_put_on_its_way(self):
         self.load_first_half()
-        self.node.process.send_signal(signal.SIGSTOP)
+        self.node.freeze()
         os.waitid(os.P_PID, self.node.process.pid, os.WSTOPPED)
         value = b"v" * 10_000  # larger than anything else that kvctl sends
         self.send(self.line(b"never answered", value))

@@ -27,7 +27,7 @@ class Health(unittest.TestCase):
             self.assertEqual(n2.kvctl("health").returncode, FAILED)
             self.assertRegex(n1.kvctl("status").stdout.decode(), r"(?s)\nn2 +down .* 1\* .*\n\* stale")
 
-            n3.process.send_signal(signal.SIGSTOP)
+            n3.freeze()
             answer = n1.kvctl("health")
             self.assertEqual(answer.returncode, NOT_MET, answer.stdout)
             self.assertRegex(answer.stdout, b"(?s)cannot serve reads or writes for any key.*n2.*n3")

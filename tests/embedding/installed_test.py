@@ -49,7 +49,7 @@ class Installed(InScratchFolder):
 
     def test_the_examples_run(self):
         build = self.build(ROOT / "examples")
-        for example in ("minimal", "shopping_cart", "c_example"):
+        for example in ("minimal", "shopping_cart", "c_example", "secure"):
             program = next(path for path in build.rglob(example) if path.is_file())
             output_of(program, self.scratch / example, timeout=120)
 

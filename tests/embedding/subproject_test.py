@@ -67,7 +67,7 @@ class GitUrl(InScratchFolder):
         configure(source, build, f"-DRINGKV_URL={ROOT.resolve().as_uri()}", f"-DRINGKV_TAG={commit}",
                   "-DCMAKE_CXX_COMPILER=clang++", "-DCMAKE_C_COMPILER=clang", "-DCMAKE_CXX_FLAGS=-Werror")
         output_of("cmake", "--build", build)
-        for example in ("minimal", "shopping_cart", "c_example"):
+        for example in ("minimal", "shopping_cart", "c_example", "secure"):
             program = next(path for path in (build / "examples").rglob(example) if path.is_file())
             output_of(program, self.scratch / example, timeout=120)
         plugins = [build / f"plugin/libplugin_{library}.so" for library in ("ringkv", "shared")]

@@ -213,7 +213,7 @@ class ChangingCluster(AdminCase):
         self.cluster.wait_all_up()
 
         # n3 is alone in its rack, so it owns every key.
-        self.cluster["n3"].process.send_signal(signal.SIGSTOP)
+        self.cluster["n3"].freeze()
         silent = request(self.node, "POST", "/v1/repair?timeout=200ms", json={"node": "n3"})
         self.assertEqual((silent.status, silent.json["error"]["outcome"]), (504, "unknown"))
         self.assert_named("n3")
@@ -231,7 +231,7 @@ class ChangingCluster(AdminCase):
 
         # Without a majority, a change that was proposed has an unknown outcome, and one that wasn't has failed.
         for name in ("n2", "n4"):
-            self.cluster[name].process.send_signal(signal.SIGSTOP)
+            self.cluster[name].freeze()
         answer = request(self.node, "POST", "/v1/buckets?timeout=300ms", json={"name": "b"})
         self.assertIn((answer.status, answer.json["error"]["outcome"]), ((503, "failed"), (504, "unknown")))
 

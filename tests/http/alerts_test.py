@@ -45,10 +45,12 @@ class Files(unittest.TestCase):
 
 
 class RealPrometheus(unittest.TestCase):
-    def start_prometheus(self, cluster):
+    def start_prometheus(self, cluster, name="prometheus.yml", files=None):
         """Uses the shipped files with other targets and intervals. Only --long keeps the rules' waiting times."""
         folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
-        configuration = read_yaml("prometheus.yml")
+        for file, text in (files or {}).items():
+            (folder / file).write_text(text)
+        configuration = read_yaml(name)
         configuration["global"] = {"scrape_interval": "500ms", "evaluation_interval": "500ms"}
         configuration["scrape_configs"][0]["static_configs"][0]["targets"] = [node.http for node in cluster.live()]
         (folder / "prometheus.yml").write_text(yaml.safe_dump(configuration))
@@ -111,6 +113,15 @@ class RealPrometheus(unittest.TestCase):
         cluster["n3"].end(signal.SIGKILL)
         expected = {("RingkvMemberDown", "n3"), ("RingkvNodeDown", cluster["n3"].http)}
         wait_until(lambda: self.firing() == expected, f"{expected} to fire", 60 + WAIT_S)
+
+    def test_it_scrapes_over_tls_with_a_monitor_token(self):
+        cluster = self.enterContext(Cluster(1, flags=("--replicas", "1", "--tls-lifetime", "10d"), http=True, tls=True))
+        node = cluster["n1"]
+        files = {"ringkv-ca.pem": node.kvctl("tls", "ca").stdout.decode(),
+                 "ringkv.token": node.kvctl("token", "create", "prometheus", "--role", "monitor").stdout.decode()}
+        self.start_prometheus(cluster, "prometheus-tls.yml", files)
+        expected = {("RingkvCertificateExpiring", node.http)}
+        wait_until(lambda: self.firing() == expected, f"{expected} to fire")
 
 
 if __name__ == "__main__":

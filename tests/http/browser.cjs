@@ -45,7 +45,8 @@ const commands = {
 async function main() {
   const browser = await chromium.launch({ executablePath: process.argv[2], args: ["--disable-gpu", "--disable-quic"] });
   try {
-    page = await browser.newPage();
+    // The test clusters make their own CAs, which the browser does not know.
+    page = await browser.newPage({ ignoreHTTPSErrors: true });
     recordEvents();
     for await (const line of readline.createInterface({ input: process.stdin })) {
       const [name, ...parameters] = JSON.parse(line);

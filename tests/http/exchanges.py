@@ -32,7 +32,7 @@ def message(method, target, body=b"", headers=None, version="1.1"):
 @contextmanager
 def frozen(*nodes):
     for node in nodes:
-        node.process.send_signal(signal.SIGSTOP)
+        node.freeze()
         os.waitpid(node.process.pid, os.WUNTRACED)
     try:
         yield

@@ -94,6 +94,14 @@ class FourNodes(MetricsCase):
         self.assertEqual(risen, {("http", "get", "ok"): 1, ("http", "get", "failed"): 1, ("http", "delete", "ok"): 1,
                                  ("http", "scan", "ok"): 1, ("INVALID_ARGUMENT",): 1})
 
+    def test_an_update_is_counted_once_although_it_is_forwarded(self):
+        before = self.total(), self.total(door="http", op="update", outcome="ok")
+        for node in self.cluster.live():
+            answer = request(node, "POST", "/v1/update", json={"key": "counter", "ops": [{"op": "incr"}]})
+            self.assertEqual(answer.status, 200, answer)
+        self.assertEqual((self.total(), self.total(door="http", op="update", outcome="ok")),
+                         tuple(count + len(self.cluster.live()) for count in before))
+
     def test_the_gauges_agree_with_kvctl_and_the_kernel(self):
         self.assertEqual(self.n1.kvctl("put", "gauge", "v").returncode, DONE)
         scrape, status = Scrape(self.n1), self.n1.json("status")
@@ -124,7 +132,7 @@ class FourNodes(MetricsCase):
     def test_the_history_adds_up_to_the_requests_of_all_nodes(self):
         for node in self.cluster.live():
             self.assertEqual(request(node, "PUT", "/v1/kv/history", "v").status, 200)
-        expected = {"requests_per_s": self.total(), "puts_per_s": self.total(op="put"),
+        expected = {"requests_per_s": self.total(), "puts_per_s": self.total(op="put") + self.total(op="update"),
                     "gets_per_s": self.total(op="get"),
                     "errors_per_s": self.total(outcome="failed")}
         history = {}

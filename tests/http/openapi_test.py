@@ -36,6 +36,8 @@ def strict(schema):
         schema["type"] = [schema["type"], "null"]
     if "items" in schema:
         schema["items"] = strict(schema["items"])
+    if "oneOf" in schema:
+        schema["oneOf"] = [strict(choice) for choice in schema["oneOf"]]
     if "properties" in schema:
         schema["properties"] = {name: strict(field) for name, field in schema["properties"].items()}
         schema["additionalProperties"] = False
@@ -106,6 +108,17 @@ class Answers(unittest.TestCase):
             {"op": "put", "key": "b", "value_b64": "dg==", "ttl": "1h", "context": "none"}, {"op": "get", "key": "b"},
             {"op": "delete", "key": "b"}, {"op": "get", "key": "b"}]})
 
+    def check_updates(self):
+        for key, op in (("counter", {"op": "incr", "by": "2"}), ("hash", {"op": "hset", "field": "f", "value": "v"}),
+                        ("set", {"op": "sadd", "member_b64": "/w=="})):
+            self.check(200, "POST", "/v1/update", json={"key": key, "ops": [op, {"op": "expire", "ttl": "1h"}]})
+            for target in (f"kv/{key}?format=json", f"explain/{key}", f"keys?prefix={key}&values=true"):
+                self.check(200, "GET", f"/v1/{target}")
+            self.check(200, "POST", "/v1/batch", json={"ops": [{"op": "get", "key": key}]})
+        for key in ("hash", "set"):
+            self.check(200, "GET", f"/v1/kv/{key}")
+        self.check(409, "POST", "/v1/update", json={"key": "set", "ops": [{"op": "incr"}]})
+
     def check_refusals(self):
         for (method, path), operation in OPERATIONS.items():
             target = path.replace("{", "").replace("}", "")
@@ -153,7 +166,7 @@ class Answers(unittest.TestCase):
         self.check(200, "POST", "/v1/repair")
         self.check(503, "GET", "/v1/stats?node=n3")
         for name in ("n2", "n4"):
-            cluster[name].process.send_signal(signal.SIGSTOP)
+            cluster[name].freeze()
         self.check(504, "PUT", "/v1/kv/k?timeout=200ms", "v", {"Ringkv-Context": "none"})
         self.check(503, "GET", "/v1/kv/k?timeout=200ms")
         wait_until(lambda: request(self.node, "GET", "/readyz?quorum=true").status == 503, "the quorum to be missed")
@@ -166,6 +179,7 @@ class Answers(unittest.TestCase):
             self.node = cluster["n1"]
             self.assertEqual(self.check(200, "GET", "/openapi.json").body, SOURCE.read_bytes())
             self.check_keys()
+            self.check_updates()
             self.check_reports()
             self.check_refusals()
             self.check_changes(cluster)

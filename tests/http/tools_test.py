@@ -58,14 +58,19 @@ os.execv(sys.argv[2], sys.argv[2:])
             node.terminate()
             return ready, node.communicate(timeout=WAIT_S)[1]
 
-    def test_it_opens_port_7403(self):
+    def test_it_opens_ports_7402_and_7403(self):
         ready, log = self.start(taken_port=0)
-        self.assertRegex(ready, r" client=127.0.0.1:7401 epoch=\d+ http=127.0.0.1:7403\n$", log)
+        self.assertRegex(ready, r" client=127.0.0.1:7401 epoch=\d+ http=127.0.0.1:7403 resp=127.0.0.1:7402\n$", log)
 
     def test_it_starts_without_http_if_that_port_is_taken(self):
         ready, log = self.start(taken_port=7403)
-        self.assertRegex(ready, r" client=127.0.0.1:7401 epoch=\d+\n$", log)
+        self.assertRegex(ready, r" client=127.0.0.1:7401 epoch=\d+ resp=127.0.0.1:7402\n$", log)
         self.assertRegex(log, "starting without HTTP.*port 7403 is in use")
+
+    def test_it_starts_without_the_redis_port_if_that_port_is_taken(self):
+        ready, log = self.start(taken_port=7402)
+        self.assertRegex(ready, r" client=127.0.0.1:7401 epoch=\d+ http=127.0.0.1:7403\n$", log)
+        self.assertRegex(log, "starting without the Redis port.*port 7402 is in use")
 
 
 class Tool(ClusterTool):
@@ -73,7 +78,8 @@ class Tool(ClusterTool):
         urls = [f"http://127.0.0.1:{self.base + 10 * i + 3}" for i in (1, 2, 3)]
         self.assertIn(f"the console is at {urls[0]}/\n", self.up("--nodes", "3").stderr)
         self.assertEqual(self.tool("env").stdout,
-                         f"export RINGKV_NODE={self.nodes()}\nexport RINGKV_URL={urls[0]}\n")
+                         f"export RINGKV_NODE={self.nodes()}\nexport RINGKV_URL={urls[0]}\n"
+                         f"export RINGKV_REDIS_URL=redis://127.0.0.1:{self.base + 12}\n")
         self.ctl("put", "k", "v")
         self.assertEqual([request(url, "GET", "/v1/kv/k").body for url in urls], [b"v"] * 3)
 

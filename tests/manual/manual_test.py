@@ -60,7 +60,8 @@ class Examples(unittest.TestCase):
         shell = Shell(self.folder)
         self.addCleanup(shell.run, cleanup[0])
         own_ports = f"tools/cluster up --base-port {free_ports(40)[0]}"
-        steps += [*commands(ROOT / "docs/consistency.md"), *commands(ROOT / "docs/http.md")]
+        for page in ("consistency", "http", "data-types", "redis"):
+            steps += commands(ROOT / f"docs/{page}.md")
         for command, shown in [*steps, cleanup]:
             self.check(shell, command.replace("tools/cluster up", own_ports), shown)
 

@@ -274,7 +274,8 @@ TEST(Node, RefusesACallerWithoutTheRoleBeforeAnythingIsWritten) {
                        [&](const ClientReply& reply) { answer = reply.status; });
   fixture.work();
 
-  EXPECT_EQ(answer, forbidden("put needs the role write, which 'reports' doesn't have"));
+  EXPECT_EQ(answer,
+            forbidden("put needs the role write for the default bucket, which 'reports' doesn't have"));
   EXPECT_TRUE(fixture.get("k").empty());
 }
 

@@ -9,18 +9,18 @@ import tempfile
 import tomllib
 import unittest
 
-from processes import BIN, ROOT, WAIT_S, WRONG_USE, free_ports, wait_until
+from processes import BIN, FORBIDDEN, ROOT, WAIT_S, WRONG_USE, free_ports, wait_until
 
 CONTAINER = ROOT / "packaging/container"
 START = CONTAINER / "start-node"
 PATH = {"PATH": f"{BIN}:{os.environ['PATH']}"}
 
 
-def compose_services():
+def compose_services(file="compose.yaml"):
     # python3-yaml belongs to the system's Python, which need not be the one that runs this test.
     convert = "import json, sys, yaml; json.dump(yaml.safe_load(sys.stdin), sys.stdout)"
     return json.loads(subprocess.check_output(["/usr/bin/python3", "-c", convert],
-                                              input=(CONTAINER / "compose.yaml").read_bytes()))["services"]
+                                              input=(CONTAINER / file).read_bytes()))["services"]
 
 
 def start_node(*words, **variables):
@@ -41,11 +41,13 @@ class Settings(unittest.TestCase):
                              ["0.0.0.0:7400", "0.0.0.0:7401", f"{name}:7400", f"{name}:7401"])
             self.assertEqual(settings["join"].split(","), [f"{other}:7400" for other in services])
             self.assertEqual(service["volumes"], [f"{name}:{pathlib.Path(settings['data']).parent}"])
-            self.assertRegex(",".join(service["ports"]), r"^127\.0\.0\.1:\d+:7401,127\.0\.0\.1:\d+:7403$")
-            self.assertEqual(settings["http"], "0.0.0.0:7403")
+            self.assertRegex(",".join(service["ports"]),
+                             r"^127\.0\.0\.1:\d+:7401,127\.0\.0\.1:\d+:7402,127\.0\.0\.1:\d+:7403$")
+            self.assertEqual([settings["resp"], settings["http"]], ["0.0.0.0:7402", "0.0.0.0:7403"])
 
-    def test_http_is_off_unless_it_is_given(self):
-        self.assertEqual(self.settings()["http"], "")
+    def test_http_and_the_redis_port_are_off_unless_they_are_given(self):
+        settings = self.settings()
+        self.assertEqual([settings["http"], settings["resp"]], ["", ""])
 
     def test_the_advertised_port_follows_the_listening_one(self):
         settings = self.settings("--bootstrap", "--insecure-network", HOSTNAME="box", RINGKV_PEER="[::]:7500",
@@ -74,16 +76,19 @@ class ThreeNodes(unittest.TestCase):
     def setUp(self):
         self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
         self.services = compose_services()
-        containers = [f"{name}:{port}" for name in self.services for port in (7400, 7401, 7403)]
+        containers = [f"{name}:{port}" for name in self.services for port in (7400, 7401, 7402, 7403)]
         self.address = {inside: f"127.0.0.1:{port}" for inside, port in zip(containers, free_ports(len(containers)))}
 
-    def start(self, name):
-        variables = self.services[name]["environment"]
+    def start(self, name, **shell):
+        """`shell` has the variables that Compose puts in for ${NAME:-DEFAULT}."""
+        variables = {key: re.sub(r"\$\{(\w+):-(.*)\}", lambda found: shell.get(found[1], found[2]), value)
+                     for key, value in self.services[name]["environment"].items()}
         node = subprocess.Popen([START], stdout=subprocess.DEVNULL, env=PATH | variables | {
             "HOSTNAME": "127.0.0.1", "RINGKV_DATA": str(self.folder / name), "RINGKV_BOOTSTRAP_WAIT": "0s",
             "RINGKV_PEER": self.address[f"{name}:7400"], "RINGKV_CLIENT": self.address[f"{name}:7401"],
-            "RINGKV_JOIN": ",".join(self.address[peer] for peer in variables["RINGKV_JOIN"].split(",")),
-            "RINGKV_HTTP": self.address[f"{name}:7403"], "RINGKV_LOG": "error"})
+            "RINGKV_JOIN": ",".join(self.address[peer] for peer in variables["RINGKV_JOIN"].split(",") if peer),
+            "RINGKV_HTTP": self.address[f"{name}:7403"], "RINGKV_RESP": self.address[f"{name}:7402"],
+            "RINGKV_LOG": "error"})
         self.addCleanup(node.wait)
         self.addCleanup(node.kill)
         return node
@@ -114,6 +119,28 @@ class ThreeNodes(unittest.TestCase):
         self.addCleanup(connection.close)
         connection.request("GET", "/v1/kv/greeting")
         self.assertEqual(connection.getresponse().read(), b"hello")
+
+    def test_with_tls_they_need_the_join_token_only_at_the_first_start(self):
+        self.services = compose_services("compose.tls.yaml")
+
+        def is_healthy(name):
+            check = self.services[name]["healthcheck"]["test"][1:]
+            return start_node(*(word.replace("/var/lib/ringkv/data", str(self.folder / name))
+                                for word in check)).returncode == 0
+
+        self.assertEqual(self.start("n1").wait(WAIT_S), WRONG_USE)
+        founder = self.start("n1", BOOTSTRAP="true")
+        token_file = self.folder / "n1/join.token"
+        wait_until(token_file.exists, "the join token")
+        founder.terminate()
+        founder.wait(WAIT_S)
+        for shell in ({"JOIN_TOKEN": token_file.read_text().strip()}, {}):
+            nodes = [self.start(name, **shell) for name in self.services]
+            wait_until(lambda: all(map(is_healthy, self.services)), "three healthy nodes")
+            self.assertEqual(self.run_in("n2", "kvctl", "put", "greeting", "hello").returncode, FORBIDDEN)
+            for node in nodes:
+                node.terminate()
+            self.assertEqual([node.wait(WAIT_S) for node in nodes], [0, 0, 0])
 
 
 if __name__ == "__main__":

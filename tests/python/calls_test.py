@@ -224,9 +224,17 @@ class Header(unittest.TestCase):
         for name, number in named.items():
             self.assertRegex(self.text, rf"RINGKV_{name} = {number}\b")
 
+    def test_the_constants_of_updates_are_those_of_the_header(self):
+        operations = ringkv._operations
+        for prefix, constants in (("OP", operations.Kind), ("EXPIRY", operations.Expiry), ("FLAG", operations.Flag),
+                                  ("FAULT", ringkv.Fault)):
+            declared = re.findall(rf"RINGKV_{prefix}_(?!NONE)(\w+) = (\d+)", self.text)
+            self.assertEqual([(constant.name, str(constant.value)) for constant in constants], declared)
+
     def test_the_signatures_are_those_of_the_header(self):
         scalars = {"void": None, "int": ctypes.c_int, "ringkv_code_t": ctypes.c_int, "double": ctypes.c_double,
-                   "size_t": ctypes.c_size_t, "uint32_t": ctypes.c_uint32, "uint64_t": ctypes.c_uint64}
+                   "size_t": ctypes.c_size_t, "uint32_t": ctypes.c_uint32, "uint64_t": ctypes.c_uint64,
+                   "int64_t": ctypes.c_int64}
         declared = {name: [result, *(each.rsplit(None, 1)[0] for each in parameters.split(",") if each != "void")]
                     for result, name, parameters in re.findall(r"^(\w[\w *]*) ringkv_(\w+)\((.*?)\);", self.text,
                                                                re.MULTILINE | re.DOTALL)}

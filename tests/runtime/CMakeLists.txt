@@ -1,1 +1,1 @@
-ringkv_test(runtime)
+ringkv_test(runtime LIBRARIES OpenSSL::SSL)

@@ -114,6 +114,18 @@ class Lint(unittest.TestCase):
         self.exempt()
         self.assertIn("NullDereference", self.assert_failing("clang-tidy"))
 
+    def test_sources_that_are_checked_together_keep_their_findings(self):
+        self.write("node/a.cc", INTEGER_DIVISION)
+        self.write("node/b.cc", "int crash() {\n  int* place = nullptr;\n  return *place;\n}\n")
+        findings = self.assert_failing("clang-tidy")
+        self.assertRegex(findings, r"node/a.cc:.*bugprone-integer-division")
+        self.assertRegex(findings, r"node/b.cc:.*NullDereference")
+
+    def test_sources_whose_local_names_clash_are_checked_alone(self):
+        for name in "ab":
+            self.write(f"node/{name}.cc", f"static int one() {{ return 1; }}\nint {name}() {{ return one(); }}\n")
+        self.assert_failing()
+
     def test_a_new_header_must_compile_alone(self):
         self.write("node/new.h", "#pragma once\n\nstd::string name();\n")
         self.assert_failing("clang-tidy")

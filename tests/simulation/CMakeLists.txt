@@ -12,10 +12,15 @@ set_tests_properties(simulation_no_plants_for_users PROPERTIES PASS_REGULAR_EXPR
 set(run_seeds [[
   seeds=$1
   [ -z "$RINGKV_LONG" ] || seeds=$2
-  exec "$0" --seeds "$seeds" --mode "$3" --nodes 5 --minutes 5 --jobs 2]])
+  exec "$0" --seeds "$seeds" --mode "$3" --nodes 5 --minutes 5 --jobs 2 --tls "${4:-off}" $5]])
 add_test(NAME simulation_seeds COMMAND sh -c "${run_seeds}" $<TARGET_FILE:kvsim> 30 220 safety)
 add_test(NAME simulation_liveness_seeds COMMAND sh -c "${run_seeds}" $<TARGET_FILE:kvsim> 10 80 liveness)
-set_tests_properties(simulation_seeds simulation_liveness_seeds PROPERTIES TIMEOUT 1800 PROCESSORS 2)
+add_test(NAME simulation_update_seeds COMMAND sh -c "${run_seeds}" $<TARGET_FILE:kvsim> 6 150 safety off --updates)
+set_tests_properties(simulation_seeds simulation_liveness_seeds simulation_update_seeds PROPERTIES TIMEOUT 1800 PROCESSORS 2)
+foreach(tls IN ITEMS ca pki enable)
+  add_test(NAME simulation_tls_${tls} COMMAND sh -c "${run_seeds}" $<TARGET_FILE:kvsim> 2 40 safety ${tls})
+  set_tests_properties(simulation_tls_${tls} PROPERTIES TIMEOUT 1800 PROCESSORS 2)
+endforeach()
 # Each fault that can be planted is found: a check of the simulator itself.
 add_test(NAME simulation_plants COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/plants_test.py)
 set_tests_properties(simulation_plants PROPERTIES TIMEOUT 1800

@@ -25,6 +25,9 @@ TEST(Environment, SettingsAndVariablesOfOtherProgramsGetNoWarning) {
                                {"RINGKV_CONFIG", "f"},
                                {"RINGKV_NODE", "n1"},
                                {"RINGKV_BIN", "bin"},
+                               {"RINGKV_CREDENTIALS", "f"},
+                               {"RINGKV_TOKEN", "t"},
+                               {"RINGKV_CA", "f"},
                                {"RINGKV_SERVICE_HOST", "10.0.0.1"},
                                {"RINGKV_PORT", "tcp://10.0.0.1:7401"},
                                {"RINGKV_PORT_7401_TCP_PROTO", "tcp"}};

@@ -312,6 +312,7 @@ TEST(Flags, EveryVerbHasHelpWithAnExample) {
                                                                 {"put"},
                                                                 {"get"},
                                                                 {"del"},
+                                                                {"incr"},
                                                                 {"exists"},
                                                                 {"scan"},
                                                                 {"load"},

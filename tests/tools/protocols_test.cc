@@ -44,6 +44,20 @@ TEST(RedisProtocol, AnswersComeInOrderAndMayHoldLineEnds) {
   EXPECT_FALSE(ended[3].ok);
 }
 
+TEST(RedisProtocol, AnUnknownOutcomeIsToldFromOtherErrors) {
+  RedisProtocol redis;
+  std::string out;
+  for (const uint32_t slot : {0, 1}) redis.put(slot, "k", "v", out);
+  Ended ended;
+
+  ASSERT_TRUE(feed(redis, "-UNKNOWN no answer\r\n-NOAUTH log in\r\n", out, ended));
+
+  ASSERT_EQ(ended.size(), 2U);
+  EXPECT_EQ(ended[0].error.code(), StatusCode::kUnknownOutcome);
+  EXPECT_EQ(ended[1].error.code(), StatusCode::kUnavailable);
+  EXPECT_EQ(ended[1].error.message(), "NOAUTH log in");
+}
+
 TEST(RedisProtocol, WhatIsntRespIsRefused) {
   for (const char* wrong : {"HTTP/1.1 200 OK\r\n", "$x\r\n", "$-2\r\n", "\r\n"}) {
     RedisProtocol redis;

@@ -64,6 +64,18 @@ TEST_F(SettingsTest, AFileSetsEverySettingThatPrintConfigPrints) {
                                                                      {"auto-remove-after", "1h"},
                                                                      {"enable-faults", "true"},
                                                                      {"insecure-network", "true"},
+                                                                     {"tls", "true"},
+                                                                     {"join-token-file", "t"},
+                                                                     {"tls-san", "a.example,10.0.0.9"},
+                                                                     {"tls-lifetime", "7d"},
+                                                                     {"tls-cert", "c"},
+                                                                     {"tls-key", "k"},
+                                                                     {"tls-ca", "ca"},
+                                                                     {"tls-domain", "kv.example"},
+                                                                     {"resp", "127.0.0.1"},
+                                                                     {"resp-cross-key", "true"},
+                                                                     {"audit-file", "a"},
+                                                                     {"audit-data", "true"},
                                                                      {"corruption-exit-code", "65"},
                                                                      {"log", "debug"},
                                                                      {"log-file", "f"}})
@@ -82,6 +94,8 @@ TEST_F(SettingsTest, AFileSetsEverySettingThatPrintConfigPrints) {
   EXPECT_EQ(again->options.data_directory, "d \"x\"");
   EXPECT_EQ(again->options.http_address, "127.0.0.1:7403");
   EXPECT_EQ(again->options.http_hosts, (std::vector<std::string>{"a.example", "b"}));
+  EXPECT_EQ(again->options.resp_address, "127.0.0.1:7402");
+  EXPECT_TRUE(again->options.resp_cross_key);
   EXPECT_EQ(again->options.weight, 2.5);
   EXPECT_EQ(again->options.memory_bytes, uint64_t{1} << 30);
   EXPECT_EQ(again->options.placer, Placer::kHashed);
@@ -92,6 +106,9 @@ TEST_F(SettingsTest, AFileSetsEverySettingThatPrintConfigPrints) {
   EXPECT_EQ(again->options.round_interval.count(), 0);
   EXPECT_EQ(again->options.scrub_interval, std::chrono::hours(2));
   EXPECT_EQ(again->options.auto_remove_after, std::chrono::hours(1));
+  EXPECT_EQ(again->join_token_file, "t");
+  EXPECT_EQ(again->options.tls_san, (std::vector<std::string>{"a.example", "10.0.0.9"}));
+  EXPECT_EQ(again->options.tls_lifetime, std::chrono::hours(7 * 24));
 }
 
 // A joiner takes the ring's settings unless it was given some: a default is not something given.
@@ -223,6 +240,20 @@ TEST_F(SettingsTest, OnlyDevWithoutAClientAddressOpensHttpUnasked) {
   EXPECT_FALSE(dev_with(flag("http", "127.0.0.1:7403")).http_is_optional);
 }
 
+TEST_F(SettingsTest, OnlyDevWithoutAClientAddressOpensTheRedisPortUnasked) {
+  const auto dev_with = [](GivenSettings given) {
+    given["dev"] = {"true", "--dev"};
+    return *settings_of(given);
+  };
+  EXPECT_EQ(settings_of({})->options.resp_address, "");
+  EXPECT_EQ(dev_with({}).options.resp_address, "127.0.0.1:7402");
+  EXPECT_TRUE(dev_with({}).resp_is_optional);
+  EXPECT_FALSE(dev_with({}).options.resp_cross_key);
+  EXPECT_EQ(dev_with(flag("client", "127.0.0.1:0")).options.resp_address, "");
+  EXPECT_EQ(dev_with(flag("resp", "")).options.resp_address, "");
+  EXPECT_FALSE(dev_with(flag("resp", "127.0.0.1:7402")).resp_is_optional);
+}
+
 TEST_F(SettingsTest, WithoutDataAStartNamesTheWaysToGetSome) {
   Settings settings;
   settings.options.data_directory = (directory_ / "data").string();
@@ -289,11 +320,52 @@ TEST_F(DoorSettingsTest, AnAddressThatOthersReachNeedsConsent) {
   }
 }
 
+TEST_F(DoorSettingsTest, AnAddressThatOthersReachNeedsNoConsentWithTls) {
+  Settings plain = bootstrapping();
+  plain.options.client_address = "10.0.0.1:7401";
+  const std::string refusal = check_start(plain).message();
+  EXPECT_LT(refusal.find("--tls"), refusal.find("--insecure-network")) << refusal;
+
+  std::array<Settings, 3> with_tls = {plain, plain, plain};
+  with_tls[0].options.tls = true;
+  with_tls[1].options.join_token = "token";
+  with_tls[2].options.tls_cert = "node.crt";
+  for (const Settings& settings : with_tls) EXPECT_TRUE(check_start(settings).ok());
+
+  fs::create_directory(directory_ / "tls");
+  std::ofstream(directory_ / "tls/node.key") << "key";
+  EXPECT_TRUE(check_start(plain).ok());
+}
+
+TEST_F(DoorSettingsTest, TheClusterMustRequireTlsIfOthersReachAnyPortWithoutConsent) {
+  for (const auto address :
+       {&Options::peer_address, &Options::client_address, &Options::http_address, &Options::resp_address}) {
+    Settings settings = bootstrapping();
+    settings.options.*address = "127.0.0.1:1";
+    EXPECT_FALSE(must_require_tls(settings));
+    settings.options.*address = "10.0.0.1:1";
+    EXPECT_TRUE(must_require_tls(settings));
+    settings.insecure_network = true;
+    EXPECT_FALSE(must_require_tls(settings));
+  }
+}
+
 TEST_F(DoorSettingsTest, AnHttpAddressThatOthersReachNeedsConsentButIsNotAdvertised) {
   Settings settings = bootstrapping();
   settings.options.http_address = "0.0.0.0:7403";
   EXPECT_TRUE(check_start(settings).message().starts_with("--http 0.0.0.0:7403 can be reached"));
   settings.insecure_network = true;
+  EXPECT_TRUE(check_start(settings).ok());
+}
+
+TEST_F(DoorSettingsTest, ARedisAddressThatOthersReachNeedsConsentOrTls) {
+  Settings settings = bootstrapping();
+  settings.options.resp_address = "0.0.0.0:7402";
+  EXPECT_TRUE(check_start(settings).message().starts_with("--resp 0.0.0.0:7402 can be reached"));
+  settings.insecure_network = true;
+  EXPECT_TRUE(check_start(settings).ok());
+  settings.insecure_network = false;
+  settings.options.tls = true;
   EXPECT_TRUE(check_start(settings).ok());
 }
 

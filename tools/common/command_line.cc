@@ -205,6 +205,18 @@ void warn_of_misspelled_node(const CLI::App& app) {
     std::cerr << app.get_name() << ": warning: " << warning << '\n';
 }
 
+// A message may quote a word that was typed in the wrong place, and must not repeat a secret.
+std::string without_tokens(std::string message) {
+  for (const std::string_view prefix : {"rkt1.", "rkj1."}) {
+    for (size_t at = message.find(prefix); at != std::string::npos; at = message.find(prefix, at + 1)) {
+      const size_t begin = at + prefix.size();
+      const size_t end = std::min(message.find_first_not_of("0123456789abcdef.", begin), message.size());
+      if (end > begin) message.replace(begin, end - begin, "***");
+    }
+  }
+  return message;
+}
+
 // A flag that is given again takes the place of the first, so that a wrapper's flags can be overridden.
 void let_the_last_win(CLI::App& app) {
   for (CLI::Option* option : app.get_options()) {
@@ -219,7 +231,7 @@ std::string as_typed(const std::string& word) { return word.starts_with(kHidden)
 
 int refuse(const CLI::App& app, const std::string& message) {
   const CLI::App& verb = innermost(app);
-  std::cerr << app.get_name() << ": " << message << "\nSee: " << path_of(verb) << " --help\n";
+  std::cerr << app.get_name() << ": " << without_tokens(message) << "\nSee: " << path_of(verb) << " --help\n";
   return 2;
 }
 

@@ -1,18 +1,14 @@
 #include "tools/common/replica_count.h"
 
-#include <algorithm>
-#include <set>
-#include <string>
+#include "ringkv/ring_outline.h"
 
 namespace ringkv::tools {
 
-Result<uint32_t> replicas_for_request(Admin& admin, uint32_t typed) {
+Result<uint32_t> replicas_for_request(Client& client, uint32_t typed, std::chrono::milliseconds timeout) {
   if (typed != kAllReplicas && typed != kQuorumOfReplicas) return typed;
-  const Result<RingInfo> ring = admin.ring(true);
+  const Result<RingOutline> ring = ring_outline(client, timeout);
   if (!ring.ok()) return ring.status();
-  const std::set<std::string> owners(ring->owners.begin(), ring->owners.end());
-  const uint32_t copies = std::min(ring->replicas, static_cast<uint32_t>(owners.size()));
-  return typed == kAllReplicas ? copies : copies / 2 + 1;
+  return typed == kAllReplicas ? ring->copies : ring->copies / 2 + 1;
 }
 
 Result<uint32_t> replicas_for_bucket(Admin& admin, uint32_t typed) {

@@ -1,9 +1,11 @@
 // The value of --r or --w. It is a number, or a word whose number depends on the cluster.
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 
 #include "ringkv/admin.h"
+#include "ringkv/client.h"
 #include "ringkv/status.h"
 
 namespace ringkv::tools {
@@ -16,7 +18,8 @@ inline constexpr uint32_t kQuorumOfReplicas = UINT32_MAX - 1;
 
 // Returns the number for one request. The words refer to the copies that a key has now, which are fewer than
 // N in a small cluster. The node is asked only if `typed` is a word.
-Result<uint32_t> replicas_for_request(Admin& admin, uint32_t typed);
+Result<uint32_t> replicas_for_request(Client& client, uint32_t typed,
+                                      std::chrono::milliseconds timeout = kRequestTimeoutDefault);
 
 // Returns the number to store in a bucket: N for "all", and 0 for "quorum".
 Result<uint32_t> replicas_for_bucket(Admin& admin, uint32_t typed);

@@ -25,6 +25,7 @@ Result<HostPort> parse_address(std::string_view text);
 
 inline constexpr uint16_t kPeerPortDefault = 7400;
 inline constexpr uint16_t kClientPortDefault = 7401;
+inline constexpr uint16_t kRespPortDefault = 7402;
 inline constexpr uint16_t kHttpPortDefault = 7403;
 
 // Reads HOST or HOST:PORT and returns HOST:PORT.

@@ -6,6 +6,7 @@ cd "$(dirname "$0")/../.."
 . tools/lib/claims.sh
 . tools/lib/measure.sh
 . tools/lib/node.sh
+. tools/lib/suites.sh
 
 case ${1:-} in '' | speed) ;; *) echo "tools/demo http: unknown argument '$1'; there is only: speed" >&2; exit 2 ;; esac
 if [ -z "${RINGKV_BIN:-}" ]; then
@@ -30,14 +31,6 @@ http() { curl --silent --show-error --fail --path-as-is "$@"; }
 # status_of URL FLAG…: prints the status, and keeps the headers and the body.
 status_of() { curl --silent --show-error --dump-header "$scratch/headers" --output "$scratch/body" --write-out '%{http_code}' "$@"; }
 last_context() { sed -n 's/^Ringkv-Context: \(.*\)\r$/\1/p' "$scratch/headers"; }
-
-# suite FILE TEST…: runs tests of tests/http. A skipped test shows nothing, so it counts as a failure.
-suite() {
-  RINGKV_BIN=$bin RINGKV_LONG=1 PYTHONPATH=tests/cluster PYTHONDONTWRITEBYTECODE=1 python3 "tests/http/$1" "${@:2}" \
-    >"$scratch/suite" 2>&1 && grep -qx OK "$scratch/suite" && return 0
-  tail -n 30 "$scratch/suite"
-  return 1
-}
 
 # --- keys
 
@@ -150,10 +143,10 @@ claim "after 1,000 puts the nodes' requests_total have risen by exactly 1,000" p
 claim_speed
 tools/cluster down --dir "$dir"
 claim "a real Prometheus scrapes a cluster, MemberDown fires after a kill, and every dashboard query returns data" \
-  suite alerts_test.py RealPrometheus
+  suite http/alerts_test.py RealPrometheus
 claim "headless Chromium shows the console without an error or a foreign request" \
-  suite console_test.py -k without_errors_or_foreign_requests
-claim "it shows a killed node within 10 s" suite console_test.py -k killed_nodes_are_shown
-claim "it shows a key named <img src=x onerror=alert(1)> as text" suite console_test.py -k is_shown_as_text
+  suite http/console_test.py -k without_errors_or_foreign_requests
+claim "it shows a killed node within 10 s" suite http/console_test.py -k killed_nodes_are_shown
+claim "it shows a key named <img src=x onerror=alert(1)> as text" suite http/console_test.py -k is_shown_as_text
 
 claims_end

@@ -20,13 +20,13 @@ constexpr std::chrono::milliseconds kTick{50};
 Status Bench::connect() {
   const uint32_t clients = std::min(settings_.connections, kClientsMax);
   for (uint32_t i = 0; i < clients; ++i) {
-    ClientOptions options;
-    options.nodes = settings_.nodes;
+    ClientOptions options = settings_.login.options_for(settings_.nodes);
     options.connections = settings_.connections / clients + (i < settings_.connections % clients ? 1 : 0);
     options.pipeline_depth = settings_.depth;
     const uint32_t requests = options.connections * settings_.depth;
     options.requests_max = std::max(options.requests_max, requests);
     Result<std::unique_ptr<Client>> client = Client::connect(options);
+    if (client.status().code() == StatusCode::kForbidden) return client.status();
     if (!client.ok())
       return {client.status().code(),
               client.status().message() +

@@ -1,4 +1,5 @@
 #include "tools/common/command_line.h"
+#include "tools/common/login_flags.h"
 #include "tools/common/replica_count.h"
 #include "tools/common/typed_text.h"
 #include "tools/common/units.h"
@@ -7,6 +8,23 @@
 
 namespace ringkv::tools {
 namespace {
+
+// A flag that sends the load to other ports than the client ports.
+struct PortFlag {
+  const char* name;
+  const char* protocol;
+  const char* scheme;
+  uint16_t default_port;
+  std::vector<std::string> BenchSettings::*addresses;
+};
+
+constexpr PortFlag kHttpFlag{"--http", "HTTP", "http", kHttpPortDefault, &BenchSettings::http};
+constexpr PortFlag kRespFlag{"--resp", "Redis", "redis", kRespPortDefault, &BenchSettings::resp};
+
+std::string plain_only(const PortFlag& flag) {
+  return std::string("kvbench speaks ") + flag.protocol +
+         " only without TLS and tokens; measure a secured cluster through its client ports";
+}
 
 void add_load_flags(CLI::App& app, BenchSettings& settings) {
   app.add_option("--connections", settings.connections,
@@ -46,8 +64,8 @@ void add_load_flags(CLI::App& app, BenchSettings& settings) {
 
 // What has no meaning for the other systems, or means something else there.
 std::optional<std::string> unfit_for_compare(const CLI::App& app) {
-  for (const char* flag :
-       {"--workload", "--rate", "--distribution", "--durability", "--no-load", "--w", "--r", "--http"}) {
+  for (const char* flag : {"--workload", "--rate", "--distribution", "--durability", "--no-load", "--w",
+                           "--r", "--http", "--resp", "--read-first"}) {
     if (app.count(flag) > 0)
       return std::string("--compare measures puts, buffered and synced, and gets of ") +
              "uniform keys, in closed loops; leave out " + flag;
@@ -55,32 +73,68 @@ std::optional<std::string> unfit_for_compare(const CLI::App& app) {
   return std::nullopt;
 }
 
-void add_http_flag(CLI::App& app, BenchSettings& settings) {
+void add_port_flag(CLI::App& app, const PortFlag& flag, const std::string& help, BenchSettings& settings) {
   app.add_option_function<std::string>(
-         "--http",
-         [&settings](std::string text) {
-           if (text.starts_with("http://")) text.erase(0, std::string_view("http://").size());
+         flag.name,
+         [flag, &settings](std::string text) {
+           const std::string scheme = flag.scheme;
+           if (text.starts_with(scheme + "s://")) throw CLI::ValidationError(flag.name, plain_only(flag));
+           if (const std::string prefix = scheme + "://"; text.starts_with(prefix))
+             text.erase(0, prefix.size());
            if (text.ends_with('/')) text.pop_back();
-           const Result<std::vector<std::string>> addresses = complete_addresses(text, kHttpPortDefault);
-           if (!addresses.ok()) throw CLI::ValidationError("--http", addresses.status().message());
-           if (addresses->empty()) throw CLI::ValidationError("--http", "no address given");
-           settings.http = *addresses;
+           const Result<std::vector<std::string>> addresses = complete_addresses(text, flag.default_port);
+           if (!addresses.ok()) throw CLI::ValidationError(flag.name, addresses.status().message());
+           if (addresses->empty()) throw CLI::ValidationError(flag.name, "no address given");
+           settings.*flag.addresses = *addresses;
          },
-         "Use these HTTP ports in place of --node, with --connections keep-alive connections in total. It "
-         "measures put, get or mixed on uniform keys, in a closed loop. The default port is 7403")
+         help)
       ->type_name("HOST[:PORT][,…]");
 }
 
-std::optional<std::string> unfit_for_http(const BenchSettings& settings) {
+void add_port_flags(CLI::App& app, BenchSettings& settings) {
+  add_port_flag(
+      app, kHttpFlag,
+      "Use these HTTP ports in place of --node, with --connections keep-alive connections in total. It "
+      "measures put, get or mixed on uniform keys, in a closed loop and without TLS. The default port is "
+      "7403",
+      settings);
+  add_port_flag(
+      app, kRespFlag,
+      "Use these Redis ports in place of --node, with the same limits as --http. It sends SET and GET, "
+      "which use the default quorums and durability. The default port is 7402",
+      settings);
+}
+
+std::optional<std::string> unfit_for_port(const CLI::App& app, const PortFlag& port,
+                                          const BenchSettings& settings) {
+  const std::string name = port.name;
+  for (const char* flag : {"--credentials", "--ca", "--token-file", "--data"}) {
+    if (app.count(flag) > 0) return name + " can't be used with " + flag + ": " + plain_only(port);
+  }
   if (settings.workload != Workload::kPut && settings.workload != Workload::kGet &&
       settings.workload != Workload::kMixed)
-    return "--http measures only the workloads put, get and mixed";
-  if (settings.rate_per_second) return "--http measures a closed loop; leave out --rate";
+    return name + " measures only the workloads put, get and mixed";
+  if (settings.rate_per_second) return name + " measures a closed loop; leave out --rate";
   if (settings.distribution != Distribution())
-    return "--http measures uniform keys; leave out --distribution";
+    return name + " measures uniform keys; leave out --distribution";
+  if (settings.read_first) return "with " + name + ", every put reads first; leave out --read-first";
+  return std::nullopt;
+}
+
+std::optional<std::string> unfit_for_http(const CLI::App& app, const BenchSettings& settings) {
+  if (auto unfit = unfit_for_port(app, kHttpFlag, settings)) return unfit;
   if (settings.r > kReplicaCountMax || settings.w > kReplicaCountMax)
     return "with --http, give --r and --w as numbers";
   return std::nullopt;
+}
+
+std::optional<std::string> unfit_for_resp(const CLI::App& app, const BenchSettings& settings) {
+  if (!settings.http.empty()) return "give only one of --http and --resp";
+  for (const char* flag : {"--r", "--w", "--durability"}) {
+    if (app.count(flag) > 0)
+      return std::string("--resp uses the default quorums and durability; leave out ") + flag;
+  }
+  return unfit_for_port(app, kRespFlag, settings);
 }
 
 }  // namespace
@@ -95,14 +149,17 @@ std::variant<BenchSettings, int> parse_bench_flags(int argc, const char* const* 
            "kvbench --workload ycsb-a --connections 48 --depth 1 --keys 100000 --duration 10\n"
            "kvbench --workload get --rate 5000\n"
            "kvbench --workload get --http 127.0.0.1:7403 --connections 48 --depth 1\n"
+           "kvbench --workload put --resp 127.0.0.1:7402 --connections 48 --depth 1\n"
            "kvbench --compare --connections 48 --depth 1 --duration 3");
   app.footer(kUnitsHelp + app.get_footer());
   BenchSettings settings;
   std::string workload = "put";
   std::string distribution;
   bool no_load = false;
+  LoginFlags login_flags;
   add_nodes(app, settings.nodes);
-  add_http_flag(app, settings);
+  add_login_flags(app, login_flags);
+  add_port_flags(app, settings);
   app.add_option("--workload", workload,
                  "Mix of operations (default: put)\n"
                  "mixed: half gets, half puts\n"
@@ -134,6 +191,8 @@ std::variant<BenchSettings, int> parse_bench_flags(int argc, const char* const* 
   add_durability(
       app, "--durability", settings.durability,
       "When a replica acknowledges: after syncing the write to disk (synced), or before (buffered)");
+  app.add_flag("--read-first", settings.read_first,
+               "Make each put read --r replicas first and replace what they hold, as a Redis SET does");
   app.add_flag("--no-load", no_load,
                "Do not store the keys first, as every workload except put otherwise does");
   app.add_flag("--compare", settings.compare,
@@ -147,9 +206,17 @@ std::variant<BenchSettings, int> parse_bench_flags(int argc, const char* const* 
   settings.distribution =
       distribution.empty() ? distribution_of(settings.workload) : *parse_distribution(distribution);
   settings.load = !no_load;
-  if (!settings.http.empty()) {
-    if (const auto unfit = unfit_for_http(settings)) return refuse(app, *unfit);
+  if (!settings.resp.empty()) {
+    if (const auto unfit = unfit_for_resp(app, settings)) return refuse(app, *unfit);
+    return settings;
   }
+  if (!settings.http.empty()) {
+    if (const auto unfit = unfit_for_http(app, settings)) return refuse(app, *unfit);
+    return settings;
+  }
+  Result<Login> login = given_login(app, login_flags, settings.nodes);
+  if (!login.ok()) return refuse(app, login.status().message());
+  settings.login = *std::move(login);
   return settings;
 }
 

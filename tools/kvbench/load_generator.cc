@@ -36,6 +36,7 @@ LoadGenerator::LoadGenerator(Store& store, KeySpace& keys, const BenchSettings& 
       choice_(settings.distribution) {
   put_options_.w = settings.w;
   put_options_.durability = settings.durability;
+  put_options_.read_first = settings.read_first;
   get_options_.r = settings.r;
   random_bytes_ = random_bytes(random_, settings.value_bytes + kValueOffsets);
 }

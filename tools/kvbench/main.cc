@@ -3,14 +3,13 @@
 
 #include <iostream>
 
-#include "ringkv/admin.h"
 #include "ringkv/client.h"
 #include "tools/common/replica_count.h"
 #include "tools/kvbench/bench.h"
 #include "tools/kvbench/compare/comparison.h"
-#include "tools/kvbench/http_bench.h"
 #include "tools/kvbench/report.h"
 #include "tools/kvbench/settings.h"
+#include "tools/kvbench/socket_bench.h"
 
 namespace ringkv::tools {
 namespace {
@@ -20,11 +19,12 @@ constexpr int kFailed = 3;
 // Replaces "all" and "quorum" in --r and --w with this cluster's numbers.
 Status resolve_replica_counts(BenchSettings& settings) {
   if (settings.r <= kReplicaCountMax && settings.w <= kReplicaCountMax) return {};
-  const Result<std::unique_ptr<Client>> client = Client::connect({.nodes = settings.nodes, .route = false});
+  ClientOptions options = settings.login.options_for(settings.nodes);
+  options.route = false;
+  const Result<std::unique_ptr<Client>> client = Client::connect(options);
   if (!client.ok()) return client.status();
-  Admin admin(**client);
   for (uint32_t* count : {&settings.r, &settings.w}) {
-    const Result<uint32_t> number = replicas_for_request(admin, *count);
+    const Result<uint32_t> number = replicas_for_request(**client, *count);
     if (!number.ok()) return number.status();
     *count = *number;
   }
@@ -32,7 +32,7 @@ Status resolve_replica_counts(BenchSettings& settings) {
 }
 
 Result<Measurement> measure(BenchSettings& settings, bool by_second) {
-  if (!settings.http.empty()) return run_http_bench(settings);
+  if (!settings.http.empty() || !settings.resp.empty()) return run_socket_bench(settings);
   if (const Status resolved = resolve_replica_counts(settings); !resolved.ok()) return resolved;
   return run_bench(settings, by_second);
 }

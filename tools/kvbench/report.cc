@@ -20,10 +20,22 @@ Json durability_or_null(const std::optional<Durability>& durability) {
 
 double rounded(double value) { return std::round(value * 10) / 10; }
 
+struct ProtocolNames {
+  const char* in_json;
+  const char* in_text;
+};
+
+ProtocolNames protocol_of(const BenchSettings& settings) {
+  if (!settings.http.empty()) return {"http", " HTTP"};
+  if (!settings.resp.empty()) return {"resp", " Redis"};
+  return {"native", ""};
+}
+
 std::string load_text(const BenchSettings& settings) {
-  std::string text = std::to_string(settings.connections) + (settings.http.empty() ? "" : " HTTP") +
-                     " connections, " + std::to_string(settings.depth) + " under way on each, values of " +
+  std::string text = std::to_string(settings.connections) + protocol_of(settings).in_text + " connections, " +
+                     std::to_string(settings.depth) + " under way on each, values of " +
                      human_bytes(settings.value_bytes) + ", keys " + name_of(settings.distribution);
+  if (settings.read_first) text += ", puts read first";
   if (settings.rate_per_second)
     text += ", " + std::to_string(std::llround(*settings.rate_per_second)) + " a second";
   return text;
@@ -46,7 +58,6 @@ std::string second_text(uint32_t second, const Tally& tally) {
 std::string to_json(const BenchSettings& settings, const Measurement& measurement) {
   const Tally& tally = measurement.tally;
   const LatencyHistogram& latency = tally.latency_us;
-  const bool by_http = !settings.http.empty();
   const Json json = {{"ops_per_s", rounded(measurement.per_second())},
                      {"p50_us", latency.quantile_us(0.5)},
                      {"p95_us", latency.quantile_us(0.95)},
@@ -59,7 +70,7 @@ std::string to_json(const BenchSettings& settings, const Measurement& measuremen
                      {"unsent", tally.unsent},
                      {"ops", tally.answered},
                      {"workload", name_of(settings.workload)},
-                     {"node", by_http ? settings.http : settings.nodes},
+                     {"node", addresses_of(settings)},
                      {"connections", settings.connections},
                      {"depth", settings.depth},
                      {"value_size", settings.value_bytes},
@@ -70,7 +81,8 @@ std::string to_json(const BenchSettings& settings, const Measurement& measuremen
                      {"w", count_or_null(settings.w)},
                      {"r", count_or_null(settings.r)},
                      {"durability", durability_or_null(settings.durability)},
-                     {"protocol", by_http ? "http" : "native"}};
+                     {"protocol", protocol_of(settings).in_json},
+                     {"read_first", settings.read_first}};
   return json.dump() + '\n';
 }
 

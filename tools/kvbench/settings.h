@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "ringkv/store.h"
+#include "tools/common/login.h"
 
 namespace ringkv::tools {
 
@@ -41,6 +42,7 @@ Distribution distribution_of(Workload workload);
 struct BenchSettings {
   std::vector<std::string> nodes = {"127.0.0.1:7401"};
   std::vector<std::string> http;  // If there are any, these HTTP addresses are used in place of `nodes`.
+  std::vector<std::string> resp;  // The same holds for these Redis addresses.
   Workload workload = Workload::kPut;
   uint32_t connections = 8;
   uint32_t depth = 8;  // requests under way on each connection, at most
@@ -52,10 +54,18 @@ struct BenchSettings {
   uint32_t w = 0;
   uint32_t r = 0;
   std::optional<Durability> durability;
+  bool read_first = false;
   bool load = true;
   bool compare = false;
   bool json = false;
+  Login login;
 };
+
+// Returns the addresses that get the load.
+inline const std::vector<std::string>& addresses_of(const BenchSettings& settings) {
+  if (!settings.http.empty()) return settings.http;
+  return settings.resp.empty() ? settings.nodes : settings.resp;
+}
 
 // An exit code when there is nothing to do any more.
 std::variant<BenchSettings, int> parse_bench_flags(int argc, const char* const* argv);

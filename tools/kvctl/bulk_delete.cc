@@ -80,9 +80,7 @@ int run(Session& session, const DeletePrefixVerb& verb) {
   if (!verb.yes) return count_matches(session, verb);
   const Result<RemoveOptions> options = remove_options(session, verb.write);
   if (!options.ok()) return fail(options.status());
-  const Result<ClusterStatus> cluster = session.admin().status();
-  if (!cluster.ok()) return fail(cluster.status());
-  warn_of_hints(session, *cluster, "this may miss keys");
+  if (Status status = warn_of_hints(session, "this may miss keys"); !status.ok()) return fail(status);
   Progress progress("deleted");
   RemoveProgress last{.after = verb.after};
   const auto on_progress = [&](const RemoveProgress& now) {

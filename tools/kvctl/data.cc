@@ -7,6 +7,7 @@
 #include "tools/common/replica_count.h"
 #include "tools/common/standard_descriptors.h"
 #include "tools/kvctl/standard_output.h"
+#include "tools/kvctl/update_options.h"
 #include "tools/kvctl/verbs.h"
 
 namespace ringkv::tools {
@@ -74,8 +75,19 @@ int run(Session& session, const DeleteVerb& verb) {
   return finish_write(session, verb.write, receipt);
 }
 
+int run(Session& session, const IncrementVerb& verb) {
+  const Result<PutOptions> options = session.write_options(verb.write);
+  if (!options.ok()) return fail(options.status());
+  const Result<UpdateResult> result =
+      session.store().update(verb.key, {Operation::increment(verb.amount)}, update_options_like(*options));
+  if (!result.ok()) return fail(result.status());
+  const bool as_json = verb.write.receipt || session.target().json;
+  line_out(as_json ? to_json(*result) : std::to_string(result->results.front().number));
+  return kDone;
+}
+
 int run(Session& session, const GetVerb& verb) {
-  const Result<uint32_t> r = replicas_for_request(session.admin(), verb.r);
+  const Result<uint32_t> r = replicas_for_request(session.store(), verb.r, session.target().timeout);
   if (!r.ok()) return fail(r.status());
   GetOptions options = session.get_options();
   options.r = *r;
@@ -96,7 +108,7 @@ int run(Session& session, const GetVerb& verb) {
 }
 
 int run(Session& session, const ExistsVerb& verb) {
-  const Result<uint32_t> r = replicas_for_request(session.admin(), verb.r);
+  const Result<uint32_t> r = replicas_for_request(session.store(), verb.r, session.target().timeout);
   if (!r.ok()) return fail(r.status());
   GetOptions options = session.get_options();
   options.r = *r;

@@ -9,14 +9,18 @@ namespace {
 // Asks one member itself.
 class MemberAsker {
  public:
-  explicit MemberAsker(const Target& target) : target_(target) {}
+  explicit MemberAsker(Session& session) : target_(session.target()), connected_to_(session.store().node()) {}
 
   Status ask(const MemberInfo& member, const std::function<Status(Admin&)>& question) const {
     if (member.client_address.empty()) return unavailable(member.name + ": its client address is unknown");
-    ClientOptions options;
-    options.nodes = {member.client_address};
+    ClientOptions options = target_.login.options_for({member.client_address});
+    // A node's key is a login only at that node. The others are asked without a login.
+    const bool lacks_login = !options.data_directory.empty() && member.client_address != connected_to_;
+    if (lacks_login) options.data_directory.clear();
     options.route = false;
     const Result<std::unique_ptr<Client>> client = Client::connect(options);
+    if (lacks_login && client.status().code() == StatusCode::kForbidden)
+      return named(member, forbidden("--data logs in only at its own node; use --credentials for this verb"));
     if (!client.ok()) return named(member, client.status());
     Admin admin(**client, target_.timeout);
     return named(member, question(admin));
@@ -28,6 +32,7 @@ class MemberAsker {
   }
 
   const Target& target_;
+  const std::string connected_to_;
 };
 
 Result<MemberInfo> member_by_name(const ClusterStatus& status, const std::string& name) {
@@ -60,7 +65,7 @@ int ask_both(Session& session, const Pair& pair, const Question& question) {
   const Result<MemberInfo> other = member_by_name(*status, pair.other);
   if (!other.ok()) return fail(other.status());
 
-  const MemberAsker asker(session.target());
+  const MemberAsker asker(session);
   const Status first = asker.ask(*one, [&](Admin& admin) { return question(admin, pair.other); });
   const Status second = asker.ask(*other, [&](Admin& admin) { return question(admin, pair.one); });
   for (const Status& answer : {first, second}) {
@@ -95,9 +100,8 @@ int run(Session& session, const DiskFullVerb& verb) {
   if (!status.ok()) return fail(status.status());
   const Result<MemberInfo> member = member_by_name(*status, verb.node);
   if (!member.ok()) return fail(member.status());
-  const Status told = MemberAsker(session.target()).ask(*member, [&verb](Admin& admin) {
-    return admin.simulate_full_disk(verb.full);
-  });
+  const Status told = MemberAsker(session).ask(
+      *member, [&verb](Admin& admin) { return admin.simulate_full_disk(verb.full); });
   return told.ok() ? kDone : fail(told);
 }
 
@@ -105,7 +109,7 @@ int run(Session& session, const DiskFullVerb& verb) {
 int run(Session& session, const HealTrafficVerb&) {
   const Result<ClusterStatus> status = session.admin().status();
   if (!status.ok()) return fail(status.status());
-  const MemberAsker asker(session.target());
+  const MemberAsker asker(session);
   int exit_code = kDone;
   for (const MemberInfo& member : status->members) {
     const Status healed = asker.ask(member, [](Admin& admin) { return admin.heal_traffic(); });

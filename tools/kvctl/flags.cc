@@ -4,21 +4,26 @@
 
 #include "ringkv/text.h"
 #include "tools/common/help_text.h"
+#include "tools/common/login_flags.h"
 
 namespace ringkv::tools {
 namespace {
 
 Guidance kvctl_guidance() {
-  return {.groups = {{"Read and write keys", {"put", "get", "del", "exists", "scan"}},
+  return {.groups = {{"Read and write keys", {"put", "get", "del", "incr", "exists", "scan"}},
                      {"Manage buckets, export and import", {"bucket", "dump", "load"}},
                      {"Check the cluster", {"status", "health", "ring", "stats", "wait"}},
                      {"Inspect replication", {"explain", "local-get", "lag", "hints", "transfers"}},
                      {"Add, remove and replace nodes", {"plan", "throttle"}},
                      {"Repair and clean up", {"repair", "scrub", "purge", "compact"}},
+                     {"Secure the cluster", {"token", "join-token", "tls", "whoami"}},
                      {"Test failures", {"fault"}}},
           .synonyms = {{"set", "put"},
                        {"rm", "del"},
                        {"delete", "del"},
+                       {"increment", "incr"},
+                       {"incrby", "incr"},
+                       {"decr", "incr"},
                        {"ls", "scan"},
                        {"list", "scan"},
                        {"keys", "scan"},
@@ -45,8 +50,14 @@ Guidance kvctl_guidance() {
                        {"plan apply", "commit"},
                        {"bucket ls", "list"},
                        {"bucket rm", "drop"},
-                       {"bucket delete", "drop"}},
-          .destructive = {"del", "purge", "bucket drop", "plan leave", "ring force"}};
+                       {"bucket delete", "drop"},
+                       {"user", "token"},
+                       {"token add", "create"},
+                       {"token ls", "list"},
+                       {"token rm", "revoke"},
+                       {"token delete", "revoke"}},
+          .destructive = {"del", "purge", "bucket drop", "plan leave", "ring force", "token revoke",
+                          "join-token revoke"}};
 }
 
 std::string kvctl_exit_codes() {
@@ -55,7 +66,7 @@ std::string kvctl_exit_codes() {
          help_entry("2", "Wrong usage, INVALID_ARGUMENT or TOO_LARGE") +
          help_entry("3", "The request failed, and nothing was written") +
          help_entry("4", "UNKNOWN_OUTCOME: the write may have been applied; retry with --op-id") +
-         help_entry("5", "FORBIDDEN") +
+         help_entry("5", "FORBIDDEN, such as a refused login, certificate or request") +
          help_entry("6", "The key has several values (siblings); get --json prints them all");
 }
 
@@ -74,6 +85,7 @@ CommandLine::CommandLine() {
   app_.require_subcommand(0, 1);
   app_.fallthrough();
   add_nodes(app_, target_.nodes);
+  add_login_flags(app_, login_);
   add_duration(app_, "--timeout", timeout_,
                "Time limit (default: 5s for a request; 60s for wait; 10m for each node in repair, scrub, "
                "purge, compact and bucket drop)");
@@ -91,6 +103,7 @@ CommandLine::CommandLine() {
   add_put();
   add_get();
   add_delete();
+  add_increment();
   add_exists();
   add_scan();
   add_load_and_dump();
@@ -99,6 +112,9 @@ CommandLine::CommandLine() {
   add_wait();
   add_convergence();
   add_plan();
+  add_tokens();
+  add_join_tokens();
+  add_tls();
   add_faults();
 }
 
@@ -110,6 +126,13 @@ CLI::App& CommandLine::verb(CLI::App& parent, const std::string& name, const std
   added.footer(added.get_footer() +
                "\nEvery verb also takes --node, --timeout, --bucket, --json, --key-b64: see kvctl --help");
   return added;
+}
+
+void CommandLine::stands_for(CLI::App& verb, const Verb& meaning) {
+  when_given(verb, [this, &verb, meaning] {
+    (void)words(verb);
+    return meaning;
+  });
 }
 
 void CommandLine::add_words(CLI::App& verb, const std::vector<Word>& words) {
@@ -151,6 +174,9 @@ std::variant<Invocation, int> CommandLine::parse(int argc, const char* const* ar
     for (const Maker& maker : makers_) {
       if (!maker.verb->parsed()) continue;
       Verb verb = maker.make();
+      Result<Login> login = given_login(app_, login_, target_.nodes);
+      if (!login.ok()) return refuse(app_, login.status().message());
+      target_.login = *std::move(login);
       return Invocation{target_, std::move(verb)};
     }
   } catch (const CLI::ParseError& error) {

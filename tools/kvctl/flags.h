@@ -10,6 +10,7 @@
 
 #include "ringkv/admin.h"
 #include "ringkv/store.h"
+#include "tools/common/login.h"
 
 namespace ringkv::tools {
 
@@ -20,6 +21,7 @@ struct Target {
   std::chrono::milliseconds patience{0};  // with nodes that don't answer, and with what is waited for
   std::string bucket;
   bool json = false;
+  Login login;
 };
 
 // What put and del share. Without a context they read first and replace what they read.
@@ -38,6 +40,12 @@ struct PutVerb {
   std::string value;  // "-": from standard input
   std::string file;   // instead of `value`, unless empty
   WriteFlags write;
+};
+
+struct IncrementVerb {
+  std::string key;
+  int64_t amount = 1;
+  WriteFlags write;  // without a context or a ttl
 };
 
 struct GetVerb {
@@ -202,13 +210,56 @@ struct SkewClockVerb {
   std::chrono::milliseconds offset{0};
 };
 
+struct CreateTokenVerb {
+  std::string name;
+  std::vector<std::string> roles;
+  std::optional<std::chrono::milliseconds> ttl;
+  std::string out;  // the credentials file; empty: the token is printed
+  bool overwrite = false;
+};
+
+struct ListTokensVerb {};
+
+struct RevokeTokenVerb {
+  std::string name;
+};
+
+struct WhoAmIVerb {};
+
+struct CreateJoinTokenVerb {
+  std::chrono::milliseconds ttl = std::chrono::hours(1);
+};
+
+struct ListJoinTokensVerb {};
+
+struct RevokeJoinTokenVerb {
+  uint64_t id = 0;
+};
+
+struct TlsStatusVerb {};
+
+struct TlsCaVerb {};
+
+struct EnableTlsVerb {};
+
+struct RequireTlsVerb {
+  bool force = false;
+};
+
+struct RotateCaVerb {
+  bool finish = false;
+};
+
 using Verb =
     std::variant<StatusVerb, HealthVerb, PutVerb, GetVerb, DeleteVerb, ExistsVerb, ScanVerb, LoadVerb,
                  DumpVerb, LocalGetVerb, ExplainVerb, RingVerb, StatsVerb, CreateBucketVerb, ChangeBucketVerb,
                  ListBucketsVerb, WaitVerb, DropTrafficVerb, DelayTrafficVerb, HealTrafficVerb, SkewClockVerb,
                  DiskFullVerb, HintsVerb, LagVerb, TransfersVerb, ThrottleVerb, RepairVerb, PurgeVerb,
                  ScrubVerb, PlanVerb, ShowPlanVerb, CommitPlanVerb, CancelPlanVerb, ForceRingVerb,
-                 DeletePrefixVerb, DeleteListVerb, DropBucketVerb, CompactVerb>;
+                 DeletePrefixVerb, DeleteListVerb, DropBucketVerb, CompactVerb, CreateTokenVerb,
+                 ListTokensVerb, RevokeTokenVerb, WhoAmIVerb, CreateJoinTokenVerb, ListJoinTokensVerb,
+                 RevokeJoinTokenVerb, TlsStatusVerb, TlsCaVerb, EnableTlsVerb, RequireTlsVerb, RotateCaVerb,
+                 IncrementVerb>;
 
 struct Invocation {
   Target target;

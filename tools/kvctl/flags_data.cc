@@ -1,3 +1,6 @@
+#include <charconv>
+
+#include "ringkv/text.h"
 #include "tools/common/home_path.h"
 #include "tools/kvctl/verb_flags.h"
 
@@ -10,15 +13,26 @@ std::string expanded_path(const std::string& argument, const std::string& path) 
   return *std::move(expanded);
 }
 
+int64_t amount_from(const std::string& text) {
+  int64_t amount = 0;
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), amount);
+  if (error != std::errc() || end != text.data() + text.size())
+    throw CLI::ValidationError("N", display_key(text) + " isn't a whole number that fits into 64 bits");
+  return amount;
+}
+
 }  // namespace
 
-void CommandLine::add_write_flags(CLI::App& verb, WriteFlags& write) {
+void CommandLine::add_context_flag(CLI::App& verb, WriteFlags& write) {
   verb.add_option_function<std::string>(
           "--context",
           [&write](const std::string& text) { write.context = Context(decoded_base64("--context", text)); },
           "Replace the versions that a get returned with this context. An empty context replaces nothing. "
           "Without this flag, kvctl reads the key first")
       ->type_name("CONTEXT");
+}
+
+void CommandLine::add_write_flags(CLI::App& verb, WriteFlags& write) {
   add_replica_count(
       verb, "--w", write.w,
       "Replicas that must acknowledge the write (default: the bucket's setting, normally a quorum)");
@@ -42,6 +56,7 @@ void CommandLine::add_put() {
                   {"VALUE", "The value's bytes, or - to read them from standard input. Omit it with --file",
                    true}});
   put.add_option("--file", put_.file, "Read the value from this file")->type_name("FILE");
+  add_context_flag(put, put_.write);
   add_write_flags(put, put_.write);
   add_duration(put, "--ttl", put_.write.ttl, "Expire the value after this time");
   when_given(put, [this, &put]() -> Verb {
@@ -61,7 +76,8 @@ void CommandLine::add_get() {
       verb(app_, "get",
            "Print a key's value\n"
            "Only the value's bytes are printed, with no newline added. If the key has several concurrent "
-           "values (siblings), the exit code is 6; --json prints them all, with the context.",
+           "values (siblings), the exit code is 6; --json prints them all, with the context. A hash or set "
+           "is printed as JSON.",
            "kvctl get greeting --json");
   add_words(get, {key_word()});
   add_replica_count(get, "--r", get_.r,
@@ -100,6 +116,7 @@ void CommandLine::add_delete() {
   del.add_flag("--null", delete_list_.raw,
                "With --stdin: treat the keys as raw, even if the input has no zero byte. -0 means the same")
       ->needs(input);
+  add_context_flag(del, delete_.write);
   add_write_flags(del, delete_.write);
   when_given(del, [this, &del] { return given_delete(del); });
 }
@@ -127,6 +144,25 @@ Verb CommandLine::given_delete(const CLI::App& del) {
   }
   return DeletePrefixVerb{as_typed(delete_prefix_.prefix), delete_prefix_.after, delete_prefix_.yes,
                           delete_.write};
+}
+
+void CommandLine::add_increment() {
+  CLI::App& incr =
+      verb(app_, "incr",
+           "Add to a counter, and print its new value\n"
+           "A key that does not exist counts as 0. Concurrent increments all count, and leave no "
+           "siblings. After the first one, the cluster can't be downgraded to a release without "
+           "counters.",
+           "kvctl incr visits\n"
+           "kvctl incr stock:apples -5");
+  add_words(incr, {key_word(), {"N", "The whole number to add, which may be negative (default: 1)", true}});
+  add_write_flags(incr, increment_.write);
+  when_given(incr, [this, &incr]() -> Verb {
+    const auto typed = words(incr);
+    increment_.key = typed[0];
+    if (typed.size() == 2) increment_.amount = amount_from(typed[1]);
+    return increment_;
+  });
 }
 
 void CommandLine::add_exists() {
@@ -169,11 +205,13 @@ void CommandLine::add_scan() {
 }
 
 void CommandLine::add_load_and_dump() {
-  CLI::App& load = verb(app_, "load",
-                        "Import keys and values from JSON lines\n"
-                        "Each line has the form {\"key_b64\": …, \"value_b64\": …}, as kvctl dump writes it.",
-                        "kvctl --bucket carts dump > carts.jsonl\n"
-                        "kvctl --node other:7401 --bucket carts load carts.jsonl");
+  CLI::App& load =
+      verb(app_, "load",
+           "Import keys and values from JSON lines\n"
+           "Each line has the form {\"key_b64\": …, \"value_b64\": …}, as kvctl dump writes it. "
+           "A hash or set has \"type\" and \"fields_b64\" or \"members_b64\" in place of the value.",
+           "kvctl --bucket carts dump > carts.jsonl\n"
+           "kvctl --node other:7401 --bucket carts load carts.jsonl");
   add_words(load, {{"FILE", "The file to import, or - for standard input"}});
   load.add_flag("--resume", load_.resume,
                 "Continue after the last acknowledged line, which is recorded in FILE.progress");

@@ -7,6 +7,7 @@
 #include <optional>
 #include <set>
 
+#include "ringkv/ring_outline.h"
 #include "tools/common/standard_descriptors.h"
 #include "tools/common/units.h"
 #include "tools/kvctl/json_lines.h"
@@ -225,11 +226,9 @@ class Load {
 int run(Session& session, const LoadVerb& verb) {
   // Or every line would be refused, and count as done.
   if (const Status status = check_bucket(session); !status.ok()) return fail(status);
-  const Result<ClusterStatus> cluster = session.admin().status();
-  if (!cluster.ok()) return fail(cluster.status());
-  std::set<uint64_t> members;
-  for (const MemberInfo& member : cluster->members) members.insert(member.id);
-  return Load(session, verb, std::move(members)).run();
+  const Result<RingOutline> ring = ring_outline(session.store(), session.target().timeout);
+  if (!ring.ok()) return fail(ring.status());
+  return Load(session, verb, {ring->member_ids.begin(), ring->member_ids.end()}).run();
 }
 
 }  // namespace ringkv::tools

@@ -3,6 +3,9 @@
 #include <chrono>
 #include <thread>
 #include <utility>
+#include <vector>
+
+#include "tools/kvctl/update_options.h"
 
 namespace ringkv::tools {
 namespace {
@@ -34,7 +37,14 @@ Status failure_of(uint64_t line, const Status& last, bool may_be_stored) {
 uint64_t bytes_of(const LoadEntry& entry) {
   uint64_t bytes = entry.key.size();
   for (const std::string& value : entry.values) bytes += value.size();
+  for (const ValueEntry& one : entry.entries) bytes += one.name.size() + one.value.size();
   return bytes;
+}
+
+// They replace what the key holds, so a second load gives the same state.
+std::vector<Operation> operations_to_store(const LoadEntry& entry) {
+  const auto kind = entry.type == ValueType::kHash ? Operation::Kind::kHashSet : Operation::Kind::kSetAdd;
+  return {Operation::remove(), {.kind = kind, .entries = entry.entries}};
 }
 
 }  // namespace
@@ -101,6 +111,11 @@ void Loader::submit(const JobPointer& job) {
   PutOptions options = options_;
   if (job->next_value > 0) options.context = Context();
   options.operation_id = job->operation_id;
+  if (job->entry.type != ValueType::kString) {
+    return store_.update(
+        job->entry.key, operations_to_store(job->entry), update_options_like(options),
+        [this, job](const Result<UpdateResult>& result) { on_answer(job, result.status()); });
+  }
   store_.put(job->entry.key, job->entry.values[job->next_value], options,
              [this, job](const Result<PutReceipt>& receipt) { on_answer(job, receipt.status()); });
 }

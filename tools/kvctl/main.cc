@@ -13,7 +13,8 @@ Status unconnected(const Verb& verb, const Status& why) {
   std::string operation;
   if (const auto* put = std::get_if<PutVerb>(&verb)) operation = put->write.operation_id;
   if (const auto* remove = std::get_if<DeleteVerb>(&verb)) operation = remove->write.operation_id;
-  if (operation.empty() || !may_serve_later(why)) return why;
+  if (const auto* incr = std::get_if<IncrementVerb>(&verb)) operation = incr->write.operation_id;
+  if (operation.empty() || !(may_serve_later(why) || why.code() == StatusCode::kForbidden)) return why;
   return unknown_outcome("the outcome is still unknown for operation id " + operation + ": " + why.message())
       .with_operation_id(operation);
 }
@@ -28,7 +29,7 @@ int run(const Invocation& invocation) {
   Result<Session> session = Session::open(invocation.target, routed);
   if (!session.ok()) {
     const int exit_code = fail(unconnected(invocation.verb, session.status()));
-    return waits ? int{kConditionNotMet} : exit_code;
+    return waits && exit_code != kForbidden ? int{kConditionNotMet} : exit_code;
   }
   return std::visit([&session](const auto& verb) { return run(*session, verb); }, invocation.verb);
 }

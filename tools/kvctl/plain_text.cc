@@ -46,7 +46,16 @@ Row version_row(const VersionInfo& version) {
 std::string versions_text(const std::vector<VersionInfo>& versions) {
   std::vector<Row> rows;
   for (const VersionInfo& version : versions) rows.push_back(version_row(version));
-  return table(rows);
+  std::istringstream lines(table(rows));
+  std::string text;
+  for (const VersionInfo& version : versions) {
+    std::string line;
+    std::getline(lines, line);
+    text += line + '\n';
+    if (!version.type.empty()) text += "    type " + version.type + '\n';
+    for (const std::string& part : version.state) text += "    " + part + '\n';
+  }
+  return text;
 }
 
 // The end of a line that sums up.

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <string>
+#include <vector>
 
 #include "ringkv/admin.h"
 #include "ringkv/status.h"
@@ -13,7 +14,11 @@ namespace ringkv::tools {
 Status check_bucket(Session& session);
 
 // A scan reads a quorum of owners, which needn't have what a hint stands in for. If there are hints, this
-// prints a warning that begins with `consequence`. It waits for no member for long.
-void warn_of_hints(Session& session, const ClusterStatus& cluster, const std::string& consequence);
+// prints a warning that begins with `consequence`. It waits for no member for long. If the login may not see
+// hints, it says so instead.
+Status warn_of_hints(Session& session, const std::string& consequence);
+
+// Returns all buckets, or none if the login may not list them.
+Result<std::vector<BucketInfo>> visible_buckets(Session& session);
 
 }  // namespace ringkv::tools

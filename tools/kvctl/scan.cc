@@ -14,10 +14,18 @@ namespace {
 
 constexpr uint64_t kNoLimit = std::numeric_limits<uint64_t>::max();
 
+std::string listed_json(const ScanEntry& entry) {
+  std::string json = key_json(entry.key);
+  if (entry.type != ValueType::kString)
+    json.insert(json.size() - 1, R"(,"type":")" + std::string(name_of(entry.type)) + '"');
+  return json;
+}
+
 // With -0 a key that holds a zero byte would be read as two other keys, so it is left out and named.
-bool print_key(const std::string& key, const ScanVerb& verb, bool json) {
+bool print_key(const ScanEntry& entry, const ScanVerb& verb, bool json) {
+  const std::string& key = entry.key;
   if (!verb.raw) {
-    line_out(json ? key_json(key) : escaped(key));
+    line_out(json ? listed_json(entry) : escaped(key));
     return true;
   }
   if (key.find('\0') != std::string::npos) {
@@ -44,7 +52,7 @@ int run(Session& session, const ScanVerb& verb) {
       flush_out();
       return fail(page.status());
     }
-    for (const ScanEntry& entry : page->entries) printed_all &= print_key(entry.key, verb, json);
+    for (const ScanEntry& entry : page->entries) printed_all &= print_key(entry, verb, json);
     if (left != kNoLimit) left -= std::min<uint64_t>(left, page->entries.size());
     options.after = page->after;
   } while (!options.after.empty() && left > 0);
@@ -55,10 +63,9 @@ int run(Session& session, const ScanVerb& verb) {
 }
 
 int run(Session& session, const DumpVerb&) {
-  const Result<ClusterStatus> cluster = session.admin().status();
-  if (!cluster.ok()) return fail(cluster.status());
-  warn_of_hints(session, *cluster, "this dump may lack puts and deletes");
-  const Result<std::vector<BucketInfo>> buckets = session.admin().buckets();
+  if (Status status = warn_of_hints(session, "this dump may lack puts and deletes"); !status.ok())
+    return fail(status);
+  const Result<std::vector<BucketInfo>> buckets = visible_buckets(session);
   if (!buckets.ok()) return fail(buckets.status());
   DumpOmissions omissions(*buckets, session.target().bucket);
   ScanOptions options = session.scan_options();

@@ -52,17 +52,25 @@ bool may_serve_later(const Status& not_connected) {
 }
 
 Result<Session> Session::open(const Target& target, bool routed) {
-  ClientOptions options;
+  ClientOptions options = target.login.options_for(target.nodes);
   options.route = routed;
-  options.nodes = target.nodes;
+  const bool is_local = !options.data_directory.empty();
+  const auto may_change = [is_local](const Status& failure) {
+    // A node that is starting may not have written its address into its directory yet.
+    return may_serve_later(failure) || (is_local && failure.code() == StatusCode::kInvalidArgument);
+  };
   const Clock::time_point begun = Clock::now();
   Result<std::unique_ptr<Client>> client = Client::connect(options);
-  while (may_serve_later(client.status()) && Clock::now() - begun < target.patience) {
+  while (may_change(client.status()) && Clock::now() - begun < target.patience) {
     std::this_thread::sleep_for(kTryAgainAfter);
     client = Client::connect(options);
   }
   if (client.ok()) return Session(target, begun, *std::move(client));
   if (client.status().code() != StatusCode::kUnavailable) return client.status();
+  if (is_local) {
+    return unavailable("the node of " + options.data_directory + " does not answer; is it running? (" +
+                       client.status().message() + ")");
+  }
   // A node has answered, so the advice to start one would mislead.
   for (const std::string wrong_port : {"is a peer port", "is an HTTP port"}) {
     if (client.status().message().find(wrong_port) == std::string::npos) continue;
@@ -80,6 +88,14 @@ Result<Session> Session::open(const Target& target, bool routed) {
                      "to ask another one: --node HOST:PORT");
 }
 
+Result<bool> Session::may_monitor() {
+  if (target_.login.token.empty()) return true;
+  const Result<CallerInfo> caller = admin_.whoami();
+  if (!caller.ok()) return caller.status();
+  return std::any_of(caller->roles.begin(), caller->roles.end(),
+                     [](const std::string& role) { return role == "monitor" || role == "admin"; });
+}
+
 std::chrono::milliseconds Session::patience_left() const {
   const auto spent = std::chrono::duration_cast<std::chrono::milliseconds>(Clock::now() - begun_);
   return std::max(target_.patience - spent, std::chrono::milliseconds(0));
@@ -95,7 +111,7 @@ PutOptions Session::put_options() const {
 // Without a given context r replicas are read first, so that the write replaces what is there, siblings
 // included.
 Result<PutOptions> Session::write_options(const WriteFlags& flags) {
-  const Result<uint32_t> w = replicas_for_request(admin_, flags.w);
+  const Result<uint32_t> w = replicas_for_request(*store_, flags.w, target_.timeout);
   if (!w.ok()) {
     if (flags.operation_id.empty()) return w.status();
     // The earlier try may have been written, so this failure must not claim that nothing was.

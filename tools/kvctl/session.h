@@ -39,9 +39,13 @@ class Session {
   // Asks the first of them that answers alone; `routed`: goes to each key's owners, whoever they are.
   static Result<Session> open(const Target& target, bool routed = false);
 
-  Store& store() { return *store_; }
+  Client& store() { return *store_; }
   Admin& admin() { return admin_; }
   const Target& target() const { return target_; }
+
+  // Whether the login may see the cluster's state. Verbs that work on keys must do without that right. They
+  // ask this first, because the node would put each refused request into its audit log.
+  Result<bool> may_monitor();
 
   // Of Target::patience.
   std::chrono::milliseconds patience_left() const;
@@ -55,12 +59,12 @@ class Session {
  private:
   using Clock = std::chrono::steady_clock;
 
-  Session(const Target& target, Clock::time_point begun, std::unique_ptr<Store> store)
+  Session(const Target& target, Clock::time_point begun, std::unique_ptr<Client> store)
       : target_(target), begun_(begun), store_(std::move(store)), admin_(*store_, target_.timeout) {}
 
   Target target_;
   Clock::time_point begun_;
-  std::unique_ptr<Store> store_;
+  std::unique_ptr<Client> store_;
   Admin admin_;
 };
 

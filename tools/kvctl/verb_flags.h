@@ -35,6 +35,8 @@ class CommandLine {
                  const std::string& example);
   // Sets what the verb asks for once it has been given; throws CLI::ParseError on a wrong use.
   void when_given(CLI::App& verb, std::function<Verb()> make) { makers_.push_back({&verb, std::move(make)}); }
+  // For a verb without arguments or flags of its own.
+  void stands_for(CLI::App& verb, const Verb& meaning);
   static void add_words(CLI::App& verb, const std::vector<Word>& words);
   // What was typed for them, with KEY from --key-b64 in its place.
   std::vector<std::string> words(const CLI::App& verb) const;
@@ -44,9 +46,11 @@ class CommandLine {
   void add_get();
   void add_delete();
   Verb given_delete(const CLI::App& del);
+  void add_increment();
   void add_exists();
   void add_scan();
   void add_load_and_dump();
+  static void add_context_flag(CLI::App& verb, WriteFlags& write);
   static void add_write_flags(CLI::App& verb, WriteFlags& write);
 
   // flags_cluster.cc
@@ -64,8 +68,14 @@ class CommandLine {
   void add_plan();
   void add_planning(CLI::App& plan);
 
+  // flags_security.cc
+  void add_tokens();
+  void add_join_tokens();
+  void add_tls();
+
   CLI::App app_{"Read and write the keys of a ringkv cluster, and manage its nodes.", "kvctl"};
   Target target_;
+  LoginFlags login_;
   std::optional<std::chrono::milliseconds> timeout_;
   std::string key_base64_;
   bool key_base64_given_ = false;
@@ -82,6 +92,7 @@ class CommandLine {
   DeletePrefixVerb delete_prefix_;
   DeleteListVerb delete_list_;
   bool delete_from_input_ = false;
+  IncrementVerb increment_;
   ExistsVerb exists_;
   ScanVerb scan_;
   LoadVerb load_;

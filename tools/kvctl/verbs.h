@@ -11,6 +11,7 @@ int run(const Invocation& invocation);
 
 // data.cc
 int run(Session& session, const PutVerb& verb);
+int run(Session& session, const IncrementVerb& verb);
 int run(Session& session, const GetVerb& verb);
 int run(Session& session, const DeleteVerb& verb);
 int run(Session& session, const ExistsVerb& verb);
@@ -61,6 +62,20 @@ int run(Session& session, const CancelPlanVerb& verb);
 
 // force.cc
 int run(Session& session, const ForceRingVerb& verb);
+
+// security.cc
+int run(Session& session, const CreateTokenVerb& verb);
+int run(Session& session, const ListTokensVerb& verb);
+int run(Session& session, const RevokeTokenVerb& verb);
+int run(Session& session, const WhoAmIVerb& verb);
+int run(Session& session, const CreateJoinTokenVerb& verb);
+int run(Session& session, const ListJoinTokensVerb& verb);
+int run(Session& session, const RevokeJoinTokenVerb& verb);
+int run(Session& session, const TlsStatusVerb& verb);
+int run(Session& session, const TlsCaVerb& verb);
+int run(Session& session, const EnableTlsVerb& verb);
+int run(Session& session, const RequireTlsVerb& verb);
+int run(Session& session, const RotateCaVerb& verb);
 
 // fault.cc
 int run(Session& session, const DropTrafficVerb& verb);

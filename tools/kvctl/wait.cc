@@ -54,7 +54,7 @@ int run(Session& session, const WaitVerb& verb) {
   const Wanted wanted = wanted_for(verb);
   const Status status = wanted.wait(session.store(), options);
   if (status.ok()) return kDone;
-  if (last_missing.empty()) return fail(status);
+  if (last_missing.empty() || status.code() == StatusCode::kForbidden) return fail(status);
   // The library's message would leave out the time that it took to connect.
   complain("not " + wanted.name + " within " + duration_text(session.target().patience) + ": " +
            last_missing);

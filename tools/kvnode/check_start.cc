@@ -3,8 +3,10 @@
 #include <netinet/in.h>
 #include <sys/socket.h>
 
+#include <algorithm>
 #include <filesystem>
 #include <memory>
+#include <vector>
 
 #include "tools/common/units.h"
 #include "tools/kvnode/settings.h"
@@ -69,17 +71,32 @@ Status check_advertised(const DoorSettings& door) {
       ": others can't connect to that address; give the address at which they can reach this node");
 }
 
-Status check_door(const DoorSettings& door, bool insecure_network) {
+std::vector<DoorSettings> doors_of(const Options& options) {
+  return {{"--peer", options.peer_address, "--advertise-peer", options.advertised_peer_address},
+          {"--client", options.client_address, "--advertise-client", options.advertised_client_address},
+          {"--http", options.http_address},
+          {"--resp", options.resp_address}};
+}
+
+// Whether the node has a key or will make one. Only Db::open can tell whether its cluster requires TLS.
+bool has_tls(const Options& options) {
+  std::error_code error;
+  return options.tls || !options.join_token.empty() || !options.tls_cert.empty() ||
+         fs::exists(fs::path(options.data_directory) / "tls/node.key", error);
+}
+
+Status check_door(const DoorSettings& door, bool may_be_reached) {
   if (door.address.empty()) return {};
   const Result<HostPort> parsed = parse_address(door.address);
   if (!parsed.ok()) return invalid_argument(door.flag + ": " + parsed.status().message());
   const Result<Reach> reach = reach_of(parsed->host);
   if (!reach.ok()) return Status(reach.status().code(), door.flag + ": " + reach.status().message());
-  if (!reach->loopback && !insecure_network)
+  if (!reach->loopback && !may_be_reached)
     return invalid_argument(
         door.flag + " " + door.address +
         " can be reached by other machines, and there is no TLS: anyone on the network could read and change "
-        "all data. Use a loopback address, or add --insecure-network if the network is trusted");
+        "all data. Add --tls to create a cluster with TLS, or --join-token-file to join one. Otherwise use a "
+        "loopback address, or add --insecure-network if the network is trusted");
   if (!door.advertised.empty()) return check_advertised(door);
   if (!reach->wildcard || door.advertise_flag.empty()) return {};
   return invalid_argument(door.flag + " " + door.address +
@@ -108,10 +125,12 @@ Status check_origin(const Settings& settings) {
   if (may_be_a_nodes(options.data_directory) || options.bootstrap || options.bootstrap_expect ||
       !options.join.empty())
     return {};
-  return invalid_argument("no data in " + options.data_directory +
-                          ". Use --bootstrap-expect N --join HOST:PORT,… to form a cluster of N nodes, "
-                          "--join HOST:PORT to join a cluster through a member's peer address, --bootstrap "
-                          "to create a cluster from this node alone, or --dev for a single test node");
+  return invalid_argument(
+      "no data in " + options.data_directory +
+      ". Use --bootstrap-expect N --join HOST:PORT,… to form a cluster of N nodes, "
+      "--join HOST:PORT to join a cluster through a member's peer address, --bootstrap "
+      "to create a cluster from this node alone, or --dev for a single test node. A cluster "
+      "with TLS is created with --tls --bootstrap, and joined with --join and --join-token-file");
 }
 
 }  // namespace
@@ -122,15 +141,23 @@ Status check_start(const Settings& settings) {
     return invalid_argument(
         "--data DIR is required; or use --dev for a single test node, with its data in ./ringkv-data");
   if (Status origin = check_origin(settings); !origin.ok()) return origin;
-  const Status peer =
-      check_door({"--peer", options.peer_address, "--advertise-peer", options.advertised_peer_address},
-                 settings.insecure_network);
-  if (!peer.ok()) return peer;
-  const Status client = check_door(
-      {"--client", options.client_address, "--advertise-client", options.advertised_client_address},
-      settings.insecure_network);
-  if (!client.ok()) return client;
-  return check_door({"--http", options.http_address}, settings.insecure_network);
+  for (const DoorSettings& door : doors_of(options)) {
+    if (Status status = check_door(door, settings.insecure_network || has_tls(options)); !status.ok())
+      return status;
+  }
+  return {};
+}
+
+bool must_require_tls(const Settings& settings) {
+  const auto stays_on_this_machine = [](const DoorSettings& door) {
+    if (door.address.empty()) return true;
+    const Result<HostPort> parsed = parse_address(door.address);
+    if (!parsed.ok()) return false;
+    const Result<Reach> reach = reach_of(parsed->host);
+    return reach.ok() && reach->loopback;
+  };
+  const std::vector<DoorSettings> doors = doors_of(settings.options);
+  return !settings.insecure_network && !std::all_of(doors.begin(), doors.end(), stays_on_this_machine);
 }
 
 }  // namespace ringkv::tools

@@ -5,6 +5,7 @@
 
 #include "ringkv/text.h"
 #include "tools/common/command_line.h"
+#include "tools/kvnode/join_token.h"
 
 namespace ringkv::tools {
 namespace {
@@ -28,11 +29,14 @@ void add_setting(CLI::App& app, const Setting& setting, GivenSettings& given) {
 std::vector<HelpGroup> setting_groups() {
   return {{"Basics", {"--dev", "--data", "--name", "--rack", "--weight", "--config", "--print-config"}},
           {"Network",
-           {"--peer", "--client", "--http", "--http-host", "--advertise-peer", "--advertise-client",
-            "--insecure-network"}},
+           {"--peer", "--client", "--http", "--http-host", "--resp", "--resp-cross-key", "--advertise-peer",
+            "--advertise-client", "--insecure-network"}},
           {"Creating or joining a cluster",
            {"--bootstrap-expect", "--join", "--bootstrap", "--plan-only", "--bootstrap-timeout",
             "--bootstrap-wait", "--join-timeout"}},
+          {"Security",
+           {"--tls", "--join-token-file", "--tls-san", "--tls-lifetime", "--tls-cert", "--tls-key",
+            "--tls-ca", "--tls-domain", "--audit-file", "--audit-data"}},
           {"Settings of a new cluster", {"--replicas", "--partitions", "--placer"}},
           {"Memory and disk", {"--durability", "--memory", "--disk-reserve", "--hint-budget"}},
           {"Background work",
@@ -54,11 +58,14 @@ std::string node_reference_text() {
          help_entry("SIGTERM, SIGINT",
                     "Finish the accepted requests and exit within 30 seconds. A second signal ends the node "
                     "at once, with exit code 128 plus the number of the signal") +
-         help_entry("SIGHUP", "Reopen the log file") + "\n" +
+         help_entry("SIGHUP",
+                    "Reopen the log file and the audit log, and read the files of --tls-cert, --tls-key and "
+                    "--tls-ca again") +
+         "\n" +
          help_paragraphs(
-             "A host without a port means port 7400 in peer addresses, 7401 in client addresses and 7403 in "
-             "--http. A leading ~/ in a path is $HOME. In variables and files a switch is true, 1, yes or "
-             "on, or false, 0, no or off.") +
+             "A host without a port means port 7400 in peer addresses, 7401 in client addresses, 7402 in "
+             "--resp and 7403 in --http. A leading ~/ in a path is $HOME. In variables and files a switch is "
+             "true, 1, yes or on, or false, 0, no or off.") +
          kUnitsHelp;
 }
 
@@ -85,18 +92,24 @@ std::variant<NodeFlags, int> parse_node_flags(int argc, const char* const* argv)
       "kvnode");
   describe(app,
            "kvnode --dev\n"
-           "# Three servers. Run this on each, at every start, with its own name and address:\n"
-           "kvnode --data /var/lib/ringkv/data --name n1 --peer 10.0.0.1 --client 10.0.0.1 \\\n"
-           "  --insecure-network --bootstrap-expect 3 --join 10.0.0.1,10.0.0.2,10.0.0.3\n"
-           "# Add a fourth server later:\n"
-           "kvnode --data /var/lib/ringkv/data --name n4 --peer 10.0.0.4 --client 10.0.0.4 \\\n"
-           "  --insecure-network --join 10.0.0.1,10.0.0.2,10.0.0.3");
+           "# Create a cluster with TLS. This writes the join token to data/join.token:\n"
+           "kvnode --data data --name n1 --peer 10.0.0.1 --client 10.0.0.1 --tls --bootstrap\n"
+           "# Add a server, with a copy of that file:\n"
+           "kvnode --data data --name n2 --peer 10.0.0.2 --client 10.0.0.2 \\\n"
+           "  --join 10.0.0.1 --join-token-file join.token\n"
+           "# Three servers without TLS. Run this on each, with its own name and address:\n"
+           "kvnode --data data --name n1 --peer 10.0.0.1 --client 10.0.0.1 \\\n"
+           "  --insecure-network --bootstrap-expect 3 --join 10.0.0.1,10.0.0.2,10.0.0.3");
   app.set_help_all_flag("--help-all", "Print the details of all settings, exit codes and signals");
   if (std::find(words.begin(), words.end(), "--help-all") != words.end()) {
     app.footer(node_reference_text() + app.get_footer());
   } else {
     app.footer(kUnitsHelp + app.get_footer() +
                "\nFor details, run kvnode --help SETTING or kvnode --help-all.");
+  }
+  // The parser's own errors would quote the token.
+  for (const std::string& word : words) {
+    if (const Status status = check_holds_no_token(word); !status.ok()) return refuse(app, status.message());
   }
   NodeFlags flags;
   for (const Setting& setting : all_settings()) add_setting(app, setting, flags.given);

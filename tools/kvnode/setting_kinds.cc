@@ -100,6 +100,15 @@ Setting path_setting(SettingWords words, std::string Options::*field) {
   return path;
 }
 
+Setting path_setting(SettingWords words, std::string Settings::*field) {
+  return setting(
+      std::move(words), Kind::kText,
+      [field](Settings& settings, const std::string& text) {
+        return take(expand_home(text), settings.*field);
+      },
+      [field](const Settings& settings) { return settings.*field; });
+}
+
 Setting address_setting(SettingWords words, std::string Options::*field, uint16_t default_port) {
   Setting address = text_setting(std::move(words), field);
   address.set = [field, default_port](Settings& settings, const std::string& text) {

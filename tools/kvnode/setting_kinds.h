@@ -24,6 +24,7 @@ std::string decimal(double number);
 Setting text_setting(SettingWords words, std::string Options::*field);
 // Expands a leading "~".
 Setting path_setting(SettingWords words, std::string Options::*field);
+Setting path_setting(SettingWords words, std::string Settings::*field);
 // Takes HOST[:PORT], or an empty text for no address.
 Setting address_setting(SettingWords words, std::string Options::*field, uint16_t default_port);
 Setting bytes_setting(SettingWords words, uint64_t Options::*field);

@@ -7,8 +7,8 @@
 #include <utility>
 
 #include "ringkv/text.h"
-#include "tools/common/home_path.h"
 #include "tools/common/units.h"
+#include "tools/kvnode/join_token.h"
 #include "tools/kvnode/setting_kinds.h"
 
 namespace ringkv::tools {
@@ -74,20 +74,6 @@ Setting corruption_exit_code_setting() {
           .text = [](const Settings& settings) { return std::to_string(settings.corruption_exit_code); }};
 }
 
-Setting log_file_setting() {
-  return {"log-file",
-          "FILE",
-          "File to write the log to (default: standard error)\n"
-          "SIGHUP reopens the file, for log rotation.",
-          Setting::Kind::kText,
-          [](Settings& settings, const std::string& text) {
-            const Result<std::string> path = expand_home(text);
-            if (path.ok()) settings.log_file = *path;
-            return path.status();
-          },
-          [](const Settings& settings) { return settings.log_file; }};
-}
-
 Settings default_settings() {
   Settings settings;
   settings.options.peer_address = "127.0.0.1:7400";
@@ -107,7 +93,8 @@ Settings dev_settings() {
 }
 
 Status set_from(const Setting& setting, const Given& given, Settings& settings) {
-  const Status status = setting.set(settings, given.text);
+  Status status = check_holds_no_token(given.text);
+  if (status.ok()) status = setting.set(settings, given.text);
   return status.ok() ? status : invalid_argument(given.place + ": " + status.message());
 }
 
@@ -153,6 +140,17 @@ const std::vector<Setting>& all_settings() {
                      "addresses. It refuses other names, which protects against DNS rebinding. In the "
                      "configuration file, this may be a list."},
                     &Options::http_hosts),
+      address_setting({"resp", "HOST:PORT",
+                       "Address to listen on for Redis clients (default: none)\n"
+                       "Port 0 picks a free port. With --dev and without --client, the default is "
+                       "127.0.0.1:7402 if that port is free. An empty address turns the Redis port off."},
+                      &Options::resp_address, kRespPortDefault),
+      switch_setting(
+          "resp-cross-key",
+          "Allow RENAME, and MULTI over several keys, on the Redis port\n"
+          "The node carries them out key by key, so they are not atomic: other clients can see a part of "
+          "the change, and a failure can leave a part of it behind. Without this setting, both are refused.",
+          [](Settings& settings) -> bool& { return settings.options.resp_cross_key; }),
       address_setting({"advertise-peer", "HOST:PORT",
                        "Address that other nodes connect to (default: same as --peer)\n"
                        "It is required if --peer is 0.0.0.0 or [::]."},
@@ -161,18 +159,20 @@ const std::vector<Setting>& all_settings() {
                        "Address that clients connect to (default: same as --client)\n"
                        "It is required if --client is 0.0.0.0 or [::]."},
                       &Options::advertised_client_address, kClientPortDefault),
-      switch_setting("bootstrap",
-                     "Create a new cluster with this node as its first member\n"
-                     "It matters only while the data directory is empty. Prefer --bootstrap-expect: a node "
-                     "that restarts with --bootstrap after losing its disk creates a second cluster if no "
-                     "member reaches it in time.",
-                     [](Settings& settings) -> bool& { return settings.options.bootstrap; }),
+      switch_setting(
+          "bootstrap",
+          "Create a new cluster with this node as its first member\n"
+          "It matters only while the data directory is empty. Remove it after the first start: a node "
+          "that restarts with --bootstrap after losing its disk can create a second cluster. Without TLS, "
+          "--bootstrap-expect avoids that risk.",
+          [](Settings& settings) -> bool& { return settings.options.bootstrap; }),
       optional_count_setting(
           {"bootstrap-expect", "N",
            "Join the nodes in --join, or form a cluster once N are up\n"
            "An empty node joins if any address in --join belongs to a cluster. A new cluster is created only "
            "if all the addresses answer as empty nodes and there are at least N nodes, counting this one. It "
-           "is safe to give this flag and the same --join list to every node at every start."},
+           "is safe to give this flag and the same --join list to every node at every start. It can't create "
+           "a cluster with TLS."},
           &Options::bootstrap_expect),
       duration_setting({"bootstrap-timeout", "DURATION",
                         "Time limit for --bootstrap-expect (default: 0s, no limit)\n"
@@ -213,11 +213,12 @@ const std::vector<Setting>& all_settings() {
       durability_setting(),
       bytes_setting({"memory", "BYTES", "Memory for caches and write buffers together (default: 256MiB)"},
                     &Options::memory_bytes),
-      switch_setting("dev",
-                     "Run a single node for experiments; needs no other flag\n"
-                     "The node keeps one copy of each key in ./ringkv-data and has no peer port. Unless "
-                     "--client is given, it also serves HTTP on 127.0.0.1:7403.",
-                     [](Settings& settings) -> bool& { return settings.dev; }),
+      switch_setting(
+          "dev",
+          "Run a single node for experiments; needs no other flag\n"
+          "The node keeps one copy of each key in ./ringkv-data and has no peer port. Unless "
+          "--client is given, it also serves Redis clients on 127.0.0.1:7402 and HTTP on 127.0.0.1:7403.",
+          [](Settings& settings) -> bool& { return settings.dev; }),
       bytes_setting({"disk-reserve", "BYTES",
                      "Refuse puts below this much free disk space (default: 0, automatic)\n"
                      "0 means 5 % of the disk, but at least the size of the write buffers (48MiB with the "
@@ -250,14 +251,69 @@ const std::vector<Setting>& all_settings() {
                      "Allow `kvctl fault`; for tests only\n"
                      "`kvctl fault` can then drop and delay traffic, skew clocks and simulate a full disk.",
                      [](Settings& settings) -> bool& { return settings.options.enable_faults; }),
-      switch_setting("insecure-network",
-                     "Allow listening on addresses other than loopback\n"
-                     "There is no encryption. Anyone who can reach the ports can read and change all data, "
-                     "so use this only on a trusted network.",
-                     [](Settings& settings) -> bool& { return settings.insecure_network; }),
+      switch_setting(
+          "insecure-network",
+          "Allow addresses other than loopback without TLS\n"
+          "Anyone who can reach the ports can then read and change all data, so use this only on a trusted "
+          "network. It changes nothing in a cluster that requires TLS.",
+          [](Settings& settings) -> bool& { return settings.insecure_network; }),
+      switch_setting("tls",
+                     "Give this node a key; with --bootstrap, create a cluster with TLS\n"
+                     "The new cluster gets its own CA and requires TLS and tokens on all ports. The node "
+                     "writes a join token "
+                     "for the other nodes to join.token in its data directory. A join token and --tls-cert "
+                     "imply this setting, "
+                     "and the data directory remembers it. In a cluster without TLS, it prepares the node "
+                     "for `kvctl tls enable`.",
+                     [](Settings& settings) -> bool& { return settings.options.tls; }),
+      path_setting({"join-token-file", "FILE",
+                    "File with the join token of a cluster that uses TLS\n"
+                    "It is read only until the node has joined, and may be deleted afterwards. It may have "
+                    "at most 4 KiB. "
+                    "Instead of a file, the variable RINGKV_JOIN_TOKEN may hold the token itself."},
+                   &Settings::join_token_file),
+      names_setting({"tls-san", "NAME[,NAME…]",
+                     "Further host names and IP addresses for this node's certificate\n"
+                     "The certificate always has the listening and advertised hosts, localhost, 127.0.0.1 "
+                     "and ::1. In the "
+                     "configuration file, this may be a list."},
+                    &Options::tls_san),
+      duration_setting({"tls-lifetime", "DURATION",
+                        "Lifetime of the certificates that the node issues (default: 90d)\n"
+                        "It must be at least 1m. The node renews its certificate at every start, and after "
+                        "two thirds of this time."},
+                       &Options::tls_lifetime),
+      path_setting(
+          {"tls-cert", "FILE",
+           "Certificate of this node from your own PKI, as PEM\n"
+           "Intermediate certificates may follow it. Give --tls-cert, --tls-key, --tls-ca and --tls-domain "
+           "together, and "
+           "on all members. The three files are read again on SIGHUP, and within 10 seconds of a change."},
+          &Options::tls_cert),
+      path_setting({"tls-key", "FILE",
+                    "Private key for --tls-cert, as PEM\n"
+                    "Only the owner and the group of the file may be able to read it."},
+                   &Options::tls_key),
+      path_setting({"tls-ca", "FILE", "Root certificates of your own PKI, as PEM"}, &Options::tls_ca),
+      text_setting({"tls-domain", "DOMAIN",
+                    "Domain of the members' certificates in your own PKI\n"
+                    "The certificate of the member NAME must have the DNS name NAME.DOMAIN."},
+                   &Options::tls_domain),
+      path_setting({"audit-file", "FILE",
+                    "File for the audit log (default: audit.log in --data)\n"
+                    "The log is written only in a cluster that uses TLS. It is rotated at 64 MiB, and SIGHUP "
+                    "reopens it."},
+                   &Options::audit_file),
+      switch_setting("audit-data",
+                     "Also write reads and writes of keys to the audit log\n"
+                     "The log then has the keys. It never has values.",
+                     [](Settings& settings) -> bool& { return settings.options.audit_data; }),
       corruption_exit_code_setting(),
       log_setting(),
-      log_file_setting(),
+      path_setting({"log-file", "FILE",
+                    "File to write the log to (default: standard error)\n"
+                    "SIGHUP reopens the file, for log rotation."},
+                   &Settings::log_file),
   };
   return settings;
 }
@@ -306,6 +362,10 @@ Result<Settings> settings_of(const GivenSettings& given) {
   if (asked.dev && !given.contains("client") && !given.contains("http")) {
     settings.options.http_address = "127.0.0.1:" + std::to_string(kHttpPortDefault);
     settings.http_is_optional = true;
+  }
+  if (asked.dev && !given.contains("client") && !given.contains("resp")) {
+    settings.options.resp_address = "127.0.0.1:" + std::to_string(kRespPortDefault);
+    settings.resp_is_optional = true;
   }
   for (const auto& [name, value] : given) {
     const Status status = set_from(*find_setting(name), value, settings);

@@ -21,6 +21,8 @@ struct Settings {
   std::string log_file;  // empty: standard error
   int corruption_exit_code = 3;
   bool http_is_optional = false;  // Only --dev asked for the HTTP port, so the node may start without it.
+  bool resp_is_optional = false;  // The same holds for the Redis port.
+  std::string join_token_file;
 };
 
 struct Setting {
@@ -63,7 +65,11 @@ Result<Settings> settings_of(const GivenSettings& given);
 std::string to_toml(const Settings& settings);
 
 // What stands against starting with these settings, naming what to do: neither data nor a way to get some, an
-// address that others could reach and nobody consented to, or one that others can't find.
+// address that others could reach without TLS or consent, or one that others can't find.
 Status check_start(const Settings& settings);
+
+// Whether the node may serve only in a cluster that requires TLS: other machines can reach one of its ports,
+// and --insecure-network was not given.
+bool must_require_tls(const Settings& settings);
 
 }  // namespace ringkv::tools

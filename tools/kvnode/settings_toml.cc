@@ -1,9 +1,6 @@
 #include <toml++/toml.h>
 
 #include <algorithm>
-#include <cerrno>
-#include <cstring>
-#include <fstream>
 #include <sstream>
 
 #include "ringkv/text.h"
@@ -11,6 +8,7 @@
 #include "tools/common/typed_text.h"
 #include "tools/kvnode/setting_kinds.h"
 #include "tools/kvnode/settings.h"
+#include "tools/kvnode/text_file.h"
 
 namespace ringkv::tools {
 namespace {
@@ -66,19 +64,6 @@ Result<GivenSettings> settings_of_table(const std::string& path, const toml::tab
   return given;
 }
 
-Result<std::string> read_config(const std::string& path) {
-  std::ifstream in(path, std::ios::binary);
-  std::string text(kConfigBytesMax + 1, '\0');
-  if (in) in.read(text.data(), static_cast<std::streamsize>(text.size()));
-  if (!in.is_open() || in.bad()) return invalid_argument(path + ": can't be read: " + std::strerror(errno));
-  text.resize(static_cast<size_t>(in.gcount()));
-  if (text.size() > kConfigBytesMax)
-    return invalid_argument(path + ": a configuration file has at most " + human_bytes(kConfigBytesMax));
-  if (text.find('\0') != std::string::npos)
-    return invalid_argument(path + ": the file is UTF-16 or binary; save it as UTF-8");
-  return text;
-}
-
 // The parser's messages describe its own state. This adds advice for the usual mistakes.
 std::string syntax_advice(const std::string& text, const toml::parse_error& error) {
   if (lower_case(error.description()).find("utf-8") != std::string::npos) return "; save the file as UTF-8";
@@ -101,7 +86,7 @@ std::string quoted(const std::string& text) {
 Result<GivenSettings> settings_from_file(const std::string& path) {
   const Result<std::string> expanded = expand_home(path);
   if (!expanded.ok()) return expanded.status();
-  const Result<std::string> text = read_config(*expanded);
+  const Result<std::string> text = read_text_file(*expanded, "a configuration file", kConfigBytesMax);
   if (!text.ok()) return text.status();
   try {
     return settings_of_table(path, toml::parse(*text));

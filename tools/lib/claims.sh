@@ -12,3 +12,10 @@ claim() {
 same() { [ "$1" = "$2" ] || { echo "expected $1, found $2"; return 1; }; }
 
 claims_end() { exit "$claims_failed"; }
+
+# target TEXT COMMAND…: a speed figure depends on the machine, so a missed target is shown but does not fail the demo.
+target() {
+  local text=$1
+  shift
+  if "$@"; then echo "ok $text"; else echo "target missed: $text"; fi
+}

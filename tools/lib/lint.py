@@ -100,10 +100,11 @@ class Checks:
 
     def clang_tidy(self) -> bool:
         files = [path for path in self._new if is_cpp(path)]
-        return self._tidy([path for path in files if not self._is_checked_with_its_source(path)], self._exempt)
+        files = [path for path in files if not self._is_checked_with_its_source(path)]
+        return self._tidy(files, self._exempt, together=True)
 
     def _is_checked_with_its_source(self, path: Path) -> bool:
-        """A source that includes its header first shows that the header compiles alone, and reports its findings."""
+        """A source that includes its header first reports the header's findings."""
         source = path.with_suffix(".cc")
         if path.suffix != ".h" or source not in self._new:
             return False
@@ -112,9 +113,9 @@ class Checks:
     def clang_tidy_without_exemptions(self) -> bool:
         return self._tidy([path for path in self._all if path.suffix == ".cc" and not is_test(path)], set())
 
-    def _tidy(self, files: Sequence[Path], exempt: set[Path]) -> bool:
+    def _tidy(self, files: Sequence[Path], exempt: set[Path], together: bool = False) -> bool:
         protos = [path for path in self._all if path.suffix == ".proto"]
-        return ClangTidy(exempt, protos).check(files)
+        return ClangTidy(exempt, protos, together).check(files)
 
 
 MODES: dict[str, dict[str, Callable[[Checks], bool]]] = {

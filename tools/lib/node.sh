@@ -58,8 +58,11 @@ node_start() { node_launch "$@" && node_wait "$1"; }
 # node_address FOLDER: where its clients are served.
 node_address() { sed -n 's/^ready .*client=\([^ ]*\).*/\1/p' "$1/out"; }
 
-# node_url FOLDER: http://HOST:PORT of its HTTP port. Fails if it has none.
-node_url() { sed -n 's|^ready .* http=\([^ ]*\).*|http://\1|p' "$1/out" | grep .; }
+# node_url FOLDER [SCHEME]: http://HOST:PORT of its HTTP port. Fails if it has none.
+node_url() { sed -n "s|^ready .* http=\([^ ]*\).*|${2:-http}://\1|p" "$1/out" | grep .; }
+
+# node_redis_url FOLDER [SCHEME]: redis://HOST:PORT of its Redis port. Fails if it has none.
+node_redis_url() { sed -n "s|^ready .* resp=\([^ ]*\).*|${2:-redis}://\1|p" "$1/out" | grep .; }
 
 # process_state PID: its letter in /proc: T is stopped, Z dead and not yet collected, nothing gone.
 process_state() { sed 's/.*) //' "/proc/$1/stat" 2>/dev/null | cut -c1; }

@@ -93,3 +93,10 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The ring is being changed, but no data has moved for 30 minutes."
+
+      # A node without a certificate reports 0.
+      - alert: RingkvCertificateExpiring
+        expr: (ringkv_certificate_expiry_timestamp_seconds > 0) - time() < 14 * 86400
+        labels: {severity: warning}
+        annotations:
+          summary: "The {{ $labels.kind }} certificate of {{ $labels.instance }} expires within 14 days."

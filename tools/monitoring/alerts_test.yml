@@ -237,3 +237,20 @@ tests:
           - exp_labels: {severity: warning, job: ringkv}
             exp_annotations: {summary: "The ring is being changed, but no data has moved for 30 minutes."}
       - {eval_time: 115m, alertname: RingkvRingChangeStuck, exp_alerts: []}
+
+  - name: RingkvCertificateExpiring
+    interval: 1m
+    input_series:
+      # It expires after 14 days and 5 minutes, and is renewed after 10 minutes.
+      - series: 'ringkv_certificate_expiry_timestamp_seconds{job="ringkv", instance="a", kind="node"}'
+        values: 1209900x9 7776000x5
+      - series: 'ringkv_certificate_expiry_timestamp_seconds{job="ringkv", instance="b", kind="node"}'
+        values: 0x15
+    alert_rule_test:
+      - {eval_time: 4m, alertname: RingkvCertificateExpiring, exp_alerts: []}
+      - eval_time: 6m
+        alertname: RingkvCertificateExpiring
+        exp_alerts:
+          - exp_labels: {severity: warning, job: ringkv, instance: a, kind: node}
+            exp_annotations: {summary: "The node certificate of a expires within 14 days."}
+      - {eval_time: 11m, alertname: RingkvCertificateExpiring, exp_alerts: []}

@@ -31,6 +31,11 @@ constexpr const char* kFiguresOfRest[] = {"rounds.differences", "rounds.keys_rec
 // Of a node at rest: each client, both channels of each other node both ways, and what is just replaced.
 constexpr size_t kConnectionsPerPeer = 6;
 
+const SimulatedNode& any_member(const SimulatedRing& ring) {
+  const auto is_there = [&ring](const auto& node) { return ring.is_there(*node); };
+  return **std::find_if(ring.nodes().begin(), ring.nodes().end(), is_there);
+}
+
 }  // namespace
 
 void Peace::demand() {
@@ -46,7 +51,10 @@ void Peace::demand() {
   // A scan needs a quorum of every partition.
   const bool scans = !ring_.violation() && ring_.gone().empty();
   if (scans) ring_.cold_keys().read_all();
+  UpdateLoad* const updates = ring_.violation() ? nullptr : ring_.update_load();
+  if (updates != nullptr) updates->read_all(any_member(ring_).client_addresses());
   ring_.pass(kLastReads);
+  if (scans && updates != nullptr) ring_.note(updates->check_all_read());
   if (scans) ring_.note(ring_.cold_keys().verdict());
   if (!ring_.violation()) check_at_rest(converged);
   if (!ring_.violation() && ring_.user_load() != nullptr) ring_.note(ring_.user_load()->verdict());
@@ -134,9 +142,10 @@ std::optional<Violation> Peace::what_is_lacking(uint64_t expires_within_ms) cons
   return check_copies(found);
 }
 
-// I9: who is no member serves nobody. L5: who asks to be taken in is.
+// I9: who is no member serves nobody, once a member can tell it so. L5: who asks to be taken in is.
 std::optional<Violation> Peace::what_is_wrong_outside(const SimulatedNode& node) const {
-  if (node.serving()) return Violation{"I9", cat(node.name(), " serves, and is no member any more")};
+  if (node.serving() && ring_.can_be_told(node))
+    return Violation{"I9", cat(node.name(), " serves, and is no member any more")};
   if (node.asks_to_join() && ring_.gone().empty())
     return Violation{"L5", cat(node.name(), " asks to join, and isn't taken in")};
   return std::nullopt;
@@ -253,8 +262,9 @@ void Peace::check_at_rest(const Statistics& converged) {
 
 size_t Peace::connections_max() const {
   const size_t users = ring_.user_load() == nullptr ? 0 : ring_.user_load()->clients();
+  const size_t updaters = ring_.update_load() == nullptr ? 0 : ring_.update_load()->client_names().size();
   constexpr size_t kOfColdKeys = 1;
-  return ring_.workload().client_names().size() + kOfColdKeys + users +
+  return ring_.workload().client_names().size() + kOfColdKeys + users + updaters +
          kConnectionsPerPeer * ring_.nodes().size();
 }
 

@@ -38,6 +38,13 @@ void add_what_runs(CLI::App& app, SeedFlags& flags) {
          "voters and a quorum of each key's owners is, the rest stays broken, and progress is demanded")
       ->check(CLI::IsMember({"safety", "liveness"}))
       ->capture_default_str();
+  app.add_option(
+         "--tls", flags.tls,
+         "How the cluster uses TLS. ca: it requires TLS and has its own CA. pki: it requires TLS and uses "
+         "the operator's PKI. enable: it starts plain, and TLS is enabled among the faults")
+      ->check(CLI::IsMember({"off", "ca", "pki", "enable"}))
+      ->capture_default_str();
+  app.add_flag("--updates", flags.updates, "Clients also update counters, hashes and sets");
 }
 
 void add_how(CLI::App& app, SeedFlags& flags) {
@@ -82,6 +89,12 @@ Names chosen_strikes(const SeedFlags& flags) {
   return names;
 }
 
+TlsUse chosen_tls(const SeedFlags& flags) {
+  if (flags.tls == "ca") return TlsUse::kOwnCa;
+  if (flags.tls == "pki") return TlsUse::kPki;
+  return flags.tls == "enable" ? TlsUse::kEnabledLater : TlsUse::kOff;
+}
+
 Result<Numbers> chosen_operations(const SeedFlags& flags) {
   return flags.only_operations == kNone ? Numbers() : numbers_from(flags.only_operations);
 }
@@ -119,7 +132,9 @@ SimulationSettings settings_of(const SeedFlags& flags) {
                               .nodes = flags.nodes,
                               .duration = Duration(static_cast<int64_t>(flags.minutes * 60e6)),
                               .operations_per_second = flags.operations_per_second,
-                              .faults = *faults_from(flags.faults)};
+                              .faults = *faults_from(flags.faults),
+                              .tls = chosen_tls(flags),
+                              .updates = flags.updates};
   if (!flags.only_faults.empty()) settings.only_faults = chosen_strikes(flags);
   if (!flags.only_operations.empty()) settings.only_operations = *chosen_operations(flags);
   return settings;
@@ -129,6 +144,8 @@ std::string command_of(const SeedFlags& flags, uint64_t seed) {
   std::string command = cat(flags.program, " --seed ", seed, " --nodes ", flags.nodes, " --minutes ",
                             flags.minutes, " --operations-per-second ", flags.operations_per_second,
                             " --faults ", flags.faults, " --mode ", flags.mode);
+  if (flags.tls != "off") command += cat(" --tls ", flags.tls);
+  if (flags.updates) command += " --updates";
   if (!flags.only_faults.empty()) command += cat(" --only-faults ", flags.only_faults);
   if (!flags.only_operations.empty()) command += cat(" --only-operations ", flags.only_operations);
   if (!flags.plant.empty()) command += cat(" --plant ", flags.plant);

@@ -18,6 +18,8 @@ struct SeedFlags {
   double operations_per_second = 12;
   std::string faults = "all";
   std::string mode = "safety";
+  std::string tls = "off";
+  bool updates = false;
   uint32_t jobs = 1;
   std::string only_faults;      // empty: all; "none"; or names of strikes with commas between them
   std::string only_operations;  // empty: all; "none"; or numbers and ranges

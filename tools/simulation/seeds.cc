@@ -26,9 +26,12 @@ double cpu_seconds() { return static_cast<double>(std::clock()) / CLOCKS_PER_SEC
 
 std::string text_of(const SimulationResult& result) {
   const uint64_t percent = result.operations == 0 ? 0 : 100 * result.ok / result.operations;
+  const std::string updates = result.updates == 0 ? ""
+                                                  : cat("; ", result.updates_acknowledged, " of ",
+                                                        result.updates, " updates acknowledged");
   return cat(result.operations, " operations (", percent, " % ok, ", result.unknown, " unknown) in ",
              result.lives, " lives and ", result.rings, " rings with ", result.power_cuts, " power cuts, ",
-             result.events, " events");
+             result.events, " events", updates);
 }
 
 // "    12.345 s  kill:n3:1".
@@ -105,6 +108,8 @@ void Seeds::add(const SimulationResult& result) {
   sum_.operations += result.operations;
   sum_.ok += result.ok;
   sum_.unknown += result.unknown;
+  sum_.updates += result.updates;
+  sum_.updates_acknowledged += result.updates_acknowledged;
   sum_.lives += result.lives;
   sum_.rings += result.rings;
   sum_.power_cuts += result.power_cuts;

@@ -69,11 +69,14 @@ SimulatedRing::SimulatedRing(const SimulationSettings& settings)
   common_.hint_budget_bytes = kHintBudgets[random_.below(std::size(kHintBudgets))];
   common_.scrub_interval = kScrubInterval;
   common_.drop_grace = kDropGraces[random_.below(std::size(kDropGraces))];
+  if (settings.tls != TlsUse::kOff)
+    tls_operator_ = std::make_unique<TlsOperator>(world_, settings.tls, hash_bytes(settings.seed, "tls"));
   const uint32_t spares = faults_.members > Duration::zero() ? kSpares : 0;
   for (uint32_t i = 0; i < settings_.nodes + spares; ++i) add_node(i);
   add_workload();
   add_cold_keys();
   if (settings_.make_workload) add_user_load();
+  if (settings_.updates) add_update_load();
   add_nemesis();
   if (settings.mode == Mode::kSafety && world_.happens(faults_.twin)) add_twin();
 }
@@ -85,6 +88,7 @@ void SimulatedRing::add_twin() {
   settings.others = [this] { return others_of(static_cast<uint32_t>(nodes_.size())); };
   settings.known = [](const std::string&) { return std::optional<Member>(); };
   settings.on_figures = [](const Statistics&) {};
+  if (tls_operator_ != nullptr) tls_operator_->equip(settings);
   const SimulatedNode& original = *nodes_[random_.below(settings_.nodes)];
   const Duration pause = world_.up_to(settings_.duration);
   twin_ = std::make_unique<Twin>(world_, network_, std::move(settings), original, pause);
@@ -96,6 +100,9 @@ void SimulatedRing::add_nemesis() {
   setting.clients = workload_->client_names();
   if (user_load_ != nullptr) {
     for (std::string& name : user_load_->client_names()) setting.clients.push_back(std::move(name));
+  }
+  if (update_load_ != nullptr) {
+    for (std::string& name : update_load_->client_names()) setting.clients.push_back(std::move(name));
   }
   setting.requests_under_way = [this] { return workload_->under_way() > 0; };
   setting.on_other_disk = [this](const SimulatedNode& node) { watch_.forget(node.name(), node.node()); };
@@ -153,6 +160,7 @@ void SimulatedRing::add_node(uint32_t number) {
   settings.on_loss_noted = [this, number] {
     note(*nodes_[number], Violation{"leaves", "it has found a leaf that doesn't match its data"});
   };
+  if (tls_operator_ != nullptr) tls_operator_->equip(settings);
   nodes_.push_back(std::make_unique<SimulatedNode>(world_, network_, std::move(settings)));
   SimulatedNode& node = *nodes_.back();
   node.set_on_life([this, &node](const Life& life) { check_node_leaves(node, life); });
@@ -217,6 +225,8 @@ void SimulatedRing::add_workload() {
   settings.seed = random_.next();
   settings.only = settings_.only_operations;
   settings.user_bucket = settings_.make_workload != nullptr;
+  settings.typed_bucket = settings_.updates;
+  settings.credentials = credentials();
   workload_ = std::make_unique<Workload>(world_, network_, history_, std::move(settings));
 }
 
@@ -234,7 +244,8 @@ void SimulatedRing::add_cold_keys() {
                                  ColdKeys::Settings{.nodes = client_addresses(),
                                                     .partitions = common_.partitions,
                                                     .may_write = [this] { return workload_->is_at_work(); },
-                                                    .seed = hash_bytes(settings_.seed, "cold")});
+                                                    .seed = hash_bytes(settings_.seed, "cold"),
+                                                    .credentials = credentials()});
 }
 
 void SimulatedRing::add_user_load() {
@@ -242,16 +253,45 @@ void SimulatedRing::add_user_load() {
   settings.nodes = client_addresses();
   settings.seed = hash_bytes(settings_.seed, "user");
   settings.make = settings_.make_workload;
+  settings.credentials = credentials();
   user_load_ = std::make_unique<UserLoad>(world_, network_, settings);
 }
 
+void SimulatedRing::add_update_load() {
+  UpdateLoad::Settings settings{.may_write = [this] { return workload_->is_at_work(); },
+                                .seed = hash_bytes(settings_.seed, "updates"),
+                                .credentials = credentials()};
+  for (uint32_t i = 0; i < settings_.nodes; ++i) settings.nodes.push_back(nodes_[i]->client_addresses());
+  update_load_ = std::make_unique<UpdateLoad>(world_, network_, history_, std::move(settings));
+}
+
+const SimulatedCredentials* SimulatedRing::credentials() const {
+  return tls_operator_ == nullptr ? nullptr : tls_operator_->credentials();
+}
+
+// The founder runs alone at first, because the others need its join token.
+void SimulatedRing::found_with_tls() {
+  Machines machines;
+  for (const auto& node : nodes_) machines.push_back(node.get());
+  tls_operator_->start(std::move(machines));
+  const Time give_up_at = now() + kFoundingMax;
+  while (!tls_operator_->has_founded() && now() < give_up_at && !violation_) pass(kStep);
+  if (!tls_operator_->has_founded()) note(Violation{"tls", "the founder has not made its first tokens"});
+}
+
+void SimulatedRing::end_tls_changes() {
+  if (tls_operator_ != nullptr) tls_operator_->rest();
+}
+
 void SimulatedRing::found() {
+  if (tls_operator_ != nullptr) found_with_tls();
   const bool in_peace = random_.one_in(2);
   nemesis_->keep_nodes_up();
   if (!in_peace) nemesis_->let_loose();
   const Time give_up_at = events_.now() + kFoundingMax;
   while (!is_founded() && events_.now() < give_up_at && !violation_) pass(kStep);
   workload_->start();
+  if (tls_operator_ != nullptr) tls_operator_->change_within(settings_.duration / 2);
   if (!in_peace) return;
   if (random_.one_in(2) && settings_.faults.kill > Duration::zero()) age();
   nemesis_->let_loose();
@@ -418,6 +458,15 @@ bool SimulatedRing::is_there(const SimulatedNode& node) const {
   return newest == nullptr || newest->description().find_member(node.node()) != nullptr;
 }
 
+bool SimulatedRing::can_be_told(const SimulatedNode& node) const {
+  const RingDescription& newest = newest_ring()->description();
+  return std::any_of(nodes_.begin(), nodes_.end(), [&](const auto& other) {
+    const Member* member = newest.find_member(other->node());
+    return other.get() != &node && member != nullptr && is_there(*other) &&
+           !node.has_old_address_of(*other) && believes(node.life()->ring().description(), *member, newest);
+  });
+}
+
 std::set<std::string> SimulatedRing::absent() const {
   std::set<std::string> names;
   for (const auto& node : nodes_) {
@@ -465,6 +514,10 @@ SimulationResult SimulatedRing::result() {
   for (const Operation& operation : history_.operations()) {
     result.ok += operation.completed != kNever && operation.reply.status.ok() ? 1 : 0;
     result.unknown += operation.reply.status.code() == StatusCode::kUnknownOutcome ? 1 : 0;
+  }
+  if (update_load_ != nullptr) {
+    result.updates = update_load_->updates();
+    result.updates_acknowledged = update_load_->acknowledged();
   }
   result.lives = watch_.boots();
   result.rings = watch_.rings();

@@ -19,9 +19,11 @@
 #include "tools/simulation/history/stamp_ledger.h"
 #include "tools/simulation/machines/simulated_node.h"
 #include "tools/simulation/nemesis/nemesis.h"
+#include "tools/simulation/nemesis/tls_operator.h"
 #include "tools/simulation/nemesis/twin.h"
 #include "tools/simulation/simulation.h"
 #include "tools/simulation/workload/cold_keys.h"
+#include "tools/simulation/workload/update_load.h"
 #include "tools/simulation/workload/user_load.h"
 #include "tools/simulation/workload/workload.h"
 #include "tools/simulation/world/strikes.h"
@@ -43,6 +45,7 @@ class SimulatedRing {
   void pass(Duration duration);
   // Nothing goes wrong by chance any more.
   void end_random_faults() { faults_ = Faults(); }
+  void end_tls_changes();
 
   // The first promise that was found broken; what is found later counts no more.
   const std::optional<Violation>& violation() const { return violation_; }
@@ -52,6 +55,9 @@ class SimulatedRing {
   const Ring* newest_ring() const;
   // A member that isn't gone. Who waits for a plan, or begins anew, is none.
   bool is_there(const SimulatedNode& node) const;
+  // Whether a node that serves can dial another member that is there, and believes it. Without TLS it
+  // believes all.
+  bool can_be_told(const SimulatedNode& node) const;
   std::set<std::string> absent() const;
   NodeCopy copy_of(const SimulatedNode& node) const;
   // A plan that nobody will commit any more: who wants to join, or to vote, would wait for it.
@@ -67,8 +73,9 @@ class SimulatedRing {
   const Nodes& nodes() const { return nodes_; }
   Workload& workload() const { return *workload_; }
   ColdKeys& cold_keys() const { return *cold_keys_; }
-  UserLoad* user_load() const { return user_load_.get(); }  // nullptr: none
-  Twin* twin() const { return twin_.get(); }                // the same
+  UserLoad* user_load() const { return user_load_.get(); }        // nullptr: none
+  UpdateLoad* update_load() const { return update_load_.get(); }  // the same
+  Twin* twin() const { return twin_.get(); }                      // the same
   Nemesis& nemesis() const { return *nemesis_; }
   History& history() { return history_; }
   const ClusterWatch& watch() const { return watch_; }
@@ -83,11 +90,14 @@ class SimulatedRing {
   void add_workload();
   void add_cold_keys();
   void add_user_load();
+  void add_update_load();
   std::vector<Address> client_addresses() const;
   void add_nemesis();
   void add_twin();
   std::optional<Member> known_member(const std::string& name) const;
   std::vector<Address> others_of(uint32_t number) const;
+  const SimulatedCredentials* credentials() const;
+  void found_with_tls();
   void age();
   bool is_founded() const;
   void look_at_lives();
@@ -124,10 +134,12 @@ class SimulatedRing {
   std::map<Actor, Step> closed_lives_;         // as in RingFacts
   std::map<std::string, size_t> closed_seen_;  // of each node, so many
   SimulatedNode::Settings common_;
+  std::unique_ptr<TlsOperator> tls_operator_;  // nullptr: a run without TLS
   Nodes nodes_;
   std::unique_ptr<Workload> workload_;
   std::unique_ptr<ColdKeys> cold_keys_;
   std::unique_ptr<UserLoad> user_load_;
+  std::unique_ptr<UpdateLoad> update_load_;
   std::unique_ptr<Nemesis> nemesis_;
   std::unique_ptr<Twin> twin_;
   std::optional<Violation> violation_;

@@ -52,11 +52,14 @@ SimulationResult simulate(const SimulationSettings& settings) {
     ring.pass(settings.duration);
   }
   ring.workload().quiesce();
+  ring.end_tls_changes();
   if (settings.mode == Mode::kLiveness) {
     CoreProgress(ring).demand();
   } else {
     Peace(ring).demand();
   }
+  if (!ring.violation() && ring.update_load() != nullptr)
+    ring.note(ring.update_load()->verdict(*ring.facts().stamps));
   if (!ring.violation()) check_ring_changes(ring);
   if (!ring.violation()) ring.note(ring.hints().check(ring.history(), ring.facts()));
   return ring.result();

@@ -8,6 +8,7 @@
 
 #include "ringkv/simulation.h"
 #include "tools/simulation/history/history.h"
+#include "tools/simulation/nemesis/tls_operator.h"
 #include "tools/simulation/world/faults.h"
 #include "tools/simulation/world/number_ranges.h"
 #include "tools/simulation/world/sightings.h"
@@ -31,6 +32,8 @@ struct SimulationSettings {
   std::optional<Names> only_faults;
   std::optional<Numbers> only_operations;
   MakeWorkload make_workload;  // beside the simulator's own; nothing: none
+  TlsUse tls = TlsUse::kOff;
+  bool updates = false;  // Clients also update counters, hashes and sets.
 };
 
 struct SimulationResult {
@@ -42,6 +45,8 @@ struct SimulationResult {
   uint64_t operations = 0;
   uint64_t ok = 0;
   uint64_t unknown = 0;
+  uint64_t updates = 0;  // They are not among the operations.
+  uint64_t updates_acknowledged = 0;
   uint64_t lives = 0;
   uint64_t rings = 0;  // epochs that were seen
   uint64_t power_cuts = 0;

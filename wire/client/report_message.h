@@ -37,7 +37,10 @@ class MessageWriter {
 
   template <class T>
   void add(const Field& field, const T& value) {
-    if (value != T()) add_value(field, value);
+    if constexpr (std::is_arithmetic_v<T> || std::is_same_v<T, std::string>) {
+      if (value == T()) return;
+    }
+    add_value(field, value);
   }
   template <class T>
   void add(const Field& field, const std::optional<T>& value) {

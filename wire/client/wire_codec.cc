@@ -38,7 +38,7 @@ void write_frame(const Message& message, FrameType type, uint64_t epoch, std::st
 // ---- request bodies, one pair of functions each
 
 void fill(const ClientPut& put, wire::ClientRequest& request) {
-  wire::Put& message = *request.mutable_put();
+  wire::Put& message = put.is_update ? *request.mutable_update() : *request.mutable_put();
   message.set_bucket(put.bucket);
   message.set_key(put.key);
   message.set_tombstone(put.tombstone);
@@ -52,6 +52,7 @@ void fill(const ClientPut& put, wire::ClientRequest& request) {
   message.set_first_tried(put.first_tried.value);
   message.set_read_first(put.read_first);
   message.set_seen(put.seen);
+  message.set_token(put.token);
 }
 
 Result<ClientRequest::Body> body_from(const wire::Put& message, std::string_view value) {
@@ -73,6 +74,7 @@ Result<ClientRequest::Body> body_from(const wire::Put& message, std::string_view
   put.first_tried.value = message.first_tried();
   put.read_first = message.read_first();
   put.seen = message.seen();
+  put.token = message.token();
   return ClientRequest::Body(std::move(put));
 }
 
@@ -151,6 +153,16 @@ void fill(const ClientCompact& compact, wire::ClientRequest& request) {
 void fill(const ClientHistory& history, wire::ClientRequest& request) {
   request.mutable_hints()->set_node(history.node);
   request.set_history(true);
+}
+void fill(const ClientSecurity& security, wire::ClientRequest& request) {
+  wire::Security& message = *request.mutable_security();
+  message.set_action(static_cast<uint32_t>(security.action));
+  message.set_name(security.name);
+  for (const std::string& role : security.roles) message.add_roles(role);
+  if (security.ttl_ms) message.set_ttl_ms(*security.ttl_ms);
+  message.set_id(security.id);
+  message.set_force(security.force);
+  message.set_node(security.node);
 }
 void fill(const ClientDropBucket& drop, wire::ClientRequest& request) { request.set_drop_bucket(drop.name); }
 void fill(const ClientScrub& scrub, wire::ClientRequest& request) {
@@ -237,9 +249,27 @@ ClientChangeBucket body_from(const wire::ChangeBucket& message) {
   return change;
 }
 
+Result<ClientRequest::Body> body_from(const wire::Security& message) {
+  if (message.action() > static_cast<uint32_t>(kLastSecurityAction))
+    return invalid_argument("a security request that this version doesn't know");
+  ClientSecurity security{.action = static_cast<SecurityAction>(message.action()),
+                          .name = message.name(),
+                          .roles = {message.roles().begin(), message.roles().end()},
+                          .id = message.id(),
+                          .force = message.force(),
+                          .node = message.node()};
+  if (message.has_ttl_ms()) security.ttl_ms = message.ttl_ms();
+  return ClientRequest::Body(std::move(security));
+}
+
 Result<ClientRequest::Body> body_from(const wire::ClientRequest& request, std::string_view value) {
   using Body = ClientRequest::Body;
   if (request.has_put()) return body_from(request.put(), value);
+  if (request.has_update()) {
+    Result<Body> update = body_from(request.update(), value);
+    if (update.ok()) std::get<ClientPut>(*update).is_update = true;
+    return update;
+  }
   if (!value.empty()) return invalid_argument("a request with values that isn't a put");
   if (request.has_get()) return Body(body_from(request.get()));
   if (request.has_scan()) return Body(body_from(request.scan()));
@@ -270,6 +300,7 @@ Result<ClientRequest::Body> body_from(const wire::ClientRequest& request, std::s
   if (request.has_commit_plan())
     return Body(ClientCommitPlan{request.commit_plan().epoch(), request.commit_plan().commit_id()});
   if (request.has_cancel_plan()) return Body(ClientCancelPlan{request.cancel_plan().epoch()});
+  if (request.has_security()) return body_from(request.security());
   if (request.has_force_ring()) return Body(body_from(request.force_ring()));
   return invalid_argument("a request that this version doesn't know");
 }
@@ -290,6 +321,7 @@ WireCodec::~WireCodec() = default;
 void WireCodec::encode(const Hello& hello, std::string& out) {
   messages_->hello.set_protocol(hello.protocol);
   messages_->hello.set_client(hello.client);
+  messages_->hello.set_token(hello.token);
   write_frame(messages_->hello, FrameType::kHello, 0, out);
 }
 
@@ -344,7 +376,7 @@ Result<Hello> WireCodec::decode_hello(const Frame& frame) {
   const auto parsed = parse(frame, FrameType::kHello, "greeting", parser, messages_->hello);
   if (!parsed.ok()) return parsed.status();
   const wire::Hello& message = **parsed;
-  return Hello{message.protocol(), message.client()};
+  return Hello{message.protocol(), message.client(), message.token()};
 }
 
 Result<Welcome> WireCodec::decode_welcome(const Frame& frame) {

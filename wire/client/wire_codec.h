@@ -21,7 +21,8 @@ inline constexpr size_t kReplyBytesMax = size_t{80} << 20;
 // First message of a client.
 struct Hello {
   uint32_t protocol = kProtocolVersion;
-  uint64_t client = 0;  // random bits: the client of its operation ids
+  uint64_t client = 0;     // random bits: the client of its operation ids
+  std::string token = {};  // an API token; empty: none
 };
 
 // The answer of a node that serves it.

@@ -4,6 +4,7 @@
 
 #include "base/bytes.h"
 #include "base/text.h"
+#include "base/update_codec.h"
 #include "wire/append_message.h"
 #include "wire/client/wire.pb.h"
 #include "wire/client/wire_codec.h"
@@ -95,6 +96,24 @@ std::vector<std::string> values_from(const Lengths& lengths, ValueReader& values
   return taken;
 }
 
+template <class Holder, class Message>
+void fill_type(const Holder& holder, Message& message) {
+  if (holder.type == ValueType::kString) return;
+  message.set_type(static_cast<uint32_t>(holder.type));
+  message.set_entries(encode_entries(holder.entries));
+}
+
+// A type of a later release is shown as the string that stands for it.
+template <class Holder, class Message>
+Holder with_type(Holder holder, const Message& message, ValueReader& values) {
+  if (message.type() == 0 || message.type() > static_cast<uint32_t>(ValueType::kSet)) return holder;
+  holder.type = static_cast<ValueType>(message.type());
+  Result<std::vector<ValueEntry>> entries = decode_entries(message.entries());
+  if (!entries.ok()) values.fail();
+  if (entries.ok() && values.admit(entries->size())) holder.entries = *std::move(entries);
+  return holder;
+}
+
 // ---- reply bodies, one pair of functions each
 
 void fill(const std::monostate&, wire::ClientReply&, ValueList&) {}
@@ -129,6 +148,7 @@ void fill(const GetResult& result, wire::ClientReply& reply, ValueList& values) 
   message.set_epoch(result.epoch);
   message.set_unconfirmed(result.unconfirmed);
   message.set_expires_at_ms(result.expires_at_ms);
+  fill_type(result, message);
   for (const std::string& value : result.values) {
     message.add_value_bytes(value.size());
     values.add(value);
@@ -136,8 +156,9 @@ void fill(const GetResult& result, wire::ClientReply& reply, ValueList& values) 
 }
 
 GetResult body_from(const wire::Values& message, ValueReader& values) {
-  return {values_from(message.value_bytes(), values), Context(message.context()), message.epoch(),
-          message.unconfirmed(), message.expires_at_ms()};
+  return with_type(GetResult{values_from(message.value_bytes(), values), Context(message.context()),
+                             message.epoch(), message.unconfirmed(), message.expires_at_ms()},
+                   message, values);
 }
 
 void fill(const ExistsAnswer& answer, wire::ClientReply& reply, ValueList&) {
@@ -151,6 +172,7 @@ void fill(const ScanPage& page, wire::ClientReply& reply, ValueList& values) {
     wire::Entry& item = *message.add_entries();
     item.set_key(entry.key);
     item.set_expires_at_ms(entry.expires_at_ms);
+    fill_type(entry, item);
     for (const std::string& value : entry.values) {
       item.add_value_bytes(value.size());
       values.add(value);
@@ -163,7 +185,8 @@ ScanPage body_from(const wire::Page& message, ValueReader& values) {
   page.after = message.after();
   page.entries.reserve(static_cast<size_t>(message.entries_size()));
   for (const wire::Entry& item : message.entries())
-    page.entries.push_back({item.key(), values_from(item.value_bytes(), values), item.expires_at_ms()});
+    page.entries.push_back(with_type(
+        ScanEntry{item.key(), values_from(item.value_bytes(), values), item.expires_at_ms()}, item, values));
   return page;
 }
 
@@ -177,6 +200,8 @@ void fill_versions(const std::vector<VersionInfo>& versions, Message& message, V
     item.set_time_us(version.time_us);
     if (version.expires_at_ms) item.set_expires_at_ms(*version.expires_at_ms);
     item.set_source(version.source);
+    item.set_type(version.type);
+    for (const std::string& line : version.state) item.add_state(line);
     values.add(version.value);
   }
 }
@@ -190,7 +215,9 @@ std::vector<VersionInfo> versions_from(const Message& message, ValueReader& valu
                         item.tombstone(),
                         item.time_us(),
                         std::nullopt,
-                        item.source()};
+                        item.source(),
+                        item.type(),
+                        strings_from(item.state())};
     if (item.has_expires_at_ms()) version.expires_at_ms = item.expires_at_ms();
     versions.push_back(std::move(version));
   }
@@ -310,6 +337,7 @@ void WireReplyCodec::encode(const ClientReply& reply, uint64_t request_number, s
   message.Clear();
   message.set_boot(reply.boot.value);
   message.set_seen(reply.seen);
+  if (!reply.outcome.empty()) message.set_outcome(reply.outcome);
   if (!reply.status.ok()) {
     message.mutable_status()->set_code(static_cast<uint32_t>(reply.status.code()));
     message.mutable_status()->set_message(reply.status.message());
@@ -355,6 +383,7 @@ Result<ClientReply> WireReplyCodec::decode(const Frame& frame, std::string_view 
   reply.epoch = frame.epoch;
   reply.boot.value = message.boot();
   reply.seen = message.seen();
+  reply.outcome = message.outcome();
   if (message.status().code() > static_cast<uint32_t>(StatusCode::kOutOfSpace))
     return invalid_argument(cat("a reply with unknown status ", message.status().code()));
   reply.status = Status(static_cast<StatusCode>(message.status().code()), message.status().message());

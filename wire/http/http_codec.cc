@@ -50,7 +50,7 @@ Status check_framing(const HttpRequest& request) {
   if (encoding != nullptr && request.header("content-length") != nullptr)
     return malformed_http(http::error::bad_content_length);
   for (const std::string_view name :
-       {"host", "transfer-encoding", "origin", "ringkv-context", "ringkv-operation-id"}) {
+       {"host", "transfer-encoding", "origin", "authorization", "ringkv-context", "ringkv-operation-id"}) {
     const auto has_name = [name](const HttpHeader& header) { return header.name == name; };
     if (std::count_if(request.headers.begin(), request.headers.end(), has_name) > 1)
       return invalid_argument(cat("the header ", name, " is given twice"));

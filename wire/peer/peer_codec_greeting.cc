@@ -153,6 +153,8 @@ void PeerCodec::encode(const JoinRequest& request, std::string& out) {
   if (request.partitions) body.set_partitions(*request.partitions);
   if (request.placer) body.set_placer(static_cast<uint32_t>(*request.placer));
   body.set_plan_only(request.plan_only);
+  body.set_token_id(request.token.id);
+  body.set_token_secret(request.token.secret);
   for (const std::string& feature : request.features) body.add_features(feature);
   write_frame(body, FrameType::kJoinRequest, 0, out);
 }
@@ -177,6 +179,7 @@ Result<JoinRequest> PeerCodec::decode_join(const Frame& frame) {
   if (body.has_partitions()) request.partitions = body.partitions();
   if (body.has_placer()) request.placer = in.choice(body.placer(), PlacerKind::kHashed, "placer");
   request.plan_only = body.plan_only();
+  request.token = {body.token_id(), in.text(body.token_secret(), kTokenSecretBytes, "join token")};
   request.features = features_from(body, in);
   if (!request.node || !request.boot) in.fail("identity");
   if (!(request.weight > 0 && request.weight <= 100)) in.fail("weight");
@@ -190,6 +193,7 @@ void PeerCodec::encode(const JoinAnswer& answer, std::string& out) {
   if (!answer.status.ok()) fill_status(answer.status, *body.mutable_status());
   for (const PeerState& peer : answer.peers) fill(peer, *body.add_peers());
   body.set_not_yet(answer.not_yet);
+  body.set_ca_keys(answer.ca_keys);
   PeerFrameWriter frame(out, FrameType::kJoinAnswer, 0, 0);
   append_message(body, out);
   frame.begin_values();
@@ -211,6 +215,7 @@ Result<JoinAnswer> PeerCodec::decode_join_answer(const Frame& frame, std::string
     for (const peer_wire::PeerState& peer : body.peers()) answer.peers.push_back(from_body(peer, in));
   }
   answer.not_yet = body.not_yet();
+  answer.ca_keys = body.ca_keys();
   answer.description = in.take_all_values();
   const Status read = in.result();
   if (!read.ok()) return read;

@@ -61,15 +61,15 @@ Status BrowserGuard::check_host(const HttpRequest& request) const {
                        ": use its IP address, or allow the name with --http-host"));
 }
 
-Status BrowserGuard::check_origin(const HttpRequest& request) {
+Status BrowserGuard::check_origin(const HttpRequest& request, bool encrypted) {
   const std::string* site = request.header("sec-fetch-site");
   if (site != nullptr && *site != "same-origin" && *site != "none")
     return forbidden(
         cat("requests from other web pages are refused, and Sec-Fetch-Site is ", display_key(*site)));
   const std::string* origin = request.header("origin");
   const std::string* authority = request.header("host");
-  if (origin != nullptr &&
-      (authority == nullptr || lower_case(*origin) != "http://" + lower_case(*authority)))
+  const char* scheme = encrypted ? "https://" : "http://";
+  if (origin != nullptr && (authority == nullptr || lower_case(*origin) != scheme + lower_case(*authority)))
     return forbidden(
         cat("requests from other web pages are refused, and the Origin is ", display_key(*origin)));
   return {};

@@ -1,4 +1,4 @@
-// Any web page can make a browser call this port, which has no login. These checks keep such a page from
+// Any web page can make a browser call this port, which may have no login. These checks keep such a page from
 // reading or changing anything. They also apply to clients that are not browsers, which pass them unawares.
 #pragma once
 
@@ -21,7 +21,7 @@ class BrowserGuard {
   Status check_host(const HttpRequest& request) const;
 
   // Against forged requests from the pages of another origin.
-  static Status check_origin(const HttpRequest& request);
+  static Status check_origin(const HttpRequest& request, bool encrypted = false);
 
  private:
   std::vector<std::string> hosts_ = {"localhost"};

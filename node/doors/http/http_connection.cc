@@ -8,6 +8,7 @@
 #include "base/data_requests.h"
 #include "base/text.h"
 #include "node/doors/http/http_errors.h"
+#include "node/doors/http/http_login.h"
 
 namespace ringkv {
 namespace {
@@ -23,14 +24,19 @@ bool expects_continue(const HttpRequest& request) {
   return expect != nullptr && !request.is_http_1_0 && lower_case(*expect) == "100-continue";
 }
 
-// A proxy may send the target as http://HOST/PATH. That host then replaces the Host header.
+// A proxy may send the target as http://HOST/PATH, or with https. That host then replaces the Host header.
 void move_host_out_of_target(HttpRequest& request) {
-  constexpr std::string_view kScheme = "http://";
-  if (!request.target.starts_with(kScheme)) return;
-  const size_t path = std::min(request.target.find('/', kScheme.size()), request.target.size());
+  const std::string_view scheme = request.target.starts_with("https://") ? "https://" : "http://";
+  if (!request.target.starts_with(scheme)) return;
+  const size_t path = std::min(request.target.find('/', scheme.size()), request.target.size());
   request.headers.insert(request.headers.begin(),
-                         {"host", request.target.substr(kScheme.size(), path - kScheme.size())});
+                         {"host", request.target.substr(scheme.size(), path - scheme.size())});
   request.target = path == request.target.size() ? "/" : request.target.substr(path);
+}
+
+// The budget of the ports is kept for clients with a token, if the cluster requires one.
+bool is_kept_out_of_budget(const std::optional<Caller>& caller, const Gatekeeper& gatekeeper) {
+  return gatekeeper.mode() == TlsMode::kRequired && (!caller || caller->anonymous);
 }
 
 HttpResponse too_slow(std::string_view message) {
@@ -39,8 +45,11 @@ HttpResponse too_slow(std::string_view message) {
 
 }  // namespace
 
-HttpConnection::HttpConnection(Shared& shared, ConnectionId id, Caller caller)
-    : shared_(shared), id_(id), caller_(std::move(caller)), deadline_(shared.node.clock.now() + kIdleMax) {}
+HttpConnection::HttpConnection(Shared& shared, ConnectionId id, Remote remote)
+    : shared_(shared), id_(id), remote_(std::move(remote)) {
+  // The first request is the login.
+  enter(State::kIdle, shared.node.gatekeeper.mode() == TlsMode::kRequired ? kHeaderWithin : kIdleMax);
+}
 
 // The transport moves the rest of its input whenever some is used. Doing that for each request of a long
 // pipeline would take quadratic time, so used bytes are reported once they are a fair share of the input.
@@ -60,7 +69,10 @@ size_t HttpConnection::serve(std::string_view available) {
       // Some clients send an empty line after a body. It doesn't begin a request.
       used = std::min(available.find_first_not_of("\r\n", used), available.size());
       if (used == available.size()) break;
-      if (++requests > kRequestsPerTurnMax || shared_.node.transport.unsent_bytes(id_) > kUnsentBytesMax)
+      const size_t unsent_max = is_kept_out_of_budget(caller_, shared_.node.gatekeeper)
+                                    ? DoorBudget::kSmallBytesMax
+                                    : kUnsentBytesMax;
+      if (++requests > kRequestsPerTurnMax || shared_.node.transport.unsent_bytes(id_) > unsent_max)
         return used + hold_input(available.size() - used);
       framing_ = {};
       enter(State::kHeader, kHeaderWithin);
@@ -99,11 +111,7 @@ void HttpConnection::on_header() {
               .keep_alive = request.keep_alive,
               .with_body = request.method != "HEAD"};
   is_read_ = request.method == "GET" || request.method == "HEAD";
-  if (const Status host = shared_.guard.check_host(request); host.ok()) {
-    verdict_ = shared_.routes.match(request, caller_.principal);
-  } else {
-    verdict_ = error_response(host);
-  }
+  judge(request);
   const bool waits = parser_.stage() == HttpRequestParser::Stage::kBody && expects_continue(request);
   // The small body of a refused request is read and dropped, so that the connection can stay open.
   const bool is_small = request.body_bytes && *request.body_bytes <= DoorBudget::kSmallBytesMax;
@@ -112,6 +120,19 @@ void HttpConnection::on_header() {
   if (waits) write_http_continue(shared_.node.transport.output(id_));
   body_bytes_before_window_ = 0;
   enter(State::kBody, kBodyWindow);
+}
+
+void HttpConnection::judge(const HttpRequest& request) {
+  const HttpRoute* route = shared_.routes.find(request);
+  auto admitted = admit_http_request(shared_.node.gatekeeper, shared_.guard, remote_, request, route);
+  if (auto* refusal = std::get_if<HttpRefusal>(&admitted)) {
+    if (refusal->ends_connection) framing_.keep_alive = false;
+    verdict_ = std::move(refusal->response);
+    return;
+  }
+  caller_ = std::get<Caller>(std::move(admitted));
+  logged_out_at_.reset();
+  verdict_ = shared_.routes.match(request, route);
 }
 
 void HttpConnection::on_body_grown() {
@@ -130,6 +151,12 @@ void HttpConnection::dispatch() {
   HttpRequest request = parser_.take();
   state_ = State::kAnswering;
   if (const auto* refusal = std::get_if<HttpResponse>(&verdict_)) return respond(*refusal);
+  // The login may have ended while the body arrived.
+  if (const Status login = shared_.node.gatekeeper.check(*caller_); !login.ok()) {
+    shared_.node.gatekeeper.report_refusal(*caller_, "disconnect", "", login);
+    framing_.keep_alive = false;
+    return respond(login_refusal(remote_, login));
+  }
   auto& match = std::get<HttpMatch>(verdict_);
   // The body stays in the budget until the response, because a batch holds its values for that long, even
   // if the client hangs up.
@@ -138,7 +165,7 @@ void HttpConnection::dispatch() {
       HttpCall{.request = std::move(request),
                .tail = std::move(match.tail),
                .parameters = std::move(match.parameters),
-               .caller = caller_,
+               .caller = *caller_,
                .service = &shared_.node.service,
                .on_response = [connection = shared_from_this()](const HttpResponse& response) {
                  connection->respond(response);
@@ -161,6 +188,7 @@ size_t HttpConnection::hold_input(size_t bytes) {
 bool HttpConnection::reserve(size_t bytes) {
   if (bytes <= DoorBudget::kSmallBytesMax) bytes = 0;
   if (bytes == reserved_bytes_) return true;
+  if (bytes > 0 && is_kept_out_of_budget(caller_, shared_.node.gatekeeper)) return false;
   shared_.node.budget.release_upload(std::exchange(reserved_bytes_, 0));
   if (!shared_.node.budget.reserve_upload(bytes)) return false;
   reserved_bytes_ = bytes;
@@ -211,7 +239,20 @@ void HttpConnection::enter(State state, Duration patience) {
   deadline_ = shared_.node.clock.now() + patience;
 }
 
+// A request that is under way gets a short time to be answered, or to be refused with the reason.
+bool HttpConnection::end_if_logged_out(Time now) {
+  if (!caller_) return false;
+  const Status login = shared_.node.gatekeeper.check(*caller_);
+  if (login.ok()) return false;
+  if (!logged_out_at_) logged_out_at_ = now;
+  if (state_ != State::kIdle && now < *logged_out_at_ + kLoginGrace) return false;
+  shared_.node.gatekeeper.report_refusal(*caller_, "disconnect", "", login);
+  end();
+  return true;
+}
+
 void HttpConnection::check_time(Time now, Duration stalled) {
+  if (end_if_logged_out(now)) return;
   deadline_ += stalled;
   const size_t unsent = shared_.node.transport.unsent_bytes(id_);
   const bool is_reading = unsent < std::exchange(unsent_bytes_, unsent);
@@ -230,7 +271,7 @@ void HttpConnection::check_time(Time now, Duration stalled) {
 
 void HttpConnection::end_slow_reader() {
   shared_.node.log.warning(
-      "node", cat("HTTP client ", caller_.from, " doesn't read its answers and was disconnected with ",
+      "node", cat("HTTP client ", remote_.address, " doesn't read its answers and was disconnected with ",
                   human_bytes(shared_.node.transport.unsent_bytes(id_)), " unsent"));
   end();
 }

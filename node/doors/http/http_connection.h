@@ -9,6 +9,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string_view>
 #include <variant>
 
@@ -18,6 +19,7 @@
 #include "base/time.h"
 #include "base/transport.h"
 #include "node/doors/door_budget.h"
+#include "node/doors/gatekeeper.h"
 #include "node/doors/http/browser_guard.h"
 #include "node/doors/http/http_routes.h"
 #include "node/doors/request_service.h"
@@ -33,6 +35,7 @@ struct HttpSurroundings {
   Log& log;
   RequestService& service;
   DoorBudget& budget;
+  const Gatekeeper& gatekeeper = Gatekeeper::without_logins();
 };
 
 class HttpConnection : public std::enable_shared_from_this<HttpConnection> {
@@ -52,7 +55,7 @@ class HttpConnection : public std::enable_shared_from_this<HttpConnection> {
     uint64_t refused_requests = 0;  // that ended their connection
   };
 
-  HttpConnection(Shared& shared, ConnectionId id, Caller caller);
+  HttpConnection(Shared& shared, ConnectionId id, Remote remote);
 
   size_t on_bytes(std::string_view available);
   // `stalled` is how long the node itself has stood still since the last call. It doesn't count as the
@@ -78,6 +81,8 @@ class HttpConnection : public std::enable_shared_from_this<HttpConnection> {
   size_t serve(std::string_view available);
   size_t read(std::string_view available);
   void on_header();
+  void judge(const HttpRequest& request);
+  bool end_if_logged_out(Time now);
   void on_body_grown();
   void dispatch();
   size_t hold_input(size_t bytes);
@@ -89,7 +94,9 @@ class HttpConnection : public std::enable_shared_from_this<HttpConnection> {
 
   Shared& shared_;
   const ConnectionId id_;
-  const Caller caller_;
+  const Remote remote_;
+  std::optional<Caller> caller_;       // of the latest request that was admitted
+  std::optional<Time> logged_out_at_;  // when that caller's login was found to have ended
   HttpRequestParser parser_;
   State state_ = State::kIdle;
   Time deadline_;

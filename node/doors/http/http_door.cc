@@ -12,11 +12,11 @@
 #include "node/doors/http/plan_routes.h"
 #include "node/doors/http/report_routes.h"
 #include "node/doors/http/shared_reports.h"
+#include "node/doors/http/update_route.h"
 
 namespace ringkv {
 namespace {
 
-constexpr Duration kHttpCheckPause = std::chrono::milliseconds(250);
 constexpr Duration kHttpStalledAfter = std::chrono::seconds(2);
 
 }  // namespace
@@ -30,6 +30,7 @@ HttpDoor::HttpDoor(const HttpSurroundings& node, const std::vector<std::string>&
   const auto operations = std::make_shared<KeyOperations>(node.random);
   add_key_routes(routes(), operations);
   add_batch_route(routes(), operations, node.clock, node.budget);
+  add_update_route(routes(), operations);
   const auto reports = std::make_shared<SharedReports>(node.clock);
   add_report_routes(routes(), reports);
   add_bucket_routes(routes());
@@ -40,7 +41,7 @@ HttpDoor::HttpDoor(const HttpSurroundings& node, const std::vector<std::string>&
 }
 
 void HttpDoor::on_tick(Time now) {
-  if (now < checked_at_ + kHttpCheckPause) return;
+  if (now < checked_at_ + kLoginCheckPause) return;
   const Duration gap = checked_at_ == Time() ? Duration() : now - checked_at_;
   checked_at_ = now;
   for (const auto& connection : all_connections())
@@ -64,9 +65,8 @@ void HttpDoor::add_to(Metrics& metrics) const {
                   "HTTP requests whose refusal ended their connection.");
 }
 
-void HttpDoor::on_accepted(ConnectionId connection, ListenerId listener, const Remote& from) {
-  connections_.emplace(connection, std::make_shared<HttpConnection>(
-                                       shared_, connection, anonymous_caller(from.address, listener)));
+void HttpDoor::on_accepted(ConnectionId connection, ListenerId, const Remote& from) {
+  connections_.emplace(connection, std::make_shared<HttpConnection>(shared_, connection, from));
   shared_.node.budget.add(
       connection, [this, connection] { std::shared_ptr(connections_.at(connection))->end_slow_reader(); });
 }

@@ -27,7 +27,7 @@ class HttpDoor final : public ListenerHandler {
   // The node adds the routes that look into it.
   HttpRoutes& routes() { return shared_.routes; }
 
-  // Ends the connections that are idle or too slow.
+  // Ends the connections that are idle or too slow, and those whose login has ended.
   void on_tick(Time now);
   void close_all();
 

@@ -4,7 +4,6 @@
 #include <optional>
 
 #include "base/text.h"
-#include "node/doors/http/browser_guard.h"
 #include "node/doors/http/http_errors.h"
 
 namespace ringkv {
@@ -54,24 +53,29 @@ Status check_body_bytes(const HttpRoute& route, uint64_t bytes) {
                        human_bytes(route.body_bytes_max)));
 }
 
-std::variant<HttpMatch, HttpResponse> HttpRoutes::match(const HttpRequest& request,
-                                                        const Principal& principal) const {
+std::string_view request_path(const HttpRequest& request) {
+  return std::string_view(request.target).substr(0, request.target.find('?'));
+}
+
+std::string_view request_query(const HttpRequest& request) {
   const std::string_view target = request.target;
-  const std::string_view path = target.substr(0, target.find('?'));
-  const std::string_view query = target.substr(std::min(path.size() + 1, target.size()));
-  if (path.starts_with("/v1") || path == "/metrics") {
-    if (const Status status = BrowserGuard::check_origin(request); !status.ok())
-      return error_response(status);
-  }
+  return target.substr(std::min(request_path(request).size() + 1, target.size()));
+}
+
+const HttpRoute* HttpRoutes::find(const HttpRequest& request) const {
+  const std::string_view path = request_path(request);
   const std::string_view method = request.method == "HEAD" ? std::string_view("GET") : request.method;
   for (const HttpRoute& route : routes_) {
-    const std::optional<std::string_view> tail = route.method == method ? tail_of(route, path) : std::nullopt;
-    if (!tail) continue;
-    if (!principal.has(route.role))
-      return error_response(forbidden(cat(principal.name, " lacks the role ", name_of(route.role))));
-    return checked_match(route, request, *tail, query);
+    if (route.method == method && tail_of(route, path)) return &route;
   }
-  return refusal_of_path(request.method, path);
+  return nullptr;
+}
+
+std::variant<HttpMatch, HttpResponse> HttpRoutes::match(const HttpRequest& request,
+                                                        const HttpRoute* route) const {
+  const std::string_view path = request_path(request);
+  if (route == nullptr) return refusal_of_path(request.method, path);
+  return checked_match(*route, request, tail_of(*route, path).value_or(""), request_query(request));
 }
 
 HttpResponse HttpRoutes::refusal_of_path(std::string_view method, std::string_view path) const {

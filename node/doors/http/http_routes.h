@@ -41,15 +41,21 @@ class HttpRoutes {
   void add(HttpRoute route) { routes_.push_back(std::move(route)); }
   const std::deque<HttpRoute>& all() const { return routes_; }
 
-  // Finds the route, and checks the origin, the role, the parameters and what the header says of the body.
-  // Returns the refusal if one of those is wrong.
-  std::variant<HttpMatch, HttpResponse> match(const HttpRequest& request, const Principal& principal) const;
+  // Returns nullptr if no route has the request's method and path.
+  const HttpRoute* find(const HttpRequest& request) const;
+  // Checks the parameters, and what the header says of the body. `route` is the result of find(). Returns
+  // the refusal if there is no route or something is wrong.
+  std::variant<HttpMatch, HttpResponse> match(const HttpRequest& request, const HttpRoute* route) const;
 
  private:
   HttpResponse refusal_of_path(std::string_view method, std::string_view path) const;
 
   std::deque<HttpRoute> routes_;
 };
+
+// The parts of the request's target in front of and behind the question mark.
+std::string_view request_path(const HttpRequest& request);
+std::string_view request_query(const HttpRequest& request);
 
 // TOO_LARGE or INVALID_ARGUMENT if the route doesn't take a body of that size.
 Status check_body_bytes(const HttpRoute& route, uint64_t bytes);

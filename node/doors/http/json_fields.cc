@@ -46,7 +46,7 @@ Result<nlohmann::json> parse_json_body(std::string_view body) {
       if (++values > kJsonValuesMax)
         throw too_large(cat("the body has more than ", kJsonValuesMax, " JSON values; split it"));
       if (++elements[depth] > kJsonArrayElementsMax)
-        throw too_large("an array has too many elements: a batch or a plan takes at most 1000");
+        throw too_large("an array has too many elements: a batch, an update or a plan takes at most 1000");
       elements[depth + 1] = 0;
     }
     if (event == Event::object_start) names[depth + 1].clear();

@@ -6,8 +6,10 @@
 
 #include "base/plants.h"
 #include "base/text.h"
+#include "base/update_codec.h"
 #include "client/api/client_wording.h"
 #include "client/api/json_document.h"
+#include "client/api/update_reply.h"
 #include "ringkv/json.h"
 
 namespace ringkv {
@@ -51,34 +53,53 @@ HttpResponse get_response(const NamedKey& key, KeyOperations::Format format, Get
   } else {
     response =
         got.values.size() > 1 ? siblings_response(key.key, got) : raw_response(std::move(got.values[0]));
+    if (got.type != ValueType::kString) response.content_type = "application/json";
   }
   add_context_header(got.context, response);
   response.headers.push_back({"Ringkv-Epoch", std::to_string(got.epoch)});
-  if (got.found()) response.headers.push_back({"Ringkv-Type", "string"});
+  if (got.found()) response.headers.push_back({"Ringkv-Type", std::string(name_of(got.type))});
   if (got.expires_at_ms != 0)
     response.headers.push_back({"Ringkv-Expires-At", std::to_string(got.expires_at_ms)});
   if (got.unconfirmed) response.headers.push_back({"Ringkv-Unconfirmed", "true"});
   return response;
 }
 
-HttpResponse write_response(const ClientPut& named, ClientReply reply) {
-  if (named.first_tried && !planted(Plant::kFailHttpRepetition)) keep_repetition_unknown(named, reply);
-  name_operation(reply, named.operation, named.first_tried);
-  HttpResponse response;
-  if (const auto* receipt = std::get_if<PutReceipt>(&reply.body)) {
-    response.body = to_json(*receipt);
-    add_context_header(receipt->context, response);
-    response.headers.push_back({"Ringkv-Epoch", std::to_string(receipt->epoch)});
-    response.headers.push_back({"Ringkv-Operation-Id", receipt->operation_id});
-    return response;
-  }
-  response = key_error_response(reply.status);
-  if (!reply.status.operation_id().empty()) {
-    response.headers.push_back({"Ringkv-Operation-Id", reply.status.operation_id()});
-  } else if (const Boot boot = named.first_tried ? named.first_tried : reply.boot) {
+HttpResponse receipt_response(const PutReceipt& receipt, std::string body) {
+  HttpResponse response{.body = std::move(body)};
+  add_context_header(receipt.context, response);
+  response.headers.push_back({"Ringkv-Epoch", std::to_string(receipt.epoch)});
+  response.headers.push_back({"Ringkv-Operation-Id", receipt.operation_id});
+  return response;
+}
+
+// Status has no code for a wrong type, so only the end of the message tells.
+bool is_wrong_type(const Status& status) {
+  return status.code() == StatusCode::kInvalidArgument &&
+         status.message().ends_with(cat(message_of(OperationFault::kWrongType), "; nothing was written"));
+}
+
+HttpResponse failed_write_response(const ClientPut& named, const Status& status, Boot answered_by) {
+  HttpResponse response = is_wrong_type(status) ? error_response(409, "WRONG_TYPE", status.message())
+                                                : key_error_response(status);
+  if (!status.operation_id().empty()) {
+    response.headers.push_back({"Ringkv-Operation-Id", status.operation_id()});
+  } else if (const Boot boot = named.first_tried ? named.first_tried : answered_by) {
     response.headers.push_back({"Ringkv-Operation-Id", to_text(OperationName{named.operation, boot})});
   }
   return response;
+}
+
+// `operations` is how many an update has.
+HttpResponse write_response(const ClientPut& named, size_t operations, ClientReply reply) {
+  if (named.first_tried && !planted(Plant::kFailHttpRepetition)) keep_repetition_unknown(named, reply);
+  name_operation(reply, named.operation, named.first_tried);
+  const Boot answered_by = reply.boot;
+  const auto* receipt = std::get_if<PutReceipt>(&reply.body);
+  if (receipt == nullptr) return failed_write_response(named, reply.status, answered_by);
+  if (!named.is_update) return receipt_response(*receipt, to_json(*receipt));
+  const Result<UpdateResult> result = update_result_from(std::move(reply), operations);
+  if (!result.ok()) return failed_write_response(named, result.status(), answered_by);
+  return receipt_response(result->receipt, to_json(*result));
 }
 
 uint32_t replica_count(Parameters& parameters, std::string_view name) {
@@ -104,6 +125,18 @@ Result<std::string> context_from_text(std::string_view text) {
     return invalid_argument(
         cat(display_key(text), " isn't a context: send it back as a get gave it, or send none"));
   return *std::move(context);
+}
+
+Status read_operation_id(const HttpRequest& request, ClientPut& put) {
+  const std::string* text = request.header("ringkv-operation-id");
+  if (text == nullptr) return {};
+  const std::optional<OperationName> name = operation_name_from(*text);
+  if (!name)
+    return invalid_argument(
+        cat("Ringkv-Operation-Id: ", display_key(*text), " isn't an id from an earlier answer"));
+  put.operation = name->operation;
+  put.first_tried = name->boot;
+  return {};
 }
 
 // To ignore one of these headers would do something else than the client has asked for.
@@ -150,15 +183,26 @@ void KeyOperations::get(const HttpCall& call, ClientGet get, Duration timeout, F
 }
 
 void KeyOperations::write(const HttpCall& call, ClientPut put, Duration timeout, Respond respond) {
+  put.read_first = !put.context;
+  submit_write(call, std::move(put), /*operations=*/0, timeout, std::move(respond));
+}
+
+void KeyOperations::update(const HttpCall& call, ClientPut put, const std::vector<Operation>& operations,
+                           Duration timeout, Respond respond) {
+  put.is_update = true;
+  put.value = encode_update(operations, /*keep_going=*/false);
+  submit_write(call, std::move(put), operations.size(), timeout, std::move(respond));
+}
+
+void KeyOperations::submit_write(const HttpCall& call, ClientPut put, size_t operations, Duration timeout,
+                                 Respond respond) {
   if (!put.operation) {
     if (!last_operation_) last_operation_.client = random_.next() | 1;
     ++last_operation_.sequence;
     put.operation = last_operation_;
   }
-  put.read_first = !put.context;
-  auto done = [named = ClientPut{.key = put.key, .operation = put.operation, .first_tried = put.first_tried},
-               respond = std::move(respond)](ClientReply reply) {
-    respond(write_response(named, std::move(reply)));
+  auto done = [named = name_of_write(put), operations, respond = std::move(respond)](ClientReply reply) {
+    respond(write_response(named, operations, std::move(reply)));
   };
   call.submit({std::move(put), timeout}, std::move(done));
 }

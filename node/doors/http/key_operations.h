@@ -3,10 +3,12 @@
 // HTTP has no session: a write without a context reads first, so it follows every acknowledged write.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <functional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "base/client_message.h"
 #include "base/random.h"
@@ -19,6 +21,9 @@ Result<std::string> key_of_call(HttpCall& call);
 
 // A context in kvctl's spelling, or "none", which replaces nothing.
 Result<std::string> context_from_text(std::string_view text);
+
+// If the request has a Ringkv-Operation-Id, makes `put` a repetition of that write.
+Status read_operation_id(const HttpRequest& request, ClientPut& put);
 
 // Refuses the headers of a write that promise what ringkv can't do.
 Status check_unsupported_headers(const HttpRequest& request);
@@ -44,8 +49,14 @@ class KeyOperations {
                   Admit admit = {});
   // Gives the write an operation id, unless it repeats one.
   void write(const HttpCall& call, ClientPut put, Duration timeout, Respond respond);
+  // The same for an update. `put` holds its key and its settings.
+  void update(const HttpCall& call, ClientPut put, const std::vector<Operation>& operations, Duration timeout,
+              Respond respond);
 
  private:
+  void submit_write(const HttpCall& call, ClientPut put, size_t operations, Duration timeout,
+                    Respond respond);
+
   Random& random_;
   OperationId last_operation_;
 };

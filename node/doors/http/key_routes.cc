@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "base/text.h"
+#include "client/api/json_entries.h"
 #include "ringkv/json.h"
 
 namespace ringkv {
@@ -36,14 +37,7 @@ Status read_write_headers(const HttpRequest& request, ClientPut& put) {
     if (!context.ok()) return invalid_argument(cat("Ringkv-Context: ", context.status().message()));
     put.context = *std::move(context);
   }
-  if (const std::string* text = request.header("ringkv-operation-id")) {
-    const std::optional<OperationName> name = operation_name_from(*text);
-    if (!name)
-      return invalid_argument(
-          cat("Ringkv-Operation-Id: ", display_key(*text), " isn't an id from an earlier answer"));
-    put.operation = name->operation;
-    put.first_tried = name->boot;
-  }
+  if (Status status = read_operation_id(request, put); !status.ok()) return status;
   return check_unsupported_headers(request);
 }
 
@@ -86,7 +80,7 @@ std::string page_json(const ScanPage& page, bool with_values) {
       json += ']';
     }
     if (entry.expires_at_ms != 0) json += R"(,"expires_at":")" + utc_text(entry.expires_at_ms) + '"';
-    json += '}';
+    json += type_fields_json(entry.type, entry.entries) + '}';
   }
   return json + R"(],"after":)" + (page.after.empty() ? "null" : '"' + cursor_for_url(page.after) + '"') +
          '}';

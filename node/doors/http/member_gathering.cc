@@ -49,7 +49,10 @@ void SharedResponse::serve_by_ring(const HttpCallPtr& call, const RingInfo& ring
     if (now < last->begun + kFreshFor) return call->respond(*last->response);
   }
   last_ = std::make_shared<Gathering>(Gathering{.begun = now, .ring_digest = ring.digest, .waiting = {call}});
-  gather_(call, member_names(ring), [gathering = last_](const HttpResponse& response) {
+  const auto gatherer = std::make_shared<HttpCall>();
+  gatherer->caller = report_gatherer();
+  gatherer->service = call->service;
+  gather_(gatherer, member_names(ring), [gathering = last_](const HttpResponse& response) {
     gathering->response = response;
     for (const HttpCallPtr& waiting : std::exchange(gathering->waiting, {})) waiting->respond(response);
   });

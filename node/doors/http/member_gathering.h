@@ -24,6 +24,10 @@ namespace ringkv {
 // How long a report waits for a member.
 inline constexpr Duration kMemberPatience = std::chrono::seconds(1);
 
+// The caller of the requests that gather a report for others. Such a report must not depend on the rights of
+// whoever asked first, and must never hold a key or a value.
+inline Caller report_gatherer() { return {.principal = {"this node", Role::kMonitor}}; }
+
 // Makes the request for the member of that name.
 using MemberQuestion = std::function<ClientRequest::Body(const std::string& member)>;
 
@@ -67,8 +71,8 @@ class SharedResponse {
   static constexpr Duration kFreshFor = std::chrono::seconds(1);
 
   using Respond = std::function<void(const HttpResponse&)>;
-  // Asks `members`, which are all members of the ring, on behalf of `call`. It must call `respond` exactly
-  // once, and must not respond to `call` itself.
+  // Asks `members`, which are all members of the ring, through `call`, whose caller is report_gatherer(). It
+  // must call `respond` exactly once, and must not respond to `call` itself.
   using Gather =
       std::function<void(const HttpCallPtr& call, const std::vector<std::string>& members, Respond respond)>;
 

@@ -88,5 +88,22 @@ TEST(Equality, StaysOneLineHoweverMuchIsMissing) {
             "n1: gone; n2: gone; n3: gone; n4: gone; n5: gone; n6: gone; and 3 more");
 }
 
+TEST(Converged, WithoutTheRightToCompareOnlyRoundsSinceTheWaitBeganCount) {
+  const auto missing = [](const LagInfo& lag) {
+    Asked<std::vector<LagInfo>> asked;
+    asked.answers.push_back({"n1", {lag}});
+    return missing_for_recent_equality(asked, 5);
+  };
+  const std::string not_yet = "n1 has not yet compared its data with n2 (only an admin can start that)";
+
+  EXPECT_EQ(missing({.from = "n2", .compared_seconds = 4}), std::nullopt);
+  EXPECT_EQ(missing({.from = "n2", .compared_seconds = 6}), not_yet);
+  EXPECT_EQ(missing({.from = "n2"}), not_yet);
+  EXPECT_EQ(missing({.from = "n2", .differing_partitions = 2, .compared_seconds = 4}),
+            "2 partitions differed on n1");
+  EXPECT_EQ(missing({.from = "n2", .problem = "can't be reached", .compared_seconds = 4}),
+            "n1, comparing with n2: can't be reached");
+}
+
 }  // namespace
 }  // namespace ringkv

@@ -306,5 +306,27 @@ TEST(Forwards, AQuestionToANodeByNameIsHandedOnAndUnavailableWhereItCanNotBeReac
   EXPECT_EQ(std::get<ClientAnswer>(refused).reply.status.code(), StatusCode::kUnavailable);
 }
 
+TEST(Forwards, AQuestionIsAskedAgainIfTheNewerRingArrivedBeforeItsRefusal) {
+  ClusterFixture cluster(3);
+  Coordinator& coordinator = *cluster.node(1).coordinator;
+  const Arrival arrival{
+      .requester = {1, 1000}, .deadline = cluster.now + std::chrono::seconds(5), .now = cluster.now};
+  MessageOutbox first;
+  coordinator.forward(arrival, {.body = ClientStatistics{.node = "n2"}}, NodeId{2}, first);
+  const RequestNumber number = std::get<ForwardedRequest>(first.envelopes().at(0).message).request;
+  const Ring& next = cluster.next_ring([](RingDescription&) {});
+  cluster.adopt(1, next);
+
+  ForwardedReply refusal{number, {}};
+  refusal.reply.status = {StatusCode::kStaleEpoch, "the request was routed with an older ring"};
+  refusal.reply.epoch = next.epoch();
+  MessageOutbox second;
+  coordinator.on(refusal, cluster.now, cluster.wall_now, second);
+
+  ASSERT_EQ(second.envelopes().size(), 1U);
+  EXPECT_EQ(second.envelopes()[0].to, NodeId{2});
+  EXPECT_EQ(std::get<ForwardedRequest>(second.envelopes()[0].message).request, number);
+}
+
 }  // namespace
 }  // namespace ringkv

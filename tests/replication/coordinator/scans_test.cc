@@ -219,6 +219,31 @@ TEST(Scans, LargeValuesMakeManyPagesAndNoneIsMuchLargerThanOneMebibyte) {
   EXPECT_EQ(keys_only.pages, 1U);
 }
 
+// A replica ends its step after 16 MiB, whichever bucket the last record belongs to.
+TEST(Scans, ACursorHoldsNoKeyOfAnotherBucket) {
+  ClusterFixture cluster(1, 1);
+  const std::vector<std::string> keys = fill(cluster, 8);
+  for (int i = 0; i < 24; ++i)
+    cluster.put(1, {.bucket = "lww", .key = cat("private", i), .value = std::string(size_t{4} << 20, 'v')});
+
+  std::vector<std::string> scanned;
+  size_t ends_in_other_bucket = 0;
+  ClientScan scan{.limit = 1};
+  do {
+    const uint64_t request = cluster.ask(1, scan);
+    cluster.run();
+    const auto& page = std::get<ScanPage>(cluster.answer(request)->body);
+    for (const ScanEntry& entry : page.entries) scanned.push_back(entry.key);
+    scan.after = page.after;
+    const std::string position = from_base64(page.after).value_or("");
+    EXPECT_EQ(position.find("private"), std::string::npos);
+    if (position.ends_with('\xff')) ++ends_in_other_bucket;
+  } while (!scan.after.empty());
+
+  EXPECT_EQ(scanned, keys);
+  EXPECT_GT(ends_in_other_bucket, 0U);
+}
+
 TEST(Scans, WhatALostConnectionTookWithItIsAskedAgain) {
   ClusterFixture cluster(3);
   fill(cluster, 10);

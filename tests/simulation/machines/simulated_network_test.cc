@@ -338,19 +338,57 @@ TEST_F(Network, MessagesBetweenNodesMayComeTwiceAndClientsRequestsNever) {
   EXPECT_NE(server.heard.rfind(probe), 0U);
 }
 
-TEST_F(Network, BothEndsLearnWhatTheOtherProves) {
-  server.host.set_identity({"n1"});
-  client.host.set_identity({"n2"});
-  connect();
+class KeyHolder final : public SimulatedTls {
+ public:
+  explicit KeyHolder(std::string key) : key_(std::move(key)) {}
+  std::optional<SimulatedCertificate> presented() const override { return SimulatedCertificate{key_}; }
+  Result<VerifiedIdentity> verify(const SimulatedCertificate& other) const override {
+    return proof_of_key(other);
+  }
+
+ private:
+  const std::string key_;
+};
+
+class NetworkWithKeys : public Network {
+ protected:
+  NetworkWithKeys() {
+    server.host.set_tls(&n1_);
+    client.host.set_tls(&n2_);
+    server.host.listen("server:1", kClientListener);
+  }
+  void dial(const VerifiedIdentity& expected) {
+    client.host.connect("server:1", expected);
+    pass(seconds(1));
+  }
+
+ private:
+  KeyHolder n1_{"n1"};
+  KeyHolder n2_{"n2"};
+};
+
+TEST_F(NetworkWithKeys, BothEndsLearnWhatTheOtherProves) {
+  dial({.encrypted = true});
   EXPECT_EQ(client.identity, "n1");
   EXPECT_EQ(server.identity, "n2");
 }
 
-TEST_F(Network, AConnectionFailsWhereAnotherIdentityThanTheExpectedOneAnswers) {
-  server.host.set_identity({"n1"});
-  server.host.listen("server:1", kClientListener);
-  client.host.connect("server:1", {"n3"});
-  pass(seconds(1));
+TEST_F(NetworkWithKeys, APlainConnectionProvesNothing) {
+  dial({});
+  EXPECT_TRUE(client.connected);
+  EXPECT_EQ(client.identity, "");
+  EXPECT_EQ(server.identity, "");
+}
+
+TEST_F(NetworkWithKeys, TlsToAMachineWithoutAKeyFails) {
+  server.host.set_tls(nullptr);
+  dial({.encrypted = true});
+  EXPECT_FALSE(client.connected);
+  EXPECT_EQ(client.closed, "the other side speaks no TLS");
+}
+
+TEST_F(NetworkWithKeys, AConnectionFailsWhereAnotherIdentityThanTheExpectedOneAnswers) {
+  dial({.name = "n3", .encrypted = true});
   EXPECT_FALSE(client.connected);
   EXPECT_EQ(client.closed, "the other side hasn't proved the expected identity");
   EXPECT_FALSE(server.door.has_value());

@@ -269,8 +269,8 @@ TEST_F(Refused, AreCountersOfZeroAndUnknownActors) {
 }
 
 TEST_F(Refused, IsAnotherFormatByItsNumber) {
-  expect_refused({.format = 2});
-  EXPECT_NE(decode_record(HandWritten{.format = 2}.bytes()).status().message().find("format 2"),
+  expect_refused({.format = 3});
+  EXPECT_NE(decode_record(HandWritten{.format = 3}.bytes()).status().message().find("format 3"),
             std::string::npos);
 }
 

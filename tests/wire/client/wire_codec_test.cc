@@ -5,6 +5,8 @@
 #include <set>
 
 #include "base/random.h"
+#include "base/secret_tokens.h"
+#include "ringkv/json.h"
 #include "tests/wire/support/wire_samples.h"
 
 namespace ringkv {
@@ -33,6 +35,9 @@ TEST(WireCodec, EveryRequestComesBack) {
     ASSERT_TRUE(decoded.ok()) << decoded.status().to_string();
     EXPECT_EQ(decoded->body.index(), request.body.index());
     EXPECT_EQ(decoded->timeout, request.timeout);
+    if (const auto* put = std::get_if<ClientPut>(&request.body)) {
+      EXPECT_EQ(std::get<ClientPut>(decoded->body).is_update, put->is_update);
+    }
     ASSERT_TRUE(codec.encode(*decoded, 5, 9, again).ok());
     EXPECT_EQ(again, bytes);
     kinds.insert(request.body.index());
@@ -61,6 +66,7 @@ TEST(WireCodec, EveryFieldOfAPutComesBack) {
   EXPECT_EQ(put.first_tried, sent.first_tried);
   EXPECT_EQ(put.read_first, sent.read_first);
   EXPECT_EQ(put.seen, sent.seen);
+  EXPECT_EQ(put.token, sent.token);
 }
 
 // A blind put and one that replaces nothing are not the same.
@@ -93,6 +99,7 @@ TEST(WireCodec, EveryReplyComesBack) {
     EXPECT_EQ(decoded->epoch, 9U);
     EXPECT_EQ(decoded->boot, Boot{0x4A1B});
     EXPECT_EQ(decoded->seen, reply.seen);
+    EXPECT_EQ(decoded->outcome, reply.outcome);
     codec.encode(*decoded, 5, again);
     EXPECT_EQ(again, bytes) << "body " << reply.body.index();
     kinds.insert(reply.body.index());
@@ -149,6 +156,22 @@ TEST(WireCodec, ReportsComeBackFieldByField) {
   EXPECT_EQ(scrub.records, 2U);
   EXPECT_EQ(scrub.wrong_leaves, 3U);
   EXPECT_EQ(scrub.problems, std::vector<std::string>{"why"});
+}
+
+TEST(WireCodec, TypedValuesComeBackFieldByField) {
+  const std::vector<ValueEntry> fields = {{"", "v"}, {"f\xFF", ""}};
+  const auto got = sent_back(GetResult{.values = {"{}"}, .type = ValueType::kHash, .entries = fields});
+  EXPECT_EQ(got.type, ValueType::kHash);
+  EXPECT_EQ(got.entries, fields);
+
+  const auto page = sent_back(ScanPage{{{"s", {"[]"}, 0, ValueType::kSet, {{"m"}}}}, ""});
+  EXPECT_EQ(page.entries.at(0).type, ValueType::kSet);
+  EXPECT_EQ(page.entries.at(0).entries, std::vector<ValueEntry>{{"m"}});
+
+  const auto record =
+      sent_back(LocalRecord{true, {{.type = "cell", .state = {"base", "share"}}}, Context("c")});
+  EXPECT_EQ(record.versions.at(0).type, "cell");
+  EXPECT_EQ(record.versions.at(0).state, (std::vector<std::string>{"base", "share"}));
 }
 
 TEST(WireCodec, AnExplainedReplicaComesBackFieldByField) {
@@ -265,6 +288,70 @@ TEST(WireCodec, TheHandshakeComesBack) {
   EXPECT_EQ(welcomed->boot, Boot{4});
   EXPECT_EQ(only_frame(welcome).epoch, 9U);
   EXPECT_EQ(codec.decode_welcome(only_frame(refusal)).status(), forbidden("another cluster"));
+}
+
+TEST(WireCodec, AHelloBringsItsTokenAndFitsAnUnauthenticatedFrame) {
+  WireCodec codec;
+  const std::string token = api_token_text({~0ULL, std::string(kTokenSecretBytes, 's')});
+  std::string with, without;
+  codec.encode(Hello{1, 0xC1, token}, with);
+  codec.encode(Hello{1, 0xC1}, without);
+
+  EXPECT_LE(with.size(), kUnauthenticatedFrameBytesMax);
+  EXPECT_EQ(codec.decode_hello(only_frame(with))->token, token);
+  EXPECT_EQ(codec.decode_hello(only_frame(without))->token, "");
+}
+
+Result<ClientRequest> security_sent(const ClientSecurity& security) {
+  WireCodec codec;
+  std::string bytes;
+  EXPECT_TRUE(codec.encode({security, {}}, 1, 1, bytes).ok());
+  return codec.decode_client_request(only_frame(bytes));
+}
+
+TEST(WireCodec, EveryFieldOfASecurityRequestComesBack) {
+  const ClientSecurity sent{SecurityAction::kCaKeys, "shop", {"write:*", "monitor"}, 0, ~0ULL, true, "n2"};
+
+  const auto got = std::get<ClientSecurity>(security_sent(sent)->body);
+
+  EXPECT_EQ(got.action, sent.action);
+  EXPECT_EQ(got.name, sent.name);
+  EXPECT_EQ(got.roles, sent.roles);
+  EXPECT_EQ(got.ttl_ms, 0U);
+  EXPECT_EQ(got.id, sent.id);
+  EXPECT_TRUE(got.force);
+  EXPECT_EQ(got.node, sent.node);
+  EXPECT_EQ(std::get<ClientSecurity>(security_sent({})->body).ttl_ms, std::nullopt);
+}
+
+TEST(WireCodec, AnUnknownSecurityActionIsRefused) {
+  const auto unknown = static_cast<SecurityAction>(static_cast<int>(kLastSecurityAction) + 1);
+  EXPECT_EQ(security_sent({unknown}).status().code(), StatusCode::kInvalidArgument);
+}
+
+TEST(WireCodec, ASecurityReportComesBackFieldByField) {
+  const SecurityReport sent = sample_security_report();
+
+  const SecurityReport got = sent_back(sent);
+
+  EXPECT_EQ(to_json(got.caller.value()), to_json(sent.caller.value()));
+  EXPECT_EQ(got.new_token.value().token, "rkt1.text");
+  EXPECT_EQ(got.new_token.value().nodes, sent.new_token.value().nodes);
+  EXPECT_EQ(got.tokens.at(0).id, ~0ULL);
+  EXPECT_EQ(got.tokens.at(0).expires_at_ms, 1'800'000'000'000U);
+  EXPECT_EQ(got.tokens.at(1).expires_at_ms, std::nullopt);
+  EXPECT_EQ(got.join_tokens.at(0).token, "rkj1.text");
+  EXPECT_EQ(got.revocation.value().unconfirmed, std::vector<std::string>{"n3"});
+  EXPECT_EQ(to_json(got.status.value()), to_json(sent.status.value()));
+  EXPECT_EQ(got.member.value().open_key_use_seconds, 0.0) << "just now is not never";
+  EXPECT_EQ(got.member.value().epoch, 9U);
+  EXPECT_EQ(got.pem, "pem");
+}
+
+TEST(WireCodec, AnEmptyPartOfASecurityReportIsNotAnAbsentOne) {
+  const SecurityReport got = sent_back(SecurityReport{.revocation = Revocation()});
+  EXPECT_TRUE(got.revocation.has_value());
+  EXPECT_FALSE(got.status.has_value());
 }
 
 TEST(WireCodec, AnotherTypeIsRefused) {

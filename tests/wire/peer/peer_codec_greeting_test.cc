@@ -66,6 +66,43 @@ TEST(PeerGreetingCodec, AJoinComesBackWithAndWithoutSettings) {
   }
 }
 
+TEST(PeerGreetingCodec, AJoinBringsItsTokenButNoClaimOfWhatItHasProved) {
+  PeerCodec codec;
+  JoinRequest request = sample_join();
+  request.proved = {.name = "a member's key", .encrypted = true};
+  request.from = "elsewhere:1";
+  std::string bytes;
+  codec.encode(request, bytes);
+
+  const Result<JoinRequest> got = codec.decode_join(only_frame(bytes));
+
+  ASSERT_TRUE(got.ok());
+  EXPECT_EQ(got->token.id, request.token.id);
+  EXPECT_EQ(got->token.secret, request.token.secret);
+  EXPECT_EQ(got->proved, VerifiedIdentity());
+  EXPECT_EQ(got->from, "");
+}
+
+TEST(PeerGreetingCodec, AJoinSecretThatIsTooLongIsRefusedWithoutBeingQuoted) {
+  PeerCodec codec;
+  JoinRequest request = sample_join();
+  request.token.secret += 's';
+  std::string bytes;
+  codec.encode(request, bytes);
+
+  const Status status = codec.decode_join(only_frame(bytes)).status();
+
+  EXPECT_FALSE(status.ok());
+  EXPECT_EQ(status.message().find("ssss"), std::string::npos);
+}
+
+TEST(PeerGreetingCodec, AJoinAnswerBringsTheKeysOfTheCas) {
+  PeerCodec codec;
+  std::string bytes;
+  codec.encode(JoinAnswer{.description = "ring", .ca_keys = "keys"}, bytes);
+  EXPECT_EQ(codec.decode_join_answer(only_frame(bytes), {})->ca_keys, "keys");
+}
+
 TEST(PeerGreetingCodec, AWeightThatCannotBeIsRefused) {
   PeerCodec codec;
   for (const double weight : {0.0, -1.0, 100.5, std::nan(""), HUGE_VAL}) {

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "base/client_message.h"
+#include "base/update_codec.h"
 
 namespace ringkv {
 
@@ -21,13 +22,17 @@ inline std::vector<ClientRequest> sample_requests() {
                 .read_first = true,
                 .seen = binary,
                 .operation = {0xDA39A3EE5E6B4B0D, 17},
-                .first_tried = {0x4A1B}};
+                .first_tried = {0x4A1B},
+                .token = 0x70CE};
   ClientPut blind;
   blind.key = "k";
   blind.operation = {1, 1};
   ClientPut remove = blind;
   remove.tombstone = true;
   remove.context = "";
+  ClientPut update = blind;
+  update.value = encode_update({Operation::increment(-7), Operation::hash_set(binary, "v")}, true);
+  update.is_update = true;
   const Duration timeout = std::chrono::seconds(5);
   return {{put, timeout},
           {blind, timeout},
@@ -70,12 +75,30 @@ inline std::vector<ClientRequest> sample_requests() {
           {ClientPlan{}, timeout},
           {ClientCommitPlan{9, ~0ULL}, timeout},
           {ClientCancelPlan{9}, timeout},
-          {ClientForceRing{{"n2", "n3"}, true}, timeout}};
+          {ClientForceRing{{"n2", "n3"}, true}, timeout},
+          {ClientSecurity{SecurityAction::kCreateToken, "shop", {"write:*", "monitor"}, 0, ~0ULL, true, "n2"},
+           timeout},
+          {update, timeout}};
+}
+
+inline SecurityReport sample_security_report() {
+  const TokenInfo token{"shop", ~0ULL, {"write:*", "monitor"}, 1'700'000'000'000, 1'800'000'000'000};
+  const MemberTls member{"n1", "slow", "f1", 1, 2, "ring.example", true, 3, 4, 0.0, 9};
+  return {.caller = CallerInfo{"shop", {"read"}, 5, true, "required"},
+          .new_token = NewToken{token, "rkt1.text", "ca", {"n1:7401", "n2:7401"}},
+          .tokens = {token, {}},
+          .join_tokens = {{6, 7, "rkj1.text"}},
+          .revocation = Revocation{{"n3"}},
+          .status = TlsStatus{"optional", "ring.example", true, {member, {}}, {"a warning"}},
+          .member = member,
+          .pem = "pem"};
 }
 
 inline std::vector<ClientReply> sample_replies() {
   using Kind = Acknowledgement::Kind;
   const VersionInfo value{"v1", "da39.4b0d:7", false, 1'700'000'000'000'000, 1'800'000'000'000, "put"};
+  const VersionInfo cell{"6", "da39.4b0d:9", false, 1, std::nullopt, "put", "cell", {"base '5'", "share 1"}};
+  const std::vector<ValueEntry> fields = {{"", "v"}, {std::string("f\0\xFF", 3), ""}};
   const VersionInfo tombstone{"", "da39.4b0d:8", true, 1'700'000'000'000'001, std::nullopt, "hint"};
   MemberInfo full{"n1", 7, "a", 1.5, "normal", "up", 0.25, "n1:7400", "n1:7401", 9,
                   1,    2, 3,   4,   0.5,      -2.5, 6,    12,        5};
@@ -125,9 +148,19 @@ inline std::vector<ClientReply> sample_replies() {
       std::vector<PartitionSize>{{0, 1, 2}, {65535, ~0ULL, ~0ULL}},
       PlanOutline{{9, "planned", {"join n4"}, {}, 0, 12, 7, {"partition 3"}, {"two voters"}, {"n4"}, {"n5"}},
                   {{"n1", "n4", "n2", {0, 4095}}, {"n1", "n4", "", {}}}},
-      TransferReport{"n4", 1, 2, true, 3, "full", 4, 5, 6, 7, {{"n1", "n4", 8, 9, 10, ~0ULL, 1.5}}}};
+      TransferReport{"n4", 1, 2, true, 3, "full", 4, 5, 6, 7, {{"n1", "n4", 8, 9, 10, ~0ULL, 1.5}}},
+      sample_security_report(),
+      SecurityReport{},
+      GetResult{.values = {"{}"}, .type = ValueType::kHash, .entries = fields},
+      ScanPage{{{"s", {"[]"}, 0, ValueType::kSet, {{"m"}}}, {"h", {}, 0, ValueType::kHash}}, ""},
+      LocalRecord{true, {cell}, Context("c")}};
   std::vector<ClientReply> replies;
   for (const ClientReply::Body& body : bodies) replies.push_back({{}, body, 9, {0x4A1B}, "seen\xFE"});
+  const UpdateOutcome outcome{
+      {{OperationFault::kOverflow}, {.number = -1, .value = Value{ValueType::kHash, "", fields, 9}}},
+      true,
+      7};
+  replies.push_back({{}, PutReceipt{}, 9, {0x4A1B}, "", encode_outcome(outcome)});
   replies.push_back({unknown_outcome("key '\xFF': it may have been written"), {}, 9, {0x4A1B}, ""});
   return replies;
 }

@@ -17,7 +17,7 @@ std::string acknowledged_on(Durability durability, uint32_t w, uint32_t copies) 
 
 // The given nodes may be any cluster.
 std::string acknowledged_by_ringkv(const BenchSettings& settings, Durability durability) {
-  const Result<std::unique_ptr<Client>> client = Client::connect({.nodes = settings.nodes});
+  const Result<std::unique_ptr<Client>> client = Client::connect(settings.login.options_for(settings.nodes));
   if (!client.ok()) return "";
   Admin admin(**client);
   const Result<RingInfo> ring = admin.ring();

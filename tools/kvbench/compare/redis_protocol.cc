@@ -21,6 +21,12 @@ std::optional<size_t> bytes_behind(std::string_view line, bool& found) {
   return found ? static_cast<size_t>(count) + kLineEnd.size() : 0;
 }
 
+// ringkv begins an error with UNKNOWN if the write may have happened.
+Status error_of(std::string_view text) {
+  return {text.starts_with("UNKNOWN") ? StatusCode::kUnknownOutcome : StatusCode::kUnavailable,
+          std::string(text)};
+}
+
 }  // namespace
 
 void RedisProtocol::put(uint32_t slot, std::string_view key, std::string_view value, std::string& out) {
@@ -42,6 +48,7 @@ bool RedisProtocol::receive(std::string& in, std::string& /*out*/, std::vector<E
     const std::string_view line = std::string_view(in).substr(at, end - at);
     if (line.empty() || slots_.empty()) return false;
     Ended one{.slot = slots_.front(), .ok = line[0] != '-'};
+    if (!one.ok) one.error = error_of(line.substr(1));
     size_t whole = end + kLineEnd.size();
     if (line[0] == '$') {
       const std::optional<size_t> behind = bytes_behind(line, one.found);

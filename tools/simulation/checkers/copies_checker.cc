@@ -9,6 +9,7 @@
 #include "base/text.h"
 #include "storage/record/record_codec.h"
 #include "storage/record/storage_key.h"
+#include "storage/typed/typed_view.h"
 
 namespace ringkv::simulation {
 namespace {
@@ -130,6 +131,8 @@ class CopiesChecker {
           if (!contains(owners_of(*found_.ring, key), copy.node)) return;  // a former owner's
           const Result<Record> record = decode_record(bytes);
           if (!record.ok()) return broken("I6", cat(copy.name, " can't read ", text_of(key)));
+          if (const auto joined = joined_value(*record, /*now_ms=*/0); !joined.ok())
+            return broken("I6", cat(copy.name, ", ", text_of(key), ": ", joined.status().message()));
           if (!record->versions.empty()) holders_[std::string(key)][copy.node] = versions_of(*record);
           if (record->has_live_value(found_.now_ms + kExpiryMs)) live_.insert(std::string(key));
           if (expires_soon(*record)) broken("expiry", cat(text_of(key), " is about to expire"));

@@ -6,13 +6,21 @@
 #include "storage/record/record_codec.h"
 
 namespace ringkv::simulation {
+namespace {
+
+// Keeps the part of an id that is the same in a request and in its version; see ScopedOperation::stored().
+OperationId without_api_token(const OperationId& operation) {
+  return {operation.client & 0xFFFF'FFFF, operation.sequence};
+}
+
+}  // namespace
 
 void StampLedger::wrote(Token token, std::string_view record, Stamped now) {
   const Result<RecordOutline> outline = decode_record_outline(record);
   CHECK(outline.ok());
   for (const Version& version : outline->versions) {
     if (!version.operation) continue;
-    Stamps& stamps = stamps_[version.operation];
+    Stamps& stamps = stamps_[without_api_token(version.operation)];
     if (std::find(stamps.dots.begin(), stamps.dots.end(), version.dot) != stamps.dots.end()) continue;
     stamps.dots.push_back(version.dot);
     stamps.last = now;
@@ -29,12 +37,12 @@ void StampLedger::count_value(Token token, std::string_view record, const Dot& d
 }
 
 std::optional<StampLedger::Stamped> StampLedger::last_of(const OperationId& operation) const {
-  const auto stamps = stamps_.find(operation);
+  const auto stamps = stamps_.find(without_api_token(operation));
   return stamps == stamps_.end() ? std::nullopt : std::optional(stamps->second.last);
 }
 
 size_t StampLedger::stamps_of(const OperationId& operation) const {
-  const auto stamps = stamps_.find(operation);
+  const auto stamps = stamps_.find(without_api_token(operation));
   return stamps == stamps_.end() ? 0 : stamps->second.dots.size();
 }
 

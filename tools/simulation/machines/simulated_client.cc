@@ -21,17 +21,34 @@ ClientOptions options_of(const SimulatedClient::Settings& settings) {
 
 SimulatedClient::SimulatedClient(World& world, SimulatedNetwork& network, const Settings& settings)
     : world_(world),
+      settings_(settings),
       random_(settings.seed),
       host_(network, settings.name),
-      clock_(world),
-      pool_(options_of(settings), host_, clock_, random_) {
-  host_.attach(pool_, [this] { end_turn(); });
+      clock_(world) {
+  if (settings_.credentials == nullptr) open_pool();
+}
+
+void SimulatedClient::open_pool() {
+  ClientOptions options = options_of(settings_);
+  if (settings_.credentials != nullptr && !settings_.credentials->ca_pem.empty()) {
+    options.ca_pem = settings_.credentials->ca_pem;
+    options.token = settings_.credentials->token;
+    host_.set_tls(this);
+  }
+  host_.attach(pool_.emplace(options, host_, clock_, random_), [this] { end_turn(); });
   tick_after(world_.up_to(kTick));
 }
 
+Result<VerifiedIdentity> SimulatedClient::verify(const SimulatedCertificate& other) const {
+  if (other.root.empty() || settings_.credentials->ca_pem.find(other.root) == std::string::npos)
+    return forbidden("the node's certificate does not chain to a trusted CA");
+  return proof_of_key(other);
+}
+
 void SimulatedClient::submit(ClientRequest request, const ClientPool::Done& done) {
+  if (!pool_) open_pool();
   ++under_way_;
-  pool_.submit(std::move(request), [this, done](ClientReply reply) {
+  pool_->submit(std::move(request), [this, done](ClientReply reply) {
     --under_way_;
     done(std::move(reply));
   });
@@ -45,7 +62,7 @@ void SimulatedClient::tick_after(Duration pause) {
 
 void SimulatedClient::tick(uint64_t number) {
   if (number != last_tick_) return;
-  pool_.on_tick(world_.events.now());
+  pool_->on_tick(world_.events.now());
   end_turn();
   tick_after(under_way_ > 0 ? kTick : kTickAtRest);
 }

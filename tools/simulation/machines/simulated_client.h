@@ -3,16 +3,24 @@
 #pragma once
 
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "client/client_pool.h"
 #include "tools/simulation/machines/simulated_clock.h"
 #include "tools/simulation/machines/simulated_network.h"
+#include "tools/simulation/machines/simulated_tls.h"
 
 namespace ringkv::simulation {
 
-class SimulatedClient {
+struct SimulatedCredentials {
+  std::string ca_pem = {};  // empty: the client speaks no TLS
+  std::string token = {};
+  std::optional<SimulatedCertificate> certificate = {};  // of a node, as with `kvctl --data`
+};
+
+class SimulatedClient : private SimulatedTls {
  public:
   struct Settings {
     std::string name;
@@ -20,6 +28,9 @@ class SimulatedClient {
     bool route = true;         // false: asks those nodes only, whoever owns the key
     uint32_t connections = 1;  // to each node
     uint64_t seed = 0;
+    // If set, the client connects at its first request, with the token that is there by then. It reads the
+    // CAs at each handshake.
+    const SimulatedCredentials* credentials = nullptr;
   };
 
   SimulatedClient(World& world, SimulatedNetwork& network, const Settings& settings);
@@ -31,14 +42,22 @@ class SimulatedClient {
   const std::string& name() const { return host_.name(); }
 
  private:
+  std::optional<SimulatedCertificate> presented() const override {
+    return settings_.credentials->certificate;
+  }
+  Result<VerifiedIdentity> verify(const SimulatedCertificate& other) const override;
+  bool always_dials_tls() const override { return true; }
+
+  void open_pool();
   void tick_after(Duration pause);
   void tick(uint64_t number);
 
   World& world_;
+  const Settings settings_;
   SeededRandom random_;
   SimulatedHost host_;
   SimulatedClock clock_;
-  ClientPool pool_;
+  std::optional<ClientPool> pool_;
   uint64_t under_way_ = 0;
   uint64_t last_tick_ = 0;  // that is to come; earlier ones don't
   Time ticks_at_{};

@@ -109,6 +109,7 @@ void SimulatedHost::flush() {
 ConnectionId SimulatedHost::connect(const Address& to, const VerifiedIdentity& expected) {
   const EndPointer end = network_.add_end(*this, State::kConnecting);
   end->identity = expected;
+  if (tls_ != nullptr && tls_->always_dials_tls()) end->identity.encrypted = true;
   network_.connect(end, to);
   return end->id;
 }
@@ -223,14 +224,33 @@ void SimulatedNetwork::on_connect(const EndPointer& from, const Address& to, Tim
   end_later(from, answers ? latency() : kSilenceMax, answers ? "Connection refused" : "Connection timed out");
 }
 
+Result<SimulatedNetwork::Proofs> SimulatedNetwork::shake_hands(const End& dialer,
+                                                               const SimulatedHost& acceptor) {
+  if (!dialer.identity.encrypted) return Proofs();
+  const SimulatedTls* const client = dialer.host->tls_;
+  const SimulatedTls* const server = acceptor.tls_;
+  if (client == nullptr) return unavailable("this machine speaks no TLS");
+  const std::optional<SimulatedCertificate> shown = server == nullptr ? std::nullopt : server->presented();
+  if (!shown) return unavailable("the other side speaks no TLS");
+  const Result<VerifiedIdentity> of_server = client->verify(*shown);
+  if (!of_server.ok()) return of_server.status();
+  const std::optional<SimulatedCertificate> own = client->presented();
+  if (!own) return Proofs{{.encrypted = true}, *of_server};
+  const Result<VerifiedIdentity> of_client = server->verify(*own);
+  if (!of_client.ok()) return of_client.status();
+  return Proofs{*of_client, *of_server};
+}
+
 // By the kernel; the process hears of it when it runs.
 void SimulatedNetwork::accept(const EndPointer& from, const Port& port) {
   SimulatedHost& host = *port.host;
-  if (!from->identity.name.empty() && from->identity != host.identity_)
+  const Result<Proofs> proofs = shake_hands(*from, host);
+  if (!proofs.ok()) return end_later(from, latency(), proofs.status().message());
+  if (!from->identity.name.empty() && from->identity.name != proofs->acceptor.name)
     return end_later(from, latency(), "the other side hasn't proved the expected identity");
   const EndPointer accepted = add_end(host, State::kOpen);
-  accepted->identity = from->host->identity_;
-  from->identity = host.identity_;
+  accepted->identity = proofs->dialer;
+  from->identity = proofs->acceptor;
   accepted->peer = from;
   accepted->way = &condition(host, *from->host);
   from->peer = accepted;

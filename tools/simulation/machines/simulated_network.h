@@ -19,6 +19,7 @@
 #include <vector>
 
 #include "base/transport.h"
+#include "tools/simulation/machines/simulated_tls.h"
 #include "tools/simulation/world/gate.h"
 #include "tools/simulation/world/world.h"
 
@@ -38,8 +39,8 @@ class SimulatedHost final : public Transport {
   void attach(TransportHandler& handler, std::function<void()> end_turn);
   void listen(const Address& address, const Listener& listener);
   void stop_listening();
-  // What this machine proves on each new connection, without any cryptography. At first it proves nothing.
-  void set_identity(VerifiedIdentity identity) { identity_ = std::move(identity); }
+  // The machine's side of each new TLS connection. With nullptr, as at first, it speaks no TLS.
+  void set_tls(const SimulatedTls* tls) { tls_ = tls; }
 
   // The process is gone: its connections are reset, or, after a power cut, left in silence.
   void detach_killed();
@@ -115,7 +116,7 @@ class SimulatedHost final : public Transport {
 
   SimulatedNetwork& network_;
   const std::string name_;
-  VerifiedIdentity identity_;
+  const SimulatedTls* tls_ = nullptr;
   Gate gate_;
   TransportHandler* handler_ = nullptr;
   std::function<void()> end_turn_;
@@ -157,6 +158,14 @@ class SimulatedNetwork {
     SimulatedHost* host = nullptr;
     ListenerId listener{};
   };
+
+  // What each end of a new connection has proved to the other.
+  struct Proofs {
+    VerifiedIdentity dialer;
+    VerifiedIdentity acceptor;
+  };
+
+  static Result<Proofs> shake_hands(const End& dialer, const SimulatedHost& acceptor);
 
   // What happens between two ends, by the clock of the wire.
   void send_stalled();

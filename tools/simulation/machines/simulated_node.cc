@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/listeners.h"
+#include "base/secret_tokens.h"
 #include "base/text.h"
 
 namespace ringkv::simulation {
@@ -13,8 +14,10 @@ constexpr Duration kTick = std::chrono::milliseconds(10);
 constexpr Duration kStopPatience = std::chrono::seconds(20);
 constexpr Duration kAnsweredWithin = std::chrono::seconds(5);
 constexpr uint32_t kReplicas = 3;
+constexpr uint64_t kBackdatedMs = uint64_t{3600} * 1000;
 constexpr uint64_t kDamagedAtMostOneIn = 2;
 constexpr uint32_t kPeerPort = 7400;
+constexpr uint32_t kRespPort = 7402;
 constexpr uint32_t kHttpPort = 7403;
 constexpr uint32_t kClientPorts[] = {7401, 7411};
 
@@ -70,12 +73,15 @@ SimulatedNode::SimulatedNode(World& world, SimulatedNetwork& network, Settings s
       secret_(drawn_secret(random_)),
       host_(network, settings_.name),
       clock_(world),
+      keyring_(clock_, hash_bytes(settings_.seed, "keys")),
+      tls_(settings_.tls),
       directory_([&world] { return world.happens(world.faults.entries); }),
       left_(settings_.spare),
       founds_(settings_.bootstrap),
       doors_{.machine = settings_.name} {
   nodes_.push_back(identity_.node);
   use(std::make_unique<MemoryDisk>());
+  empty_keyring();
 }
 
 SimulatedNode::~SimulatedNode() = default;
@@ -116,6 +122,11 @@ Node::Settings SimulatedNode::node_settings() {
                    .bounds = drawn_bounds(world_.faults, random_)};
   settings.join = settings_.others();
   settings.features = features_;
+  settings.keyring = tls_ ? &keyring_ : nullptr;
+  settings.audit = settings_.audit;
+  if (const Result<JoinSecret> secret = join_token_from(settings_.join_token());
+      secret.ok() && !identity_.cluster)
+    settings.join_secret = *secret;
   settings.plan_only = plan_only_;
   settings.peer_address = peer_address();
   settings.client_address = client_address();
@@ -147,6 +158,8 @@ Address SimulatedNode::peer_address() const {
 
 Address SimulatedNode::http_address() const { return cat(doors_.machine, ":", kHttpPort); }
 
+Address SimulatedNode::resp_address() const { return cat(doors_.machine, ":", kRespPort); }
+
 Address SimulatedNode::client_address() const {
   return cat(doors_.machine, ":", kClientPorts[doors_.moves % std::size(kClientPorts)]);
 }
@@ -161,16 +174,19 @@ void SimulatedNode::start() {
   CHECK(!running());
   world_.trace.add(world_.events.now(), name(), "starts", peer_address());
   if (!open_directory()) return on_ended();
+  if (tls_) keyring_.open();
+  host_.set_tls(tls_ ? &keyring_ : nullptr);
   process_ = std::make_unique<Process>(*this, ++last_process_);
   host_.attach(process_->node.transport_handler(), [this] { end_turn(); });
   host_.listen(peer_address(), kPeerListener);
   host_.listen(client_address(), kClientListener);
   host_.listen(http_address(), kHttpListener);
+  host_.listen(resp_address(), kRespListener);
   process_->node.start([this](const Status& status) {
     if (status.ok()) return;
     // A program that can't open its store, or joins nobody, ends.
     process_->log->error("node", status.to_string());
-    refused_ = status.code() == StatusCode::kForbidden;
+    start_failure_ = status;
     process_->stopped = true;
   });
   world_.events.after(world_.up_to(kTick), [this, number = last_process_] { tick(number); });
@@ -254,10 +270,18 @@ void SimulatedNode::use(std::unique_ptr<MemoryDisk> disk) {
   disk_->set_blocking_share(world_.faults.cache_miss, random_.next());
 }
 
+void SimulatedNode::empty_keyring() {
+  keyring_.set_files({});
+  if (settings_.pki == nullptr) return;
+  const auto now_ms = SimulatedClock::true_now(world_) / 1000;
+  keyring_.use_operator_files(settings_.pki->issue(name(), now_ms - kBackdatedMs));
+}
+
 void SimulatedNode::wipe() {
   CHECK(!running());
   world_.trace.add(world_.events.now(), name(), "loses its disk");
   directory_.wipe();
+  empty_keyring();
   member_ = node();
   founds_ = false;
   identity_ = drawn_identity(settings_, false, random_);
@@ -270,9 +294,11 @@ void SimulatedNode::begin_anew(bool plan_only) {
   world_.trace.add(world_.events.now(), name(),
                    plan_only ? "begins anew and waits for a plan" : "begins anew");
   plan_only_ = plan_only;
-  left_ = refused_ = false;
+  left_ = false;
+  start_failure_ = {};
   ++times_left_;
   directory_.wipe();
+  empty_keyring();
   member_ = NodeId();
   founds_ = false;
   identity_ = drawn_identity(settings_, false, random_);
@@ -284,6 +310,7 @@ void SimulatedNode::put_back(const DiskCopy& copy) {
   CHECK(!running() && has_copied(copy));
   world_.trace.add(world_.events.now(), name(), "is put back to a copy of its disk");
   epoch_ = copy.epoch;
+  keyring_.set_files(copy.keys);
   use(copy.disk->copy());
 }
 
@@ -291,6 +318,8 @@ void SimulatedNode::take_copy(const DiskCopy& copy) {
   CHECK(last_process_ == 0);
   world_.trace.add(world_.events.now(), name(), "is given a copy of the directory of", copy.identity.name);
   identity_ = copy.identity;
+  keyring_.set_files(copy.keys);
+  if (copy.operator_files) keyring_.use_operator_files(*copy.operator_files);
   use(copy.disk->copy());
 }
 
@@ -363,12 +392,19 @@ void SimulatedNode::accept_loss() {
 
 void SimulatedNode::ask(const ClientRequest::Body& body, std::string_view what,
                         std::function<void(const Status&)> done) {
+  submit(body, what, [done = std::move(done)](const ClientReply& reply) {
+    if (done) done(reply.status);
+  });
+}
+
+void SimulatedNode::submit(const ClientRequest::Body& body, std::string_view what,
+                           std::function<void(const ClientReply&)> done) {
   world_.trace.add(world_.events.now(), name(), what);
   process_->node.submit(this_process(), {body, kAnsweredWithin},
                         [this, number = last_process_, done = std::move(done)](const ClientReply& reply) {
                           if (!running() || process_->number != number) return;
                           process_->log->info("operator", reply.status.to_string());
-                          if (done) done(reply.status);
+                          done(reply);
                         });
 }
 
@@ -415,6 +451,11 @@ void SimulatedNode::look_at_life() {
   process_->shown = life.boot();
   ++lives_;
   if (on_life_) on_life_(life);
+}
+
+bool SimulatedNode::has_old_address_of(const SimulatedNode& other) const {
+  const PeerState* state = process_->node.member()->states().find(other.node());
+  return state != nullptr && state->peer_address != other.peer_address();
 }
 
 std::optional<ClusterWatch::Sight> SimulatedNode::sight() const {

@@ -17,6 +17,7 @@
 #include "tools/simulation/machines/simulated_directory.h"
 #include "tools/simulation/machines/simulated_engine.h"
 #include "tools/simulation/machines/simulated_executor.h"
+#include "tools/simulation/machines/simulated_keyring.h"
 #include "tools/simulation/machines/simulated_network.h"
 #include "tools/simulation/world/world.h"
 
@@ -56,6 +57,12 @@ class SimulatedNode {
     std::function<void(const Status&)> on_directory_broken = [](const Status&) {};
     // The node has found that a Merkle leaf doesn't match its records, and is about to rebuild its leaves.
     std::function<void()> on_loss_noted = [] {};
+    bool tls = false;  // as kvnode's --tls
+    // If set, the operator gives the machine files of this PKI, and new ones with each empty directory.
+    SimulatedPki* pki = nullptr;
+    // Asked at each start without a cluster. An empty text is no token.
+    std::function<std::string()> join_token = [] { return std::string(); };
+    std::function<void(std::string json_line)> audit = nullptr;
   };
 
   SimulatedNode(World& world, SimulatedNetwork& network, Settings settings);
@@ -80,8 +87,12 @@ class SimulatedNode {
     Identity identity;
     uint64_t lives = 0;
     uint64_t epoch = 0;
+    SimulatedKeyring::Files keys = {};
+    std::optional<OperatorFiles> operator_files = {};
   };
-  DiskCopy copy_disk() const { return {disk_->copy(), identity_, lives_, epoch_}; }
+  DiskCopy copy_disk() const {
+    return {disk_->copy(), identity_, lives_, epoch_, keyring_.files(), keyring_.operator_files()};
+  }
   uint64_t epoch() const { return epoch_; }  // of the last ring that it held, also while it doesn't run
   bool has_copied(const DiskCopy& copy) const { return copy.identity.disk == identity_.disk; }
   // It has served in another life since: or the others couldn't know the copy for an old one.
@@ -111,9 +122,12 @@ class SimulatedNode {
   std::vector<Address> client_addresses() const;
   Address peer_address() const;
   Address http_address() const;
+  Address resp_address() const;
 
   const Life* life() const { return running() ? process_->node.life() : nullptr; }
   bool can_reach(NodeId other) const { return process_->node.member()->view().is_reachable(other); }
+  // Whether the other machine has moved since this one last heard of it. Call it only while this one serves.
+  bool has_old_address_of(const SimulatedNode& other) const;
   // As others see this machine now; nothing: it doesn't serve.
   std::optional<ClusterWatch::Sight> sight() const;
   // As its operator does where the others that held what it has lost are gone.
@@ -121,6 +135,12 @@ class SimulatedNode {
   // As an operator asks it; `what`: for the trace. No answer comes where the process ends before.
   void ask(const ClientRequest::Body& body, std::string_view what,
            std::function<void(const Status&)> done = nullptr);
+  // The same, for a caller that needs the whole reply.
+  void submit(const ClientRequest::Body& body, std::string_view what,
+              std::function<void(const ClientReply&)> done);
+  // From its next start on, the node has a key, or has none.
+  void set_tls(bool tls) { tls_ = tls; }
+  SimulatedKeyring& keyring() { return keyring_; }
   // The next start runs a release that has these features.
   void install(Features features) { features_ = std::move(features); }
   // While it serves. See ClusterMember::use_feature.
@@ -131,7 +151,9 @@ class SimulatedNode {
   PeerState member_state() const { return process_->node.member()->own_state(); }
   // It was told to leave the ring, and has; or its joining was cancelled.
   bool has_left() const { return left_; }
-  bool was_refused() const { return refused_; }
+  bool was_refused() const { return start_failure_.code() == StatusCode::kForbidden; }
+  // Why a start failed last; OK if none has.
+  const Status& start_failure() const { return start_failure_; }
   uint64_t times_left() const { return times_left_; }
   // Of a machine that has left and isn't running: an empty directory, and nobody's. It asks to be taken in,
   // or waits until a plan does so.
@@ -181,6 +203,7 @@ class SimulatedNode {
   Result<OpenedEngine> open_engine(OpenMode mode, SimulatedExecutor& executor);
   Address client_address() const;
   bool open_directory();
+  void empty_keyring();
   void note_death();
   void end_process();
   void on_ended();
@@ -198,6 +221,8 @@ class SimulatedNode {
   const std::string secret_;
   SimulatedHost host_;
   SimulatedClock clock_;
+  SimulatedKeyring keyring_;
+  bool tls_;
   SimulatedDirectory directory_;
   std::unique_ptr<MemoryDisk> disk_;
   PlannedSyncFault sync_fault_;
@@ -207,7 +232,7 @@ class SimulatedNode {
   std::vector<NodeId> nodes_;
   Features features_ = supported_features();
   bool left_ = false;
-  bool refused_ = false;  // by the others, at its last start
+  Status start_failure_;
   bool plan_only_ = false;
   uint64_t times_left_ = 0;
   bool founds_ = false;  // the cluster, where its disk is empty

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/text.h"
+#include "tools/simulation/nemesis/tls_operator.h"
 
 namespace ringkv::simulation {
 namespace {
@@ -22,6 +23,7 @@ void Twin::copy_after(Duration pause) {
   world_.events.after(pause, [this] {
     if (!original_.serving()) return copy_after(kLookPause);
     copy_ = original_.copy_disk();
+    copied_ring_ = original_.life()->ring().description();
   });
 }
 
@@ -29,7 +31,8 @@ bool Twin::start() {
   if (!copy_ || !original_.serving()) return false;
   const std::vector<Member>& members = original_.life()->ring().description().members;
   const auto is_witness = [this](const Member& member) {
-    return member.node != original_.node() && original_.can_reach(member.node);
+    return member.node != original_.node() && original_.can_reach(member.node) &&
+           believes(copied_ring_, member, original_.life()->ring().description());
   };
   if (std::none_of(members.begin(), members.end(), is_witness)) return false;
   machine_.take_copy(*copy_);

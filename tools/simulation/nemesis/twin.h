@@ -30,6 +30,7 @@ class Twin {
   const SimulatedNode& original_;
   SimulatedNode machine_;
   std::optional<SimulatedNode::DiskCopy> copy_;
+  RingDescription copied_ring_;
 };
 
 }  // namespace ringkv::simulation

@@ -34,7 +34,11 @@ ColdKeys::ColdKeys(World& world, SimulatedNetwork& network, History& history, Se
       history_(history),
       settings_(std::move(settings)),
       random_(settings_.seed),
-      client_(world, network, {.name = "cold", .nodes = settings_.nodes, .seed = random_.next()}),
+      client_(world, network,
+              {.name = "cold",
+               .nodes = settings_.nodes,
+               .seed = random_.next(),
+               .credentials = settings_.credentials}),
       puts_at_once_(drawn_puts_at_once(random_)),
       crowded_(static_cast<Partition>(random_.below(settings_.partitions))) {
   schedule_next();

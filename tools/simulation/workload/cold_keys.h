@@ -26,6 +26,7 @@ class ColdKeys {
     uint32_t partitions = 0;
     std::function<bool()> may_write;  // the bucket is there, and the run isn't ending
     uint64_t seed = 0;
+    const SimulatedCredentials* credentials = nullptr;
   };
 
   ColdKeys(World& world, SimulatedNetwork& network, History& history, Settings settings);

@@ -41,10 +41,13 @@ class UserLoad::Client final : public Store {
 UserLoad::UserLoad(World& world, SimulatedNetwork& network, const Settings& settings)
     : world_(world), random_(settings.seed) {
   for (uint32_t i = 1; i <= kClients; ++i) {
-    clients_.push_back(std::make_unique<Client>(
-        world_, network,
-        SimulatedClient::Settings{
-            .name = cat("u", i), .nodes = settings.nodes, .route = true, .seed = random_.next()}));
+    clients_.push_back(
+        std::make_unique<Client>(world_, network,
+                                 SimulatedClient::Settings{.name = cat("u", i),
+                                                           .nodes = settings.nodes,
+                                                           .route = true,
+                                                           .seed = random_.next(),
+                                                           .credentials = settings.credentials}));
   }
   workload_ = settings.make(*this);
 }

@@ -18,6 +18,7 @@ class UserLoad final : public Cluster {
     std::vector<Address> nodes;
     uint64_t seed = 0;
     MakeWorkload make;
+    const SimulatedCredentials* credentials = nullptr;
   };
 
   UserLoad(World& world, SimulatedNetwork& network, const Settings& settings);

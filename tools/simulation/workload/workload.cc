@@ -106,7 +106,8 @@ Workload::Workload(World& world, SimulatedNetwork& network, History& history, Se
                                                                       .nodes = nodes,
                                                                       .route = route,
                                                                       .connections = 1 + i % 2,
-                                                                      .seed = random_.next()}));
+                                                                      .seed = random_.next(),
+                                                                      .credentials = settings_.credentials}));
     }
   };
   for (const Node& node : settings_.nodes) clients(1, node.addresses, false);
@@ -136,6 +137,7 @@ void Workload::start() {
   BucketInfo cold;
   cold.name = kColdBucket;
   create_bucket(0, cold);
+  if (settings_.typed_bucket) create_bucket(0, {.name = std::string(kTypedBucket)});
   if (!settings_.user_bucket) return;
   BucketInfo user;
   user.name = kUserBucket;

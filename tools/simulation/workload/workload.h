@@ -25,7 +25,8 @@ namespace ringkv::simulation {
 // user's is that of his own workload.
 inline constexpr std::string_view kLwwBucket = "lww";
 inline constexpr std::string_view kSpareBucket = "spare";
-inline constexpr std::string_view kColdBucket = "cold";  // cold_keys.h
+inline constexpr std::string_view kColdBucket = "cold";    // cold_keys.h
+inline constexpr std::string_view kTypedBucket = "typed";  // update_load.h
 inline constexpr std::string_view kUserBucket = "user";
 
 class Workload {
@@ -41,10 +42,12 @@ class Workload {
     std::function<bool(uint32_t node)> is_whole;   // now, or it doesn't serve
     uint32_t copies = 3;
     double operations_per_second = 50;
-    uint32_t keys = 8;         // of each bucket; half of all operations meet on some of them
-    bool user_bucket = false;  // made too, for others
+    uint32_t keys = 8;          // of each bucket; half of all operations meet on some of them
+    bool user_bucket = false;   // made too, for others
+    bool typed_bucket = false;  // the same
     uint64_t seed = 0;
     std::optional<Numbers> only;  // of the operations; nothing: all
+    const SimulatedCredentials* credentials = nullptr;
   };
 
   Workload(World& world, SimulatedNetwork& network, History& history, Settings settings);
@@ -52,7 +55,7 @@ class Workload {
   // Makes the buckets, then goes on until quiesce().
   void start();
   void quiesce() { quiet_ = true; }
-  bool ready() const { return buckets_made_ == (settings_.user_bucket ? 4 : 3); }
+  bool ready() const { return buckets_made_ == 3U + settings_.user_bucket + settings_.typed_bucket; }
   bool is_at_work() const { return ready() && !quiet_; }
 
   // The last word of the history, from all nodes but those named: every key by a read quorum through each

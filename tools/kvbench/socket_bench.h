@@ -1,4 +1,4 @@
-// One measurement through the HTTP ports of nodes (--http).
+// One measurement through the HTTP ports (--http) or the Redis ports (--resp) of nodes.
 #pragma once
 
 #include "ringkv/status.h"
@@ -8,6 +8,6 @@
 namespace ringkv::tools {
 
 // Stores the keys if the workload reads them, and then measures a closed loop.
-Result<Measurement> run_http_bench(const BenchSettings& settings);
+Result<Measurement> run_socket_bench(const BenchSettings& settings);
 
 }  // namespace ringkv::tools

@@ -1,0 +1,56 @@
+// The requests about TLS and tokens, and their answer. They share one kind, because only operators send them.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "ringkv/security.h"
+
+namespace ringkv {
+
+// The numbers are part of the client protocol.
+enum class SecurityAction : uint8_t {
+  kWhoAmI = 0,
+  kCreateToken = 1,
+  kListTokens = 2,
+  kRevokeToken = 3,
+  kCreateJoinToken = 4,
+  kListJoinTokens = 5,
+  kRevokeJoinToken = 6,
+  kTlsStatus = 7,
+  kTlsCa = 8,
+  kEnableTls = 9,
+  kRequireTls = 10,
+  kRotateCa = 11,
+  kFinishRotation = 12,
+  // Only members may ask these two of each other.
+  kMemberReport = 13,
+  kCaKeys = 14,
+};
+inline constexpr SecurityAction kLastSecurityAction = SecurityAction::kCaKeys;
+
+struct ClientSecurity {
+  SecurityAction action = SecurityAction::kWhoAmI;
+  std::string name = {};  // of an API token
+  std::vector<std::string> roles = {};
+  std::optional<uint64_t> ttl_ms = {};
+  uint64_t id = 0;  // of a join token
+  bool force = false;
+  std::string node = {};  // the member that another member asks
+};
+
+// Each action fills in one of the fields.
+struct SecurityReport {
+  std::optional<CallerInfo> caller = {};
+  std::optional<NewToken> new_token = {};
+  std::vector<TokenInfo> tokens = {};
+  std::vector<JoinTokenInfo> join_tokens = {};
+  std::optional<Revocation> revocation = {};
+  std::optional<TlsStatus> status = {};
+  std::optional<MemberTls> member = {};
+  std::string pem = {};  // certificates, or keys for another member
+};
+
+}  // namespace ringkv

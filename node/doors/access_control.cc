@@ -1,0 +1,92 @@
+#include "node/doors/access_control.h"
+
+#include <utility>
+#include <variant>
+
+#include "base/listeners.h"
+#include "base/plants.h"
+#include "base/redaction.h"
+#include "base/request_kinds.h"
+#include "base/text.h"
+#include "node/doors/audit_subject.h"
+
+namespace ringkv {
+namespace {
+
+bool is_about_keys(const RequestTraits& traits) {
+  return traits.role == Role::kRead || traits.role == Role::kWrite;
+}
+
+// The id of a join token is drawn when it is made, so only the reply has it.
+std::string created_join_token_id(const ClientReply& reply) {
+  const auto* report = std::get_if<SecurityReport>(&reply.body);
+  return report == nullptr || report->join_tokens.empty() ? "" : hex(report->join_tokens.front().id);
+}
+
+}  // namespace
+
+bool asks_for(const ClientRequest& request, SecurityAction action) {
+  const auto* security = std::get_if<ClientSecurity>(&request.body);
+  return security != nullptr && security->action == action;
+}
+
+AccessControl::AccessControl(const Clock& clock, Settings settings)
+    : clock_(clock),
+      audit_data_(settings.audit_data),
+      auditor_(clock, std::move(settings.node), std::move(settings.write_audit)),
+      gatekeeper_({.clock = &clock,
+                   .has_keyring = settings.has_keyring,
+                   .is_serving = std::move(settings.is_serving),
+                   .audit = [this](AuditEvent event) { audit(std::move(event)); }}) {}
+
+Status AccessControl::admit(const Caller& caller, ClientRequest& request) {
+  if (Status status = check(caller, request); !status.ok()) {
+    const AuditSubject subject = audit_subject(request, audit_data_);
+    gatekeeper_.report_refusal(caller, subject.action, subject.target, status);
+    return status;
+  }
+  if (auto* put = std::get_if<ClientPut>(&request.body))
+    put->token = planted(Plant::kShareOperationIds) ? 0 : caller.principal.token;
+  if (caller.anonymous) open_use_.count(caller.encrypted, is_about_keys(traits_of(request)), clock_.now());
+  return {};
+}
+
+Status AccessControl::check(const Caller& caller, const ClientRequest& request) const {
+  if (Status status = gatekeeper_.check(caller); !status.ok()) return status;
+  // Not even an administrator gets the keys of the CAs.
+  if (caller.door != kNoListener &&
+      (asks_for(request, SecurityAction::kMemberReport) || asks_for(request, SecurityAction::kCaKeys)))
+    return forbidden(cat("only members may ask each other for ", traits_of(request).name));
+  return check_permitted(caller.principal, request);
+}
+
+bool AccessControl::is_audited(const ClientRequest& request) const {
+  if (gatekeeper_.mode() == TlsMode::kOff) return asks_for(request, SecurityAction::kEnableTls);
+  const RequestTraits traits = traits_of(request);
+  return is_about_keys(traits) ? audit_data_ || begins_dump(request) : traits.effect != Effect::kRead;
+}
+
+AccessControl::AuditOutcome AccessControl::begin_audit(const Caller& caller, const ClientRequest& request) {
+  if (!is_audited(request)) return {};
+  AuditSubject subject = audit_subject(request, audit_data_);
+  AuditEvent event{.who = caller.principal.name,
+                   .from = caller.from,
+                   .door = std::string(door_name(caller.door)),
+                   .action = std::move(subject.action),
+                   .target = std::move(subject.target)};
+  return
+      [this, event = std::move(event), detail = std::move(subject.detail)](const ClientReply& reply) mutable {
+        if (gatekeeper_.mode() == TlsMode::kOff) return;
+        const Status& status = reply.status;
+        event.outcome = status.ok() ? "ok" : status.to_string();
+        if (!audit_data_) event.outcome = without_keys(std::move(event.outcome));
+        if (event.target.empty()) event.target = created_join_token_id(reply);
+        auditor_.record(std::move(event), detail);
+      };
+}
+
+void AccessControl::audit(AuditEvent event) {
+  if (gatekeeper_.mode() != TlsMode::kOff) auditor_.record(std::move(event));
+}
+
+}  // namespace ringkv

@@ -1,0 +1,68 @@
+// Decides for every request, whichever port it came through, whether its caller may make it, and whether it
+// goes into the audit log. It outlives the node's boots.
+//
+// All calls happen on the loop thread.
+#pragma once
+
+#include <functional>
+#include <string>
+
+#include "base/audit_event.h"
+#include "base/client_message.h"
+#include "base/metrics.h"
+#include "base/principal.h"
+#include "base/ring_description.h"
+#include "base/time.h"
+#include "node/doors/auditor.h"
+#include "node/doors/gatekeeper.h"
+#include "node/doors/open_use.h"
+
+namespace ringkv {
+
+class AccessControl {
+ public:
+  struct Settings {
+    std::string node;  // its name
+    bool has_keyring = false;
+    std::function<bool()> is_serving;
+    Auditor::WriteLine write_audit = {};
+    bool audit_data = false;
+  };
+  using AuditOutcome = std::function<void(const ClientReply&)>;
+
+  AccessControl(const Clock& clock, Settings settings);
+
+  const Gatekeeper& gatekeeper() const { return gatekeeper_; }
+  void on_ring(const RingDescription& ring) { gatekeeper_.on_ring(ring); }
+
+  // FORBIDDEN unless the caller's login still holds and it has the role that the request needs. A refusal is
+  // audited. A put that is admitted gets the id of the caller's token.
+  Status admit(const Caller& caller, ClientRequest& request);
+
+  // If an admitted request belongs in the audit log, returns the function that writes its entry once its
+  // reply is known. Otherwise returns an empty function.
+  AuditOutcome begin_audit(const Caller& caller, const ClientRequest& request);
+  // Does nothing while the mode is off.
+  void audit(AuditEvent event);
+
+  void fill_open_use(MemberTls& report) const { open_use_.fill(report, clock_.now()); }
+  void add_to(Metrics& metrics) const { auditor_.add_to(metrics); }
+
+  void on_tick(Time now) { auditor_.on_tick(now); }
+  void on_stopped() { auditor_.flush(); }
+
+ private:
+  Status check(const Caller& caller, const ClientRequest& request) const;
+  bool is_audited(const ClientRequest& request) const;
+
+  const Clock& clock_;
+  const bool audit_data_;
+  Auditor auditor_;
+  Gatekeeper gatekeeper_;
+  OpenUse open_use_;
+};
+
+// True if the request is for this security action.
+bool asks_for(const ClientRequest& request, SecurityAction action);
+
+}  // namespace ringkv

@@ -1,0 +1,127 @@
+#include "node/doors/audit_subject.h"
+
+#include <array>
+#include <string_view>
+#include <type_traits>
+#include <variant>
+#include <vector>
+
+#include "base/plan_step.h"
+#include "base/request_kinds.h"
+#include "base/text.h"
+
+namespace ringkv {
+namespace {
+
+void add_audit_item(std::string_view item, std::string& list) {
+  if (!list.empty()) list += ", ";
+  list += item;
+}
+
+AuditSubject subject_for(const ClientCreateBucket& create) {
+  const BucketInfo& bucket = create.bucket;
+  return {.target = bucket.name,
+          .detail = cat("conflict ", bucket.conflict, ", r ", bucket.r, ", w ", bucket.w, ", ttl_ms ",
+                        bucket.ttl_ms)};
+}
+
+AuditSubject subject_for(const ClientChangeBucket& request) {
+  AuditSubject subject{.target = request.name};
+  if (request.change.r) add_audit_item(cat("r ", *request.change.r), subject.detail);
+  if (request.change.w) add_audit_item(cat("w ", *request.change.w), subject.detail);
+  if (request.change.ttl_ms) add_audit_item(cat("ttl_ms ", *request.change.ttl_ms), subject.detail);
+  return subject;
+}
+
+AuditSubject subject_for(const ClientDropBucket& drop) { return {.target = drop.name}; }
+
+AuditSubject subject_for(const ClientPlan& plan) {
+  AuditSubject subject;
+  for (const PlanStep& step : plan.steps) add_audit_item(to_text(step), subject.target);
+  return subject;
+}
+
+AuditSubject subject_for(const ClientCommitPlan& commit) { return {.target = cat("epoch ", commit.epoch)}; }
+AuditSubject subject_for(const ClientCancelPlan& cancel) { return {.target = cat("epoch ", cancel.epoch)}; }
+
+AuditSubject subject_for(const ClientThrottle& throttle) {
+  return {.detail = cat("bytes_per_second ", throttle.bytes_per_second)};
+}
+
+AuditSubject subject_for(const ClientForceRing& force) {
+  AuditSubject subject;
+  for (const std::string& name : force.lost) add_audit_item(name, subject.target);
+  return subject;
+}
+
+AuditSubject subject_for(const ClientRepair& repair) {
+  AuditSubject subject{.target = repair.node};
+  if (repair.partition) add_audit_item(cat("partition ", *repair.partition), subject.detail);
+  if (repair.accept_loss) add_audit_item("accept-loss", subject.detail);
+  return subject;
+}
+
+AuditSubject subject_for(const ClientStatistics& stats) {
+  return {.target = stats.node, .detail = stats.reset_latencies ? "reset-latencies" : ""};
+}
+
+AuditSubject subject_for(const ClientFault& fault) {
+  constexpr std::array kKinds = {"drop", "delay", "heal", "clock", "disk-full", "disk-free"};
+  AuditSubject subject{.target = fault.peer, .detail = kKinds.at(static_cast<size_t>(fault.kind))};
+  if (fault.delay_ms != 0) add_audit_item(cat("delay_ms ", fault.delay_ms), subject.detail);
+  if (fault.offset_ms != 0) add_audit_item(cat("offset_ms ", fault.offset_ms), subject.detail);
+  return subject;
+}
+
+AuditSubject subject_for(const ClientSecurity& request) {
+  AuditSubject subject{.target = request.id != 0 ? hex(request.id) : request.name};
+  for (const std::string& role : request.roles) add_audit_item("role " + role, subject.detail);
+  if (request.ttl_ms) add_audit_item(cat("ttl_ms ", *request.ttl_ms), subject.detail);
+  if (request.force) add_audit_item("force", subject.detail);
+  return subject;
+}
+
+template <class Request>
+AuditSubject subject_for(const Request& request) {
+  if constexpr (requires { request.bucket; }) {
+    return {.target = request.bucket};
+  } else if constexpr (requires { request.node; }) {
+    return {.target = request.node};
+  } else {
+    return {};
+  }
+}
+
+template <class Request>
+const std::string* key_or_prefix_of(const Request& request) {
+  if constexpr (requires { request.key; }) {
+    return &request.key;
+  } else if constexpr (std::is_same_v<Request, ClientScan>) {
+    return &request.prefix;
+  } else {
+    return nullptr;
+  }
+}
+
+std::string_view audit_action_of(const ClientRequest& request) {
+  if (begins_dump(request)) return "dump";
+  const auto* put = std::get_if<ClientPut>(&request.body);
+  return put != nullptr && put->tombstone && !put->is_update ? "delete" : traits_of(request).name;
+}
+
+}  // namespace
+
+bool begins_dump(const ClientRequest& request) {
+  const auto* scan = std::get_if<ClientScan>(&request.body);
+  return scan != nullptr && scan->values && scan->after.empty();
+}
+
+AuditSubject audit_subject(const ClientRequest& request, bool with_keys) {
+  AuditSubject subject = std::visit([](const auto& body) { return subject_for(body); }, request.body);
+  subject.action = audit_action_of(request);
+  const std::string* key = std::visit([](const auto& body) { return key_or_prefix_of(body); }, request.body);
+  if (with_keys && key != nullptr && !key->empty()) subject.target += "/" + *key;
+  return subject;
+}
+
+}  // namespace ringkv

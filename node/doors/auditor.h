@@ -1,0 +1,63 @@
+// Turns audit events into the lines of the audit log. Each line is one JSON object in ASCII:
+//
+//   {"time", "node", "who", "from", "door", "action", "target", "outcome", "detail"?, "count"?}
+//
+// A host's first refusal is written at once. Its further refusals share one line a second, which shows the
+// latest of them and has their number in `count`.
+//
+// All calls happen on the loop thread.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "base/audit_event.h"
+#include "base/metrics.h"
+#include "base/time.h"
+
+namespace ringkv {
+
+class Auditor {
+ public:
+  using WriteLine = std::function<void(std::string json_line)>;
+
+  // The refusals of any further hosts are counted together.
+  static constexpr size_t kHostsMax = 256;
+  static constexpr size_t kFieldBytesMax = 4096;
+
+  // `write` may be empty.
+  Auditor(const Clock& clock, std::string node, WriteLine write)
+      : clock_(clock), node_(std::move(node)), write_(std::move(write)) {}
+
+  // `detail` has the settings of a change.
+  void record(AuditEvent event, std::string_view detail = {});
+
+  void on_tick(Time now);
+  // Writes the refusals that have only been counted so far.
+  void flush();
+
+  void add_to(Metrics& metrics) const;
+
+ private:
+  struct Repeats {
+    Time next_line_at;
+    uint64_t count = 0;
+    AuditEvent latest = {};
+  };
+
+  void record_refusal(AuditEvent event);
+  void write(const AuditEvent& event, std::string_view detail, uint64_t count) const;
+
+  const Clock& clock_;
+  const std::string node_;
+  const WriteLine write_;
+  std::map<std::string, Repeats> repeats_;  // by host
+  std::map<std::string, uint64_t> refusals_ = {{"client", 0}, {"http", 0}, {"peer", 0}, {"resp", 0}};
+};
+
+}  // namespace ringkv

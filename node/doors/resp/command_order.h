@@ -1,0 +1,47 @@
+// Decides when each command of one connection to the Redis port may start.
+//
+// Commands that share a key run in the order of their arrival, and the others run at once. A command without
+// a key waits for all before it, and no command may enter until it has left.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <deque>
+#include <optional>
+#include <unordered_map>
+#include <vector>
+
+namespace ringkv {
+
+class CommandOrder {
+ public:
+  using Number = uint64_t;
+  // The hashes of keys. Two keys with the same hash only wait for each other needlessly.
+  using Keys = std::vector<size_t>;
+
+  // Once the unfinished commands have this many keys, no more may enter.
+  static constexpr size_t kKeysMax = 128;
+
+  bool has_room() const { return !keyless_ && keys_ < kKeysMax; }
+  // There must be room, and the number must be new.
+  void enter(Number number, Keys keys);
+  // Returns a command that may start now, once for each command.
+  std::optional<Number> take_startable();
+  // The command must have been started.
+  void leave(Number number);
+
+ private:
+  struct Entry {
+    Keys keys;
+    size_t waits_for = 0;
+    std::vector<Number> followers = {};  // once for each key that they wait for
+  };
+
+  std::unordered_map<Number, Entry> entries_;  // the unfinished commands that have keys
+  std::unordered_map<size_t, Number> last_of_key_;
+  size_t keys_ = 0;
+  std::optional<Number> keyless_;
+  std::deque<Number> startable_;
+};
+
+}  // namespace ringkv

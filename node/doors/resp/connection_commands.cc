@@ -1,0 +1,211 @@
+// The commands of the Redis port that read or change the state of their connection.
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "base/listeners.h"
+#include "base/ring_description.h"
+#include "base/text.h"
+#include "node/doors/resp/command_groups.h"
+#include "node/doors/resp/resp_errors.h"
+
+namespace ringkv {
+namespace {
+
+constexpr size_t kClientNameBytesMax = 1024;
+constexpr std::string_view kWrongLogin = "WRONGPASS invalid username-password pair or user is disabled.";
+
+// Returns the error reply, or an empty text. After a failure the connection keeps the login that it had.
+std::string authenticate(RespSession& session, std::string_view user, std::string_view token) {
+  const Gatekeeper& gatekeeper = session.port.node.gatekeeper;
+  Result<Caller> caller = gatekeeper.log_in(session.remote, kRespListener.id, token);
+  if (!caller.ok()) {
+    if (caller.status().code() != StatusCode::kForbidden) return resp_error(caller.status());
+    if (session.remote.identity.encrypted) return std::string(kWrongLogin);
+    return cat("WRONGPASS ", caller.status().message());
+  }
+  if (gatekeeper.mode() == TlsMode::kOff) {
+    return "ERR AUTH <password> called without any password configured for the default user. Are you sure "
+           "your configuration is correct?";
+  }
+  if (caller->anonymous || (user != "default" && user != caller->principal.name)) {
+    gatekeeper.report_refusal(*caller, "login", "", forbidden("the token does not belong to the user name"));
+    return std::string(kWrongLogin);
+  }
+  session.caller = *std::move(caller);
+  return {};
+}
+
+void on_auth(const RespArguments& arguments, RespSession& session, RespWriter& out) {
+  if (arguments.size() > 3) return out.error(resp_error(resp_syntax_error()));
+  const std::string_view user = arguments.size() == 3 ? std::string_view(arguments[1]) : "default";
+  const std::string error = authenticate(session, user, arguments.back());
+  if (!error.empty()) return out.error(error);
+  out.ok();
+}
+
+Status check_client_name(std::string_view name) {
+  if (name.size() > kClientNameBytesMax)
+    return too_large(cat("a client name has at most ", kClientNameBytesMax, " bytes"));
+  if (std::all_of(name.begin(), name.end(), [](char byte) { return byte >= '!' && byte <= '~'; })) return {};
+  return invalid_argument("Client names cannot contain spaces, newlines or special characters.");
+}
+
+// Returns the error reply, or an empty text.
+std::string check_login_for_hello(const RespSession& session) {
+  const Gatekeeper& gatekeeper = session.port.node.gatekeeper;
+  if (session.caller ? gatekeeper.check(*session.caller).ok() : gatekeeper.mode() != TlsMode::kRequired)
+    return {};
+  return "NOAUTH HELLO must be called with the client already authenticated, otherwise the HELLO AUTH <user> "
+         "<pass> option can be used to authenticate the client and select the RESP protocol version at the "
+         "same time";
+}
+
+void write_hello(const RespSession& session, RespWriter& out) {
+  out.set_version(session.version);
+  out.map(7);
+  for (const std::string_view word : {"server", "redis", "version"}) out.bulk(word);
+  out.bulk(kRespRedisVersion);
+  out.bulk("proto");
+  out.integer(static_cast<int64_t>(session.version));
+  out.bulk("id");
+  out.integer(static_cast<int64_t>(session.id));
+  for (const std::string_view word : {"mode", "standalone", "role", "master", "modules"}) out.bulk(word);
+  out.array(0);
+}
+
+void on_hello(const RespArguments& arguments, RespSession& session, RespWriter& out) {
+  const std::optional<int64_t> version =
+      arguments.size() == 1 ? static_cast<int64_t>(session.version) : resp_integer_from(arguments[1]);
+  if (!version) return out.error("ERR Protocol version is not an integer or out of range");
+  if (*version != 2 && *version != 3) return out.error("NOPROTO unsupported protocol version");
+  size_t user_place = 0;
+  const std::string* name = nullptr;
+  for (size_t i = 2; i < arguments.size(); ++i) {
+    const std::string option = lower_case(arguments[i]);
+    if (option == "auth" && i + 2 < arguments.size()) {
+      user_place = i + 1;
+      i += 2;
+    } else if (option == "setname" && i + 1 < arguments.size()) {
+      name = &arguments[++i];
+      if (const Status status = check_client_name(*name); !status.ok()) return out.error(resp_error(status));
+    } else {
+      return out.error(cat("ERR Syntax error in HELLO option '", resp_shown(arguments[i]), "'"));
+    }
+  }
+  const std::string error = user_place == 0
+                                ? check_login_for_hello(session)
+                                : authenticate(session, arguments[user_place], arguments[user_place + 1]);
+  if (!error.empty()) return out.error(error);
+  if (name != nullptr) session.client_name = *name;
+  session.version = static_cast<RespVersion>(*version);
+  write_hello(session, out);
+}
+
+void on_reset(const RespArguments&, RespSession& session, RespWriter& out) {
+  session.caller.reset();
+  session.version = RespVersion::k2;
+  session.bucket.clear();
+  session.client_name.clear();
+  out.simple("RESET");
+}
+
+void on_ping(const RespArguments& arguments, RespSession&, RespWriter& out) {
+  if (arguments.size() > 2) return out.error(resp_error(resp_wrong_arity("ping")));
+  if (arguments.size() == 2) return out.bulk(arguments[1]);
+  out.simple("PONG");
+}
+
+void on_echo(const RespArguments& arguments, RespSession&, RespWriter& out) { out.bulk(arguments[1]); }
+
+void on_client_id(const RespArguments&, RespSession& session, RespWriter& out) {
+  out.integer(static_cast<int64_t>(session.id));
+}
+
+void on_client_setname(const RespArguments& arguments, RespSession& session, RespWriter& out) {
+  if (const Status status = check_client_name(arguments[2]); !status.ok())
+    return out.error(resp_error(status));
+  session.client_name = arguments[2];
+  out.ok();
+}
+
+void on_client_getname(const RespArguments&, RespSession& session, RespWriter& out) {
+  if (session.client_name.empty()) return out.null();
+  out.bulk(session.client_name);
+}
+
+// Only CLIENT LIST would show these attributes, so they aren't kept.
+void on_client_setinfo(const RespArguments& arguments, RespSession&, RespWriter& out) {
+  const std::string attribute = lower_case(arguments[2]);
+  if (attribute != "lib-name" && attribute != "lib-ver")
+    return out.error(cat("ERR Unrecognized option '", resp_shown(arguments[2]), "'"));
+  out.ok();
+}
+
+// The bucket may have been created through another member a moment ago. If this node doesn't know it, a
+// request for it makes the node ask the others.
+class SelectJob final : public RespJob {
+ public:
+  explicit SelectJob(std::string bucket) : bucket_(std::move(bucket)) {}
+
+  Status start(RespRun& run) override {
+    if (!select_if_known(run))
+      run.submit(0, {ClientScan{.bucket = bucket_, .limit = 1}, kRequestTimeoutDefault});
+    return {};
+  }
+
+  Status on_reply(RespRun& run, size_t, const ClientReply& reply) override {
+    if (select_if_known(run)) return {};
+    if (!reply.status.ok() && reply.status.code() != StatusCode::kInvalidArgument) return reply.status;
+    return invalid_argument(
+        cat("there is no bucket ", display_key(bucket_), "; create it with: kvctl bucket create ", bucket_));
+  }
+
+ private:
+  bool select_if_known(RespRun& run) {
+    const RingDescription* ring = run.session().port.node.ring();
+    if (!bucket_.empty() && (ring == nullptr || ring->find_bucket(bucket_) == nullptr)) return false;
+    run.session().bucket = bucket_;
+    run.out().ok();
+    return true;
+  }
+
+  const std::string bucket_;
+};
+
+Result<std::unique_ptr<RespJob>> make_select(RespArguments&& arguments) {
+  if (const std::optional<int64_t> database = resp_integer_from(arguments[1])) {
+    if (*database < 0 || *database >= kRespDatabases) return invalid_argument("DB index is out of range");
+    return {std::make_unique<SelectJob>(resp_bucket_of(*database))};
+  }
+  if (Status status = check_name("bucket", arguments[1]); !status.ok()) return status;
+  return {std::make_unique<SelectJob>(std::move(arguments[1]))};
+}
+
+}  // namespace
+
+RespCommands resp_connection_commands() {
+  constexpr RespKeyPlaces kNone = kRespNoKey;
+  return {
+      {"ping", -1, kNone, kRespNoFlags, on_ping, "Check the connection"},
+      {"echo", 2, kNone, kRespNoFlags, on_echo, "Return the argument"},
+      {"quit", -1, kNone, kRespBeforeLogin, RespControl::kQuit, "Close the connection"},
+      {"reset", 1, kNone, kRespBeforeLogin, on_reset, "Make the connection like a new one"},
+      {"hello", -1, kNone, kRespBeforeLogin, on_hello, "Choose the version of the protocol"},
+      {"auth", -2, kNone, kRespBeforeLogin, on_auth, "Log in with an API token"},
+      {"select", 2, kNone, kRespNoFlags, make_select, "Use a bucket: 0 is the default one, and 3 is db3"},
+      {"client", -2, kNone, kRespHasSubcommands, resp_help, "Commands about this connection"},
+      {"client|id", 2, kNone, kRespNoFlags, on_client_id, "Get the number of the connection"},
+      {"client|setname", 3, kNone, kRespNoFlags, on_client_setname, "Name the connection"},
+      {"client|getname", 2, kNone, kRespNoFlags, on_client_getname, "Get the name of the connection"},
+      {"client|setinfo", 4, kNone, kRespNoFlags, on_client_setinfo, "Accept the name of a client library"},
+      {"client|help", 2, kNone, kRespNoFlags, resp_help, "List the subcommands"},
+  };
+}
+
+}  // namespace ringkv

@@ -1,0 +1,61 @@
+// Runs one command of the Redis port, or several commands of a transaction, with one request for each key.
+//
+// The operations on a key form one update, so they are atomic. If they only read, one get serves them all.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "base/client_message.h"
+#include "base/update_codec.h"
+#include "node/doors/resp/resp_command.h"
+#include "node/doors/resp/resp_run.h"
+#include "ringkv/status.h"
+#include "ringkv/update.h"
+
+namespace ringkv {
+
+class KeyBatch final : public RespJob {
+ public:
+  // The command's action must be RespOnKeys or RespLocal. A local one runs after all requests have ended.
+  void add(RespCall call) { commands_.push_back({.call = std::move(call)}); }
+
+  Status start(RespRun& run) override;
+  Status on_reply(RespRun& run, size_t tag, const ClientReply& reply) override;
+
+ private:
+  struct Key {
+    std::string_view name;  // among the arguments of a command
+    std::vector<Operation> operations = {};
+    bool writes = false;
+    bool needs_value = false;
+    UpdateOutcome outcome = {};
+  };
+  struct Place {
+    size_t key = 0;
+    size_t operation = 0;
+  };
+  struct Command {
+    RespCall call;
+    Status mistake = {};  // in its arguments
+    std::vector<Place> places = {};
+  };
+
+  Status plan(Command& command, const RespOnKeys& action);
+  size_t find_or_add_key(std::string_view name);
+  Status advance(RespRun& run);
+  void submit(RespRun& run, size_t tag);
+  void reply(const Command& command, RespRun& run) const;
+
+  std::vector<Command> commands_;
+  std::vector<Key> keys_;
+  std::map<std::string_view, size_t> key_numbers_;  // of all keys but the first
+  size_t submitted_ = 0;
+  int64_t arrived_at_ms_ = 0;
+};
+
+}  // namespace ringkv

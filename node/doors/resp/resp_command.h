@@ -1,0 +1,105 @@
+// A row of the Redis port's table of commands. Each group of commands defines its rows in a file of its own.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <memory>
+#include <span>
+#include <string_view>
+#include <variant>
+#include <vector>
+
+#include "node/doors/resp/resp_run.h"
+#include "node/doors/resp/resp_session.h"
+#include "ringkv/status.h"
+#include "ringkv/update.h"
+#include "wire/resp/resp_parser.h"
+#include "wire/resp/resp_writer.h"
+
+namespace ringkv {
+
+// A command at one of its keys. Arguments other than keys may be moved away if the reply doesn't need them.
+struct RespQuestion {
+  RespArguments& arguments;
+  size_t key_place = 1;
+  int64_t arrived_at_ms = 0;
+};
+
+// The results of a command's operations. None of them has a fault.
+struct RespAnswer {
+  const RespArguments& arguments;
+  std::span<const OperationResult* const> results;  // one for each key
+  int64_t arrived_at_ms = 0;                        // as in its question
+  uint64_t now_ms = 0;                              // the cluster's time
+
+  // These two are about the first key.
+  int64_t number() const { return results[0]->number; }
+  const Value* value() const { return results[0]->value ? &*results[0]->value : nullptr; }
+};
+
+// The command is one operation on each of its keys.
+struct RespOnKeys {
+  // What a command that only reads needs of its key. For a named type, any other is WRONGTYPE.
+  enum class Reads : uint8_t { kAnyValue, kExistence, kString, kHash, kSet };
+
+  Result<Operation> (*operation)(const RespQuestion&) = nullptr;
+  void (*reply)(const RespAnswer&, RespWriter&) = nullptr;
+  Reads reads = Reads::kAnyValue;
+};
+// The command is answered without a request to the node.
+using RespLocal = void (*)(const RespArguments&, RespSession&, RespWriter&);
+// The command makes requests of its own. An error in its arguments becomes its reply.
+using RespMakeJob = Result<std::unique_ptr<RespJob>> (*)(RespArguments&&);
+// RespDispatcher handles the command itself.
+enum class RespControl : uint8_t { kMulti, kExec, kDiscard, kQuit };
+struct RespRefusal {
+  std::string_view reason;
+};
+
+// Which arguments are keys, as COMMAND reports it. A `last` of -1 is the last argument.
+struct RespKeyPlaces {
+  int first = 0;
+  int last = 0;
+  int step = 0;
+};
+inline constexpr RespKeyPlaces kRespNoKey{};
+inline constexpr RespKeyPlaces kRespOneKey{1, 1, 1};
+inline constexpr RespKeyPlaces kRespAllKeys{1, -1, 1};
+
+enum RespFlag : uint8_t {
+  kRespNoFlags = 0,
+  kRespReads = 1,
+  kRespWrites = 2,
+  kRespBeforeLogin = 4,  // It needs no login, and is never queued in a transaction.
+  kRespHasSubcommands = 8,
+  kRespNeedsCrossKey = 16,
+};
+
+struct RespCommand {
+  std::string_view name;  // in lower case; "client|id" for a subcommand
+  int arity = 0;          // It counts the name. A negative one is a minimum.
+  RespKeyPlaces keys;
+  unsigned flags = kRespNoFlags;
+  std::variant<RespOnKeys, RespLocal, RespMakeJob, RespControl, RespRefusal> action;
+  std::string_view summary = {};
+  std::string_view group = {};  // The table fills it in.
+};
+using RespCommands = std::vector<RespCommand>;
+
+// A command with the right number of arguments.
+struct RespCall {
+  const RespCommand* command = nullptr;
+  RespArguments arguments;
+
+  // Calls `visit` with the place of each key among the arguments.
+  template <class Visit>
+  void for_each_key(Visit visit) const {
+    const RespKeyPlaces& keys = command->keys;
+    if (keys.first == 0) return;
+    const size_t last = keys.last < 0 ? arguments.size() - 1 : static_cast<size_t>(keys.last);
+    for (auto place = static_cast<size_t>(keys.first); place <= last; place += static_cast<size_t>(keys.step))
+      visit(place);
+  }
+};
+
+}  // namespace ringkv

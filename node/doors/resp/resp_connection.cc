@@ -1,0 +1,259 @@
+#include "node/doors/resp/resp_connection.h"
+
+#include <algorithm>
+#include <string>
+#include <utility>
+
+#include "base/listeners.h"
+#include "base/text.h"
+#include "node/doors/resp/resp_errors.h"
+
+namespace ringkv {
+namespace {
+
+// After so many pipelined commands, other connections get their turn. The transport offers the remaining
+// bytes again when some replies have left.
+constexpr int kRespCommandsPerTurnMax = 1024;
+// A connection takes no more commands while its unanswered ones are this many, or take this much memory.
+constexpr size_t kRespRunsMax = 1024;
+constexpr size_t kRespRunsBytesMax = size_t{8} << 20;
+// The transport gives a closed connection only a few seconds, which more output than this may exceed.
+constexpr size_t kRespClosingBytesMax = size_t{64} << 10;
+// A transaction up to this size may stay open for any time.
+constexpr size_t kRespIdleTransactionBytesMax = size_t{1} << 20;
+
+}  // namespace
+
+RespConnection::RespConnection(RespPort& port, ConnectionId id, const Remote& remote,
+                               std::function<void()> on_ended)
+    : on_ended_(std::move(on_ended)),
+      session_{port, id, remote},
+      shared_{session_, RespMemory(port.node.budget)},
+      log_in_by_(port.node.clock.now() + kLoginWithin),
+      window_began_at_(port.node.clock.now()) {}
+
+bool RespConnection::must_log_in() const {
+  return !session_.caller && node().gatekeeper.mode() == TlsMode::kRequired;
+}
+
+bool RespConnection::has_room() const {
+  const size_t unsent_max = must_log_in() ? DoorBudget::kSmallBytesMax : kUnsentBytesMax;
+  return order_.has_room() && runs_.size() < kRespRunsMax &&
+         shared_.memory.bytes() - input_bytes_ < kRespRunsBytesMax &&
+         node().transport.unsent_bytes(session_.id) <= unsent_max;
+}
+
+// The transport moves the rest of its input whenever some is used. Doing that for each part of a long
+// pipeline would take quadratic time, so used bytes are reported once they are a fair share of the input.
+size_t RespConnection::on_bytes(std::string_view available) {
+  const size_t used = serve(available.substr(served_bytes_));
+  progress_bytes_ += used;
+  served_bytes_ += used;
+  waiting_bytes_ = available.size() - served_bytes_;
+  count_input();
+  if (state_ != State::kOpen) {
+    served_bytes_ = waiting_bytes_ = 0;
+    return available.size();
+  }
+  return served_bytes_ < waiting_bytes_ / 16 ? 0 : std::exchange(served_bytes_, 0);
+}
+
+size_t RespConnection::serve(std::string_view available) {
+  size_t used = 0;
+  for (int commands = 0; commands < kRespCommandsPerTurnMax; ++commands) {
+    if (state_ != State::kOpen || used == available.size() || !has_room()) break;
+    const Result<size_t> taken = parser_.read(available.substr(used), !must_log_in());
+    if (!taken.ok()) {
+      refuse_and_close(taken.status());
+      break;
+    }
+    used += *taken;
+    if (parser_.has_command()) accept(dispatcher_.dispatch(parser_.take()));
+  }
+  return used;
+}
+
+void RespConnection::accept(RespTask task) {
+  if (task.then == RespTask::Then::kIsBrowser) {
+    node().log.warning("node", cat("client ", session_.remote.address,
+                                   " was disconnected: it sent an HTTP request to the Redis port"));
+    return end();
+  }
+  // The command's bytes now count for its run.
+  shared_.memory.set(input_bytes_, input_bytes_ - std::min(input_bytes_, task.argument_bytes));
+  const uint64_t number = first_run_ + runs_.size();
+  if (task.may_write) writes_end_ = number + 1;
+  if (task.job != nullptr) order_.enter(number, std::move(task.keys));
+  runs_.emplace_back(shared_, number, std::move(task.job), std::move(task.reply), task.argument_bytes);
+  if (task.then == RespTask::Then::kLoggedOut) log_out(node().clock.now());
+  if (task.then == RespTask::Then::kClose) stop_reading();
+  advance();
+}
+
+// The budget of the ports is kept for clients with a token, if the cluster requires one.
+void RespConnection::count_input() {
+  if (state_ != State::kOpen) return;
+  const size_t bytes = waiting_bytes_ + parser_.held_bytes() + dispatcher_.held_bytes();
+  if (must_log_in() && bytes > DoorBudget::kSmallBytesMax)
+    return refuse_and_close(invalid_argument("too many commands before AUTH"));
+  if (shared_.memory.set(input_bytes_, bytes)) return;
+  refuse_and_close(overloaded(cat(human_bytes(node().budget.upload_bytes()),
+                                  " of commands are buffered, so this one and all after it were dropped")));
+}
+
+void RespConnection::refuse_and_close(const Status& why) {
+  RespTask task{.then = RespTask::Then::kClose};
+  RespWriter(task.reply, session_.version).error(resp_error(why));
+  accept(std::move(task));
+}
+
+void RespConnection::stop_reading() {
+  if (state_ == State::kOpen) state_ = State::kClosing;
+  parser_ = {};
+  shared_.memory.set(input_bytes_, dispatcher_.held_bytes());
+}
+
+RespRun* RespConnection::find_run(uint64_t number) {
+  return number < first_run_ || number - first_run_ >= runs_.size() ? nullptr : &runs_[number - first_run_];
+}
+
+void RespConnection::on_reply(uint64_t request, const ClientReply& reply) {
+  const uint64_t number = RespRun::number_of_run(request);
+  RespRun* run = find_run(number);
+  if (run == nullptr || run->is_done()) return;  // It was given up.
+  run->on_reply(request, reply);
+  if (run->is_done()) order_.leave(number);
+  advance();
+}
+
+// The node may answer from within submit_numbered(). This loop then goes on, so that nothing recurses.
+void RespConnection::advance() {
+  if (std::exchange(is_advancing_, true)) return;
+  while (state_ != State::kEnded) {
+    if (!shared_.outbox.empty()) {
+      RespRequest next = std::move(shared_.outbox.front());
+      shared_.outbox.pop_front();
+      node().service.submit_numbered(
+          *session_.caller, std::move(next.request),
+          {.connection = session_.id, .request = next.number, .door = kRespListener.id});
+    } else if (const std::optional<uint64_t> number = order_.take_startable()) {
+      RespRun& run = *find_run(*number);
+      run.start();
+      if (run.is_done()) order_.leave(*number);
+    } else {
+      break;
+    }
+  }
+  is_advancing_ = false;
+  write_replies();
+}
+
+void RespConnection::write_replies() {
+  while (!runs_.empty() && runs_.front().is_done()) {
+    if (is_connected()) write_reply(runs_.front());
+    runs_.pop_front();
+    ++first_run_;
+  }
+  if (state_ == State::kHungUp && first_run_ >= writes_end_) return end();
+  if (state_ == State::kClosing && runs_.empty() &&
+      node().transport.unsent_bytes(session_.id) <= kRespClosingBytesMax)
+    end();
+}
+
+// The reply to a write is never replaced, because it tells the outcome.
+void RespConnection::write_reply(RespRun& run) {
+  DoorBudget& budget = node().budget;
+  if (const size_t bytes = run.reply().size();
+      bytes > DoorBudget::kSmallBytesMax && !run.may_have_written()) {
+    const size_t unsent = node().transport.unsent_bytes(session_.id);
+    if (unsent + bytes > DoorBudget::kUnreadBytesMax - kUnsentBytesMax ||
+        !budget.has_room_for_answer(bytes)) {
+      run.fail(overloaded(cat(human_bytes(budget.unsent_bytes()),
+                              " of replies are waiting for clients to read them: try again")));
+    }
+  }
+  node().transport.output(session_.id).append(run.reply());
+  unsent_bytes_ += run.reply().size();
+  budget.on_answered(session_.id);
+}
+
+void RespConnection::check_login(Time now) {
+  if (!is_connected()) return;
+  if (must_log_in() && now >= log_in_by_) return end();
+  if (!session_.caller) return;
+  log_in_by_ = now + kLoginWithin;  // RESET logs out
+  if (!logged_out_at_ && node().gatekeeper.check(*session_.caller).ok()) return;
+  log_out(now);
+  if (runs_.empty() || now >= *logged_out_at_ + kLoginGrace) end();
+}
+
+// The commands that are under way get a short time to be answered.
+void RespConnection::log_out(Time now) {
+  if (logged_out_at_) return;
+  logged_out_at_ = now;
+  const Gatekeeper& gatekeeper = node().gatekeeper;
+  gatekeeper.report_refusal(*session_.caller, "disconnect", "", gatekeeper.check(*session_.caller));
+  stop_reading();
+}
+
+void RespConnection::check_time(Time now, bool node_was_stalled) {
+  for (size_t i = 0; i < runs_.size() && !node_was_stalled; ++i) {
+    if (runs_[i].is_done()) continue;
+    runs_[i].give_up_if_overdue(now);
+    if (runs_[i].is_done()) order_.leave(first_run_ + i);
+  }
+  advance();
+  if (is_connected()) check_progress(now, node_was_stalled);
+}
+
+void RespConnection::check_progress(Time now, bool node_was_stalled) {
+  const size_t unsent = node().transport.unsent_bytes(session_.id);
+  progress_bytes_ += unsent_bytes_ - std::min(unsent_bytes_, unsent);
+  unsent_bytes_ = unsent;
+  const bool must_read = state_ == State::kClosing || unsent >= kUnsentBytesMax / 2;
+  const bool holds_memory = state_ == State::kClosing ||
+                            waiting_bytes_ + parser_.held_bytes() > DoorBudget::kSmallBytesMax ||
+                            dispatcher_.held_bytes() > kRespIdleTransactionBytesMax;
+  if (node_was_stalled || !runs_.empty() || !holds_memory || progress_bytes_ >= kProgressBytesMin) {
+    window_began_at_ = now;
+    progress_bytes_ = 0;
+    return;
+  }
+  if (now < window_began_at_ + (must_read ? kReadingWindow : kSendingWindow)) return;
+  if (must_read) return end_slow_reader();
+  const std::string why =
+      cat("a large command or transaction arrived too slowly: ", human_bytes(progress_bytes_), " in ",
+          kSendingWindow.count(), " s");
+  node().log.warning("node", cat("Redis client ", session_.remote.address, " was disconnected: ", why));
+  refuse_and_close(unavailable(why));
+}
+
+void RespConnection::end_slow_reader() {
+  node().log.warning("node", cat("Redis client ", session_.remote.address,
+                                 " doesn't read its answers and was disconnected with ",
+                                 human_bytes(node().transport.unsent_bytes(session_.id)), " unsent"));
+  end();
+}
+
+void RespConnection::on_hung_up() {
+  disconnect(State::kHungUp);
+  stop_reading();
+  advance();
+}
+
+void RespConnection::end() {
+  if (state_ == State::kEnded) return;
+  if (is_connected()) node().transport.close(session_.id);
+  disconnect(State::kEnded);
+  on_ended_();
+}
+
+void RespConnection::disconnect(State next) {
+  if (is_connected()) {
+    node().budget.remove(session_.id);
+    --session_.port.connections;
+  }
+  state_ = next;
+}
+
+}  // namespace ringkv

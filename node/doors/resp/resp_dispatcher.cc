@@ -1,0 +1,134 @@
+#include "node/doors/resp/resp_dispatcher.h"
+
+#include <cstdlib>
+#include <functional>
+#include <utility>
+#include <variant>
+
+#include "base/listeners.h"
+#include "base/text.h"
+#include "node/doors/resp/command_table.h"
+#include "node/doors/resp/resp_errors.h"
+
+namespace ringkv {
+namespace {
+
+bool has_arity_of(const RespCommand& command, const RespArguments& arguments) {
+  const auto count = static_cast<size_t>(std::abs(command.arity));
+  return command.arity < 0 ? arguments.size() >= count : arguments.size() == count;
+}
+
+// A web page can make a browser send an HTTP request whose body holds commands.
+bool is_from_browser(std::string_view name) {
+  const std::string word = lower_case(resp_shown(name));
+  return word == "post" || word == "host:";
+}
+
+RespTask task_of(RespCall call) {
+  RespTask task{.argument_bytes = resp_memory_of(call.arguments),
+                .may_write = (call.command->flags & kRespWrites) != 0};
+  call.for_each_key(
+      [&](size_t place) { task.keys.push_back(std::hash<std::string>()(call.arguments[place])); });
+  task.job = resp_job_of(std::move(call));
+  return task;
+}
+
+}  // namespace
+
+RespTask RespDispatcher::dispatch(RespArguments arguments) {
+  const Result<const RespCommand*> found = resp_command_of(arguments);
+  if (!found.ok()) {
+    if (is_from_browser(arguments[0])) return {.then = RespTask::Then::kIsBrowser};
+    return refuse(nullptr, resp_error(found.status()));
+  }
+  const RespCommand& command = **found;
+  if (!has_arity_of(command, arguments)) return refuse(&command, resp_error(resp_wrong_arity(command.name)));
+  if ((command.flags & kRespBeforeLogin) == 0) {
+    if (std::optional<RespTask> refusal = refuse_without_login(command)) return *std::move(refusal);
+  }
+  if (const auto* refusal = std::get_if<RespRefusal>(&command.action))
+    return refuse(&command, resp_error(resp_unsupported(command.name, refusal->reason)));
+  if ((command.flags & kRespNeedsCrossKey) != 0 && !session_.port.node.cross_key) {
+    return refuse(&command, resp_error(resp_unsupported(command.name,
+                                                        "it can't be atomic; a node with --resp-cross-key "
+                                                        "carries it out key by key")));
+  }
+  if (const auto* action = std::get_if<RespControl>(&command.action)) return control(*action);
+  if (transaction_ && command.name == "reset") transaction_.reset();
+  RespCall call{&command, std::move(arguments)};
+  return transaction_ ? queue(std::move(call)) : task_of(std::move(call));
+}
+
+// A connection that sends no AUTH logs in without a token at its first command, if the cluster allows that.
+std::optional<RespTask> RespDispatcher::refuse_without_login(const RespCommand& command) {
+  const Gatekeeper& gatekeeper = session_.port.node.gatekeeper;
+  if (session_.caller) {
+    const Status login = gatekeeper.check(*session_.caller);
+    if (login.ok()) return std::nullopt;
+    RespTask task = error_task(cat("NOAUTH the login has ended: ", login.message()));
+    task.then = RespTask::Then::kLoggedOut;
+    return task;
+  }
+  Result<Caller> caller = gatekeeper.log_in(session_.remote, kRespListener.id, "");
+  if (caller.ok()) {
+    session_.caller = *std::move(caller);
+    return std::nullopt;
+  }
+  if (caller.status().code() != StatusCode::kForbidden) return refuse(&command, resp_error(caller.status()));
+  if (session_.remote.identity.encrypted) return refuse(&command, "NOAUTH Authentication required.");
+  return refuse(&command, cat("NOAUTH ", caller.status().message()));
+}
+
+RespTask RespDispatcher::control(RespControl control) {
+  switch (control) {
+    case RespControl::kMulti:
+      if (transaction_) return error_task("ERR MULTI calls can not be nested");
+      transaction_.emplace(session_.port.node.cross_key);
+      break;
+    case RespControl::kDiscard:
+      if (!transaction_) return error_task("ERR DISCARD without MULTI");
+      transaction_.reset();
+      break;
+    case RespControl::kExec: {
+      if (!transaction_) return error_task("ERR EXEC without MULTI");
+      RespTask task =
+          transaction_->is_aborted()
+              ? error_task("EXECABORT Transaction discarded because of previous errors.")
+              : RespTask{.job = transaction_->take_job(), .argument_bytes = held_bytes(), .may_write = true};
+      transaction_.reset();
+      return task;
+    }
+    case RespControl::kQuit:
+      return {.reply = "+OK\r\n", .then = RespTask::Then::kClose};
+  }
+  return {.reply = "+OK\r\n"};
+}
+
+RespTask RespDispatcher::queue(RespCall call) {
+  const RespCommand* command = call.command;
+  if ((command->flags & kRespBeforeLogin) != 0)
+    return refuse(command, "ERR Command not allowed inside a transaction");
+  const Status status = transaction_->queue(std::move(call));
+  if (!status.ok()) return refuse(command, resp_error(status));
+  return {.reply = "+QUEUED\r\n"};
+}
+
+// A refused command aborts the open transaction. A refused EXEC also ends it.
+RespTask RespDispatcher::refuse(const RespCommand* command, std::string_view error) {
+  if (command == nullptr || command->name != "exec") {
+    if (transaction_) transaction_->abort();
+    return error_task(error);
+  }
+  transaction_.reset();
+  constexpr std::string_view kGeneralCode = "ERR ";
+  if (error.starts_with(kGeneralCode)) error.remove_prefix(kGeneralCode.size());
+  return error_task(cat("EXECABORT Transaction discarded because of: ", error));
+}
+
+RespTask RespDispatcher::error_task(std::string_view error) const {
+  RespTask task;
+  RespWriter(task.reply, session_.version).error(error);
+  return task;
+}
+
+}  // namespace ringkv

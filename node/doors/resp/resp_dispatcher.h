@@ -1,0 +1,53 @@
+// Decides what becomes of each command that arrives on a connection to the Redis port. It checks the name,
+// the number of arguments and the login, and keeps the open transaction.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "node/doors/resp/command_order.h"
+#include "node/doors/resp/resp_command.h"
+#include "node/doors/resp/resp_run.h"
+#include "node/doors/resp/resp_session.h"
+#include "node/doors/resp/resp_transaction.h"
+#include "wire/resp/resp_parser.h"
+
+namespace ringkv {
+
+struct RespTask {
+  enum class Then : uint8_t { kGoOn, kClose, kLoggedOut, kIsBrowser };
+
+  std::unique_ptr<RespJob> job = {};  // nullptr: `reply` is all there is to do
+  CommandOrder::Keys keys = {};
+  size_t argument_bytes = 0;
+  bool may_write = false;
+  std::string reply = {};
+  Then then = Then::kGoOn;
+};
+
+class RespDispatcher {
+ public:
+  explicit RespDispatcher(RespSession& session) : session_(session) {}
+
+  // Every earlier command without a key must have ended, because such a command may change the session.
+  RespTask dispatch(RespArguments arguments);
+
+  // The memory that the open transaction takes.
+  size_t held_bytes() const { return transaction_ ? transaction_->held_bytes() : 0; }
+
+ private:
+  std::optional<RespTask> refuse_without_login(const RespCommand& command);
+  RespTask control(RespControl control);
+  RespTask queue(RespCall call);
+  RespTask refuse(const RespCommand* command, std::string_view error);
+  RespTask error_task(std::string_view error) const;
+
+  RespSession& session_;
+  std::optional<RespTransaction> transaction_;
+};
+
+}  // namespace ringkv

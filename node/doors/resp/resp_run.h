@@ -1,0 +1,108 @@
+// One command of the Redis port, from its arrival until its reply is sent.
+//
+// A RespJob knows what the command must ask of the node. Its RespRun counts those requests, and turns a
+// failure into one error reply that says whether anything may have been written.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <deque>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/client_message.h"
+#include "base/time.h"
+#include "node/doors/resp/resp_memory.h"
+#include "node/doors/resp/resp_session.h"
+#include "ringkv/status.h"
+#include "ringkv/update.h"
+#include "wire/resp/resp_writer.h"
+
+namespace ringkv {
+
+inline constexpr size_t kRespReplyBytesMax = size_t{64} << 20;
+// A command with many keys has at most this many requests in flight.
+inline constexpr size_t kRespRequestsAtOnceMax = 128;
+
+class RespRun;
+
+// A job has ended when a call leaves no request unanswered. It must have written its reply by then. If a call
+// returns an error, that replaces the reply, and the job is not called again.
+class RespJob {
+ public:
+  virtual ~RespJob() = default;
+
+  virtual Status start(RespRun& run) = 0;
+  virtual Status on_reply(RespRun& run, size_t tag, const ClientReply& reply) = 0;
+};
+
+// A request that the connection has yet to submit.
+struct RespRequest {
+  uint64_t number = 0;
+  ClientRequest request;
+};
+
+class RespRun {
+ public:
+  // What the runs of a connection share.
+  struct Shared {
+    RespSession& session;
+    RespMemory memory;
+    std::deque<RespRequest> outbox = {};
+  };
+
+  // Without a job, the run is done, and `reply` is its encoded reply.
+  RespRun(Shared& shared, uint64_t number, std::unique_ptr<RespJob> job, std::string reply,
+          size_t argument_bytes);
+  RespRun(const RespRun&) = delete;
+  RespRun& operator=(const RespRun&) = delete;
+  ~RespRun() { shared_.memory.set(held_bytes_, 0); }
+
+  // ---- For the connection
+  // Returns the number of the run that has made a request.
+  static uint64_t number_of_run(uint64_t request) { return request >> kRunShift; }
+  void start();
+  void on_reply(uint64_t request, const ClientReply& reply);
+  // Ends the run if the node has failed to answer a request by its deadline.
+  void give_up_if_overdue(Time now);
+  bool is_done() const { return job_ == nullptr; }
+  bool may_have_written() const { return may_have_written_; }
+  std::string_view reply() const { return reply_; }
+  // Replaces the reply.
+  void fail(const Status& why);
+
+  // ---- For the job. A tag is less than 2^20, and comes back with the reply to its request.
+  RespSession& session() const { return shared_.session; }
+  RespWriter out() { return {reply_, shared_.session.version}; }
+  void submit(size_t tag, ClientRequest request);
+  // The reply has the outcome of one Operation::read().
+  void read(size_t tag, std::string_view key);
+  void update(size_t tag, std::string_view bucket, std::string_view key,
+              const std::vector<Operation>& operations, bool keep_going);
+  size_t unanswered() const { return unanswered_; }
+  // Counts bytes that the job keeps for its reply, and fails if they are too many.
+  Status hold(size_t bytes);
+  Status check_reply_bytes() const;
+
+ private:
+  // The number of a request consists of the run's number, the tag, and one bit that marks a write.
+  static constexpr int kRunShift = 21;
+
+  void end_if_answered();
+
+  Shared& shared_;
+  const uint64_t number_;
+  std::unique_ptr<RespJob> job_;
+  std::string reply_;
+  Status failure_;
+  size_t unanswered_ = 0;
+  size_t unanswered_writes_ = 0;
+  Time deadline_;  // the latest of its requests
+  bool may_have_written_ = false;
+  size_t result_bytes_ = 0;
+  size_t held_bytes_ = 0;  // as counted in the connection's memory
+};
+
+}  // namespace ringkv

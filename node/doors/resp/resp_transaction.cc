@@ -1,0 +1,129 @@
+#include "node/doors/resp/resp_transaction.h"
+
+#include <utility>
+#include <variant>
+
+#include "base/text.h"
+#include "node/doors/resp/command_groups.h"
+#include "node/doors/resp/key_batch.h"
+#include "node/doors/resp/resp_errors.h"
+
+namespace ringkv {
+namespace {
+
+bool has_own_job(const RespCall& call) { return std::holds_alternative<RespMakeJob>(call.command->action); }
+
+class MistakeJob final : public RespJob {
+ public:
+  explicit MistakeJob(Status mistake) : mistake_(std::move(mistake)) {}
+
+  Status start(RespRun& run) override {
+    run.out().error(resp_error(mistake_));
+    return {};
+  }
+  Status on_reply(RespRun&, size_t, const ClientReply&) override { return {}; }
+
+ private:
+  const Status mistake_;
+};
+
+// All commands form one KeyBatch, unless some have a job of their own. Those run between the batches.
+class ExecJob final : public RespJob {
+ public:
+  explicit ExecJob(std::vector<RespCall> calls) : calls_(std::move(calls)) {}
+
+  Status start(RespRun& run) override {
+    run.out().array(calls_.size());
+    return advance(run);
+  }
+
+  Status on_reply(RespRun& run, size_t tag, const ClientReply& reply) override {
+    if (Status status = part_->on_reply(run, tag, reply); !status.ok()) return status;
+    return advance(run);
+  }
+
+ private:
+  Status advance(RespRun& run) {
+    while (run.unanswered() == 0 && next_ < calls_.size()) {
+      if (Status status = run.check_reply_bytes(); !status.ok()) return status;
+      part_ = take_part();
+      if (Status status = part_->start(run); !status.ok()) return status;
+    }
+    return {};
+  }
+
+  std::unique_ptr<RespJob> take_part() {
+    if (has_own_job(calls_[next_])) return resp_job_of(std::move(calls_[next_++]));
+    auto batch = std::make_unique<KeyBatch>();
+    while (next_ < calls_.size() && !has_own_job(calls_[next_])) batch->add(std::move(calls_[next_++]));
+    return batch;
+  }
+
+  std::vector<RespCall> calls_;
+  size_t next_ = 0;
+  std::unique_ptr<RespJob> part_;
+};
+
+}  // namespace
+
+Status RespTransaction::queue(RespCall call) {
+  if (Status status = check_keys(call); !status.ok()) return status;
+  if (is_aborted_) return {};
+  arguments_ += call.arguments.size();
+  for (const std::string& argument : call.arguments) argument_bytes_ += argument.size();
+  if (arguments_ > kRespArgumentsMax || argument_bytes_ > kRespCommandBytesMax) {
+    return too_large(cat("a transaction has at most ", kRespArgumentsMax, " arguments and ",
+                         human_bytes(kRespCommandBytesMax)));
+  }
+  held_bytes_ += resp_memory_of(call.arguments);
+  calls_.push_back(std::move(call));
+  return {};
+}
+
+Status RespTransaction::check_keys(const RespCall& call) {
+  if (cross_key_) return {};
+  bool is_on_one_key = !has_own_job(call);
+  call.for_each_key([&](size_t place) {
+    if (!key_) key_ = call.arguments[place];
+    is_on_one_key = is_on_one_key && *key_ == call.arguments[place];
+  });
+  if (is_on_one_key) return {};
+  return resp_unsupported(call.command->name,
+                          "a transaction is atomic only on one key; a node with --resp-cross-key carries out "
+                          "others key by key, and not atomically");
+}
+
+void RespTransaction::abort() {
+  is_aborted_ = true;
+  calls_ = std::vector<RespCall>();
+  held_bytes_ = key_ ? key_->size() : 0;
+}
+
+std::unique_ptr<RespJob> RespTransaction::take_job() { return std::make_unique<ExecJob>(std::move(calls_)); }
+
+std::unique_ptr<RespJob> resp_job_of(RespCall call) {
+  if (const auto* make = std::get_if<RespMakeJob>(&call.command->action)) {
+    Result<std::unique_ptr<RespJob>> job = (*make)(std::move(call.arguments));
+    if (!job.ok()) return std::make_unique<MistakeJob>(job.status());
+    return *std::move(job);
+  }
+  auto batch = std::make_unique<KeyBatch>();
+  batch->add(std::move(call));
+  return batch;
+}
+
+size_t resp_memory_of(const RespArguments& arguments) {
+  size_t bytes = 0;
+  for (const std::string& argument : arguments) bytes += sizeof(std::string) + argument.size();
+  return bytes;
+}
+
+RespCommands resp_transaction_commands() {
+  return {
+      {"multi", 1, kRespNoKey, kRespNoFlags, RespControl::kMulti, "Begin a transaction on one key"},
+      {"exec", 1, kRespNoKey, kRespNoFlags, RespControl::kExec, "Run the commands of the transaction"},
+      {"discard", 1, kRespNoKey, kRespNoFlags, RespControl::kDiscard, "Drop the commands of the transaction"},
+  };
+}
+
+}  // namespace ringkv

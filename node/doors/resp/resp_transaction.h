@@ -1,0 +1,47 @@
+// The commands that a connection has queued since MULTI, and the job that runs them.
+#pragma once
+
+#include <cstddef>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "node/doors/resp/resp_command.h"
+#include "node/doors/resp/resp_run.h"
+#include "ringkv/status.h"
+
+namespace ringkv {
+
+class RespTransaction {
+ public:
+  explicit RespTransaction(bool cross_key) : cross_key_(cross_key) {}
+
+  // If this fails, the caller must abort the transaction.
+  Status queue(RespCall call);
+  // EXEC will then fail. Later commands are still checked, but not kept.
+  void abort();
+  bool is_aborted() const { return is_aborted_; }
+  size_t held_bytes() const { return held_bytes_; }
+
+  std::unique_ptr<RespJob> take_job();
+
+ private:
+  Status check_keys(const RespCall& call);
+
+  const bool cross_key_;
+  std::vector<RespCall> calls_;
+  std::optional<std::string> key_;
+  size_t arguments_ = 0;
+  size_t argument_bytes_ = 0;
+  size_t held_bytes_ = 0;
+  bool is_aborted_ = false;
+};
+
+// Returns the job of a command that runs by itself.
+std::unique_ptr<RespJob> resp_job_of(RespCall call);
+
+// The memory that the arguments take.
+size_t resp_memory_of(const RespArguments& arguments);
+
+}  // namespace ringkv

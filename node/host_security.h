@@ -1,0 +1,67 @@
+// What a real node keeps on its machine for the sake of security: the keyring, the audit log, and the file
+// that tells `kvctl --data` where the node is. A Db owns one beside its Node.
+//
+// Once the loop runs, all calls but close() happen on it.
+#pragma once
+
+#include <filesystem>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "base/audit_event.h"
+#include "base/log.h"
+#include "base/metrics.h"
+#include "base/time.h"
+#include "node/node.h"
+#include "ringkv/options.h"
+#include "ringkv/status.h"
+#include "runtime/asio_runtime.h"
+#include "runtime/audit_file.h"
+#include "runtime/tls_keyring.h"
+#include "storage/engine/data_directory.h"
+
+namespace ringkv {
+
+class HostSecurity {
+ public:
+  HostSecurity(const Options& options, AsioRuntime& runtime, Log& log);
+
+  // Opens the keyring if the options ask for TLS or a member's directory remembers it, and gives its streams
+  // to the runtime. The options must have passed the checks of node/security_options.h.
+  Status open(const Options& options, const Identity& identity);
+  // After open(): fills in the settings about keys and the audit log.
+  void add_to(Node::Settings& settings, const Options& options);
+
+  // The runtime has bound its ports.
+  void on_listening();
+  // The node serves for the first time.
+  void on_started(const Node& node);
+  void on_tick(Time now, Node& node);
+
+  // See Db::reload_tls.
+  Status reload();
+  void add_to(Metrics& metrics) const;
+  // Writes the rest of the audit log.
+  void close() { audit_file_.close(); }
+
+ private:
+  Result<std::unique_ptr<TlsKeyring>> open_keyring(const Options& options, const std::string& node_name);
+  Status write_local_file();
+
+  AsioRuntime& runtime_;
+  Log& log_;
+  const std::filesystem::path directory_;
+  AuditFile audit_file_;
+  std::unique_ptr<TlsKeyring> keyring_;  // nullptr: the node has no key
+  // The keyring's events wait until the node serves, because only the ring says whether they are logged.
+  std::vector<AuditEvent> certificate_events_;
+  std::optional<Time> write_local_file_at_;  // after a failure
+  bool has_unused_key_ = false;              // from a first start that failed
+};
+
+// The host names of the options that requests to the HTTP port may use. They include the IP addresses.
+std::vector<std::string> http_hosts_of(const Options& options);
+
+}  // namespace ringkv

@@ -1,0 +1,117 @@
+#include "node/peer/peer_guard.h"
+
+#include <algorithm>
+#include <string_view>
+#include <tuple>
+
+#include "base/member_proof.h"
+#include "base/plants.h"
+#include "base/text.h"
+#include "gossip/peer_book.h"
+
+namespace ringkv {
+namespace {
+
+// Other nodes recognize a refusal by this beginning, so it must not change.
+constexpr std::string_view kClusterUsesTls = "the cluster uses TLS";
+
+Status check_proof_of_node(const RingDescription& ring, NodeId node, const VerifiedIdentity& proved) {
+  const Member* member = ring.find_member(node);
+  if (member == nullptr) return forbidden("the ring does not list it");
+  return check_member_proof(ring, *member, proved);
+}
+
+}  // namespace
+
+const PeerGuard& PeerGuard::none() {
+  static const auto* const guard = new PeerGuard(Settings());  // never destroyed: loops may run during exit()
+  return *guard;
+}
+
+const RingDescription* PeerGuard::secure_ring() const {
+  const RingDescription* ring = settings_.ring();
+  return ring != nullptr && ring->security.is_on() ? ring : nullptr;
+}
+
+bool PeerGuard::is_told_to_use_tls(const Status& answer) const {
+  return settings_.has_key && answer.message().starts_with(kClusterUsesTls);
+}
+
+Status PeerGuard::check_greeting(const PeerHello& hello, const Remote& from) const {
+  const RingDescription* ring = secure_ring();
+  if (ring == nullptr || planted(Plant::kTrustUnprovenGreeting)) return {};
+  const Status proof = check_proof_of_node(*ring, hello.node, from.identity);
+  if (proof.ok()) return {};
+  Status refusal = refusal_of(hello, from.identity, proof);
+  settings_.audit({.who = hello.name,
+                   .from = from.address,
+                   .door = "peer",
+                   .action = "login",
+                   .outcome = refusal.to_string(),
+                   .is_refusal = true});
+  return refusal;
+}
+
+Status PeerGuard::refusal_of(const PeerHello& hello, const VerifiedIdentity& proved,
+                             const Status& why) const {
+  if (!hello.cluster)
+    return forbidden(
+        "this cluster uses TLS, so a new node needs a join token: see `kvctl join-token create`");
+  const RingDescription& ring = *secure_ring();
+  // An empty book gives the reasons that follow from the ring alone: removed, replaced, lost, or too old.
+  const PeerHello self = settings_.self();
+  PeerHello greeting = hello;
+  greeting.channel = PeerChannel::kRequests;
+  const PeerBook::Verdict verdict =
+      PeerBook(identity_of(self), {self.protocol, self.format}).judge(greeting, ring);
+  if (verdict.kind == PeerBook::Verdict::Kind::kRefuse) return verdict.status;
+  const bool has_later_ring = std::tie(hello.lineage, hello.epoch) > std::tie(ring.lineage, ring.epoch);
+  const bool may_pass = has_later_ring || !proved.encrypted || !ring.security.domain.empty();
+  return {may_pass ? StatusCode::kUnavailable : StatusCode::kForbidden,
+          cat(kClusterUsesTls, ", and the node that greets as ", escaped(hello.name),
+              " has not proved that it is that member: ", why.message())};
+}
+
+Status PeerGuard::check_answer(NodeId node, const VerifiedIdentity& proved) const {
+  const RingDescription* ring = secure_ring();
+  if (ring == nullptr || planted(Plant::kBelieveUnprovenAnswer)) return {};
+  const Status proof = check_proof_of_node(*ring, node, proved);
+  if (proof.ok()) return {};
+  return unavailable(cat("the node that answers has not proved that it is that member: ", proof.message()));
+}
+
+NodeId PeerGuard::proven_node(const VerifiedIdentity& proved) const {
+  const RingDescription* ring = secure_ring();
+  const Member* member = ring == nullptr ? nullptr : proven_member(*ring, proved);
+  return member == nullptr ? NodeId() : member->node;
+}
+
+bool PeerGuard::still_proves(NodeId node, const VerifiedIdentity& proved) const {
+  const RingDescription* ring = secure_ring();
+  return ring == nullptr || planted(Plant::kKeepUnprovenConnection) ||
+         check_proof_of_node(*ring, node, proved).ok();
+}
+
+Status PeerGuard::check_seed(const VerifiedIdentity& proved) const {
+  if (!joins_by_tls() || planted(Plant::kSendJoinSecretUnchecked)) return {};
+  // Another joiner may be among the seeds, so this is no reason to give up.
+  if (proved.roots.empty() && settings_.domain.empty())
+    return unavailable(
+        "it has no certificate of a cluster: it is not a member yet, or its cluster's TLS mode is off");
+  if (std::find(proved.roots.begin(), proved.roots.end(), settings_.join_root) == proved.roots.end()) {
+    return forbidden(
+        "the join token belongs to another cluster, or was made before the CA was rotated. That node's "
+        "certificate "
+        "does not lead to the CA that the token names, so the secret was not sent");
+  }
+  if (settings_.domain.empty()) return {};
+  if (!proved.problem.empty())
+    return forbidden(cat("that node's certificate is not valid: ", proved.problem));
+  const std::string suffix = "." + settings_.domain;
+  const auto is_in_domain = [&suffix](const std::string& name) { return name.ends_with(suffix); };
+  if (std::any_of(proved.dns_names.begin(), proved.dns_names.end(), is_in_domain)) return {};
+  return forbidden(cat("that node's certificate has no DNS name in --tls-domain ", settings_.domain,
+                       ", so the join token was not sent"));
+}
+
+}  // namespace ringkv

@@ -1,0 +1,65 @@
+#include "node/security/start_checks.h"
+
+#include <string>
+
+#include "base/text.h"
+
+namespace ringkv {
+namespace {
+
+constexpr uint64_t kFounderTokenLifetimeMs = uint64_t{24} * 3600 * 1000;
+
+}  // namespace
+
+Result<FoundedSecurity> found_security(Keyring& keyring, const Identity& founder, uint64_t now_ms) {
+  const OwnCertificate own = keyring.certificate();
+  const uint64_t start_ms = own.domain.empty() ? 0 : own.starts_at_ms;
+  const TokenSecret token = draw_token_secret(keyring);
+  RingSecurity security{.mode = TlsMode::kRequired,
+                        .domain = own.domain,
+                        .keys = {{founder.disk, founder.name, own.fingerprint, start_ms, start_ms}},
+                        .join_tokens = {{token.id, token.hash(), now_ms + kFounderTokenLifetimeMs}}};
+  if (own.domain.empty()) {
+    const Result<std::string> authority = keyring.make_authority(founder.cluster);
+    if (!authority.ok()) return authority.status();
+    security.authorities.push_back({*authority});
+  }
+  return FoundedSecurity{security, token};
+}
+
+Status check_keyring_fits(const RingDescription& ring, const Identity& self, const Keyring* keyring) {
+  const RingSecurity& security = ring.security;
+  if (!security.is_on()) return {};
+  const OwnCertificate own = keyring == nullptr ? OwnCertificate() : keyring->certificate();
+  if (own.domain != security.domain) {
+    return invalid_argument(
+        security.domain.empty()
+            ? cat("the cluster of ", self.name,
+                  " has its own CA: leave out --tls-cert, --tls-key, --tls-ca and --tls-domain")
+            : cat("the cluster of ", self.name,
+                  " uses your own PKI: start it with --tls-cert, --tls-key, --tls-ca and --tls-domain ",
+                  security.domain));
+  }
+  const NodeKey* key = security.find_key(self.disk);
+  if (!security.domain.empty()) {
+    if (key != nullptr && own.starts_at_ms >= key->admitted_start_ms) return {};
+    return invalid_argument(cat("--tls-cert is older than the certificate that ", self.name,
+                                " was admitted with, so the other members would refuse it: use a newer one"));
+  }
+  if (key != nullptr && own.fingerprint == key->fingerprint) return {};
+  return invalid_argument(cat("the cluster of ", self.name,
+                              " uses TLS, but tls/node.key in the data directory is ",
+                              keyring == nullptr ? "missing" : "not the key that the ring lists for it",
+                              ". Put the right file back. If that is lost, or the node has left the cluster, "
+                              "empty the directory and join with a join token"));
+}
+
+Status check_tls_is_required(const RingSecurity& security) {
+  if (security.mode == TlsMode::kRequired) return {};
+  return invalid_argument(
+      cat("the cluster's TLS mode is ", name_of(security.mode),
+          ", so whoever reaches this node may read and change everything. An address that is not "
+          "loopback needs --insecure-network until `kvctl tls require` has run"));
+}
+
+}  // namespace ringkv

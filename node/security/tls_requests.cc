@@ -1,0 +1,187 @@
+#include "node/security/tls_requests.h"
+
+#include <algorithm>
+#include <map>
+#include <memory>
+#include <utility>
+
+#include "base/member_proof.h"
+#include "base/text.h"
+#include "replication/topology/ring_access.h"
+
+namespace ringkv {
+namespace {
+
+constexpr double kOpenUseBarsSeconds = 60;
+constexpr Duration kTrialHandshakeWithin = std::chrono::seconds(1);
+
+void add_reason(std::string& reasons, const std::string& reason) {
+  reasons += (reasons.empty() ? "" : "; ") + reason;
+}
+
+void answer_once_keys_have_spread(const SecurityCall& call) {
+  call.survey.run_until_keys_have_spread(
+      call.deadline, [call](TlsStatus status) { call.answer(SecurityReport{.status = std::move(status)}); });
+}
+
+Status check_ready_for_tls(const TlsStatus& status) {
+  std::string silent;
+  std::string unfit;
+  std::map<std::string, std::string> holders;
+  const MemberTls* first = nullptr;
+  for (const MemberTls& member : status.members) {
+    if (!member.problem.empty()) {
+      add_reason(silent, cat(member.name, ": ", member.problem));
+    } else if (member.fingerprint.empty()) {
+      add_reason(unfit, cat(member.name, " has no key (restart it with --tls)"));
+    } else if (first != nullptr && member.domain != first->domain) {
+      add_reason(unfit, cat(first->name, " and ", member.name, " differ in --tls-domain"));
+    } else if (const auto [holder, is_new] = holders.emplace(member.fingerprint, member.name);
+               !is_new && member.domain.empty()) {
+      add_reason(unfit, cat(holder->second, " and ", member.name,
+                            " have the same key (remove tls/ from one of them)"));
+    } else if (first == nullptr) {
+      first = &member;
+    }
+  }
+  if (silent.empty() && unfit.empty()) return {};
+  const StatusCode code = unfit.empty() ? StatusCode::kUnavailable : StatusCode::kForbidden;
+  if (!silent.empty()) add_reason(unfit, silent);
+  return {code, cat("TLS was not enabled, because every member must be up and have a key: ", unfit)};
+}
+
+void record_keys(const SecurityCall& call, RingSecurity security) {
+  if (security.domain.empty()) {
+    const Result<std::string> authority = call.keyring->make_authority(call.ring().cluster);
+    if (call.failed(authority.status())) return;
+    security.authorities.push_back({*authority});
+  }
+  const auto features_of = [&member = call.member](const Member& other) {
+    return member.greetings().features_of(other);
+  };
+  call.change_ring(enabled_tls(std::move(security), features_of), answer_once_keys_have_spread);
+}
+
+// There is no way back, and a member whose certificate the others don't accept would be cut off. So this node
+// first tries a handshake with each.
+void try_certificates(const SecurityCall& call, const RingSecurity& security) {
+  struct Trial {
+    SecurityCall call;
+    RingSecurity security;
+    size_t awaited = 1;
+    std::string reasons = {};
+
+    void count_down() {
+      if (--awaited > 0) return;
+      reasons.empty() ? record_keys(call, security)
+                      : call.answer(forbidden(cat("TLS was not enabled: ", reasons)));
+    }
+  };
+  const auto trial = std::make_shared<Trial>(Trial{call, security});
+  for (const Member& other : call.ring().members) {
+    if (other.lost || other.node == call.member.self()) continue;
+    ++trial->awaited;
+    call.links.shake_hands(call.links.address_of(other.node), kTrialHandshakeWithin,
+                           [trial, name = other.name](const Result<VerifiedIdentity>& proved) {
+                             const Status status =
+                                 proved.ok() ? check_certificate_name(trial->security, name, *proved)
+                                             : proved.status();
+                             if (!status.ok()) add_reason(trial->reasons, cat(name, ": ", status.message()));
+                             trial->count_down();
+                           });
+  }
+  trial->count_down();
+}
+
+Status check_clients_have_moved(const TlsStatus& status) {
+  std::string reasons;
+  for (const MemberTls& member : status.members) {
+    const double ago = member.open_key_use_seconds.value_or(kOpenUseBarsSeconds);
+    if (!member.problem.empty()) {
+      add_reason(reasons, cat(member.name, " can't tell (", member.problem, ")"));
+    } else if (ago < kOpenUseBarsSeconds) {
+      add_reason(reasons, cat("one did so at ", member.name, " ", static_cast<int>(ago), " s ago"));
+    }
+  }
+  if (reasons.empty()) return {};
+  return forbidden(
+      cat("TLS and tokens are not required yet, because no plain or tokenless client may have read or "
+          "written a key in the last minute: ",
+          reasons, ". Move those clients and wait, or use --force to lock them out"));
+}
+
+Status check_own_ca(const RingDescription& ring) {
+  if (ring.security.domain.empty()) return check_tls_is_on(ring);
+  return invalid_argument(
+      "this cluster uses your own PKI: add the new root to each node's --tls-ca, then replace the "
+      "certificates");
+}
+
+}  // namespace
+
+std::string ca_bundle_of(const SecurityCall& call) {
+  if (!call.ring().security.domain.empty()) return call.keyring->ca_bundle();
+  std::string bundle;
+  for (const Authority& authority : call.ring().security.authorities) bundle += authority.certificate;
+  return bundle;
+}
+
+void show_tls_status(const SecurityCall& call) {
+  call.survey.run(call.deadline,
+                  [call](TlsStatus status) { call.answer(SecurityReport{.status = std::move(status)}); });
+}
+
+void show_ca(const SecurityCall& call) {
+  if (!call.failed(check_tls_is_on(call.ring()))) call.answer(SecurityReport{.pem = ca_bundle_of(call)});
+}
+
+void enable_tls(const SecurityCall& call) {
+  if (call.ring().security.is_on()) return show_tls_status(call);
+  call.survey.run(call.deadline, [call, surveyed = call.ring()](const TlsStatus& status) {
+    if (call.failed(check_ready_for_tls(status))) return;
+    RingSecurity security{.mode = TlsMode::kOptional, .domain = status.members.front().domain};
+    for (const MemberTls& member : status.members) {
+      const uint64_t start_ms = security.domain.empty() ? 0 : member.starts_at_ms.value_or(0);
+      security.keys.push_back(
+          {surveyed.find_member(member.name)->disk, member.name, member.fingerprint, start_ms, start_ms});
+    }
+    security.domain.empty() ? record_keys(call, security) : try_certificates(call, security);
+  });
+}
+
+void require_tls(const SecurityCall& call) {
+  if (call.failed(check_tls_is_on(call.ring()))) return;
+  if (call.ring().security.mode == TlsMode::kRequired) return show_tls_status(call);
+  if (call.request.force) return call.change_ring(required_tls(), show_tls_status);
+  call.survey.run(call.deadline, [call](const TlsStatus& status) {
+    if (!call.failed(check_clients_have_moved(status))) call.change_ring(required_tls(), show_tls_status);
+  });
+}
+
+// A repetition keeps the second CA, since clients may have it already. It is replaced only if a former member
+// has its key, or if this node has not got it.
+void rotate_ca(const SecurityCall& call) {
+  if (call.failed(check_own_ca(call.ring())) || call.failed(call.member.check_voters_reachable())) return;
+  const std::vector<Authority>& authorities = call.ring().security.authorities;
+  if (authorities.size() > 1 && authorities.back().former_holders.empty() &&
+      call.keyring->has_key_of(authorities.back().certificate))
+    return show_tls_status(call);
+  const Result<std::string> authority = call.keyring->make_authority(call.ring().cluster);
+  if (!call.failed(authority.status()))
+    call.change_ring(second_authority(*authority), answer_once_keys_have_spread);
+}
+
+void finish_rotation(const SecurityCall& call) {
+  if (call.failed(check_own_ca(call.ring()))) return;
+  const std::vector<Authority>& authorities = call.ring().security.authorities;
+  if (authorities.size() == 1)
+    return call.answer(invalid_argument("no rotation is under way: run `kvctl tls rotate-ca` first"));
+  if (!call.keyring->has_key_of(authorities.back().certificate)) {
+    return call.answer(
+        unavailable("this node does not have the key of the second CA yet: ask another, or run `kvctl tls "
+                    "rotate-ca` again to replace that CA"));
+  }
+  call.change_ring(finished_rotation(authorities.back().certificate), answer_once_keys_have_spread);
+}
+
+}  // namespace ringkv

@@ -1,0 +1,49 @@
+// Gathers the TLS status of the cluster from all members.
+//
+// All calls happen on the loop thread.
+#pragma once
+
+#include <functional>
+#include <vector>
+
+#include "base/keyring.h"
+#include "node/security/member_questions.h"
+#include "ringkv/security.h"
+
+namespace ringkv {
+
+class TlsSurvey {
+ public:
+  using Done = std::function<void(TlsStatus)>;
+  // Fills in what the node's ports have seen of plain and tokenless clients.
+  using FillOpenUse = std::function<void(MemberTls&)>;
+
+  // `keyring` may be nullptr.
+  TlsSurvey(const Clock& clock, Doors& doors, Life& life, ClusterMember& member, const Keyring* keyring,
+            FillOpenUse fill_open_use);
+
+  MemberTls own_report() const;
+  // Calls `done` once, well before the deadline. Members that were declared lost are left out.
+  void run(Time deadline, Done done);
+  // Asks again for up to three seconds, until all members that answer have the keys of the CAs.
+  void run_until_keys_have_spread(Time deadline, Done done);
+  void on_tick(Time now);
+
+ private:
+  struct Repetition {
+    Time at;
+    std::function<void()> run;
+  };
+
+  void repeat_until(Time until, Time deadline, Done done);
+
+  const Clock& clock_;
+  Life& life_;
+  ClusterMember& member_;
+  const Keyring* const keyring_;
+  const FillOpenUse fill_open_use_;
+  MemberQuestions questions_;
+  std::vector<Repetition> repetitions_;
+};
+
+}  // namespace ringkv

@@ -1,0 +1,67 @@
+#include "replication/replica/update_stamp.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "base/plants.h"
+#include "base/text.h"
+
+namespace ringkv {
+namespace {
+
+// A version that the floor covers and the record lacks was replaced here, even if its tombstone is gone.
+void add_what_was_read(const StampPut& put, Record& current, const RecordStore& store) {
+  const Record& read = put.update->read;
+  if (!needs_present_value(put.update->update)) return current.context.join(read.context);
+  for (const Version& version : read.versions) {
+    if (store.floor_covers(put.place.partition, version.dot))
+      current.context.vector.raise(version.dot.actor, version.dot.counter);
+  }
+  if (planted(Plant::kUpdateIgnoresFloor) && current.versions.empty()) current.context.vector = {};
+  current = merge(current, read);
+  if (put.conflict == Conflict::kLastWriterWins) keep_winner(current);
+}
+
+}  // namespace
+
+Result<UpdateOutcome> prepare_update(StampPut& put, Record& current, const RecordStore& store,
+                                     WallMicros wall_now) {
+  const StampUpdate& asked = *put.update;
+  if (!planted(Plant::kUpdateWithoutRead)) add_what_was_read(put, current, store);
+  // stamped_record() gives the version this dot and this time.
+  const UpdateMoment moment{.dot = {store.actor(), store.counter() + 1},
+                            .time = next_time(wall_now, current.context, nullptr,
+                                              {.vector = {}, .highest_time = store.highest_time()}),
+                            .now_ms = wall_now / 1000,
+                            .doubt_ms = asked.doubt_ms,
+                            .bucket_ttl_ms = asked.bucket_ttl_ms,
+                            .conflict = put.conflict};
+  Result<AppliedUpdate> applied = apply_update(asked.update, current, moment);
+  if (!applied.ok()) {
+    const Status& why = applied.status();
+    // The replica names the key of a damaged record itself.
+    return why.code() == StatusCode::kCorruption
+               ? why
+               : Status(why.code(),
+                        cat("key ", display_key(put.key), ": ", why.message(), "; nothing was written"));
+  }
+  put.context.reset();
+  put.kind = applied->kind;
+  put.value = std::move(applied->value);
+  put.expires_at_ms = applied->expires_at_ms;
+  return std::move(applied->outcome);
+}
+
+std::optional<Record> record_to_confirm(const StampUpdate& update, Record current) {
+  const std::vector<Version>& read = update.read.versions;
+  const auto same_dot = [](const Version& a, const Version& b) { return a.dot == b.dot; };
+  const bool is_as_read =
+      std::equal(read.begin(), read.end(), current.versions.begin(), current.versions.end(), same_dot);
+  if ((is_as_read && update.confirmed) || planted(Plant::kAnswerUnconfirmedUpdate)) return std::nullopt;
+  // Without versions, the context is little more than this node's floor, which the others need not store.
+  if (current.versions.empty()) current.context = update.read.context;
+  if (current.context.vector.empty()) return std::nullopt;
+  return current;
+}
+
+}  // namespace ringkv

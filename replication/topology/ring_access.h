@@ -1,0 +1,36 @@
+// An operator's changes of the TLS mode, the CAs and the tokens. Pure. Like all edits, each returns the ring
+// as it is if the change is there already.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "replication/topology/ring_edits.h"
+#include "replication/topology/ring_features.h"
+
+namespace ringkv {
+
+// INVALID_ARGUMENT, naming the next step, if the mode is off.
+Status check_tls_is_on(const RingDescription& ring);
+
+// Records the feature, the mode `optional` and the keys in one epoch. `security` must have a key for every
+// member that is not lost.
+RingEdit enabled_tls(RingSecurity security, FeaturesOf features_of);
+RingEdit required_tls();
+
+// Replaces the second CA if there is one.
+RingEdit second_authority(std::string certificate);
+// Makes that second CA the only one, and voids all join tokens, because they name the first.
+RingEdit finished_rotation(std::string certificate);
+
+// These two also forget tokens that have expired.
+RingEdit new_api_token(ApiToken token, uint64_t now_ms);
+RingEdit new_join_token(JoinToken token, std::vector<std::string> authorities, uint64_t now_ms);
+RingEdit without_api_token(uint64_t id);
+RingEdit without_join_token(uint64_t id);
+
+// Each names a risk and its remedy.
+std::vector<std::string> security_warnings(const RingSecurity& security);
+
+}  // namespace ringkv

@@ -1,0 +1,299 @@
+#include "storage/typed/apply_update.h"
+
+#include <limits>
+#include <optional>
+#include <utility>
+#include <vector>
+
+#include "base/plants.h"
+#include "base/text.h"
+#include "storage/typed/state_codec.h"
+#include "storage/typed/typed_state.h"
+
+namespace ringkv {
+namespace {
+
+// An entry of a result takes some 64 bytes of memory beside its text.
+constexpr size_t kResultEntryCost = 16;
+
+size_t entry_bytes(std::string_view name, const std::vector<Add>& adds) {
+  return adds.empty() ? 0 : name.size() + text_of(cell_of(adds)).size();
+}
+
+size_t result_bytes(const OperationResult& result) {
+  if (!result.value) return 0;
+  size_t bytes = result.value->bytes.size();
+  for (const ValueEntry& entry : result.value->entries)
+    bytes += entry.name.size() + entry.value.size() + kResultEntryCost;
+  return bytes;
+}
+
+class Updater {
+ public:
+  Updater(std::optional<TypedState> state, const UpdateMoment& moment)
+      : moment_(moment), state_(std::move(state)), had_live_version_(state_.has_value()) {}
+
+  // An operation with a fault changes nothing.
+  OperationResult apply(const Operation& operation) {
+    using Kind = Operation::Kind;
+    if (operation.get && is_other_than(ValueType::kString)) return {OperationFault::kWrongType};
+    std::optional<Value> before;
+    if ((operation.get || operation.kind == Kind::kRead) && exists()) before = value_of(*state_);
+    OperationResult result = change(operation);
+    if (result.fault == OperationFault::kNone) result.value = std::move(before);
+    return result;
+  }
+
+  void finish(AppliedUpdate& applied) {
+    applied.outcome.written = changed_;
+    if (!changed_ || !exists()) return;
+    applied.expires_at_ms = state_->expires_at_ms;
+    if (is_plain()) {
+      applied.kind = VersionKind::kValue;
+      applied.value = std::move(state_->cell.base);
+      return;
+    }
+    if (state_->type != ValueType::kString) state_->seen.raise(moment_.dot.actor, moment_.dot.counter);
+    applied.kind = typed_kind(state_->type);
+    applied.value = encode_state(*state_);
+  }
+
+ private:
+  bool exists() const { return state_ && state_->exists(); }
+  bool is_other_than(ValueType type) const { return exists() && state_->type != type; }
+  bool drops_siblings() const {
+    return moment_.conflict == Conflict::kLastWriterWins && !planted(Plant::kTypedInLww);
+  }
+
+  // A plain version says that its bytes and its expiry were both set at its own time.
+  bool is_plain() const {
+    if (state_->type != ValueType::kString || !state_->cell.shares.empty()) return false;
+    return drops_siblings() ||
+           (state_->cell.base_time == moment_.time && state_->expiry_time == moment_.time);
+  }
+
+  OperationResult change(const Operation& operation) {
+    using Kind = Operation::Kind;
+    switch (operation.kind) {
+      case Kind::kRead:
+        return {.number = exists() ? 1 : 0};
+      case Kind::kSet:
+        return set(operation);
+      case Kind::kDelete:
+        return remove();
+      case Kind::kIncrement:
+        return increment(operation.amount);
+      case Kind::kAppend:
+        return append(operation.value);
+      case Kind::kExpire:
+        return expire(operation);
+      case Kind::kHashSet:
+      case Kind::kHashDelete:
+      case Kind::kHashIncrement:
+        return change_entries(ValueType::kHash, operation);
+      case Kind::kSetAdd:
+      case Kind::kSetRemove:
+        break;
+    }
+    return change_entries(ValueType::kSet, operation);
+  }
+
+  // Returns 0 for never, 1 for any time that has passed, and nothing for one that is out of range.
+  std::optional<uint64_t> expiry_of(const Expiry& expiry) const {
+    const uint64_t from_ms = moment_.now_ms + moment_.doubt_ms;
+    const auto ms = static_cast<uint64_t>(expiry.ms);
+    if (expiry.kind == Expiry::Kind::kNever) return 0;
+    if (expiry.kind == Expiry::Kind::kAt) return expiry.ms <= 0 || ms <= moment_.now_ms ? 1 : ms;
+    if (expiry.kind != Expiry::Kind::kAfter)
+      return moment_.bucket_ttl_ms == 0 ? 0 : from_ms + moment_.bucket_ttl_ms;
+    if (expiry.ms <= 0) return 1;
+    if (from_ms + ms > std::numeric_limits<int64_t>::max()) return std::nullopt;
+    return from_ms + ms;
+  }
+
+  void set_expiry(uint64_t expires_at_ms) {
+    changed_ = true;
+    state_->expires_at_ms = expires_at_ms;
+    state_->expiry_time = moment_.time;
+    if (expires_at_ms == 1) state_.reset();
+  }
+
+  // A hash or set that was emptied keeps its vector, so that what was removed does not come back.
+  TypedState& state_for(ValueType type) {
+    if (exists()) return *state_;
+    VersionVector seen = state_ && state_->type == type ? std::move(state_->seen) : VersionVector();
+    entries_bytes_ = 0;
+    return state_.emplace(TypedState{.type = type, .seen = std::move(seen), .expires_at_ms = *expiry_of({})});
+  }
+
+  OperationResult set(const Operation& operation) {
+    if (operation.value.size() > kValueBytesMax) return {OperationFault::kTooLarge};
+    const std::optional<uint64_t> expires_at_ms = expiry_of(operation.expiry);
+    if (!expires_at_ms) return {OperationFault::kInvalidExpiry};
+    if (exists() ? operation.if_absent : operation.if_present) return {};
+    TypedState next{.cell = {operation.value, moment_.time}};
+    const bool keeps_expiry = operation.expiry.kind == Expiry::Kind::kKeep && exists();
+    if (keeps_expiry) {
+      next.expires_at_ms = state_->expires_at_ms;
+      next.expiry_time = state_->expiry_time;
+    }
+    state_ = std::move(next);
+    changed_ = true;
+    if (!keeps_expiry) set_expiry(*expires_at_ms);
+    return {.number = 1};
+  }
+
+  OperationResult remove() {
+    const OperationResult result{.number = exists() ? 1 : 0};
+    changed_ = changed_ || had_live_version_;
+    state_.reset();
+    return result;
+  }
+
+  OperationResult increment(int64_t amount) {
+    if (drops_siblings()) return {OperationFault::kLastWriterWins};
+    if (is_other_than(ValueType::kString)) return {OperationFault::kWrongType};
+    OperationResult result =
+        increment_cell(state_for(ValueType::kString).cell, amount, moment_.dot, moment_.time);
+    changed_ = changed_ || result.fault == OperationFault::kNone;
+    return result;
+  }
+
+  OperationResult append(const std::string& suffix) {
+    if (is_other_than(ValueType::kString)) return {OperationFault::kWrongType};
+    const bool has_shares = exists() && !state_->cell.shares.empty();
+    const size_t bytes = !exists() ? 0 : has_shares ? text_of(state_->cell).size() : state_->cell.base.size();
+    if (bytes + suffix.size() > kValueBytesMax) return {OperationFault::kTooLarge};
+    Cell& cell = state_for(ValueType::kString).cell;
+    if (has_shares) cell = {text_of(cell)};
+    cell.base += suffix;
+    cell.base_time = moment_.time;
+    changed_ = true;
+    return {.number = static_cast<int64_t>(cell.base.size())};
+  }
+
+  // The base keeps its time, so that this never undoes a concurrent set.
+  OperationResult expire(const Operation& operation) {
+    const std::optional<uint64_t> wanted = expiry_of(operation.expiry);
+    if (!wanted) return {OperationFault::kInvalidExpiry};
+    if (!exists()) return {};
+    const uint64_t present = state_->expires_at_ms;
+    // No expiry (0) wraps around to the latest of all.
+    const bool is_barred = (present == 0 ? operation.if_present || *wanted == 0 : operation.if_absent) ||
+                           (operation.if_later && *wanted - 1 <= present - 1) ||
+                           (operation.if_earlier && *wanted - 1 >= present - 1);
+    if (is_barred) return {};
+    if (planted(Plant::kTouchRenewsBase) && state_->cell.shares.empty())
+      state_->cell.base_time = moment_.time;
+    set_expiry(*wanted);
+    return {.number = 1};
+  }
+
+  OperationResult change_entries(ValueType type, const Operation& operation) {
+    if (drops_siblings()) return {OperationFault::kLastWriterWins};
+    if (is_other_than(type)) return {OperationFault::kWrongType};
+    auto& entries = state_for(type).entries;
+    const size_t count_before = entries.size();
+    const size_t bytes_before = entries_bytes();
+    OperationResult result;
+    std::vector<std::pair<std::string_view, std::vector<Add>>> undo;
+    for (const ValueEntry& entry : operation.entries) {
+      const auto found = entries.find(entry.name);
+      std::optional<std::vector<Add>> next =
+          next_adds(operation, entry, found == entries.end() ? nullptr : &found->second, result);
+      if (next) undo.emplace_back(entry.name, replace_adds(entry.name, *std::move(next)));
+    }
+    const bool too_many = entries.size() > kValueEntriesMax && entries.size() > count_before;
+    if (too_many || (entries_bytes() > kValueEntriesBytesMax && entries_bytes() > bytes_before)) {
+      for (auto step = undo.rbegin(); step != undo.rend(); ++step)
+        replace_adds(step->first, std::move(step->second));
+      return {OperationFault::kTooLarge};
+    }
+    changed_ = changed_ || !undo.empty();
+    return result;
+  }
+
+  // Returns nothing if the entry stays as it is. An add of a member that is there counts too, because it must
+  // survive a concurrent removal.
+  std::optional<std::vector<Add>> next_adds(const Operation& operation, const ValueEntry& entry,
+                                            const std::vector<Add>* present, OperationResult& result) const {
+    using Kind = Operation::Kind;
+    if (operation.kind == Kind::kHashDelete || operation.kind == Kind::kSetRemove) {
+      if (present == nullptr) return std::nullopt;
+      ++result.number;
+      return std::vector<Add>();
+    }
+    Cell cell;
+    if (operation.kind == Kind::kHashIncrement) {
+      if (present != nullptr) cell = cell_of(*present);
+      result = increment_cell(cell, operation.amount, moment_.dot, moment_.time);
+      if (result.fault != OperationFault::kNone) return std::nullopt;
+    } else {
+      if (present != nullptr && operation.if_absent) return std::nullopt;
+      if (present == nullptr) ++result.number;
+      if (operation.kind == Kind::kHashSet) cell = {entry.value, moment_.time};
+    }
+    return std::vector<Add>{{moment_.dot, std::move(cell)}};
+  }
+
+  // An empty list stands for an absent entry. Returns the list that was there.
+  std::vector<Add> replace_adds(std::string_view name, std::vector<Add> adds) {
+    const auto place = state_->entries.try_emplace(std::string(name)).first;
+    *entries_bytes_ += entry_bytes(name, adds);
+    *entries_bytes_ -= entry_bytes(name, place->second);
+    place->second.swap(adds);
+    if (place->second.empty()) state_->entries.erase(place);
+    return adds;
+  }
+
+  size_t entries_bytes() {
+    if (entries_bytes_) return *entries_bytes_;
+    size_t bytes = 0;
+    for (const auto& [name, adds] : state_->entries) bytes += entry_bytes(name, adds);
+    return entries_bytes_.emplace(bytes);
+  }
+
+  const UpdateMoment& moment_;
+  std::optional<TypedState> state_;
+  const bool had_live_version_;
+  bool changed_ = false;
+  std::optional<size_t> entries_bytes_;  // counted when it is first needed
+};
+
+}  // namespace
+
+bool needs_present_value(const Update& update) {
+  const Operation& first = update.operations.front();
+  return update.operations.size() > 1 || first.kind != Operation::Kind::kSet || first.get ||
+         first.if_absent || first.if_present || first.expiry.kind == Expiry::Kind::kKeep ||
+         first.value.size() > kValueBytesMax || first.expiry.ms > std::numeric_limits<int64_t>::max() / 2;
+}
+
+Result<AppliedUpdate> apply_update(const Update& update, const Record& record, const UpdateMoment& moment) {
+  Result<std::optional<TypedState>> state = joined_state(record, moment.now_ms);
+  // A key whose state is damaged can still be deleted.
+  const bool only_deletes = update.operations == std::vector{Operation::remove()};
+  if (!state.ok() && !only_deletes) return state.status();
+  Updater updater(state.ok() ? *std::move(state) : TypedState(), moment);
+  AppliedUpdate applied{.outcome = {.now_ms = moment.now_ms}};
+  size_t bytes = 0;
+  for (const Operation& operation : update.operations) {
+    const OperationResult& result = applied.outcome.results.emplace_back(updater.apply(operation));
+    if (result.fault != OperationFault::kNone && !update.keep_going) {
+      const std::string place =
+          update.operations.size() == 1 ? "" : cat("operation ", applied.outcome.results.size(), ": ");
+      return Status(
+          result.fault == OperationFault::kTooLarge ? StatusCode::kTooLarge : StatusCode::kInvalidArgument,
+          cat(place, message_of(result.fault)));
+    }
+    bytes += result_bytes(result);
+    if (bytes > kValueBytesMax)
+      return too_large(cat("the results of the update would exceed ", human_bytes(kValueBytesMax)));
+  }
+  updater.finish(applied);
+  if (applied.value.size() > kUpdateBytesMax)
+    return too_large("its siblings together are too large to store as one: delete the key");
+  return applied;
+}
+
+}  // namespace ringkv

@@ -1,0 +1,35 @@
+// Applies the operations of an update to the live siblings of a record. Pure.
+#pragma once
+
+#include <cstdint>
+#include <string>
+
+#include "base/update_codec.h"
+#include "storage/record/record.h"
+
+namespace ringkv {
+
+struct UpdateMoment {
+  Dot dot;  // of the version that the update becomes
+  HybridTime time = 0;
+  uint64_t now_ms = 0;
+  uint64_t doubt_ms = 0;  // The true time may be so much later, so a ttl counts from then.
+  uint64_t bucket_ttl_ms = 0;
+  Conflict conflict = Conflict::kSiblings;
+};
+
+struct AppliedUpdate {
+  UpdateOutcome outcome;
+  // If outcome.written, the one version that replaces all siblings.
+  VersionKind kind = VersionKind::kTombstone;
+  std::string value = {};
+  uint64_t expires_at_ms = 0;
+};
+
+// False if the result does not depend on what the key holds, so the record's versions may be left out.
+bool needs_present_value(const Update& update);
+
+// An error means that nothing is to be written.
+Result<AppliedUpdate> apply_update(const Update& update, const Record& record, const UpdateMoment& moment);
+
+}  // namespace ringkv

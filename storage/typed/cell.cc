@@ -1,0 +1,104 @@
+#include "storage/typed/cell.h"
+
+#include <algorithm>
+#include <charconv>
+#include <limits>
+#include <optional>
+#include <tuple>
+
+#include "base/plants.h"
+
+namespace ringkv {
+namespace {
+
+__extension__ using WideBits = unsigned __int128;
+
+constexpr size_t kIntegerBytesMax = sizeof("-9223372036854775808") - 1;
+
+// Only the shortest decimal form counts as an integer, as in Redis.
+std::optional<int64_t> base_number(const Cell& cell) {
+  if (cell.base_time == 0) return 0;
+  // Parsing would read all of a long run of zeros, once for each increment of an update.
+  if (cell.base.size() > kIntegerBytesMax) return std::nullopt;
+  int64_t number = 0;
+  const char* end = cell.base.data() + cell.base.size();
+  if (std::from_chars(cell.base.data(), end, number).ec != std::errc() || std::to_string(number) != cell.base)
+    return std::nullopt;
+  return number;
+}
+
+// No real sum comes near 128 bits, but a damaged one must not cause undefined behaviour.
+WideSum wrapping_sum(WideSum a, WideSum b) {
+  return static_cast<WideSum>(static_cast<WideBits>(a) + static_cast<WideBits>(b));
+}
+
+WideSum total_of(const Cell& cell, int64_t base) {
+  WideSum total = base;
+  for (const Share& share : cell.shares) total = wrapping_sum(total, share.sum);
+  return total;
+}
+
+std::vector<Share>::iterator place_of_share(std::vector<Share>& shares, const Dot& first) {
+  return std::lower_bound(shares.begin(), shares.end(), first,
+                          [](const Share& share, const Dot& dot) { return share.first < dot; });
+}
+
+}  // namespace
+
+void join_cell(Cell& cell, const Cell& other) {
+  if (std::tie(other.base_time, other.base) > std::tie(cell.base_time, cell.base)) {
+    cell.base = other.base;
+    cell.base_time = other.base_time;
+  }
+  for (const Share& share : other.shares) {
+    const auto own = place_of_share(cell.shares, share.first);
+    if (own == cell.shares.end() || own->first != share.first) {
+      cell.shares.insert(own, share);
+    } else if (share.last_counter > own->last_counter) {
+      *own = share;
+    }
+  }
+  std::erase_if(cell.shares, [&cell](const Share& share) { return share.last_time <= cell.base_time; });
+}
+
+std::string wide_text(WideSum number) {
+  WideBits rest = number < 0 ? 0 - static_cast<WideBits>(number) : static_cast<WideBits>(number);
+  std::string digits;
+  do {
+    digits += static_cast<char>('0' + static_cast<int>(rest % 10));
+    rest /= 10;
+  } while (rest != 0);
+  if (number < 0) digits += '-';
+  return {digits.rbegin(), digits.rend()};
+}
+
+std::string text_of(const Cell& cell) {
+  const std::optional<int64_t> base = cell.shares.empty() ? std::nullopt : base_number(cell);
+  return base ? wide_text(total_of(cell, *base)) : cell.base;
+}
+
+OperationResult increment_cell(Cell& cell, int64_t amount, const Dot& dot, HybridTime time) {
+  const std::optional<int64_t> base = base_number(cell);
+  if (!base) return {OperationFault::kNotAnInteger};
+  const WideSum total = wrapping_sum(total_of(cell, *base), amount);
+  const bool fits =
+      total >= std::numeric_limits<int64_t>::min() && total <= std::numeric_limits<int64_t>::max();
+  if (!fits && !planted(Plant::kWrapIncrement)) return {OperationFault::kOverflow};
+  const OperationResult result{.number = static_cast<int64_t>(total)};
+  // The same update has set the base, and a share of the same time would be dropped.
+  if (cell.base_time >= time) {
+    cell.base = std::to_string(result.number);
+    return result;
+  }
+  if (planted(Plant::kFoldShares)) {
+    cell.shares = {{dot, dot.counter, time, total - *base}};
+    return result;
+  }
+  const auto next = place_of_share(cell.shares, {dot.actor, std::numeric_limits<uint64_t>::max()});
+  const bool has_share = next != cell.shares.begin() && std::prev(next)->first.actor == dot.actor;
+  Share& own = has_share ? *std::prev(next) : *cell.shares.insert(next, {dot});
+  own = {own.first, dot.counter, time, wrapping_sum(own.sum, amount)};
+  return result;
+}
+
+}  // namespace ringkv

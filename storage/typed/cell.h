@@ -1,0 +1,46 @@
+// A string or a counter that merges by itself: the bytes of its last set, and one share of the increments for
+// each life of a node that has made some. Pure.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "base/ids.h"
+#include "ringkv/update.h"
+#include "storage/record/record.h"
+
+namespace ringkv {
+
+__extension__ using WideSum = __int128;
+
+// Only the life of `first` adds to a share, so of two copies the one with the higher counter has all of the
+// other. Shares are never folded together, because concurrent folds would count twice.
+struct Share {
+  Dot first;
+  uint64_t last_counter = 0;
+  HybridTime last_time = 0;
+  WideSum sum = 0;
+
+  friend bool operator==(const Share&, const Share&) = default;
+};
+
+struct Cell {
+  std::string base = {};
+  HybridTime base_time = 0;        // zero: it was never set, and counts from 0
+  std::vector<Share> shares = {};  // in order of their first dots
+
+  friend bool operator==(const Cell&, const Cell&) = default;
+};
+
+// The later base wins, and the shares that are not later than it are dropped.
+void join_cell(Cell& cell, const Cell& other);
+
+// The base plus the shares. A base that is no integer stands alone.
+std::string text_of(const Cell& cell);
+std::string wide_text(WideSum number);
+
+// Adds to the share of the life of `dot`. The cell is unchanged if the result names a fault.
+OperationResult increment_cell(Cell& cell, int64_t amount, const Dot& dot, HybridTime time);
+
+}  // namespace ringkv

@@ -1,0 +1,58 @@
+// The state of a counter, hash or set, and the join of a record's siblings (docs/internals/typed-values.md).
+//
+// Each typed version holds a whole state. Merging records never looks into it: siblings are joined only when
+// a key is read or updated. A plain value counts as a cell without shares. Pure.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "ringkv/status.h"
+#include "ringkv/update.h"
+#include "storage/record/record.h"
+#include "storage/typed/cell.h"
+
+namespace ringkv {
+
+// One write of a member or field. Only a field has a cell.
+struct Add {
+  Dot dot;
+  Cell cell = {};
+
+  friend bool operator==(const Add&, const Add&) = default;
+};
+
+struct TypedState {
+  ValueType type = ValueType::kString;
+  Cell cell = {};  // of a string
+  // A hash or set has these two. An add that `seen` covers and `entries` lacks was removed.
+  VersionVector seen = {};
+  std::map<std::string, std::vector<Add>, std::less<>> entries = {};  // the adds are in order of dot
+  uint64_t expires_at_ms = 0;
+  HybridTime expiry_time = 0;  // of the update that set the expiry; zero if none did
+
+  // Concurrent removals can leave a hash or set empty. It then counts as absent.
+  bool exists() const { return type == ValueType::kString || !entries.empty(); }
+
+  friend bool operator==(const TypedState&, const TypedState&) = default;
+};
+
+ValueType type_of(VersionKind kind);
+VersionKind typed_kind(ValueType type);
+
+// The version must not be a tombstone. CORRUPTION if its state is malformed.
+Result<TypedState> state_of(const Version& version);
+// Returns the latest of the live versions, whose type wins, or nullptr.
+const Version* latest_live(const Record& record, uint64_t now_ms);
+// Returns nothing if no version is live.
+Result<std::optional<TypedState>> joined_state(const Record& record, uint64_t now_ms);
+
+// The join of a field's cells.
+Cell cell_of(const std::vector<Add>& adds);
+Value value_of(const TypedState& state);
+
+}  // namespace ringkv

@@ -1,0 +1,70 @@
+#include "storage/typed/typed_view.h"
+
+#include <algorithm>
+
+#include "base/text.h"
+#include "storage/typed/json_entries.h"
+#include "storage/typed/typed_state.h"
+
+namespace ringkv {
+namespace {
+
+constexpr size_t kStateLinesMax = 1000;
+
+void describe_cell(const std::string& prefix, const Cell& cell, std::vector<std::string>& lines) {
+  if (cell.base_time != 0)
+    lines.push_back(cat(prefix, "base ", display_key(cell.base), " set at ", cell.base_time, " us"));
+  for (const Share& share : cell.shares)
+    lines.push_back(cat(prefix, "share ", dot_text(share.first), " adds ", wide_text(share.sum)));
+}
+
+}  // namespace
+
+std::string dot_text(const Dot& dot) {
+  return cat(hex(dot.actor.node.value), "-", hex(dot.actor.boot.value), ":", dot.counter);
+}
+
+bool has_live_typed_version(const Record& record, uint64_t now_ms) {
+  return std::any_of(record.versions.begin(), record.versions.end(), [now_ms](const Version& version) {
+    return is_typed(version.kind) && is_live(version, now_ms);
+  });
+}
+
+Result<std::optional<Value>> joined_value(const Record& record, uint64_t now_ms) {
+  const Result<std::optional<TypedState>> state = joined_state(record, now_ms);
+  if (!state.ok()) return state.status();
+  return *state && (*state)->exists() ? std::optional(value_of(**state)) : std::nullopt;
+}
+
+std::string shown_value(const Value& value) {
+  return value.type == ValueType::kString ? value.bytes : entries_json(value.type, value.entries);
+}
+
+VersionView view_of(const Version& version) {
+  const ValueType type = type_of(version.kind);
+  VersionView view{
+      .type = std::string(type == ValueType::kString ? "cell" : name_of(type)), .value = {}, .lines = {}};
+  const Result<TypedState> state = state_of(version);
+  if (!state.ok()) {
+    view.lines.push_back(state.status().message());
+    return view;
+  }
+  view.value = shown_value(value_of(*state));
+  describe_cell("", state->cell, view.lines);
+  for (const auto& [name, adds] : state->entries) {
+    if (view.lines.size() > kStateLinesMax) break;
+    for (const Add& add : adds) {
+      if (type == ValueType::kSet)
+        view.lines.push_back(cat("member ", display_key(name), " added by ", dot_text(add.dot)));
+      describe_cell(cat("field ", display_key(name), " written by ", dot_text(add.dot), ": "), add.cell,
+                    view.lines);
+    }
+  }
+  if (view.lines.size() > kStateLinesMax) {
+    view.lines.resize(kStateLinesMax);
+    view.lines.back() = "and more";
+  }
+  return view;
+}
+
+}  // namespace ringkv

@@ -1,0 +1,73 @@
+"""The console's login in headless Chromium, on a cluster that requires TLS and tokens."""
+import unittest
+
+from browser import Browser
+from processes import DONE, Cluster
+
+STORED = "[sessionStorage.length, localStorage.length, document.cookie]"
+
+
+class Login(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        cls.node = cls.enterClassContext(Cluster(1, flags=("--replicas", "1"), http=True, tls=True))["n1"]
+        cls.browser = cls.enterClassContext(Browser())
+        assert cls.node.kvctl("put", "greeting", "hello").returncode == DONE
+
+    def setUp(self):
+        self.browser.open(self.node.url)
+        self.addCleanup(self.browser.evaluate, "sessionStorage.clear()")
+        self.wait_for_form()
+
+    def wait_for_form(self):
+        self.browser.page("waitForSelector", "#login")
+        self.assertEqual(self.browser.each("#panels, #summary, #logout", "e.hidden"), [True] * 3)
+        self.assertEqual(self.browser.evaluate(STORED), [0, 0, ""])
+
+    def log_in(self, token):
+        self.browser.type(token)  # The field has the focus.
+        self.browser.press("Enter")
+
+    def create(self, name, *roles):
+        flags = [word for role in roles for word in ("--role", role)]
+        return self.node.json("token", "create", name, *flags)["token"]
+
+    def explain_greeting(self):
+        self.browser.page("fill", "#explain-key", "greeting")
+        self.browser.press("Enter")
+
+    def test_a_monitor_token_shows_the_cluster_but_no_value_until_it_logs_out(self):
+        token = self.create("watcher", "monitor")
+        self.log_in(token)
+        self.browser.page("waitForSelector", "#panels")
+        self.assertEqual(self.browser.texts("#members [scope=row]"), ["n1"])
+        self.assertEqual(self.browser.evaluate(STORED), [1, 0, ""])
+        self.assertEqual(self.browser.errors(), [])
+        self.assertEqual([url for _, url in self.browser.requests() if "rkt1" in url], [])
+
+        self.explain_greeting()
+        self.browser.wait_for_text("#explanation", "needs the role read for the default bucket")
+
+        self.browser.page("click", "#logout")
+        self.wait_for_form()
+
+    def test_the_form_comes_back_when_the_token_is_revoked(self):
+        self.log_in(self.create("reader", "monitor", "read"))
+        self.browser.page("waitForSelector", "#panels")
+        self.explain_greeting()
+        self.browser.wait_for_text("#explanation", "hello")
+
+        self.assertEqual(self.node.kvctl("token", "revoke", "reader").returncode, DONE)
+
+        self.browser.wait_for_text("#login-problem", "wrong token")
+        self.wait_for_form()
+
+    def test_a_token_that_does_not_do_is_refused_with_the_reason(self):
+        for token, reason in (("nonsense", "wrong token"), (self.create("shop", "write"), "needs the role monitor")):
+            self.log_in(token)
+            self.browser.page("waitForSelector", f"#login-problem:has-text('{reason}')")
+            self.wait_for_form()
+
+
+if __name__ == "__main__":
+    unittest.main()

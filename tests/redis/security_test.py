@@ -1,0 +1,135 @@
+"""TLS, AUTH, roles and revocation on the Redis port."""
+import contextlib
+import json
+import os
+import ssl
+import subprocess
+import unittest
+
+import redis
+
+from connections import Connection, Error
+from processes import DONE, WAIT_S, Cluster, wait_until
+
+
+class Tokens(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        cls.cluster = cls.enterClassContext(Cluster(1, resp=True, tls=True))
+        cls.node = cls.cluster["n1"]
+        cls.tls = ssl.create_default_context(cafile=cls.cluster.ca_file)
+        assert cls.node.kvctl("bucket", "create", "db3").returncode == DONE
+
+    def token(self, name, *roles):
+        file = self.cluster.secrets / f"{name}.json"
+        answer = self.node.kvctl("token", "create", name, *(f"--role={role}" for role in roles), "--out", file)
+        self.assertEqual(answer.returncode, DONE, answer.stderr)
+        return json.loads(file.read_text())["token"]
+
+    def connect(self, token=None):
+        connection = self.enterContext(Connection(self.node.resp_port, self.tls))
+        if token:
+            self.assertEqual(connection.call("AUTH", token), "OK")
+        return connection
+
+    def expect_error(self, code, connection, *commands):
+        for command in commands:
+            reply = connection.call(*command.split())
+            self.assertTrue(isinstance(reply, Error) and reply.startswith(code + " "), (command, reply))
+
+    def test_nothing_works_before_auth(self):
+        connection = self.connect()
+        self.expect_error("NOAUTH", connection, "GET k", "SET k v", "PING", "INFO", "SELECT 3", "KEYS *", "MULTI",
+                          "HELLO 3", "COMMAND", "CONFIG GET save", "FLUSHALL")
+        self.assertEqual(connection.call("QUIT"), "OK")
+
+    def test_each_form_of_auth_takes_a_token(self):
+        token = self.cluster.token
+        for login in (["AUTH", token], ["AUTH", "admin", token], ["AUTH", "default", token],
+                      ["HELLO", 3, "AUTH", "default", token]):
+            self.assertEqual(self.connect().pipeline([login, ["GET", "nothing"], ["PING"]])[1:], [None, "PONG"])
+
+    def test_a_wrong_token_or_name_is_refused_and_never_logged(self):
+        token = self.cluster.token
+        wrong = token[:-5] + ("AAAAA" if not token.endswith("AAAAA") else "BBBBB")
+        for login in "AUTH nonsense", f"AUTH {wrong}", f"AUTH other {token}", f"HELLO 3 AUTH default {wrong}":
+            connection = self.connect()
+            self.expect_error("WRONGPASS", connection, login)
+            self.expect_error("NOAUTH", connection, "GET k")
+        self.assertNotIn(token[-20:-5], self.node.err())
+
+    def test_reset_logs_out(self):
+        connection = self.connect(self.cluster.token)
+        self.assertEqual(connection.call("RESET"), "RESET")
+        self.expect_error("NOAUTH", connection, "GET k")
+
+    def test_a_reader_cannot_write(self):
+        self.connect(self.cluster.token).call("SET", "kept", "v")
+        reader = self.connect(self.token("reader", "read"))
+        self.assertEqual(reader.pipeline([["GET", "kept"], ["KEYS", "kept"], ["TTL", "kept"], ["MULTI"],
+                                          ["GET", "kept"], ["STRLEN", "kept"], ["EXEC"]]),
+                         [b"v", [b"kept"], -1, "OK", "QUEUED", "QUEUED", [b"v", 1]])
+        self.expect_error("NOPERM", reader, "SET kept w", "INCR n", "DEL kept", "GETDEL kept", "EXPIRE kept 0",
+                          "SADD s a", "MSET a 1 b 2", "FLUSHDB", "FLUSHALL")
+        self.assertIn("NOPERM", str(reader.pipeline([["MULTI"], ["DEL", "kept"], ["EXEC"]])))
+        self.assertEqual(reader.call("GET", "kept"), b"v")
+
+    def test_a_role_holds_for_its_bucket_only(self):
+        writer = self.connect(self.token("shop", "write:db3"))
+        self.expect_error("NOPERM", writer, "GET k", "SET k v", "SCAN 0", "DBSIZE", "FLUSHDB")
+        self.assertEqual(writer.pipeline([["SELECT", 3], ["INCR", "k"], ["FLUSHDB"]]), ["OK", 1, "OK"])
+
+    def test_flushall_needs_admin(self):
+        writer = self.connect(self.token("writer", "write:*"))
+        writer.call("SET", "k", "v")
+        self.expect_error("NOPERM", writer, "FLUSHALL")
+        self.assertEqual(writer.call("GET", "k"), b"v")
+        self.assertEqual(self.connect(self.cluster.token).call("FLUSHALL"), "OK")
+        self.assertIsNone(writer.call("GET", "k"))
+
+    def test_a_monitor_sees_no_keys(self):
+        self.expect_error("NOPERM", self.connect(self.token("monitor", "monitor")), "GET k", "KEYS *", "TYPE k")
+
+    def test_revoking_a_token_stops_its_open_connections(self):
+        token = self.token("brief", "write")
+        connection = self.connect(token)
+        self.assertEqual(connection.call("SET", "k", "v"), "OK")
+        self.assertEqual(self.node.kvctl("token", "revoke", "brief").returncode, DONE)
+
+        def is_stopped():
+            with contextlib.suppress(ConnectionError):
+                return str(connection.call("GET", "k")).startswith(("NOAUTH ", "WRONGPASS "))
+            return True
+
+        wait_until(is_stopped, "the revocation")
+        self.expect_error("WRONGPASS", self.connect(), f"AUTH {token}")
+
+    def test_a_command_before_auth_takes_4_kib(self):
+        connection = self.connect()
+        connection.send(b"*2\r\n$4\r\nAUTH\r\n$5000\r\n")
+        self.assertRegex(connection.read().value, b"^ERR Protocol error")
+        self.assertEqual(self.connect().pipeline([["AUTH", self.cluster.token], ["SET", "k", "v" * 5000]]),
+                         ["OK", "OK"])
+
+    def test_plain_text_is_not_served(self):
+        with Connection(self.node.resp_port) as connection:
+            for reply in connection.pipeline([["AUTH", self.cluster.token], ["SET", "plain", "v"]]):
+                self.assertIsInstance(reply, Error)
+                self.assertIn("TLS", reply)
+        self.assertIsNone(self.connect(self.cluster.token).call("GET", "plain"))
+
+    def test_redis_cli_with_tls_and_a_token(self):
+        answer = subprocess.run(["redis-cli", "-p", str(self.node.resp_port), "--tls", "--cacert", self.cluster.ca_file,
+                                 "incr", "by-cli"], capture_output=True, timeout=WAIT_S,
+                                env={**os.environ, "REDISCLI_AUTH": self.cluster.token})
+        self.assertEqual(answer.stdout, b"1\n", answer.stderr)
+
+    def test_python_redis_with_tls_and_a_token_in_the_url(self):
+        client = redis.Redis.from_url(f"rediss://:{self.cluster.token}@{self.node.resp_address}/3",
+                                      ssl_ca_certs=self.cluster.ca_file, ssl_check_hostname=True)
+        self.addCleanup(client.connection_pool.disconnect)
+        self.assertEqual(client.incr("by-python"), 1)
+
+
+if __name__ == "__main__":
+    unittest.main()
