@@ -39,11 +39,15 @@ class Returned(unittest.TestCase):
             n1, n3 = cluster["n1"], cluster["n3"]
             n3.end(signal.SIGKILL)
             load(n1, ((f"k{i}", f"v{i}") for i in range(5000)))
+            # A put is acknowledged by its two live owners, and may be answered before its hint is on disk.
+            wait_until(lambda: hints(n1) >= 5000, "a hint for each put")
             # B31: whoever holds them goes down too, and comes back.
             for name in ("n1", "n2"):
                 cluster[name].end(signal.SIGKILL)
                 cluster[name].start()
             cluster.wait_for({"n1": "up", "n2": "up", "n3": "down"}, [cluster["n1"], cluster["n2"]])
+            # n1 can only ask n2 for its hints once their connection stands.
+            wait_until(lambda: "n2" not in n1.json("hints")["unknown"], "n2 answers")
             self.assertGreaterEqual(hints(n1), 5000)
             not_yet = n1.kvctl("wait", "hints-drained", "--timeout", "1s")
             self.assertEqual(not_yet.returncode, 1)
