@@ -100,6 +100,15 @@ struct ClientHistory {
   std::string node;
 };
 
+// As in SurveyOptions.
+struct ClientSurvey {
+  std::string node = {};
+  std::string bucket = {};
+  bool all_buckets = true;
+  bool digests = false;
+  uint64_t finished_backup_ms = 0;  // If not zero, a backup that began then has finished.
+};
+
 struct ClientPlanShow {};
 
 struct ClientPlan {

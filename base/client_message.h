@@ -15,6 +15,7 @@
 #include "base/security_requests.h"
 #include "base/time.h"
 #include "ringkv/status.h"
+#include "ringkv/whole_keys.h"
 
 namespace ringkv {
 
@@ -25,7 +26,7 @@ struct ClientRequestKinds {
                    ClientFault, ClientHints, ClientLag, ClientRepair, ClientPurge, ClientScrub,
                    ClientPartitionSizes, ClientPlanShow, ClientPlan, ClientCommitPlan, ClientCancelPlan,
                    ClientTransfers, ClientThrottle, ClientForceRing, ClientDropBucket, ClientCompact,
-                   ClientHistory, ClientSecurity>;
+                   ClientHistory, ClientSecurity, ClientSurvey>;
 };
 extern template struct OneOf<ClientRequestKinds>;
 
@@ -36,11 +37,12 @@ struct ClientRequest {
 };
 
 struct ClientReplyKinds {
-  using Variant = std::variant<std::monostate, PutReceipt, GetResult, ExistsAnswer, ScanPage, LocalRecord,
-                               Explanation, ClusterStatus, RingInfo, Statistics, std::vector<BucketInfo>,
-                               RoutingTable, std::vector<HintInfo>, std::vector<LagInfo>, RepairReport,
-                               PurgeReport, ScrubReport, std::vector<PartitionSize>, PlanOutline,
-                               TransferReport, ForceReport, CompactReport, HistoryReport, SecurityReport>;
+  using Variant =
+      std::variant<std::monostate, PutReceipt, GetResult, ExistsAnswer, ScanPage, LocalRecord, Explanation,
+                   ClusterStatus, RingInfo, Statistics, std::vector<BucketInfo>, RoutingTable,
+                   std::vector<HintInfo>, std::vector<LagInfo>, RepairReport, PurgeReport, ScrubReport,
+                   std::vector<PartitionSize>, PlanOutline, TransferReport, ForceReport, CompactReport,
+                   HistoryReport, SecurityReport, EncodedExport, Survey>;
 };
 extern template struct OneOf<ClientReplyKinds>;
 

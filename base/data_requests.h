@@ -34,6 +34,11 @@ struct ClientPut {
   // An update travels, is counted and is repeated like a put. Its `value` holds the operations
   // (base/update_codec.h), and it uses neither contexts nor `ttl_ms`.
   bool is_update = false;
+  // An import is a put whose `value` holds siblings or a hash or set (base/whole_key_codec.h).
+  bool is_import = false;
+
+  // The first release knows neither of them.
+  bool is_update_or_import() const { return is_update || is_import; }
 };
 
 // What a put holds while it is under way.
@@ -48,12 +53,24 @@ struct ClientGet {
   bool joined = false;
 };
 
+// The part of ExportOptions that a scan doesn't have.
+struct ExportRange {
+  uint64_t first_token = 0;
+  uint64_t last_token = 0;
+  bool all_acknowledged = false;
+};
+
 struct ClientScan {
   std::string bucket;
   std::string prefix;
   std::string after;
   uint32_t limit = 0;
   bool values = false;
+  std::optional<ExportRange> exported = {};  // With it, the reply is an EncodedExport.
+};
+
+struct EncodedExport {
+  std::string bytes;  // base/whole_key_codec.h
 };
 
 struct ExistsAnswer {

@@ -24,7 +24,8 @@ inline constexpr const char* kBucketDropFeature = "bucket-drop";
 // The ring holds keys and tokens (format 6), and members ask each other ClientSecurity requests.
 inline constexpr const char* kTlsFeature = "tls";
 
-// Members forward updates to each other, and store records of format 2 (storage/record/record_codec.cc).
+// Members forward updates and imports to each other, and store records of format 2
+// (storage/record/record_codec.cc).
 inline constexpr const char* kTypedValuesFeature = "typed-values";
 
 // The features of this build. A name that has been released must stay in this list for good.

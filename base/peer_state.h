@@ -69,6 +69,7 @@ struct PeerState {
   // The version of its program. The first release sends none, and its lag_ms is the age of a comparison.
   std::string release = {};
   std::vector<HintWait> hint_waits = {};
+  uint64_t last_backup_ms = 0;  // the latest that it has heard of; see ClusterStatus
 
   std::pair<uint64_t, uint64_t> age() const { return {generation, version}; }
 

@@ -95,6 +95,10 @@ enum class Plant : uint8_t {
   kAnswerUnconfirmedUpdate,
   // The Redis port
   kReorderRespCommands,
+  // Exports and imports
+  kExportFromTooFew,
+  kImportWithOneTime,
+  kImportWithoutRead,
 };
 
 #ifdef RINGKV_PLANTS

@@ -12,6 +12,7 @@
 #include "base/security_requests.h"
 #include "ringkv/admin.h"
 #include "ringkv/plan.h"
+#include "ringkv/whole_keys.h"
 
 namespace ringkv::reports {
 
@@ -102,6 +103,7 @@ struct Fields<ClusterStatus> {
     field(&ClusterStatus::steps, {7, "steps"});
     field(&ClusterStatus::waiting, {8, "waiting"});
     field(&ClusterStatus::health, {9, "health"});
+    field(&ClusterStatus::last_backup_ms, {10, "last_backup_ms"});
   }
 };
 
@@ -317,6 +319,41 @@ struct Fields<HistorySample> {
     field(&HistorySample::gets, {3, "gets"});
     field(&HistorySample::puts, {4, "puts"});
     field(&HistorySample::durations, {5, "durations"});
+  }
+};
+
+template <>
+struct Fields<SurveyedBucket> {
+  template <class Visit>
+  static void each(Visit field) {
+    field(&SurveyedBucket::settings, {1, "settings"});
+    field(&SurveyedBucket::generation, {2, "generation"});
+  }
+};
+
+template <>
+struct Fields<SurveyedMember> {
+  template <class Visit>
+  static void each(Visit field) {
+    field(&SurveyedMember::name, {1, "name"});
+    field(&SurveyedMember::up, {2, "up"});
+    field(&SurveyedMember::hints_for, {3, "hints_for"});
+  }
+};
+
+template <>
+struct Fields<Survey> {
+  template <class Visit>
+  static void each(Visit field) {
+    field(&Survey::cluster_id, {1, "cluster_id"});
+    field(&Survey::epoch, {2, "epoch"});
+    field(&Survey::ring_is_changing, {3, "ring_is_changing"});
+    field(&Survey::owners, {4, "owners"});
+    field(&Survey::partitions, {5, "partitions"});
+    field(&Survey::buckets, {6, "buckets"});
+    field(&Survey::members, {7, "members"});
+    field(&Survey::digested_partitions, {8, "digested_partitions"});
+    field(&Survey::digests, {9, "digests"});
   }
 };
 

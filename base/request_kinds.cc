@@ -69,6 +69,13 @@ RequestTraits traits_of(const ClientRequest& request) {
       std::visit([]<class Request>(const Request&) { return kTraitsOf<Request>; }, request.body);
   if (const auto* put = std::get_if<ClientPut>(&request.body); put != nullptr && put->is_update)
     traits.name = "update";
+  if (const auto* put = std::get_if<ClientPut>(&request.body); put != nullptr && put->is_import)
+    traits.name = "import";
+  if (const auto* survey = std::get_if<ClientSurvey>(&request.body);
+      survey != nullptr && survey->finished_backup_ms != 0) {
+    traits.name = "backup-finished";
+    traits.effect = Effect::kRepeatable;
+  }
   if (const auto* force = std::get_if<ClientForceRing>(&request.body); force != nullptr && !force->apply)
     traits.effect = Effect::kRead;
   if (const auto* stats = std::get_if<ClientStatistics>(&request.body);
@@ -96,6 +103,14 @@ const std::string* target_of(const ClientRequest& request) {
 Status check_permitted(const Principal& principal, const ClientRequest& request) {
   if (principal.has(Role::kAdmin)) return {};
   const RequestTraits traits = traits_of(request);
+  if (const auto* survey = std::get_if<ClientSurvey>(&request.body);
+      survey != nullptr && (survey->all_buckets || survey->finished_backup_ms != 0)) {
+    // No bucket can have this name, so only a role for all buckets matches it.
+    return principal.has(Role::kRead, "*")
+               ? Status()
+               : forbidden(cat("a backup of all buckets needs the role read:*, which ",
+                               display_key(principal.name), " doesn't have"));
+  }
   const std::string* bucket = bucket_of_keys(request);
   if (bucket == nullptr)
     return principal.has(traits.role) ? Status() : missing_role(traits.name, principal, traits.role, {});

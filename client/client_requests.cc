@@ -22,7 +22,7 @@ constexpr Duration kNodeAnswersEarlierMax = std::chrono::milliseconds(100);
 constexpr std::string_view kRefusalOfUpdate = "a request with values that isn't a put";
 
 Status check_write_size(const ClientPut& put) {
-  if (!put.is_update) return check_value(put.key, put.value.size());
+  if (!put.is_update_or_import()) return check_value(put.key, put.value.size());
   if (put.value.size() <= kUpdateBytesMax) return {};
   return too_large(cat("key ", display_key(put.key), ": an update has ", put.value.size(),
                        " bytes, and the limit is ", kUpdateBytesMax));
@@ -319,13 +319,15 @@ void ClientRequests::repeat_lost(Number number, Request& request, const std::str
 // Without this, the updates would be repeated until their deadline, and end with an unknown outcome.
 void ClientRequests::on_refusal(ClientLink& link, const Frame& frame) {
   if (codec_.decode_welcome(frame).status().message() != kRefusalOfUpdate) return;
-  const std::string why = cat("the node at ", link.node().address(),
-                              " runs an older release, which has no updates; upgrade all members first");
+  const std::string why =
+      cat("the node at ", link.node().address(),
+          " runs an older release, which has no updates or imports; upgrade all members first");
   const Boot older = link.boot();
   for (const Number number : numbers_at(link)) {
     const auto found = requests_.find(number);
-    if (found == requests_.end() || !found->second.is_update()) continue;
+    if (found == requests_.end() || !found->second.is_put()) continue;
     const ClientRequest& update = found->second.request;
+    if (!std::get<ClientPut>(update.body).is_update_or_import()) continue;
     const Boot first_tried = std::get<ClientPut>(update.body).first_tried;
     finish(number, {.status = first_tried && first_tried != older ? unknown_put(update, why)
                                                                   : forbidden(subject_of(update) + why)});

@@ -10,6 +10,8 @@ set(RINGKV_PLANTED_SOURCES
   storage/typed/cell.cc
   storage/typed/typed_state.cc
   replication/coordinator/coordinator.cc
+  replication/coordinator/scan_request.cc
+  replication/replica/import_stamp.cc
   replication/replica/update_stamp.cc
   gossip/acceptor.cc
   gossip/founder_choice.cc

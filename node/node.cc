@@ -297,7 +297,8 @@ Status Node::enter_cluster(OpenedStore& opened) {
                                  .older_copy_record = std::move(opened.older_copy_record),
                                  .known_boots = opened.recovered.known_boots,
                                  .auto_remove_after = settings_.auto_remove_after,
-                                 .release = settings_.release};
+                                 .release = settings_.release,
+                                 .last_backup_ms = opened.last_backup_ms};
   life_ = std::make_unique<Life>(environment_, identity_.node, settings_.life, std::move(opened),
                                  life_callbacks());
   traffic_ = std::make_unique<PeerTraffic>(

@@ -6,6 +6,7 @@
 #include "base/plants.h"
 #include "base/request_kinds.h"
 #include "base/text.h"
+#include "base/whole_key_codec.h"
 
 namespace ringkv {
 namespace {
@@ -128,7 +129,7 @@ void NodeRequests::hand_over(const Requester& requester, ClientRequest&& request
 }
 
 void NodeRequests::take_put(const Requester& requester, ClientPut put, Time deadline) {
-  if (put.is_update && !life_.ring().description().features.contains(kTypedValuesFeature) &&
+  if (put.is_update_or_import() && !life_.ring().description().features.contains(kTypedValuesFeature) &&
       !planted(Plant::kUpdateWithoutFeature))
     return take_first_update(requester, std::move(put), deadline);
   if (life_.ring().description().open)
@@ -141,7 +142,8 @@ void NodeRequests::take_put(const Requester& requester, ClientPut put, Time dead
 // The update is checked first, because a mistake must not record the feature and so prevent a downgrade.
 void NodeRequests::take_first_update(const Requester& requester, ClientPut put, Time deadline) {
   Status status = check_put(life_.ring().description(), put).status();
-  if (status.ok()) status = decode_update(put.value).status();
+  if (status.ok())
+    status = put.is_import ? decode_import(put.key, put.value).status() : decode_update(put.value).status();
   if (status.ok()) status = first_updates_.add({requester, std::move(put), deadline});
   if (!status.ok()) return replies_.refuse_put(requester, std::move(status));
   if (recording_feature_) return;
@@ -159,11 +161,11 @@ void NodeRequests::refuse_first_updates(const std::deque<FirstPuts::Waiting>& up
   // It may be unknown whether the ring has changed, but the updates have certainly not been applied.
   const StatusCode code = why.code() == StatusCode::kForbidden ? why.code() : StatusCode::kUnavailable;
   for (const FirstPuts::Waiting& waiting : updates) {
-    replies_.refuse_put(
-        waiting.requester,
-        {code, cat("key ", display_key(waiting.put.key),
-                   " was not updated, because the first update of a cluster must be recorded in its ring: ",
-                   why.message())});
+    replies_.refuse_put(waiting.requester,
+                        {code, cat("key ", display_key(waiting.put.key),
+                                   waiting.put.is_import ? " was not imported, because the first import"
+                                                         : " was not updated, because the first update",
+                                   " of a cluster must be recorded in its ring: ", why.message())});
   }
 }
 

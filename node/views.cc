@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/bytes.h"
 #include "base/limits.h"
 #include "base/text.h"
 #include "replication/topology/plan_outline.h"
@@ -98,6 +99,7 @@ ClusterStatus cluster_status(const Life& life, const ClusterMember& member, Node
   for (const Member& one : ring.waiting) status.waiting.push_back(one.name);
   const std::vector<Member>& members = ring.members;
   const PeerState own = member.own_state();
+  if (own.last_backup_ms != 0) status.last_backup_ms = own.last_backup_ms;
   std::vector<const PeerState*> hint_holders = {&own};
   status.voters = static_cast<uint32_t>(
       std::count_if(members.begin(), members.end(), [](const Member& one) { return one.voter; }));
@@ -162,6 +164,38 @@ std::vector<PartitionSize> partition_sizes(const LeafTable& leaves) {
     if (total.keys > 0) sizes.push_back({partition, total.keys, total.bytes});
   }
   return sizes;
+}
+
+Survey survey_of(const Life& life, const ClusterMember& member, const ClientSurvey& request) {
+  const RingDescription& ring = life.ring().description();
+  Survey survey{.cluster_id = ring.cluster.value,
+                .epoch = ring.epoch,
+                .ring_is_changing = ring.change.has_value(),
+                .owners = static_cast<uint32_t>(life.ring().read_list(0).size()),
+                .partitions = life.ring().partitions()};
+  const std::vector<BucketInfo> settings = bucket_infos(ring);
+  for (size_t i = 0; i < settings.size(); ++i) {
+    if (request.all_buckets || settings[i].name == request.bucket)
+      survey.buckets.push_back({settings[i], ring.buckets[i].generation});
+  }
+  const auto& hints = life.hints().counts();
+  for (const Member& one : ring.members) {
+    const auto held = hints.find(one.node);
+    survey.members.push_back(
+        {one.name, member.view().is_reachable(one.node), held == hints.end() ? 0 : held->second.hints});
+  }
+  ByteWriter digests(survey.digests);
+  for (Partition partition = 0; request.digests && partition < survey.partitions; ++partition) {
+    const std::vector<NodeId> owners = life.ring_view().owners_of(partition);
+    if (std::find(owners.begin(), owners.end(), member.self()) == owners.end() ||
+        !life.wholeness().is_whole(partition))
+      continue;
+    const Hash128& hash = life.store().leaves().partition_hash(partition);
+    survey.digested_partitions.push_back(partition);
+    digests.u64(hash.low);
+    digests.u64(hash.high);
+  }
+  return survey;
 }
 
 std::vector<BucketInfo> bucket_infos(const RingDescription& ring) {

@@ -19,5 +19,6 @@ RingInfo ring_info(const Ring& ring, bool owners);
 RoutingTable routing_table(const Ring& ring, const StateGossip& states);
 std::vector<BucketInfo> bucket_infos(const RingDescription& ring);
 std::vector<PartitionSize> partition_sizes(const LeafTable& leaves);
+Survey survey_of(const Life& life, const ClusterMember& member, const ClientSurvey& request);
 
 }  // namespace ringkv

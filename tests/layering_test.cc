@@ -73,7 +73,10 @@ struct Library {
 
 const std::vector<Library> kLibraries = {
     {"OpenSSL", std::regex("openssl/.*"),
-     std::regex("base/(token|secret_tokens)\\.cc|runtime/tls.*|runtime/system_random\\.cc|tools/ringlab/.*")},
+     std::regex("base/(token|secret_tokens)\\.cc|runtime/tls.*|runtime/system_random\\.cc|tools/ringlab/.*|"
+                "client/backup/sha256\\.cc")},
+    {"zlib", std::regex("zlib\\.h"), std::regex("(client/backup|tools/formats)/gzip.*\\.cc")},
+    {"libcsv", std::regex("csv\\.h"), std::regex("tools/formats/.*\\.cc")},
     {"RocksDB", std::regex("rocksdb/.*"), std::regex("storage/rocksdb/.*")},
     {"xxHash", std::regex("xxhash\\.h"), std::regex("storage/record/record_hash\\.cc")},
     {"Boost", std::regex("boost/.*"), std::regex("runtime/.*|wire/http/http_codec\\.cc")},
@@ -83,8 +86,8 @@ const std::vector<Library> kLibraries = {
     {"CLI11", std::regex("CLI/.*"), std::regex("tools/.*")},
     {"toml++", std::regex("toml\\+\\+/.*"), std::regex("tools/.*|node/config.*")},
     {"nlohmann-json", std::regex("nlohmann/.*"),
-     std::regex(
-         "tools/.*|client/api/json_.*|storage/typed/json_entries\\.cc|node/doors/http/json_fields\\.h")},
+     std::regex("tools/.*|client/api/json_.*|client/backup/.*|storage/typed/json_entries\\.cc|node/doors/"
+                "http/json_fields\\.h")},
     {"GoogleTest", std::regex("(gtest|gmock)/.*"), std::regex("(?!)")},
     {"Google Benchmark", std::regex("benchmark/.*"), std::regex("(?!)")},
 };

@@ -7,6 +7,7 @@
 #include "client/api/json_entries.h"
 #include "ringkv/text.h"
 #include "ringkv/token.h"
+#include "ringkv/whole_keys.h"
 
 namespace ringkv {
 namespace {
@@ -25,6 +26,21 @@ Json key_document(std::string_view key) {
   json["key_b64"] = base64(key);
   if (is_utf8(key)) json["key"] = key;
   return json;
+}
+
+std::string bytes_field_json(const std::string& name, const std::string& bytes, bool plain) {
+  if (plain && is_utf8(bytes)) return '"' + name + "\":" + Json(bytes).dump();
+  return '"' + name + R"(_b64":")" + base64(bytes) + '"';
+}
+
+std::string expiry_field_json(const std::vector<Sibling>& siblings) {
+  if (std::all_of(siblings.begin(), siblings.end(),
+                  [](const Sibling& one) { return one.expires_at_ms == 0; }))
+    return "";
+  std::string times;
+  for (const Sibling& sibling : siblings)
+    times += (times.empty() ? "" : ",") + std::to_string(sibling.expires_at_ms);
+  return R"(,"expires_at_ms":)" + (siblings.size() == 1 ? times : '[' + times + ']');
 }
 
 Json versions_json(const std::vector<VersionInfo>& versions) {
@@ -178,6 +194,24 @@ std::string entry_json(const ScanEntry& entry) {
   for (size_t i = 0; i < entry.values.size(); ++i)
     line += (i == 0 ? "\"" : ",\"") + base64(entry.values[i]) + "\"";
   return line + "]}";
+}
+
+std::string dump_line(const WholeKey& whole, bool plain) {
+  std::string line = '{' + bytes_field_json("key", whole.key, plain);
+  if (whole.type != ValueType::kString) {
+    // Without value_b64, an older kvctl refuses the line instead of loading it as a string.
+    line += type_fields_json(whole.type, whole.entries);
+  } else if (whole.siblings.size() == 1) {
+    line += ',' + bytes_field_json("value", whole.siblings.front().value, plain);
+  } else {
+    line += R"(,"siblings_b64":[)";
+    for (size_t i = 0; i < whole.siblings.size(); ++i)
+      line += (i == 0 ? "\"" : ",\"") + base64(whole.siblings[i].value) + '"';
+    line += ']';
+  }
+  line += expiry_field_json(whole.siblings);
+  line += '}';
+  return line;
 }
 
 std::string utc_text(uint64_t unix_ms) {

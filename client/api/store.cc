@@ -1,22 +1,16 @@
 #include "ringkv/store.h"
 
-#include <algorithm>
-
 #include "base/client_message.h"
 #include "base/text.h"
 #include "base/update_codec.h"
 #include "client/api/batch.h"
 #include "client/api/modify.h"
 #include "client/api/reply_result.h"
+#include "client/api/request_timeout.h"
 #include "client/api/update_reply.h"
 
 namespace ringkv {
 namespace {
-
-Duration timeout_from(std::chrono::milliseconds timeout) {
-  using std::chrono::milliseconds;
-  return std::clamp<milliseconds>(timeout, milliseconds(0), std::chrono::hours(24));  // no overflow
-}
 
 Result<ClientRequest> put_request(std::string_view key, std::string_view value, const PutOptions& options) {
   ClientPut put;

@@ -76,6 +76,8 @@ struct ClusterStatus {
   std::vector<std::string> steps = {};       // of that change, in words
   std::vector<std::string> waiting = {};     // nodes that wait for a plan to take them in
   std::optional<ClusterHealth> health = {};  // only from Admin::checked_status()
+  // When the latest finished backup of all buckets began, in ms since 1970.
+  std::optional<uint64_t> last_backup_ms = {};
 };
 
 struct RingInfo {

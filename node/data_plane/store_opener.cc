@@ -221,6 +221,8 @@ Result<OpenedStore> recover(OpenedEngine opened, RingDescription ring, const Act
   if (!buckets_erased.ok()) return buckets_erased.status();
   Result<std::string> damage = read_meta(engine, kDamageKey);
   if (!damage.ok()) return damage.status();
+  const Result<std::string> last_backup = read_meta(engine, kLastBackupKey);
+  if (!last_backup.ok()) return last_backup.status();
   if (wholeness->incomplete() == 0) damage->clear();
   return OpenedStore{.engine = std::move(opened.engine),
                      .ring = std::move(ring),
@@ -234,7 +236,8 @@ Result<OpenedStore> recover(OpenedEngine opened, RingDescription ring, const Act
                      .buckets_erased_record = *std::move(buckets_erased),
                      .log_damage = std::move(opened.log_damage),
                      .lost = std::move(opened.lost),
-                     .damage = *std::move(damage)};
+                     .damage = *std::move(damage),
+                     .last_backup_ms = number_from(*last_backup)};
 }
 
 // Whether a failure may be a damaged file's, and goes away with it.

@@ -46,6 +46,7 @@ struct OpenedStore {
   LostRanges lost;         // what this opening had to give up; all that follows from it is on disk
   // While it isn't whole after such a loss: which files were damaged, for people. Else empty.
   std::string damage;
+  uint64_t last_backup_ms = 0;
 };
 
 // With kPlain, where that finds damage, once more with kSetDamagedAside. INVALID_ARGUMENT when there is no

@@ -113,7 +113,9 @@ std::string_view audit_action_of(const ClientRequest& request) {
 
 bool begins_dump(const ClientRequest& request) {
   const auto* scan = std::get_if<ClientScan>(&request.body);
-  return scan != nullptr && scan->values && scan->after.empty();
+  if (scan == nullptr || !scan->values || !scan->after.empty()) return false;
+  // An export of one token is like a get.
+  return !scan->exported || scan->exported->first_token != scan->exported->last_token;
 }
 
 AuditSubject audit_subject(const ClientRequest& request, bool with_keys) {

@@ -146,6 +146,7 @@ PeerState ClusterMember::own_state() const {
   state.given_up = absences_.given_up();
   state.forgetful = is_forgetful();
   state.release = settings_.release;
+  state.last_backup_ms = last_backup_ms_;
   return state;
 }
 
@@ -153,6 +154,9 @@ void ClusterMember::add_to(Metrics& metrics) const {
   metrics.gauge("node.generation", greetings_.generation(), "Grows with every start of this node.");
   metrics.gauge("members.unreachable", view_.unreachable.size(),
                 "Members that this node can't send requests to.");
+  metrics.gauge(
+      "backup.last_started_s", last_backup_ms_ / 1000,
+      "When the latest finished backup of all buckets began, in seconds since 1970; 0 if there is none.");
   metrics.counter("members.suspected", detector_->statistics().suspected,
                   "Times that a member was suspected of being down.");
   metrics.counter("members.refuted", detector_->statistics().refuted, "Suspicions that were refuted.");
@@ -380,6 +384,17 @@ void ClusterMember::limit_transfers(uint64_t bytes_per_second) {
   update_own_state(environment_.clock.now());
 }
 
+// A time in the future would hide all later backups, so the client's clock counts only up to this node's.
+void ClusterMember::note_backup(uint64_t started_at_ms) {
+  keep_backup_time(std::min(started_at_ms, milliseconds(environment_.clock.wall_now())));
+}
+
+void ClusterMember::keep_backup_time(uint64_t started_at_ms) {
+  if (started_at_ms <= last_backup_ms_) return;
+  last_backup_ms_ = started_at_ms;
+  data_plane_.record({std::string(kLastBackupKey), std::to_string(started_at_ms)}, [] {});
+}
+
 // Who can't be reached takes nothing in, but may know a limit.
 void ClusterMember::pace_transfers() {
   TransferPace::Second second;
@@ -387,6 +402,7 @@ void ClusterMember::pace_transfers() {
     const PeerState* state = gossip_->find(member.node);
     if (state == nullptr) continue;
     transfer_limit_.hear(*state);
+    keep_backup_time(state->last_backup_ms);
     if (!view_.is_reachable(member.node)) continue;
     second.most_taken_in = std::max(second.most_taken_in, state->taken_in);
     if (state->bears == 0) continue;

@@ -50,6 +50,7 @@ class ClusterMember final : private ClusterGreetings::Observer {
     std::vector<Boot> known_boots;  // earlier lives that this directory remembers
     Duration auto_remove_after{};   // zero: it gives up nobody
     std::string release;            // the version that it reports
+    uint64_t last_backup_ms = 0;    // as found on disk
   };
   struct Callbacks {
     std::function<void()> on_ring;                 // another ring holds
@@ -88,6 +89,8 @@ class ClusterMember final : private ClusterGreetings::Observer {
   void end_roll_call(const Status& why) { roll_call_.end_all(why); }
   // Of all members; 0: none.
   void limit_transfers(uint64_t bytes_per_second);
+  // Keeps the start of a finished backup, unless a later one is known. Gossip tells the other members.
+  void note_backup(uint64_t started_at_ms);
   // Adopts a ring that no majority has chosen (cluster_forcing.h), and sends it to all members.
   void impose_ring(std::string_view description, std::function<void()> on_disk);
 
@@ -132,6 +135,7 @@ class ClusterMember final : private ClusterGreetings::Observer {
   void learn_addresses();
   void take_members();
   void keep_older_copy();
+  void keep_backup_time(uint64_t started_at_ms);
   void adopt(std::string_view description, std::function<void()> on_disk = {});
   void refuse_older_releases();
   void forget_removed(const std::vector<NodeId>& before);
@@ -163,6 +167,7 @@ class ClusterMember final : private ClusterGreetings::Observer {
   bool older_copy_logged_ = false;
   bool own_votes_void_ = false;  // those in the proposal under way
   TransferLimit transfer_limit_;
+  uint64_t last_backup_ms_ = settings_.last_backup_ms;
   Absences absences_;
   ClusterClock clock_;
   std::unique_ptr<FailureDetector> detector_;  // anew when the generation turns out to be too low

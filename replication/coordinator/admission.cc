@@ -35,7 +35,7 @@ Result<const BucketDescription*> check_target(const RingDescription& ring, std::
 Result<const BucketDescription*> check_put(const RingDescription& ring, const ClientPut& put) {
   Result<const BucketDescription*> bucket = check_target(ring, put.bucket, put.key);
   if (!bucket.ok()) return bucket;
-  if (put.is_update) {
+  if (put.is_update_or_import()) {
     if (put.value.size() <= kUpdateBytesMax) return bucket;
     return too_large(cat("key ", display_key(put.key), ": an update has ", put.value.size(),
                          " bytes, and the limit is ", kUpdateBytesMax));

@@ -7,6 +7,7 @@
 #include "base/plants.h"
 #include "base/text.h"
 #include "replication/coordinator/answers.h"
+#include "storage/record/storage_key.h"
 
 namespace ringkv {
 namespace {
@@ -30,7 +31,7 @@ bool begins_anew(const Arrival& arrival, const ClientPut& put, Boot boot) {
 
 // A full disk still takes those.
 bool only_removes(const ClientPut& put) {
-  if (!put.is_update) return put.tombstone;
+  if (!put.is_update) return put.tombstone && !put.is_import;
   const Result<Update> update = decode_update(put.value);
   return update.ok() &&
          std::all_of(update->operations.begin(), update->operations.end(), [](const Operation& operation) {
@@ -79,6 +80,7 @@ void Coordinator::route(const Arrival& arrival, ClientPut&& put, const BucketDes
   }
   if (!room.ok()) return environment_.refuse(arrival, put, place.token, std::move(room), outbox);
   if (!stamps) return hand_on(arrival, std::move(put), place.token, owners, outbox);
+  if (put.is_import && planted(Plant::kImportWithoutRead)) put.read_first = false;
   puts_.start(arrival, std::move(put), bucket, std::move(place), outbox);
 }
 
@@ -332,19 +334,23 @@ void Coordinator::on(const Arrival& arrival, const ClientScan& scan, MessageOutb
   if (scan.prefix.size() > kKeyBytesMax || after->size() > kCursorBytesMax) {
     return refuse(too_large("the scan's prefix or cursor is longer than any key"));
   }
+  if (scan.exported && std::max(scan.exported->first_token, token_at(*after)) > scan.exported->last_token)
+    return refuse(invalid_argument("the first token or the cursor of the export lies behind its last token"));
   if (Status status = check_room(load(arrival), scan.prefix.size() + after->size()); !status.ok()) {
     return refuse(std::move(status));
   }
   const size_t limit = scan.limit == 0 ? ScanRequest::kEntriesMax : scan.limit;
-  scans_.start(arrival.requester,
-               {.bucket = bucket->stored_name(),
-                .prefix = scan.prefix,
-                .after = *after,
-                .limit = std::min(limit, ScanRequest::kEntriesMax),
-                .values = scan.values,
-                .conflict = conflict_of(*bucket),
-                .deadline = arrival.deadline},
-               moment_of(arrival), outbox);
+  scans_.start(
+      arrival.requester,
+      {.bucket = bucket->stored_name(),
+       .prefix = scan.prefix,
+       .after = scan.exported ? std::max(*after, position_before(scan.exported->first_token)) : *after,
+       .limit = std::min(limit, ScanRequest::kEntriesMax),
+       .values = scan.values,
+       .conflict = conflict_of(*bucket),
+       .deadline = arrival.deadline,
+       .exported = scan.exported},
+      moment_of(arrival), outbox);
 }
 
 void Coordinator::on(PutStamped stamped, Time now, MessageOutbox& outbox) {

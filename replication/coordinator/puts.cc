@@ -6,6 +6,7 @@
 
 #include "base/check.h"
 #include "base/text.h"
+#include "base/whole_key_codec.h"
 #include "replication/coordinator/admission.h"
 #include "replication/coordinator/answers.h"
 
@@ -57,6 +58,12 @@ void Puts::start(const Arrival& arrival, ClientPut&& put, const BucketDescriptio
     const Status why(update.status().code(),
                      cat("key ", display_key(put.key), ": ", update.status().message()));
     return environment_.refuse(arrival, put, place.token, why, outbox);
+  }
+  if (put.is_import) {
+    Result<WholeKey> whole = decode_import(put.key, std::exchange(put.value, {}));
+    if (!whole.ok()) return environment_.refuse(arrival, put, place.token, whole.status(), outbox);
+    stamp.imported = std::make_shared<const WholeKey>(*std::move(whole));
+    put.tombstone = false;
   }
   const uint64_t ttl_ms = put.ttl_ms.value_or(bucket.ttl_ms);
   stamp.place = place;

@@ -2,8 +2,11 @@
 
 #include <algorithm>
 
+#include "base/plants.h"
 #include "base/text.h"
+#include "base/whole_key_codec.h"
 #include "replication/coordinator/answers.h"
+#include "replication/coordinator/exported_key.h"
 #include "replication/coordinator/reply_merge.h"
 #include "replication/protocol/quorum.h"
 #include "storage/record/record_codec.h"
@@ -67,6 +70,28 @@ uint32_t ScanRequest::owners_needed(const RingView& view, Partition partition) c
   return std::min(bucket->read_quorum, owners);
 }
 
+// Any N - w + 1 owners include one of the w that have acknowledged a write.
+uint32_t ScanRequest::owners_wanted(const RingView& view, Partition partition) const {
+  const uint32_t needed = owners_needed(view, partition);
+  if (!question_.exported || !question_.exported->all_acknowledged || planted(Plant::kExportFromTooFew))
+    return needed;
+  const auto owners = static_cast<uint32_t>(view.ring().read_list(partition).size());
+  const BucketDescription* bucket = view.ring().description().find_stored_bucket(question_.bucket);
+  const uint32_t w = bucket == nullptr || bucket->write_quorum == 0 ? majority_of(owners)
+                                                                    : std::min(bucket->write_quorum, owners);
+  return std::max(needed, owners - w + 1);
+}
+
+size_t ScanRequest::owners_asked(Partition partition) const {
+  return static_cast<size_t>(std::count_if(parts_.begin(), parts_.end(), [partition](const Part& part) {
+    return std::binary_search(part.asked.partitions.begin(), part.asked.partitions.end(), partition);
+  }));
+}
+
+bool ScanRequest::is_past_range(std::string_view position) const {
+  return question_.exported && token_at(position) > question_.exported->last_token;
+}
+
 // Adds the partition to what its owners are asked, or says why it can't be read.
 Status ScanRequest::plan(const RingView& view, Partition partition) {
   if (view.ring().description().has_dropped(question_.bucket))
@@ -75,7 +100,12 @@ Status ScanRequest::plan(const RingView& view, Partition partition) {
   const uint32_t needed = owners_needed(view, partition);
   std::vector<NodeId> usable = usable_owners(view, partition);
   if (usable.size() >= needed) {
-    usable.resize(needed);
+    const uint32_t wanted = owners_wanted(view, partition);
+    if (usable.size() < wanted && degraded_.empty()) {
+      degraded_ = cat("partition ", partition, " was read from ", usable.size(), " owners, and ", wanted,
+                      " are needed to see every acknowledged write");
+    }
+    usable.resize(std::min<size_t>(usable.size(), wanted));
     for (const NodeId node : usable) part_of(node).asked.partitions.push_back(partition);
     return {};
   }
@@ -102,9 +132,12 @@ ScanRequest::Part& ScanRequest::part_of(NodeId node) {
   part.asked = {.bucket = question_.bucket,
                 .prefix = question_.prefix,
                 .after = position_,
-                .records_max = static_cast<uint32_t>(question_.limit - entries_.size() + 16),
+                .records_max = static_cast<uint32_t>(question_.limit - page_keys_ + 16),
                 .values = question_.values,
                 .deadline = question_.deadline};
+  // The second record shows that the token has no other key.
+  if (question_.exported && question_.exported->first_token == question_.exported->last_token)
+    part.asked.records_max = 2;
   return part;
 }
 
@@ -118,7 +151,8 @@ std::vector<std::pair<NodeId, ReplicaScan>> ScanRequest::begin_round(const RingV
   const Partition window =
       with_floors ? std::min<Partition>(kFlooredPartitionsMax, with_floors_until_ - first) : kWindow;
   Partition end = first;
-  while (end < all && end < first + window) {
+  const Partition last = question_.exported ? partition_of(question_.exported->last_token, all) : all - 1;
+  while (end <= last && end < first + window) {
     blocked_ = plan(view, end);
     if (!blocked_.ok()) break;
     ++end;
@@ -166,8 +200,11 @@ bool ScanRequest::give_up_silent(const RingView& view, Time now) {
     failed_.push_back({part.node, "has not answered"});
     affected.insert(affected.end(), part.asked.partitions.begin(), part.asked.partitions.end());
   }
+  // An export is only degraded for a silent owner when half of its time has gone.
+  const bool is_late = now - started_ >= question_.deadline - now;
   const bool others_suffice = std::all_of(affected.begin(), affected.end(), [&](Partition partition) {
-    return usable_owners(view, partition).size() >= owners_needed(view, partition);
+    return usable_owners(view, partition).size() >=
+           (is_late ? owners_needed(view, partition) : owners_wanted(view, partition));
   });
   if (!affected.empty() && others_suffice) return true;
   failed_.resize(failed_before);
@@ -218,12 +255,11 @@ Result<ScanRequest::Copies> ScanRequest::copies_up_to(const std::string& horizon
 }
 
 // Where none of them is live nothing can come to be.
-bool ScanRequest::differ(Partition partition, const std::vector<Copy>& copies, const RingView& view,
-                         uint64_t now_ms) const {
+bool ScanRequest::differ(Partition partition, const std::vector<Copy>& copies, uint64_t now_ms) const {
   if (std::none_of(copies.begin(), copies.end(),
                    [&](const Copy& copy) { return copy.record.has_live_value(now_ms); }))
     return false;
-  return copies.size() < owners_needed(view, partition) ||
+  return copies.size() < owners_asked(partition) ||
          std::any_of(copies.begin(), copies.end(),
                      [&](const Copy& copy) { return copy.hash != copies.front().hash; });
 }
@@ -256,7 +292,7 @@ Status ScanRequest::finish_round(const RingView& view, uint64_t now_ms) {
   if (!found.ok()) return found.status();
   const bool ask_again =
       !with_floors(view) && std::any_of(found->begin(), found->end(), [&](const auto& one) {
-        return differ(partition_at(one.first, view), one.second, view, now_ms);
+        return !is_past_range(one.first) && differ(partition_at(one.first, view), one.second, now_ms);
       });
   if (ask_again) {
     with_floors_until_ = window_end_.empty() ? view.ring().partitions() : partition_at(window_end_, view);
@@ -270,29 +306,38 @@ Status ScanRequest::finish_round(const RingView& view, uint64_t now_ms) {
 
 Status ScanRequest::take(Copies found, const std::string& horizon, const RingView& view, uint64_t now_ms) {
   for (auto& [storage_key, copies] : found) {
-    if (entries_.size() >= question_.limit || page_bytes_ >= kPageBytesMax) {
+    if (is_past_range(storage_key)) break;
+    if (page_keys_ >= question_.limit || page_bytes_ >= kPageBytesMax) {
       full_ = true;
       return {};
     }
     ++records_seen_;
     const Partition partition = partition_at(storage_key, view);
-    Record record = differ(partition, copies, view, now_ms) ? resolved(partition, std::move(copies))
-                                                            : std::move(copies.front().record);
+    Record record = differ(partition, copies, now_ms) ? resolved(partition, std::move(copies))
+                                                      : std::move(copies.front().record);
     if (question_.conflict == Conflict::kLastWriterWins) keep_winner(record);
-    if (Status status = add(storage_key, record, now_ms); !status.ok()) return status;
+    if (Status status = add(storage_key, std::move(record), now_ms); !status.ok()) return status;
     position_ = storage_key;
   }
-  at_end_ = horizon.empty();
+  at_end_ = horizon.empty() || is_past_range(horizon);
   position_ = horizon;
-  full_ = entries_.size() >= question_.limit || page_bytes_ >= kPageBytesMax ||
-          records_seen_ >= kRecordsSeenMax || ++rounds_ >= kRoundsMax;
+  full_ = page_keys_ >= question_.limit || page_bytes_ >= kPageBytesMax || records_seen_ >= kRecordsSeenMax ||
+          ++rounds_ >= kRoundsMax;
   return {};
 }
 
 // Without values, a hash or set is listed even if the join of its siblings is empty.
-Status ScanRequest::add(std::string_view storage_key, const Record& record, uint64_t now_ms) {
+Status ScanRequest::add(std::string_view storage_key, Record record, uint64_t now_ms) {
   const std::optional<StorageKeyParts> parts = parse_storage_key(storage_key);
   if (!parts || !record.has_live_value(now_ms)) return {};
+  if (question_.exported) {
+    const auto exported = exported_key(*parts, std::move(record), question_.values, now_ms);
+    if (!exported.ok() || !*exported) return exported.status();
+    encode_exported_key(**exported, exported_);
+    page_bytes_ = exported_.size();
+    ++page_keys_;
+    return {};
+  }
   ScanEntry entry{std::string(parts->key), {}, first_expiry_of(record, now_ms)};
   entry.type = type_of(latest_live(record, now_ms)->kind);
   if (question_.values && has_live_typed_version(record, now_ms)) {
@@ -306,13 +351,18 @@ Status ScanRequest::add(std::string_view storage_key, const Record& record, uint
     entry.values = live_values(record, now_ms);
   }
   page_bytes_ += bytes_of(entry);
+  ++page_keys_;
   entries_.push_back(std::move(entry));
   return {};
 }
 
-ScanPage ScanRequest::take_page() {
-  return {std::move(entries_),
-          at_end_ ? std::string() : base64(without_foreign_key(position_, question_.bucket))};
+ClientReply::Body ScanRequest::take_page() {
+  std::string after = at_end_ ? std::string() : base64(without_foreign_key(position_, question_.bucket));
+  if (!question_.exported) return ScanPage{std::move(entries_), std::move(after)};
+  EncodedExport page;
+  encode_export_start(after, degraded_, page.bytes);
+  page.bytes += exported_;
+  return page;
 }
 
 }  // namespace ringkv

@@ -41,6 +41,7 @@ class ScanRequest {
     bool values = false;
     Conflict conflict = Conflict::kSiblings;
     Time deadline;
+    std::optional<ExportRange> exported = {};
   };
 
   ScanRequest(Requester requester, Question question, Time started)
@@ -64,7 +65,7 @@ class ScanRequest {
   Status finish_round(const RingView& view, uint64_t now_ms);
   bool page_complete() const { return at_end_ || full_; }
   bool has_progress() const { return position_ != question_.after || at_end_; }
-  ScanPage take_page();
+  ClientReply::Body take_page();  // a ScanPage or an EncodedExport
 
   size_t held_bytes() const { return held_bytes_; }  // of replies that wait for others
   const Question& question() const { return question_; }
@@ -86,6 +87,9 @@ class ScanRequest {
   static Partition partition_at(std::string_view storage_key, const RingView& view);
   std::vector<NodeId> usable_owners(const RingView& view, Partition partition) const;
   uint32_t owners_needed(const RingView& view, Partition partition) const;
+  uint32_t owners_wanted(const RingView& view, Partition partition) const;
+  size_t owners_asked(Partition partition) const;
+  bool is_past_range(std::string_view position) const;
   Status plan(const RingView& view, Partition partition);
   Part& part_of(NodeId node);
   const Part* find(NodeId node) const;
@@ -97,11 +101,10 @@ class ScanRequest {
   };
   using Copies = std::map<std::string_view, std::vector<Copy>>;  // by storage key
   Result<Copies> copies_up_to(const std::string& horizon, const RingView& view) const;
-  bool differ(Partition partition, const std::vector<Copy>& copies, const RingView& view,
-              uint64_t now_ms) const;
+  bool differ(Partition partition, const std::vector<Copy>& copies, uint64_t now_ms) const;
   Record resolved(Partition partition, std::vector<Copy> copies) const;
   Status take(Copies found, const std::string& horizon, const RingView& view, uint64_t now_ms);
-  Status add(std::string_view storage_key, const Record& record, uint64_t now_ms);
+  Status add(std::string_view storage_key, Record record, uint64_t now_ms);
 
   std::string position_;  // storage key up to which the page is complete
   Question question_;
@@ -117,6 +120,9 @@ class ScanRequest {
   Partition with_floors_until_ = 0;  // partitions below are asked with floors
 
   std::vector<ScanEntry> entries_;
+  std::string exported_;  // the encoded keys of an export, in place of `entries_`
+  std::string degraded_;
+  size_t page_keys_ = 0;
   size_t page_bytes_ = 0;
   size_t records_seen_ = 0;
   int rounds_ = 0;

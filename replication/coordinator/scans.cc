@@ -63,7 +63,8 @@ void Scans::wake(RequestNumber request, Moment moment, MessageOutbox& outbox) {
   if (at == scans_.end()) return;
   ScanRequest& scan = at->second;
   if (moment.now < scan.question().deadline) {
-    if (scan.give_up_silent(environment_.view, moment.now)) begin_round(take(request), moment, outbox);
+    if (scan.give_up_silent(environment_.view, moment.now)) return begin_round(take(request), moment, outbox);
+    if (scan.question().exported) environment_.numbers.wake(request, moment.now + ScanRequest::kPatience);
     return;
   }
   Status status;

@@ -60,6 +60,7 @@ struct StampPut {
   bool sync = true;
   Time deadline;
   std::shared_ptr<const StampUpdate> update = {};
+  std::shared_ptr<const WholeKey> imported = {};  // It takes the place of the kind, the value and the expiry.
 };
 
 // To its coordinator, ahead of the record on its way to the disk: what goes to the other owners.

@@ -8,6 +8,7 @@
 #include "base/plants.h"
 #include "base/text.h"
 #include "replication/protocol/large_records.h"
+#include "replication/replica/import_stamp.h"
 #include "replication/replica/update_stamp.h"
 #include "storage/record/storage_key.h"
 
@@ -70,8 +71,7 @@ Time Replica::deadline_of(const Change& change) {
 size_t Replica::bytes_of(const Change& change) {
   const Place& place = place_of_change(change);
   if (const auto* put = std::get_if<StampPut>(&change)) {
-    return put->key.size() + place.storage_key.size() +
-           (put->update != nullptr ? put->update->bytes : put->value.size());
+    return put->key.size() + place.storage_key.size() + payload_bytes(*put);
   }
   const auto* merge = std::get_if<Merge>(&change);
   if (merge == nullptr) return place.storage_key.size();
@@ -321,7 +321,9 @@ void Replica::apply(StampPut& put, const RecordHead& newest, const Record* held,
     outcome = encode_outcome(*prepared);
     if (!prepared->written) return report_unchanged(put, std::move(current), std::move(outcome), outbox);
   }
-  Record after = stamped_record(put, std::move(current), store_.next_dot(), life.highest_time, wall_now);
+  Record after = put.imported != nullptr ? imported_record(put, std::move(current), store_, wall_now)
+                                         : stamped_record(put, std::move(current), store_.next_dot(),
+                                                          life.highest_time, wall_now);
   shed_closed(store_, put.place.partition, newest.dots, after.context);
   if (Status status = check_size(put, newest, after); !status.ok())
     return refuse(put, std::move(status), outbox);

@@ -32,8 +32,19 @@ Status check_claims(const StampPut& put, const StampingLife& life, WallMicros wa
           "in this bucket the later time wins: nothing was written; correct the clocks"));
 }
 
+size_t payload_bytes(const StampPut& put) {
+  if (put.update != nullptr) return put.update->bytes;
+  if (put.imported == nullptr) return put.value.size();
+  size_t bytes = 0;
+  for (const Sibling& sibling : put.imported->siblings) bytes += sibling.value.size();
+  for (const ValueEntry& entry : put.imported->entries) bytes += entry.name.size() + entry.value.size();
+  return bytes;
+}
+
 Status check_size(const StampPut& put, const RecordHead& before, const Record& after) {
-  if (after.versions.size() > kSiblingsMax && after.versions.size() >= before.dots.size()) {
+  const bool is_import = put.imported != nullptr;
+  if (after.versions.size() > (is_import ? kImportSiblingsMax : kSiblingsMax) &&
+      after.versions.size() >= before.dots.size()) {
     return too_many_siblings(cat("key ", display_key(put.key), " has ", before.dots.size(),
                                  " siblings, which is the limit: get it and put one value with its context"));
   }
@@ -42,7 +53,8 @@ Status check_size(const StampPut& put, const RecordHead& before, const Record& a
                                 kContextActorsMax, " runs of nodes: get the key again"));
   }
   const uint64_t bytes = content_bytes(put.key, after);
-  if (bytes > kRecordBytesMax && bytes >= before.content_bytes) {
+  if (bytes > (is_import ? kImportBytesMax + kKeyBytesMax : kRecordBytesMax) &&
+      bytes >= before.content_bytes) {
     return too_many_siblings(cat("key ", display_key(put.key), " would hold ", human_bytes(bytes),
                                  " of siblings: get it and put one value with its context"));
   }

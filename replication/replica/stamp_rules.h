@@ -29,6 +29,9 @@ struct StampingLife {
 // (UNAVAILABLE).
 Status check_claims(const StampPut& put, const StampingLife& life, WallMicros wall_now);
 
+// The bytes of the value, of the operations, or of what is imported.
+size_t payload_bytes(const StampPut& put);
+
 // Siblings are capped where a version is stamped, unless its context makes the record smaller; a merge never
 // is.
 Status check_size(const StampPut& put, const RecordHead& before, const Record& after);

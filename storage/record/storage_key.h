@@ -23,6 +23,11 @@ std::optional<StorageKeyParts> parse_storage_key(std::string_view bytes);
 // The token at a position in the key order. The position may be any string; a short one is padded with zeros.
 Token token_at(std::string_view position);
 
+// A position before all keys that have this token, and behind all keys that have a lower one.
+inline std::string position_before(Token token) {
+  return storage_key(token, "", "").substr(0, sizeof(Token));
+}
+
 // The lower end of a partition's range; the upper end is the next one's, or empty for the last.
 std::string first_storage_key(Partition partition, uint32_t partitions);
 std::string end_storage_key(Partition partition, uint32_t partitions);

@@ -23,16 +23,17 @@ Names permitted_for(Role role) {
 
 TEST(RequestKinds, EachHasANameOfItsOwnAndAnAdministratorMayAskForAll) {
   Names names = permitted_for(Role::kAdmin);
-  // A flag gives a put a second name.
+  // Flags give a put other names.
+  EXPECT_EQ(names.erase("import"), 1U);
   EXPECT_EQ(names.erase("update"), 1U);
   EXPECT_EQ(names.size(), std::variant_size_v<ClientRequestKinds::Variant>);
 }
 
 TEST(RequestKinds, EachOtherRoleMayAskForItsKindsAlone) {
   EXPECT_EQ(permitted_for(Role::kNone), Names{"routing"});
-  EXPECT_EQ(permitted_for(Role::kRead), (Names{"routing", "get", "scan", "local-get", "explain"}));
+  EXPECT_EQ(permitted_for(Role::kRead), (Names{"routing", "get", "scan", "local-get", "explain", "survey"}));
   EXPECT_EQ(permitted_for(Role::kWrite),
-            (Names{"routing", "get", "scan", "local-get", "explain", "put", "update"}));
+            (Names{"routing", "get", "scan", "local-get", "explain", "survey", "put", "update", "import"}));
   Names monitor = permitted_for(Role::kMonitor);
   monitor.erase("stats");  // depends on its flag; see below
   EXPECT_EQ(monitor, (Names{"routing", "hints", "lag", "transfers", "status", "ring", "partition-sizes",

@@ -124,6 +124,7 @@ std::string status_heading(const ClusterStatus& status, bool verbose) {
   text += "\nepoch " + std::to_string(status.epoch);
   if (verbose && status.lineage != 1) text += ", lineage " + std::to_string(status.lineage);
   if (status.cluster_id) text += ", cluster " + hex(*status.cluster_id);
+  if (status.last_backup_ms) text += ", last backup " + utc_text(*status.last_backup_ms);
   return text + (status.change_under_way ? ", a change is under way\n" : "\n");
 }
 

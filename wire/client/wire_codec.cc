@@ -38,7 +38,9 @@ void write_frame(const Message& message, FrameType type, uint64_t epoch, std::st
 // ---- request bodies, one pair of functions each
 
 void fill(const ClientPut& put, wire::ClientRequest& request) {
-  wire::Put& message = put.is_update ? *request.mutable_update() : *request.mutable_put();
+  wire::Put& message = put.is_update   ? *request.mutable_update()
+                       : put.is_import ? *request.mutable_import_put()
+                                       : *request.mutable_put();
   message.set_bucket(put.bucket);
   message.set_key(put.key);
   message.set_tombstone(put.tombstone);
@@ -97,10 +99,33 @@ void fill(const ClientScan& scan, wire::ClientRequest& request) {
   message.set_after(scan.after);
   message.set_limit(scan.limit);
   message.set_values(scan.values);
+  if (!scan.exported) return;
+  wire::ExportRange& range = *message.mutable_exported();
+  range.set_first_token(scan.exported->first_token);
+  range.set_last_token(scan.exported->last_token);
+  range.set_all_acknowledged(scan.exported->all_acknowledged);
 }
 
 ClientScan body_from(const wire::Scan& message) {
-  return {message.bucket(), message.prefix(), message.after(), message.limit(), message.values()};
+  ClientScan scan{message.bucket(), message.prefix(), message.after(), message.limit(), message.values()};
+  if (message.has_exported()) {
+    const wire::ExportRange& range = message.exported();
+    scan.exported = {range.first_token(), range.last_token(), range.all_acknowledged()};
+  }
+  return scan;
+}
+
+void fill(const ClientSurvey& survey, wire::ClientRequest& request) {
+  request.mutable_hints()->set_node(survey.node);
+  wire::AskSurvey& message = *request.mutable_survey();
+  message.set_bucket(survey.bucket);
+  message.set_all_buckets(survey.all_buckets);
+  message.set_digests(survey.digests);
+  message.set_finished_backup_ms(survey.finished_backup_ms);
+}
+
+ClientSurvey body_from(const wire::AskSurvey& message, const std::string& node) {
+  return {node, message.bucket(), message.all_buckets(), message.digests(), message.finished_backup_ms()};
 }
 
 void fill(const ClientLocalGet& get, wire::ClientRequest& request) {
@@ -265,10 +290,12 @@ Result<ClientRequest::Body> body_from(const wire::Security& message) {
 Result<ClientRequest::Body> body_from(const wire::ClientRequest& request, std::string_view value) {
   using Body = ClientRequest::Body;
   if (request.has_put()) return body_from(request.put(), value);
-  if (request.has_update()) {
-    Result<Body> update = body_from(request.update(), value);
-    if (update.ok()) std::get<ClientPut>(*update).is_update = true;
-    return update;
+  if (request.has_update() || request.has_import_put()) {
+    Result<Body> write = body_from(request.has_update() ? request.update() : request.import_put(), value);
+    if (!write.ok()) return write;
+    auto& put = std::get<ClientPut>(*write);
+    (request.has_update() ? put.is_update : put.is_import) = true;
+    return write;
   }
   if (!value.empty()) return invalid_argument("a request with values that isn't a put");
   if (request.has_get()) return Body(body_from(request.get()));
@@ -284,6 +311,7 @@ Result<ClientRequest::Body> body_from(const wire::ClientRequest& request, std::s
   if (request.has_change_bucket()) return Body(body_from(request.change_bucket()));
   if (request.has_routing()) return Body(ClientRouting{});
   if (request.has_fault()) return body_from(request.fault());
+  if (request.has_survey()) return Body(body_from(request.survey(), request.hints().node()));
   if (request.history()) return Body(ClientHistory{request.hints().node()});
   if (request.has_hints()) return Body(ClientHints{request.hints().node()});
   if (request.has_lag()) return Body(ClientLag{request.lag().node()});

@@ -1,0 +1,22 @@
+// Imported keys and exported pages as bytes. They travel in this form between clients and nodes, so the
+// format may only grow. It is drawn in whole_key_codec.cc.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "ringkv/whole_keys.h"
+
+namespace ringkv {
+
+// The key itself is not part of the bytes.
+std::string encode_import(const WholeKey& whole);
+// INVALID_ARGUMENT or TOO_LARGE, also if check_import() refuses the result.
+Result<WholeKey> decode_import(std::string_view key, std::string_view bytes);
+
+// A page is its start, followed by its keys.
+void encode_export_start(std::string_view after, std::string_view degraded, std::string& out);
+void encode_exported_key(const ExportedKey& exported, std::string& out);
+Result<ExportPage> decode_export_page(std::string_view bytes);
+
+}  // namespace ringkv

@@ -1,0 +1,17 @@
+// What an export shows of a record. Pure.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+
+#include "ringkv/whole_keys.h"
+#include "storage/record/record.h"
+#include "storage/record/storage_key.h"
+
+namespace ringkv {
+
+// Returns nothing if the key doesn't exist at `now_ms`. Without `values`, the record's values may be missing.
+Result<std::optional<ExportedKey>> exported_key(const StorageKeyParts& parts, Record record, bool values,
+                                                uint64_t now_ms);
+
+}  // namespace ringkv

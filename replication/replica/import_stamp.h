@@ -1,0 +1,14 @@
+// Stamps the siblings of an import. They get new dots: old ones would lie under the floors of the cluster
+// that they came from, and would count as deleted there.
+#pragma once
+
+#include "replication/protocol/messages.h"
+#include "storage/record_store.h"
+
+namespace ringkv {
+
+// Returns the record that results. The first sibling replaces what the put's context covers, and each further
+// one is later than the one before. It takes one dot from the store for each sibling.
+Record imported_record(const StampPut& put, Record current, RecordStore& store, WallMicros wall_now);
+
+}  // namespace ringkv
