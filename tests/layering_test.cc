@@ -27,6 +27,7 @@ const std::map<std::string, std::set<std::string>> kArrows = {
     {"wire/resp", {"base"}},
     {"wire/peer", {"wire/client", "gossip", "replication/protocol"}},
     {"client/api", {"storage/record"}},
+    {"client/backup", {"client/api"}},
     {"client", {"client/api", "wire/client", "runtime", "replication/ring"}},
     {"storage/record", {"base"}},
     {"storage/engine", {"storage/record"}},

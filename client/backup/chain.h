@@ -1,0 +1,41 @@
+// A backup together with the backups that it rests on.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "client/backup/directory.h"
+#include "client/backup/manifest.h"
+
+namespace ringkv::backup {
+
+// A full backup is made after this many increments. A longer chain counts as damaged.
+inline constexpr size_t kIncrementsMax = 30;
+
+struct Chain {
+  std::string directory;
+  std::vector<Manifest> manifests = {};  // from the full backup to the chosen one
+  // Not empty if a manifest or a parent is damaged or missing. `manifests` then has only the later ones.
+  std::vector<BackupDamage> damage = {};
+
+  const Manifest& newest() const { return manifests.back(); }
+};
+
+// Reads only manifests.
+Result<Chain> read_chain(const Directory& directory, const std::string& id);
+
+// Reads every byte of the chain: checksums, order, counts and content digest.
+Result<VerifyReport> verify_chain(const Directory& directory, const std::string& id,
+                                  const BackupProgressCallback& on_progress);
+
+// Chooses a backup as Directory::choose does, and verifies it. Any damage fails the call with CORRUPTION.
+Result<Chain> verified_chain(const Directory& directory, const std::string& id,
+                             const BackupProgressCallback& on_progress);
+
+// What a call returns when its progress callback has returned false.
+inline Status stopped_by_caller() { return unavailable("the progress callback has stopped the call"); }
+
+}  // namespace ringkv::backup

@@ -1,0 +1,81 @@
+// What a backup says about itself (docs/internals/backup.md).
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "ringkv/backup.h"
+#include "ringkv/whole_keys.h"
+
+namespace ringkv::backup {
+
+inline constexpr uint32_t kFormat = 1;
+inline constexpr size_t kManifestBytesMax = size_t{8} << 20;
+
+// A slice is one of the 64 equal ranges of tokens. A backup has at most one file for each.
+inline constexpr uint32_t kSlices = 64;
+inline constexpr uint32_t slice_of(uint64_t token) { return static_cast<uint32_t>(token >> 58); }
+inline constexpr uint64_t first_token_of_slice(uint32_t slice) { return uint64_t{slice} << 58; }
+inline constexpr uint64_t last_token_of_slice(uint32_t slice) {
+  return first_token_of_slice(slice) + ((uint64_t{1} << 58) - 1);
+}
+// "00.jsonl.gz" to "3f.jsonl.gz"
+std::string file_name_of(uint32_t slice);
+
+struct SliceFile {
+  uint64_t bytes = 0;
+  uint64_t lines = 0;
+  uint64_t gone = 0;  // how many of the lines say that a key is gone
+  std::string sha256 = {};
+};
+
+// What the whole chain adds up to in one slice.
+struct SliceState {
+  uint64_t keys = 0;
+  std::string digest = {};
+  uint64_t first_expiry_ms = 0;  // 0: nothing expires
+};
+
+struct Slice {
+  SliceState state;
+  std::optional<SliceFile> file = {};  // nothing: this backup changes nothing in the slice
+};
+
+struct Manifest {
+  std::string id;
+  std::string parent = {};
+  std::string parent_sha256 = {};  // of the parent's manifest
+  uint64_t cluster_id = 0;
+  std::string version = {};                // of the ringkv that wrote it
+  std::optional<std::string> bucket = {};  // nothing: all buckets
+  uint64_t started_at_ms = 0;
+  uint64_t ended_at_ms = 0;
+  bool degraded = false;
+  std::vector<std::string> warnings = {};
+  std::vector<SurveyedBucket> buckets = {};
+  std::map<uint32_t, Slice> slices = {};  // A finished backup has all 64.
+  // One for each partition of the cluster. It is empty if the owners didn't agree.
+  std::vector<std::string> partition_digests = {};
+
+  // These describe the manifest's own file, and aren't stored in it.
+  std::string sha256 = {};
+  uint64_t bytes = 0;
+};
+
+std::string encode_manifest(const Manifest& manifest);
+// CORRUPTION if the text isn't a manifest. It accepts one that lacks slices.
+Result<Manifest> decode_manifest(std::string_view text);
+
+BackupInfo info_of(const Manifest& manifest);
+
+// Whether both are of the same cluster and the same choice of buckets.
+bool is_same_series(const Manifest& a, const Manifest& b);
+// Whether both have the same buckets in the same generations. Their settings may differ.
+bool has_same_buckets(const std::vector<SurveyedBucket>& a, const std::vector<SurveyedBucket>& b);
+
+}  // namespace ringkv::backup
