@@ -59,6 +59,9 @@ CAUGHT_BY = {
     "typed-in-lww": ("simulation", "Updates.OfCountersHashesAndSetsAreRefusedWhereTheLastWriterWins"),
     "update-without-feature": ("simulation", "Updates.AreRefusedUntilEveryMemberReadsTypedValues"),
     "answer-unconfirmed-update": ("simulation", "Updates.ThatWriteNothingAreAnsweredOnlyOnceWhatTheySawIsConfirmed"),
+    "export-from-too-few": ("simulation", "ExportsAndImports.AnExportReadsEnoughOwnersOrSaysThatItCouldNot"),
+    "import-with-one-time": ("simulation", "ExportsAndImports.KeepSiblingsWithTheirOrderAndTheirExpiry"),
+    "import-without-read": ("simulation", "ExportsAndImports.AnImportReplacesWhatItsOwnerHasMissed"),
     "reorder-resp-commands": ("simulation", "RespPort.RunsTheCommandsOfOneKeyInOrder"),
 }
 
