@@ -42,7 +42,7 @@ class SliceReader {
   class Source;
 
   void advance(Source& source);
-  void fail(const Source& source, const Status& why);
+  void fail(const std::string& file, const Status& why);
 
   const std::string directory_;
   std::vector<std::unique_ptr<Source>> sources_;  // oldest first

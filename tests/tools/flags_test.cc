@@ -385,7 +385,7 @@ TEST(Flags, SuggestsTheVerbThatWasMeant) {
        std::vector<std::pair<std::string, std::string>>{{"set", "put"},
                                                         {"rm", "del"},
                                                         {"ping", "status"},
-                                                        {"backup", "dump"},
+                                                        {"export", "dump"},
                                                         {"replace", "plan replace"},
                                                         {"stauts", "status"}})
     EXPECT_NE(parse({typed}).err.find("did you mean " + meant + "?"), std::string::npos) << typed;

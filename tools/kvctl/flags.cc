@@ -12,6 +12,7 @@ namespace {
 Guidance kvctl_guidance() {
   return {.groups = {{"Read and write keys", {"put", "get", "del", "incr", "exists", "scan"}},
                      {"Manage buckets, export and import", {"bucket", "dump", "load"}},
+                     {"Back up and restore", {"backup"}},
                      {"Check the cluster", {"status", "health", "ring", "stats", "wait"}},
                      {"Inspect replication", {"explain", "local-get", "lag", "hints", "transfers"}},
                      {"Add, remove and replace nodes", {"plan", "throttle"}},
@@ -31,7 +32,9 @@ Guidance kvctl_guidance() {
                        {"nodes", "status"},
                        {"ping", "status"},
                        {"info", "status"},
-                       {"backup", "dump"},
+                       {"snapshot", "backup create"},
+                       {"backup ls", "list"},
+                       {"backup check", "verify"},
                        {"export", "dump"},
                        {"restore", "load"},
                        {"import", "load"},
@@ -57,7 +60,7 @@ Guidance kvctl_guidance() {
                        {"token rm", "revoke"},
                        {"token delete", "revoke"}},
           .destructive = {"del", "purge", "bucket drop", "plan leave", "ring force", "token revoke",
-                          "join-token revoke"}};
+                          "join-token revoke", "backup prune"}};
 }
 
 std::string kvctl_exit_codes() {
@@ -107,6 +110,7 @@ CommandLine::CommandLine() {
   add_exists();
   add_scan();
   add_load_and_dump();
+  add_backup();
   add_inspection();
   add_buckets();
   add_wait();

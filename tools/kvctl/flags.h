@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "ringkv/admin.h"
+#include "ringkv/backup.h"
 #include "ringkv/store.h"
 #include "tools/common/login.h"
 
@@ -89,6 +90,25 @@ struct LoadVerb {
 };
 
 struct DumpVerb {};
+
+struct CreateBackupVerb {
+  std::string directory;
+  BackupOptions options;
+};
+
+struct ListBackupsVerb {
+  std::string directory;
+};
+
+struct VerifyBackupVerb {
+  std::string directory;
+  std::string id;  // empty: the newest
+};
+
+struct PruneBackupsVerb {
+  std::string directory;
+  uint32_t keep = 0;
+};
 
 struct LocalGetVerb {
   std::string node;
@@ -259,7 +279,7 @@ using Verb =
                  DeletePrefixVerb, DeleteListVerb, DropBucketVerb, CompactVerb, CreateTokenVerb,
                  ListTokensVerb, RevokeTokenVerb, WhoAmIVerb, CreateJoinTokenVerb, ListJoinTokensVerb,
                  RevokeJoinTokenVerb, TlsStatusVerb, TlsCaVerb, EnableTlsVerb, RequireTlsVerb, RotateCaVerb,
-                 IncrementVerb>;
+                 IncrementVerb, CreateBackupVerb, ListBackupsVerb, VerifyBackupVerb, PruneBackupsVerb>;
 
 struct Invocation {
   Target target;

@@ -19,19 +19,34 @@ Status unconnected(const Verb& verb, const Status& why) {
       .with_operation_id(operation);
 }
 
+Result<Session> connect_for(const Invocation& invocation) {
+  const bool routed = std::holds_alternative<CreateBackupVerb>(invocation.verb) ||
+                      std::holds_alternative<LoadVerb>(invocation.verb) ||
+                      std::holds_alternative<DeletePrefixVerb>(invocation.verb) ||
+                      std::holds_alternative<DeleteListVerb>(invocation.verb);
+  return Session::open(invocation.target, routed);
+}
+
+int report_unconnected(const Verb& verb, const Status& why) {
+  const int exit_code = fail(unconnected(verb, why));
+  return std::holds_alternative<WaitVerb>(verb) && exit_code != kForbidden ? int{kConditionNotMet}
+                                                                           : exit_code;
+}
+
+template <class OneVerb>
+int run_verb(const Invocation& invocation, const OneVerb& verb) {
+  if constexpr (requires { run(invocation.target, verb); }) {
+    return run(invocation.target, verb);
+  } else {
+    Result<Session> session = connect_for(invocation);
+    return session.ok() ? run(*session, verb) : report_unconnected(invocation.verb, session.status());
+  }
+}
+
 }  // namespace
 
 int run(const Invocation& invocation) {
-  const bool waits = std::holds_alternative<WaitVerb>(invocation.verb);
-  const bool routed = std::holds_alternative<LoadVerb>(invocation.verb) ||
-                      std::holds_alternative<DeletePrefixVerb>(invocation.verb) ||
-                      std::holds_alternative<DeleteListVerb>(invocation.verb);
-  Result<Session> session = Session::open(invocation.target, routed);
-  if (!session.ok()) {
-    const int exit_code = fail(unconnected(invocation.verb, session.status()));
-    return waits && exit_code != kForbidden ? int{kConditionNotMet} : exit_code;
-  }
-  return std::visit([&session](const auto& verb) { return run(*session, verb); }, invocation.verb);
+  return std::visit([&invocation](const auto& verb) { return run_verb(invocation, verb); }, invocation.verb);
 }
 
 }  // namespace ringkv::tools

@@ -53,6 +53,11 @@ class CommandLine {
   static void add_context_flag(CLI::App& verb, WriteFlags& write);
   static void add_write_flags(CLI::App& verb, WriteFlags& write);
 
+  // flags_backup.cc
+  void add_backup();
+  void add_backup_creation(CLI::App& backup);
+  void add_backup_verification(CLI::App& backup);
+
   // flags_cluster.cc
   void add_inspection();
   void add_ring();
@@ -112,5 +117,10 @@ class CommandLine {
 
 // What a flag's text in base64 stands for; throws CLI::ValidationError.
 std::string decoded_base64(const std::string& flag, const std::string& text);
+
+// These read the DIR, ID and --rate of the verbs for backups, and throw CLI::ValidationError.
+std::string backup_directory_of(const std::string& typed);
+std::string backup_id_of(const std::string& typed);
+CLI::Option* add_backup_rate(CLI::App& verb, uint64_t& bytes_per_second, const std::string& help);
 
 }  // namespace ringkv::tools

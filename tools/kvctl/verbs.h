@@ -27,6 +27,12 @@ int run(Session& session, const DumpVerb& verb);
 // load.cc
 int run(Session& session, const LoadVerb& verb);
 
+// backup.cc. A verb that takes a Target instead of a Session runs without a cluster.
+int run(Session& session, const CreateBackupVerb& verb);
+int run(const Target& target, const ListBackupsVerb& verb);
+int run(const Target& target, const VerifyBackupVerb& verb);
+int run(const Target& target, const PruneBackupsVerb& verb);
+
 // inspect.cc
 int run(Session& session, const LocalGetVerb& verb);
 int run(Session& session, const ExplainVerb& verb);

@@ -1,0 +1,18 @@
+// What the manifests of all backups in a directory say, without the parts that are large.
+#pragma once
+
+#include <vector>
+
+#include "client/backup/directory.h"
+
+namespace ringkv::backup {
+
+struct CatalogEntry {
+  BackupInfo info;  // Its `damage` also covers the manifests of its ancestors.
+  bool has_manifest = false;
+};
+
+// Oldest first, so a parent comes before its children.
+Result<std::vector<CatalogEntry>> read_catalog(const Directory& directory);
+
+}  // namespace ringkv::backup

@@ -1,0 +1,105 @@
+#include "client/backup/page_reader.h"
+
+#include <algorithm>
+
+#include "base/text.h"
+#include "client/backup/chain.h"
+
+namespace ringkv::backup {
+namespace {
+
+constexpr size_t kExportedPartOverhead = 48;
+constexpr std::chrono::milliseconds kPageRetryPauseMin{20};
+constexpr std::chrono::milliseconds kPageRetryPauseMax{1000};
+// Time without reading earns the right to read faster, but only for this long.
+constexpr std::chrono::milliseconds kRateCreditMax{100};
+
+}  // namespace
+
+size_t bytes_of(const ExportedKey& exported) {
+  const WholeKey& whole = exported.whole;
+  size_t bytes = whole.key.size() + kExportedPartOverhead * (1 + whole.entries.size());
+  for (const Sibling& sibling : whole.siblings) bytes += sibling.value.size();
+  for (const ValueEntry& entry : whole.entries) bytes += entry.name.size() + entry.value.size();
+  return bytes;
+}
+
+std::chrono::milliseconds patience_with(const Status& failure, std::chrono::milliseconds timeout) {
+  timeout = std::min<std::chrono::milliseconds>(timeout, std::chrono::hours(1));
+  switch (failure.code()) {
+    case StatusCode::kOverloaded:
+      return 12 * timeout;
+    case StatusCode::kUnavailable:
+    case StatusCode::kUnknownOutcome:
+    case StatusCode::kStaleEpoch:
+      return 3 * timeout;
+    default:
+      return std::chrono::milliseconds(0);
+  }
+}
+
+Status refuse_degraded(const std::string& reason) {
+  return unavailable(cat("no backup was made, because it would be degraded: ", reason));
+}
+
+Result<ExportPage> PageReader::read(ExportOptions request) {
+  request.all_acknowledged = true;
+  request.timeout = options_.timeout;
+  const Clock::time_point start = Clock::now();
+  for (auto pause = kPageRetryPauseMin;; pause = std::min(2 * pause, kPageRetryPauseMax)) {
+    if (Status status = check(); !status.ok()) return status;
+    Result<ExportPage> page = keys_.export_page(request);
+    if (page.ok()) {
+      if (Status status = count(*page); !status.ok()) return status;
+      return page;
+    }
+    if (Clock::now() - start >= patience_with(page.status(), options_.timeout)) {
+      const std::string bucket =
+          request.bucket.empty() ? "the default bucket" : cat("the bucket ", display_key(request.bucket));
+      // The fault lies with the cluster and not with the caller, even if it is a key that is too large.
+      const bool keeps_code =
+          page.status().code() == StatusCode::kForbidden || page.status().code() == StatusCode::kCorruption;
+      return Status(keeps_code ? page.status().code() : StatusCode::kUnavailable,
+                    cat("can't read ", bucket, ": ", page.status().message()));
+    }
+    pause_until(Clock::now() + pause);
+  }
+}
+
+Status PageReader::count(const ExportPage& page) {
+  if (options_.strict && !page.degraded.empty()) return refuse_degraded(page.degraded);
+  size_t bytes = 0;
+  for (const ExportedKey& exported : page.keys) bytes += bytes_of(exported);
+  keys_read_ += page.keys.size();
+  bytes_read_ += bytes;
+  std::unique_lock lock(mutex_);
+  if (degraded_.empty()) degraded_ = page.degraded;
+  if (options_.bytes_per_second == 0 || bytes == 0) return {};
+  const std::chrono::duration<double> cost(static_cast<double>(bytes) /
+                                           static_cast<double>(options_.bytes_per_second));
+  const Clock::time_point until = paid_until_ = std::max(paid_until_, Clock::now() - kRateCreditMax) +
+                                                std::chrono::duration_cast<Clock::duration>(cost);
+  lock.unlock();
+  pause_until(until);
+  return {};
+}
+
+void PageReader::pause_until(Clock::time_point time) {
+  std::unique_lock lock(mutex_);
+  stopping_.wait_until(lock, time, [this] { return is_stopped_.load(); });
+}
+
+void PageReader::stop() {
+  const std::lock_guard lock(mutex_);
+  is_stopped_ = true;
+  stopping_.notify_all();
+}
+
+Status PageReader::check() const { return is_stopped_ ? stopped_by_caller() : Status(); }
+
+std::string PageReader::degraded() const {
+  const std::lock_guard lock(mutex_);
+  return degraded_;
+}
+
+}  // namespace ringkv::backup

@@ -1,0 +1,60 @@
+// Fetches pages of keys for the threads of one backup. It keeps to the rate, and repeats failed requests.
+#pragma once
+
+#include <atomic>
+#include <chrono>
+#include <condition_variable>
+#include <cstddef>
+#include <cstdint>
+#include <mutex>
+#include <string>
+
+#include "ringkv/backup.h"
+#include "ringkv/whole_keys.h"
+
+namespace ringkv::backup {
+
+// About what the key takes on the network and in memory.
+size_t bytes_of(const ExportedKey& exported);
+
+// How long a request that keeps failing with this status is repeated. It is 0 if that can't help.
+std::chrono::milliseconds patience_with(const Status& failure, std::chrono::milliseconds timeout);
+
+// What a strict backup fails with.
+Status refuse_degraded(const std::string& reason);
+
+class PageReader {
+ public:
+  PageReader(Store& store, const BackupOptions& options) : keys_(store), options_(options) {}
+
+  Result<ExportPage> read(ExportOptions request);
+
+  // From now on, check() and read() fail, and a read that is pausing returns at once.
+  void stop();
+  Status check() const;
+
+  uint64_t keys_read() const { return keys_read_; }
+  uint64_t bytes_read() const { return bytes_read_; }
+  // Why the first degraded page was degraded. It is empty if none was.
+  std::string degraded() const;
+
+ private:
+  using Clock = std::chrono::steady_clock;
+
+  Status count(const ExportPage& page);
+  void pause_until(Clock::time_point time);
+
+  WholeKeys keys_;
+  const BackupOptions& options_;
+
+  mutable std::mutex mutex_;
+  std::condition_variable stopping_;
+  std::atomic<bool> is_stopped_ = false;
+  Clock::time_point paid_until_ = Clock::now();  // when the rate allows the bytes that have been read
+  std::string degraded_;
+
+  std::atomic<uint64_t> keys_read_ = 0;
+  std::atomic<uint64_t> bytes_read_ = 0;
+};
+
+}  // namespace ringkv::backup
