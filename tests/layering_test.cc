@@ -59,7 +59,8 @@ const std::map<std::string, std::set<std::string>> kArrows = {
     {"tools/simulation/nemesis", {"tools/simulation/machines"}},
     {"tools/simulation/workload", {"tools/simulation/machines"}},
     {"tools/simulation", {"tools/simulation/nemesis", "tools/simulation/workload", "tools/common"}},
-    {"tools", {"tools/common"}},
+    {"tools", {"tools/common", "tools/formats"}},
+    {"tools/formats", {"tools/common"}},
     {"tools/common", {"include"}},
 };
 

@@ -11,6 +11,27 @@ target_link_libraries(ringkv_command_line PUBLIC ringkv $<BUILD_INTERFACE:CLI11:
 target_compile_options(ringkv_command_line PRIVATE ${RINGKV_LITTLE_OPTIMISATION})
 ringkv_unity(ringkv_command_line)
 
+# The files that kvctl loads and dumps. Without libcsv, kvctl can't load CSV or TSV.
+find_package(Iconv REQUIRED)
+file(GLOB formats CONFIGURE_DEPENDS formats/*.cc)
+add_library(ringkv_formats STATIC ${formats})
+target_link_libraries(ringkv_formats PUBLIC ringkv_command_line PRIVATE nlohmann_json::nlohmann_json ZLIB::ZLIB Iconv::Iconv)
+target_precompile_headers(ringkv_formats REUSE_FROM ringkv_headers)
+ringkv_unity(ringkv_formats)
+# The compiler is asked, because find_path could offer the system's headers to a toolchain that has its own.
+include(CheckCXXSymbolExists)
+block()
+  set(CMAKE_REQUIRED_LIBRARIES csv)
+  check_cxx_symbol_exists(csv_init csv.h RINGKV_HAS_LIBCSV)
+endblock()
+if(RINGKV_HAS_LIBCSV)
+  target_compile_definitions(ringkv_formats PRIVATE RINGKV_HAS_LIBCSV=1)
+  target_link_libraries(ringkv_formats PRIVATE csv)
+else()
+  message(STATUS "libcsv was not found, so kvctl will not load CSV or TSV")
+  unset(RINGKV_HAS_LIBCSV CACHE)  # Look again next time.
+endif()
+
 # ringkv_tool(NAME MAIN [APART …]): the program NAME, and the library ringkv_NAME of the other sources below its folder.
 # The files that define its flags are the only ones that include CLI11. They form one unit with little optimisation.
 function(ringkv_tool name main)
@@ -41,6 +62,7 @@ target_compile_options(ringkv_kvnode PRIVATE ${RINGKV_LITTLE_OPTIMISATION})  # s
 set_target_properties(ringkv_kvnode PROPERTIES DISABLE_PRECOMPILE_HEADERS ON)
 target_include_directories(ringkv_kvnode SYSTEM PRIVATE ${RINGKV_TOML_INCLUDE_DIR})
 ringkv_tool(kvctl kvctl/main.cc APART kvctl/transfers_text.cc)
+target_link_libraries(ringkv_kvctl PUBLIC ringkv_formats)
 ringkv_tool(kvbench kvbench/main.cc APART kvbench/compare/processes.cc kvbench/compare/redis.cc)
 
 # The simulator stands on the cores, not on the public face. Users link it to run workloads of their own:

@@ -97,7 +97,9 @@ class ManyKeys(WithNode):
         self.ctl("put", "session", "token", "--ttl", "1h")
         said = self.complaint("dump", code=DONE)
         self.assertIn("bucket 'users'", said)
-        self.assertIn("expiry times (ttl) of 1 key: 'session'", said)
+        self.assertNotIn("expiry", said)
+        self.assertIn("expiry times (ttl) of 1 key", self.complaint("dump", "--format", "csv", "--prefix", "session",
+                                                                    code=DONE))
         self.assertIn("--conflict lww", self.complaint("--bucket", "users", "dump", code=DONE))
 
 

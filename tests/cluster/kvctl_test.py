@@ -1,4 +1,5 @@
 """kvctl where its input, its link or its operator is less than perfect."""
+import gzip
 import os
 import socket
 import subprocess
@@ -16,35 +17,40 @@ class Resuming(WithNode):
         path.write_bytes(b"".join(lines))
         return str(path)
 
+    def stopped_load(self, name, *lines, bucket=()):
+        """Loads the lines, and stops at a bad one behind them."""
+        path = self.file_of(name, *lines, b"bad\n")
+        self.complaint(*bucket, "load", "--stop-on-error", path, code=2)
+        return path
+
     def test_goes_on_behind_what_was_loaded_and_says_so(self):
-        self.ctl("load", self.file_of("grows", line_of(b"g1", b"old")))
+        self.stopped_load("grows", line_of(b"g1", b"old"))
         self.ctl("put", "g1", "new")
         path = self.file_of("grows", line_of(b"g1", b"old"), line_of(b"g2", b"v"))
         self.assertIn("after line 1", self.complaint("load", "--resume", path, code=0))
         self.assertEqual((self.ctl("get", "g1"), self.ctl("get", "g2")), (b"new", b"v"))
 
     def test_is_refused_for_other_lines_of_the_same_length(self):
-        self.ctl("load", self.file_of("replaced", line_of(b"r1", b"v")))
+        self.stopped_load("replaced", line_of(b"r1", b"v"))
         path = self.file_of("replaced", line_of(b"r2", b"v"))
         self.assertIn("does not match", self.complaint("load", "--resume", path, code=2))
 
     def test_is_refused_for_another_bucket(self):
         self.ctl("bucket", "create", "first")
-        path = self.file_of("bucket", line_of(b"b", b"v"))
-        self.ctl("--bucket", "first", "load", path)
+        path = self.stopped_load("bucket", line_of(b"b", b"v"), bucket=("--bucket", "first"))
         self.assertIn("--bucket first", self.complaint("load", "--resume", path, code=2))
 
     def test_is_refused_for_another_cluster(self):
-        path = self.file_of("drill", line_of(b"d", b"v"))
-        self.ctl("load", path)
+        path = self.stopped_load("drill", line_of(b"d", b"v"))
         with Node() as other:
             answer = other.kvctl("load", "--resume", path)
         self.assertEqual(answer.returncode, 2)
         self.assertIn(b"another cluster", answer.stderr)
 
     def test_remembers_that_lines_were_refused(self):
-        path = self.file_of("flawed", b"no JSON\n", line_of(b"f", b"v"))
-        self.complaint("load", path, code=2)
+        whole = gzip.compress(b"no JSON\n" + line_of(b"f", b"v"))
+        self.complaint("load", self.file_of("flawed", whole[:-4]), code=2)
+        path = self.file_of("flawed", whole)
         self.assertIn("0 stored, 1 refused", self.complaint("load", "--resume", path, code=2))
 
     def test_lines_for_a_bucket_that_is_missing_are_not_done(self):
@@ -59,9 +65,9 @@ class Resuming(WithNode):
         self.assertEqual(self.ctl("get", "p"), b"v")
 
     def test_a_key_with_too_many_siblings_does_not_end_it(self):
-        lines = line_of(b"many", *(b"%d" % i for i in range(101))) + line_of(b"behind", b"v")
+        lines = line_of(b"many", *(b"%d" % i for i in range(1001))) + line_of(b"behind", b"v")
         complaint = self.complaint("load", "-", stdin=lines, code=2)
-        self.assertIn("only 100 of its 101 values are stored", complaint)
+        self.assertIn("it has 1001 siblings", complaint)
         self.assertIn("1 stored, 1 refused", complaint)
 
 

@@ -102,11 +102,11 @@ class Kvctl(unittest.TestCase):
         self.assertEqual(self.ok("--bucket", "copy", "incr", "counter"), "4\n")
 
     def test_load_names_a_wrong_hash_or_set(self):
-        too_many = [b64(b"%d" % number) for number in range(10_001)]
+        too_many = [b64(b"%d" % number) for number in range(100_001)]
         for fields, message in (({"type": "hash"}, "needs fields_b64"), ({"members_b64": ["YQ=="]}, "the type set"),
                                 ({"type": "set", "members_b64": []}, "at least one member"),
                                 ({"type": "set", "members_b64": [1]}, "a member in members_b64"),
-                                ({"type": "set", "members_b64": too_many}, "10,000 entries")):
+                                ({"type": "set", "members_b64": too_many}, "100001 entries")):
             with self.subTest(message):
                 answer = self.node.kvctl("load", "-", stdin=lines_of({"key_b64": b64(b"wrong"), **fields}))
                 self.assertNotEqual(answer.returncode, DONE)

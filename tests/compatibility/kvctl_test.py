@@ -6,6 +6,7 @@ codes and the same data, and its reports must have every JSON field and statisti
 Run by hand: RINGKV_LONG=1 PYTHONPATH=tests/cluster python3 tests/compatibility/kvctl_test.py
 """
 import json
+import re
 import unittest
 
 from old_release import NEW, OLD, VersionedCluster, program
@@ -49,7 +50,10 @@ class Session:
         return answer.stdout
 
     def output(self, command, code=DONE, stdin=b""):
-        self.outputs.append((command, self.run(command, code, stdin)))
+        output = self.run(command, code, stdin)
+        if command == "dump":
+            output = re.sub(rb',"expires_at_ms":\d+', b"", output)  # a field that was added since
+        self.outputs.append((command, output))
 
     def report(self, command, code=DONE):
         documents = [json.loads(line) for line in self.run(f"--json {command}", code).splitlines()]

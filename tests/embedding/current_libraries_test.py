@@ -6,7 +6,7 @@ import shutil
 import signal
 import unittest
 
-from processes import BIN, DONE, LONG, ROOT, Node, dump, load
+from processes import BIN, DONE, LONG, ROOT, Node, dump, load, run
 from projects import output_of
 
 FOLDER = ROOT.resolve() / "build/current-libraries"
@@ -31,13 +31,18 @@ class CurrentLibraries(unittest.TestCase):
         in_environment("cmake", "-S", ROOT, "-B", BUILD, "-G", "Ninja", "-DCMAKE_BUILD_TYPE=Release",
                        "-DCMAKE_CXX_COMPILER=g++", f"-DCMAKE_PREFIX_PATH={ENVIRONMENT}",
                        "-DRINGKV_STATIC_DEPENDENCIES=OFF")
-        in_environment("cmake", "--build", BUILD, "--target", "ringkv_shared", "kvnode", "storage_test", "wire_test",
-                       "--", "-k", "0")
+        in_environment("cmake", "--build", BUILD, "--target", "ringkv_shared", "kvnode", "kvctl", "storage_test",
+                       "wire_test", "--", "-k", "0")
 
     def test_the_build_uses_those_libraries(self):
         libraries = output_of("ldd", BUILD / "bin/kvnode")
         for name in ("librocksdb.so", "libprotobuf.so", "libabsl_"):
             self.assertIn(f"{ENVIRONMENT}/lib/{name}", libraries)
+
+    def test_kvctl_works_without_libcsv(self):
+        check = (BUILD / "bin/kvctl", "load", "-", "--dry-run")
+        self.assertEqual(run(*check, stdin=b'{"key": "a", "value": 1}').stdout, b'{"key":"a","value":"1"}\n')
+        self.assertIn(b"built without libcsv", run(*check, stdin=b"key,value\na,1\n").stderr)
 
     def test_the_storage_tests_pass(self):
         self.assertIn("[  PASSED  ]", output_of(BUILD / "bin/storage_test", "--gtest_brief=1"))

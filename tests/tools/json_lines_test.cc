@@ -1,4 +1,4 @@
-#include "tools/kvctl/json_lines.h"
+#include "tools/formats/json_entry.h"
 
 #include <gtest/gtest.h>
 
@@ -6,6 +6,11 @@
 
 namespace ringkv::tools {
 namespace {
+
+Result<LoadEntry> parse_load_line(const std::string& line) {
+  Remarks remarks;
+  return parse_json_entry({.text = line}, {}, remarks);
+}
 
 TEST(LoadLine, HoldsAKeyAndItsValue) {
   const auto entry = parse_load_line(R"({"key_b64":"a2V5","value_b64":"dmFsdWU=","more":[1]})");
@@ -44,7 +49,7 @@ TEST(LoadLine, NamesTheFieldThatIsWrong) {
       {R"({"key_b64":"a2V5")", "JSON object"},
       {R"({"value_b64":""})", "key_b64"},
       {R"({"key_b64":7,"value_b64":""})", "key_b64"},
-      {R"({"key_b64":"a2V","value_b64":""})", "key_b64"},
+      {R"({"key_b64":"a2V5a","value_b64":""})", "key_b64"},
       {R"({"key_b64":"a2V5"})", "value_b64"},
       {R"({"key_b64":"a2V5","value_b64":"!"})", "value_b64"},
       {R"({"key_b64":"a2V5","value_b64":"","siblings_b64":[]})", "exactly one of"},

@@ -60,7 +60,9 @@ class FakeStore final : public Store {
 class LoaderTest : public testing::Test {
  protected:
   LoaderTest()
-      : loader_(store_, {}, limits(), [this](uint64_t line, const Status&) { refused_.push_back(line); }) {}
+      : loader_(store_, {}, limits(), [this](const Position& at, const std::string&, const Status&) {
+          refused_.push_back(at.line);
+        }) {}
 
   static LoaderLimits limits() {
     return {.entries_max = 4, .bytes_max = 1000, .tries_max = 3, .retry_after = std::chrono::milliseconds(0)};

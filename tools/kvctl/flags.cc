@@ -109,7 +109,8 @@ CommandLine::CommandLine() {
   add_increment();
   add_exists();
   add_scan();
-  add_load_and_dump();
+  add_load();
+  add_dump();
   add_backup();
   add_inspection();
   add_buckets();

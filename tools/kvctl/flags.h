@@ -12,6 +12,7 @@
 #include "ringkv/backup.h"
 #include "ringkv/store.h"
 #include "tools/common/login.h"
+#include "tools/formats/options.h"
 
 namespace ringkv::tools {
 
@@ -87,9 +88,19 @@ struct ScanVerb {
 struct LoadVerb {
   std::string file;  // "-": standard input
   bool resume = false;
+  ReadOptions read;
+  std::string key_prefix;
+  std::optional<std::chrono::milliseconds> ttl;
+  bool dry_run = false;
+  std::string rejected;  // the file for bad rows, unless empty
+  bool stop_on_error = false;
 };
 
-struct DumpVerb {};
+struct DumpVerb {
+  std::string out;  // empty: standard output
+  std::string prefix;
+  WriteOptions write;
+};
 
 struct CreateBackupVerb {
   std::string directory;

@@ -204,34 +204,4 @@ void CommandLine::add_scan() {
   });
 }
 
-void CommandLine::add_load_and_dump() {
-  CLI::App& load =
-      verb(app_, "load",
-           "Import keys and values from JSON lines\n"
-           "Each line has the form {\"key_b64\": …, \"value_b64\": …}, as kvctl dump writes it. "
-           "A hash or set has \"type\" and \"fields_b64\" or \"members_b64\" in place of the value.",
-           "kvctl --bucket carts dump > carts.jsonl\n"
-           "kvctl --node other:7401 --bucket carts load carts.jsonl");
-  add_words(load, {{"FILE", "The file to import, or - for standard input"}});
-  load.add_flag("--resume", load_.resume,
-                "Continue after the last acknowledged line, which is recorded in FILE.progress");
-  when_given(load, [this, &load]() -> Verb {
-    load_.file = expanded_path("FILE", words(load)[0]);
-    if (load_.resume && load_.file == "-")
-      throw CLI::ValidationError("--resume", "standard input can't be resumed");
-    return load_;
-  });
-
-  CLI::App& dump = verb(app_, "dump",
-                        "Export one bucket as JSON lines\n"
-                        "It exports the default bucket unless you give --bucket. The lines are unsorted (in "
-                        "token order). This is not a full backup: other buckets, bucket settings and expiry "
-                        "times are not included, and dump warns about what it leaves out.",
-                        "kvctl --bucket carts dump > carts.jsonl");
-  when_given(dump, [this, &dump]() -> Verb {
-    (void)words(dump);
-    return DumpVerb{};
-  });
-}
-
 }  // namespace ringkv::tools

@@ -1,11 +1,10 @@
 #include "tools/kvctl/loader.h"
 
+#include <algorithm>
 #include <chrono>
 #include <thread>
 #include <utility>
 #include <vector>
-
-#include "tools/kvctl/update_options.h"
 
 namespace ringkv::tools {
 namespace {
@@ -41,16 +40,32 @@ uint64_t bytes_of(const LoadEntry& entry) {
   return bytes;
 }
 
-// They replace what the key holds, so a second load gives the same state.
-std::vector<Operation> operations_to_store(const LoadEntry& entry) {
-  const auto kind = entry.type == ValueType::kHash ? Operation::Kind::kHashSet : Operation::Kind::kSetAdd;
-  return {Operation::remove(), {.kind = kind, .entries = entry.entries}};
+bool needs_import(const LoadEntry& entry) {
+  constexpr size_t kPutSiblingsMax = 100;
+  constexpr uint64_t kPutSiblingsBytesMax = uint64_t{64} << 20;
+  return entry.type != ValueType::kString || !entry.expires_at_ms.empty() ||
+         entry.values.size() > kPutSiblingsMax || bytes_of(entry) > kPutSiblingsBytesMax;
+}
+
+std::optional<std::chrono::milliseconds> ttl_of(const LoadEntry& entry, size_t value) {
+  if (entry.expires_at_ms.empty() || entry.expires_at_ms[value] == 0) return entry.ttl;
+  const std::chrono::milliseconds left(static_cast<int64_t>(entry.expires_at_ms[value] - unix_time_ms()));
+  return std::clamp(left, std::chrono::milliseconds(1), kLoadTtlMax);
 }
 
 }  // namespace
 
+uint64_t unix_time_ms() {
+  const auto now = std::chrono::system_clock::now().time_since_epoch();
+  return static_cast<uint64_t>(std::chrono::duration_cast<std::chrono::milliseconds>(now).count());
+}
+
 Loader::Loader(Store& store, PutOptions options, LoaderLimits limits, Refused refused)
-    : store_(store), options_(std::move(options)), limits_(limits), refused_(std::move(refused)) {}
+    : store_(store),
+      whole_keys_(store),
+      options_(std::move(options)),
+      limits_(limits),
+      refused_(std::move(refused)) {}
 
 // Callbacks hold `this`: none may be left.
 Loader::~Loader() { (void)finish(); }
@@ -66,12 +81,12 @@ void Loader::wait_until(std::unique_lock<std::mutex>& lock, Condition condition)
 
 void Loader::run_errands(std::unique_lock<std::mutex>& lock) {
   while (!refusals_.empty()) {
-    const auto [position, why] = std::move(refusals_.front());
+    const auto [job, why] = std::move(refusals_.front());
     refusals_.pop_front();
     lock.unlock();
-    refused_(position.line, why);
+    refused_(job->position, job->text, why);
     lock.lock();
-    settle(position);
+    settle(job->position);
   }
   if (retries_.empty()) return;
   lock.unlock();
@@ -84,21 +99,31 @@ void Loader::run_errands(std::unique_lock<std::mutex>& lock) {
   lock.lock();
 }
 
-Status Loader::add(const Position& position, LoadEntry entry) {
-  auto job = std::make_shared<Job>(Job{.position = position, .entry = std::move(entry)});
-  job->bytes = bytes_of(job->entry);
+Status Loader::add(const Position& position, LoadEntry entry, std::string text) {
+  auto job =
+      std::make_shared<Job>(Job{.position = position, .entry = std::move(entry), .text = std::move(text)});
+  job->bytes = bytes_of(job->entry) + job->text.size();
   std::unique_lock lock(mutex_);
-  lines_.emplace(position.line, std::nullopt);
+  lines_.emplace(std::pair(position.line, position.row), std::nullopt);
+  // The first import goes alone, because a node of the first release closes the connection when it gets one.
+  job->is_import =
+      needs_import(job->entry) && (imports_ != Imports::kReplaced || job->entry.type != ValueType::kString);
+  const bool goes_alone = job->is_import && imports_ == Imports::kUntried;
+  job->tries_imports = goes_alone;
   wait_until(lock, [&] {
-    return !failure_.ok() || (keys_.size() < limits_.entries_max && !keys_.contains(job->entry.key) &&
-                              (bytes_ == 0 || bytes_ + job->bytes <= limits_.bytes_max));
+    if (!failure_.ok() || keys_.empty()) return true;
+    return !goes_alone && keys_.size() < limits_.entries_max && !keys_.contains(job->entry.key) &&
+           bytes_ + job->bytes <= limits_.bytes_max;
   });
   if (!failure_.ok()) return failure_;
   keys_.insert(job->entry.key);
   bytes_ += job->bytes;
   lock.unlock();
   submit(job);
-  return {};
+  if (!goes_alone) return {};
+  lock.lock();
+  wait_until(lock, [&] { return keys_.empty(); });
+  return failure_;
 }
 
 void Loader::skip(const Position& position) {
@@ -108,16 +133,34 @@ void Loader::skip(const Position& position) {
 
 // The first value of a key is a blind put, which replaces what is there; further ones are put beside it.
 void Loader::submit(const JobPointer& job) {
+  if (job->is_import) {
+    return whole_keys_.import_key(
+        whole_key_of(job->entry, unix_time_ms()),
+        {.bucket = options_.bucket, .w = options_.w, .timeout = options_.timeout},
+        [this, job](const Result<PutReceipt>& receipt) { on_answer(job, receipt.status()); });
+  }
   PutOptions options = options_;
   if (job->next_value > 0) options.context = Context();
   options.operation_id = job->operation_id;
-  if (job->entry.type != ValueType::kString) {
-    return store_.update(
-        job->entry.key, operations_to_store(job->entry), update_options_like(options),
-        [this, job](const Result<UpdateResult>& result) { on_answer(job, result.status()); });
-  }
+  options.ttl = ttl_of(job->entry, job->next_value);
   store_.put(job->entry.key, job->entry.values[job->next_value], options,
              [this, job](const Result<PutReceipt>& receipt) { on_answer(job, receipt.status()); });
+}
+
+// The first import of a cluster is FORBIDDEN if a member runs the first release, and UNAVAILABLE if one is
+// down.
+bool Loader::falls_back_to_puts(Job& job, const Status& status) {
+  if (!job.tries_imports) return false;
+  const std::lock_guard lock(mutex_);
+  if (status.ok()) imports_ = Imports::kWork;
+  const bool is_impossible =
+      status.code() == StatusCode::kForbidden ||
+      (status.code() == StatusCode::kUnavailable && job.tries + 1 >= limits_.tries_max);
+  if (!is_impossible || job.entry.type != ValueType::kString) return false;
+  imports_ = Imports::kReplaced;
+  job.is_import = job.tries_imports = false;
+  job.tries = 0;
+  return true;
 }
 
 // What is unknown is asked for by its name, so as not to be stored twice. Where that doesn't tell (its node
@@ -125,12 +168,14 @@ void Loader::submit(const JobPointer& job) {
 void Loader::note_outcome(Job& job, const Status& status) const {
   job.may_be_stored = !status.ok() && (job.may_be_stored || status.code() == StatusCode::kUnknownOutcome);
   job.repetitions = job.operation_id.empty() ? 0 : job.repetitions + 1;
-  job.operation_id = job.repetitions < limits_.repetitions_max ? operation_id_in(status) : "";
+  job.operation_id =
+      !job.is_import && job.repetitions < limits_.repetitions_max ? operation_id_in(status) : "";
 }
 
 void Loader::on_answer(const JobPointer& job, const Status& status) {
   note_outcome(*job, status);
-  if (status.ok() && ++job->next_value < job->entry.values.size()) {
+  if (falls_back_to_puts(*job, status) ||
+      (status.ok() && !job->is_import && ++job->next_value < job->entry.values.size())) {
     submit(job);
     return;
   }
@@ -145,7 +190,7 @@ void Loader::on_answer(const JobPointer& job, const Status& status) {
       ++stored_;
       settle(job->position);
     } else if (is_refusal(status)) {
-      refusals_.emplace_back(job->position, refusal_of(job->entry, job->next_value, status));
+      refusals_.emplace_back(job, refusal_of(job->entry, job->next_value, status));
     } else if (failure_.ok() || (job->may_be_stored && failure_.code() != StatusCode::kUnknownOutcome)) {
       // An unknown outcome replaces an earlier failure, whose exit code would say that nothing was written.
       failure_ = failure_of(job->position.line, status, job->may_be_stored);
@@ -155,7 +200,7 @@ void Loader::on_answer(const JobPointer& job, const Status& status) {
 }
 
 void Loader::settle(const Position& position) {
-  lines_[position.line] = position;
+  lines_[{position.line, position.row}] = position;
   for (auto line = lines_.begin(); line != lines_.end() && line->second; line = lines_.erase(line))
     acknowledged_ = *line->second;
 }
@@ -170,6 +215,11 @@ Status Loader::finish() {
 Position Loader::acknowledged() const {
   const std::lock_guard lock(mutex_);
   return acknowledged_;
+}
+
+bool Loader::has_replaced_imports() const {
+  const std::lock_guard lock(mutex_);
+  return imports_ == Imports::kReplaced;
 }
 
 uint64_t Loader::stored() const {

@@ -1,4 +1,7 @@
 // Keeps many puts under way and knows up to which line all of them were acknowledged.
+//
+// An import is used only for what puts can't store, because it prevents a downgrade: a hash, a set, an expiry
+// time, or very many siblings. If the cluster can't take imports, strings are stored by puts with a ttl.
 #pragma once
 
 #include <chrono>
@@ -15,7 +18,8 @@
 #include <utility>
 
 #include "ringkv/store.h"
-#include "tools/kvctl/json_lines.h"
+#include "ringkv/whole_keys.h"
+#include "tools/formats/row.h"
 
 namespace ringkv::tools {
 
@@ -27,10 +31,14 @@ struct LoaderLimits {
   std::chrono::milliseconds retry_after{200};
 };
 
-// One line of the file.
+uint64_t unix_time_ms();
+
+// One row of the file. A row may have several lines, and a line several rows.
 struct Position {
-  uint64_t line = 0;
-  uint64_t checksum = 0;  // of all lines up to it
+  uint64_t line = 0;      // its last one
+  uint64_t checksum = 0;  // of all rows up to it
+  uint64_t row = 0;       // counted from 1
+  uint64_t first_line = 0;
 
   friend bool operator==(const Position&, const Position&) = default;
 };
@@ -39,14 +47,15 @@ struct Position {
 class Loader {
  public:
   // An entry that can't be stored is told to `refused`, from the thread of add() and finish().
-  using Refused = std::function<void(uint64_t line, const Status& why)>;
+  using Refused = std::function<void(const Position& position, const std::string& text, const Status& why)>;
 
   Loader(Store& store, PutOptions options, LoaderLimits limits, Refused refused);
   ~Loader();
 
   // Waits while too much is under way, and while an earlier entry of the same key is: the later one must win.
   // An error ends the load: what is under way is still waited for.
-  Status add(const Position& position, LoadEntry entry);
+  // `text` is only handed back with a refusal.
+  Status add(const Position& position, LoadEntry entry, std::string text = "");
 
   // A line without an entry: it counts as acknowledged.
   void skip(const Position& position);
@@ -57,11 +66,17 @@ class Loader {
   // All lines up to this one were acknowledged, or refused for good and told.
   Position acknowledged() const;
   uint64_t stored() const;
+  bool has_replaced_imports() const;
 
  private:
+  enum class Imports : uint8_t { kUntried, kWork, kReplaced };
+
   struct Job {
     Position position;
     LoadEntry entry;
+    std::string text;
+    bool is_import = false;
+    bool tries_imports = false;  // It is the first import, and nothing else is under way.
     size_t next_value = 0;
     uint32_t tries = 0;
     std::string operation_id = {};  // the next put repeats that one
@@ -72,6 +87,7 @@ class Loader {
   using JobPointer = std::shared_ptr<Job>;
 
   void submit(const JobPointer& job);
+  bool falls_back_to_puts(Job& job, const Status& status);
   void note_outcome(Job& job, const Status& status) const;
   void on_answer(const JobPointer& job, const Status& status);
   void settle(const Position& position);
@@ -81,6 +97,7 @@ class Loader {
   void wait_until(std::unique_lock<std::mutex>& lock, Condition condition);
 
   Store& store_;
+  WholeKeys whole_keys_;
   const PutOptions options_;
   const LoaderLimits limits_;
   const Refused refused_;
@@ -89,9 +106,11 @@ class Loader {
   std::condition_variable changed_;
   std::unordered_set<std::string> keys_;  // under way
   uint64_t bytes_ = 0;
-  std::map<uint64_t, std::optional<Position>> lines_;  // not yet below acknowledged_; with a position: done
+  // The rows after acknowledged_, by line and row. Those with a position are done.
+  std::map<std::pair<uint64_t, uint64_t>, std::optional<Position>> lines_;
   std::deque<JobPointer> retries_;
-  std::deque<std::pair<Position, Status>> refusals_;
+  std::deque<std::pair<JobPointer, Status>> refusals_;
+  Imports imports_ = Imports::kUntried;
   Status failure_;
   Position acknowledged_;
   uint64_t stored_ = 0;

@@ -46,6 +46,8 @@ int run_verb(const Invocation& invocation, const OneVerb& verb) {
 }  // namespace
 
 int run(const Invocation& invocation) {
+  if (const auto* load = std::get_if<LoadVerb>(&invocation.verb); load != nullptr && load->dry_run)
+    return run_dry(*load);
   return std::visit([&invocation](const auto& verb) { return run_verb(invocation, verb); }, invocation.verb);
 }
 

@@ -1,8 +1,10 @@
 #include "tools/kvctl/progress.h"
 
+#include <sys/ioctl.h>
 #include <unistd.h>
 
 #include <algorithm>
+#include <cmath>
 #include <iostream>
 #include <sstream>
 
@@ -14,11 +16,17 @@ namespace {
 
 constexpr std::chrono::milliseconds kBarEvery{200};
 constexpr std::chrono::seconds kLineEvery{5};
-constexpr uint64_t kBarWidth = 30;
+constexpr uint64_t kBarWidth = 20;
 
 std::string bar(uint64_t done, uint64_t total) {
   const uint64_t filled = std::min(kBarWidth, kBarWidth * done / total);
   return "[" + std::string(filled, '#') + std::string(kBarWidth - filled, '.') + "] ";
+}
+
+std::string time_left(double seconds) {
+  const auto rounded = [](double amount) { return std::to_string(std::llround(std::min(amount, 1e9))); };
+  if (seconds < 100) return rounded(std::max(seconds, 1.0)) + " s";
+  return seconds < 100 * 60 ? rounded(seconds / 60) + " min" : rounded(seconds / 3600) + " h";
 }
 
 }  // namespace
@@ -27,14 +35,33 @@ Progress::Progress(std::string verb, uint64_t bytes_total)
     : verb_(std::move(verb)), bytes_total_(bytes_total), terminal_(::isatty(STDERR_FILENO) != 0) {}
 
 void Progress::update(const Amount& done) {
-  if (is_due()) show(bytes_total_ > 0 ? bar(done.bytes, bytes_total_) : "", summary(done));
+  std::optional<double> share_done;
+  if (bytes_total_ > 0) share_done = static_cast<double>(done.bytes) / static_cast<double>(bytes_total_);
+  note_first(share_done);
+  if (is_due()) show_share(summary(done), share_done);
 }
 
 void Progress::update(const std::string& done, std::optional<double> share_done) {
-  if (!is_due()) return;
+  note_first(share_done);
+  if (is_due()) show_share(done, share_done);
+}
+
+void Progress::note_first(std::optional<double> share_done) {
+  if (first_share_ || !share_done) return;
+  first_share_ = share_done;
+  first_share_at_ = Clock::now();
+}
+
+void Progress::show_share(const std::string& done, std::optional<double> share_done) {
   if (!share_done) return show("", done);
-  const auto percent = static_cast<uint64_t>(*share_done * 100);
-  show(bar(percent, 100), done + " (" + std::to_string(percent) + " % done)");
+  const double share = std::clamp(*share_done, 0.0, 1.0);
+  const auto percent = static_cast<uint64_t>(share * 100);
+  std::string text = done + " (" + std::to_string(percent) + " % done";
+  if (const double gained = share - first_share_.value_or(share); gained > 0 && share < 1) {
+    const double seconds = std::chrono::duration<double>(Clock::now() - first_share_at_).count();
+    text += ", " + time_left(seconds * (1 - share) / gained) + " left";
+  }
+  show(bar(percent, 100), text + ")");
 }
 
 bool Progress::is_due() {
@@ -49,7 +76,13 @@ void Progress::show(const std::string& bar, const std::string& done) {
     std::cerr << verb_ << ' ' << done << std::endl;
     return;
   }
-  std::cerr << "\r\x1b[K" << bar << done << std::flush;
+  // A line that wraps could not be erased, so on a narrow terminal the bar goes first, and then the text's
+  // start.
+  std::string line = bar + done;
+  winsize window{};
+  if (::ioctl(STDERR_FILENO, TIOCGWINSZ, &window) == 0 && window.ws_col > 0 && line.size() >= window.ws_col)
+    line = done.substr(done.size() - std::min<size_t>(done.size(), window.ws_col - 1));
+  std::cerr << "\r\x1b[K" << line << std::flush;
   bar_there_ = true;
 }
 

@@ -21,7 +21,8 @@ class Progress {
   Progress(const Progress&) = delete;
   Progress& operator=(const Progress&) = delete;
 
-  // Cheap to call for each line.
+  // Cheap to call for each line. If the total is known, the share that is done and the time left are shown
+  // too.
   void update(const Amount& done);
 
   // The same for work that is not counted in lines. `share_done` is 0 to 1, or nothing if it is unknown.
@@ -36,7 +37,9 @@ class Progress {
  private:
   using Clock = std::chrono::steady_clock;
 
+  void note_first(std::optional<double> share_done);
   bool is_due();
+  void show_share(const std::string& done, std::optional<double> share_done);
   void show(const std::string& bar, const std::string& done);
 
   const std::string verb_;
@@ -45,6 +48,9 @@ class Progress {
   const Clock::time_point start_ = Clock::now();
   Clock::time_point shown_ = start_;
   bool bar_there_ = false;
+  // The time left is estimated from the pace since the first update, because resumed work doesn't begin at 0.
+  std::optional<double> first_share_;
+  Clock::time_point first_share_at_;
 };
 
 }  // namespace ringkv::tools

@@ -3,9 +3,6 @@
 
 #include "ringkv/json.h"
 #include "ringkv/text.h"
-#include "tools/kvctl/dump_omissions.h"
-#include "tools/kvctl/preflight.h"
-#include "tools/kvctl/progress.h"
 #include "tools/kvctl/standard_output.h"
 #include "tools/kvctl/verbs.h"
 
@@ -60,40 +57,6 @@ int run(Session& session, const ScanVerb& verb) {
   if (!json && !options.after.empty())
     complain("there are more keys; continue with --after " + base64(options.after));
   return printed_all ? kDone : kWrongUse;
-}
-
-int run(Session& session, const DumpVerb&) {
-  if (Status status = warn_of_hints(session, "this dump may lack puts and deletes"); !status.ok())
-    return fail(status);
-  const Result<std::vector<BucketInfo>> buckets = visible_buckets(session);
-  if (!buckets.ok()) return fail(buckets.status());
-  DumpOmissions omissions(*buckets, session.target().bucket);
-  ScanOptions options = session.scan_options();
-  options.values = true;
-  Progress progress("dumped");
-  Amount done;
-  do {
-    const Result<ScanPage> page = session.store().scan(options);
-    if (!page.ok()) {
-      flush_out();
-      return fail(page.status());
-    }
-    for (const ScanEntry& entry : page->entries) {
-      if (entry.values.empty()) continue;  // deleted since its key was found
-      const std::string line = entry_json(entry);
-      line_out(line);
-      omissions.note(entry);
-      ++done.lines;
-      done.bytes += line.size() + 1;
-    }
-    progress.update(done);
-    options.after = page->after;
-  } while (!options.after.empty());
-  flush_out();
-  progress.clear();
-  complain("dumped " + progress.summary(done));
-  for (const std::string& omission : omissions.warnings()) complain("warning: " + omission);
-  return kDone;
 }
 
 }  // namespace ringkv::tools

@@ -49,9 +49,12 @@ class CommandLine {
   void add_increment();
   void add_exists();
   void add_scan();
-  void add_load_and_dump();
   static void add_context_flag(CLI::App& verb, WriteFlags& write);
   static void add_write_flags(CLI::App& verb, WriteFlags& write);
+
+  // flags_files.cc
+  void add_load();
+  void add_dump();
 
   // flags_backup.cc
   void add_backup();
@@ -101,6 +104,8 @@ class CommandLine {
   ExistsVerb exists_;
   ScanVerb scan_;
   LoadVerb load_;
+  DumpVerb dump_;
+  std::optional<FileFormat> dump_format_;
   StatusVerb status_;
   RingVerb ring_;
   std::string lost_;

@@ -22,10 +22,13 @@ int run(Session& session, const DeleteListVerb& verb);
 
 // scan.cc
 int run(Session& session, const ScanVerb& verb);
+
+// dump.cc
 int run(Session& session, const DumpVerb& verb);
 
 // load.cc
 int run(Session& session, const LoadVerb& verb);
+int run_dry(const LoadVerb& verb);
 
 // backup.cc. A verb that takes a Target instead of a Session runs without a cluster.
 int run(Session& session, const CreateBackupVerb& verb);

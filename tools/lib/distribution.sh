@@ -16,20 +16,22 @@ require_debian_family() {
     debian:* | ubuntu:* | *\ debian\ * | *\ ubuntu\ *) return ;;
     fedora:*)
       command="sudo dnf install gcc-c++ cmake ninja-build git rocksdb-devel protobuf-devel protobuf-compiler openssl-devel"
-      command+=" boost-devel spdlog-devel json-devel xxhash-devel cli11-devel tomlplusplus-devel jemalloc-devel" ;;
+      command+=" boost-devel spdlog-devel json-devel xxhash-devel cli11-devel tomlplusplus-devel jemalloc-devel"
+      command+=" zlib-devel libcsv-devel" ;;
     arch:* | *\ arch\ *)
       command="sudo pacman -S --needed gcc cmake ninja git rocksdb protobuf openssl boost spdlog nlohmann-json xxhash"
-      command+=" cli11 tomlplusplus jemalloc" ;;
+      command+=" cli11 tomlplusplus jemalloc zlib" ;;
   esac
   cat >&2 <<TEXT
 packages: this script can't install the packages on ${name:-this system}. Please install these yourself:
   GCC 12 or clang 14, CMake 3.25, Ninja, git, and the development files of RocksDB 7.8, Protobuf 3.21, OpenSSL 3.0,
-  Boost 1.74, spdlog, nlohmann-json 3.11, xxHash, CLI11 2.1, toml++ and jemalloc. Later versions work too.
+  Boost 1.74, spdlog, nlohmann-json 3.11, xxHash, zlib, CLI11 2.1, toml++ and jemalloc. Later versions work too.
+  kvctl loads CSV and TSV only if libcsv is there too.
 TEXT
   if [ -n "$command" ]; then
     printf 'This command should install them:\n  %s\n' "$command" >&2
   else
-    echo "If your distribution lacks some of them, conda-forge has them all; see docs/install.md." >&2
+    echo "If your distribution lacks some of them, conda-forge has all but libcsv; see docs/install.md." >&2
   fi
   echo "Then run tools/quickstart or tools/test with --no-install." >&2
   exit 1

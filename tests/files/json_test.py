@@ -1,0 +1,133 @@
+"""kvctl load reads JSON lines, JSON arrays, and the exports of Consul and etcd."""
+import gzip
+import json
+import time
+import unittest
+
+from file_cases import FileCase, b64, json_lines
+from processes import WRONG_USE
+
+PAIRS = {"fruit:1": "pear", "größe": "½ \"l\"\n\\", "empty": "", "bytes": b"\xfb\xef\xfe\xff"}
+ENCODED = [{"key_b64": b64(key), "value_b64": b64(value)} for key, value in PAIRS.items()]
+LINES = json_lines(*ENCODED)
+CONSUL = [{"key": key, "flags": 0, "value": b64(value)} for key, value in PAIRS.items()]
+ETCD = {"header": {"cluster_id": 7, "member_id": 8, "revision": 9},
+        "kvs": [{"key": b64(key), "create_revision": 2, "mod_revision": 3, "version": 1,
+                 **({"value": b64(value)} if value else {})} for key, value in PAIRS.items()], "count": 4}
+
+
+class Layouts(FileCase):
+    def test_every_layout_gives_the_same_keys(self):
+        layouts = {
+            "lines": LINES, "no last newline": LINES.strip(), "CRLF": LINES.replace("\n", "\r\n"),
+            "CR": LINES.replace("\n", "\r"), "blank lines": "\n" + LINES.replace("\n", "\n \n"),
+            "marks": "".join("\ufeff" + line for line in LINES.splitlines(True)),
+            "one line": LINES.replace("\n", ""), "commas": LINES.replace("\n", ",\n"),
+            "array": json.dumps(ENCODED), "pretty array": json.dumps(ENCODED, indent=2),
+            "pretty objects": "\n".join(json.dumps(one, indent=2) for one in ENCODED),
+            "capitals": LINES.replace("key_b64", "KEY_B64").replace("value_b64", "Value_B64"),
+            "unpadded and URL-safe": LINES.replace("=", "").replace("+", "-").replace("/", "_"),
+            "wrapped": LINES.replace(b64("pear"), "cGVh\\ncg==\\n"),
+            "UTF-16": LINES.encode("utf-16"), "UTF-16 without a mark": LINES.encode("utf-16-be"),
+            "gzip": gzip.compress(LINES.encode()), "gzip of UTF-16": gzip.compress(LINES.encode("utf-16")),
+            "gzip members": gzip.compress(LINES[:30].encode()) + gzip.compress(LINES[30:].encode()) + bytes(9)}
+        for layout, content in layouts.items():
+            with self.subTest(layout):
+                self.assertEqual(self.load("export", content), PAIRS)
+                self.assertNotIn("warning", self.said)
+
+    def test_values_that_are_not_strings_keep_their_text(self):
+        values = ["123456789012345678901234567890", "1.50", "null", '{"b": [1, "]\\\\"],  "a":{}}', "true"]
+        content = "".join(f'{{"key": {number}, "value": {value} }}\n' for number, value in enumerate(values))
+        self.assertEqual(self.load("a.jsonl", content), {str(number): value for number, value in enumerate(values)})
+
+    def test_flags_choose_the_fields(self):
+        line = '{"ID": 7, "name": "Ada", "ttl": "1ms"}'
+        self.assertEqual(self.load("a.jsonl", line, "--key-field", "id", "--whole-line", "--key-prefix", "u:"),
+                         {"u:7": line})
+        self.assertEqual(self.load("a.jsonl", '{"id": 7, "name": "Ada"}', "--key-field", "name", "--value-field", "id"),
+                         {"Ada": "7"})
+
+    def test_a_broken_object_takes_no_good_one_with_it(self):
+        first, last = '{"key":"a","value":"1"}', '{"key":"c","value":"3"}'
+        for broken in ('{"key":"b","value":"2', '{"key":"b","value":', '{"key":"b","value":[1,', "{", "[INFO] x",
+                       '{"key":"b","value":"2"}x"}', '{"key":"","value":"2"}', '{"key":null,"value":"2"}', "[1]"):
+            with self.subTest(broken):
+                self.assertEqual(self.load("a.jsonl", f"{first}\n{broken}\n{last}\n", code=WRONG_USE),
+                                 {"a": "1", "c": "3"})
+                self.assert_said("a.jsonl: line 2: ", "2 stored, 1 refused")
+        for content, place in ((f'[{first},{{"key":b}},7,{last}]', "line 1"),
+                               (f'[\n {first},\n {{\n  "key": "b",\n  "value": "2",\n {last}\n]', "lines 3 to 5"),
+                               (f"[\n{first},\n{last},\n", "may be cut off")):
+            with self.subTest(content):
+                self.assertEqual(self.load("a.json", content, code=WRONG_USE), {"a": "1", "c": "3"})
+                self.assert_said(place)
+
+
+class OtherFields(FileCase):
+    def test_what_the_first_release_loaded_loads_the_same_with_a_warning(self):
+        for extra in ({"type": "hash"}, {"type": "set"}, {"ttl": "never"}, {"ttl": -1}, {"ttl": 0},
+                      {"hash": "00ff", "bucket": "unknown"}, {"expires_at_ms": "soon"}, {"key": "other"},
+                      {"value": "other"}, {"VALUE_B64": "!"}, {"fields_b64": {"YQ==": "YQ=="}, "type": "hash"},
+                      {"gone": True}, {"create_revision": 1, "mod_revision": 1}):
+            with self.subTest(extra):
+                self.load("a.jsonl", json_lines({"key_b64": b64("k"), "value_b64": b64("v"), **extra}))
+                self.assertEqual(self.dumped(), [{"key": "k", "value": "v"}])
+                self.assert_said(*(f"warning: the field '{name}' is ignored" for name in extra))
+
+    def test_lines_of_the_first_release_load_under_any_name_and_after_bad_rows(self):
+        self.assertEqual(self.load("old.csv", LINES), PAIRS)
+        self.assertEqual(self.load("old", "a,b\nc,d\n" + LINES, code=WRONG_USE), PAIRS)
+        self.assert_said("line 1: ", "line 2: ")
+
+    def test_a_field_of_many_lines_gets_one_warning(self):
+        self.load("a.jsonl", json_lines(*({"key": number, "value": "", "note": ""} for number in range(50))))
+        self.assertEqual(self.said.count("warning"), 1)
+        self.assert_said("(line 1, line 2, line 3 and 47 more)")
+
+    def test_expiry_is_honoured(self):
+        start_ms = int(time.time() * 1000)
+        later_ms = start_ms + 9_000_000
+        self.load("a.jsonl", json_lines(
+            {"key": "words", "value": "", "ttl": "1h"}, {"key": "seconds", "value": "", "ttl": 7200},
+            {"key": "flag", "value": ""}, {"key": "time", "value": "", "expires_at_ms": later_ms},
+            {"key": "past", "value": "", "expires_at_ms": 5},
+            {"key": "half", "siblings_b64": [b64("old"), b64("new")], "expires_at_ms": [5, later_ms]}), "--ttl", "3h")
+        self.assert_said("taken as seconds", "5 stored, 0 refused, 1 skipped")
+        times = {line["key"]: line["expires_at_ms"] for line in self.dumped()}
+        self.assertEqual({key: (at - start_ms + 60_000) // 3_600_000 for key, at in times.items()},
+                         {"words": 1, "seconds": 2, "flag": 3, "time": 2, "half": 2})
+        self.assertEqual((times["time"], times["half"], self.stored()["half"]), (later_ms, later_ms, "new"))
+
+
+class Exports(FileCase):
+    def test_consul_and_etcd_are_recognized_and_named(self):
+        api = [{"LockIndex": 0, "Key": key, "Flags": 0, "Value": b64(value) or None, "CreateIndex": 1, "ModifyIndex": 1}
+               for key, value in PAIRS.items()]
+        for name, content in (("Consul", json.dumps(CONSUL, indent="\t")), ("Consul", json.dumps(CONSUL)),
+                              ("Consul", json.dumps(api)), ("etcd", json.dumps(dict(reversed(ETCD.items())))),
+                              ("etcd", json.dumps(ETCD)),
+                              ("etcd", json.dumps(ETCD, indent=2, sort_keys=True)), ("etcd", json_lines(*ETCD["kvs"]))):
+            with self.subTest(content):
+                self.assertEqual(self.load("a.json", content), PAIRS)
+                self.assert_said(f"{name} export")
+                self.assertNotIn("warning", self.said)
+
+    def test_flags_alone_do_not_make_a_consul_export(self):
+        plain = {"key": "a", "flags": 0, "value": "test"}
+        self.assertEqual(self.load("a.jsonl", json_lines(plain)), {"a": "test"})
+        self.assert_said("'flags' is ignored", "--format consul")
+        self.assertEqual(self.load("a.json", json.dumps([plain, {**plain, "key": "b", "value": "no base64"}])),
+                         {"a": "test", "b": "no base64"})
+        self.assert_unreadable("a.json", json.dumps([plain]), "--format consul")
+        self.assertEqual(self.load("a.json", json.dumps([plain]), "--format", "json"), {"a": "test"})
+        self.assertEqual(self.load("a.json", json.dumps([plain]), "--format", "consul"), {"a": b"\xb5\xeb-"})
+
+    def test_an_etcd_export_may_be_empty_or_incomplete(self):
+        self.assertEqual(self.load("a.json", json_lines({"header": ETCD["header"]})), {})
+        self.assertEqual(self.load("a.json", json.dumps({**ETCD, "more": True}), code=WRONG_USE), PAIRS)
+        self.assert_said("--limit")
+
+
+if __name__ == "__main__":
+    unittest.main()

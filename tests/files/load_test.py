@@ -1,0 +1,151 @@
+"""What kvctl load does with any format: unreadable files, dry runs, resuming, limits and memory."""
+import gzip
+import io
+import json
+import random
+import subprocess
+import sys
+import time
+import unittest
+import zipfile
+
+from file_cases import FileCase, b64, json_lines
+from processes import BIN, DONE, LONG, WAIT_S, WRONG_USE, Cluster, kvctl
+
+
+def numbered(count):
+    return [{"key": f"k{number}", "value": f"v{number}"} for number in range(count)]
+
+
+class Unreadable(FileCase):
+    def test_a_file_that_cannot_be_read_gets_one_message(self):
+        workbook = io.BytesIO()
+        with zipfile.ZipFile(workbook, "w") as archive:
+            archive.writestr("xl/workbook.xml", "<a/>\n" * 500)
+        for name, content, cause in (
+                ("a.xlsx", workbook.getvalue(), "spreadsheet"), ("a.csv", workbook.getvalue(), "spreadsheet"),
+                ("a.jsonl", random.Random(1).randbytes(100_000), "binary data"),
+                ("a.zst", b"\x28\xb5\x2f\xfd\n\n\n", "zstd"), ("a.json", "<!DOCTYPE html>\n<p>a,b\n", "HTML"),
+                ("a.txt", "Dear Ann,\nthese are\nthe keys.\n", "neither JSON nor a table"),
+                ("a.csv", "one\ntwo\n", "only one column"), ("a.jsonl", "a,b\n" * 3000, "--format csv"),
+                ("a.jsonl", json_lines(*({"id": number} for number in range(3000))), "has 'id'; --key-field"),
+                ("a.gz", gzip.compress(b"key,value\n")[:11], "cut off")):
+            with self.subTest(cause):
+                self.assert_unreadable(name, content, cause)
+
+    def test_a_cut_or_damaged_gzip_file_is_an_error_and_stores_no_half_row(self):
+        pairs = {f"k{number}": f"{number:x}" * 9 for number in range(2000)}
+        packed = gzip.compress(("key,value\n" + "".join(f"{key},{value}\n" for key, value in pairs.items())).encode())
+        stored = self.load("a.csv.gz", packed[:len(packed) // 2], code=WRONG_USE)
+        self.assert_said("gzip data is cut off")
+        self.assertGreater(len(stored), 100)
+        self.assertLess(stored.items(), pairs.items())
+        self.load("a.csv.gz", packed[:-8] + bytes(4) + packed[-4:], code=WRONG_USE)
+        self.assert_said("gzip data is damaged")
+
+
+class Loading(FileCase):
+    def test_a_dry_run_checks_everything_without_a_cluster(self):
+        path = self.write("dry.jsonl", json_lines(*numbered(5), {"key": "x" * 65_536, "value": ""}))
+        answer = kvctl("--node", "127.0.0.1:1", "load", path, "--dry-run")
+        self.assertEqual((answer.returncode, list(map(json.loads, answer.stdout.splitlines()))),
+                         (WRONG_USE, numbered(3)))
+        self.assertRegex(answer.stderr, rb"(?s)line 6: TOO_LARGE.*5 would be stored, 1 refused")
+
+    def test_the_later_row_wins_and_a_second_load_changes_nothing(self):
+        content = json_lines(*({"key": number % 3, "value": number} for number in range(300)))
+        self.assertEqual(self.load("twice.jsonl", content), {"0": "297", "1": "298", "2": "299"})
+        self.kvctl("load", "-", stdin=content.encode())
+        self.assertEqual(self.stored(), {"0": "297", "1": "298", "2": "299"})
+        self.assertEqual(list(self.node.directory.glob("twice.jsonl.*")), [])
+
+    def test_a_stopped_load_is_resumed_at_the_bad_row_in_every_format(self):
+        def table(rows):
+            return ("key,value\n" + "".join(f'{row["key"]},"{row["value"]}"\n' for row in rows)).encode()
+
+        for name, encode in (("r.jsonl.gz", lambda rows: gzip.compress(json_lines(*rows).encode())),
+                             ("r.json", json.dumps), ("r.csv", table)):
+            with self.subTest(name):
+                rows = numbered(6)
+                broken = encode(rows[:3] + [{"key": "", "value": "v"}] + rows[4:])
+                self.assertEqual(len(self.load(name, broken, "--stop-on-error", code=WRONG_USE)), 3)
+                self.kvctl("put", "k0", "changed since")
+                self.kvctl("load", self.write(name, encode(rows[1:])), "--resume", code=WRONG_USE)
+                self.assert_said("does not match")
+                path = self.write(name, encode(rows))
+                self.kvctl("load", path, "--resume", "--key-prefix", "other", code=WRONG_USE)
+                self.assert_said("flags")
+                self.kvctl("load", path, "--resume")
+                self.assertEqual(self.stored(), {row["key"]: row["value"] for row in rows} | {"k0": "changed since"})
+                self.assertFalse(path.with_name(name + ".progress").exists())
+
+    def test_the_largest_value_loads_and_a_larger_one_is_named(self):
+        largest = "x" * (16 << 20)
+        self.assertEqual(self.load("a.csv", f"key,value\na,{largest}\nb,{largest}y\nc,\n", "--timeout", "60s",
+                                   code=WRONG_USE), {"a": largest, "c": ""})
+        self.assert_said("line 3: TOO_LARGE")
+
+    def test_more_siblings_than_puts_allow_are_imported(self):
+        line = {"key": "many", "siblings_b64": [b64(str(number)) for number in range(150)]}
+        self.new_bucket()
+        self.kvctl("load", "-", stdin=json_lines(line).encode())
+        self.assertEqual(self.dumped(), [line])
+
+
+class MemberDown(unittest.TestCase):
+    def test_expiry_times_are_loaded_although_the_first_import_must_wait(self):
+        later_ms = int(time.time() * 1000) + 3_600_000
+        with Cluster(3) as cluster:
+            node = cluster["n1"]
+            self.assertEqual(node.kvctl("put", "k", "old", "--w", "3").returncode, DONE)
+            cluster["n3"].end()
+            for survivor in cluster.live():
+                survivor.end()
+                survivor.start()  # It forgets which features n3 has.
+            cluster.wait_for({"n1": "up", "n2": "up", "n3": "down"})
+            answer = node.kvctl("load", "-", stdin=json_lines({"key": "k", "value": "v",
+                                                               "expires_at_ms": later_ms}).encode())
+            self.assertEqual(answer.returncode, DONE, answer.stderr)
+            self.assertIn(b"puts with a ttl", answer.stderr)
+            self.assertAlmostEqual(json.loads(node.kvctl("dump").stdout)["expires_at_ms"], later_ms, delta=60_000)
+
+
+class Streaming(FileCase):
+    def peak_mib(self, *words):
+        """A small helper starts kvctl, because a child's peak includes that of the process which forked it."""
+        helper = ("import resource, subprocess, sys; subprocess.run(sys.argv[1:], stdout=subprocess.DEVNULL);"
+                  "print(resource.getrusage(resource.RUSAGE_CHILDREN).ru_maxrss >> 10)")
+        answer = subprocess.run([sys.executable, "-c", helper, BIN / "kvctl", "--node", self.node.address, *words],
+                                capture_output=True, text=True, timeout=8 * WAIT_S)
+        self.said = answer.stderr
+        return int(answer.stdout)
+
+    def test_a_long_load_shows_its_rate_and_the_time_left(self):
+        """The messages about the bad rows fill a pipe, which holds kvctl up in the middle of the file."""
+        path = self.write("slow.jsonl", json_lines(*numbered(1), *[{"key": "", "value": "v" * 200}] * 20_000))
+        with subprocess.Popen([BIN / "kvctl", "load", path, "--dry-run"], stdout=subprocess.DEVNULL,
+                              stderr=subprocess.PIPE, text=True) as load:
+            while "line 1000:" not in (line := load.stderr.readline()):
+                self.assertNotEqual(line, "")
+            time.sleep(5.1)  # A line of progress is due every 5 s.
+            said = load.stderr.read()
+        self.assertRegex(said, r"lines/s \(\d+ % done, \d+ (s|min|h) left\)")
+
+    @unittest.skipUnless(LONG, "for --long")
+    def test_memory_does_not_grow_with_the_file(self):
+        count, value = 300_000, "v" * 1000
+        for name, opening, row, closing in (("big.json.gz", "[", '{"key":%d,"value":"%s"},', "]"),
+                                            ("big.csv.gz", "key,value\n", "%d,%s\n", "")):
+            path = self.node.directory / name
+            with gzip.open(path, "wt", compresslevel=1) as file:
+                file.write(opening)
+                file.writelines(row % (number, value) for number in range(count))
+                file.write(closing)
+            self.assertLess(self.peak_mib("load", path), 256)
+            self.assert_said(f"{count} stored")
+        self.assertLess(self.peak_mib("dump", "--out", path), 256)
+        self.assert_said(f"dumped {count} lines")
+
+
+if __name__ == "__main__":
+    unittest.main()

@@ -1,0 +1,135 @@
+"""kvctl load reads CSV and TSV as spreadsheets save them, and never drops or invents a row silently."""
+import csv
+import io
+import itertools
+import json
+import unittest
+
+from file_cases import FileCase
+from processes import WRONG_USE
+
+PAIRS = {"007": " padded ", "café": "5 €", "quoted": 'say "hi", twice; \t!', "lines": "one\r\ntwo\n", "empty": "",
+         "slash": "\\"}
+AB = {"a": "1", "b": "2"}
+
+
+class Dialects(FileCase):
+    def test_what_the_csv_module_writes_loads_exactly(self):
+        encodings = itertools.cycle(("utf-8", "utf-8-sig", "utf-16", "windows-1252", "utf-16-be"))
+        for delimiter, end, quoting in itertools.product(",;\t", ("\r\n", "\n", "\r"),
+                                                         (csv.QUOTE_MINIMAL, csv.QUOTE_ALL)):
+            encoding = next(encodings)
+            with self.subTest(delimiter=delimiter, end=end, quoting=quoting, encoding=encoding):
+                text = io.StringIO()
+                writer = csv.writer(text, delimiter=delimiter, lineterminator=end, quoting=quoting)
+                writer.writerows([("Name", "Meaning"), *PAIRS.items()])
+                flags = ("--encoding", encoding) if encoding == "windows-1252" else ()
+                self.assertEqual(self.load("sheet", text.getvalue().encode(encoding), *flags), PAIRS)
+                self.assert_said("TSV" if delimiter == "\t" else f"delimiter '{delimiter}'", "column 'Meaning'")
+
+    def test_what_spreadsheets_add_is_left_out(self):
+        for content in ("sep=|\nkey|value\na|1\nb|2", " Value ,KEY\n1,a\n2,b\n", "id,n,\na,1,\n,,\n  \nb,2,\n,,\n",
+                        ",id,n\n,a,1\n,b,2\n"):
+            with self.subTest(content):
+                self.assertEqual(self.load("a.csv", content), AB)
+
+    def test_the_content_wins_over_the_extension(self):
+        self.assertEqual(self.load("a.tsv", 'key,value\na,1\nb,x\ty\n'), {"a": "1", "b": "x\ty"})
+        self.assertEqual(self.load("a.csv", "key\tvalue\na\t1\nb\t2\n"), AB)
+
+    def test_spaces_after_the_delimiter_are_kept_with_a_warning(self):
+        self.assertEqual(self.load("a.csv", "key, value\na, 1\n"), {"a": " 1"})
+        self.assert_said("warning: the header has a space")
+
+    def test_decimal_commas_do_not_hide_the_semicolon(self):
+        self.assertEqual(self.load("a.csv", "item;price, net\na;1,5\nb;2,5\n"), {"a": "1,5", "b": "2,5"})
+
+    def test_columns_are_chosen_by_name_or_number(self):
+        content = "id,Name,ttl\n7,\"A \"\"B\"\"\",1h\n"
+        self.assertEqual(json.loads(self.load("a.csv", content)["7"]), {"id": "7", "Name": 'A "B"', "ttl": "1h"})
+        self.assertEqual(self.load("a.csv", content, "--key-field", "name", "--value-field", "1"), {'A "B"': "7"})
+        self.assert_said("columns are ignored: 'ttl'")
+        self.assert_unreadable("a.csv", content, "its columns are 'id', 'Name', 'ttl'", "--key-field", "mail")
+        self.assert_unreadable("a.csv", "id,x,x\n1,2,3\n", "two columns are named 'x'")
+
+    def test_another_encoding_is_named(self):
+        content = "key,value\na,1\nb,café\n".encode("windows-1252")
+        self.assert_unreadable("a.csv", content, "line 3 has bytes that aren't UTF-8")
+        self.assert_said("--encoding")
+        self.assertEqual(self.load("a.csv", content, "--encoding", "utf-8", code=WRONG_USE), {"a": "1"})
+
+
+class Headers(FileCase):
+    def test_titles_are_skipped_and_named(self):
+        for titles, named in (("Stock list\n", "line 1"), ("Stock list,\n,\n", "line 1"),
+                              ("# Exported: May 1, 2026\n# By: me\n", "lines 1 to 2")):
+            for header in ("key,value", "item,count"):
+                with self.subTest(titles=titles, header=header):
+                    self.assertEqual(self.load("a.csv", f"{titles}{header}\na,1\nb,2\n"), AB)
+                    self.assert_said(f"skipped {named} as a title")
+
+    def test_data_above_a_row_that_looks_like_a_header_is_no_title(self):
+        self.assertEqual(self.load("a.csv", "name,meaning\nfoo,2\nbar,3\nkey,value\nc,3\n"),
+                         {"foo": "2", "bar": "3", "key": "value", "c": "3"})
+        self.assert_unreadable("a.csv", "name,meaning\nfoo,2\n\nkey,value\nc,3\n", "line 4 looks like the header")
+
+    def test_a_first_row_with_an_empty_value_is_no_title(self):
+        for flags in ((), ("--no-header",)):
+            self.assertEqual(self.load("a.csv", "a,\nb,2\nc,3\n", *flags), {"a": "", "b": "2", "c": "3"})
+        self.assertEqual(self.load("a.csv", "a,\nb,x\nc,y\n"), {"a": "", "b": "x", "c": "y"})
+        self.assert_said("warning: the first row is loaded as a key with an empty value")
+        self.assertEqual(self.load("a.csv", "x\ny\nc,d\nz\n", code=WRONG_USE), {"c": "d"})
+        self.assert_said("3 refused")
+        self.assertEqual(self.load("a.csv", "x\na,1\nb,2\n", code=WRONG_USE), AB)
+
+    def test_the_summary_says_whether_the_first_row_was_the_header(self):
+        self.assertEqual(self.load("a.tsv", "cart:9\tmilk\nb\ttea\n"), {"cart:9": "milk", "b": "tea"})
+        self.assert_said("found no header")
+        self.assertEqual(self.load("a.csv", "ann,milk\nbob,tea\n"), {"bob": "tea"})
+        self.assert_said("took line 1 as the header (give --no-header")
+        self.assertEqual(self.load("a.csv", "ann,milk\nbob,tea\n", "--no-header"), {"ann": "milk", "bob": "tea"})
+        self.assertEqual(self.load("a.csv", "town,2025\na,1\nb,2\n", "--header"), AB)
+
+    def test_a_repeated_header_is_not_a_key(self):
+        for header, again in (("key,value", "key,value"), ("id,n", "\ufeffID,N"), ('"id","n"', '\ufeff"id","n"')):
+            with self.subTest(again):
+                self.assertEqual(self.load("a.csv", f"{header}\na,1\n{again}\nb,2\n"), AB)
+                self.assert_said("repeats the header is skipped (line 3)")
+
+
+class BadRows(FileCase):
+    def test_a_wrong_quote_names_its_lines_and_stores_none_of_them(self):
+        for rows, named in (('x,"open\ny,2\nz,"3"', "lines 3 to 5"), ('x,"a "b" c\ny,rest\nend"', "lines 3 to 5"),
+                            ('x,"a "b"\ny,rest"', "lines 3 to 4"), ('x, "one\ny,rest"', "lines 3 to 4"),
+                            ('x"y,z,"one\ny,rest"', "lines 3 to 4"), ('x,"hi" there', "line 3")):
+            for end in ("\n", "\r\n"):
+                with self.subTest(rows=rows, end=end):
+                    content = f"key,value\na,1\n{rows}\nb,2\n".replace("\n", end)
+                    self.assertEqual(self.load("a.csv", content, code=WRONG_USE), AB)
+                    self.assert_said(f"a.csv: {named}: ", "2 stored, 1 refused")
+
+    def test_a_quote_that_is_never_closed_names_the_rest_of_the_file(self):
+        self.assertEqual(self.load("a.csv", 'key,value\na,1\nx,"open\ny,2\nz,3\n', code=WRONG_USE), {"a": "1"})
+        self.assert_said("lines 3 to 5: INVALID_ARGUMENT: a quote is never closed")
+
+    def test_two_stray_quotes_that_make_a_valid_cell_get_a_warning(self):
+        self.assertEqual(self.load("a.csv", 'key,value\nx,"open\ny,2\nz,3"\n'), {"x": "open\ny,2\nz,3"})
+        self.assert_said("warning: a quoted cell spans lines that look like rows", "(lines 2 to 4)")
+
+    def test_a_quote_within_a_plain_cell_is_text(self):
+        self.assertEqual(self.load("a.tsv", 'key\tvalue\na\t5" disk\nb\t{"x":"y"}\n'),
+                         {"a": '5" disk', "b": '{"x":"y"}'})
+
+    def test_rejected_rows_can_be_corrected_and_loaded(self):
+        rejected = self.node.directory / "rejected.csv"
+        self.assertEqual(self.load("a.csv", "key;value\na;1\n;none\nx;1;2\ny\nb;2\n", "--rejected", rejected,
+                                   code=WRONG_USE), AB)
+        self.assert_said("line 3: INVALID_ARGUMENT: the key is empty", "line 4: INVALID_ARGUMENT: has 3 cells",
+                         "line 5: INVALID_ARGUMENT: has 1 cell")
+        self.assertEqual(rejected.read_text(), "key;value\n;none\nx;1;2\ny\n")
+        self.kvctl("load", rejected, "--rejected", rejected, code=WRONG_USE)
+        self.assertEqual(rejected.read_text(), "key;value\n;none\nx;1;2\ny\n")
+
+
+if __name__ == "__main__":
+    unittest.main()

@@ -1,0 +1,271 @@
+#include "tools/formats/json_entry.h"
+
+#include <algorithm>
+#include <charconv>
+#include <map>
+#include <utility>
+#include <vector>
+
+#include "ringkv/text.h"
+#include "ringkv/units.h"
+#include "tools/formats/json_object.h"
+
+namespace ringkv::tools {
+namespace {
+
+constexpr uint64_t kExpiryMsMax = 253'402'300'799'999;  // the end of the year 9999
+
+Result<std::string> decoded_field(std::string_view json, const std::string& subject) {
+  if (!is_json_string(json)) return invalid_argument(subject + " isn't a string");
+  std::optional<std::string> bytes = from_any_base64(json_content(json));
+  if (!bytes) return invalid_argument(subject + " isn't base64");
+  return *std::move(bytes);
+}
+
+Result<std::string> field_bytes(const JsonField& field) {
+  if (lower_case(field.name).ends_with("_b64")) return decoded_field(field.json, field.name);
+  return json_content(field.json);
+}
+
+Result<std::vector<std::string>> decoded_list(const JsonField& field, const std::string& element) {
+  const Result<std::vector<std::string_view>> items = json_elements(field.json);
+  if (items.status().code() == StatusCode::kTooLarge) return items.status();
+  if (!items.ok() || items->empty())
+    return invalid_argument(field.name + " isn't a list with at least one " + element);
+  std::vector<std::string> list;
+  const std::string subject = "a " + element + " in " + field.name;
+  for (const std::string_view item : *items) {
+    Result<std::string> bytes = decoded_field(item, subject);
+    if (!bytes.ok()) return bytes.status();
+    list.push_back(*std::move(bytes));
+  }
+  return list;
+}
+
+std::optional<uint64_t> expiry_time(std::string_view json) {
+  if (json == "null") return 0;
+  uint64_t time = 0;
+  const auto [end, error] = std::from_chars(json.data(), json.data() + json.size(), time);
+  if (error != std::errc() || end != json.data() + json.size() || time > kExpiryMsMax) return std::nullopt;
+  return time;
+}
+
+// Takes one time for all values, or a list with one time for each.
+std::optional<std::vector<uint64_t>> expiry_times(std::string_view json, size_t values) {
+  if (const std::optional<uint64_t> time = expiry_time(json)) return std::vector<uint64_t>(values, *time);
+  const Result<std::vector<std::string_view>> items = json_elements(json);
+  if (!items.ok() || items->size() != values) return std::nullopt;
+  std::vector<uint64_t> times;
+  for (const std::string_view item : *items) {
+    const std::optional<uint64_t> time = expiry_time(item);
+    if (!time) return std::nullopt;
+    times.push_back(*time);
+  }
+  return times;
+}
+
+class EntryParser {
+ public:
+  EntryParser(JsonObject object, const FileRow& row, const ReadOptions& options, Remarks& remarks)
+      : object_(std::move(object)), row_(row), options_(options), remarks_(remarks) {}
+
+  Result<LoadEntry> parse() {
+    const bool is_export = options_.format == FileFormat::kConsul || options_.format == FileFormat::kEtcd;
+    Status status = take_key();
+    if (status.ok() && options_.whole_line) return LoadEntry{std::move(entry_.key), {row_.text}};
+    if (status.ok()) status = is_export ? take_exported_value() : take_values();
+    if (!status.ok()) return status;
+    take_expiry();
+    take_ttl();
+    remark_on_unused_fields();
+    return std::move(entry_);
+  }
+
+ private:
+  void remark(const std::string& text) { remarks_.add(text, row_.lines); }
+
+  Status missing(const std::string& what, const std::string& advice) const {
+    constexpr size_t kNamedMax = 8;
+    std::string names;
+    for (size_t i = 0; i < std::min(object_.fields().size(), kNamedMax); ++i)
+      names += (i == 0 ? "" : ", ") + display_key(object_.fields()[i].name);
+    if (object_.fields().size() > kNamedMax) names += " and more";
+    return invalid_argument(what + " is missing; the object has " + (names.empty() ? "no fields" : names) +
+                            advice);
+  }
+
+  Status take_key() {
+    const bool is_named = !options_.key_field.empty();
+    const JsonField* key = is_named ? object_.use({options_.key_field}) : object_.use({"key_b64", "key"});
+    if (key == nullptr && is_named) return missing("the field " + display_key(options_.key_field), "");
+    if (key == nullptr) return missing("key or key_b64", "; --key-field names another field");
+    if (!is_json_string(key->json) && !is_json_number(key->json))
+      return invalid_argument(escaped(key->name) + " is neither a string nor a number");
+    Result<std::string> bytes =
+        options_.format == FileFormat::kEtcd ? decoded_field(key->json, "etcd's key") : field_bytes(*key);
+    if (!bytes.ok()) return bytes.status();
+    entry_.key = *std::move(bytes);
+    // `kvctl get --json` prints the key in both forms.
+    JsonField* text = object_.find({"key"});
+    if (text != nullptr && !text->used && json_content(text->json) == entry_.key) text->used = true;
+    return {};
+  }
+
+  // etcd leaves an empty value out, and Consul's HTTP API writes null for it.
+  Status take_exported_value() {
+    for (const char* name :
+         {"create_revision", "mod_revision", "version", "CreateIndex", "ModifyIndex", "LockIndex"})
+      object_.use({name});
+    for (const char* name : {"flags", "lease"}) {
+      if (JsonField* field = object_.find({name})) field->used = field->json == "0";
+    }
+    const JsonField* value = object_.use({"value"});
+    if (value == nullptr && options_.format == FileFormat::kConsul) return missing("value", "");
+    if (value == nullptr || value->json == "null") return set_value(std::string());
+    return set_value(decoded_field(value->json, "the value of a Consul or etcd export"));
+  }
+
+  Status set_value(Result<std::string> bytes) {
+    if (bytes.ok()) entry_.values.push_back(*std::move(bytes));
+    return bytes.status();
+  }
+
+  Status take_values() {
+    if (!options_.value_field.empty()) {
+      const JsonField* value = object_.use({options_.value_field});
+      if (value == nullptr) return missing("the field " + display_key(options_.value_field), "");
+      return set_value(field_bytes(*value));
+    }
+    const JsonField* value = object_.use({"value_b64", "siblings_b64", "value"});
+    if (value == nullptr) return take_hash_or_set();
+    if (JsonField* type = object_.find({"type"})) type->used = type->json == R"("string")";
+    if (lower_case(value->name) == "siblings_b64") {
+      Result<std::vector<std::string>> values = decoded_list(*value, "value");
+      if (values.ok()) entry_.values = *std::move(values);
+      return values.status();
+    }
+    const JsonField* siblings = object_.find({"siblings_b64"});
+    if (siblings != nullptr && siblings->name == "siblings_b64")
+      return invalid_argument("needs exactly one of value_b64 and siblings_b64");
+    return set_value(field_bytes(*value));
+  }
+
+  Status take_hash_or_set() {
+    const JsonField* type = object_.use({"type"});
+    const std::string name = type == nullptr ? "" : lower_case(json_content(type->json));
+    const JsonField* fields = object_.use({"fields_b64"});
+    const JsonField* members = object_.use({"members_b64"});
+    if (name != "hash" && fields != nullptr) return invalid_argument("fields_b64 needs the type hash");
+    if (name != "set" && members != nullptr) return invalid_argument("members_b64 needs the type set");
+    entry_.values = {""};
+    if (name == "hash") return take_hash(fields);
+    if (name == "set") return take_set(members);
+    if (object_.find({"gone"}) != nullptr)
+      return invalid_argument("is a deletion from an incremental backup, which only kvctl restore applies");
+    return missing("value, value_b64 or siblings_b64", "; give --value-field or --whole-line");
+  }
+
+  Status take_hash(const JsonField* fields) {
+    const Result<JsonObject> hash = JsonObject::parse(fields == nullptr ? "{}" : fields->json);
+    if (hash.status().code() == StatusCode::kTooLarge) return hash.status();
+    if (!hash.ok() || hash->fields().empty())
+      return invalid_argument("a hash needs fields_b64, an object with at least one field");
+    std::map<std::string, std::string> sorted;
+    for (const JsonField& field : hash->fields()) {
+      std::optional<std::string> name = from_any_base64(field.name);
+      if (!name) return invalid_argument("a name in fields_b64 isn't base64");
+      Result<std::string> value = decoded_field(field.json, "a value in fields_b64");
+      if (!value.ok()) return value.status();
+      sorted[*std::move(name)] = *std::move(value);
+    }
+    entry_.type = ValueType::kHash;
+    for (auto& [name, value] : sorted) entry_.entries.push_back({name, std::move(value)});
+    return {};
+  }
+
+  Status take_set(const JsonField* members) {
+    if (members == nullptr)
+      return invalid_argument("a set needs members_b64, a list with at least one member");
+    Result<std::vector<std::string>> names = decoded_list(*members, "member");
+    if (!names.ok()) return names.status();
+    std::sort(names->begin(), names->end());
+    names->erase(std::unique(names->begin(), names->end()), names->end());
+    entry_.type = ValueType::kSet;
+    for (std::string& name : *names) entry_.entries.push_back({std::move(name)});
+    return {};
+  }
+
+  void take_expiry() {
+    const JsonField* field = object_.use({"expires_at_ms"});
+    if (field == nullptr) return;
+    std::optional<std::vector<uint64_t>> times = expiry_times(field->json, entry_.values.size());
+    if (!times) {
+      return remark(
+          "the field 'expires_at_ms' is ignored where it isn't a whole number of milliseconds since "
+          "1970, or a list with one for each sibling");
+    }
+    if (std::any_of(times->begin(), times->end(), [](uint64_t time) { return time != 0; }))
+      entry_.expires_at_ms = *std::move(times);
+  }
+
+  void take_ttl() {
+    const JsonField* field = object_.use({"ttl"});
+    if (field == nullptr || field->json == "null") return;
+    if (!entry_.expires_at_ms.empty()) return remark("the field 'ttl' is ignored beside expires_at_ms");
+    const std::string text = json_content(field->json);
+    const bool has_unit = text.find_first_not_of("0123456789.") != std::string::npos;
+    const Result<std::chrono::milliseconds> ttl = parse_duration(has_unit ? text : text + "s");
+    if (!ttl.ok() || ttl->count() == 0 || *ttl > kLoadTtlMax) {
+      return remark(
+          "the field 'ttl' is ignored where it isn't a duration from 1ms to 100 years, such as "
+          "\"90s\" or \"7d\"");
+    }
+    if (!has_unit) remark("a 'ttl' without a unit is taken as seconds");
+    entry_.ttl = *ttl;
+  }
+
+  void remark_on_unused_fields() {
+    for (const JsonField& field : object_.fields()) {
+      if (field.used) continue;
+      const std::string name = lower_case(field.name);
+      // With --value-field, the user has chosen among the fields.
+      if (!options_.value_field.empty() && name != "bucket") continue;
+      std::string text = "the field " + display_key(field.name) + " is ignored";
+      if (name == "bucket") text += "; all keys go into the bucket of --bucket, or the default bucket";
+      if (name == "flags" && options_.format != FileFormat::kConsul)
+        text += "; if the values are Consul's base64, --format consul decodes them";
+      remark(text);
+    }
+  }
+
+  JsonObject object_;
+  const FileRow& row_;
+  const ReadOptions& options_;
+  Remarks& remarks_;
+  LoadEntry entry_;
+};
+
+}  // namespace
+
+std::optional<std::string> from_any_base64(std::string_view text) {
+  if (std::optional<std::string> bytes = from_base64(text)) return bytes;
+  std::string standard;
+  for (const char digit : without_blanks(text)) {
+    if (digit != '\n' && digit != '\r') standard += digit == '-' ? '+' : digit == '_' ? '/' : digit;
+  }
+  if (standard.ends_with('=')) return from_base64(standard);
+  const size_t digits = standard.size();
+  standard.append((4 - digits % 4) % 4, '=');
+  std::optional<std::string> bytes = from_base64(standard);
+  // An encoder leaves the spare bits of the last digit zero. Most plain words and cut-off texts don't.
+  if (bytes && standard.size() > digits && base64(*bytes) != standard) return std::nullopt;
+  return bytes;
+}
+
+Result<LoadEntry> parse_json_entry(const FileRow& row, const ReadOptions& options, Remarks& remarks) {
+  Result<JsonObject> object = JsonObject::parse(row.text);
+  if (!object.ok()) return object.status();
+  return EntryParser(*std::move(object), row, options, remarks).parse();
+}
+
+}  // namespace ringkv::tools

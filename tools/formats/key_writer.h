@@ -1,0 +1,48 @@
+// Writes keys in one of the file formats.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "ringkv/status.h"
+#include "ringkv/whole_keys.h"
+#include "tools/formats/options.h"
+#include "tools/formats/sink.h"
+
+namespace ringkv::tools {
+
+class KeyWriter {
+ public:
+  KeyWriter(Sink& out, const WriteOptions& options) : out_(out), options_(options) {}
+
+  // INVALID_ARGUMENT if the format can't hold the key. Only JSON lines and JSON arrays hold every key.
+  Status add(const WholeKey& whole);
+
+  // Finishes the sink too.
+  Status finish();
+
+  uint64_t keys() const { return keys_; }
+  uint64_t bytes() const { return bytes_; }
+
+  // What the file has changed or left out.
+  std::vector<std::string> warnings() const;
+
+ private:
+  Status check_fits(const WholeKey& whole) const;
+  std::string opening() const;
+  std::string closing() const;
+  std::string text_of(const WholeKey& whole);
+  std::string cell_of(const std::string& text, bool force_quotes);
+  Status write(std::string_view text);
+
+  Sink& out_;
+  const WriteOptions options_;
+  uint64_t keys_ = 0;
+  uint64_t bytes_ = 0;
+  uint64_t guarded_cells_ = 0;
+  uint64_t expiries_left_out_ = 0;
+};
+
+}  // namespace ringkv::tools

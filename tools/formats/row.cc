@@ -1,0 +1,73 @@
+#include "tools/formats/row.h"
+
+#include <algorithm>
+
+#include "ringkv/text.h"
+
+namespace ringkv::tools {
+namespace {
+
+constexpr size_t kRemarksMax = 20;
+constexpr uint64_t kPlacesOfRemarkMax = 3;
+
+}  // namespace
+
+Status check_entry(const LoadEntry& entry) {
+  if (entry.key.empty()) return invalid_argument("the key is empty");
+  if (entry.key.size() > kKeyBytesMax) {
+    return too_large("the key has " + std::to_string(entry.key.size()) + " bytes, and the limit is " +
+                     std::to_string(kKeyBytesMax));
+  }
+  if (entry.values.size() == 1 && entry.entries.empty() && entry.values.front().size() <= kValueBytesMax)
+    return {};
+  return check_import(whole_key_of(entry, 0));
+}
+
+WholeKey whole_key_of(const LoadEntry& entry, uint64_t now_ms) {
+  WholeKey whole{.key = entry.key, .type = entry.type, .entries = entry.entries};
+  const uint64_t by_ttl = entry.ttl ? now_ms + static_cast<uint64_t>(entry.ttl->count()) : 0;
+  for (size_t i = 0; i < entry.values.size(); ++i)
+    whole.siblings.push_back(
+        {entry.values[i], entry.expires_at_ms.empty() ? by_ttl : entry.expires_at_ms[i]});
+  return whole;
+}
+
+std::string LineRange::text() const {
+  if (first == last) return "line " + std::to_string(first);
+  return "lines " + std::to_string(first) + " to " + std::to_string(last);
+}
+
+void FileRow::append(std::string_view bytes, size_t bytes_max) {
+  if (fault.code() == StatusCode::kTooLarge) return;
+  if (text.size() + bytes.size() > bytes_max) {
+    fault = too_large("the row is longer than the limit of " + human_bytes(bytes_max));
+    return;
+  }
+  text += bytes;
+}
+
+void Remarks::add(const std::string& remark, const LineRange& lines) {
+  auto found = std::find_if(remarks_.begin(), remarks_.end(),
+                            [&remark](const Remark& one) { return one.text == remark; });
+  if (found == remarks_.end()) {
+    if (remarks_.size() < kRemarksMax)
+      remarks_.push_back({remark});
+    else if (remarks_.size() == kRemarksMax)
+      remarks_.push_back({"further warnings are left out"});
+    found = remarks_.end() - 1;
+  }
+  if (found->count++ >= kPlacesOfRemarkMax) return;
+  found->places += (found->places.empty() ? "" : ", ") + lines.text();
+}
+
+std::vector<std::string> Remarks::texts() const {
+  std::vector<std::string> texts;
+  for (const Remark& remark : remarks_) {
+    const uint64_t more = remark.count - std::min(remark.count, kPlacesOfRemarkMax);
+    texts.push_back(remark.text + " (" + remark.places +
+                    (more == 0 ? "" : " and " + std::to_string(more) + " more") + ")");
+  }
+  return texts;
+}
+
+}  // namespace ringkv::tools

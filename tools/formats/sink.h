@@ -1,0 +1,24 @@
+// Where written bytes go.
+#pragma once
+
+#include <memory>
+#include <string>
+#include <string_view>
+
+#include "ringkv/status.h"
+
+namespace ringkv::tools {
+
+class Sink {
+ public:
+  virtual ~Sink() = default;
+
+  virtual Status write(std::string_view bytes) = 0;
+  virtual Status finish() = 0;
+};
+
+// Writes to PATH.partial-XXXXXX, which finish() syncs and renames to `path`. Without finish(), the draft is
+// removed and an earlier file stays as it was. A device or a pipe is written directly.
+Result<std::unique_ptr<Sink>> replacing_file(const std::string& path);
+
+}  // namespace ringkv::tools

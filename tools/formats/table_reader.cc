@@ -1,0 +1,169 @@
+#include "tools/formats/table_reader.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "ringkv/text.h"
+#include "tools/formats/encoding.h"
+#include "tools/formats/table_columns.h"
+#include "tools/formats/table_header.h"
+#include "tools/formats/table_rows.h"
+
+namespace ringkv::tools {
+namespace {
+
+// This finds the wrong encoding of a whole file before anything is stored.
+Status check_head_is_utf8(const FileHead& head) {
+  const size_t valid = utf8_length(head.text);
+  if (valid == head.text.size() || (head.is_cut && head.text.size() - valid < 4)) return {};
+  ByteStream before(head.text);
+  before.skip(before.peek(valid).size());
+  return invalid_argument("line " + std::to_string(before.line()) + " " + kNotUtf8);
+}
+
+bool has_regular_rows(const TableStart& start) {
+  const std::vector<TableRow>& rows = start.rows;
+  const auto alike = std::count_if(rows.begin(), rows.end(), [&rows](const TableRow& one) {
+    return one.cells.size() > 1 && one.cells.size() == rows.front().cells.size();
+  });
+  const bool has_key_column = start.has_header && column_keyword(rows.front().cells.front()) == "key";
+  return rows.empty() || (has_key_column && alike > 0) || 2 * static_cast<size_t>(alike) > rows.size();
+}
+
+class TableReader final : public RowReader {
+ public:
+  TableReader(std::unique_ptr<ByteStream> in, TableStart start, TableColumns columns,
+              const ReadOptions& options)
+      : in_(std::move(in)),
+        start_(std::move(start)),
+        columns_(std::move(columns)),
+        is_header_guessed_(!options.header) {
+    if (!start_.rows.empty()) remark_on_first_row(start_.rows.front());
+  }
+
+  Result<std::optional<FileRow>> next() override {
+    std::optional<TableRow> one = next_table_row(*in_, start_.delimiter);
+    if (Status status = in_->failure(); !status.ok()) return status;
+    if (!one) return std::optional<FileRow>();
+    if (one->row.lines.first <= start_.skipped_lines) {
+      one->row.fault = {};
+    } else if (one->row.fault.ok() && !one->is_blank()) {
+      interpret(*one);
+    }
+    return std::optional(std::move(one->row));
+  }
+
+  std::string description() const override {
+    std::string text =
+        start_.delimiter == '\t' ? "TSV" : std::string("CSV with the delimiter '") + start_.delimiter + "'";
+    if (!start_.titles.empty()) {
+      const LineRange titles{start_.titles.front().first, start_.titles.back().last};
+      text += "; skipped " + titles.text() + " as a title";
+    }
+    if (start_.has_header) {
+      const std::vector<std::string>& names = start_.rows.front().cells;
+      text += "; took " + start_.rows.front().row.lines.text() + " as the header";
+      if (is_header_guessed_ && column_keyword(names.front()) != "key")
+        text += " (give --no-header if it is data)";
+    } else {
+      text +=
+          is_header_guessed_ ? "; found no header (give --header if the first row is one)" : "; no header";
+    }
+    return text + "; " + columns_.description();
+  }
+
+  std::string heading() const override {
+    return start_.has_header ? start_.rows.front().row.text + '\n' : "";
+  }
+
+ private:
+  void remark_on_first_row(const TableRow& first) {
+    const LineRange& lines = first.row.lines;
+    const std::string ignored = columns_.ignored();
+    if (!ignored.empty()) remarks_.add("these columns are ignored: " + ignored, lines);
+    if (first.cells.size() < 2) return;
+    if (start_.has_header && first.cells[1].starts_with(' '))
+      remarks_.add("the header has a space after its delimiter, but such spaces in rows are stored", lines);
+    if (!start_.has_header && is_header_guessed_ && first.cells[1].empty())
+      remarks_.add("the first row is loaded as a key with an empty value; if it is a title, remove it",
+                   lines);
+  }
+
+  void interpret(TableRow& one) {
+    FileRow& row = one.row;
+    if (!is_utf8_text(row.text)) {
+      row.fault = invalid_argument(kNotUtf8);
+      return;
+    }
+    if (repeats_header(one)) return remarks_.add("a row that repeats the header is skipped", row.lines);
+    Result<LoadEntry> entry = columns_.entry_of(std::move(one.cells));
+    if (!entry.ok()) {
+      row.fault = entry.status();
+      return;
+    }
+    row.entry = *std::move(entry);
+    if (may_hold_rows(row)) {
+      remarks_.add(
+          "a quoted cell spans lines that look like rows, and is stored as one cell; check its quotes",
+          row.lines);
+    } else if (one.ends_with_lone_quote) {
+      remarks_.add("a cell ends with a quote that nothing opened, and is stored with it", row.lines);
+    }
+  }
+
+  // `dump` writes a real key "key" with the value "value" as `"key",value`.
+  bool repeats_header(const TableRow& one) const {
+    if (!start_.has_header) return false;
+    const TableRow& header = start_.rows.front();
+    const std::string& text = one.row.text;
+    const bool quotes_all =
+        text.ends_with('"') && one.cells.back().find_first_of("\"\t\r\n") == std::string::npos;
+    if (text.starts_with('"') && !quotes_all && !header.row.text.starts_with('"')) return false;
+    return std::equal(one.cells.begin(), one.cells.end(), header.cells.begin(), header.cells.end(),
+                      [](const std::string& cell, const std::string& name) {
+                        return column_keyword(cell) == column_keyword(name);
+                      });
+  }
+
+  // Two stray quotes make a valid cell of all the rows between them.
+  bool may_hold_rows(const FileRow& row) const {
+    if (row.lines.first == row.lines.last) return false;
+    for (std::string_view rest = row.text; !rest.empty();) {
+      const std::string_view line = rest.substr(0, rest.find_first_of("\r\n"));
+      const auto delimiters = static_cast<size_t>(std::count(line.begin(), line.end(), start_.delimiter));
+      if (!line.empty() && delimiters + 1 < columns_.width()) return false;
+      rest.remove_prefix(std::min(line.size() + 1, rest.size()));
+    }
+    return true;
+  }
+
+  const std::unique_ptr<ByteStream> in_;
+  const TableStart start_;
+  const TableColumns columns_;
+  const bool is_header_guessed_;
+};
+
+}  // namespace
+
+Result<std::unique_ptr<RowReader>> open_table(std::unique_ptr<ByteStream> in, const FileHead& head,
+                                              std::optional<FileFormat> named, const ReadOptions& options) {
+  if (Status status = check_tables_can_be_read(); !status.ok()) return status;
+  if (options.whole_line) return invalid_argument("it is not JSON, which --whole-line needs");
+  if (Status status = options.encoding ? Status() : check_head_is_utf8(head); !status.ok()) return status;
+  Result<TableStart> start =
+      find_table_start(head.text, head.is_cut, named == FileFormat::kTsv ? '\t' : ',', options);
+  if (!start.ok()) return start.status();
+  if (!named && !options.delimiter && !has_regular_rows(*start)) {
+    return invalid_argument(
+        "it seems to be text, but neither JSON nor a table; its " + start->rows.front().row.lines.text() +
+        " is " + display_key(start->rows.front().row.text) + "; --format or --delimiter says how to read it");
+  }
+  if (start->has_header && !is_utf8_text(start->rows.front().row.text))
+    return invalid_argument(std::string("its header ") + kNotUtf8);
+  Result<TableColumns> columns = TableColumns::choose(*start, options);
+  if (!columns.ok()) return columns.status();
+  return std::unique_ptr<RowReader>(
+      std::make_unique<TableReader>(std::move(in), *std::move(start), *std::move(columns), options));
+}
+
+}  // namespace ringkv::tools
