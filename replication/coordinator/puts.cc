@@ -62,6 +62,13 @@ void Puts::start(const Arrival& arrival, ClientPut&& put, const BucketDescriptio
   if (put.is_import) {
     Result<WholeKey> whole = decode_import(put.key, std::exchange(put.value, {}));
     if (!whole.ok()) return environment_.refuse(arrival, put, place.token, whole.status(), outbox);
+    if (whole->type != ValueType::kString && conflict_of(bucket) == Conflict::kLastWriterWins) {
+      const Status why =
+          invalid_argument(cat("key ", display_key(put.key),
+                               ": a last-writer-wins bucket drops concurrent writes, so it has "
+                               "no hashes or sets"));
+      return environment_.refuse(arrival, put, place.token, why, outbox);
+    }
     stamp.imported = std::make_shared<const WholeKey>(*std::move(whole));
     put.tombstone = false;
   }
