@@ -36,6 +36,10 @@ class Layouts(FileCase):
                 self.assertEqual(self.load("export", content), PAIRS)
                 self.assertNotIn("warning", self.said)
 
+    def test_an_array_in_one_line_is_counted_in_rows(self):
+        self.load("a.json", json.dumps(ENCODED))
+        self.assertRegex(self.said, r"loaded 4 rows, .* rows/s; 4 stored")
+
     def test_values_that_are_not_strings_keep_their_text(self):
         values = ["123456789012345678901234567890", "1.50", "null", '{"b": [1, "]\\\\"],  "a":{}}', "true"]
         content = "".join(f'{{"key": {number}, "value": {value} }}\n' for number, value in enumerate(values))

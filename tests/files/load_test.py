@@ -132,6 +132,14 @@ class Streaming(FileCase):
         self.assertRegex(said, r"lines/s \(\d+ % done, \d+ (s|min|h) left\)")
 
     @unittest.skipUnless(LONG, "for --long")
+    def test_the_largest_key_loads_within_the_memory_limit(self):
+        siblings = [b64(bytes([number]) * (14 << 20)) for number in range(5)]
+        path = self.write("largest.jsonl", json_lines({"key": "largest", "siblings_b64": siblings}))
+        self.new_bucket()
+        self.assertLess(self.peak_mib("--bucket", self.bucket, "--timeout", "60s", "load", path), 256)
+        self.assert_said("1 stored")
+
+    @unittest.skipUnless(LONG, "for --long")
     def test_memory_does_not_grow_with_the_file(self):
         count, value = 300_000, "v" * 1000
         for name, opening, row, closing in (("big.json.gz", "[", '{"key":%d,"value":"%s"},', "]"),

@@ -126,8 +126,9 @@ class EntryParser {
   }
 
   Status set_value(Result<std::string> bytes) {
-    if (bytes.ok()) entry_.values.push_back(*std::move(bytes));
-    return bytes.status();
+    if (!bytes.ok()) return bytes.status();
+    entry_.values.push_back(*std::move(bytes));
+    return {};
   }
 
   Status take_values() {
@@ -141,8 +142,9 @@ class EntryParser {
     if (JsonField* type = object_.find({"type"})) type->used = type->json == R"("string")";
     if (lower_case(value->name) == "siblings_b64") {
       Result<std::vector<std::string>> values = decoded_list(*value, "value");
-      if (values.ok()) entry_.values = *std::move(values);
-      return values.status();
+      if (!values.ok()) return values.status();
+      entry_.values = *std::move(values);
+      return {};
     }
     const JsonField* siblings = object_.find({"siblings_b64"});
     if (siblings != nullptr && siblings->name == "siblings_b64")

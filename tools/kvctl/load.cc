@@ -1,3 +1,4 @@
+#include <algorithm>
 #include <chrono>
 #include <optional>
 #include <set>
@@ -88,10 +89,7 @@ class Load {
 
   Status take(FileRow row) {
     const Position& at = input_.position();
-    if (row.entry) {
-      if (verb_.rejected.empty()) std::string().swap(row.text);
-      return loader_.add(at, *std::move(row.entry), std::move(row.text));
-    }
+    if (row.entry) return loader_.add(at, *std::move(row.entry), std::move(row.text));
     if (!row.fault.ok()) refuse(at, row.text, row.fault);
     if (stop_row_ == 0) loader_.skip(at);
     return {};
@@ -160,7 +158,12 @@ class Load {
 
 void show_entry(const LoadEntry& entry) {
   constexpr size_t kShownBytesMax = 500;
-  const std::string line = dump_line(whole_key_of(entry, unix_time_ms()), /*plain=*/true);
+  WholeKey whole = whole_key_of(entry, unix_time_ms());
+  if (whole.siblings.size() > 1) {
+    for (Sibling& sibling : whole.siblings)
+      sibling.value.resize(std::min(sibling.value.size(), kShownBytesMax));
+  }
+  const std::string line = dump_line(whole, /*plain=*/true);
   const size_t shown = utf8_length(std::string_view(line).substr(0, kShownBytesMax));
   line_out(shown == line.size() ? line : line.substr(0, shown) + "…");
 }

@@ -76,6 +76,7 @@ Result<std::optional<FileRow>> LoadInput::next() {
                .checksum = position_.checksum * kOddMultiplier + std::hash<std::string>()(row->text),
                .row = position_.row + 1,
                .first_line = row->lines.first};
+  if (verb_.rejected.empty()) std::string().swap(row->text);  // It may be large.
   apply_flags(*row);
   return read;
 }
@@ -132,6 +133,12 @@ void LoadInput::tell_waiting() {
         waiting_.back().lines.text() + " are bad too");
   }
   waiting_.clear();
+}
+
+// A whole JSON array may stand in one line.
+Amount LoadInput::amount() const {
+  if (position_.row > position_.line) return {position_.row, file_.bytes_read(), "row"};
+  return {position_.line, file_.bytes_read()};
 }
 
 void LoadInput::show_progress() { progress_.update(amount()); }

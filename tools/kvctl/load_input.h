@@ -23,7 +23,8 @@ class LoadInput {
 
   LoadInput(const LoadVerb& verb, const FileSource& file, OpenedRows rows);
 
-  // Returns nothing at the end. An entry is within all limits, and has no value that has expired.
+  // Returns nothing at the end. An entry is within all limits, and has no value that has expired. A row has
+  // its text only with --rejected.
   Result<std::optional<FileRow>> next();
 
   // Of the latest row.
@@ -61,7 +62,7 @@ class LoadInput {
   void apply_flags(FileRow& row);
   void tell(const Fault& fault);
   void tell_waiting();
-  Amount amount() const { return {position_.line, file_.bytes_read()}; }
+  Amount amount() const;
 
   const LoadVerb& verb_;
   const std::string name_;

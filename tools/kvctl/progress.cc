@@ -90,8 +90,9 @@ std::string Progress::summary(const Amount& done) const {
   const double seconds = std::max(std::chrono::duration<double>(Clock::now() - start_).count(), 1e-3);
   std::ostringstream out;
   out.precision(1);
-  out << std::fixed << counted(done.lines, "line") << ", " << human_bytes(done.bytes) << " in " << seconds
-      << " s: " << static_cast<uint64_t>(static_cast<double>(done.lines) / seconds) << " lines/s";
+  out << std::fixed << counted(done.lines, done.noun) << ", " << human_bytes(done.bytes) << " in " << seconds
+      << " s: " << static_cast<uint64_t>(static_cast<double>(done.lines) / seconds) << ' ' << done.noun
+      << "s/s";
   return out.str();
 }
 

@@ -11,6 +11,7 @@ namespace ringkv::tools {
 struct Amount {
   uint64_t lines = 0;
   uint64_t bytes = 0;
+  const char* noun = "line";  // for what `lines` counts
 };
 
 class Progress {
