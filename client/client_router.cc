@@ -35,7 +35,14 @@ ClientRouter::Choice ClientRouter::choose(const Wanted& wanted, Time now) {
   }
   if (ClientLink* link = home_.node().usable()) return {link, 0};
   home_.want(now);
-  return {any_usable(), 0};
+  ClientLink* const any = any_usable();
+  // A request without a key has no owners that would be dialed in place of the given nodes.
+  if (any == nullptr && wanted.key == nullptr && !home_.denied() && !home_.failures().empty()) {
+    for (ClientNode* member : members_) {
+      if (member != nullptr && !member->given()) member->want(now);
+    }
+  }
+  return {any, 0};
 }
 
 // Owners that aren't connected are dialed on the way, and nobody waits for them: another node is quicker than
