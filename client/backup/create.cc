@@ -53,6 +53,18 @@ Result<Manifest> begin_backup(Directory& directory, const ParentChoice& parent, 
   return manifest;
 }
 
+// The digest of each partition that the newest backup of the chain stands for.
+std::vector<std::string> recorded_digests(const Chain& chain) {
+  std::vector<std::string> digests;
+  for (const Manifest& manifest : chain.manifests) {
+    if (digests.size() != manifest.partition_digests.size())
+      digests.assign(manifest.partition_digests.size(), "");
+    for (size_t i = 0; i < digests.size(); ++i)
+      digests[i] = manifest.partition_digests[i].value_or(digests[i]);
+  }
+  return digests;
+}
+
 CopyPlan plan_copy(const Directory& directory, const Manifest& manifest, Chain parent,
                    const ClusterSurvey& survey) {
   CopyPlan plan{directory.partial_path(manifest.id),
@@ -66,12 +78,11 @@ CopyPlan plan_copy(const Directory& directory, const Manifest& manifest, Chain p
     return plan;
   }
   // Dropping a bucket changes what is live at once, and the digests only when its records have been erased.
-  const Manifest& earlier = plan.parent.newest();
-  if (earlier.partition_digests.size() != survey.digests.size() ||
-      !has_same_buckets(earlier.buckets, manifest.buckets))
-    return plan;
-  for (size_t i = 0; i < survey.digests.size(); ++i)
-    plan.is_unchanged[i] = !survey.digests[i].empty() && survey.digests[i] == earlier.partition_digests[i];
+  if (!has_same_buckets(plan.parent.newest().buckets, manifest.buckets)) return plan;
+  const std::vector<std::string> recorded = recorded_digests(plan.parent);
+  if (recorded.size() != survey.digests.size()) return plan;
+  for (size_t i = 0; i < recorded.size(); ++i)
+    plan.is_unchanged[i] = !recorded[i].empty() && recorded[i] == survey.digests[i];
   return plan;
 }
 
@@ -100,7 +111,7 @@ Status check_buckets_stayed(const Manifest& manifest, const std::vector<Surveyed
 }
 
 // `before` are the digests from before the keys were read.
-Status finish_backup(Store& store, Directory& directory, std::vector<std::string> before,
+Status finish_backup(Store& store, Directory& directory, const Chain& parent, std::vector<std::string> before,
                      const BackupOptions& options, Manifest& manifest) {
   const Result<ClusterSurvey> after = survey_cluster(store, options);
   // This is the answer if the only bucket of the backup has gone.
@@ -111,7 +122,13 @@ Status finish_backup(Store& store, Directory& directory, std::vector<std::string
   for (size_t i = 0; i < before.size(); ++i) {
     if (before.size() != after->digests.size() || before[i] != after->digests[i]) before[i].clear();
   }
-  manifest.partition_digests = std::move(before);
+  // With thousands of partitions, repeating all digests would outweigh a small increment.
+  const std::vector<std::string> recorded = recorded_digests(parent);
+  manifest.partition_digests.assign(before.size(), std::nullopt);
+  for (size_t i = 0; i < before.size(); ++i) {
+    if (recorded.size() != before.size() || recorded[i] != before[i])
+      manifest.partition_digests[i] = before[i];
+  }
   manifest.ended_at_ms = std::max(backup_clock_ms(), manifest.started_at_ms);
   manifest.bytes = encode_manifest(manifest).size();
   if (Status status = directory.finish(manifest); !status.ok()) return status;
@@ -134,7 +151,8 @@ Result<BackupReport> write_backup(Store& store, Directory& directory, ParentChoi
   const CopyPlan plan = plan_copy(directory, *manifest, std::move(parent.chain), *survey);
   PageReader pages(store, options);
   Status status = CopyRun(pages, plan, *manifest).run(directory, options.on_progress);
-  if (status.ok()) status = finish_backup(store, directory, std::move(digests), options, *manifest);
+  if (status.ok())
+    status = finish_backup(store, directory, plan.parent, std::move(digests), options, *manifest);
   if (status.ok()) return BackupReport{info_of(*manifest), resumed, pages.keys_read(), pages.bytes_read()};
   if (manifest->slices.empty()) (void)directory.remove_partial(manifest->id);
   return status;

@@ -109,6 +109,15 @@ SurveyedBucket bucket_from(const ParsedJson& json) {
   return {settings, number_field(json, "generation")};
 }
 
+std::optional<std::string> partition_digest_from(const ParsedJson& json) {
+  if (json.is_number_unsigned() && json.get<uint64_t>() == 0) return std::nullopt;
+  require(json.is_string(), "partition_digests");
+  const auto text = json.get<std::string>();
+  std::string digest = from_base64(text).value_or("");
+  require(text.empty() || digest.size() == kPartitionDigestBytes, "partition_digests");
+  return digest;
+}
+
 Manifest head_from(const ParsedJson& json) {
   require(number_field(json, "format") == kFormat, "format");
   Manifest manifest{.id = text_field(json, "id"), .version = text_field(json, "version")};
@@ -141,11 +150,8 @@ Manifest manifest_from(const ParsedJson& json) {
     require(manifest.slices.emplace(index, slice_from(slice, index)).second, "slice");
   }
   require(text_field(json, "content_digest") == content_digest_of(manifest), "content_digest");
-  for (const std::string& text : texts_field(json, "partition_digests")) {
-    const std::string digest = from_base64(text).value_or("");
-    require(text.empty() || digest.size() == kPartitionDigestBytes, "partition_digests");
-    manifest.partition_digests.push_back(digest);
-  }
+  for (const ParsedJson& digest : list_field(json, "partition_digests"))
+    manifest.partition_digests.push_back(partition_digest_from(digest));
   const size_t partitions = manifest.partition_digests.size();
   require(partitions == 0 || (std::has_single_bit(partitions) && partitions <= kPartitionsMax),
           "partition_digests");
@@ -182,7 +188,8 @@ std::string encode_manifest(const Manifest& manifest) {
   json["slices"] = Json::array();
   for (const auto& [index, slice] : manifest.slices) json["slices"].push_back(slice_document(index, slice));
   Json& digests = json["partition_digests"] = Json::array();
-  for (const std::string& digest : manifest.partition_digests) digests.push_back(base64(digest));
+  for (const std::optional<std::string>& digest : manifest.partition_digests)
+    digests.push_back(digest ? Json(base64(*digest)) : Json(0));
   return one_line(json) + '\n';
 }
 

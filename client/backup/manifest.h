@@ -59,8 +59,8 @@ struct Manifest {
   std::vector<std::string> warnings = {};
   std::vector<SurveyedBucket> buckets = {};
   std::map<uint32_t, Slice> slices = {};  // A finished backup has all 64.
-  // One for each partition of the cluster. It is empty if the owners didn't agree.
-  std::vector<std::string> partition_digests = {};
+  // One for each partition of the cluster. Empty: the owners didn't agree. Nothing: as in the parent.
+  std::vector<std::optional<std::string>> partition_digests = {};
 
   // These describe the manifest's own file, and aren't stored in it.
   std::string sha256 = {};

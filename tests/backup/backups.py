@@ -1,0 +1,105 @@
+"""What the tests of `kvctl backup` share. It has a reader of backups that uses none of ringkv's code."""
+import base64
+import gzip
+import hashlib
+import json
+import pathlib
+import subprocess
+import sys
+import tempfile
+import unittest
+
+sys.path += [str(pathlib.Path(__file__).parents[1] / folder) for folder in ("cluster", "redis")]
+import processes  # noqa: E402
+from processes import BIN, DONE, WAIT_S, clean_environment  # noqa: E402
+
+
+def b64(data):
+    return base64.b64encode(data if isinstance(data, bytes) else data.encode()).decode()
+
+
+def manifest_of(folder):
+    return json.loads((folder / "manifest.json").read_text())
+
+
+def lines_in(file):
+    return [json.loads(line) for line in gzip.decompress(file.read_bytes()).splitlines()]
+
+
+def position_of(line):
+    bucket, key = line["bucket"].encode(), base64.b64decode(line["key_b64"])
+    return hashlib.sha1(bucket + b"\0" + key if bucket else key).digest()[:8], bucket, key
+
+
+def state_of(folder):
+    """(bucket, key) -> the other fields of its line, for all that the backup's chain adds up to."""
+    parent = manifest_of(folder).get("parent")
+    state = state_of(folder.parent / parent) if parent else {}
+    for file in folder.glob("*.jsonl.gz"):
+        for line in lines_in(file):
+            name = line.pop("bucket"), base64.b64decode(line.pop("key_b64"))
+            if line.get("gone"):
+                del state[name]
+            else:
+                del line["hash"]
+                state[name] = line
+    return state
+
+
+def as_state(pairs, bucket=""):
+    return {(bucket, key.encode()): {"value_b64": b64(value)} for key, value in pairs.items()}
+
+
+def numbered(count, value="value"):
+    return {f"key:{i}": f"{value} {i}" for i in range(count)}
+
+
+def command(node, *words):
+    """Without a node, kvctl gets an address that no test listens on."""
+    login = ("--credentials", node.credentials) if node and node.credentials else ()
+    return [BIN / "kvctl", "--node", node.address if node else f"127.0.0.1:{processes.free_ports(1)[0]}",
+            *(() if "--timeout" in words else ("--timeout", "30s")), *login, *words]
+
+
+def ctl(node, *words, code=DONE, stdin=b"", **popen):
+    answer = subprocess.run(command(node, *words), input=stdin, capture_output=True, timeout=5 * WAIT_S,
+                            env=clean_environment(), **popen)
+    assert answer.returncode == code, (words, answer.returncode, answer.stderr)
+    return answer
+
+
+def fill(node, pairs, bucket=""):
+    lines = "".join(json.dumps({"key_b64": b64(key), "value_b64": b64(value)}) + "\n" for key, value in pairs.items())
+    ctl(node, "--bucket", bucket, "load", "-", stdin=lines.encode())
+
+
+def delete(node, keys, bucket=""):
+    ctl(node, "--bucket", bucket, "del", "--stdin", stdin="".join(key + "\n" for key in keys).encode())
+
+
+def create(node, directory, *flags):
+    return json.loads(ctl(node, "--json", "backup", "create", directory, *flags).stdout)
+
+
+class BackupCase(unittest.TestCase):
+    def setUp(self):
+        self.scratch = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory(prefix="ringkv-test-")))
+        self.backups = self.scratch / "backups"
+
+    def start(self, node, *words, stderr=subprocess.PIPE):
+        process = self.enterContext(subprocess.Popen(command(node, *words), stdout=subprocess.PIPE, stderr=stderr,
+                                                     env=clean_environment()))
+        self.addCleanup(process.kill)
+        return process
+
+    def offline(self, verb, *words, code=DONE):
+        return json.loads(ctl(None, "--json", "backup", verb, self.backups, *words, code=code).stdout)
+
+    def ids(self, code=DONE):
+        return [backup["id"] for backup in self.offline("list", code=code)["backups"]]
+
+    def check(self, report, state):
+        """The backup holds exactly this state, and ringkv finds it intact."""
+        self.assertEqual(state_of(self.backups / report["id"]), state)
+        self.assertEqual(report["keys"], len(state))
+        self.assertTrue(self.offline("verify", report["id"])["intact"])

@@ -1,0 +1,207 @@
+"""kvctl backup list, verify and prune, which need no cluster."""
+import fcntl
+import gzip
+import hashlib
+import json
+import os
+import pathlib
+import shutil
+import tempfile
+import unittest
+
+from backups import BackupCase, create, ctl, fill, manifest_of, numbered
+from processes import FAILED, WAIT_S, WRONG_USE, Node
+
+
+def setUpModule():
+    """Makes two chains of three backups each."""
+    global TEMPLATE, IDS
+    TEMPLATE = pathlib.Path(unittest.enterModuleContext(tempfile.TemporaryDirectory(prefix="ringkv-test-")))
+    IDS = []
+    with Node() as node:
+        fill(node, numbered(400))
+        for i in range(6):
+            fill(node, numbered(10, f"round {i}"))
+            IDS.append(create(node, TEMPLATE, *(["--full"] if i == 3 else []))["id"])
+
+
+def write_manifest(folder, manifest):
+    text = manifest if isinstance(manifest, bytes) else json.dumps(manifest).encode()
+    (folder / "manifest.json").write_bytes(text)
+    (folder / "manifest.sha256").write_text(f"{hashlib.sha256(text).hexdigest()}  manifest.json\n")
+
+
+def flip_bit(file):
+    data = bytearray(file.read_bytes())
+    data[len(data) // 2] ^= 1
+    file.write_bytes(data)
+
+
+class Directory(BackupCase):
+    def setUp(self):
+        super().setUp()
+        self.reset()
+
+    def reset(self):
+        shutil.rmtree(self.backups, ignore_errors=True)
+        shutil.copytree(TEMPLATE, self.backups)
+
+    def file_of(self, backup, index=0):
+        return sorted((self.backups / backup).glob("*.gz"))[index]
+
+    def complaint(self, verb, *words, code):
+        return ctl(None, "backup", verb, *words, code=code).stderr.decode()
+
+    def damage(self, *words):
+        return [(one["file"], one["fault"], one["spoils"])
+                for one in self.offline("verify", *words, code=FAILED)["damage"]]
+
+
+class Listing(Directory):
+    def test_shows_each_backup(self):
+        self.assertEqual([(one["id"], one["parent"], one["keys"], one["keys_written"])
+                          for one in self.offline("list")["backups"]],
+                         [(IDS[i], IDS[i - 1] if i % 3 else None, 400, 10 if i % 3 else 400) for i in range(6)])
+        rows = ctl(None, "backup", "list", self.backups).stdout.decode().splitlines()
+        self.assertRegex(rows[2], rf"^{IDS[1]} +incremental +\(all\) +\S+Z +\S+Z +400 +\S+ KiB +complete$")
+
+    def test_marks_backups_whose_manifest_or_parent_is_damaged(self):
+        flip_bit(self.backups / IDS[1] / "manifest.json")
+        shutil.rmtree(self.backups / IDS[4])
+        self.assertEqual([one["id"] for one in self.offline("list", code=FAILED)["backups"] if "damage" in one],
+                         [IDS[1], IDS[2], IDS[5]])
+
+    def test_names_wrong_uses(self):
+        for words, cause in ((("list", self.scratch / "nowhere"), "doesn't exist"),
+                             (("list", self.scratch), "isn't a backup directory"),
+                             (("list", ""), "is empty"),
+                             (("verify", self.backups / IDS[0]), "give the directory above it"),
+                             (("verify", self.backups, "../x"), f"its newest is {IDS[5]}"),
+                             (("prune", self.backups), "--keep"),
+                             (("prune", self.backups, "--keep", "0"), "at least 1"),
+                             (("prune", self.backups, "--keep", "1", "--bucket", "a"), "one bucket")):
+            self.assertIn(cause, self.complaint(*words, code=WRONG_USE))
+        self.assertEqual(self.ids(), IDS)
+        self.assertEqual(os.listdir(self.scratch), ["backups"])
+
+    def test_refuses_a_newer_format(self):
+        (self.backups / "FORMAT").write_text("ringkv backup format 2\n")
+        self.assertRegex(self.complaint("prune", self.backups, "--keep", "1", code=WRONG_USE), "format 2.*format 1")
+
+    def test_a_writer_keeps_readers_out(self):
+        with open(self.backups / "LOCK") as lock:
+            fcntl.flock(lock, fcntl.LOCK_EX)
+            self.assertIn("is in use", self.complaint("verify", self.backups, code=FAILED))
+
+
+class Verifying(Directory):
+    def test_reads_the_newest_chain_by_default(self):
+        self.assertEqual(self.offline("verify")["chain"], IDS[3:])
+        self.assertEqual(self.offline("verify", IDS[1] + "/")["chain"], IDS[:2])
+
+    def test_names_every_bad_file_and_what_it_spoils(self):
+        flipped, missing, longer, pipe = (self.file_of(IDS[3], i) for i in range(4))
+        cut = self.file_of(IDS[4])
+        flip_bit(flipped)
+        missing.unlink()
+        longer.write_bytes(longer.read_bytes() + b"\0")
+        pipe.unlink()
+        os.mkfifo(pipe)
+        cut.write_bytes(cut.read_bytes()[:20])
+
+        found = self.damage()
+
+        expected = ((flipped, "checksum", IDS[3:]), (missing, "missing", IDS[3:]), (longer, "longer", IDS[3:]),
+                    (pipe, "regular", IDS[3:]), (cut, "cut off after 20", IDS[4:]))
+        self.assertEqual(len(found), len(expected))
+        text = self.complaint("verify", self.backups, code=FAILED)
+        for (name, fault, spoils), (file, word, spoiled) in zip(found, expected):
+            self.assertEqual((self.backups / name, spoils), (file, spoiled))
+            self.assertIn(word, fault)
+            self.assertIn(f"{name}: {fault}; this spoils {', '.join(spoiled)}", text)
+        self.offline("verify", IDS[2])
+
+    def test_names_a_missing_parent(self):
+        shutil.rmtree(self.backups / IDS[3])
+        self.assertEqual(self.damage(), [(IDS[3], f"this backup is missing, and {IDS[4]} rests on it", IDS[4:])])
+
+    def test_names_a_damaged_or_exchanged_manifest(self):
+        flip_bit(self.backups / IDS[4] / "manifest.json")
+        self.assertEqual(self.damage(), [(f"{IDS[4]}/manifest.json", "its checksum differs from manifest.sha256",
+                                          [IDS[4], IDS[5]])])
+        write_manifest(self.backups / IDS[0], {**manifest_of(self.backups / IDS[0]), "version": "other"})
+        self.assertIn(f"isn't the manifest that {IDS[1]} was made from", self.damage(IDS[1])[0][1])
+
+    def test_finds_wrong_lines_behind_right_checksums(self):
+        folder = self.backups / IDS[3]
+        other = gzip.decompress(self.file_of(IDS[3], -1).read_bytes()).splitlines(keepends=True)
+        for change, cause in ((lambda lines: lines[::-1], "out of order"),
+                              (lambda lines: lines[1:], "the manifest says"),
+                              (lambda lines: other, "belongs in another file"),
+                              (lambda lines: [*lines[:-1], lines[-1][:-5]], "line "),
+                              (lambda lines: [lines[0].replace(b'"value_b64":"', b'"value_b64":"AAAA'), *lines[1:]],
+                               "content digest")):
+            self.reset()
+            manifest = manifest_of(folder)
+            entry = max((one["file"] for one in manifest["slices"][:32] if "file" in one), key=lambda one: one["lines"])
+            file = folder / entry["name"]
+            data = gzip.compress(b"".join(change(gzip.decompress(file.read_bytes()).splitlines(keepends=True))))
+            file.write_bytes(data)
+            entry.update(bytes=len(data), sha256=hashlib.sha256(data).hexdigest())
+            write_manifest(folder, manifest)
+            (_, fault, _), = self.damage(IDS[3])
+            self.assertIn(cause, fault)
+
+    def test_refuses_manifests_that_no_backup_has(self):
+        folder = self.backups / IDS[5]
+        manifest = manifest_of(folder)
+        outside = json.loads(json.dumps(manifest))
+        next(one for one in outside["slices"] if "file" in one)["file"]["name"] = "../FORMAT"
+        for wrong, cause in ((outside, '"name"'), ({**manifest, "parent": "../x"}, '"parent"'),
+                             ({**manifest, "parent": IDS[5]}, '"parent"'),
+                             ({**manifest, "slices": manifest["slices"][1:]}, '"content_digest"'),
+                             (manifest_of(self.backups / IDS[3]), "belongs to"),
+                             (b"[" * 1_000_000, "more values"), (b"[" + b"0," * 1_000_000 + b"0]", "more values"),
+                             (b" " * (9 << 20), "larger than 8 MiB"), (b"{", "isn't JSON")):
+            write_manifest(folder, wrong)
+            self.assertIn(cause, self.damage()[0][1])
+
+
+class Pruning(Directory):
+    def prune(self, keep):
+        return self.offline("prune", "--keep", str(keep))
+
+    def test_keeps_the_newest_and_all_that_they_rest_on(self):
+        self.assertEqual(self.prune(4)["removed"], [])
+        size = sum(file.stat().st_size for backup in IDS[:3] for file in (self.backups / backup).iterdir())
+        self.assertEqual(self.prune(1), {"kept": IDS[3:], "removed": IDS[:3], "bytes_freed": size, "warnings": []})
+        self.assertEqual(sorted(os.listdir(self.backups)), sorted([*IDS[3:], "FORMAT", "LOCK"]))
+
+    def test_damaged_backups_do_not_count(self):
+        flip_bit(self.file_of(IDS[3]))
+        report = self.prune(1)
+        self.assertEqual((report["removed"], len(report["warnings"])), ([], 3))
+        self.offline("verify", IDS[2])
+
+    def test_leaves_a_backup_whose_manifest_is_unreadable(self):
+        (self.backups / IDS[1] / "manifest.json").unlink()
+        report = self.prune(1)
+        self.assertEqual(report["removed"], [IDS[0], IDS[2]])
+        self.assertIn(IDS[1], report["warnings"][0])
+
+    def test_kills_leave_no_backup_without_its_parent(self):
+        for last in (2, 1, 0):
+            self.reset()
+            process = self.start(None, "backup", "prune", self.backups, "--keep", "1")
+            while (self.backups / IDS[last]).exists() and process.poll() is None:
+                pass
+            process.kill()
+            process.wait(WAIT_S)
+            for backup in self.ids():
+                self.offline("verify", backup)
+            self.assertEqual(self.prune(1)["kept"], IDS[3:])
+            self.assertEqual(sorted(os.listdir(self.backups)), sorted([*IDS[3:], "FORMAT", "LOCK"]))
+
+
+if __name__ == "__main__":
+    unittest.main()
