@@ -12,12 +12,15 @@
 #pragma once
 
 #include <chrono>
+#include <cstddef>
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "ringkv/backup_progress.h"
+#include "ringkv/restore.h"
 #include "ringkv/status.h"
 #include "ringkv/store.h"
 
@@ -106,6 +109,46 @@ struct VerifyReport {
 // Reads every byte that the backup needs. Damage doesn't fail the call: check VerifyReport::status().
 Result<VerifyReport> verify_backup(const std::string& directory, const VerifyOptions& options = {});
 
+struct ComparisonOptions {
+  std::string id = {};                     // empty: the newest backup
+  std::optional<std::string> bucket = {};  // nothing: the buckets that the backup was asked for
+  std::chrono::milliseconds timeout = kRequestTimeoutDefault;
+  BackupProgressCallback on_progress = {};
+};
+
+struct KeyDifference {
+  enum class Kind : uint8_t {
+    kMissing,    // Only the backup has the key.
+    kDifferent,  // Its type, its values, their order or their expiry times differ.
+    kExtra,      // Only the cluster has the key.
+  };
+
+  Kind kind = Kind::kMissing;
+  std::string bucket;
+  std::string key;
+};
+
+// "missing", "different" or "extra".
+std::string_view name_of(KeyDifference::Kind kind);
+
+inline constexpr size_t kNamedDifferencesMax = 20;
+
+struct ComparisonReport {
+  VerifyReport verified;  // If this shows damage, nothing was compared.
+  uint64_t equal = 0;
+  uint64_t missing = 0;
+  uint64_t different = 0;
+  uint64_t extra = 0;
+  std::vector<KeyDifference> first = {};  // at most kNamedDifferencesMax
+
+  bool matches() const { return verified.damage.empty() && first.empty(); }
+};
+
+// Verifies the backup, and compares it with the live keys of a cluster. Values that have expired don't count.
+// It needs the same role as a backup.
+Result<ComparisonReport> compare_backup(Store& store, const std::string& directory,
+                                        const ComparisonOptions& options = {});
+
 struct PruneOptions {
   uint32_t keep = 0;  // at least 1
   BackupProgressCallback on_progress = {};
@@ -119,6 +162,7 @@ Result<PruneReport> prune_backups(const std::string& directory, const PruneOptio
 std::string to_json(const BackupReport& report);
 std::string to_json(const std::vector<BackupInfo>& backups);
 std::string to_json(const VerifyReport& report);
+std::string to_json(const ComparisonReport& report);
 std::string to_json(const PruneReport& report);
 
 }  // namespace ringkv

@@ -65,6 +65,17 @@ class Examples(unittest.TestCase):
         for command, shown in [*steps, cleanup]:
             self.check(shell, command.replace("tools/cluster up", own_ports), shown)
 
+    def test_the_restore_drill_prints_what_the_page_shows(self):
+        shell = Shell(self.folder)
+        self.addCleanup(shell.run, "tools/cluster destroy; tools/cluster destroy --dir spare")
+        started = shell.run(f'tools/cluster up --nodes 3 --base-port {free_ports(40)[0]} && '
+                            'eval "$(tools/cluster env)" && PATH=$PWD/build/release/bin:$PATH && '
+                            "XDG_STATE_HOME=$PWD/state && kvctl put greeting hello")
+        self.assertEqual(started.returncode, 0, started.stdout)
+        spare = free_ports(20)[0]
+        for command, shown in commands(ROOT / "docs/backup.md"):
+            self.check(shell, re.sub(r"\b76(00|11)\b", lambda port: str(spare + int(port[1])), command), shown)
+
     def test_the_first_example_of_the_readme_works(self):
         shell = Shell(self.folder)
         self.addCleanup(shell.run, "tools/cluster destroy")

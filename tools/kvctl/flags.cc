@@ -12,7 +12,7 @@ namespace {
 Guidance kvctl_guidance() {
   return {.groups = {{"Read and write keys", {"put", "get", "del", "incr", "exists", "scan"}},
                      {"Manage buckets, export and import", {"bucket", "dump", "load"}},
-                     {"Back up and restore", {"backup"}},
+                     {"Back up and restore", {"backup", "restore"}},
                      {"Check the cluster", {"status", "health", "ring", "stats", "wait"}},
                      {"Inspect replication", {"explain", "local-get", "lag", "hints", "transfers"}},
                      {"Add, remove and replace nodes", {"plan", "throttle"}},
@@ -36,7 +36,7 @@ Guidance kvctl_guidance() {
                        {"backup ls", "list"},
                        {"backup check", "verify"},
                        {"export", "dump"},
-                       {"restore", "load"},
+                       {"recover", "restore"},
                        {"import", "load"},
                        {"add", "plan join"},
                        {"join", "plan join"},
@@ -112,6 +112,7 @@ CommandLine::CommandLine() {
   add_load();
   add_dump();
   add_backup();
+  add_restore();
   add_inspection();
   add_buckets();
   add_wait();

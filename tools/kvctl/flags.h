@@ -121,6 +121,18 @@ struct PruneBackupsVerb {
   uint32_t keep = 0;
 };
 
+// backup verify --against-cluster
+struct CompareBackupVerb {
+  std::string directory;
+  ComparisonOptions options;
+};
+
+struct RestoreVerb {
+  std::string directory;
+  RestoreOptions options;
+  bool yes = false;
+};
+
 struct LocalGetVerb {
   std::string node;
   std::string key;
@@ -290,7 +302,8 @@ using Verb =
                  DeletePrefixVerb, DeleteListVerb, DropBucketVerb, CompactVerb, CreateTokenVerb,
                  ListTokensVerb, RevokeTokenVerb, WhoAmIVerb, CreateJoinTokenVerb, ListJoinTokensVerb,
                  RevokeJoinTokenVerb, TlsStatusVerb, TlsCaVerb, EnableTlsVerb, RequireTlsVerb, RotateCaVerb,
-                 IncrementVerb, CreateBackupVerb, ListBackupsVerb, VerifyBackupVerb, PruneBackupsVerb>;
+                 IncrementVerb, CreateBackupVerb, ListBackupsVerb, VerifyBackupVerb, PruneBackupsVerb,
+                 CompareBackupVerb, RestoreVerb>;
 
 struct Invocation {
   Target target;

@@ -127,13 +127,21 @@ void CommandLine::add_backup_verification(CLI::App& backup) {
       "Check that a backup is intact\n"
       "It reads every byte that the backup needs, and checks the checksums, the order, the counts and the "
       "content digest. If there is damage, it names each bad file and the backups that it spoils, and the "
-      "exit code is 3. It needs no cluster.",
+      "exit code is 3. It needs no cluster, except with --against-cluster.",
       "kvctl backup verify /var/backups/ringkv");
   add_words(verify, {{"DIR", "The directory of backups"}, {"ID", "The backup (default: the newest)", true}});
+  verify.add_flag("--against-cluster")
+      ->description(
+          "Also compare the backup, or its bucket of --bucket, with the cluster. It counts the keys that are "
+          "missing, different or extra there, and names the first 20. The exit code is 1 if there are any");
   when_given(verify, [this, &verify]() -> Verb {
     const auto typed = words(verify);
     const VerifyBackupVerb asked{backup_directory_of(typed[0]),
                                  typed.size() > 1 ? backup_id_of(typed[1]) : ""};
+    if (verify.count("--against-cluster") > 0) {
+      const auto bucket = app_.count("--bucket") > 0 ? std::optional(target_.bucket) : std::nullopt;
+      return CompareBackupVerb{asked.directory, {.id = asked.id, .bucket = bucket}};
+    }
     refuse_bucket_flag(app_, "verify");
     return asked;
   });

@@ -21,6 +21,8 @@ Status unconnected(const Verb& verb, const Status& why) {
 
 Result<Session> connect_for(const Invocation& invocation) {
   const bool routed = std::holds_alternative<CreateBackupVerb>(invocation.verb) ||
+                      std::holds_alternative<CompareBackupVerb>(invocation.verb) ||
+                      std::holds_alternative<RestoreVerb>(invocation.verb) ||
                       std::holds_alternative<LoadVerb>(invocation.verb) ||
                       std::holds_alternative<DeletePrefixVerb>(invocation.verb) ||
                       std::holds_alternative<DeleteListVerb>(invocation.verb);

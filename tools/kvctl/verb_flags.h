@@ -61,6 +61,9 @@ class CommandLine {
   void add_backup_creation(CLI::App& backup);
   void add_backup_verification(CLI::App& backup);
 
+  // flags_restore.cc
+  void add_restore();
+
   // flags_cluster.cc
   void add_inspection();
   void add_ring();

@@ -36,6 +36,10 @@ int run(const Target& target, const ListBackupsVerb& verb);
 int run(const Target& target, const VerifyBackupVerb& verb);
 int run(const Target& target, const PruneBackupsVerb& verb);
 
+// restore.cc
+int run(Session& session, const RestoreVerb& verb);
+int run(Session& session, const CompareBackupVerb& verb);
+
 // inspect.cc
 int run(Session& session, const LocalGetVerb& verb);
 int run(Session& session, const ExplainVerb& verb);

@@ -1,0 +1,267 @@
+#include "ringkv/restore.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "base/ring_description.h"
+#include "base/text.h"
+#include "client/api/counted.h"
+#include "client/backup/bucket_walk.h"
+#include "client/backup/key_index.h"
+#include "client/backup/restore_buckets.h"
+#include "client/backup/restore_journal.h"
+#include "client/backup/restore_writer.h"
+#include "ringkv/admin.h"
+
+namespace ringkv::backup {
+namespace {
+
+constexpr std::chrono::seconds kJournalInterval{2};
+
+Status check_restore_options(const RestoreOptions& options) {
+  if (options.into && !options.bucket)
+    return invalid_argument("--into renames one bucket, so it needs --bucket");
+  return options.into && !options.into->empty() ? check_name("bucket name", *options.into) : Status();
+}
+
+// The nodes would accept imports from any token that may write, so this is checked before anything else.
+Status check_may_restore(Admin admin) {
+  const Result<CallerInfo> caller = admin.whoami();
+  if (!caller.ok()) return caller.status();
+  if (std::find(caller->roles.begin(), caller->roles.end(), "admin") != caller->roles.end()) return {};
+  return forbidden(cat("a restore needs the role admin, which ", display_key(caller->name), " doesn't have"));
+}
+
+// Leaves out the selected buckets that the cluster lacks.
+BucketGenerations target_generations(const Selection& selection, const Survey& survey) {
+  BucketGenerations generations;
+  for (const auto& names : selection.buckets) {
+    for (const SurveyedBucket& bucket : survey.buckets) {
+      if (bucket.settings.name == names.second) generations[names.second] = bucket.generation;
+    }
+  }
+  return generations;
+}
+
+// The part of a restore that follows the verification of the backup.
+class RestoreRun {
+ public:
+  RestoreRun(Store& store, const RestoreOptions& options, const Chain& chain, Selection selection,
+             Survey survey, RestoreReport& report)
+      : store_(store),
+        options_(options),
+        chain_(chain),
+        survey_(std::move(survey)),
+        existing_(target_generations(selection, survey_)),
+        report_(report),
+        selection_(std::move(selection)),
+        journal_(options, chain.newest(), survey_.cluster_id, existing_),
+        writer_(store, options, journal_, report) {
+    selection_.expiry_shift_ms = journal_.expiry_shift_ms();
+  }
+
+  Status run() {
+    if (Status status = prepare_target(); !status.ok()) return status;
+    report_.id = chain_.newest().id;
+    Status status = write_keys();
+    if (status.ok() && options_.mode == RestoreMode::kExact) status = delete_other_keys();
+    writer_.drain();
+    if (!report_.failures.empty()) return failure_summary(status);
+    if (status.ok()) journal_.remove();
+    return status;
+  }
+
+ private:
+  using Action = RestoreWriter::Action;
+
+  Status prepare_target() {
+    Admin admin(store_, options_.timeout);
+    const Result<RingInfo> ring = admin.ring();
+    if (!ring.ok()) return ring.status();
+    const Result<BucketPlan> plan = plan_buckets(chain_.newest(), selection_, survey_, ring->replicas);
+    if (!plan.ok()) return plan.status();
+    if (options_.mode == RestoreMode::kEmpty && !journal_.resumes()) {
+      if (Status status = check_is_empty(); !status.ok()) return status;
+    }
+    for (const std::string& warning : plan->warnings) warn(warning);
+    warn_of_circumstances();
+    if (options_.dry_run) return {};
+    for (const BucketInfo& bucket : plan->to_create) {
+      if (Status status = admin.create_bucket(bucket); !status.ok()) return status;
+    }
+    const Result<Survey> survey = WholeKeys(store_).survey({.timeout = options_.timeout});
+    if (!survey.ok()) return survey.status();
+    journal_.begin(target_generations(selection_, *survey));
+    if (!journal_.failure().ok())
+      warn("this restore can't be resumed if it is interrupted: " + journal_.failure().message());
+    return {};
+  }
+
+  Status check_is_empty() {
+    for (const auto& bucket : existing_) {
+      const auto refuse = [&bucket](const ExportedKey& found) {
+        return invalid_argument(
+            cat(bucket_phrase(bucket.first), " is not empty: it has the key ", display_key(found.whole.key),
+                ". Nothing was written. Use --mode missing to keep the cluster's keys, --mode overwrite to "
+                "replace those that the backup has, or --mode exact to also delete the others"));
+      };
+      if (Status status = walk_bucket(store_, keys_of(bucket.first, {}), refuse); !status.ok()) return status;
+    }
+    return {};
+  }
+
+  void warn_of_circumstances() {
+    const Manifest& manifest = chain_.newest();
+    if (manifest.degraded) {
+      warn(cat("backup ", manifest.id,
+               " is degraded, so it may lack writes that were acknowledged; its manifest says why"));
+    }
+    report_.resumed = journal_.resumes();
+    if (report_.resumed) {
+      warn(cat("this continues an interrupted restore, and skips the keys that it has written; delete ",
+               journal_.path(), " to start from the beginning"));
+    }
+  }
+
+  Status write_keys() {
+    BackupProgress progress{.phase = "restoring"};
+    auto journal_due = std::chrono::steady_clock::now() + kJournalInterval;
+    return walk_selection(chain_, selection_, {}, [&](SelectedKey key) {
+      const Action action = action_for(key, progress.keys);
+      progress = {progress.phase, progress.keys + 1, progress.bytes + payload_bytes(key.whole),
+                  key.share_done};
+      if (key.whole.siblings.empty()) {
+        ++report_.expired;
+      } else {
+        writer_.add(action, std::move(key));
+      }
+      if (std::chrono::steady_clock::now() >= journal_due) {
+        writer_.drain();
+        journal_.advance(report_.failures.empty() ? progress.keys : 0);
+        journal_due = std::chrono::steady_clock::now() + kJournalInterval;
+      }
+      return may_go_on(progress);
+    });
+  }
+
+  // `keys_before` is the number of selected keys that come before this one.
+  Action action_for(const SelectedKey& key, uint64_t keys_before) const {
+    if (!existing_.contains(key.bucket) && options_.dry_run) return Action::kWrite;
+    if (journal_.is_partial(key.token)) return Action::kWrite;
+    // A resumed restore in mode `empty` must not replace what clients have written since it began.
+    const bool keeps_keys = options_.mode == RestoreMode::kMissing ||
+                            (options_.mode == RestoreMode::kEmpty && journal_.resumes());
+    return keeps_keys || keys_before < journal_.keys_done() ? Action::kWriteIfAbsent : Action::kWrite;
+  }
+
+  // Buckets that this run has made held no other keys.
+  Status delete_other_keys() {
+    writer_.drain();
+    if (existing_.empty()) return {};
+    const std::vector<TokenSpan> spans = KeyIndex::spans_for(chain_);
+    const auto parts = static_cast<double>(spans.size() * existing_.size());
+    double parts_done = 0;
+    BackupProgress progress{.phase = "looking for keys to delete"};
+    for (const TokenSpan& span : spans) {
+      Result<KeyIndex> index = KeyIndex::build(chain_, selection_, span, options_.on_progress);
+      if (!index.ok()) return index.status();
+      for (const auto& bucket : existing_) {
+        Status walked = walk_bucket(store_, keys_of(bucket.first, span), [&](ExportedKey found) {
+          progress = {progress.phase, progress.keys + 1, progress.bytes + found.whole.key.size(),
+                      (parts_done + share_of_span(span, found.token)) / parts};
+          if (index->find(found.token, bucket.first, found.whole.key) == nullptr)
+            writer_.add(Action::kDelete, {bucket.first, found.token, std::move(found.whole)});
+          return may_go_on(progress);
+        });
+        if (!walked.ok()) return walked;
+        ++parts_done;
+      }
+    }
+    return {};
+  }
+
+  ExportOptions keys_of(const std::string& bucket, const TokenSpan& span) const {
+    return {.bucket = bucket,
+            .prefix = selection_.prefix,
+            .first_token = span.first,
+            .last_token = span.last,
+            .values = false,
+            .timeout = options_.timeout};
+  }
+
+  Status may_go_on(const BackupProgress& progress) const {
+    if (writer_.has_given_up()) return unavailable("it has stopped early because of these failures");
+    return !options_.on_progress || options_.on_progress(progress) ? Status() : stopped_by_caller();
+  }
+
+  // `stop` says why the restore has ended early, if it has.
+  Status failure_summary(const Status& stop) const {
+    const auto& failures = report_.failures;
+    const bool is_unknown = std::any_of(failures.begin(), failures.end(), [](const RestoreFailure& failure) {
+      return failure.why.code() == StatusCode::kUnknownOutcome;
+    });
+    return {is_unknown ? StatusCode::kUnknownOutcome : StatusCode::kUnavailable,
+            cat("the restore is incomplete: ", counted(failures.size(), "key"), " failed",
+                stop.ok() ? "" : "; " + stop.message())};
+  }
+
+  void warn(const std::string& warning) {
+    report_.warnings.push_back(warning);
+    if (options_.on_warning) options_.on_warning(warning);
+  }
+
+  Store& store_;
+  const RestoreOptions& options_;
+  const Chain& chain_;
+  const Survey survey_;
+  const BucketGenerations existing_;  // the selected buckets that the target had at the start
+  RestoreReport& report_;
+
+  Selection selection_;
+  RestoreJournal journal_;
+  RestoreWriter writer_;
+};
+
+Status verify_and_restore(Store& store, const std::string& path, const RestoreOptions& options,
+                          RestoreReport& report) {
+  if (Status status = check_restore_options(options); !status.ok()) return status;
+  const Result<Directory> directory = Directory::open(path, Directory::Access::kRead);
+  if (!directory.ok()) return directory.status();
+  if (Status status = check_may_restore(Admin(store, options.timeout)); !status.ok()) return status;
+  const Result<Chain> chain = verified_chain(*directory, options.id, options.on_progress);
+  if (!chain.ok()) return chain.status();
+  Result<Selection> selection = select_buckets(chain->newest(), options.bucket);
+  if (!selection.ok()) return selection.status();
+  if (options.bucket && options.into) selection->buckets[*options.bucket] = *options.into;
+  selection->prefix = options.prefix;
+  Result<Survey> survey = WholeKeys(store).survey({.timeout = options.timeout});
+  if (!survey.ok()) return survey.status();
+  return RestoreRun(store, options, *chain, *std::move(selection), *std::move(survey), report).run();
+}
+
+}  // namespace
+}  // namespace ringkv::backup
+
+namespace ringkv {
+
+std::string_view name_of(RestoreMode mode) {
+  switch (mode) {
+    case RestoreMode::kEmpty:
+      return "empty";
+    case RestoreMode::kMissing:
+      return "missing";
+    case RestoreMode::kOverwrite:
+      return "overwrite";
+    case RestoreMode::kExact:
+      return "exact";
+  }
+  return "unknown";
+}
+
+RestoreReport restore_backup(Store& store, const std::string& directory, const RestoreOptions& options) {
+  RestoreReport report;
+  report.status = backup::verify_and_restore(store, directory, options, report);
+  return report;
+}
+
+}  // namespace ringkv

@@ -1,0 +1,69 @@
+#include "client/backup/restore_buckets.h"
+
+#include <algorithm>
+#include <chrono>
+
+#include "base/text.h"
+#include "ringkv/units.h"
+
+namespace ringkv::backup {
+namespace {
+
+std::string quorum_setting(uint32_t count) { return count == 0 ? "quorum" : std::to_string(count); }
+
+std::string ttl_setting(uint64_t ttl_ms) {
+  return ttl_ms == 0 ? "none" : duration_text(std::chrono::milliseconds(ttl_ms));
+}
+
+void plan_new_bucket(BucketInfo bucket, uint32_t replicas, BucketPlan& plan) {
+  const auto lower = [&](std::string_view setting, uint32_t& count) {
+    if (count <= replicas) return;
+    plan.warnings.push_back(cat(bucket_phrase(bucket.name), ": its ", setting, " is lowered from ", count,
+                                " to ", replicas, ", which is this cluster's N"));
+    count = replicas;
+  };
+  lower("r", bucket.r);
+  lower("w", bucket.w);
+  plan.to_create.push_back(bucket);
+}
+
+Status plan_existing_bucket(const BucketInfo& backed_up, const BucketInfo& existing, BucketPlan& plan) {
+  if (existing.conflict != backed_up.conflict) {
+    return invalid_argument(cat(bucket_phrase(existing.name), " has the conflict rule ", existing.conflict,
+                                ", but the backup's has ", escaped(backed_up.conflict),
+                                "; restore it under another name with --bucket and --into"));
+  }
+  const auto compare = [&](std::string_view setting, const std::string& kept, const std::string& other) {
+    if (kept == other) return;
+    plan.warnings.push_back(cat(bucket_phrase(existing.name), " keeps its ", setting, " (", kept,
+                                "), which differs from the backup's (", other, ")"));
+  };
+  compare("r", quorum_setting(existing.r), quorum_setting(backed_up.r));
+  compare("w", quorum_setting(existing.w), quorum_setting(backed_up.w));
+  compare("ttl", ttl_setting(existing.ttl_ms), ttl_setting(backed_up.ttl_ms));
+  return {};
+}
+
+}  // namespace
+
+Result<BucketPlan> plan_buckets(const Manifest& manifest, const Selection& selection, const Survey& target,
+                                uint32_t replicas) {
+  BucketPlan plan;
+  for (const SurveyedBucket& backed_up : manifest.buckets) {
+    const auto names = selection.buckets.find(backed_up.settings.name);
+    if (names == selection.buckets.end()) continue;
+    BucketInfo bucket = backed_up.settings;
+    bucket.name = names->second;
+    const auto existing =
+        std::find_if(target.buckets.begin(), target.buckets.end(),
+                     [&bucket](const SurveyedBucket& one) { return one.settings.name == bucket.name; });
+    if (existing == target.buckets.end()) {
+      plan_new_bucket(bucket, replicas, plan);
+    } else if (Status status = plan_existing_bucket(bucket, existing->settings, plan); !status.ok()) {
+      return status;
+    }
+  }
+  return plan;
+}
+
+}  // namespace ringkv::backup

@@ -1,0 +1,91 @@
+#include "client/backup/selection.h"
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+
+#include "base/text.h"
+#include "client/backup/slice_reader.h"
+#include "ringkv/token.h"
+
+namespace ringkv::backup {
+namespace {
+
+// A token depends on the bucket's name, so the keys of a renamed bucket may come from any slice.
+TokenSpan span_in_backup(const Selection& selection, const TokenSpan& span) {
+  const bool renames = std::any_of(selection.buckets.begin(), selection.buckets.end(),
+                                   [](const auto& names) { return names.first != names.second; });
+  return renames ? TokenSpan{} : span;
+}
+
+void shift_expiry(WholeKey& whole, uint64_t shift_ms) {
+  for (Sibling& sibling : whole.siblings) {
+    if (sibling.expires_at_ms != 0) sibling.expires_at_ms += shift_ms;
+  }
+}
+
+}  // namespace
+
+Result<Selection> select_buckets(const Manifest& manifest, const std::optional<std::string>& bucket) {
+  Selection selection;
+  for (const SurveyedBucket& one : manifest.buckets) {
+    const std::string& name = one.settings.name;
+    if (!bucket || *bucket == name) selection.buckets[name] = name;
+  }
+  if (!bucket || !selection.buckets.empty()) return selection;
+  return invalid_argument(
+      cat("backup ", manifest.id, " has no ", bucket->empty() ? "default bucket" : bucket_phrase(*bucket),
+          manifest.bucket ? cat("; it holds only ", bucket_phrase(*manifest.bucket)) : std::string()));
+}
+
+Status walk_selection(const Chain& chain, const Selection& selection, const TokenSpan& span,
+                      const std::function<Status(SelectedKey)>& visit) {
+  const TokenSpan read = span_in_backup(selection, span);
+  for (uint32_t slice = slice_of(read.first); slice <= slice_of(read.last); ++slice) {
+    SliceReader reader(chain, slice);
+    while (const LineHead* head = reader.next()) {
+      const Position& at = head->position;
+      const auto names = selection.buckets.find(at.bucket);
+      if (names == selection.buckets.end() || !at.key.starts_with(selection.prefix)) continue;
+      const uint64_t token = names->second == at.bucket ? at.token : token_of_key(at.key, names->second);
+      if (token < span.first || token > span.last) continue;
+      const double share_done = share_of_span(read, at.token);
+      Result<WholeKey> whole = reader.read_value();
+      if (!whole.ok()) return whole.status();
+      shift_expiry(*whole, selection.expiry_shift_ms);
+      drop_expired_siblings(*whole);
+      if (Status status = visit({names->second, token, *std::move(whole), share_done}); !status.ok())
+        return status;
+    }
+    if (!reader.status().ok()) return reader.status();
+  }
+  return {};
+}
+
+uint64_t expiry_clock_ms() {
+  const auto since_1970 = std::chrono::system_clock::now().time_since_epoch();
+  return static_cast<uint64_t>(std::chrono::duration_cast<std::chrono::milliseconds>(since_1970).count());
+}
+
+void drop_expired_siblings(WholeKey& whole) {
+  std::erase_if(whole.siblings, [](const Sibling& sibling) {
+    return sibling.expires_at_ms != 0 && sibling.expires_at_ms <= expiry_clock_ms();
+  });
+}
+
+uint64_t payload_bytes(const WholeKey& whole) {
+  uint64_t bytes = whole.key.size();
+  for (const Sibling& sibling : whole.siblings) bytes += sibling.value.size();
+  for (const ValueEntry& entry : whole.entries) bytes += entry.name.size() + entry.value.size();
+  return bytes;
+}
+
+double share_of_span(const TokenSpan& span, uint64_t token) {
+  return static_cast<double>(token - span.first) / (static_cast<double>(span.last - span.first) + 1);
+}
+
+std::string bucket_phrase(const std::string& name) {
+  return name.empty() ? "the default bucket" : "bucket " + display_key(name);
+}
+
+}  // namespace ringkv::backup

@@ -1,0 +1,55 @@
+// The keys of a backup that a restore or a comparison works on, and where they belong in the cluster.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <limits>
+#include <map>
+#include <optional>
+#include <string>
+
+#include "client/backup/chain.h"
+#include "ringkv/whole_keys.h"
+
+namespace ringkv::backup {
+
+struct TokenSpan {
+  uint64_t first = 0;  // The span includes both ends.
+  uint64_t last = std::numeric_limits<uint64_t>::max();
+};
+
+struct Selection {
+  std::map<std::string, std::string> buckets = {};  // from the name in the backup to the name in the cluster
+  std::string prefix = {};
+  uint64_t expiry_shift_ms = 0;
+};
+
+// Selects `bucket`, or else all buckets. INVALID_ARGUMENT if the backup has no such bucket.
+Result<Selection> select_buckets(const Manifest& manifest, const std::optional<std::string>& bucket);
+
+struct SelectedKey {
+  std::string bucket;     // in the cluster
+  uint64_t token = 0;     // in the cluster
+  WholeKey whole;         // It has no siblings if all have expired.
+  double share_done = 0;  // of the walk, 0 to 1
+};
+
+// Visits the selected keys whose tokens in the cluster lie in `span`. Their order is the same in every walk.
+// The first error of `visit` ends the walk.
+Status walk_selection(const Chain& chain, const Selection& selection, const TokenSpan& span,
+                      const std::function<Status(SelectedKey)>& visit);
+
+// The time by which expiry is judged, in ms since 1970.
+uint64_t expiry_clock_ms();
+void drop_expired_siblings(WholeKey& whole);
+
+// The bytes of the key, its values and its entries.
+uint64_t payload_bytes(const WholeKey& whole);
+
+// Where `token` lies in `span`, from 0 to 1.
+double share_of_span(const TokenSpan& span, uint64_t token);
+
+// "bucket 'carts'" or "the default bucket".
+std::string bucket_phrase(const std::string& name);
+
+}  // namespace ringkv::backup

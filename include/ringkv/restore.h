@@ -1,0 +1,89 @@
+// Restores a backup into any Store (docs/backup.md). ringkv/backup.h includes this header.
+//
+//   const ringkv::RestoreReport report = ringkv::restore_backup(*db, "/var/backups/ringkv");
+//   if (!report.status.ok()) …
+//
+// The call waits, so it must not be made from a store's callback. It only reads the directory.
+#pragma once
+
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "ringkv/backup_progress.h"
+#include "ringkv/status.h"
+#include "ringkv/store.h"
+
+#pragma GCC visibility push(default)
+namespace ringkv {
+
+// Every mode is confined to the chosen buckets and the prefix.
+enum class RestoreMode : uint8_t {
+  kEmpty,      // Fails with INVALID_ARGUMENT if the target has any key.
+  kMissing,    // Writes only the keys that the target lacks.
+  kOverwrite,  // Replaces the keys that the target has, with all their siblings.
+  kExact,      // Also deletes the keys that only the target has.
+};
+
+// "empty", "missing", "overwrite" or "exact".
+std::string_view name_of(RestoreMode mode);
+
+struct RestoreOptions {
+  std::string id = {};  // empty: the newest backup
+  RestoreMode mode = RestoreMode::kEmpty;
+  std::optional<std::string> bucket = {};  // nothing: all buckets of the backup; empty: the default bucket
+  std::optional<std::string> into = {};    // the name that `bucket` has in the target
+  std::string prefix = {};
+  bool shift_expiry = false;               // Adds the time since the backup's start to every expiry.
+  bool dry_run = false;                    // Counts what would be written and deleted, and changes nothing.
+  uint64_t bytes_per_second = 50'000'000;  // of the keys and values that are written; 0: no limit
+  // The call keeps its progress in this directory, so that the same call can continue within 24 hours after
+  // an interruption. If it is empty, every call starts from the beginning.
+  std::string progress_directory = {};
+  // For one request. A failing request is repeated for twice as long, or twelve times if OVERLOADED.
+  std::chrono::milliseconds timeout = kRequestTimeoutDefault;
+  BackupProgressCallback on_progress = {};
+  // It is called on the caller's thread, as soon as a warning is added to the report.
+  std::function<void(const std::string&)> on_warning = {};
+};
+
+// A restore sends no further keys once this many have failed.
+inline constexpr size_t kRestoreFailuresMax = 100;
+
+struct RestoreFailure {
+  std::string bucket;  // in the target
+  std::string key;
+  Status why;
+};
+
+// The counts are those of this call alone.
+struct [[nodiscard]] RestoreReport {
+  // Ok only if the restore is complete. CORRUPTION: the backup is damaged. UNKNOWN_OUTCOME: a key that has
+  // failed may have been written.
+  Status status = {};
+  std::string id = {};  // empty if the call has failed before it began to write keys
+  bool resumed = false;
+  uint64_t written = 0;
+  uint64_t skipped = 0;  // The target had them already.
+  uint64_t expired = 0;
+  uint64_t deleted = 0;
+  std::vector<RestoreFailure> failures = {};
+  std::vector<std::string> warnings = {};
+};
+
+// Verifies the backup, checks the target, makes the missing buckets, and then writes the keys. It needs the
+// role admin. A restore is not atomic: clients can see one that is half done. Contexts that clients got
+// before a restore must not be used after it. The first key that is written prevents a downgrade of the
+// cluster to the first release.
+RestoreReport restore_backup(Store& store, const std::string& directory, const RestoreOptions& options = {});
+
+// The document of `kvctl restore --json`.
+std::string to_json(const RestoreReport& report);
+
+}  // namespace ringkv
+#pragma GCC visibility pop

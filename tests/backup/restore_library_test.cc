@@ -1,0 +1,97 @@
+// The calls of ringkv/restore.h on an embedded Db, and the parts that kvctl can't reach with little data.
+#include <gtest/gtest.h>
+#include <unistd.h>
+
+#include <filesystem>
+#include <memory>
+#include <string>
+
+#include "client/backup/key_index.h"
+#include "client/backup/request_retry.h"
+#include "ringkv/backup.h"
+#include "ringkv/db.h"
+
+namespace ringkv {
+namespace {
+
+class EmbeddedRestore : public testing::Test {
+ protected:
+  static constexpr uint64_t kKeys = 50;
+
+  void SetUp() override {
+    std::filesystem::remove_all(folder_);
+    db_ = *Db::open({.data_directory = folder_ + "/data", .bootstrap = true, .replicas = 1});
+    ASSERT_TRUE(Admin(*db_).create_bucket({.name = "carts"}).ok());
+    for (uint64_t i = 0; i < kKeys; ++i)
+      ASSERT_TRUE(db_->put("key:" + std::to_string(i), "milk", {.bucket = "carts"}).ok());
+    ASSERT_EQ(create_backup(*db_, backups_).status(), Status());
+    ASSERT_TRUE(Admin(*db_).drop_bucket("carts").ok());
+  }
+
+  void TearDown() override {
+    db_.reset();
+    std::filesystem::remove_all(folder_);
+  }
+
+  RestoreReport restore_ten_keys() {
+    RestoreOptions options = resumable_;
+    options.on_progress = [](const BackupProgress& now) { return now.phase != "restoring" || now.keys < 10; };
+    return restore_backup(*db_, backups_, options);
+  }
+
+  const std::string folder_ = testing::TempDir() + "ringkv-restore-" + std::to_string(::getpid());
+  const std::string backups_ = folder_ + "/backups";
+  const RestoreOptions resumable_{.progress_directory = folder_ + "/state"};
+  std::unique_ptr<Db> db_;
+};
+
+TEST_F(EmbeddedRestore, ContinuesAfterItsCallbackHasStoppedIt) {
+  const RestoreReport stopped = restore_ten_keys();
+  EXPECT_EQ(stopped.status.code(), StatusCode::kUnavailable);
+  EXPECT_EQ(stopped.written, 10U);
+  EXPECT_EQ(compare_backup(*db_, backups_)->missing, kKeys - 10);
+
+  const RestoreReport finished = restore_backup(*db_, backups_, resumable_);
+
+  EXPECT_EQ(finished.status, Status());
+  EXPECT_TRUE(finished.resumed);
+  EXPECT_EQ(finished.skipped, 10U);
+  EXPECT_EQ(finished.written, kKeys - 10);
+  EXPECT_EQ(compare_backup(*db_, backups_)->equal, kKeys);
+}
+
+TEST_F(EmbeddedRestore, DoesNotContinueInABucketThatWasMadeAgain) {
+  ASSERT_EQ(restore_ten_keys().written, 10U);
+  ASSERT_TRUE(Admin(*db_).drop_bucket("carts").ok());
+  ASSERT_TRUE(Admin(*db_).create_bucket({.name = "carts"}).ok());
+  ASSERT_TRUE(db_->put("new", "tea", {.bucket = "carts"}).ok());
+
+  EXPECT_EQ(restore_backup(*db_, backups_, resumable_).status.code(), StatusCode::kInvalidArgument);
+}
+
+TEST(KeyIndex, SpansCoverEveryTokenOnce) {
+  for (const auto& [keys, count] : {std::pair<uint64_t, size_t>{0, 1}, {2'500'000, 4}, {200'000'000, 256}}) {
+    backup::Chain chain{.directory = "", .manifests = {{.id = "20270115T031500Z"}}};
+    chain.manifests[0].slices[0].state.keys = keys;
+
+    const std::vector<backup::TokenSpan> spans = backup::KeyIndex::spans_for(chain);
+
+    ASSERT_EQ(spans.size(), count);
+    EXPECT_EQ(spans.front().first, 0U);
+    EXPECT_EQ(spans.back().last, UINT64_MAX);
+    for (size_t i = 1; i < count; ++i) EXPECT_EQ(spans[i].first, spans[i - 1].last + 1);
+  }
+}
+
+TEST(RequestRetry, TriesThreeTimesEvenWithoutTimeButNeverAfterARefusal) {
+  constexpr std::chrono::milliseconds kNoTime{0};
+  backup::RequestRetry retry;
+
+  EXPECT_TRUE(retry.after(unknown_outcome("silence"), kNoTime).has_value());
+  EXPECT_TRUE(retry.after(unavailable("down"), kNoTime).has_value());
+  EXPECT_FALSE(retry.after(unavailable("down"), kNoTime).has_value());
+  EXPECT_FALSE(backup::RequestRetry().after(forbidden("no role"), kRequestTimeoutDefault).has_value());
+}
+
+}  // namespace
+}  // namespace ringkv

@@ -1,0 +1,113 @@
+# Backups, restores and ordinary files: other cluster sizes, faults, damage, and the price for clients.
+# `tools/demo backup speed` only measures the clients' p99 beside a backup. `tools/demo backup fuzz` fuzzes the readers.
+# shellcheck shell=bash disable=SC2317  # `claim` calls the functions that it is given.
+set -euo pipefail
+cd "$(dirname "$0")/../.."
+. tools/lib/claims.sh
+. tools/lib/measure.sh
+. tools/lib/suites.sh
+
+case ${1:-} in
+  '' | speed | fuzz) ;;
+  *) echo "tools/demo backup: unknown argument '$1'; there are: speed, fuzz" >&2; exit 2 ;;
+esac
+
+# fuzz NAME
+fuzz() {
+  local corpus=build/fuzz/corpus/$1 seeds=()
+  mkdir -p "$corpus"
+  [ ! -d "tests/fuzz/$1.seeds" ] || seeds=("tests/fuzz/$1.seeds")
+  "build/fuzz/bin/$1" -max_total_time="${RINGKV_DEMO_SECONDS:-30}" -max_len=65536 -timeout=10 -verbosity=0 \
+    -artifact_prefix="build/fuzz/$1-" "$corpus" "${seeds[@]}"
+}
+
+if [ "${1:-}" = fuzz ]; then
+  tools/build --preset fuzz backup_fuzz file_rows_fuzz
+  claim "fuzzing finds no fault in the readers of manifests and of a backup's lines" fuzz backup_fuzz
+  claim "fuzzing finds no fault in the readers of JSON lines and CSV" fuzz file_rows_fuzz
+  claims_end
+fi
+
+if [ -z "${RINGKV_BIN:-}" ]; then
+  tools/build kvnode kvctl kvbench
+  [ "${1:-}" = speed ] || tools/build test_clients
+fi
+bin=${RINGKV_BIN:-$PWD/build/release/bin}
+scratch=$(mktemp -d)
+dir=$scratch/cluster
+keys=${RINGKV_DEMO_KEYS:-100000} seconds=${RINGKV_DEMO_SECONDS:-5} rounds=3
+backing_up=
+trap 'stop_backups || true; tools/cluster destroy --dir "$dir"; rm -rf "$scratch"' EXIT
+unset RINGKV_NODE RINGKV_CREDENTIALS RINGKV_TOKEN RINGKV_CA
+
+# --- speed
+
+bench() { "$bin/kvbench" --json --keys "$keys" --value-size 1000 "$@"; }
+
+# Prints the p99 of a light load, in microseconds. It fails if a request did.
+p99() {
+  local line name
+  line=$(bench --no-load --workload mixed --connections 4 --depth 16 --rate 1000 --duration "$seconds") || return 1
+  for name in errors unknown misses; do same 0 "$(figure $name <<<"$line")" >&2 || return 1; done
+  figure p99_us <<<"$line"
+}
+
+# Makes one full backup after another at the default rate, so that one is running during a whole measurement.
+start_backups() {
+  rm -f "$scratch/stop"
+  while [ ! -e "$scratch/stop" ]; do
+    rm -rf "$scratch/backups"
+    "$bin/kvctl" backup create "$scratch/backups" >"$scratch/said" 2>&1 || { cat "$scratch/said" >&2; exit 1; }
+  done &
+  backing_up=$!
+}
+
+stop_backups() {
+  local process=$backing_up
+  backing_up=
+  [ -z "$process" ] || { touch "$scratch/stop" && wait "$process"; }
+}
+
+claim_speed() {
+  local round ratio usual beside
+  tools/cluster up --dir "$dir" --nodes 3 --base-port "${RINGKV_DEMO_PORT:-23400}" 2>"$scratch/said" ||
+    { cat "$scratch/said" >&2; return 1; }
+  eval "$(tools/cluster env --dir "$dir")"
+  bench --workload get --connections 8 --depth 16 --duration 1 >/dev/null
+  "$bin/kvctl" wait converged --timeout 5m >/dev/null
+  for ((round = 0; round < rounds; ++round)); do
+    settle "$dir"
+    if ! { usual=$(p99) && start_backups && beside=$(p99) && stop_backups; }; then
+      claim "no request and no backup fails while the p99 is measured" false
+      return
+    fi
+    awk '{ printf "%.2f %d %d\n", $1 / $2, $1, $2 }' <<<"$beside $usual" >>"$scratch/ratios"
+  done
+  read -r ratio beside usual < <(sort -g "$scratch/ratios" | sed -n "$(((rounds + 1) / 2))p")
+  target "beside a backup the clients' p99 is $ratio times the usual, and at most 2 is wanted: $beside against $usual us \
+(the median of $(cut -d' ' -f1 "$scratch/ratios" | xargs))" awk -v ratio="$ratio" 'BEGIN { exit !(ratio <= 2) }'
+}
+
+if [ "${1:-}" = speed ]; then claim_speed; claims_end; fi
+
+# --- behaviour
+
+claim "the quickstart's data and every kind of key go from 5 nodes into 1, and into 3 with other partitions; dumps and digests are equal" \
+  suite backup/cluster_test.py OtherShapes
+claim "a backup under load, with a node killed and another joining, has every write that was acknowledged before it began" \
+  suite backup/cluster_test.py UnderLoad
+claim "with 1 % of the keys changed or deleted, a backup writes at most 3 % of the full one's bytes; with none, it reads no record" \
+  suite backup/create_test.py -k cost_follows_the_changes
+claim "after everything is deleted and purged, a restore into the same cluster brings all keys back, and they outlast a repair" \
+  suite backup/cluster_test.py -k deleted_and_purged
+claim "kill -9 of a backup at random points spoils nothing, and the rerun finishes" suite backup/create_test.py -k kills
+claim "kill -9 of a prune at random points spoils nothing, and the rerun finishes" suite backup/directory_test.py -k kills
+claim "kill -9 of a restore at random points spoils nothing, and the rerun finishes" suite backup/restore_test.py -k kill
+claim "verify names a flipped bit, a cut file and a missing parent, and restore then writes nothing" \
+  suite backup/restore_test.py Damage
+claim "verify refuses wrong lines, and a manifest that names a file outside its folder" suite backup/directory_test.py Verifying
+claim "files written by Python's csv module load exactly, in each dialect and encoding" suite files/table_test.py Dialects
+claim_speed
+echo "not run: the fuzzers of lines, CSV and manifests need a build with clang; tools/demo backup fuzz runs them"
+
+claims_end
