@@ -5,7 +5,7 @@ import unittest
 
 from backups import BackupCase, b64, create, ctl, processes, state_of
 
-CONTENT_DIGEST = "@DIGEST@"
+CONTENT_DIGEST = "38f03eb78af98d7eabd13a00d848d6a57380bf43504098fcdf8954544828d635"
 STATE = {("carts", b"alice"): {"value_b64": b64("milk")},
          ("", b"\0\xff\n"): {"value_b64": ""},
          ("", b"changed"): {"value_b64": b64("new")},
