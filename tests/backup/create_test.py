@@ -302,7 +302,7 @@ class Interruptions(OneNode):
 
         def has_shown():
             shown.extend(os.read(terminal, 4096) if select.select([terminal], [], [], 0)[0] else b"")
-            return re.search(rb"backing up: \d+ keys, .*/s, \d+ (s|min) left \(\d+ % done\)", shown)
+            return re.search(rb"backing up: \d+ keys, .*/s \(\d+ % done, \d+ (s|min) left\)", shown)
 
         wait_until(has_shown, "the progress")
 
@@ -402,7 +402,7 @@ class Degraded(BackupCase):
         cluster = self.enterContext(Cluster(nodes=3, spare=0, flags=(*processes.ROUNDS_OFF, *processes.HINTS_OFF)))
         node = cluster["n1"]
         processes.wait_joined(node)
-        ctl(node, "bucket", "create", "fast", "--w", "1")
+        ctl(node, "bucket", "create", "fast", "--w", "1", "--r", "1")
         fill(node, {"first": "v"})
         processes.wait_converged(node)
         create(node, self.backups)

@@ -29,6 +29,9 @@ class Progress {
   // The same for work that is not counted in lines. `share_done` is 0 to 1, or nothing if it is unknown.
   void update(const std::string& done, std::optional<double> share_done);
 
+  // The share begins at 0 again, so the time left is estimated anew.
+  void begin_phase() { first_share_.reset(); }
+
   // "61234 lines, 48.1 MiB in 3.2 s: 19135 lines/s"
   std::string summary(const Amount& done) const;
 
