@@ -162,6 +162,21 @@ TEST_F(PeersOnLoopback, TheyGreetAndAnswerEachOther) {
 }
 
 TEST_F(PeersOnLoopback, ALargeRecordArrivesAndDelaysNoProbe) {
+  // The connections are made first. On a busy machine, encoding the record can take longer than a dial may.
+  a.post([&](PeerLinks& links) {
+    links.send(kB, put_of(9, 10, a.now()), 1, 1);
+    links.send(kB, Probe{9, {}}, 1, 1);
+  });
+  const auto take_heard = [](PeerSide& side, size_t messages) {
+    return side.wait_until([&] {
+      if (side.heard.size() != messages) return false;
+      side.heard.clear();
+      return true;
+    });
+  };
+  ASSERT_TRUE(take_heard(*b, 2));
+  ASSERT_TRUE(take_heard(a, 1));
+
   a.post([&](PeerLinks& links) {
     links.send(kB, put_of(1, size_t{60} << 20, a.now()), 1, 1);
     links.send(kB, put_of(2, 10, a.now()), 1, 1);
