@@ -118,7 +118,8 @@ Result<DecodedText> decode_text(std::unique_ptr<ByteStream> bytes, std::optional
   if (reinterpret_cast<intptr_t>(converter) == -1)
     return invalid_argument("this system's iconv can't read " + name + "; save the file as UTF-8");
   auto decoder = std::make_unique<IconvSource>(std::move(bytes), converter, name);
-  return DecodedText{std::make_unique<ByteStream>(std::move(decoder)), name};
+  bytes = std::make_unique<ByteStream>(std::move(decoder));
+  return DecodedText{std::move(bytes), name};
 }
 
 }  // namespace ringkv::tools
