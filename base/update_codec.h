@@ -13,7 +13,7 @@
 
 namespace ringkv {
 
-// Of an encoded update, and of an encoded outcome: the largest value, and room for what describes it.
+// An encoded update or outcome may hold the largest value, and has some room to describe it.
 inline constexpr size_t kUpdateBytesMax = kValueBytesMax + (size_t{256} << 10);
 
 struct Update {

@@ -1,4 +1,4 @@
-// What the manifests of all backups in a directory say, without the parts that are large.
+// Lists the backups of a directory from their manifests, without the parts that are large.
 #pragma once
 
 #include <vector>

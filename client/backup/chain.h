@@ -35,7 +35,7 @@ Result<VerifyReport> verify_chain(const Directory& directory, const std::string&
 Result<Chain> verified_chain(const Directory& directory, const std::string& id,
                              const BackupProgressCallback& on_progress);
 
-// What a call returns when its progress callback has returned false.
+// A call returns this status when its progress callback has returned false.
 inline Status stopped_by_caller() { return unavailable("the progress callback has stopped the call"); }
 
 }  // namespace ringkv::backup

@@ -1,4 +1,4 @@
-// What a backup says about itself (docs/internals/backup.md).
+// The manifest describes one backup (docs/internals/backup.md).
 #pragma once
 
 #include <cstddef>
@@ -34,7 +34,7 @@ struct SliceFile {
   std::string sha256 = {};
 };
 
-// What the whole chain adds up to in one slice.
+// The state that the whole chain adds up to in one slice.
 struct SliceState {
   uint64_t keys = 0;
   std::string digest = {};
