@@ -55,7 +55,7 @@ struct Options {
   uint64_t memory_bytes = uint64_t{256} << 20;  // block cache, write buffers and caches of records together
 
   // Below this much free disk puts are refused by name. Zero means 5 % of the disk, but at least the write
-  // buffers (48 MiB with the default memory_bytes, 96 MiB at most), and at most 1 GiB or half of the disk.
+  // buffers (48 MiB with the default memory_bytes, 384 MiB at most), and at most 1 GiB or half of the disk.
   uint64_t disk_reserve_bytes = 0;
 
   // What this node keeps for each node that can't be reached; past it the gap is closed when that node

@@ -13,15 +13,17 @@
 
 #include "base/text.h"
 #include "storage/rocksdb/rocksdb_bad_sector.h"
+#include "storage/rocksdb/rocksdb_sizes.h"
+#include "storage/rocksdb/token_memtable.h"
 
 namespace ringkv {
 namespace {
 
 constexpr uint64_t kMiB = 1ULL << 20;
-constexpr uint64_t kMemtableBytesMin = 8 * kMiB;
-// Below 32 MiB flushes cost a third of all puts; above 64 MiB nothing is gained.
-constexpr uint64_t kMemtableBytesMax = 64 * kMiB;
 constexpr int kBackgroundNiceness = 5;
+// Keys are ordered by their hash, so each compaction of level 0 rewrites all of the next level. Twice
+// RocksDB's default number of files halves how often that happens.
+constexpr int kDataFilesOfLevel0 = 8;
 
 std::shared_ptr<rocksdb::TableFactory> table_factory(const std::shared_ptr<rocksdb::Cache>& cache) {
   rocksdb::BlockBasedTableOptions table;
@@ -42,10 +44,12 @@ std::shared_ptr<rocksdb::TableFactory> table_factory(const std::shared_ptr<rocks
   return std::shared_ptr<rocksdb::TableFactory>(rocksdb::NewBlockBasedTableFactory(table));
 }
 
-rocksdb::ColumnFamilyOptions family_options(uint64_t memtable_bytes,
+rocksdb::ColumnFamilyOptions family_options(const RocksdbSizes& sizes,
                                             std::shared_ptr<rocksdb::TableFactory> table) {
   rocksdb::ColumnFamilyOptions family;
-  family.write_buffer_size = memtable_bytes;
+  family.write_buffer_size = sizes.memtable_bytes;
+  family.target_file_size_base = sizes.table_file_bytes;
+  family.max_bytes_for_level_base = sizes.memtable_bytes * kDataFilesOfLevel0;
   family.table_factory = std::move(table);
   family.compression = rocksdb::kLZ4Compression;
   family.level_compaction_dynamic_level_bytes = true;
@@ -87,18 +91,18 @@ class NoResuming final : public rocksdb::EventListener {
   }
 };
 
-uint64_t memtable_bytes_of(uint64_t memory_bytes) {
-  return std::clamp(memory_bytes / 8 * 3, kMemtableBytesMin, kMemtableBytesMax);
-}
-
-rocksdb::DBOptions database_options(rocksdb::Env& env) {
+rocksdb::DBOptions database_options(rocksdb::Env& env, const RocksdbSizes& sizes) {
   rocksdb::DBOptions database;
   database.env = &env;
   database.create_if_missing = true;
   database.create_missing_column_families = true;
-  database.max_background_jobs = 2;
+  // With atomic_flush, two flushes at once can hang RocksDB 7.8 after one has failed (its issue 11872).
+  database.max_background_flushes = 1;
+  database.max_background_compactions = sizes.compaction_threads;
+  database.max_subcompactions = static_cast<uint32_t>(database.max_background_compactions);
+  database.allow_concurrent_memtable_write = false;  // Only the commit thread writes.
   database.listeners = {std::make_shared<GivingWay>(), std::make_shared<NoResuming>()};
-  database.max_open_files = 512;
+  database.max_open_files = sizes.open_files;
   database.bytes_per_sync = kMiB;
   // All families leave the log together. Otherwise a rarely flushed family keeps an old log alive, and damage
   // in it would lie behind what the other families have in table files: RocksDB could not open at all.
@@ -144,26 +148,27 @@ Status rocksdb_read_failure(const rocksdb::DB& database, const rocksdb::Status& 
   return status.IsPathNotFound() ? corruption(failure.message()) : failure;
 }
 
-// One memtable fills while another is flushed.
-uint64_t rocksdb_write_buffer_bytes(uint64_t memory_bytes) { return memtable_bytes_of(memory_bytes) * 3 / 2; }
+uint64_t rocksdb_write_buffer_bytes(uint64_t memory_bytes) {
+  return rocksdb_sizes({.memory_bytes = memory_bytes}).write_buffer_bytes;
+}
 
 RocksdbTuning tune_rocksdb(rocksdb::Env& env, const RocksdbOptions& options) {
-  const uint64_t memtable_bytes = memtable_bytes_of(options.memory_bytes);
+  const RocksdbSizes sizes = rocksdb_sizes(engine_resources(options.path, options.memory_bytes));
   RocksdbTuning tuning;
   // Each has its share for good: where blocks and memtables take memory from each other, the allocator comes
   // to hold the most of both.
-  const uint64_t write_bytes = rocksdb_write_buffer_bytes(options.memory_bytes);
-  constexpr int kShardBits = 2;  // for few readers
-  tuning.block_cache =
-      rocksdb::NewLRUCache(std::max(options.memory_bytes, 2 * kMemtableBytesMin) - write_bytes, kShardBits);
-  tuning.database = database_options(env);
-  tuning.database.write_buffer_manager = std::make_shared<rocksdb::WriteBufferManager>(write_bytes);
+  tuning.block_cache = rocksdb::NewLRUCache(sizes.block_cache_bytes, sizes.block_cache_shard_bits);
+  tuning.database = database_options(env, sizes);
+  tuning.database.write_buffer_manager =
+      std::make_shared<rocksdb::WriteBufferManager>(sizes.write_buffer_bytes);
 
-  const auto family = family_options(memtable_bytes, table_factory(tuning.block_cache));
+  const auto family = family_options(sizes, table_factory(tuning.block_cache));
   auto data = family;
   // Most puts look for a key that isn't there. 20 bits for a record of 125 bytes.
   data.memtable_prefix_bloom_size_ratio = 0.02;
   data.memtable_whole_key_filtering = true;
+  data.memtable_factory = token_memtable_factory(sizes.memtable_bytes);
+  data.level0_file_num_compaction_trigger = kDataFilesOfLevel0;
   tuning.families = {{rocksdb::kDefaultColumnFamilyName, family},
                      {"data", data},
                      {"digests", family},

@@ -1,0 +1,46 @@
+#include "storage/rocksdb/rocksdb_sizes.h"
+
+#include <sched.h>
+#include <sys/resource.h>
+
+#include <algorithm>
+#include <bit>
+#include <system_error>
+
+namespace ringkv {
+
+EngineResources engine_resources(const std::filesystem::path& database, uint64_t memory_bytes) {
+  EngineResources resources{.memory_bytes = memory_bytes};
+  cpu_set_t cores;
+  if (::sched_getaffinity(0, sizeof cores, &cores) == 0)
+    resources.cores = static_cast<unsigned>(CPU_COUNT(&cores));
+  rlimit limit{};
+  if (::getrlimit(RLIMIT_NOFILE, &limit) == 0) resources.descriptors = limit.rlim_cur;
+  std::error_code error;
+  const std::filesystem::space_info space = std::filesystem::space(database.parent_path(), error);
+  if (!error) resources.disk_bytes = space.capacity;
+  return resources;
+}
+
+RocksdbSizes rocksdb_sizes(const EngineResources& resources) {
+  constexpr uint64_t kMebibyte = uint64_t{1} << 20;
+  constexpr uint64_t kLeastMemtable = 8 * kMebibyte;
+  RocksdbSizes sizes;
+  // Larger memtables mean fewer rewrites of each byte, but also a longer log to replay after a crash.
+  sizes.memtable_bytes = std::clamp(resources.memory_bytes / 8 * 3, kLeastMemtable, 256 * kMebibyte);
+  sizes.write_buffer_bytes = sizes.memtable_bytes * 3 / 2;
+  sizes.block_cache_bytes = std::max(resources.memory_bytes, 2 * kLeastMemtable) - sizes.write_buffer_bytes;
+  // A shard must stay large enough for the blocks of large values.
+  const uint64_t shards =
+      std::min<uint64_t>(2 * uint64_t{resources.cores}, sizes.block_cache_bytes / (32 * kMebibyte));
+  sizes.block_cache_shard_bits = std::clamp(static_cast<int>(std::bit_width(shards)) - 1, 2, 6);
+  // A get that must open a file costs 15 times as much, so all files of a full disk should stay open. The
+  // ports leave a quarter of the descriptors.
+  const uint64_t open_files = std::clamp<uint64_t>(resources.descriptors / 4, 512, 65'536);
+  sizes.open_files = static_cast<int>(open_files);
+  sizes.table_file_bytes = std::clamp(2 * resources.disk_bytes / open_files, 64 * kMebibyte, 256 * kMebibyte);
+  sizes.compaction_threads = static_cast<int>(std::clamp(resources.cores / 2, 1U, 8U));
+  return sizes;
+}
+
+}  // namespace ringkv
