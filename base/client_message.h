@@ -33,7 +33,8 @@ extern template struct OneOf<ClientRequestKinds>;
 struct ClientRequest {
   using Body = OneOf<ClientRequestKinds>;
   Body body;
-  Duration timeout{};  // how long from its arrival it may take
+  Duration timeout{};         // how long from its arrival it may take
+  bool caller_waits = false;  // Only within a process: the caller's thread blocks until the reply comes.
 };
 
 struct ClientReplyKinds {

@@ -25,6 +25,7 @@ class DurationHistogram {
       50'000, 100'000, 250'000, 500'000, 1'000'000, 2'500'000, 5'000'000, 10'000'000};
 
   void add(Duration duration);
+  void add_instant(uint64_t count) { counts_.front() += count; }
 
   // For each bound, how many durations were at most that long. The last entry counts all.
   std::vector<uint64_t> cumulative_counts() const;

@@ -99,6 +99,8 @@ enum class Plant : uint8_t {
   kExportFromTooFew,
   kImportWithOneTime,
   kImportWithoutRead,
+  // Gets on the caller's thread
+  kReadLocalUncommitted,
 };
 
 #ifdef RINGKV_PLANTS

@@ -40,6 +40,7 @@ set(RINGKV_PLANTED_SOURCES
   node/doors/http/key_operations.cc
   node/doors/resp/command_order.cc
   node/data_plane/life.cc
+  node/data_plane/local_reader.cc
   node/node.cc
   replication/topology/ring_changes.cc
   replication/topology/ring_driver.cc

@@ -33,6 +33,7 @@
 #include "node/security_options.h"
 #include "ringkv/version.h"
 #include "runtime/asio_runtime.h"
+#include "runtime/brief_spin.h"
 #include "runtime/process_metrics.h"
 #include "runtime/system_random.h"
 #include "runtime/tls_random.h"
@@ -46,17 +47,22 @@ namespace {
 constexpr Duration kStopPatience = std::chrono::seconds(20);
 constexpr Duration kDiskSpacePause = std::chrono::seconds(1);
 constexpr Duration kCancelCheckPause = std::chrono::milliseconds(50);
+constexpr std::chrono::microseconds kQuickCall{100};
 constexpr uint64_t kMemoryBytesMin = uint64_t{32} << 20;
 constexpr size_t kRingSecretBytes = 32;
 // The last one gives disk back, which may take hours.
 constexpr unsigned kReadWorkers = DiskReads::kForClients + DiskReads::kInBackground + 1;
 
 // Options::memory_bytes, shared out. A sixth is left for leaves, operations and what else grows with use.
+// Memory beyond the default is usually given for large data, so half of it goes to the engine, whose indexes
+// and filters need only 2 bytes for each key.
 struct MemoryShares {
   explicit MemoryShares(uint64_t bytes)
-      : heads(bytes / 4),
-        engine(std::max(bytes / 3, kMemoryBytesMin / 2)),
+      : heads(bytes / 4 - beyond_default(bytes) / 12),
+        engine(std::max(bytes / 3, kMemoryBytesMin / 2) + beyond_default(bytes) / 6),
         records(bytes - bytes / 6 - heads - engine) {}
+
+  static uint64_t beyond_default(uint64_t bytes) { return bytes - std::min(bytes, Options().memory_bytes); }
 
   uint64_t heads;    // without which each put reads what it replaces
   uint64_t engine;   // memtables; indexes, filters and some blocks
@@ -196,7 +202,8 @@ Result<Address> advertised(std::string_view flag, const Address& listening, cons
 class Peer final : public Db, private LoopHandler {
  public:
   Peer(const Options& options, std::unique_ptr<DataDirectory> directory, Identity identity)
-      : log_(options),
+      : durability_(options.durability),
+        log_(options),
         directory_(std::move(directory)),
         identity_(std::move(identity)),
         runtime_(identity_.name, kReadWorkers),
@@ -356,6 +363,31 @@ class Peer final : public Db, private LoopHandler {
 
   void submit(ClientRequest request, std::function<void(ClientReply)> done) override {
     if (process_.is_inherited()) return refuse_inherited_call(*this, request, std::move(done));
+    if (const auto* get = std::get_if<ClientGet>(&request.body);
+        get != nullptr && request.caller_waits && request.timeout > Duration()) {
+      if (std::optional<ClientReply> reply = local_reader_.get(*get)) return done(*std::move(reply));
+    }
+    if (!is_quick(request) || is_spinning_.exchange(true))
+      return submit_to_loop(std::move(request), std::move(done));
+    // Only one caller spins, because more would take the cores from the threads that do the work.
+    auto answered = std::make_shared<std::atomic<bool>>(false);
+    runtime_.stay_awake_briefly();
+    submit_to_loop(std::move(request), [answered, done = std::move(done)](ClientReply reply) {
+      done(std::move(reply));
+      *answered = true;
+    });
+    spin_until(kQuickCall, [&answered] { return answered->load(); });
+    is_spinning_ = false;
+  }
+
+  // Whether the caller blocks for a request that waits neither for a sync nor for another node.
+  bool is_quick(const ClientRequest& request) const {
+    const auto* put = std::get_if<ClientPut>(&request.body);
+    return request.caller_waits && is_alone_.load(std::memory_order_relaxed) &&
+           (put == nullptr || put->durability.value_or(durability_) == Durability::kBuffered);
+  }
+
+  void submit_to_loop(ClientRequest request, std::function<void(ClientReply)> done) {
     if (const auto* put = std::get_if<ClientPut>(&request.body); put != nullptr && put->first_tried)
       done = of_repetition(*put, std::move(done));
     if (!is_thread_of(*this)) backlog_.hold_up_caller();
@@ -375,6 +407,8 @@ class Peer final : public Db, private LoopHandler {
   void on_tick(Time now) override {
     node_->on_tick(now);
     session_->on_tick(now);
+    is_alone_.store(node_->serving() && node_->life()->ring().description().members.size() == 1,
+                    std::memory_order_relaxed);
     security_.on_tick(now, *node_);
   }
   void on_turn_end() override {
@@ -431,7 +465,9 @@ class Peer final : public Db, private LoopHandler {
                      .hint_budget_bytes = options.hint_budget_bytes,
                      .scrub_interval = options.scrub_interval,
                      .drop_grace = options.drop_grace,
-                     .token = &token_of},
+                     .token = &token_of,
+                     // The audit log must have every read.
+                     .local_reader = options.audit_data ? nullptr : &local_reader_},
             .disk_reserve_bytes = options.disk_reserve_bytes,
             .write_buffer_bytes = rocksdb_write_buffer_bytes(memory.engine),
             .wait_for_disk_space = options.wait_for_disk_space,
@@ -454,6 +490,7 @@ class Peer final : public Db, private LoopHandler {
   }
 
   const ProcessMark process_;
+  const Durability durability_;
   CallbackLog log_;
   SystemRandom random_;
   std::unique_ptr<DataDirectory> directory_;  // outlives the engine: holds the lock
@@ -462,6 +499,9 @@ class Peer final : public Db, private LoopHandler {
   DurationHistogram turn_durations_;
   mutable AsioRuntime runtime_;
   HostSecurity security_;
+  LocalReader local_reader_{runtime_};
+  std::atomic<bool> is_alone_ = false;  // The cluster has no other member.
+  std::atomic<bool> is_spinning_ = false;
   std::unique_ptr<Node> node_;
   std::unique_ptr<Session> session_;  // beside the node
   CallBacklog backlog_{[this](ClientRequest&& request, CallBacklog::Done&& done) {

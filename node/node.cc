@@ -508,6 +508,7 @@ void Node::submit_numbered(const Caller& caller, ClientRequest request, const Re
 
 // A refusal names no boot, because nobody has checked whether an earlier try of the request was written.
 void Node::admit(const Caller& caller, ClientRequest&& request, const Requester& requester) {
+  if (std::holds_alternative<ClientStatistics>(request.body)) count_local_reads();
   Status status = access_.admit(caller, request);
   const Requester asker = status.ok() ? audited(caller, request, requester) : requester;
   if (status.ok() && (!serving() || stopping_)) status = refusal_for_clients();
@@ -597,6 +598,7 @@ void Node::on_tick(Time now) {
     life_->on_tick(now);
     member_->on_tick(now);
   }
+  count_local_reads();
   if (requests_ != nullptr) requests_->on_tick(now);
   // Between two lives nobody introduces himself.
   if (founder_ || joiner_ || (member_ != nullptr && !failing_ && ended_.ok())) links_.on_tick(now);
@@ -619,7 +621,18 @@ void Node::on_tick(Time now) {
 }
 
 void Node::on_turn_end() {
-  if (life_ != nullptr && !failing_) life_->on_turn_end();
+  if (life_ == nullptr) return;
+  life_->update_local_reader(serving() && !stopping_);
+  if (!failing_) life_->on_turn_end();
+}
+
+// They are not timed, and count as taking no time.
+void Node::count_local_reads() {
+  if (settings_.life.local_reader == nullptr || life_ == nullptr) return;
+  const LocalReader::Counts counts = settings_.life.local_reader->take_counts();
+  request_counts_.count_local_gets(counts.gets + counts.exists);
+  life_->coordinator().statistics().count_local(RequestKind::kGet, counts.gets);
+  life_->coordinator().statistics().count_local(RequestKind::kExists, counts.exists);
 }
 
 void Node::stop(Duration patience, std::function<void(Status)> done) {

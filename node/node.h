@@ -156,6 +156,7 @@ class Node final : public LoopHandler, public RequestService, private PeerRecept
   Status refusal_for_clients() const;
   void admit(const Caller& caller, ClientRequest&& request, const Requester& requester);
   Requester audited(const Caller& caller, const ClientRequest& request, const Requester& requester);
+  void count_local_reads();
   void add_lasting_metrics(Metrics& metrics) const;
   Monitor::Sources monitor_sources();
   std::unique_ptr<RespDoor> make_resp_door();

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <atomic>
 #include <boost/asio/executor_work_guard.hpp>
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/post.hpp>
@@ -17,6 +18,7 @@
 
 #include "base/check.h"
 #include "runtime/asio_transport.h"
+#include "runtime/brief_spin.h"
 #include "runtime/threads.h"
 
 namespace ringkv {
@@ -30,10 +32,31 @@ constexpr std::chrono::milliseconds kTickEvery{10};
 // back.
 constexpr size_t kEventsATurn = 512;
 
+// Lets the threads of a runtime spin a few times after a caller has asked for that.
+class Wakefulness {
+ public:
+  void ask() { asked_.store(kSpinsAsked, std::memory_order_relaxed); }
+
+  void spin_until_set(const std::atomic<bool>& has_work) {
+    const int asked = asked_.load(std::memory_order_relaxed);
+    if (asked == 0) return;
+    asked_.store(asked - 1, std::memory_order_relaxed);
+    spin_until(kSpin, [&has_work] { return has_work.load(std::memory_order_relaxed); });
+  }
+
+ private:
+  // The loop waits twice for one put, and the commit thread once.
+  static constexpr int kSpinsAsked = 4;
+  static constexpr std::chrono::microseconds kSpin{50};
+
+  std::atomic<int> asked_ = 0;
+};
+
 // Threads with one queue.
 class LaneThreads {
  public:
-  void start(const std::string& name, unsigned threads) {
+  void start(const std::string& name, unsigned threads, Wakefulness* wakefulness = nullptr) {
+    wakefulness_ = wakefulness;
     for (unsigned i = 0; i < threads; ++i) {
       threads_.push_back(start_thread(name, [this] { work(); }));
     }
@@ -48,6 +71,7 @@ class LaneThreads {
   }
 
   void wake() {
+    if (unannounced_ > 0) has_tasks_.store(true, std::memory_order_relaxed);
     for (; unannounced_ > 0; --unannounced_) ready_.notify_one();
   }
 
@@ -70,9 +94,11 @@ class LaneThreads {
       if (tasks_.empty()) return;
       Task task = std::move(tasks_.front());
       tasks_.pop_front();
+      has_tasks_.store(!tasks_.empty(), std::memory_order_relaxed);
       lock.unlock();
       task();
       task = nullptr;
+      if (wakefulness_ != nullptr) wakefulness_->spin_until_set(has_tasks_);
       lock.lock();
     }
   }
@@ -82,6 +108,8 @@ class LaneThreads {
   std::deque<Task> tasks_;
   bool stopping_ = false;
   size_t unannounced_ = 0;
+  std::atomic<bool> has_tasks_ = false;  // only a hint for a spinning thread
+  Wakefulness* wakefulness_ = nullptr;
   std::vector<std::thread> threads_;
 };
 
@@ -101,7 +129,7 @@ struct AsioRuntime::Impl {
     CHECK(!loop.joinable() && !stopped);
     handler = &loop_handler;
     transport.on_tick(now());  // it must know the time before the first connection ends
-    lanes[static_cast<size_t>(Lane::kCommit)].start(name + "-commit", 1);
+    lanes[static_cast<size_t>(Lane::kCommit)].start(name + "-commit", 1, &wakefulness);
     lanes[static_cast<size_t>(Lane::kRead)].start(name + "-read", read_workers);
     loop = start_thread(name, [this] { turn_until_finished(); });
   }
@@ -110,6 +138,7 @@ struct AsioRuntime::Impl {
     tick();
     while (!stopping || unfinished_before_stop > 0 || transport.is_ending()) {
       events = 1;
+      wakefulness.spin_until_set(has_posted);
       context.run_one();
       note_work();
       while (events < kEventsATurn && context.poll_one() > 0) ++events;
@@ -146,7 +175,9 @@ struct AsioRuntime::Impl {
       first = posted.empty();
       posted.push_back(std::move(task));
     }
-    if (first) asio::post(context, [this] { run_posted(); });
+    if (!first) return;
+    asio::post(context, [this] { run_posted(); });
+    has_posted.store(true, std::memory_order_relaxed);
   }
 
   // A turn's worth; what is left comes before anything that is posted later.
@@ -155,6 +186,7 @@ struct AsioRuntime::Impl {
     if (running.empty()) {
       const std::lock_guard lock(posted_mutex);
       running.swap(posted);
+      has_posted.store(false, std::memory_order_relaxed);
     }
     const size_t end = std::min(running.size(), ran + kEventsATurn);
     events += end - ran;
@@ -208,9 +240,11 @@ struct AsioRuntime::Impl {
   std::optional<Time> turn_began_at;
 
   std::mutex posted_mutex;
-  std::vector<Task> posted;   // under the mutex
-  std::vector<Task> running;  // of the loop
-  size_t ran = 0;             // of those
+  std::vector<Task> posted;              // under the mutex
+  std::vector<Task> running;             // of the loop
+  size_t ran = 0;                        // of those
+  std::atomic<bool> has_posted = false;  // only a hint for the spinning loop
+  Wakefulness wakefulness;
 
   size_t events = 0;      // of this turn; each posted task is one
   bool stopping = false;  // of the loop
@@ -236,6 +270,7 @@ void AsioRuntime::time_turns(DurationHistogram& durations) {
 void AsioRuntime::start(LoopHandler& handler) { impl_->start(handler); }
 void AsioRuntime::stop() { impl_->stop(); }
 void AsioRuntime::post(std::function<void()> task) { impl_->post(std::move(task)); }
+void AsioRuntime::stay_awake_briefly() { impl_->wakefulness.ask(); }
 Transport& AsioRuntime::transport() { return impl_->transport; }
 
 Result<Address> AsioRuntime::listen(const Address& address, const Listener& listener,

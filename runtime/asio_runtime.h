@@ -52,6 +52,10 @@ class AsioRuntime final : public Clock, public Executor {
   // From any thread; runs on the loop, in order. Many posts of one moment wake the loop once.
   void post(std::function<void()> task);
 
+  // From any thread. For a moment, the loop and the commit thread spin instead of sleeping when they have no
+  // work. Call it before posting a task whose result is awaited.
+  void stay_awake_briefly();
+
   // For use on the loop only, or before start.
   Transport& transport();
 

@@ -16,8 +16,6 @@ namespace {
 // A key that is written in life after life would carry them all. A short context isn't worth stripping: what
 // is stripped must be filled with the whole floor whenever it leaves the node.
 constexpr size_t kContextEntriesKept = 8;
-// Many more than keys are changed while a worker reads one.
-constexpr size_t kChangesToldApart = 4096;
 
 }  // namespace
 
@@ -33,7 +31,6 @@ RecordStore::RecordStore(Engine& engine, RecoveredStore recovered, const Setting
       audit_(leaves_, journal_.next_number() - 1),
       heads_(settings.cache_bytes),
       records_(settings.record_cache_bytes),
-      last_changes_(kChangesToldApart),
       open_batch_(engine.new_batch()) {}
 
 Result<std::optional<RecordHead>> RecordStore::newest_head(const Place& place, EngineOdds* odds) {
@@ -90,8 +87,8 @@ Result<Lookup> RecordStore::look_up(const Place& place, std::string& bytes, Engi
 
 void RecordStore::remember(const Place& place, std::string_view bytes, Wanted wanted,
                            BatchNumber last_committed_when_asked) {
-  const bool overtaken =
-      last_change_near(place) > last_committed_when_asked && !planted(Plant::kKeepOvertakenRead);
+  const bool overtaken = changes_->changed_after(place.identity, last_committed_when_asked) &&
+                         !planted(Plant::kKeepOvertakenRead);
   if (!bytes.empty() && !overtaken) keep(place, bytes, wanted);
 }
 
@@ -101,10 +98,6 @@ void RecordStore::keep(const Place& place, std::string_view bytes, Wanted wanted
     if (head.ok() && heads_.insert(place.identity, *head)) return;
   }
   records_.insert(place.identity, bytes);
-}
-
-BatchNumber& RecordStore::last_change_near(const Place& place) {
-  return last_changes_[std::hash<KeyIdentity>()(place.identity) % kChangesToldApart];
 }
 
 std::shared_ptr<const std::string> RecordStore::staged_record(const Place& place) const {
@@ -267,7 +260,7 @@ void RecordStore::forget_transient(const Place& place) {
 
 void RecordStore::pin(const Place& place, EncodedRecord record) {
   records_.erase(place.identity);
-  last_change_near(place) = open_batch();
+  changes_->mark(place.identity, open_batch());
   const auto [pinned, is_new] = pinned_.try_emplace(place.identity);
   Pinned& pin = pinned->second;
   if (is_new || pin.batch != open_batch()) {
@@ -316,7 +309,7 @@ void RecordStore::drop(Partition partition, const VersionVector& own_lives) {
   }
   if (!planted(Plant::kKeepFloorOfDropped)) floors_.limit(partition, own_lives);
   dropping_[partition] = open_batch();
-  std::fill(last_changes_.begin(), last_changes_.end(), open_batch());
+  changes_->mark_all(open_batch());
 }
 
 Status RecordStore::finish_leaf_check(LeafCheck check, const LeafSums& sums) {
@@ -358,6 +351,7 @@ void RecordStore::committed(const Commit& commit) {
   under_way_ = 0;
   under_way_bytes_ = 0;
   synced_ = commit.sync;
+  changes_->set_committed(commit.number);
   audit_.on_committed(commit.number);
   for (const KeyIdentity& key : commit.keys) {
     const auto pinned = pinned_.find(key);

@@ -24,6 +24,7 @@
 #include "storage/cache/engine_odds.h"
 #include "storage/cache/record_cache.h"
 #include "storage/cache/version_cache.h"
+#include "storage/change_marks.h"
 #include "storage/engine/engine.h"
 #include "storage/floor_table.h"
 #include "storage/merkle/leaf_audit.h"
@@ -192,6 +193,10 @@ class RecordStore {
   // CORRUPTION once that note is on disk. The store must then be closed and opened again.
   Status loss() const;
 
+  // These two are for readers on other threads.
+  const ChangeMarks& changes() const { return *changes_; }
+  const Floor& past_boots() const { return past_boots_; }
+
   const CacheStatistics& cache_statistics() const { return cache_statistics_; }
   const LeafTable& leaves() const { return leaves_; }
   // The place is about to be read, or written to. Tables of many MiB miss the processor's cache at each key.
@@ -212,7 +217,6 @@ class RecordStore {
   std::optional<RecordHead> cached_head(const Place& place);
   Result<Lookup> look_up(const Place& place, std::string& bytes, EngineOdds* odds);  // none: always
   void keep(const Place& place, std::string_view bytes, Wanted wanted);
-  BatchNumber& last_change_near(const Place& place);
   VersionVector unknown_of(const Floor& floor) const;
   void strip_for_disk(Partition partition, EncodedRecord& record) const;
   void pin(const Place& place, EncodedRecord record);
@@ -236,7 +240,7 @@ class RecordStore {
   EngineOdds odds_of_changes_;
   EngineOdds odds_of_reads_;
   std::unordered_map<KeyIdentity, Pinned> pinned_;
-  std::vector<BatchNumber> last_changes_;  // by a hash of the key, so of many keys together
+  const std::unique_ptr<ChangeMarks> changes_ = std::make_unique<ChangeMarks>();
 
   std::unique_ptr<Batch> open_batch_;
   std::vector<KeyIdentity> open_keys_;

@@ -62,6 +62,7 @@ CAUGHT_BY = {
     "export-from-too-few": ("simulation", "ExportsAndImports.AnExportReadsEnoughOwnersOrSaysThatItCouldNot"),
     "import-with-one-time": ("simulation", "ExportsAndImports.KeepSiblingsWithTheirOrderAndTheirExpiry"),
     "import-without-read": ("simulation", "ExportsAndImports.AnImportReplacesWhatItsOwnerHasMissed"),
+    "read-local-uncommitted": ("node", "LocalReads.NeverShowAWriteBeforeItsCommit"),
     "reorder-resp-commands": ("simulation", "RespPort.RunsTheCommandsOfOneKeyInOrder"),
 }
 

@@ -1,7 +1,9 @@
 // What the public calls make of a reply.
 #pragma once
 
-#include <future>
+#include <condition_variable>
+#include <mutex>
+#include <optional>
 #include <string>
 #include <utility>
 #include <variant>
@@ -34,9 +36,19 @@ void add_reply(const std::string& member, ClientReply reply, Asked<Report>& aske
 template <class Submit>
 ClientReply await_reply(const Store& store, const Submit& submit) {
   if (Status status = check_may_wait_for(store); !status.ok()) return {.status = std::move(status)};
-  std::promise<ClientReply> answered;
-  submit([&answered](ClientReply reply) { answered.set_value(std::move(reply)); });
-  return answered.get_future().get();
+  struct {
+    std::mutex mutex;
+    std::condition_variable answered;
+    std::optional<ClientReply> reply;
+  } call;
+  submit([&call](ClientReply reply) {
+    const std::lock_guard lock(call.mutex);
+    call.reply = std::move(reply);
+    call.answered.notify_one();
+  });
+  std::unique_lock lock(call.mutex);
+  call.answered.wait(lock, [&call] { return call.reply.has_value(); });
+  return *std::move(call.reply);
 }
 
 }  // namespace ringkv

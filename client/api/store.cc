@@ -66,6 +66,11 @@ ClientRequest get_request(std::string_view key, const GetOptions& options, bool 
   return {ClientGet{options.bucket, std::string(key), options.r, values}, timeout_from(options.timeout)};
 }
 
+ClientRequest awaited(ClientRequest request) {
+  request.caller_waits = true;
+  return request;
+}
+
 }  // namespace
 
 // The last one: the message begins with the key, which may look like anything.
@@ -115,7 +120,7 @@ Result<UpdateResult> Store::update(std::string_view key, const std::vector<Opera
   Result<ClientRequest> request = update_request(key, operations, options);
   if (!request.ok()) return request.status();
   return update_result_from(
-      await_reply(*this, [&](auto done) { submit(*std::move(request), std::move(done)); }),
+      await_reply(*this, [&](auto done) { submit(awaited(*std::move(request)), std::move(done)); }),
       operations.size());
 }
 
@@ -131,24 +136,24 @@ Result<PutReceipt> Store::put(std::string_view key, std::string_view value, cons
   Result<ClientRequest> request = put_request(key, value, options);
   if (!request.ok()) return request.status();
   return result_from<PutReceipt>(
-      await_reply(*this, [&](auto done) { submit(*std::move(request), std::move(done)); }));
+      await_reply(*this, [&](auto done) { submit(awaited(*std::move(request)), std::move(done)); }));
 }
 
 Result<PutReceipt> Store::remove(std::string_view key, const PutOptions& options) {
   Result<ClientRequest> request = remove_request(key, options);
   if (!request.ok()) return request.status();
   return result_from<PutReceipt>(
-      await_reply(*this, [&](auto done) { submit(*std::move(request), std::move(done)); }));
+      await_reply(*this, [&](auto done) { submit(awaited(*std::move(request)), std::move(done)); }));
 }
 
 Result<GetResult> Store::get(std::string_view key, const GetOptions& options) {
-  return result_from<GetResult>(
-      await_reply(*this, [&](auto done) { submit(get_request(key, options, true), std::move(done)); }));
+  return result_from<GetResult>(await_reply(
+      *this, [&](auto done) { submit(awaited(get_request(key, options, true)), std::move(done)); }));
 }
 
 Result<bool> Store::exists(std::string_view key, const GetOptions& options) {
-  const Result<ExistsAnswer> answer = result_from<ExistsAnswer>(
-      await_reply(*this, [&](auto done) { submit(get_request(key, options, false), std::move(done)); }));
+  const Result<ExistsAnswer> answer = result_from<ExistsAnswer>(await_reply(
+      *this, [&](auto done) { submit(awaited(get_request(key, options, false)), std::move(done)); }));
   if (!answer.ok()) return answer.status();
   return answer->found;
 }

@@ -72,7 +72,49 @@ Life::Life(Environment& environment, NodeId self, const Settings& settings, Open
             std::visit([this](auto& read) { on_read(std::move(read)); }, found);
           }) {}
 
-Life::~Life() { *alive_ = false; }
+Life::~Life() {
+  withdraw_from_local_reader();
+  *alive_ = false;
+}
+
+void Life::update_local_reader(bool serves) {
+  LocalReader* reader = settings_.local_reader;
+  if (reader == nullptr) return;
+  const RingDescription& ring = ring_->description();
+  if (!serves || failed_ || !ring.open || ring.change || wholeness_.incomplete() > 0 ||
+      store_.has_noted_loss())
+    return reader->withdraw();
+  if (reader->is_published()) return;
+  LocalReader::Snapshot snapshot{.engine = engine_.get(),
+                                 .marks = &store_.changes(),
+                                 .past_boots = store_.past_boots(),
+                                 .placement = {ring_->partitions(), settings_.token},
+                                 .epoch = ring.epoch,
+                                 .owners = ring_->read_list(0).size(),
+                                 .buckets = ring.buckets};
+  for (Partition partition = 0; partition < ring_->partitions(); ++partition) {
+    const std::vector<NodeId> owners = ring_view().owners_of(partition);
+    snapshot.owned.push_back(std::find(owners.begin(), owners.end(), self_) != owners.end());
+  }
+  reader->set_time(moment());
+  reader->publish(std::move(snapshot));
+}
+
+void Life::withdraw_from_local_reader() const {
+  if (settings_.local_reader != nullptr) settings_.local_reader->withdraw();
+}
+
+// The keys of other nodes are left out, because the reader doesn't serve them and has limited room.
+void Life::note_if_forwarded(const Message& message) const {
+  const auto* forwarded = std::get_if<ForwardedRequest>(&message);
+  const auto* put = forwarded == nullptr ? nullptr : std::get_if<ClientPut>(&forwarded->body.body);
+  const BucketDescription* bucket = put == nullptr ? nullptr : ring_->description().find_bucket(put->bucket);
+  if (bucket == nullptr) return;
+  const Place place = ring_view().place(bucket->stored_name(), put->key);
+  const std::vector<NodeId> owners = ring_view().owners_of(place.partition);
+  if (std::find(owners.begin(), owners.end(), self_) != owners.end())
+    settings_.local_reader->note_forwarded(place);
+}
 
 template <class AnyMessage>
 void Life::perform_any(Outbox<AnyMessage>& outbox) {
@@ -117,6 +159,7 @@ void Life::dispatch(Outgoing& outgoing) {
   }
   Message& message = std::get<Message>(outgoing.message);
   if (outgoing.to == self_) return handle(message);
+  if (settings_.local_reader != nullptr) note_if_forwarded(message);
   const auto* ack = std::get_if<ReplicaPutAck>(&message);
   if (ack != nullptr && converging_ && convergence_.hint_pacer().delays(outgoing.to, *ack)) return;
   callbacks_.send(outgoing.to, peer_message(std::move(message)));
@@ -339,6 +382,7 @@ void Life::forward(const Coordinator::Arrival& arrival, ClientRequest request, N
 }
 
 void Life::adopt_ring(RingDescription description, std::function<void()> on_disk) {
+  withdraw_from_local_reader();
   auto ring = std::make_unique<Ring>(std::move(description), settings_.token);
   MessageOutbox outbox;
   outbox.record({std::string(kRingKey), ring->encoded()});
@@ -424,6 +468,7 @@ void Life::set_clock(int64_t correction_micros, Duration doubt, bool is_confirme
   clock_correction_micros_ = correction_micros;
   cluster_time_ = {environment_.clock.now(),
                    environment_.clock.wall_now() + static_cast<WallMicros>(correction_micros)};
+  if (settings_.local_reader != nullptr) settings_.local_reader->set_time(cluster_time_);
   convergence_.set_time_trusted(is_confirmed);
 }
 
@@ -509,6 +554,7 @@ void Life::reclaim_all(std::function<void(Result<CompactReport>)> done) {
 
 void Life::fail_all(const Status& why) {
   failed_ = true;
+  withdraw_from_local_reader();
   engine_->stop_reclaiming();
   waiting_.clear();
   committing_.clear();

@@ -19,6 +19,7 @@
 #include "node/data_plane/environment.h"
 #include "node/data_plane/hint_overflow_log.h"
 #include "node/data_plane/life_reads.h"
+#include "node/data_plane/local_reader.h"
 #include "node/data_plane/store_opener.h"
 #include "replication/convergence/convergence.h"
 #include "replication/coordinator/coordinator.h"
@@ -41,6 +42,7 @@ class Life final : public DataPlane {
     Duration drop_grace = std::chrono::minutes(10);        // of partitions that the node owns no longer
     TokenFunction token = &token_of;
     CoordinatorBounds bounds = {};
+    LocalReader* local_reader = nullptr;  // If there is one, it outlives the life.
   };
   // What a life tells its node.
   struct Callbacks {
@@ -103,6 +105,9 @@ class Life final : public DataPlane {
   void lose_all() override;
   PeerState summary() const override;
 
+  // Lets the local reader answer gets, if the node `serves` and the state of its ring and copies allows that.
+  void update_local_reader(bool serves);
+
   void on_tick(Time now);
   void on_turn_end();  // hands reads over, and the open batch if none is under way
 
@@ -143,7 +148,10 @@ class Life final : public DataPlane {
   size_t backlog_bytes() const { return store_.staged_bytes() + replica_.latched_bytes(); }
 
   // The engine goes off the loop to be closed. Only when !off_loop(); the life is over.
-  std::unique_ptr<Engine> release_engine() { return std::move(engine_); }
+  std::unique_ptr<Engine> release_engine() {
+    withdraw_from_local_reader();
+    return std::move(engine_);
+  }
 
   // Now; the wall's clock is the cluster's where this machine's is wrong, and runs on by monotonic time
   // between two calls of set_clock.
@@ -176,6 +184,8 @@ class Life final : public DataPlane {
   void dispatch(Outgoing& outgoing);
   void handle(Message& message);
   void run_ready();
+  void withdraw_from_local_reader() const;
+  void note_if_forwarded(const Message& message) const;
 
   // `from`: the node that sent it; this one for what stays here.
   void on_message(NodeId from, StampPut&& put, MessageOutbox& outbox);

@@ -53,6 +53,11 @@ void RequestCounts::count(const RequestTicket& ticket, const Status& outcome) {
   if (const auto code = static_cast<size_t>(outcome.code()); code < kCodes) ++errors_[code];
 }
 
+void RequestCounts::count_local_gets(uint64_t gets) {
+  requests_[kCountedEmbedded * kOps + kCountedGet][kCountedOk] += gets;
+  durations_[kCountedGet].add_instant(gets);
+}
+
 HistorySample RequestCounts::totals() const {
   HistorySample totals;
   for (size_t series = 0; series < requests_.size(); ++series) {

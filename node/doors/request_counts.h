@@ -24,6 +24,8 @@ class RequestCounts {
   RequestTicket ticket_for(const Caller& caller, const ClientRequest& request) const;
   // Call once, when the request is answered.
   void count(const RequestTicket& ticket, const Status& outcome);
+  // These were answered on the threads of the embedding program.
+  void count_local_gets(uint64_t gets);
 
   // All requests so far. Its durations have every bucket.
   HistorySample totals() const;

@@ -19,6 +19,11 @@ std::string_view name_of(RequestKind kind);
 class RequestStatistics {
  public:
   void count(RequestKind kind, const Status& outcome, Duration latency);
+  // Counts requests that were answered on their callers' threads. They are not part of the quantiles.
+  void count_local(RequestKind kind, uint64_t requests) {
+    kinds_[static_cast<size_t>(kind)].count += requests;
+    kinds_[static_cast<size_t>(kind)].durations.add_instant(requests);
+  }
   void reset_latencies();
   // Of all kinds but scans since it was asked last.
   LatencyHistogram take_recent();

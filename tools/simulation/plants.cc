@@ -100,6 +100,8 @@ constexpr NamedPlant kPlants[] = {
     {"export-from-too-few", Plant::kExportFromTooFew, "a backup reads only r owners", false},
     {"import-with-one-time", Plant::kImportWithOneTime, "imported siblings lose their order in time", false},
     {"import-without-read", Plant::kImportWithoutRead, "an import ignores what other owners hold", false},
+    {"read-local-uncommitted", Plant::kReadLocalUncommitted,
+     "a get on the caller's thread shows an uncommitted write", false},
     {"update-without-read", Plant::kUpdateWithoutRead, "an update ignores what other owners hold", false},
     {"update-ignores-floor", Plant::kUpdateIgnoresFloor, "an update revives what was purged since its read",
      false},

@@ -18,21 +18,22 @@ class NodeFixture {
   explicit NodeFixture(uint64_t disk_reserve_bytes = 0) : disk_reserve_bytes_(disk_reserve_bytes) { start(); }
 
   void start(const LabelsGiven& labels = {}) {
-    node =
-        std::make_unique<Node>(Environment{clock, transport, executor, random, log,
-                                           [this](OpenMode mode) {
-                                             ++openings;
-                                             return open_memory(disk, mode);
-                                           }},
-                               Node::Settings{.identity = {NodeId{1}, DiskId{2}, ClusterId{3}, "n1"},
-                                              .founding = {.bootstrap = true,
-                                                           .replicas = 1,
-                                                           .partitions = 16,
-                                                           .rack = "a",
-                                                           .secret = std::string(32, 's')},
-                                              .labels = labels,
-                                              .life = {.cache_bytes = 1 << 16, .record_cache_bytes = 1 << 16},
-                                              .disk_reserve_bytes = disk_reserve_bytes_});
+    node = std::make_unique<Node>(
+        Environment{clock, transport, executor, random, log,
+                    [this](OpenMode mode) {
+                      ++openings;
+                      return open_memory(disk, mode);
+                    }},
+        Node::Settings{
+            .identity = {NodeId{1}, DiskId{2}, ClusterId{3}, "n1"},
+            .founding = {.bootstrap = true,
+                         .replicas = 1,
+                         .partitions = 16,
+                         .rack = "a",
+                         .secret = std::string(32, 's')},
+            .labels = labels,
+            .life = {.cache_bytes = 1 << 16, .record_cache_bytes = 1 << 16, .local_reader = &local_reader},
+            .disk_reserve_bytes = disk_reserve_bytes_});
     node->start([this](Status status) { started = std::move(status); });
     work();
   }
@@ -101,6 +102,7 @@ class NodeFixture {
 
   MemoryDisk disk;
   StillClock clock;
+  LocalReader local_reader{clock};
   FakeTransport transport;
   HeldExecutor executor;
   SeededRandom random{1};

@@ -1,0 +1,124 @@
+#include "node/data_plane/local_reader.h"
+
+#include <algorithm>
+#include <string>
+#include <utility>
+
+#include "base/limits.h"
+#include "base/plants.h"
+#include "replication/coordinator/answers.h"
+#include "storage/record/record_codec.h"
+#include "storage/scan.h"
+
+namespace ringkv {
+namespace {
+
+size_t number_of_this_thread() {
+  static std::atomic<size_t> threads = 0;
+  thread_local const size_t number = threads++;
+  return number;
+}
+
+const BucketDescription* bucket_named(const std::vector<BucketDescription>& buckets, std::string_view name) {
+  const auto found = std::find_if(buckets.begin(), buckets.end(),
+                                  [name](const BucketDescription& bucket) { return bucket.name == name; });
+  return found == buckets.end() ? nullptr : &*found;
+}
+
+}  // namespace
+
+std::optional<ClientReply> LocalReader::get(const ClientGet& get) {
+  if (get.r > 1 || get.joined || !check_key(get.key).ok()) return std::nullopt;
+  Stripe& stripe = stripes_[number_of_this_thread() % kStripes];
+  const std::lock_guard lock(stripe.mutex);
+  if (snapshot_ == nullptr) return std::nullopt;
+  const BucketDescription* bucket = bucket_named(snapshot_->buckets, get.bucket);
+  if (bucket == nullptr || (get.r == 0 && bucket->read_quorum != 1 && snapshot_->owners > 1))
+    return std::nullopt;
+  const Place place = place_of(snapshot_->placement, bucket->stored_name(), get.key);
+  if (!snapshot_->owned[place.partition] || was_forwarded(place)) return std::nullopt;
+  std::optional<Record> record = committed_record(place);
+  if (!record) return std::nullopt;
+  if (bucket->conflict == BucketConflict::kLastWriterWins) keep_winner(*record);
+
+  uint64_t now_ms = 0;
+  for (const Version& version : record->versions) {
+    if (is_typed(version.kind)) return std::nullopt;
+    if (version.expires_at_ms != 0 && now_ms == 0) {
+      const int64_t ahead = wall_ahead_micros_.load(std::memory_order_relaxed);
+      now_ms = static_cast<uint64_t>(clock_.now().time_since_epoch().count() + ahead) / 1000;
+    }
+  }
+  (get.values ? stripe.gets : stripe.exists).fetch_add(1, std::memory_order_relaxed);
+  ClientReply reply{.epoch = snapshot_->epoch};
+  if (!get.values) {
+    reply.body = ExistsAnswer{record->has_live_value(now_ms)};
+    return reply;
+  }
+  GetResult result{.context = Context(encode_client_context(record->context, place.token)),
+                   .epoch = snapshot_->epoch,
+                   .unconfirmed = snapshot_->owners > 1,
+                   .expires_at_ms = first_expiry_of(*record, now_ms)};
+  result.values = live_values(*std::move(record), now_ms);
+  reply.body = std::move(result);
+  return reply;
+}
+
+// The engine may show a write before it is committed. A key is marked before its write begins, so a mark that
+// is looked at after the read tells whether that can have happened.
+std::optional<Record> LocalReader::committed_record(const Place& place) const {
+  const BatchNumber committed = snapshot_->marks->committed();
+  std::string bytes;
+  const Result<Lookup> found = snapshot_->engine->get_cached(Family::kData, place.storage_key, bytes);
+  if (!found.ok() || *found == Lookup::kWouldBlock) return std::nullopt;
+  if (snapshot_->marks->changed_after(place.identity, committed) && !planted(Plant::kReadLocalUncommitted))
+    return std::nullopt;
+  if (*found == Lookup::kAbsent) return Record();
+  Result<Record> record = decode_record(bytes);
+  if (!record.ok()) return std::nullopt;
+  if (record->context.stripped) fill(record->context, snapshot_->past_boots);
+  return *std::move(record);
+}
+
+bool LocalReader::was_forwarded(const Place& place) const {
+  const size_t hash = std::hash<KeyIdentity>()(place.identity);
+  return (forwarded_[hash / 64 % kForwardedWords].load(std::memory_order_acquire) >> hash % 64 & 1) != 0;
+}
+
+void LocalReader::note_forwarded(const Place& place) {
+  const size_t hash = std::hash<KeyIdentity>()(place.identity);
+  forwarded_[hash / 64 % kForwardedWords].fetch_or(uint64_t{1} << hash % 64);
+}
+
+void LocalReader::publish(Snapshot snapshot) {
+  replace(std::make_unique<const Snapshot>(std::move(snapshot)));
+}
+
+void LocalReader::withdraw() {
+  if (snapshot_ != nullptr) replace(nullptr);
+}
+
+void LocalReader::replace(std::unique_ptr<const Snapshot> snapshot) {
+  for (Stripe& stripe : stripes_) stripe.mutex.lock();
+  snapshot_.swap(snapshot);
+  for (Stripe& stripe : stripes_) stripe.mutex.unlock();
+}
+
+void LocalReader::set_time(Moment moment) {
+  wall_ahead_micros_.store(static_cast<int64_t>(moment.wall_now) - moment.now.time_since_epoch().count(),
+                           std::memory_order_relaxed);
+}
+
+LocalReader::Counts LocalReader::take_counts() {
+  const auto take = [](std::atomic<uint64_t>& count) {
+    return count.load(std::memory_order_relaxed) == 0 ? 0 : count.exchange(0, std::memory_order_relaxed);
+  };
+  Counts counts;
+  for (Stripe& stripe : stripes_) {
+    counts.gets += take(stripe.gets);
+    counts.exists += take(stripe.exists);
+  }
+  return counts;
+}
+
+}  // namespace ringkv

@@ -1,0 +1,83 @@
+// Answers a get on the thread that asks, from this node's own copy, without waking the loop.
+//
+// It reads a snapshot that the loop publishes, and only what the engine has in memory, so it never waits for
+// the disk. Whenever it is not sure, it answers nothing, and the get goes to the loop as usual.
+#pragma once
+
+#include <array>
+#include <atomic>
+#include <cstddef>
+#include <cstdint>
+#include <memory>
+#include <mutex>
+#include <optional>
+#include <vector>
+
+#include "base/client_message.h"
+#include "base/ring_description.h"
+#include "storage/change_marks.h"
+#include "storage/engine/engine.h"
+#include "storage/place.h"
+#include "storage/record/record.h"
+
+namespace ringkv {
+
+class LocalReader {
+ public:
+  // It holds as long as the ring stays the same and all copies of the node are complete.
+  struct Snapshot {
+    Engine* engine = nullptr;
+    const ChangeMarks* marks = nullptr;
+    Floor past_boots;  // fills the contexts that are stripped on disk
+    Placement placement;
+    uint64_t epoch = 0;
+    size_t owners = 0;        // of each partition
+    std::vector<bool> owned;  // by partition
+    std::vector<BucketDescription> buckets;
+  };
+  struct Counts {
+    uint64_t gets = 0;
+    uint64_t exists = 0;
+  };
+
+  explicit LocalReader(const Clock& clock) : clock_(clock) {}
+
+  // Any thread.
+  std::optional<ClientReply> get(const ClientGet& get);
+
+  // ---- These are called on the loop.
+
+  void publish(Snapshot snapshot);
+  // When this returns, no thread uses the engine through this reader.
+  void withdraw();
+  bool is_published() const { return snapshot_ != nullptr; }
+  // Expiry is judged by the cluster's time.
+  void set_time(Moment moment);
+  // Another owner stamps a write of this key, and may acknowledge it before the copy here has it. The key is
+  // left to the loop from now on, which asks that owner too.
+  void note_forwarded(const Place& place);
+  // Returns how many requests were answered since the last call.
+  Counts take_counts();
+
+ private:
+  // A thread locks only its own stripe, so readers share no cache line that they write. The loop locks all.
+  struct alignas(64) Stripe {
+    std::mutex mutex;
+    std::atomic<uint64_t> gets = 0;
+    std::atomic<uint64_t> exists = 0;
+  };
+  static constexpr size_t kStripes = 32;
+  static constexpr size_t kForwardedWords = size_t{1} << 14;  // Keys share their bits by a hash.
+
+  void replace(std::unique_ptr<const Snapshot> snapshot);
+  std::optional<Record> committed_record(const Place& place) const;
+  bool was_forwarded(const Place& place) const;
+
+  const Clock& clock_;
+  std::array<Stripe, kStripes> stripes_;
+  std::unique_ptr<const Snapshot> snapshot_;
+  std::atomic<int64_t> wall_ahead_micros_ = 0;  // of the monotonic clock
+  std::vector<std::atomic<uint64_t>> forwarded_ = std::vector<std::atomic<uint64_t>>(kForwardedWords);
+};
+
+}  // namespace ringkv

@@ -1,0 +1,111 @@
+#include "node/data_plane/local_reader.h"
+
+#include <gtest/gtest.h>
+
+#include <atomic>
+#include <chrono>
+#include <memory>
+#include <optional>
+#include <string>
+#include <thread>
+#include <vector>
+
+#include "ringkv/admin.h"
+#include "ringkv/db.h"
+#include "tests/node/support/node_fixture.h"
+#include "tests/storage/support/temp_directory.h"
+
+namespace ringkv {
+namespace {
+
+class LocalReads : public testing::Test {
+ protected:
+  LocalReads() { EXPECT_EQ(fixture_.put("k", "old"), Status()); }
+
+  std::string read_here(const ClientGet& get = {.key = "k"}) {
+    const std::optional<ClientReply> reply = fixture_.local_reader.get(get);
+    if (!reply) return "left to the loop";
+    const auto& result = std::get<GetResult>(reply->body);
+    return result.found() ? result.values.front() : "absent";
+  }
+
+  NodeFixture fixture_;
+};
+
+TEST_F(LocalReads, GiveWhatTheLoopGives) {
+  for (const char* key : {"k", "never written"}) {
+    const auto here = std::get<GetResult>(fixture_.local_reader.get({.key = key}).value().body);
+    const auto there = std::get<GetResult>(fixture_.ask(ClientGet{.key = key}).body);
+    EXPECT_EQ(here.values, there.values);
+    EXPECT_EQ(here.context, there.context);
+    EXPECT_EQ(here.epoch, there.epoch);
+    EXPECT_EQ(here.unconfirmed, there.unconfirmed);
+  }
+}
+
+TEST_F(LocalReads, NeverShowAWriteBeforeItsCommit) {
+  const auto reply = std::make_shared<std::optional<ClientReply>>();
+  fixture_.begin(ClientPut{.key = "k", .value = "new"}, reply);
+  fixture_.node->on_turn_end();
+  ASSERT_EQ(fixture_.executor.jobs.size(), 1U);
+  const auto [write, then] = fixture_.executor.jobs.front();
+  fixture_.executor.jobs.clear();
+
+  write();
+  EXPECT_EQ(read_here(), "left to the loop");
+  then();
+  ASSERT_TRUE(reply->has_value());
+  EXPECT_EQ(read_here(), "new");
+}
+
+TEST_F(LocalReads, JudgeExpiryByTheClockOfNow) {
+  ASSERT_EQ(fixture_.ask(ClientPut{.key = "k", .value = "brief", .ttl_ms = 1000}).status, Status());
+  EXPECT_EQ(read_here(), "brief");
+  fixture_.clock.time += std::chrono::seconds(2);
+  EXPECT_EQ(read_here(), "absent");
+}
+
+TEST_F(LocalReads, LeaveToTheLoopWhatTheyCannotBeSureOf) {
+  EXPECT_EQ(read_here({.key = "k", .r = 2}), "left to the loop");
+  EXPECT_EQ(read_here({.bucket = "unknown", .key = "k"}), "left to the loop");
+  EXPECT_EQ(read_here({.key = ""}), "left to the loop");
+  fixture_.local_reader.note_forwarded(place_of({.partitions = 16}, "", "k"));
+  EXPECT_EQ(read_here(), "left to the loop");
+}
+
+TEST_F(LocalReads, EndWithTheNode) {
+  fixture_.kill();
+  EXPECT_EQ(read_here(), "left to the loop");
+}
+
+// The thread sanitizer checks this one.
+TEST(LocalReadsOfADb, SeeEachAcknowledgedWriteWhileRingsChangeAndAreCounted) {
+  const TempDirectory directory;
+  auto opened = Db::open({.data_directory = (directory.path() / "db").string(),
+                          .bootstrap = true,
+                          .replicas = 1,
+                          .durability = Durability::kBuffered});
+  ASSERT_TRUE(opened.ok()) << opened.status().to_string();
+  Db& db = **opened;
+  constexpr int kThreads = 3;
+  constexpr int kRounds = 500;
+  std::vector<std::thread> threads;
+  threads.reserve(kThreads);
+  for (int thread = 0; thread < kThreads; ++thread) {
+    threads.emplace_back([&db, key = std::to_string(thread)] {
+      for (int round = 0; round < kRounds; ++round) {
+        ASSERT_EQ(db.put(key, std::to_string(round)).status(), Status());
+        ASSERT_EQ(db.get(key)->values, std::vector{std::to_string(round)});
+      }
+    });
+  }
+  for (int i = 0; i < 5; ++i) EXPECT_EQ(Admin(db).create_bucket({.name = "b" + std::to_string(i)}), Status());
+  for (std::thread& thread : threads) thread.join();
+
+  EXPECT_EQ(Admin(db).statistics()->at("get.count"), kThreads * kRounds);
+  ASSERT_EQ(db.close(), Status());
+  EXPECT_FALSE(db.get("0").ok());
+}
+
+}  // namespace
+}  // namespace ringkv
