@@ -26,6 +26,7 @@ option(RINGKV_WERROR "Treat compiler warnings as errors" ${strict})
 option(RINGKV_STATIC_DEPENDENCIES "Link the static library with the archives of RocksDB and Protobuf, where they exist"
   ${PROJECT_IS_TOP_LEVEL})
 set(RINGKV_SANITIZE "" CACHE STRING "Sanitizers for -fsanitize=, for example address,undefined")
+set(RINGKV_PROFILE "" CACHE STRING "Profile-guided optimisation with GCC: generate or use")
 
 include(cmake/Flags.cmake)
 include(cmake/Dependencies.cmake)

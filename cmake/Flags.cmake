@@ -49,3 +49,15 @@ if(RINGKV_SANITIZE)
       -Wno-restrict -Wno-tsan)
   endif()
 endif()
+
+# tools/lib/profiled_build.sh builds twice in one folder, so the second build finds each profile beside its object.
+if(RINGKV_PROFILE STREQUAL generate)
+  add_compile_options(-fprofile-generate)
+  add_link_options(-fprofile-generate)
+elseif(RINGKV_PROFILE STREQUAL use)
+  # Threads race for the counters, which needs the correction. Code that the training did not run is optimised as usual.
+  add_compile_options(-fprofile-use -fprofile-correction -fprofile-partial-training -Wno-missing-profile)
+  set(CMAKE_INTERPROCEDURAL_OPTIMIZATION ON)
+elseif(RINGKV_PROFILE)
+  message(FATAL_ERROR "RINGKV_PROFILE is '${RINGKV_PROFILE}', but must be generate, use or empty")
+endif()
