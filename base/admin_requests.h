@@ -44,7 +44,7 @@ struct ClientRouting {};
 // Only on nodes that were started for it.
 struct ClientFault {
   // The disk faults are for the node asked. They are never forwarded, so older members never see them.
-  enum class Kind : uint8_t { kDrop, kDelay, kHeal, kClock, kDiskFull, kDiskFree };
+  enum class Kind : uint8_t { kDrop, kDelay, kHeal, kClock, kDiskFull, kDiskFree, kDropOutgoing };
 
   Kind kind = Kind::kHeal;
   std::string peer;       // name of the member with which traffic is dropped or delayed; empty for kHeal
@@ -98,6 +98,13 @@ struct ClientPartitionSizes {
 };
 struct ClientHistory {
   std::string node;
+};
+
+// The node that a client asks narrows the buckets to those that the client may read.
+struct ClientHotKeys {
+  std::string node = {};
+  bool all_buckets = true;
+  std::vector<std::string> buckets = {};  // otherwise
 };
 
 // As in SurveyOptions.

@@ -26,7 +26,7 @@ struct ClientRequestKinds {
                    ClientFault, ClientHints, ClientLag, ClientRepair, ClientPurge, ClientScrub,
                    ClientPartitionSizes, ClientPlanShow, ClientPlan, ClientCommitPlan, ClientCancelPlan,
                    ClientTransfers, ClientThrottle, ClientForceRing, ClientDropBucket, ClientCompact,
-                   ClientHistory, ClientSecurity, ClientSurvey>;
+                   ClientHistory, ClientSecurity, ClientSurvey, ClientHotKeys>;
 };
 extern template struct OneOf<ClientRequestKinds>;
 
@@ -43,7 +43,7 @@ struct ClientReplyKinds {
                    ClusterStatus, RingInfo, Statistics, std::vector<BucketInfo>, RoutingTable,
                    std::vector<HintInfo>, std::vector<LagInfo>, RepairReport, PurgeReport, ScrubReport,
                    std::vector<PartitionSize>, PlanOutline, TransferReport, ForceReport, CompactReport,
-                   HistoryReport, SecurityReport, EncodedExport, Survey>;
+                   HistoryReport, SecurityReport, EncodedExport, Survey, HotKeyReport>;
 };
 extern template struct OneOf<ClientReplyKinds>;
 

@@ -101,6 +101,8 @@ enum class Plant : uint8_t {
   kImportWithoutRead,
   // Gets on the caller's thread
   kReadLocalUncommitted,
+  // Hot keys
+  kJoinRunningRead,
 };
 
 #ifdef RINGKV_PLANTS

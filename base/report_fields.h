@@ -323,6 +323,31 @@ struct Fields<HistorySample> {
 };
 
 template <>
+struct Fields<HotKey> {
+  template <class Visit>
+  static void each(Visit field) {
+    field(&HotKey::key, {1, "key"});
+    field(&HotKey::bucket, {2, "bucket"});
+    field(&HotKey::truncated, {3, "truncated"});
+    field(&HotKey::token, {4, "token", Form::kHex});
+    field(&HotKey::gets, {5, "gets"});
+    field(&HotKey::writes, {6, "writes"});
+    field(&HotKey::owners, {7, "owners"});
+  }
+};
+
+template <>
+struct Fields<HotKeyReport> {
+  template <class Visit>
+  static void each(Visit field) {
+    field(&HotKeyReport::seconds, {1, "seconds"});
+    field(&HotKeyReport::requests, {2, "requests"});
+    field(&HotKeyReport::keys, {3, "keys"});
+    field(&HotKeyReport::members, {4, "members"});
+  }
+};
+
+template <>
 struct Fields<SurveyedBucket> {
   template <class Visit>
   static void each(Visit field) {

@@ -51,7 +51,10 @@ RequestTraits security_traits(SecurityAction action) {
 const std::string* bucket_of_keys(const ClientRequest& request) {
   return std::visit(
       []<class Request>(const Request& body) -> const std::string* {
-        if constexpr (kTraitsOf<Request>.role == Role::kRead || kTraitsOf<Request>.role == Role::kWrite) {
+        if constexpr (std::is_same_v<Request, ClientHotKeys>) {
+          return nullptr;  // It names several buckets, or none.
+        } else if constexpr (kTraitsOf<Request>.role == Role::kRead ||
+                             kTraitsOf<Request>.role == Role::kWrite) {
           return &body.bucket;
         } else {
           return nullptr;
@@ -110,6 +113,12 @@ Status check_permitted(const Principal& principal, const ClientRequest& request)
                ? Status()
                : forbidden(cat("a backup of all buckets needs the role read:*, which ",
                                display_key(principal.name), " doesn't have"));
+  }
+  if (const auto* hot = std::get_if<ClientHotKeys>(&request.body)) {
+    for (const std::string& bucket : hot->buckets) {
+      if (!principal.has(Role::kRead, bucket))
+        return missing_role(traits.name, principal, Role::kRead, bucket);
+    }
   }
   const std::string* bucket = bucket_of_keys(request);
   if (bucket == nullptr)

@@ -5,6 +5,7 @@
 #include <deque>
 #include <string>
 
+#include "base/bounded_loads.h"
 #include "base/random.h"
 #include "base/stall_watch.h"
 #include "base/time.h"
@@ -36,6 +37,7 @@ class ClientNode {
   std::deque<ClientLink>& links() { return links_; }
   // Over all of its connections. Puts wait for disks, and gets mostly don't.
   StallWatch& stalls(bool of_puts) { return of_puts ? put_stalls_ : get_stalls_; }
+  RecentLoad& load() { return load_; }  // the requests for keys that were routed to it
 
   // Connects all that isn't; `want` only when it has rested since it failed last.
   void dial(Time now);
@@ -68,6 +70,7 @@ class ClientNode {
 
   StallWatch put_stalls_{ground_.usual_put_silence};
   StallWatch get_stalls_{ground_.usual_get_silence};
+  RecentLoad load_;
   NodeId id_;
   ClientLink* filling_ = nullptr;
   Time rests_until_{};

@@ -149,12 +149,15 @@ void ClientRequests::dispatch(Number number, Request& request) {
   ClientRouter::Choice choice{std::exchange(request.link, nullptr), 0};
   if (choice.link == nullptr || !choice.link->usable()) {
     const auto* put = std::get_if<ClientPut>(&request.request.body);
-    choice = router_.choose({.key = request.key ? &request.key->digest : nullptr,
-                             .first_tried = put == nullptr ? Boot() : put->first_tried,
-                             .passed_over = request.passed_over,
-                             .is_put = request.is_put(),
-                             .is_update = request.is_update()},
-                            now);
+    choice = router_.choose(
+        {.key = request.key ? &request.key->digest : nullptr,
+         .first_tried = put == nullptr ? Boot() : put->first_tried,
+         .passed_over = request.passed_over,
+         .is_put = request.is_put(),
+         .is_update = request.is_update(),
+         .read = request.is_get() && request.hedging == Hedging::kNone && request.key ? &request.key->identity
+                                                                                      : nullptr},
+        now);
   }
   if (choice.link == nullptr) {
     request.at = At::kUnserved;

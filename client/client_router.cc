@@ -31,7 +31,10 @@ ClientRouter::Choice ClientRouter::choose(const Wanted& wanted, Time now) {
     if (ClientLink* first = link_of(wanted.first_tried)) return {first, 0};
   }
   if (wanted.key != nullptr && routes_) {
-    if (ClientLink* owner = owner_for(wanted, now)) return {owner, routes_->epoch()};
+    if (ClientLink* owner = owner_for(wanted, now)) {
+      owner->node().load().add(now);
+      return {owner, routes_->epoch()};
+    }
   }
   if (ClientLink* link = home_.node().usable()) return {link, 0};
   home_.want(now);
@@ -49,9 +52,12 @@ ClientRouter::Choice ClientRouter::choose(const Wanted& wanted, Time now) {
 // a connection to one that may be gone. One that stalls is still better than one that has refused.
 ClientLink* ClientRouter::owner_for(const Wanted& wanted, Time now) {
   const auto owners = routes_->owners(*wanted.key);
+  const bool spreads = wanted.read != nullptr && wanted.passed_over == 0 && ground_.options.spread_gets &&
+                       count_get(*wanted.read, now);
+  const size_t first = spreads ? first_below_bound(owners, now) : wanted.passed_over;
   ClientLink* first_stalled = nullptr;
   for (size_t i = 0; i < owners.size(); ++i) {
-    ClientNode* node = members_[owners[(i + wanted.passed_over) % owners.size()]];
+    ClientNode* node = members_[owners[(i + first) % owners.size()]];
     if (node == nullptr) continue;
     ClientLink* link = node->usable();
     if (link == nullptr) {
@@ -63,6 +69,23 @@ ClientLink* ClientRouter::owner_for(const Wanted& wanted, Time now) {
     }
   }
   return first_stalled;
+}
+
+bool ClientRouter::count_get(const KeyIdentity& key, Time now) {
+  if (std::exchange(read_keys_second_, second_of(now)) != second_of(now)) read_keys_.clear();
+  return is_hot(read_keys_, read_keys_.add(key));
+}
+
+// An owner that is not connected has no load, so it is chosen and thereby dialed.
+size_t ClientRouter::first_below_bound(std::span<const uint16_t> owners, Time now) {
+  const auto load_of = [&](uint16_t owner) {
+    return members_[owner] == nullptr ? 0 : members_[owner]->load().at(now);
+  };
+  uint64_t load_of_all = 0;
+  for (const uint16_t owner : owners) load_of_all += load_of(owner);
+  const uint64_t bound = load_bound(load_of_all, owners.size());
+  const auto below = [&](uint16_t owner) { return load_of(owner) < bound; };
+  return static_cast<size_t>(std::find_if(owners.begin(), owners.end(), below) - owners.begin());
 }
 
 ClientLink* ClientRouter::link_of(Boot boot) {

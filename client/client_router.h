@@ -2,16 +2,18 @@
 // order, that can be reached; a node that isn't connected, that failed a moment ago or is silent is passed
 // over and tried beside; one that stalls comes last, except for an update. Everything else, and all while no
 // routes are known or no owner is reachable, goes to the given node that serves, or to any: a node takes any
-// request.
+// request. A get of a hot key passes over the owners that this client has loaded most.
 #pragma once
 
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <span>
 #include <string>
 #include <vector>
 
 #include "base/client_message.h"
+#include "base/frequent_keys.h"
 #include "base/time.h"
 #include "base/token.h"
 #include "client/client_home.h"
@@ -27,7 +29,8 @@ class ClientRouter {
     Boot first_tried;                // of a repeated put: whoever is this boot, if that is known
     uint32_t passed_over = 0;        // so many owners have refused it already
     bool is_put = false;
-    bool is_update = false;  // Another owner would only forward it to the one that stalls.
+    bool is_update = false;             // Another owner would only forward it to the one that stalls.
+    const KeyIdentity* read = nullptr;  // The key of a get that may be spread.
   };
   struct Choice {
     ClientLink* link = nullptr;  // nullptr: nobody serves now
@@ -66,6 +69,8 @@ class ClientRouter {
   ClientNode* node_at(const Address& address);
   ClientLink* link_of(Boot boot);
   ClientLink* owner_for(const Wanted& wanted, Time now);
+  bool count_get(const KeyIdentity& key, Time now);  // Returns whether the key is hot.
+  size_t first_below_bound(std::span<const uint16_t> owners, Time now);
   ClientLink* any_usable();
   void resolve();
 
@@ -76,7 +81,9 @@ class ClientRouter {
   std::vector<ClientNode*> members_;  // by position in the ring; nullptr: no address is known
   std::vector<ClientNode*> strays_;   // neither given nor members
   std::vector<ClientLink*> links_;
-  bool nodes_changed_ = true;  // since links_ was made
+  FrequentKeys<> read_keys_;
+  int64_t read_keys_second_ = 0;  // They are counted anew in each second.
+  bool nodes_changed_ = true;     // since links_ was made
 };
 
 }  // namespace ringkv

@@ -11,6 +11,7 @@ set(RINGKV_PLANTED_SOURCES
   storage/typed/typed_state.cc
   replication/coordinator/coordinator.cc
   replication/coordinator/scan_request.cc
+  replication/coordinator/shared_gets.cc
   replication/replica/import_stamp.cc
   replication/replica/update_stamp.cc
   gossip/acceptor.cc

@@ -35,6 +35,16 @@ async function get(target) {
 const getOrNull = (target) => get(target).catch(() => null);
 
 /**
+ * A token that may not list keys asks only once, because each refusal goes into the audit log.
+ * @param {Snapshot?} previous
+ * @returns {Promise<Snapshot["hot"]>}
+ */
+async function fetchHotKeys(previous) {
+  if (previous?.hot === "forbidden") return previous.hot;
+  return get("hot").catch((error) => (error instanceof AccessError ? "forbidden" : null));
+}
+
+/**
  * Rejects if the node gives no status. The ring can be large, so it is fetched only when its epoch changes.
  * @param {Snapshot?} previous
  * @returns {Promise<Snapshot>}
@@ -51,12 +61,13 @@ export async function fetchSnapshot(previous) {
     previous?.status.lineage === status.lineage &&
     previous?.status.cluster_id === status.cluster_id;
   const kept = isSameRing ? previous : null;
-  const [ring, buckets, plan] = await Promise.all([
+  const [ring, buckets, plan, hot] = await Promise.all([
     kept?.ring ?? getOrNull("ring?owners=true&changes=true"),
     kept?.buckets ?? getOrNull("buckets"),
     status.stage === "none" ? null : getOrNull("plan"),
+    fetchHotKeys(previous),
   ]);
-  return { status, ring, buckets, lag, hints, transfers, plan, history };
+  return { status, ring, buckets, lag, hints, transfers, plan, history, hot };
 }
 
 /**

@@ -143,6 +143,20 @@
  */
 
 /**
+ * @typedef {object} HotKey
+ * @property {string} key_b64
+ * @property {string} bucket
+ * @property {number} share
+ * @property {number} gets
+ * @property {number} writes
+ * @property {string[]} owners
+ * @property {string} remedy
+ * @property {string} advice
+ */
+
+/** @typedef {{keys: HotKey[], requests: number, seconds: number, unreachable: string[]}} HotKeys */
+
+/**
  * Everything that one refresh has learned. A document that could not be fetched is null.
  * @typedef {object} Snapshot
  * @property {Status} status
@@ -153,6 +167,7 @@
  * @property {Transfers?} transfers
  * @property {Plan?} plan
  * @property {History?} history
+ * @property {HotKeys | "forbidden" | null} hot
  */
 
 export {};

@@ -6,6 +6,7 @@ import { showConvergence } from "./convergence.js";
 import { attributeAt, byId } from "./dom.js";
 import { ExplainPanel } from "./explain.js";
 import { showHeadline, showOutdated } from "./headline.js";
+import { showHotKeys } from "./hot.js";
 import { Login } from "./login.js";
 import { MembersPanel } from "./members.js";
 import { COLOURS, Palette } from "./palette.js";
@@ -46,6 +47,7 @@ function showPanels(snapshot) {
   explain.show(snapshot, palette);
   showConvergence(snapshot);
   showChanges(snapshot, palette);
+  showHotKeys(snapshot);
   byId("panels").hidden = false;
 }
 

@@ -68,6 +68,12 @@ void AdminService::serve(const Requester& requester, const ClientSurvey& request
   replies_.answer(requester, {}, survey_of(life_, member_, request));
 }
 
+void AdminService::serve(const Requester& requester, const ClientHotKeys& request, Time deadline) {
+  const Coordinator& coordinator = life_.coordinator();
+  const WallMicros wall_now = life_.arrival(requester, deadline).wall_now;
+  replies_.answer(requester, {}, coordinator.hot_keys().report(request, coordinator.view(), wall_now));
+}
+
 void AdminService::serve(const Requester& requester, const ClientBuckets&, Time) {
   replies_.answer(requester, {}, bucket_infos(life_.ring().description()));
 }
@@ -193,8 +199,9 @@ void AdminService::serve(const Requester& requester, const ClientFault& request,
             cat(parts_.name, " does not allow fault injection; for tests, start it with --enable-faults")));
   }
   const Member* peer = life_.ring().description().find_member(request.peer);
-  const bool cuts_traffic =
-      request.kind == ClientFault::Kind::kDrop || request.kind == ClientFault::Kind::kDelay;
+  const bool cuts_traffic = request.kind == ClientFault::Kind::kDrop ||
+                            request.kind == ClientFault::Kind::kDelay ||
+                            request.kind == ClientFault::Kind::kDropOutgoing;
   if ((cuts_traffic || request.kind == ClientFault::Kind::kClock) && peer == nullptr) {
     return replies_.answer(
         requester, invalid_argument(cat(display_key(request.peer), " is not a member of the cluster")));
@@ -220,6 +227,9 @@ void AdminService::apply(const ClientFault& fault, const Member* peer) {
     case ClientFault::Kind::kDrop:
       parts_.faults.drop(peer->node);
       return warn(cat("injected fault: traffic with ", peer->name, " is dropped"));
+    case ClientFault::Kind::kDropOutgoing:
+      parts_.faults.drop_outgoing(peer->node);
+      return warn(cat("injected fault: messages to ", peer->name, " are dropped"));
     case ClientFault::Kind::kDelay:
       parts_.faults.delay(peer->node, std::chrono::milliseconds(fault.delay_ms));
       return warn(cat("injected fault: traffic with ", peer->name, " is delayed"));

@@ -48,6 +48,7 @@ class AdminService {
   void serve(const Requester& requester, const ClientStatistics& request, Time deadline);
   void serve(const Requester& requester, const ClientHistory& request, Time deadline);
   void serve(const Requester& requester, const ClientSurvey& request, Time deadline);
+  void serve(const Requester& requester, const ClientHotKeys& request, Time deadline);
   void serve(const Requester& requester, const ClientBuckets& request, Time deadline);
   void serve(const Requester& requester, const ClientCreateBucket& request, Time deadline);
   void serve(const Requester& requester, const ClientChangeBucket& request, Time deadline);

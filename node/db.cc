@@ -467,7 +467,9 @@ class Peer final : public Db, private LoopHandler {
                      .drop_grace = options.drop_grace,
                      .token = &token_of,
                      // The audit log must have every read.
-                     .local_reader = options.audit_data ? nullptr : &local_reader_},
+                     .local_reader = options.audit_data ? nullptr : &local_reader_,
+                     .coalesce_gets = options.coalesce_gets,
+                     .spread_gets = options.spread_gets},
             .disk_reserve_bytes = options.disk_reserve_bytes,
             .write_buffer_bytes = rocksdb_write_buffer_bytes(memory.engine),
             .wait_for_disk_space = options.wait_for_disk_space,

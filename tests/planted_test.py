@@ -63,6 +63,7 @@ CAUGHT_BY = {
     "import-with-one-time": ("simulation", "ExportsAndImports.KeepSiblingsWithTheirOrderAndTheirExpiry"),
     "import-without-read": ("simulation", "ExportsAndImports.AnImportReplacesWhatItsOwnerHasMissed"),
     "read-local-uncommitted": ("node", "LocalReads.NeverShowAWriteBeforeItsCommit"),
+    "join-running-read": ("simulation", "HotKeys.ASharedReadIsNeverOlderThanItsWaitersStart"),
     "reorder-resp-commands": ("simulation", "RespPort.RunsTheCommandsOfOneKeyInOrder"),
 }
 

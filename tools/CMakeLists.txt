@@ -9,7 +9,7 @@ add_library(ringkv_command_line STATIC ${common})
 target_include_directories(ringkv_command_line PUBLIC $<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}>)
 target_link_libraries(ringkv_command_line PUBLIC ringkv $<BUILD_INTERFACE:CLI11::CLI11>)
 target_compile_options(ringkv_command_line PRIVATE ${RINGKV_LITTLE_OPTIMISATION})
-ringkv_unity(ringkv_command_line)
+ringkv_unity(ringkv_command_line APART common/processes.cc)
 
 # The files that kvctl loads and dumps. Without libcsv, kvctl can't load CSV or TSV.
 find_package(Iconv REQUIRED)
@@ -63,7 +63,7 @@ set_target_properties(ringkv_kvnode PROPERTIES DISABLE_PRECOMPILE_HEADERS ON)
 target_include_directories(ringkv_kvnode SYSTEM PRIVATE ${RINGKV_TOML_INCLUDE_DIR})
 ringkv_tool(kvctl kvctl/main.cc APART kvctl/transfers_text.cc)
 target_link_libraries(ringkv_kvctl PUBLIC ringkv_formats)
-ringkv_tool(kvbench kvbench/main.cc APART kvbench/compare/processes.cc kvbench/compare/redis.cc)
+ringkv_tool(kvbench kvbench/main.cc APART kvbench/compare/redis.cc)
 
 # The simulator stands on the cores, not on the public face. Users link it to run workloads of their own:
 # include/ringkv/simulation.h.

@@ -97,6 +97,10 @@ Status Admin::drop_traffic(std::string_view peer) {
   return ask({ClientFault{ClientFault::Kind::kDrop, std::string(peer), 0}, {}}).status;
 }
 
+Status Admin::drop_outgoing_traffic(std::string_view peer) {
+  return ask({ClientFault{ClientFault::Kind::kDropOutgoing, std::string(peer), 0}, {}}).status;
+}
+
 Status Admin::delay_traffic(std::string_view peer, std::chrono::milliseconds delay) {
   if (delay.count() < 0) return invalid_argument("a delay must not be negative");
   return ask({ClientFault{ClientFault::Kind::kDelay, std::string(peer), static_cast<uint64_t>(delay.count())},
@@ -121,6 +125,12 @@ Result<std::vector<LagInfo>> Admin::lag(std::string_view node) {
 
 Result<TransferReport> Admin::transfers(std::string_view node) {
   return result_from<TransferReport>(ask({ClientTransfers{std::string(node)}, {}}));
+}
+
+Result<HotKeyReport> Admin::hot_keys(std::string_view node, std::string_view bucket) {
+  ClientHotKeys request{.node = std::string(node), .all_buckets = bucket.empty()};
+  if (!bucket.empty()) request.buckets.emplace_back(bucket);
+  return hot_keys_from(ask({std::move(request), {}}));
 }
 
 Status Admin::throttle(uint64_t bytes_per_second) {

@@ -185,6 +185,23 @@ std::string cursor_json(std::string_view cursor) {
   return one_line(json);
 }
 
+std::string to_json(const HotKeysOfAll& hot) {
+  Json keys = Json::array();
+  for (const HotKeysOfAll::Entry& entry : hot.keys) {
+    Json& json = keys.emplace_back(key_document(entry.key.key));
+    json.update({{"truncated", entry.key.truncated},
+                 {"bucket", entry.key.bucket},
+                 {"share", entry.share},
+                 {"gets", entry.key.gets},
+                 {"writes", entry.key.writes},
+                 {"owners", entry.key.owners},
+                 {"remedy", entry.remedy},
+                 {"advice", entry.advice}});
+  }
+  return one_line(
+      {{"keys", keys}, {"requests", hot.requests}, {"seconds", hot.seconds}, {"unknown", hot.unknown}});
+}
+
 std::string entry_json(const ScanEntry& entry) {
   std::string line = R"({"key_b64":")" + base64(entry.key);
   // Without value_b64, an older kvctl refuses the line instead of loading it as a string.

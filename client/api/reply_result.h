@@ -5,6 +5,7 @@
 #include <mutex>
 #include <optional>
 #include <string>
+#include <type_traits>
 #include <utility>
 #include <variant>
 
@@ -21,10 +22,23 @@ Result<T> result_from(ClientReply reply) {
   return corruption("the node's reply does not match the type of the request");
 }
 
+// A release without hot keys takes the request for one about its hints.
+inline Result<HotKeyReport> hot_keys_from(ClientReply reply) {
+  if (std::holds_alternative<std::vector<HintInfo>>(reply.body))
+    return unavailable("it runs an older release, which does not count hot keys");
+  return result_from<HotKeyReport>(std::move(reply));
+}
+
 // Adds the reply of `member` to the answers, or its error to the reasons of those that gave none.
 template <class Report>
 void add_reply(const std::string& member, ClientReply reply, Asked<Report>& asked) {
-  Result<Report> report = result_from<Report>(std::move(reply));
+  Result<Report> report = [&reply] {
+    if constexpr (std::is_same_v<Report, HotKeyReport>) {
+      return hot_keys_from(std::move(reply));
+    } else {
+      return result_from<Report>(std::move(reply));
+    }
+  }();
   if (report.ok()) {
     asked.answers.push_back({member, *std::move(report)});
   } else {

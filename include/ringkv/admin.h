@@ -247,6 +247,24 @@ struct PartitionSize {
   uint64_t bytes = 0;
 };
 
+struct HotKey {
+  std::string key;  // at most its first 1,024 bytes
+  std::string bucket;
+  bool truncated = false;
+  uint64_t token = 0;
+  uint64_t gets = 0;
+  uint64_t writes = 0;
+  std::vector<std::string> owners = {};
+};
+
+// The keys that clients have asked one node for most often (docs/hot-keys.md).
+struct HotKeyReport {
+  double seconds = 0;     // It covers the last 10 to 20 seconds.
+  uint64_t requests = 0;  // for any key, in that time
+  std::vector<HotKey> keys = {};
+  std::vector<std::string> members = {};  // of the cluster, so that the others can be asked too
+};
+
 // Figures by name. Latencies are in microseconds.
 using Statistics = std::map<std::string, double>;
 
@@ -291,6 +309,8 @@ class Admin {
   Result<std::vector<HintInfo>> hints(std::string_view node = "");
   Result<std::vector<LagInfo>> lag(std::string_view node = "");
   Result<TransferReport> transfers(std::string_view node = "");
+  // Lists only keys that the caller may read, and with `bucket` only the keys of that bucket.
+  Result<HotKeyReport> hot_keys(std::string_view node = "", std::string_view bucket = "");
   // How fast each member takes copies in, for all members that the one asked can reach, within seconds; those
   // that are away hear of it when they are back. Bytes a second; 0: as the requests of clients bear. Holds
   // until it is set again, or until no member is left that has been up since.
@@ -334,6 +354,8 @@ class Admin {
   // faults enabled, else FORBIDDEN. Traffic is dropped or delayed both ways by the node asked.
   Status drop_traffic(std::string_view peer);
   Status delay_traffic(std::string_view peer, std::chrono::milliseconds delay);
+  // Drops only the messages that the node asked sends to the member.
+  Status drop_outgoing_traffic(std::string_view peer);
   Status heal_traffic();
   // The clock of a member goes wrong by so much; zero: right again.
   Status skew_clock(std::string_view node, std::chrono::milliseconds offset);

@@ -62,6 +62,9 @@ struct ClientOptions {
   // The data directory of a node that runs on this machine. The client talks only to that node, and proves
   // the node's own key, which makes it an administrator. `nodes` is ignored.
   std::string data_directory = {};
+
+  // The gets of a hot key go to its less loaded owners (docs/hot-keys.md). False: always to its first owner.
+  bool spread_gets = true;
 };
 
 class Client : public Store {

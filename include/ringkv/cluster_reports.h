@@ -81,6 +81,21 @@ struct ScrubOfAll {
 };
 ScrubOfAll together(const Asked<ScrubReport>& asked);
 
+struct HotKeysOfAll {
+  struct Entry {
+    HotKey key;
+    double share = 0;    // of all requests, 0 to 1
+    std::string remedy;  // "none", "cache" or "split"
+    std::string advice;  // the remedy in a sentence
+  };
+
+  double seconds = 0;
+  uint64_t requests = 0;
+  std::vector<Entry> keys;  // at most 20, each with at least 0.5 % of the requests, the hottest first
+  std::vector<std::string> unknown;
+};
+HotKeysOfAll together(const Asked<HotKeyReport>& asked);
+
 // "n3: timed out after 5 s"; the name once, where the reason begins with it.
 std::string reason_of(const Unanswered& unanswered);
 

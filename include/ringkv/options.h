@@ -142,6 +142,11 @@ struct Options {
   std::string resp_address = {};
   // Allows RENAME, and MULTI over several keys. They are carried out key by key, and are not atomic.
   bool resp_cross_key = false;
+
+  // ---- Remedies for hot keys (docs/hot-keys.md). Turn them off only to measure what they bring.
+
+  bool coalesce_gets = true;  // Concurrent gets of a hot key share one quorum read.
+  bool spread_gets = true;    // The gets of a hot key ask its less loaded owners.
 };
 
 }  // namespace ringkv

@@ -43,6 +43,8 @@ class Life final : public DataPlane {
     TokenFunction token = &token_of;
     CoordinatorBounds bounds = {};
     LocalReader* local_reader = nullptr;  // If there is one, it outlives the life.
+    bool coalesce_gets = true;
+    bool spread_gets = true;
   };
   // What a life tells its node.
   struct Callbacks {

@@ -23,6 +23,15 @@ std::string created_join_token_id(const ClientReply& reply) {
   return report == nullptr || report->join_tokens.empty() ? "" : hex(report->join_tokens.front().id);
 }
 
+void narrow_to_readable_buckets(const Principal& principal, ClientHotKeys& hot) {
+  // No bucket can have this name, so only a role for all buckets matches it.
+  if (!hot.all_buckets || principal.has(Role::kRead, "*")) return;
+  hot.all_buckets = false;
+  for (const Grant& grant : principal.grants) {
+    if (grant.bucket && principal.has(Role::kRead, *grant.bucket)) hot.buckets.push_back(*grant.bucket);
+  }
+}
+
 }  // namespace
 
 bool asks_for(const ClientRequest& request, SecurityAction action) {
@@ -47,6 +56,8 @@ Status AccessControl::admit(const Caller& caller, ClientRequest& request) {
   }
   if (auto* put = std::get_if<ClientPut>(&request.body))
     put->token = planted(Plant::kShareOperationIds) ? 0 : caller.principal.token;
+  if (auto* hot = std::get_if<ClientHotKeys>(&request.body))
+    narrow_to_readable_buckets(caller.principal, *hot);
   if (caller.anonymous) open_use_.count(caller.encrypted, is_about_keys(traits_of(request)), clock_.now());
   return {};
 }

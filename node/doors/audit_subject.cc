@@ -66,7 +66,7 @@ AuditSubject subject_for(const ClientStatistics& stats) {
 }
 
 AuditSubject subject_for(const ClientFault& fault) {
-  constexpr std::array kKinds = {"drop", "delay", "heal", "clock", "disk-full", "disk-free"};
+  constexpr std::array kKinds = {"drop", "delay", "heal", "clock", "disk-full", "disk-free", "drop-outgoing"};
   AuditSubject subject{.target = fault.peer, .detail = kKinds.at(static_cast<size_t>(fault.kind))};
   if (fault.delay_ms != 0) add_audit_item(cat("delay_ms ", fault.delay_ms), subject.detail);
   if (fault.offset_ms != 0) add_audit_item(cat("offset_ms ", fault.offset_ms), subject.detail);

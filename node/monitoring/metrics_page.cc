@@ -35,6 +35,7 @@ std::vector<RenamedFamily> renamed_families() {
   return {
       {"read_repairs_total", "Copies that gets sent to owners that were behind.", {{"get.read_repairs"}}},
       {"hedged_gets_total", "Gets that asked another owner because one was slow.", {{"get.hedged"}}},
+      {"coalesced_gets_total", "Gets that shared the quorum read of another.", {{"get.coalesced"}}},
       {"unconfirmed_gets_total",
        "Gets answered although too few owners hold the value.",
        {{"get.unconfirmed"}}},

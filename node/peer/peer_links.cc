@@ -103,7 +103,7 @@ bool PeerLinks::owns(ConnectionId connection) const {
 void PeerLinks::send(NodeId to, const PeerMessage& message, uint64_t lineage, uint64_t epoch) {
   const LinkName name{to, channel_of(message)};
   PeerLink* link = find(name);
-  if (link == nullptr || link->is_failing() || faults_.drops(to)) {
+  if (link == nullptr || link->is_failing() || faults_.drops_messages_to(to)) {
     ++statistics_.dropped_messages;
     return;
   }

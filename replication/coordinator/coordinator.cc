@@ -53,6 +53,7 @@ void Coordinator::on(const Arrival& arrival, ClientPut put, MessageOutbox& outbo
   if (!bucket.ok())
     return environment_.answer(arrival.requester, refusal(unchecked(arrival, put, bucket.status())), outbox);
   Place place = environment_.view.place((*bucket)->stored_name(), put.key);
+  if (!arrival.requester.forwarded_by) hot_keys_.count({put.bucket, put.key, true}, place, arrival.wall_now);
   // First of all: a retry must not be refused as if nothing had been written.
   if (answered_as_retry(arrival, put, **bucket, place, outbox)) return;
   route(arrival, std::move(put), **bucket, std::move(place), outbox);
@@ -265,16 +266,19 @@ void Coordinator::on(const Arrival& arrival, const ClientGet& get, MessageOutbox
   const Result<const BucketDescription*> bucket =
       check_target(environment_.view.ring().description(), get.bucket, get.key);
   if (!bucket.ok()) return environment_.answer(arrival.requester, refusal(bucket.status()), outbox);
+  Place place = environment_.view.place((*bucket)->stored_name(), get.key);
+  const bool is_hot = hot_keys_.count({get.bucket, get.key}, place, arrival.wall_now);
   start_get(arrival,
             {.purpose = get.joined   ? GetPurpose::kJoined
                         : get.values ? GetPurpose::kGet
                                      : GetPurpose::kExists,
              .bucket = (*bucket)->stored_name(),
              .key = get.key,
-             .place = environment_.view.place((*bucket)->stored_name(), get.key),
+             .place = std::move(place),
              .conflict = conflict_of(**bucket),
              .r = get.r,
-             .deadline = arrival.deadline},
+             .deadline = arrival.deadline,
+             .is_hot = is_hot},
             outbox);
 }
 
@@ -317,6 +321,8 @@ void Coordinator::start_get(const Arrival& arrival, GetRequest::Question&& quest
   if (Status status = check_room(load(arrival), question.key.size()); !status.ok()) {
     return environment_.answer(arrival.requester, get_failure(question, std::move(status)), outbox);
   }
+  if (question.is_hot && environment_.settings.coalesce_gets)
+    return shared_gets_.start(arrival.requester, std::move(question), moment_of(arrival), outbox);
   gets_.start(arrival.requester, std::move(question), moment_of(arrival), outbox);
 }
 
@@ -362,11 +368,13 @@ void Coordinator::on(const StampPutAck& ack, Time now, MessageOutbox& outbox) { 
 void Coordinator::on(const ReplicaPutAck& ack, Time now, WallMicros wall_now, MessageOutbox& outbox) {
   if (ack.status.code() == StatusCode::kStaleEpoch) environment_.statistics.count_stale_epoch();
   if (!puts_.on(ack, now, outbox)) gets_.on(ack, {now, wall_now}, outbox);
+  shared_gets_.advance({now, wall_now}, outbox);
 }
 
 void Coordinator::on(ReplicaGetReply reply, Time now, WallMicros wall_now, MessageOutbox& outbox) {
   if (reply.status.code() == StatusCode::kStaleEpoch) environment_.statistics.count_stale_epoch();
   if (!puts_.on(reply, now, outbox)) gets_.on(std::move(reply), {now, wall_now}, outbox);
+  shared_gets_.advance({now, wall_now}, outbox);
 }
 
 void Coordinator::on(ReplicaScanReply reply, Time now, WallMicros wall_now, MessageOutbox& outbox) {
@@ -379,6 +387,7 @@ void Coordinator::set_ring(const Ring& ring, Time now, WallMicros wall_now, Mess
   environment_.operations.forget_who_acknowledged();
   puts_.on_ring(now, outbox);
   gets_.on_ring({now, wall_now}, outbox);
+  shared_gets_.advance({now, wall_now}, outbox);
   scans_.on_ring({now, wall_now}, outbox);
   for (Forwards::Returned& returned : forwards_.on_ring(outbox)) {
     take_back(returned, {now, wall_now}, outbox);
@@ -389,6 +398,7 @@ void Coordinator::set_view(ClusterView view, Time now, WallMicros wall_now, Mess
   environment_.view.set_view(std::move(view));
   puts_.on_view(now, outbox);
   gets_.on_view({now, wall_now}, outbox);
+  shared_gets_.advance({now, wall_now}, outbox);
   scans_.on_view({now, wall_now}, outbox);
   forwards_.on_view(outbox);
 }
@@ -403,6 +413,7 @@ void Coordinator::on_link_restored(NodeId node, MessageOutbox& outbox) {
 void Coordinator::tick(Time now, WallMicros wall_now, MessageOutbox& outbox) {
   RequestNumbers& numbers = environment_.numbers;
   for (const RequestNumber request : numbers.take_due(now)) wake(request, {now, wall_now}, outbox);
+  shared_gets_.tick({now, wall_now}, outbox);
   if (numbers.alarms() > 4 * (under_way() + puts_.lingering()) + 16'384) {
     numbers.forget_alarms_unless([this](RequestNumber request) {
       return puts_.contains(request) || gets_.contains(request) || scans_.contains(request) ||
@@ -422,6 +433,7 @@ void Coordinator::wake(RequestNumber request, Moment moment, MessageOutbox& outb
 void Coordinator::fail_all(const Status& why, Time now, MessageOutbox& outbox) {
   puts_.fail_all(why, now, outbox);
   gets_.fail_all(why, outbox);
+  shared_gets_.fail_all(why, outbox);
   scans_.fail_all(why, outbox);
   forwards_.fail_all(why, outbox);
 }

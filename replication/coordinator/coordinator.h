@@ -16,9 +16,11 @@
 #include "replication/coordinator/admission.h"
 #include "replication/coordinator/forwards.h"
 #include "replication/coordinator/gets.h"
+#include "replication/coordinator/hot_keys.h"
 #include "replication/coordinator/puts.h"
 #include "replication/coordinator/request_environment.h"
 #include "replication/coordinator/scans.h"
+#include "replication/coordinator/shared_gets.h"
 
 namespace ringkv {
 
@@ -30,7 +32,9 @@ class Coordinator {
   // The ring is borrowed and must outlive its use: until the next set_ring.
   Coordinator(const Settings& settings, const Ring& ring)
       : environment_(settings, ring),
-        gets_(environment_, std::bind_front(&Puts::on_read, &puts_)),
+        gets_(environment_, std::bind_front(&Puts::on_read, &puts_),
+              std::bind_front(&SharedGets::on_read, &shared_gets_)),
+        shared_gets_(environment_, gets_),
         puts_(environment_, gets_),
         scans_(environment_),
         forwards_(environment_) {}
@@ -85,7 +89,10 @@ class Coordinator {
 
   RequestStatistics& statistics() { return environment_.statistics; }
   const RequestStatistics& statistics() const { return environment_.statistics; }
-  size_t under_way() const { return puts_.size() + gets_.size() + scans_.size() + forwards_.size(); }
+  const HotKeys& hot_keys() const { return hot_keys_; }
+  size_t under_way() const {
+    return puts_.size() + gets_.size() + shared_gets_.size() + scans_.size() + forwards_.size();
+  }
 
  private:
   Load load(const Arrival& arrival) const;
@@ -109,7 +116,9 @@ class Coordinator {
 
   RequestEnvironment environment_;
   std::string puts_refused_;
+  HotKeys hot_keys_;
   Gets gets_;
+  SharedGets shared_gets_;
   Puts puts_;
   Scans scans_;
   Forwards forwards_;

@@ -52,6 +52,8 @@ class GetRequest {
     uint64_t api_token = 0;    // the operation's
     std::string outcome = {};  // of that operation, if it is an update
     RequestNumber update = 0;  // kBeforeUpdate: the update that waits for this read
+    bool is_hot = false;
+    uint64_t shared_read = 0;  // its number in SharedGets, if several gets may wait for it
   };
   // What the question comes to by one ring.
   struct Plan {

@@ -12,10 +12,6 @@ namespace {
 
 constexpr size_t kOthersExplained = 64;  // asked for hints
 
-RequestKind kind_of(GetPurpose purpose) {
-  return purpose == GetPurpose::kExists ? RequestKind::kExists : RequestKind::kGet;
-}
-
 }  // namespace
 
 // The own copy first: it costs no message.
@@ -47,11 +43,26 @@ Result<GetRequest::Plan> Gets::plan(const GetRequest::Question& question, Time n
     plan.read_quorum = std::max(plan.read_quorum, majority_of(owners));
     plan.holders = std::max(plan.holders, write_quorum.ok() ? *write_quorum : owners);
   }
+  if (question.is_hot && environment_.settings.spread_gets) put_loaded_last(plan.owners, now);
   plan_other_list(question, *bucket, plan);
   put_stalled_last(plan.owners, now);
   const auto self = std::find(plan.owners.begin(), plan.owners.end(), view.self());
   if (self != plan.owners.end()) std::rotate(plan.owners.begin(), self, self + 1);
   return plan;
+}
+
+// This node's own copy is always read, so it counts for neither the average nor the bound.
+void Gets::put_loaded_last(std::vector<NodeId>& owners, Time now) const {
+  const NodeId self = environment_.settings.self;
+  const auto load_of = [&](NodeId owner) {
+    const auto pace = paces_.find(owner);
+    return pace == paces_.end() ? 0 : pace->second.load.at(now);
+  };
+  uint64_t load_of_all = 0;
+  for (const NodeId owner : owners) load_of_all += load_of(owner);
+  const auto others = owners.size() - static_cast<size_t>(std::count(owners.begin(), owners.end(), self));
+  const uint64_t bound = load_bound(load_of_all, others);
+  std::stable_partition(owners.begin(), owners.end(), [&](NodeId owner) { return load_of(owner) < bound; });
 }
 
 void Gets::put_stalled_last(std::vector<NodeId>& owners, Time now) const {
@@ -90,6 +101,8 @@ void Gets::start(const Requester& requester, GetRequest::Question&& question, Mo
   Result<GetRequest::Plan> plan = this->plan(question, moment.now);
   if (!plan.ok() && question.update != 0)
     return on_read_(question.update, plan.status(), false, moment.now, outbox);
+  if (!plan.ok() && question.shared_read != 0)
+    return on_shared_read_(question.shared_read, get_failure(question, plan.status()));
   if (!plan.ok()) return environment_.answer(requester, get_failure(question, plan.status()), outbox);
   const RequestNumber request = environment_.numbers.next();
   hedges_.on_get();
@@ -121,7 +134,11 @@ void Gets::advance(RequestNumber request, Moment moment, MessageOutbox& outbox) 
   GetRequest& get = gets_.at(request);
   if (!get.resolved()) {
     for (const GetRequest::Ask& next : get.next_asks(view, moment.now)) {
-      if (next.node != view.self()) pace_of(next.node).stalls.on_asked(moment.now);
+      if (next.node != view.self()) {
+        Pace& pace = pace_of(next.node);
+        pace.stalls.on_asked(moment.now);
+        pace.load.add(moment.now);
+      }
       ask(get, request, next, outbox);
     }
     const GetRequest::Progress progress = get.progress(view, moment.now);
@@ -214,8 +231,12 @@ void Gets::finish(RequestNumber request, ClientReply&& reply, Time now, MessageO
     gets_.erase(at);
     return on_read_(update, std::move(reply.status), false, now, outbox);
   }
-  environment_.statistics.count(kind_of(get.question().purpose), reply.status, now - get.started());
-  environment_.answer(get.requester(), std::move(reply), outbox);
+  if (get.question().shared_read != 0) {
+    on_shared_read_(get.question().shared_read, std::move(reply));
+  } else {
+    environment_.statistics.count(request_kind_of(get.question().purpose), reply.status, now - get.started());
+    environment_.answer(get.requester(), std::move(reply), outbox);
+  }
   environment_.held_bytes -= get.held_bytes();
   if (get.resolved()) stragglers_.add(request, get);
   gets_.erase(at);
@@ -296,8 +317,8 @@ void Gets::on_link_restored(NodeId node, MessageOutbox& outbox) {
 void Gets::fail_all(const Status& why, MessageOutbox& outbox) {
   for (const RequestNumber request : sorted_numbers(gets_)) {
     const GetRequest& get = gets_.at(request);
-    // An update has failed by itself.
-    if (get.question().update == 0)
+    // Updates and the waiters of shared reads are failed by those who hold them.
+    if (get.question().update == 0 && get.question().shared_read == 0)
       environment_.answer(get.requester(), get_failure(get.question(), unavailable(why.message())), outbox);
     environment_.held_bytes -= get.held_bytes();
   }

@@ -11,6 +11,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/bounded_loads.h"
 #include "base/latency_estimate.h"
 #include "base/stall_watch.h"
 #include "replication/coordinator/get_request.h"
@@ -20,6 +21,10 @@
 #include "replication/coordinator/stragglers.h"
 
 namespace ringkv {
+
+constexpr RequestKind request_kind_of(GetPurpose purpose) {
+  return purpose == GetPurpose::kExists ? RequestKind::kExists : RequestKind::kGet;
+}
 
 class Gets {
  public:
@@ -32,8 +37,11 @@ class Gets {
   using OnRead = std::function<void(RequestNumber update, Result<Record> read, bool confirmed, Time now,
                                     MessageOutbox&)>;
 
-  Gets(RequestEnvironment& environment, OnRead on_read)
-      : environment_(environment), on_read_(std::move(on_read)) {}
+  // Gets the answer of a shared read. It must not call back.
+  using OnSharedRead = std::function<void(uint64_t read, ClientReply&& reply)>;
+
+  Gets(RequestEnvironment& environment, OnRead on_read, OnSharedRead on_shared_read)
+      : environment_(environment), on_read_(std::move(on_read)), on_shared_read_(std::move(on_shared_read)) {}
 
   // The question was checked, and there is room for it.
   void start(const Requester& requester, GetRequest::Question&& question, Moment moment,
@@ -59,9 +67,11 @@ class Gets {
 
     std::optional<LatencyEstimate> answers;
     StallWatch stalls;
+    RecentLoad load;
   };
 
   Result<GetRequest::Plan> plan(const GetRequest::Question& question, Time now) const;
+  void put_loaded_last(std::vector<NodeId>& owners, Time now) const;
   void put_stalled_last(std::vector<NodeId>& owners, Time now) const;
   void plan_other_list(const GetRequest::Question& question, const BucketDescription& bucket,
                        GetRequest::Plan& plan) const;
@@ -80,6 +90,7 @@ class Gets {
 
   RequestEnvironment& environment_;
   const OnRead on_read_;
+  const OnSharedRead on_shared_read_;
   std::unordered_map<RequestNumber, GetRequest> gets_;
   Stragglers stragglers_;
   RepairWatch repairs_{environment_.statistics};

@@ -32,6 +32,8 @@ struct CoordinatorSettings {
   Duration hint_delay = std::chrono::milliseconds(200);
   bool hints = true;  // false: none are kept, and only owners acknowledge puts
   TokenFunction token = &token_of;
+  bool coalesce_gets = true;  // of hot keys
+  bool spread_gets = true;
 };
 
 struct RequestEnvironment {

@@ -31,9 +31,10 @@ TEST(RequestKinds, EachHasANameOfItsOwnAndAnAdministratorMayAskForAll) {
 
 TEST(RequestKinds, EachOtherRoleMayAskForItsKindsAlone) {
   EXPECT_EQ(permitted_for(Role::kNone), Names{"routing"});
-  EXPECT_EQ(permitted_for(Role::kRead), (Names{"routing", "get", "scan", "local-get", "explain", "survey"}));
-  EXPECT_EQ(permitted_for(Role::kWrite),
-            (Names{"routing", "get", "scan", "local-get", "explain", "survey", "put", "update", "import"}));
+  EXPECT_EQ(permitted_for(Role::kRead),
+            (Names{"routing", "get", "scan", "local-get", "explain", "hot", "survey"}));
+  EXPECT_EQ(permitted_for(Role::kWrite), (Names{"routing", "get", "scan", "local-get", "explain", "hot",
+                                                "survey", "put", "update", "import"}));
   Names monitor = permitted_for(Role::kMonitor);
   monitor.erase("stats");  // depends on its flag; see below
   EXPECT_EQ(monitor, (Names{"routing", "hints", "lag", "transfers", "status", "ring", "partition-sizes",

@@ -20,6 +20,16 @@ TEST_F(ClientRingTranscript, PutsAndGetsGoToTheFirstOwnerOfTheirKeyUnderTheEpoch
   }
 }
 
+TEST_F(ClientRingTranscript, GetsOfAHotKeyGoToItsNextOwnerOnceTheFirstIsAboveTheBound) {
+  know_all();
+  const std::string key = key_of(2);
+  for (int i = 0; i < 64; ++i) submit_get(key);
+  EXPECT_EQ(sent_to(2).size(), 64U) << "a light load stays with the first owner";
+  for (int i = 0; i < 936; ++i) submit_get(key);
+  EXPECT_EQ(64 + sent_to(2).size(), 550U);
+  EXPECT_EQ(sent_to(3).size(), 450U);
+}
+
 TEST_F(ClientRingTranscript, EverythingElseGoesToTheGivenNode) {
   know_all();
   submit(ClientStatus{});

@@ -304,9 +304,9 @@ def load(node, pairs):
     assert answer.returncode == DONE, answer.stderr
 
 
-def dump(node):
+def dump(node, *flags):
     """key -> the set of its values."""
-    answer = node.kvctl("dump", "--timeout", "60s", timeout=600)
+    answer = node.kvctl("dump", *flags, "--timeout", "60s", timeout=600)
     assert answer.returncode == DONE, answer.stderr
     kept = {}
     for line in map(json.loads, answer.stdout.splitlines()):

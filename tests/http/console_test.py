@@ -277,7 +277,17 @@ class OneNode(unittest.TestCase):
         self.assertEqual(member_names(), ["n1", "n2", "n3"])
         self.assertEqual([text for text in browser.texts("p") if "did not send" in text],
                          [f"The node did not send {what}."
-                          for what in ("the ring", "its history", "the lag", "the hints", "the transfers")])
+                          for what in ("the ring", "its history", "the lag", "the hints", "the transfers",
+                                       "the hot keys")])
+
+    def test_hot_keys_are_shown_as_text_with_their_remedy(self):
+        documents = healthy_cluster(3, 8)
+        documents["hot"]["keys"] = [{"key_b64": "PGI+/w==", "bucket": "", "share": 0.95, "gets": 19, "writes": 0,
+                                     "owners": ["n2", "n3"], "remedy": "cache", "advice": "Cache it."}]
+        self.show(documents)
+        self.assertEqual([text.lower() for text in browser.texts("#hot td")],
+                         ["<b>\\xff", "(default)", "n2, n3", "cache", "95.0%", "19", "0"])
+        self.assertIn("cache: Cache it.", browser.texts("#hot p"))
 
     def test_the_headline_claims_agreement_only_when_it_is_known(self):
         cases = [

@@ -256,6 +256,7 @@ TEST(Racks, NoListIsWrong) {
 TEST(Experiments, KnobsChangeEveryOne) {
   const Settings knobs{.nodes = 5, .virtual_nodes = 7, .keys = 500, .hash = hash_named("murmur3_128")};
   for (const Experiment& experiment : experiments()) {
+    if (experiment.starts_nodes) continue;  // tests/cluster/hot_keys_test.py runs it.
     SCOPED_TRACE(experiment.name);
     std::ostringstream standard_error;
     Progress progress(standard_error);

@@ -9,6 +9,8 @@
 #include "ringkv/admin.h"
 #include "ringkv/cluster_reports.h"
 #include "tools/kvctl/member_progress.h"
+#include "tools/kvctl/session.h"
+#include "tools/kvctl/standard_output.h"
 
 namespace ringkv::tools {
 
@@ -35,6 +37,19 @@ template <class Ask>
 auto ask_each(const std::vector<MemberInfo>& members, const Ask& ask) {
   MemberProgress nothing_shown;
   return ask_each(members, ask, nothing_shown);
+}
+
+// What couldn't be found out is said whatever else was; only when nobody has answered is that a failure.
+template <class Report>
+int finish(const Asked<Report>& asked, const std::string& document) {
+  if (asked.answers.empty() && !asked.unanswered.empty()) {
+    const Unanswered& first = asked.unanswered.front();
+    return fail(Status(first.why.code(), reason_of(first)));
+  }
+  write_out(document);
+  flush_out();
+  for (const Unanswered& one : asked.unanswered) complain(reason_of(one));
+  return kDone;
 }
 
 }  // namespace ringkv::tools

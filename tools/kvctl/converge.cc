@@ -12,19 +12,6 @@
 namespace ringkv::tools {
 namespace {
 
-// What couldn't be found out is said whatever else was; only when nobody has answered is that a failure.
-template <class Report>
-int finish(const Asked<Report>& asked, const std::string& document) {
-  if (asked.answers.empty() && !asked.unanswered.empty()) {
-    const Unanswered& first = asked.unanswered.front();
-    return fail(Status(first.why.code(), reason_of(first)));
-  }
-  write_out(document);
-  flush_out();
-  for (const Unanswered& one : asked.unanswered) complain(reason_of(one));
-  return kDone;
-}
-
 // "412 keys, 1.2 MiB fetched" since a member was first looked at.
 class Fetched {
  public:

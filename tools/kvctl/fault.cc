@@ -77,9 +77,21 @@ int ask_both(Session& session, const Pair& pair, const Question& question) {
   return kDone;
 }
 
+int ask_one(Session& session, const std::string& name, const std::function<Status(Admin&)>& question) {
+  const Result<ClusterStatus> status = session.admin().status();
+  if (!status.ok()) return fail(status.status());
+  const Result<MemberInfo> member = member_by_name(*status, name);
+  if (!member.ok()) return fail(member.status());
+  const Status told = MemberAsker(session).ask(*member, question);
+  return told.ok() ? kDone : fail(told);
+}
+
 }  // namespace
 
 int run(Session& session, const DropTrafficVerb& verb) {
+  if (verb.one_way)
+    return ask_one(session, verb.one,
+                   [&verb](Admin& admin) { return admin.drop_outgoing_traffic(verb.other); });
   return ask_both(session, {verb.one, verb.other},
                   [](Admin& admin, const std::string& peer) { return admin.drop_traffic(peer); });
 }
@@ -96,13 +108,7 @@ int run(Session& session, const SkewClockVerb& verb) {
 }
 
 int run(Session& session, const DiskFullVerb& verb) {
-  const Result<ClusterStatus> status = session.admin().status();
-  if (!status.ok()) return fail(status.status());
-  const Result<MemberInfo> member = member_by_name(*status, verb.node);
-  if (!member.ok()) return fail(member.status());
-  const Status told = MemberAsker(session).ask(
-      *member, [&verb](Admin& admin) { return admin.simulate_full_disk(verb.full); });
-  return told.ok() ? kDone : fail(told);
+  return ask_one(session, verb.node, [&verb](Admin& admin) { return admin.simulate_full_disk(verb.full); });
 }
 
 // A member that is down has no faults left: they end with its process.

@@ -187,6 +187,8 @@ struct WaitVerb {
 };
 
 // Of all members, one after the other; `timeout` is of each, for work that takes as long as it takes.
+struct HotVerb {};
+
 struct HintsVerb {};
 
 struct LagVerb {};
@@ -233,6 +235,7 @@ struct CancelPlanVerb {};
 struct DropTrafficVerb {
   std::string one;
   std::string other;
+  bool one_way = false;  // Only what `one` sends is dropped.
 };
 
 struct DelayTrafficVerb {
@@ -303,7 +306,7 @@ using Verb =
                  ListTokensVerb, RevokeTokenVerb, WhoAmIVerb, CreateJoinTokenVerb, ListJoinTokensVerb,
                  RevokeJoinTokenVerb, TlsStatusVerb, TlsCaVerb, EnableTlsVerb, RequireTlsVerb, RotateCaVerb,
                  IncrementVerb, CreateBackupVerb, ListBackupsVerb, VerifyBackupVerb, PruneBackupsVerb,
-                 CompareBackupVerb, RestoreVerb>;
+                 CompareBackupVerb, RestoreVerb, HotVerb>;
 
 struct Invocation {
   Target target;

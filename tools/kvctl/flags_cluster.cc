@@ -76,6 +76,13 @@ void CommandLine::add_inspection() {
     if (!typed.empty()) stats_.node = typed[0];
     return stats_;
   });
+
+  stands_for(verb(app_, "hot",
+                  "List the keys that get the most requests\n"
+                  "It shows each key's share of the last 10 to 20 seconds, its owners and a remedy. It lists "
+                  "only keys that you may read, and with --bucket only those of that bucket.",
+                  "kvctl hot --json"),
+             HotVerb{});
 }
 
 void CommandLine::add_ring() {
@@ -184,12 +191,13 @@ void CommandLine::add_faults() {
   fault.require_subcommand(0, 1);
   const std::vector<Word> pair = {{"A", "A member's name"}, {"B", "Another member's name"}};
 
-  CLI::App& drop = verb(fault, "drop", "Drop all traffic between two members, in both directions",
-                        "kvctl fault drop n1 n2");
+  CLI::App& drop = verb(fault, "drop", "Drop all traffic between two members", "kvctl fault drop n1 n2");
   add_words(drop, pair);
-  when_given(drop, [this, &drop]() -> Verb {
+  const auto one_way = std::make_shared<bool>(false);
+  drop.add_flag("--one-way", *one_way, "Drop only the messages from A to B");
+  when_given(drop, [this, &drop, one_way]() -> Verb {
     const auto typed = words(drop);
-    return DropTrafficVerb{typed[0], typed[1]};
+    return DropTrafficVerb{typed[0], typed[1], *one_way};
   });
 
   CLI::App& delay = verb(fault, "delay", "Delay traffic between two members, in both directions",

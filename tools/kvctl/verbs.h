@@ -48,6 +48,9 @@ int run(Session& session, const HealthVerb& verb);
 int run(Session& session, const RingVerb& verb);
 int run(Session& session, const StatsVerb& verb);
 
+// hot.cc
+int run(Session& session, const HotVerb& verb);
+
 // bucket.cc
 int run(Session& session, const CreateBucketVerb& verb);
 int run(Session& session, const ChangeBucketVerb& verb);

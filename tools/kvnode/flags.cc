@@ -42,7 +42,7 @@ std::vector<HelpGroup> setting_groups() {
           {"Background work",
            {"--anti-entropy-interval", "--scrub-interval", "--drop-grace", "--auto-remove-after"}},
           {"Logging, supervision and testing",
-           {"--log", "--log-file", "--corruption-exit-code", "--enable-faults"}}};
+           {"--log", "--log-file", "--corruption-exit-code", "--enable-faults", "--hot-keys"}}};
 }
 
 // The end of --help-all.

@@ -41,6 +41,26 @@ Setting durability_setting() {
                  size_t at) { settings.options.durability = static_cast<Durability>(at); }});
 }
 
+// The two bits of a name's position are the two remedies.
+Setting hot_keys_setting() {
+  return choice_setting(
+      {.name = "hot-keys",
+       .help = "Remedies for the gets of hot keys (default: both)\n"
+               "coalesce lets concurrent gets of a key share one quorum read. spread asks the key's less "
+               "loaded owners. Turn them off only to measure what they bring.",
+       .names = {"off", "coalesce", "spread", "both"},
+       .get =
+           [](const Settings& settings) {
+             return size_t{(settings.options.coalesce_gets ? 1U : 0U) |
+                           (settings.options.spread_gets ? 2U : 0U)};
+           },
+       .set =
+           [](Settings& settings, size_t at) {
+             settings.options.coalesce_gets = (at & 1U) != 0;
+             settings.options.spread_gets = (at & 2U) != 0;
+           }});
+}
+
 Setting log_setting() {
   return choice_setting(
       {.name = "log",
@@ -308,6 +328,7 @@ const std::vector<Setting>& all_settings() {
                      "Also write reads and writes of keys to the audit log\n"
                      "The log then has the keys. It never has values.",
                      [](Settings& settings) -> bool& { return settings.options.audit_data; }),
+      hot_keys_setting(),
       corruption_exit_code_setting(),
       log_setting(),
       path_setting({"log-file", "FILE",

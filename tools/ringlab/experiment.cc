@@ -25,6 +25,8 @@ const std::vector<Experiment>& experiments() {
        "ringlab bounded --nodes 20", &run_bounded},
       {"racks", "Whether every list of replicas is on as many racks as it can be", "ringlab racks --nodes 7",
        &run_racks},
+      {"hotkey", "A real local cluster with one hot key, before and after each remedy",
+       "ringlab hotkey --seconds 3", &run_hotkey, true},
   };
   return all;
 }

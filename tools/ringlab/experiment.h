@@ -20,6 +20,7 @@ struct Settings {
   std::optional<uint32_t> virtual_nodes;
   std::optional<uint64_t> keys;
   std::optional<Hash> hash;
+  std::optional<double> seconds = {};  // of each measurement of real nodes
 
   Hash hash_or(std::string_view published) const { return hash ? *hash : hash_named(published); }
 };
@@ -40,6 +41,8 @@ struct Experiment {
   std::string summary;
   std::string example;
   std::function<Report(const Settings&, Progress&)> run;
+  // It measures real nodes, whose hash and partitions are fixed. It throws std::runtime_error if they fail.
+  bool starts_nodes = false;
 };
 
 const std::vector<Experiment>& experiments();
@@ -50,6 +53,7 @@ Report run_spread(const Settings& settings, Progress& progress);
 Report run_compare(const Settings& settings, Progress& progress);
 Report run_lookup(const Settings& settings, Progress& progress);
 Report run_bounded(const Settings& settings, Progress& progress);
+Report run_hotkey(const Settings& settings, Progress& progress);
 Report run_racks(const Settings& settings, Progress& progress);
 
 }  // namespace ringkv::ringlab

@@ -1,5 +1,7 @@
 #include "tools/ringlab/flags.h"
 
+#include <cmath>
+
 #include "tools/common/command_line.h"
 
 namespace ringkv::ringlab {
@@ -8,17 +10,12 @@ namespace {
 constexpr uint32_t kNodesMost = 1000;
 constexpr uint32_t kVirtualNodesMost = 10'000;
 constexpr uint64_t kKeysMost = 10'000'000;
+constexpr uint32_t kRealNodesMost = 32;
 
-void add_knobs(CLI::App& app, Command& command) {
-  app.add_option("--nodes", command.settings.nodes, "Nodes (default: as published)")
-      ->check(CLI::Range(2U, kNodesMost))
-      ->type_name("N");
+void add_placement_knobs(CLI::App& app, Command& command) {
   app.add_option("--vnodes", command.settings.virtual_nodes, "Virtual nodes of a node of weight 1")
       ->check(CLI::Range(1U, kVirtualNodesMost))
       ->type_name("V");
-  app.add_option("--keys", command.settings.keys, "Keys that are placed")
-      ->check(CLI::Range(uint64_t{1}, kKeysMost))
-      ->type_name("K");
   std::string names;
   for (const Hash& hash : hashes()) names += (names.empty() ? "" : "|") + hash.name;
   app.add_option_function<std::string>(
@@ -32,6 +29,26 @@ void add_knobs(CLI::App& app, Command& command) {
          },
          "Hash of keys and points")
       ->type_name(names);
+}
+
+void add_knobs(CLI::App& app, const Experiment& experiment, Command& command) {
+  app.add_option("--nodes", command.settings.nodes, "Nodes (default: as published)")
+      ->check(CLI::Range(2U, experiment.starts_nodes ? kRealNodesMost : kNodesMost))
+      ->type_name("N");
+  app.add_option("--keys", command.settings.keys, "Keys that are placed")
+      ->check(CLI::Range(uint64_t{1}, kKeysMost))
+      ->type_name("K");
+  if (experiment.starts_nodes) {
+    const auto take = [&command](double seconds) {
+      if (std::isnan(seconds) || seconds < 0.1 || seconds > 600)
+        throw CLI::ValidationError("--seconds", "it must be 0.1 to 600");
+      command.settings.seconds = seconds;
+    };
+    app.add_option_function<double>("--seconds", take, "Length of each measurement, 0.1 to 600 (default: 12)")
+        ->type_name("S");
+  } else {
+    add_placement_knobs(app, command);
+  }
   app.add_flag("--json", command.json, "Print the figures as JSON");
   app.add_option("--plot", command.plot, "Draw the figures too")->type_name("FILE.svg");
 }
@@ -45,7 +62,7 @@ std::variant<Command, int> parse_flags(int argc, const char* const* argv) {
   for (const Experiment& experiment : experiments()) {
     CLI::App* verb = app.add_subcommand(experiment.name, experiment.summary);
     tools::describe(*verb, experiment.example);
-    add_knobs(*verb, command);
+    add_knobs(*verb, experiment, command);
     verb->callback([&command, &experiment] { command.experiment = &experiment; });
   }
   if (const auto exit_code = tools::parse(app, argc, argv)) return *exit_code;

@@ -1,6 +1,7 @@
 // ringlab: measures ways of mapping keys to nodes.
 #include <fstream>
 #include <iostream>
+#include <stdexcept>
 
 #include "tools/ringlab/flags.h"
 #include "tools/ringlab/svg.h"
@@ -28,4 +29,11 @@ int run(int argc, char** argv) {
 }  // namespace
 }  // namespace ringkv::ringlab
 
-int main(int argc, char** argv) { return ringkv::ringlab::run(argc, argv); }
+int main(int argc, char** argv) {
+  try {
+    return ringkv::ringlab::run(argc, argv);
+  } catch (const std::runtime_error& error) {
+    std::cerr << "ringlab: " << error.what() << '\n';
+    return ringkv::ringlab::kFailed;
+  }
+}

@@ -102,6 +102,7 @@ constexpr NamedPlant kPlants[] = {
     {"import-without-read", Plant::kImportWithoutRead, "an import ignores what other owners hold", false},
     {"read-local-uncommitted", Plant::kReadLocalUncommitted,
      "a get on the caller's thread shows an uncommitted write", false},
+    {"join-running-read", Plant::kJoinRunningRead, "a get shares a read that began before it", false},
     {"update-without-read", Plant::kUpdateWithoutRead, "an update ignores what other owners hold", false},
     {"update-ignores-floor", Plant::kUpdateIgnoresFloor, "an update revives what was purged since its read",
      false},

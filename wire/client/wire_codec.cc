@@ -128,6 +128,17 @@ ClientSurvey body_from(const wire::AskSurvey& message, const std::string& node) 
   return {node, message.bucket(), message.all_buckets(), message.digests(), message.finished_backup_ms()};
 }
 
+void fill(const ClientHotKeys& hot, wire::ClientRequest& request) {
+  request.mutable_hints()->set_node(hot.node);
+  wire::AskHotKeys& message = *request.mutable_hot_keys();
+  message.set_all_buckets(hot.all_buckets);
+  for (const std::string& bucket : hot.buckets) message.add_buckets(bucket);
+}
+
+ClientHotKeys body_from(const wire::AskHotKeys& message, const std::string& node) {
+  return {node, message.all_buckets(), {message.buckets().begin(), message.buckets().end()}};
+}
+
 void fill(const ClientLocalGet& get, wire::ClientRequest& request) {
   wire::LocalGet& message = *request.mutable_local_get();
   message.set_node(get.node);
@@ -152,7 +163,7 @@ void fill(const ClientFault& fault, wire::ClientRequest& request) {
 }
 
 Result<ClientRequest::Body> body_from(const wire::Fault& message) {
-  if (message.kind() > static_cast<uint32_t>(ClientFault::Kind::kDiskFree))
+  if (message.kind() > static_cast<uint32_t>(ClientFault::Kind::kDropOutgoing))
     return invalid_argument(cat("a fault of unknown kind ", message.kind()));
   return ClientRequest::Body(ClientFault{static_cast<ClientFault::Kind>(message.kind()), message.peer(),
                                          message.delay_ms(), message.offset_ms()});
@@ -312,6 +323,7 @@ Result<ClientRequest::Body> body_from(const wire::ClientRequest& request, std::s
   if (request.has_routing()) return Body(ClientRouting{});
   if (request.has_fault()) return body_from(request.fault());
   if (request.has_survey()) return Body(body_from(request.survey(), request.hints().node()));
+  if (request.has_hot_keys()) return Body(body_from(request.hot_keys(), request.hints().node()));
   if (request.history()) return Body(ClientHistory{request.hints().node()});
   if (request.has_hints()) return Body(ClientHints{request.hints().node()});
   if (request.has_lag()) return Body(ClientLag{request.lag().node()});

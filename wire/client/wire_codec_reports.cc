@@ -83,6 +83,7 @@ void fill_report(const ClientReply::Body& report, wire::ClientReply& reply) {
   if (const auto* body = std::get_if<SecurityReport>(&report))
     return reply.set_security(encode_report(*body));
   if (const auto* body = std::get_if<Survey>(&report)) return reply.set_survey(encode_report(*body));
+  if (const auto* body = std::get_if<HotKeyReport>(&report)) return reply.set_hot_keys(encode_report(*body));
   CHECK(!"this kind of reply has no encoding");
 }
 
@@ -101,6 +102,7 @@ Result<ClientReply::Body> report_from(const wire::ClientReply& reply) {
   if (reply.has_plan()) return decode_report<PlanOutline>(reply.plan());
   if (reply.has_transfers()) return decode_report<TransferReport>(reply.transfers());
   if (reply.has_survey()) return decode_report<Survey>(reply.survey());
+  if (reply.has_hot_keys()) return decode_report<HotKeyReport>(reply.hot_keys());
   if (reply.has_force()) return decode_report<ForceReport>(reply.force());
   if (reply.has_security()) return decode_report<SecurityReport>(reply.security());
   return ClientReply::Body(std::monostate());

@@ -56,6 +56,24 @@ void handle_local(const HttpCallPtr& call) {
   show_key_report<LocalRecord>(call, ClientLocalGet{.node = node});
 }
 
+// The answer depends on the caller's roles, so callers can't share it as they do the other reports.
+void handle_hot(const HttpCallPtr& call) {
+  ClientHotKeys question;
+  if (const std::optional<std::string> bucket = call->parameters.text("bucket"))
+    question = {.all_buckets = false, .buckets = {*bucket}};
+  if (call->failed(call->parameters.status())) return;
+  ask_node<HotKeyReport>(call, {question, kMemberPatience}, [call, question](const HotKeyReport& own) {
+    const auto question_for = [&question](const std::string& member) {
+      ClientHotKeys named = question;
+      named.node = member;
+      return named;
+    };
+    ask_members<HotKeyReport>(*call, own.members, question_for, [call](const Asked<HotKeyReport>& asked) {
+      call->respond(response_of_members(asked, to_json(together(asked))));
+    });
+  });
+}
+
 }  // namespace
 
 void add_report_routes(HttpRoutes& routes, const std::shared_ptr<SharedReports>& reports) {
@@ -75,6 +93,7 @@ void add_report_routes(HttpRoutes& routes, const std::shared_ptr<SharedReports>&
   add("/v1/ring", Role::kMonitor, {"owners", "changes"},
       [reports](const HttpCallPtr& call) { handle_ring(*reports, call); });
   add("/v1/stats", Role::kMonitor, {"node", "timeout"}, handle_stats);
+  add("/v1/hot", Role::kRead, {"bucket"}, handle_hot);
   add("/v1/explain/{key}", Role::kRead, {"bucket", "timeout"}, handle_explain);
   add("/v1/explain", Role::kRead, {"key_b64", "bucket", "timeout"}, handle_explain);
   add("/v1/local/{key}", Role::kRead, {"node", "bucket", "timeout"}, handle_local);

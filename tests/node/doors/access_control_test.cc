@@ -47,6 +47,9 @@ std::vector<std::pair<ClientRequest::Body, RoleSet>> roles_by_request() {
           {ClientSurvey{}, {"read:*", "write:*", "admin"}},
           {ClientSurvey{.bucket = "b", .all_buckets = false, .finished_backup_ms = 1},
            {"read:*", "write:*", "admin"}},
+          {ClientHotKeys{.all_buckets = false, .buckets = {"b"}}, kReadersOfB},
+          {ClientHotKeys{},
+           {"read", "read:b", "read:other", "read:*", "write", "write:b", "write:other", "write:*", "admin"}},
           {ClientLocalGet{.bucket = "b"}, kReadersOfB},
           {ClientExplain{.bucket = "b"}, kReadersOfB},
           {ClientRouting{}, kEveryRole},
@@ -103,7 +106,7 @@ std::map<std::string, RoleSet> roles_by_route() {
   everybody.insert("no token");
   add(everybody, {"GET /", "GET /console/{file}", "GET /openapi.json", "GET /healthz", "GET /readyz"});
   add(readers, {"GET /v1/kv", "GET /v1/kv/{key}", "GET /v1/keys", "GET /v1/explain", "GET /v1/explain/{key}",
-                "GET /v1/local", "GET /v1/local/{key}", "POST /v1/batch"});
+                "GET /v1/hot", "GET /v1/local", "GET /v1/local/{key}", "POST /v1/batch"});
   add({"write", "write:b", "write:other", "write:*", "admin"},
       {"PUT /v1/kv", "PUT /v1/kv/{key}", "DELETE /v1/kv", "DELETE /v1/kv/{key}", "POST /v1/update"});
   add(kMonitorRoles,

@@ -283,6 +283,7 @@ TEST(Gets, AnErrorOfOneReplicaIsMadeUpForByAnother) {
 
 TEST(Gets, AnOwnerThatIsSlowerThanItUsesToBeIsJoinedByAnother) {
   ClusterFixture cluster(3);
+  cluster.treat_no_key_as_hot();
   const Written written(cluster, {});
   for (int i = 0; i < 100; ++i) {
     const uint64_t request = cluster.ask(1, ClientGet{.key = written.key});
@@ -303,6 +304,7 @@ TEST(Gets, AnOwnerThatIsSlowerThanItUsesToBeIsJoinedByAnother) {
 
 TEST(Gets, WhereAllAreLateFewAskAnotherOwnerAtOnceAndTheRestLater) {
   ClusterFixture cluster(3);
+  cluster.treat_no_key_as_hot();
   const Written written(cluster, {});
   cluster.hold = [](const auto& letter) { return is_to<ReplicaGet>(letter, 2); };
   constexpr size_t kGets = 500;

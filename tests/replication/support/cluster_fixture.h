@@ -82,6 +82,12 @@ class ClusterFixture {
     return ring;
   }
 
+  // For tests that ask for one key many times, but are not about hot keys. It restarts all nodes.
+  void treat_no_key_as_hot() {
+    relieves_hot_keys_ = false;
+    for (const auto& node : nodes) start(node->id.value);
+  }
+
   Node& node(uint64_t number) { return *nodes.at(number - 1); }
   Ring& ring() { return *rings.front(); }
 
@@ -422,10 +428,14 @@ class ClusterFixture {
     node.sweeper = std::make_unique<Sweeper>(*node.environment);
     node.replica = std::make_unique<Replica>(Replica::Settings{.self = node.id, .placement = placement_},
                                              *node.ring, *node.fixture.store, *node.hints, node.wholeness);
-    node.coordinator = std::make_unique<Coordinator>(
-        Coordinator::Settings{
-            .self = node.id, .boot = boot, .hints = hint_budget_bytes_ > 0, .token = placement_.token},
-        *node.ring);
+    node.coordinator =
+        std::make_unique<Coordinator>(Coordinator::Settings{.self = node.id,
+                                                            .boot = boot,
+                                                            .hints = hint_budget_bytes_ > 0,
+                                                            .token = placement_.token,
+                                                            .coalesce_gets = relieves_hot_keys_,
+                                                            .spread_gets = relieves_hot_keys_},
+                                      *node.ring);
   }
 
   void forget_life(Node& node) {
@@ -490,6 +500,7 @@ class ClusterFixture {
       from.transient_reads.push_back(std::move(*read));
   }
 
+  bool relieves_hot_keys_ = true;
   const Placement placement_;
   const uint64_t hint_budget_bytes_;  // for each node; 0: no hints are kept
 };

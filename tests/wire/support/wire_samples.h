@@ -43,6 +43,7 @@ inline std::vector<ClientRequest> sample_requests() {
           {ClientScan{"bucket", "", "", 0, false, ExportRange{1, ~0ULL, true}}, timeout},
           {ClientPut{.key = "k", .value = "encoded", .is_import = true}, timeout},
           {ClientSurvey{.node = "n1", .all_buckets = false, .digests = true}, timeout},
+          {ClientHotKeys{"n1", false, {"", "b"}}, timeout},
           {ClientLocalGet{"n1", "bucket", "k"}, timeout},
           {ClientExplain{"bucket", "k"}, timeout},
           {ClientStatus{}, timeout},
@@ -148,6 +149,7 @@ inline std::vector<ClientReply> sample_replies() {
       EncodedExport{"page"},
       Survey{
           ~0ULL, 2, true, 3, 64, {{{"b", "lww", 1, 2, 3}, 7}}, {{"n1", true, 5}}, {0}, std::string(16, 'd')},
+      HotKeyReport{12.5, 9, {{"\xFF", "b", true, ~0ULL, 5, 2, {"n1", "n2"}}}, {"n1", "n2"}},
       CompactReport{~0ULL, 1},
       HistoryReport{{{}, {9, 1, 5, 3, {0, 8, 1}}}, 4999, ~0ULL, 1},
       ScrubReport{1, 2, 3, {"key '\xFF'"}},

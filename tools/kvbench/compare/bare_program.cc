@@ -6,7 +6,7 @@
 #include <nlohmann/json.hpp>
 #include <sstream>
 
-#include "tools/kvbench/compare/processes.h"
+#include "tools/common/processes.h"
 
 namespace ringkv::tools {
 namespace {

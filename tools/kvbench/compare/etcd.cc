@@ -1,8 +1,8 @@
 #include <thread>
 
+#include "tools/common/processes.h"
 #include "tools/kvbench/compare/contestants.h"
 #include "tools/kvbench/compare/etcd_protocol.h"
-#include "tools/kvbench/compare/processes.h"
 #include "tools/kvbench/compare/socket_measurement.h"
 
 namespace ringkv::tools {

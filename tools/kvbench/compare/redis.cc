@@ -1,5 +1,5 @@
+#include "tools/common/processes.h"
 #include "tools/kvbench/compare/contestants.h"
-#include "tools/kvbench/compare/processes.h"
 #include "tools/kvbench/compare/redis_protocol.h"
 #include "tools/kvbench/compare/socket_measurement.h"
 

@@ -80,6 +80,7 @@ constexpr NodeFigure kSeenByNodes[] = {
     {"put.retries_forgotten", "a retry came when its operation may have been forgotten"},
     {"request.overloaded", sighting::kOverloaded},
     {"get.hedged", "a slow owner was joined by another"},
+    {"get.coalesced", "gets shared a read"},
     {"get.read_repairs", "a read repaired an owner"},
     {"get.read_repairs_awaited", "a read repaired an owner before it answered"},
     {"ring.requests_refused_stale", "a request of an older epoch was refused"},

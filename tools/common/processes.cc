@@ -1,4 +1,4 @@
-#include "tools/kvbench/compare/processes.h"
+#include "tools/common/processes.h"
 
 #include <arpa/inet.h>
 #include <fcntl.h>
@@ -67,7 +67,8 @@ int exit_code_of(int status) { return WIFEXITED(status) ? WEXITSTATUS(status) : 
 
 Result<ScratchFolder> ScratchFolder::make() {
   const char* folder = std::getenv("TMPDIR");
-  std::string name = std::string(folder != nullptr && *folder != '\0' ? folder : "/tmp") + "/kvbench.XXXXXX";
+  std::string name = std::string(folder != nullptr && *folder != '\0' ? folder : "/tmp") + "/" +
+                     program_invocation_short_name + ".XXXXXX";
   if (::mkdtemp(name.data()) == nullptr)
     return system_failure("making a folder like " + name + " (TMPDIR names another place)");
   return ScratchFolder(name);

@@ -1,4 +1,4 @@
-// Programs that a comparison starts, measures and ends: only those, each by its process id.
+// Programs that a measurement starts, measures and ends: only those, each by its process id.
 #pragma once
 
 #include <sys/types.h>
@@ -40,6 +40,7 @@ class ChildProcess {
   }
   ~ChildProcess();
 
+  pid_t pid() const { return pid_; }
   // False: it has ended.
   bool running();
   // Its exit code, once it has ended by itself; 128 and the signal otherwise.

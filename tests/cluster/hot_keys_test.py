@@ -1,0 +1,77 @@
+"""kvctl hot, ringlab hotkey and the one-way fault, on real nodes."""
+import json
+import unittest
+
+from processes import DONE, FAILED, FORBIDDEN, Cluster, Placement, kvctl, load, run, wait_until
+
+
+class Hot(unittest.TestCase):
+    def test_the_counts_of_all_nodes_add_up_and_each_key_gets_its_remedy(self):
+        with Cluster(4) as cluster:
+            n1 = cluster["n1"]
+            self.assertRegex(n1.kvctl("hot").stdout, rb"^no key stands out among 0 requests in the last \d+ s\n$")
+            load(n1, [("viral\n", str(i)) for i in range(30)] + [(f"cold:{i}", "v") for i in range(62)])
+            for node in cluster.live() * 2:
+                node.kvctl("get", "--key-b64", "/w==")
+            hot, text = n1.json("hot"), n1.kvctl("hot").stdout.decode()
+
+            self.assertEqual((hot["requests"], hot["unknown"]), (100, []))
+            self.assertEqual([(key["key_b64"], key.get("key"), key["bucket"], key["share"], key["remedy"])
+                              for key in hot["keys"][:2]],
+                             [("dmlyYWwK", "viral\n", "", 0.3, "split"), ("/w==", None, "", 0.08, "cache")])
+            self.assertEqual([(key["share"], key["remedy"]) for key in hot["keys"][2:]], [(0.01, "none")] * 18)
+            self.assertEqual(hot["keys"][0]["owners"], Placement(n1).owners("viral\n"))
+            self.assertRegex(text, r"'viral\\x0[aA]' +\(default\) +30\.0% +0 +30 +n")
+
+            cluster["n4"].end()
+            self.assertEqual(n1.json("hot")["unknown"], ["n4"])
+
+    def test_a_token_sees_only_the_keys_that_it_may_read(self):
+        with Cluster(2, tls=True) as cluster:
+            n1, n2 = cluster.live()
+            for bucket in ("shop", "secret"):
+                self.assertEqual(n1.kvctl("bucket", "create", bucket).returncode, DONE)
+
+            def hot_for(role, *words):
+                file = cluster.secrets / f"{len(list(cluster.secrets.iterdir()))}.json"
+                self.assertEqual(n1.kvctl("token", "create", file.stem, "--role", role, "--out", file).returncode, DONE)
+                for bucket in ("shop", "secret", ""):
+                    n2.kvctl("get", "k", *(("--bucket", bucket) if bucket else ()))
+                answer = kvctl("--node", n1.address, "--credentials", file, "--json", "hot", *words)
+                return answer.returncode or {key["bucket"] for key in json.loads(answer.stdout)["keys"]}
+
+            self.assertEqual(hot_for("read:*"), {"shop", "secret", ""})
+            self.assertEqual(hot_for("read:*", "--bucket", "shop"), {"shop"})
+            self.assertEqual(hot_for("write:shop"), {"shop"})
+            self.assertEqual(hot_for("read"), {""})
+            self.assertEqual(hot_for("read:shop", "--bucket", "secret"), FORBIDDEN)
+            self.assertEqual(hot_for("monitor"), FORBIDDEN)
+
+
+class Ringlab(unittest.TestCase):
+    def test_hotkey_measures_every_case(self):
+        answer = run("ringlab", "hotkey", "--nodes", "3", "--keys", "100", "--seconds", "0.1", "--json", timeout=300)
+        self.assertEqual(answer.returncode, DONE, answer.stderr)
+        report = json.loads(answer.stdout)
+        self.assertRegex(report["settings"]["confinement"], "^(cgroup|taskset|none)")
+        rows = report["tables"]["hotkey"]["rows"]
+        self.assertEqual(len(rows), 8)
+        for row in rows:
+            self.assertTrue(0 < row["p50_ms"] <= row["p95_ms"] <= row["p99_ms"], row)
+
+
+class OneWayFault(unittest.TestCase):
+    def test_it_drops_the_messages_of_one_direction_until_it_is_healed(self):
+        with Cluster(2) as cluster:
+            n1, n2 = cluster.live()
+            self.assertEqual(n1.kvctl("put", "k", "v").returncode, DONE)
+            self.assertEqual(n1.kvctl("fault", "drop", "n1", "n2", "--one-way").returncode, DONE)
+            self.assertEqual(n1.kvctl("get", "k", "--timeout", "500ms").returncode, FAILED)
+            self.assertIn("messages to n2 are dropped", n1.err())
+            self.assertNotIn("injected fault", n2.err())
+            self.assertEqual(n1.kvctl("fault", "heal").returncode, DONE)
+            wait_until(lambda: n1.kvctl("get", "k").stdout == b"v", "the get to succeed again")
+
+
+if __name__ == "__main__":
+    unittest.main()
