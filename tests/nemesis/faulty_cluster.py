@@ -1,0 +1,61 @@
+"""A cluster whose nodes can have every fault, and whose members can come and go."""
+import pathlib
+from typing import Any, Optional
+
+from processes import BIN, DONE, Cluster, Node, wait_joined, wait_until
+
+NODES_MIN = 5
+NODES_MAX = 8
+JOINS_MAX = 100
+SETTLE_S = 180
+
+
+class FaultyCluster(Cluster):
+    def __init__(self, nodes: int, shim: pathlib.Path, plant: Optional[str]) -> None:
+        super().__init__(nodes, flags=("--drop-grace", "5s"), spare=JOINS_MAX, http=True, resp=True)
+        self._shim = shim
+        self._plant = plant
+        self._last_number = nodes
+        self.leaving: Optional[Node] = None
+
+    def node(self, number: int, **settings: Any) -> Node:
+        node = super().node(number, **settings)
+        node.variables.update(LD_PRELOAD=str(self._shim), FAIL_SYNC=str(node.directory / "fail-sync"),
+                              NO_SPACE=str(node.directory / "no-space"))
+        if self._plant:
+            node.program = BIN / "kvnode_planted"
+            node.variables["NEMESIS_PLANT"] = self._plant
+        return node
+
+    def staying(self) -> list[Node]:
+        return [node for node in list(self.nodes.values()) if node is not self.leaving]
+
+    def tell(self, *words: str) -> None:
+        """Repeats a kvctl command until every node has taken it. A node that reopens its store takes none."""
+        def is_taken() -> bool:
+            answer = self["n1"].kvctl(*words)
+            return answer.returncode == DONE and not answer.stderr
+
+        wait_until(is_taken, f"`kvctl {' '.join(words)}` to succeed")
+
+    def can_grow(self) -> bool:
+        return len(self.staying()) < NODES_MAX and self._last_number < self.count + JOINS_MAX
+
+    def can_shrink(self) -> bool:
+        return len(self.staying()) > NODES_MIN
+
+    def grow(self) -> Node:
+        self._last_number += 1
+        return self.add(self._last_number).start()
+
+    def finish_change(self) -> None:
+        wait_joined(self["n1"], SETTLE_S)
+        if self.leaving:
+            code = self.leaving.process.wait(SETTLE_S)
+            assert code == DONE, f"{self.leaving.name} has left with the exit code {code}"
+            self.forget(self.leaving.name)
+            self.leaving = None
+
+    def check_running(self) -> None:
+        for node in self.staying():
+            assert node.process.poll() is None, f"{node.name} has ended by itself with code {node.process.returncode}"

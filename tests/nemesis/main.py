@@ -1,0 +1,123 @@
+"""The command line of tools/nemesis."""
+import argparse
+import collections
+import os
+import pathlib
+import random
+import shutil
+import signal
+import subprocess
+import sys
+import tempfile
+from typing import TYPE_CHECKING
+
+from faults import FAULTS
+from faulty_cluster import NODES_MAX, NODES_MIN
+from processes import BIN, ROOT
+from timeline import Timeline
+
+if TYPE_CHECKING:
+    from experiment import Experiment
+
+MINUTES_MAX = 240
+KEPT, BROKEN, COULD_NOT_RUN = 0, 1, 3
+
+
+def minutes_of(text: str) -> float:
+    try:
+        if 0 < float(text) <= MINUTES_MAX:
+            return float(text)
+    except ValueError:
+        pass
+    raise argparse.ArgumentTypeError(f"{text!r} is not a number above 0 and up to {MINUTES_MAX}")
+
+
+def faults_of(text: str) -> list[str]:
+    groups = {"all": list(FAULTS), "none": [], "partition": ["halves", "bridge", "one-way"]}
+    names = [name for word in text.split(",") for name in groups.get(word, [word])]
+    for name in names:
+        if name not in FAULTS:
+            raise argparse.ArgumentTypeError(f"there is no fault {name!r}; there are {', '.join([*FAULTS, *groups])}")
+    return list(dict.fromkeys(names))
+
+
+def parse_arguments() -> argparse.Namespace:
+    parser = argparse.ArgumentParser(
+        prog="tools/nemesis", allow_abbrev=False,
+        description="Runs real nodes on loopback under faults, with clients on the native, HTTP and Redis ports. It "
+        "then checks that no acknowledged write is lost, no deleted value is back, no refused write is visible, and "
+        "every counter is within its bounds. The exit code is 0 if all of that holds, 1 if not, 2 for a wrong use, and "
+        "3 if it could not run.", epilog="Example: tools/nemesis --minutes 1 --plot timeline.svg")
+    parser.add_argument("--minutes", type=minutes_of, default=1, metavar="M",
+                        help=f"How long faults go on, up to {MINUTES_MAX} (default: 1)")
+    parser.add_argument("--faults", type=faults_of, default="all", metavar="LIST",
+                        help=f"Comma-separated, of {', '.join(FAULTS)}. partition stands for halves, bridge and "
+                        "one-way; all and none are allowed too (default: all)")
+    parser.add_argument("--seed", type=int, default=random.randrange(10 ** 6), metavar="S",
+                        help="Chooses the faults and the requests, but not their timing (default: random)")
+    parser.add_argument("--plot", type=pathlib.Path, metavar="FILE.svg",
+                        help="Draw a timeline of faults, outcomes and latency")
+    parser.add_argument("--nodes", type=int, choices=range(NODES_MIN, NODES_MAX + 1), metavar="N",
+                        help=f"Nodes at the start, {NODES_MIN} to {NODES_MAX} (default: {NODES_MIN}, and one more if "
+                        "nodes leave)")
+    parser.add_argument("--plant", metavar="NAME",
+                        help="Run nodes with a deliberate bug, to see the check fail; kvsim --plant list names them")
+    parser.add_argument("--version", action="store_true", help="Print the commit and exit")
+    arguments = parser.parse_args()
+    if arguments.plot and (arguments.plot.is_dir() or not os.access(arguments.plot.parent, os.W_OK)):
+        parser.error(f"cannot write {arguments.plot}")
+    arguments.nodes = arguments.nodes or NODES_MIN + ("leave" in arguments.faults)
+    return arguments
+
+
+def prepare(plant: bool) -> None:
+    """Builds the programs, unless RINGKV_BIN says where they are."""
+    if "RINGKV_BIN" not in os.environ:
+        targets = ["kvnode", "kvctl", "ringkv_shared", "check_history", *(["kvnode_planted"] if plant else [])]
+        subprocess.run([ROOT / "tools/build", *targets], check=True)
+    os.environ["RINGKV_LIBRARY"] = str(BIN.parent / "lib/libringkv.so.0")
+
+
+def report(experiment: "Experiment", seed: int) -> str:
+    """Prints the figures, and returns the verdict."""
+    faults = collections.Counter(episode.fault for episode in experiment.episodes)
+    print("faults:", ", ".join(f"{count} {fault}" for fault, count in sorted(faults.items())) or "none")
+    for port in sorted({sample.port for sample in experiment.history.samples}):
+        outcomes = collections.Counter(sample.outcome for sample in experiment.history.samples if sample.port == port)
+        print(f"{port}: {outcomes['ok']} ok, {outcomes['refused']} refused, {outcomes['unknown']} unknown")
+    for problem in experiment.problems:
+        print(problem)
+    return f"FAILED: seed {seed}" if experiment.problems else f"ok: seed {seed} kept every promise"
+
+
+def main() -> int:
+    arguments = parse_arguments()
+    signal.signal(signal.SIGTERM, lambda *_: sys.exit(128 + signal.SIGTERM))  # The nodes then end too.
+    folder = pathlib.Path(tempfile.mkdtemp(prefix="ringkv-nemesis-"))
+    keeps_folder = False
+    try:
+        prepare(bool(arguments.plant))
+        from experiment import Experiment  # It loads the library, which must be built first.
+        experiment = Experiment(folder, arguments.seed)
+        experiment.run(arguments.nodes, arguments.faults, 60 * arguments.minutes, arguments.plant)
+        keeps_folder = bool(experiment.problems)
+    except (AssertionError, ImportError, OSError, subprocess.SubprocessError) as error:
+        print(f"tools/nemesis: could not run: {error}", file=sys.stderr)
+        return COULD_NOT_RUN
+    except KeyboardInterrupt:
+        return 128 + signal.SIGINT
+    finally:
+        if not keeps_folder:
+            shutil.rmtree(folder)
+    verdict = report(experiment, arguments.seed)
+    if keeps_folder:
+        print(f"the history and the logs are in {folder}")
+    print(verdict)
+    if arguments.plot:
+        timeline = Timeline(experiment.history.now())
+        arguments.plot.write_text(timeline.to_svg(verdict, experiment.episodes, experiment.history.samples))
+    return BROKEN if experiment.problems else KEPT
+
+
+if __name__ == "__main__":
+    sys.exit(main())
