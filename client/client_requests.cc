@@ -158,6 +158,7 @@ void ClientRequests::dispatch(Number number, Request& request) {
          .read = request.is_get() && request.hedging == Hedging::kNone && request.key ? &request.key->identity
                                                                                       : nullptr},
         now);
+    request.passed_over += choice.spread_by;  // After a refusal, the get goes to the owner behind this one.
   }
   if (choice.link == nullptr) {
     request.at = At::kUnserved;

@@ -31,9 +31,12 @@ ClientRouter::Choice ClientRouter::choose(const Wanted& wanted, Time now) {
     if (ClientLink* first = link_of(wanted.first_tried)) return {first, 0};
   }
   if (wanted.key != nullptr && routes_) {
-    if (ClientLink* owner = owner_for(wanted, now)) {
+    const bool spreads = wanted.read != nullptr && wanted.passed_over == 0 && ground_.options.spread_gets &&
+                         count_get(*wanted.read, now);
+    const uint32_t spread_by = spreads ? first_below_bound(routes_->owners(*wanted.key), now) : 0;
+    if (ClientLink* owner = owner_for(wanted, wanted.passed_over + spread_by, now)) {
       owner->node().load().add(now);
-      return {owner, routes_->epoch()};
+      return {owner, routes_->epoch(), spread_by};
     }
   }
   if (ClientLink* link = home_.node().usable()) return {link, 0};
@@ -50,11 +53,8 @@ ClientRouter::Choice ClientRouter::choose(const Wanted& wanted, Time now) {
 
 // Owners that aren't connected are dialed on the way, and nobody waits for them: another node is quicker than
 // a connection to one that may be gone. One that stalls is still better than one that has refused.
-ClientLink* ClientRouter::owner_for(const Wanted& wanted, Time now) {
+ClientLink* ClientRouter::owner_for(const Wanted& wanted, size_t first, Time now) {
   const auto owners = routes_->owners(*wanted.key);
-  const bool spreads = wanted.read != nullptr && wanted.passed_over == 0 && ground_.options.spread_gets &&
-                       count_get(*wanted.read, now);
-  const size_t first = spreads ? first_below_bound(owners, now) : wanted.passed_over;
   ClientLink* first_stalled = nullptr;
   for (size_t i = 0; i < owners.size(); ++i) {
     ClientNode* node = members_[owners[(i + first) % owners.size()]];
@@ -77,7 +77,7 @@ bool ClientRouter::count_get(const KeyIdentity& key, Time now) {
 }
 
 // An owner that is not connected has no load, so it is chosen and thereby dialed.
-size_t ClientRouter::first_below_bound(std::span<const uint16_t> owners, Time now) {
+uint32_t ClientRouter::first_below_bound(std::span<const uint16_t> owners, Time now) {
   const auto load_of = [&](uint16_t owner) {
     return members_[owner] == nullptr ? 0 : members_[owner]->load().at(now);
   };
@@ -85,7 +85,7 @@ size_t ClientRouter::first_below_bound(std::span<const uint16_t> owners, Time no
   for (const uint16_t owner : owners) load_of_all += load_of(owner);
   const uint64_t bound = load_bound(load_of_all, owners.size());
   const auto below = [&](uint16_t owner) { return load_of(owner) < bound; };
-  return static_cast<size_t>(std::find_if(owners.begin(), owners.end(), below) - owners.begin());
+  return static_cast<uint32_t>(std::find_if(owners.begin(), owners.end(), below) - owners.begin());
 }
 
 ClientLink* ClientRouter::link_of(Boot boot) {

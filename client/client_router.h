@@ -35,6 +35,7 @@ class ClientRouter {
   struct Choice {
     ClientLink* link = nullptr;  // nullptr: nobody serves now
     uint64_t epoch = 0;          // of the routes by which it was chosen; zero: by none
+    uint32_t spread_by = 0;      // the number of owners that were passed over for their load
   };
 
   explicit ClientRouter(ClientGround& ground);
@@ -68,9 +69,9 @@ class ClientRouter {
   std::vector<ClientNode*> given_in_order() const;
   ClientNode* node_at(const Address& address);
   ClientLink* link_of(Boot boot);
-  ClientLink* owner_for(const Wanted& wanted, Time now);
+  ClientLink* owner_for(const Wanted& wanted, size_t first, Time now);
   bool count_get(const KeyIdentity& key, Time now);  // Returns whether the key is hot.
-  size_t first_below_bound(std::span<const uint16_t> owners, Time now);
+  uint32_t first_below_bound(std::span<const uint16_t> owners, Time now);
   ClientLink* any_usable();
   void resolve();
 

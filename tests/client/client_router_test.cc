@@ -30,6 +30,18 @@ TEST_F(ClientRingTranscript, GetsOfAHotKeyGoToItsNextOwnerOnceTheFirstIsAboveThe
   EXPECT_EQ(sent_to(3).size(), 450U);
 }
 
+TEST_F(ClientRingTranscript, ASpreadGetThatIsRefusedGoesToAnotherOwner) {
+  know_all();
+  for (int i = 0; i < 65; ++i) submit_get(key_of(2));
+  for (const Sent& get : sent_to(2)) answer_from(2, get.number, {}, GetResult{});
+
+  answer_from(3, sent_one_to(3).number, unavailable("cut off"));
+  pass(milliseconds(50));
+
+  EXPECT_EQ(sent_to(2).size(), 1U);
+  EXPECT_EQ(sent_to(3).size(), 0U);
+}
+
 TEST_F(ClientRingTranscript, EverythingElseGoesToTheGivenNode) {
   know_all();
   submit(ClientStatus{});
@@ -474,7 +486,7 @@ TEST_F(StalledOwner, AClientThatClosesEndsBoth) {
 
 TEST_F(StalledOwner, FewGetsAreHedgedAtOnceAndNoPut) {
   submit_put(key_of(2));
-  for (int i = 0; i < 100; ++i) submit_get(key_of(2));
+  for (int i = 0; i < 100; ++i) submit_get(key_of(2, i));  // The gets of one key would be spread.
   pass(milliseconds(10));
   const std::vector<Sent> hedges = sent_to(3);
   EXPECT_EQ(hedges.size(), 16U);
