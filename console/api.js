@@ -35,13 +35,19 @@ async function get(target) {
 const getOrNull = (target) => get(target).catch(() => null);
 
 /**
- * A token that may not list keys asks only once, because each refusal goes into the audit log.
+ * Looks at the token's roles before the first request for keys, because a refusal would go into the audit log.
  * @param {Snapshot?} previous
  * @returns {Promise<Snapshot["hot"]>}
  */
 async function fetchHotKeys(previous) {
   if (previous?.hot === "forbidden") return previous.hot;
-  return get("hot").catch((error) => (error instanceof AccessError ? "forbidden" : null));
+  if (!previous?.hot && storedToken() !== null) {
+    /** @type {{roles: string[]}?} */
+    const caller = await getOrNull("whoami");
+    if (caller === null) return null;
+    if (caller.roles.every((role) => role === "monitor")) return "forbidden";
+  }
+  return getOrNull("hot");
 }
 
 /**

@@ -42,6 +42,7 @@ class Login(unittest.TestCase):
         self.browser.page("waitForSelector", "#panels")
         self.assertEqual(self.browser.texts("#members [scope=row]"), ["n1"])
         self.assertEqual(self.browser.evaluate(STORED), [1, 0, ""])
+        self.browser.wait_for_text("#hot", "needs a token that also has the role")
         self.assertEqual(self.browser.errors(), [])
         self.assertEqual([url for _, url in self.browser.requests() if "rkt1" in url], [])
 
@@ -50,6 +51,11 @@ class Login(unittest.TestCase):
 
         self.browser.page("click", "#logout")
         self.wait_for_form()
+
+    def test_a_token_that_may_read_sees_the_hot_keys(self):
+        self.log_in(self.create("curious", "monitor", "read"))
+        self.assertEqual(self.node.kvctl("get", "greeting").returncode, DONE)
+        self.browser.wait_for_text("#hot", "greeting")
 
     def test_the_form_comes_back_when_the_token_is_revoked(self):
         self.log_in(self.create("reader", "monitor", "read"))

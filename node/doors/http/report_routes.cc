@@ -74,6 +74,13 @@ void handle_hot(const HttpCallPtr& call) {
   });
 }
 
+void handle_whoami(const HttpCallPtr& call) {
+  ask_node<SecurityReport>(call, {ClientSecurity{.action = SecurityAction::kWhoAmI}, kMemberPatience},
+                           [call](const SecurityReport& report) {
+                             call->respond({.body = to_json(report.caller.value_or(CallerInfo()))});
+                           });
+}
+
 }  // namespace
 
 void add_report_routes(HttpRoutes& routes, const std::shared_ptr<SharedReports>& reports) {
@@ -93,6 +100,7 @@ void add_report_routes(HttpRoutes& routes, const std::shared_ptr<SharedReports>&
   add("/v1/ring", Role::kMonitor, {"owners", "changes"},
       [reports](const HttpCallPtr& call) { handle_ring(*reports, call); });
   add("/v1/stats", Role::kMonitor, {"node", "timeout"}, handle_stats);
+  add("/v1/whoami", Role::kMonitor, {}, handle_whoami);
   add("/v1/hot", Role::kRead, {"bucket"}, handle_hot);
   add("/v1/explain/{key}", Role::kRead, {"bucket", "timeout"}, handle_explain);
   add("/v1/explain", Role::kRead, {"key_b64", "bucket", "timeout"}, handle_explain);
