@@ -26,9 +26,9 @@ class Experiment:
         self._folder = folder
         self._seed = seed
 
-    def run(self, nodes: int, faults: list[str], seconds: float, plant: Optional[str]) -> None:
+    def run(self, nodes: int, faults: list[str], seconds: float, plant: Optional[str], tls: bool) -> None:
         """Raises AssertionError if the cluster does not start. The nodes' logs are left in the folder."""
-        with FaultyCluster(nodes, build_shim(self._folder), plant) as cluster:
+        with FaultyCluster(nodes, build_shim(self._folder), plant, tls) as cluster:
             load(cluster["n1"], RESTING.items())
             try:
                 self._work(cluster, faults, seconds)
@@ -42,9 +42,9 @@ class Experiment:
     def _ports(self, cluster: FaultyCluster, opened: contextlib.ExitStack) -> list[Port]:
         ports: list[Port] = []
         for number in range(CLIENTS_OF_A_PORT):
-            ports += [NativePort(cluster.staying, route=number > 0),
-                      HttpPort(cluster.staying, random.Random(f"{self._seed} http {number}")),
-                      RedisPort(cluster.staying, random.Random(f"{self._seed} redis {number}"))]
+            ports += [NativePort(cluster, route=number > 0),
+                      HttpPort(cluster, random.Random(f"{self._seed} http {number}")),
+                      RedisPort(cluster, random.Random(f"{self._seed} redis {number}"))]
         return [opened.enter_context(contextlib.closing(port)) for port in ports]
 
     def _work(self, cluster: FaultyCluster, faults: list[str], seconds: float) -> None:
@@ -56,7 +56,7 @@ class Experiment:
         cluster.finish_change()
         wait_converged(cluster["n1"], SETTLE_S)
         self.history.mark_healed()
-        with contextlib.closing(NativePort(cluster.staying)) as port:
+        with contextlib.closing(NativePort(cluster)) as port:
             for key in work.keys():
                 wait_until(lambda: work.get(port, key)["outcome"] == "ok", f"the last get of {key}")
         kept = dump(cluster["n1"], "--prefix", "resting:")

@@ -11,8 +11,8 @@ SETTLE_S = 180
 
 
 class FaultyCluster(Cluster):
-    def __init__(self, nodes: int, shim: pathlib.Path, plant: Optional[str]) -> None:
-        super().__init__(nodes, flags=("--drop-grace", "5s"), spare=JOINS_MAX, http=True, resp=True)
+    def __init__(self, nodes: int, shim: pathlib.Path, plant: Optional[str], tls: bool) -> None:
+        super().__init__(nodes, flags=("--drop-grace", "5s"), spare=JOINS_MAX, http=True, resp=True, tls=tls)
         self._shim = shim
         self._plant = plant
         self._last_number = nodes
@@ -28,6 +28,7 @@ class FaultyCluster(Cluster):
         return node
 
     def staying(self) -> list[Node]:
+        """Returns the present members, whether they run or not."""
         return [node for node in list(self.nodes.values()) if node is not self.leaving]
 
     def tell(self, *words: str) -> None:

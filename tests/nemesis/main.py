@@ -60,6 +60,7 @@ def parse_arguments() -> argparse.Namespace:
     parser.add_argument("--nodes", type=int, choices=range(NODES_MIN, NODES_MAX + 1), metavar="N",
                         help=f"Nodes at the start, {NODES_MIN} to {NODES_MAX} (default: {NODES_MIN}, and one more if "
                         "nodes leave)")
+    parser.add_argument("--no-tls", action="store_true", help="Run the cluster without TLS and tokens")
     parser.add_argument("--plant", metavar="NAME",
                         help="Run nodes with a deliberate bug, to see the check fail; kvsim --plant list names them")
     parser.add_argument("--version", action="store_true", help="Print the commit and exit")
@@ -99,7 +100,7 @@ def main() -> int:
         prepare(bool(arguments.plant))
         from experiment import Experiment  # It loads the library, which must be built first.
         experiment = Experiment(folder, arguments.seed)
-        experiment.run(arguments.nodes, arguments.faults, 60 * arguments.minutes, arguments.plant)
+        experiment.run(arguments.nodes, arguments.faults, 60 * arguments.minutes, arguments.plant, not arguments.no_tls)
         keeps_folder = bool(experiment.problems)
     except (AssertionError, ImportError, OSError, subprocess.SubprocessError) as error:
         print(f"tools/nemesis: could not run: {error}", file=sys.stderr)

@@ -9,6 +9,9 @@ from xml.etree import ElementTree
 
 from processes import BIN, ROOT
 
+# What `kvctl --json get k` shows after one put. The checkers rely on a context covering the values beside it.
+CONTEXT_OF_ONE_PUT = "AV0OOT2c1/sTlfg3/bRjBgABCOW3GvEAEfwh8iB/fxAhrgE7VGl2"
+
 
 class Runs(unittest.TestCase):
     def setUp(self):
@@ -27,7 +30,7 @@ class Runs(unittest.TestCase):
         self.assertEqual(os.listdir(self.folder), ["timeline.svg"])
 
     def test_nodes_that_forget_what_a_delete_has_seen_are_caught(self):
-        run = self.nemesis("--minutes", "0.1", "--faults", "kill", "--plant", "forget-tombstone-context")
+        run = self.nemesis("--minutes", "0.1", "--faults", "kill", "--no-tls", "--plant", "forget-tombstone-context")
         self.assertEqual(run.returncode, 1, run.stdout + run.stderr)
         self.assertRegex(run.stdout, r"(?m)^I[123]: .*plain:")
 
@@ -44,7 +47,8 @@ def write(kind, outcome="ok", **fields):
 
 
 def get(kind, *values):
-    return {"type": kind, "verb": "get"}, {"outcome": "ok", "values": values, "context": "", "unconfirmed": False}
+    context = CONTEXT_OF_ONE_PUT if values else ""
+    return {"type": kind, "verb": "get"}, {"outcome": "ok", "values": values, "context": context, "unconfirmed": False}
 
 
 def put(outcome):
@@ -59,7 +63,7 @@ class Checker(unittest.TestCase):
                               text=True, timeout=60)
 
     def test_each_promise_can_be_broken(self):
-        delete = write("plain", verb="delete", context="", after=2)
+        delete = write("plain", verb="delete", context=CONTEXT_OF_ONE_PUT, after=2)
         for invariant, calls in (
                 ("I1", [get("plain"), put("ok"), get("plain")]),
                 ("I2", [get("plain"), put("ok"), get("plain", "v"), delete, get("plain", "v")]),

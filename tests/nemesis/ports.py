@@ -4,18 +4,18 @@ import contextlib
 import http.client
 import json
 import random
-from typing import Any, Callable, Iterator, Optional
+import ssl
+from typing import Any, Iterator, Optional
 
 import ringkv
 from connections import Connection, Error
+from faulty_cluster import FaultyCluster
 from history import Fields, Refused, Unknown
 from processes import Node
 from support import Response
 
 TIMEOUT_S = 2
 SOCKET_TIMEOUT_S = TIMEOUT_S + 1
-
-Nodes = Callable[[], list[Node]]  # the present members, whether they run or not
 
 
 class NativePort:
@@ -24,8 +24,9 @@ class NativePort:
     name = "native"
     types = ("plain", "plain", "counter")
 
-    def __init__(self, nodes: Nodes, route: bool = True) -> None:
-        self._store = ringkv.connect([node.client for node in nodes()], route=route, connect_timeout=10)
+    def __init__(self, cluster: FaultyCluster, route: bool = True) -> None:
+        self._store = ringkv.connect([node.client for node in cluster.staying()], route=route, connect_timeout=10,
+                                     ca_pem=cluster.ca_file and cluster.ca_file.read_text(), token=cluster.token)
 
     def close(self) -> None:
         self._store.close()
@@ -58,8 +59,10 @@ class NativePort:
 class SocketPort:
     """Keeps one connection, and goes to a random node when that breaks, and now and then without a reason."""
 
-    def __init__(self, nodes: Nodes, chance: random.Random) -> None:
-        self._nodes = nodes
+    def __init__(self, cluster: FaultyCluster, chance: random.Random) -> None:
+        self._nodes = cluster.staying
+        self._tls = cluster.ca_file and ssl.create_default_context(cafile=cluster.ca_file)
+        self._token = cluster.token
         self._chance = chance
         self._connection: Any = None
         self._open = contextlib.ExitStack()
@@ -91,7 +94,8 @@ class HttpPort(SocketPort):
     types = NativePort.types
 
     def _connect(self, node: Node) -> contextlib.AbstractContextManager[Any]:
-        connection = http.client.HTTPConnection(node.http, timeout=SOCKET_TIMEOUT_S)
+        connection = (http.client.HTTPSConnection(node.http, timeout=SOCKET_TIMEOUT_S, context=self._tls) if self._tls
+                      else http.client.HTTPConnection(node.http, timeout=SOCKET_TIMEOUT_S))
         connection.connect()
         return contextlib.closing(connection)
 
@@ -114,8 +118,9 @@ class HttpPort(SocketPort):
 
     def _send(self, method: str, target: str, body: Optional[str] = None,
               headers: Optional[dict[str, str]] = None) -> Response:
+        login = {"Authorization": f"Bearer {self._token}"} if self._token else {}
         with self._connected() as connection:
-            connection.request(method, f"{target}&timeout={TIMEOUT_S}s", body, headers or {})
+            connection.request(method, f"{target}&timeout={TIMEOUT_S}s", body, login | (headers or {}))
             answer = Response(connection.getresponse())
         if answer.status == 200 or (method, answer.status) == ("GET", 404):
             return answer
@@ -128,10 +133,12 @@ class RedisPort(SocketPort):
     name = "redis"
     types = ("counter", "set")
 
-    def _connect(self, node: Node) -> contextlib.AbstractContextManager[Any]:
-        connection = Connection(node.resp_port)
-        connection.socket.settimeout(SOCKET_TIMEOUT_S)
-        return connection
+    @contextlib.contextmanager
+    def _connect(self, node: Node) -> Iterator[Connection]:
+        with Connection(node.resp_port, self._tls, SOCKET_TIMEOUT_S) as connection:
+            if self._token and (reply := connection.call("AUTH", self._token)) != "OK":
+                raise Refused(reply)
+            yield connection
 
     def request(self, call: Fields) -> Fields:
         key = call["key"]
