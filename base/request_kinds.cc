@@ -51,10 +51,9 @@ RequestTraits security_traits(SecurityAction action) {
 const std::string* bucket_of_keys(const ClientRequest& request) {
   return std::visit(
       []<class Request>(const Request& body) -> const std::string* {
-        if constexpr (std::is_same_v<Request, ClientHotKeys>) {
-          return nullptr;  // It names several buckets, or none.
-        } else if constexpr (kTraitsOf<Request>.role == Role::kRead ||
-                             kTraitsOf<Request>.role == Role::kWrite) {
+        // A request for hot keys names several buckets, or none.
+        if constexpr ((kTraitsOf<Request>.role == Role::kRead || kTraitsOf<Request>.role == Role::kWrite) &&
+                      !std::is_same_v<Request, ClientHotKeys>) {
           return &body.bucket;
         } else {
           return nullptr;

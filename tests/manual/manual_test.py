@@ -88,7 +88,8 @@ class Examples(unittest.TestCase):
     def test_the_cpp_examples_work_on_an_empty_directory_and_again(self):
         outputs = {"README.md": ["hello\n"],
                    "docs/embedding.md": ["hello\n", "bread\neggs\nmilk\n", "Ada expires\nGrace expires\n2 sessions\n",
-                                         "hello\n"]}
+                                         "hello\n"],
+                   "docs/hot-keys.md": ["100 likes\n"]}
         self.assertEqual({str(page.relative_to(ROOT)): len(blocks) for page in PAGES
                           if (blocks := code_blocks(page, "cpp"))},
                          {page: len(printed) for page, printed in outputs.items()})

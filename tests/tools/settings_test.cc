@@ -76,6 +76,7 @@ TEST_F(SettingsTest, AFileSetsEverySettingThatPrintConfigPrints) {
                                                                      {"resp-cross-key", "true"},
                                                                      {"audit-file", "a"},
                                                                      {"audit-data", "true"},
+                                                                     {"hot-keys", "spread"},
                                                                      {"corruption-exit-code", "65"},
                                                                      {"log", "debug"},
                                                                      {"log-file", "f"}})
@@ -96,6 +97,8 @@ TEST_F(SettingsTest, AFileSetsEverySettingThatPrintConfigPrints) {
   EXPECT_EQ(again->options.http_hosts, (std::vector<std::string>{"a.example", "b"}));
   EXPECT_EQ(again->options.resp_address, "127.0.0.1:7402");
   EXPECT_TRUE(again->options.resp_cross_key);
+  EXPECT_TRUE(again->options.spread_gets);
+  EXPECT_FALSE(again->options.coalesce_gets);
   EXPECT_EQ(again->options.weight, 2.5);
   EXPECT_EQ(again->options.memory_bytes, uint64_t{1} << 30);
   EXPECT_EQ(again->options.placer, Placer::kHashed);

@@ -13,7 +13,7 @@ Guidance kvctl_guidance() {
   return {.groups = {{"Read and write keys", {"put", "get", "del", "incr", "exists", "scan"}},
                      {"Manage buckets, export and import", {"bucket", "dump", "load"}},
                      {"Back up and restore", {"backup", "restore"}},
-                     {"Check the cluster", {"status", "health", "ring", "stats", "wait"}},
+                     {"Check the cluster", {"status", "health", "ring", "stats", "hot", "wait"}},
                      {"Inspect replication", {"explain", "local-get", "lag", "hints", "transfers"}},
                      {"Add, remove and replace nodes", {"plan", "throttle"}},
                      {"Repair and clean up", {"repair", "scrub", "purge", "compact"}},
