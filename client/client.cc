@@ -58,8 +58,7 @@ class AsioClient final : public Client, private LoopHandler {
   // A child of fork() must not run the destructor, which would wait for threads that only the parent has.
   static void operator delete(AsioClient* client, std::destroying_delete_t) {
     if (client->process_.is_inherited()) return;
-    client->~AsioClient();
-    ::operator delete(client);
+    ::delete client;
   }
 
   Status wait_until_served(const ClientOptions& options) {

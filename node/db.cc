@@ -217,8 +217,7 @@ class Peer final : public Db, private LoopHandler {
   // A child of fork() must not run the destructor, which would wait for threads that only the parent has.
   static void operator delete(Peer* peer, std::destroying_delete_t) {
     if (peer->process_.is_inherited()) return;
-    peer->~Peer();
-    ::operator delete(peer);
+    ::delete peer;
   }
 
   Status start(const Options& options) {
