@@ -8,8 +8,9 @@ from __future__ import annotations
 import ctypes
 import logging
 import threading
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 
+from ._green_threads import cooperative
 from ._library import Handle, lib, text_of
 
 _LEVELS = (logging.DEBUG, logging.INFO, logging.WARNING, logging.ERROR)  # by the severities of ringkv/c.h
@@ -42,14 +43,18 @@ class LogForwarder:
         if threading.current_thread() is not self._thread:
             self._thread.join(_FLUSH_SECONDS_MAX)
 
-    def _forward(self) -> None:
+    def _lines(self) -> Iterator[tuple[int, bytes, str]]:
+        """Yields the severity, the module and the message of each line. It blocks while the queue is empty."""
         severity, module, message = ctypes.c_int(), ctypes.c_char_p(), ctypes.c_char_p()
         while lib.ringkv_log_queue_next(self._queue, *map(ctypes.byref, (severity, module, message))):
-            if self._audit is not None and module.value == _AUDIT_MODULE:
+            yield severity.value, module.value or b"node", text_of(message.value or b"")
+
+    def _forward(self) -> None:
+        for severity, module, message in cooperative(self._lines()):
+            if self._audit is not None and module == _AUDIT_MODULE:
                 try:
-                    self._audit(text_of(message.value or b""))
+                    self._audit(message)
                 except Exception:
                     _logger.exception("%s: the audit function failed", self._peer)
                 continue
-            logger = _logger.getChild(text_of(module.value or b"node"))
-            logger.log(_LEVELS[severity.value], "%s: %s", self._peer, text_of(message.value or b""))
+            _logger.getChild(text_of(module)).log(_LEVELS[severity], "%s: %s", self._peer, message)

@@ -1,0 +1,62 @@
+"""Support for gevent and eventlet. Their monkey patching makes each `threading.Thread` a greenlet.
+
+A greenlet that waits inside the library never yields, so it stops all other greenlets of its process.
+"""
+from __future__ import annotations
+
+import collections
+import os
+import sys
+import threading
+from collections.abc import Callable, Iterator
+from typing import Any, TypeVar
+
+T = TypeVar("T")
+_POLL_SECONDS = 0.05
+_WAITING_ITEMS_MAX = 10_000
+
+
+def _find_originals() -> Callable[[str, str], Any] | None:
+    """Returns a function that looks up the unpatched attribute of a module, or None if threads are not patched."""
+    if "gevent.monkey" in sys.modules and sys.modules["gevent.monkey"].is_module_patched("threading"):
+        return lambda module, name: sys.modules["gevent.monkey"].get_original(module, name)
+    if "eventlet.patcher" in sys.modules and sys.modules["eventlet.patcher"].is_monkey_patched("thread"):
+        return lambda module, name: getattr(sys.modules["eventlet.patcher"].original(module), name)
+    return None
+
+
+def cooperative(items: Iterator[T]) -> Iterator[T]:
+    """Returns the items of an iterator that blocks. If threads are greenlets, a real thread does the waiting."""
+    original = _find_originals()
+    if original is None:
+        return items
+    return _through_real_thread(items, original("_thread", "start_new_thread"), original("time", "sleep"))
+
+
+def _through_real_thread(items: Iterator[T], start_thread: Callable[..., object],
+                         sleep: Callable[[float], None]) -> Iterator[T]:
+    # Both sides poll, because a patched lock must not be shared between real threads.
+    waiting: collections.deque[T] = collections.deque()
+    has_ended = False
+
+    def fetch() -> None:
+        nonlocal has_ended
+        try:
+            for item in items:
+                waiting.append(item)
+                while len(waiting) >= _WAITING_ITEMS_MAX:
+                    sleep(_POLL_SECONDS)
+        finally:
+            has_ended = True
+
+    start_thread(fetch, ())
+    process, pause = os.getpid(), threading.Event()
+    while not has_ended or waiting:
+        if os.getpid() != process:
+            # A greenlet survives a fork, but the items belong to the parent. If it ended, `threading` would print an
+            # error, because it has forgotten the parent's threads.
+            pause.wait()
+        elif waiting:
+            yield waiting.popleft()
+        else:
+            pause.wait(_POLL_SECONDS)
