@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <variant>
 #include <vector>
@@ -35,6 +36,8 @@ struct ClientRequest {
   Body body;
   Duration timeout{};         // how long from its arrival it may take
   bool caller_waits = false;  // Only within a process: the caller's thread blocks until the reply comes.
+  // Only within a process. A port sets it for a write, whose timeout then counts from this earlier time.
+  std::optional<Time> arrived_at = {};
 };
 
 struct ClientReplyKinds {

@@ -16,10 +16,17 @@ struct ClusterView {
   // Members that can't be asked: the failure detector calls them DOWN, no connection to them comes about, or
   // they answer others and not this node. In order.
   std::vector<NodeId> unreachable;
+  // Those of them whose connection still stands, in order. Such a node may only be paused, and then serves
+  // what it was sent when it goes on.
+  std::vector<NodeId> silent = {};
+  // Members that have answered only through other nodes for some seconds, in order. Only reports use this.
+  std::vector<NodeId> cut_off = {};
 
+  bool is_cut_off(NodeId node) const { return std::binary_search(cut_off.begin(), cut_off.end(), node); }
   bool is_reachable(NodeId node) const {
     return !std::binary_search(unreachable.begin(), unreachable.end(), node);
   }
+  bool is_silent(NodeId node) const { return std::binary_search(silent.begin(), silent.end(), node); }
 
   friend bool operator==(const ClusterView&, const ClusterView&) = default;
 };

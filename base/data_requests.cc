@@ -33,4 +33,12 @@ std::optional<OperationName> operation_name_from(std::string_view text) {
   return name;
 }
 
+std::string_view without_repetition_advice(std::string_view message) {
+  const size_t advice = message.rfind(kRepetitionAdvice);
+  if (advice == std::string_view::npos ||
+      !operation_name_from(message.substr(advice + kRepetitionAdvice.size())))
+    return message;
+  return message.substr(0, advice);
+}
+
 }  // namespace ringkv

@@ -85,4 +85,8 @@ struct OperationName {
 std::string to_text(const OperationName& name);
 std::optional<OperationName> operation_name_from(std::string_view text);
 
+// A node ends the message of an unknown outcome with these words and the operation's name.
+inline constexpr std::string_view kRepetitionAdvice = ": repeat it with operation id ";
+std::string_view without_repetition_advice(std::string_view message);
+
 }  // namespace ringkv

@@ -39,6 +39,9 @@ enum class Plant : uint8_t {
   kStaleEpoch,
   kDenyBucketUnasked,
   kAnswerBeforeSpread,
+  // Writes that time out
+  kIgnoreSocketWait,
+  kAbandonSilentOwner,
   // Convergence
   kDropHint,
   kCancelUncoveredHint,
@@ -64,6 +67,7 @@ enum class Plant : uint8_t {
   kLeaveUntaken,
   kVoteAfterWipe,
   kVoteAfterRestore,
+  kWelcomeNewerCopy,
   kForgetPromise,
   kUseFeatureEarly,
   // Founding
@@ -71,6 +75,7 @@ enum class Plant : uint8_t {
   kFoundDespiteSilence,
   // Monitoring
   kCountForwardedPut,
+  kCutWithoutWitness,
   // HTTP
   kFailHttpRepetition,
   // Security
@@ -81,6 +86,9 @@ enum class Plant : uint8_t {
   kJoinWithoutToken,
   kReadmitOldCertificate,
   kShareOperationIds,
+  // Wrong clocks
+  kOwnClockDecides,
+  kKeepFutureBackup,
   // Typed values
   kFoldShares,
   kUpdateWithoutRead,
@@ -93,6 +101,8 @@ enum class Plant : uint8_t {
   kTypedInLww,
   kUpdateWithoutFeature,
   kAnswerUnconfirmedUpdate,
+  kStampTypedAnywhere,
+  kKeepUnseenTyped,
   // The Redis port
   kReorderRespCommands,
   // Exports and imports

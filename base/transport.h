@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "base/time.h"
 #include "ringkv/status.h"
 
 namespace ringkv {
@@ -104,6 +105,11 @@ class Transport {
 
   // Appended but not yet taken by the network.
   virtual size_t unsent_bytes(ConnectionId connection) const = 0;
+
+  // Only during on_bytes(), for a connection that was accepted. Returns when a request arrived, given how
+  // many of the available bytes come after it. The time that it spent in the socket while this process stood
+  // still is counted. The time for which the handler left it unused, or the connection wasn't read, is not.
+  virtual Time arrival_of(ConnectionId, size_t /*bytes_behind*/, Time now) const { return now; }
 
   // Sends what was appended, within bounds of time and memory, then closes. on_closed is not called for it.
   virtual void close(ConnectionId connection) = 0;

@@ -10,11 +10,14 @@ set(RINGKV_PLANTED_SOURCES
   storage/typed/cell.cc
   storage/typed/typed_state.cc
   replication/coordinator/coordinator.cc
+  replication/coordinator/forwards.cc
   replication/coordinator/scan_request.cc
   replication/coordinator/shared_gets.cc
   replication/replica/import_stamp.cc
   replication/replica/update_stamp.cc
+  gossip/abandoned_writes.cc
   gossip/acceptor.cc
+  gossip/failure_detector.cc
   gossip/founder_choice.cc
   gossip/older_copy.cc
   gossip/proposer.cc

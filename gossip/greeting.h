@@ -32,6 +32,15 @@ struct PeerVersions {
   uint32_t format = 0;  // of the data directory
 };
 
+// An earlier boot of a node, and the last of that boot's writes that its data directory holds.
+struct PastBoot {
+  Boot boot;
+  uint64_t counter = 0;
+
+  friend bool operator==(const PastBoot&, const PastBoot&) = default;
+};
+inline constexpr size_t kPastBootsMax = 16;
+
 struct PeerHello {
   uint32_t protocol = 0;
   uint32_t format = 0;  // of the data directory
@@ -48,7 +57,8 @@ struct PeerHello {
   uint64_t epoch = 0;
   PeerChannel channel = PeerChannel::kControl;
   Features features;
-  std::string to_name;  // of the member that is meant; the first release doesn't send it
+  std::string to_name;                    // of the member that is meant; the first release doesn't send it
+  std::vector<PastBoot> past_boots = {};  // latest first; empty if the greeter can't or doesn't tell
 };
 
 struct PeerWelcome {

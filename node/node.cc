@@ -34,11 +34,13 @@ Node::Node(Environment environment, Settings settings)
                    std::move(environment.open_engine)},
       settings_(std::move(settings)),
       identity_(settings_.identity),
-      access_(clock_, {.node = identity_.name,
-                       .has_keyring = settings_.keyring != nullptr,
-                       .is_serving = [this] { return serving(); },
-                       .write_audit = settings_.audit,
-                       .audit_data = settings_.audit_data}),
+      access_(clock_,
+              {.node = identity_.name,
+               .has_keyring = settings_.keyring != nullptr,
+               .is_serving = [this] { return serving(); },
+               .cluster_time = [this] { return life_ ? life_->moment().wall_now : clock_.wall_now(); },
+               .write_audit = settings_.audit,
+               .audit_data = settings_.audit_data}),
       doors_(environment_.transport, request_counts_),
       door_(
           environment_.transport, environment_.clock, environment_.log, [this] { return welcome(); }, *this,
@@ -86,7 +88,8 @@ std::unique_ptr<RespDoor> Node::make_resp_door() {
                        .ring = [this] { return life_ == nullptr ? nullptr : &life_->ring().description(); },
                        .token = settings_.life.token,
                        .node_name = identity_.name,
-                       .cross_key = settings_.resp_cross_key});
+                       .cross_key = settings_.resp_cross_key,
+                       .why_not_ready = [this] { return why_not_ready(); }});
 }
 
 void Node::set_addresses(Address peer_address, Address client_address) {
@@ -289,12 +292,14 @@ Status Node::enter_cluster(OpenedStore& opened) {
                                           .name = identity_.name,
                                           .peer_address = settings_.peer_address,
                                           .client_address = settings_.client_address,
-                                          .features = settings_.features},
+                                          .features = settings_.features,
+                                          .past_boots = std::move(opened.past_boots)},
                                  .seeds = settings_.join,
                                  .peers = joined_peers_,
                                  .acceptor_record = std::move(opened.acceptor_record),
                                  .peers_record = std::move(opened.peers_record),
                                  .older_copy_record = std::move(opened.older_copy_record),
+                                 .abandoned_writes_record = std::move(opened.abandoned_writes_record),
                                  .known_boots = opened.recovered.known_boots,
                                  .auto_remove_after = settings_.auto_remove_after,
                                  .release = settings_.release,
@@ -572,7 +577,7 @@ Monitor::Sources Node::monitor_sources() {
                 return NodeSight{.identity = identity_,
                                  .life = life_.get(),
                                  .member = member_.get(),
-                                 .why_not_ready = serving() && !stopping_ ? "" : why_not_serving(),
+                                 .why_not_ready = why_not_ready(),
                                  .is_out_of_space = recovery_.is_out_of_space()};
               },
           .lasting_statistics =

@@ -57,7 +57,8 @@ NodeRequests::NodeRequests(Environment& environment, Life& life, ClusterMember& 
       members_expected_(members_expected) {}
 
 void NodeRequests::route(const Requester& requester, ClientRequest&& request) {
-  const Time deadline = environment_.clock.now() + request.timeout;
+  const bool has_waited = request.arrived_at && !planted(Plant::kIgnoreSocketWait);
+  const Time deadline = (has_waited ? *request.arrived_at : environment_.clock.now()) + request.timeout;
   // AdminService forwards a fault itself, after checking that this node takes faults at all. It never
   // forwards a client's request about security.
   const bool stays = std::holds_alternative<ClientFault>(request.body) ||

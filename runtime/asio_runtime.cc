@@ -129,6 +129,7 @@ struct AsioRuntime::Impl {
     CHECK(!loop.joinable() && !stopped);
     handler = &loop_handler;
     transport.on_tick(now());  // it must know the time before the first connection ends
+    transport.count_stalls(&now);
     lanes[static_cast<size_t>(Lane::kCommit)].start(name + "-commit", 1, &wakefulness);
     lanes[static_cast<size_t>(Lane::kRead)].start(name + "-read", read_workers);
     loop = start_thread(name, [this] { turn_until_finished(); });

@@ -3,6 +3,7 @@
 #include <fcntl.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
+#include <sys/ioctl.h>
 #include <sys/socket.h>
 
 #include "base/address.h"
@@ -30,6 +31,19 @@ void set_socket_options(int socket, Stalls stalls) {
   set(socket, IPPROTO_TCP, TCP_KEEPCNT, kProbesMax);
   if (stalls == Stalls::kEndConnection) set(socket, IPPROTO_TCP, TCP_USER_TIMEOUT, kUnacknowledgedMaxMs);
   (void)::fcntl(socket, F_SETFD, FD_CLOEXEC);
+}
+
+size_t unread_bytes(int socket) {
+  int bytes = 0;
+  return ::ioctl(socket, FIONREAD, &bytes) == 0 ? static_cast<size_t>(bytes) : 0;
+}
+
+SocketAges socket_ages(int socket) {
+  tcp_info info{};
+  socklen_t size = sizeof info;
+  if (::getsockopt(socket, IPPROTO_TCP, TCP_INFO, &info, &size) != 0) return {};
+  return {.of_input = std::chrono::milliseconds(info.tcpi_last_data_recv),
+          .of_output = std::chrono::milliseconds(info.tcpi_last_data_sent)};
 }
 
 bool is_connected_to_itself(const boost::asio::ip::tcp::socket& socket) {

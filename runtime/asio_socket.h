@@ -15,6 +15,16 @@ namespace ringkv {
 // vanishes during a write is given up only after the kernel's retries, in about 15 minutes.
 void set_socket_options(int socket, Stalls stalls);
 
+// Returns how many bytes have arrived and were not read yet.
+size_t unread_bytes(int socket);
+
+// The kernel measures these by a monotonic clock, to a few milliseconds.
+struct SocketAges {
+  Duration of_input;   // since the last byte arrived
+  Duration of_output;  // since the last byte was sent, or else since the connection was established
+};
+SocketAges socket_ages(int socket);
+
 // Connecting to a free port of this machine can, by chance, pick that very port as its own.
 bool is_connected_to_itself(const boost::asio::ip::tcp::socket& socket);
 

@@ -15,6 +15,7 @@
 #include "base/address.h"
 #include "base/check.h"
 #include "base/forks.h"
+#include "base/input_waits.h"
 #include "base/limits.h"
 #include "base/text.h"
 #include "runtime/asio_dial.h"
@@ -41,6 +42,8 @@ constexpr size_t kRestBytesMax = size_t{256} << 20;
 constexpr Duration kHandshakeTimeATurn = std::chrono::milliseconds(1);
 constexpr Duration kSendRestWithin = std::chrono::seconds(5);
 constexpr Duration kLingerFor = std::chrono::milliseconds(900);
+// The loop ticks more often than this. After a longer time without a tick or a read, it has stood still.
+constexpr Duration kStallMin = std::chrono::milliseconds(50);
 
 using Endpoints = std::vector<tcp::endpoint>;
 
@@ -90,6 +93,7 @@ struct AsioTransport::Impl {
     bool reading = false;      // waits to be readable
     bool writing = false;      // waits to be writable
     bool paused = false;       // more than kUnsentBytesMax unsent, and not yet below half
+    InputWaits waits;
     std::optional<Time> handshake_since;
     Time end_by{};  // closing, lingering
   };
@@ -210,8 +214,12 @@ struct AsioTransport::Impl {
   }
 
   void accepted(AsioDoor& door, tcp::socket socket, const tcp::endpoint& from) {
+    notice_stall();
     Connection& connection = add();
     connection.adopt(std::move(socket));
+    // The kernel accepts connections and their requests while this process stands still.
+    if (const Duration age = socket_ages(connection.socket.native_handle()).of_output; age >= kStallMin)
+      note_stall(connection, age);
     connection.state = State::kAccepting;
     connection.door = &door;
     connection.remote.address = address_text(from);
@@ -235,6 +243,7 @@ struct AsioTransport::Impl {
   }
 
   void continue_handshake(ConnectionId id, const error_code& error) {
+    notice_stall();
     Connection* connection = find_in_handshake(id);
     if (connection == nullptr) return;
     if (error) return fail(id, closed_because(error));
@@ -245,6 +254,7 @@ struct AsioTransport::Impl {
       connection->handshake_since.reset();
       return costly_handshakes.add(id, connection->door->listener().id);
     }
+    if (progress.wait == Stream::Wait::kReadable) connection->waits.on_socket_empty();
     connection->socket.async_wait(wait_type_of(progress.wait, tcp::socket::wait_read),
                                   [this, id](const error_code& failed) {
                                     if (failed || !costly_handshakes.mark_ready(id))
@@ -293,6 +303,38 @@ struct AsioTransport::Impl {
     for (const ConnectionId id : costly_handshakes.evict_stalled(now)) remove(id);
   }
 
+  // ---- stalls of this process
+
+  // Takes one system call for each accepted connection, and happens at most once in kStallMin.
+  void notice_stall() {
+    if (clock == nullptr) return;
+    const Time time = clock();
+    const Duration stall = time - std::exchange(active_at, time);
+    if (stall < kStallMin) return;
+    for (const auto& [id, connection] : connections) {
+      const bool is_awaited =
+          connection->state == State::kAccepting ||
+          (connection->state == State::kOpen && connection->reading && !connection->paused);
+      if (connection->door != nullptr && is_awaited) note_stall(*connection, stall);
+    }
+    active_at = clock();
+  }
+
+  static void note_stall(Connection& connection, Duration length) {
+    const int socket = connection.socket.native_handle();
+    const bool stream_holds_more = connection.stream != nullptr && connection.stream->has_pending_input();
+    const size_t unread = unread_bytes(socket) + (stream_holds_more ? kReadBytes : 0);
+    connection.waits.on_stall({length, unread, unread == 0 ? Duration() : socket_ages(socket).of_input});
+  }
+
+  static void count_read(Connection& connection, size_t bytes) {
+    connection.waits.keep_last(connection.input.size());
+    connection.waits.on_read(bytes);
+    if (connection.waits.expects_more() && !connection.stream->has_pending_input() &&
+        unread_bytes(connection.socket.native_handle()) == 0)
+      connection.waits.on_socket_empty();
+  }
+
   // ---- reading
 
   bool may_read(Connection& connection) {
@@ -312,6 +354,7 @@ struct AsioTransport::Impl {
   }
 
   void on_readable(ConnectionId id, const error_code& error) {
+    notice_stall();
     Connection* connection = find(id);
     if (connection == nullptr) return;
     connection->reading = false;
@@ -319,6 +362,7 @@ struct AsioTransport::Impl {
     if (error) return fail(id, closed_because(error));
     const Stream::Progress read = connection->stream->read(read_buffer);
     if (!read.failure.ok()) return fail(id, read.failure);
+    count_read(*connection, read.bytes);
     if (read.bytes > 0 && connection->state == State::kOpen) {
       take_in(*connection, std::string_view(read_buffer.data(), read.bytes));
       connection = find(id);
@@ -352,6 +396,7 @@ struct AsioTransport::Impl {
   }
 
   void deliver_again(ConnectionId id) {
+    notice_stall();
     Connection* connection = find(id);
     if (connection == nullptr || connection->state != State::kOpen) return;
     if (!connection->input.empty()) deliver_input(*connection);
@@ -481,6 +526,8 @@ struct AsioTransport::Impl {
   std::string nowhere;  // output for connections that are gone
   std::array<char, kReadBytes> read_buffer{};
   Time now{};  // of the last tick
+  Time (*clock)() = nullptr;
+  Time active_at{};  // when notice_stall() was last called
 };
 
 AsioTransport::AsioTransport(asio::io_context& context) : impl_(std::make_unique<Impl>(context)) {}
@@ -523,6 +570,11 @@ Address AsioTransport::bound_address(ListenerId listener) const {
 
 void AsioTransport::set_on_input(std::function<void()> on_input) { impl_->on_input = std::move(on_input); }
 
+void AsioTransport::count_stalls(Time (*clock)()) {
+  impl_->clock = clock;
+  impl_->active_at = clock();
+}
+
 void AsioTransport::flush() { impl_->flush(); }
 
 bool AsioTransport::is_ending() const {
@@ -532,6 +584,7 @@ bool AsioTransport::is_ending() const {
 
 void AsioTransport::on_tick(Time now) {
   impl_->now = now;
+  impl_->notice_stall();
   impl_->names.on_tick(now);
   impl_->end_slow_handshakes();
   impl_->end_what_is_due();
@@ -560,6 +613,13 @@ std::string& AsioTransport::output(ConnectionId id) {
 size_t AsioTransport::unsent_bytes(ConnectionId id) const {
   const Impl::Connection* connection = impl_->find_usable(id);
   return connection == nullptr ? 0 : connection->unsent();
+}
+
+// A stall may also begin while the handler works through what was read.
+Time AsioTransport::arrival_of(ConnectionId id, size_t bytes_behind, Time now) const {
+  const Impl::Connection* connection = impl_->find(id);
+  if (connection == nullptr || impl_->clock == nullptr) return now;
+  return std::min(now, impl_->active_at) - connection->waits.wait_of(bytes_behind);
 }
 
 void AsioTransport::close(ConnectionId id) { impl_->close(id); }

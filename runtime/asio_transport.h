@@ -40,6 +40,8 @@ class AsioTransport final : public Transport {
   Address bound_address(ListenerId listener) const;
   // `on_input` is called before the handler gets bytes that have just arrived.
   void set_on_input(std::function<void()> on_input);
+  // From now on, arrival_of() counts the stalls of this process. They are measured by this monotonic clock.
+  void count_stalls(Time (*clock)());
 
   // At the end of a turn: one write for each connection with new output.
   void flush();
@@ -54,6 +56,7 @@ class AsioTransport final : public Transport {
   ConnectionId connect(const Address& to, const VerifiedIdentity& expected) override;
   std::string& output(ConnectionId connection) override;
   size_t unsent_bytes(ConnectionId connection) const override;
+  Time arrival_of(ConnectionId connection, size_t bytes_behind, Time now) const override;
   void close(ConnectionId connection) override;
 
  private:

@@ -41,6 +41,7 @@ CAUGHT_BY = {
     "found-despite-silence": ("simulation", "BootstrapExpect.WipesAndPartitionsNeverMakeASecondCluster"),
     "fail-http-repetition": ("simulation", "HttpRepetition.IsNotReportedAsFailedByANodeThatCannotServe"),
     "count-forwarded-put": ("simulation", "RequestCounting.AForwardedPutCountsOnlyWhereItsClientAsked"),
+    "cut-without-witness": ("simulation", "CutLinks.AreNotClaimedForAMemberThatDiesOrRestarts"),
     "trust-unproven-greeting": ("simulation", "UnprovenPeers.AStrangerThatClaimsALaterRingChangesNothing"),
     "believe-unproven-answer": ("simulation", "UnprovenPeers.ARefusalAtAMembersAddressExpelsNobody"),
     "keep-unproven-connection": ("simulation", "PlainPeers.AreNotHeardTenSecondsAfterTlsWasEnabled"),
@@ -48,6 +49,8 @@ CAUGHT_BY = {
     "join-without-token": ("simulation", "JoinTokens.OneWithAWrongSecretIsRefused"),
     "readmit-old-certificate": ("simulation", "OperatorsPki.ARemovedNameNeedsALaterCertificateThanItsLatest"),
     "share-operation-ids": ("simulation", "ApiTokens.AnOperationIdCountsOnlyWithinItsToken"),
+    "own-clock-decides": ("simulation", "WrongClocks.OneThatIsAheadEndsNoToken"),
+    "keep-future-backup": ("simulation", "WrongClocks.TheNextBackupReplacesATimeInTheFuture"),
     "fold-shares": ("simulation", "Updates.AtTwoOwnersCountTheSharesOfEarlierBootsOnce"),
     "update-without-read": ("simulation", "Updates.SeeWhatTheirOwnerHasMissed"),
     "update-ignores-floor": ("simulation", "Updates.DoNotReviveWhatWasDeletedAndPurgedDuringTheirRead"),
@@ -64,6 +67,11 @@ CAUGHT_BY = {
     "import-without-read": ("simulation", "ExportsAndImports.AnImportReplacesWhatItsOwnerHasMissed"),
     "read-local-uncommitted": ("node", "LocalReads.NeverShowAWriteBeforeItsCommit"),
     "join-running-read": ("simulation", "HotKeys.ASharedReadIsNeverOlderThanItsWaitersStart"),
+    "stamp-typed-anywhere": ("simulation", "BusyHash.LosesItsOldFieldToADeleteThroughAnyNode"),
+    "keep-unseen-typed": ("simulation", "BusyHash.LosesItsOldFieldToADeleteThroughAnyNode"),
+    "ignore-socket-wait": ("simulation", "LateWrites.AreNotStampedByAnOwnerThatWasPausedBeyondTheirTimeout"),
+    "abandon-silent-owner": ("simulation", "LateWrites.DoNotOverwriteTheNextWriteWhateverTheLengthOfThePause"),
+    "welcome-newer-copy": ("simulation", "NewerCopy.IsRefusedAndTheReplacedValueStays"),
     "reorder-resp-commands": ("simulation", "RespPort.RunsTheCommandsOfOneKeyInOrder"),
 }
 

@@ -189,7 +189,7 @@ void Life::on_peer_message(NodeId from, PeerMessage&& message) {
 
 Arrival Life::arrival(const Requester& requester, Time deadline) const {
   const auto [now, wall_now] = moment();
-  return {requester, deadline, now, wall_now, backlog_bytes()};
+  return {requester, std::max(deadline, now), now, wall_now, backlog_bytes()};
 }
 
 Moment Life::moment() const {
@@ -251,6 +251,8 @@ void Life::on_message(NodeId from, ForwardedRequest request, MessageOutbox& outb
     request.body.timeout = std::max(Duration(), request.deadline - environment_.clock.now());
     return callbacks_.serve(requester, std::move(request.body));
   }
+  if (request.body.arrived_at && !planted(Plant::kIgnoreSocketWait))
+    request.deadline = *request.body.arrived_at + request.body.timeout;
   const Arrival arrived = arrival(requester, request.deadline);
   coordinator_.on(arrived, std::move(request), outbox);
 }

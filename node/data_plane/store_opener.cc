@@ -7,6 +7,7 @@
 
 #include "base/plants.h"
 #include "base/text.h"
+#include "gossip/abandoned_writes.h"
 #include "gossip/epoch_register.h"
 #include "gossip/older_copy.h"
 #include "gossip/peer_book.h"
@@ -184,6 +185,14 @@ Status settle(Engine& engine) {
   return engine.write(*batch, true);
 }
 
+std::vector<PastBoot> latest_boots(const RecoveredStore& recovered) {
+  std::vector<PastBoot> latest;
+  const std::vector<Boot>& known = recovered.known_boots;
+  for (auto boot = known.rbegin(); boot != known.rend() && latest.size() < kPastBootsMax; ++boot)
+    latest.push_back({*boot, recovered.past_boots.vector.counter_of({recovered.actor.node, *boot})});
+  return latest;
+}
+
 // What comes once engine and ring are there; its CORRUPTION may be a damaged file's.
 Result<OpenedStore> recover(OpenedEngine opened, RingDescription ring, const Actor& self) {
   Engine& engine = *opened.engine;
@@ -223,6 +232,10 @@ Result<OpenedStore> recover(OpenedEngine opened, RingDescription ring, const Act
   if (!damage.ok()) return damage.status();
   const Result<std::string> last_backup = read_meta(engine, kLastBackupKey);
   if (!last_backup.ok()) return last_backup.status();
+  Result<std::string> abandoned_writes = read_meta(engine, kAbandonedWritesKey);
+  if (!abandoned_writes.ok()) return abandoned_writes.status();
+  // The recovery from a damaged file forgets the counters.
+  std::vector<PastBoot> past_boots = opened.lost.empty() ? latest_boots(*recovered) : std::vector<PastBoot>();
   if (wholeness->incomplete() == 0) damage->clear();
   return OpenedStore{.engine = std::move(opened.engine),
                      .ring = std::move(ring),
@@ -237,7 +250,9 @@ Result<OpenedStore> recover(OpenedEngine opened, RingDescription ring, const Act
                      .log_damage = std::move(opened.log_damage),
                      .lost = std::move(opened.lost),
                      .damage = *std::move(damage),
-                     .last_backup_ms = number_from(*last_backup)};
+                     .last_backup_ms = number_from(*last_backup),
+                     .abandoned_writes_record = *std::move(abandoned_writes),
+                     .past_boots = std::move(past_boots)};
 }
 
 // Whether a failure may be a damaged file's, and goes away with it.

@@ -6,6 +6,7 @@
 #include <string>
 
 #include "base/ring_description.h"
+#include "gossip/greeting.h"
 #include "replication/replica/wholeness.h"
 #include "storage/engine/data_directory.h"
 #include "storage/engine/engine.h"
@@ -47,6 +48,8 @@ struct OpenedStore {
   // While it isn't whole after such a loss: which files were damaged, for people. Else empty.
   std::string damage;
   uint64_t last_backup_ms = 0;
+  std::string abandoned_writes_record = {};
+  std::vector<PastBoot> past_boots = {};  // for its greetings
 };
 
 // With kPlain, where that finds damage, once more with kSetDamagedAside. INVALID_ARGUMENT when there is no

@@ -111,8 +111,8 @@ size_t ClientDoor::on_bytes(ConnectionId id, std::string_view available) {
     }
     if (!frame->has_value()) return used + await_rest(id, connection, available.substr(used));
     end_upload(connection.upload);
-    if (!on_frame(id, connection, **frame)) return available.size();
     used += (*frame)->bytes;
+    if (!on_frame(id, connection, **frame, available.size() - used)) return available.size();
   }
 }
 
@@ -223,7 +223,7 @@ void ClientDoor::end(ConnectionId id) {
   on_closed(id, {});
 }
 
-bool ClientDoor::on_frame(ConnectionId id, Connection& connection, const Frame& frame) {
+bool ClientDoor::on_frame(ConnectionId id, Connection& connection, const Frame& frame, size_t bytes_behind) {
   if (!connection.welcomed) return on_hello(id, connection, frame);
   // Nothing is wrong with the stream, so the client keeps its connection and its other requests.
   if (frame.type == FrameType::kClientRequest && frame.message.size() > kRequestMessageBytesMax) {
@@ -241,6 +241,8 @@ bool ClientDoor::on_frame(ConnectionId id, Connection& connection, const Frame& 
     write_answer(id, frame.request, {.status = connection.logged_out});
     return owns(id);
   }
+  if (std::holds_alternative<ClientPut>(request->body))
+    request->arrived_at = transport_.arrival_of(id, bytes_behind, clock_.now());
   ++connection.unanswered;
   service_.submit_numbered(connection.caller, std::move(*request),
                            {.connection = id, .request = frame.request, .door = kClientListener.id});

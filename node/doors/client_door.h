@@ -107,8 +107,8 @@ class ClientDoor final : public RequestDoor {
   size_t drop_refused(ConnectionId id, Connection& connection, size_t available_bytes);
   void on_upload_grown(ConnectionId id, Upload& upload, size_t arrived);
   void end_upload(Upload& upload);
-  // False: the connection was ended.
-  bool on_frame(ConnectionId id, Connection& connection, const Frame& frame);
+  // Returns false if the connection was ended. `bytes_behind` of the input come after the frame.
+  bool on_frame(ConnectionId id, Connection& connection, const Frame& frame, size_t bytes_behind);
   void refuse(ConnectionId id, const Connection& connection, const Status& why);
 
   Transport& transport_;

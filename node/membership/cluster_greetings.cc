@@ -19,13 +19,15 @@ constexpr uint64_t kGenerationMax = uint64_t{1} << 62;
 }  // namespace
 
 ClusterGreetings::ClusterGreetings(Environment& environment, Settings settings, PeerBook book,
-                                   DataPlane& data_plane, PeerLinks& links, Observer& observer)
+                                   AbandonedWrites abandoned, DataPlane& data_plane, PeerLinks& links,
+                                   Observer& observer)
     : environment_(environment),
       settings_(std::move(settings)),
       data_plane_(data_plane),
       links_(links),
       observer_(observer),
       book_(std::move(book)),
+      abandoned_(std::move(abandoned)),
       lives_met_({settings_.self.node, settings_.self.boot}),
       generation_(settings_.self.generation) {
   for (const auto& [node, known] : book_.entries()) {
@@ -86,6 +88,8 @@ void ClusterGreetings::on_tick(Time now, const ClusterView& view) {
 void ClusterGreetings::on_ring(const std::vector<NodeId>& removed) {
   introduction_.on_ring_held(EpochGate::order_of(ring()));
   if (std::optional<MetaRecord> record = book_.keep_members(ring().description()))
+    data_plane_.record(*record, [] {});
+  if (std::optional<MetaRecord> record = abandoned_.keep_members(ring().description()))
     data_plane_.record(*record, [] {});
   for (const NodeId node : removed) {
     links_.forget(node);
@@ -189,6 +193,7 @@ void ClusterGreetings::welcome(const PeerHello& hello, const Answer& answer) {
     answer(welcome_for(hello));
     return;
   }
+  if (Status why = abandoned_.check(hello, ring().description()); !why.ok()) return answer(std::move(why));
   const PeerBook::Entry* known = book_.find(hello.node);
   const bool is_new = known == nullptr || known->boot != hello.boot;
   const bool changed = is_new || known->generation != hello.generation ||
@@ -213,7 +218,9 @@ void ClusterGreetings::welcome(const PeerHello& hello, const Answer& answer) {
     if (hello.channel == PeerChannel::kRequests) data_plane_.on_link_restored(hello.node);
     observer_.on_reachability_changed();
   };
-  if (!changed) return welcomed();
+  const std::optional<MetaRecord> abandoned = abandoned_.accept(hello, welcome.boots_known);
+  if (!changed && !abandoned) return welcomed();
+  if (abandoned) data_plane_.record(*abandoned, [] {});
   data_plane_.record(book_.accept(hello), welcomed);
 }
 

@@ -12,6 +12,7 @@
 #include <utility>
 #include <vector>
 
+#include "gossip/abandoned_writes.h"
 #include "gossip/peer_book.h"
 #include "node/data_plane/data_plane.h"
 #include "node/data_plane/environment.h"
@@ -52,8 +53,8 @@ class ClusterGreetings {
   };
   using Answer = std::function<void(Result<PeerWelcome>)>;
 
-  ClusterGreetings(Environment& environment, Settings settings, PeerBook book, DataPlane& data_plane,
-                   PeerLinks& links, Observer& observer);
+  ClusterGreetings(Environment& environment, Settings settings, PeerBook book, AbandonedWrites abandoned,
+                   DataPlane& data_plane, PeerLinks& links, Observer& observer);
   ~ClusterGreetings() { *alive_ = false; }
   ClusterGreetings(const ClusterGreetings&) = delete;
   ClusterGreetings& operator=(const ClusterGreetings&) = delete;
@@ -102,6 +103,7 @@ class ClusterGreetings {
   Observer& observer_;
 
   PeerBook book_;
+  AbandonedWrites abandoned_;
   LivesMet lives_met_;
   Introduction introduction_;
   std::map<NodeId, std::pair<DiskId, Features>> features_;

@@ -39,6 +39,8 @@ Result<std::unique_ptr<ClusterMember>> ClusterMember::make(Environment& environm
   PeerBook book(identity_of(settings.self),
                 {.protocol = settings.self.protocol, .format = settings.self.format});
   if (Status status = book.load(settings.peers_record); !status.ok()) return status;
+  AbandonedWrites abandoned;
+  if (Status status = abandoned.load(settings.abandoned_writes_record); !status.ok()) return status;
   // The register asks the book, which moves into the member: through a pointer that is set afterwards.
   auto member_or_none = std::make_shared<ClusterMember*>(nullptr);
   Result<EpochRegister> epochs = EpochRegister::open(
@@ -53,23 +55,24 @@ Result<std::unique_ptr<ClusterMember>> ClusterMember::make(Environment& environm
   if (!epochs.ok()) return epochs.status();
   OlderCopy older_copy(settings.self.node, settings.known_boots);
   if (Status status = older_copy.load(settings.older_copy_record); !status.ok()) return status;
-  std::unique_ptr<ClusterMember> member(new ClusterMember(environment, std::move(settings), data_plane, links,
-                                                          traffic, std::move(book), *std::move(epochs),
-                                                          std::move(older_copy), std::move(callbacks)));
+  std::unique_ptr<ClusterMember> member(new ClusterMember(
+      environment, std::move(settings), data_plane, links, traffic, std::move(book), std::move(abandoned),
+      *std::move(epochs), std::move(older_copy), std::move(callbacks)));
   *member_or_none = member.get();
   return member;
 }
 
 ClusterMember::ClusterMember(Environment& environment, Settings settings, DataPlane& data_plane,
-                             PeerLinks& links, PeerTraffic& traffic, PeerBook book, EpochRegister epochs,
-                             OlderCopy older_copy, Callbacks callbacks)
+                             PeerLinks& links, PeerTraffic& traffic, PeerBook book, AbandonedWrites abandoned,
+                             EpochRegister epochs, OlderCopy older_copy, Callbacks callbacks)
     : environment_(environment),
       settings_(std::move(settings)),
       data_plane_(data_plane),
       links_(links),
       traffic_(traffic),
       callbacks_(std::move(callbacks)),
-      greetings_(environment, {settings_.self, settings_.seeds}, std::move(book), data_plane, links, *this),
+      greetings_(environment, {settings_.self, settings_.seeds}, std::move(book), std::move(abandoned),
+                 data_plane, links, *this),
       register_(std::move(epochs)),
       older_copy_(std::move(older_copy)),
       absences_(settings_.auto_remove_after),
@@ -96,7 +99,7 @@ ClusterMember::ClusterMember(Environment& environment, Settings settings, DataPl
                  gossip_->learn(state);
                  learn_addresses();
                },
-           .wall_now = [this] { return environment_.clock.wall_now(); }},
+           .wall_now = [this] { return cluster_time().now; }},
           links) {
   epoch_on_disk_ = ring().epoch();
   driver_.set_ring(ring_view(), environment_.clock.now());
@@ -167,6 +170,11 @@ void ClusterMember::add_to(Metrics& metrics) const {
 
 RingChosen ClusterMember::chosen_ring() const {
   return {ring().description().lineage, ring().epoch(), ring().encoded()};
+}
+
+ClusterTime ClusterMember::cluster_time() const {
+  const auto [now, wall] = moment();
+  return planted(Plant::kOwnClockDecides) ? ClusterTime{wall, true} : clock_.time(wall, now);
 }
 
 std::optional<int64_t> ClusterMember::skew_micros(NodeId node) const {
@@ -378,19 +386,27 @@ void ClusterMember::update_own_state(Time now) {
 }
 
 void ClusterMember::limit_transfers(uint64_t bytes_per_second) {
-  transfer_limit_.set(bytes_per_second, environment_.clock.wall_now());
+  transfer_limit_.set(bytes_per_second, cluster_time().now);
   // The limit applies at once, so that a report which follows this call shows it.
   state_updated_at_ = {};
   update_own_state(environment_.clock.now());
 }
 
-// A time in the future would hide all later backups, so the client's clock counts only up to this node's.
+// The time comes from the client's clock, which may be ahead.
 void ClusterMember::note_backup(uint64_t started_at_ms) {
-  keep_backup_time(std::min(started_at_ms, milliseconds(environment_.clock.wall_now())));
+  const ClusterTime time = cluster_time();
+  keep_backup_time(std::min(started_at_ms, time.now_ms()), time);
 }
 
-void ClusterMember::keep_backup_time(uint64_t started_at_ms) {
-  if (started_at_ms <= last_backup_ms_) return;
+// The latest time wins, unless it lies in the future. Such a time was recorded while the clocks were wrong,
+// and would hide all later backups. It is not taken from other members, and any other time replaces it.
+void ClusterMember::keep_backup_time(uint64_t started_at_ms, const ClusterTime& time) {
+  const auto is_future = [&time](uint64_t time_ms) {
+    return time_ms > time.now_ms() + ClusterClock::kSkewBoundMicros / 1000 &&
+           !planted(Plant::kKeepFutureBackup);
+  };
+  if (started_at_ms == 0 || is_future(started_at_ms)) return;
+  if (started_at_ms <= last_backup_ms_ && !is_future(last_backup_ms_)) return;
   last_backup_ms_ = started_at_ms;
   data_plane_.record({std::string(kLastBackupKey), std::to_string(started_at_ms)}, [] {});
 }
@@ -398,11 +414,12 @@ void ClusterMember::keep_backup_time(uint64_t started_at_ms) {
 // Who can't be reached takes nothing in, but may know a limit.
 void ClusterMember::pace_transfers() {
   TransferPace::Second second;
+  const ClusterTime time = cluster_time();
   for (const Member& member : ring().description().members) {
     const PeerState* state = gossip_->find(member.node);
     if (state == nullptr) continue;
     transfer_limit_.hear(*state);
-    keep_backup_time(state->last_backup_ms);
+    keep_backup_time(state->last_backup_ms, time);
     if (!view_.is_reachable(member.node)) continue;
     second.most_taken_in = std::max(second.most_taken_in, state->taken_in);
     if (state->bears == 0) continue;
@@ -436,9 +453,14 @@ void ClusterMember::update_view() {
   for (const NodeId node : others_) {
     if (!is_up(node) || detector_->way_to(node) != FailureDetector::Way::kOpen)
       view.unreachable.push_back(node);
+    if (detector_->is_cut_off(node)) view.cut_off.push_back(node);
     health_log_.look(ring().description(), node, *detector_, links_.is_reachable(node));
   }
   std::sort(view.unreachable.begin(), view.unreachable.end());
+  for (const NodeId node : view.unreachable) {
+    if (links_.is_reachable(node)) view.silent.push_back(node);
+  }
+  std::sort(view.cut_off.begin(), view.cut_off.end());
   if (view == view_) return;
   std::erase_if(down_since_, [&view](const auto& entry) { return view.is_reachable(entry.first); });
   for (const NodeId node : view.unreachable) {

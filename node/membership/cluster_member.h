@@ -47,6 +47,7 @@ class ClusterMember final : private ClusterGreetings::Observer {
     std::string acceptor_record;   // as found on disk
     std::string peers_record;
     std::string older_copy_record;
+    std::string abandoned_writes_record = {};
     std::vector<Boot> known_boots;  // earlier lives that this directory remembers
     Duration auto_remove_after{};   // zero: it gives up nobody
     std::string release;            // the version that it reports
@@ -105,6 +106,8 @@ class ClusterMember final : private ClusterGreetings::Observer {
   bool is_up(NodeId node) const;
   PeerState own_state() const;  // as of now; gossip carries one that is up to a second old
   RingChosen chosen_ring() const;
+  // Use this instead of the machine's clock for every time that is stored, or that decides an expiry.
+  ClusterTime cluster_time() const;
   // Of its clock against ours; nothing: it was not heard within a minute.
   std::optional<int64_t> skew_micros(NodeId node) const;
   // How long it has been unreachable. Nothing if it is reachable, or if this boot did not see it go.
@@ -118,8 +121,8 @@ class ClusterMember final : private ClusterGreetings::Observer {
 
  private:
   ClusterMember(Environment& environment, Settings settings, DataPlane& data_plane, PeerLinks& links,
-                PeerTraffic& traffic, PeerBook book, EpochRegister epochs, OlderCopy older_copy,
-                Callbacks callbacks);
+                PeerTraffic& traffic, PeerBook book, AbandonedWrites abandoned, EpochRegister epochs,
+                OlderCopy older_copy, Callbacks callbacks);
 
   bool has_state_of(NodeId node) const override { return gossip_->find(node) != nullptr; }
   void on_new_boot(NodeId node, Boot boot) override;
@@ -135,7 +138,7 @@ class ClusterMember final : private ClusterGreetings::Observer {
   void learn_addresses();
   void take_members();
   void keep_older_copy();
-  void keep_backup_time(uint64_t started_at_ms);
+  void keep_backup_time(uint64_t started_at_ms, const ClusterTime& time);
   void adopt(std::string_view description, std::function<void()> on_disk = {});
   void refuse_older_releases();
   void forget_removed(const std::vector<NodeId>& before);

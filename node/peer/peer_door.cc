@@ -75,14 +75,15 @@ size_t PeerDoor::on_bytes(ConnectionId id, std::string_view available) {
       return available.size();
     }
     if (!frame->has_value()) return used;
-    if (!on_frame(id, *connection, **frame)) return available.size();
     used += (*frame)->bytes;
+    if (!on_frame(id, *connection, **frame, available.size() - used)) return available.size();
   }
   return used;
 }
 
-bool PeerDoor::on_frame(ConnectionId id, Connection& connection, const Frame& frame) {
-  if (std::holds_alternative<Welcomed>(connection.state)) return on_message(id, connection, frame);
+bool PeerDoor::on_frame(ConnectionId id, Connection& connection, const Frame& frame, size_t bytes_behind) {
+  if (std::holds_alternative<Welcomed>(connection.state))
+    return on_message(id, connection, frame, bytes_behind);
   if (std::holds_alternative<Ungreeted>(connection.state)) return on_greeting(id, connection, frame);
   refuse(id, connection, invalid_argument("it sent a message before the handshake had finished"));
   return false;
@@ -198,7 +199,7 @@ void PeerDoor::answer_join(ConnectionId id, const JoinAnswer& answer) {
 
 // ---- messages
 
-bool PeerDoor::on_message(ConnectionId id, Connection& connection, const Frame& frame) {
+bool PeerDoor::on_message(ConnectionId id, Connection& connection, const Frame& frame, size_t bytes_behind) {
   auto& welcomed = std::get<Welcomed>(connection.state);
   const Who who = welcomed.who;
   if (faults_.drops(who.node)) {
@@ -220,6 +221,9 @@ bool PeerDoor::on_message(ConnectionId id, Connection& connection, const Frame& 
     refuse(id, connection, wrong);
     return false;
   }
+  auto* forwarded = std::get_if<ForwardedRequest>(&received->message);
+  if (forwarded != nullptr && std::holds_alternative<ClientPut>(forwarded->body.body))
+    forwarded->body.arrived_at = transport_.arrival_of(id, bytes_behind, clock_.now());
   reception_.on_peer_message(who.node, received->ring.lineage, received->ring.epoch,
                              std::move(received->message));
   return find(id) != nullptr;

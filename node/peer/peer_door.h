@@ -100,11 +100,11 @@ class PeerDoor final : public ListenerHandler {
 
   Connection* find(ConnectionId id);
   // False: the connection has ended.
-  bool on_frame(ConnectionId id, Connection& connection, const Frame& frame);
+  bool on_frame(ConnectionId id, Connection& connection, const Frame& frame, size_t bytes_behind);
   bool on_greeting(ConnectionId id, Connection& connection, const Frame& frame);
   bool on_hello(ConnectionId id, Connection& connection, const PeerHello& hello);
   bool on_join(ConnectionId id, Connection& connection, JoinRequest request);
-  bool on_message(ConnectionId id, Connection& connection, const Frame& frame);
+  bool on_message(ConnectionId id, Connection& connection, const Frame& frame, size_t bytes_behind);
   Status take_part(Welcomed& welcomed, std::string_view values);
   Status check(const Who& who, const PeerMessage& message) const;
 

@@ -99,6 +99,7 @@ Status PeerLink::send(const PeerMessage& message, const SenderRing& ring, Time n
     return codec.encode(message, ring, now, transport.output(connection()));
 
   Waiting waiting{now + delay, {}};
+  if (const auto* forwarded = std::get_if<ForwardedRequest>(&message)) waiting.deadline = forwarded->deadline;
   Status encoded = codec.encode(message, ring, now, waiting.bytes);
   if (!encoded.ok()) return encoded;
   waiting_bytes_ += waiting.bytes.size();
@@ -109,7 +110,8 @@ Status PeerLink::send(const PeerMessage& message, const SenderRing& ring, Time n
 void PeerLink::send_due(Time now, Transport& transport) {
   if (!is_up()) return;
   while (!waiting_.empty() && waiting_.front().due <= now) {
-    transport.output(connection()).append(waiting_.front().bytes);
+    // Its receiver would count the timeout from now, and stamp a write that its client has given up.
+    if (now < waiting_.front().deadline) transport.output(connection()).append(waiting_.front().bytes);
     waiting_bytes_ -= waiting_.front().bytes.size();
     waiting_.pop_front();
   }

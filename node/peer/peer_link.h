@@ -78,6 +78,7 @@ class PeerLink {
   struct Waiting {
     Time due;  // not before, even when the connection stands; nor before what is ahead of it
     std::string bytes;
+    Time deadline = Time::max();  // of a forwarded request
   };
 
   size_t drop_waiting();

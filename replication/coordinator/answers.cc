@@ -239,7 +239,7 @@ ClientReply get_failure(const GetRequest::Question& question, Status status) {
   const std::string name = to_text(OperationName{question.operation, question.first_tried});
   reply.status =
       unknown_outcome(cat("key ", display_key(question.key), ": the outcome of its first try isn't known (",
-                          reply.status.message(), "): repeat it with operation id ", name))
+                          reply.status.message(), ")", kRepetitionAdvice, name))
           .with_operation_id(name);
   return reply;
 }

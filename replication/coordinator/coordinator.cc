@@ -53,7 +53,8 @@ void Coordinator::on(const Arrival& arrival, ClientPut put, MessageOutbox& outbo
   if (!bucket.ok())
     return environment_.answer(arrival.requester, refusal(unchecked(arrival, put, bucket.status())), outbox);
   Place place = environment_.view.place((*bucket)->stored_name(), put.key);
-  if (!arrival.requester.forwarded_by) hot_keys_.count({put.bucket, put.key, true}, place, arrival.wall_now);
+  if (!arrival.requester.forwarded_by && !arrival.is_for_typed_value)
+    hot_keys_.count({put.bucket, put.key, true}, place, arrival.wall_now);
   // First of all: a retry must not be refused as if nothing had been written.
   if (answered_as_retry(arrival, put, **bucket, place, outbox)) return;
   route(arrival, std::move(put), **bucket, std::move(place), outbox);
@@ -70,19 +71,28 @@ void Coordinator::route(const Arrival& arrival, ClientPut&& put, const BucketDes
                                               environment_.view.ring().epoch())}),
         outbox);
   }
+  // Its client may have given up and written the key again.
+  if (arrival.now >= arrival.deadline) {
+    const Status why =
+        unavailable(cat("key ", display_key(put.key), ": timed out while it waited for ",
+                        environment_.view.name_of(environment_.settings.self), "; nothing was written"));
+    return environment_.refuse(arrival, put, place.token, why, outbox);
+  }
   Status room = check_room(load(arrival), bytes_of(put));
   // Conditions are exact, and counters have no siblings, as long as one owner stamps all updates of a key.
   const auto first = std::find_if(owners.begin(), owners.end(),
                                   [this](NodeId owner) { return environment_.view.is_reachable(owner); });
-  const bool stamps = is_owner && (!put.is_update || arrival.requester.forwarded_by ||
-                                   first == owners.end() || *first == environment_.settings.self);
+  const bool stamps_updates =
+      arrival.requester.forwarded_by || first == owners.end() || *first == environment_.settings.self;
+  const bool stamps = is_owner && (stamps_updates || (!put.is_update && !arrival.is_for_typed_value));
   if (stamps && !puts_refused_.empty() && !only_removes(put)) {
     room = out_of_space(cat("key ", display_key(put.key), " is not stored: ", puts_refused_));
   }
   if (!room.ok()) return environment_.refuse(arrival, put, place.token, std::move(room), outbox);
   if (!stamps) return hand_on(arrival, std::move(put), place.token, owners, outbox);
   if (put.is_import && planted(Plant::kImportWithoutRead)) put.read_first = false;
-  puts_.start(arrival, std::move(put), bucket, std::move(place), outbox);
+  puts_.start(arrival, std::move(put), bucket, std::move(place),
+              stamps_updates || planted(Plant::kStampTypedAnywhere), outbox);
 }
 
 void Coordinator::hand_on(const Arrival& arrival, ClientPut put, Token token,
@@ -118,14 +128,15 @@ void Coordinator::on(ForwardedReply reply, Time now, WallMicros wall_now, Messag
   if (returned) take_back(*returned, {now, wall_now}, outbox);
 }
 
-// Its target did nothing: it had a newer ring, by which the put begins anew, or no room, and the next owner
-// may have some.
+// Nothing was stamped. The put begins anew if its target had a newer ring, or if its key holds a typed value.
+// If its target had no room, the next owner may have some.
 void Coordinator::take_back(const Forwards::Returned& returned, Moment moment, MessageOutbox& outbox) {
   for (const Requester& requester : returned.requesters) {
     const Arrival arrival{.requester = requester,
                           .deadline = returned.deadline,
                           .now = moment.now,
-                          .wall_now = moment.wall_now};
+                          .wall_now = moment.wall_now,
+                          .is_for_typed_value = returned.is_for_typed_value};
     const OperationTable::Entry* known = environment_.operations.find(scoped_operation(returned.put));
     const bool under_way = known != nullptr && known->outcome == OperationTable::Outcome::kUnderWay;
     if (returned.full.empty() || under_way) {
@@ -154,7 +165,8 @@ void Coordinator::hand_on_again(const Arrival& arrival, const Forwards::Returned
       return environment_.refuse(arrival, returned.put, place.token,
                                  bucket.ok() ? returned.why_full : bucket.status(), outbox);
     return puts_.start(arrival, ClientPut(returned.put), **bucket,
-                       view.place((*bucket)->stored_name(), returned.put.key), outbox);
+                       view.place((*bucket)->stored_name(), returned.put.key), /*stamps_updates=*/true,
+                       outbox);
   }
   forwards_.start(arrival, {.body = returned.put}, *next, returned.full, outbox);
 }

@@ -3,8 +3,8 @@
 // request is answered once, by its deadline.
 //
 // Any node takes any request. A put that this node may not stamp, since it is no owner of the key, goes to
-// the first owner that can be reached; so does an update, even from another owner. Everything else is
-// coordinated here.
+// the first owner that can be reached. So does an update, even from another owner, and a put without a
+// context whose key turns out to hold a counter, hash or set. Everything else is coordinated here.
 //
 // A core: no I/O, no clock of its own. Loop thread.
 #pragma once
@@ -35,7 +35,7 @@ class Coordinator {
         gets_(environment_, std::bind_front(&Puts::on_read, &puts_),
               std::bind_front(&SharedGets::on_read, &shared_gets_)),
         shared_gets_(environment_, gets_),
-        puts_(environment_, gets_),
+        puts_(environment_, gets_, std::bind_front(&Coordinator::take_back, this)),
         scans_(environment_),
         forwards_(environment_) {}
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/plants.h"
 #include "base/text.h"
 #include "replication/coordinator/admission.h"
 
@@ -101,17 +102,7 @@ Forwards::Returned Forwards::take_back(RequestNumber number) {
                     forward.deadline,
                     std::move(forward.full),
                     {}};
-  if (returned.put.operation) {
-    // It begins anew like its client's retry of what was refused; a first try that comes late does not.
-    // (Its entry may have been dropped meanwhile.)
-    const Token token = environment_.view.place(returned.put.bucket, returned.put.key).token;
-    environment_.operations.begin(scoped_operation(returned.put),
-                                  {.request = environment_.numbers.next(),
-                                   .token = token,
-                                   .outcome = OperationTable::Outcome::kRefused},
-                                  returned.deadline);
-    returned.put.first_tried = environment_.settings.boot;
-  }
+  environment_.let_begin_anew(returned.put, returned.deadline);
   return returned;
 }
 
@@ -147,10 +138,15 @@ void Forwards::lose(RequestNumber number, const Status& why, MessageOutbox& outb
   finish(number, reply, outbox);
 }
 
+// A paused owner still stamps a put until its deadline. If the client were answered earlier, that put could
+// overwrite its next one.
 void Forwards::on_view(MessageOutbox& outbox) {
   const RingView& view = environment_.view;
   for (const RequestNumber number : sorted_numbers(forwards_)) {
-    const NodeId to = forwards_.at(number).to;
+    const Forward& forward = forwards_.at(number);
+    const NodeId to = forward.to;
+    const bool may_be_stamped = forward.put() != nullptr && !forward.refused && view.is_silent(to);
+    if (may_be_stamped && !planted(Plant::kAbandonSilentOwner)) continue;
     if (!view.is_reachable(to)) lose(number, view.unreachable(to), outbox);
   }
 }

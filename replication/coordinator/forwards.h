@@ -1,8 +1,8 @@
 // Requests that this node has handed on, each once, to the node that can serve them: a put to the best owner
 // of its key, or what is asked of one node by name.
 //
-// A put is followed like one of this node's own: a retry waits for the same outcome. What became of it when
-// its target can't be reached any more isn't known.
+// A put is followed like one of this node's own: a retry waits for the same outcome. The outcome is unknown
+// when the connection to its target fails, or at its deadline.
 #pragma once
 
 #include <optional>
@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "replication/coordinator/request_environment.h"
+#include "replication/coordinator/returned_put.h"
 
 namespace ringkv {
 
@@ -26,13 +27,7 @@ class Forwards {
 
   // A put to be routed anew by this node's own coordinator: its target had a newer ring, or no room on its
   // disk, and did nothing.
-  struct Returned {
-    std::vector<Requester> requesters;
-    ClientPut put;
-    Time deadline;
-    std::vector<NodeId> full;  // owners of the present ring that had no room, the last one now
-    Status why_full;           // as it said; OK: a newer ring
-  };
+  using Returned = ReturnedPut;
   std::optional<Returned> on(ForwardedReply reply, MessageOutbox& outbox);
   std::vector<Returned> on_ring(MessageOutbox& outbox);
 

@@ -10,6 +10,7 @@ void PutRequest::on_reply(const ReplicaGetReply& reply) {
   if (reply.status.ok()) {
     reading->answers.on_success(reply.replica);
     reading->held.join(reply.record.context);
+    reading->has_seen_typed = reading->has_seen_typed || reply.typed;
   } else {
     reading->answers.on_failure(reply.replica);
     failures_.add(reply.replica, reply.status.message());

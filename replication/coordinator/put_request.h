@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <utility>
@@ -38,6 +39,7 @@ class PutRequest {
     StampPut stamp;
     Quorum answers;
     CausalContext held;
+    bool has_seen_typed = false;
   };
   // An update waits for its read, which Gets makes. Nothing has been stamped.
   struct Updating {
@@ -87,6 +89,13 @@ class PutRequest {
   const std::string& outcome() const { return outcome_; }
   bool is_unchanged() const { return unchanged_; }
 
+  // The put as it came. It is kept while the put may still have to go to another owner.
+  struct Original {
+    ClientPut put;
+    Moment arrived;
+  };
+  std::unique_ptr<Original>& original() { return original_; }
+
   OwnerFailures& failures() { return failures_; }
   const OwnerFailures& failures() const { return failures_; }
 
@@ -100,6 +109,7 @@ class PutRequest {
   Time started_;
   Stage stage_;
   OwnerFailures failures_;
+  std::unique_ptr<Original> original_;
   std::string outcome_;
   bool unchanged_ = false;
 };

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/check.h"
+#include "base/features.h"
 #include "base/text.h"
 #include "base/whole_key_codec.h"
 #include "replication/coordinator/admission.h"
@@ -38,7 +39,7 @@ Status take_contexts(const ClientPut& put, Token token, StampPut& stamp) {
 }  // namespace
 
 void Puts::start(const Arrival& arrival, ClientPut&& put, const BucketDescription& bucket, Place&& place,
-                 MessageOutbox& outbox) {
+                 bool stamps_updates, MessageOutbox& outbox) {
   const RingView& view = environment_.view;
   const Result<WriteTargets> targets = write_targets(view, place.partition, put.w, bucket.write_quorum);
   if (!targets.ok()) return environment_.refuse(arrival, put, place.token, targets.status(), outbox);
@@ -51,6 +52,13 @@ void Puts::start(const Arrival& arrival, ClientPut&& put, const BucketDescriptio
     return environment_.refuse(arrival, put, place.token,
                                invalid_argument(cat("key ", display_key(put.key), ": ", status.message())),
                                outbox);
+  }
+  std::unique_ptr<PutRequest::Original> original;
+  if (!put.context && !put.is_update && view.ring().description().features.contains(kTypedValuesFeature)) {
+    stamp.on_typed = stamps_updates ? OnTyped::kReplaceAll : OnTyped::kDecline;
+    if (!stamps_updates)
+      original =
+          std::make_unique<PutRequest::Original>(PutRequest::Original{put, {arrival.now, arrival.wall_now}});
   }
   const size_t bytes = bytes_of(put);
   Result<Update> update = put.is_update ? decode_update(std::exchange(put.value, {})) : Update();
@@ -100,6 +108,7 @@ void Puts::start(const Arrival& arrival, ClientPut&& put, const BucketDescriptio
                                                    .tombstone = put.tombstone,
                                                    .api_token = put.token},
                                                   arrival.now));
+  if (original != nullptr) puts_.at(request).original() = std::move(original);
   // Alone, a replica knows all that there is.
   if (put.is_update) {
     StampUpdate asked{*std::move(update), bytes,
@@ -208,6 +217,19 @@ void Puts::stamp(RequestNumber request, StampPut&& stamp, MessageOutbox& outbox)
   outbox.send(environment_.settings.self, std::move(stamp));
 }
 
+void Puts::return_for_typed_value(RequestNumber request, Time now, MessageOutbox& outbox) {
+  PutRequest put = std::move(puts_.extract(request).mapped());
+  environment_.held_bytes -= put.asked().held_bytes;
+  const Moment arrived = put.original()->arrived;
+  ReturnedPut returned{.requesters = put.requesters(),
+                       .put = std::move(put.original()->put),
+                       .deadline = put.asked().deadline,
+                       .is_for_typed_value = true};
+  environment_.let_begin_anew(returned.put, returned.deadline);
+  on_returned_(returned, {now, arrived.wall_now + static_cast<WallMicros>((now - arrived.now).count())},
+               outbox);
+}
+
 bool Puts::add_requester(RequestNumber request, const Requester& requester) {
   const auto put = puts_.find(request);
   if (put == puts_.end()) return false;
@@ -252,6 +274,8 @@ void Puts::advance_reading(RequestNumber request, Time now, MessageOutbox& outbo
                   now, outbox);
   }
   if (!answers.reached()) return;
+  if (reading.has_seen_typed && put.original() != nullptr)
+    return return_for_typed_value(request, now, outbox);
   StampPut stamp = std::move(reading.stamp);
   reading.held.join(stamp.seen);
   stamp.context = std::move(reading.held);

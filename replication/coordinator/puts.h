@@ -12,12 +12,14 @@
 // Of a write there are three answers: ok; refused, before anything was stamped; unknown, afterwards.
 #pragma once
 
+#include <functional>
 #include <unordered_map>
 #include <vector>
 
 #include "replication/coordinator/gets.h"
 #include "replication/coordinator/put_request.h"
 #include "replication/coordinator/request_environment.h"
+#include "replication/coordinator/returned_put.h"
 
 namespace ringkv {
 
@@ -26,11 +28,16 @@ class Puts {
   static constexpr size_t kLingeringMax = 10'000;
   static constexpr size_t kLingeringBytesMax = size_t{32} << 20;
 
-  Puts(RequestEnvironment& environment, Gets& gets) : environment_(environment), gets_(gets) {}
+  using OnReturned = std::function<void(const ReturnedPut&, Moment, MessageOutbox&)>;
 
-  // The put was checked, this node owns its key, and there is room for it.
+  Puts(RequestEnvironment& environment, Gets& gets, OnReturned on_returned)
+      : environment_(environment), gets_(gets), on_returned_(std::move(on_returned)) {}
+
+  // The put was checked, this node owns its key, and there is room for it. If `stamps_updates` is false,
+  // another owner stamps the updates of the key. A put without a context is then returned if the key turns
+  // out to hold a typed value.
   void start(const Arrival& arrival, ClientPut&& put, const BucketDescription& bucket, Place&& place,
-             MessageOutbox& outbox);
+             bool stamps_updates, MessageOutbox& outbox);
 
   // False: not one of these.
   bool add_requester(RequestNumber request, const Requester& requester);
@@ -63,6 +70,7 @@ class Puts {
   void read_first(RequestNumber request, StampPut stamp, Time now, MessageOutbox& outbox);
   void ask(NodeId owner, RequestNumber request, const PutRequest& put, MessageOutbox& outbox) const;
   void stamp(RequestNumber request, StampPut&& stamp, MessageOutbox& outbox);
+  void return_for_typed_value(RequestNumber request, Time now, MessageOutbox& outbox);
 
   // ---- puts_replicating.cc: what was stamped goes out
   PutCopies copies_of(const PutRequest& put, Time now) const;
@@ -92,6 +100,7 @@ class Puts {
 
   RequestEnvironment& environment_;
   Gets& gets_;
+  const OnReturned on_returned_;
   Table puts_;
   size_t lingering_ = 0;  // of them
   size_t lingering_bytes_ = 0;

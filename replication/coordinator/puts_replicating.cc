@@ -11,6 +11,9 @@ namespace {
 
 using Replicating = PutRequest::Replicating;
 
+// A write that was stamped just before its deadline must still reach the other owners.
+constexpr Duration kCopyPatience = std::chrono::seconds(2);
+
 }  // namespace
 
 void Puts::on(PutStamped stamped, Time now, MessageOutbox& outbox) {
@@ -19,6 +22,7 @@ void Puts::on(PutStamped stamped, Time now, MessageOutbox& outbox) {
   if (fails_for_its_bucket(stamped.request, now, outbox)) return;
   PutRequest& put = at->second;
   put.set_outcome(std::move(stamped.outcome), stamped.unchanged);
+  put.original().reset();
   if (stamped.record == nullptr) {
     ClientReply reply;
     reply.body = PutReceipt{.epoch = environment_.view.ring().epoch()};
@@ -73,7 +77,7 @@ void Puts::send_copy(NodeId owner, RequestNumber request, const PutRequest& put,
                                 .conflict = asked.conflict,
                                 .source = Source::kPut,
                                 .sync = asked.sync,
-                                .deadline = asked.deadline});
+                                .deadline = asked.deadline + kCopyPatience});
 }
 
 void Puts::send_hint(const PutCopies::Hint& hint, RequestNumber request, const PutRequest& put,
@@ -87,7 +91,7 @@ void Puts::send_hint(const PutCopies::Hint& hint, RequestNumber request, const P
                                    .record = std::get<Replicating>(put.stage()).record,
                                    .conflict = asked.conflict,
                                    .sync = asked.sync,
-                                   .deadline = asked.deadline});
+                                   .deadline = asked.deadline + kCopyPatience});
 }
 
 // Of this record: what else the hint holds by then, the keeper keeps.
@@ -124,6 +128,7 @@ bool Puts::on(const ReplicaPutAck& ack, Time now, MessageOutbox& outbox) {
 void Puts::on(const StampPutAck& ack, Time now, MessageOutbox& outbox) {
   const auto at = puts_.find(ack.request);
   if (at == puts_.end()) return;
+  if (ack.declined) return return_for_typed_value(ack.request, now, outbox);
   if (!ack.status.ok()) return finish(ack.request, refusal(ack.status), now, outbox);
   at->second.on_ack({.request = ack.request, .replica = ack.replica, .status = {}, .hint_for = {}});
   advance(ack.request, now, outbox);

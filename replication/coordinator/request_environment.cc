@@ -28,6 +28,18 @@ void RequestEnvironment::refuse(const Arrival& arrival, const ClientPut& put, To
   answer(arrival.requester, refusal(std::move(why)), outbox);
 }
 
+// It begins anew like its client's retry of what was refused; a first try that comes late does not.
+// (Its entry may have been dropped meanwhile.)
+void RequestEnvironment::let_begin_anew(ClientPut& put, Time deadline) {
+  if (!put.operation) return;
+  operations.begin(scoped_operation(put),
+                   {.request = numbers.next(),
+                    .token = view.place(put.bucket, put.key).token,
+                    .outcome = OperationTable::Outcome::kRefused},
+                   deadline);
+  put.first_tried = settings.boot;
+}
+
 OperationTable::Outcome outcome_of(const Status& status) {
   if (status.ok()) return OperationTable::Outcome::kApplied;
   return status.code() == StatusCode::kUnknownOutcome ? OperationTable::Outcome::kUnknown
@@ -38,7 +50,7 @@ Status unknown_outcome_of(std::string_view key, const OperationName& operation, 
   std::string message = cat("key ", display_key(key), ": ", reason, "; it may have been written");
   if (!operation.operation) return unknown_outcome(std::move(message));
   const std::string name = to_text(operation);
-  return unknown_outcome(cat(message, ": repeat it with operation id ", name)).with_operation_id(name);
+  return unknown_outcome(cat(message, kRepetitionAdvice, name)).with_operation_id(name);
 }
 
 }  // namespace ringkv

@@ -50,6 +50,9 @@ struct RequestEnvironment {
   // be taken.
   void refuse(const Arrival& arrival, const ClientPut& put, Token token, Status why, MessageOutbox& outbox);
 
+  // Prepares a put that was not stamped for being routed again.
+  void let_begin_anew(ClientPut& put, Time deadline);
+
   const CoordinatorSettings settings;
   RingView view;
   RequestNumbers numbers;

@@ -17,7 +17,8 @@ struct Arrival {
   Time deadline;
   Time now;
   WallMicros wall_now = 0;
-  size_t backlog_bytes = 0;  // that the store holds for its disk, of requests answered already too
+  size_t backlog_bytes = 0;         // that the store holds for its disk, of requests answered already too
+  bool is_for_typed_value = false;  // A put is routed again, because its key holds a counter, hash or set.
 };
 
 ClientReply refusal(Status status);

@@ -44,6 +44,13 @@ struct StampUpdate {
   bool confirmed = false;  // So many owners hold that record that no later read goes back in time.
 };
 
+// What a stamp does if the replica finds a counter, hash or set in the key.
+enum class OnTyped : uint8_t {
+  kAsUsual,
+  kReplaceAll,  // It also replaces the versions that its context doesn't cover.
+  kDecline,     // It is not made, because another owner stamps the updates of the key.
+};
+
 // To a replica that owns the key: make a new version of it.
 struct StampPut {
   RequestNumber request = 0;
@@ -61,6 +68,7 @@ struct StampPut {
   Time deadline;
   std::shared_ptr<const StampUpdate> update = {};
   std::shared_ptr<const WholeKey> imported = {};  // It takes the place of the kind, the value and the expiry.
+  OnTyped on_typed = OnTyped::kAsUsual;
 };
 
 // To its coordinator, ahead of the record on its way to the disk: what goes to the other owners.
@@ -78,7 +86,8 @@ struct PutStamped {
 struct StampPutAck {
   RequestNumber request = 0;
   NodeId replica;
-  Status status;  // refused: nothing was stamped
+  Status status;          // refused: nothing was stamped
+  bool declined = false;  // for OnTyped::kDecline; nothing was stamped
 };
 
 // To an owner: merge this record into yours. The one way in which a copy changes, but for a stamp. The record
@@ -164,6 +173,7 @@ struct ReplicaGetReply {
   std::vector<HeldHint> hints;  // that this node keeps of the key
   std::vector<Dot> blocked_by;  // of a tombstone that stays: what of its context the floor doesn't cover yet
   bool whole = true;
+  bool typed = false;  // Only in a digest: one of the versions is typed. Older releases never say so.
 };
 
 // Of so many partitions an answer carries floors: each names all lives that were ever met.

@@ -48,6 +48,8 @@ class RingView {
   std::vector<NodeId> stand_ins(Partition partition) const;
 
   bool is_reachable(NodeId node) const { return node == self_ || view_.is_reachable(node); }
+  bool is_silent(NodeId node) const { return view_.is_silent(node); }
+  const std::vector<NodeId>& cut_off() const { return view_.cut_off; }
   std::string name_of(NodeId node) const;
   std::string names_of(std::span<const NodeId> nodes) const;  // "n1, n2 and n3"
   Status unreachable(NodeId node) const;

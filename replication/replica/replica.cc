@@ -200,6 +200,15 @@ Replica::Step Replica::try_change(Change& change, const std::string* bytes, Time
     discard(std::get<EraseRecord>(change), newest, outbox);
     return Step::kDone;
   }
+  if (auto* put = std::get_if<StampPut>(&change); put != nullptr && newest.typed) {
+    if (put->on_typed == OnTyped::kDecline) {
+      outbox.send(settings_.self, StampPutAck{put->request, settings_.self, {}, /*declined=*/true});
+      return Step::kDone;
+    }
+    // An update that came after the put's read holds the whole old value, which would survive as a sibling.
+    if (put->on_typed == OnTyped::kReplaceAll && put->context && !planted(Plant::kKeepUnseenTyped))
+      put->seen = *std::exchange(put->context, std::nullopt);
+  }
   if (needs_leaf_check(change, newest)) return wait_for_read(change, SumLeaf::kAlways, outbox);
   store_.restore(newest.context);
   if (auto* merge = std::get_if<Merge>(&change)) merge->onto_bare = newest.dots.empty() && !newest.absent();

@@ -27,6 +27,7 @@ ReplicaGetReply digest_reply(RecordHead head) {
   ReplicaGetReply reply;
   reply.digest = true;
   if (!head.dots.empty()) reply.hash = head.hash;
+  reply.typed = head.typed;
   reply.record.context = std::move(head.context);
   return reply;
 }

@@ -59,6 +59,7 @@ std::optional<VersionCache::Entry> VersionCache::packed(const RecordHead& head) 
   entry.highest_time = head.context.highest_time;
   entry.stripped = head.context.stripped;
   entry.transient = head.transient;
+  entry.typed = head.typed;
   return entry;
 }
 
@@ -75,6 +76,7 @@ std::optional<RecordHead> VersionCache::find(const KeyIdentity& key) {
   head.hash = entry->hash;
   head.content_bytes = entry->content_bytes;
   head.transient = entry->transient;
+  head.typed = entry->typed;
   return head;
 }
 

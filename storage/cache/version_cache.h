@@ -43,6 +43,7 @@ class VersionCache {
     uint8_t dot_actor = 0;       // the version's dot is this actor's entry of the context
     bool stripped : 1 = false;   // as the context's
     bool transient : 1 = false;  // as the head's
+    bool typed : 1 = false;      // as the head's
     bool used = false;           // since the hand passed: a second chance
     uint8_t generation = 0;      // another than the cache's: from before a clear()
   };

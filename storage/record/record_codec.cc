@@ -270,7 +270,10 @@ bool within_limits(const Record& record) {
 RecordHead head_of(const Record& record, const Hash128& hash, uint64_t content_bytes) {
   RecordHead head{record.context, {}, hash, content_bytes, is_transient(record.versions)};
   head.dots.reserve(record.versions.size());
-  for (const Version& version : record.versions) head.dots.push_back(version.dot);
+  for (const Version& version : record.versions) {
+    head.dots.push_back(version.dot);
+    head.typed = head.typed || is_typed(version.kind);
+  }
   return head;
 }
 
@@ -320,6 +323,7 @@ Result<RecordOutline> decode_record_outline(std::string_view bytes) {
   reader.bytes(value_bytes);
   if (!reader.finished()) return malformed(bytes);
   outline.head.transient = is_transient(outline.versions);
+  outline.head.typed = bytes[0] == kFormatTyped;
   return outline;
 }
 
@@ -327,6 +331,7 @@ Result<RecordHead> decode_record_head(std::string_view bytes) {
   ByteReader reader(bytes);
   if (Status format = read_format(reader); !format.ok()) return format;
   RecordHead head = read_head(reader);
+  head.typed = bytes[0] == kFormatTyped;
   head.transient = true;
   for (size_t i = 0; i < head.dots.size() && head.transient; ++i) {
     head.transient = !is_value_that_stays(reader);

@@ -34,6 +34,7 @@ struct RecordHead {
   // It may go some day by itself: no version is a value that stays. True for a record without versions. It
   // follows from the rest of the record, and takes no part in comparisons: a head may be made without it.
   bool transient = false;
+  bool typed = false;  // One of its versions is typed. This takes no part in comparisons either.
 
   bool absent() const { return dots.empty() && context.vector.empty(); }
 

@@ -2,7 +2,7 @@
 import shutil
 import unittest
 
-from processes import DONE, Cluster, dump, load, members, wait_converged, wait_joined, wait_until
+from processes import DONE, FORBIDDEN, Cluster, dump, load, members, wait_converged, wait_joined, wait_until
 
 
 def back_up(cluster, node):
@@ -67,6 +67,30 @@ class Restore(unittest.TestCase):
             wait_until(lambda: n1.kvctl("ring", "force", "--lost", "n3", "--yes").returncode == DONE, "the force", 30)
             self.assertEqual(n1.kvctl("bucket", "create", "c").returncode, DONE)
             self.assertEqual(len(dump(n1)), len(self.PAIRS))
+
+    def test_a_directory_is_refused_after_its_node_has_run_from_an_older_copy(self):
+        with Cluster(3) as cluster:
+            n2 = cluster["n2"]
+            load(cluster["n1"], self.PAIRS)
+            back_up(cluster, n2)
+            load(n2, self.PAIRS)
+            n2.end()
+            shutil.copytree(n2.data, n2.directory / "newer")
+            n2.start()
+            put_back(cluster, [n2])
+            n2.end()
+            shutil.move(n2.data, n2.directory / "last")
+            shutil.move(n2.directory / "newer", n2.data)
+
+            code, said = n2.refused()
+
+            self.assertEqual(code, FORBIDDEN, said)
+            self.assertIn("the data directory of n2 is newer than a copy from which that node has run since", said)
+            shutil.rmtree(n2.data)
+            shutil.move(n2.directory / "last", n2.data)
+            n2.start()
+            wait_converged(n2)
+            self.assertEqual(len(dump(n2)), len(self.PAIRS))
 
 
 if __name__ == "__main__":

@@ -57,6 +57,10 @@ void PeerCodec::encode(const PeerHello& hello, std::string& out) {
   body.set_channel(static_cast<uint32_t>(hello.channel));
   body.set_lineage(hello.lineage);
   for (const std::string& feature : hello.features) body.add_features(feature);
+  for (const PastBoot& past : hello.past_boots) {
+    body.add_past_boots(past.boot.value);
+    body.add_past_counters(past.counter);
+  }
   write_frame(body, FrameType::kPeerHello, hello.epoch, out);
 }
 
@@ -82,6 +86,13 @@ Result<PeerHello> PeerCodec::decode_hello(const Frame& frame) {
   hello.lineage = body.lineage();
   hello.epoch = frame.epoch;
   hello.features = features_from(body, in);
+  if (body.past_boots_size() != body.past_counters_size() ||
+      static_cast<size_t>(body.past_boots_size()) > kPastBootsMax) {
+    in.fail("list of earlier runs");
+  } else {
+    for (int i = 0; i < body.past_boots_size(); ++i)
+      hello.past_boots.push_back({{body.past_boots(i)}, body.past_counters(i)});
+  }
   if (!hello.node || !hello.boot) in.fail("identity");
   const Status read = in.result();
   if (!read.ok()) return read;

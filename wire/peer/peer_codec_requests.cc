@@ -145,6 +145,7 @@ void fill(const ReplicaGetReply& reply, peer_wire::ReplicaGetReply& body) {
   if (reply.with_floor) body.set_floor(packed_floor(reply));
   if (!reply.blocked_by.empty() || !reply.hints.empty()) body.set_inspection(packed_inspection(reply));
   body.set_incomplete(!reply.whole);
+  body.set_typed(reply.typed);
 }
 
 // An absent record that nothing was ever seen of has no bytes.
@@ -163,6 +164,7 @@ ReplicaGetReply from_body(const peer_wire::ReplicaGetReply& body, PeerIncoming& 
   unpack_floor(body.floor(), reply, in);
   unpack_inspection(body.inspection(), reply, in);
   reply.whole = !body.incomplete();
+  reply.typed = body.typed();
   if (in.peek_values().empty()) return reply;
   Result<Record> record = decode_record(in.peek_values());
   if (record.ok()) {

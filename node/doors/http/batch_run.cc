@@ -26,7 +26,7 @@ HttpBatchRun::HttpBatchRun(HttpCallPtr call, std::shared_ptr<KeyOperations> keys
       keys_(std::move(keys)),
       clock_(clock),
       budget_(budget),
-      deadline_(clock.now() + timeout) {
+      deadline_(call_->arrived_at + timeout) {
   for (Operation& operation : operations) steps_.push_back({.operation = std::move(operation)});
   std::map<std::string_view, size_t> last_step_of;
   for (size_t i = 0; i < steps_.size(); ++i) {
@@ -79,7 +79,7 @@ void HttpBatchRun::start(size_t index) {
   if (step.follows_unknown_write)
     return done(error_response(
         unavailable("not started, because an earlier write of this key has an unknown outcome")));
-  keys_->write(*call_, std::get<ClientPut>(std::move(step.operation)), left, done);
+  keys_->write(*call_, std::get<ClientPut>(std::move(step.operation)), deadline_ - call_->arrived_at, done);
 }
 
 // Counts a get's result as base64. The document has the key twice.

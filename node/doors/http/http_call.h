@@ -29,7 +29,9 @@ struct HttpCall {
   }
 
   // Asks this node on behalf of the caller. `done` is called exactly once, perhaps from within this call.
+  // The timeout of a write counts from the arrival of the HTTP request.
   void submit(ClientRequest asked, RequestService::Done done) const {
+    if (std::holds_alternative<ClientPut>(asked.body)) asked.arrived_at = arrived_at;
     service->submit(caller, std::move(asked), std::move(done));
   }
 
@@ -49,6 +51,7 @@ struct HttpCall {
   Caller caller;
   RequestService* service = nullptr;
   std::function<void(const HttpResponse&)> on_response;
+  Time arrived_at = {};
 };
 
 using HttpCallPtr = std::shared_ptr<HttpCall>;

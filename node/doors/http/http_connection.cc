@@ -100,7 +100,8 @@ size_t HttpConnection::read(std::string_view available) {
   } else {
     on_body_grown();
   }
-  if (state_ == State::kBody && parser_.stage() == HttpRequestParser::Stage::kDone) dispatch();
+  if (state_ == State::kBody && parser_.stage() == HttpRequestParser::Stage::kDone)
+    dispatch(available.size() - *used);
   return *used;
 }
 
@@ -147,7 +148,7 @@ void HttpConnection::on_body_grown() {
   }
 }
 
-void HttpConnection::dispatch() {
+void HttpConnection::dispatch(size_t bytes_behind) {
   HttpRequest request = parser_.take();
   state_ = State::kAnswering;
   if (const auto* refusal = std::get_if<HttpResponse>(&verdict_)) return respond(*refusal);
@@ -161,15 +162,15 @@ void HttpConnection::dispatch() {
   // The body stays in the budget until the response, because a batch holds its values for that long, even
   // if the client hangs up.
   answered_body_bytes_ = request.body.size();
-  match.route->handle(std::make_shared<HttpCall>(
-      HttpCall{.request = std::move(request),
-               .tail = std::move(match.tail),
-               .parameters = std::move(match.parameters),
-               .caller = *caller_,
-               .service = &shared_.node.service,
-               .on_response = [connection = shared_from_this()](const HttpResponse& response) {
-                 connection->respond(response);
-               }}));
+  match.route->handle(std::make_shared<HttpCall>(HttpCall{
+      .request = std::move(request),
+      .tail = std::move(match.tail),
+      .parameters = std::move(match.parameters),
+      .caller = *caller_,
+      .service = &shared_.node.service,
+      .on_response =
+          [connection = shared_from_this()](const HttpResponse& response) { connection->respond(response); },
+      .arrived_at = shared_.node.transport.arrival_of(id_, bytes_behind, shared_.node.clock.now())}));
 }
 
 // The transport keeps pipelined requests until their turn comes. Returns how many bytes to drop instead.

@@ -84,7 +84,7 @@ class HttpConnection : public std::enable_shared_from_this<HttpConnection> {
   void judge(const HttpRequest& request);
   bool end_if_logged_out(Time now);
   void on_body_grown();
-  void dispatch();
+  void dispatch(size_t bytes_behind);
   size_t hold_input(size_t bytes);
   bool reserve(size_t bytes);
   void respond(const HttpResponse& response);

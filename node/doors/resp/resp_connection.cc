@@ -68,12 +68,12 @@ size_t RespConnection::serve(std::string_view available) {
       break;
     }
     used += *taken;
-    if (parser_.has_command()) accept(dispatcher_.dispatch(parser_.take()));
+    if (parser_.has_command()) accept(dispatcher_.dispatch(parser_.take()), available.size() - used);
   }
   return used;
 }
 
-void RespConnection::accept(RespTask task) {
+void RespConnection::accept(RespTask task, size_t bytes_behind) {
   if (task.then == RespTask::Then::kIsBrowser) {
     node().log.warning("node", cat("client ", session_.remote.address,
                                    " was disconnected: it sent an HTTP request to the Redis port"));
@@ -85,9 +85,14 @@ void RespConnection::accept(RespTask task) {
   if (task.may_write) writes_end_ = number + 1;
   if (task.job != nullptr) order_.enter(number, std::move(task.keys));
   runs_.emplace_back(shared_, number, std::move(task.job), std::move(task.reply), task.argument_bytes);
+  if (task.may_write) {
+    const Time now = node().clock.now();
+    runs_.back().set_arrival(node().transport.arrival_of(session_.id, bytes_behind, now), now);
+  }
   if (task.then == RespTask::Then::kLoggedOut) log_out(node().clock.now());
   if (task.then == RespTask::Then::kClose) stop_reading();
   advance();
+  if (RespRun* run = find_run(number)) run->on_accepted();
 }
 
 // The budget of the ports is kept for clients with a token, if the cluster requires one.

@@ -62,7 +62,7 @@ class RespConnection {
   bool must_log_in() const;
   bool has_room() const;
   size_t serve(std::string_view available);
-  void accept(RespTask task);
+  void accept(RespTask task, size_t bytes_behind = 0);
   void count_input();
   void refuse_and_close(const Status& why);
   void stop_reading();

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstddef>
 
+#include "base/data_requests.h"
 #include "base/text.h"
 
 namespace ringkv {
@@ -34,7 +35,11 @@ std::string_view error_code_of(StatusCode code) {
 }  // namespace
 
 std::string resp_error(const Status& status) {
-  return cat(error_code_of(status.code()), " ", status.message());
+  // A Redis client can't send an operation id.
+  const std::string_view message = status.code() == StatusCode::kUnknownOutcome
+                                       ? without_repetition_advice(status.message())
+                                       : std::string_view(status.message());
+  return cat(error_code_of(status.code()), " ", message);
 }
 
 std::string resp_error(OperationFault fault, std::string_view command) {

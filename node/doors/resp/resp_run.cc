@@ -24,6 +24,11 @@ RespRun::RespRun(Shared& shared, uint64_t number, std::unique_ptr<RespJob> job, 
   shared_.memory.set(held_bytes_, job_ == nullptr ? reply_.size() : argument_bytes);
 }
 
+void RespRun::set_arrival(Time arrived_at, Time now) {
+  arrived_at_ = arrived_at;
+  socket_wait_ = now - arrived_at;
+}
+
 void RespRun::start() {
   failure_ = job_->start(*this);
   end_if_answered();
@@ -41,7 +46,7 @@ void RespRun::on_reply(uint64_t request, const ClientReply& reply) {
     failure_ = job_->on_reply(*this, (request & ((uint64_t{1} << kRunShift) - 1)) >> 1, reply);
     // A cluster with older members forbids updates. That is not a matter of the caller's rights.
     if (is_write && code == StatusCode::kForbidden &&
-        session().caller->principal.has(Role::kWrite, session().bucket))
+        session().caller->principal.has(Role::kWrite, session().selection.bucket()))
       failure_ = invalid_argument(reply.status.message());
   }
   end_if_answered();
@@ -57,6 +62,7 @@ void RespRun::give_up_if_overdue(Time now) {
 
 void RespRun::end_if_answered() {
   if (unanswered_ > 0) return;
+  if (!failure_.ok()) job_->on_failed(session());
   job_.reset();
   if (failure_.ok()) failure_ = check_reply_bytes();
   if (failure_.ok()) {
@@ -82,12 +88,14 @@ void RespRun::submit(size_t tag, ClientRequest request) {
   const bool is_write = std::holds_alternative<ClientPut>(request.body);
   ++unanswered_;
   if (is_write) ++unanswered_writes_;
-  deadline_ = std::max(deadline_, session().port.node.clock.now() + request.timeout);
+  const Time now = session().port.node.clock.now();
+  if (is_write) request.arrived_at = arrived_at_.value_or(now - socket_wait_);
+  deadline_ = std::max(deadline_, now + request.timeout);
   shared_.outbox.push_back({number_ << kRunShift | tag << 1 | (is_write ? 1U : 0U), std::move(request)});
 }
 
 void RespRun::read(size_t tag, std::string_view key) {
-  submit(tag, {ClientGet{.bucket = session().bucket, .key = std::string(key), .joined = true},
+  submit(tag, {ClientGet{.bucket = session().selection.bucket(), .key = std::string(key), .joined = true},
                kRequestTimeoutDefault});
 }
 

@@ -8,6 +8,7 @@
 #include <cstdint>
 #include <deque>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -29,13 +30,15 @@ inline constexpr size_t kRespRequestsAtOnceMax = 128;
 class RespRun;
 
 // A job has ended when a call leaves no request unanswered. It must have written its reply by then. If a call
-// returns an error, that replaces the reply, and the job is not called again.
+// returns an error, that replaces the reply, and the job gets no more replies.
 class RespJob {
  public:
   virtual ~RespJob() = default;
 
   virtual Status start(RespRun& run) = 0;
   virtual Status on_reply(RespRun& run, size_t tag, const ClientReply& reply) = 0;
+  // Called before a job is dropped because a call has returned an error, or a request has got no answer.
+  virtual void on_failed(RespSession&) {}
 };
 
 // A request that the connection has yet to submit.
@@ -63,6 +66,10 @@ class RespRun {
   // ---- For the connection
   // Returns the number of the run that has made a request.
   static uint64_t number_of_run(uint64_t request) { return request >> kRunShift; }
+  // The timeouts of the command's writes count from its arrival.
+  void set_arrival(Time arrived_at, Time now);
+  // From now on the command waits for the node itself, and that time is not counted.
+  void on_accepted() { arrived_at_.reset(); }
   void start();
   void on_reply(uint64_t request, const ClientReply& reply);
   // Ends the run if the node has failed to answer a request by its deadline.
@@ -100,6 +107,8 @@ class RespRun {
   size_t unanswered_ = 0;
   size_t unanswered_writes_ = 0;
   Time deadline_;  // the latest of its requests
+  std::optional<Time> arrived_at_;
+  Duration socket_wait_{};
   bool may_have_written_ = false;
   size_t result_bytes_ = 0;
   size_t held_bytes_ = 0;  // as counted in the connection's memory

@@ -132,6 +132,11 @@ size_t SimulatedHost::unsent_bytes(ConnectionId connection) const {
   return end == nullptr ? 0 : end->output.size();
 }
 
+Time SimulatedHost::arrival_of(ConnectionId connection, size_t bytes_behind, Time now) const {
+  const End* const end = usable_end(connection);
+  return end == nullptr ? now : now - end->waits.wait_of(bytes_behind);
+}
+
 void SimulatedHost::close(ConnectionId connection) {
   const auto found = ends_.find(connection);
   if (found == ends_.end()) return;
@@ -391,13 +396,18 @@ void SimulatedNetwork::end_at(const EndPointer& ended, Time time, const std::str
 // ---- in a process
 
 void SimulatedNetwork::arrive(const EndPointer& to, std::string&& bytes) {
-  if (!to->host->gate_.closed()) return on_bytes(to, std::move(bytes));
-  to->host->gate_.pass([this, to, bytes = std::move(bytes)] { on_bytes(to, bytes); });
+  if (!to->host->gate_.closed()) return on_bytes(to, std::move(bytes), {});
+  to->host->gate_.pass([this, to, bytes = std::move(bytes), since = world_.events.now()] {
+    on_bytes(to, bytes, world_.events.now() - since);
+  });
 }
 
-void SimulatedNetwork::on_bytes(const EndPointer& to, std::string bytes) {
+void SimulatedNetwork::on_bytes(const EndPointer& to, std::string bytes, Duration waited) {
   if (to->state != State::kOpen) return;
   world_.trace.add(world_.events.now(), to->host->name(), "receives", bytes);
+  to->waits.keep_last(to->input.size());
+  if (waited > Duration::zero() && !to->paused) to->waits.on_stall({waited, bytes.size(), waited});
+  to->waits.on_read(bytes.size());
   if (to->input.empty()) {
     to->input = std::move(bytes);
   } else {

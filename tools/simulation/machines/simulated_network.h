@@ -18,6 +18,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/input_waits.h"
 #include "base/transport.h"
 #include "tools/simulation/machines/simulated_tls.h"
 #include "tools/simulation/world/gate.h"
@@ -60,6 +61,7 @@ class SimulatedHost final : public Transport {
   ConnectionId connect(const Address& to, const VerifiedIdentity& expected) override;
   std::string& output(ConnectionId connection) override;
   size_t unsent_bytes(ConnectionId connection) const override;
+  Time arrival_of(ConnectionId connection, size_t bytes_behind, Time now) const override;
   void close(ConnectionId connection) override;
 
  private:
@@ -98,9 +100,10 @@ class SimulatedHost final : public Transport {
     size_t output_before_turn = 0;  // bytes of it, while it is dirty
     std::string echo;               // a message that is to be sent once more
     std::string input;              // what the handler has left
-    size_t in_flight = 0;           // of what this end has sent
-    Time last_arrival{};            // at the peer
-    std::vector<Stalled> stalled;   // sent into a cut
+    InputWaits waits;
+    size_t in_flight = 0;          // of what this end has sent
+    Time last_arrival{};           // at the peer
+    std::vector<Stalled> stalled;  // sent into a cut
     Time stalled_since{};
     Time drips_until{};
     const Condition* way = nullptr;  // to its peer, once it has one
@@ -195,7 +198,7 @@ class SimulatedNetwork {
 
   // What a process hears of it: through its machine's gate.
   void arrive(const EndPointer& to, std::string&& bytes);
-  void on_bytes(const EndPointer& to, std::string bytes);
+  void on_bytes(const EndPointer& to, std::string bytes, Duration waited);
   void on_signal(const EndPointer& to, Signal signal);
   void deliver_input(const EndPointer& to);
   void on_output_left(const EndPointer& from);

@@ -445,6 +445,8 @@ void SimulatedNode::tick(uint64_t number) {
 
 void SimulatedNode::look_at_life() {
   if (life() != nullptr) epoch_ = life()->ring().epoch();
+  if (life() != nullptr && std::exchange(last_boot_, life()->boot()) != life()->boot())
+    past_writes_ = life()->store().past_boots().vector;
   if (!serving()) return;
   const Life& life = *process_->node.life();
   if (life.boot() == process_->shown || !life.idle()) return;

@@ -89,14 +89,23 @@ class SimulatedNode {
     uint64_t epoch = 0;
     SimulatedKeyring::Files keys = {};
     std::optional<OperatorFiles> operator_files = {};
+    VersionVector own_writes = {};
   };
   DiskCopy copy_disk() const {
-    return {disk_->copy(), identity_, lives_, epoch_, keyring_.files(), keyring_.operator_files()};
+    return {disk_->copy(),
+            identity_,
+            lives_,
+            epoch_,
+            keyring_.files(),
+            keyring_.operator_files(),
+            life() != nullptr ? life()->store().own_lives().vector : past_writes_};
   }
   uint64_t epoch() const { return epoch_; }  // of the last ring that it held, also while it doesn't run
   bool has_copied(const DiskCopy& copy) const { return copy.identity.disk == identity_.disk; }
   // It has served in another life since: or the others couldn't know the copy for an old one.
   bool may_go_back_to(const DiskCopy& copy) const { return lives_ > copy.lives; }
+  // It has run without some writes that the copy holds, so the others would refuse the copy.
+  bool has_abandoned(const DiskCopy& copy) const { return !past_writes_.covers(copy.own_writes); }
   void put_back(const DiskCopy& copy);
   void take_copy(const DiskCopy& copy);       // of another machine's directory, into its own empty one
   void lose_log_since(const DiskCopy& copy);  // and the next start finds the damage
@@ -238,6 +247,8 @@ class SimulatedNode {
   bool founds_ = false;  // the cluster, where its disk is empty
   uint64_t epoch_ = 0;
   uint64_t lives_ = 0;  // that have served
+  Boot last_boot_;
+  VersionVector past_writes_;  // of the earlier boots, as that boot found them
   struct Doors {
     std::string machine;
     uint32_t moves = 0;

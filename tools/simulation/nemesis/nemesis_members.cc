@@ -103,6 +103,10 @@ void Nemesis::copy_disk(SimulatedNode& node) {
         if (node.serving() && !node.frozen()) node.kill();
         return again(again, kLookForLivesPause);
       }
+      if (node.has_abandoned(copy)) {
+        copied_.erase(&node);
+        return;
+      }
       if (would_most_forget(node, copy)) return again(again, kLookForLivesPause);
       put_back(node, copy, kept);
     });
