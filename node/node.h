@@ -153,6 +153,8 @@ class Node final : public LoopHandler, public RequestService, private PeerRecept
   PeerHello hello() const;
   Result<Welcome> welcome() const;
   std::string why_not_serving() const;
+  // Empty while the node takes requests of clients.
+  std::string why_not_ready() const { return serving() && !stopping_ ? "" : why_not_serving(); }
   Status refusal_for_clients() const;
   void admit(const Caller& caller, ClientRequest&& request, const Requester& requester);
   Requester audited(const Caller& caller, const ClientRequest& request, const Requester& requester);

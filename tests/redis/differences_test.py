@@ -86,12 +86,6 @@ class Buckets(PortTest):
                           for bucket in ((), ("--bucket", "db3"), ("--bucket", "brief"))],
                          [b"zero", b"three", b"named"])
 
-    def test_a_missing_bucket_tells_how_to_create_it_and_the_selection_stays(self):
-        replies = self.run_all("SET k zero; SELECT 5; SELECT nosuch; GET k")
-        self.expect_error("^ERR .*kvctl bucket create db5", replies[1])
-        self.expect_error("^ERR .*kvctl bucket create nosuch", replies[2])
-        self.assertEqual(replies[3], b"zero")
-
     def test_flushall_empties_only_the_numbered_databases(self):
         self.run_all("SET k v; SELECT 3; SET k v; SELECT brief; SET k v; FLUSHALL")
         self.assertEqual(self.run_all("GET k; SELECT 3; GET k; SELECT 0; GET k"), [b"v", "OK", None, "OK", None])

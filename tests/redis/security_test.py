@@ -9,7 +9,7 @@ import unittest
 import redis
 
 from connections import Connection, Error
-from processes import DONE, WAIT_S, Cluster, wait_until
+from processes import DONE, WAIT_S, Cluster, Node, wait_until
 
 
 class Tokens(unittest.TestCase):
@@ -76,8 +76,36 @@ class Tokens(unittest.TestCase):
 
     def test_a_role_holds_for_its_bucket_only(self):
         writer = self.connect(self.token("shop", "write:db3"))
+        self.assertEqual(writer.call("SELECT", 0), "OK")
         self.expect_error("NOPERM", writer, "GET k", "SET k v", "SCAN 0", "DBSIZE", "FLUSHDB")
         self.assertEqual(writer.pipeline([["SELECT", 3], ["INCR", "k"], ["FLUSHDB"]]), ["OK", 1, "OK"])
+
+    def test_a_connection_starts_in_the_only_bucket_of_its_token(self):
+        self.connect(self.cluster.token).pipeline([["SET", "place", "default"], ["SELECT", 3], ["SET", "place", "db3"]])
+        for number, (roles, expected) in enumerate((
+                (["write:db3"], b"db3"), (["monitor", "read:db3", "write:db3"], b"db3"), (["read"], b"default"),
+                (["write:db3", "read"], b"default"), (["write:db3", "read:*"], b"default"),
+                (["write:db3", "admin"], b"default"))):
+            token = self.token(f"starter{number}", *roles)
+            for login in ["AUTH", token], ["HELLO", 3, "AUTH", "default", token]:
+                self.assertEqual(self.connect().pipeline([login, ["GET", "place"]])[1], expected, roles)
+
+    def test_the_bucket_follows_the_token_only_until_a_select(self):
+        self.connect(self.cluster.token).pipeline([["SET", "place", "default"], ["SELECT", 3], ["SET", "place", "db3"]])
+        admin, shop = ["AUTH", self.cluster.token], ["AUTH", self.token("mover", "write:db3")]
+        for commands, expected in (([shop, admin], b"default"), ([admin, shop], b"db3"),
+                                   ([shop, ["AUTH", "wrong"]], b"db3"), ([["AUTH", "wrong"], shop], b"db3"),
+                                   ([shop, ["SELECT", 3], admin], b"db3"),
+                                   ([admin, ["SELECT", 0], ["RESET"], shop], b"db3")):
+            self.assertEqual(self.connect().pipeline([*commands, ["GET", "place"]])[-1], expected, commands)
+
+    def test_a_login_does_not_undo_a_failed_select(self):
+        token = self.token("narrow", "write:db3")
+        for commands in ([["SELECT", 3], ["AUTH", self.cluster.token]],
+                         [["AUTH", token], ["SELECT", "forbidden"], ["HELLO", 2, "AUTH", "default", token]]):
+            connection = self.connect()
+            connection.pipeline(commands)
+            self.assertRegex(connection.call("SET", "k", "v"), "^ERR .*last SELECT failed")
 
     def test_flushall_needs_admin(self):
         writer = self.connect(self.token("writer", "write:*"))
@@ -129,6 +157,21 @@ class Tokens(unittest.TestCase):
                                       ssl_ca_certs=self.cluster.ca_file, ssl_check_hostname=True)
         self.addCleanup(client.connection_pool.disconnect)
         self.assertEqual(client.incr("by-python"), 1)
+
+
+class OptionalTokens(unittest.TestCase):
+    def test_after_a_failed_auth_a_connection_does_not_act_on_the_default_bucket(self):
+        node = self.enterContext(Node(resp=True))
+        node.end()
+        node.start("--tls")
+        with Connection(node.resp_port) as connection:
+            self.assertEqual(connection.pipeline([["AUTH", "unused"], ["SET", "k", "v"]])[1], "OK")
+        answer = node.kvctl("tls", "enable")
+        self.assertEqual(answer.returncode, DONE, answer.stderr)
+        with Connection(node.resp_port) as connection:
+            replies = connection.pipeline([["AUTH", "wrong"], ["FLUSHDB"], ["SELECT", 0], ["GET", "k"]])
+        self.assertRegex(replies[1], "^ERR .*AUTH failed")
+        self.assertEqual(replies[3], b"v")
 
 
 if __name__ == "__main__":

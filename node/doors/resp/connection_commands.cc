@@ -20,25 +20,35 @@ namespace {
 constexpr size_t kClientNameBytesMax = 1024;
 constexpr std::string_view kWrongLogin = "WRONGPASS invalid username-password pair or user is disabled.";
 
-// Returns the error reply, or an empty text. After a failure the connection keeps the login that it had.
-std::string authenticate(RespSession& session, std::string_view user, std::string_view token) {
-  const Gatekeeper& gatekeeper = session.port.node.gatekeeper;
-  Result<Caller> caller = gatekeeper.log_in(session.remote, kRespListener.id, token);
+// Returns the error reply to an attempt to log in, or an empty text.
+std::string login_error(const RespSession& session, std::string_view user, const Result<Caller>& caller) {
   if (!caller.ok()) {
     if (caller.status().code() != StatusCode::kForbidden) return resp_error(caller.status());
     if (session.remote.identity.encrypted) return std::string(kWrongLogin);
     return cat("WRONGPASS ", caller.status().message());
   }
-  if (gatekeeper.mode() == TlsMode::kOff) {
+  if (!caller->anonymous && (user == "default" || user == caller->principal.name)) return {};
+  session.port.node.gatekeeper.report_refusal(*caller, "login", "",
+                                              forbidden("the token does not belong to the user name"));
+  return std::string(kWrongLogin);
+}
+
+// Returns the error reply, or an empty text. After a failure the connection keeps the login that it had.
+std::string authenticate(RespSession& session, std::string_view user, std::string_view token) {
+  const Gatekeeper& gatekeeper = session.port.node.gatekeeper;
+  Result<Caller> caller = gatekeeper.log_in(session.remote, kRespListener.id, token);
+  if (caller.ok() && gatekeeper.mode() == TlsMode::kOff) {
     return "ERR AUTH <password> called without any password configured for the default user. Are you sure "
            "your configuration is correct?";
   }
-  if (caller->anonymous || (user != "default" && user != caller->principal.name)) {
-    gatekeeper.report_refusal(*caller, "login", "", forbidden("the token does not belong to the user name"));
-    return std::string(kWrongLogin);
+  std::string error = login_error(session, user, caller);
+  if (error.empty()) {
+    session.caller = *std::move(caller);
+    session.selection.on_login(session.caller->principal);
+  } else if (!session.caller || session.caller->anonymous) {
+    session.selection.on_first_login_failed();
   }
-  session.caller = *std::move(caller);
-  return {};
+  return error;
 }
 
 void on_auth(const RespArguments& arguments, RespSession& session, RespWriter& out) {
@@ -110,13 +120,16 @@ void on_hello(const RespArguments& arguments, RespSession& session, RespWriter& 
 void on_reset(const RespArguments&, RespSession& session, RespWriter& out) {
   session.caller.reset();
   session.version = RespVersion::k2;
-  session.bucket.clear();
+  session.selection = {};
   session.client_name.clear();
   out.simple("RESET");
 }
 
-void on_ping(const RespArguments& arguments, RespSession&, RespWriter& out) {
+// Load balancers check a server's health with PING.
+void on_ping(const RespArguments& arguments, RespSession& session, RespWriter& out) {
   if (arguments.size() > 2) return out.error(resp_error(resp_wrong_arity("ping")));
+  if (std::string why = session.port.node.why_not_ready(); !why.empty())
+    return out.error(resp_error(unavailable(std::move(why))));
   if (arguments.size() == 2) return out.bulk(arguments[1]);
   out.simple("PONG");
 }
@@ -147,44 +160,49 @@ void on_client_setinfo(const RespArguments& arguments, RespSession&, RespWriter&
   out.ok();
 }
 
-// The bucket may have been created through another member a moment ago. If this node doesn't know it, a
-// request for it makes the node ask the others.
+// As in Redis, a database in range can always be selected, even while its bucket is missing or the store is
+// closed. A name must be that of a bucket.
 class SelectJob final : public RespJob {
  public:
-  explicit SelectJob(std::string bucket) : bucket_(std::move(bucket)) {}
+  SelectJob(std::string bucket, bool must_exist) : bucket_(std::move(bucket)), must_exist_(must_exist) {}
 
+  // The bucket may have been created through another member a moment ago. If this node doesn't know it, a
+  // request for it makes the node ask the others.
   Status start(RespRun& run) override {
-    if (!select_if_known(run))
+    if (!try_to_select(run))
       run.submit(0, {ClientScan{.bucket = bucket_, .limit = 1}, kRequestTimeoutDefault});
     return {};
   }
 
   Status on_reply(RespRun& run, size_t, const ClientReply& reply) override {
-    if (select_if_known(run)) return {};
+    if (try_to_select(run)) return {};
     if (!reply.status.ok() && reply.status.code() != StatusCode::kInvalidArgument) return reply.status;
     return invalid_argument(
         cat("there is no bucket ", display_key(bucket_), "; create it with: kvctl bucket create ", bucket_));
   }
 
+  void on_failed(RespSession& session) override { session.selection.on_select_failed(); }
+
  private:
-  bool select_if_known(RespRun& run) {
+  bool try_to_select(RespRun& run) {
     const RingDescription* ring = run.session().port.node.ring();
-    if (!bucket_.empty() && (ring == nullptr || ring->find_bucket(bucket_) == nullptr)) return false;
-    run.session().bucket = bucket_;
+    if (must_exist_ && (ring == nullptr || ring->find_bucket(bucket_) == nullptr)) return false;
+    run.session().selection.select(bucket_);
     run.out().ok();
     return true;
   }
 
   const std::string bucket_;
+  const bool must_exist_;
 };
 
 Result<std::unique_ptr<RespJob>> make_select(RespArguments&& arguments) {
   if (const std::optional<int64_t> database = resp_integer_from(arguments[1])) {
     if (*database < 0 || *database >= kRespDatabases) return invalid_argument("DB index is out of range");
-    return {std::make_unique<SelectJob>(resp_bucket_of(*database))};
+    return {std::make_unique<SelectJob>(resp_bucket_of(*database), /*must_exist=*/false)};
   }
   if (Status status = check_name("bucket", arguments[1]); !status.ok()) return status;
-  return {std::make_unique<SelectJob>(std::move(arguments[1]))};
+  return {std::make_unique<SelectJob>(std::move(arguments[1]), /*must_exist=*/true)};
 }
 
 }  // namespace
@@ -192,13 +210,13 @@ Result<std::unique_ptr<RespJob>> make_select(RespArguments&& arguments) {
 RespCommands resp_connection_commands() {
   constexpr RespKeyPlaces kNone = kRespNoKey;
   return {
-      {"ping", -1, kNone, kRespNoFlags, on_ping, "Check the connection"},
+      {"ping", -1, kNone, kRespNoFlags, on_ping, "Check that this node serves"},
       {"echo", 2, kNone, kRespNoFlags, on_echo, "Return the argument"},
       {"quit", -1, kNone, kRespBeforeLogin, RespControl::kQuit, "Close the connection"},
       {"reset", 1, kNone, kRespBeforeLogin, on_reset, "Make the connection like a new one"},
       {"hello", -1, kNone, kRespBeforeLogin, on_hello, "Choose the version of the protocol"},
       {"auth", -2, kNone, kRespBeforeLogin, on_auth, "Log in with an API token"},
-      {"select", 2, kNone, kRespNoFlags, make_select, "Use a bucket: 0 is the default one, and 3 is db3"},
+      {"select", 2, kNone, kRespSelects, make_select, "Use a bucket: 0 is the default one, and 3 is db3"},
       {"client", -2, kNone, kRespHasSubcommands, resp_help, "Commands about this connection"},
       {"client|id", 2, kNone, kRespNoFlags, on_client_id, "Get the number of the connection"},
       {"client|setname", 3, kNone, kRespNoFlags, on_client_setname, "Name the connection"},

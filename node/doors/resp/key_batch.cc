@@ -31,9 +31,10 @@ size_t memory_of_entries(const UpdateOutcome& outcome) {
 
 Status KeyBatch::start(RespRun& run) {
   arrived_at_ms_ = static_cast<int64_t>(run.session().port.node.clock.wall_now() / 1000);
+  const Status& selected = run.session().selection.status();
   for (Command& command : commands_) {
     if (const auto* action = std::get_if<RespOnKeys>(&command.call.command->action))
-      command.mistake = plan(command, *action);
+      command.mistake = selected.ok() ? plan(command, *action) : selected;
   }
   return advance(run);
 }
@@ -81,7 +82,7 @@ Status KeyBatch::advance(RespRun& run) {
 
 void KeyBatch::submit(RespRun& run, size_t tag) {
   const Key& key = keys_[tag];
-  const std::string& bucket = run.session().bucket;
+  const std::string& bucket = run.session().selection.bucket();
   if (key.writes) return run.update(tag, bucket, key.name, key.operations, true);
   if (key.needs_value) return run.read(tag, key.name);
   run.submit(tag, {ClientGet{.bucket = bucket, .key = std::string(key.name), .values = false},

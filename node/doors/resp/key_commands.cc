@@ -102,7 +102,7 @@ class RenameJob final : public RespJob {
     if (!reply.status.ok()) return reply.status;
     if (tag == kRead) return on_read(run, reply);
     if (tag == kStore) {
-      run.update(kDelete, run.session().bucket, from_, {Operation::remove()}, false);
+      run.update(kDelete, run.session().selection.bucket(), from_, {Operation::remove()}, false);
     } else {
       run.out().ok();
     }
@@ -121,7 +121,8 @@ class RenameJob final : public RespJob {
     } else if (from_ == to_) {
       run.out().ok();
     } else {
-      run.update(kStore, run.session().bucket, to_, operations_that_store(*std::move(value)), false);
+      run.update(kStore, run.session().selection.bucket(), to_, operations_that_store(*std::move(value)),
+                 false);
     }
     return {};
   }

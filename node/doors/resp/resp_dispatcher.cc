@@ -24,12 +24,12 @@ bool is_from_browser(std::string_view name) {
   return word == "post" || word == "host:";
 }
 
-RespTask task_of(RespCall call) {
+RespTask task_of(RespCall call, const RespSelection& selection) {
   RespTask task{.argument_bytes = resp_memory_of(call.arguments),
                 .may_write = (call.command->flags & kRespWrites) != 0};
   call.for_each_key(
       [&](size_t place) { task.keys.push_back(std::hash<std::string>()(call.arguments[place])); });
-  task.job = resp_job_of(std::move(call));
+  task.job = resp_job_of(std::move(call), selection);
   return task;
 }
 
@@ -56,7 +56,7 @@ RespTask RespDispatcher::dispatch(RespArguments arguments) {
   if (const auto* action = std::get_if<RespControl>(&command.action)) return control(*action);
   if (transaction_ && command.name == "reset") transaction_.reset();
   RespCall call{&command, std::move(arguments)};
-  return transaction_ ? queue(std::move(call)) : task_of(std::move(call));
+  return transaction_ ? queue(std::move(call)) : task_of(std::move(call), session_.selection);
 }
 
 // A connection that sends no AUTH logs in without a token at its first command, if the cluster allows that.
@@ -91,10 +91,9 @@ RespTask RespDispatcher::control(RespControl control) {
       break;
     case RespControl::kExec: {
       if (!transaction_) return error_task("ERR EXEC without MULTI");
-      RespTask task =
-          transaction_->is_aborted()
-              ? error_task("EXECABORT Transaction discarded because of previous errors.")
-              : RespTask{.job = transaction_->take_job(), .argument_bytes = held_bytes(), .may_write = true};
+      if (transaction_->is_aborted())
+        return fail_exec("EXECABORT Transaction discarded because of previous errors.");
+      RespTask task{.job = transaction_->take_job(), .argument_bytes = held_bytes(), .may_write = true};
       transaction_.reset();
       return task;
     }
@@ -117,15 +116,21 @@ RespTask RespDispatcher::queue(RespCall call) {
 RespTask RespDispatcher::refuse(const RespCommand* command, std::string_view error) {
   if (command == nullptr || command->name != "exec") {
     if (transaction_) transaction_->abort();
-    return error_task(error);
+    return error_task(error, command != nullptr && (command->flags & kRespSelects) != 0);
   }
-  transaction_.reset();
   constexpr std::string_view kGeneralCode = "ERR ";
   if (error.starts_with(kGeneralCode)) error.remove_prefix(kGeneralCode.size());
-  return error_task(cat("EXECABORT Transaction discarded because of: ", error));
+  return fail_exec(cat("EXECABORT Transaction discarded because of: ", error));
 }
 
-RespTask RespDispatcher::error_task(std::string_view error) const {
+RespTask RespDispatcher::fail_exec(std::string_view error) {
+  const bool fails_select = transaction_ && transaction_->has_select();
+  transaction_.reset();
+  return error_task(error, fails_select);
+}
+
+RespTask RespDispatcher::error_task(std::string_view error, bool fails_select) const {
+  if (fails_select) return {.job = resp_error_job(std::string(error), /*fails_select=*/true)};
   RespTask task;
   RespWriter(task.reply, session_.version).error(error);
   return task;

@@ -44,7 +44,8 @@ class RespDispatcher {
   RespTask control(RespControl control);
   RespTask queue(RespCall call);
   RespTask refuse(const RespCommand* command, std::string_view error);
-  RespTask error_task(std::string_view error) const;
+  RespTask fail_exec(std::string_view error);
+  RespTask error_task(std::string_view error, bool fails_select = false) const;
 
   RespSession& session_;
   std::optional<RespTransaction> transaction_;

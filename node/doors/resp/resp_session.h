@@ -17,6 +17,7 @@
 #include "node/doors/door_budget.h"
 #include "node/doors/gatekeeper.h"
 #include "node/doors/request_service.h"
+#include "node/doors/resp/resp_selection.h"
 #include "wire/resp/resp_writer.h"
 
 namespace ringkv {
@@ -35,6 +36,8 @@ struct RespSurroundings {
   TokenFunction token = &token_of;
   std::string node_name = {};
   bool cross_key = false;  // as Options::resp_cross_key
+  // Returns an empty text while /readyz gives 200.
+  std::function<std::string()> why_not_ready = [] { return std::string(); };
 };
 
 // What all connections of the port share.
@@ -51,7 +54,7 @@ struct RespSession {
   const Remote remote;
   std::optional<Caller> caller = {};  // nothing: it has not logged in yet
   RespVersion version = RespVersion::k2;
-  std::string bucket = {};
+  RespSelection selection = {};
   std::string client_name = {};
 };
 

@@ -1,5 +1,7 @@
 #include "node/doors/resp/resp_transaction.h"
 
+#include <algorithm>
+#include <cstddef>
 #include <utility>
 #include <variant>
 
@@ -13,18 +15,22 @@ namespace {
 
 bool has_own_job(const RespCall& call) { return std::holds_alternative<RespMakeJob>(call.command->action); }
 
-class MistakeJob final : public RespJob {
+bool is_select(const RespCall& call) { return (call.command->flags & kRespSelects) != 0; }
+
+class ErrorJob final : public RespJob {
  public:
-  explicit MistakeJob(Status mistake) : mistake_(std::move(mistake)) {}
+  ErrorJob(std::string error, bool fails_select) : error_(std::move(error)), fails_select_(fails_select) {}
 
   Status start(RespRun& run) override {
-    run.out().error(resp_error(mistake_));
+    if (fails_select_) run.session().selection.on_select_failed();
+    run.out().error(error_);
     return {};
   }
   Status on_reply(RespRun&, size_t, const ClientReply&) override { return {}; }
 
  private:
-  const Status mistake_;
+  const std::string error_;
+  const bool fails_select_;
 };
 
 // All commands form one KeyBatch, unless some have a job of their own. Those run between the batches.
@@ -42,18 +48,25 @@ class ExecJob final : public RespJob {
     return advance(run);
   }
 
+  // A SELECT that never got its turn has failed too.
+  void on_failed(RespSession& session) override {
+    if (part_ != nullptr) part_->on_failed(session);
+    if (std::any_of(calls_.begin() + static_cast<std::ptrdiff_t>(next_), calls_.end(), is_select))
+      session.selection.on_select_failed();
+  }
+
  private:
   Status advance(RespRun& run) {
     while (run.unanswered() == 0 && next_ < calls_.size()) {
       if (Status status = run.check_reply_bytes(); !status.ok()) return status;
-      part_ = take_part();
+      part_ = take_part(run.session().selection);
       if (Status status = part_->start(run); !status.ok()) return status;
     }
     return {};
   }
 
-  std::unique_ptr<RespJob> take_part() {
-    if (has_own_job(calls_[next_])) return resp_job_of(std::move(calls_[next_++]));
+  std::unique_ptr<RespJob> take_part(const RespSelection& selection) {
+    if (has_own_job(calls_[next_])) return resp_job_of(std::move(calls_[next_++]), selection);
     auto batch = std::make_unique<KeyBatch>();
     while (next_ < calls_.size() && !has_own_job(calls_[next_])) batch->add(std::move(calls_[next_++]));
     return batch;
@@ -68,6 +81,7 @@ class ExecJob final : public RespJob {
 
 Status RespTransaction::queue(RespCall call) {
   if (Status status = check_keys(call); !status.ok()) return status;
+  has_select_ = has_select_ || is_select(call);
   if (is_aborted_) return {};
   arguments_ += call.arguments.size();
   for (const std::string& argument : call.arguments) argument_bytes_ += argument.size();
@@ -101,10 +115,18 @@ void RespTransaction::abort() {
 
 std::unique_ptr<RespJob> RespTransaction::take_job() { return std::make_unique<ExecJob>(std::move(calls_)); }
 
-std::unique_ptr<RespJob> resp_job_of(RespCall call) {
+std::unique_ptr<RespJob> resp_error_job(std::string error, bool fails_select) {
+  return std::make_unique<ErrorJob>(std::move(error), fails_select);
+}
+
+// A KeyBatch checks the selection itself.
+std::unique_ptr<RespJob> resp_job_of(RespCall call, const RespSelection& selection) {
   if (const auto* make = std::get_if<RespMakeJob>(&call.command->action)) {
+    if ((call.command->flags & (kRespReads | kRespWrites)) != 0 && !selection.status().ok())
+      return resp_error_job(resp_error(selection.status()), /*fails_select=*/false);
+    const bool selects = is_select(call);
     Result<std::unique_ptr<RespJob>> job = (*make)(std::move(call.arguments));
-    if (!job.ok()) return std::make_unique<MistakeJob>(job.status());
+    if (!job.ok()) return resp_error_job(resp_error(job.status()), selects);
     return *std::move(job);
   }
   auto batch = std::make_unique<KeyBatch>();

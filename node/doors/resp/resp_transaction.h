@@ -9,6 +9,7 @@
 
 #include "node/doors/resp/resp_command.h"
 #include "node/doors/resp/resp_run.h"
+#include "node/doors/resp/resp_selection.h"
 #include "ringkv/status.h"
 
 namespace ringkv {
@@ -22,6 +23,8 @@ class RespTransaction {
   // EXEC will then fail. Later commands are still checked, but not kept.
   void abort();
   bool is_aborted() const { return is_aborted_; }
+  // Whether a SELECT was queued, even if the transaction has been aborted since.
+  bool has_select() const { return has_select_; }
   size_t held_bytes() const { return held_bytes_; }
 
   std::unique_ptr<RespJob> take_job();
@@ -36,10 +39,14 @@ class RespTransaction {
   size_t argument_bytes_ = 0;
   size_t held_bytes_ = 0;
   bool is_aborted_ = false;
+  bool has_select_ = false;
 };
 
-// Returns the job of a command that runs by itself.
-std::unique_ptr<RespJob> resp_job_of(RespCall call);
+// Returns the job of a command that runs by itself. Every earlier SELECT must have ended.
+std::unique_ptr<RespJob> resp_job_of(RespCall call, const RespSelection& selection);
+// Returns a job that only answers with the error. If `fails_select`, it also takes the connection's bucket
+// away, which must wait until the earlier commands have used it.
+std::unique_ptr<RespJob> resp_error_job(std::string error, bool fails_select);
 
 // The memory that the arguments take.
 size_t resp_memory_of(const RespArguments& arguments);

@@ -144,7 +144,7 @@ void on_info(const RespArguments& arguments, RespSession& session, RespWriter& o
            "\r\nringkv_version:", version(), "\r\nringkv_node:", port.node.node_name,
            "\r\nringkv_epoch:", ring == nullptr ? 0 : ring->epoch, "\r\nuptime_in_seconds:", uptime.count())},
       {"Clients", cat("connected_clients:", port.connections)},
-      {"Persistence", "loading:0"},
+      {"Persistence", port.node.why_not_ready().empty() ? "loading:0" : "loading:1"},
       {"Replication", "role:master\r\nconnected_slaves:0"},
       {"Cluster", "cluster_enabled:0"},
   }};

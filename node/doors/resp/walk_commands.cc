@@ -71,7 +71,7 @@ class ScanJob final : public WalkJob {
 
   // It asks for one more key, because the last one belongs to the next page.
   Status start(RespRun& run) override {
-    return begin(run, {.bucket = run.session().bucket,
+    return begin(run, {.bucket = run.session().selection.bucket(),
                        .prefix = options_.match.literal_prefix(),
                        .after = scan_position_of(cursor_),
                        .limit = static_cast<uint32_t>(std::min(options_.count, kScanCountMax) + 1)});
@@ -106,7 +106,7 @@ class KeysJob final : public WalkJob {
   explicit KeysJob(Glob match) : match_(std::move(match)) {}
 
   Status start(RespRun& run) override {
-    return begin(run, {.bucket = run.session().bucket, .prefix = match_.literal_prefix()});
+    return begin(run, {.bucket = run.session().selection.bucket(), .prefix = match_.literal_prefix()});
   }
 
  private:
@@ -132,7 +132,7 @@ class KeysJob final : public WalkJob {
 
 class DbsizeJob final : public WalkJob {
  public:
-  Status start(RespRun& run) override { return begin(run, {.bucket = run.session().bucket}); }
+  Status start(RespRun& run) override { return begin(run, {.bucket = run.session().selection.bucket()}); }
 
  private:
   Status on_page(RespRun& run, const ScanPage& page) override {
@@ -152,7 +152,7 @@ class FlushJob final : public WalkJob {
   Status start(RespRun& run) override {
     const RespSession& session = run.session();
     if (Status status = check_rights(session); !status.ok()) return status;
-    if (!all_databases_) return begin(run, {.bucket = session.bucket, .limit = kFlushPageKeys});
+    if (!all_databases_) return begin(run, {.bucket = session.selection.bucket(), .limit = kFlushPageKeys});
     const RingDescription* ring = session.port.node.ring();
     for (int64_t database = 1; database < kRespDatabases && ring != nullptr; ++database) {
       if (ring->find_bucket(resp_bucket_of(database)) != nullptr)
@@ -167,11 +167,12 @@ class FlushJob final : public WalkJob {
   // The node checks each delete too, but an empty bucket would have none.
   Status check_rights(const RespSession& session) const {
     const Principal& principal = session.caller->principal;
-    if (all_databases_ ? principal.has(Role::kAdmin) : principal.has(Role::kWrite, session.bucket)) return {};
+    const std::string& bucket = session.selection.bucket();
+    if (all_databases_ ? principal.has(Role::kAdmin) : principal.has(Role::kWrite, bucket)) return {};
     const std::string_view action = all_databases_ ? "FLUSHALL" : "FLUSHDB";
     Status refusal = all_databases_ ? missing_role(action, principal, Role::kAdmin, std::nullopt)
-                                    : missing_role(action, principal, Role::kWrite, session.bucket);
-    session.port.node.gatekeeper.report_refusal(*session.caller, action, all_databases_ ? "" : session.bucket,
+                                    : missing_role(action, principal, Role::kWrite, bucket);
+    session.port.node.gatekeeper.report_refusal(*session.caller, action, all_databases_ ? "" : bucket,
                                                 refusal);
     return refusal;
   }

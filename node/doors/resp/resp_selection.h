@@ -1,0 +1,35 @@
+// The bucket that a connection to the Redis port acts on.
+//
+// Redis never fails a SELECT of a valid database, so most clients ignore its error and carry on. A connection
+// whose SELECT has failed therefore has no bucket, rather than the one that it had before.
+#pragma once
+
+#include <string>
+
+#include "base/principal.h"
+#include "ringkv/status.h"
+
+namespace ringkv {
+
+class RespSelection {
+ public:
+  // Fails while the connection has no bucket. A command on keys must then not run.
+  const Status& status() const { return status_; }
+  // The bucket may not exist. The node checks that for each request.
+  const std::string& bucket() const { return bucket_; }
+
+  void select(std::string bucket);
+  void on_select_failed();
+
+  // Until its first SELECT, a connection uses the only bucket of its token, or else the default bucket.
+  void on_login(const Principal& principal);
+  // If tokens are optional, the client can go on without one, but it may count on that token's bucket.
+  void on_first_login_failed();
+
+ private:
+  std::string bucket_;
+  Status status_;
+  bool follows_token_ = true;
+};
+
+}  // namespace ringkv

@@ -1,0 +1,142 @@
+"""After a failed SELECT a connection acts on no other bucket, and a node that doesn't serve says so."""
+import os
+import signal
+import subprocess
+import unittest
+
+from connections import Connection, Error
+from processes import DONE, NODE_MODULES, ROOT, WAIT_S, Node, dump, free_ports, wait_until
+
+NO_BUCKET = "^ERR .*last SELECT failed"
+
+
+def create_bucket(node, name):
+    answer = node.kvctl("bucket", "create", name)
+    assert answer.returncode == DONE, answer.stderr
+
+
+def run_all(connection, commands):
+    return connection.pipeline(command.split() for command in commands.split(";"))
+
+
+class FailedSelect(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        cls.node = cls.enterClassContext(Node("--resp-cross-key", resp=True))
+        create_bucket(cls.node, "db3")
+
+    def setUp(self):
+        self.assertEqual(self.run_all("FLUSHALL; SET k zero; SELECT 3; SET k three"), ["OK"] * 4)
+
+    def run_all(self, commands):
+        with Connection(self.node.resp_port) as connection:
+            return run_all(connection, commands)
+
+    def assert_untouched(self):
+        self.assertEqual(self.run_all("KEYS *; GET k; SELECT 3; KEYS *; GET k"),
+                         [[b"k"], b"zero", "OK", [b"k"], b"three"])
+
+    def test_no_command_on_keys_runs(self):
+        special = {"scan": "0", "flushdb": "", "flushall": "", "rename": "k other"}
+        commands = [f"{name.decode()} {special.get(name.decode(), 'k ' * (abs(arity) - 1))}"
+                    for name, arity, flags, *_ in self.run_all("COMMAND")[0] if {"readonly", "write"} & set(flags)]
+        self.assertGreater(len(commands), 50)
+        for command, reply in zip(commands, self.run_all(";".join(["SELECT nosuch", *commands]))[1:]):
+            self.assertRegex(str(reply), NO_BUCKET, command)
+        self.assert_untouched()
+
+    def test_every_kind_of_failure_takes_the_bucket_away(self):
+        for failure in ("SELECT nosuch", "SELECT 16", "SELECT -1", "SELECT 99999999999999999999", "SELECT a/b",
+                        "SELECT", "SELECT 3 4", "SELECT 16; HELLO 3; AUTH x", "MULTI; SELECT nosuch; SET k x; EXEC",
+                        "MULTI; SELECT 16; SET k x; FLUSHDB; EXEC", "MULTI; SELECT; DISCARD",
+                        "MULTI; SELECT 3; NOSUCH; EXEC", "MULTI; NOSUCH; SELECT 3; EXEC", "MULTI; SELECT 3; EXEC now",
+                        "SELECT 5; MULTI; GET k; SELECT 3; EXEC", "SELECT 16; MULTI; SET k x; EXEC"):
+            for start in "PING", "SELECT 3":
+                with self.subTest(failure=failure, start=start):
+                    self.assertRegex(str(self.run_all(f"{start}; {failure}; SET k x")[-1]), NO_BUCKET)
+        self.assert_untouched()
+
+    def test_the_commands_before_it_in_a_pipeline_keep_their_bucket(self):
+        for number, failure in enumerate(("SELECT", "SELECT 16", "SELECT nosuch")):
+            replies = self.run_all(f"SELECT 3; {f'INCR n{number};' * 20} {failure}")
+            self.assertEqual(replies[1:-1], list(range(1, 21)))
+
+    def test_select_and_reset_give_a_bucket_again(self):
+        for commands, expected in (("SELECT nosuch; SELECT 3", b"three"), ("SELECT 3; SELECT 16; RESET", b"zero"),
+                                   ("SELECT 16; MULTI; SELECT 3; GET k; EXEC", b"three"),
+                                   ("MULTI; SELECT 3; DISCARD", b"zero")):
+            self.assertEqual(self.run_all(f"{commands}; GET k")[-1], expected, commands)
+
+    def test_a_missing_name_tells_how_to_create_it(self):
+        self.assertRegex(self.run_all("SELECT nosuch")[0], "^ERR .*kvctl bucket create nosuch")
+
+    def test_a_database_can_be_selected_but_works_only_while_its_bucket_exists(self):
+        def expect_missing():
+            for reply in run_all(connection, "GET k; SET k x; DEL k; RENAME k x; SCAN 0; KEYS *; DBSIZE; FLUSHDB"):
+                self.assertRegex(str(reply), "^ERR .*no bucket 'db7'")
+
+        connection = self.enterContext(Connection(self.node.resp_port))
+        self.assertEqual(connection.call("SELECT", 7), "OK")
+        expect_missing()
+        create_bucket(self.node, "db7")
+        self.assertEqual(run_all(connection, "GET k; SET k seven; GET k"), [None, "OK", b"seven"])
+        answer = self.node.kvctl("bucket", "drop", "db7", "--yes")
+        self.assertEqual(answer.returncode, DONE, answer.stderr)
+        expect_missing()
+        self.assert_untouched()
+
+    def test_redis_cli_does_not_flush_the_default_bucket(self):
+        for database, error in ("5", "no bucket 'db5'"), ("16", "last SELECT failed"):
+            answer = subprocess.run(["redis-cli", "-p", str(self.node.resp_port), "-n", database, "flushdb"],
+                                    capture_output=True, text=True, timeout=WAIT_S)
+            self.assert_untouched()
+            self.assertIn(error, answer.stdout)
+
+
+class OtherNodes(unittest.TestCase):
+    def test_a_transaction_without_cross_key_refuses_select(self):
+        with Node(resp=True) as node, Connection(node.resp_port) as connection:
+            replies = run_all(connection, "MULTI; SELECT 3; EXEC; SET k v")
+        self.assertRegex(replies[1], "--resp-cross-key")
+        self.assertRegex(replies[3], NO_BUCKET)
+
+    def test_a_joining_node_is_not_ready_but_keeps_the_selection(self):
+        founder = self.enterContext(Node())
+        create_bucket(founder, "db3")
+        founder.freeze()
+        joiner = Node(name="n2", origin=("--join", founder.peer_address), resp=free_ports(1)[0]).launch()
+        self.addCleanup(joiner.__exit__)
+        wait_until(lambda: "is joining" in joiner.err(), "the join to begin")
+        by_number, by_name = (self.enterContext(Connection(joiner.resp_port)) for _ in range(2))
+
+        self.assertEqual(by_number.call("SELECT", 3), "OK")
+        self.assertIsInstance(by_name.call("SELECT", "db3"), Error)
+        for reply in run_all(by_number, "PING; PING hello; SET k v"):
+            self.assertRegex(reply, "^UNAVAILABLE n2 is joining")
+        self.assertIn(b"loading:1", by_number.call("INFO"))
+
+        founder.process.send_signal(signal.SIGCONT)
+        joiner.wait_ready()
+        self.assertIn(b"loading:0", by_number.call("INFO"))
+        self.assertEqual(run_all(by_number, "PING; SET k v"), ["PONG", "OK"])
+        self.assertRegex(by_name.call("SET", "k", "v"), NO_BUCKET)
+        self.assertEqual((dump(founder), dump(founder, "--bucket", "db3")), ({}, {"k": {"v"}}))
+
+    def test_ioredis_stays_in_its_database_across_a_restart(self):
+        node = self.enterContext(Node(resp=free_ports(1)[0]))
+        create_bucket(node, "db3")
+        clients = self.enterContext(subprocess.Popen(
+            ["node", ROOT / "tests/redis/clients/ioredis_restart.cjs", str(node.resp_port)], stdout=subprocess.PIPE,
+            env={**os.environ, "NODE_PATH": str(NODE_MODULES)}))
+        self.addCleanup(clients.kill)
+        self.assertEqual(clients.stdout.readline(), b"connected\n")
+
+        node.end()
+        node.start()
+
+        self.assertEqual(clients.wait(WAIT_S), 0)
+        self.assertEqual((dump(node), len(dump(node, "--bucket", "db3"))), ({}, 10))
+
+
+if __name__ == "__main__":
+    unittest.main()
