@@ -104,9 +104,15 @@ class Roles(unittest.TestCase):
                 target = path.replace("{key}", "private-key?bucket=carts")
                 self.assertEqual(ask(None, method.upper(), target).status, 200 if role == "none" else 401)
                 answer = ask(token, method.upper(), target)
-                self.assertEqual(answer.status, 200 if role in ("none", "monitor") else 403, answer.body)
+                self.assertEqual(answer.status, 200 if role in ("none", "any", "monitor") else 403, answer.body)
                 for secret in (b"private-", base64.b64encode(b"private-k")):
                     self.assertNotIn(secret, answer.body)
+
+    def test_every_token_can_ask_who_it_is(self):
+        for name, role in (("who-reads", "read"), ("who-writes", "write:carts")):
+            answer = ask(create(name, role), "GET", "/v1/whoami")
+            self.assertEqual(answer.status, 200, answer.body)
+            self.assertLessEqual({"name": name, "roles": [role]}.items(), json.loads(answer.body).items())
 
     def test_a_report_that_is_shared_is_not_shared_with_a_reader(self):
         token = create("curious", "read:*")

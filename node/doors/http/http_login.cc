@@ -56,7 +56,8 @@ std::variant<Caller, HttpRefusal> admit_http_request(const Gatekeeper& gatekeepe
   const Role role = route == nullptr ? Role::kNone : route->role;
   const std::string_view token = bearer_token_of(request);
   // A probe must get its answer before the node knows its ring, also if it sends a token.
-  const bool is_guest = role == Role::kNone && (token.empty() || gatekeeper.mode() == TlsMode::kOff);
+  const bool is_open = role == Role::kNone && (route == nullptr || !route->takes_any_token);
+  const bool is_guest = is_open && (token.empty() || gatekeeper.mode() == TlsMode::kOff);
   Result<Caller> caller = is_guest ? gatekeeper.admit_guest(remote, kHttpListener.id)
                                    : gatekeeper.log_in(remote, kHttpListener.id, token);
   if (!caller.ok()) return HttpRefusal{login_refusal(remote, caller.status()), true};

@@ -28,6 +28,8 @@ struct HttpRoute {
   Body body = Body::kNone;
   size_t body_bytes_max = size_t{1} << 20;
   std::function<void(const HttpCallPtr&)> handle;
+  // A route without a role is open to all, unless it sets this. It then needs a token as other routes do.
+  bool takes_any_token = false;
 };
 
 struct HttpMatch {

@@ -100,7 +100,11 @@ void add_report_routes(HttpRoutes& routes, const std::shared_ptr<SharedReports>&
   add("/v1/ring", Role::kMonitor, {"owners", "changes"},
       [reports](const HttpCallPtr& call) { handle_ring(*reports, call); });
   add("/v1/stats", Role::kMonitor, {"node", "timeout"}, handle_stats);
-  add("/v1/whoami", Role::kMonitor, {}, handle_whoami);
+  routes.add({.method = "GET",
+              .path = "/v1/whoami",
+              .role = Role::kNone,
+              .handle = handle_whoami,
+              .takes_any_token = true});
   add("/v1/hot", Role::kRead, {"bucket"}, handle_hot);
   add("/v1/explain/{key}", Role::kRead, {"bucket", "timeout"}, handle_explain);
   add("/v1/explain", Role::kRead, {"key_b64", "bucket", "timeout"}, handle_explain);

@@ -28,7 +28,7 @@ RouteFacts facts_of_table(const HttpRoutes& routes) {
     // The console's files are not part of the API.
     if (route.role == Role::kNone && (route.path == "/" || route.path.starts_with("/console/"))) continue;
     std::set<std::string>& facts = all[cat(lower_case(route.method), " ", route.path)];
-    facts.insert(cat("role ", name_of(route.role)));
+    facts.insert(cat("role ", route.takes_any_token ? "any" : name_of(route.role)));
     for (const std::string& name : route.parameters) facts.insert("query " + name);
     if (const size_t open = route.path.find('{'); open != std::string_view::npos)
       facts.insert(cat("path ", route.path.substr(open + 1, route.path.size() - open - 2)));
