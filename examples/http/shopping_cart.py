@@ -35,7 +35,11 @@ class Answer:
     body: bytes
 
     def may_succeed_later(self) -> bool:
-        return self.status in (0, 408, 429, 503, 504, 507)
+        return self.status in (0, 408, 429, 502, 503, 504, 507)
+
+    def unknown_operation(self) -> str | None:
+        """The id of a write whose outcome the node doesn't know. A proxy's own 504 has no id."""
+        return self.headers.get("Ringkv-Operation-Id") if self.status == 504 else None
 
     def error(self) -> StoreError:
         return StoreError(self.body.decode(errors="replace"))
@@ -69,14 +73,15 @@ class Carts:
             answer = self.send("PUT", cart, body=body, headers=headers)
             if answer.status == 200:
                 return
-            if answer.status != 504:
-                # A broken connection gives no operation id, so the next try may write a second copy.
-                # That copy is only a sibling with the same items.
+            operation_id = answer.unknown_operation()
+            if operation_id is None:
+                # After a broken connection or a proxy's error, the write may have been applied, but we have no id.
+                # The next try may then write a second copy, which is only a sibling with the same items.
                 self.prepare_retry(answer)
             elif "Ringkv-Operation-Id" not in headers:
                 # The write may have been applied. With its id, a repetition never applies it twice.
                 # The node that was asked first knows most about it, so we stay there.
-                headers["Ringkv-Operation-Id"] = answer.headers["Ringkv-Operation-Id"]
+                headers["Ringkv-Operation-Id"] = operation_id
                 print(f"{item}: the outcome is unknown; repeating the write with its id", file=sys.stderr)
             else:
                 # The outcome can stay unknown for good. Adding an item twice does no harm, so we write anew.

@@ -1,5 +1,6 @@
 """examples/http/shopping_cart.py keeps every item while writes collide and nodes fail."""
 import contextlib
+import email.message
 import io
 import json
 import runpy
@@ -71,6 +72,22 @@ class ShoppingCart(HttpTest):
         self.assertEqual((no_id, first_status, last_status), (None, 504, 200))
         self.assertIsNotNone(operation_id)
         self.assertEqual(max(len(copy["versions"]) for copy in self.node.json("explain", "cart:ada")["replicas"]), 1)
+        self.assert_prints(self.shop(), ["milk"])
+
+    def test_it_goes_on_when_a_proxy_replaces_the_answer_to_an_applied_write(self):
+        example, statuses = runpy.run_path(EXAMPLE), [502, 503, 504]
+
+        class BehindProxy(example["Carts"]):
+            def send(self, method, cart, query="", body=None, headers=None):
+                answer = super().send(method, cart, query, body, headers)
+                if method == "PUT" and statuses:
+                    return example["Answer"](statuses.pop(), email.message.Message(), b"<html>proxy error</html>")
+                return answer
+
+        with contextlib.redirect_stderr(io.StringIO()):
+            BehindProxy([self.node.url]).add("ada", "milk")
+
+        self.assertEqual(statuses, [])
         self.assert_prints(self.shop(), ["milk"])
 
 

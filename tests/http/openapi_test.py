@@ -48,7 +48,23 @@ def validate(value, schema):
     jsonschema.Draft4Validator(strict(schema)).validate(value)
 
 
+def integer_schemas(part, place=""):
+    """Yields each schema of the type integer, with its place in the document."""
+    if isinstance(part, dict) and part.get("type") == "integer":
+        yield place, part
+    elif isinstance(part, (dict, list)):
+        for name, inner in part.items() if isinstance(part, dict) else enumerate(part):
+            yield from integer_schemas(inner, f"{place}/{name}")
+
+
 class Document(unittest.TestCase):
+    def test_every_integer_has_64_bits_unless_it_is_known_to_be_small(self):
+        """Generators of clients use 32 bits for an integer without a format."""
+        small = {place: schema.get("format") for place, schema in integer_schemas(DOCUMENT)
+                 if schema.get("format") != "int64" and schema.get("maximum", 2**31) >= 2**31}
+        self.assertEqual(small, {"/components/headers/Retry-After/schema": "int32",
+                                 "/components/schemas/BatchResult/properties/status": "int32"})
+
     def test_it_is_openapi_3_0(self):
         jsonschema.Draft4Validator(json.loads(OPENAPI_SCHEMA.read_bytes())).validate(DOCUMENT)
         self.assertEqual(len({operation["operationId"] for operation in OPERATIONS.values()}), len(OPERATIONS))
@@ -115,7 +131,13 @@ class Answers(unittest.TestCase):
             for target in (f"kv/{key}?format=json", f"explain/{key}", f"keys?prefix={key}&values=true"):
                 self.check(200, "GET", f"/v1/{target}")
             self.check(200, "POST", "/v1/batch", json={"ops": [{"op": "get", "key": key}]})
+        self.check(200, "POST", "/v1/update", json={"key": "text", "ops": [
+            {"op": "set", "value": "a", "if_absent": True, "expires_at_ms": 2**42}, {"op": "append", "value": "b"},
+            {"op": "set", "value": "c", "if_present": True, "keep_ttl": True, "get": True}, {"op": "persist"},
+            {"op": "expire", "ttl": "1h", "if_later": False, "if_earlier": True}, {"op": "delete"}]})
         for key in ("hash", "set"):
+            self.check(200, "POST", "/v1/update",
+                       json={"key": key, "keep_going": True, "ops": [{"op": "incr"}, {"op": "read"}]})
             self.check(200, "GET", f"/v1/kv/{key}")
         self.check(409, "POST", "/v1/update", json={"key": "set", "ops": [{"op": "incr"}]})
 

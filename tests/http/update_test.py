@@ -16,6 +16,10 @@ def incr(**fields):
     return {"op": "incr", **fields}
 
 
+def set_to(value, **fields):
+    return {"op": "set", "value": value, **fields}
+
+
 def sadd(*members):
     return [{"op": "sadd", "member": str(member)} for member in members]
 
@@ -87,6 +91,48 @@ class Updates(unittest.TestCase):
         wait_until(lambda: self.get("brief").status == 404, "the counter to expire")
         self.assertEqual(self.update("brief", incr()), [1])
 
+    def test_set_follows_its_conditions_and_returns_the_old_string(self):
+        answer = self.post("owner", set_to("a", if_present=True), set_to("b", if_absent=True, get=True),
+                           set_to("c", if_absent=True, get=True), set_to("d", if_present=True, if_absent=False),
+                           {"op": "append", "value_b64": b64(b"\xff")}, {"op": "read"})
+        self.assertEqual(answer.json["results"], ["0", "1", "0", "1", "2", "1"])
+        self.assertEqual(answer.json["values"],
+                         [None, None, {"value_b64": b64(b"b")}, None, None, {"value_b64": b64(b"d\xff")}])
+        self.assertIs(self.post("owner", set_to("e", if_absent=True)).json["written"], False)
+        self.assertEqual(self.get("owner").body, b"d\xff")
+        self.assertEqual(self.post("owner", {"op": "delete", "get": True}).json["values"],
+                         [{"value_b64": b64(b"d\xff")}])
+        self.assertEqual(self.get("owner").status, 404)
+
+    def test_hset_can_leave_a_present_field_alone(self):
+        self.assertEqual(self.update("first", *({"op": "hset", "field": "f", "value": value, "if_absent": True}
+                                                for value in "ab")), [1, 0])
+        self.assertEqual(self.get("first").json, {"f": "a"})
+
+    def test_each_way_to_give_an_expiry(self):
+        at = 2**42
+
+        def expire(at_ms, **conditions):
+            return {"op": "expire", "expires_at_ms": at_ms, **conditions}
+
+        for op, result, expires_at in (
+                (set_to("v", expires_at_ms=at), 1, at), (set_to("w", keep_ttl=True), 1, at),
+                (expire(at + 1, if_absent=True), 0, at), (expire(at + 1, if_earlier=True), 0, at),
+                (expire(at - 1, if_later=True), 0, at), (expire(at + 1, if_later=True), 1, at + 1),
+                ({"op": "persist"}, 1, 0), (expire(at, if_present=True), 0, 0), (expire(at), 1, at),
+                (set_to("x", ttl="0s"), 1, 0)):
+            self.assertEqual((self.update("timed", op), int(self.get("timed").headers.get("Ringkv-Expires-At", 0))),
+                             ([result], expires_at), op)
+        self.update("timed", set_to("y", ttl="1h"))
+        expires_at = self.get("timed").headers["Ringkv-Expires-At"]
+        self.assertAlmostEqual(int(expires_at) / 1000, time.time() + 3600, delta=120)
+
+    def test_keep_going_skips_only_the_operation_that_fails(self):
+        answer = request(self.node, "POST", "/v1/update",
+                         json={"key": "lenient", "keep_going": True, "ops": [*sadd("a"), incr(), *sadd("b")]})
+        self.assertEqual(answer.json["faults"], [None, "the key holds a value of another type", None])
+        self.assertEqual(self.get("lenient").json, ["a", "b"])
+
     def test_a_failed_operation_fails_the_whole_update_and_a_put_replaces_any_type(self):
         self.update("mixed", *sadd("a"))
         for node in self.cluster.live():
@@ -125,7 +171,14 @@ class Updates(unittest.TestCase):
         for ops, words in (([], "is empty"), ([{}], "op"), ([{"op": "lpush"}], "'lpush'"), ([incr(by=1.5)], "by"),
                            ([incr(by=2**63)], "64 bits"), ([incr(by=True)], "by"), ([incr(member="m")], "member"),
                            ([incr(), {"op": "hset", "field": "f"}], "ops[1]"), ([{"op": "expire", "ttl": "0s"}], "ttl"),
-                           ([{"op": "sadd", "member_b64": "!"}], "member_b64"), ([5], "ops[0]")):
+                           ([{"op": "sadd", "member_b64": "!"}], "member_b64"), ([5], "ops[0]"),
+                           ([{"op": "set"}], "value"), ([{"op": "expire"}], "ttl"), ([incr(get=True)], "get"),
+                           ([set_to("v", if_absent="yes")], "true or false"),
+                           ([set_to("v", if_later=True)], "if_later"),
+                           ([set_to("v", if_absent=True, if_present=True)], "combined"),
+                           ([set_to("v", ttl="1h", keep_ttl=True)], "combined"),
+                           ([set_to("v", ttl="1h", expires_at_ms=1)], "combined"),
+                           ([set_to("v", expires_at_ms=2**63)], "expires_at_ms")):
             with self.subTest(ops=ops):
                 self.assert_error(self.post("malformed", *ops), 400, "INVALID_ARGUMENT", words)
         self.assert_error(self.post("", incr()), 400, "INVALID_ARGUMENT", "key")

@@ -113,6 +113,14 @@ std::optional<uint64_t> JsonFields::number(const std::string& name, uint64_t lea
   return value->get<uint64_t>();
 }
 
+bool JsonFields::flag(const std::string& name) {
+  const nlohmann::json* value = find(name);
+  if (value == nullptr) return false;
+  if (value->is_boolean()) return value->get<bool>();
+  refuse(name, "must be true or false");
+  return false;
+}
+
 std::optional<std::chrono::milliseconds> JsonFields::duration(const std::string& name) {
   const nlohmann::json* value = find(name);
   if (value == nullptr) return std::nullopt;

@@ -187,11 +187,11 @@ void KeyOperations::write(const HttpCall& call, ClientPut put, Duration timeout,
   submit_write(call, std::move(put), /*operations=*/0, timeout, std::move(respond));
 }
 
-void KeyOperations::update(const HttpCall& call, ClientPut put, const std::vector<Operation>& operations,
-                           Duration timeout, Respond respond) {
+void KeyOperations::update(const HttpCall& call, ClientPut put, const Update& update, Duration timeout,
+                           Respond respond) {
   put.is_update = true;
-  put.value = encode_update(operations, /*keep_going=*/false);
-  submit_write(call, std::move(put), operations.size(), timeout, std::move(respond));
+  put.value = encode_update(update.operations, update.keep_going);
+  submit_write(call, std::move(put), update.operations.size(), timeout, std::move(respond));
 }
 
 void KeyOperations::submit_write(const HttpCall& call, ClientPut put, size_t operations, Duration timeout,

@@ -8,10 +8,10 @@
 #include <functional>
 #include <string>
 #include <string_view>
-#include <vector>
 
 #include "base/client_message.h"
 #include "base/random.h"
+#include "base/update_codec.h"
 #include "node/doors/http/http_call.h"
 
 namespace ringkv {
@@ -50,8 +50,7 @@ class KeyOperations {
   // Gives the write an operation id, unless it repeats one.
   void write(const HttpCall& call, ClientPut put, Duration timeout, Respond respond);
   // The same for an update. `put` holds its key and its settings.
-  void update(const HttpCall& call, ClientPut put, const std::vector<Operation>& operations, Duration timeout,
-              Respond respond);
+  void update(const HttpCall& call, ClientPut put, const Update& update, Duration timeout, Respond respond);
 
  private:
   void submit_write(const HttpCall& call, ClientPut put, size_t operations, Duration timeout,

@@ -5,12 +5,14 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <limits>
 #include <optional>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "base/text.h"
+#include "base/update_codec.h"
 #include "node/doors/http/json_fields.h"
 
 namespace ringkv {
@@ -53,11 +55,41 @@ Operation read_hdel(JsonFields& fields) { return Operation::hash_delete(required
 Operation read_sadd(JsonFields& fields) { return Operation::set_add(required_bytes(fields, "member")); }
 Operation read_srem(JsonFields& fields) { return Operation::set_remove(required_bytes(fields, "member")); }
 
+Operation read_append(JsonFields& fields) { return Operation::append(required_bytes(fields, "value")); }
+
+// Reads ttl, expires_at_ms or keep_ttl. A ttl of zero means never, as it does for a PUT.
+Expiry expiry_of(JsonFields& fields) {
+  const std::optional<std::chrono::milliseconds> ttl = fields.duration("ttl");
+  const std::optional<uint64_t> at_ms =
+      fields.number("expires_at_ms", 1, std::numeric_limits<int64_t>::max());
+  const bool keeps = fields.flag("keep_ttl");
+  if (ttl && at_ms) fields.refuse("expires_at_ms", "can't be combined with ttl");
+  if (keeps && (ttl || at_ms)) fields.refuse("keep_ttl", "can't be combined with ttl or expires_at_ms");
+  if (at_ms) return {Expiry::Kind::kAt, static_cast<int64_t>(*at_ms)};
+  if (ttl) return {ttl->count() == 0 ? Expiry::Kind::kNever : Expiry::Kind::kAfter, ttl->count()};
+  return {keeps ? Expiry::Kind::kKeep : Expiry::Kind::kDefault};
+}
+
+Operation read_set(JsonFields& fields) {
+  std::string value = required_bytes(fields, "value");
+  return Operation::set(std::move(value), expiry_of(fields));
+}
+
 Operation read_expire(JsonFields& fields) {
-  fields.require("ttl");
-  const std::chrono::milliseconds ttl = fields.duration("ttl").value_or(std::chrono::milliseconds(0));
-  if (ttl.count() == 0) fields.refuse("ttl", "must be at least 1ms");
-  return Operation::expire(ttl);
+  const Expiry expiry = expiry_of(fields);
+  if (expiry.kind == Expiry::Kind::kDefault) fields.refuse("ttl", "is missing: give ttl or expires_at_ms");
+  if (expiry.kind == Expiry::Kind::kNever) fields.refuse("ttl", "must be at least 1ms");
+  return {.kind = Operation::Kind::kExpire, .expiry = expiry};
+}
+
+void read_flags(JsonFields& fields, Operation& operation) {
+  operation.if_absent = fields.flag("if_absent");
+  operation.if_present = fields.flag("if_present");
+  operation.if_later = fields.flag("if_later");
+  operation.if_earlier = fields.flag("if_earlier");
+  operation.get = fields.flag("get");
+  if (operation.if_absent && operation.if_present)
+    fields.refuse("if_present", "can't be combined with if_absent");
 }
 
 struct HttpUpdateOp {
@@ -66,22 +98,40 @@ struct HttpUpdateOp {
   Operation (*read)(JsonFields&);
 };
 
-Result<Operation> update_operation_from(const nlohmann::json& object, size_t index) {
-  static const std::vector<std::string> kKnown = {"op",        "by",     "field",      "field_b64", "value",
-                                                  "value_b64", "member", "member_b64", "ttl"};
+const std::vector<HttpUpdateOp>& http_update_ops() {
   static const std::vector<HttpUpdateOp> kOps = {
       {"incr", {"by", "field", "field_b64"}, read_incr},
-      {"hset", {"field", "field_b64", "value", "value_b64"}, read_hset},
+      {"hset", {"field", "field_b64", "value", "value_b64", "if_absent"}, read_hset},
       {"hdel", {"field", "field_b64"}, read_hdel},
       {"sadd", {"member", "member_b64"}, read_sadd},
       {"srem", {"member", "member_b64"}, read_srem},
-      {"expire", {"ttl"}, read_expire}};
+      {"set",
+       {"value", "value_b64", "ttl", "expires_at_ms", "keep_ttl", "if_absent", "if_present", "get"},
+       read_set},
+      {"append", {"value", "value_b64"}, read_append},
+      {"delete", {"get"}, [](JsonFields&) { return Operation::remove(); }},
+      {"read", {}, [](JsonFields&) { return Operation::read(); }},
+      {"persist", {"get"}, [](JsonFields&) { return Operation::persist(); }},
+      {"expire",
+       {"ttl", "expires_at_ms", "if_absent", "if_present", "if_later", "if_earlier", "get"},
+       read_expire}};
+  return kOps;
+}
+
+Result<Operation> update_operation_from(const nlohmann::json& object, size_t index) {
+  static const std::vector<std::string> kKnown = {
+      "op",         "by",  "field",         "field_b64", "value",     "value_b64",  "member",
+      "member_b64", "ttl", "expires_at_ms", "keep_ttl",  "if_absent", "if_present", "if_later",
+      "if_earlier", "get"};
+  const std::vector<HttpUpdateOp>& ops = http_update_ops();
   JsonFields fields(object, cat("ops[", index, "]"), kKnown);
   fields.require("op");
   const std::string name = fields.text("op").value_or("");
-  const auto op = std::find_if(kOps.begin(), kOps.end(), [&](const auto& one) { return one.name == name; });
-  if (op == kOps.end()) {
-    fields.refuse("op", cat("must be incr, hset, hdel, sadd, srem or expire, not ", display_key(name)));
+  const auto op = std::find_if(ops.begin(), ops.end(), [&](const auto& one) { return one.name == name; });
+  if (op == ops.end()) {
+    std::string names;
+    for (const HttpUpdateOp& one : ops) names += cat(one.name, ", ");
+    fields.refuse("op", cat("must be one of ", names, "not ", display_key(name)));
     return fields.status();
   }
   for (const std::string& field : kKnown) {
@@ -89,20 +139,22 @@ Result<Operation> update_operation_from(const nlohmann::json& object, size_t ind
     if (!applies && fields.find(field) != nullptr) fields.refuse(field, cat("doesn't apply to ", name));
   }
   Operation operation = op->read(fields);
+  read_flags(fields, operation);
   if (!fields.status().ok()) return fields.status();
   return operation;
 }
 
 struct HttpUpdateBody {
   std::string key;
-  std::vector<Operation> operations;
+  Update update;
 };
 
 Result<HttpUpdateBody> update_body_from(std::string_view text) {
   const Result<nlohmann::json> json = parse_json_body(text);
   if (!json.ok()) return json.status();
-  JsonFields fields(*json, "the body", {"key", "key_b64", "ops"});
-  HttpUpdateBody body{.key = required_bytes(fields, "key"), .operations = {}};
+  JsonFields fields(*json, "the body", {"key", "key_b64", "ops", "keep_going"});
+  HttpUpdateBody body{.key = required_bytes(fields, "key"), .update = {}};
+  body.update.keep_going = fields.flag("keep_going");
   fields.require("ops");
   const nlohmann::json* list = fields.list("ops");
   if (list != nullptr && list->empty()) fields.refuse("ops", "is empty");
@@ -111,9 +163,9 @@ Result<HttpUpdateBody> update_body_from(std::string_view text) {
     return too_large(cat("an update has at most ", kHttpUpdateOperationsMax, " operations, and this one has ",
                          list->size()));
   for (const nlohmann::json& object : *list) {
-    Result<Operation> operation = update_operation_from(object, body.operations.size());
+    Result<Operation> operation = update_operation_from(object, body.update.operations.size());
     if (!operation.ok()) return operation.status();
-    body.operations.push_back(*std::move(operation));
+    body.update.operations.push_back(*std::move(operation));
   }
   return body;
 }
@@ -133,7 +185,7 @@ void handle_update(KeyOperations& operations, const HttpCallPtr& call) {
   Result<HttpUpdateBody> body = update_body_from(std::exchange(call->request.body, {}));
   if (call->failed(body.status())) return;
   put.key = std::move(body->key);
-  operations.update(*call, std::move(put), body->operations, timeout,
+  operations.update(*call, std::move(put), body->update, timeout,
                     [call](const HttpResponse& response) { call->respond(response); });
 }
 
