@@ -29,6 +29,19 @@ Result<ExportPage> export_page_from(ClientReply reply) {
 
 }  // namespace
 
+SurveyedClock::SurveyedClock()
+    : start_ms_(static_cast<uint64_t>(std::chrono::system_clock::now().time_since_epoch() /
+                                      std::chrono::milliseconds(1))) {}
+
+SurveyedClock::SurveyedClock(const Survey& survey) : SurveyedClock() {
+  if (survey.now_ms != 0) start_ms_ = survey.now_ms;
+}
+
+uint64_t SurveyedClock::now_ms() const {
+  return start_ms_ +
+         static_cast<uint64_t>((std::chrono::steady_clock::now() - start_) / std::chrono::milliseconds(1));
+}
+
 struct WholeKeys::ImportRun {
   Store& store;
   WholeKey whole;

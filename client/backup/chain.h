@@ -31,7 +31,7 @@ Result<Chain> read_chain(const Directory& directory, const std::string& id);
 Result<VerifyReport> verify_chain(const Directory& directory, const std::string& id,
                                   const BackupProgressCallback& on_progress);
 
-// Chooses a backup as Directory::choose does, and verifies it. Any damage fails the call with CORRUPTION.
+// Verifies a backup that the directory has. Any damage fails the call with CORRUPTION.
 Result<Chain> verified_chain(const Directory& directory, const std::string& id,
                              const BackupProgressCallback& on_progress);
 

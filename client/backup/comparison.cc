@@ -1,6 +1,7 @@
 // Compares a backup with the live keys of a cluster.
 #include <utility>
 
+#include "client/backup/backup_choice.h"
 #include "client/backup/bucket_walk.h"
 #include "client/backup/key_index.h"
 #include "ringkv/backup.h"
@@ -44,7 +45,7 @@ class ClusterComparison {
     return walk_bucket(store_, keys, [&](ExportedKey found) {
       progress_ = {progress_.phase, progress_.keys + 1, progress_.bytes + payload_bytes(found.whole),
                    (parts_done_ + share_of_span(span, found.token)) / parts};
-      drop_expired_siblings(found.whole);
+      drop_expired_siblings(found.whole, selection_.clock);
       if (!found.whole.siblings.empty()) compare_key(bucket, found, index);
       return show_progress();
     });
@@ -56,8 +57,7 @@ class ClusterComparison {
     entry->is_seen = true;
     if (entry->content_hash == content_hash_of(found.whole)) {
       ++report_.equal;
-    } else if (entry->first_expiry_ms == 0 || entry->first_expiry_ms > expiry_clock_ms()) {
-      // If a sibling has expired since the index was built, the hashes say nothing.
+    } else if (!entry->is_outdated(selection_.clock.now_ms())) {
       note(report_.different, {Kind::kDifferent, bucket, found.whole.key});
     }
   }
@@ -102,6 +102,7 @@ Status compare_chain(Store& store, const Chain& chain, const ComparisonOptions& 
   Result<Survey> survey = WholeKeys(store).survey(
       {.all_buckets = !bucket, .bucket = bucket.value_or(""), .timeout = options.timeout});
   if (!survey.ok()) return survey.status();
+  selection->clock = SurveyedClock(*survey);
   return ClusterComparison(store, options, chain, *std::move(selection), std::move(survey->buckets), report)
       .run();
 }
@@ -127,7 +128,9 @@ Result<ComparisonReport> compare_backup(Store& store, const std::string& directo
                                         const ComparisonOptions& options) {
   const auto opened = backup::Directory::open(directory, backup::Directory::Access::kRead);
   if (!opened.ok()) return opened.status();
-  const Result<std::string> id = opened->choose(options.id);
+  // This machine's clock has to do here, because only the backup tells which bucket the login may survey.
+  const Result<std::string> id =
+      backup::choose_backup(*opened, {options.id, options.bucket, SurveyedClock().now_ms()});
   if (!id.ok()) return id.status();
   Result<VerifyReport> verified = backup::verify_chain(*opened, *id, options.on_progress);
   if (!verified.ok()) return verified.status();

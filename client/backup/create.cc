@@ -1,11 +1,11 @@
 // The steps of create_backup (docs/internals/backup.md).
 #include <algorithm>
-#include <chrono>
 #include <utility>
 
 #include "base/text.h"
 #include "base/token.h"
 #include "client/backup/checkpoint.h"
+#include "client/backup/clock_checks.h"
 #include "client/backup/cluster_survey.h"
 #include "client/backup/copy_run.h"
 #include "client/backup/parent_choice.h"
@@ -17,9 +17,11 @@ namespace ringkv {
 namespace backup {
 namespace {
 
-uint64_t backup_clock_ms() {
-  const auto since_1970 = std::chrono::system_clock::now().time_since_epoch();
-  return static_cast<uint64_t>(std::chrono::duration_cast<std::chrono::milliseconds>(since_1970).count());
+// Every later id of the directory must come after this one, so an id in the future could never be corrected.
+// If the two clocks disagree, the id therefore takes the earlier time.
+uint64_t time_for_id(uint64_t started_at_ms) {
+  const uint64_t own_ms = SurveyedClock().now_ms();
+  return lies_in_future(started_at_ms, own_ms) ? own_ms : started_at_ms;
 }
 
 // Returns the manifest of an interrupted backup that can go on, or else that of a new one.
@@ -41,7 +43,7 @@ Result<Manifest> begin_backup(Directory& directory, const ParentChoice& parent, 
     manifest = *taken;
     manifest.buckets = survey.buckets;
   } else {
-    Result<std::string> id = directory.begin(started_at_ms);
+    Result<std::string> id = directory.begin(time_for_id(started_at_ms));
     if (!id.ok()) return id.status();
     manifest.id = *std::move(id);
   }
@@ -79,6 +81,8 @@ CopyPlan plan_copy(const Directory& directory, const Manifest& manifest, Chain p
   }
   // Dropping a bucket changes what is live at once, and the digests only when its records have been erased.
   if (!has_same_buckets(plan.parent.newest().buckets, manifest.buckets)) return plan;
+  // A clock that was ahead has hidden values as expired. They are live again, with the same digests.
+  if (lies_in_future(plan.parent.newest().started_at_ms, manifest.started_at_ms)) return plan;
   const std::vector<std::string> recorded = recorded_digests(plan.parent);
   if (recorded.size() != survey.digests.size()) return plan;
   for (size_t i = 0; i < recorded.size(); ++i)
@@ -112,7 +116,7 @@ Status check_buckets_stayed(const Manifest& manifest, const std::vector<Surveyed
 
 // `before` are the digests from before the keys were read.
 Status finish_backup(Store& store, Directory& directory, const Chain& parent, std::vector<std::string> before,
-                     const BackupOptions& options, Manifest& manifest) {
+                     const BackupOptions& options, const SurveyedClock& clock, Manifest& manifest) {
   const Result<ClusterSurvey> after = survey_cluster(store, options);
   // This is the answer if the only bucket of the backup has gone.
   if (after.status().code() == StatusCode::kInvalidArgument && options.bucket)
@@ -129,7 +133,7 @@ Status finish_backup(Store& store, Directory& directory, const Chain& parent, st
     if (recorded.size() != before.size() || recorded[i] != before[i])
       manifest.partition_digests[i] = before[i];
   }
-  manifest.ended_at_ms = std::max(backup_clock_ms(), manifest.started_at_ms);
+  manifest.ended_at_ms = std::max(clock.now_ms(), manifest.started_at_ms);
   manifest.bytes = encode_manifest(manifest).size();
   if (Status status = directory.finish(manifest); !status.ok()) return status;
   remove_checkpoint(directory, manifest.id);
@@ -137,8 +141,8 @@ Status finish_backup(Store& store, Directory& directory, const Chain& parent, st
 }
 
 Result<BackupReport> write_backup(Store& store, Directory& directory, ParentChoice parent,
-                                  const BackupOptions& options) {
-  const uint64_t started_at_ms = backup_clock_ms();
+                                  const BackupOptions& options, const SurveyedClock& clock) {
+  const uint64_t started_at_ms = clock.now_ms();
   const Result<ClusterSurvey> survey = survey_after_hints(store, options);
   if (!survey.ok()) return survey.status();
   if (options.strict && !survey->degradations().empty())
@@ -152,7 +156,7 @@ Result<BackupReport> write_backup(Store& store, Directory& directory, ParentChoi
   PageReader pages(store, options);
   Status status = CopyRun(pages, plan, *manifest).run(directory, options.on_progress);
   if (status.ok())
-    status = finish_backup(store, directory, plan.parent, std::move(digests), options, *manifest);
+    status = finish_backup(store, directory, plan.parent, std::move(digests), options, clock, *manifest);
   if (status.ok()) return BackupReport{info_of(*manifest), resumed, pages.keys_read(), pages.bytes_read()};
   if (manifest->slices.empty()) (void)directory.remove_partial(manifest->id);
   return status;
@@ -165,18 +169,22 @@ Result<BackupReport> create_backup(Store& store, const std::string& directory, c
   // The cluster is asked first, so that a wrong bucket or a refused login leaves no directory behind.
   const Result<Survey> cluster = backup::survey_any_member(store, options);
   if (!cluster.ok()) return cluster.status();
+  const SurveyedClock clock(*cluster);
   Result<backup::Directory> opened = backup::Directory::open(directory, backup::Directory::Access::kCreate);
   if (!opened.ok()) return opened.status();
   Result<backup::ParentChoice> parent = backup::choose_parent(*opened, cluster->cluster_id, options);
   if (!parent.ok()) return parent.status();
-  Result<BackupReport> report = backup::write_backup(store, *opened, *std::move(parent), options);
+  Result<BackupReport> report = backup::write_backup(store, *opened, *std::move(parent), options, clock);
   if (!report.ok()) return report;
+  if (std::string warning = backup::clock_warning(clock); !warning.empty())
+    report->backup.warnings.push_back(std::move(warning));
   if (!options.bucket) {
     const Status told = WholeKeys(store).note_backup(report->backup.started_at_ms, options.timeout);
     if (!told.ok())
       report->backup.warnings.push_back(cat("the cluster couldn't be told of this backup: ", told.message()));
   }
-  if (options.keep != 0) report->pruned = backup::prune(*opened, {options.keep, options.on_progress});
+  if (options.keep != 0)
+    report->pruned = backup::prune(*opened, {options.keep, options.on_progress}, clock.now_ms());
   return report;
 }
 

@@ -21,6 +21,9 @@ class KeyIndex {
     uint64_t content_hash = 0;
     uint64_t first_expiry_ms = 0;  // 0: nothing expires
     bool is_seen = false;
+
+    // If a sibling has expired since the index was built, the content hash says nothing.
+    bool is_outdated(uint64_t now_ms) const { return first_expiry_ms != 0 && first_expiry_ms <= now_ms; }
   };
 
   // Divides all tokens into equal spans, each of which has at most about a million of the backup's keys.

@@ -8,6 +8,8 @@
 #include "base/text.h"
 #include "client/backup/catalog.h"
 #include "client/backup/checksums.h"
+#include "client/backup/clock_checks.h"
+#include "ringkv/json.h"
 
 namespace ringkv {
 namespace backup {
@@ -45,29 +47,48 @@ class IntactCheck {
   std::map<std::string, std::string> own_faults_;
 };
 
-// A damaged backup doesn't count. It stays until there are `keep` newer intact ones, because most of its keys
-// can still be read.
-Result<PruneReport> plan_pruning(const Directory& directory, const PruneOptions& options) {
+// What the newer backups of one cluster and choice of buckets amount to.
+struct KeptOfSeries {
+  uint32_t counted = 0;
+  bool has_complete = false;  // One of those that count is not degraded.
+};
+
+// Returns why a backup doesn't count, or an empty string if it does. Such a backup stays until enough newer
+// ones count, because most of its keys can still be read.
+Result<std::string> reason_not_to_count(const BackupInfo& info, IntactCheck& intact, uint64_t now_ms) {
+  // If it was copied in from elsewhere, it sorts behind backups that are newer than it.
+  if (lies_in_future(info.started_at_ms, now_ms))
+    return cat("doesn't count, because its start lies in the future (", utc_text(info.started_at_ms), ")");
+  Result<std::string> fault = intact.fault_of(info.id);
+  if (!fault.ok() || fault->empty()) return fault;
+  return cat("is damaged and doesn't count (", *fault, ")");
+}
+
+Result<PruneReport> plan_pruning(const Directory& directory, const PruneOptions& options, uint64_t now_ms) {
   const Result<std::vector<CatalogEntry>> catalog = read_catalog(directory);
   if (!catalog.ok()) return catalog.status();
   uint64_t bytes = 0;
   for (const CatalogEntry& entry : *catalog) bytes += entry.info.bytes_written;
   IntactCheck intact(directory, options.on_progress, bytes);
   PruneReport plan;
-  std::map<std::pair<uint64_t, std::optional<std::string>>, uint32_t> counted_of_series;
+  std::map<std::pair<uint64_t, std::optional<std::string>>, KeptOfSeries> kept_of_series;
   std::set<std::string> needed;
   for (auto entry = catalog->rbegin(); entry != catalog->rend(); ++entry) {
     const BackupInfo& info = entry->info;
     if (!entry->has_manifest) {
       plan.warnings.push_back(cat(info.id, " is left alone, because it is unknown what it holds (",
                                   info.damage, "); remove its folder if you don't need it"));
-    } else if (uint32_t& counted = counted_of_series[{info.cluster_id, info.bucket}];
-               counted < options.keep) {
-      const Result<std::string> fault = intact.fault_of(info.id);
-      if (!fault.ok()) return fault.status();
-      if (fault->empty()) ++counted;
-      if (!fault->empty())
-        plan.warnings.push_back(cat(info.id, " is damaged and doesn't count (", *fault, ")"));
+    } else if (KeptOfSeries& kept = kept_of_series[{info.cluster_id, info.bucket}];
+               kept.counted < options.keep || (!kept.has_complete && !info.degraded)) {
+      const Result<std::string> reason = reason_not_to_count(info, intact, now_ms);
+      if (!reason.ok()) return reason.status();
+      if (reason->empty()) {
+        if (kept.counted++ >= options.keep)
+          plan.warnings.push_back(info.id + " is kept too, because it is the newest complete backup");
+        kept.has_complete |= !info.degraded;
+      } else {
+        plan.warnings.push_back(cat(info.id, " ", *reason));
+      }
     } else if (!needed.contains(info.id)) {
       plan.removed.insert(plan.removed.begin(), info.id);
       continue;
@@ -80,8 +101,8 @@ Result<PruneReport> plan_pruning(const Directory& directory, const PruneOptions&
 
 }  // namespace
 
-Result<PruneReport> prune(Directory& directory, const PruneOptions& options) {
-  Result<PruneReport> report = plan_pruning(directory, options);
+Result<PruneReport> prune(Directory& directory, const PruneOptions& options, uint64_t now_ms) {
+  Result<PruneReport> report = plan_pruning(directory, options, now_ms);
   if (!report.ok()) return report;
   // Children go first, so a crash leaves no backup without its parent.
   for (auto id = report->removed.rbegin(); id != report->removed.rend(); ++id) {
@@ -102,7 +123,7 @@ Result<PruneReport> prune_backups(const std::string& directory, const PruneOptio
   if (options.keep == 0) return invalid_argument("pruning must keep at least 1 backup");
   Result<backup::Directory> opened = backup::Directory::open(directory, backup::Directory::Access::kChange);
   if (!opened.ok()) return opened.status();
-  return backup::prune(*opened, options);
+  return backup::prune(*opened, options, SurveyedClock().now_ms());
 }
 
 }  // namespace ringkv

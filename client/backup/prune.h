@@ -1,10 +1,13 @@
 // Removes old backups. See prune_backups in ringkv/backup.h.
 #pragma once
 
+#include <cstdint>
+
 #include "client/backup/directory.h"
 
 namespace ringkv::backup {
 
-Result<PruneReport> prune(Directory& directory, const PruneOptions& options);
+// `now_ms` can only make it keep more backups.
+Result<PruneReport> prune(Directory& directory, const PruneOptions& options, uint64_t now_ms);
 
 }  // namespace ringkv::backup

@@ -1,12 +1,15 @@
 #include "ringkv/restore.h"
 
 #include <algorithm>
+#include <functional>
 #include <utility>
 
 #include "base/ring_description.h"
 #include "base/text.h"
 #include "client/api/counted.h"
+#include "client/backup/backup_choice.h"
 #include "client/backup/bucket_walk.h"
+#include "client/backup/clock_checks.h"
 #include "client/backup/key_index.h"
 #include "client/backup/restore_buckets.h"
 #include "client/backup/restore_journal.h"
@@ -17,6 +20,9 @@ namespace ringkv::backup {
 namespace {
 
 constexpr std::chrono::seconds kJournalInterval{2};
+constexpr const char* kOtherModesAdvice =
+    "Nothing was written. Use --mode missing to keep the cluster's keys, --mode overwrite to replace those "
+    "that the backup has, or --mode exact to also delete the others";
 
 Status check_restore_options(const RestoreOptions& options) {
   if (options.into && !options.bucket)
@@ -24,7 +30,7 @@ Status check_restore_options(const RestoreOptions& options) {
   return options.into && !options.into->empty() ? check_name("bucket name", *options.into) : Status();
 }
 
-// The nodes would accept imports from any token that may write, so this is checked before anything else.
+// This is a precaution and no security check. The nodes accept imports from any token that may write.
 Status check_may_restore(Admin admin) {
   const Result<CallerInfo> caller = admin.whoami();
   if (!caller.ok()) return caller.status();
@@ -55,7 +61,7 @@ class RestoreRun {
         existing_(target_generations(selection, survey_)),
         report_(report),
         selection_(std::move(selection)),
-        journal_(options, chain.newest(), survey_.cluster_id, existing_),
+        journal_(options, chain.newest(), survey_.cluster_id, existing_, selection_.clock),
         writer_(store, options, journal_, report) {
     selection_.expiry_shift_ms = journal_.expiry_shift_ms();
   }
@@ -73,6 +79,9 @@ class RestoreRun {
 
  private:
   using Action = RestoreWriter::Action;
+  // The entry is null if the backup lacks the key.
+  using TargetVisit =
+      std::function<Status(const std::string& bucket, ExportedKey found, const KeyIndex::Entry* entry)>;
 
   Status prepare_target() {
     Admin admin(store_, options_.timeout);
@@ -80,8 +89,9 @@ class RestoreRun {
     if (!ring.ok()) return ring.status();
     const Result<BucketPlan> plan = plan_buckets(chain_.newest(), selection_, survey_, ring->replicas);
     if (!plan.ok()) return plan.status();
-    if (options_.mode == RestoreMode::kEmpty && !journal_.resumes()) {
-      if (Status status = check_is_empty(); !status.ok()) return status;
+    if (options_.mode == RestoreMode::kEmpty) {
+      Status status = journal_.resumes() ? check_has_only_restored_keys() : check_is_empty();
+      if (!status.ok()) return status;
     }
     for (const std::string& warning : plan->warnings) warn(warning);
     warn_of_circumstances();
@@ -100,25 +110,42 @@ class RestoreRun {
   Status check_is_empty() {
     for (const auto& bucket : existing_) {
       const auto refuse = [&bucket](const ExportedKey& found) {
-        return invalid_argument(
-            cat(bucket_phrase(bucket.first), " is not empty: it has the key ", display_key(found.whole.key),
-                ". Nothing was written. Use --mode missing to keep the cluster's keys, --mode overwrite to "
-                "replace those that the backup has, or --mode exact to also delete the others"));
+        return invalid_argument(cat(bucket_phrase(bucket.first), " is not empty: it has the key ",
+                                    display_key(found.whole.key), ". ", kOtherModesAdvice));
       };
       if (Status status = walk_bucket(store_, keys_of(bucket.first, {}), refuse); !status.ok()) return status;
     }
     return {};
   }
 
+  // Clients or another restore may have written since the interruption. The writer checks partial keys.
+  Status check_has_only_restored_keys() {
+    const auto check = [this](const std::string& bucket, ExportedKey found, const KeyIndex::Entry* entry) {
+      drop_expired_siblings(found.whole, selection_.clock);
+      if (found.whole.siblings.empty()) return Status();
+      if (entry != nullptr &&
+          (entry->content_hash == content_hash_of(found.whole) ||
+           entry->is_outdated(selection_.clock.now_ms()) || journal_.is_partial(found.token)))
+        return Status();
+      return invalid_argument(cat("the interrupted restore can't continue, because ", bucket_phrase(bucket),
+                                  " has been written to since: its key ", display_key(found.whole.key),
+                                  " is not from backup ", chain_.newest().id, ". ", kOtherModesAdvice));
+    };
+    return walk_target("checking the keys that were restored", /*values=*/true, check);
+  }
+
   void warn_of_circumstances() {
     const Manifest& manifest = chain_.newest();
+    if (const std::string warning = clock_warning(selection_.clock); !warning.empty()) warn(warning);
+    if (options_.shift_expiry && lies_in_future(manifest.started_at_ms, selection_.clock.now_ms()))
+      warn(cat("the start of backup ", manifest.id, " lies in the future, so no expiry time is shifted"));
     if (manifest.degraded) {
       warn(cat("backup ", manifest.id,
                " is degraded, so it may lack writes that were acknowledged; its manifest says why"));
     }
     report_.resumed = journal_.resumes();
     if (report_.resumed) {
-      warn(cat("this continues an interrupted restore, and skips the keys that it has written; delete ",
+      warn(cat("this continues an interrupted restore, and skips the keys that are done already; delete ",
                journal_.path(), " to start from the beginning"));
     }
   }
@@ -147,31 +174,43 @@ class RestoreRun {
   // `keys_before` is the number of selected keys that come before this one.
   Action action_for(const SelectedKey& key, uint64_t keys_before) const {
     if (!existing_.contains(key.bucket) && options_.dry_run) return Action::kWrite;
-    if (journal_.is_partial(key.token)) return Action::kWrite;
-    // A resumed restore in mode `empty` must not replace what clients have written since it began.
+    // A resumed restore in mode `empty` has checked that all keys of the target are from the backup.
     const bool keeps_keys = options_.mode == RestoreMode::kMissing ||
                             (options_.mode == RestoreMode::kEmpty && journal_.resumes());
-    return keeps_keys || keys_before < journal_.keys_done() ? Action::kWriteIfAbsent : Action::kWrite;
+    if (journal_.is_partial(key.token)) return keeps_keys ? Action::kWriteIfPartial : Action::kWrite;
+    if (keeps_keys) return Action::kWriteIfAbsent;
+    return keys_before < journal_.keys_done() ? Action::kWriteIfDifferent : Action::kWrite;
   }
 
-  // Buckets that this run has made held no other keys.
   Status delete_other_keys() {
     writer_.drain();
+    const auto delete_other = [this](const std::string& bucket, ExportedKey found,
+                                     const KeyIndex::Entry* entry) {
+      if (entry == nullptr) writer_.add(Action::kDelete, {bucket, found.token, std::move(found.whole)});
+      return Status();
+    };
+    return walk_target("looking for keys to delete", /*values=*/false, delete_other);
+  }
+
+  // Visits the selected keys of the target. It leaves out the buckets that this run has made.
+  Status walk_target(std::string_view phase, bool values, const TargetVisit& visit) {
     if (existing_.empty()) return {};
     const std::vector<TokenSpan> spans = KeyIndex::spans_for(chain_);
     const auto parts = static_cast<double>(spans.size() * existing_.size());
     double parts_done = 0;
-    BackupProgress progress{.phase = "looking for keys to delete"};
+    BackupProgress progress{.phase = phase};
     for (const TokenSpan& span : spans) {
       Result<KeyIndex> index = KeyIndex::build(chain_, selection_, span, options_.on_progress);
       if (!index.ok()) return index.status();
       for (const auto& bucket : existing_) {
-        Status walked = walk_bucket(store_, keys_of(bucket.first, span), [&](ExportedKey found) {
-          progress = {progress.phase, progress.keys + 1, progress.bytes + found.whole.key.size(),
+        ExportOptions keys = keys_of(bucket.first, span);
+        keys.values = values;
+        Status walked = walk_bucket(store_, keys, [&](ExportedKey found) {
+          progress = {phase, progress.keys + 1, progress.bytes + payload_bytes(found.whole),
                       (parts_done + share_of_span(span, found.token)) / parts};
-          if (index->find(found.token, bucket.first, found.whole.key) == nullptr)
-            writer_.add(Action::kDelete, {bucket.first, found.token, std::move(found.whole)});
-          return may_go_on(progress);
+          const KeyIndex::Entry* entry = index->find(found.token, bucket.first, found.whole.key);
+          const Status status = visit(bucket.first, std::move(found), entry);
+          return status.ok() ? may_go_on(progress) : status;
         });
         if (!walked.ok()) return walked;
         ++parts_done;
@@ -228,14 +267,21 @@ Status verify_and_restore(Store& store, const std::string& path, const RestoreOp
   const Result<Directory> directory = Directory::open(path, Directory::Access::kRead);
   if (!directory.ok()) return directory.status();
   if (Status status = check_may_restore(Admin(store, options.timeout)); !status.ok()) return status;
-  const Result<Chain> chain = verified_chain(*directory, options.id, options.on_progress);
+  Result<Survey> survey = WholeKeys(store).survey({.timeout = options.timeout});
+  if (!survey.ok()) return survey.status();
+  const Result<std::string> id =
+      choose_backup(*directory, {options.id, options.bucket, SurveyedClock(*survey).now_ms()});
+  if (!id.ok()) return id.status();
+  const Result<Chain> chain = verified_chain(*directory, *id, options.on_progress);
   if (!chain.ok()) return chain.status();
   Result<Selection> selection = select_buckets(chain->newest(), options.bucket);
   if (!selection.ok()) return selection.status();
   if (options.bucket && options.into) selection->buckets[*options.bucket] = *options.into;
   selection->prefix = options.prefix;
-  Result<Survey> survey = WholeKeys(store).survey({.timeout = options.timeout});
+  // The verification may have taken hours.
+  survey = WholeKeys(store).survey({.timeout = options.timeout});
   if (!survey.ok()) return survey.status();
+  selection->clock = SurveyedClock(*survey);
   return RestoreRun(store, options, *chain, *std::move(selection), *std::move(survey), report).run();
 }
 

@@ -6,8 +6,8 @@
 #include <utility>
 
 #include "base/text.h"
+#include "client/backup/clock_checks.h"
 #include "client/backup/file.h"
-#include "client/backup/selection.h"
 #include "client/backup/sha256.h"
 
 namespace ringkv::backup {
@@ -28,12 +28,13 @@ std::string journal_path(const RestoreOptions& options, const Manifest& manifest
 }  // namespace
 
 RestoreJournal::RestoreJournal(const RestoreOptions& options, const Manifest& manifest, uint64_t cluster_id,
-                               const BucketGenerations& buckets)
+                               const BucketGenerations& buckets, const SurveyedClock& clock)
     : mode_(name_of(options.mode)),
       path_(journal_path(options, manifest, cluster_id)),
-      may_change_(!path_.empty() && !options.dry_run) {
+      may_change_(!path_.empty() && !options.dry_run),
+      clock_(clock) {
   if (options.shift_expiry)
-    expiry_shift_ms_ = std::max(expiry_clock_ms(), manifest.started_at_ms) - manifest.started_at_ms;
+    expiry_shift_ms_ = std::max(clock_.now_ms(), manifest.started_at_ms) - manifest.started_at_ms;
   if (!path_.empty()) load(buckets);
 }
 
@@ -46,8 +47,9 @@ void RestoreJournal::load(const BucketGenerations& buckets) {
     const auto saved_buckets = saved.at("buckets").get<BucketGenerations>();
     const auto keys_done = saved.at("keys_done").get<uint64_t>();
     const auto shift_ms = saved.at("expiry_shift_ms").get<uint64_t>();
-    if (saved.at("mode").get<std::string>() != mode_ ||
-        saved.at("saved_at_ms").get<uint64_t>() + kJournalLifetimeMs < expiry_clock_ms() ||
+    const auto saved_at_ms = saved.at("saved_at_ms").get<uint64_t>();
+    if (saved.at("mode").get<std::string>() != mode_ || saved_at_ms + kJournalLifetimeMs < clock_.now_ms() ||
+        lies_in_future(saved_at_ms, clock_.now_ms()) ||
         !std::includes(buckets.begin(), buckets.end(), saved_buckets.begin(), saved_buckets.end()))
       return;
     resumes_ = true;
@@ -60,7 +62,7 @@ void RestoreJournal::load(const BucketGenerations& buckets) {
 
 void RestoreJournal::save() {
   if (!may_change_) return;
-  const nlohmann::json saved = {{"mode", mode_},           {"saved_at_ms", expiry_clock_ms()},
+  const nlohmann::json saved = {{"mode", mode_},           {"saved_at_ms", clock_.now_ms()},
                                 {"buckets", buckets_},     {"expiry_shift_ms", expiry_shift_ms_},
                                 {"keys_done", keys_done_}, {"partial", partial_}};
   const std::filesystem::path folder = std::filesystem::path(path_).parent_path();

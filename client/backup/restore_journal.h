@@ -1,7 +1,7 @@
 // What an interrupted restore leaves for its next run: a small JSON file outside the backup's directory.
 //
-// The next run doesn't trust that the keys which were done are still there. It looks each of them up, and
-// writes those that are gone. So an outdated journal can't make an incomplete restore look complete.
+// The journal says what a run has done, and not what the cluster holds now: clients or another restore may
+// have written since. The next run therefore skips a key only after it has read it from the cluster.
 #pragma once
 
 #include <cstdint>
@@ -22,14 +22,14 @@ class RestoreJournal {
   // Reads the journal of an earlier run. There is one for each cluster, backup and choice of keys. A journal
   // that is damaged, outdated, or of another mode or other buckets is not resumed.
   RestoreJournal(const RestoreOptions& options, const Manifest& manifest, uint64_t cluster_id,
-                 const BucketGenerations& buckets);
+                 const BucketGenerations& buckets, const SurveyedClock& clock);
 
   bool resumes() const { return resumes_; }
   const std::string& path() const { return path_; }
   uint64_t expiry_shift_ms() const { return expiry_shift_ms_; }
   // How many of the selected keys are done, in the order of the backup.
   uint64_t keys_done() const { return keys_done_; }
-  // Whether the key may lack some of its siblings or copies. Such a key is written again in every mode.
+  // Whether the key may lack some of its siblings or copies. The next run must not skip such a key.
   bool is_partial(uint64_t token) const { return partial_.contains(token); }
 
   // These save the journal. A restore goes on if that fails, and failure() says why.
@@ -48,6 +48,7 @@ class RestoreJournal {
   const std::string mode_;
   const std::string path_;  // empty: nothing is kept
   const bool may_change_;
+  const SurveyedClock clock_;
 
   bool resumes_ = false;
   uint64_t expiry_shift_ms_ = 0;

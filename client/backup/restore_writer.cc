@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <condition_variable>
 #include <mutex>
+#include <optional>
 #include <utility>
 #include <vector>
 
@@ -15,12 +16,21 @@ constexpr std::chrono::seconds kAnswerWaitMax{1};
 // After a pause, the writer may catch up with this much of its rate.
 constexpr std::chrono::milliseconds kRestoreBurst{50};
 
+// Whether an interrupted import of `whole` can have left `found`.
+bool is_part_of(const WholeKey& found, const WholeKey& whole) {
+  return found.type == whole.type && found.entries == whole.entries &&
+         std::all_of(found.siblings.begin(), found.siblings.end(), [&whole](const Sibling& sibling) {
+           return std::find(whole.siblings.begin(), whole.siblings.end(), sibling) != whole.siblings.end();
+         });
+}
+
 }  // namespace
 
 struct RestoreWriter::Answer {
   uint64_t id = 0;
   Status status;
   bool found = false;  // by a get
+  std::optional<ExportPage> page = {};
 };
 
 class RestoreWriter::Answers {
@@ -78,6 +88,8 @@ void RestoreWriter::send(uint64_t id) {
                [answers = answers_, id](const Result<GetResult>& got) {
                  answers->add({id, got.status(), got.ok() && got->found()});
                });
+  } else if (job.action == Action::kWriteIfDifferent || job.action == Action::kWriteIfPartial) {
+    send_export(id, job);
   } else if (options_.dry_run) {
     answers_->add({id, Status()});
   } else if (job.action == Action::kDelete) {
@@ -92,6 +104,21 @@ void RestoreWriter::send(uint64_t id) {
   } else {
     send_import(id, job);
   }
+}
+
+// A get would not do. It shows only the first expiry, and with a small r it can miss an acknowledged write.
+void RestoreWriter::send_export(uint64_t id, const Job& job) {
+  WholeKeys(store_).export_page({.bucket = job.key.bucket,
+                                 .prefix = job.key.whole.key,
+                                 .first_token = job.key.token,
+                                 .last_token = job.key.token,
+                                 .all_acknowledged = true,
+                                 .timeout = options_.timeout},
+                                [answers = answers_, id](Result<ExportPage> page) {
+                                  Answer answer{id, page.status()};
+                                  if (page.ok()) answer.page = *std::move(page);
+                                  answers->add(std::move(answer));
+                                });
 }
 
 void RestoreWriter::send_import(uint64_t id, const Job& job) {
@@ -119,25 +146,45 @@ void RestoreWriter::take_answers(Clock::time_point wait_until) {
 void RestoreWriter::on_answer(const Answer& answer) {
   if (!answer.status.ok() && answer.status.code() != StatusCode::kNotFound)
     return on_failure(answer.id, answer.status);
-  Job& job = jobs_.at(answer.id);
-  if (job.action == Action::kWriteIfAbsent && !answer.found) {
-    job.action = Action::kWrite;
-    job.retry = {};
-    return send(answer.id);
-  }
-  switch (job.action) {
-    case Action::kWrite:
-      ++report_.written;
-      journal_.mark_complete(job.key.token);
-      break;
-    case Action::kWriteIfAbsent:
-      ++report_.skipped;
-      break;
-    case Action::kDelete:
-      ++report_.deleted;
-      break;
+  if (answer.page) return on_exported(answer.id, *answer.page);
+  const Job& job = jobs_.at(answer.id);
+  if (job.action == Action::kWrite) {
+    ++report_.written;
+    journal_.mark_complete(job.key.token);
+  } else if (job.action == Action::kDelete) {
+    ++report_.deleted;
+  } else if (answer.found) {
+    ++report_.skipped;
+  } else {
+    return write_now(answer.id);
   }
   forget(answer.id);
+}
+
+void RestoreWriter::on_exported(uint64_t id, const ExportPage& page) {
+  const Job& job = jobs_.at(id);
+  const WholeKey& whole = job.key.whole;
+  const auto found = std::find_if(page.keys.begin(), page.keys.end(),
+                                  [&whole](const ExportedKey& one) { return one.whole.key == whole.key; });
+  if (found == page.keys.end()) return write_now(id);
+  if (job.action == Action::kWriteIfDifferent) {
+    if (found->whole != whole || !page.degraded.empty()) return write_now(id);
+  } else if (is_part_of(found->whole, whole)) {
+    return write_now(id);
+  } else if (options_.mode == RestoreMode::kEmpty) {
+    return on_failure(id,
+                      invalid_argument("it has a value that is not from this backup; use --mode missing to "
+                                       "keep that, or --mode overwrite to replace it"));
+  }
+  ++report_.skipped;
+  forget(id);
+}
+
+void RestoreWriter::write_now(uint64_t id) {
+  Job& job = jobs_.at(id);
+  job.action = Action::kWrite;
+  job.retry = {};
+  send(id);
 }
 
 // Repeating an import or a delete gives the same state, so a success settles an earlier unknown outcome.

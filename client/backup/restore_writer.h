@@ -18,7 +18,13 @@ namespace ringkv::backup {
 
 class RestoreWriter {
  public:
-  enum class Action : uint8_t { kWrite, kWriteIfAbsent, kDelete };
+  enum class Action : uint8_t {
+    kWrite,
+    kWriteIfAbsent,
+    kWriteIfDifferent,
+    kWriteIfPartial,  // Writes unless the cluster has a value in the key that the backup lacks.
+    kDelete,
+  };
 
   // The arguments must outlive the writer.
   RestoreWriter(Store& store, const RestoreOptions& options, RestoreJournal& journal, RestoreReport& report);
@@ -45,9 +51,12 @@ class RestoreWriter {
   };
 
   void send(uint64_t id);
+  void send_export(uint64_t id, const Job& job);
   void send_import(uint64_t id, const Job& job);
   void take_answers(Clock::time_point wait_until);
   void on_answer(const Answer& answer);
+  void on_exported(uint64_t id, const ExportPage& page);
+  void write_now(uint64_t id);
   void on_failure(uint64_t id, const Status& why);
   void forget(uint64_t id);
 

@@ -1,7 +1,6 @@
 #include "client/backup/selection.h"
 
 #include <algorithm>
-#include <chrono>
 #include <utility>
 
 #include "base/text.h"
@@ -53,7 +52,7 @@ Status walk_selection(const Chain& chain, const Selection& selection, const Toke
       Result<WholeKey> whole = reader.read_value();
       if (!whole.ok()) return whole.status();
       shift_expiry(*whole, selection.expiry_shift_ms);
-      drop_expired_siblings(*whole);
+      drop_expired_siblings(*whole, selection.clock);
       if (Status status = visit({names->second, token, *std::move(whole), share_done}); !status.ok())
         return status;
     }
@@ -62,14 +61,9 @@ Status walk_selection(const Chain& chain, const Selection& selection, const Toke
   return {};
 }
 
-uint64_t expiry_clock_ms() {
-  const auto since_1970 = std::chrono::system_clock::now().time_since_epoch();
-  return static_cast<uint64_t>(std::chrono::duration_cast<std::chrono::milliseconds>(since_1970).count());
-}
-
-void drop_expired_siblings(WholeKey& whole) {
-  std::erase_if(whole.siblings, [](const Sibling& sibling) {
-    return sibling.expires_at_ms != 0 && sibling.expires_at_ms <= expiry_clock_ms();
+void drop_expired_siblings(WholeKey& whole, const SurveyedClock& clock) {
+  std::erase_if(whole.siblings, [&clock](const Sibling& sibling) {
+    return sibling.expires_at_ms != 0 && sibling.expires_at_ms <= clock.now_ms();
   });
 }
 

@@ -22,6 +22,7 @@ struct Selection {
   std::map<std::string, std::string> buckets = {};  // from the name in the backup to the name in the cluster
   std::string prefix = {};
   uint64_t expiry_shift_ms = 0;
+  SurveyedClock clock = {};  // decides which values have expired
 };
 
 // Selects `bucket`, or else all buckets. INVALID_ARGUMENT if the backup has no such bucket.
@@ -39,9 +40,7 @@ struct SelectedKey {
 Status walk_selection(const Chain& chain, const Selection& selection, const TokenSpan& span,
                       const std::function<Status(SelectedKey)>& visit);
 
-// The time by which expiry is judged, in ms since 1970.
-uint64_t expiry_clock_ms();
-void drop_expired_siblings(WholeKey& whole);
+void drop_expired_siblings(WholeKey& whole, const SurveyedClock& clock);
 
 // The bytes of the key, its values and its entries.
 uint64_t payload_bytes(const WholeKey& whole);

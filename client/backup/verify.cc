@@ -3,6 +3,7 @@
 #include <set>
 
 #include "base/text.h"
+#include "client/backup/backup_choice.h"
 #include "client/backup/catalog.h"
 #include "client/backup/chain.h"
 #include "client/backup/checksums.h"
@@ -114,12 +115,10 @@ Result<VerifyReport> verify_chain(const Directory& directory, const std::string&
 
 Result<Chain> verified_chain(const Directory& directory, const std::string& id,
                              const BackupProgressCallback& on_progress) {
-  const Result<std::string> chosen = directory.choose(id);
-  if (!chosen.ok()) return chosen.status();
-  const Result<VerifyReport> report = verify_chain(directory, *chosen, on_progress);
+  const Result<VerifyReport> report = verify_chain(directory, id, on_progress);
   if (Status status = report.ok() ? report->status() : report.status(); !status.ok()) return status;
-  Result<Chain> chain = read_chain(directory, *chosen);
-  if (chain.ok() && !chain->damage.empty()) return VerifyReport{{*chosen}, {}, 0, 0, chain->damage}.status();
+  Result<Chain> chain = read_chain(directory, id);
+  if (chain.ok() && !chain->damage.empty()) return VerifyReport{{id}, {}, 0, 0, chain->damage}.status();
   return chain;
 }
 
@@ -142,7 +141,12 @@ Result<VerifyReport> verify_backup(const std::string& directory, const VerifyOpt
   if (!opened.ok()) return opened.status();
   const Result<std::string> id = opened->choose(options.id);
   if (!id.ok()) return id.status();
-  return backup::verify_chain(*opened, *id, options.on_progress);
+  Result<VerifyReport> report = backup::verify_chain(*opened, *id, options.on_progress);
+  if (!report.ok() || !options.id.empty()) return report;
+  const Result<std::vector<std::string>> others = backup::unverified_series(*opened);
+  if (!others.ok()) return others.status();
+  report->backup.warnings.insert(report->backup.warnings.end(), others->begin(), others->end());
+  return report;
 }
 
 }  // namespace ringkv

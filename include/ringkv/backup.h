@@ -110,7 +110,7 @@ struct VerifyReport {
 Result<VerifyReport> verify_backup(const std::string& directory, const VerifyOptions& options = {});
 
 struct ComparisonOptions {
-  std::string id = {};                     // empty: the newest backup
+  std::string id = {};                     // empty: the newest backup, chosen as for a restore
   std::optional<std::string> bucket = {};  // nothing: the buckets that the backup was asked for
   std::chrono::milliseconds timeout = kRequestTimeoutDefault;
   BackupProgressCallback on_progress = {};
@@ -155,7 +155,7 @@ struct PruneOptions {
 };
 
 // Keeps the newest `keep` intact backups of each cluster and choice of buckets, with all that they rest on.
-// It removes the older ones.
+// It also keeps the newest one that is intact and not degraded. It removes the other ones.
 Result<PruneReport> prune_backups(const std::string& directory, const PruneOptions& options);
 
 // The documents of `kvctl backup … --json`.

@@ -34,7 +34,9 @@ enum class RestoreMode : uint8_t {
 std::string_view name_of(RestoreMode mode);
 
 struct RestoreOptions {
-  std::string id = {};  // empty: the newest backup
+  // Empty: the newest backup. The call then fails with INVALID_ARGUMENT if the directory leaves it unclear
+  // which backup is meant, for example because it has backups of several clusters.
+  std::string id = {};
   RestoreMode mode = RestoreMode::kEmpty;
   std::optional<std::string> bucket = {};  // nothing: all buckets of the backup; empty: the default bucket
   std::optional<std::string> into = {};    // the name that `bucket` has in the target
@@ -76,10 +78,11 @@ struct [[nodiscard]] RestoreReport {
   std::vector<std::string> warnings = {};
 };
 
-// Verifies the backup, checks the target, makes the missing buckets, and then writes the keys. It needs the
-// role admin. A restore is not atomic: clients can see one that is half done. Contexts that clients got
-// before a restore must not be used after it. The first key that is written prevents a downgrade of the
-// cluster to the first release.
+// Verifies the backup, checks the target, makes the missing buckets, and then writes the keys. It refuses a
+// login without the role admin as a precaution, although the nodes take imports with the role write. A
+// restore is not atomic: clients can see one that is half done. Contexts that clients got before a restore
+// must not be used after it. The first key that is written prevents a downgrade of the cluster to the first
+// release.
 RestoreReport restore_backup(Store& store, const std::string& directory, const RestoreOptions& options = {});
 
 // The document of `kvctl restore --json`.

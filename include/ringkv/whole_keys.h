@@ -123,8 +123,26 @@ struct Survey {
   // digest covers all buckets, and changes with every write to its partition.
   std::vector<uint32_t> digested_partitions = {};
   std::string digests = {};
+  // The cluster's time, by which values expire, in ms since 1970. 0: the node is too old to tell.
+  uint64_t now_ms = 0;
 };
 inline constexpr size_t kPartitionDigestBytes = 16;
+
+// Tells the cluster's time on a machine whose own clock may be wrong. A program that computes or judges
+// expiry times should use it. It runs on by monotonic time, so setting this machine's clock doesn't move it.
+class SurveyedClock {
+ public:
+  // Starts at the time of this machine.
+  SurveyedClock();
+  // Starts at the time of a survey that has just arrived, or at that of this machine if the survey has none.
+  explicit SurveyedClock(const Survey& survey);
+
+  uint64_t now_ms() const;  // since 1970
+
+ private:
+  uint64_t start_ms_;
+  std::chrono::steady_clock::time_point start_ = std::chrono::steady_clock::now();
+};
 
 class WholeKeys {
  public:

@@ -177,6 +177,31 @@ class Pruning(Directory):
         self.assertEqual(self.prune(1), {"kept": IDS[3:], "removed": IDS[:3], "bytes_freed": size, "warnings": []})
         self.assertEqual(sorted(os.listdir(self.backups)), sorted([*IDS[3:], "FORMAT", "LOCK"]))
 
+    def mark_degraded(self, *backups):
+        parent_sha256 = None
+        for backup in IDS:
+            folder = self.backups / backup
+            manifest = {**manifest_of(folder), "degraded": backup in backups}
+            write_manifest(folder, {**manifest, "parent_sha256": parent_sha256} if "parent" in manifest else manifest)
+            parent_sha256 = hashlib.sha256((folder / "manifest.json").read_bytes()).hexdigest()
+
+    def test_degraded_backups_do_not_push_out_the_newest_complete_one_or_its_chain(self):
+        self.mark_degraded(IDS[0], *IDS[2:])
+        report = self.prune(1)
+        self.assertEqual((report["kept"], report["removed"]), ([*IDS[:2], *IDS[3:]], [IDS[2]]))
+        self.assertEqual(report["warnings"], [f"{IDS[1]} is kept too, because it is the newest complete backup"])
+        self.assertFalse(self.offline("verify", IDS[1])["degraded"])
+
+    def test_a_damaged_backup_is_not_the_complete_one(self):
+        self.mark_degraded(*IDS[3:])
+        flip_bit(self.file_of(IDS[1]))
+        self.assertEqual(self.prune(1)["removed"], [])
+        self.offline("verify", IDS[0])
+
+    def test_degraded_backups_are_pruned_if_none_is_complete(self):
+        self.mark_degraded(*IDS)
+        self.assertEqual(self.prune(1)["removed"], IDS[:3])
+
     def test_damaged_backups_do_not_count(self):
         flip_bit(self.file_of(IDS[3]))
         report = self.prune(1)

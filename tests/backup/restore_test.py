@@ -1,4 +1,5 @@
 """kvctl restore and kvctl backup verify --against-cluster, on single nodes."""
+import hashlib
 import json
 import random
 import shutil
@@ -9,6 +10,10 @@ from restoring import RestoreCase, content_digest, lines_of, now_ms, numbered, r
 from processes import FAILED, FORBIDDEN, LONG, WRONG_USE, Cluster, Node, keys_seen, wait_until
 
 NOT_MET = 1
+
+
+def token_of(key):
+    return int.from_bytes(hashlib.sha1(key.encode()).digest()[:8], "big")
 
 
 class TwoNodes(RestoreCase):
@@ -215,21 +220,26 @@ class Interruptions(TwoNodes):
         self.fill(self.source, self.keys)
         self.back_up(self.source)
 
-    def progress_files(self):
-        return list(self.state.glob("ringkv/*.json"))
-
-    def test_a_killed_restore_goes_on_in_mode_empty_and_keeps_what_clients_wrote(self):
+    def test_a_killed_restore_goes_on_in_mode_empty(self):
         self.start_slow_restore(self.target).kill()
-        changed = min(self.values(self.target))
-        self.fill(self.target, {changed: "by a client"})
 
         counts = self.restore(self.target)
 
         self.assertGreaterEqual(counts["skipped"], 20)
         self.assertEqual(counts["skipped"] + counts["written"], len(self.keys))
-        self.assertEqual(self.values(self.target), {**self.keys, changed: "by a client"})
+        self.assertEqual(self.values(self.target), self.keys)
         self.assertEqual(self.progress_files(), [])
         self.refusal(self.target, code=WRONG_USE)
+
+    def test_a_killed_restore_in_mode_empty_names_what_clients_wrote_and_mode_missing_keeps_it(self):
+        self.start_slow_restore(self.target).kill()
+        changed = min(self.values(self.target))
+        self.fill(self.target, {changed: "by a client"})
+
+        self.assertRegex(self.refusal(self.target, code=WRONG_USE), f"'{changed}' is not from backup.*--mode missing")
+        self.restore(self.target, "--mode", "missing")
+
+        self.assertEqual(self.values(self.target), {**self.keys, changed: "by a client"})
 
     def interrupt_overwrite(self):
         process = self.start_slow_restore(self.target, "--mode", "overwrite")
@@ -255,6 +265,7 @@ class Interruptions(TwoNodes):
         [file] = self.progress_files()
         saved = json.loads(file.read_text())
         for text in (json.dumps({**saved, "saved_at_ms": now_ms() - 25 * 3600_000}),
+                     json.dumps({**saved, "saved_at_ms": now_ms() + 3600_000}),
                      json.dumps({**saved, "mode": "exact"}), json.dumps({**saved, "keys_done": "many"}), "{", "[]"):
             file.write_text(text)
             self.assertIn("missing", self.refusal(self.target, code=WRONG_USE))
@@ -301,6 +312,105 @@ class Interruptions(TwoNodes):
         else:
             self.restore(self.target)
         self.assertEqual(self.values(self.target), self.keys)
+
+
+class WritesBetweenTwoRuns(TwoNodes):
+    """The journal of an interrupted restore says that all keys are done, but the cluster has changed since."""
+    KEYS = {**numbered(60, value="monday" * 100), "siblings": ["a", "b"]}
+
+    def setUp(self):
+        super().setUp()
+        self.fill(self.source, self.KEYS)
+        self.monday = self.back_up(self.source).name
+
+    def interrupt(self, *words, **journal):
+        process = self.start_slow_restore(self.target, self.monday, *words, rate="1KiB", keys=1)
+        process.kill()
+        process.wait()
+        self.edit_progress(keys_done=len(self.KEYS), **journal)
+
+    def restore_tuesday_from_another_machine(self):
+        tuesday = {**dict.fromkeys(self.KEYS, "tuesday"), "added": "tuesday"}
+        self.fill(self.source, tuesday)
+        self.variables = {"XDG_STATE_HOME": str(self.scratch / "other-state")}
+        self.restore(self.target, self.back_up(self.source).name, "--mode", "exact", "--yes")
+        self.variables = {}
+        return tuesday
+
+    def test_exact_leaves_nothing_of_another_backup(self):
+        self.interrupt("--mode", "exact", "--yes")
+        self.restore_tuesday_from_another_machine()
+        self.assertEqual(self.restore(self.target, self.monday, "--mode", "exact", "--yes"),
+                         {"written": len(self.KEYS), "deleted": 1})
+        self.assertEqual(self.values(self.target), self.KEYS)
+
+    def test_empty_refuses_to_go_on_after_another_backup(self):
+        self.interrupt()
+        tuesday = self.restore_tuesday_from_another_machine()
+        self.assertIn("has been written to since", self.refusal(self.target, self.monday, code=WRONG_USE))
+        self.assertEqual(self.values(self.target), tuesday)
+
+    def test_empty_refuses_to_go_on_beside_a_key_that_the_backup_lacks(self):
+        self.interrupt()
+        self.fill(self.target, {"added": "by a client"})
+        self.assertIn("'added' is not from backup", self.refusal(self.target, code=WRONG_USE))
+
+    def test_overwrite_replaces_another_value_expiry_or_order_of_siblings_and_skips_the_rest(self):
+        self.interrupt("--mode", "overwrite")
+        self.fill(self.target, {**self.KEYS, "key:1": "changed", "siblings": ["b", "a"]})
+        self.ctl(self.target, "put", "key:2", self.KEYS["key:2"], "--ttl", "1d")
+        self.assertEqual(self.restore(self.target, "--mode", "overwrite"),
+                         {"written": 3, "skipped": len(self.KEYS) - 3})
+        self.compare(self.target)
+
+    def test_missing_completes_a_half_written_key_but_keeps_a_later_write(self):
+        self.interrupt(mode="missing", partial=[token_of(key) for key in ("siblings", "key:1")])
+        self.fill(self.target, {"siblings": "a", "key:1": "by a client"})
+        self.restore(self.target, "--mode", "missing")
+        self.assertEqual(self.values(self.target), {**self.KEYS, "key:1": "by a client"})
+
+    def test_empty_fails_on_a_half_written_key_that_a_client_has_replaced(self):
+        self.interrupt(partial=[token_of("siblings")])
+        self.fill(self.target, {"siblings": "by a client"})
+        self.assertRegex(self.refusal(self.target, code=FAILED), "'siblings' failed.*not from this backup")
+        self.assertEqual(self.values(self.target)["siblings"], "by a client")
+
+
+class SeveralSeries(TwoNodes):
+    def setUp(self):
+        super().setUp()
+        self.ctl(self.source, "bucket", "create", "carts")
+        self.fill(self.source, {"ada": "milk"}, "carts")
+        self.fill(self.source, {"order": "1"})
+        self.everything = self.back_up(self.source).name
+
+    def test_a_newer_backup_of_one_bucket_is_not_taken_for_all_buckets(self):
+        carts = self.back_up(self.source, "--bucket", "carts").name
+        named = f"(?s)holds only bucket 'carts'.*{carts} \\(bucket 'carts'.*{self.everything} \\(all buckets"
+        self.assertRegex(self.refusal(self.target, code=WRONG_USE), named)
+        self.assertRegex(self.compare(self.source, code=WRONG_USE).stderr, named)
+        self.assertRegex(self.ctl(self.source, "backup", "verify", self.backups).stderr,
+                         f"warning: the backup {self.everything} .* not verified")
+        self.assertEqual(self.ctl(self.source, "backup", "verify", self.backups, carts).stderr, "")
+
+        self.back_up(self.source)
+        self.assertEqual(self.restore(self.target), {"written": 2})
+
+    def test_a_bucket_comes_from_the_newest_backup_that_has_it(self):
+        self.fill(self.source, {"ada": "tea"}, "carts")
+        self.back_up(self.source, "--bucket", "carts")
+        for bucket, values in (("carts", {"ada": "tea"}), ("", {"order": "1"})):
+            self.restore(self.target, "--bucket", bucket)
+            self.assertEqual(self.values(self.target, bucket), values)
+            self.compare(self.target, "--bucket", bucket)
+
+    def test_backups_of_two_clusters_need_an_id(self):
+        theirs = self.back_up(self.target, "--full").name
+        for words in ((), ("--bucket", "")):
+            self.assertRegex(self.refusal(self.source, "--mode", "exact", "--yes", *words, code=WRONG_USE),
+                             f"(?s)several clusters.*{theirs} .*{self.everything} ")
+        self.assertEqual(self.values(self.source), {"order": "1"})
+        self.assertEqual(self.restore(self.target, self.everything), {"written": 2})
 
 
 class Roles(RestoreCase):

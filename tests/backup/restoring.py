@@ -55,13 +55,14 @@ class RestoreCase(unittest.TestCase):
         self.scratch = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory(prefix="ringkv-test-")))
         self.backups = self.scratch / "backups"
         self.state = self.scratch / "state"
+        self.variables = {}
 
     def start(self, node, *words):
         login = ("--credentials", node.credentials) if node.credentials else ()
         patience = () if "--timeout" in words else ("--timeout", "30s")
         process = subprocess.Popen([BIN / "kvctl", "--node", node.address, *patience, *login, *words],
                                    stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.PIPE,
-                                   env={**clean_environment(), "XDG_STATE_HOME": str(self.state)})
+                                   env={**clean_environment(), "XDG_STATE_HOME": str(self.state), **self.variables})
         self.enterContext(process)
         self.addCleanup(process.kill)
         return process
@@ -115,6 +116,13 @@ class RestoreCase(unittest.TestCase):
         processes.wait_until(lambda: process.poll() is not None or processes.keys_seen(node) >= keys, "the first keys")
         self.assertIsNone(process.poll())
         return process
+
+    def progress_files(self):
+        return list(self.state.glob("ringkv/*.json"))
+
+    def edit_progress(self, **changes):
+        [file] = self.progress_files()
+        file.write_text(json.dumps({**json.loads(file.read_text()), **changes}))
 
     def fill_with_every_kind(self, node):
         """The node needs a Redis port. Returns the number of keys."""

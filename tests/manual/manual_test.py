@@ -66,9 +66,15 @@ class Examples(unittest.TestCase):
             self.check(shell, command.replace("tools/cluster up", own_ports), shown)
 
     def test_the_restore_drill_prints_what_the_page_shows(self):
+        self.check_restore_drill("")
+
+    def test_the_restore_drill_works_with_the_credentials_of_a_cluster_in_the_environment(self):
+        self.check_restore_drill("--tls")
+
+    def check_restore_drill(self, cluster_flags):
         shell = Shell(self.folder)
         self.addCleanup(shell.run, "tools/cluster destroy; tools/cluster destroy --dir spare")
-        started = shell.run(f'tools/cluster up --nodes 3 --base-port {free_ports(40)[0]} && '
+        started = shell.run(f'tools/cluster up --nodes 3 --base-port {free_ports(40)[0]} {cluster_flags} && '
                             'eval "$(tools/cluster env)" && PATH=$PWD/build/release/bin:$PATH && '
                             "XDG_STATE_HOME=$PWD/state && kvctl put greeting hello")
         self.assertEqual(started.returncode, 0, started.stdout)

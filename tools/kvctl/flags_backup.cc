@@ -77,7 +77,8 @@ void CommandLine::add_backup() {
       backup, "prune",
       "Remove old backups\n"
       "It keeps the newest N backups and all that they rest on. N counts separately for each cluster and "
-      "each choice of buckets, and only backups whose checksums are right count. It needs no cluster.",
+      "each choice of buckets, and only backups whose checksums are right count. If all N are degraded, it "
+      "also keeps the newest complete backup. It needs no cluster.",
       "kvctl backup prune /var/backups/ringkv --keep 7");
   add_words(prune, {{"DIR", "The directory of backups"}});
   const auto keep = std::make_shared<uint32_t>(0);
@@ -114,7 +115,8 @@ void CommandLine::add_backup_creation(CLI::App& backup) {
   create.add_flag("--full", options->full, "Make a full backup, even if DIR is of another cluster");
   add_backup_rate(create, options->bytes_per_second, "Read at most this many bytes a second (default: 50MB)");
   create.add_flag("--strict", options->strict, "Fail with exit code 3 instead of making a degraded backup");
-  add_keep(create, options->keep, "Afterwards, prune DIR to the newest N backups");
+  add_keep(create, options->keep,
+           "Afterwards, prune DIR to the newest N backups and the newest complete one");
   when_given(create, [this, &create, options]() -> Verb {
     if (app_.count("--bucket") > 0) options->bucket = target_.bucket;
     return CreateBackupVerb{backup_directory_of(words(create)[0]), *options};
