@@ -42,9 +42,31 @@ class Dumping(FileCase):
         text = self.kvctl("dump", "--format", "csv").decode()
         self.assertEqual(dict(csv.reader(io.StringIO(text, newline=""))),
                          {"key": "value", "'=a": "'+1+1", "b": "-2", "c": "'@x", "d": "'\tx", "e": "'\rx", "f": "'-",
-                          "g": "+.5", "h": "x;=1"})
-        self.assertIn('"x;=1"', text)
-        self.assert_said("6 cells got an apostrophe")
+                          "g": "+.5", "h": "x;'=1"})
+        self.assert_said("7 cells got an apostrophe")
+
+    def test_no_cell_begins_with_a_formula_at_whichever_delimiter_a_spreadsheet_splits(self):
+        guarded = {"x;=1+1;": "x;'=1+1;", "x,+A1": "x,'+A1", "x\t@A1": "x\t'@A1", "x\n=1": "x\n'=1",
+                   "x\r\n-A1": "x\r\n'-A1", 'x;"=1': 'x;"\'=1', '"=1': '"\'=1', "＝1": "'＝1",
+                   "x;＋1;－1;＠1": "x;'＋1;'－1;'＠1", "x;-2,5+A1": "x;'-2,5+A1", "-2;x": "'-2;x"}
+        harmless = ("1,-2,-3", "1;-2\r\n-3", "a=b;c-d", "ada@example.org, bob", "x;'=1", "ｘ")
+        expected = {**guarded, **{text: text for text in harmless}}
+        self.fill({text: text for text in expected})
+        source = self.bucket
+        for form, delimiter in (("csv", ","), ("tsv", "\t")):
+            self.bucket = source
+            text = self.kvctl("dump", "--format", form).decode()
+            _, *rows = csv.reader(io.StringIO(text, newline=""), delimiter=delimiter)
+            self.assertEqual(dict(rows), {cell: cell for cell in expected.values()})
+            self.assertEqual(self.load("guarded." + form, text), dict(rows))
+            self.bucket = source
+            raw = self.kvctl("dump", "--format", form, "--raw-cells")
+            self.assertEqual(self.load("raw." + form, raw), {text: text for text in expected})
+
+    def test_a_signed_key_and_its_value_do_not_form_a_formula_with_a_decimal_comma(self):
+        self.fill({"-2": "5+SUM(A1)", "-3": "5"})
+        self.assertCountEqual(self.kvctl("dump", "--format", "csv").decode().splitlines(),
+                              ["key,value", "'-2,5+SUM(A1)", "-3,5"])
 
     def test_json_keeps_siblings_types_and_expiry(self):
         later_ms = int(time.time() * 1000) + 3_600_000

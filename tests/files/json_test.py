@@ -52,6 +52,19 @@ class Layouts(FileCase):
         self.assertEqual(self.load("a.jsonl", '{"id": 7, "name": "Ada"}', "--key-field", "name", "--value-field", "id"),
                          {"Ada": "7"})
 
+    def test_an_object_without_a_value_is_stored_whole_under_its_key_field(self):
+        objects = ['{"id": 7, "name": "Ada", "ttl": "1ms"}', '{"id": "b", "type": "set", "gone": true}']
+        for content in (f"[{', '.join(objects)}]", "\n".join(objects)):
+            self.assertEqual(self.load("a.json", content, "--key-field", "id"), {"7": objects[0], "b": objects[1]})
+            self.assert_said("the value is the whole object")
+            self.assertNotIn("warning", self.said)
+
+    def test_objects_with_and_without_a_value_get_a_warning(self):
+        self.assertEqual(self.load("a.jsonl", '{"id":1,"value":"v"}\n{"id":2}\n', "--key-field", "id"),
+                         {"1": "v", "2": '{"id":2}'})
+        self.assertRegex(self.said, r"warning: an object without a value field is stored whole.*\(line 2\)")
+        self.assert_unreadable("a.jsonl", '{"key":1,"valeu":"v"}', "--value-field or --whole-line")
+
     def test_a_broken_object_takes_no_good_one_with_it(self):
         first, last = '{"key":"a","value":"1"}', '{"key":"c","value":"3"}'
         for broken in ('{"key":"b","value":"2', '{"key":"b","value":', '{"key":"b","value":[1,', "{", "[INFO] x",

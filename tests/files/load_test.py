@@ -59,6 +59,14 @@ class Loading(FileCase):
         self.assertEqual(self.stored(), {"0": "297", "1": "298", "2": "299"})
         self.assertEqual(list(self.node.directory.glob("twice.jsonl.*")), [])
 
+    def test_rows_that_replace_earlier_ones_get_a_warning(self):
+        content = "customer,order_id,total\nada,1,10\nada,2,20\nbob,3,30\nada,4,40\n"
+        for flags in ((), ("--dry-run",)):
+            self.load("orders.csv", content, *flags)
+            self.assert_said("warning: 2 rows repeat the key of an earlier row (first 'ada' in line 3)", "--key-field")
+        self.assertEqual(len(self.load("orders.csv", content, "--key-field", "order_id")), 4)
+        self.assertNotIn("warning", self.said)
+
     def test_a_stopped_load_is_resumed_at_the_bad_row_in_every_format(self):
         def table(rows):
             return ("key,value\n" + "".join(f'{row["key"]},"{row["value"]}"\n' for row in rows)).encode()
@@ -130,6 +138,11 @@ class Streaming(FileCase):
             time.sleep(5.1)  # A line of progress is due every 5 s.
             said = load.stderr.read()
         self.assertRegex(said, r"lines/s \(\d+ % done, \d+ (s|min|h) left\)")
+
+    def test_repeats_of_the_first_and_of_recent_keys_are_found_among_more_keys_than_are_remembered(self):
+        keys = [*range(650_000), 0, 550_000, 649_999]
+        self.peak_mib("load", self.write("many.csv", "key,value\n" + "".join(f"{key},\n" for key in keys)), "--dry-run")
+        self.assert_said("at least 2 rows repeat the key of an earlier row (first '0' in line 650002)")
 
     @unittest.skipUnless(LONG, "for --long")
     def test_the_largest_key_loads_within_the_memory_limit(self):

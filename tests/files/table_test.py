@@ -96,6 +96,21 @@ class Headers(FileCase):
                 self.assertEqual(self.load("a.csv", f"{header}\na,1\n{again}\nb,2\n"), AB)
                 self.assert_said("repeats the header is skipped (line 3)")
 
+    def test_a_second_header_is_loaded_with_a_warning(self):
+        for content, line in (("item,weight\nname,kg\na,1\nb,2\n", 2), ("Customer,,Order\nid,name,note\na,x,y\n", 2),
+                              ("id,name\na,x\nName,ID\ny,b\n", 3), ("id,name,town\na,x,y\nid,name,city\n", 3),
+                              ("id,name\na,x\nkey,value\nb,y\n", 3)):
+            with self.subTest(content):
+                self.assertEqual(len(self.load("a.csv", content)), content.count("\n") - 1)
+                self.assertRegex(self.said, rf"warning: a row looks like a second header.*\(line {line}\)")
+
+    def test_ordinary_rows_are_not_taken_for_a_second_header(self):
+        for content in ("id,name\na,x\nb,y\n", "id,n\na,1\nb,2\n", "id,n\na,\nb,2\n", "id,name\na,name\nid,y\n",
+                        'key,value\na,x\n"key",value\n'):
+            with self.subTest(content):
+                self.load("a.csv", content)
+                self.assertNotIn("warning", self.said)
+
 
 class BadRows(FileCase):
     def test_a_wrong_quote_names_its_lines_and_stores_none_of_them(self):

@@ -72,7 +72,8 @@ class EntryParser {
   Result<LoadEntry> parse() {
     const bool is_export = options_.format == FileFormat::kConsul || options_.format == FileFormat::kEtcd;
     Status status = take_key();
-    if (status.ok() && options_.whole_line) return LoadEntry{std::move(entry_.key), {row_.text}};
+    if (status.ok() && (options_.whole_line || (!is_export && is_record())))
+      return LoadEntry{std::move(entry_.key), {row_.text}};
     if (status.ok()) status = is_export ? take_exported_value() : take_values();
     if (!status.ok()) return status;
     take_expiry();
@@ -92,6 +93,14 @@ class EntryParser {
     if (object_.fields().size() > kNamedMax) names += " and more";
     return invalid_argument(what + " is missing; the object has " + (names.empty() ? "no fields" : names) +
                             advice);
+  }
+
+  // With --key-field, an object without a value is stored whole, like a table's row of many columns.
+  bool is_record() {
+    if (options_.key_field.empty() || !options_.value_field.empty()) return false;
+    const bool is_deletion = object_.find({"gone"}) != nullptr && object_.find({"key_b64"}) != nullptr;
+    return !is_deletion &&
+           object_.find({"value", "value_b64", "siblings_b64", "fields_b64", "members_b64"}) == nullptr;
   }
 
   Status take_key() {

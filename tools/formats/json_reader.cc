@@ -94,6 +94,7 @@ class JsonReader final : public RowReader {
     if (!row || row->text.empty() || !row->fault.ok()) return row;
     Result<LoadEntry> entry = parse_json_entry(*row, options_, remarks_);
     if (entry.ok()) {
+      note_kind(entry->values.front() == row->text, row->lines);
       row->entry = *std::move(entry);
     } else if (options_.format != FileFormat::kEtcd || !is_empty_etcd_export(row->text)) {
       row->fault = entry.status();
@@ -107,13 +108,26 @@ class JsonReader final : public RowReader {
              "are)";
     if (options_.format == FileFormat::kEtcd)
       return "an etcd export, whose keys and values are decoded from base64";
-    return splitter_.has_seen_array() ? "a JSON array" : "JSON lines";
+    const std::string layout = splitter_.has_seen_array() ? "a JSON array" : "JSON lines";
+    if (!is_first_whole_.value_or(false) || options_.whole_line) return layout;
+    return layout + "; the key is the field " + display_key(options_.key_field) +
+           ", and the value is the whole object";
   }
 
  private:
+  void note_kind(bool is_whole, const LineRange& lines) {
+    if (!is_first_whole_) is_first_whole_ = is_whole;
+    if (is_whole == *is_first_whole_) return;
+    remarks_.add(std::string(is_whole ? "an object without a value field is stored whole"
+                                      : "of an object with a value field, only that value is stored") +
+                     ", unlike the first one; --whole-line stores all objects whole",
+                 lines);
+  }
+
   const std::unique_ptr<ByteStream> in_;
   const ReadOptions options_;
   JsonSplitter splitter_;
+  std::optional<bool> is_first_whole_;  // whether the first entry's value is its whole object
 };
 
 }  // namespace

@@ -3,6 +3,7 @@
 #include "ringkv/text.h"
 #include "tools/common/units.h"
 #include "tools/formats/encoding.h"
+#include "tools/formats/formula_guard.h"
 #include "tools/formats/json_object.h"
 #include "tools/formats/table_header.h"
 
@@ -17,9 +18,12 @@ bool fits_cell(const std::string& bytes) {
   return is_utf8_text(bytes) && bytes.find('\0') == std::string::npos;
 }
 
-bool looks_like_formula(const std::string& cell) {
-  return !cell.empty() && std::string_view("=+-@\t\r").find(cell.front()) != std::string_view::npos &&
-         !is_plain_number(cell);
+// Every usual delimiter is quoted, because a spreadsheet may split at several of them.
+std::string cell_of(const std::string& text, bool force_quotes) {
+  if (!force_quotes && text.find_first_of(",;\t\"\r\n") == std::string::npos) return text;
+  std::string cell = "\"";
+  for (const char byte : text) cell.append(byte == '"' ? 2 : 1, byte);
+  return cell + '"';
 }
 
 }  // namespace
@@ -90,20 +94,15 @@ std::string KeyWriter::text_of(const WholeKey& whole) {
   }
   // The quotes tell the reader that this row is not a repeated header.
   const bool is_like_header = column_keyword(whole.key) == "key" && column_keyword(value) == "value";
-  return cell_of(whole.key, is_like_header) + (options_.format == FileFormat::kTsv ? '\t' : ',') +
-         cell_of(value, false);
+  return cell_of(guarded(whole.key, value), is_like_header) +
+         (options_.format == FileFormat::kTsv ? '\t' : ',') + cell_of(guarded(value, ""), false);
 }
 
-// Every usual delimiter is quoted, because a spreadsheet may split at another one than ours.
-std::string KeyWriter::cell_of(const std::string& text, bool force_quotes) {
-  std::string cell;
-  if (!options_.raw_cells && looks_like_formula(text)) {
-    ++guarded_cells_;
-    cell = "'";
-  }
-  if (!force_quotes && text.find_first_of(",;\t\"\r\n") == std::string::npos) return cell + text;
-  for (const char byte : text) cell.append(byte == '"' ? 2 : 1, byte);
-  return '"' + cell + '"';
+std::string KeyWriter::guarded(const std::string& text, std::string_view next_cell) {
+  if (options_.raw_cells) return text;
+  std::string cell = guard_formulas(text, next_cell);
+  if (cell.size() != text.size()) ++guarded_cells_;
+  return cell;
 }
 
 Status KeyWriter::write(std::string_view text) {
@@ -114,9 +113,10 @@ Status KeyWriter::write(std::string_view text) {
 std::vector<std::string> KeyWriter::warnings() const {
   std::vector<std::string> warnings;
   if (guarded_cells_ > 0) {
-    warnings.push_back(counted(guarded_cells_, "cell") +
-                       " got an apostrophe in front, so that a spreadsheet sees no formula; kvctl load would "
-                       "keep it, and --raw-cells leaves it out");
+    warnings.push_back(
+        counted(guarded_cells_, "cell") +
+        " got an apostrophe in front of text that a spreadsheet could run as a formula; kvctl load "
+        "would keep it, so give --raw-cells for a file that you mean to load again");
   }
   if (expiries_left_out_ > 0) {
     warnings.push_back("this format leaves out the expiry times (ttl) of " +

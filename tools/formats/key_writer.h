@@ -34,7 +34,7 @@ class KeyWriter {
   std::string opening() const;
   std::string closing() const;
   std::string text_of(const WholeKey& whole);
-  std::string cell_of(const std::string& text, bool force_quotes);
+  std::string guarded(const std::string& text, std::string_view next_cell);
   Status write(std::string_view text);
 
   Sink& out_;

@@ -165,6 +165,33 @@ std::string column_keyword(std::string_view cell) {
   return keyword_of(cell);
 }
 
+bool continues_header(const TableStart& start) {
+  const std::vector<TableRow>& rows = start.rows;
+  if (!start.has_header || rows.size() < 3) return false;
+  const auto has_digit = [](const std::string& cell) {
+    return cell.find_first_of(kDigits) != std::string::npos;
+  };
+  const std::vector<std::string>& names = rows[0].cells;
+  const std::vector<std::string>& second = rows[1].cells;
+  if (std::any_of(second.begin(), second.end(),
+                  [](const std::string& cell) { return is_plain_number(cell); }))
+    return false;
+  for (size_t column = 0; column < std::min(names.size(), second.size()); ++column) {
+    if (second[column].empty()) continue;
+    // A name that spans several columns leaves a gap to its right.
+    if (column > 0 && names[column].empty() && !has_digit(second[column])) return true;
+    size_t filled = 0;
+    size_t numbered = 0;
+    for (size_t row = 2; row < rows.size(); ++row) {
+      if (column >= rows[row].cells.size() || rows[row].cells[column].empty()) continue;
+      ++filled;
+      numbered += has_digit(rows[row].cells[column]) ? 1 : 0;
+    }
+    if (filled > 0 && numbered == filled && !has_digit(second[column])) return true;
+  }
+  return false;
+}
+
 bool is_plain_number(std::string_view cell) {
   const auto skip_one_of = [&cell](std::string_view bytes) {
     const bool found = !cell.empty() && bytes.find(cell.front()) != std::string_view::npos;

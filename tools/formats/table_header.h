@@ -26,6 +26,9 @@ struct TableStart {
 Result<TableStart> find_table_start(std::string_view head, bool is_cut, char likely,
                                     const ReadOptions& options);
 
+// True if the row below the header seems to continue it, for example with units or with more names.
+bool continues_header(const TableStart& start);
+
 // A column's name as it is compared: in lower case, and without spaces or a byte order mark around it.
 std::string column_keyword(std::string_view cell);
 

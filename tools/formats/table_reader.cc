@@ -1,6 +1,7 @@
 #include "tools/formats/table_reader.h"
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 #include "ringkv/text.h"
@@ -11,6 +12,8 @@
 
 namespace ringkv::tools {
 namespace {
+
+constexpr size_t kColumnNameBytesMax = 200;  // A row with a longer cell is not taken for a second header.
 
 // This finds the wrong encoding of a whole file before anything is stored.
 Status check_head_is_utf8(const FileHead& head) {
@@ -39,6 +42,11 @@ class TableReader final : public RowReader {
         columns_(std::move(columns)),
         is_header_guessed_(!options.header) {
     if (!start_.rows.empty()) remark_on_first_row(start_.rows.front());
+    if (continues_header(start_)) second_header_line_ = start_.rows[1].row.lines.first;
+    if (!start_.has_header) return;
+    for (const std::string& name : start_.rows.front().cells) {
+      if (!name.empty()) header_names_.insert(column_keyword(name));
+    }
   }
 
   Result<std::optional<FileRow>> next() override {
@@ -96,6 +104,12 @@ class TableReader final : public RowReader {
       return;
     }
     if (repeats_header(one)) return remarks_.add("a row that repeats the header is skipped", row.lines);
+    if (row.lines.first == second_header_line_ || looks_like_header(one)) {
+      remarks_.add(
+          "a row looks like a second header, but is read as data, and the columns keep their meaning; if it "
+          "is a header, remove it or split the file there",
+          row.lines);
+    }
     Result<LoadEntry> entry = columns_.entry_of(std::move(one.cells));
     if (!entry.ok()) {
       row.fault = entry.status();
@@ -125,6 +139,18 @@ class TableReader final : public RowReader {
                       });
   }
 
+  // Files that were joined may have their columns in another order, or some of them under other names.
+  bool looks_like_header(const TableRow& one) const {
+    if (one.row.text == R"("key",value)" || one.row.text == "\"key\"\tvalue") return false;  // from `dump`
+    std::set<std::string> known;
+    for (const std::string& cell : one.cells) {
+      if (cell.size() > kColumnNameBytesMax || is_plain_number(cell)) return false;
+      std::string name = column_keyword(cell);
+      if (name == "key" || name == "value" || header_names_.contains(name)) known.insert(std::move(name));
+    }
+    return known.size() >= 2 && 2 * known.size() >= one.cells.size();
+  }
+
   // Two stray quotes make a valid cell of all the rows between them.
   bool may_hold_rows(const FileRow& row) const {
     if (row.lines.first == row.lines.last) return false;
@@ -141,6 +167,8 @@ class TableReader final : public RowReader {
   const TableStart start_;
   const TableColumns columns_;
   const bool is_header_guessed_;
+  std::set<std::string> header_names_;
+  uint64_t second_header_line_ = 0;
 };
 
 }  // namespace

@@ -38,10 +38,12 @@ void add_read_flags(CLI::App& load, ReadOptions& read) {
                 "The JSON field with the key, or the column by name or by number from 1 (default: key, or "
                 "else the first column)")
       ->type_name("F");
-  CLI::Option* value = add_file_text(load, "--value-field", read.value_field,
-                                     "The same for the value (default: value, or else the second of two "
-                                     "columns, or else the whole row as a JSON object)")
-                           ->type_name("F");
+  CLI::Option* value =
+      add_file_text(
+          load, "--value-field", read.value_field,
+          "The same for the value (default: value, or else the second of two "
+          "columns, or else the whole row as a JSON object; in JSON, the whole object needs --key-field)")
+          ->type_name("F");
   load.add_flag("--whole-line", read.whole_line, "Store each whole JSON object as the value")
       ->excludes(value);
   CLI::Option* header = load.add_flag_callback(
@@ -117,9 +119,9 @@ void CommandLine::add_dump() {
       ->type_name("P");
   dump.add_flag("--plain", dump_.write.plain,
                 "In JSON, write keys and values as text wherever they are valid UTF-8");
-  dump.add_flag(
-      "--raw-cells", dump_.write.raw_cells,
-      "In CSV and TSV, put no apostrophe in front of cells that a spreadsheet would take for formulas");
+  dump.add_flag("--raw-cells", dump_.write.raw_cells,
+                "In CSV and TSV, put no apostrophe in front of text that a spreadsheet would take for a "
+                "formula. Use this for a file that you mean to load again");
   when_given(dump, [this, &dump]() -> Verb {
     (void)words(dump);
     if (dump.count("--out") > 0 && dump_.out.empty()) throw CLI::ValidationError("--out", "it is empty");

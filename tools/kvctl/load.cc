@@ -25,10 +25,12 @@ class Load {
         input_(input),
         keeps_progress_(verb.file != "-"),
         kept_(verb.file, session.target().bucket, std::move(members)),
-        loader_(session.store(), session.put_options(), {},
-                [this](const Position& position, const std::string& text, const Status& why) {
-                  refuse(position, text, why);
-                }) {}
+        loader_(
+            session.store(), session.put_options(), {},
+            [this](const Position& position, const std::string& text, const Status& why) {
+              refuse(position, text, why);
+            },
+            input.clock()) {}
 
   int run() {
     Status status = find_start();
@@ -158,7 +160,7 @@ class Load {
 
 void show_entry(const LoadEntry& entry) {
   constexpr size_t kShownBytesMax = 500;
-  WholeKey whole = whole_key_of(entry, unix_time_ms());
+  WholeKey whole = whole_key_of(entry, SurveyedClock().now_ms());
   if (whole.siblings.size() > 1) {
     for (Sibling& sibling : whole.siblings)
       sibling.value.resize(std::min(sibling.value.size(), kShownBytesMax));
@@ -185,10 +187,19 @@ Result<uint64_t> check_rows(LoadInput& input, const LoadVerb& verb) {
   return entries;
 }
 
+// A node of the first release answers no survey, so this machine's clock has to do.
+SurveyedClock clock_of_cluster(Session& session) {
+  const Target& target = session.target();
+  const Result<Survey> survey =
+      WholeKeys(session.store())
+          .survey({.all_buckets = false, .bucket = target.bucket, .timeout = target.timeout});
+  return survey.ok() ? SurveyedClock(*survey) : SurveyedClock();
+}
+
 }  // namespace
 
 int run_dry(const LoadVerb& verb) {
-  const Result<std::unique_ptr<LoadInput>> opened = LoadInput::open(verb);
+  const Result<std::unique_ptr<LoadInput>> opened = LoadInput::open(verb, SurveyedClock());
   if (!opened.ok()) return fail(opened.status());
   LoadInput& input = **opened;
   if (const Status status = input.open_rejected(/*append=*/false); !status.ok()) return fail(status);
@@ -209,7 +220,7 @@ int run(Session& session, const LoadVerb& verb) {
   if (const Status status = check_bucket(session); !status.ok()) return fail(status);
   const Result<RingOutline> ring = ring_outline(session.store(), session.target().timeout);
   if (!ring.ok()) return fail(ring.status());
-  const Result<std::unique_ptr<LoadInput>> input = LoadInput::open(verb);
+  const Result<std::unique_ptr<LoadInput>> input = LoadInput::open(verb, clock_of_cluster(session));
   if (!input.ok()) return fail(input.status());
   return Load(session, verb, **input, {ring->member_ids.begin(), ring->member_ids.end()}).run();
 }

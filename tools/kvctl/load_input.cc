@@ -33,8 +33,7 @@ uint64_t checksum_of_flags(const LoadVerb& verb) {
   return std::hash<std::string>()(flags);
 }
 
-void drop_expired_values(LoadEntry& entry) {
-  const uint64_t now_ms = unix_time_ms();
+void drop_expired_values(LoadEntry& entry, uint64_t now_ms) {
   for (size_t i = entry.expires_at_ms.size(); i-- > 0;) {
     if (entry.expires_at_ms[i] == 0 || entry.expires_at_ms[i] > now_ms) continue;
     entry.values.erase(entry.values.begin() + static_cast<std::ptrdiff_t>(i));
@@ -44,7 +43,7 @@ void drop_expired_values(LoadEntry& entry) {
 
 }  // namespace
 
-Result<std::unique_ptr<LoadInput>> LoadInput::open(const LoadVerb& verb) {
+Result<std::unique_ptr<LoadInput>> LoadInput::open(const LoadVerb& verb, const SurveyedClock& clock) {
   Result<std::unique_ptr<FileSource>> source = FileSource::open(verb.file);
   if (!source.ok()) return source.status();
   const FileSource& file = **source;
@@ -52,14 +51,16 @@ Result<std::unique_ptr<LoadInput>> LoadInput::open(const LoadVerb& verb) {
     return invalid_argument("--rejected names the file that is loaded; give it another file");
   Result<OpenedRows> rows = open_rows(*std::move(source), verb.file, verb.read);
   if (!rows.ok()) return Status(rows.status().code(), input_name(verb) + ": " + rows.status().message());
-  return std::make_unique<LoadInput>(verb, file, *std::move(rows));
+  return std::make_unique<LoadInput>(verb, file, *std::move(rows), clock);
 }
 
-LoadInput::LoadInput(const LoadVerb& verb, const FileSource& file, OpenedRows rows)
+LoadInput::LoadInput(const LoadVerb& verb, const FileSource& file, OpenedRows rows,
+                     const SurveyedClock& clock)
     : verb_(verb),
       name_(input_name(verb)),
       file_(file),
       rows_(std::move(rows)),
+      clock_(clock),
       progress_(verb.dry_run ? "checked" : "loaded", file.size()),
       position_{.checksum = checksum_of_flags(verb)} {}
 
@@ -90,8 +91,8 @@ void LoadInput::apply_flags(FileRow& row) {
   if (!row.fault.ok()) return row.entry.reset();
   tell_waiting();
   has_good_row_ = true;
-  drop_expired_values(entry);
-  if (!entry.values.empty()) return;
+  drop_expired_values(entry, clock_.now_ms());
+  if (!entry.values.empty()) return repeated_keys_.add(entry.key, row.lines);
   ++expired_;
   row.entry.reset();
 }
@@ -170,6 +171,7 @@ Status LoadInput::report() {
   if (description != "JSON lines" || rows_.encoding != "UTF-8")
     say("read " + name_ + " (" + rows_.encoding + ") as " + description);
   for (const std::string& remark : rows_.reader->remarks().texts()) say("warning: " + remark);
+  if (const std::string repeats = repeated_keys_.warning(); !repeats.empty()) say("warning: " + repeats);
   if (!has_good_row_ && refused_ == 0) say("warning: " + name_ + " has no keys");
   if (!rejected_.is_open() || rejected_.good()) return {};
   return unavailable(verb_.rejected + ": writing failed, so it lacks some of the bad rows");

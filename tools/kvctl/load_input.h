@@ -10,6 +10,7 @@
 
 #include "ringkv/status.h"
 #include "tools/formats/open_rows.h"
+#include "tools/formats/repeated_keys.h"
 #include "tools/kvctl/flags.h"
 #include "tools/kvctl/loader.h"
 #include "tools/kvctl/progress.h"
@@ -18,10 +19,12 @@ namespace ringkv::tools {
 
 class LoadInput {
  public:
-  // The errors of this class name the file.
-  static Result<std::unique_ptr<LoadInput>> open(const LoadVerb& verb);
+  // The errors of this class name the file. `clock` decides which values have expired.
+  static Result<std::unique_ptr<LoadInput>> open(const LoadVerb& verb, const SurveyedClock& clock);
 
-  LoadInput(const LoadVerb& verb, const FileSource& file, OpenedRows rows);
+  LoadInput(const LoadVerb& verb, const FileSource& file, OpenedRows rows, const SurveyedClock& clock);
+
+  const SurveyedClock& clock() const { return clock_; }
 
   // Returns nothing at the end. An entry is within all limits, and has no value that has expired. A row has
   // its text only with --rejected.
@@ -68,6 +71,7 @@ class LoadInput {
   const std::string name_;
   const FileSource& file_;  // `rows_` owns it.
   const OpenedRows rows_;
+  const SurveyedClock clock_;
   Progress progress_;
   std::ofstream rejected_;
   bool rejected_needs_heading_ = false;
@@ -77,6 +81,7 @@ class LoadInput {
   std::vector<Fault> waiting_;
   uint64_t refused_ = 0;
   uint64_t expired_ = 0;
+  RepeatedKeys repeated_keys_;
 };
 
 }  // namespace ringkv::tools

@@ -47,25 +47,21 @@ bool needs_import(const LoadEntry& entry) {
          entry.values.size() > kPutSiblingsMax || bytes_of(entry) > kPutSiblingsBytesMax;
 }
 
-std::optional<std::chrono::milliseconds> ttl_of(const LoadEntry& entry, size_t value) {
+std::optional<std::chrono::milliseconds> ttl_of(const LoadEntry& entry, size_t value, uint64_t now_ms) {
   if (entry.expires_at_ms.empty() || entry.expires_at_ms[value] == 0) return entry.ttl;
-  const std::chrono::milliseconds left(static_cast<int64_t>(entry.expires_at_ms[value] - unix_time_ms()));
+  const std::chrono::milliseconds left(static_cast<int64_t>(entry.expires_at_ms[value] - now_ms));
   return std::clamp(left, std::chrono::milliseconds(1), kLoadTtlMax);
 }
 
 }  // namespace
 
-uint64_t unix_time_ms() {
-  const auto now = std::chrono::system_clock::now().time_since_epoch();
-  return static_cast<uint64_t>(std::chrono::duration_cast<std::chrono::milliseconds>(now).count());
-}
-
-Loader::Loader(Store& store, PutOptions options, LoaderLimits limits, Refused refused)
+Loader::Loader(Store& store, PutOptions options, LoaderLimits limits, Refused refused, SurveyedClock clock)
     : store_(store),
       whole_keys_(store),
       options_(std::move(options)),
       limits_(limits),
-      refused_(std::move(refused)) {}
+      refused_(std::move(refused)),
+      clock_(clock) {}
 
 // Callbacks hold `this`: none may be left.
 Loader::~Loader() { (void)finish(); }
@@ -135,14 +131,14 @@ void Loader::skip(const Position& position) {
 void Loader::submit(const JobPointer& job) {
   if (job->is_import) {
     return whole_keys_.import_key(
-        whole_key_of(job->entry, unix_time_ms()),
+        whole_key_of(job->entry, clock_.now_ms()),
         {.bucket = options_.bucket, .w = options_.w, .timeout = options_.timeout},
         [this, job](const Result<PutReceipt>& receipt) { on_answer(job, receipt.status()); });
   }
   PutOptions options = options_;
   if (job->next_value > 0) options.context = Context();
   options.operation_id = job->operation_id;
-  options.ttl = ttl_of(job->entry, job->next_value);
+  options.ttl = ttl_of(job->entry, job->next_value, clock_.now_ms());
   store_.put(job->entry.key, job->entry.values[job->next_value], options,
              [this, job](const Result<PutReceipt>& receipt) { on_answer(job, receipt.status()); });
 }

@@ -31,8 +31,6 @@ struct LoaderLimits {
   std::chrono::milliseconds retry_after{200};
 };
 
-uint64_t unix_time_ms();
-
 // One row of the file. A row may have several lines, and a line several rows.
 struct Position {
   uint64_t line = 0;      // its last one
@@ -49,7 +47,8 @@ class Loader {
   // An entry that can't be stored is told to `refused`, from the thread of add() and finish().
   using Refused = std::function<void(const Position& position, const std::string& text, const Status& why)>;
 
-  Loader(Store& store, PutOptions options, LoaderLimits limits, Refused refused);
+  // `clock` converts between ttls and expiry times.
+  Loader(Store& store, PutOptions options, LoaderLimits limits, Refused refused, SurveyedClock clock = {});
   ~Loader();
 
   // Waits while too much is under way, and while an earlier entry of the same key is: the later one must win.
@@ -101,6 +100,7 @@ class Loader {
   const PutOptions options_;
   const LoaderLimits limits_;
   const Refused refused_;
+  const SurveyedClock clock_;
 
   mutable std::mutex mutex_;  // guards all below
   std::condition_variable changed_;
