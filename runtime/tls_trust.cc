@@ -72,6 +72,28 @@ std::string chain_fault(X509_STORE_CTX* check, const Certificate& leaf, const Ch
   }
 }
 
+// Returns nullptr if no other certificate of the bundle has signed it. An equal name is not enough.
+Certificate issuer_in_bundle(const Certificate& certificate, const Certificates& bundle) {
+  const auto found = std::find_if(bundle.begin(), bundle.end(), [&certificate](const Certificate& other) {
+    return X509_cmp(other.get(), certificate.get()) != 0 &&
+           X509_check_issued(other.get(), certificate.get()) == X509_V_OK &&
+           X509_verify(certificate.get(), X509_get0_pubkey(other.get())) == 1;
+  });
+  return found == bundle.end() ? nullptr : *found;
+}
+
+// CAs that have signed each other have no top, so a chain may end at each of them.
+bool is_trust_anchor(const Certificate& certificate, const Certificates& bundle) {
+  if (is_self_signed(certificate)) return true;
+  Certificate above = issuer_in_bundle(certificate, bundle);
+  if (above == nullptr) return true;
+  for (int step = 0; step < kIntermediatesMax && above != nullptr && !is_self_signed(above); ++step) {
+    above = issuer_in_bundle(above, bundle);
+    if (above == certificate) return true;
+  }
+  return false;
+}
+
 // The hash of the root that the other end has sent, if the chain's signatures really lead to it.
 std::vector<std::string> presented_root(const Certificates& chain) {
   Certificates roots;
@@ -89,17 +111,22 @@ TrustedRoots::TrustedRoots(Certificates certificates) : certificates_(std::move(
   store_.reset(X509_STORE_new());
   CHECK(store_ != nullptr);
   for (const Certificate& certificate : certificates_) {
-    X509_STORE_add_cert(store_.get(), certificate.get());
+    if (is_trust_anchor(certificate, certificates_)) {
+      X509_STORE_add_cert(store_.get(), certificate.get());
+    } else {
+      intermediates_.push_back(certificate);
+    }
     hashes_.push_back(certificate_hash(certificate));
   }
-  if (std::none_of(certificates_.begin(), certificates_.end(), is_self_signed))
-    X509_STORE_set_flags(store_.get(), X509_V_FLAG_PARTIAL_CHAIN);
+  // This lets a chain end at any certificate of the store, which therefore holds only the anchors.
+  X509_STORE_set_flags(store_.get(), X509_V_FLAG_PARTIAL_CHAIN);
 }
 
 Result<Certificates> TrustedRoots::verify(const Certificates& chain, const ChainDemands& demands) const {
   if (chain.empty()) return forbidden("it is missing");
   const OpenSslScope scope;
   const OpenSslPtr<STACK_OF(X509), free_borrowed_stack> others(sk_X509_new_null());
+  for (const Certificate& intermediate : intermediates_) sk_X509_push(others.get(), intermediate.get());
   for (size_t i = 1; i < chain.size(); ++i) sk_X509_push(others.get(), chain[i].get());
   const OpenSslPtr<X509_STORE_CTX, X509_STORE_CTX_free> check(X509_STORE_CTX_new());
   if (X509_STORE_CTX_init(check.get(), store_.get(), chain.front().get(), others.get()) != 1)

@@ -25,7 +25,7 @@ struct ChainDemands {
 // Several threads may use one object.
 class TrustedRoots {
  public:
-  // If none of the certificates is self-signed, a chain may end at any of them.
+  // A chain may end at a self-signed certificate, or at one whose issuer is not among the others.
   explicit TrustedRoots(Certificates certificates);
 
   // Returns the path from the chain's first certificate to a root. The error is FORBIDDEN, and its message
@@ -39,6 +39,7 @@ class TrustedRoots {
 
  private:
   Certificates certificates_;
+  Certificates intermediates_;  // those at which no chain may end
   std::vector<std::string> hashes_;
   OpenSslPtr<X509_STORE, X509_STORE_free> store_;
 };

@@ -115,6 +115,47 @@ class PkiAtTheStart(PkiCase):
         self.assertFalse((node.data / "tls").exists())
 
 
+class TrustedIntermediate(PkiCase):
+    def bundle(self, *authorities):
+        """A file with the first certificate of each."""
+        return self.file("bundle.pem", "".join(openssl("x509", "-in", one.file) for one in authorities).encode())
+
+    def leaf_of(self, issuer):
+        """A certificate whose file lacks the intermediate CAs."""
+        leaf = self.pki.issue(issuer, NAME)
+        leaf.file.write_text(openssl("x509", "-in", leaf.file))
+        return leaf
+
+    def test_it_stays_trusted_when_other_roots_are_added(self):
+        issuer = self.pki.intermediate(self.root)
+        # The second of these has the name of the intermediate's issuer, but another key.
+        for others in ((), (self.pki.root("new"),), (self.pki.root(),), (self.root,)):
+            with self.subTest(others=others):
+                bundle = self.bundle(*others, issuer)
+                node = self.node(*self.leaf_of(issuer).flags(DOMAIN, bundle)).start()
+                token = self.file("token", self.local(node, "token", "create", "app", "--role", "write").encode())
+                answer = kvctl("--node", node.address, "--ca", bundle, "--token-file", token, "put", "k", "v")
+                self.assertEqual(answer.returncode, DONE, answer.stderr)
+
+    def test_it_does_not_make_its_siblings_trusted(self):
+        bundle = self.bundle(self.pki.intermediate(self.root), self.pki.root("new"))
+        sibling = self.pki.intermediate(self.root, "sibling")
+        self.assert_refused(self.node(), self.pki.issue(sibling, NAME).flags(DOMAIN, bundle), "does not chain")
+
+    def test_cas_that_have_signed_each_other_are_trusted(self):
+        one, other = self.pki.root("one"), self.pki.root("other")
+        crossed = (self.pki.sign(name, issuer, Pki.AUTHORITY, -DAY, DAY, key=own.key)
+                   for name, own, issuer in (("one", one, other), ("other", other, one)))
+        node = self.node(*self.leaf_of(one).flags(DOMAIN, self.bundle(*crossed))).start()
+        self.local(node, "put", "k", "v")
+
+    def test_its_issuer_is_checked_if_the_bundle_has_it(self):
+        old_root = self.pki.root("old", ends=-DAY)
+        issuer = self.pki.intermediate(old_root)
+        self.assert_refused(self.node(), self.leaf_of(issuer).flags(DOMAIN, self.bundle(issuer, old_root)),
+                            "its CA /CN=old expired on")
+
+
 class PkiReload(PkiCase):
     def setUp(self):
         self.current = self.pki.directory / self.id()
