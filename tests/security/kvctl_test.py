@@ -144,6 +144,19 @@ class Secured(KvctlCase):
         self.refused(self.node.kvctl(*login, "put", "k", "v", "--op-id", receipt["operation_id"]), UNKNOWN)
         self.refused(self.node.kvctl("token", "revoke", "short"), NOT_FOUND, "short")
 
+    def test_a_role_for_a_missing_bucket_gets_a_warning(self):
+        answer = self.node.kvctl("token", "create", "typo", "--role", "read:cart,write:cart,write:carts,read:*,read")
+        self.assertRegex(self.done(answer), r"\Arkt1\.\S+\n\Z")
+        self.assertEqual(re.findall(r"warning: there is no bucket (.*?);", answer.stderr.decode()),
+                         ["cart (did you mean carts?)"])
+
+    def test_wait_joined_counts_the_members(self):
+        self.done(self.node.kvctl("wait", "joined", "--members", "3"))
+        self.refused(self.node.kvctl("wait", "joined", "--members", "4", "--timeout", "2s"), NOT_FOUND,
+                     "the ring has 3 of 4 members")
+        for count in ("0", "-1", "1001", "4294967297", "3x", ""):
+            self.refused(self.node.kvctl("wait", "joined", "--members", count), WRONG_USE, "--members")
+
     def test_no_token_is_made_unless_its_file_can_be_written(self):
         def create(*flags):
             return self.node.kvctl("token", "create", "filed", "--role", "read", "--out", *flags)

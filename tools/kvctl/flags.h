@@ -184,6 +184,7 @@ struct WaitVerb {
   enum class For : uint8_t { kJoined, kConverged, kHintsDrained };
   For what = For::kJoined;
   std::string member = {};  // of kJoined; empty: all members
+  uint32_t members = 0;     // of kJoined: the ring must have at least this many
 };
 
 // Of all members, one after the other; `timeout` is of each, for work that takes as long as it takes.

@@ -1,5 +1,6 @@
 #include <algorithm>
 #include <cctype>
+#include <charconv>
 
 #include "ringkv/admin_input.h"
 #include "ringkv/text.h"
@@ -10,6 +11,7 @@ namespace {
 
 constexpr std::chrono::milliseconds kWaitTimeoutDefault{60'000};
 constexpr size_t kNodeNameBytesMax = 64;
+constexpr uint32_t kRingMembersMax = 1000;
 
 uint64_t rate_of(const std::string& text) {
   const Result<uint64_t> rate = parse_rate(text);
@@ -28,6 +30,16 @@ std::string node_name_of(const std::string& text) {
   return text;
 }
 
+uint32_t member_count_of(const std::string& text) {
+  uint32_t count = 0;
+  const char* const end = text.data() + text.size();
+  if (std::from_chars(text.data(), end, count).ptr != end || count == 0 || count > kRingMembersMax) {
+    throw CLI::ValidationError(
+        "--members", display_key(text) + " is not a number from 1 to " + std::to_string(kRingMembersMax));
+  }
+  return count;
+}
+
 }  // namespace
 
 void CommandLine::add_wait() {
@@ -37,13 +49,20 @@ void CommandLine::add_wait() {
 
   const auto add = [&](const std::string& name, const std::string& help, WaitVerb::For what) {
     CLI::App& waited = verb(wait, name, help, "kvctl wait " + name + " --timeout 30s");
-    if (what == WaitVerb::For::kJoined)
+    if (what == WaitVerb::For::kJoined) {
       add_words(waited, {{"NAME", "Wait only until this node is up, has its data and is a voter", true}});
+      waited
+          .add_option_function<std::string>(
+              "--members", [this](const std::string& text) { wait_members_ = member_count_of(text); },
+              "Also wait until the ring has at least N members (1 to 1000). Use it for a new cluster, which "
+              "knows nothing of nodes that have not asked to join yet")
+          ->type_name("N");
+    }
     when_given(waited, [this, &waited, what]() -> Verb {
       const auto typed = words(waited);
       target_.patience = timeout_.value_or(kWaitTimeoutDefault);
       target_.timeout = std::min(target_.timeout, kRequestTimeoutDefault);
-      return WaitVerb{what, typed.empty() ? "" : node_name_of(typed[0])};
+      return WaitVerb{what, typed.empty() ? "" : node_name_of(typed[0]), wait_members_};
     });
   };
   add("joined",

@@ -2,7 +2,9 @@
 #include <iostream>
 #include <nlohmann/json.hpp>
 #include <optional>
+#include <set>
 #include <string>
+#include <vector>
 
 #include "ringkv/json.h"
 #include "ringkv/text.h"
@@ -54,6 +56,29 @@ int withdraw_unsaved_token(Session& session, const std::string& name, const Stat
   return kUnknown;
 }
 
+// A role may be granted before its bucket is created, so this is no error. More often the name is mistyped.
+void warn_of_missing_buckets(Session& session, const std::vector<std::string>& roles) {
+  std::set<std::string> wanted;
+  for (const std::string& role : roles) {
+    const size_t colon = role.find(':');
+    if (colon != std::string::npos && !role.ends_with(":*")) wanted.insert(role.substr(colon + 1));
+  }
+  if (wanted.empty()) return;
+  const Result<std::vector<BucketInfo>> buckets = session.admin().buckets();
+  if (!buckets.ok())
+    return complain("warning: the token's buckets were not checked: " + buckets.status().to_string());
+  std::vector<std::string> names;
+  for (const BucketInfo& bucket : *buckets) {
+    wanted.erase(bucket.name);
+    if (!bucket.name.empty()) names.push_back(bucket.name);
+  }
+  for (const std::string& missing : wanted) {
+    const std::optional<std::string> meant = nearest(missing, names);
+    complain("warning: there is no bucket " + missing + (meant ? " (did you mean " + *meant + "?)" : "") +
+             "; the role has no effect until you run `kvctl bucket create " + missing + "`");
+  }
+}
+
 // The tokens are fetched first, because this connection may be refused afterwards.
 int require_tls(Session& session, bool force) {
   const Result<std::vector<TokenInfo>> tokens = session.admin().tokens();
@@ -89,6 +114,7 @@ int run(Session& session, const CreateTokenVerb& verb) {
   flush_out();
   complain("created token " + display_key(verb.name) +
            (file ? "; use it with --credentials " + escaped(verb.out) : "; it can't be shown again"));
+  warn_of_missing_buckets(session, token->info.roles);
   return kDone;
 }
 

@@ -118,6 +118,7 @@ class CommandLine {
   std::optional<std::chrono::milliseconds> bucket_ttl_;
   ChangeBucketVerb change_;
   DropBucketVerb drop_;
+  uint32_t wait_members_ = 0;
   RepairVerb repair_;
   bool force_replacement_ = false;
   bool force_leave_ = false;

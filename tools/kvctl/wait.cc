@@ -37,6 +37,7 @@ int run(Session& session, const WaitVerb& verb) {
   std::optional<MemberProgress> progress;  // destroying it clears its line
   std::string last_missing;
   WaitOptions options{.timeout = session.patience_left(),
+                      .members = verb.members,
                       .member = verb.member,
                       .request_timeout = std::max(session.target().timeout, kOneRequestMin)};
   options.on_comparing = [&](const std::string& member, size_t number, size_t of) {
