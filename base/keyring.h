@@ -15,6 +15,14 @@
 
 namespace ringkv {
 
+// When a certificate is valid, in milliseconds since 1970.
+struct Validity {
+  uint64_t starts_at_ms = 0;
+  uint64_t expires_at_ms = UINT64_MAX;
+
+  bool includes(uint64_t now_ms) const { return starts_at_ms <= now_ms && now_ms < expires_at_ms; }
+};
+
 // The certificate that the node presents now. Times are milliseconds since 1970.
 struct OwnCertificate {
   std::string fingerprint;  // the SHA-256 of the public key in hex, as in VerifiedIdentity::name
@@ -22,6 +30,7 @@ struct OwnCertificate {
   std::string root;         // the SHA-256 of its root certificate in hex; empty while it is self-signed
   uint64_t starts_at_ms = 0;
   uint64_t expires_at_ms = 0;
+  Validity issuers = {};  // when all the CAs above it are valid
 };
 
 class Keyring {
@@ -36,12 +45,15 @@ class Keyring {
 
   // ---- The cluster's own CAs. Each is named by its PEM certificate.
 
-  // Makes a CA. Its key is on disk when this returns, although the ring may never list it.
-  virtual Result<std::string> make_authority(ClusterId cluster) = 0;
+  // Makes a CA whose dates count from `now_ms`. Its key is on disk when this returns, although the ring may
+  // never list it.
+  virtual Result<std::string> make_authority(ClusterId cluster, uint64_t now_ms) = 0;
   // Tells which CAs the ring lists. The node's certificate is issued by the first as soon as that one's key
   // is here. The keys of CAs that an earlier call listed, and this one does not, are erased.
   virtual Status use_authorities(const std::vector<std::string>& certificates) = 0;
   virtual bool has_key_of(const std::string& certificate) const = 0;
+  // A certificate that can't be decoded is never valid.
+  virtual Validity validity_of(const std::string& certificate) const = 0;
   // The keys of the listed CAs, for another member.
   virtual std::string export_keys() const = 0;
   // Keeps those keys that belong to a listed CA, and ignores the others.

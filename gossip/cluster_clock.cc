@@ -75,4 +75,8 @@ bool ClusterClock::is_confirmed(WallMicros own, Time now) const {
   return is_majority(as_late);
 }
 
+ClusterTime ClusterClock::time(WallMicros own, Time now) const {
+  return {own + static_cast<WallMicros>(correction_micros(own, now)), is_confirmed(own, now)};
+}
+
 }  // namespace ringkv

@@ -16,6 +16,16 @@
 
 namespace ringkv {
 
+// The cluster's time, for decisions that last.
+struct ClusterTime {
+  WallMicros now = 0;
+  bool is_confirmed = false;  // see ClusterClock::is_confirmed
+
+  uint64_t now_ms() const { return now / 1000; }
+  // What has expired by this time may be erased. It is zero unless a majority of the clocks agrees.
+  uint64_t confirmed_ms() const { return is_confirmed ? now_ms() : 0; }
+};
+
 class ClusterClock {
  public:
   static constexpr int64_t kSkewBoundMicros = 5'000'000;
@@ -43,6 +53,9 @@ class ClusterClock {
   // bound: what has expired may be removed for good. That a majority was heard won't do: two wrong clocks are
   // the median of three that are heard of five.
   bool is_confirmed(WallMicros own, Time now) const;
+
+  // The own clock with its correction.
+  ClusterTime time(WallMicros own, Time now) const;
 
   // Of the member's clock against ours; nothing: it was not heard within a minute.
   std::optional<int64_t> offset_micros(NodeId node, WallMicros own, Time now) const;

@@ -17,10 +17,10 @@ AdminService::AdminService(Environment& environment, Life& life, ClusterMember& 
       life_(life),
       member_(member),
       replies_(doors, life),
-      health_check_(environment.clock, doors, life, member, members_expected),
       parts_(std::move(parts)),
       compactions_(life, replies_, parts_.name),
-      survey_(environment.clock, doors, life, member, parts_.keyring, parts_.fill_open_use) {}
+      survey_(environment.clock, doors, life, member, parts_.keyring, parts_.fill_open_use),
+      health_check_(environment.clock, doors, life, member, survey_, members_expected) {}
 
 void AdminService::on_tick(Time now) {
   compactions_.on_tick(now);
@@ -32,9 +32,8 @@ void AdminService::serve(const Requester& requester, const ClientSecurity& reque
     report.ok() ? replies_.answer(requester, {}, *std::move(report))
                 : replies_.answer(requester, report.status());
   };
-  serve_security(
-      {environment_.clock, member_, parts_.links, survey_, parts_.keyring, request, deadline, answer},
-      static_cast<bool>(requester.forwarded_by));
+  serve_security({member_, parts_.links, survey_, parts_.keyring, request, deadline, answer},
+                 static_cast<bool>(requester.forwarded_by));
 }
 
 void AdminService::serve(const Requester& requester, const ClientStatus& request, Time deadline) {

@@ -77,10 +77,10 @@ class AdminService {
   Life& life_;
   ClusterMember& member_;
   const Replies replies_;
-  HealthCheck health_check_;
   const Parts parts_;
   Compactions compactions_;
   TlsSurvey survey_;
+  HealthCheck health_check_;
 };
 
 }  // namespace ringkv

@@ -7,6 +7,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <string>
 #include <vector>
 
 #include "base/ids.h"
@@ -28,7 +29,8 @@ struct PutSettings {
 };
 
 // `conditions` has one entry for each member, in the ring's order. `self` is the node that clients would ask.
+// `tls_warnings` follow the other warnings, and count for the summary like them.
 ClusterHealth judge_health(const Ring& ring, NodeId self, const std::vector<MemberCondition>& conditions,
-                           const PutSettings& settings);
+                           const PutSettings& settings, const std::vector<std::string>& tls_warnings = {});
 
 }  // namespace ringkv

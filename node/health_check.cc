@@ -8,7 +8,6 @@
 
 #include "node/cluster_health.h"
 #include "node/views.h"
-#include "replication/topology/ring_access.h"
 
 namespace ringkv {
 
@@ -17,16 +16,27 @@ void HealthCheck::run(Time deadline, std::function<void(ClusterStatus)> done) {
     size_t awaited = 0;
     Reports reports;
     std::function<void(ClusterStatus)> done;
+    std::vector<std::string> tls_warnings = {};
   };
   const std::vector<Member>& members = life_.ring().description().members;
   const auto check = std::make_shared<Check>(Check{members.size(), {}, std::move(done)});
   const Time now = clock_.now();
   const Duration patience = std::min<Duration>(kPatience, (deadline - now) / 2);
+  const auto count_down = [this, check] {
+    if (--check->awaited == 0) check->done(judge(check->reports, check->tls_warnings));
+  };
+  if (life_.ring().description().security.is_on()) {
+    ++check->awaited;
+    survey_.run_within(patience, [check, count_down](TlsStatus status) {
+      check->tls_warnings = std::move(status.warnings);
+      count_down();
+    });
+  }
   for (const Member& member : members) {
     // The doors answer every call before this boot's parts are destroyed.
-    auto on_reply = [this, check, node = member.node](const ClientReply& reply) {
+    auto on_reply = [check, count_down, node = member.node](const ClientReply& reply) {
       if (const auto* report = std::get_if<TransferReport>(&reply.body)) check->reports[node] = *report;
-      if (--check->awaited == 0) check->done(judge(check->reports));
+      count_down();
     };
     const ClientRequest request{ClientTransfers{member.name}, patience};
     const Arrival arrival =
@@ -39,7 +49,7 @@ void HealthCheck::run(Time deadline, std::function<void(ClusterStatus)> done) {
   }
 }
 
-ClusterStatus HealthCheck::judge(const Reports& reports) const {
+ClusterStatus HealthCheck::judge(const Reports& reports, const std::vector<std::string>& tls_warnings) const {
   ClusterStatus status = cluster_status(life_, member_, member_.self());
   std::vector<MemberCondition> conditions;
   for (MemberInfo& info : status.members) {
@@ -53,9 +63,8 @@ ClusterStatus HealthCheck::judge(const Reports& reports) const {
   }
   status.health = judge_health(
       life_.ring(), member_.self(), conditions,
-      {.hints_enabled = life_.coordinator().keeps_hints(), .members_expected = members_expected_});
-  for (std::string& warning : security_warnings(life_.ring().description().security))
-    status.health->warnings.push_back(std::move(warning));
+      {.hints_enabled = life_.coordinator().keeps_hints(), .members_expected = members_expected_},
+      tls_warnings);
   return status;
 }
 

@@ -1,7 +1,8 @@
 // Asks every member how it is, and judges the cluster's health from the answers. Gossip is not enough for
 // this, because it takes seconds to notice a member that has frozen or filled its disk.
 //
-// The question is a ClientTransfers request, which members of every release answer from memory.
+// The question is a ClientTransfers request, which members of every release answer from memory. The
+// answer also names the members that its sender is cut off from; releases up to 0.2.0 name none.
 //
 // All calls happen on the loop thread.
 #pragma once
@@ -10,12 +11,15 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <string>
+#include <vector>
 
 #include "base/ids.h"
 #include "base/time.h"
 #include "node/data_plane/life.h"
 #include "node/doors/doors.h"
 #include "node/membership/cluster_member.h"
+#include "node/security/tls_survey.h"
 #include "ringkv/admin.h"
 
 namespace ringkv {
@@ -25,9 +29,14 @@ class HealthCheck {
   // A member that takes longer to answer does not count towards a quorum.
   static constexpr Duration kPatience = std::chrono::seconds(1);
 
-  HealthCheck(const Clock& clock, Doors& doors, Life& life, const ClusterMember& member,
+  HealthCheck(const Clock& clock, Doors& doors, Life& life, const ClusterMember& member, TlsSurvey& survey,
               uint32_t members_expected)
-      : clock_(clock), doors_(doors), life_(life), member_(member), members_expected_(members_expected) {}
+      : clock_(clock),
+        doors_(doors),
+        life_(life),
+        member_(member),
+        survey_(survey),
+        members_expected_(members_expected) {}
 
   // Calls `done` once, before the deadline, with a status that includes the health.
   void run(Time deadline, std::function<void(ClusterStatus)> done);
@@ -41,12 +50,13 @@ class HealthCheck {
  private:
   using Reports = std::map<NodeId, TransferReport>;
 
-  ClusterStatus judge(const Reports& reports) const;
+  ClusterStatus judge(const Reports& reports, const std::vector<std::string>& tls_warnings) const;
 
   const Clock& clock_;
   Doors& doors_;
   Life& life_;
   const ClusterMember& member_;
+  TlsSurvey& survey_;
   const uint32_t members_expected_;
 };
 

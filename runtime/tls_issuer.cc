@@ -28,7 +28,7 @@ void set_serial_and_dates(X509* certificate, const CertificateOrder& order) {
   const OpenSslPtr<BIGNUM, BN_free> serial(BN_new());
   CHECK(BN_rand(serial.get(), 127, BN_RAND_TOP_ONE, BN_RAND_BOTTOM_ANY) == 1);
   CHECK(BN_to_ASN1_INTEGER(serial.get(), X509_get_serialNumber(certificate)) != nullptr);
-  const auto start = static_cast<time_t>((order.now_ms - std::min(order.now_ms, kBackdatedMs)) / 1000);
+  const auto start = static_cast<time_t>((order.now_ms - std::min(order.now_ms, order.backdated_ms)) / 1000);
   const auto expiry = static_cast<time_t>((order.now_ms + order.lifetime_ms) / 1000);
   CHECK(ASN1_TIME_set(X509_getm_notBefore(certificate), start) != nullptr);
   CHECK(ASN1_TIME_set(X509_getm_notAfter(certificate), expiry) != nullptr);
@@ -77,7 +77,8 @@ Issuer make_cluster_authority(ClusterId cluster, uint64_t now_ms) {
       .name = cat("ringkv CA ", hex(cluster.value), " ", base64(secret_random_bytes(9))),
       .hosts = {},
       .now_ms = now_ms,
-      .lifetime_ms = kAuthorityLifetimeMs};
+      .lifetime_ms = kAuthorityLifetimeMs,
+      .backdated_ms = kAuthorityBackdatedMs};
   return {order.key, signed_certificate(order, nullptr,
                                         {{NID_basic_constraints, "critical,CA:TRUE,pathlen:0"},
                                          {NID_key_usage, "critical,keyCertSign,cRLSign"}})};

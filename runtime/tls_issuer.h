@@ -1,7 +1,7 @@
 // Makes keys, the cluster's CAs and the certificates of nodes. Times are milliseconds since 1970.
 //
-// Every certificate starts an hour before it is made, for clients whose clocks are behind. It has the key
-// usages and key identifiers that strict clients demand.
+// Every certificate starts before it is made, for clients whose clocks are behind. It has the key usages and
+// key identifiers that strict clients demand.
 #pragma once
 
 #include <cstdint>
@@ -14,6 +14,8 @@
 namespace ringkv {
 
 inline constexpr uint64_t kBackdatedMs = 3'600'000;
+// A CA is not issued again when a clock is corrected, so it must survive a clock in the wrong time zone.
+inline constexpr uint64_t kAuthorityBackdatedMs = uint64_t{2} * 24 * 3'600'000;
 inline constexpr uint64_t kAuthorityLifetimeMs = uint64_t{3653} * 24 * 3'600'000;  // ten years
 
 // An ECDSA key on the curve P-256.
@@ -33,6 +35,7 @@ struct CertificateOrder {
   std::vector<std::string> hosts;  // at least one; fits_certificate() must hold for each
   uint64_t now_ms = 0;
   uint64_t lifetime_ms = 0;
+  uint64_t backdated_ms = kBackdatedMs;
 };
 
 // The certificate serves for client and server. Without an issuer it is self-signed.

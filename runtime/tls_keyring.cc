@@ -75,16 +75,20 @@ Status TlsKeyring::present(const KeyAndChain& own, std::shared_ptr<const Trusted
   Result<TlsContext> context = make_tls_context(&own);
   if (!context.ok()) return context.status();
   figures_.node_expires_at_ms = expiry_ms_of(own.chain.front());
-  figures_.ca_expires_at_ms = own.chain.size() > 1 ? UINT64_MAX : 0;
-  for (size_t i = 1; i < own.chain.size(); ++i)
-    figures_.ca_expires_at_ms = std::min(figures_.ca_expires_at_ms, expiry_ms_of(own.chain[i]));
+  Validity issuers;
+  for (size_t i = 1; i < own.chain.size(); ++i) {
+    issuers.starts_at_ms = std::max(issuers.starts_at_ms, start_ms_of(own.chain[i]));
+    issuers.expires_at_ms = std::min(issuers.expires_at_ms, expiry_ms_of(own.chain[i]));
+  }
+  figures_.ca_expires_at_ms = own.chain.size() > 1 ? issuers.expires_at_ms : 0;
   const Certificate& leaf = own.chain.front();
   const bool has_root = own.chain.size() > 1 || operator_roots != nullptr;
   certificate_ = {.fingerprint = key_fingerprint(leaf),
                   .domain = std::move(domain),
                   .root = has_root ? certificate_hash(own.chain.back()) : "",
                   .starts_at_ms = start_ms_of(leaf),
-                  .expires_at_ms = expiry_ms_of(leaf)};
+                  .expires_at_ms = expiry_ms_of(leaf),
+                  .issuers = issuers};
   presented_ = std::make_unique<const Presented>(Presented{*std::move(context), std::move(operator_roots)});
   return {};
 }

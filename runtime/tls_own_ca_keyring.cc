@@ -86,8 +86,8 @@ class OwnCaKeyring final : public TlsKeyring {
 
   std::string ca_bundle() const override { return pem_of(listed_); }
 
-  Result<std::string> make_authority(ClusterId cluster) override {
-    const Issuer made = make_cluster_authority(cluster, now_ms());
+  Result<std::string> make_authority(ClusterId cluster, uint64_t now_ms) override {
+    const Issuer made = make_cluster_authority(cluster, now_ms);
     PrivateKeys keys = ca_keys_;
     keys.push_back(made.key);
     const auto is_unlisted = [this](const PrivateKey& key) { return !belongs_to_any(key, listed_); };
@@ -117,12 +117,13 @@ class OwnCaKeyring final : public TlsKeyring {
   }
 
   bool has_key_of(const std::string& certificate) const override {
-    // Decoding is slow, and callers usually ask about a listed CA.
-    for (size_t i = 0; listed_texts_ && i < listed_texts_->size(); ++i) {
-      if ((*listed_texts_)[i] == certificate) return key_for(listed_[i], ca_keys_) != nullptr;
-    }
-    const Result<Certificates> decoded = certificates_from_pem(certificate, "the CA");
-    return decoded.ok() && key_for(decoded->front(), ca_keys_) != nullptr;
+    const Certificate authority = decoded_authority(certificate);
+    return authority != nullptr && key_for(authority, ca_keys_) != nullptr;
+  }
+
+  Validity validity_of(const std::string& certificate) const override {
+    const Certificate authority = decoded_authority(certificate);
+    return authority == nullptr ? Validity{0, 0} : Validity{start_ms_of(authority), expiry_ms_of(authority)};
   }
 
   std::string export_keys() const override {
@@ -168,6 +169,16 @@ class OwnCaKeyring final : public TlsKeyring {
 
  private:
   std::filesystem::path path_of(const char* file) const { return host().directory / file; }
+
+  // Returns nullptr if the text is no certificate. Decoding is slow, and callers usually ask about a listed
+  // CA.
+  Certificate decoded_authority(const std::string& certificate) const {
+    for (size_t i = 0; listed_texts_ && i < listed_texts_->size(); ++i) {
+      if ((*listed_texts_)[i] == certificate) return listed_[i];
+    }
+    const Result<Certificates> decoded = certificates_from_pem(certificate, "the CA");
+    return decoded.ok() ? decoded->front() : nullptr;
+  }
 
   Result<PrivateKeys> stored_keys(const char* file) const {
     if (!may_exist(path_of(file))) return PrivateKeys();

@@ -42,11 +42,12 @@ class PkiKeyring final : public TlsKeyring {
   }
 
   std::string ca_bundle() const override { return ca_bundle_; }
-  Result<std::string> make_authority(ClusterId) override { return has_no_own_ca(); }
+  Result<std::string> make_authority(ClusterId, uint64_t) override { return has_no_own_ca(); }
   Status use_authorities(const std::vector<std::string>& certificates) override {
     return certificates.empty() ? Status() : has_no_own_ca();
   }
   bool has_key_of(const std::string&) const override { return false; }
+  Validity validity_of(const std::string&) const override { return {}; }
   std::string export_keys() const override { return {}; }
   Status import_keys(std::string_view) override { return {}; }
   Status erase() override { return keep_join_token({}); }

@@ -43,7 +43,7 @@ AccessControl::AccessControl(const Clock& clock, Settings settings)
     : clock_(clock),
       audit_data_(settings.audit_data),
       auditor_(clock, std::move(settings.node), std::move(settings.write_audit)),
-      gatekeeper_({.clock = &clock,
+      gatekeeper_({.wall_now = std::move(settings.cluster_time),
                    .has_keyring = settings.has_keyring,
                    .is_serving = std::move(settings.is_serving),
                    .audit = [this](AuditEvent event) { audit(std::move(event)); }}) {}

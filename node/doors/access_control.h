@@ -25,6 +25,7 @@ class AccessControl {
     std::string node;  // its name
     bool has_keyring = false;
     std::function<bool()> is_serving;
+    std::function<WallMicros()> cluster_time;
     Auditor::WriteLine write_audit = {};
     bool audit_data = false;
   };

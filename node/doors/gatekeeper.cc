@@ -140,7 +140,7 @@ const ApiToken* Gatekeeper::valid_token(uint64_t id) const {
   const auto position = token_positions_.find(id);
   if (position == token_positions_.end()) return nullptr;
   const ApiToken& token = ring_.security.tokens[position->second];
-  return token.expires_at_ms != 0 && token.has_expired(parts_.clock->wall_now() / 1000) ? nullptr : &token;
+  return token.expires_at_ms != 0 && token.has_expired(parts_.wall_now() / 1000) ? nullptr : &token;
 }
 
 std::optional<std::string> Gatekeeper::former_member(const VerifiedIdentity& proved) const {

@@ -34,8 +34,8 @@ inline constexpr Duration kLoginGrace = std::chrono::milliseconds(1250);
 class Gatekeeper {
  public:
   struct Parts {
-    const Clock* clock = nullptr;
-    bool has_keyring = false;  // Such a node admits nobody until it knows its ring.
+    std::function<WallMicros()> wall_now = {};  // the cluster's time, by which tokens expire
+    bool has_keyring = false;                   // Such a node admits nobody until it knows its ring.
     // While the node does not serve, its ring may lack the latest tokens.
     std::function<bool()> is_serving = [] { return true; };
     Audit audit = [](const AuditEvent&) {};  // gets every refusal

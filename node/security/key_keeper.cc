@@ -91,7 +91,7 @@ void KeyKeeper::fetch_ca_keys() {
 void KeyKeeper::remove_void_join_token() {
   if (kept_token_id_ == 0) return;
   const JoinToken* token = ring().security.find_join_token(kept_token_id_);
-  if (token != nullptr && !token->has_expired(environment_.clock.wall_now() / 1000)) return;
+  if (token != nullptr && !token->has_expired(member_.cluster_time().confirmed_ms())) return;
   // The file may hold another token by now.
   const Result<JoinSecret> kept = join_token_from(keyring_.kept_join_token());
   if (kept.ok() && kept->token.id == kept_token_id_) report(keyring_.keep_join_token({}));

@@ -16,7 +16,7 @@ namespace ringkv {
 
 struct SecurityCall {
   const RingDescription& ring() const { return member.ring().description(); }
-  uint64_t now_ms() const { return clock.wall_now() / 1000; }
+  uint64_t now_ms() const { return member.cluster_time().now_ms(); }
 
   // Answers with the error and returns true, if there is one.
   bool failed(const Status& status) const {
@@ -33,7 +33,6 @@ struct SecurityCall {
                                   });
   }
 
-  const Clock& clock;
   ClusterMember& member;
   PeerLinks& links;
   TlsSurvey& survey;

@@ -41,7 +41,7 @@ void serve_security(const SecurityCall& call, bool is_from_member) {
     case SecurityAction::kFinishRotation:
       return finish_rotation(call);
     case SecurityAction::kMemberReport:
-      return call.answer(SecurityReport{.member = call.survey.own_report()});
+      return call.answer(call.survey.own_answer());
     case SecurityAction::kCaKeys:
       return call.answer(
           SecurityReport{.pem = call.ring().security.is_on() ? call.keyring->export_keys() : ""});

@@ -20,7 +20,7 @@ Result<FoundedSecurity> found_security(Keyring& keyring, const Identity& founder
                         .keys = {{founder.disk, founder.name, own.fingerprint, start_ms, start_ms}},
                         .join_tokens = {{token.id, token.hash(), now_ms + kFounderTokenLifetimeMs}}};
   if (own.domain.empty()) {
-    const Result<std::string> authority = keyring.make_authority(founder.cluster);
+    const Result<std::string> authority = keyring.make_authority(founder.cluster, now_ms);
     if (!authority.ok()) return authority.status();
     security.authorities.push_back({*authority});
   }

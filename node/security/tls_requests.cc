@@ -3,10 +3,12 @@
 #include <algorithm>
 #include <map>
 #include <memory>
+#include <optional>
 #include <utility>
 
 #include "base/member_proof.h"
 #include "base/text.h"
+#include "node/security/date_warnings.h"
 #include "replication/topology/ring_access.h"
 
 namespace ringkv {
@@ -52,7 +54,7 @@ Status check_ready_for_tls(const TlsStatus& status) {
 
 void record_keys(const SecurityCall& call, RingSecurity security) {
   if (security.domain.empty()) {
-    const Result<std::string> authority = call.keyring->make_authority(call.ring().cluster);
+    const Result<std::string> authority = call.keyring->make_authority(call.ring().cluster, call.now_ms());
     if (call.failed(authority.status())) return;
     security.authorities.push_back({*authority});
   }
@@ -159,14 +161,15 @@ void require_tls(const SecurityCall& call) {
 }
 
 // A repetition keeps the second CA, since clients may have it already. It is replaced only if a former member
-// has its key, or if this node has not got it.
+// has its key, if this node has not got it, or if its dates are wrong.
 void rotate_ca(const SecurityCall& call) {
   if (call.failed(check_own_ca(call.ring())) || call.failed(call.member.check_voters_reachable())) return;
   const std::vector<Authority>& authorities = call.ring().security.authorities;
   if (authorities.size() > 1 && authorities.back().former_holders.empty() &&
-      call.keyring->has_key_of(authorities.back().certificate))
+      call.keyring->has_key_of(authorities.back().certificate) &&
+      call.keyring->validity_of(authorities.back().certificate).includes(call.now_ms()))
     return show_tls_status(call);
-  const Result<std::string> authority = call.keyring->make_authority(call.ring().cluster);
+  const Result<std::string> authority = call.keyring->make_authority(call.ring().cluster, call.now_ms());
   if (!call.failed(authority.status()))
     call.change_ring(second_authority(*authority), answer_once_keys_have_spread);
 }
@@ -181,6 +184,9 @@ void finish_rotation(const SecurityCall& call) {
         unavailable("this node does not have the key of the second CA yet: ask another, or run `kvctl tls "
                     "rotate-ca` again to replace that CA"));
   }
+  if (const std::optional<std::string> fault =
+          second_ca_fault(call.ring().security, *call.keyring, call.now_ms()))
+    return call.answer(invalid_argument(cat("the rotation was not finished, because ", *fault)));
   call.change_ring(finished_rotation(authorities.back().certificate), answer_once_keys_have_spread);
 }
 

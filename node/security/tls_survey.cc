@@ -1,9 +1,11 @@
 #include "node/security/tls_survey.h"
 
 #include <algorithm>
+#include <map>
 #include <memory>
 #include <utility>
 
+#include "node/security/date_warnings.h"
 #include "node/security/key_keeper.h"
 #include "replication/topology/ring_access.h"
 
@@ -39,14 +41,52 @@ MemberTls TlsSurvey::own_report() const {
   return report;
 }
 
+SecurityReport TlsSurvey::own_answer() const {
+  TlsStatus status;
+  if (keyring_ != nullptr && life_.ring().description().security.is_on()) {
+    status.warnings = certificate_date_warnings(member_.greetings().hello().name, keyring_->certificate(),
+                                                member_.cluster_time().now_ms());
+  }
+  return {.status = std::move(status), .member = own_report()};
+}
+
+std::vector<std::string> TlsSurvey::ring_warnings() const {
+  if (keyring_ == nullptr) return {};
+  const RingSecurity& security = life_.ring().description().security;
+  std::vector<std::string> warnings = ca_date_warnings(security, *keyring_, member_.cluster_time().now_ms());
+  for (std::string& warning : security_warnings(security)) warnings.push_back(std::move(warning));
+  return warnings;
+}
+
 void TlsSurvey::run(Time deadline, Done done) {
+  run_within(std::clamp<Duration>((deadline - clock_.now()) / 3, Duration(1), kSurveyPatience),
+             std::move(done));
+}
+
+void TlsSurvey::run_within(Duration patience, Done done) {
   struct Gathering {
     TlsStatus status;
     Done done;
+    // By the member's place, so that their order does not depend on who answers first.
+    std::map<size_t, std::vector<std::string>> member_warnings = {};
     size_t awaited = 1;  // The loop below counts as one, so that an early answer does not end it.
 
+    void take(size_t place, const Result<SecurityReport>& answer) {
+      MemberTls& report = status.members[place];
+      if (answer.ok() && answer->member && answer->member->name == report.name) {
+        report = *answer->member;
+        if (answer->status) member_warnings[place] = answer->status->warnings;
+      } else {
+        report.problem = answer.ok() ? "its answer lacks the report" : answer.status().message();
+      }
+      count_down();
+    }
+
     void count_down() {
-      if (--awaited == 0) done(std::move(status));
+      if (--awaited > 0) return;
+      for (const auto& [place, warnings] : member_warnings)
+        status.warnings.insert(status.warnings.end(), warnings.begin(), warnings.end());
+      done(std::move(status));
     }
   };
   const RingDescription& ring = life_.ring().description();
@@ -54,30 +94,22 @@ void TlsSurvey::run(Time deadline, Done done) {
   const auto gathering = std::make_shared<Gathering>(Gathering{{.mode = std::string(name_of(security.mode)),
                                                                 .domain = security.domain,
                                                                 .rotating = security.authorities.size() > 1,
-                                                                .warnings = security_warnings(security)},
+                                                                .warnings = ring_warnings()},
                                                                std::move(done)});
-  const Duration patience = std::clamp<Duration>((deadline - clock_.now()) / 3, Duration(1), kSurveyPatience);
-  std::vector<MemberTls>& reports = gathering->status.members;
   for (const Member& other : ring.members) {
     if (other.lost) continue;
-    if (other.node == member_.self()) {
-      reports.push_back(own_report());
-      continue;
-    }
     const NodeKey* key = security.find_key(other.disk);
-    reports.push_back({.name = other.name, .fingerprint = key == nullptr ? "" : key->fingerprint});
+    const size_t place = gathering->status.members.size();
+    gathering->status.members.push_back(
+        {.name = other.name, .fingerprint = key == nullptr ? "" : key->fingerprint});
     ++gathering->awaited;
-    questions_.ask(other, SecurityAction::kMemberReport, patience,
-                   [gathering, place = reports.size() - 1](const Result<SecurityReport>& answer) {
-                     MemberTls& report = gathering->status.members[place];
-                     if (answer.ok() && answer->member && answer->member->name == report.name) {
-                       report = *answer->member;
-                     } else {
-                       report.problem =
-                           answer.ok() ? "its answer lacks the report" : answer.status().message();
-                     }
-                     gathering->count_down();
-                   });
+    if (other.node == member_.self()) {
+      gathering->take(place, own_answer());
+    } else {
+      questions_.ask(
+          other, SecurityAction::kMemberReport, patience,
+          [gathering, place](const Result<SecurityReport>& answer) { gathering->take(place, answer); });
+    }
   }
   gathering->count_down();
 }

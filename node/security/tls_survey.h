@@ -4,6 +4,7 @@
 #pragma once
 
 #include <functional>
+#include <string>
 #include <vector>
 
 #include "base/keyring.h"
@@ -22,9 +23,12 @@ class TlsSurvey {
   TlsSurvey(const Clock& clock, Doors& doors, Life& life, ClusterMember& member, const Keyring* keyring,
             FillOpenUse fill_open_use);
 
-  MemberTls own_report() const;
+  // What this node tells another member's survey. Its `status` holds only the warnings about this node.
+  SecurityReport own_answer() const;
   // Calls `done` once, well before the deadline. Members that were declared lost are left out.
   void run(Time deadline, Done done);
+  // The same, but it waits only for `patience` for the members' answers.
+  void run_within(Duration patience, Done done);
   // Asks again for up to three seconds, until all members that answer have the keys of the CAs.
   void run_until_keys_have_spread(Time deadline, Done done);
   void on_tick(Time now);
@@ -35,6 +39,8 @@ class TlsSurvey {
     std::function<void()> run;
   };
 
+  MemberTls own_report() const;
+  std::vector<std::string> ring_warnings() const;
   void repeat_until(Time until, Time deadline, Done done);
 
   const Clock& clock_;

@@ -75,14 +75,14 @@ void create_api_token(const SecurityCall& call) {
   if (request.ttl_ms && call.failed(check_token_ttl(*request.ttl_ms))) return;
   if (call.failed(check_tls_is_on(call.ring()))) return;
   const TokenSecret secret = draw_token_secret(*call.keyring);
-  const uint64_t now_ms = call.now_ms();
+  const ClusterTime time = call.member.cluster_time();
   const ApiToken token{.id = secret.id,
                        .name = request.name,
                        .grants = *grants,
                        .secret_hash = secret.hash(),
-                       .created_at_ms = now_ms,
-                       .expires_at_ms = request.ttl_ms ? now_ms + *request.ttl_ms : 0};
-  call.change_ring(new_api_token(token, now_ms), [token, secret](const SecurityCall& done) {
+                       .created_at_ms = time.now_ms(),
+                       .expires_at_ms = request.ttl_ms ? time.now_ms() + *request.ttl_ms : 0};
+  call.change_ring(new_api_token(token, time.confirmed_ms()), [token, secret](const SecurityCall& done) {
     done.answer(SecurityReport{.new_token = NewToken{token_info(token), api_token_text(secret),
                                                      ca_bundle_of(done), client_addresses(done.member)}});
   });
@@ -90,8 +90,9 @@ void create_api_token(const SecurityCall& call) {
 
 void list_api_tokens(const SecurityCall& call) {
   SecurityReport report;
+  const uint64_t now_ms = call.now_ms();
   for (const ApiToken& token : call.ring().security.tokens) {
-    if (!token.has_expired(call.now_ms())) report.tokens.push_back(token_info(token));
+    if (!token.has_expired(now_ms)) report.tokens.push_back(token_info(token));
   }
   call.answer(std::move(report));
 }
@@ -117,17 +118,19 @@ void create_join_token(const SecurityCall& call) {
           "this node does not have the key of the cluster's CA yet: ask another, or see `kvctl tls status`"));
   }
   const JoinSecret secret{call.keyring->certificate().root, draw_token_secret(*call.keyring)};
-  const JoinToken token{secret.token.id, secret.token.hash(), call.now_ms() + ttl_ms};
-  call.change_ring(new_join_token(token, authorities, call.now_ms()), [token,
-                                                                       secret](const SecurityCall& done) {
+  const ClusterTime time = call.member.cluster_time();
+  const JoinToken token{secret.token.id, secret.token.hash(), time.now_ms() + ttl_ms};
+  RingEdit edit = new_join_token(token, authorities, time.confirmed_ms());
+  call.change_ring(std::move(edit), [token, secret](const SecurityCall& done) {
     done.answer(SecurityReport{.join_tokens = {{token.id, token.expires_at_ms, join_token_text(secret)}}});
   });
 }
 
 void list_join_tokens(const SecurityCall& call) {
   SecurityReport report;
+  const uint64_t now_ms = call.now_ms();
   for (const JoinToken& token : call.ring().security.join_tokens) {
-    if (!token.has_expired(call.now_ms())) report.join_tokens.push_back({token.id, token.expires_at_ms});
+    if (!token.has_expired(now_ms)) report.join_tokens.push_back({token.id, token.expires_at_ms});
   }
   call.answer(std::move(report));
 }

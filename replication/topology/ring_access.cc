@@ -1,15 +1,13 @@
 #include "replication/topology/ring_access.h"
 
 #include <algorithm>
+#include <string_view>
 #include <utility>
 
 #include "base/text.h"
 
 namespace ringkv {
 namespace {
-
-// For so long after its expiry, a joiner is told that its token has expired, rather than that it is unknown.
-constexpr uint64_t kExpiredJoinTokenKeptMs = uint64_t{7} * 24 * 3600 * 1000;
 
 // `change` edits the security of a copy of the ring.
 template <class Change>
@@ -19,6 +17,24 @@ RingEdit security_edit(Change change) {
     if (Status status = change(ring.security); !status.ok()) return status;
     return ring;
   };
+}
+
+// If the list is full, this erases the token that expired first. `kind` names the tokens in the error.
+template <class Token>
+Status make_room(std::vector<Token>& tokens, size_t count_max, std::string_view kind, uint64_t confirmed_ms) {
+  if (tokens.size() < count_max) return {};
+  const auto expiry = [confirmed_ms](const Token& token) {
+    return token.has_expired(confirmed_ms) ? token.expires_at_ms : UINT64_MAX;
+  };
+  const auto first = std::min_element(tokens.begin(), tokens.end(),
+                                      [&](const Token& a, const Token& b) { return expiry(a) < expiry(b); });
+  if (!first->has_expired(confirmed_ms)) {
+    return invalid_argument(
+        cat("the cluster has ", count_max, " ", kind, ", which is the limit: revoke one first",
+            confirmed_ms == 0 ? ", or correct the members' clocks so that expired ones can be erased" : ""));
+  }
+  tokens.erase(first);
+  return {};
 }
 
 std::string former_holders_text(const Authority& authority) {
@@ -86,38 +102,33 @@ RingEdit finished_rotation(std::string certificate) {
   });
 }
 
-RingEdit new_api_token(ApiToken token, uint64_t now_ms) {
-  return security_edit([token = std::move(token), now_ms](RingSecurity& security) {
+RingEdit new_api_token(ApiToken token, uint64_t confirmed_ms) {
+  return security_edit([token = std::move(token), confirmed_ms](RingSecurity& security) {
     if (security.find_token(token.id) != nullptr) return Status();
     std::vector<ApiToken>& tokens = security.tokens;
-    std::erase_if(tokens, [now_ms](const ApiToken& one) { return one.has_expired(now_ms); });
-    const auto place = std::find_if(tokens.begin(), tokens.end(),
-                                    [&token](const ApiToken& one) { return one.name >= token.name; });
-    if (place != tokens.end() && place->name == token.name)
+    const auto has_its_name = [&token](const ApiToken& one) { return one.name == token.name; };
+    std::erase_if(tokens,
+                  [&](const ApiToken& one) { return has_its_name(one) && one.has_expired(confirmed_ms); });
+    if (std::any_of(tokens.begin(), tokens.end(), has_its_name))
       return invalid_argument(
           cat("a token named ", token.name, " exists already: choose another name, or revoke it first"));
-    if (tokens.size() >= kApiTokensMax)
-      return invalid_argument(
-          cat("the cluster has ", kApiTokensMax, " tokens, which is the limit: revoke one first"));
+    if (Status status = make_room(tokens, kApiTokensMax, "tokens", confirmed_ms); !status.ok()) return status;
+    const auto place = std::find_if(tokens.begin(), tokens.end(),
+                                    [&token](const ApiToken& one) { return one.name > token.name; });
     tokens.insert(place, token);
     return Status();
   });
 }
 
-RingEdit new_join_token(JoinToken token, std::vector<std::string> authorities, uint64_t now_ms) {
+RingEdit new_join_token(JoinToken token, std::vector<std::string> authorities, uint64_t confirmed_ms) {
   return security_edit(
-      [token = std::move(token), authorities = std::move(authorities), now_ms](RingSecurity& security) {
+      [token = std::move(token), authorities = std::move(authorities), confirmed_ms](RingSecurity& security) {
         if (security.find_join_token(token.id) != nullptr) return Status();
         if (security.authority_certificates() != authorities)
           return unavailable("the CA has been rotated meanwhile: try again");
-        std::vector<JoinToken>& tokens = security.join_tokens;
-        const uint64_t kept_ms = tokens.size() < kJoinTokensMax ? kExpiredJoinTokenKeptMs : 0;
-        std::erase_if(tokens, [&](const JoinToken& one) { return one.expires_at_ms + kept_ms <= now_ms; });
-        if (tokens.size() >= kJoinTokensMax)
-          return invalid_argument(
-              cat("the cluster has ", kJoinTokensMax, " join tokens, which is the limit: revoke one first"));
-        tokens.push_back(token);
-        return Status();
+        Status status = make_room(security.join_tokens, kJoinTokensMax, "join tokens", confirmed_ms);
+        if (status.ok()) security.join_tokens.push_back(token);
+        return status;
       });
 }
 

@@ -24,9 +24,10 @@ RingEdit second_authority(std::string certificate);
 // Makes that second CA the only one, and voids all join tokens, because they name the first.
 RingEdit finished_rotation(std::string certificate);
 
-// These two also forget tokens that have expired.
-RingEdit new_api_token(ApiToken token, uint64_t now_ms);
-RingEdit new_join_token(JoinToken token, std::vector<std::string> authorities, uint64_t now_ms);
+// These two erase an expired token only if the new one needs its name or its place, because even a majority
+// of the clocks may be wrong. `confirmed_ms` is a time that such a majority has reached, or zero.
+RingEdit new_api_token(ApiToken token, uint64_t confirmed_ms);
+RingEdit new_join_token(JoinToken token, std::vector<std::string> authorities, uint64_t confirmed_ms);
 RingEdit without_api_token(uint64_t id);
 RingEdit without_join_token(uint64_t id);
 

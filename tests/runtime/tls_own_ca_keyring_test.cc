@@ -70,7 +70,7 @@ TEST_F(OwnCaKeyringTest, AJoinerIsSelfSignedUntilItHasTheKeyOfAListedCa) {
 }
 
 TEST_F(OwnCaKeyringTest, ARotationSwitchesAtItsEndAndErasesTheOldKey) {
-  const std::string second = *keyring->make_authority(ClusterId{1});
+  const std::string second = *keyring->make_authority(ClusterId{1}, bench.now_ms);
   EXPECT_NE(subject_of(decoded(first)), subject_of(decoded(second)));
   EXPECT_EQ(keys_from_pem(keyring->export_keys(), "")->size(), 1U);
 
@@ -86,7 +86,7 @@ TEST_F(OwnCaKeyringTest, ARotationSwitchesAtItsEndAndErasesTheOldKey) {
 }
 
 TEST_F(OwnCaKeyringTest, ACrashBetweenTheFilesOfARotationIsRepairedByTheRing) {
-  const std::string second = *keyring->make_authority(ClusterId{1});
+  const std::string second = *keyring->make_authority(ClusterId{1}, bench.now_ms);
   ASSERT_TRUE(keyring->use_authorities({first, second}).ok());
   const std::string old_certificate = bench.read("tls/node.crt");
   ASSERT_TRUE(keyring->use_authorities({second}).ok());
@@ -105,7 +105,7 @@ TEST_F(OwnCaKeyringTest, ACrashBetweenTheFilesOfARotationIsRepairedByTheRing) {
 
 TEST_F(OwnCaKeyringTest, KeepsOnlyTheLatestFourKeysThatNoRingHasListed) {
   std::vector<std::string> made;
-  for (int i = 0; i < 6; ++i) made.push_back(*keyring->make_authority(ClusterId{1}));
+  for (int i = 0; i < 6; ++i) made.push_back(*keyring->make_authority(ClusterId{1}, bench.now_ms));
 
   EXPECT_EQ(stored_ca_keys(), 5U);
   EXPECT_TRUE(keyring->has_key_of(first));

@@ -96,19 +96,19 @@ TEST_F(JoinTokens, OneThatWasRevokedIsRefusedAndTheFoundersFileGoes) {
 }
 
 TEST_F(JoinTokens, TheFoundersFileGoesAfter24Hours) {
-  node(1).clock().set_wrong_by(std::chrono::hours(23));
-  pass(std::chrono::seconds(1));
+  for (const uint32_t number : {1, 2, 3}) node(number).clock().set_wrong_by(std::chrono::hours(23));
+  pass(std::chrono::seconds(3));
   EXPECT_EQ(node(1).keyring().kept_join_token(), join_token());
 
-  node(1).clock().set_wrong_by(std::chrono::hours(24));
-  pass(std::chrono::seconds(1));
+  for (const uint32_t number : {1, 2, 3}) node(number).clock().set_wrong_by(std::chrono::hours(24));
+  pass(std::chrono::seconds(3));
   EXPECT_EQ(node(1).keyring().kept_join_token(), "");
 }
 
 TEST_F(JoinTokens, TheSecretIsNotSentToAServerOfAnotherCa) {
   node(1).kill();
   ScriptedPeer server(*this);
-  ASSERT_EQ(server.keyring().use_authorities({*server.keyring().make_authority({7})}), Status());
+  ASSERT_EQ(server.keyring().use_authorities({*server.keyring().make_authority({7}, now_ms())}), Status());
   server.listen(node(1).peer_address(), unavailable("not now"));
 
   node(4).start();

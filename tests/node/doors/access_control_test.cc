@@ -111,7 +111,8 @@ std::map<std::string, RoleSet> roles_by_route() {
       {"PUT /v1/kv", "PUT /v1/kv/{key}", "DELETE /v1/kv", "DELETE /v1/kv/{key}", "POST /v1/update"});
   add(kMonitorRoles,
       {"GET /metrics", "GET /v1/status", "GET /v1/ring", "GET /v1/hints", "GET /v1/lag", "GET /v1/transfers",
-       "GET /v1/stats", "GET /v1/history", "GET /v1/plan", "GET /v1/buckets", "GET /v1/whoami"});
+       "GET /v1/stats", "GET /v1/history", "GET /v1/plan", "GET /v1/buckets"});
+  add(kEveryRole, {"GET /v1/whoami"});
   add(kAdminRole,
       {"POST /v1/buckets", "PATCH /v1/buckets/{name}", "POST /v1/plan", "POST /v1/plan/commit",
        "POST /v1/plan/cancel", "PUT /v1/throttle", "POST /v1/repair", "POST /v1/scrub", "POST /v1/purge"});
@@ -188,7 +189,11 @@ class AccessControlTest : public testing::Test, public RequestService {
   WireCodec codec;
   SecureRing ring;
   std::map<std::string, std::string> tokens;  // by role, which is also the token's name
-  AccessControl access{clock, {.node = "n1", .has_keyring = true, .is_serving = [] { return true; }}};
+  AccessControl access{clock,
+                       {.node = "n1",
+                        .has_keyring = true,
+                        .is_serving = [] { return true; },
+                        .cluster_time = [this] { return clock.wall_now(); }}};
   DoorBudget budget{transport};
   ClientDoor native{transport,          clock, log, [] { return Result<Welcome>(Welcome()); }, *this, budget,
                     access.gatekeeper()};

@@ -32,7 +32,7 @@ class GatekeeperTest : public testing::Test {
   const std::string shop = ring.add_token("shop", {"write:carts"});
   bool serving = true;
   std::vector<AuditEvent> refusals;
-  Gatekeeper gatekeeper{{.clock = &clock,
+  Gatekeeper gatekeeper{{.wall_now = [this] { return clock.wall_now(); },
                          .has_keyring = true,
                          .is_serving = [this] { return serving; },
                          .audit = [this](const AuditEvent& event) { refusals.push_back(event); }}};

@@ -60,7 +60,7 @@ class KeyringBench final : public Clock, public Executor {
   // A keyring that has made a CA and uses it.
   std::unique_ptr<TlsKeyring> found() {
     std::unique_ptr<TlsKeyring> keyring = *open();
-    CHECK(keyring->use_authorities({*keyring->make_authority(ClusterId{1})}).ok());
+    CHECK(keyring->use_authorities({*keyring->make_authority(ClusterId{1}, now_ms)}).ok());
     return keyring;
   }
 

@@ -48,10 +48,10 @@ OperatorFiles SimulatedPki::issue(std::string_view name, uint64_t starts_at_ms) 
 void SimulatedKeyring::open() {
   if (operator_files_) return;
   if (files_.node_key.empty()) files_.node_key = drawn_hash(random_);
-  // Renewal is not simulated, because no peer looks at these dates.
+  // Renewal is not simulated, so this certificate is valid whatever the clocks say.
   issued_ = {.key = files_.node_key,
              .root = issued_.key == files_.node_key ? issued_.root : std::string(),
-             .starts_at_ms = now_ms(),
+             .starts_at_ms = 0,
              .expires_at_ms = now_ms() + kCenturyMs};
   issue_if_possible();
 }
@@ -85,7 +85,7 @@ std::string SimulatedKeyring::secret_bytes(size_t count) {
   return bytes;
 }
 
-Result<std::string> SimulatedKeyring::make_authority(ClusterId /*cluster*/) {
+Result<std::string> SimulatedKeyring::make_authority(ClusterId /*cluster*/, uint64_t /*now_ms*/) {
   std::string certificate = authority_certificate(drawn_hash(random_));
   files_.authority_keys.insert(certificate);
   return certificate;

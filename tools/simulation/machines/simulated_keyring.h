@@ -63,9 +63,11 @@ class SimulatedKeyring final : public Keyring, public SimulatedTls {
   OwnCertificate certificate() const override;
   std::string ca_bundle() const override;
   std::string secret_bytes(size_t count) override;
-  Result<std::string> make_authority(ClusterId cluster) override;
+  Result<std::string> make_authority(ClusterId cluster, uint64_t now_ms) override;
   Status use_authorities(const std::vector<std::string>& certificates) override;
   bool has_key_of(const std::string& certificate) const override;
+  // A simulated CA is always valid.
+  Validity validity_of(const std::string& /*certificate*/) const override { return {}; }
   std::string export_keys() const override;
   Status import_keys(std::string_view pem) override;
   std::string kept_join_token() const override { return files_.join_token; }

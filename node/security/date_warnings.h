@@ -1,0 +1,28 @@
+// Finds certificates that clients refuse because of their dates. Members ignore the dates of the cluster's
+// own CA, so nothing else shows such a fault. Each text names the fault and its remedy. `now_ms` is the
+// cluster's time.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "base/keyring.h"
+#include "base/ring_security.h"
+
+namespace ringkv {
+
+// About the cluster's own CAs. It also warns a month before the CA expires.
+std::vector<std::string> ca_date_warnings(const RingSecurity& security, const Keyring& keyring,
+                                          uint64_t now_ms);
+
+// Nothing unless a rotation is under way and its new CA is not valid now.
+std::optional<std::string> second_ca_fault(const RingSecurity& security, const Keyring& keyring,
+                                           uint64_t now_ms);
+
+// About the certificate of the member `name`, and with the operator's PKI also about the CAs above it.
+std::vector<std::string> certificate_date_warnings(const std::string& name, const OwnCertificate& certificate,
+                                                   uint64_t now_ms);
+
+}  // namespace ringkv
