@@ -2,7 +2,7 @@
 
 import { fetchExplanation } from "./api.js";
 import { byId, html, update } from "./dom.js";
-import { bytes, count, escaped, unescaped } from "./format.js";
+import { bytes, count, escaped, readable, unescaped } from "./format.js";
 import { note, sign, swatch } from "./widgets.js";
 
 /** @import {Explanation, Replica, Snapshot, Version} from "./documents.js" */
@@ -134,7 +134,7 @@ export class ExplainPanel {
     const answer = await fetchExplanation(unescaped(this.#key.value), this.#bucket.value).catch((error) => error);
     if (question !== this.#questions || this.#palette === null) return;
     if (answer instanceof Error) {
-      update(byId("explanation"), html("p", {}, sign("bad"), answer.message));
+      update(byId("explanation"), html("p", {}, sign("bad"), readable(answer.message)));
       this.#onAnswer(null);
     } else {
       update(byId("explanation"), ...explanationElements(answer, this.#palette));

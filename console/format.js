@@ -63,12 +63,50 @@ export function listed(names) {
   return shown.length < 2 ? shown.join("") : `${shown.slice(0, -1).join(", ")} and ${shown.at(-1)}`;
 }
 
+// The escapes of one UTF-8 character, or else a single escape.
+const CONTINUATION = String.raw`(?:\\x[89ab][0-9a-f])`;
+const ESCAPES = new RegExp(
+  String.raw`\\x(?:[cd][0-9a-f]${CONTINUATION}|e[0-9a-f]${CONTINUATION}{2}|f[0-4]${CONTINUATION}{3}|[0-9a-f]{2})`,
+  "g",
+);
+// These characters are blank or change how other text is drawn. tools/kvctl/terminal_text.cc hides the same.
+const HIDDEN = /[\p{ASCII}\p{C}\p{Z}\p{Default_Ignorable_Code_Point}\u2800]/u;
+
 /**
- * Escapes as kvctl does: a backslash, and every byte outside printable ASCII, becomes \xNN.
+ * Returns null if the bytes are not valid UTF-8.
+ * @param {string} escapes
+ */
+function characterOf(escapes) {
+  try {
+    return decodeURIComponent(escapes.replaceAll("\\x", "%"));
+  } catch {
+    return null;
+  }
+}
+
+/**
+ * Turns the \xNN escapes of visible UTF-8 characters back into the characters, as kvctl does on a terminal.
+ * @param {string} text for example a node's message that quotes a key
+ */
+export function readable(text) {
+  let lastEnd = -1;
+  let wasShown = false;
+  return text.replace(ESCAPES, (escapes, start) => {
+    // A combining mark would be drawn onto a quote or an escape, so it is shown only after a letter or the like.
+    const followsLetter = start === lastEnd ? wasShown : /[a-z]/i.test(text.charAt(start - 1));
+    const character = characterOf(escapes) ?? "\0";
+    wasShown = !HIDDEN.test(character) && (followsLetter || !/[\p{Mn}\p{Me}]/u.test(character));
+    lastEnd = start + escapes.length;
+    return wasShown ? character : escapes;
+  });
+}
+
+/**
+ * Shows a key or a value as text. A backslash, and every byte that is not part of a visible character, becomes \xNN.
  * @param {string} raw one character for each byte
  */
 export const escaped = (raw) =>
-  raw.replace(/[^ -~]|\\/g, (byte) => `\\x${byte.charCodeAt(0).toString(16).padStart(2, "0")}`);
+  readable(raw.replace(/[^ -~]|\\/g, (byte) => `\\x${byte.charCodeAt(0).toString(16).padStart(2, "0")}`));
 
 /**
  * The bytes of typed text, one character for each: UTF-8, except that \xNN is that byte.

@@ -195,7 +195,8 @@ void CommandLine::add_scan() {
       ->type_name("CURSOR");
   scan.add_flag("-0,--null", scan_.raw,
                 "Print each key's raw bytes and a zero byte, for xargs -0 or kvctl del --stdin. Without it, "
-                "backslashes and bytes outside printable ASCII are printed as \\xHH");
+                "backslashes and bytes outside printable ASCII are printed as \\xHH, except that a terminal "
+                "shows visible UTF-8 characters as text");
   when_given(scan, [this, &scan]() -> Verb {
     (void)words(scan);
     if (scan_.raw && target_.json) throw CLI::ValidationError("-0", "it can't be combined with --json");

@@ -8,6 +8,7 @@
 #include "ringkv/text.h"
 #include "tools/kvctl/asked.h"
 #include "tools/kvctl/table.h"
+#include "tools/kvctl/terminal_text.h"
 #include "tools/kvctl/verbs.h"
 
 namespace ringkv::tools {
@@ -27,9 +28,9 @@ std::string hot_keys_text(const HotKeysOfAll& hot) {
   std::map<std::string, std::string> advice;
   for (const HotKeysOfAll::Entry& entry : hot.keys) {
     const HotKey& key = entry.key;
-    rows.push_back({display_key(key.key), key.bucket.empty() ? "(default)" : escaped(key.bucket),
-                    hot_share_text(entry.share), std::to_string(key.gets), std::to_string(key.writes),
-                    listed(key.owners), entry.remedy});
+    rows.push_back({for_standard_output(display_key(key.key)),
+                    key.bucket.empty() ? "(default)" : escaped(key.bucket), hot_share_text(entry.share),
+                    std::to_string(key.gets), std::to_string(key.writes), listed(key.owners), entry.remedy});
     if (entry.remedy != "none") advice[entry.remedy] = entry.advice;
   }
   std::string text = table(rows, {2, 3, 4}) + "The shares are of " + requests + ".\n";

@@ -1,6 +1,7 @@
 #include "ringkv/json.h"
 #include "tools/kvctl/plain_text.h"
 #include "tools/kvctl/standard_output.h"
+#include "tools/kvctl/terminal_text.h"
 #include "tools/kvctl/verbs.h"
 
 namespace ringkv::tools {
@@ -12,7 +13,7 @@ int run(Session& session, const LocalGetVerb& verb) {
   if (target.json) {
     line_out(to_json({.key = verb.key, .bucket = target.bucket}, *record));
   } else {
-    write_out(to_text(*record));
+    write_out(for_standard_output(to_text(*record)));
   }
   return record->found ? kDone : kNotFound;
 }
@@ -24,7 +25,7 @@ int run(Session& session, const ExplainVerb& verb) {
   if (target.json) {
     line_out(to_json({.key = verb.key, .bucket = target.bucket}, *explanation));
   } else {
-    write_out(to_text(*explanation));
+    write_out(for_standard_output(to_text(*explanation)));
   }
   return kDone;
 }

@@ -9,6 +9,7 @@
 #include "tools/kvctl/backup_progress.h"
 #include "tools/kvctl/preflight.h"
 #include "tools/kvctl/standard_output.h"
+#include "tools/kvctl/terminal_text.h"
 #include "tools/kvctl/verbs.h"
 
 namespace ringkv::tools {
@@ -48,7 +49,8 @@ Status warn_of_unseen_writes(Session& session) {
 
 void print_comparison(const ComparisonReport& report) {
   for (const KeyDifference& difference : report.first)
-    line_out(std::string(name_of(difference.kind)) + ' ' + key_in_bucket(difference.key, difference.bucket));
+    line_out(std::string(name_of(difference.kind)) + ' ' +
+             for_standard_output(key_in_bucket(difference.key, difference.bucket)));
   const std::string subject = "backup " + report.verified.backup.id + " is intact";
   const std::string equal = counted(report.equal, "key") + " equal";
   line_out(report.matches()

@@ -4,6 +4,7 @@
 #include "ringkv/json.h"
 #include "ringkv/text.h"
 #include "tools/kvctl/standard_output.h"
+#include "tools/kvctl/terminal_text.h"
 #include "tools/kvctl/verbs.h"
 
 namespace ringkv::tools {
@@ -22,7 +23,7 @@ std::string listed_json(const ScanEntry& entry) {
 bool print_key(const ScanEntry& entry, const ScanVerb& verb, bool json) {
   const std::string& key = entry.key;
   if (!verb.raw) {
-    line_out(json ? listed_json(entry) : escaped(key));
+    line_out(json ? listed_json(entry) : for_standard_output(escaped(key)));
     return true;
   }
   if (key.find('\0') != std::string::npos) {

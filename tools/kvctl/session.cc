@@ -6,6 +6,7 @@
 #include <thread>
 
 #include "tools/common/replica_count.h"
+#include "tools/kvctl/terminal_text.h"
 
 namespace ringkv::tools {
 namespace {
@@ -38,7 +39,7 @@ ExitCode exit_code_of(const Status& status) {
   return kFailed;
 }
 
-void complain(const std::string& message) { std::cerr << "kvctl: " << message << '\n'; }
+void complain(const std::string& message) { std::cerr << "kvctl: " << for_standard_error(message) << '\n'; }
 
 int fail(const Status& status) {
   complain(status.to_string());

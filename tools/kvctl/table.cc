@@ -2,18 +2,20 @@
 
 #include <algorithm>
 
+#include "tools/kvctl/terminal_text.h"
+
 namespace ringkv::tools {
 
 std::string table(const std::vector<Row>& rows, const std::set<size_t>& right) {
   std::vector<size_t> widths;
   for (const Row& row : rows) {
     widths.resize(std::max(widths.size(), row.size()));
-    for (size_t i = 0; i < row.size(); ++i) widths[i] = std::max(widths[i], row[i].size());
+    for (size_t i = 0; i < row.size(); ++i) widths[i] = std::max(widths[i], terminal_columns(row[i]));
   }
   std::string text;
   for (const Row& row : rows) {
     for (size_t i = 0; i < row.size(); ++i) {
-      const std::string blanks(widths[i] - row[i].size(), ' ');
+      const std::string blanks(widths[i] - terminal_columns(row[i]), ' ');
       if (i > 0) text += "  ";
       if (right.contains(i)) {
         text += blanks + row[i];
