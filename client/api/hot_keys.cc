@@ -12,10 +12,15 @@ namespace {
 constexpr size_t kHotKeysShown = 20;
 constexpr double kShareShownMin = 0.005;  // Smaller shares are within the error of the nodes' counts.
 constexpr double kShareWithRemedyMin = 0.05;
+// A share says nothing about the load, because the only request of an idle cluster has all of it.
+constexpr uint64_t kRequestsShownMin = 10;
+constexpr double kRateWithRemedyMin = 50;  // requests a second
 
 // A write costs its owners several times as much as a get, and writes are neither coalesced nor spread.
-HotKeysOfAll::Entry with_remedy(HotKey key, double share) {
+HotKeysOfAll::Entry with_remedy(HotKey key, double share, double seconds) {
   if (share < kShareWithRemedyMin) return {std::move(key), share, "none", "Its share is small."};
+  if (static_cast<double>(key.gets + key.writes) < kRateWithRemedyMin * seconds)
+    return {std::move(key), share, "none", "It gets too few requests to burden its owners."};
   if (key.writes * 4 >= key.gets)
     return {std::move(key), share, "split", "It is written often. Split it into KEY#0, KEY#1 and so on."};
   return {std::move(key), share, "cache",
@@ -40,9 +45,11 @@ HotKeysOfAll together(const Asked<HotKeyReport>& asked) {
     }
   }
   for (auto& [name, key] : sums) {
+    const uint64_t requests = key.gets + key.writes;
     const double share =
-        static_cast<double>(key.gets + key.writes) / static_cast<double>(std::max<uint64_t>(all.requests, 1));
-    if (share >= kShareShownMin) all.keys.push_back(with_remedy(std::move(key), share));
+        static_cast<double>(requests) / static_cast<double>(std::max<uint64_t>(all.requests, 1));
+    if (requests >= kRequestsShownMin && share >= kShareShownMin)
+      all.keys.push_back(with_remedy(std::move(key), share, all.seconds));
   }
   std::stable_sort(all.keys.begin(), all.keys.end(),
                    [](const auto& one, const auto& other) { return one.share > other.share; });

@@ -91,7 +91,7 @@ struct HotKeysOfAll {
 
   double seconds = 0;
   uint64_t requests = 0;
-  std::vector<Entry> keys;  // at most 20, each with at least 0.5 % of the requests, the hottest first
+  std::vector<Entry> keys;  // at most 20, each with at least 10 requests and 0.5 % of all, hottest first
   std::vector<std::string> unknown;
 };
 HotKeysOfAll together(const Asked<HotKeyReport>& asked);

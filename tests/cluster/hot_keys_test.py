@@ -2,29 +2,42 @@
 import json
 import unittest
 
-from processes import DONE, FAILED, FORBIDDEN, Cluster, Placement, kvctl, load, run, wait_until
+from processes import DONE, FAILED, FORBIDDEN, Cluster, Node, Placement, kvctl, load, run, wait_until
 
 
 class Hot(unittest.TestCase):
-    def test_the_counts_of_all_nodes_add_up_and_each_key_gets_its_remedy(self):
+    def test_the_counts_of_all_nodes_add_up_and_a_few_requests_need_no_remedy(self):
         with Cluster(4) as cluster:
             n1 = cluster["n1"]
             self.assertRegex(n1.kvctl("hot").stdout, rb"^no key stands out among 0 requests in the last \d+ s\n$")
-            load(n1, [("viral\n", str(i)) for i in range(30)] + [(f"cold:{i}", "v") for i in range(62)])
-            for node in cluster.live() * 2:
+            self.assertEqual(n1.kvctl("put", "single", "v").returncode, DONE)
+            self.assertRegex(n1.kvctl("hot").stdout, rb"^no key stands out among 1 request in the last \d+ s\n$")
+
+            load(n1, [("viral\n", str(i)) for i in range(30)] + [(f"cold:{i}", "v") for i in range(57)])
+            for node in cluster.live() * 3:
                 node.kvctl("get", "--key-b64", "/w==")
             hot, text = n1.json("hot"), n1.kvctl("hot").stdout.decode()
 
             self.assertEqual((hot["requests"], hot["unknown"]), (100, []))
             self.assertEqual([(key["key_b64"], key.get("key"), key["bucket"], key["share"], key["remedy"])
-                              for key in hot["keys"][:2]],
-                             [("dmlyYWwK", "viral\n", "", 0.3, "split"), ("/w==", None, "", 0.08, "cache")])
-            self.assertEqual([(key["share"], key["remedy"]) for key in hot["keys"][2:]], [(0.01, "none")] * 18)
+                              for key in hot["keys"]],
+                             [("dmlyYWwK", "viral\n", "", 0.3, "none"), ("/w==", None, "", 0.12, "none")])
             self.assertEqual(hot["keys"][0]["owners"], Placement(n1).owners("viral\n"))
             self.assertRegex(text, r"'viral\\x0[aA]' +\(default\) +30\.0% +0 +30 +n")
+            self.assertNotIn("split", text)
 
             cluster["n4"].end()
             self.assertEqual(n1.json("hot")["unknown"], ["n4"])
+
+    def test_a_busy_key_gets_the_remedy_for_its_kind_of_requests(self):
+        for workload, remedy in (("put", "split"), ("get", "cache")):
+            with self.subTest(workload), Node("--partitions", "16") as node:
+                def is_advised():
+                    run("kvbench", "--node", node.address, "--workload", workload, "--keys", "1", "--connections", "1",
+                        "--durability", "buffered", "--duration", "1", "--rate", "3000")
+                    return [key["remedy"] for key in node.json("hot")["keys"]] == [remedy]
+
+                wait_until(is_advised, f"the advice to {remedy}")
 
     def test_a_token_sees_only_the_keys_that_it_may_read(self):
         with Cluster(2, tls=True) as cluster:
@@ -36,7 +49,8 @@ class Hot(unittest.TestCase):
                 file = cluster.secrets / f"{len(list(cluster.secrets.iterdir()))}.json"
                 self.assertEqual(n1.kvctl("token", "create", file.stem, "--role", role, "--out", file).returncode, DONE)
                 for bucket in ("shop", "secret", ""):
-                    n2.kvctl("get", "k", *(("--bucket", bucket) if bucket else ()))
+                    n2.kvctl("load", "-", *(("--bucket", bucket) if bucket else ()),
+                             stdin=b'{"key": "k", "value": "v"}\n' * 10)
                 answer = kvctl("--node", n1.address, "--credentials", file, "--json", "hot", *words)
                 return answer.returncode or {key["bucket"] for key in json.loads(answer.stdout)["keys"]}
 

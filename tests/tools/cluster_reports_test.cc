@@ -14,6 +14,21 @@ namespace {
 using Json = nlohmann::json;
 using Names = std::vector<std::string>;
 
+TEST(HotKeysTogether, AKeyNeedsTenRequestsToBeListedAndFiftyASecondForARemedy) {
+  const auto remedy_after = [](uint64_t writes) {
+    HotKey key;
+    key.writes = writes;
+    Asked<HotKeyReport> asked;
+    asked.answers.push_back({"n1", {.seconds = 12, .requests = writes, .keys = {key}}});
+    const HotKeysOfAll all = together(asked);
+    return all.keys.empty() ? "not listed" : all.keys.front().remedy;
+  };
+  EXPECT_EQ(remedy_after(9), "not listed");
+  EXPECT_EQ(remedy_after(10), "none");
+  EXPECT_EQ(remedy_after(599), "none");
+  EXPECT_EQ(remedy_after(600), "split");
+}
+
 TEST(AskEach, AsksEveryMemberAndKeepsWhoDidNotAnswer) {
   std::vector<MemberInfo> members(3);
   for (size_t i = 0; i < 3; ++i) members[i].name = "n" + std::to_string(i + 1);
