@@ -70,6 +70,16 @@ struct Fields<MemberInfo> {
     field(&MemberInfo::voter, {22, "voter", Form::kPlain, Shown::kInStatus});
     field(&MemberInfo::stale, {23, "stale", Form::kPlain, Shown::kInStatus});
     field(&MemberInfo::down_seconds, {24, "down_seconds", Form::kPlain, Shown::kInStatus});
+    field(&MemberInfo::cut_off, {25, "cut_off", Form::kPlain, Shown::kInStatus});
+  }
+};
+
+template <>
+struct Fields<CutLink> {
+  template <class Visit>
+  static void each(Visit field) {
+    field(&CutLink::one, {1, "one"});
+    field(&CutLink::other, {2, "other"});
   }
 };
 
@@ -86,6 +96,7 @@ struct Fields<ClusterHealth> {
     field(&ClusterHealth::unreadable_partitions, {7, "unreadable_partitions"});
     field(&ClusterHealth::unwritable_partitions, {8, "unwritable_partitions"});
     field(&ClusterHealth::unavailable_partitions, {9, "unavailable_partitions"});
+    field(&ClusterHealth::cut_links, {10, "cut_links"});
   }
 };
 
@@ -194,6 +205,7 @@ struct Fields<TransferReport> {
     field(&TransferReport::to_let_go, {10, "to_let_go"});
     field(&TransferReport::transfers, {11, "transfers"});
     field(&TransferReport::partitions_to_refill, {12, "", Form::kPlain, Shown::kNever});
+    field(&TransferReport::cut_off_from, {13, "", Form::kPlain, Shown::kNever});
   }
 };
 
@@ -379,6 +391,7 @@ struct Fields<Survey> {
     field(&Survey::members, {7, "members"});
     field(&Survey::digested_partitions, {8, "digested_partitions"});
     field(&Survey::digests, {9, "digests"});
+    field(&Survey::now_ms, {10, "now_ms"});
   }
 };
 

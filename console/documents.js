@@ -16,6 +16,7 @@
  * @property {number?} [down_seconds]
  * @property {string?} version
  * @property {boolean} stale The member does not answer, and its figures are the last that it reported.
+ * @property {boolean} [cut_off] The member is running, but it and this node can't reach each other.
  */
 
 /**
@@ -26,6 +27,7 @@
  * @property {string[]} reasons
  * @property {string[]} warnings
  * @property {number[]} [unavailable_partitions]
+ * @property {{one: string, other: string}[]} [cut_links] running members that can't reach each other
  */
 
 /**

@@ -30,8 +30,9 @@ function totalsOf({ status: { members, epoch }, ring }) {
   const sum = (field) => members.reduce((total, member) => total + (member[field] ?? 0), 0);
   const copies = ring && Math.min(ring.replicas, members.filter((member) => member.share > 0).length);
   const areKeysKnown = members.every((member) => member.keys !== null || member.share === 0);
+  const running = members.filter((member) => member.cut_off || (member.state !== "down" && !member.stale));
   return [
-    ["Nodes up", `${members.filter((member) => member.state !== "down" && !member.stale).length} of ${members.length}`],
+    ["Nodes up", `${running.length} of ${members.length}`],
     [
       "Keys",
       copies && areKeysKnown ? (copies > 1 && sum("keys") > 0 ? "≈ " : "") + count(sum("keys") / copies) : UNKNOWN,

@@ -36,7 +36,8 @@ function figure(title, value, text, isWorrying = () => false) {
 }
 
 /** @param {Row} row */
-function stateOf({ state, stale, incomplete_partitions: incomplete }) {
+function stateOf({ state, stale, cut_off: isCutOff, incomplete_partitions: incomplete }) {
+  if (isCutOff) return /** @type {const} */ (["warning", "cut off"]);
   if (state === "down") return /** @type {const} */ (["bad", "down"]);
   if (stale) return /** @type {const} */ (["warning", "no answer"]);
   if (state !== "up") return /** @type {const} */ (["busy", state]);

@@ -26,12 +26,22 @@ function downClause(down) {
 }
 
 /**
+ * Returns an empty text if no link is cut.
+ * @param {Health} health
+ */
+function cutClause({ cut_links: links = [] }) {
+  if (links.length > 1) return "Several pairs of nodes can't reach each other";
+  return links.map(({ one, other }) => `${one} and ${other} can't reach each other`).join("");
+}
+
+/**
  * @param {Health} health
  * @param {Member[]} down
  */
 function outageSentence(health, down) {
   const outage = health.summary.replace(/ because .*/s, "");
-  return down.length === 0 ? outage : `${outage}: ${downClause(down)}`;
+  const cause = down.length > 0 ? downClause(down) : cutClause(health).replace(/^Several /, "several ");
+  return cause ? `${outage}: ${cause}` : outage;
 }
 
 /** @param {Status} status */
@@ -89,11 +99,13 @@ export function judge(snapshot) {
   if (!health)
     return { tone: "unknown", sentence: "The cluster's health is not known", details: ["Run `kvctl health`."] };
   const details = [...[...health.reasons, ...health.warnings].map(asSentence), ...statusDetails(status)];
-  const down = members.filter((member) => member.state === "down");
+  const down = members.filter((member) => member.state === "down" && !member.cut_off);
   if (!health.healthy) return { tone: "bad", sentence: outageSentence(health, down), details };
 
   const stillServing = "but all keys can be read and written";
   if (down.length > 0) return { tone: "warning", sentence: `${downClause(down)}, ${stillServing}`, details };
+  const cut = cutClause(health);
+  if (cut) return { tone: "warning", sentence: `${cut}, ${stillServing}`, details };
   const silent = members.filter((member) => member.stale).map((member) => member.name);
   if (silent.length > 0)
     return { tone: "warning", sentence: `No answer from ${listed(silent)}, ${stillServing}`, details };

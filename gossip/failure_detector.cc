@@ -4,6 +4,8 @@
 #include <bit>
 #include <utility>
 
+#include "base/plants.h"
+
 namespace ringkv {
 namespace {
 
@@ -12,6 +14,9 @@ constexpr size_t kOthersAsked = 3;
 constexpr size_t kRelaysMax = 512;
 constexpr uint32_t kLocalHealthMax = 4;
 constexpr uint32_t kUnheardRounds = 2;  // one lost answer says nothing of a way
+// Others may reach a restarted member up to three rounds earlier, because a failing link is dialed only every
+// two seconds.
+constexpr uint32_t kCutOffRounds = 5;
 
 }  // namespace
 
@@ -29,6 +34,7 @@ void FailureDetector::set_members(const std::vector<NodeId>& others, Time now) {
   std::erase_if(round_, [this](const Asked& asked) { return !table_.is_member(asked.node); });
   std::erase_if(missed_, [this](const auto& missed) { return !table_.is_member(missed.first); });
   std::erase_if(unheard_, [this](const auto& unheard) { return !table_.is_member(unheard.first); });
+  std::erase_if(relayed_, [this](const auto& relayed) { return !table_.is_member(relayed.first); });
   std::erase_if(untried_, [this](const auto& untried) { return !table_.is_member(untried.first); });
   std::erase_if(relays_, [this](const Relay& relay) { return !table_.is_member(relay.target); });
 }
@@ -61,6 +67,7 @@ void FailureDetector::on(NodeId from, const ProbeAck& ack, Moment moment, Gossip
   take(ack.claims, moment.now);
   if (from == ack.target && (is_of_this_round(ack) || answers_trial(ack))) {
     unheard_.erase(from);
+    relayed_.erase(from);
     untried_.erase(from);
   }
   for (Asked& asked : round_) {
@@ -100,6 +107,7 @@ void FailureDetector::on_greeted(NodeId node, uint64_t generation, Time now) {
   // That its last life ended, and answered nothing, says nothing of the way to it.
   if (table_.begin_life(node, generation)) {
     unheard_.erase(node);
+    relayed_.erase(node);
     untried_.erase(node);
   }
   // Its trial may have found no connection.
@@ -225,10 +233,18 @@ FailureDetector::Way FailureDetector::way_to(NodeId node) const {
   return untried_.contains(node) ? Way::kUntried : Way::kOpen;
 }
 
+bool FailureDetector::is_cut_off(NodeId node) const {
+  if (planted(Plant::kCutWithoutWitness)) return way_to(node) != Way::kOpen;
+  const auto relayed = relayed_.find(node);
+  return relayed != relayed_.end() && relayed->second >= kCutOffRounds && health(node) != Health::kDown;
+}
+
 void FailureDetector::judge_ways() {
   for (const Asked& asked : round_) {
     if (!asked.answered_directly && asked.was != Health::kDown) ++unheard_[asked.node];
+    if (!asked.answered_directly && asked.answered) ++relayed_[asked.node];
   }
+  for (const NodeId node : table_.down()) relayed_.erase(node);
   for (const auto& [node, trial] : untried_) unheard_.try_emplace(node);  // so that it is probed again
   std::erase_if(unheard_,
                 [this](const auto& unheard) { return table_.health(unheard.first) == Health::kDown; });

@@ -68,6 +68,10 @@ class FailureDetector {
   };
   Way way_to(NodeId node) const;
 
+  // True if the member is running but the link to it is cut. Since its last direct answer, it has answered
+  // through other nodes in more rounds than a new connection takes. Silence alone never counts.
+  bool is_cut_off(NodeId node) const;
+
   struct Statistics {
     uint64_t suspected = 0;  // suspicions begun here
     uint64_t refuted = 0;    // suspicions of this node that it has refuted
@@ -121,6 +125,8 @@ class FailureDetector {
   std::vector<Asked> round_;
   std::map<NodeId, uint32_t> missed_;   // in how many rounds, the last one among them, it gave no answer
   std::map<NodeId, uint32_t> unheard_;  // the same, of direct answers
+  // The rounds since its last direct answer in which it answered through others. A freeze doesn't reset this.
+  std::map<NodeId, uint32_t> relayed_;
   // Who has been DOWN and hasn't answered since; once it is back, the probe that it was sent then.
   std::map<NodeId, std::optional<uint64_t>> untried_;
   std::vector<Relay> relays_;

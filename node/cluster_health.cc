@@ -4,6 +4,7 @@
 #include <functional>
 #include <map>
 #include <numeric>
+#include <optional>
 #include <set>
 #include <span>
 #include <string>
@@ -19,8 +20,11 @@ namespace ringkv {
 namespace {
 
 constexpr size_t kNamesShownMax = 5;
+constexpr size_t kCutLinksListedMax = 100;
+constexpr size_t kCutLinkLinesMax = 3;
 
-using Positions = std::set<uint16_t>;  // of members in the ring
+using Positions = std::set<uint16_t>;                      // of members in the ring
+using CutLinks = std::set<std::pair<uint16_t, uint16_t>>;  // of two members each, the lower position first
 
 // The partitions that one bucket can't serve, and the members at fault.
 struct Outage {
@@ -66,9 +70,10 @@ class HealthJudge {
       view.unreachable.push_back(ring.member(member).node);
     std::sort(view.unreachable.begin(), view.unreachable.end());
     writers_.set_view(std::move(view));
+    cut_off_ = cut_off_from(position_of(self));
   }
 
-  ClusterHealth judge() const {
+  ClusterHealth judge(const std::vector<std::string>& tls_warnings) const {
     Outage outage = find_outage();
     const bool awaits_members = !ring_.description().open && conditions_.size() < settings_.members_expected;
     if (awaits_members) outage.unwritable = ring_.partitions();
@@ -83,12 +88,23 @@ class HealthJudge {
       health.unavailable_partitions.resize(ring_.partitions());
       std::iota(health.unavailable_partitions.begin(), health.unavailable_partitions.end(), 0U);
     }
-    health.reasons = problems_of(outage);
+    CutLinks links = cut_links();
+    for (const auto& [one, other] : links) {
+      if (health.cut_links.size() == kCutLinksListedMax) break;
+      health.cut_links.push_back({ring_.member(one).name, ring_.member(other).name});
+    }
+    CutLinks links_at_fault;
+    for (const uint16_t member : outage.absent) {
+      if (cut_off_.contains(member))
+        links_at_fault.insert(links.extract(link_of(position_of(writers_.self()).value_or(0), member)));
+    }
+    health.reasons = problems_of(outage, links_at_fault);
     if (awaits_members) {
       health.reasons.push_back(cat("only ", conditions_.size(), " of the ", settings_.members_expected,
                                    " nodes of --bootstrap-expect have joined; start the others"));
     }
-    health.warnings = warnings_besides(outage);
+    health.warnings = warnings_besides(outage, links);
+    health.warnings.insert(health.warnings.end(), tls_warnings.begin(), tls_warnings.end());
     if (outage.exists()) {
       health.summary = cat("The cluster cannot serve ", outage_text(outage, ring_.partitions()), " because ",
                            health.reasons.front(), ".");
@@ -140,6 +156,40 @@ class HealthJudge {
     const auto counts = [this](uint16_t one) { return answers(one) && !conditions_[one].is_forgetful; };
     return std::all_of(voters.begin(), voters.end(), [this](uint16_t one) { return answers(one); }) ||
            2 * static_cast<size_t>(std::count_if(voters.begin(), voters.end(), counts)) > voters.size();
+  }
+
+  // ---- Links
+
+  static CutLinks::value_type link_of(uint16_t one, uint16_t other) {
+    return {std::min(one, other), std::max(one, other)};
+  }
+
+  std::optional<uint16_t> position_of(NodeId node) const {
+    const Member* member = ring_.description().find_member(node);
+    if (member == nullptr) return std::nullopt;
+    return static_cast<uint16_t>(member - ring_.description().members.data());
+  }
+
+  Positions cut_off_from(std::optional<uint16_t> member) const {
+    Positions others;
+    if (!member || !answers(*member)) return others;
+    for (const uint64_t id : conditions_[*member].report->cut_off_from) {
+      const std::optional<uint16_t> other = position_of(NodeId{id});
+      if (other && other != member) others.insert(*other);
+    }
+    return others;
+  }
+
+  // One end's report is enough, because the other end may run an older release. A report can be seconds out
+  // of date, so it counts only if this node also knows that the other end is running.
+  CutLinks cut_links() const {
+    CutLinks links;
+    for (const uint16_t member : members_where([this](uint16_t one) { return answers(one); })) {
+      for (const uint16_t other : cut_off_from(member)) {
+        if (answers(other) || cut_off_.contains(other)) links.insert(link_of(member, other));
+      }
+    }
+    return links;
   }
 
   // ---- Partitions
@@ -220,10 +270,7 @@ class HealthJudge {
 
   // ---- Words
 
-  // Adds the members' names, followed by `of_one` or `of_several`. Adds nothing if there are no members.
-  void say(const Positions& members, std::string_view of_one, std::string_view of_several,
-           std::vector<std::string>& lines) const {
-    if (members.empty()) return;
+  std::string names_of(const Positions& members) const {
     std::string names;
     size_t named = 0;
     for (const uint16_t member : members) {
@@ -232,12 +279,42 @@ class HealthJudge {
       names += ring_.member(member).name;
     }
     if (named < members.size()) names += cat(" and ", members.size() - named, " more");
-    lines.push_back(cat(names, " ", members.size() == 1 ? of_one : of_several));
+    return names;
   }
 
-  std::vector<std::string> problems_of(const Outage& outage) const {
+  // Adds the members' names, followed by `of_one` or `of_several`. Adds nothing if there are no members.
+  void say(const Positions& members, std::string_view of_one, std::string_view of_several,
+           std::vector<std::string>& lines) const {
+    if (!members.empty())
+      lines.push_back(cat(names_of(members), " ", members.size() == 1 ? of_one : of_several));
+  }
+
+  // Each line takes the member with the most links that are left, since the fault is most likely there.
+  void say_links(CutLinks links, std::vector<std::string>& lines) const {
+    for (size_t line = 0; line < kCutLinkLinesMax && !links.empty(); ++line) {
+      std::map<uint16_t, Positions> partners;
+      for (const auto& [one, other] : links) {
+        partners[one].insert(other);
+        partners[other].insert(one);
+      }
+      const auto& [member, others] =
+          *std::max_element(partners.begin(), partners.end(),
+                            [](const auto& a, const auto& b) { return a.second.size() < b.second.size(); });
+      const bool is_pair = others.size() == 1;
+      lines.push_back(cat(ring_.member(member).name, is_pair ? " and " : " and each of ", names_of(others),
+                          " can't reach each other, although ", is_pair ? "both" : "all",
+                          " are running; check the network between them"));
+      for (const uint16_t other : others) links.erase(link_of(member, other));
+    }
+    if (links.empty()) return;
+    lines.push_back(cat("the members of ", links.size(), links.size() == 1 ? " more pair" : " more pairs",
+                        " can't reach each other; check the network"));
+  }
+
+  std::vector<std::string> problems_of(const Outage& outage, const CutLinks& links) const {
     const auto absent = [&](const std::function<bool(uint16_t)>& is_so) {
-      return members_where([&](uint16_t one) { return outage.absent.contains(one) && is_so(one); });
+      return members_where(
+          [&](uint16_t one) { return outage.absent.contains(one) && !cut_off_.contains(one) && is_so(one); });
     };
     const auto is_lost = [this](uint16_t one) { return ring_.member(one).lost; };
     const std::string_view if_gone =
@@ -250,6 +327,7 @@ class HealthJudge {
     say(absent([&](uint16_t one) { return !conditions_[one].is_down && !is_lost(one); }),
         "does not respond; check its machine and its log",
         "do not respond; check their machines and their logs", lines);
+    say_links(links, lines);
     say(absent(is_lost), "was declared lost; remove it with `kvctl plan leave`",
         "were declared lost; remove them with `kvctl plan leave`", lines);
     say(outage.full, "has too little disk space to take writes; free some space there",
@@ -264,7 +342,7 @@ class HealthJudge {
     return lines;
   }
 
-  std::vector<std::string> warnings_besides(const Outage& outage) const {
+  std::vector<std::string> warnings_besides(const Outage& outage, const CutLinks& links) const {
     const auto is_leaving = [this](uint16_t one) {
       return ring_.member(one).status == MemberStatus::kLeaving;
     };
@@ -276,7 +354,7 @@ class HealthJudge {
         [&](uint16_t one) { return answers(one) && !takes_puts(one) && !outage.full.contains(one); });
     harmless.refilling =
         members_where([&](uint16_t one) { return is_refilling(one) && !outage.refilling.contains(one); });
-    std::vector<std::string> lines = problems_of(harmless);
+    std::vector<std::string> lines = problems_of(harmless, links);
     const RingDescription& ring = ring_.description();
     if (!has_voter_majority())
       lines.emplace_back("the ring and the buckets cannot be changed until a majority of the voters is back");
@@ -299,14 +377,15 @@ class HealthJudge {
   const Ring& ring_;
   const std::vector<MemberCondition>& conditions_;
   const PutSettings settings_;
-  RingView writers_;  // in this view, only the members that take puts are reachable
+  RingView writers_;   // in this view, only the members that take puts are reachable
+  Positions cut_off_;  // the running members that this node can't reach
 };
 
 }  // namespace
 
 ClusterHealth judge_health(const Ring& ring, NodeId self, const std::vector<MemberCondition>& conditions,
-                           const PutSettings& settings) {
-  return HealthJudge(ring, self, conditions, settings).judge();
+                           const PutSettings& settings, const std::vector<std::string>& tls_warnings) {
+  return HealthJudge(ring, self, conditions, settings).judge(tls_warnings);
 }
 
 }  // namespace ringkv

@@ -118,6 +118,7 @@ ClusterStatus cluster_status(const Life& life, const ClusterMember& member, Node
       if (is_reachable) hint_holders.push_back(state);
     }
     if (!is_reachable) show_down(info);
+    info.cut_off = member.view().is_cut_off(node);
     if (const std::optional<Duration> down = member.down_for(node))
       info.down_seconds = static_cast<double>(*down / std::chrono::milliseconds(1)) / 1e3;
   }
@@ -172,7 +173,8 @@ Survey survey_of(const Life& life, const ClusterMember& member, const ClientSurv
                 .epoch = ring.epoch,
                 .ring_is_changing = ring.change.has_value(),
                 .owners = static_cast<uint32_t>(life.ring().read_list(0).size()),
-                .partitions = life.ring().partitions()};
+                .partitions = life.ring().partitions(),
+                .now_ms = life.moment().wall_now / 1000};
   const std::vector<BucketInfo> settings = bucket_infos(ring);
   for (size_t i = 0; i < settings.size(); ++i) {
     if (request.all_buckets || settings[i].name == request.bucket)

@@ -24,7 +24,8 @@ std::optional<std::string> line_of(const std::vector<std::string>& parts) {
 std::optional<std::string> missing_for_comparison(const ClusterStatus& status) {
   std::vector<std::string> parts;
   for (const MemberInfo& member : status.members) {
-    if (member.state != "up") parts.push_back(member.name + " is " + member.state);
+    if (member.state != "up")
+      parts.push_back(member.name + " is " + (member.cut_off ? "cut off from the node asked" : member.state));
   }
   if (!parts.empty()) return line_of(parts);
   if (auto missing = missing_for_stable_ring(status)) return missing;

@@ -80,6 +80,7 @@ std::string refill_of(const MemberInfo& member) {
 std::optional<std::string> missing_vote(const ClusterStatus& status, const MemberInfo& member) {
   if (member.voter.value_or(true) || member.status == "lost") return std::nullopt;
   const std::string text = member.name + " has no vote yet";
+  if (member.cut_off) return text + ", and it is cut off from the node asked";
   if (member.state == "down") return text + ", and it is down";
   if (member.incomplete_partitions.value_or(0) > 0) return text + ": it has " + refill_of(member);
   if (status.stage == "planned")
@@ -107,6 +108,7 @@ std::string not_a_member(const ClusterStatus& status, const std::string& name) {
 
 std::optional<std::string> missing_of_member(const ClusterStatus& status, const MemberInfo& member) {
   if (member.status == "lost") return member.name + " was declared lost";
+  if (member.cut_off) return member.name + " is cut off from the node asked";
   if (member.state == "down") return member.name + " is down";
   if (member.stale) return member.name + " does not respond";
   if (auto why = passing(member)) return why;

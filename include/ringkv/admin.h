@@ -47,6 +47,14 @@ struct MemberInfo {
   // How long the node asked has been unable to reach it. Nothing if it is up, or if that node didn't see it
   // go.
   std::optional<double> down_seconds = {};
+  // The member is running and answers other nodes, but it and the node asked can't reach each other.
+  bool cut_off = false;
+};
+
+// Two running members that can't reach each other. It is enough that one direction loses its messages.
+struct CutLink {
+  std::string one;
+  std::string other;
 };
 
 // Whether the cluster serves requests that are sent to one node. Each bucket is judged by its own r and w,
@@ -62,6 +70,7 @@ struct ClusterHealth {
   uint32_t unreadable_partitions = 0;
   uint32_t unwritable_partitions = 0;
   std::vector<uint32_t> unavailable_partitions = {};  // the numbers of the unreadable and unwritable ones
+  std::vector<CutLink> cut_links = {};                // at most 100, in the order of the ring's members
 };
 
 struct ClusterStatus {
@@ -199,6 +208,7 @@ struct TransferReport {
   uint64_t to_let_go = 0;         // that it owns no longer and has data of
   std::vector<TransferInfo> transfers;
   std::vector<uint32_t> partitions_to_refill = {};  // the partitions that `to_refill` counts, in order
+  std::vector<uint64_t> cut_off_from = {};          // the ids of running members that it can't reach
 };
 
 struct RepairReport {

@@ -414,6 +414,7 @@ void Rounds::on(const Arrival& arrival, const ClientTransfers&, MessageOutbox& o
                         .to_refill = environment_.wholeness.incomplete(),
                         .to_let_go = environment_.former.size(),
                         .partitions_to_refill = environment_.wholeness.incomplete_partitions()};
+  for (const NodeId node : view.cut_off()) report.cut_off_from.push_back(node.value);
   for (const auto& [id, pull] : pulls_) {
     if (pull.differing() == 0) continue;
     report.transfers.push_back(

@@ -1,9 +1,11 @@
 """kvctl health, status and wait on real nodes."""
+import re
 import shutil
 import signal
 import unittest
 
-from processes import DONE, FAILED, ROUNDS_OFF, WRONG_USE, Cluster, run, wait_converged, wait_until
+from processes import (DONE, FAILED, LONG, ROUNDS_OFF, WRONG_USE, Cluster, heal, run, wait_converged, wait_joined,
+                       wait_until)
 
 NOT_MET = 1
 FEW_PARTITIONS = ("--partitions", "64")
@@ -36,6 +38,31 @@ class Health(unittest.TestCase):
 
             n3.process.send_signal(signal.SIGCONT)
             wait_until(lambda: n1.kvctl("health").returncode == DONE, "the quorum to be back")
+
+
+class CutLink(unittest.TestCase):
+    def test_every_node_names_the_pair_until_the_link_heals(self):
+        def cut_pairs(node):
+            return [sorted(link.values()) for link in node.json("health")["cut_links"]]
+
+        with Cluster(3, flags=FEW_PARTITIONS) as cluster:
+            n1, n2, n3 = cluster.live()
+            wait_joined(n1)
+            for flags in ((), ("--one-way",)) if LONG else ((),):
+                self.assertEqual(n3.kvctl("fault", "drop", "n1", "n2", *flags).returncode, DONE)
+                for node in (n1, n2, n3):
+                    for verb in ("health", "status"):
+                        wait_until(lambda: re.match(rb"The cluster serves reads and writes for all keys, but n[12] and "
+                                                    rb"n[12] can't reach each other, although both are running;",
+                                                    node.kvctl(verb).stdout), f"the {verb} of {node.name}")
+                    self.assertEqual(cut_pairs(node), [["n1", "n2"]])
+                self.assertEqual([member(node, "n2")["cut_off"] for node in (n1, n2, n3)], [True, False, False])
+                text = n1.kvctl("status").stdout.decode()
+                self.assertRegex(text, r"\nn2 +cut-off ")
+                self.assertNotIn("n2 is down", text)
+
+                heal(n3)
+                wait_until(lambda: not any(map(cut_pairs, (n1, n2, n3))), "the link to heal")
 
 
 class Status(unittest.TestCase):

@@ -9,7 +9,8 @@ import unittest
 
 from browser import Browser
 from console_documents import healthy_cluster
-from processes import ROOT, Cluster, Node, change, load, transfers_held_back, wait_joined, wait_until
+from processes import ROOT, Cluster, Node, change, heal, load, transfers_held_back, wait_joined, wait_until
+from shown_text import SHOWN
 from support import request
 
 MARKUP = "<img src=x onerror=alert(1)>"
@@ -99,7 +100,7 @@ class RealCluster(unittest.TestCase):
         self.open()
         browser.page("selectOption", "#explain-bucket", "carts")
         explain(r"../\xffé")
-        self.assertEqual(browser.wait_for_text("#explanation .key", ".."), r"../\xff\xc3\xa9")
+        self.assertEqual(browser.wait_for_text("#explanation .key", ".."), r"../\xffé")
         self.assertEqual(browser.texts("#explanation .value"), [r"\x00\x5c" + "a" * 1022] * 3)
         self.assertIn("the first 1.0 KiB of 2.0 KiB", browser.texts(".version")[0])
         self.assertEqual(browser.texts(".replica strong"), [replica["node"] for replica in expected["replicas"]])
@@ -168,6 +169,20 @@ class RealCluster(unittest.TestCase):
         self.restart_all()
         browser.wait_for_text("h1", "nodes are up")
         self.assertEqual(set(browser.each(".figures", "getComputedStyle(e).filter")), {"none"})
+
+    def test_a_cut_link_is_shown_at_its_ends_and_elsewhere(self):
+        self.addCleanup(self.cluster.wait_all_up)
+        self.addCleanup(heal, self.node)
+        self.open()
+        self.node.kvctl("fault", "drop", "n1", "n2")
+        headline = r"^n[12] and n[12] can't reach each other, but all keys can be read and written$"
+        browser.wait_for_text("#members [data-member=n2]", "cut off")
+        self.assertRegex(browser.wait_for_text("h1", "each other"), headline)
+        self.assertEqual(browser.texts("#totals dd")[0], f"{len(self.cluster.nodes)} of {len(self.cluster.nodes)}")
+        screenshot("cut-link")
+        browser.open(self.cluster["n3"].url)
+        self.assertRegex(browser.wait_for_text("h1", "each other"), headline)
+        self.assertEqual(browser.errors(), [])
 
     def restart_all(self):
         for node in [node.launch() for node in self.cluster.nodes.values() if node not in self.cluster.live()]:
@@ -288,6 +303,12 @@ class OneNode(unittest.TestCase):
         self.assertEqual([text.lower() for text in browser.texts("#hot td")],
                          ["<b>\\xff", "(default)", "n2, n3", "cache", "95.0%", "19", "0"])
         self.assertIn("cache: Cache it.", browser.texts("#hot p"))
+
+    def test_visible_characters_are_shown_and_all_others_are_escaped(self):
+        self.show(healthy_cluster(3, 8))
+        raw = json.dumps([key.decode("latin-1") for key in SHOWN])
+        self.assertEqual(browser.evaluate(f"import('/console/format.js').then(module => {raw}.map(module.escaped))"),
+                         list(SHOWN.values()))
 
     def test_the_headline_claims_agreement_only_when_it_is_known(self):
         cases = [

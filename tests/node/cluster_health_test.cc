@@ -59,6 +59,44 @@ TEST_F(JudgeHealth, OneOfThreeDownIsAWarningAndTwoAreAnOutage) {
       "The cluster cannot serve reads or writes for any key because n2 and n3 are down;"));
 }
 
+// The other end may run a release that reports no links.
+TEST_F(JudgeHealth, OneEndsReportOfACutLinkIsAWarningWhileTheOtherEndIsRunning) {
+  make_members(3);
+  report_of(3).cut_off_from = {2, 3, 99};
+  EXPECT_EQ(
+      health().summary,
+      "The cluster serves reads and writes for all keys, but n2 and n3 can't reach each other, although "
+      "both are running; check the network between them.");
+  stop(2);
+  EXPECT_TRUE(health().cut_links.empty());
+  EXPECT_EQ(health().warnings.size(), 1U);
+}
+
+TEST_F(JudgeHealth, CutLinksOfTheNodeAskedAreTheReasonOfItsOutage) {
+  make_members(5);
+  stop(2);
+  stop(3);
+  report_of(1).cut_off_from = {2, 3};
+  report_of(4).cut_off_from = {5};
+  EXPECT_EQ(health().reasons,
+            std::vector<std::string>{"n1 and each of n2 and n3 can't reach each other, although all are "
+                                     "running; check the network between them"});
+  ASSERT_EQ(health().warnings.size(), 1U);
+  EXPECT_TRUE(health().warnings[0].starts_with("n4 and n5 can't reach each other"));
+}
+
+TEST_F(JudgeHealth, TheReportOfCutLinksIsBoundedWithAHundredMembers) {
+  make_members(100);
+  for (uint64_t one = 2; one <= 50; ++one) {
+    for (uint64_t other = 51; other <= 100; ++other) report_of(one).cut_off_from.push_back(other);
+  }
+  const ClusterHealth split = health();
+  EXPECT_EQ(split.cut_links.size(), 100U);
+  ASSERT_EQ(split.warnings.size(), 4U);
+  EXPECT_TRUE(split.warnings[0].starts_with("n2 and each of n51, n52, n53, n54, n55 and 45 more can't"));
+  EXPECT_EQ(split.warnings[3], "the members of 2300 more pairs can't reach each other; check the network");
+}
+
 TEST_F(JudgeHealth, NamesTheUnavailablePartitions) {
   make_members(3);
   stop(3);

@@ -1,12 +1,14 @@
 // What whole nodes report about their cluster, and what they do with a bucket that another node has created.
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <chrono>
 #include <cstdint>
 #include <map>
 #include <memory>
 #include <string>
 #include <variant>
+#include <vector>
 
 #include "base/text.h"
 #include "tests/simulation/support/small_ring.h"
@@ -53,6 +55,90 @@ class ThreeNodes : public testing::Test {
 using NewBucket = ThreeNodes;
 using CheckedStatus = ThreeNodes;
 using StatusLag = ThreeNodes;
+
+class CutLinks : public ThreeNodes {
+ protected:
+  ClusterStatus status_at(uint32_t number) {
+    return std::get<ClusterStatus>(ask(number, ClientStatus{.check_health = true}).body);
+  }
+  // The text has one "A-B " for each link, with the names of a link in order.
+  std::string links_at(uint32_t number) {
+    std::string text;
+    const ClusterHealth health = status_at(number).health.value();
+    for (const CutLink& link : health.cut_links)
+      text += cat(std::min(link.one, link.other), "-", std::max(link.one, link.other), " ");
+    return text;
+  }
+  void expect_everywhere(const std::string& links) {
+    for (const uint32_t number : {1, 2, 3}) EXPECT_EQ(links_at(number), links) << "at n" << number;
+  }
+  void expect_no_claim_for(Duration duration, const std::vector<uint32_t>& numbers) {
+    for (Duration passed{}; passed < duration; passed += milliseconds(200)) {
+      ring_.pass(milliseconds(200));
+      for (const uint32_t number : numbers) {
+        if (!ring_.node(number).serving()) continue;
+        const ClusterStatus status = status_at(number);
+        ASSERT_TRUE(status.health.value().cut_links.empty()) << status.health->summary;
+        for (const MemberInfo& member : status.members) ASSERT_FALSE(member.cut_off) << member.name;
+      }
+    }
+  }
+};
+
+TEST_F(CutLinks, AreReportedAtEveryNodeUntilTheyHeal) {
+  cut("n1", "n2");
+  ring_.pass(seconds(8));
+
+  expect_everywhere("n1-n2 ");
+  for (const uint32_t number : {1, 2, 3}) {
+    const ClusterHealth health = status_at(number).health.value();
+    EXPECT_TRUE(health.healthy);
+    ASSERT_EQ(health.warnings.size(), 1U);
+    EXPECT_NE(health.summary.find("can't reach each other, although both are running"), std::string::npos);
+  }
+  ring_.network().heal_all();
+  ring_.pass(seconds(5));
+  expect_everywhere("");
+}
+
+TEST_F(CutLinks, AreReportedIfOnlyOneDirectionIsCut) {
+  ring_.network().cut({"n2", "n3"});
+  ring_.pass(seconds(8));
+  expect_everywhere("n2-n3 ");
+}
+
+TEST_F(CutLinks, AreReportedAgainAfterOneEndHasRestarted) {
+  cut("n1", "n2");
+  ring_.pass(seconds(8));
+  ring_.node(2).kill();
+  ring_.pass(seconds(1));
+  EXPECT_EQ(links_at(3), "");
+  ring_.pass(seconds(6));
+  EXPECT_EQ(links_at(1), "");
+
+  ring_.node(2).start();
+  ring_.pass(seconds(15));
+  expect_everywhere("n1-n2 ");
+}
+
+TEST_F(CutLinks, AreNotClaimedForAMemberThatDiesOrRestarts) {
+  for (const int downtime_ms : {200, 1400, 3000, 7200, 20'600}) {
+    ring_.node(2).kill();
+    expect_no_claim_for(milliseconds(downtime_ms), {1, 3});
+    ring_.node(2).start();
+    expect_no_claim_for(seconds(8), {1, 3});
+  }
+}
+
+TEST_F(CutLinks, AreNotClaimedForAMemberThatIsFrozenOrIsolated) {
+  ring_.node(2).freeze(seconds(10));
+  expect_no_claim_for(seconds(20), {1, 3});
+  cut("n1", "n2");
+  cut("n3", "n2");
+  expect_no_claim_for(seconds(10), {1, 2, 3});
+  ring_.network().heal_all();
+  expect_no_claim_for(seconds(10), {1, 2, 3});
+}
 
 TEST_F(NewBucket, IsKnownToEveryReachableMemberWhenItsCreationReturns) {
   ring_.network().delay({"n1", "n3"}, milliseconds(150));

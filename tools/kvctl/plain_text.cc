@@ -78,13 +78,16 @@ std::string replica_text(const ReplicaInfo& replica) {
   return text;
 }
 
-// The problems that the summary, which names only the first one, leaves out.
+// The problems that the summary leaves out. It names at most one.
 std::string further_problems(const ClusterHealth& health) {
-  std::vector<std::string> lines;
-  for (const std::string& reason : health.reasons) lines.push_back("problem: " + reason);
-  for (const std::string& warning : health.warnings) lines.push_back("warning: " + warning);
   std::string text;
-  for (size_t i = 1; i < lines.size(); ++i) text += lines[i] + '\n';
+  const auto add = [&](const char* label, const std::vector<std::string>& problems) {
+    for (const std::string& problem : problems) {
+      if (!health.summary.ends_with(" " + problem + ".")) text += label + problem + '\n';
+    }
+  };
+  add("problem: ", health.reasons);
+  add("warning: ", health.warnings);
   return text;
 }
 
@@ -99,7 +102,7 @@ Row member_row(const MemberInfo& member, bool verbose) {
   // The lag of a member that is down comes from the hints that the others hold for it, so it is current.
   const std::string lag = lag_text(member.lag_seconds);
   Row row = {member.name,
-             member.state,
+             member.cut_off ? "cut-off" : member.state,
              member.rack,
              decimal(member.weight, 2),
              decimal(member.share * 100, 1) + "%",
