@@ -110,8 +110,11 @@ void add_identity(const NodeSight& node, Metrics& metrics) {
       node.life == nullptr ? nullptr : node.life->ring().description().find_member(node.identity.node);
   metrics.gauge("ringkv_build_info", 1, "The version of the program.").labels = {{"version", version()},
                                                                                  {"commit", commit()}};
+  // Prometheus renames the label `cluster` if the target has one too, which is common.
+  const std::string cluster = node.identity.cluster ? hex(node.identity.cluster.value) : "";
   metrics.gauge("ringkv_node_info", 1, "The node's cluster, name and rack.").labels = {
-      {"cluster", node.identity.cluster ? hex(node.identity.cluster.value) : ""},
+      {"cluster", cluster},
+      {"cluster_id", cluster},
       {"name", node.identity.name},
       {"rack", self == nullptr ? "" : self->rack}};
   metrics.gauge("ringkv_ready", node.why_not_ready.empty() ? 1 : 0, "1 while /readyz answers 200.");
@@ -120,6 +123,7 @@ void add_identity(const NodeSight& node, Metrics& metrics) {
 struct MemberFigures {
   std::string name;
   double up = 0;
+  double cut_off = 0;
   double hints = 0;
   double hint_bytes = 0;
   double lag_seconds = 0;
@@ -140,6 +144,7 @@ std::vector<MemberFigures> member_figures(const NodeSight& node) {
         node.life->convergence().missing_writes().lag_behind(member.node, now);
     all.push_back({.name = member.name,
                    .up = node.member->view().is_reachable(member.node) ? 1.0 : 0.0,
+                   .cut_off = node.member->view().is_cut_off(member.node) ? 1.0 : 0.0,
                    .hints = static_cast<double>(count.hints),
                    .hint_bytes = static_cast<double>(count.bytes),
                    .lag_seconds = lag.count()});
@@ -157,6 +162,8 @@ void add_members(const NodeSight& node, Metrics& metrics) {
     }
   };
   add("ringkv_member_up", &MemberFigures::up, "1 if this node can send requests to the member.");
+  add("ringkv_member_cut_off", &MemberFigures::cut_off,
+      "1 if the member is running, but it and this node can't reach each other.");
   add("ringkv_hints", &MemberFigures::hints, "Hints that this node keeps for the member.");
   add("ringkv_hint_bytes", &MemberFigures::hint_bytes,
       "Bytes of the hints that this node keeps for the member.");
@@ -193,6 +200,7 @@ void MetricsPage::add_to(Metrics& metrics, const NodeSight& node, Statistics las
   if (node.life != nullptr) {
     Metrics of_life;
     add_metrics(*node.life, of_life);
+    if (node.member != nullptr) node.member->add_to(of_life);
     figures.merge(of_life.statistics());
   }
   for (const auto& [name, count] : earlier_counts_) figures[name] += count;

@@ -9,7 +9,7 @@ import unittest
 import urllib.parse
 
 import yaml
-from processes import LONG, ROOT, WAIT_S, Cluster, free_ports, wait_until
+from processes import LONG, ROOT, WAIT_S, Cluster, free_ports, heal, wait_until
 from prometheus import MONITORING, program, promtool
 from support import request
 
@@ -53,6 +53,8 @@ class RealPrometheus(unittest.TestCase):
         configuration = read_yaml(name)
         configuration["global"] = {"scrape_interval": "500ms", "evaluation_interval": "500ms"}
         configuration["scrape_configs"][0]["static_configs"][0]["targets"] = [node.http for node in cluster.live()]
+        # Many installations give their targets this label, and Prometheus then renames the nodes' own.
+        configuration["scrape_configs"][0]["static_configs"][0]["labels"] = {"cluster": "production"}
         (folder / "prometheus.yml").write_text(yaml.safe_dump(configuration))
         rules = (MONITORING / "alerts.yml").read_text()
         (folder / "alerts.yml").write_text(rules if LONG else rules.replace("for: 1m\n", "for: 1s\n"))
@@ -94,9 +96,10 @@ class RealPrometheus(unittest.TestCase):
             if variable["type"] == "query":
                 selector, label = re.fullmatch(r"label_values\((.*), (\w+)\)", filled(variable["query"])).groups()
                 values[variable["name"]] = "|".join({series[label] for series in self.query(selector)})
+        self.shown_cluster = values["cluster"]
         return [filled(target["expr"]) for panel in DASHBOARD["panels"] for target in panel.get("targets", [])]
 
-    def test_it_scrapes_a_cluster_fills_the_dashboard_and_alerts_after_a_kill(self):
+    def test_it_scrapes_a_cluster_fills_the_dashboard_and_alerts_after_a_cut_and_a_kill(self):
         cluster = self.enterContext(Cluster(3, http=True))
         self.start_prometheus(cluster)
         wait_until(lambda: len(self.query("count_over_time(ringkv_ready[1m]) >= 2")) == 3, "two scrapes of each node")
@@ -104,11 +107,17 @@ class RealPrometheus(unittest.TestCase):
 
         queries = self.dashboard_queries()
         self.assertGreater(len(queries), 30)
+        self.assertEqual(self.shown_cluster, cluster["n1"].identity()["cluster"])
         for expression in queries:
             wait_until(lambda: self.query(expression), f"data for {expression}")
         for name in {name for rule in RULES for name in re.findall(r"\b(?:ringkv|process)_\w+", rule["expr"])}:
             self.assertTrue(self.query(name), f"an alert uses {name}, which no node has")
         self.assertEqual(self.firing(), set())
+
+        cluster["n1"].kvctl("fault", "drop", "n1", "n2")
+        expected = {("RingkvLinkCut", "n1"), ("RingkvLinkCut", "n2")}
+        wait_until(lambda: self.firing() == expected, f"{expected} to fire", 60 + WAIT_S)
+        heal(cluster["n1"])
 
         cluster["n3"].end(signal.SIGKILL)
         expected = {("RingkvMemberDown", "n3"), ("RingkvNodeDown", cluster["n3"].http)}

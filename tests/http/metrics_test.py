@@ -105,7 +105,8 @@ class FourNodes(MetricsCase):
     def test_the_gauges_agree_with_kvctl_and_the_kernel(self):
         self.assertEqual(self.n1.kvctl("put", "gauge", "v").returncode, DONE)
         scrape, status = Scrape(self.n1), self.n1.json("status")
-        self.assertEqual(scrape.sum("ringkv_node_info", cluster=status["cluster_id"], name="n1", rack="a"), 1)
+        self.assertEqual(scrape.sum("ringkv_node_info", cluster=status["cluster_id"], cluster_id=status["cluster_id"],
+                                    name="n1", rack="a"), 1)
         self.assertEqual(scrape.sum("ringkv_member_up"), 4)
         for metric, statistic in (("keys", "store.keys"), ("data_bytes", "store.bytes"),
                                   ("disk_reserve_bytes", "disk.reserve_bytes")):

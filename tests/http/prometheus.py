@@ -24,6 +24,12 @@ def promtool(*words, stdin=b""):
     return answer.returncode, answer.stdout.decode()
 
 
+def samples_of(page):
+    """Returns (name, labels, value) for each line of /metrics."""
+    return [(name, dict(re.findall(r'(\w+)="([^"]*)"', labels)), float(value))
+            for name, labels, value in re.findall(r"^(\w+)(\S*) (\S+)$", page, re.MULTILINE)]
+
+
 class Scrape:
     """One answer of /metrics. `types` maps each family to its type, and `samples` holds (name, labels, value)."""
 
@@ -32,8 +38,7 @@ class Scrape:
         assert self.response.status == 200, self.response
         text = self.response.body.decode()
         self.types = dict(re.findall(r"^# TYPE (\S+) (\S+)$", text, re.MULTILINE))
-        self.samples = [(name, dict(re.findall(r'(\w+)="([^"]*)"', labels)), float(value))
-                        for name, labels, value in re.findall(r"^(\w+)(\S*) (\S+)$", text, re.MULTILINE)]
+        self.samples = samples_of(text)
 
     def sum(self, name, /, **wanted):
         values = [value for found, labels, value in self.samples if found == name and wanted.items() <= labels.items()]

@@ -11,12 +11,24 @@ groups:
           summary: "Prometheus can't scrape {{ $labels.instance }}."
 
       - alert: RingkvMemberDown
-        # A node that waits for a plan has no cluster yet, and is nobody's member.
-        expr: min by (job, member) (ringkv_member_up unless on (job, instance) ringkv_node_info{cluster=""}) == 0
+        # A node that waits for a plan has no cluster and no rack yet, and is nobody's member. Releases up to 0.2.0
+        # have no label cluster_id, so the rack tells their members apart from such a node.
+        expr: |
+          min by (job, member) (
+            ringkv_member_up
+              unless on (job, instance) ringkv_node_info{cluster_id="", rack=""}
+              unless on (job, instance, member) ringkv_member_cut_off == 1) == 0
         for: 1m
         labels: {severity: warning}
         annotations:
           summary: "Member {{ $labels.member }} is down, or some nodes can't reach it."
+
+      - alert: RingkvLinkCut
+        expr: (ringkv_member_cut_off == 1) * on (job, instance) group_left (name) ringkv_node_info
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.name }} and {{ $labels.member }} can't reach each other, although both are running."
 
       - alert: RingkvPartitionsUnavailable
         expr: max by (job) (ringkv_partitions_unavailable) > 0
@@ -37,7 +49,7 @@ groups:
       - alert: RingkvSlowRequests
         expr: |
           histogram_quantile(0.99,
-            sum by (job, op, le) (rate(ringkv_request_duration_seconds_bucket{op=~"get|put"}[2m]))) > 0.1
+            sum by (job, op, le) (rate(ringkv_request_duration_seconds_bucket{op=~"get|put|update|delete"}[2m]))) > 0.1
         for: 10m
         labels: {severity: warning}
         annotations:
@@ -93,6 +105,14 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The ring is being changed, but no data has moved for 30 minutes."
+
+      # A cluster that has never had a backup reports 0, and stays quiet.
+      - alert: RingkvBackupStale
+        expr: time() - max by (job) (ringkv_last_backup_timestamp_seconds > 0) > 36 * 3600
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The latest finished backup began more than 36 hours ago."
 
       # A node without a certificate reports 0.
       - alert: RingkvCertificateExpiring

@@ -1,5 +1,5 @@
 # Shows each alert firing and staying quiet: promtool test rules alerts_test.yml
-# Each series has one value a minute.
+# Each series has one value for each `interval`.
 rule_files:
   - alerts.yml
 
@@ -31,7 +31,12 @@ tests:
         values: 1 0 1 1 1 1
       - series: 'ringkv_member_up{job="ringkv", instance="waiting", member="n4"}'
         values: 0x5
-      - series: 'ringkv_node_info{job="ringkv", instance="waiting", name="n4"}'
+      - series: 'ringkv_node_info{job="ringkv", instance="waiting", name="n4", cluster="a-label-of-the-target"}'
+        values: 1x5
+      # Both run a release that has no label cluster_id.
+      - series: 'ringkv_node_info{job="ringkv", instance="a", name="n1", rack="a"}'
+        values: 1x5
+      - series: 'ringkv_node_info{job="ringkv", instance="b", name="n2", rack="b"}'
         values: 1x5
     alert_rule_test:
       - {eval_time: 2m, alertname: RingkvMemberDown, exp_alerts: []}
@@ -41,6 +46,25 @@ tests:
           - exp_labels: {severity: warning, job: ringkv, member: n3}
             exp_annotations: {summary: "Member n3 is down, or some nodes can't reach it."}
       - {eval_time: 5m, alertname: RingkvMemberDown, exp_alerts: []}
+
+  - name: RingkvLinkCut
+    interval: 1m
+    input_series:
+      - series: 'ringkv_member_up{job="ringkv", instance="a", member="n2"}'
+        values: 1 1 0 0 0 1
+      - series: 'ringkv_member_cut_off{job="ringkv", instance="a", member="n2"}'
+        values: 0 0 1 1 1 0
+      - series: 'ringkv_node_info{job="ringkv", instance="a", cluster_id="c1", name="n1", rack="a"}'
+        values: 1x5
+    alert_rule_test:
+      - {eval_time: 2m, alertname: RingkvLinkCut, exp_alerts: []}
+      - eval_time: 3m
+        alertname: RingkvLinkCut
+        exp_alerts:
+          - exp_labels: {severity: warning, job: ringkv, instance: a, name: n1, member: n2}
+            exp_annotations: {summary: "n1 and n2 can't reach each other, although both are running."}
+      - {eval_time: 3m, alertname: RingkvMemberDown, exp_alerts: []}
+      - {eval_time: 5m, alertname: RingkvLinkCut, exp_alerts: []}
 
   - name: RingkvPartitionsUnavailable
     interval: 1m
@@ -97,6 +121,18 @@ tests:
         values: 0+1000x15
       - series: 'ringkv_request_duration_seconds_bucket{job="ringkv", instance="a", op="scan", le="+Inf"}'
         values: 0+1000x15
+      - series: 'ringkv_request_duration_seconds_bucket{job="ringkv", instance="a", op="update", le="0.1"}'
+        values: 0+0x15
+      - series: 'ringkv_request_duration_seconds_bucket{job="ringkv", instance="a", op="update", le="0.25"}'
+        values: 0+1000x15
+      - series: 'ringkv_request_duration_seconds_bucket{job="ringkv", instance="a", op="update", le="+Inf"}'
+        values: 0+1000x15
+      - series: 'ringkv_request_duration_seconds_bucket{job="ringkv", instance="a", op="delete", le="0.1"}'
+        values: 0+0x15
+      - series: 'ringkv_request_duration_seconds_bucket{job="ringkv", instance="a", op="delete", le="0.25"}'
+        values: 0+1000x15
+      - series: 'ringkv_request_duration_seconds_bucket{job="ringkv", instance="a", op="delete", le="+Inf"}'
+        values: 0+1000x15
     alert_rule_test:
       - {eval_time: 9m, alertname: RingkvSlowRequests, exp_alerts: []}
       - eval_time: 12m
@@ -104,6 +140,10 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: ringkv, op: put}
             exp_annotations: {summary: "The 99th percentile of put requests is above 100 ms."}
+          - exp_labels: {severity: warning, job: ringkv, op: update}
+            exp_annotations: {summary: "The 99th percentile of update requests is above 100 ms."}
+          - exp_labels: {severity: warning, job: ringkv, op: delete}
+            exp_annotations: {summary: "The 99th percentile of delete requests is above 100 ms."}
 
   - name: RingkvNotConverging
     interval: 1m
@@ -237,6 +277,25 @@ tests:
           - exp_labels: {severity: warning, job: ringkv}
             exp_annotations: {summary: "The ring is being changed, but no data has moved for 30 minutes."}
       - {eval_time: 115m, alertname: RingkvRingChangeStuck, exp_alerts: []}
+
+  - name: RingkvBackupStale
+    interval: 5m
+    input_series:
+      # One backup began after a minute, and the next after 37 hours. Node b has heard of neither.
+      - series: 'ringkv_last_backup_timestamp_seconds{job="ringkv", instance="a"}'
+        values: 60x443 133200x5
+      - series: 'ringkv_last_backup_timestamp_seconds{job="ringkv", instance="b"}'
+        values: 0x449
+      - series: 'ringkv_last_backup_timestamp_seconds{job="ringkv-without-backups", instance="c"}'
+        values: 0x449
+    alert_rule_test:
+      - {eval_time: 36h, alertname: RingkvBackupStale, exp_alerts: []}
+      - eval_time: 36h30m
+        alertname: RingkvBackupStale
+        exp_alerts:
+          - exp_labels: {severity: warning, job: ringkv}
+            exp_annotations: {summary: "The latest finished backup began more than 36 hours ago."}
+      - {eval_time: 37h10m, alertname: RingkvBackupStale, exp_alerts: []}
 
   - name: RingkvCertificateExpiring
     interval: 1m
