@@ -44,6 +44,8 @@ constexpr Duration kSendRestWithin = std::chrono::seconds(5);
 constexpr Duration kLingerFor = std::chrono::milliseconds(900);
 // The loop ticks more often than this. After a longer time without a tick or a read, it has stood still.
 constexpr Duration kStallMin = std::chrono::milliseconds(50);
+// Linux first offers a receive window of about 64 KiB. With less than this unread, it has room left.
+constexpr size_t kFullSocketBytesMin = size_t{48} << 10;
 
 using Endpoints = std::vector<tcp::endpoint>;
 
@@ -320,16 +322,21 @@ struct AsioTransport::Impl {
     active_at = clock();
   }
 
-  static void note_stall(Connection& connection, Duration length) {
+  void note_stall(Connection& connection, Duration length) const {
     const int socket = connection.socket.native_handle();
     const bool stream_holds_more = connection.stream != nullptr && connection.stream->has_pending_input();
-    const size_t unread = unread_bytes(socket) + (stream_holds_more ? kReadBytes : 0);
-    connection.waits.on_stall({length, unread, unread == 0 ? Duration() : socket_ages(socket).of_input});
+    const size_t in_socket = unread_bytes(socket);
+    const size_t unread = in_socket + (stream_holds_more ? kReadBytes : 0);
+    connection.waits.on_stall({.length = length,
+                               .unread_bytes = unread,
+                               .last_byte_wait = unread == 0 ? Duration() : socket_ages(socket).of_input,
+                               .may_be_full = in_socket >= kFullSocketBytesMin,
+                               .ended_at = active_at});
   }
 
-  static void count_read(Connection& connection, size_t bytes) {
+  void count_read(Connection& connection, size_t bytes) const {
     connection.waits.keep_last(connection.input.size());
-    connection.waits.on_read(bytes);
+    connection.waits.on_read(bytes, active_at);
     if (connection.waits.expects_more() && !connection.stream->has_pending_input() &&
         unread_bytes(connection.socket.native_handle()) == 0)
       connection.waits.on_socket_empty();

@@ -81,5 +81,49 @@ TEST(InputWaits, EndsWhereTheSocketWasEmptyIfItsCountWasTooHigh) {
   EXPECT_EQ(waits.wait_of(0), Duration());
 }
 
+class FullSocket : public testing::Test {
+ protected:
+  static constexpr size_t kFull = 65'536;
+
+  FullSocket() {
+    waits_.on_stall({kLongStall, kFull, kLongStall, /*may_be_full=*/true, now_});
+    read(kFull, Duration());
+  }
+  // Reads all that the socket holds, and returns the wait of the last byte.
+  Duration read(size_t bytes, Duration after) {
+    now_ += after;
+    waits_.keep_last(0);
+    waits_.on_read(bytes, now_);
+    waits_.on_socket_empty();
+    return waits_.wait_of(0);
+  }
+
+  Time now_{kLongStall};
+  InputWaits waits_;
+};
+
+TEST_F(FullSocket, CountsTheStallForTheSendersBacklogUpToItsRemainder) {
+  EXPECT_EQ(read(1448, std::chrono::milliseconds(150)), kLongStall);
+  EXPECT_EQ(read(100, std::chrono::milliseconds(1)), kLongStall);
+  EXPECT_EQ(read(kFull, std::chrono::milliseconds(1)), Duration());
+}
+
+TEST_F(FullSocket, DoesNotCountItForASmallRequestAfterAPause) {
+  EXPECT_EQ(read(100, std::chrono::milliseconds(30)), Duration());
+}
+
+TEST_F(FullSocket, KeepsCountingItAcrossAShorterStall) {
+  now_ += kShortWait;
+  waits_.on_stall({kShortWait, kFull, Duration(), /*may_be_full=*/true, now_});
+
+  EXPECT_EQ(read(kFull, Duration()), kLongStall);
+  EXPECT_EQ(read(kFull, Duration()), kLongStall);
+}
+
+TEST_F(FullSocket, StopsCountingItOnAConnectionThatStaysBusy) {
+  EXPECT_EQ(read(kFull, InputWaits::kBacklogArrivesWithin - Duration(1)), kLongStall);
+  EXPECT_EQ(read(kFull, Duration(1)), Duration());
+}
+
 }  // namespace
 }  // namespace ringkv

@@ -70,6 +70,27 @@ class PausedOwner(unittest.TestCase):
         expected = {**dict.fromkeys(keys, b"new"), deleted: None, timely: b"timely"}
         self.assertEqual({key: direct.call("GET", key) for key in keys}, expected)
 
+    def test_writes_that_did_not_fit_into_its_sockets_are_not_stamped_either(self):
+        cluster = self.enterContext(Cluster(3, resp=True))
+        n1, n2 = cluster["n1"], cluster["n2"]
+        placement = Placement(n1)
+        *forwarded, direct_key = [key for key in (f"k{i}" for i in range(500)) if placement.owners(key)[0] == "n1"][:21]
+        keys = [*forwarded, direct_key]
+        other, direct = (self.enterContext(Connection(node.resp_port)) for node in (n2, n1))
+        self.assertEqual([other.call("SET", direct_key, "first"), direct.call("PING")], ["OK", "PONG"])
+
+        with concurrent.futures.ThreadPoolExecutor() as pool, paused(n1):
+            sent = pool.submit(direct.send, encode("SET", direct_key, "x" * 1_000_000))
+            replies = other.pipeline(["SET", key, "x" * 200_000] for key in forwarded)
+            self.assertEqual({reply.split()[0] for reply in replies}, {"UNKNOWN"})
+            wait_until(lambda: cluster.states(n2)["n1"] == "down", "n1 to count as down")
+            self.assertEqual(other.pipeline(["SET", key, "new"] for key in keys), ["OK"] * len(keys))
+
+        sent.result()
+        self.assertRegex(plain(direct.read()), "^UNAVAILABLE ")
+        wait_converged(n2)
+        self.assertEqual([other.call("GET", key)[:10] for key in keys], [b"new"] * len(keys))
+
     def test_tls_hides_no_wait(self):
         cluster = self.enterContext(Cluster(1, resp=True, tls=True))
         tls = ssl.create_default_context(cafile=cluster.ca_file)
