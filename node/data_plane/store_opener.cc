@@ -188,8 +188,11 @@ Status settle(Engine& engine) {
 std::vector<PastBoot> latest_boots(const RecoveredStore& recovered) {
   std::vector<PastBoot> latest;
   const std::vector<Boot>& known = recovered.known_boots;
-  for (auto boot = known.rbegin(); boot != known.rend() && latest.size() < kPastBootsMax; ++boot)
+  for (auto boot = known.rbegin(); boot != known.rend() && latest.size() < kPastBootsMax; ++boot) {
+    // An opening that has failed is repeated with the same boot, which is then listed already.
+    if (*boot == recovered.actor.boot) continue;
     latest.push_back({*boot, recovered.past_boots.vector.counter_of({recovered.actor.node, *boot})});
+  }
   return latest;
 }
 

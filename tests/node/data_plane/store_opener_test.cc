@@ -37,6 +37,11 @@ class Machine {
                       founding_, mode);
   }
 
+  Result<OpenedStore> open_with_the_same_boot() {
+    --boots_;
+    return open();
+  }
+
   // All that a damaged file held stands in partitions 3 to 5.
   void damage(Family family = Family::kData) {
     if (family != Family::kData) return disk.damage(family, "", "\xFF");
@@ -229,6 +234,17 @@ TEST(StoreOpener, AMemberInThePlaceOfALostOneIsWholeNowhere) {
   ASSERT_TRUE(opened.ok()) << opened.status().to_string();
   EXPECT_EQ(opened->wholeness.incomplete(), kPartitions);
   EXPECT_EQ(opened->damage, "");
+}
+
+// The other members would take all writes of that boot for abandoned, and refuse the node's next start.
+TEST(StoreOpener, AnOpeningThatIsRepeatedDoesNotListItsOwnBootAsAPastOne) {
+  Machine machine;
+  ASSERT_TRUE(machine.open().ok());
+
+  const Result<OpenedStore> opened = machine.open_with_the_same_boot();
+
+  ASSERT_TRUE(opened.ok());
+  EXPECT_EQ(opened->past_boots, (std::vector<PastBoot>{{Boot{1}, 100}}));
 }
 
 }  // namespace
