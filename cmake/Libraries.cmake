@@ -7,7 +7,7 @@ target_link_libraries(ringkv PUBLIC ringkv::dependencies)
 
 add_library(ringkv_shared SHARED ${objects})
 target_link_libraries(ringkv_shared PRIVATE ringkv::shared_dependencies)
-# SOVERSION rises when a program must be compiled again: in C++, whenever a public struct or class changes its layout.
+# SOVERSION stays 0 for the C API. The C++ symbols have a version of their own, in exported_symbols.map.
 set_target_properties(ringkv_shared PROPERTIES
   OUTPUT_NAME ringkv EXPORT_NAME shared VERSION ${PROJECT_VERSION} SOVERSION 0
   INSTALL_RPATH_USE_LINK_PATH ON LINK_DEPENDS ${CMAKE_CURRENT_LIST_DIR}/exported_symbols.map)

@@ -71,7 +71,9 @@ class Client : public Store {
  public:
   // UNAVAILABLE when no node answers, naming them. FORBIDDEN when the nodes that answer belong to different
   // clusters, naming those. A client never uses a node of another cluster than its first.
-  static Result<std::unique_ptr<Client>> connect(const ClientOptions& options);
+  //
+  // The tag keeps a program that was compiled for 0.2 or earlier from running with this library's structs.
+  [[gnu::abi_tag("versioned")]] static Result<std::unique_ptr<Client>> connect(const ClientOptions& options);
 
   // The given node that serves now what isn't about one key, as HOST:PORT.
   virtual std::string node() const = 0;

@@ -33,7 +33,9 @@ class Db : public Store {
  public:
   // Waits until it serves. Wrong options: INVALID_ARGUMENT; a directory in use: FORBIDDEN; and so on, naming
   // what to do.
-  static Result<std::unique_ptr<Db>> open(const Options& options);
+  //
+  // The tag keeps a program that was compiled for 0.2 or earlier from running with this library's structs.
+  [[gnu::abi_tag("versioned")]] static Result<std::unique_ptr<Db>> open(const Options& options);
 
   virtual const std::string& name() const = 0;
   virtual std::string peer_address() const = 0;  // as advertised, with the real port; empty without that door

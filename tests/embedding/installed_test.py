@@ -35,12 +35,20 @@ class Installed(InScratchFolder):
     def test_the_shared_library_exports_only_what_the_headers_declare(self):
         headers = [path.read_text() for path in (self.prefix / "include/ringkv").iterdir()]
         words = set(re.findall(r"\w+", re.sub(r"//.*", "", "\n".join(headers))))
-        symbols = defined_symbols("--dynamic", self.library)
-        self.assertIn("ringkv::Db::open(ringkv::Options const&)", symbols)
-        for symbol in symbols:
+        symbols = defined_symbols("--dynamic", "--without-symbol-versions", self.library)
+        self.assertIn("ringkv::Db::open[abi:versioned](ringkv::Options const&)", symbols)
+        for symbol in (symbol for symbol in symbols if not symbol.startswith("RINGKV_")):
             name = re.sub(r"^(vtable|typeinfo|typeinfo name) for |(\[abi:|[(<]).*", "", symbol)
             self.assertRegex(name, r"^ringkv(::|_)")
             self.assertLessEqual(set(re.findall(r"\w+", name)), words, symbol)
+
+    def test_a_cpp_program_of_an_earlier_release_cannot_get_a_store(self):
+        symbols = defined_symbols("--dynamic", self.library)
+        for symbol in symbols:
+            self.assertRegex(symbol, r"^(ringkv_\w+@@)?RINGKV_C$|(^|@@)RINGKV_CXX_[\d.]+$")
+        # Releases up to 0.2 had no symbol versions, so their programs would bind to any version of these.
+        for unversioned in ("ringkv::Db::open(", "ringkv::Client::connect("):
+            self.assertFalse([symbol for symbol in symbols if symbol.startswith(unversioned)])
 
     def test_every_public_header_exports_its_declarations(self):
         for path in (self.prefix / "include/ringkv").iterdir():
