@@ -108,11 +108,11 @@ groups:
 
       # A cluster that has never had a backup reports 0, and stays quiet.
       - alert: RingkvBackupStale
-        expr: time() - max by (job) (ringkv_last_backup_timestamp_seconds > 0) > 36 * 3600
+        expr: abs(time() - max by (job) (ringkv_last_backup_timestamp_seconds > 0)) > 36 * 3600
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "The latest finished backup began more than 36 hours ago."
+          summary: "The latest finished backup began more than 36 hours ago, or its time lies in the future."
 
       # A node without a certificate reports 0.
       - alert: RingkvCertificateExpiring

@@ -294,7 +294,7 @@ tests:
         alertname: RingkvBackupStale
         exp_alerts:
           - exp_labels: {severity: warning, job: ringkv}
-            exp_annotations: {summary: "The latest finished backup began more than 36 hours ago."}
+            exp_annotations: {summary: "The latest finished backup began more than 36 hours ago, or its time lies in the future."}
       - {eval_time: 37h10m, alertname: RingkvBackupStale, exp_alerts: []}
 
   - name: RingkvCertificateExpiring
