@@ -7,7 +7,7 @@
 namespace ringkv {
 
 size_t bytes_of(const ClientPut& put) {
-  return put.key.size() + put.value.size() + (put.context ? put.context->size() : 0);
+  return put.key.size() + payload_of(put.change).size() + (put.context ? put.context->size() : 0);
 }
 
 std::string to_text(const OperationName& name) {

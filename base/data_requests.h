@@ -8,15 +8,16 @@
 #include <string_view>
 
 #include "base/ids.h"
+#include "base/write_kinds.h"
 #include "ringkv/store.h"
 
 namespace ringkv {
 
+// A write of any kind. All kinds travel, are counted and are repeated alike.
 struct ClientPut {
   std::string bucket;
   std::string key;
-  std::string value;
-  bool tombstone = false;              // a delete
+  WriteChange change;
   std::optional<std::string> context;  // encoded; nothing: blind; empty: replaces nothing
   uint32_t w = 0;
   std::optional<Durability> durability;
@@ -31,14 +32,11 @@ struct ClientPut {
   // The id of the caller's API token, or zero. Operation ids count only within one token. The node that the
   // client asks sets it, whatever the client sent.
   uint64_t token = 0;
-  // An update travels, is counted and is repeated like a put. Its `value` holds the operations
-  // (base/update_codec.h), and it uses neither contexts nor `ttl_ms`.
-  bool is_update = false;
-  // An import is a put whose `value` holds siblings or a hash or set (base/whole_key_codec.h).
-  bool is_import = false;
 
-  // The first release knows neither of them.
-  bool is_update_or_import() const { return is_update || is_import; }
+  const WriteTraits& traits() const { return traits_of(change); }
+  bool is_delete() const { return std::holds_alternative<Delete>(change); }
+  // Whether it replaces what its client has seen before, although the caller gave no context.
+  bool wants_seen() const { return !context && traits().read_first != ReadFirst::kValue; }
 };
 
 // What a put holds while it is under way.

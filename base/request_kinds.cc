@@ -69,10 +69,7 @@ RequestTraits traits_of(const ClientRequest& request) {
     return security_traits(security->action);
   RequestTraits traits =
       std::visit([]<class Request>(const Request&) { return kTraitsOf<Request>; }, request.body);
-  if (const auto* put = std::get_if<ClientPut>(&request.body); put != nullptr && put->is_update)
-    traits.name = "update";
-  if (const auto* put = std::get_if<ClientPut>(&request.body); put != nullptr && put->is_import)
-    traits.name = "import";
+  if (const auto* put = std::get_if<ClientPut>(&request.body)) traits.name = put->traits().name;
   if (const auto* survey = std::get_if<ClientSurvey>(&request.body);
       survey != nullptr && survey->finished_backup_ms != 0) {
     traits.name = "backup-finished";

@@ -5,7 +5,6 @@
 #include "base/check.h"
 #include "base/limits.h"
 #include "base/text.h"
-#include "base/update_codec.h"
 #include "client/api/client_wording.h"
 
 namespace ringkv {
@@ -21,16 +20,9 @@ constexpr Duration kNodeAnswersEarlierMax = std::chrono::milliseconds(100);
 // A node of a release without updates answers one with these words, and closes the connection.
 constexpr std::string_view kRefusalOfUpdate = "a request with values that isn't a put";
 
-Status check_write_size(const ClientPut& put) {
-  if (!put.is_update_or_import()) return check_value(put.key, put.value.size());
-  if (put.value.size() <= kUpdateBytesMax) return {};
-  return too_large(cat("key ", display_key(put.key), ": an update has ", put.value.size(),
-                       " bytes, and the limit is ", kUpdateBytesMax));
-}
-
 size_t bytes_of(const ClientRequest& request) {
   const auto* put = std::get_if<ClientPut>(&request.body);
-  return put == nullptr ? 0 : put->value.size() + put->key.size();
+  return put == nullptr ? 0 : payload_of(put->change).size() + put->key.size();
 }
 
 const std::string* bucket_of(const ClientRequest& request) {
@@ -57,7 +49,7 @@ Status ClientRequests::check(const ClientRequest& request) const {
     if (!wrong.ok()) return wrong;
   }
   if (const auto* put = std::get_if<ClientPut>(&request.body)) {
-    const Status wrong = check_write_size(*put);
+    const Status wrong = check_payload(put->key, put->change);
     if (!wrong.ok()) return wrong;
   }
   if (request.timeout <= Duration::zero()) return invalid_argument("the timeout must be longer than 0");
@@ -154,7 +146,7 @@ void ClientRequests::dispatch(Number number, Request& request) {
          .first_tried = put == nullptr ? Boot() : put->first_tried,
          .passed_over = request.passed_over,
          .is_put = request.is_put(),
-         .is_update = request.is_update(),
+         .needs_first_owner = request.needs_first_owner(),
          .read = request.is_get() && request.hedging == Hedging::kNone && request.key ? &request.key->identity
                                                                                       : nullptr},
         now);
@@ -186,7 +178,7 @@ void ClientRequests::send(Number number, Request& request) {
 
 Status ClientRequests::encode(Number number, Request& request, Duration left) {
   auto* put = std::get_if<ClientPut>(&request.request.body);
-  const bool blind = put != nullptr && !put->context && !put->is_update;
+  const bool blind = put != nullptr && put->wants_seen();
   if (blind) put->seen = seen_.seen(request.key->identity);
   const Duration timeout =
       std::exchange(request.request.timeout, left - std::min(left / 20, kNodeAnswersEarlierMax));
@@ -331,7 +323,7 @@ void ClientRequests::on_refusal(ClientLink& link, const Frame& frame) {
     const auto found = requests_.find(number);
     if (found == requests_.end() || !found->second.is_put()) continue;
     const ClientRequest& update = found->second.request;
-    if (!std::get<ClientPut>(update.body).is_update_or_import()) continue;
+    if (found->second.write_traits().feature == nullptr) continue;
     const Boot first_tried = std::get<ClientPut>(update.body).first_tried;
     finish(number, {.status = first_tried && first_tried != older ? unknown_put(update, why)
                                                                   : forbidden(subject_of(update) + why)});

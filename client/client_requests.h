@@ -120,8 +120,9 @@ class ClientRequests {
 
     bool is_get() const { return std::holds_alternative<ClientGet>(request.body); }
     bool is_put() const { return std::holds_alternative<ClientPut>(request.body); }
-    bool is_update() const { return is_put() && std::get<ClientPut>(request.body).is_update; }
-    bool is_ordered() const { return is_put() && !is_update(); }  // by write_order_
+    const WriteTraits& write_traits() const { return std::get<ClientPut>(request.body).traits(); }
+    bool needs_first_owner() const { return is_put() && write_traits().stamped_by == StampedBy::kFirstOwner; }
+    bool is_ordered() const { return is_put() && write_traits().is_ordered; }  // by write_order_
   };
   using Requests = std::unordered_map<Number, Request>;
 

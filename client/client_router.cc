@@ -62,7 +62,8 @@ ClientLink* ClientRouter::owner_for(const Wanted& wanted, size_t first, Time now
     ClientLink* link = node->usable();
     if (link == nullptr) {
       node->want(now);
-    } else if (wanted.passed_over > 0 || wanted.is_update || !node->stalls(wanted.is_put).is_stalled(now)) {
+    } else if (wanted.passed_over > 0 || wanted.needs_first_owner ||
+               !node->stalls(wanted.is_put).is_stalled(now)) {
       return link;
     } else if (first_stalled == nullptr) {
       first_stalled = link;

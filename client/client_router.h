@@ -29,7 +29,7 @@ class ClientRouter {
     Boot first_tried;                // of a repeated put: whoever is this boot, if that is known
     uint32_t passed_over = 0;        // so many owners have refused it already
     bool is_put = false;
-    bool is_update = false;             // Another owner would only forward it to the one that stalls.
+    bool needs_first_owner = false;     // Another owner would only forward it to the one that stalls.
     const KeyIdentity* read = nullptr;  // The key of a get that may be spread.
   };
   struct Choice {

@@ -6,7 +6,7 @@
 #include "base/plants.h"
 #include "base/request_kinds.h"
 #include "base/text.h"
-#include "base/whole_key_codec.h"
+#include "replication/coordinator/stamp_draft.h"
 
 namespace ringkv {
 namespace {
@@ -130,7 +130,8 @@ void NodeRequests::hand_over(const Requester& requester, ClientRequest&& request
 }
 
 void NodeRequests::take_put(const Requester& requester, ClientPut put, Time deadline) {
-  if (put.is_update_or_import() && !life_.ring().description().features.contains(kTypedValuesFeature) &&
+  const char* feature = put.traits().feature;
+  if (feature != nullptr && !life_.ring().description().features.contains(feature) &&
       !planted(Plant::kUpdateWithoutFeature))
     return take_first_update(requester, std::move(put), deadline);
   if (life_.ring().description().open)
@@ -143,30 +144,30 @@ void NodeRequests::take_put(const Requester& requester, ClientPut put, Time dead
 // The update is checked first, because a mistake must not record the feature and so prevent a downgrade.
 void NodeRequests::take_first_update(const Requester& requester, ClientPut put, Time deadline) {
   Status status = check_put(life_.ring().description(), put).status();
-  if (status.ok())
-    status = put.is_import ? decode_import(put.key, put.value).status() : decode_update(put.value).status();
+  if (status.ok()) status = check_encoding(put);
+  const char* feature = put.traits().feature;
   if (status.ok()) status = first_updates_.add({requester, std::move(put), deadline});
   if (!status.ok()) return replies_.refuse_put(requester, std::move(status));
   if (recording_feature_) return;
   if (const Status voters = member_.check_voters_reachable(); !voters.ok())
     return refuse_first_updates(first_updates_.take(), voters);
   recording_feature_ = true;
-  member_.use_feature(kTypedValuesFeature, environment_.clock.now() + kOpenedWithin,
-                      [this](const Status& recorded) {
-                        recording_feature_ = false;
-                        if (!recorded.ok()) refuse_first_updates(first_updates_.take(), recorded);
-                      });
+  member_.use_feature(feature, environment_.clock.now() + kOpenedWithin, [this](const Status& recorded) {
+    recording_feature_ = false;
+    if (!recorded.ok()) refuse_first_updates(first_updates_.take(), recorded);
+  });
 }
 
 void NodeRequests::refuse_first_updates(const std::deque<FirstPuts::Waiting>& updates, const Status& why) {
   // It may be unknown whether the ring has changed, but the updates have certainly not been applied.
   const StatusCode code = why.code() == StatusCode::kForbidden ? why.code() : StatusCode::kUnavailable;
   for (const FirstPuts::Waiting& waiting : updates) {
-    replies_.refuse_put(waiting.requester,
-                        {code, cat("key ", display_key(waiting.put.key),
-                                   waiting.put.is_import ? " was not imported, because the first import"
-                                                         : " was not updated, because the first update",
-                                   " of a cluster must be recorded in its ring: ", why.message())});
+    replies_.refuse_put(
+        waiting.requester,
+        {code, cat("key ", display_key(waiting.put.key),
+                   waiting.put.traits().has_results() ? " was not updated" : " was not imported",
+                   ", because the first ", waiting.put.traits().name,
+                   " of a cluster must be recorded in its ring: ", why.message())});
   }
 }
 

@@ -71,16 +71,18 @@ Status unknown_put(const ClientRequest& request, std::string_view why) {
   const std::string name = to_text(OperationName{put.operation, put.first_tried});
   if (why.find(name) != std::string_view::npos)
     return unknown_outcome(std::string(why)).with_operation_id(name);
-  return unknown_outcome(
-             cat(subject_of(request),
-                 put.is_update ? "the update may have been applied: " : "it may have been written: ", why,
-                 "; repeat it with operation id ", name, " to apply it at most once"))
+  return unknown_outcome(cat(subject_of(request),
+                             put.traits().has_results() ? "the update may have been applied: "
+                                                        : "it may have been written: ",
+                             why, "; repeat it with operation id ", name, " to apply it at most once"))
       .with_operation_id(name);
 }
 
 ClientPut name_of_write(const ClientPut& put) {
-  return {
-      .key = put.key, .operation = put.operation, .first_tried = put.first_tried, .is_update = put.is_update};
+  return {.key = put.key,
+          .change = without_payload(put.change),
+          .operation = put.operation,
+          .first_tried = put.first_tried};
 }
 
 void keep_repetition_unknown(const ClientPut& repeated, ClientReply& reply) {

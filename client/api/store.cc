@@ -12,11 +12,11 @@
 namespace ringkv {
 namespace {
 
-Result<ClientRequest> put_request(std::string_view key, std::string_view value, const PutOptions& options) {
+Result<ClientRequest> write_request(std::string_view key, WriteChange change, const PutOptions& options) {
   ClientPut put;
   put.bucket = options.bucket;
   put.key = key;
-  put.value = value;
+  put.change = std::move(change);
   if (options.context) put.context = options.context->bytes();
   put.w = options.w;
   put.durability = options.durability;
@@ -40,26 +40,23 @@ Result<ClientRequest> put_request(std::string_view key, std::string_view value, 
   return ClientRequest{std::move(put), timeout_from(options.timeout)};
 }
 
+Result<ClientRequest> put_request(std::string_view key, std::string_view value, const PutOptions& options) {
+  return write_request(key, PutValue{std::string(value)}, options);
+}
+
 Result<ClientRequest> remove_request(std::string_view key, const PutOptions& options) {
-  Result<ClientRequest> request = put_request(key, "", options);
-  if (request.ok()) std::get<ClientPut>(request->body).tombstone = true;
-  return request;
+  return write_request(key, Delete(), options);
 }
 
 Result<ClientRequest> update_request(std::string_view key, const std::vector<Operation>& operations,
                                      const UpdateOptions& options) {
-  Result<ClientRequest> request = put_request(key, "",
-                                              {.bucket = options.bucket,
-                                               .w = options.w,
-                                               .durability = options.durability,
-                                               .primary = options.primary,
-                                               .operation_id = options.operation_id,
-                                               .timeout = options.timeout});
-  if (!request.ok()) return request;
-  auto& put = std::get<ClientPut>(request->body);
-  put.is_update = true;
-  put.value = encode_update(operations, options.keep_going);
-  return request;
+  return write_request(key, EncodedUpdate{encode_update(operations, options.keep_going)},
+                       {.bucket = options.bucket,
+                        .w = options.w,
+                        .durability = options.durability,
+                        .primary = options.primary,
+                        .operation_id = options.operation_id,
+                        .timeout = options.timeout});
 }
 
 ClientRequest get_request(std::string_view key, const GetOptions& options, bool values) {

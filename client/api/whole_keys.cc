@@ -85,12 +85,11 @@ void WholeKeys::import_next(const std::shared_ptr<ImportRun>& run) {
   }
   ClientPut put{.bucket = run->options.bucket,
                 .key = run->whole.key,
-                .value = encode_import(step),
+                .change = EncodedImport{encode_import(step)},
                 .w = run->options.w,
                 .durability = Durability::kSynced,
                 .primary = true,
-                .read_first = is_first,
-                .is_import = true};
+                .read_first = is_first};
   if (!is_first) put.context = "";
   run->store.submit({std::move(put), timeout_from(run->options.timeout)}, [run, is_first](ClientReply reply) {
     if (reply.status.ok() && run->siblings_sent < run->whole.siblings.size()) return import_next(run);

@@ -104,9 +104,7 @@ const std::string* key_or_prefix_of(const Request& request) {
 }
 
 std::string_view audit_action_of(const ClientRequest& request) {
-  if (begins_dump(request)) return "dump";
-  const auto* put = std::get_if<ClientPut>(&request.body);
-  return put != nullptr && put->tombstone && !put->is_update ? "delete" : traits_of(request).name;
+  return begins_dump(request) ? "dump" : traits_of(request).name;
 }
 
 }  // namespace

@@ -17,7 +17,7 @@ uint64_t LocalCalls::add(const ClientRequest& request, Boot boot, Time now, Done
   if (const auto* put = std::get_if<ClientPut>(&request.body)) {
     call.put = {put->operation, put->first_tried ? put->first_tried : boot};
     call.key = put->key;
-    call.is_update = put->is_update;
+    call.kind = without_payload(put->change);
   }
   calls_.emplace(++last_number_, std::move(call));
   return last_number_;
@@ -46,8 +46,7 @@ Status LocalCalls::Call::given_up(std::string_view why) const {
   if (is_read) return unavailable(std::string(why));
   if (!put.operation) return unknown_outcome(cat("it may have been done: ", why));
   return unknown_put(
-      {ClientPut{.key = key, .operation = put.operation, .first_tried = put.boot, .is_update = is_update}},
-      why);
+      {ClientPut{.key = key, .change = kind, .operation = put.operation, .first_tried = put.boot}}, why);
 }
 
 }  // namespace ringkv

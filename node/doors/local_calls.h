@@ -40,9 +40,9 @@ class LocalCalls {
     Time deadline;
     RequestTicket ticket;
     bool is_read = false;
-    OperationName put;  // zero: it is none
-    std::string key;    // of a put
-    bool is_update = false;
+    OperationName put;      // zero: it is none
+    std::string key;        // of a put
+    WriteChange kind = {};  // of a put, without its payload
 
     Status given_up(std::string_view why) const;
   };

@@ -26,7 +26,7 @@ CountedDoor counted_door(ListenerId door) {
 std::optional<CountedOp> counted_op(const ClientRequest& request) {
   if (std::holds_alternative<ClientGet>(request.body)) return kCountedGet;
   if (const auto* put = std::get_if<ClientPut>(&request.body))
-    return put->is_update ? kCountedUpdate : put->tombstone ? kCountedDelete : kCountedPut;
+    return put->traits().has_results() ? kCountedUpdate : put->is_delete() ? kCountedDelete : kCountedPut;
   if (std::holds_alternative<ClientScan>(request.body)) return kCountedScan;
   return std::nullopt;
 }

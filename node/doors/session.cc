@@ -23,7 +23,8 @@ void Session::submit(ClientRequest request, Done done) {
   if (!put->operation) put->operation = {client_, number};
   const Time deadline = clock_.now() + request.timeout;
   Write write{std::move(request), std::move(done), *key, deadline};
-  if (put_of(write.request).is_update || order_.enter(key->identity, number)) return begin(std::move(write));
+  if (!put_of(write.request).traits().is_ordered || order_.enter(key->identity, number))
+    return begin(std::move(write));
   wait(number, std::move(write));
 }
 
@@ -59,9 +60,9 @@ Session::Write Session::end_waiting(Number number) {
 
 void Session::begin(Write write) {
   auto& put = std::get<ClientPut>(write.request.body);
-  if (!put.context && !put.is_update) put.seen = seen_.seen(write.key.identity);
+  if (put.wants_seen()) put.seen = seen_.seen(write.key.identity);
   auto on_reply = [this, key = write.key, operation = put.operation, first_tried = put.first_tried,
-                   is_ordered = !put.is_update, done = std::move(write.done)](ClientReply reply) {
+                   is_ordered = put.traits().is_ordered, done = std::move(write.done)](ClientReply reply) {
     --submitted_;
     seen_.note(key, reply);
     name_operation(reply, operation, first_tried);

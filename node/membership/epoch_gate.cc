@@ -49,7 +49,7 @@ size_t bytes_of(const PeerMessage& message) {
   if (const auto* hint = std::get_if<HintPut>(&message)) return kAnyBytes + hint->record->size();
   const auto* forwarded = std::get_if<ForwardedRequest>(&message);
   const ClientPut* put = forwarded == nullptr ? nullptr : std::get_if<ClientPut>(&forwarded->body.body);
-  return kAnyBytes + (put == nullptr ? 0 : put->value.size());
+  return kAnyBytes + (put == nullptr ? 0 : payload_of(put->change).size());
 }
 
 // Hints, and what rounds bring, come by no ring: whoever owns the key takes them

@@ -4,7 +4,6 @@
 
 #include "base/limits.h"
 #include "base/text.h"
-#include "base/update_codec.h"
 #include "replication/protocol/quorum.h"
 
 namespace ringkv {
@@ -35,12 +34,7 @@ Result<const BucketDescription*> check_target(const RingDescription& ring, std::
 Result<const BucketDescription*> check_put(const RingDescription& ring, const ClientPut& put) {
   Result<const BucketDescription*> bucket = check_target(ring, put.bucket, put.key);
   if (!bucket.ok()) return bucket;
-  if (put.is_update_or_import()) {
-    if (put.value.size() <= kUpdateBytesMax) return bucket;
-    return too_large(cat("key ", display_key(put.key), ": an update has ", put.value.size(),
-                         " bytes, and the limit is ", kUpdateBytesMax));
-  }
-  if (Status status = check_value(put.key, put.value.size()); !status.ok()) return status;
+  if (Status status = check_payload(put.key, put.change); !status.ok()) return status;
   if (Status status = check_ttl(put.ttl_ms.value_or(0)); !status.ok()) return status;
   return bucket;
 }

@@ -31,8 +31,9 @@ bool begins_anew(const Arrival& arrival, const ClientPut& put, Boot boot) {
 
 // A full disk still takes those.
 bool only_removes(const ClientPut& put) {
-  if (!put.is_update) return put.tombstone && !put.is_import;
-  const Result<Update> update = decode_update(put.value);
+  const auto* encoded = std::get_if<EncodedUpdate>(&put.change);
+  if (encoded == nullptr) return put.is_delete();
+  const Result<Update> update = decode_update(encoded->bytes);
   return update.ok() &&
          std::all_of(update->operations.begin(), update->operations.end(), [](const Operation& operation) {
            return operation.kind == Operation::Kind::kDelete || operation.kind == Operation::Kind::kRead;
@@ -84,13 +85,16 @@ void Coordinator::route(const Arrival& arrival, ClientPut&& put, const BucketDes
                                   [this](NodeId owner) { return environment_.view.is_reachable(owner); });
   const bool stamps_updates =
       arrival.requester.forwarded_by || first == owners.end() || *first == environment_.settings.self;
-  const bool stamps = is_owner && (stamps_updates || (!put.is_update && !arrival.is_for_typed_value));
+  const bool needs_first_owner =
+      put.traits().stamped_by == StampedBy::kFirstOwner || arrival.is_for_typed_value;
+  const bool stamps = is_owner && (stamps_updates || !needs_first_owner);
   if (stamps && !puts_refused_.empty() && !only_removes(put)) {
     room = out_of_space(cat("key ", display_key(put.key), " is not stored: ", puts_refused_));
   }
   if (!room.ok()) return environment_.refuse(arrival, put, place.token, std::move(room), outbox);
   if (!stamps) return hand_on(arrival, std::move(put), place.token, owners, outbox);
-  if (put.is_import && planted(Plant::kImportWithoutRead)) put.read_first = false;
+  if (planted(Plant::kImportWithoutRead) && std::holds_alternative<EncodedImport>(put.change))
+    put.read_first = false;
   puts_.start(arrival, std::move(put), bucket, std::move(place),
               stamps_updates || planted(Plant::kStampTypedAnywhere), outbox);
 }
@@ -186,7 +190,7 @@ bool Coordinator::answered_as_retry(const Arrival& arrival, const ClientPut& put
     environment_.operations.note_overtaken(scoped_operation(put));
     return false;
   }
-  if (put.is_update && planted(Plant::kRestampForgottenUpdate)) return false;
+  if (put.traits().has_results() && planted(Plant::kRestampForgottenUpdate)) return false;
   if (is_first_boot) environment_.statistics.count_retry_forgotten();
   // From now on this life has spoken of it, and may be named as the one that knows: it must never stamp it.
   environment_.operations.begin(scoped_operation(put),
@@ -223,8 +227,9 @@ bool Coordinator::answered_from_table(const Arrival& arrival, const ClientPut& p
       reply.body =
           receipt(view, chosen_by(known.acknowledged, view.owners_of(place.partition)), known.synced);
       reply.seen = known.seen;
-      if (put.is_update) reply.outcome = environment_.operations.outcome_of(scoped_operation(put));
-      if (put.is_update && reply.outcome.empty()) break;
+      if (put.traits().has_results())
+        reply.outcome = environment_.operations.outcome_of(scoped_operation(put));
+      if (put.traits().has_results() && reply.outcome.empty()) break;
       return answer(std::move(reply));
     }
     case OperationTable::Outcome::kRefused:
@@ -248,8 +253,9 @@ bool Coordinator::answered_from_table(const Arrival& arrival, const ClientPut& p
 // Whether the operation was applied stands in the record, as long as its version is there.
 void Coordinator::read_for_retry(const Arrival& arrival, const ClientPut& put,
                                  const BucketDescription& bucket, const Place& place, MessageOutbox& outbox) {
-  std::string outcome = put.is_update ? environment_.operations.outcome_of(scoped_operation(put)) : "";
-  if (put.is_update && outcome.empty()) {
+  std::string outcome =
+      put.traits().has_results() ? environment_.operations.outcome_of(scoped_operation(put)) : "";
+  if (put.traits().has_results() && outcome.empty()) {
     const OperationName name{put.operation, put.first_tried ? put.first_tried : environment_.settings.boot};
     return environment_.answer(
         arrival.requester,

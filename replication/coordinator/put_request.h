@@ -12,6 +12,7 @@
 
 #include "replication/coordinator/owner_failures.h"
 #include "replication/coordinator/put_copies.h"
+#include "replication/coordinator/request_statistics.h"
 #include "replication/protocol/messages.h"
 #include "replication/protocol/quorum.h"
 
@@ -30,7 +31,7 @@ class PutRequest {
     Time deadline;
     OperationId operation;
     size_t held_bytes = 0;
-    bool tombstone = false;
+    RequestKind counted_as = RequestKind::kPut;
     uint64_t api_token = 0;  // the operation's
   };
 

@@ -7,7 +7,6 @@
 #include "base/check.h"
 #include "base/features.h"
 #include "base/text.h"
-#include "base/whole_key_codec.h"
 #include "replication/coordinator/admission.h"
 #include "replication/coordinator/answers.h"
 
@@ -19,112 +18,69 @@ using Updating = PutRequest::Updating;
 using Stamping = PutRequest::Stamping;
 using Replicating = PutRequest::Replicating;
 
-// What its client has seen goes into the stamp.
-Status take_contexts(const ClientPut& put, Token token, StampPut& stamp) {
-  if (put.context) {
-    stamp.context = CausalContext();
-    if (!put.context->empty()) {
-      Result<CausalContext> context = decode_client_context(*put.context, token);
-      if (!context.ok()) return context.status();
-      stamp.context = std::move(*context);
-    }
-  } else if (!put.seen.empty()) {
-    Result<CausalContext> seen = decode_client_context(put.seen, token);
-    if (!seen.ok()) return seen.status();
-    stamp.seen = std::move(*seen);
-  }
-  return {};
-}
-
 }  // namespace
 
 void Puts::start(const Arrival& arrival, ClientPut&& put, const BucketDescription& bucket, Place&& place,
                  bool stamps_updates, MessageOutbox& outbox) {
   const RingView& view = environment_.view;
   const Result<WriteTargets> targets = write_targets(view, place.partition, put.w, bucket.write_quorum);
-  if (!targets.ok()) return environment_.refuse(arrival, put, place.token, targets.status(), outbox);
-  const bool alone = targets->lists.present.size() == 1 && targets->lists.next.empty();
   const bool stand_ins = environment_.settings.hints && !put.primary;
-  if (Status status = check_reachable(view, put.key, *targets, stand_ins); !status.ok())
+  if (Status status = targets.ok() ? check_reachable(view, put.key, *targets, stand_ins) : targets.status();
+      !status.ok())
     return environment_.refuse(arrival, put, place.token, std::move(status), outbox);
-  StampPut stamp;
-  if (Status status = take_contexts(put, place.token, stamp); !status.ok()) {
-    return environment_.refuse(arrival, put, place.token,
-                               invalid_argument(cat("key ", display_key(put.key), ": ", status.message())),
-                               outbox);
-  }
+
+  const OnTyped on_typed = typed_rule_for(put, stamps_updates);
   std::unique_ptr<PutRequest::Original> original;
-  if (!put.context && !put.is_update && view.ring().description().features.contains(kTypedValuesFeature)) {
-    stamp.on_typed = stamps_updates ? OnTyped::kReplaceAll : OnTyped::kDecline;
-    if (!stamps_updates)
-      original =
-          std::make_unique<PutRequest::Original>(PutRequest::Original{put, {arrival.now, arrival.wall_now}});
-  }
+  if (on_typed == OnTyped::kDecline)
+    original =
+        std::make_unique<PutRequest::Original>(PutRequest::Original{put, {arrival.now, arrival.wall_now}});
   const size_t bytes = bytes_of(put);
-  Result<Update> update = put.is_update ? decode_update(std::exchange(put.value, {})) : Update();
-  if (!update.ok()) {
-    const Status why(update.status().code(),
-                     cat("key ", display_key(put.key), ": ", update.status().message()));
-    return environment_.refuse(arrival, put, place.token, why, outbox);
-  }
-  if (put.is_import) {
-    Result<WholeKey> whole = decode_import(put.key, std::exchange(put.value, {}));
-    if (!whole.ok()) return environment_.refuse(arrival, put, place.token, whole.status(), outbox);
-    if (whole->type != ValueType::kString && conflict_of(bucket) == Conflict::kLastWriterWins) {
-      const Status why =
-          invalid_argument(cat("key ", display_key(put.key),
-                               ": a last-writer-wins bucket drops concurrent writes, so it has "
-                               "no hashes or sets"));
-      return environment_.refuse(arrival, put, place.token, why, outbox);
-    }
-    stamp.imported = std::make_shared<const WholeKey>(*std::move(whole));
-    put.tombstone = false;
-  }
-  const uint64_t ttl_ms = put.ttl_ms.value_or(bucket.ttl_ms);
-  stamp.place = place;
-  stamp.bucket = bucket.stored_name();
-  stamp.key = put.key;
-  stamp.kind = put.tombstone ? VersionKind::kTombstone : VersionKind::kValue;
-  stamp.value = std::move(put.value);
-  const WallMicros latest_now = arrival.wall_now + static_cast<WallMicros>(environment_.clock_doubt.count());
-  stamp.expires_at_ms = ttl_ms == 0 || put.tombstone ? 0 : milliseconds(latest_now) + ttl_ms;
-  stamp.operation = scoped_operation(put).stored();
-  stamp.conflict = conflict_of(bucket);
-  stamp.sync = put.durability.value_or(environment_.settings.durability) == Durability::kSynced;
-  stamp.deadline = arrival.deadline;
+  Result<StampDraft> draft =
+      draft_stamp(put, {arrival, bucket, place, environment_.clock_doubt, environment_.settings.durability});
+  if (!draft.ok()) return environment_.refuse(arrival, put, place.token, draft.status(), outbox);
+  draft->stamp.on_typed = on_typed;
 
   environment_.held_bytes += bytes;
-  const RequestNumber request = insert(PutRequest(arrival.requester,
-                                                  {.bucket = stamp.bucket,
-                                                   .key = std::move(put.key),
-                                                   .place = std::move(place),
-                                                   .conflict = stamp.conflict,
-                                                   .w = put.w,
-                                                   .primary = put.primary,
-                                                   .sync = stamp.sync,
-                                                   .deadline = arrival.deadline,
-                                                   .operation = put.operation,
-                                                   .held_bytes = bytes,
-                                                   .tombstone = put.tombstone,
-                                                   .api_token = put.token},
-                                                  arrival.now));
-  if (original != nullptr) puts_.at(request).original() = std::move(original);
+  PutRequest begun(arrival.requester,
+                   {.bucket = draft->stamp.bucket,
+                    .key = std::move(put.key),
+                    .place = std::move(place),
+                    .conflict = draft->stamp.conflict,
+                    .w = put.w,
+                    .primary = put.primary,
+                    .sync = draft->stamp.sync,
+                    .deadline = arrival.deadline,
+                    .operation = put.operation,
+                    .held_bytes = bytes,
+                    .counted_as = put.is_delete() ? RequestKind::kDelete : RequestKind::kPut,
+                    .api_token = put.token},
+                   arrival.now);
+  begun.original() = std::move(original);
+  const RequestNumber request = insert(std::move(begun));
+
   // Alone, a replica knows all that there is.
-  if (put.is_update) {
-    StampUpdate asked{*std::move(update), bytes,
-                      milliseconds(static_cast<WallMicros>(environment_.clock_doubt.count())), bucket.ttl_ms};
-    stamp.context.reset();
-    stamp.seen = {};
-    if (!alone)
-      return read_for_update(request, {std::move(stamp), std::move(asked)}, {arrival.now, arrival.wall_now},
-                             outbox);
-    stamp.update = std::make_shared<const StampUpdate>(std::move(asked));
-    this->stamp(request, std::move(stamp), outbox);
-  } else if (!alone && !stamp.context && (put.read_first || put.tombstone)) {
-    read_first(request, std::move(stamp), arrival.now, outbox);
-  } else {
-    this->stamp(request, std::move(stamp), outbox);
-  }
+  const bool alone = targets->lists.present.size() == 1 && targets->lists.next.empty();
+  if (draft->update)
+    return start_update(request, *std::move(draft), alone, {arrival.now, arrival.wall_now}, outbox);
+  const bool reads_versions = put.read_first || put.traits().read_first == ReadFirst::kVersions;
+  if (!alone && !put.context && reads_versions)
+    return read_first(request, std::move(draft->stamp), arrival.now, outbox);
+  stamp(request, std::move(draft->stamp), outbox);
+}
+
+OnTyped Puts::typed_rule_for(const ClientPut& put, bool stamps_updates) const {
+  if (put.context || put.traits().stamped_by == StampedBy::kFirstOwner ||
+      !environment_.view.ring().description().features.contains(kTypedValuesFeature))
+    return OnTyped::kAsUsual;
+  return stamps_updates ? OnTyped::kReplaceAll : OnTyped::kDecline;
+}
+
+void Puts::start_update(RequestNumber request, StampDraft draft, bool alone, Moment moment,
+                        MessageOutbox& outbox) {
+  if (!alone)
+    return read_for_update(request, {std::move(draft.stamp), *std::move(draft.update)}, moment, outbox);
+  draft.stamp.update = std::make_shared<const StampUpdate>(*std::move(draft.update));
+  stamp(request, std::move(draft.stamp), outbox);
 }
 
 RequestNumber Puts::insert(PutRequest&& put) {
@@ -286,8 +242,7 @@ void Puts::finish(RequestNumber request, ClientReply&& reply, Time now, MessageO
   const auto at = puts_.find(request);
   PutRequest& put = at->second;
   environment_.held_bytes -= put.asked().held_bytes;
-  const RequestKind kind = put.asked().tombstone ? RequestKind::kDelete : RequestKind::kPut;
-  environment_.statistics.count(kind, reply.status, now - put.started());
+  environment_.statistics.count(put.asked().counted_as, reply.status, now - put.started());
   if (put.asked().operation) {
     environment_.operations.decide({put.asked().operation, put.asked().api_token}, outcome_of(reply.status),
                                    acknowledged_bits(put), reply.seen);

@@ -20,6 +20,7 @@
 #include "replication/coordinator/put_request.h"
 #include "replication/coordinator/request_environment.h"
 #include "replication/coordinator/returned_put.h"
+#include "replication/coordinator/stamp_draft.h"
 
 namespace ringkv {
 
@@ -65,6 +66,9 @@ class Puts {
   using Table = std::unordered_map<RequestNumber, PutRequest>;
 
   RequestNumber insert(PutRequest&& put);
+  OnTyped typed_rule_for(const ClientPut& put, bool stamps_updates) const;
+  void start_update(RequestNumber request, StampDraft draft, bool alone, Moment moment,
+                    MessageOutbox& outbox);
   void read_for_update(RequestNumber request, PutRequest::Updating updating, Moment moment,
                        MessageOutbox& outbox);
   void read_first(RequestNumber request, StampPut stamp, Time now, MessageOutbox& outbox);

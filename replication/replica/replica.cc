@@ -170,119 +170,149 @@ void Replica::take(Change&& change, Time now, WallMicros wall_now, MessageOutbox
 
 Replica::Step Replica::try_change(Change& change, const std::string* bytes, Time now, WallMicros wall_now,
                                   MessageOutbox& outbox) {
-  const Place& place = place_of_change(change);
-  const auto refused = [&](const Status& status) {
-    refuse_change(change, status, outbox);
-    return Step::kDone;
-  };
-  if (now >= deadline_of(change)) {
-    const auto* put = std::get_if<StampPut>(&change);  // an erasure has no deadline
-    return refused(timed_out(put != nullptr ? put->key : std::get<Merge>(change).put.key, "written"));
-  }
-  const bool is_dropped = is_of_dropped_bucket(place);
-  if (is_dropped && std::holds_alternative<StampPut>(change))
-    return refused(unavailable("its bucket was dropped, and nothing was written"));
-  // The sender may not know of the drop yet. It gets an acknowledgement, so that it doesn't try again.
-  if (is_dropped && std::holds_alternative<Merge>(change) && !planted(Plant::kStoreDroppedRecords))
-    return refused({});
-  RecordHead newest;
-  if (bytes == nullptr || store_.pending(place) != 0) {
-    Result<std::optional<RecordHead>> found = store_.newest_head_at_hand(place);
-    if (!found.ok()) return refused(found.status());
-    if (!found->has_value()) return wait_for_read(change, SumLeaf::kNever, outbox);
-    newest = std::move(**found);
-  } else if (!bytes->empty()) {
-    Result<RecordHead> decoded = decode_record_head(*bytes);
-    if (!decoded.ok()) return refused(decoded.status());
-    newest = std::move(*decoded);
-  }
-  if (is_dropped && std::holds_alternative<EraseRecord>(change)) {
-    discard(std::get<EraseRecord>(change), newest, outbox);
+  const Attempt attempt{place_of_change(change), deadline_of(change), bytes, {now, wall_now}, outbox};
+  const Result<Step> step = std::visit([&](auto& body) { return try_to_apply(body, attempt); }, change);
+  if (step.ok()) return *step;
+  refuse_change(change, step.status(), outbox);
+  return Step::kDone;
+}
+
+Result<Replica::Step> Replica::try_to_apply(StampPut& put, const Attempt& attempt) {
+  if (attempt.moment.now >= put.deadline) return timed_out(put.key, "written");
+  if (is_of_dropped_bucket(put.place)) return unavailable("its bucket was dropped, and nothing was written");
+  Result<std::optional<RecordHead>> found = find_head(attempt);
+  if (!found.ok() || !found->has_value()) return waits_or_fails(found);
+  RecordHead& newest = **found;
+  if (newest.typed && put.on_typed == OnTyped::kDecline) {
+    attempt.outbox.send(settings_.self, StampPutAck{put.request, settings_.self, {}, /*declined=*/true});
     return Step::kDone;
   }
-  if (auto* put = std::get_if<StampPut>(&change); put != nullptr && newest.typed) {
-    if (put->on_typed == OnTyped::kDecline) {
-      outbox.send(settings_.self, StampPutAck{put->request, settings_.self, {}, /*declined=*/true});
-      return Step::kDone;
-    }
-    // An update that came after the put's read holds the whole old value, which would survive as a sibling.
-    if (put->on_typed == OnTyped::kReplaceAll && put->context && !planted(Plant::kKeepUnseenTyped))
-      put->seen = *std::exchange(put->context, std::nullopt);
-  }
-  if (needs_leaf_check(change, newest)) return wait_for_read(change, SumLeaf::kAlways, outbox);
-  store_.restore(newest.context);
-  if (auto* merge = std::get_if<Merge>(&change)) merge->onto_bare = newest.dots.empty() && !newest.absent();
-  // What an absent key must not forget. (To go it needn't come back first.)
-  if (newest.absent() && !std::holds_alternative<EraseRecord>(change))
-    newest.context.join(store_.erased(place.partition));
-  if (auto* merge = std::get_if<Merge>(&change)) {
-    if (!merge->onto_bare) shed_closed(store_, place.partition, newest.dots, newest.context);
-    apply_floors(*merge, newest);
-  }
+  // An update that came after the put's read holds the whole old value, which would survive as a sibling.
+  if (newest.typed && put.on_typed == OnTyped::kReplaceAll && put.context &&
+      !planted(Plant::kKeepUnseenTyped))
+    put.seen = *std::exchange(put.context, std::nullopt);
+  // A stamp with a context covers the whole floor, and so would replace a lost version that its writer has
+  // never seen. A blind put would have replaced that version anyway.
+  if (put.context && ring_->description().members.size() > 1 && is_absence_unchecked(put.place, newest))
+    return wait_for_read(attempt, SumLeaf::kAlways);
+  fill_context(put.place, newest);
   // Filled by the floor, as what leaves a node must be (Gonçalves et al., "DottedDB", SRDS 2017): others may
   // hold what the floor covers.
-  if (std::holds_alternative<StampPut>(change)) newest.context.join(open_floor(store_, place.partition));
-  const auto apply_change = [&](const Record* held) {
-    if (auto* put = std::get_if<StampPut>(&change)) {
-      apply(*put, newest, held, wall_now, outbox);
-    } else if (auto* merge = std::get_if<Merge>(&change)) {
-      apply(*merge, newest, held, outbox);
-    } else {
-      apply(std::get<EraseRecord>(change), newest, held, wall_now, outbox);
-    }
-    return Step::kDone;
-  };
-  if (!std::visit([&](const auto& body) { return needs_values(body, newest); }, change)) {
-    return apply_change(nullptr);
+  newest.context.join(open_floor(store_, put.place.partition));
+  Result<std::optional<Record>> held = std::optional<Record>();
+  if (needs_values(put, newest)) {
+    // An update need not wait if the staged record is at hand, so the updates of a hot key share commits.
+    held = find_values(attempt, newest, /*takes_staged=*/put.update != nullptr);
+    if (!held.ok() || !held->has_value()) return waits_or_fails(held);
   }
+  apply(put, newest, held->has_value() ? &**held : nullptr, attempt.moment.wall_now, attempt.outbox);
+  return Step::kDone;
+}
 
-  // Siblings may stay, so their values are needed: from the disk, once all that is under way on the key is
-  // there.
-  // An update need not wait if the staged record is at hand, so the updates of a hot key share commits.
+Result<Replica::Step> Replica::try_to_apply(Merge& merge, const Attempt& attempt) {
+  const Place& place = attempt.place;
+  if (attempt.moment.now >= merge.put.deadline) return timed_out(merge.put.key, "written");
+  // The sender may not know of the drop yet. It gets an acknowledgement, so that it doesn't try again.
+  if (is_of_dropped_bucket(place) && !planted(Plant::kStoreDroppedRecords)) {
+    refuse(merge, {}, attempt.outbox);
+    return Step::kDone;
+  }
+  Result<std::optional<RecordHead>> found = find_head(attempt);
+  if (!found.ok() || !found->has_value()) return waits_or_fails(found);
+  RecordHead& newest = **found;
+  // A merge into an absent key drops the arriving versions that the floor covers.
+  const std::vector<Dot>& dots = merge.arriving.head.dots;
+  const auto is_covered = [&](const Dot& dot) { return store_.floor_covers(place.partition, dot); };
+  if (is_absence_unchecked(place, newest) && std::any_of(dots.begin(), dots.end(), is_covered))
+    return wait_for_read(attempt, SumLeaf::kAlways);
+  merge.onto_bare = fill_context(place, newest) && newest.dots.empty();
+  if (!merge.onto_bare) shed_closed(store_, place.partition, newest.dots, newest.context);
+  apply_floors(merge, newest);
+  Result<std::optional<Record>> held = std::optional<Record>();
+  if (needs_values(merge, newest)) {
+    held = find_values(attempt, newest, /*takes_staged=*/false);
+    if (!held.ok() || !held->has_value()) return waits_or_fails(held);
+  }
+  apply(merge, newest, held->has_value() ? &**held : nullptr, attempt.outbox);
+  return Step::kDone;
+}
+
+Result<Replica::Step> Replica::try_to_apply(const EraseRecord& erase, const Attempt& attempt) {
+  Result<std::optional<RecordHead>> found = find_head(attempt);
+  if (!found.ok() || !found->has_value()) return waits_or_fails(found);
+  RecordHead& newest = **found;
+  if (is_of_dropped_bucket(erase.place)) {
+    discard(erase, newest, attempt.outbox);
+    return Step::kDone;
+  }
+  store_.restore(newest.context);
+  Result<std::optional<Record>> held = std::optional<Record>();
+  if (newest.content_bytes > 0) {  // Its values may have expired.
+    held = find_values(attempt, newest, /*takes_staged=*/false);
+    if (!held.ok() || !held->has_value()) return waits_or_fails(held);
+  }
+  apply(erase, newest, held->has_value() ? &**held : nullptr, attempt.moment.wall_now, attempt.outbox);
+  return Step::kDone;
+}
+
+Result<std::optional<RecordHead>> Replica::find_head(const Attempt& attempt) {
+  if (attempt.bytes == nullptr || store_.pending(attempt.place) != 0) {
+    Result<std::optional<RecordHead>> found = store_.newest_head_at_hand(attempt.place);
+    if (found.ok() && !found->has_value()) wait_for_read(attempt, SumLeaf::kNever);
+    return found;
+  }
+  if (attempt.bytes->empty()) return std::optional(RecordHead());
+  Result<RecordHead> decoded = decode_record_head(*attempt.bytes);
+  if (!decoded.ok()) return decoded.status();
+  return std::optional(*std::move(decoded));
+}
+
+// They come from the disk, once all that is under way on the key is there.
+Result<std::optional<Record>> Replica::find_values(const Attempt& attempt, const RecordHead& newest,
+                                                   bool takes_staged) {
+  const std::string* bytes = attempt.bytes;
   SharedBytes staged;
-  if (const BatchNumber batch = store_.pending(place); batch != 0) {
-    const auto* put = std::get_if<StampPut>(&change);
-    if (put != nullptr && put->update != nullptr) staged = store_.staged_record(place);
+  if (const BatchNumber batch = store_.pending(attempt.place); batch != 0) {
+    if (takes_staged) staged = store_.staged_record(attempt.place);
     if (staged == nullptr) {
-      latches_waiting_.emplace(batch, place.identity);
-      return Step::kWaits;
+      latches_waiting_.emplace(batch, attempt.place.identity);
+      return std::optional<Record>();
     }
     bytes = staged.get();
   }
   std::string cached;
   if (bytes == nullptr) {
-    Result<Lookup> found = store_.read_cached(place, cached);
-    if (!found.ok()) return refused(found.status());
-    if (*found == Lookup::kWouldBlock) return wait_for_read(change, SumLeaf::kNever, outbox);
+    const Result<Lookup> found = store_.read_cached(attempt.place, cached);
+    if (!found.ok()) return found.status();
+    if (*found == Lookup::kWouldBlock) {
+      wait_for_read(attempt, SumLeaf::kNever);
+      return std::optional<Record>();
+    }
     bytes = &cached;
   }
   Result<Record> held = decode_record(*bytes);
-  if (!held.ok()) return refused(held.status());
+  if (!held.ok()) return held.status();
   held->context = newest.context;
-  return apply_change(&*held);
+  return std::optional(*std::move(held));
 }
 
-// Two changes of an absent key take the absence for a delete. A stamp with a context covers the whole floor,
-// and so replaces a lost version that its writer has never seen. A merge drops the arriving versions that the
-// floor covers. A blind put needs no check, because it would have replaced the lost version too.
-//
-// Every insert may come this way, so a leaf is read for it only once in a boot.
-bool Replica::needs_leaf_check(const Change& change, const RecordHead& newest) const {
-  const Place& place = place_of_change(change);
-  if (!newest.absent() || store_.is_leaf_verified(place.leaf) || store_.pending(place) != 0) return false;
-  if (const auto* put = std::get_if<StampPut>(&change))
-    return put->context.has_value() && ring_->description().members.size() > 1;
-  const auto* merge = std::get_if<Merge>(&change);
-  if (merge == nullptr) return false;
-  const std::vector<Dot>& dots = merge->arriving.head.dots;
-  return std::any_of(dots.begin(), dots.end(),
-                     [&](const Dot& dot) { return store_.floor_covers(place.partition, dot); });
+// An absent key must not forget what was erased in its partition.
+bool Replica::fill_context(const Place& place, RecordHead& newest) const {
+  store_.restore(newest.context);
+  if (!newest.absent()) return true;
+  newest.context.join(store_.erased(place.partition));
+  return false;
 }
 
-Replica::Step Replica::wait_for_read(const Change& change, SumLeaf sum_leaf, MessageOutbox& outbox) {
-  const Place& place = place_of_change(change);
-  read({.place = place, .deadline = deadline_of(change), .sum_leaf = sum_leaf}, LatchRead{place.identity},
-       outbox);
+// Some changes of an absent key take the absence for a delete, so the key's leaf must first show that no
+// record is lost. Every insert may come this way, so a leaf is read for it only once in a boot.
+bool Replica::is_absence_unchecked(const Place& place, const RecordHead& newest) const {
+  return newest.absent() && !store_.is_leaf_verified(place.leaf) && store_.pending(place) == 0;
+}
+
+Replica::Step Replica::wait_for_read(const Attempt& attempt, SumLeaf sum_leaf) {
+  read({.place = attempt.place, .deadline = attempt.deadline, .sum_leaf = sum_leaf},
+       LatchRead{attempt.place.identity}, attempt.outbox);
   return Step::kWaits;
 }
 

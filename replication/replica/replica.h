@@ -149,17 +149,36 @@ class Replica {
   static size_t bytes_of(const Change& change);
   static bool needs_values(const StampPut& put, const RecordHead& newest);
   static bool needs_values(const Merge& merge, const RecordHead& newest);
-  static bool needs_values(const EraseRecord&, const RecordHead& newest) {
-    return newest.content_bytes > 0;  // values that may have expired
-  }
 
   void take(Change&& change, Time now, WallMicros wall_now, MessageOutbox& outbox);
   enum class Step : uint8_t { kDone, kWaits };
   // What is known of the key beyond the store's memory: bytes just read from disk ("" absent), or nothing.
   Step try_change(Change& change, const std::string* bytes, Time now, WallMicros wall_now,
                   MessageOutbox& outbox);
-  bool needs_leaf_check(const Change& change, const RecordHead& newest) const;
-  Step wait_for_read(const Change& change, SumLeaf sum_leaf, MessageOutbox& outbox);
+  // The arguments of one call of try_change().
+  struct Attempt {
+    const Place& place;
+    Time deadline;
+    const std::string* bytes;
+    Moment moment;
+    MessageOutbox& outbox;
+  };
+  // If one of these returns an error, the change is refused with it.
+  Result<Step> try_to_apply(StampPut& put, const Attempt& attempt);
+  Result<Step> try_to_apply(Merge& merge, const Attempt& attempt);
+  Result<Step> try_to_apply(const EraseRecord& erase, const Attempt& attempt);
+  // These two return nothing if the change has to wait. They have then arranged its next attempt.
+  Result<std::optional<RecordHead>> find_head(const Attempt& attempt);
+  Result<std::optional<Record>> find_values(const Attempt& attempt, const RecordHead& newest,
+                                            bool takes_staged);
+  template <class Found>
+  static Result<Step> waits_or_fails(const Result<Found>& found) {
+    return found.ok() ? Result<Step>(Step::kWaits) : found.status();
+  }
+  // Completes the context of the head. Returns whether the key has a record.
+  bool fill_context(const Place& place, RecordHead& newest) const;
+  bool is_absence_unchecked(const Place& place, const RecordHead& newest) const;
+  Step wait_for_read(const Attempt& attempt, SumLeaf sum_leaf);
   void read(ReadRecord what, std::variant<LatchRead, Get> purpose, MessageOutbox& outbox);
   void run_latch(const KeyIdentity& key, const std::string* bytes, Time now, WallMicros wall_now,
                  MessageOutbox& outbox);

@@ -98,7 +98,7 @@ class Chaos : public ClientRingTranscript {
     replies.emplace_back();
     ClientRequest request{ClientGet{"", key, 0, true}, timeout};
     if (dice_->one_in(2)) {
-      request.body = ClientPut{.key = key, .value = std::to_string(index)};
+      request.body = ClientPut{.key = key, .change = PutValue{std::to_string(index)}};
       writes_[key].push_back(index);
     }
     pool->submit(std::move(request), [this, index, key, by](ClientReply reply) {
@@ -135,7 +135,8 @@ class Chaos : public ClientRingTranscript {
       reply.body = GetResult{{get->key}, {}, epoch, false};
     if (const auto* put = std::get_if<ClientPut>(&request.request.body)) {
       take_put(*put);
-      reply.body = PutReceipt{epoch, {}, {{put->value, Acknowledgement::Kind::kSynced, ""}}, ""};
+      reply.body = PutReceipt{
+          epoch, {}, {{std::string(payload_of(put->change)), Acknowledgement::Kind::kSynced, ""}}, ""};
     }
     const Status refusals[] = {overloaded("busy"), unavailable("no quorum"), unknown_outcome("who knows"),
                                Status(StatusCode::kStaleEpoch, "old")};
@@ -149,7 +150,7 @@ class Chaos : public ClientRingTranscript {
 
   void take_put(const ClientPut& put) {
     ++puts_;
-    const size_t index = std::stoul(put.value);
+    const size_t index = std::stoul(std::string(payload_of(put.change)));
     for (const size_t earlier : writes_[put.key]) {
       EXPECT_TRUE(earlier >= index || replies[earlier].has_value())
           << "a write comes before the end of the one before it, seed " << seed_;

@@ -54,12 +54,12 @@ TEST_F(ClientTranscript, WhatIsTooLongOrEmptyIsRefusedBeforeItIsSent) {
   welcome();
   ClientPut put;
   put.key = "k";
-  put.value.assign(kValueBytesMax + 1, 'v');
+  put.change = PutValue{std::string(kValueBytesMax + 1, 'v')};
   EXPECT_EQ(code(submit(put)), StatusCode::kTooLarge);
   EXPECT_EQ(code(submit_get(std::string(kKeyBytesMax + 1, 'k'))), StatusCode::kTooLarge);
   EXPECT_EQ(code(submit_get("")), StatusCode::kInvalidArgument);
   EXPECT_EQ(code(submit_get("k", Duration(0))), StatusCode::kInvalidArgument);
-  put.value.clear();
+  put.change = PutValue();
   put.context = std::string(kFrameBytesMax, 'c');
   EXPECT_EQ(code(submit(put)), StatusCode::kTooLarge);
   EXPECT_TRUE(sent().empty());
@@ -171,16 +171,16 @@ TEST_F(ClientTranscript, WritesOfOneKeyFollowEachOtherInOrderOfSubmission) {
   const size_t first = submit_put("k");
   ClientPut remove;
   remove.key = "k";
-  remove.tombstone = true;
+  remove.change = Delete();
   submit(remove);
   submit_put("k");
   const Sent one = sent_one();
-  EXPECT_FALSE(one.put().tombstone);
+  EXPECT_FALSE(one.put().is_delete());
 
   answer(one.number, {}, PutReceipt{});
   EXPECT_TRUE(replies[first].has_value());
   const Sent two = sent_one();
-  EXPECT_TRUE(two.put().tombstone);
+  EXPECT_TRUE(two.put().is_delete());
   answer(two.number, too_many_siblings("100"));
   EXPECT_EQ(sent().size(), 1U) << "a failure ends the wait too";
 }

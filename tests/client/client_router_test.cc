@@ -522,7 +522,7 @@ TEST_F(ClientRingTranscript, UpdatesOfAKeyOverlapAndStayWithAnOwnerThatStalls) {
   submit_put(key_of(2, 1));
   ASSERT_EQ(sent_to(3).size(), 1U) << "a put avoids n2 now";
 
-  for (int i = 0; i < 2; ++i) submit(ClientPut{.key = key_of(2), .value = "operations", .is_update = true});
+  for (int i = 0; i < 2; ++i) submit(ClientPut{.key = key_of(2), .change = EncodedUpdate{"operations"}});
 
   EXPECT_EQ(sent_to(2).size(), 2U);
 }

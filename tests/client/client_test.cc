@@ -68,9 +68,9 @@ class MapNode final : public TransportHandler {
     const Result<ClientRequest> request = codec_.decode_client_request(frame);
     ClientReply reply{{}, {}, 1, boot_};
     if (const auto* put = std::get_if<ClientPut>(&request->body)) {
-      reply.status = check_value(put->key, put->value.size());
+      reply.status = check_payload(put->key, put->change);
       if (reply.status.ok()) {
-        values_[put->key] = put->value;
+        values_[put->key] = payload_of(put->change);
         reply.body = PutReceipt{1, {}, {}, ""};
       }
     } else if (const auto* get = std::get_if<ClientGet>(&request->body)) {

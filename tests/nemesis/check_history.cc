@@ -61,10 +61,10 @@ class Replay {
     Operation operation{.request = {ClientStatus{}}};
     if (is_plain && reads) operation.request.body = ClientGet{.key = key};
     if (is_plain && !reads) {
-      operation.request.body = ClientPut{.key = key,
-                                         .value = event.value("value", ""),
-                                         .tombstone = event.at("verb") == "delete",
-                                         .context = context_in(event)};
+      operation.request.body = ClientPut{
+          .key = key,
+          .change = event.at("verb") == "delete" ? WriteChange(Delete()) : PutValue{event.value("value", "")},
+          .context = context_in(event)};
       operation.context_source = event.at("after").get<size_t>();
     }
     Call call{event, history_.operations()[history_.invoke(std::move(operation), {})].invoked};

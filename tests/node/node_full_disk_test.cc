@@ -16,7 +16,7 @@ TEST(NodeOnAFullDisk, AnswersOutOfSpaceUntilItsStoreOpensAgain) {
   for (int second = 0; second < 3; ++second) {
     fixture.disk.fail(DiskCall::kWrite, 1, DiskError::kNoSpace);
     fixture.pass(std::chrono::seconds(1));
-    const ClientReply refused = fixture.ask(ClientPut{.key = "k", .value = "v2"});
+    const ClientReply refused = fixture.ask(ClientPut{.key = "k", .change = PutValue{"v2"}});
     EXPECT_EQ(refused.status.code(), StatusCode::kOutOfSpace);
     EXPECT_FALSE(refused.boot);
   }

@@ -34,7 +34,7 @@ TEST(Node, EachStartIsAnotherBoot) {
 TEST(Node, APutIsAnsweredWhenItsBatchIsOnDiskAndNotBefore) {
   NodeFixture fixture;
   auto reply = std::make_shared<std::optional<ClientReply>>();
-  fixture.begin(ClientPut{.key = "k", .value = "v"}, reply);
+  fixture.begin(ClientPut{.key = "k", .change = PutValue{"v"}}, reply);
   fixture.node->on_turn_end();
   EXPECT_EQ(fixture.executor.jobs.size(), 1U);
   EXPECT_FALSE(reply->has_value());
@@ -49,7 +49,7 @@ TEST(Node, PutsOfOneMomentShareOneWrite) {
   std::vector<std::shared_ptr<std::optional<ClientReply>>> replies;
   for (int i = 0; i < 50; ++i) {
     replies.push_back(std::make_shared<std::optional<ClientReply>>());
-    fixture.begin(ClientPut{.key = "k" + std::to_string(i), .value = "v"}, replies.back());
+    fixture.begin(ClientPut{.key = "k" + std::to_string(i), .change = PutValue{"v"}}, replies.back());
   }
   const uint64_t before = fixture.node->life()->commits();
   fixture.work();
@@ -101,7 +101,7 @@ TEST(Node, WhileItIsFencedItsAnswersNameNoBoot) {
   NodeFixture fixture;
   fixture.disk.fail(DiskCall::kSync, 1, DiskError::kInputOutput);
   (void)fixture.put("k", "v");
-  const ClientReply reply = fixture.ask(ClientPut{.key = "k", .value = "v"});
+  const ClientReply reply = fixture.ask(ClientPut{.key = "k", .change = PutValue{"v"}});
   EXPECT_EQ(reply.status.code(), StatusCode::kUnavailable);
   EXPECT_FALSE(reply.boot);
 }
@@ -113,7 +113,7 @@ TEST(Node, BelowTheDiskReservePutsAreRefusedAndTakenAgainByThemselves) {
   fixture.disk.set_space({.free_bytes = 999, .size_bytes = 10'000});
   fixture.pass(std::chrono::seconds(1));
   EXPECT_EQ(fixture.put("k", "v2").code(), StatusCode::kOutOfSpace);
-  EXPECT_TRUE(fixture.ask(ClientPut{.key = "k", .tombstone = true}).status.ok());
+  EXPECT_TRUE(fixture.ask(ClientPut{.key = "k", .change = Delete()}).status.ok());
   fixture.disk.set_space({.free_bytes = 2000, .size_bytes = 10'000});
   fixture.pass(std::chrono::seconds(1));
   EXPECT_TRUE(fixture.put("k", "v3").ok());
@@ -131,7 +131,7 @@ TEST(Node, ABucketIsThereOnceItsRingIsOnDisk) {
   fixture.kill();
   fixture.start();
   EXPECT_EQ(fixture.node->epoch(), 2U);
-  EXPECT_TRUE(fixture.ask(ClientPut{.bucket = "b", .key = "k", .value = "v"}).status.ok());
+  EXPECT_TRUE(fixture.ask(ClientPut{.bucket = "b", .key = "k", .change = PutValue{"v"}}).status.ok());
 }
 
 TEST(Node, TwoChangesOfTheRingAtOnceComeOneAfterTheOther) {
@@ -152,7 +152,7 @@ TEST(Node, StoppingFinishesWhatWasAcceptedAndRefusesWhatComes) {
   NodeFixture fixture;
   fixture.open_ring();
   auto reply = std::make_shared<std::optional<ClientReply>>();
-  fixture.begin(ClientPut{.key = "k", .value = "v"}, reply);
+  fixture.begin(ClientPut{.key = "k", .change = PutValue{"v"}}, reply);
   bool stopped = false;
   fixture.node->stop(std::chrono::seconds(5), [&](const Status&) { stopped = true; });
   const ClientReply refused = fixture.ask(ClientGet{.key = "k"});
@@ -167,7 +167,7 @@ TEST(Node, StoppingAnswersInTimeWhatADiskThatHangsHoldsUp) {
   NodeFixture fixture;
   fixture.open_ring();
   auto reply = std::make_shared<std::optional<ClientReply>>();
-  fixture.begin(ClientPut{.key = "k", .value = "v"}, reply);
+  fixture.begin(ClientPut{.key = "k", .change = PutValue{"v"}}, reply);
   bool stopped = false;
   fixture.node->stop(std::chrono::seconds(1), [&](const Status&) { stopped = true; });
   fixture.node->on_turn_end();  // the write is under way and doesn't come back
@@ -213,7 +213,7 @@ TEST(Node, FirstPutsOfOneMomentOpenTheRingOnce) {
   std::vector<std::shared_ptr<std::optional<ClientReply>>> replies;
   for (int i = 0; i < 50; ++i) {
     replies.push_back(std::make_shared<std::optional<ClientReply>>());
-    fixture.begin(ClientPut{.key = "k" + std::to_string(i), .value = "v"}, replies.back());
+    fixture.begin(ClientPut{.key = "k" + std::to_string(i), .change = PutValue{"v"}}, replies.back());
   }
   fixture.work();
   for (const auto& reply : replies) EXPECT_TRUE((*reply)->status.ok());
@@ -224,7 +224,7 @@ TEST(Node, FirstPutsOfOneMomentOpenTheRingOnce) {
 TEST(Node, WhatWaitsForTheRingToOpenIsRefusedInNoBootsName) {
   NodeFixture fixture;
   auto reply = std::make_shared<std::optional<ClientReply>>();
-  fixture.begin(ClientPut{.key = "k", .value = "v"}, reply);
+  fixture.begin(ClientPut{.key = "k", .change = PutValue{"v"}}, reply);
   fixture.clock.time += std::chrono::seconds(5);
   fixture.node->on_tick(fixture.clock.time);
   ASSERT_TRUE(reply->has_value());
@@ -235,7 +235,7 @@ TEST(Node, WhatWaitsForTheRingToOpenIsRefusedInNoBootsName) {
 TEST(Node, StoppingRefusesWhatWaitsForTheRingToOpen) {
   NodeFixture fixture;
   auto reply = std::make_shared<std::optional<ClientReply>>();
-  fixture.begin(ClientPut{.key = "k", .value = "v"}, reply);
+  fixture.begin(ClientPut{.key = "k", .change = PutValue{"v"}}, reply);
   fixture.node->stop(std::chrono::seconds(5), [](const Status&) {});
   ASSERT_TRUE(reply->has_value());
   EXPECT_EQ((*reply)->status.code(), StatusCode::kUnavailable);
@@ -270,7 +270,7 @@ TEST(Node, RefusesACallerWithoutTheRoleBeforeAnythingIsWritten) {
   Status answer;
 
   fixture.node->submit({{"reports", Role::kRead}, "10.0.0.1:9"},
-                       {ClientPut{.key = "k", .value = "v"}, std::chrono::seconds(5)},
+                       {ClientPut{.key = "k", .change = PutValue{"v"}}, std::chrono::seconds(5)},
                        [&](const ClientReply& reply) { answer = reply.status; });
   fixture.work();
 

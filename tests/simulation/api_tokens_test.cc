@@ -33,7 +33,8 @@ TEST_F(ApiTokens, WorkAtEveryMemberOnceTheirCreationReturns) {
   for (const uint32_t number : {3, 2, 1}) {
     SimulatedClient& client = client_of(number, &reader);
     EXPECT_EQ(ask(client, ClientGet{.key = "k"}).status, Status());
-    EXPECT_EQ(ask(client, ClientPut{.key = "k", .value = "v"}).status.code(), StatusCode::kForbidden);
+    EXPECT_EQ(ask(client, ClientPut{.key = "k", .change = PutValue{"v"}}).status.code(),
+              StatusCode::kForbidden);
   }
 }
 
@@ -104,8 +105,8 @@ TEST_F(ApiTokens, AnOperationIdCountsOnlyWithinItsToken) {
   SimulatedClient& first = client_of(1, &make_token("first", "write"), kSameSeed);
   SimulatedClient& second = client_of(1, &make_token("second", "write"), kSameSeed);
 
-  const ClientReply one = ask(first, ClientPut{.key = "k", .value = "one", .context = ""});
-  const ClientReply two = ask(second, ClientPut{.key = "k", .value = "two", .context = ""});
+  const ClientReply one = ask(first, ClientPut{.key = "k", .change = PutValue{"one"}, .context = ""});
+  const ClientReply two = ask(second, ClientPut{.key = "k", .change = PutValue{"two"}, .context = ""});
 
   ASSERT_EQ(one.status, Status());
   ASSERT_EQ(two.status, Status());

@@ -34,7 +34,7 @@ class BusyHash : public testing::Test {
 TEST_F(BusyHash, LosesItsOldFieldToADeleteThroughAnyNode) {
   for (const uint32_t node : owners_) {
     for (int round = 0; round < 10; ++round) {
-      write_beside_increments(node, {.key = "cart", .tombstone = true});
+      write_beside_increments(node, {.key = "cart", .change = Delete()});
 
       ASSERT_EQ(updater_.call({"HEXISTS cart user"}), Lines{":0"}) << "through n" << node;
     }
@@ -44,7 +44,8 @@ TEST_F(BusyHash, LosesItsOldFieldToADeleteThroughAnyNode) {
 TEST_F(BusyHash, IsReplacedByAPutThroughAnyNode) {
   for (const uint32_t node : owners_) {
     for (int round = 0; round < 10; ++round) {
-      write_beside_increments(node, {.key = "cart", .value = "plain", .read_first = round % 2 == 0});
+      write_beside_increments(node,
+                              {.key = "cart", .change = PutValue{"plain"}, .read_first = round % 2 == 0});
 
       ASSERT_EQ(updater_.call({"GET cart"}), Lines{"plain"}) << "through n" << node;
     }
@@ -55,7 +56,7 @@ TEST_F(BusyHash, IsDeletedThroughAnOwnerThatHasNotGotItYet) {
   ring_.network().delay({ring_.node(owners_[0]).name(), ring_.node(owners_[2]).name()},
                         std::chrono::milliseconds(150));
 
-  write_beside_increments(owners_[2], {.key = "cart", .tombstone = true});
+  write_beside_increments(owners_[2], {.key = "cart", .change = Delete()});
 
   EXPECT_EQ(updater_.call({"HEXISTS cart user"}), Lines{":0"});
 }
@@ -65,8 +66,8 @@ TEST_F(BusyHash, DoesNotMakePlainKeysDependOnTheirFirstOwner) {
   ring_.pass(std::chrono::seconds(1));
   ring_.node(owners_[0]).freeze(std::chrono::seconds(30));
 
-  EXPECT_EQ(ring_.ask_at(owners_[1], ClientPut{.key = "cart", .value = "v"}).status, Status());
-  EXPECT_EQ(ring_.ask_at(owners_[2], ClientPut{.key = "cart", .tombstone = true}).status, Status());
+  EXPECT_EQ(ring_.ask_at(owners_[1], ClientPut{.key = "cart", .change = PutValue{"v"}}).status, Status());
+  EXPECT_EQ(ring_.ask_at(owners_[2], ClientPut{.key = "cart", .change = Delete()}).status, Status());
 }
 
 }  // namespace

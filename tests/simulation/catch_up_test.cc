@@ -20,7 +20,7 @@ class CatchUp : public testing::Test {
     ring_.found();
     ring_.node(3).kill();
     for (int number = 0; number < kKeys; ++number) {
-      const ClientPut put{.key = cat("key ", number), .value = std::string(kValueBytes, 'v')};
+      const ClientPut put{.key = cat("key ", number), .change = PutValue{std::string(kValueBytes, 'v')}};
       ASSERT_TRUE(ring_.ask(client_, put).status.ok());
     }
     pass_under_load(std::chrono::seconds(8));

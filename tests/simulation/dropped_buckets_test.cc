@@ -35,13 +35,14 @@ class DroppedBuckets : public testing::Test {
     return ring_.ask(client_of(number), request);
   }
   Status put(uint32_t number, const std::string& bucket, const std::string& key, uint32_t w) {
-    return ask(number, ClientPut{.bucket = bucket, .key = key, .value = "v", .w = w}).status;
+    return ask(number, ClientPut{.bucket = bucket, .key = key, .change = PutValue{"v"}, .w = w}).status;
   }
   void fill(uint32_t number, const std::string& prefix, int keys, uint32_t w) {
     SimulatedClient& client = client_of(number);
     for (int i = 0; i < keys; ++i)
       ASSERT_EQ(
-          ring_.ask(client, ClientPut{.bucket = "b", .key = cat(prefix, i), .value = "v", .w = w}).status,
+          ring_.ask(client, ClientPut{.bucket = "b", .key = cat(prefix, i), .change = PutValue{"v"}, .w = w})
+              .status,
           Status());
   }
   void create(const std::string& name) {
@@ -154,11 +155,12 @@ TEST_F(DroppedBuckets, NeverShowAPutThatWasUnderWayDuringTheDrop) {
   ring_.network().delay({"n3", "n1"}, std::chrono::milliseconds(150));
   ring_.network().delay({"n3", "n2"}, std::chrono::milliseconds(150));
   for (int i = 0; i < 10; ++i) {
-    writer.submit({ClientPut{.bucket = "b", .key = cat("racing", i), .value = "v"}, std::chrono::seconds(5)},
-                  [&](const ClientReply& reply) {
-                    ++answered;
-                    cut_short += reply.status.code() == StatusCode::kUnknownOutcome ? 1 : 0;
-                  });
+    writer.submit(
+        {ClientPut{.bucket = "b", .key = cat("racing", i), .change = PutValue{"v"}}, std::chrono::seconds(5)},
+        [&](const ClientReply& reply) {
+          ++answered;
+          cut_short += reply.status.code() == StatusCode::kUnknownOutcome ? 1 : 0;
+        });
   }
   writer.end_turn();
   ASSERT_TRUE(ring_.pass_until([&] { return records(3) == 11; }));

@@ -52,8 +52,9 @@ class FoundingRing : public SmallRing {
   bool takes_put(uint32_t number) {
     if (!node(number).serving()) return false;
     const auto acknowledged = std::make_shared<bool>(false);
-    node(number).ask(ClientPut{.key = "k" + std::to_string(++puts_), .value = "v", .operation = {1, puts_}},
-                     "puts", [acknowledged](const Status& status) { *acknowledged = status.ok(); });
+    node(number).ask(
+        ClientPut{.key = "k" + std::to_string(++puts_), .change = PutValue{"v"}, .operation = {1, puts_}},
+        "puts", [acknowledged](const Status& status) { *acknowledged = status.ok(); });
     return pass_until([&] { return *acknowledged; }, std::chrono::seconds(1));
   }
   std::set<ClusterId> clusters_served() {

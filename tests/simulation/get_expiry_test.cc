@@ -17,7 +17,7 @@ class GetExpiry : public testing::Test {
 
   // Adds a sibling, and returns the expiry that n2 has stored for it.
   uint64_t add_sibling(const std::string& value, std::optional<uint64_t> ttl_ms) {
-    const ClientPut put{.key = "k", .value = value, .context = "", .w = 3, .ttl_ms = ttl_ms};
+    const ClientPut put{.key = "k", .change = PutValue{value}, .context = "", .w = 3, .ttl_ms = ttl_ms};
     EXPECT_TRUE(ring_.ask(client_, put).status.ok());
     const ClientReply stored = ring_.ask(client_, ClientLocalGet{.node = "n2", .key = "k"});
     for (const VersionInfo& version : std::get<LocalRecord>(stored.body).versions) {

@@ -19,12 +19,12 @@ TEST(HotKeys, ASharedReadIsNeverOlderThanItsWaitersStart) {
   ring.found();
   SimulatedClient writer(ring.world(), ring.network(),
                          {"writer", ring.node(1).client_addresses(), true, 1, 1});
-  ASSERT_TRUE(ring.ask(writer, ClientPut{.key = "k", .value = "0"}).status.ok());
+  ASSERT_TRUE(ring.ask(writer, ClientPut{.key = "k", .change = PutValue{"0"}}).status.ok());
 
   uint64_t acknowledged = 0;
   std::function<void()> write = [&] {
     const ClientPut put{.key = "k",
-                        .value = std::to_string(acknowledged + 1),
+                        .change = PutValue{std::to_string(acknowledged + 1)},
                         .durability = Durability::kBuffered,
                         .primary = true};
     writer.submit({put, kTimeout}, [&](const ClientReply& reply) {

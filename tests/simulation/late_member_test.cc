@@ -93,7 +93,7 @@ TEST(LateMember, AnOlderCopyAnswersNoReadBeforeItHasHeardTheOthers) {
   for (const uint32_t number : {2, 3}) ring.node(number).kill();
   ring.node(3).start();
   ring.pass(std::chrono::seconds(5));
-  ASSERT_TRUE(ring.ask(first, ClientPut{.key = "k", .value = "v"}).status.ok());
+  ASSERT_TRUE(ring.ask(first, ClientPut{.key = "k", .change = PutValue{"v"}}).status.ok());
   ring.node(3).kill();
   ring.node(3).put_back(copy);
   for (const SimulatedNetwork::Way& way : {SimulatedNetwork::Way{"n1", "n2"}, {"n2", "n1"}})
@@ -239,11 +239,11 @@ TEST(LateMember, ANodeThatIsStoppingRefusesAForwardedRequestAtOnce) {
   SmallRing ring(2);
   ring.found();
   ring.pass(std::chrono::seconds(2));
-  ring.node(1).ask(ClientPut{.key = "k", .value = "v"}, "puts");
+  ring.node(1).ask(ClientPut{.key = "k", .change = PutValue{"v"}}, "puts");
   ring.pass(std::chrono::seconds(2));
   // A put that waits for n1's disk keeps n2's peer port open while n2 stops.
   ring.node(1).slow_disk(std::chrono::seconds(10));
-  ring.node(2).ask(ClientPut{.key = "k", .value = "w", .w = 2}, "puts");
+  ring.node(2).ask(ClientPut{.key = "k", .change = PutValue{"w"}, .w = 2}, "puts");
   ring.node(2).stop();
   Status answer;
 

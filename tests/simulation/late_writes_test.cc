@@ -55,7 +55,7 @@ TEST_F(LateWrites, AreNotStampedByAnOwnerThatWasPausedBeyondTheirTimeout) {
   first_.freeze(Seconds(30));
   direct.send({"SET k direct", "DEL k"});
 
-  EXPECT_EQ(ring_.ask_at(owners_[0], ClientPut{.key = "k", .value = "native"}).status.code(),
+  EXPECT_EQ(ring_.ask_at(owners_[0], ClientPut{.key = "k", .change = PutValue{"native"}}).status.code(),
             StatusCode::kUnknownOutcome);
   const std::string acknowledged = set_until_acknowledged();
   for (const std::string& reply : direct.replies()) EXPECT_TRUE(reply.starts_with("-UNAVAILABLE ")) << reply;
@@ -106,11 +106,11 @@ TEST(LateCopies, AreAppliedByAnOwnerThatWasPaused) {
   ring.found();
   SimulatedClient client(ring.world(), ring.network(),
                          {.name = "c", .nodes = ring.node(1).client_addresses(), .route = false, .seed = 1});
-  ASSERT_EQ(ring.ask(client, ClientPut{.key = "first", .value = "v"}).status, Status());
+  ASSERT_EQ(ring.ask(client, ClientPut{.key = "first", .change = PutValue{"v"}}).status, Status());
   ring.pass(std::chrono::seconds(5));
   ring.node(3).freeze(std::chrono::seconds(15));
 
-  ASSERT_EQ(ring.ask(client, ClientPut{.key = "k", .value = "v"}).status, Status());
+  ASSERT_EQ(ring.ask(client, ClientPut{.key = "k", .change = PutValue{"v"}}).status, Status());
   ring.pass(std::chrono::seconds(30));
 
   const ClientReply reply = ring.ask(client, ClientLocalGet{"n3", "", "k"});

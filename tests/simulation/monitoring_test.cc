@@ -18,7 +18,8 @@ class RequestCounting : public testing::Test {
     ring_.found();
     ring_.pass(std::chrono::seconds(20));
     for (uint64_t number = 0; number < kPuts; ++number)
-      EXPECT_TRUE(ring_.ask(client_, ClientPut{.key = cat("key ", number), .value = "v"}).status.ok());
+      EXPECT_TRUE(
+          ring_.ask(client_, ClientPut{.key = cat("key ", number), .change = PutValue{"v"}}).status.ok());
     ring_.pass(3 * kHistoryInterval);
   }
 

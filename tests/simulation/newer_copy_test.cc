@@ -16,15 +16,15 @@ class NewerCopy : public testing::Test {
   // Only the newer copy holds v2, which has replaced v1. The other owners have closed the boot of v2.
   void SetUp() override {
     ring_.found();
-    ASSERT_EQ(ask(ClientPut{.key = "k", .value = "v1", .w = 3}).status, Status());
+    ASSERT_EQ(ask(ClientPut{.key = "k", .change = PutValue{"v1"}, .w = 3}).status, Status());
     settle();
     node_.kill();
     const SimulatedNode::DiskCopy older = node_.copy_disk();
     start();
     const Actor abandoned = node_.life()->store().actor();
-    ASSERT_EQ(ask(ClientPut{.key = "other", .value = "v", .w = 3}).status, Status());
+    ASSERT_EQ(ask(ClientPut{.key = "other", .change = PutValue{"v"}, .w = 3}).status, Status());
     for (const char* other : {"n2", "n3"}) ring_.network().cut({"n1", other});
-    ASSERT_EQ(ask(ClientPut{.key = "k", .value = "v2", .w = 1}).status, Status());
+    ASSERT_EQ(ask(ClientPut{.key = "k", .change = PutValue{"v2"}, .w = 1}).status, Status());
     node_.cut_power();
     newer_ = node_.copy_disk();
     ring_.pass(std::chrono::seconds(30));
@@ -33,7 +33,7 @@ class NewerCopy : public testing::Test {
     node_.put_back(older);
     start();
     // Its tombstone waits for that boot, so the boot is closed.
-    ASSERT_EQ(ask(ClientPut{.key = "other", .tombstone = true}).status, Status());
+    ASSERT_EQ(ask(ClientPut{.key = "other", .change = Delete()}).status, Status());
     ASSERT_TRUE(ring_.pass_until([&] { return ring_.node(2).life()->store().floors().is_closed(abandoned); },
                                  std::chrono::minutes(3)));
     settle();

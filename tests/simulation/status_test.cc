@@ -24,7 +24,7 @@ class ThreeNodes : public testing::Test {
  protected:
   ThreeNodes() {
     ring_.found();
-    EXPECT_TRUE(ask(1, ClientPut{.key = "k", .value = "v", .w = 3}).status.ok());
+    EXPECT_TRUE(ask(1, ClientPut{.key = "k", .change = PutValue{"v"}, .w = 3}).status.ok());
     ring_.pass(seconds(3));
   }
 
@@ -153,7 +153,7 @@ TEST_F(NewBucket, WorksAtAMemberThatMissedItsCreation) {
   ASSERT_FALSE(knows_bucket(3));
   ring_.network().heal_all();  // what is on its way still arrives late
 
-  const Status put = ask(3, ClientPut{.bucket = "b", .key = "k", .value = "v"}).status;
+  const Status put = ask(3, ClientPut{.bucket = "b", .key = "k", .change = PutValue{"v"}}).status;
   EXPECT_TRUE(put.ok()) << put.to_string();
 }
 
@@ -164,7 +164,7 @@ TEST_F(NewBucket, IsDeniedOnlyByAMemberThatReachesAMajority) {
   ASSERT_EQ(ask(1, ClientCreateBucket{{.name = "b"}}).status, Status());
 
   EXPECT_EQ(ask(3, ClientGet{.bucket = "b", .key = "k"}).status.code(), StatusCode::kUnavailable);
-  EXPECT_EQ(ask(3, ClientPut{.bucket = "b", .key = "k", .value = "v"}).status.code(),
+  EXPECT_EQ(ask(3, ClientPut{.bucket = "b", .key = "k", .change = PutValue{"v"}}).status.code(),
             StatusCode::kUnavailable);
 }
 
@@ -206,7 +206,7 @@ TEST_F(StatusLag, CountsFromTheFirstWriteThatAMemberMissed) {
   ring_.node(3).kill();
   ring_.pass(seconds(20));
   EXPECT_EQ(lag_of(3), -1) << "it is down, and no write is known to be missing";
-  ASSERT_TRUE(ask(2, ClientPut{.key = "k", .value = "w"}).status.ok());
+  ASSERT_TRUE(ask(2, ClientPut{.key = "k", .change = PutValue{"w"}}).status.ok());
   ring_.pass(seconds(30));
   EXPECT_NEAR(lag_of(3), 29, 2);
   EXPECT_EQ(lag_of(2), 0.0);
@@ -218,7 +218,8 @@ TEST_F(StatusLag, CountsFromTheFirstWriteThatAMemberMissed) {
 
 TEST_F(StatusLag, GrowsDuringARefillOnlyOnTheMemberThatLacksWrites) {
   for (int number = 0; number < 200; ++number)
-    ASSERT_TRUE(ask(1, ClientPut{.key = cat("key", number), .value = std::string(4000, 'v')}).status.ok());
+    ASSERT_TRUE(
+        ask(1, ClientPut{.key = cat("key", number), .change = PutValue{std::string(4000, 'v')}}).status.ok());
   ASSERT_TRUE(ask(1, ClientThrottle{10'000}).status.ok());
   ring_.node(3).kill();
   ring_.node(3).wipe();

@@ -132,7 +132,7 @@ TEST_F(UnprovenPeers, AWelcomeAtAMembersAddressEarnsNoMessage) {
   peer().listen(node(3).peer_address(), identity_of(hello_as(3)));
   pass(std::chrono::seconds(5));
 
-  EXPECT_EQ(operate(1, ClientPut{.key = "k", .value = "v", .operation = {1, 1}}).status, Status());
+  EXPECT_EQ(operate(1, ClientPut{.key = "k", .change = PutValue{"v"}, .operation = {1, 1}}).status, Status());
 
   EXPECT_GT(peer().greetings_heard(), 0U);
   EXPECT_TRUE(peer().frames_heard().empty());

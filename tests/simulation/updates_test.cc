@@ -34,7 +34,7 @@ class Updates : public testing::Test {
   }
 
   ClientPut request(const std::vector<Change>& changes, uint32_t w = 0) const {
-    return {.bucket = bucket_, .key = "k", .value = encode_update(changes, false), .w = w, .is_update = true};
+    return {.bucket = bucket_, .key = "k", .change = EncodedUpdate{encode_update(changes, false)}, .w = w};
   }
   // Returns the number of the last result.
   static int64_t number_in(const ClientReply& reply) {
@@ -226,7 +226,7 @@ TEST_F(Updates, DoNotReviveWhatWasDeletedAndPurgedDuringTheirRead) {
   ring_.pass(std::chrono::milliseconds(50));
 
   ring_.ask_at(first_,
-               ClientPut{.bucket = bucket_, .key = "k", .tombstone = true, .context = context, .w = 1});
+               ClientPut{.bucket = bucket_, .key = "k", .change = Delete(), .context = context, .w = 1});
   ring_.ask_at(first_, ClientPurge{owner});
   ASSERT_TRUE(stored_at(first_).empty());
   ASSERT_FALSE(reply.has_value());

@@ -29,7 +29,7 @@ class VanishedRecords : public testing::Test {
   }
 
   void put(const std::string& key, const std::string& value, uint32_t w = 3) {
-    ASSERT_TRUE(ring_.ask(client_, ClientPut{.key = key, .value = value, .w = w}).status.ok());
+    ASSERT_TRUE(ring_.ask(client_, ClientPut{.key = key, .change = PutValue{value}, .w = w}).status.ok());
   }
   // The request that finds the loss may fail, because n1 then reopens its store.
   ClientReply ask_until_ok(const ClientRequest::Body& request) {
@@ -90,7 +90,7 @@ class VanishedRecords : public testing::Test {
   }
   // Has a context that covers nothing, as after a get that found nothing.
   static ClientPut insert(const std::string& key, const std::string& value) {
-    return {.key = key, .value = value, .context = ""};
+    return {.key = key, .change = PutValue{value}, .context = ""};
   }
 
   SmallRing ring_{3};
@@ -168,7 +168,7 @@ TEST_F(VanishedRecords, AnOlderRecordThatIsBackDoesNotOverruleTheNewerOne) {
 TEST_F(VanishedRecords, TheCheckCostsADeleteNoReadAndInsertsOneReadOfTheirLeafPerBoot) {
   change_disk_of_n1([](Engine&, Batch&) {});
   for (int number = 1; number < kKeys; ++number)
-    ask_until_ok(ClientPut{.key = key_of(number), .tombstone = true, .w = 3, .read_first = true});
+    ask_until_ok(ClientPut{.key = key_of(number), .change = Delete(), .w = 3, .read_first = true});
   EXPECT_EQ(leaf_reads(), 0U);
   ask_until_ok(insert(neighbour_of(key_of(0)), "v"));
   EXPECT_EQ(leaf_reads(), 1U);

@@ -29,16 +29,16 @@ class ExportsAndImports : public testing::Test {
   }
 
   void put(uint32_t node, const std::string& key, const std::string& value) {
-    EXPECT_EQ(ring_.ask_at(node, ClientPut{.bucket = bucket_, .key = key, .value = value}).status, Status());
+    EXPECT_EQ(ring_.ask_at(node, ClientPut{.bucket = bucket_, .key = key, .change = PutValue{value}}).status,
+              Status());
   }
   Status import(uint32_t node, const WholeKey& whole) {
     return ring_
         .ask_at(node, ClientPut{.bucket = bucket_,
                                 .key = whole.key,
-                                .value = encode_import(whole),
+                                .change = EncodedImport{encode_import(whole)},
                                 .primary = true,
-                                .read_first = true,
-                                .is_import = true})
+                                .read_first = true})
         .status;
   }
 
@@ -95,7 +95,7 @@ TEST_F(ExportsAndImports, AnImportReplacesWhatItsOwnerHasMissed) {
 TEST_F(ExportsAndImports, AnImportAfterADeleteAndAPurgeStays) {
   put(1, "k", "v");
   const WholeKey whole = only_key(1);
-  ASSERT_EQ(ring_.ask_at(1, ClientPut{.bucket = bucket_, .key = "k", .tombstone = true}).status, Status());
+  ASSERT_EQ(ring_.ask_at(1, ClientPut{.bucket = bucket_, .key = "k", .change = Delete()}).status, Status());
   const auto on_all = [this](const ClientRequest::Body& request) {
     for (uint32_t node = 1; node <= TypedRing::kNodes; ++node)
       EXPECT_EQ(ring_.ask_at(node, request).status, Status());
@@ -119,7 +119,7 @@ TEST_F(ExportsAndImports, AnImportedHashTakesUpdatesAndMayBeLargerThanTheirLimit
 
   const std::string removal = encode_update({ringkv::Operation::hash_delete("100000")}, false);
   ASSERT_EQ(
-      ring_.ask_at(2, ClientPut{.bucket = bucket_, .key = "k", .value = removal, .is_update = true}).status,
+      ring_.ask_at(2, ClientPut{.bucket = bucket_, .key = "k", .change = EncodedUpdate{removal}}).status,
       Status());
   whole.entries.erase(whole.entries.begin());
   EXPECT_TRUE(only_key(3) == whole);
@@ -127,9 +127,8 @@ TEST_F(ExportsAndImports, AnImportedHashTakesUpdatesAndMayBeLargerThanTheirLimit
 
 TEST_F(ExportsAndImports, AMalformedImportWritesNothing) {
   EXPECT_EQ(import(1, {.key = "k"}), invalid_argument("key 'k': an import needs at least one value"));
-  EXPECT_EQ(
-      ring_.ask_at(1, ClientPut{.bucket = bucket_, .key = "k", .value = "\x07", .is_import = true}).status,
-      invalid_argument("key 'k': the import is malformed"));
+  EXPECT_EQ(ring_.ask_at(1, ClientPut{.bucket = bucket_, .key = "k", .change = EncodedImport{"\x07"}}).status,
+            invalid_argument("key 'k': the import is malformed"));
   EXPECT_TRUE(exported(1).keys.empty());
 }
 

@@ -38,12 +38,12 @@ void write_frame(const Message& message, FrameType type, uint64_t epoch, std::st
 // ---- request bodies, one pair of functions each
 
 void fill(const ClientPut& put, wire::ClientRequest& request) {
-  wire::Put& message = put.is_update   ? *request.mutable_update()
-                       : put.is_import ? *request.mutable_import_put()
-                                       : *request.mutable_put();
+  wire::Put& message = std::holds_alternative<EncodedUpdate>(put.change)   ? *request.mutable_update()
+                       : std::holds_alternative<EncodedImport>(put.change) ? *request.mutable_import_put()
+                                                                           : *request.mutable_put();
   message.set_bucket(put.bucket);
   message.set_key(put.key);
-  message.set_tombstone(put.tombstone);
+  message.set_tombstone(put.is_delete());
   if (put.context) message.set_context(*put.context);
   message.set_w(put.w);
   if (put.durability) message.set_durability(static_cast<uint32_t>(*put.durability));
@@ -57,12 +57,11 @@ void fill(const ClientPut& put, wire::ClientRequest& request) {
   message.set_token(put.token);
 }
 
-Result<ClientRequest::Body> body_from(const wire::Put& message, std::string_view value) {
+Result<ClientRequest::Body> body_from(const wire::Put& message, WriteChange change) {
   ClientPut put;
   put.bucket = message.bucket();
   put.key = message.key();
-  put.value = value;
-  put.tombstone = message.tombstone();
+  put.change = std::move(change);
   if (message.has_context()) put.context = message.context();
   put.w = message.w();
   if (message.has_durability()) {
@@ -300,14 +299,10 @@ Result<ClientRequest::Body> body_from(const wire::Security& message) {
 
 Result<ClientRequest::Body> body_from(const wire::ClientRequest& request, std::string_view value) {
   using Body = ClientRequest::Body;
-  if (request.has_put()) return body_from(request.put(), value);
-  if (request.has_update() || request.has_import_put()) {
-    Result<Body> write = body_from(request.has_update() ? request.update() : request.import_put(), value);
-    if (!write.ok()) return write;
-    auto& put = std::get<ClientPut>(*write);
-    (request.has_update() ? put.is_update : put.is_import) = true;
-    return write;
-  }
+  if (request.has_put() && request.put().tombstone()) return body_from(request.put(), Delete());
+  if (request.has_put()) return body_from(request.put(), PutValue{std::string(value)});
+  if (request.has_update()) return body_from(request.update(), EncodedUpdate{std::string(value)});
+  if (request.has_import_put()) return body_from(request.import_put(), EncodedImport{std::string(value)});
   if (!value.empty()) return invalid_argument("a request with values that isn't a put");
   if (request.has_get()) return Body(body_from(request.get()));
   if (request.has_scan()) return Body(body_from(request.scan()));
@@ -389,7 +384,7 @@ Status WireCodec::encode(const ClientRequest& request, uint64_t request_number, 
   std::visit([&message](const auto& body) { fill(body, message); }, request.body);
 
   const auto* put = std::get_if<ClientPut>(&request.body);
-  const std::string_view value = put != nullptr ? std::string_view(put->value) : std::string_view();
+  const std::string_view value = put != nullptr ? payload_of(put->change) : std::string_view();
   const size_t message_bytes = message.ByteSizeLong();
   const size_t bytes = kFrameHeaderBytes + message_bytes + value.size();
   if (bytes > kFrameBytesMax)

@@ -19,10 +19,10 @@ void refuse_batch_fields(JsonFields& fields, std::string_view op, const std::vec
 }
 
 void read_batch_write(JsonFields& fields, ClientPut& put) {
-  if (put.tombstone) {
+  if (put.is_delete()) {
     refuse_batch_fields(fields, "delete", {"value", "value_b64", "ttl"});
   } else if (std::optional<std::string> value = fields.bytes("value")) {
-    put.value = *std::move(value);
+    put.change = PutValue{*std::move(value)};
   } else {
     fields.require("value");
   }
@@ -47,7 +47,7 @@ Result<HttpBatchRun::Operation> batch_operation_from(const nlohmann::json& objec
   const std::string op = fields.text("op").value_or("");
   std::optional<std::string> key = fields.bytes("key");
   if (!key) fields.require("key");
-  put.tombstone = op == "delete";
+  if (op == "delete") put.change = Delete();
   if (op == "get") {
     refuse_batch_fields(fields, op, {"value", "value_b64", "context", "ttl"});
   } else if (op == "put" || op == "delete") {

@@ -96,7 +96,7 @@ HttpResponse write_response(const ClientPut& named, size_t operations, ClientRep
   const Boot answered_by = reply.boot;
   const auto* receipt = std::get_if<PutReceipt>(&reply.body);
   if (receipt == nullptr) return failed_write_response(named, reply.status, answered_by);
-  if (!named.is_update) return receipt_response(*receipt, to_json(*receipt));
+  if (!named.traits().has_results()) return receipt_response(*receipt, to_json(*receipt));
   const Result<UpdateResult> result = update_result_from(std::move(reply), operations);
   if (!result.ok()) return failed_write_response(named, result.status(), answered_by);
   return receipt_response(result->receipt, to_json(*result));
@@ -189,8 +189,7 @@ void KeyOperations::write(const HttpCall& call, ClientPut put, Duration timeout,
 
 void KeyOperations::update(const HttpCall& call, ClientPut put, const Update& update, Duration timeout,
                            Respond respond) {
-  put.is_update = true;
-  put.value = encode_update(update.operations, update.keep_going);
+  put.change = EncodedUpdate{encode_update(update.operations, update.keep_going)};
   submit_write(call, std::move(put), update.operations.size(), timeout, std::move(respond));
 }
 

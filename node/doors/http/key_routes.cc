@@ -50,8 +50,8 @@ void handle_write(KeyOperations& operations, const HttpCallPtr& call) {
       call->failed(read_write_headers(call->request, put)))
     return;
   put.key = *std::move(key);
-  put.tombstone = call->request.method == "DELETE";
-  put.value = std::move(call->request.body);
+  put.change =
+      call->request.method == "DELETE" ? WriteChange(Delete()) : PutValue{std::move(call->request.body)};
   operations.write(*call, std::move(put), timeout, responder_of(call));
 }
 

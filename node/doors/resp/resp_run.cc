@@ -106,9 +106,8 @@ void RespRun::update(size_t tag, std::string_view bucket, std::string_view key,
   ++port.last_operation.sequence;
   submit(tag, {ClientPut{.bucket = std::string(bucket),
                          .key = std::string(key),
-                         .value = encode_update(operations, keep_going),
-                         .operation = port.last_operation,
-                         .is_update = true},
+                         .change = EncodedUpdate{encode_update(operations, keep_going)},
+                         .operation = port.last_operation},
                kRequestTimeoutDefault});
 }
 

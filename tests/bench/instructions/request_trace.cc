@@ -66,7 +66,7 @@ class RequestTrace {
   static ClientPut a_put(const std::string& key) {
     ClientPut put;
     put.key = key;
-    put.value = std::string(kValueBytes, 'v');
+    put.change = PutValue{std::string(kValueBytes, 'v')};
     return put;
   }
 

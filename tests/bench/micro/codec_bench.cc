@@ -18,7 +18,7 @@ constexpr Time kNow{std::chrono::hours(1)};
 ClientRequest a_put() {
   ClientPut put;
   put.key = "bench:123456";
-  put.value = std::string(100, 'v');
+  put.change = PutValue{std::string(100, 'v')};
   put.operation = {0xDA39A3EE5E6B4B0D, 17};
   return {put, std::chrono::seconds(5)};
 }

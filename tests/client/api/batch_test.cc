@@ -80,7 +80,7 @@ TEST(PutMany, KeepsTheOrderOfAKeysWritesWhenOneIsSentAgain) {
   bool refuse = true;
   ScriptedStore store([&](const ClientRequest& request) -> ClientReply {
     if (std::exchange(refuse, false)) return {.status = overloaded("busy")};
-    applied += std::get<ClientPut>(request.body).value;
+    applied += payload_of(std::get<ClientPut>(request.body).change);
     return {.body = PutReceipt{}};
   });
 

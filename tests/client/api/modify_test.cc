@@ -48,7 +48,7 @@ TEST_F(Modify, WritesTheResultWithTheContextAndTheOptions) {
   EXPECT_EQ(store.request<ClientGet>(0).r, 3U);
   const auto& put = store.request<ClientPut>(1);
   EXPECT_EQ(put.bucket, "b");
-  EXPECT_EQ(put.value, "ab");
+  EXPECT_EQ(payload_of(put.change), "ab");
   EXPECT_EQ(put.context, "seen");
   EXPECT_EQ(put.w, 1U);
   EXPECT_EQ(put.durability, Durability::kBuffered);
@@ -68,7 +68,7 @@ TEST_F(Modify, RepeatsAnUnknownWriteWithItsIdAndRunsTheFunctionOnce) {
     const auto& put = store.request<ClientPut>(repeat);
     EXPECT_EQ(put.operation, operation_.operation);
     EXPECT_EQ(put.first_tried, operation_.boot);
-    EXPECT_EQ(put.value, "ab");
+    EXPECT_EQ(payload_of(put.change), "ab");
     EXPECT_EQ(put.context, "seen");
   }
 }
@@ -120,7 +120,7 @@ TEST_F(Modify, RemovesWithTheContext) {
 
   EXPECT_TRUE(store.modify("k", [](const Siblings&) { return Modification::remove(); }).ok());
 
-  EXPECT_TRUE(store.request<ClientPut>(1).tombstone);
+  EXPECT_TRUE(store.request<ClientPut>(1).is_delete());
   EXPECT_EQ(store.request<ClientPut>(1).context, "seen");
 }
 

@@ -29,8 +29,8 @@ TEST(Store, APutCarriesAllThatItsOptionsSay) {
   const auto& put = store.last<ClientPut>();
   EXPECT_EQ(put.bucket, "b");
   EXPECT_EQ(put.key, "k");
-  EXPECT_EQ(put.value, "v");
-  EXPECT_FALSE(put.tombstone);
+  EXPECT_EQ(payload_of(put.change), "v");
+  EXPECT_FALSE(put.is_delete());
   EXPECT_EQ(put.context, "seen");
   EXPECT_EQ(put.w, 2U);
   EXPECT_EQ(put.durability, Durability::kBuffered);
@@ -55,8 +55,8 @@ TEST(Store, ARemoveIsATombstone) {
   RecordingStore store;
   store.reply.body = PutReceipt{};
   ASSERT_TRUE(store.remove("k").ok());
-  EXPECT_TRUE(store.last<ClientPut>().tombstone);
-  EXPECT_EQ(store.last<ClientPut>().value, "");
+  EXPECT_TRUE(store.last<ClientPut>().is_delete());
+  EXPECT_EQ(payload_of(store.last<ClientPut>().change), "");
 }
 
 TEST(Store, AGivenOperationIsNamedWithTheBootThatItWasTriedAtFirst) {

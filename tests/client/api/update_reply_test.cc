@@ -43,7 +43,7 @@ TEST(UpdateReply, AnIncrementNeverKeepsGoing) {
 
   EXPECT_EQ(*store.increment("k", 5, {.keep_going = true}), 12);
 
-  const Result<Update> sent = decode_update(store.last<ClientPut>().value);
+  const Result<Update> sent = decode_update(payload_of(store.last<ClientPut>().change));
   EXPECT_EQ(sent->operations, std::vector{Operation::increment(5)});
   EXPECT_FALSE(sent->keep_going);
 }

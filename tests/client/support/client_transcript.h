@@ -107,7 +107,7 @@ class ClientTranscript : public testing::Test {
   size_t submit_put(const std::string& key = "k") {
     ClientPut put;
     put.key = key;
-    put.value = "v";
+    put.change = PutValue{"v"};
     return submit(put);
   }
   size_t submit_get(const std::string& key = "k", Duration timeout = seconds(5)) {

@@ -45,7 +45,7 @@ TEST_F(LocalReads, GiveWhatTheLoopGives) {
 
 TEST_F(LocalReads, NeverShowAWriteBeforeItsCommit) {
   const auto reply = std::make_shared<std::optional<ClientReply>>();
-  fixture_.begin(ClientPut{.key = "k", .value = "new"}, reply);
+  fixture_.begin(ClientPut{.key = "k", .change = PutValue{"new"}}, reply);
   fixture_.node->on_turn_end();
   ASSERT_EQ(fixture_.executor.jobs.size(), 1U);
   const auto [write, then] = fixture_.executor.jobs.front();
@@ -59,7 +59,8 @@ TEST_F(LocalReads, NeverShowAWriteBeforeItsCommit) {
 }
 
 TEST_F(LocalReads, JudgeExpiryByTheClockOfNow) {
-  ASSERT_EQ(fixture_.ask(ClientPut{.key = "k", .value = "brief", .ttl_ms = 1000}).status, Status());
+  ASSERT_EQ(fixture_.ask(ClientPut{.key = "k", .change = PutValue{"brief"}, .ttl_ms = 1000}).status,
+            Status());
   EXPECT_EQ(read_here(), "brief");
   fixture_.clock.time += std::chrono::seconds(2);
   EXPECT_EQ(read_here(), "absent");

@@ -38,7 +38,7 @@ const RoleSet kAdminRole = {"admin"};
 std::vector<std::pair<ClientRequest::Body, RoleSet>> roles_by_request() {
   const auto security = [](SecurityAction action) { return ClientSecurity{action}; };
   return {{ClientPut{.bucket = "b"}, kWritersOfB},
-          {ClientPut{.bucket = "b", .tombstone = true}, kWritersOfB},
+          {ClientPut{.bucket = "b", .change = Delete()}, kWritersOfB},
           {ClientPut{}, {"write", "write:*", "admin"}},
           {ClientGet{.bucket = "b"}, kReadersOfB},
           {ClientGet{}, {"read", "read:*", "write", "write:*", "admin"}},

@@ -51,7 +51,7 @@ class ClientDoorTranscript : public testing::Test, private RequestService {
   }
   std::string put(size_t value_bytes) {
     std::string bytes;
-    const ClientPut body{.key = "k", .value = std::string(value_bytes, 'v')};
+    const ClientPut body{.key = "k", .change = PutValue{std::string(value_bytes, 'v')}};
     EXPECT_TRUE(codec.encode(ClientRequest{body, std::chrono::seconds(1)}, 8, 0, bytes).ok());
     return bytes;
   }

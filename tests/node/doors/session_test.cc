@@ -18,12 +18,13 @@ class SessionTest : public testing::Test, private RequestService {
   };
 
   void put(const std::string& key, const std::string& value, Duration timeout = seconds(5)) {
-    client_.submit({ClientPut{.key = key, .value = value}, timeout},
+    client_.submit({ClientPut{.key = key, .change = PutValue{value}}, timeout},
                    [this, value](const ClientReply& reply) { codes_[value] = reply.status.code(); });
   }
   Values values_at_node() const {
     Values values;
-    for (const Call& call : calls_) values.push_back(std::get<ClientPut>(call.request.body).value);
+    for (const Call& call : calls_)
+      values.emplace_back(payload_of(std::get<ClientPut>(call.request.body).change));
     return values;
   }
   void answer_first() {

@@ -45,7 +45,7 @@ class RequestHistoryTest : public testing::Test {
 TEST_F(RequestHistoryTest, ASampleHoldsTheDataRequestsOfItsInterval) {
   serve(ClientGet{});
   serve(ClientPut{}, unavailable("no quorum"));
-  serve(ClientPut{.tombstone = true}, unknown_outcome("timed out"));
+  serve(ClientPut{.change = Delete()}, unknown_outcome("timed out"));
   serve(ClientScan{});
   serve(ClientRouting{});
   pass_seconds(12);

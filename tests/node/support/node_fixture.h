@@ -75,9 +75,9 @@ class NodeFixture {
                  [reply](ClientReply answer) { *reply = std::move(answer); });
   }
   // The first put of a cluster opens its ring: an epoch of its own.
-  void open_ring() { (void)ask(ClientPut{.key = "gone", .tombstone = true}); }
+  void open_ring() { (void)ask(ClientPut{.key = "gone", .change = Delete()}); }
   Status put(const std::string& key, const std::string& value) {
-    return ask(ClientPut{.key = key, .value = value, .operation = {9, ++operations}}).status;
+    return ask(ClientPut{.key = key, .change = PutValue{value}, .operation = {9, ++operations}}).status;
   }
   std::vector<std::string> get(const std::string& key) {
     const ClientReply reply = ask(ClientGet{.key = key});

@@ -31,7 +31,7 @@ class HintDeliveryTest : public testing::Test {
     cluster.see_unreachable({down});
     for (size_t i = 0; i < count; ++i) {
       keys.push_back(cluster.key_of(1, "k" + std::to_string(keys.size()) + "-"));
-      ASSERT_TRUE(cluster.put(1, {.key = keys.back(), .value = "v"}).status.ok());
+      ASSERT_TRUE(cluster.put(1, {.key = keys.back(), .change = PutValue{"v"}}).status.ok());
     }
   }
   void bring_back(uint64_t number) {
@@ -191,8 +191,8 @@ TEST_F(HintDeliveryTest, WhatWasNotAcknowledgedIsReadAgain) {
 
 TEST_F(HintDeliveryTest, ALargeHintHasTheTimeThatASlowLinkTakes) {
   keep_hints(0);
-  ASSERT_TRUE(
-      cluster.put(1, {.key = cluster.key_of(1, "k"), .value = std::string(768 << 10, 'v')}).status.ok());
+  ASSERT_TRUE(cluster.put(1, {.key = cluster.key_of(1, "k"), .change = PutValue{std::string(768 << 10, 'v')}})
+                  .status.ok());
   cluster.hold = [&](const Letter& letter) { return is_delivery_to(letter, 3); };
   bring_back(3);
   pass(75);
@@ -209,7 +209,7 @@ TEST_F(HintDeliveryTest, OneReceiversSilenceHoldsUpNobodyElsesHints) {
   std::vector<std::string> others;
   for (int i = 0; i < 50; ++i) {
     others.push_back(cluster.key_of(1, "other" + std::to_string(i) + "-"));
-    ASSERT_TRUE(cluster.put(1, {.key = others.back(), .value = "v"}).status.ok());
+    ASSERT_TRUE(cluster.put(1, {.key = others.back(), .change = PutValue{"v"}}).status.ok());
   }
   cluster.start(2);
   cluster.start(3);
@@ -281,7 +281,7 @@ TEST_F(HintDeliveryTest, AHintThatHasGrownMeanwhileIsDeliveredAgain) {
   ASSERT_EQ(deliveries_in_flight(cluster, 3), 1U);
   cluster.see_unreachable(1, {3});
   cluster.hold = [&](const Letter& letter) { return letter.to == NodeId{3}; };
-  cluster.put(1, {.key = keys[0], .value = "newer"});
+  cluster.put(1, {.key = keys[0], .change = PutValue{"newer"}});
   cluster.hold = [&](const Letter& letter) { return !is_delivery_to(letter, 3) && letter.to == NodeId{3}; };
   cluster.run();
   EXPECT_EQ(cluster.values(3, keys[0]), Values{"v"});
@@ -296,7 +296,7 @@ TEST_F(HintDeliveryTest, HintsThatAreNotLookedAtAreStillCounted) {
   keep_hints(10, 3);
   cluster.kill(2);
   cluster.see_unreachable({2, 3});
-  cluster.put(1, {.key = cluster.key_of(1, "x"), .value = "v"});
+  cluster.put(1, {.key = cluster.key_of(1, "x"), .change = PutValue{"v"}});
   cluster.kill(4);
   cluster.start(4);
   cluster.see_unreachable({3});

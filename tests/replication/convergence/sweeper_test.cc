@@ -21,10 +21,10 @@ class SweeperTest : public testing::Test {
   }
 
   void put(const std::string& key, std::optional<uint64_t> ttl_ms = std::nullopt) {
-    ASSERT_TRUE(cluster_.put(1, {.key = key, .value = "v", .ttl_ms = ttl_ms}).status.ok());
+    ASSERT_TRUE(cluster_.put(1, {.key = key, .change = PutValue{"v"}, .ttl_ms = ttl_ms}).status.ok());
   }
   void remove(const std::string& key) {
-    ASSERT_TRUE(cluster_.put(1, {.key = key, .tombstone = true}).status.ok());
+    ASSERT_TRUE(cluster_.put(1, {.key = key, .change = Delete()}).status.ok());
   }
   // A record that came from elsewhere, straight into the store.
   void hold(const std::string& key, const Record& record) {
@@ -359,8 +359,8 @@ class SweeperOfThree : public SweeperTest {
 TEST_F(SweeperOfThree, NothingIsLeftOfKeysThatWerePutAndDeletedUnderLoad) {
   const auto key = [](int i) { return "k" + std::to_string(i); };
   for (int i = 0; i < 3'000; ++i) {
-    cluster_.ask(1 + i % 3, ClientPut{.key = key(i), .value = "v"});
-    if (i >= 8) cluster_.ask(1 + i % 2, ClientPut{.key = key(i - 8), .tombstone = true});
+    cluster_.ask(1 + i % 3, ClientPut{.key = key(i), .change = PutValue{"v"}});
+    if (i >= 8) cluster_.ask(1 + i % 2, ClientPut{.key = key(i - 8), .change = Delete()});
     if (i >= 12) cluster_.ask(1 + i % 3, ClientGet{.key = key(i - 12)});
     if (i % 7 == 0) cluster_.run();
     if (i % 500 == 0) {
@@ -370,7 +370,7 @@ TEST_F(SweeperOfThree, NothingIsLeftOfKeysThatWerePutAndDeletedUnderLoad) {
     }
   }
   cluster_.run();
-  for (int i = 2'992; i < 3'000; ++i) cluster_.ask(1, ClientPut{.key = key(i), .tombstone = true});
+  for (int i = 2'992; i < 3'000; ++i) cluster_.ask(1, ClientPut{.key = key(i), .change = Delete()});
   cluster_.run();
   raise_floors_of_equal_copies(cluster_);
   run_for(milliseconds(500));

@@ -42,9 +42,10 @@ TEST(Admission, RefusesAKeyOrABucketThatCanNotBe) {
 
 TEST(Admission, RefusesAPutThatCanNotBe) {
   const RingDescription ring = ring_with_bucket();
-  EXPECT_TRUE(check_put(ring, {.key = "k", .value = "v"}).ok());
-  EXPECT_EQ(check_put(ring, {.key = "k", .value = std::string(kValueBytesMax + 1, 'v')}).status().code(),
-            StatusCode::kTooLarge);
+  EXPECT_TRUE(check_put(ring, {.key = "k", .change = PutValue{"v"}}).ok());
+  EXPECT_EQ(
+      check_put(ring, {.key = "k", .change = PutValue{std::string(kValueBytesMax + 1, 'v')}}).status().code(),
+      StatusCode::kTooLarge);
   EXPECT_EQ(check_put(ring, {.key = "k", .ttl_ms = kTtlMillisecondsMax + 1}).status().code(),
             StatusCode::kInvalidArgument);
 }
@@ -58,8 +59,8 @@ TEST(Admission, AQuorumIsWhatIsAskedForOrTheBucketsOrMoreThanHalf) {
 }
 
 TEST(Admission, APutHoldsItsKeyItsValueAndItsContext) {
-  EXPECT_EQ(bytes_of({.key = "kk", .value = "vvv", .context = "cccc"}), 9U);
-  EXPECT_EQ(bytes_of({.key = "kk", .tombstone = true}), 2U);
+  EXPECT_EQ(bytes_of({.key = "kk", .change = PutValue{"vvv"}, .context = "cccc"}), 9U);
+  EXPECT_EQ(bytes_of({.key = "kk", .change = Delete()}), 2U);
 }
 
 // Of a key in partition 0.

@@ -22,7 +22,7 @@ TEST(Coordinator, AReceiptNamesTheNodeAndHowSafeItIs) {
 
 TEST(Coordinator, ABufferedPutSaysSoAndIsNotSynced) {
   PeerFixture peer;
-  peer.ask(1, ClientPut{.key = "k", .value = "v", .durability = Durability::kBuffered});
+  peer.ask(1, ClientPut{.key = "k", .change = PutValue{"v"}, .durability = Durability::kBuffered});
   const Commit commit = peer.begin_commit();
   EXPECT_FALSE(commit.sync);
   peer.finish(commit);
@@ -32,14 +32,14 @@ TEST(Coordinator, ABufferedPutSaysSoAndIsNotSynced) {
 // Rows B87, B90: the same clean error in every request.
 TEST(Coordinator, KeysAndValuesOfWrongSizesAreRefusedByName) {
   PeerFixture peer;
-  peer.ask(1, ClientPut{.key = "", .value = "v"});
+  peer.ask(1, ClientPut{.key = "", .change = PutValue{"v"}});
   peer.ask(2, ClientGet{.key = ""});
   EXPECT_EQ(peer.answer(1)->status, peer.answer(2)->status);
   EXPECT_EQ(peer.answer(1)->status.code(), StatusCode::kInvalidArgument);
 
-  peer.ask(3, ClientPut{.key = std::string(kKeyBytesMax + 1, 'k'), .value = "v"});
+  peer.ask(3, ClientPut{.key = std::string(kKeyBytesMax + 1, 'k'), .change = PutValue{"v"}});
   EXPECT_EQ(peer.answer(3)->status.code(), StatusCode::kTooLarge);
-  peer.ask(4, ClientPut{.key = "k", .value = std::string(kValueBytesMax + 1, 'v')});
+  peer.ask(4, ClientPut{.key = "k", .change = PutValue{std::string(kValueBytesMax + 1, 'v')}});
   EXPECT_EQ(peer.answer(4)->status.code(), StatusCode::kTooLarge);
 
   peer.put(std::string(kKeyBytesMax, 'k'), std::string(kValueBytesMax, 'v'));
@@ -48,14 +48,14 @@ TEST(Coordinator, KeysAndValuesOfWrongSizesAreRefusedByName) {
 
 TEST(Coordinator, AnUnknownBucketIsRefusedByName) {
   PeerFixture peer;
-  peer.ask(1, ClientPut{.bucket = "nobody", .key = "k", .value = "v"});
+  peer.ask(1, ClientPut{.bucket = "nobody", .key = "k", .change = PutValue{"v"}});
   EXPECT_EQ(peer.answer(1)->status.code(), StatusCode::kInvalidArgument);
   EXPECT_NE(peer.answer(1)->status.message().find("nobody"), std::string::npos);
 }
 
 TEST(Coordinator, MoreAcknowledgementsThanOwnersAreRefusedAtOnce) {
   PeerFixture peer;
-  peer.ask(1, ClientPut{.key = "k", .value = "v", .w = 2});
+  peer.ask(1, ClientPut{.key = "k", .change = PutValue{"v"}, .w = 2});
   peer.ask(2, ClientGet{.key = "k", .r = 2});
   EXPECT_EQ(peer.answer(1)->status.code(), StatusCode::kInvalidArgument);
   EXPECT_EQ(peer.answer(2)->status.code(), StatusCode::kInvalidArgument);
@@ -71,7 +71,7 @@ TEST(Coordinator, ADamagedOrForeignContextIsRefusedAndNothingIsWritten) {
   uint64_t request = 0;
   for (const auto& [key, wrong] : {std::pair{"b", context}, std::pair{"a", flipped},
                                    std::pair{"a", context.substr(0, context.size() - 1)}}) {
-    peer.ask(++request, ClientPut{.key = key, .value = "2", .context = wrong});
+    peer.ask(++request, ClientPut{.key = key, .change = PutValue{"2"}, .context = wrong});
     ASSERT_NE(peer.answer(request), nullptr);
     EXPECT_EQ(peer.answer(request)->status.code(), StatusCode::kInvalidArgument);
     EXPECT_EQ(peer.get(key).values, std::vector<std::string>{"1"});
@@ -80,7 +80,7 @@ TEST(Coordinator, ADamagedOrForeignContextIsRefusedAndNothingIsWritten) {
 
 TEST(Coordinator, APutThatMayHaveBeenWrittenEndsAsUnknownWithItsOperation) {
   PeerFixture peer;
-  peer.ask(1, ClientPut{.key = "k", .value = "v", .operation = kOperation});
+  peer.ask(1, ClientPut{.key = "k", .change = PutValue{"v"}, .operation = kOperation});
   peer.now += std::chrono::seconds(5);
   peer.tick();
   ASSERT_NE(peer.answer(1), nullptr);
@@ -104,7 +104,7 @@ TEST(Coordinator, AGetPastItsDeadlineIsUnavailable) {
 // An operation id applies at most once (I5).
 TEST(Coordinator, ARetryOfTheSameOperationIsAnsweredAndNotStampedAgain) {
   PeerFixture peer;
-  ClientPut put{.key = "k", .value = "v", .operation = kOperation};
+  ClientPut put{.key = "k", .change = PutValue{"v"}, .operation = kOperation};
   peer.ask(1, put);
   put.first_tried = peer.fixture.store->actor().boot;
   peer.ask(2, put);  // the first is still under way
@@ -121,7 +121,7 @@ TEST(Coordinator, ARetryOfTheSameOperationIsAnsweredAndNotStampedAgain) {
 
 TEST(Coordinator, ARetryOfAnUnknownOutcomeLearnsItFromTheRecord) {
   PeerFixture peer;
-  ClientPut put{.key = "k", .value = "v", .operation = kOperation};
+  ClientPut put{.key = "k", .change = PutValue{"v"}, .operation = kOperation};
   peer.ask(1, put);
   peer.now += std::chrono::seconds(5);
   peer.tick();
@@ -147,7 +147,7 @@ TEST(Coordinator, AReceiptHasNoContextWhereSiblingsStayed) {
 TEST(Coordinator, ARetryThatNeverArrivedBeforeIsAFirstTryWhereItWasSentFirst) {
   PeerFixture peer;
   peer.ask(1, ClientPut{.key = "k",
-                        .value = "v",
+                        .change = PutValue{"v"},
                         .operation = kOperation,
                         .first_tried = peer.fixture.store->actor().boot});
   peer.commit();
@@ -156,7 +156,7 @@ TEST(Coordinator, ARetryThatNeverArrivedBeforeIsAFirstTryWhereItWasSentFirst) {
 
 TEST(Coordinator, ARetryAfterARestartFindsItsVersionInTheRecord) {
   PeerFixture peer;
-  ClientPut put{.key = "k", .value = "v", .operation = kOperation};
+  ClientPut put{.key = "k", .change = PutValue{"v"}, .operation = kOperation};
   peer.ask(1, put);
   peer.commit();
   put.first_tried = peer.fixture.store->actor().boot;
@@ -169,8 +169,10 @@ TEST(Coordinator, ARetryAfterARestartFindsItsVersionInTheRecord) {
 
 TEST(Coordinator, ARetryAfterARestartThatFindsNothingIsUnknownAndNeverStamped) {
   PeerFixture peer;
-  ClientPut put{
-      .key = "k", .value = "v", .operation = kOperation, .first_tried = peer.fixture.store->actor().boot};
+  ClientPut put{.key = "k",
+                .change = PutValue{"v"},
+                .operation = kOperation,
+                .first_tried = peer.fixture.store->actor().boot};
   peer.restart();
   peer.ask(1, put);
   ASSERT_NE(peer.answer(1), nullptr);
@@ -181,12 +183,14 @@ TEST(Coordinator, ARetryAfterARestartThatFindsNothingIsUnknownAndNeverStamped) {
 TEST(Coordinator, ARefusedOperationMayBeTriedAgain) {
   PeerFixture peer;
   for (size_t i = 0; i < kSiblingsMax; ++i) peer.put("k", std::to_string(i), "");
-  peer.ask(1, ClientPut{.key = "k", .value = "v", .context = "", .operation = kOperation});
+  peer.ask(1, ClientPut{.key = "k", .change = PutValue{"v"}, .context = "", .operation = kOperation});
   EXPECT_EQ(peer.answer(1)->status.code(), StatusCode::kTooManySiblings);
   peer.put("k", "one");
   const Boot boot = peer.fixture.store->actor().boot;
-  peer.ask(2,
-           ClientPut{.key = "k", .value = "v", .context = "", .operation = kOperation, .first_tried = boot});
+  peer.ask(
+      2,
+      ClientPut{
+          .key = "k", .change = PutValue{"v"}, .context = "", .operation = kOperation, .first_tried = boot});
   peer.commit();
   ASSERT_NE(peer.answer(2), nullptr);
   EXPECT_TRUE(peer.answer(2)->status.ok());
@@ -195,7 +199,7 @@ TEST(Coordinator, ARefusedOperationMayBeTriedAgain) {
 // An operation id stays good for one put, however late it is repeated.
 TEST(Coordinator, AnOperationThatIsRepeatedAfterItWasForgottenIsNotStampedAgain) {
   PeerFixture peer;
-  ClientPut put{.key = "k", .value = "one", .operation = kOperation};
+  ClientPut put{.key = "k", .change = PutValue{"one"}, .operation = kOperation};
   peer.ask(1, put);
   peer.commit();
   peer.now += std::chrono::seconds(70);
@@ -211,7 +215,7 @@ TEST(Coordinator, AnOperationThatIsRepeatedAfterItWasForgottenIsNotStampedAgain)
 // Under load the table turns over in seconds, and a connection can hold a request back for minutes.
 TEST(Coordinator, AFirstTryThatItsRetryHasOvertakenIsNotStampedHoweverLateItComes) {
   PeerFixture peer;
-  const ClientPut first{.key = "k", .value = "one", .operation = kOperation};
+  const ClientPut first{.key = "k", .change = PutValue{"one"}, .operation = kOperation};
   ClientPut retry = first;
   retry.first_tried = peer.fixture.store->actor().boot;
   peer.ask(1, retry);
@@ -227,7 +231,7 @@ TEST(Coordinator, AFirstTryThatItsRetryHasOvertakenIsNotStampedHoweverLateItCome
 // The first try may come when the bucket is known here.
 TEST(Coordinator, ARetryThatCanNotBeLookedForIsOfUnknownOutcome) {
   PeerFixture peer;
-  ClientPut retry{.bucket = "new", .key = "k", .value = "v", .operation = kOperation};
+  ClientPut retry{.bucket = "new", .key = "k", .change = PutValue{"v"}, .operation = kOperation};
   retry.first_tried = peer.fixture.store->actor().boot;
   peer.ask(1, retry);
   ASSERT_NE(peer.answer(1), nullptr);
@@ -236,7 +240,7 @@ TEST(Coordinator, ARetryThatCanNotBeLookedForIsOfUnknownOutcome) {
 
 TEST(Coordinator, AnOperationIdOfAnotherKeyIsRefused) {
   PeerFixture peer;
-  ClientPut put{.key = "w1", .value = "x", .operation = kOperation};
+  ClientPut put{.key = "w1", .change = PutValue{"x"}, .operation = kOperation};
   peer.ask(1, put);
   peer.commit();
   put.key = "w2";
@@ -249,10 +253,10 @@ TEST(Coordinator, AnOperationIdOfAnotherKeyIsRefused) {
 TEST(Coordinator, ATtlThatWouldWrapAroundIsRefused) {
   PeerFixture peer;
   for (const uint64_t ttl_ms : {~uint64_t{0}, uint64_t{1} << 63, kTtlMillisecondsMax + 1}) {
-    peer.ask(++peer.last_request, ClientPut{.key = "k", .value = "v", .ttl_ms = ttl_ms});
+    peer.ask(++peer.last_request, ClientPut{.key = "k", .change = PutValue{"v"}, .ttl_ms = ttl_ms});
     EXPECT_EQ(peer.answer(peer.last_request)->status.code(), StatusCode::kInvalidArgument);
   }
-  peer.ask(1, ClientPut{.key = "k", .value = "v", .ttl_ms = kTtlMillisecondsMax});
+  peer.ask(1, ClientPut{.key = "k", .change = PutValue{"v"}, .ttl_ms = kTtlMillisecondsMax});
   peer.commit();
   EXPECT_EQ(peer.get("k").values.size(), 1U);
 }
@@ -260,7 +264,7 @@ TEST(Coordinator, ATtlThatWouldWrapAroundIsRefused) {
 TEST(Coordinator, WhatTheStoreHoldsForItsDiskCountsAgainstNewRequests) {
   PeerFixture peer;
   peer.backlog_bytes = size_t{64} << 20;
-  peer.ask(1, ClientPut{.key = "k", .value = "v"});
+  peer.ask(1, ClientPut{.key = "k", .change = PutValue{"v"}});
   ASSERT_NE(peer.answer(1), nullptr);
   EXPECT_EQ(peer.answer(1)->status.code(), StatusCode::kOverloaded);
 }
@@ -278,7 +282,7 @@ TEST(Coordinator, AScansPrefixAndCursorAreNoLongerThanAKey) {
 // The retry overtook its first try, which lay in another connection, and was told that nothing was written.
 TEST(Coordinator, AFirstTryThatComesAfterItsRetryWasRefusedIsRefusedToo) {
   PeerFixture peer;
-  ClientPut put{.key = "k", .value = "v", .operation = kOperation};
+  ClientPut put{.key = "k", .change = PutValue{"v"}, .operation = kOperation};
   ClientPut retry = put;
   retry.first_tried = peer.fixture.store->actor().boot;
   peer.coordinator->refuse_puts("the disk is full");
@@ -293,7 +297,8 @@ TEST(Coordinator, AFirstTryThatComesAfterItsRetryWasRefusedIsRefusedToo) {
 
 TEST(Coordinator, WhatDoesNotFitIsOverloadedAndNothingIsWritten) {
   PeerFixture peer;  // takes 100 at once
-  for (uint64_t i = 1; i <= 101; ++i) peer.ask(i, ClientPut{.key = "k" + std::to_string(i), .value = "v"});
+  for (uint64_t i = 1; i <= 101; ++i)
+    peer.ask(i, ClientPut{.key = "k" + std::to_string(i), .change = PutValue{"v"}});
   EXPECT_EQ(peer.answer(100), nullptr);
   ASSERT_NE(peer.answer(101), nullptr);
   EXPECT_EQ(peer.answer(101)->status.code(), StatusCode::kOverloaded);
@@ -307,7 +312,7 @@ TEST(Coordinator, WithTheDiskNearlyFullPutsAreRefusedAndDeletesTaken) {
   PeerFixture peer;
   peer.put("k", "v");
   peer.coordinator->refuse_puts("the disk of n1 is nearly full");
-  peer.ask(1, ClientPut{.key = "k", .value = "v2"});
+  peer.ask(1, ClientPut{.key = "k", .change = PutValue{"v2"}});
   EXPECT_EQ(peer.answer(1)->status.code(), StatusCode::kOutOfSpace);
   peer.remove("k");
   EXPECT_TRUE(peer.get("k").values.empty());
@@ -319,7 +324,7 @@ TEST(Coordinator, WithTheDiskNearlyFullPutsAreRefusedAndDeletesTaken) {
 // A retry must not hear "nothing was written" of an operation that may have been.
 TEST(Coordinator, ARetryIsAnsweredFromTheTableEvenWhenPutsAreRefused) {
   PeerFixture peer;
-  ClientPut put{.key = "k", .value = "v", .operation = kOperation};
+  ClientPut put{.key = "k", .change = PutValue{"v"}, .operation = kOperation};
   peer.ask(1, put);
   peer.commit();
   peer.coordinator->refuse_puts("full");
@@ -330,8 +335,10 @@ TEST(Coordinator, ARetryIsAnsweredFromTheTableEvenWhenPutsAreRefused) {
 
 TEST(Coordinator, ARetryWhoseRecordCanNotBeReadIsUnknownHoweverItFails) {
   PeerFixture peer;
-  ClientPut put{
-      .key = "k", .value = "v", .operation = kOperation, .first_tried = peer.fixture.store->actor().boot};
+  ClientPut put{.key = "k",
+                .change = PutValue{"v"},
+                .operation = kOperation,
+                .first_tried = peer.fixture.store->actor().boot};
   peer.restart();
   peer.fixture.disk.set_blocking_share(1, 1);
   peer.ask(1, put);
@@ -351,7 +358,7 @@ TEST(Coordinator, ARetryWhoseRecordCanNotBeReadIsUnknownHoweverItFails) {
 
 TEST(Coordinator, WhenTheStoreFailsPutsAreUnknownAndGetsUnavailable) {
   PeerFixture peer;
-  peer.ask(1, ClientPut{.key = "k", .value = "v", .operation = kOperation});
+  peer.ask(1, ClientPut{.key = "k", .change = PutValue{"v"}, .operation = kOperation});
   peer.fixture.disk.set_blocking_share(1, 1);
   peer.ask(2, ClientGet{.key = "other"});
   MessageOutbox outbox;
@@ -384,7 +391,7 @@ TEST(Coordinator, LocalGetOfANodeThatIsNoMemberIsRefused) {
 
 TEST(Coordinator, ATtlEndsAValueByTheClock) {
   PeerFixture peer;
-  peer.ask(1, ClientPut{.key = "k", .value = "v", .ttl_ms = 1000});
+  peer.ask(1, ClientPut{.key = "k", .change = PutValue{"v"}, .ttl_ms = 1000});
   peer.commit();
   EXPECT_EQ(peer.get("k").values.size(), 1U);
   peer.wall_now += 1'000'000;
@@ -405,10 +412,10 @@ TEST(Coordinator, EveryRequestIsAnsweredOnce) {
           peer.ask(++asked, ClientGet{.key = key});
           break;
         case 1:
-          peer.ask(++asked, ClientPut{.key = key, .value = "v"});
+          peer.ask(++asked, ClientPut{.key = key, .change = PutValue{"v"}});
           break;
         case 2:
-          peer.ask(++asked, ClientPut{.key = key, .value = "v", .context = ""});
+          peer.ask(++asked, ClientPut{.key = key, .change = PutValue{"v"}, .context = ""});
           break;
         case 3:
           peer.read_disk();

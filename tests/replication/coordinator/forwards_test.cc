@@ -32,20 +32,21 @@ void let_n1_begin_and_refuse(ClusterFixture& cluster, const ClientPut& put_that_
 TEST(Forwards, APutGoesOnceToTheFirstOwnerThatCanBeReached) {
   ClusterFixture cluster(5);
   const std::string key = cluster.key_of(1);
-  const ClientReply reply = cluster.put(5, {.key = key, .value = "v"});
+  const ClientReply reply = cluster.put(5, {.key = key, .change = PutValue{"v"}});
   EXPECT_TRUE(reply.status.ok());
   EXPECT_EQ(reply.boot, cluster.node(1).fixture.store->actor().boot);
   EXPECT_TRUE(cluster.values(5, key).empty());
 
   cluster.see_unreachable({1});
-  EXPECT_EQ(cluster.put(5, {.key = key, .value = "w"}).boot, cluster.node(2).fixture.store->actor().boot);
+  EXPECT_EQ(cluster.put(5, {.key = key, .change = PutValue{"w"}}).boot,
+            cluster.node(2).fixture.store->actor().boot);
   EXPECT_EQ(cluster.node(5).coordinator->under_way(), 0U);
 }
 
 TEST(Forwards, WithoutAnOwnerInReachNothingIsWritten) {
   ClusterFixture cluster(5);
   cluster.see_unreachable({1, 2, 3});
-  const uint64_t request = cluster.ask(5, ClientPut{.key = cluster.key_of(1), .value = "v"});
+  const uint64_t request = cluster.ask(5, ClientPut{.key = cluster.key_of(1), .change = PutValue{"v"}});
   EXPECT_EQ(cluster.code(request), StatusCode::kUnavailable);
   EXPECT_NE(cluster.message(request).find("n1, n2 and n3"), std::string::npos);
 }
@@ -55,26 +56,27 @@ TEST(Forwards, APutThatAnOwnerHasNoRoomForGoesToTheNextOne) {
   ClusterFixture cluster(5);
   const std::string key = cluster.key_of(1);
   cluster.node(1).coordinator->refuse_puts("the disk of n1 is nearly full");
-  const ClientReply reply = cluster.put(5, {.key = key, .value = "v", .operation = kOperation});
+  const ClientReply reply = cluster.put(5, {.key = key, .change = PutValue{"v"}, .operation = kOperation});
   EXPECT_TRUE(reply.status.ok());
   EXPECT_EQ(reply.boot, cluster.node(2).fixture.store->actor().boot);
   EXPECT_EQ(cluster.node(5).coordinator->under_way(), 0U);
 
   for (const uint64_t owner : {2, 3}) cluster.node(owner).coordinator->refuse_puts("no room either");
-  EXPECT_EQ(cluster.put(5, {.key = key, .value = "w"}).status.code(), StatusCode::kOutOfSpace);
+  EXPECT_EQ(cluster.put(5, {.key = key, .change = PutValue{"w"}}).status.code(), StatusCode::kOutOfSpace);
 }
 
 TEST(Forwards, TheOwnersRefusalComesBackAsItIs) {
   ClusterFixture cluster(5);
   cluster.see_unreachable(1, {2, 3});
-  const ClientReply reply = cluster.put(5, {.key = cluster.key_of(1), .value = "v", .primary = true});
+  const ClientReply reply =
+      cluster.put(5, {.key = cluster.key_of(1), .change = PutValue{"v"}, .primary = true});
   EXPECT_EQ(reply.status.code(), StatusCode::kUnavailable);
   EXPECT_NE(reply.status.message().find("n2 and n3 can't be reached"), std::string::npos);
 }
 
 TEST(Forwards, ARetryWaitsForTheSameOutcome) {
   ClusterFixture cluster(5);
-  const ClientPut put{.key = cluster.key_of(1), .value = "v", .operation = kOperation};
+  const ClientPut put{.key = cluster.key_of(1), .change = PutValue{"v"}, .operation = kOperation};
   cluster.hold = is<ForwardedReply>;
   const uint64_t first = cluster.ask(5, put);
   cluster.run();
@@ -94,7 +96,7 @@ TEST(Forwards, ARetryWaitsForTheSameOutcome) {
 TEST(Forwards, ARefusedOperationMayBeTriedAgainThroughTheSameNode) {
   ClusterFixture cluster(5);
   const ClientPut put{.key = cluster.key_of(1),
-                      .value = "v",
+                      .change = PutValue{"v"},
                       .operation = kOperation,
                       .first_tried = cluster.node(5).fixture.store->actor().boot};
   for (const uint64_t owner : {1, 2, 3})
@@ -107,7 +109,8 @@ TEST(Forwards, ARefusedOperationMayBeTriedAgainThroughTheSameNode) {
 // Liveness seed 5162. The owner that refused it can't know what the node that handed it on does next.
 TEST(Forwards, AnOwnerThatHasRefusedAnOperationDoesNotStampItsRetry) {
   ClusterFixture cluster(5);
-  ClientPut put{.key = cluster.key_of(1), .value = "v", .read_first = true, .operation = kOperation};
+  ClientPut put{
+      .key = cluster.key_of(1), .change = PutValue{"v"}, .read_first = true, .operation = kOperation};
   let_n1_begin_and_refuse(cluster, put);  // its client never hears that
 
   put.first_tried = cluster.node(5).fixture.store->actor().boot;
@@ -121,7 +124,7 @@ TEST(Forwards, AnOwnerThatHasRefusedAnOperationDoesNotStampItsRetry) {
 // Liveness seeds 5857 and 5919: the first try was held up on a connection that its client had given up.
 TEST(Forwards, AFirstTryIsNotTakenAfterNoOwnerHadRoomForItsRetry) {
   ClusterFixture cluster(5);
-  const ClientPut first{.key = cluster.key_of(1), .value = "v", .operation = kOperation};
+  const ClientPut first{.key = cluster.key_of(1), .change = PutValue{"v"}, .operation = kOperation};
   ClientPut retry = first;
   retry.first_tried = cluster.node(5).fixture.store->actor().boot;
   for (const uint64_t owner : {1, 2, 3}) cluster.node(owner).coordinator->refuse_puts("no room");
@@ -133,7 +136,7 @@ TEST(Forwards, AFirstTryIsNotTakenAfterNoOwnerHadRoomForItsRetry) {
 
 TEST(Forwards, TriesThatWaitTogetherAreRefusedTogether) {
   ClusterFixture cluster(5);
-  const ClientPut put{.key = cluster.key_of(1), .value = "v", .operation = kOperation};
+  const ClientPut put{.key = cluster.key_of(1), .change = PutValue{"v"}, .operation = kOperation};
   for (const uint64_t owner : {1, 2, 3}) cluster.node(owner).coordinator->refuse_puts("no room");
   const uint64_t first = cluster.ask(5, put);
   const uint64_t retry = cluster.ask(5, put);
@@ -144,7 +147,8 @@ TEST(Forwards, TriesThatWaitTogetherAreRefusedTogether) {
 
 TEST(Forwards, ARefusalOfWhatWasSentAgainSaysNothingOfWhatWasSentBefore) {
   ClusterFixture cluster(5);
-  ClientPut put{.key = cluster.key_of(1), .value = "v", .read_first = true, .operation = kOperation};
+  ClientPut put{
+      .key = cluster.key_of(1), .change = PutValue{"v"}, .read_first = true, .operation = kOperation};
   let_n1_begin_and_refuse(cluster, put);
 
   put.first_tried = cluster.node(5).fixture.store->actor().boot;
@@ -162,7 +166,8 @@ TEST(Forwards, WhatBecameOfAPutWhoseOwnerIsLostIsNotKnown) {
   ClusterFixture cluster(5);
   cluster.hold = is<ForwardedReply>;
   const std::string key = cluster.key_of(1);
-  const uint64_t request = cluster.ask(5, ClientPut{.key = key, .value = "v", .operation = kOperation});
+  const uint64_t request =
+      cluster.ask(5, ClientPut{.key = key, .change = PutValue{"v"}, .operation = kOperation});
   cluster.run();
   cluster.see_unreachable(5, {1});
   EXPECT_EQ(cluster.code(request), StatusCode::kUnknownOutcome);
@@ -173,13 +178,13 @@ TEST(Forwards, WhatBecameOfAPutWhoseOwnerIsLostIsNotKnown) {
 
   // Asked again it is found where it was applied.
   cluster.see_unreachable(5, {});
-  EXPECT_TRUE(cluster.put(5, {.key = key, .value = "v", .operation = kOperation}).status.ok());
+  EXPECT_TRUE(cluster.put(5, {.key = key, .change = PutValue{"v"}, .operation = kOperation}).status.ok());
 }
 
 TEST(Forwards, AtItsDeadlineAPutIsOfUnknownOutcome) {
   ClusterFixture cluster(5);
   cluster.hold = is<ForwardedRequest>;
-  const uint64_t request = cluster.ask(5, ClientPut{.key = cluster.key_of(1), .value = "v"});
+  const uint64_t request = cluster.ask(5, ClientPut{.key = cluster.key_of(1), .change = PutValue{"v"}});
   cluster.pass(std::chrono::seconds(5));
   EXPECT_EQ(cluster.code(request), StatusCode::kUnknownOutcome);
   EXPECT_EQ(cluster.node(5).coordinator->under_way(), 0U);
@@ -188,7 +193,8 @@ TEST(Forwards, AtItsDeadlineAPutIsOfUnknownOutcome) {
 TEST(Forwards, AfterALostConnectionANamedPutIsAskedAboutAndNeverStampedTwice) {
   ClusterFixture cluster(5);
   const std::string key = cluster.key_of(1);
-  const uint64_t request = cluster.ask(5, ClientPut{.key = key, .value = "v", .operation = kOperation});
+  const uint64_t request =
+      cluster.ask(5, ClientPut{.key = key, .change = PutValue{"v"}, .operation = kOperation});
   cluster.hold = is<ForwardedReply>;
   cluster.run();
   std::erase_if(cluster.in_flight, is<ForwardedReply>);  // lost with the connection
@@ -204,7 +210,8 @@ TEST(Forwards, AfterALostConnectionANamedPutIsAskedAboutAndNeverStampedTwice) {
 TEST(Forwards, AfterALostConnectionAnotherLifeOfTheOwnerDoesNotTakeItForAFirstTry) {
   ClusterFixture cluster(5);
   const std::string key = cluster.key_of(1);
-  const uint64_t request = cluster.ask(5, ClientPut{.key = key, .value = "v", .operation = kOperation});
+  const uint64_t request =
+      cluster.ask(5, ClientPut{.key = key, .change = PutValue{"v"}, .operation = kOperation});
   cluster.in_flight.clear();
   cluster.kill(1);
   cluster.start(1);
@@ -216,7 +223,7 @@ TEST(Forwards, AfterALostConnectionAnotherLifeOfTheOwnerDoesNotTakeItForAFirstTr
 
 TEST(Forwards, APutWithoutANameIsUnknownOnceItsConnectionIsLost) {
   ClusterFixture cluster(5);
-  const uint64_t request = cluster.ask(5, ClientPut{.key = cluster.key_of(1), .value = "v"});
+  const uint64_t request = cluster.ask(5, ClientPut{.key = cluster.key_of(1), .change = PutValue{"v"}});
   cluster.in_flight.clear();
   cluster.restore_link(5, 1);
   EXPECT_EQ(cluster.code(request), StatusCode::kUnknownOutcome);
@@ -229,7 +236,9 @@ TEST(Forwards, ANodeThatIsNoOwnerSendsAForwardedPutBack) {
                         .deadline = cluster.now + std::chrono::seconds(5),
                         .now = cluster.now};
   cluster.node(5).coordinator->on(
-      arrival, ForwardedRequest{9, {.body = ClientPut{.key = cluster.key_of(1), .value = "v"}}, {}}, outbox);
+      arrival,
+      ForwardedRequest{9, {.body = ClientPut{.key = cluster.key_of(1), .change = PutValue{"v"}}}, {}},
+      outbox);
   ASSERT_EQ(outbox.envelopes().size(), 1U);
   EXPECT_EQ(outbox.envelopes()[0].to, NodeId{4});
   const auto& reply = std::get<ForwardedReply>(outbox.envelopes()[0].message);
@@ -244,8 +253,10 @@ TEST(Forwards, APutThatMetANewerRingIsRoutedByItOnceItIsHere) {
     for (uint16_t& owner : ring.owners) owner = owner == 0 ? 4 : owner;
   });
   for (const uint64_t node : {1, 2, 3, 4}) cluster.adopt(node, next);
-  const uint64_t first = cluster.ask(5, ClientPut{.key = key, .value = "v", .operation = kOperation});
-  const uint64_t retry = cluster.ask(5, ClientPut{.key = key, .value = "v", .operation = kOperation});
+  const uint64_t first =
+      cluster.ask(5, ClientPut{.key = key, .change = PutValue{"v"}, .operation = kOperation});
+  const uint64_t retry =
+      cluster.ask(5, ClientPut{.key = key, .change = PutValue{"v"}, .operation = kOperation});
   cluster.run();
   EXPECT_EQ(cluster.answer(first), nullptr);
   cluster.adopt(5, next);
@@ -265,7 +276,8 @@ TEST(Forwards, APutThatComesBackBeginsAnewThoughTheTableHasTurnedOverMeanwhile) 
     for (uint16_t& owner : ring.owners) owner = owner == 0 ? 4 : owner;
   });
   for (const uint64_t node : {1, 2, 3, 4}) cluster.adopt(node, next);
-  const uint64_t request = cluster.ask(5, ClientPut{.key = key, .value = "v", .operation = kOperation});
+  const uint64_t request =
+      cluster.ask(5, ClientPut{.key = key, .change = PutValue{"v"}, .operation = kOperation});
   cluster.run();
   // Retries that are refused at once, and remembered.
   cluster.see_unreachable(5, {2, 3, 4});

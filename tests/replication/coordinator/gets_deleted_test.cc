@@ -15,12 +15,12 @@ using Values = std::vector<std::string>;
 struct Deleted {
   Deleted(ClusterFixture& cluster, const std::set<uint64_t>& missed_by)
       : cluster(cluster), key(cluster.key_of(1)) {
-    EXPECT_TRUE(cluster.put(1, {.key = key, .value = "v", .w = 3}).status.ok());
+    EXPECT_TRUE(cluster.put(1, {.key = key, .change = PutValue{"v"}, .w = 3}).status.ok());
     raise_floors_of_equal_copies(cluster);
     cluster.hold = [missed_by](const auto& letter) {
       return std::holds_alternative<ReplicaPut>(letter.message) && missed_by.contains(letter.to.value);
     };
-    EXPECT_TRUE(cluster.put(1, {.key = key, .tombstone = true, .w = 1}).status.ok());
+    EXPECT_TRUE(cluster.put(1, {.key = key, .change = Delete(), .w = 1}).status.ok());
     cluster.in_flight.clear();
     cluster.hold = nullptr;
     raise_floors_of_equal_copies(cluster, missed_by);
@@ -143,7 +143,7 @@ TEST(GetsDeleted, ARepairThatWasDecidedBeforeThePurgeBringsNothingBack) {
   ClusterFixture cluster(3, 3, 0);
   const std::string key = cluster.key_of(1);
   cluster.hold = [](const auto& letter) { return std::holds_alternative<ReplicaPut>(letter.message); };
-  cluster.ask(1, ClientPut{.key = key, .value = "v", .w = 1});
+  cluster.ask(1, ClientPut{.key = key, .change = PutValue{"v"}, .w = 1});
   cluster.run();
   cluster.in_flight.clear();
   cluster.ask(2, ClientGet{.key = key});  // finds it, and repairs n2: late
@@ -151,7 +151,7 @@ TEST(GetsDeleted, ARepairThatWasDecidedBeforeThePurgeBringsNothingBack) {
   ASSERT_EQ(cluster.count_in_flight<ReplicaPut>() + cluster.values(2, key).size(), 1U);
   std::vector<ClusterFixture::Letter> late = std::exchange(cluster.in_flight, {});
   cluster.hold = nullptr;
-  EXPECT_TRUE(cluster.put(1, {.key = key, .tombstone = true, .w = 3}).status.ok());
+  EXPECT_TRUE(cluster.put(1, {.key = key, .change = Delete(), .w = 3}).status.ok());
   raise_floors_of_equal_copies(cluster);
   for (const auto& node : cluster.nodes) {
     const Place place = cluster.place(key);
@@ -174,7 +174,7 @@ TEST(GetsDeleted, EqualCopiesAreNeverRepairedHoweverTheyCame) {
   const std::string key = cluster.key_of(1);
   cluster.see_unreachable({3});
   cluster.kill(3);
-  EXPECT_TRUE(cluster.put(1, {.key = key, .value = "v"}).status.ok());  // n3's copy is a hint
+  EXPECT_TRUE(cluster.put(1, {.key = key, .change = PutValue{"v"}}).status.ok());  // n3's copy is a hint
   cluster.in_flight.clear();
   cluster.start(3);
   cluster.see_unreachable({});
@@ -231,7 +231,7 @@ TEST(GetsDeleted, KeysOfOneTokenAreNeverMixedUp) {
     cluster.hold = [missed = missed](const auto& letter) {
       return std::holds_alternative<ReplicaPut>(letter.message) && letter.to == NodeId{missed};
     };
-    EXPECT_TRUE(cluster.put(1, {.key = key, .value = "of " + key, .w = 2}).status.ok());
+    EXPECT_TRUE(cluster.put(1, {.key = key, .change = PutValue{"of " + key}, .w = 2}).status.ok());
     cluster.in_flight.clear();
   }
   cluster.hold = nullptr;
@@ -242,7 +242,7 @@ TEST(GetsDeleted, KeysOfOneTokenAreNeverMixedUp) {
   for (uint64_t number = 1; number <= 3; ++number) {
     for (const std::string& key : {one, other}) EXPECT_EQ(cluster.values(number, key), Values{"of " + key});
   }
-  EXPECT_TRUE(cluster.put(1, {.key = one, .tombstone = true, .w = 3}).status.ok());
+  EXPECT_TRUE(cluster.put(1, {.key = one, .change = Delete(), .w = 3}).status.ok());
   EXPECT_EQ(cluster.get(2, other, 3).values, Values{"of " + other});
 }
 
@@ -312,7 +312,7 @@ TEST(GetsDeleted, ScansShowWhatWasWrittenWhereSomethingElseWasErased) {
   cluster.hold = [](const auto& letter) {
     return std::holds_alternative<ReplicaPut>(letter.message) && letter.to == NodeId{1};
   };
-  EXPECT_TRUE(cluster.put(2, {.key = neighbour, .value = "v", .w = 2}).status.ok());
+  EXPECT_TRUE(cluster.put(2, {.key = neighbour, .change = PutValue{"v"}, .w = 2}).status.ok());
   EXPECT_EQ(scanned(cluster, 1), Values{neighbour}) << "n1 has missed it";
 }
 
@@ -356,8 +356,8 @@ TEST(GetsDeleted, ExplainTakesFloorsIntoAccount) {
 TEST(GetsDeleted, ExplainNamesTheLivesThatATombstoneWaitsFor) {
   ClusterFixture cluster(3, 3, 0);
   const std::string key = cluster.key_of(1);
-  EXPECT_TRUE(cluster.put(3, {.key = key, .value = "v", .w = 3}).status.ok());
-  EXPECT_TRUE(cluster.put(1, {.key = key, .tombstone = true, .w = 3}).status.ok());
+  EXPECT_TRUE(cluster.put(3, {.key = key, .change = PutValue{"v"}, .w = 3}).status.ok());
+  EXPECT_TRUE(cluster.put(1, {.key = key, .change = Delete(), .w = 3}).status.ok());
   const Explanation explanation = explained(cluster, 1, key);
   ASSERT_EQ(explanation.replicas[0].blocked_by.size(), 1U);
   EXPECT_EQ(explanation.replicas[0].blocked_by[0].find("this node has yet to sync with n3 "), 0U);
@@ -367,7 +367,7 @@ TEST(GetsDeleted, ExplainNamesTheLivesThatATombstoneWaitsFor) {
 TEST(GetsDeleted, ExplainSaysNothingOfTombstonesForAValueThatHasYetToExpire) {
   ClusterFixture cluster(3, 3, 0);
   const std::string key = cluster.key_of(1);
-  EXPECT_TRUE(cluster.put(3, {.key = key, .value = "v", .w = 3, .ttl_ms = 3'600'000}).status.ok());
+  EXPECT_TRUE(cluster.put(3, {.key = key, .change = PutValue{"v"}, .w = 3, .ttl_ms = 3'600'000}).status.ok());
   const Explanation explanation = explained(cluster, 1, key);
   ASSERT_EQ(explanation.replicas.size(), 3U);
   for (const ReplicaInfo& replica : explanation.replicas)
@@ -379,7 +379,7 @@ TEST(GetsDeleted, ExplainShowsHintsBehindTheOwnersAndWhoIsNotWhole) {
   const std::string key = cluster.key_of(1);
   cluster.kill(3);
   cluster.see_unreachable({3});
-  EXPECT_TRUE(cluster.put(1, {.key = key, .value = "v", .w = 3}).status.ok());
+  EXPECT_TRUE(cluster.put(1, {.key = key, .change = PutValue{"v"}, .w = 3}).status.ok());
   cluster.node(2).wholeness.lose_all();
   const Explanation explanation = explained(cluster, 2, key);
   ASSERT_EQ(explanation.replicas.size(), 4U);

@@ -22,7 +22,7 @@ struct Written {
     cluster.hold = [missing_at](const auto& letter) {
       return std::holds_alternative<ReplicaPut>(letter.message) && missing_at.contains(letter.to.value);
     };
-    cluster.ask(1, ClientPut{.key = key, .value = value, .w = 1});
+    cluster.ask(1, ClientPut{.key = key, .change = PutValue{value}, .w = 1});
     cluster.run();
     cluster.in_flight.clear();
     cluster.hold = nullptr;
@@ -89,8 +89,8 @@ TEST(Gets, MergeSiblingsThatNoReplicaHoldsTogether) {
   ClusterFixture cluster(3);
   const std::string key = cluster.key_of(1);
   cluster.hold = [](const auto& letter) { return std::holds_alternative<ReplicaPut>(letter.message); };
-  cluster.ask(1, ClientPut{.key = key, .value = "a"});
-  cluster.ask(2, ClientPut{.key = key, .value = "b"});
+  cluster.ask(1, ClientPut{.key = key, .change = PutValue{"a"}});
+  cluster.ask(2, ClientPut{.key = key, .change = PutValue{"b"}});
   cluster.run();
   cluster.in_flight.clear();
   cluster.hold = nullptr;
@@ -101,9 +101,9 @@ TEST(Gets, MergeSiblingsThatNoReplicaHoldsTogether) {
 TEST(Gets, InALwwBucketTheLatestWinsOnAllReplicas) {
   ClusterFixture cluster(3);
   cluster.hold = [](const auto& letter) { return std::holds_alternative<ReplicaPut>(letter.message); };
-  cluster.ask(2, ClientPut{.bucket = "lww", .key = "k", .value = "later"});
+  cluster.ask(2, ClientPut{.bucket = "lww", .key = "k", .change = PutValue{"later"}});
   cluster.wall_now -= 1'000'000;
-  cluster.ask(1, ClientPut{.bucket = "lww", .key = "k", .value = "earlier"});
+  cluster.ask(1, ClientPut{.bucket = "lww", .key = "k", .change = PutValue{"earlier"}});
   cluster.run();
   cluster.in_flight.clear();
   cluster.hold = nullptr;
@@ -204,8 +204,8 @@ TEST(Gets, RepairsKeepTheContextSoThatNothingComesBack) {
   ClusterFixture cluster(3);
   const Written written(cluster, {});
   cluster.hold = [](const auto& letter) { return is_to<ReplicaPut>(letter, 3); };
-  cluster.put(1, {.key = written.key, .value = "new"});
-  cluster.put(1, {.key = written.key, .tombstone = true});
+  cluster.put(1, {.key = written.key, .change = PutValue{"new"}});
+  cluster.put(1, {.key = written.key, .change = Delete()});
   ASSERT_EQ(cluster.in_flight.size(), 2U);
   cluster.in_flight.pop_back();  // of the delete
   EXPECT_TRUE(cluster.get(3, written.key).values.empty());
@@ -332,7 +332,7 @@ TEST(Gets, WhatALostConnectionTookWithItIsAskedAgain) {
 TEST(Gets, BeginAnewByANewRing) {
   ClusterFixture cluster(4);
   const std::string key = cluster.key_of(1);
-  cluster.put(1, {.key = key, .value = "v"});
+  cluster.put(1, {.key = key, .change = PutValue{"v"}});
   cluster.hold = [](const auto& letter) { return std::holds_alternative<ReplicaGetReply>(letter.message); };
   const uint64_t request = cluster.ask(4, ClientGet{.key = key});
   cluster.run();

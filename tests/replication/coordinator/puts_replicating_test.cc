@@ -45,7 +45,7 @@ TEST(SloppyQuorum, AStandInAcknowledgesForAnOwnerThatIsDown) {
   cluster.kill(2);
   cluster.kill(3);
   cluster.see_unreachable({2, 3});
-  const ClientReply reply = cluster.put(1, {.key = key, .value = "v", .w = 3});
+  const ClientReply reply = cluster.put(1, {.key = key, .change = PutValue{"v"}, .w = 3});
   EXPECT_EQ(acks_of(reply), "n1 n4>n2 n5>n3");
   EXPECT_EQ(cluster.hints_at(4, 2), 1U);
   EXPECT_EQ(cluster.hints_at(5, 3), 1U);
@@ -65,7 +65,7 @@ TEST(SloppyQuorum, AStandInAcknowledgesForAnOwnerThatIsSilent) {
   ClusterFixture cluster(5);
   const std::string key = cluster.key_of(1);
   cluster.hold = [](const Letter& letter) { return is_put_to(letter, 2) || is_put_to(letter, 3); };
-  const uint64_t request = cluster.ask(1, ClientPut{.key = key, .value = "v"});
+  const uint64_t request = cluster.ask(1, ClientPut{.key = key, .change = PutValue{"v"}});
   cluster.run();
   cluster.pass(kHintDelay - Duration(1));
   cluster.run();
@@ -80,10 +80,10 @@ TEST(SloppyQuorum, AStandInAcknowledgesForAnOwnerThatIsSilent) {
 TEST(SloppyQuorum, ADeleteIsKeptLikeAnyOtherWrite) {
   ClusterFixture cluster(4);
   const std::string key = cluster.key_of(1);
-  cluster.put(1, {.key = key, .value = "v"});
+  cluster.put(1, {.key = key, .change = PutValue{"v"}});
   cluster.kill(3);
   cluster.see_unreachable({3});
-  EXPECT_EQ(acks_of(cluster.put(1, {.key = key, .tombstone = true, .w = 3})), "n1 n2 n4>n3");
+  EXPECT_EQ(acks_of(cluster.put(1, {.key = key, .change = Delete(), .w = 3})), "n1 n2 n4>n3");
   cluster.start(3);
   ASSERT_EQ(cluster.values(3, key), Values{"v"});
   cluster.see_unreachable({});
@@ -97,10 +97,11 @@ TEST(SloppyQuorum, ACoordinatorKeepsHintsItselfWhereNobodyElseCanAndDoesNotCount
   ClusterFixture cluster(3);
   cluster.kill(3);
   cluster.see_unreachable({3});
-  const ClientReply reply = cluster.put(1, {.key = "k", .value = "v"});
+  const ClientReply reply = cluster.put(1, {.key = "k", .change = PutValue{"v"}});
   EXPECT_TRUE(reply.status.ok());
   EXPECT_EQ(cluster.hints_at(1, 3), 1U);
-  EXPECT_EQ(cluster.put(1, {.key = "k", .value = "w", .w = 3}).status.code(), StatusCode::kUnavailable);
+  EXPECT_EQ(cluster.put(1, {.key = "k", .change = PutValue{"w"}, .w = 3}).status.code(),
+            StatusCode::kUnavailable);
   cluster.start(3);
   cluster.see_unreachable({});
   cluster.run();
@@ -112,14 +113,14 @@ TEST(SloppyQuorum, PrimaryPutsAreRefusedWithoutEnoughOwnersAndHintsDoNotCount) {
   ClusterFixture cluster(5);
   const std::string key = cluster.key_of(1);
   cluster.see_unreachable({2, 3});
-  const ClientReply refused = cluster.put(1, {.key = key, .value = "v", .primary = true});
+  const ClientReply refused = cluster.put(1, {.key = key, .change = PutValue{"v"}, .primary = true});
   EXPECT_EQ(refused.status.code(), StatusCode::kUnavailable);
   EXPECT_NE(refused.status.message().find("n2 and n3 can't be reached"), std::string::npos);
   EXPECT_EQ(cluster.hints_everywhere(), 0U);
 
   cluster.see_unreachable({3});
   cluster.hold = [](const Letter& letter) { return is_put_to(letter, 2) || is_put_to(letter, 3); };
-  const uint64_t request = cluster.ask(1, ClientPut{.key = key, .value = "v", .primary = true});
+  const uint64_t request = cluster.ask(1, ClientPut{.key = key, .change = PutValue{"v"}, .primary = true});
   cluster.run();
   EXPECT_EQ(cluster.hints_at(4, 3), 1U) << "kept all the same";
   EXPECT_EQ(cluster.answer(request), nullptr);
@@ -133,7 +134,7 @@ TEST(SloppyQuorum, AnOwnerWithoutSpaceIsStoodInFor) {
   ClusterFixture cluster(4);
   const std::string key = cluster.key_of(1);
   cluster.node(2).replica->refuse_puts("the disk is nearly full");
-  EXPECT_EQ(acks_of(cluster.put(1, {.key = key, .value = "v", .w = 3})), "n1 n3 n4>n2");
+  EXPECT_EQ(acks_of(cluster.put(1, {.key = key, .change = PutValue{"v"}, .w = 3})), "n1 n3 n4>n2");
 }
 
 TEST(SloppyQuorum, AHintThatIsRefusedIsNoAcknowledgement) {
@@ -142,7 +143,7 @@ TEST(SloppyQuorum, AHintThatIsRefusedIsNoAcknowledgement) {
   cluster.kill(2);
   cluster.see_unreachable({2});
   cluster.node(4).environment->puts_refused = "the disk is nearly full";
-  const ClientReply reply = cluster.put(1, {.key = key, .value = "v", .w = 3});
+  const ClientReply reply = cluster.put(1, {.key = key, .change = PutValue{"v"}, .w = 3});
   EXPECT_EQ(reply.status.code(), StatusCode::kUnknownOutcome);
   EXPECT_NE(reply.status.message().find("n4: keeps no hint"), std::string::npos);
   EXPECT_EQ(cluster.hints_at(1, 2), 1U) << "the coordinator keeps it";
@@ -152,9 +153,9 @@ TEST(SloppyQuorum, WithoutABudgetNoHintsAreKept) {
   ClusterFixture cluster(4, 3, 0);
   const std::string key = cluster.key_of(1);
   cluster.see_unreachable({2, 3});
-  EXPECT_EQ(cluster.put(1, {.key = key, .value = "v"}).status.code(), StatusCode::kUnavailable);
+  EXPECT_EQ(cluster.put(1, {.key = key, .change = PutValue{"v"}}).status.code(), StatusCode::kUnavailable);
   cluster.see_unreachable({3});
-  EXPECT_EQ(acks_of(cluster.put(1, {.key = key, .value = "v"})), "n1 n2");
+  EXPECT_EQ(acks_of(cluster.put(1, {.key = key, .change = PutValue{"v"}})), "n1 n2");
   EXPECT_EQ(cluster.count_in_flight<HintPut>(), 0U);
   EXPECT_EQ(cluster.node(1).coordinator->statistics().lingering(), 0U);
 }
@@ -165,7 +166,7 @@ TEST(LingeringPuts, AnOwnerThatIsSilentAfterTheAnswerGetsAHint) {
   ClusterFixture cluster(4);
   const std::string key = cluster.key_of(1);
   cluster.hold = [](const Letter& letter) { return is_put_to(letter, 3); };
-  EXPECT_EQ(acks_of(cluster.put(1, {.key = key, .value = "v"})), "n1 n2");
+  EXPECT_EQ(acks_of(cluster.put(1, {.key = key, .change = PutValue{"v"}})), "n1 n2");
   EXPECT_EQ(cluster.node(1).coordinator->under_way(), 0U);
   cluster.pass(kHintDelay);
   cluster.run();
@@ -177,7 +178,7 @@ TEST(LingeringPuts, ALateAcknowledgementCancelsTheHint) {
   ClusterFixture cluster(4);
   const std::string key = cluster.key_of(1);
   cluster.hold = [](const Letter& letter) { return letter.to == NodeId{3}; };  // deliveries, too
-  cluster.put(1, {.key = key, .value = "v"});
+  cluster.put(1, {.key = key, .change = PutValue{"v"}});
   cluster.pass(kHintDelay);
   cluster.run();
   ASSERT_EQ(cluster.hints_at(4, 3), 1U);
@@ -193,11 +194,11 @@ TEST(LingeringPuts, ALateAcknowledgementTakesNoOtherWriteWithIt) {
   ClusterFixture cluster(4);
   const std::string key = cluster.key_of(1);
   cluster.hold = [](const Letter& letter) { return letter.to == NodeId{3}; };
-  cluster.put(1, {.key = key, .value = "first"});
+  cluster.put(1, {.key = key, .change = PutValue{"first"}});
   cluster.pass(kHintDelay);
   cluster.run();
   const size_t of_first = cluster.in_flight.size();
-  EXPECT_EQ(acks_of(cluster.put(1, {.key = key, .value = "second"})), "n1 n2");
+  EXPECT_EQ(acks_of(cluster.put(1, {.key = key, .change = PutValue{"second"}})), "n1 n2");
   cluster.pass(kHintDelay);
   cluster.run();
   cluster.in_flight.resize(of_first);  // n3 never hears of the second
@@ -233,7 +234,8 @@ TEST(LingeringPuts, SaturationAloneLeavesNoHintsBehind) {
     uint64_t hints_most = 0;
     for (int step = 0; step < 200; ++step) {
       if (step < 100) {
-        cluster.ask(1 + random.below(3), ClientPut{.key = cluster.key_of(1), .value = std::to_string(step)},
+        cluster.ask(1 + random.below(3),
+                    ClientPut{.key = cluster.key_of(1), .change = PutValue{std::to_string(step)}},
                     std::chrono::seconds(10));
       }
       cluster.run();
@@ -253,7 +255,7 @@ TEST(LingeringPuts, SaturationAloneLeavesNoHintsBehind) {
 TEST(LingeringPuts, EndWithTheirDeadline) {
   ClusterFixture cluster(4);
   cluster.hold = [](const Letter& letter) { return letter.to == NodeId{3}; };
-  cluster.put(1, {.key = cluster.key_of(1), .value = "v"});
+  cluster.put(1, {.key = cluster.key_of(1), .change = PutValue{"v"}});
   EXPECT_EQ(cluster.node(1).coordinator->statistics().lingering(), 1U);
   cluster.pass(std::chrono::seconds(5));
   EXPECT_EQ(cluster.node(1).coordinator->statistics().lingering(), 0U);
@@ -264,12 +266,12 @@ TEST(LingeringPuts, PastTheirNumberHintsAreKeptAtOnce) {
   const std::string key = cluster.key_of(1);
   cluster.hold = [](const Letter& letter) { return letter.to == NodeId{3}; };
   for (size_t i = 0; i < Puts::kLingeringMax; ++i) {
-    cluster.put(1, {.key = key, .value = "v"});
+    cluster.put(1, {.key = key, .change = PutValue{"v"}});
     if (i % 1000 == 0) cluster.in_flight.clear();
   }
   ASSERT_EQ(cluster.node(1).coordinator->statistics().lingering(), Puts::kLingeringMax);
   ASSERT_EQ(cluster.hints_everywhere(), 0U);
-  EXPECT_EQ(acks_of(cluster.put(1, {.key = key, .value = "last"})), "n1 n2");
+  EXPECT_EQ(acks_of(cluster.put(1, {.key = key, .change = PutValue{"last"}})), "n1 n2");
   EXPECT_EQ(cluster.hints_at(4, 3), 1U);
   EXPECT_EQ(cluster.node(1).coordinator->statistics().lingering(), Puts::kLingeringMax);
   EXPECT_EQ(request_statistics(cluster, 1)["put.not_waited_for"], 1);
@@ -279,7 +281,7 @@ TEST(LingeringPuts, AreSentAgainWhenALinkIsRestored) {
   ClusterFixture cluster(4);
   const std::string key = cluster.key_of(1);
   cluster.hold = [](const Letter& letter) { return is_put_to(letter, 3); };
-  cluster.put(1, {.key = key, .value = "v"});
+  cluster.put(1, {.key = key, .change = PutValue{"v"}});
   cluster.in_flight.clear();
   cluster.hold = nullptr;
   cluster.restore_link(1, 3);
@@ -293,7 +295,7 @@ TEST(LingeringPuts, AskAgainForAHintThatALinkHasLost) {
   const std::string key = cluster.key_of(1);
   cluster.hold = [](const Letter&) { return true; };
   cluster.see_unreachable({3});
-  const uint64_t request = cluster.ask(1, ClientPut{.key = key, .value = "v"});
+  const uint64_t request = cluster.ask(1, ClientPut{.key = key, .change = PutValue{"v"}});
   cluster.in_flight.clear();
   cluster.hold = nullptr;
   cluster.restore_link(1, 4);
@@ -306,7 +308,7 @@ TEST(LingeringPuts, GoToOwnersThatANewRingHasAdded) {
   ClusterFixture cluster(4);
   const std::string key = cluster.key_of(1);  // n1, n2, n3
   cluster.hold = [](const Letter& letter) { return is_put_to(letter, 3); };
-  cluster.put(1, {.key = key, .value = "v", .operation = {77, 1}});
+  cluster.put(1, {.key = key, .change = PutValue{"v"}, .operation = {77, 1}});
   const Ring& next = cluster.next_ring([&](RingDescription& ring) {  // n4 instead of n3
     for (uint16_t& owner : ring.owners) owner = owner == 2 ? 3 : owner;
   });
@@ -321,7 +323,7 @@ TEST(LingeringPuts, GoToOwnersThatANewRingHasAdded) {
   EXPECT_EQ(cluster.node(1).coordinator->statistics().lingering(), 0U);
   // It is answered, and stays so.
   const uint64_t retry =
-      cluster.ask(1, ClientPut{.key = key, .value = "v", .operation = {77, 1}, .first_tried = {}});
+      cluster.ask(1, ClientPut{.key = key, .change = PutValue{"v"}, .operation = {77, 1}, .first_tried = {}});
   ASSERT_NE(cluster.answer(retry), nullptr);
   EXPECT_TRUE(cluster.answer(retry)->status.ok());
 }

@@ -27,7 +27,7 @@ bool is_put_to(const ClusterFixture::Letter& letter, uint64_t node) {
 TEST(Puts, ReachEveryOwner) {
   ClusterFixture cluster(5);
   const std::string key = cluster.key_of(2);
-  EXPECT_TRUE(cluster.put(2, {.key = key, .value = "v"}).status.ok());
+  EXPECT_TRUE(cluster.put(2, {.key = key, .change = PutValue{"v"}}).status.ok());
   for (const uint64_t owner : {2, 3, 4}) EXPECT_EQ(cluster.values(owner, key), Values{"v"}) << owner;
   for (const uint64_t other : {1, 5}) EXPECT_TRUE(cluster.values(other, key).empty()) << other;
 }
@@ -36,7 +36,7 @@ TEST(Puts, ReachEveryOwner) {
 TEST(Puts, SucceedOnceWriteQuorumAcknowledges) {
   ClusterFixture cluster(3);
   cluster.hold = [](const auto& letter) { return is_put_to(letter, 3); };
-  const ClientReply reply = cluster.put(1, {.key = "k", .value = "v"});
+  const ClientReply reply = cluster.put(1, {.key = "k", .change = PutValue{"v"}});
   ASSERT_TRUE(reply.status.ok());
   EXPECT_EQ(acknowledged_by(reply), (std::set<std::string>{"n1", "n2"}));
   EXPECT_EQ(cluster.node(1).coordinator->under_way(), 0U);
@@ -45,7 +45,7 @@ TEST(Puts, SucceedOnceWriteQuorumAcknowledges) {
 TEST(Puts, LeaveForTheOthersBeforeTheOwnRecordIsOnDisk) {
   ClusterFixture cluster(3);
   cluster.auto_commit = false;
-  const uint64_t request = cluster.ask(1, ClientPut{.key = "k", .value = "v"});
+  const uint64_t request = cluster.ask(1, ClientPut{.key = "k", .change = PutValue{"v"}});
   EXPECT_EQ(cluster.count_in_flight<ReplicaPut>(), 2U);
   cluster.deliver_all();
   cluster.commit(cluster.node(2));
@@ -59,7 +59,7 @@ TEST(Puts, LeaveForTheOthersBeforeTheOwnRecordIsOnDisk) {
 TEST(Puts, AReplicaAcknowledgesOnlyWhatIsOnDisk) {
   ClusterFixture cluster(3);
   cluster.auto_commit = false;
-  const uint64_t request = cluster.ask(1, ClientPut{.key = "k", .value = "v", .w = 3});
+  const uint64_t request = cluster.ask(1, ClientPut{.key = "k", .change = PutValue{"v"}, .w = 3});
   cluster.deliver_all();
   cluster.commit(cluster.node(1));
   cluster.commit(cluster.node(2));
@@ -74,7 +74,7 @@ TEST(Puts, AReplicaAcknowledgesOnlyWhatIsOnDisk) {
 TEST(Puts, AnOwnerThatAcknowledgesTwiceCountsOnce) {
   ClusterFixture cluster(3);
   cluster.hold = [](const auto& letter) { return is_put_to(letter, 3); };
-  const uint64_t request = cluster.ask(1, ClientPut{.key = "k", .value = "v", .w = 3});
+  const uint64_t request = cluster.ask(1, ClientPut{.key = "k", .change = PutValue{"v"}, .w = 3});
   cluster.run();
   cluster.restore_link(1, 2);
   cluster.run();
@@ -83,7 +83,8 @@ TEST(Puts, AnOwnerThatAcknowledgesTwiceCountsOnce) {
 
 TEST(Puts, ABufferedPutSaysSoAndIsSyncedNowhere) {
   ClusterFixture cluster(3);
-  const ClientReply reply = cluster.put(1, {.key = "k", .value = "v", .durability = Durability::kBuffered});
+  const ClientReply reply =
+      cluster.put(1, {.key = "k", .change = PutValue{"v"}, .durability = Durability::kBuffered});
   for (const Acknowledgement& ack : receipt_of(reply).acks) {
     EXPECT_EQ(ack.kind, Acknowledgement::Kind::kBuffered);
   }
@@ -95,7 +96,7 @@ TEST(Puts, ABufferedPutSaysSoAndIsSyncedNowhere) {
 TEST(Puts, WithTooFewOwnersReachableNothingIsWritten) {
   ClusterFixture cluster(3);
   cluster.see_unreachable({2, 3});
-  const uint64_t request = cluster.ask(1, ClientPut{.key = "k", .value = "v"});
+  const uint64_t request = cluster.ask(1, ClientPut{.key = "k", .change = PutValue{"v"}});
   EXPECT_EQ(cluster.code(request), StatusCode::kUnavailable) << "at once";
   EXPECT_NE(cluster.message(request).find("n2 and n3 can't be reached"), std::string::npos);
   EXPECT_NE(cluster.message(request).find("needs 2"), std::string::npos);
@@ -107,7 +108,7 @@ TEST(Puts, WithTooFewOwnersReachableNothingIsWritten) {
 TEST(Puts, AreSentToOwnersThatCanNotBeReachedToo) {
   ClusterFixture cluster(3);
   cluster.see_unreachable({3});
-  EXPECT_TRUE(cluster.put(1, {.key = "k", .value = "v"}).status.ok());
+  EXPECT_TRUE(cluster.put(1, {.key = "k", .change = PutValue{"v"}}).status.ok());
   EXPECT_EQ(cluster.values(3, "k"), Values{"v"}) << "it could be, after all";
 }
 
@@ -115,7 +116,8 @@ TEST(Puts, AreSentToOwnersThatCanNotBeReachedToo) {
 TEST(Puts, EndAsUnknownAtOnceWhenTooFewOwnersAreLeft) {
   ClusterFixture cluster(3);
   cluster.hold = [](const auto& letter) { return std::holds_alternative<ReplicaPut>(letter.message); };
-  const uint64_t request = cluster.ask(1, ClientPut{.key = "k", .value = "v", .operation = kOperation});
+  const uint64_t request =
+      cluster.ask(1, ClientPut{.key = "k", .change = PutValue{"v"}, .operation = kOperation});
   cluster.run();
   EXPECT_EQ(cluster.answer(request), nullptr);
   cluster.see_unreachable(1, {2});
@@ -130,7 +132,7 @@ TEST(Puts, EndAsUnknownAtOnceWhenTooFewOwnersAreLeft) {
 TEST(Puts, EndAsUnknownAtTheDeadline) {
   ClusterFixture cluster(3);
   cluster.hold = [](const auto& letter) { return std::holds_alternative<ReplicaPutAck>(letter.message); };
-  const uint64_t request = cluster.ask(1, ClientPut{.key = "k", .value = "v"});
+  const uint64_t request = cluster.ask(1, ClientPut{.key = "k", .change = PutValue{"v"}});
   cluster.run();
   cluster.pass(std::chrono::seconds(5));
   EXPECT_EQ(cluster.code(request), StatusCode::kUnknownOutcome);
@@ -146,7 +148,7 @@ TEST(Puts, TheStampingOwnersRefusalIsThePutsAndNothingIsWritten) {
   impossible.vector.raise(cluster.node(1).fixture.store->actor(), 1000);
   const ClientReply reply =
       cluster.put(1, {.key = "k",
-                      .value = "v",
+                      .change = PutValue{"v"},
                       .context = encode_client_context(impossible, StoreFixture::place("k").token)});
   EXPECT_EQ(reply.status.code(), StatusCode::kInvalidArgument);
   for (const uint64_t owner : {1, 2, 3}) EXPECT_TRUE(cluster.values(owner, "k").empty());
@@ -154,12 +156,12 @@ TEST(Puts, TheStampingOwnersRefusalIsThePutsAndNothingIsWritten) {
 
 TEST(Puts, OwnersThatHaveNoSpaceDoNotCountUnlessItIsADelete) {
   ClusterFixture cluster(3);
-  cluster.put(1, {.key = "k", .value = "v"});
+  cluster.put(1, {.key = "k", .change = PutValue{"v"}});
   for (const uint64_t full : {2, 3}) cluster.node(full).replica->refuse_puts("the disk is nearly full");
-  const ClientReply reply = cluster.put(1, {.key = "k", .value = "w"});
+  const ClientReply reply = cluster.put(1, {.key = "k", .change = PutValue{"w"}});
   EXPECT_EQ(reply.status.code(), StatusCode::kUnknownOutcome);
   EXPECT_NE(reply.status.message().find("nearly full"), std::string::npos);
-  EXPECT_TRUE(cluster.put(1, {.key = "k", .tombstone = true}).status.ok());
+  EXPECT_TRUE(cluster.put(1, {.key = "k", .change = Delete()}).status.ok());
   EXPECT_TRUE(cluster.get(2, "k").values.empty());
 }
 
@@ -168,11 +170,11 @@ TEST(Puts, OwnersThatHaveNoSpaceDoNotCountUnlessItIsADelete) {
 TEST(Puts, ADeleteTakesWhatAReadQuorumHolds) {
   ClusterFixture cluster(3);
   cluster.hold = [](const auto& letter) { return is_put_to(letter, 3); };
-  cluster.put(1, {.key = "k", .value = "v"});
+  cluster.put(1, {.key = "k", .change = PutValue{"v"}});
   cluster.hold = nullptr;
   cluster.in_flight.clear();  // n3 never hears of it
   ASSERT_TRUE(cluster.stored(3, "k").versions.empty());
-  EXPECT_TRUE(cluster.put(3, {.key = "k", .tombstone = true}).status.ok());
+  EXPECT_TRUE(cluster.put(3, {.key = "k", .change = Delete()}).status.ok());
   EXPECT_TRUE(cluster.get(1, "k").values.empty());
   for (const uint64_t owner : {1, 2, 3}) EXPECT_TRUE(cluster.values(owner, "k").empty()) << owner;
 }
@@ -180,30 +182,31 @@ TEST(Puts, ADeleteTakesWhatAReadQuorumHolds) {
 TEST(Puts, ABlindPutTakesWhatItsCoordinatorHolds) {
   ClusterFixture cluster(3);
   cluster.hold = [](const auto& letter) { return is_put_to(letter, 3); };
-  cluster.put(1, {.key = "k", .value = "unseen"});
+  cluster.put(1, {.key = "k", .change = PutValue{"unseen"}});
   cluster.in_flight.clear();
   cluster.hold = nullptr;
-  cluster.put(3, {.key = "k", .value = "v"});
+  cluster.put(3, {.key = "k", .change = PutValue{"v"}});
   EXPECT_EQ(cluster.get(1, "k").values, (Values{"unseen", "v"}));
-  cluster.put(1, {.key = "k", .value = "one"});
+  cluster.put(1, {.key = "k", .change = PutValue{"one"}});
   EXPECT_EQ(cluster.get(3, "k").values, Values{"one"});
 }
 
 TEST(Puts, APutThatReadsFirstTakesWhatAReadQuorumHolds) {
   ClusterFixture cluster(3);
   cluster.hold = [](const auto& letter) { return is_put_to(letter, 3); };
-  cluster.put(1, {.key = "k", .value = "old"});
+  cluster.put(1, {.key = "k", .change = PutValue{"old"}});
   cluster.in_flight.clear();
   cluster.hold = nullptr;
-  cluster.put(3, {.key = "k", .value = "new", .read_first = true});
+  cluster.put(3, {.key = "k", .change = PutValue{"new"}, .read_first = true});
   EXPECT_EQ(cluster.get(1, "k").values, Values{"new"});
 }
 
 TEST(Puts, APutThatCanNotReadFirstHasWrittenNothing) {
   ClusterFixture cluster(3);
   cluster.hold = [](const auto& letter) { return std::holds_alternative<ReplicaGet>(letter.message); };
-  const uint64_t timed_out = cluster.ask(1, ClientPut{.key = "k", .tombstone = true});
-  const uint64_t given_up = cluster.ask(1, ClientPut{.key = "k", .tombstone = true}, std::chrono::seconds(9));
+  const uint64_t timed_out = cluster.ask(1, ClientPut{.key = "k", .change = Delete()});
+  const uint64_t given_up =
+      cluster.ask(1, ClientPut{.key = "k", .change = Delete()}, std::chrono::seconds(9));
   cluster.run();
   cluster.pass(std::chrono::seconds(5));
   EXPECT_EQ(cluster.code(timed_out), StatusCode::kUnavailable);
@@ -217,36 +220,37 @@ TEST(Puts, APutThatCanNotReadFirstHasWrittenNothing) {
 TEST(Puts, ABlindPutReplacesWhatItsClientHasSeen) {
   ClusterFixture cluster(3);
   cluster.hold = [](const auto& letter) { return is_put_to(letter, 3); };
-  const ClientReply first = cluster.put(1, {.key = "k", .value = "first"});
+  const ClientReply first = cluster.put(1, {.key = "k", .change = PutValue{"first"}});
   cluster.in_flight.clear();
   cluster.hold = nullptr;
-  EXPECT_TRUE(cluster.put(3, {.key = "k", .value = "second", .seen = first.seen}).status.ok());
+  EXPECT_TRUE(cluster.put(3, {.key = "k", .change = PutValue{"second"}, .seen = first.seen}).status.ok());
   for (const uint64_t at : {1, 2, 3}) EXPECT_EQ(cluster.get(at, "k").values, Values{"second"}) << at;
 }
 
 TEST(Puts, WhatAClientHasSeenIsBoundToItsKeyLikeAContext) {
   ClusterFixture cluster(3);
-  const ClientReply other = cluster.put(1, {.key = "other", .value = "v"});
-  const ClientReply reply = cluster.put(1, {.key = "k", .value = "v", .seen = other.seen});
+  const ClientReply other = cluster.put(1, {.key = "other", .change = PutValue{"v"}});
+  const ClientReply reply = cluster.put(1, {.key = "k", .change = PutValue{"v"}, .seen = other.seen});
   EXPECT_EQ(reply.status.code(), StatusCode::kInvalidArgument);
 }
 
 TEST(Puts, AReceiptHasNoContextWhereSiblingsStayAndItsReplyHasSeenThem) {
   ClusterFixture cluster(3);
-  cluster.put(1, {.key = "k", .value = "a"});
-  const ClientReply reply = cluster.put(2, {.key = "k", .value = "b", .context = ""});
+  cluster.put(1, {.key = "k", .change = PutValue{"a"}});
+  const ClientReply reply = cluster.put(2, {.key = "k", .change = PutValue{"b"}, .context = ""});
   EXPECT_TRUE(receipt_of(reply).context.empty());
   EXPECT_FALSE(reply.seen.empty());
   EXPECT_EQ(cluster.get(3, "k").values, (Values{"a", "b"}));
-  cluster.put(3, {.key = "k", .value = "c", .context = reply.seen});
+  cluster.put(3, {.key = "k", .change = PutValue{"c"}, .context = reply.seen});
   EXPECT_EQ(cluster.get(1, "k").values, Values{"c"});
 }
 
 TEST(Puts, AContextOfOtherNodesStampsIsTaken) {
   ClusterFixture cluster(3);
-  cluster.put(1, {.key = "k", .value = "a"});
+  cluster.put(1, {.key = "k", .change = PutValue{"a"}});
   const GetResult seen = cluster.get(2, "k");
-  EXPECT_TRUE(cluster.put(3, {.key = "k", .value = "b", .context = seen.context.bytes()}).status.ok());
+  EXPECT_TRUE(
+      cluster.put(3, {.key = "k", .change = PutValue{"b"}, .context = seen.context.bytes()}).status.ok());
   EXPECT_EQ(cluster.get(1, "k").values, Values{"b"});
 }
 
@@ -254,12 +258,12 @@ TEST(Puts, AContextOfOtherNodesStampsIsTaken) {
 TEST(Puts, AContextFromBeyondTheOwnClockIsTakenWhenReplicasBearWitness) {
   ClusterFixture cluster(3);
   cluster.hold = [](const auto& letter) { return is_put_to(letter, 3); };
-  const ClientReply ahead = cluster.put(1, {.key = "k", .value = "a"});
+  const ClientReply ahead = cluster.put(1, {.key = "k", .change = PutValue{"a"}});
   cluster.in_flight.clear();
   cluster.hold = nullptr;
   cluster.wall_now -= 600'000'000;
   const std::string context = receipt_of(ahead).context.bytes();
-  EXPECT_TRUE(cluster.put(3, {.key = "k", .value = "b", .context = context}).status.ok());
+  EXPECT_TRUE(cluster.put(3, {.key = "k", .change = PutValue{"b"}, .context = context}).status.ok());
   EXPECT_EQ(cluster.get(1, "k").values, Values{"b"});
 }
 
@@ -270,7 +274,7 @@ TEST(Puts, GoOutAgainByTheNewRingWithTheSameDot) {
   const std::string key = cluster.key_of(1);  // n1, n2, n3
   cluster.hold = [](const auto& letter) { return std::holds_alternative<ReplicaPut>(letter.message); };
   const uint64_t request =
-      cluster.ask(1, ClientPut{.key = key, .value = "v", .w = 3, .operation = kOperation});
+      cluster.ask(1, ClientPut{.key = key, .change = PutValue{"v"}, .w = 3, .operation = kOperation});
   cluster.run();
   const Ring& next = cluster.next_ring([&](RingDescription& ring) {  // n3 leaves the list
     for (uint16_t& owner : ring.owners) owner = owner == 2 ? 3 : owner;
@@ -292,7 +296,8 @@ TEST(Puts, GoOutAgainByTheNewRingWithTheSameDot) {
   EXPECT_EQ(cluster.stored(4, key).versions.at(0).dot, dot);
   EXPECT_TRUE(cluster.stored(3, key).versions.empty());
   // A retry still finds it.
-  const uint64_t retry = cluster.ask(1, ClientPut{.key = key, .value = "v", .operation = kOperation});
+  const uint64_t retry =
+      cluster.ask(1, ClientPut{.key = key, .change = PutValue{"v"}, .operation = kOperation});
   cluster.run();
   EXPECT_TRUE(cluster.answer(retry)->status.ok());
   EXPECT_EQ(cluster.stored(1, key).context.vector.counter_of(dot.actor), 1U);
@@ -302,10 +307,11 @@ TEST(Puts, GoOutAgainByTheNewRingWithTheSameDot) {
 TEST(Puts, WhoseBucketIsGoneEndHonestlyAtEveryStage) {
   ClusterFixture cluster(3);
   cluster.hold = [](const auto& letter) { return letter.to != NodeId{1}; };
-  const uint64_t replicating = cluster.ask(1, ClientPut{.bucket = "lww", .key = "a", .value = "v"});
-  const uint64_t reading = cluster.ask(1, ClientPut{.bucket = "lww", .key = "b", .tombstone = true});
+  const uint64_t replicating =
+      cluster.ask(1, ClientPut{.bucket = "lww", .key = "a", .change = PutValue{"v"}});
+  const uint64_t reading = cluster.ask(1, ClientPut{.bucket = "lww", .key = "b", .change = Delete()});
   cluster.run();
-  const uint64_t stamping = cluster.ask(1, ClientPut{.bucket = "lww", .key = "c", .value = "v"});
+  const uint64_t stamping = cluster.ask(1, ClientPut{.bucket = "lww", .key = "c", .change = PutValue{"v"}});
   cluster.adopt(1, cluster.next_ring([](RingDescription& ring) { ring.buckets.pop_back(); }));
   cluster.run();
   EXPECT_EQ(cluster.code(reading), StatusCode::kUnavailable);
@@ -317,7 +323,7 @@ TEST(Puts, WhoseBucketIsGoneEndHonestlyAtEveryStage) {
 TEST(Puts, AnswersToWhatWasSentByAnOlderRingDoNotCount) {
   ClusterFixture cluster(3);
   cluster.hold = [](const auto& letter) { return std::holds_alternative<ReplicaPutAck>(letter.message); };
-  const uint64_t request = cluster.ask(1, ClientPut{.key = "k", .value = "v", .w = 3});
+  const uint64_t request = cluster.ask(1, ClientPut{.key = "k", .change = PutValue{"v"}, .w = 3});
   cluster.run();
   const Ring& next = cluster.next_ring([](RingDescription&) {});
   cluster.adopt(1, next);
@@ -333,7 +339,7 @@ TEST(Puts, AnswersToWhatWasSentByAnOlderRingDoNotCount) {
 
 TEST(Puts, WhatALostConnectionTookWithItIsSentAgain) {
   ClusterFixture cluster(3);
-  const uint64_t request = cluster.ask(1, ClientPut{.key = "k", .value = "v", .w = 3});
+  const uint64_t request = cluster.ask(1, ClientPut{.key = "k", .change = PutValue{"v"}, .w = 3});
   std::erase_if(cluster.in_flight, [](const auto& letter) { return letter.to == NodeId{2}; });
   cluster.run();
   EXPECT_EQ(cluster.answer(request), nullptr);
@@ -346,8 +352,8 @@ TEST(Puts, WhatALostConnectionTookWithItIsSentAgain) {
 TEST(Puts, ARepeatedOperationNamesWhoAcknowledgedTheFirstTry) {
   ClusterFixture cluster(3);
   cluster.hold = [](const auto& letter) { return is_put_to(letter, 2); };
-  const ClientReply first = cluster.put(1, {.key = "k", .value = "v", .operation = kOperation});
-  const ClientReply again = cluster.put(1, {.key = "k", .value = "v", .operation = kOperation});
+  const ClientReply first = cluster.put(1, {.key = "k", .change = PutValue{"v"}, .operation = kOperation});
+  const ClientReply again = cluster.put(1, {.key = "k", .change = PutValue{"v"}, .operation = kOperation});
   EXPECT_EQ(acknowledged_by(again), acknowledged_by(first));
   EXPECT_EQ(acknowledged_by(again), (std::set<std::string>{"n1", "n3"}));
 }
@@ -356,14 +362,14 @@ TEST(Puts, ARepeatedOperationNamesWhoAcknowledgedTheFirstTry) {
 TEST(Puts, ARetryElsewhereFindsTheVersionAndMakesSureOfIt) {
   ClusterFixture cluster(3);
   cluster.hold = [](const auto& letter) { return std::holds_alternative<ReplicaPut>(letter.message); };
-  cluster.ask(1, ClientPut{.key = "k", .value = "v", .operation = kOperation});
+  cluster.ask(1, ClientPut{.key = "k", .change = PutValue{"v"}, .operation = kOperation});
   cluster.run();
   cluster.in_flight.clear();
   cluster.hold = nullptr;
   cluster.see_unreachable(2, {3});
   const Boot boot = cluster.node(1).fixture.store->actor().boot;
   const ClientReply retry =
-      cluster.put(2, {.key = "k", .value = "v", .operation = kOperation, .first_tried = boot});
+      cluster.put(2, {.key = "k", .change = PutValue{"v"}, .operation = kOperation, .first_tried = boot});
   EXPECT_TRUE(retry.status.ok()) << retry.status.to_string();
   size_t holders = 0;
   for (const uint64_t owner : {1, 2, 3}) holders += cluster.values(owner, "k").size();
@@ -375,7 +381,7 @@ TEST(Puts, ARetryElsewhereThatFindsNothingIsUnknownAndNeverStamped) {
   ClusterFixture cluster(3);
   const Boot boot = cluster.node(1).fixture.store->actor().boot;
   const ClientReply retry =
-      cluster.put(2, {.key = "k", .value = "v", .operation = kOperation, .first_tried = boot});
+      cluster.put(2, {.key = "k", .change = PutValue{"v"}, .operation = kOperation, .first_tried = boot});
   EXPECT_EQ(retry.status.code(), StatusCode::kUnknownOutcome);
   EXPECT_TRUE(cluster.get(2, "k").values.empty());
 }

@@ -49,7 +49,8 @@ std::vector<std::string> fill(ClusterFixture& cluster, int keys) {
   std::vector<std::string> all;
   for (int i = 0; i < keys; ++i) {
     all.push_back("k" + std::to_string(i));
-    EXPECT_TRUE(cluster.put(1 + i % cluster.nodes.size(), {.key = all.back(), .value = "v"}).status.ok());
+    EXPECT_TRUE(
+        cluster.put(1 + i % cluster.nodes.size(), {.key = all.back(), .change = PutValue{"v"}}).status.ok());
   }
   return in_token_order(all);
 }
@@ -68,13 +69,13 @@ TEST(Scans, ShowEveryKeyOnceInTokenOrderFromAnyNode) {
 
 TEST(Scans, ShowLiveKeysOfTheirPrefixWithTheirValues) {
   ClusterFixture cluster(3);
-  cluster.put(1, {.key = "a1", .value = "1"});
-  cluster.put(1, {.key = "a2", .value = "2"});
-  cluster.put(1, {.key = "a2", .value = "2b", .context = ""});
-  cluster.put(1, {.key = "a3", .value = "3"});
-  cluster.put(1, {.key = "a3", .tombstone = true});
-  cluster.put(1, {.key = "b", .value = "4"});
-  cluster.put(1, {.bucket = "lww", .key = "a4", .value = "5"});
+  cluster.put(1, {.key = "a1", .change = PutValue{"1"}});
+  cluster.put(1, {.key = "a2", .change = PutValue{"2"}});
+  cluster.put(1, {.key = "a2", .change = PutValue{"2b"}, .context = ""});
+  cluster.put(1, {.key = "a3", .change = PutValue{"3"}});
+  cluster.put(1, {.key = "a3", .change = Delete()});
+  cluster.put(1, {.key = "b", .change = PutValue{"4"}});
+  cluster.put(1, {.bucket = "lww", .key = "a4", .change = PutValue{"5"}});
   const Scanned scanned = scan_all(cluster, 2, {.prefix = "a", .values = true});
   EXPECT_EQ(scanned.keys, in_token_order({"a1", "a2"}));
   EXPECT_EQ(scanned.values.size(), 3U);
@@ -95,8 +96,8 @@ TEST(Scans, MergeWhatReadQuorumsHold) {
       const std::string key = "k" + std::to_string(random.below(50));
       const bool is_delete = random.below(3) == 0;
       const uint64_t at = 1 + random.below(5);
-      cluster.put(at,
-                  {.key = key, .value = is_delete ? "" : "v", .tombstone = is_delete, .read_first = true});
+      cluster.put(
+          at, {.key = key, .change = is_delete ? WriteChange(Delete()) : PutValue{"v"}, .read_first = true});
       is_delete ? live.erase(key) : live.insert(key).second;
     }
     cluster.in_flight.clear();
@@ -210,7 +211,7 @@ TEST(Scans, LargeValuesMakeManyPagesAndNoneIsMuchLargerThanOneMebibyte) {
   std::vector<std::string> keys;
   for (int i = 0; i < 20; ++i) {
     keys.push_back("k" + std::to_string(i));
-    cluster.put(1, {.key = keys.back(), .value = std::string(300'000, 'v')});
+    cluster.put(1, {.key = keys.back(), .change = PutValue{std::string(300'000, 'v')}});
   }
   const Scanned scanned = scan_all(cluster, 1, {.values = true});
   EXPECT_EQ(scanned.keys, in_token_order(keys));
@@ -224,7 +225,9 @@ TEST(Scans, ACursorHoldsNoKeyOfAnotherBucket) {
   ClusterFixture cluster(1, 1);
   const std::vector<std::string> keys = fill(cluster, 8);
   for (int i = 0; i < 24; ++i)
-    cluster.put(1, {.bucket = "lww", .key = cat("private", i), .value = std::string(size_t{4} << 20, 'v')});
+    cluster.put(
+        1,
+        {.bucket = "lww", .key = cat("private", i), .change = PutValue{std::string(size_t{4} << 20, 'v')}});
 
   std::vector<std::string> scanned;
   size_t ends_in_other_bucket = 0;

@@ -11,11 +11,11 @@ namespace {
 TEST(ScopedOperation, AnotherTokensPutWithTheSameIdIsNoRepetition) {
   for (uint64_t at = 1; at <= 5; ++at) {
     ClusterFixture cluster(5);
-    ClientPut put{.key = "k", .value = "first", .context = "", .operation = {7, 1}, .token = 11};
+    ClientPut put{.key = "k", .change = PutValue{"first"}, .context = "", .operation = {7, 1}, .token = 11};
     ASSERT_TRUE(cluster.put(at, put).status.ok());
-    put.value = "repeated";
+    put.change = PutValue{"repeated"};
     ASSERT_TRUE(cluster.put(at, put).status.ok());
-    put.value = "second";
+    put.change = PutValue{"second"};
     put.token = 13;
     ASSERT_TRUE(cluster.put(at, put).status.ok());
 
@@ -25,7 +25,7 @@ TEST(ScopedOperation, AnotherTokensPutWithTheSameIdIsNoRepetition) {
 
 TEST(ScopedOperation, AStoredVersionConfirmsARepetitionOnlyForItsToken) {
   ClusterFixture cluster(3);
-  ClientPut put{.key = "k", .value = "v", .operation = {7, 1}, .token = 11};
+  ClientPut put{.key = "k", .change = PutValue{"v"}, .operation = {7, 1}, .token = 11};
   ASSERT_TRUE(cluster.put(1, put).status.ok());
   put.first_tried = Boot{0xDEAD};
 

@@ -17,7 +17,7 @@ class HotGets : public testing::Test {
   }
 
   void write(const std::string& value) {
-    ASSERT_TRUE(cluster_.put(1, {.key = key_, .value = value, .w = 3}).status.ok());
+    ASSERT_TRUE(cluster_.put(1, {.key = key_, .change = PutValue{value}, .w = 3}).status.ok());
   }
   uint64_t ask(Duration timeout = std::chrono::seconds(5)) {
     return cluster_.ask(4, ClientGet{.key = key_}, timeout);

@@ -15,7 +15,7 @@ using Values = std::vector<std::string>;
 
 TEST(Replica, AcknowledgesOnlyWhatIsOnDisk) {
   PeerFixture peer;
-  peer.ask(1, ClientPut{.key = "k", .value = "v"});
+  peer.ask(1, ClientPut{.key = "k", .change = PutValue{"v"}});
   EXPECT_EQ(peer.answer(1), nullptr);
   peer.commit();
   ASSERT_NE(peer.answer(1), nullptr);
@@ -25,7 +25,7 @@ TEST(Replica, AcknowledgesOnlyWhatIsOnDisk) {
 // The engine shows a write before it is synced; a power cut could take back what a reader saw.
 TEST(Replica, AGetWaitsWhileItsKeyIsBeingWritten) {
   PeerFixture peer;
-  peer.ask(1, ClientPut{.key = "k", .value = "v"});
+  peer.ask(1, ClientPut{.key = "k", .change = PutValue{"v"}});
   const Commit under_way = peer.begin_commit();
   peer.ask(2, ClientGet{.key = "k"});
   EXPECT_EQ(peer.answer(2), nullptr);
@@ -37,17 +37,17 @@ TEST(Replica, AGetWaitsWhileItsKeyIsBeingWritten) {
 TEST(Replica, AGetOfAKeyThatIsOnlyStagedAnswersWithWhatIsCommitted) {
   PeerFixture peer;
   peer.put("k", "old");
-  peer.ask(1, ClientPut{.key = "k", .value = "new"});
+  peer.ask(1, ClientPut{.key = "k", .change = PutValue{"new"}});
   EXPECT_EQ(peer.get("k").values, Values{"old"});
 }
 
 // A key that is written all the time must not starve its readers.
 TEST(Replica, AGetWaitsForOneCommitAndNoMore) {
   PeerFixture peer;
-  peer.ask(1, ClientPut{.key = "k", .value = "1"});
+  peer.ask(1, ClientPut{.key = "k", .change = PutValue{"1"}});
   const Commit under_way = peer.begin_commit();
   peer.ask(2, ClientGet{.key = "k"});
-  peer.ask(3, ClientPut{.key = "k", .value = "2"});
+  peer.ask(3, ClientPut{.key = "k", .change = PutValue{"2"}});
   peer.finish(under_way);
   ASSERT_NE(peer.answer(2), nullptr);
   EXPECT_EQ(std::get<GetResult>(peer.answer(2)->body).values, Values{"1"});
@@ -82,9 +82,9 @@ TEST(Replica, AnEmptyContextReplacesNothing) {
 // Siblings need the values of the record; a put that is on its way to the disk comes first.
 TEST(Replica, APutThatKeepsSiblingsWaitsForTheCommitOfItsKey) {
   PeerFixture peer;
-  peer.ask(1, ClientPut{.key = "k", .value = "1"});
-  peer.ask(2, ClientPut{.key = "k", .value = "2", .context = ""});
-  peer.ask(3, ClientPut{.key = "k", .value = "3", .context = ""});
+  peer.ask(1, ClientPut{.key = "k", .change = PutValue{"1"}});
+  peer.ask(2, ClientPut{.key = "k", .change = PutValue{"2"}, .context = ""});
+  peer.ask(3, ClientPut{.key = "k", .change = PutValue{"3"}, .context = ""});
   peer.commit();
   EXPECT_NE(peer.answer(1), nullptr);
   EXPECT_EQ(peer.answer(2), nullptr);
@@ -143,9 +143,9 @@ TEST(Replica, StampsOfAKeyKeepTheirOrderWhileTheFirstWaitsForTheDisk) {
   peer.put("k", "0");
   peer.restart();
   peer.fixture.disk.set_blocking_share(1, 1);
-  peer.ask(1, ClientPut{.key = "k", .value = "1"});
-  peer.ask(2, ClientPut{.key = "k", .value = "2"});
-  peer.ask(3, ClientPut{.key = "other", .value = "x"});
+  peer.ask(1, ClientPut{.key = "k", .change = PutValue{"1"}});
+  peer.ask(2, ClientPut{.key = "k", .change = PutValue{"2"}});
+  peer.ask(3, ClientPut{.key = "other", .change = PutValue{"x"}});
   EXPECT_EQ(peer.reads.size(), 2U);
   peer.read_disk();
   peer.commit();
@@ -164,7 +164,7 @@ TEST(Replica, AGetFromTheDiskWaitsForACommitThatBeganMeanwhile) {
   peer.fixture.disk.set_blocking_share(1, 1);
   peer.ask(2, ClientGet{.key = "k"});
   peer.fixture.disk.set_blocking_share(0, 1);
-  peer.ask(1, ClientPut{.key = "k", .value = "2"});
+  peer.ask(1, ClientPut{.key = "k", .change = PutValue{"2"}});
   const Commit under_way = peer.begin_commit();
   peer.read_disk();
   EXPECT_EQ(peer.answer(2), nullptr);
@@ -204,7 +204,7 @@ TEST(Replica, ADiskThatCanNotReadIsAnErrorThatNamesTheKey) {
   peer.restart();
   peer.fixture.disk.set_blocking_share(1, 1);
   peer.ask(1, ClientGet{.key = "k"});
-  peer.ask(2, ClientPut{.key = "k", .value = "2"});
+  peer.ask(2, ClientPut{.key = "k", .change = PutValue{"2"}});
   peer.fixture.disk.fail(DiskCall::kGet, 1, DiskError::kInputOutput);
   peer.read_disk();
   ASSERT_NE(peer.answer(1), nullptr);
@@ -218,7 +218,7 @@ TEST(Replica, SiblingsAreCappedUnlessAPutMakesThemFewer) {
   PeerFixture peer;
   for (size_t i = 0; i < kSiblingsMax; ++i) peer.put("k", std::to_string(i), "");
   const std::string seen = peer.get("k").context.bytes();
-  peer.ask(1, ClientPut{.key = "k", .value = "one too many", .context = ""});
+  peer.ask(1, ClientPut{.key = "k", .change = PutValue{"one too many"}, .context = ""});
   ASSERT_NE(peer.answer(1), nullptr);
   EXPECT_EQ(peer.answer(1)->status.code(), StatusCode::kTooManySiblings);
   EXPECT_NE(peer.answer(1)->status.message().find("'k'"), std::string::npos);
@@ -251,7 +251,7 @@ TEST(Replica, APutAfterADeleteWithinOneTickIsNotLost) {
     for (int i = 0; i < 100; ++i) {
       const std::string key = "k" + std::to_string(i);
       peer.put(key, "1", std::nullopt, bucket);
-      peer.ask(++peer.last_request, ClientPut{.bucket = bucket, .key = key, .tombstone = true});
+      peer.ask(++peer.last_request, ClientPut{.bucket = bucket, .key = key, .change = Delete()});
       peer.commit();
       EXPECT_TRUE(peer.get(key, bucket).values.empty());
       peer.put(key, "2", std::nullopt, bucket);
@@ -289,7 +289,7 @@ TEST(Replica, AContextNeverCoversASiblingThatItsReaderDidNotSee) {
   }
   peer.put("k", "old");
   ASSERT_TRUE(peer.fixture.read("k").context.stripped);
-  peer.ask(1, ClientPut{.key = "k", .value = "unseen", .context = ""});
+  peer.ask(1, ClientPut{.key = "k", .change = PutValue{"unseen"}, .context = ""});
   const std::string seen = peer.get("k").context.bytes();
   peer.commit();
   peer.put("k", "new", seen);
@@ -307,8 +307,8 @@ TEST(Replica, KeysWithOneTokenAndOneSha1AreNotMixedUp) {
   peer.put(twin, "in the default bucket");
   EXPECT_EQ(peer.get("k", "b").values, Values{"in b"});
   EXPECT_EQ(peer.get(twin).values, Values{"in the default bucket"});
-  peer.ask(1, ClientPut{.bucket = "b", .key = "k", .value = "1"});
-  peer.ask(2, ClientPut{.key = twin, .value = "2"});
+  peer.ask(1, ClientPut{.bucket = "b", .key = "k", .change = PutValue{"1"}});
+  peer.ask(2, ClientPut{.key = twin, .change = PutValue{"2"}});
   peer.commit();
   EXPECT_EQ(peer.get("k", "b").values, Values{"1"});
   EXPECT_EQ(peer.get(twin).values, Values{"2"});
@@ -321,8 +321,9 @@ TEST(Replica, AContextThatClaimsTheImpossibleIsRefused) {
   peer.put("k", "v");
   const Place place = StoreFixture::place("k");
   const auto refused = [&](const CausalContext& context) {
-    peer.ask(++peer.last_request,
-             ClientPut{.key = "k", .value = "x", .context = encode_client_context(context, place.token)});
+    peer.ask(++peer.last_request, ClientPut{.key = "k",
+                                            .change = PutValue{"x"},
+                                            .context = encode_client_context(context, place.token)});
     return peer.answer(peer.last_request) != nullptr &&
            peer.answer(peer.last_request)->status.code() == StatusCode::kInvalidArgument;
   };
@@ -357,7 +358,7 @@ TEST(Replica, AContextFromTheEndOfTimeIsRefusedWhereTimeDecides) {
   const CausalContext context{.vector = {}, .highest_time = ~uint64_t{0}};
   const std::string bytes =
       encode_client_context(context, place_of({.partitions = kTestPartitions}, "lww", "k").token);
-  peer.ask(1, ClientPut{.bucket = "lww", .key = "k", .value = "x", .context = bytes});
+  peer.ask(1, ClientPut{.bucket = "lww", .key = "k", .change = PutValue{"x"}, .context = bytes});
   ASSERT_NE(peer.answer(1), nullptr);
   EXPECT_EQ(peer.answer(1)->status.code(), StatusCode::kUnavailable);
   EXPECT_EQ(peer.replica->waiting(), 0U);

@@ -125,12 +125,12 @@ class PeerFixture {
   PutReceipt put(const std::string& key, const std::string& value,
                  std::optional<std::string> context = std::nullopt, const std::string& bucket = "") {
     ask(++last_request,
-        ClientPut{.bucket = bucket, .key = key, .value = value, .context = std::move(context)});
+        ClientPut{.bucket = bucket, .key = key, .change = PutValue{value}, .context = std::move(context)});
     commit();
     return std::get<PutReceipt>(answer(last_request)->body);
   }
   PutReceipt remove(const std::string& key, std::optional<std::string> context = std::nullopt) {
-    ask(++last_request, ClientPut{.key = key, .tombstone = true, .context = std::move(context)});
+    ask(++last_request, ClientPut{.key = key, .change = Delete(), .context = std::move(context)});
     commit();
     return std::get<PutReceipt>(answer(last_request)->body);
   }

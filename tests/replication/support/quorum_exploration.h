@@ -209,7 +209,7 @@ class QuorumExploration {
     Operation operation;
     operation.at = at;
     operation.put.key = random_key();
-    operation.put.value = "v" + std::to_string(number);
+    operation.put.change = PutValue{"v" + std::to_string(number)};
     operation.put.operation = {1, number};
     operation.w = 1 + static_cast<uint32_t>(random_.below(copies_));
     operation.put.w = operation.w;
@@ -219,8 +219,7 @@ class QuorumExploration {
     const std::string context = contexts.empty() ? "" : contexts[random_.below(contexts.size())];
     switch (cluster_.sweeps && random_.one_in(2) ? 0 : random_.below(5)) {
       case 0:
-        operation.put.tombstone = true;
-        operation.put.value.clear();
+        operation.put.change = Delete();
         operation.kind = Kind::kReadFirst;
         break;
       case 1:
@@ -373,8 +372,8 @@ class QuorumExploration {
     ASSERT_NE(version, record.versions.end());
     ASSERT_FALSE(stamped_.contains(dot)) << "I4: a dot names two events";
     Operation& operation = operations_.at(version->operation.sequence - 1);
-    EXPECT_FALSE(operation.dot) << "I5: " << operation.put.value << " is applied twice";
-    EXPECT_FALSE(operation.failed) << "I5: " << operation.put.value << " had failed";
+    EXPECT_FALSE(operation.dot) << "I5: " << payload_of(operation.put.change) << " is applied twice";
+    EXPECT_FALSE(operation.failed) << "I5: " << payload_of(operation.put.change) << " had failed";
     operation.dot = dot;
     const std::string& key = operation.put.key;
     for (const auto& [other, event] : stamped_) {
@@ -383,8 +382,8 @@ class QuorumExploration {
       const bool allowed = operation.kind != Kind::kContext || operation.context->covers(other) ||
                            has_gone(other) ||
                            is_superseded_in(floors_.with_erased(record.context, key), other);
-      EXPECT_TRUE(allowed) << "I3: " << operation.put.value << " replaces " << event.version.value
-                           << ", which its writer has not seen";
+      EXPECT_TRUE(allowed) << "I3: " << payload_of(operation.put.change) << " replaces "
+                           << event.version.value << ", which its writer has not seen";
       superseders_[other].insert(dot);
     }
     stamped_[dot] = {version->operation.sequence, key, *version};

@@ -37,7 +37,7 @@ inline void QuorumExploration::on_put_answer(Operation& operation, const ClientR
   } else {
     ++counts_.failed;
     operation.failed = operation.tries == 0;  // another may yet succeed
-    EXPECT_FALSE(operation.dot) << "I5: " << operation.put.value
+    EXPECT_FALSE(operation.dot) << "I5: " << payload_of(operation.put.change)
                                 << " was written: " << reply.status.to_string();
   }
 }
@@ -92,9 +92,10 @@ inline void QuorumExploration::check_acknowledged(const Get& get, const Seen& se
   for (const Operation& operation : operations_) {
     if (!operation.acknowledged || operation.put.key != get.key) continue;
     if (!must_be_seen(operation, get)) continue;
-    EXPECT_TRUE(known.covers(*operation.dot)) << "I1: " << operation.put.value << " is missed";
-    const bool is_there = seen.shown.contains(*operation.dot) || operation.put.tombstone;
-    EXPECT_TRUE(is_there || is_superseded_in(known, *operation.dot)) << "I1: " << operation.put.value;
+    EXPECT_TRUE(known.covers(*operation.dot)) << "I1: " << payload_of(operation.put.change) << " is missed";
+    const bool is_there = seen.shown.contains(*operation.dot) || operation.put.is_delete();
+    EXPECT_TRUE(is_there || is_superseded_in(known, *operation.dot))
+        << "I1: " << payload_of(operation.put.change);
   }
 }
 
@@ -167,11 +168,11 @@ inline void QuorumExploration::check_hints_arrived() {
     for (const uint16_t position : ring_->preference_list(StoreFixture::place(operation.put.key).partition)) {
       const std::string& key = operation.put.key;
       const Record copy = cluster_.stored(position + 1U, key);
-      const bool has_it = holds(copy, *operation.dot) || operation.put.tombstone ||
+      const bool has_it = holds(copy, *operation.dot) || operation.put.is_delete() ||
                           is_superseded_in(floors_.with_erased(copy.context, key), *operation.dot);
       holders += floors_.knows(position + 1U, key, *operation.dot) && has_it ? 1 : 0;
     }
-    EXPECT_GE(holders, operation.w) << "L2: " << operation.put.value << " never arrived";
+    EXPECT_GE(holders, operation.w) << "L2: " << payload_of(operation.put.change) << " never arrived";
   }
 }
 
@@ -211,10 +212,10 @@ inline void QuorumExploration::check_stored(const std::string& key) {
   }
   for (const Operation& operation : operations_) {
     if (!operation.acknowledged || operation.put.key != key) continue;
-    const bool may_be_gone = operation.put.tombstone || is_superseded_in(known, *operation.dot);
+    const bool may_be_gone = operation.put.is_delete() || is_superseded_in(known, *operation.dot);
     EXPECT_TRUE(holds(copies[0], *operation.dot) || may_be_gone)
-        << "I1: " << operation.put.value << " is lost";
-    EXPECT_TRUE(known.covers(*operation.dot)) << "I1: " << operation.put.value;
+        << "I1: " << payload_of(operation.put.change) << " is lost";
+    EXPECT_TRUE(known.covers(*operation.dot)) << "I1: " << payload_of(operation.put.change);
   }
 }
 

@@ -43,7 +43,7 @@ class SteadyLoad {
     if (state->finished) return;
     const std::string key = cat("k", state->asked / 2);
     ClientRequest request{ClientGet{.key = key}, std::chrono::seconds(2)};
-    if (state->asked++ % 2 == 0) request.body = ClientPut{.key = key, .value = "v"};
+    if (state->asked++ % 2 == 0) request.body = ClientPut{.key = key, .change = PutValue{"v"}};
     client.submit(request, [state](const ClientReply& reply) {
       ++state->answered;
       if (!reply.status.ok()) state->failures += reply.status.to_string() + "\n";

@@ -62,9 +62,8 @@ class Story {
     ClientPut put;
     put.bucket = bucket_;
     put.key = "k";
-    put.value = value;
+    put.change = as.tombstone ? WriteChange(Delete()) : PutValue{value};
     put.context = as.context;
-    put.tombstone = as.tombstone;
     put.durability = as.durability;
     put.w = as.w;
     put.read_first = as.read_first;

@@ -25,7 +25,7 @@ class TypedRing : public SmallRing {
           .name = cat("c", number), .nodes = node(number).client_addresses(), .route = false, .seed = number};
       clients_.push_back(std::make_unique<SimulatedClient>(world(), network(), settings));
     }
-    CHECK(ask_at(1, ClientPut{.key = "first", .value = "v"}).status.ok());
+    CHECK(ask_at(1, ClientPut{.key = "first", .change = PutValue{"v"}}).status.ok());
     pass(std::chrono::seconds(5));
   }
 

@@ -36,7 +36,7 @@ TEST(WireCodec, EveryRequestComesBack) {
     EXPECT_EQ(decoded->body.index(), request.body.index());
     EXPECT_EQ(decoded->timeout, request.timeout);
     if (const auto* put = std::get_if<ClientPut>(&request.body)) {
-      EXPECT_EQ(std::get<ClientPut>(decoded->body).is_update, put->is_update);
+      EXPECT_EQ(std::get<ClientPut>(decoded->body).change.index(), put->change.index());
     }
     ASSERT_TRUE(codec.encode(*decoded, 5, 9, again).ok());
     EXPECT_EQ(again, bytes);
@@ -56,7 +56,7 @@ TEST(WireCodec, EveryFieldOfAPutComesBack) {
   const auto& put = std::get<ClientPut>(decoded->body);
   EXPECT_EQ(put.bucket, sent.bucket);
   EXPECT_EQ(put.key, sent.key);
-  EXPECT_EQ(put.value, sent.value);
+  EXPECT_EQ(payload_of(put.change), payload_of(sent.change));
   EXPECT_EQ(put.context, sent.context);
   EXPECT_EQ(put.w, sent.w);
   EXPECT_EQ(put.durability, sent.durability);
@@ -369,15 +369,15 @@ TEST(WireCodec, TheLargestPutFitsAndALittleMore) {
   WireCodec codec;
   ClientPut put;
   put.key.assign(kKeyBytesMax + 1, 'k');
-  put.value.assign(kValueBytesMax + 1, 'v');
+  put.change = PutValue{std::string(kValueBytesMax + 1, 'v')};
   put.context = std::string(100'000, 'c');
   std::string bytes;
   ASSERT_TRUE(codec.encode({put, {}}, 1, 1, bytes).ok());
   const Result<ClientRequest> decoded = codec.decode_client_request(only_frame(bytes));
   ASSERT_TRUE(decoded.ok());
-  EXPECT_EQ(std::get<ClientPut>(decoded->body).value.size(), kValueBytesMax + 1);
+  EXPECT_EQ(payload_of(std::get<ClientPut>(decoded->body).change).size(), kValueBytesMax + 1);
 
-  put.value.assign(kFrameBytesMax, 'v');
+  put.change = PutValue{std::string(kFrameBytesMax, 'v')};
   std::string untouched;
   EXPECT_EQ(codec.encode({put, {}}, 1, 1, untouched).code(), StatusCode::kTooLarge);
   EXPECT_TRUE(untouched.empty());

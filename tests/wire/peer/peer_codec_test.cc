@@ -247,7 +247,7 @@ TEST(PeerCodec, WhatIsTooLargeIsRefusedAndLeavesNothingBehind) {
                 .code(),
             StatusCode::kTooLarge);
   ClientPut put;
-  put.value.assign(kFrameBytesMax, 'v');
+  put.change = PutValue{std::string(kFrameBytesMax, 'v')};
   EXPECT_EQ(codec.encode(ForwardedRequest{5, {put, {}}, kNow}, kRing, kNow, bytes).code(),
             StatusCode::kTooLarge);
   EXPECT_EQ(bytes, "before");
@@ -267,9 +267,9 @@ TEST(PeerCodec, AForwardedReplyOfSeveralFramesBecomesTooLarge) {
 TEST(PeerCodec, TheLargestPutCanBeForwarded) {
   ClientPut put;
   put.key.assign(kKeyBytesMax, 'k');
-  put.value.assign(kFrameBytesMax - kKeyBytesMax - 100, 'v');
+  put.change = PutValue{std::string(kFrameBytesMax - kKeyBytesMax - 100, 'v')};
   const ForwardedRequest got = sent_through(ForwardedRequest{8, {put, {}}, kNow});
-  EXPECT_EQ(std::get<ClientPut>(got.body.body).value, put.value);
+  EXPECT_EQ(payload_of(std::get<ClientPut>(got.body.body).change), payload_of(put.change));
 }
 
 TEST(PeerCodec, ADescriptionOfTheLargestRingFits) {

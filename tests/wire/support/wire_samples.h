@@ -13,7 +13,7 @@ inline std::vector<ClientRequest> sample_requests() {
   const std::string binary("\0k\xFF\n", 4);
   ClientPut put{.bucket = "bucket",
                 .key = binary,
-                .value = "value\0bytes",
+                .change = PutValue{"value\0bytes"},
                 .context = "context",
                 .w = 2,
                 .durability = Durability::kBuffered,
@@ -28,11 +28,11 @@ inline std::vector<ClientRequest> sample_requests() {
   blind.key = "k";
   blind.operation = {1, 1};
   ClientPut remove = blind;
-  remove.tombstone = true;
+  remove.change = Delete();
   remove.context = "";
   ClientPut update = blind;
-  update.value = encode_update({Operation::increment(-7), Operation::hash_set(binary, "v")}, true);
-  update.is_update = true;
+  update.change =
+      EncodedUpdate{encode_update({Operation::increment(-7), Operation::hash_set(binary, "v")}, true)};
   const Duration timeout = std::chrono::seconds(5);
   return {{put, timeout},
           {blind, timeout},
@@ -41,7 +41,7 @@ inline std::vector<ClientRequest> sample_requests() {
           {ClientGet{"", "k", 0, false}, timeout},
           {ClientScan{"bucket", "prefix", "after", 100, true}, timeout},
           {ClientScan{"bucket", "", "", 0, false, ExportRange{1, ~0ULL, true}}, timeout},
-          {ClientPut{.key = "k", .value = "encoded", .is_import = true}, timeout},
+          {ClientPut{.key = "k", .change = EncodedImport{"encoded"}}, timeout},
           {ClientSurvey{.node = "n1", .all_buckets = false, .digests = true}, timeout},
           {ClientHotKeys{"n1", false, {"", "b"}}, timeout},
           {ClientLocalGet{"n1", "bucket", "k"}, timeout},

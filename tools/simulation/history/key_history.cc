@@ -101,14 +101,14 @@ class Sorter {
     writes_[index] = &write;
     write.index = index;
     write.client = operation.client;
-    write.value = put.value;
-    if (!put.tombstone) by_value_[{&history, write.value}].push_back(&write);
-    write.is_delete = put.tombstone;
+    write.value = payload_of(put.change);
+    if (!put.is_delete()) by_value_[{&history, write.value}].push_back(&write);
+    write.is_delete = put.is_delete();
     write.invoked = operation.invoked;
     write.invoked_at = operation.invoked_at;
     if (put.ttl_ms) write.ttl = std::chrono::milliseconds(*put.ttl_ms);
     write.synced = put.durability.value_or(Durability::kSynced) == Durability::kSynced;
-    write.reads_first = !put.context && (put.read_first || put.tombstone);
+    write.reads_first = !put.context && (put.read_first || put.is_delete());
     if (put.context) write.context = context(history, *put.context);
     if (!operation.context_source) return;
     const ClientReply& source = history_.operations()[*operation.context_source].reply;

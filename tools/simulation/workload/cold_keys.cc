@@ -68,7 +68,7 @@ void ColdKeys::put() {
   const std::string key = new_key();
   const bool is_doomed = random_.one_in(kDoomedOneIn);
   ClientPut put = write_of(key);
-  put.value = key;
+  put.change = PutValue{key};
   ledger_.asked(key, ColdLedger::Write::kPut, history_.mark());
   client_.submit({std::move(put), kTimeout}, [this, key, is_doomed](const ClientReply& reply) {
     world_.trace.remark(world_.events.now(), client_.name(), "put " + key, reply.status.to_string());
@@ -95,7 +95,7 @@ void ColdKeys::delete_one() {
   std::swap(doomed_[random_.below(doomed_.size())], doomed_.back());
   const std::string key = doomed_.back().key;
   ClientPut put = write_of(key);
-  put.tombstone = true;
+  put.change = Delete();
   put.context = doomed_.back().context;
   doomed_.pop_back();
   ledger_.asked(key, ColdLedger::Write::kDelete, history_.mark());

@@ -101,9 +101,8 @@ void UpdateLoad::update(size_t slot) {
   operations.push_back(ringkv::Operation::read());
   tries_.push_back({{.bucket = std::string(kTypedBucket),
                      .key = key.name,
-                     .value = encode_update(operations, false),
-                     .primary = asked.primary,
-                     .is_update = true},
+                     .change = EncodedUpdate{encode_update(operations, false)},
+                     .primary = asked.primary},
                     ledger_.asked(key.name, asked),
                     asked});
   submit(tries_.size() - 1);

@@ -46,9 +46,9 @@ std::string text_of(const Operation& operation) {
   if (std::holds_alternative<ClientStatus>(body)) return "status";
   if (std::holds_alternative<ClientChangeBucket>(body)) return "change the ring";
   const auto& put = std::get<ClientPut>(body);
-  std::string text = put.tombstone ? "delete " : "put ";
-  text += cat(put.bucket, "/", put.key, " ", short_form(put.value));
-  if (!put.context) text += put.read_first || put.tombstone ? ", reading first" : ", blind";
+  std::string text = put.is_delete() ? "delete " : "put ";
+  text += cat(put.bucket, "/", put.key, " ", short_form(std::string(payload_of(put.change))));
+  if (!put.context) text += put.read_first || put.is_delete() ? ", reading first" : ", blind";
   if (put.context) text += put.context->empty() ? ", replacing nothing" : ", with a context";
   if (operation.context_source) text += cat(" of operation ", *operation.context_source);
   if (operation.first_try) text += cat(", again as operation ", *operation.first_try);
@@ -253,9 +253,8 @@ void Workload::put(uint32_t client) {
   ClientPut put;
   put.bucket = key.bucket;
   put.key = key.name;
-  put.tombstone = random_.one_in(kDeleteOneIn);
-  if (!put.tombstone) put.value = new_value();
-  if (!put.tombstone && random_.one_in(kExpiresOneIn)) put.ttl_ms = 1000 + random_.below(kTtlMsMax);
+  put.change = random_.one_in(kDeleteOneIn) ? WriteChange(Delete()) : PutValue{new_value()};
+  if (!put.is_delete() && random_.one_in(kExpiresOneIn)) put.ttl_ms = 1000 + random_.below(kTtlMsMax);
   if (random_.one_in(4)) put.durability = Durability::kBuffered;
   put.primary = random_.one_in(kPrimaryOneIn);
   put.w = any_quorum();
@@ -300,7 +299,7 @@ void Workload::visit_resting_key(uint32_t client) {
   if (at_rest_.contains(key.name)) {
     operation.request = {ClientGet{key.bucket, key.name, random_.one_in(4) ? 0U : 1U, true}, kTimeout};
   } else {
-    ClientPut put{.bucket = key.bucket, .key = key.name, .value = new_value(), .primary = true};
+    ClientPut put{.bucket = key.bucket, .key = key.name, .change = PutValue{new_value()}, .primary = true};
     put.w = settings_.copies;
     operation.request = {std::move(put), kTimeout};
   }
@@ -376,7 +375,7 @@ void Workload::write_everything(const std::vector<uint32_t>& nodes) {
       ClientPut put;
       put.bucket = key.bucket;
       put.key = key.name;
-      put.value = new_value();
+      put.change = PutValue{new_value()};
       Operation operation;
       operation.request = {std::move(put), kTimeout};
       submit(node, std::move(operation));

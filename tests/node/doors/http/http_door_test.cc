@@ -78,7 +78,7 @@ TEST_F(HttpDoorTest, ReadsAChunkedRequestThatArrivesByteByByte) {
   ASSERT_EQ(asked_.size(), 1U) << transport_.sent(id);
   const auto& put = std::get<ClientPut>(asked_.front().first.body);
   EXPECT_EQ(put.key, "a/b+c");
-  EXPECT_EQ(put.value, "abcde");
+  EXPECT_EQ(payload_of(put.change), "abcde");
   EXPECT_FALSE(put.context) << "a trailer is not a header";
   EXPECT_TRUE(put.read_first);
 }
