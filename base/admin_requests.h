@@ -1,4 +1,5 @@
-// The requests of operators, and the answers to them that are not public. The others are in ringkv/admin.h.
+// The requests of operators, and the answers to them that are not public. The others are in
+// ringkv/admin_reports.h.
 #pragma once
 
 #include <cstdint>
@@ -8,7 +9,8 @@
 
 #include "base/ids.h"
 #include "base/token.h"
-#include "ringkv/admin.h"
+#include "ringkv/admin_reports.h"
+#include "ringkv/plan.h"
 
 namespace ringkv {
 
@@ -58,7 +60,7 @@ struct ClientCreateBucket {
 
 struct ClientChangeBucket {
   std::string name;
-  Admin::BucketChange change;
+  BucketChange change;
 };
 
 struct ClientDropBucket {

@@ -15,8 +15,8 @@
 #include "base/requester.h"
 #include "base/security_requests.h"
 #include "base/time.h"
+#include "ringkv/admin_reports.h"
 #include "ringkv/status.h"
-#include "ringkv/whole_keys.h"
 
 namespace ringkv {
 

@@ -10,9 +10,9 @@
 
 #include "base/admin_requests.h"
 #include "base/security_requests.h"
-#include "ringkv/admin.h"
+#include "ringkv/admin_reports.h"
 #include "ringkv/plan.h"
-#include "ringkv/whole_keys.h"
+#include "ringkv/security.h"
 
 namespace ringkv::reports {
 

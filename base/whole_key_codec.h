@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "ringkv/whole_keys.h"
+#include "ringkv/whole_key_types.h"
 
 namespace ringkv {
 

@@ -12,7 +12,7 @@
 
 #include "base/ids.h"
 #include "replication/ring/ring.h"
-#include "ringkv/admin.h"
+#include "ringkv/admin_reports.h"
 
 namespace ringkv {
 

@@ -20,7 +20,7 @@
 #include "node/doors/doors.h"
 #include "node/membership/cluster_member.h"
 #include "node/security/tls_survey.h"
-#include "ringkv/admin.h"
+#include "ringkv/admin_reports.h"
 
 namespace ringkv {
 

@@ -6,7 +6,7 @@
 #include "base/ring_description.h"
 #include "node/data_plane/life.h"
 #include "node/membership/cluster_member.h"
-#include "ringkv/admin.h"
+#include "ringkv/admin_reports.h"
 
 namespace ringkv {
 

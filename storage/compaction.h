@@ -3,7 +3,7 @@
 
 #include <cstdint>
 
-#include "ringkv/admin.h"
+#include "ringkv/admin_reports.h"
 #include "ringkv/status.h"
 #include "storage/engine/engine.h"
 

@@ -6,8 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "ringkv/admin.h"
-#include "ringkv/cluster_reports.h"
+#include "ringkv/admin_reports.h"
 
 namespace ringkv {
 

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "ringkv/admin.h"
+#include "ringkv/admin_reports.h"
 #include "ringkv/status.h"
 
 namespace ringkv {

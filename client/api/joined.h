@@ -5,7 +5,7 @@
 #include <optional>
 #include <string>
 
-#include "ringkv/admin.h"
+#include "ringkv/admin_reports.h"
 
 namespace ringkv {
 

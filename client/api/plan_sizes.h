@@ -7,7 +7,8 @@
 #include <vector>
 
 #include "base/admin_requests.h"
-#include "ringkv/cluster_reports.h"
+#include "ringkv/admin_reports.h"
+#include "ringkv/plan.h"
 
 namespace ringkv {
 

@@ -11,7 +11,7 @@
 
 #include "base/client_message.h"
 #include "client/api/own_thread.h"
-#include "ringkv/cluster_reports.h"
+#include "ringkv/admin_reports.h"
 
 namespace ringkv {
 

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "client/backup/request_retry.h"
+#include "ringkv/whole_keys.h"
 
 namespace ringkv::backup {
 namespace {

@@ -3,7 +3,7 @@
 
 #include <functional>
 
-#include "ringkv/whole_keys.h"
+#include "ringkv/whole_key_types.h"
 
 namespace ringkv::backup {
 

@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
+#include "ringkv/admin_reports.h"
 #include "ringkv/backup.h"
-#include "ringkv/whole_keys.h"
 
 namespace ringkv::backup {
 

@@ -16,7 +16,7 @@
 #include <utility>
 
 #include "client/backup/line_head.h"
-#include "ringkv/whole_keys.h"
+#include "ringkv/whole_key_types.h"
 
 namespace ringkv::backup {
 

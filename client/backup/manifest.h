@@ -9,8 +9,8 @@
 #include <string_view>
 #include <vector>
 
+#include "ringkv/admin_reports.h"
 #include "ringkv/backup.h"
-#include "ringkv/whole_keys.h"
 
 namespace ringkv::backup {
 

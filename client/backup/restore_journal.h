@@ -11,6 +11,7 @@
 
 #include "client/backup/manifest.h"
 #include "ringkv/restore.h"
+#include "ringkv/whole_keys.h"
 
 namespace ringkv::backup {
 

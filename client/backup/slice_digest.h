@@ -7,6 +7,7 @@
 
 #include "client/backup/manifest.h"
 #include "client/backup/sha256.h"
+#include "ringkv/whole_key_types.h"
 
 namespace ringkv::backup {
 

@@ -17,7 +17,7 @@
 
 #include "client/backup/chain.h"
 #include "client/backup/line_head.h"
-#include "ringkv/whole_keys.h"
+#include "ringkv/whole_key_types.h"
 
 namespace ringkv::backup {
 

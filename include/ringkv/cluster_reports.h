@@ -12,24 +12,6 @@
 #pragma GCC visibility push(default)
 namespace ringkv {
 
-// The answers of the members to one question, and the reasons of those that gave none.
-struct Unanswered {
-  std::string member;
-  Status why;
-};
-
-template <class R>
-struct Asked {
-  using Report = R;
-  struct Answer {
-    std::string member;
-    Report report;
-  };
-
-  std::vector<Answer> answers;
-  std::vector<Unanswered> unanswered;
-};
-
 // In each of them `unknown` names the members that gave no answer: nothing is said of those.
 
 struct HintsOfAll {
@@ -95,9 +77,6 @@ struct HotKeysOfAll {
   std::vector<std::string> unknown;
 };
 HotKeysOfAll together(const Asked<HotKeyReport>& asked);
-
-// "n3: timed out after 5 s"; the name once, where the reason begins with it.
-std::string reason_of(const Unanswered& unanswered);
 
 }  // namespace ringkv
 #pragma GCC visibility pop

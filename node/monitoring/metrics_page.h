@@ -11,7 +11,7 @@
 #include "node/data_plane/life.h"
 #include "node/membership/cluster_member.h"
 #include "node/monitoring/partition_census.h"
-#include "ringkv/admin.h"
+#include "ringkv/admin_reports.h"
 #include "storage/engine/data_directory.h"
 
 namespace ringkv {

@@ -4,7 +4,7 @@
 #include <cstdint>
 #include <optional>
 
-#include "ringkv/whole_keys.h"
+#include "ringkv/whole_key_types.h"
 #include "storage/record/record.h"
 #include "storage/record/storage_key.h"
 

@@ -26,6 +26,8 @@
 
 namespace ringkv {
 
+struct WholeKey;
+
 // The coordinator's number of a request under way; never reused, not by another life of its node either.
 // Those of what converges in the background have the top bit, those of clients' requests don't.
 using RequestNumber = uint64_t;

@@ -5,6 +5,7 @@
 
 #include "base/plants.h"
 #include "replication/replica/stamp_rules.h"
+#include "ringkv/whole_key_types.h"
 #include "storage/typed/state_codec.h"
 
 namespace ringkv {

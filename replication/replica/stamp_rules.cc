@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/text.h"
+#include "ringkv/whole_key_types.h"
 
 namespace ringkv {
 namespace {

@@ -54,7 +54,7 @@ Result<RingDescription> with_new_bucket(RingDescription ring, const BucketInfo& 
 }
 
 Result<RingDescription> with_changed_bucket(RingDescription ring, std::string_view name,
-                                            const Admin::BucketChange& change) {
+                                            const BucketChange& change) {
   const auto bucket = std::find_if(ring.buckets.begin(), ring.buckets.end(),
                                    [&](const BucketDescription& other) { return other.name == name; });
   if (bucket == ring.buckets.end()) {
@@ -132,7 +132,7 @@ RingEdit new_bucket(const BucketInfo& bucket) {
   return [bucket](const RingDescription& ring) { return with_new_bucket(ring, bucket); };
 }
 
-RingEdit changed_bucket(std::string_view name, const Admin::BucketChange& change) {
+RingEdit changed_bucket(std::string_view name, const BucketChange& change) {
   return [name = std::string(name), change](const RingDescription& ring) {
     return with_changed_bucket(ring, name, change);
   };

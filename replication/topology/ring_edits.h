@@ -7,7 +7,7 @@
 #include <string_view>
 
 #include "base/ring_description.h"
-#include "ringkv/admin.h"
+#include "ringkv/admin_reports.h"
 
 namespace ringkv {
 
@@ -15,7 +15,7 @@ using RingEdit = std::function<Result<RingDescription>(const RingDescription&)>;
 
 // INVALID_ARGUMENT says what is wrong with the bucket.
 RingEdit new_bucket(const BucketInfo& bucket);
-RingEdit changed_bucket(std::string_view name, const Admin::BucketChange& change);
+RingEdit changed_bucket(std::string_view name, const BucketChange& change);
 // The ring must use kBucketDropFeature before the result is proposed.
 RingEdit dropped_bucket(std::string_view name);
 

@@ -12,7 +12,7 @@
 #include "base/ring_description.h"
 #include "base/time.h"
 #include "replication/topology/ring_edits.h"
-#include "ringkv/admin.h"
+#include "ringkv/admin_reports.h"
 
 namespace ringkv {
 

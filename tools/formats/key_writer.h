@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "ringkv/status.h"
-#include "ringkv/whole_keys.h"
+#include "ringkv/whole_key_types.h"
 #include "tools/formats/options.h"
 #include "tools/formats/sink.h"
 

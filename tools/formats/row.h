@@ -11,7 +11,7 @@
 
 #include "ringkv/status.h"
 #include "ringkv/update.h"
-#include "ringkv/whole_keys.h"
+#include "ringkv/whole_key_types.h"
 
 namespace ringkv::tools {
 

@@ -6,8 +6,7 @@
 #include <utility>
 #include <vector>
 
-#include "ringkv/admin.h"
-#include "ringkv/cluster_reports.h"
+#include "ringkv/admin_reports.h"
 #include "tools/kvctl/member_progress.h"
 #include "tools/kvctl/session.h"
 #include "tools/kvctl/standard_output.h"

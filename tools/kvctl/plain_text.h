@@ -4,8 +4,9 @@
 #include <string>
 #include <vector>
 
-#include "ringkv/admin.h"
+#include "ringkv/admin_reports.h"
 #include "ringkv/cluster_reports.h"
+#include "ringkv/plan.h"
 
 namespace ringkv::tools {
 

@@ -16,9 +16,9 @@ namespace ringkv {
 namespace {
 
 // The node checks r and w against the number of copies.
-Admin::BucketChange bucket_settings_of(JsonFields& fields) {
+BucketChange bucket_settings_of(JsonFields& fields) {
   constexpr uint64_t kCountMax = std::numeric_limits<uint8_t>::max();
-  Admin::BucketChange change;
+  BucketChange change;
   if (const auto r = fields.number("r", 0, kCountMax)) change.r = static_cast<uint32_t>(*r);
   if (const auto w = fields.number("w", 0, kCountMax)) change.w = static_cast<uint32_t>(*w);
   if (const auto ttl = fields.duration("ttl")) change.ttl_ms = ttl->count();
@@ -33,7 +33,7 @@ void handle_list_buckets(const HttpCallPtr& call) {
 
 void handle_create_bucket(const HttpCallPtr& call, JsonFields& fields) {
   fields.require("name");
-  const Admin::BucketChange settings = bucket_settings_of(fields);
+  const BucketChange settings = bucket_settings_of(fields);
   BucketInfo bucket{.name = fields.text("name").value_or(""),
                     .r = settings.r.value_or(0),
                     .w = settings.w.value_or(0),
@@ -57,7 +57,7 @@ std::string changed_bucket_json(const std::string& name, const ClientReply& repl
 }
 
 void handle_change_bucket(const HttpCallPtr& call, JsonFields& fields) {
-  const Admin::BucketChange change = bucket_settings_of(fields);
+  const BucketChange change = bucket_settings_of(fields);
   if (fields.find("conflict") != nullptr)
     fields.refuse("conflict", "can't be changed once the bucket exists");
   if (call->failed(fields.status())) return;

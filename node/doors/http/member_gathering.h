@@ -10,6 +10,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -17,7 +18,7 @@
 #include "base/time.h"
 #include "client/api/reply_result.h"
 #include "node/doors/http/http_call.h"
-#include "ringkv/cluster_reports.h"
+#include "ringkv/admin_reports.h"
 
 namespace ringkv {
 
@@ -50,14 +51,14 @@ void ask_members(const HttpCall& call, const std::vector<std::string>& members,
 
 std::vector<std::string> member_names(const RingInfo& ring);
 
-// Adds the field `unreachable` to a JSON object that has other fields.
-std::string with_unreachable(std::string document, const std::vector<Unanswered>& unanswered);
+// Adds the field `unreachable` to a JSON object.
+std::string with_unreachable(std::string_view document, const std::vector<Unanswered>& unanswered);
 
 // Sends `document` with the members that gave no answer. As for kvctl, it is an error only if none answered.
 template <class Report>
-HttpResponse response_of_members(const Asked<Report>& asked, std::string document) {
+HttpResponse response_of_members(const Asked<Report>& asked, std::string_view document) {
   if (!asked.answers.empty() || asked.unanswered.empty())
-    return {.body = with_unreachable(std::move(document), asked.unanswered)};
+    return {.body = with_unreachable(document, asked.unanswered)};
   const Unanswered& first = asked.unanswered.front();
   return error_response(Status(first.why.code(), reason_of(first)));
 }

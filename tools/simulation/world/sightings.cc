@@ -147,7 +147,7 @@ void Sightings::saw(std::string_view what, uint64_t times) {
   found->second += times;
 }
 
-void Sightings::add_figures(const Statistics& figures) {
+void Sightings::add_figures(const std::map<std::string, double>& figures) {
   for (const NodeFigure& figure : kSeenByNodes) {
     const auto found = figures.find(std::string(figure.name));
     if (found != figures.end()) saw(figure.sighting, static_cast<uint64_t>(found->second));

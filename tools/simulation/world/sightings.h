@@ -9,7 +9,6 @@
 #include <vector>
 
 #include "base/ring_description.h"
-#include "ringkv/admin.h"
 
 namespace ringkv::simulation {
 
@@ -22,7 +21,7 @@ class Sightings {
 
   void saw(std::string_view what, uint64_t times = 1);
   // The figures that a node had counted when one of its lives ended.
-  void add_figures(const Statistics& figures);
+  void add_figures(const std::map<std::string, double>& figures);
   // What the later of two rings, the next that was seen, made of the earlier one.
   void add_change(const RingDescription& before, const RingDescription& after);
   // A node that served is killed or loses power, under the last ring that was added. `hands_over`: it is a

@@ -1,0 +1,337 @@
+// The values that the calls of ringkv/admin.h take and return. That header includes this one. Code that only
+// passes reports on can include this one alone.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "ringkv/status.h"
+#include "ringkv/store.h"
+
+#pragma GCC visibility push(default)
+namespace ringkv {
+
+struct MemberInfo {
+  std::string name;
+  uint64_t id = 0;
+  std::string rack;
+  double weight = 1;
+  std::string status;        // of the ring: normal, joining, leaving; lost
+  std::string state;         // as seen from the node asked: up, down, joining, leaving
+  double share = 0;          // of all replica copies, 0 to 1
+  std::string peer_address;  // HOST:PORT, as advertised; empty: not heard of yet
+  std::string client_address;
+  std::optional<uint64_t> epoch;  // of the ring that it has adopted
+  std::optional<uint64_t> keys;
+  std::optional<uint64_t> bytes;
+  std::optional<uint64_t> hints;
+  std::optional<uint64_t> hint_bytes;
+  std::optional<double> lag_seconds;              // how long it has lacked a known write; 0: it lacks none
+  std::optional<double> skew_seconds;             // its clock against that of the node asked
+  std::optional<uint32_t> incomplete_partitions;  // that it has yet to refill
+  // While the ring changes: partitions that are to be its own, and those of them that it has taken over.
+  std::optional<uint32_t> takeover_partitions;
+  std::optional<uint32_t> takeover_ready;
+  // Partitions that it owns no more and has copies of, as far as their owners have yet to take these.
+  std::optional<uint32_t> handover_partitions;
+  std::string version = {};  // "0.1.0+COMMIT"; empty if it has not reported one
+  // Whether it votes on ring changes. A new or wiped member gets its vote once it has all its copies.
+  std::optional<bool> voter = {};
+  bool stale = false;  // the member does not answer, so its figures are the last ones that it reported
+  // How long the node asked has been unable to reach it. Nothing if it is up, or if that node didn't see it
+  // go.
+  std::optional<double> down_seconds = {};
+  // The member is running and answers other nodes, but it and the node asked can't reach each other.
+  bool cut_off = false;
+};
+
+// Two running members that can't reach each other. It is enough that one direction loses its messages.
+struct CutLink {
+  std::string one;
+  std::string other;
+};
+
+// Whether the cluster serves requests that are sent to one node. Each bucket is judged by its own r and w,
+// and by at least a majority of a key's owners.
+struct ClusterHealth {
+  bool healthy = false;  // quorum reads and writes are served for all keys
+  std::string node;      // the node that made the check
+  std::string summary;   // one sentence on the cluster's state and what to do about it
+  // Each entry names a problem and its remedy. Reasons make the cluster unhealthy, and warnings do not.
+  std::vector<std::string> reasons;
+  std::vector<std::string> warnings;
+  uint32_t partitions = 0;  // of the ring
+  uint32_t unreadable_partitions = 0;
+  uint32_t unwritable_partitions = 0;
+  std::vector<uint32_t> unavailable_partitions = {};  // the numbers of the unreadable and unwritable ones
+  std::vector<CutLink> cut_links = {};                // at most 100, in the order of the ring's members
+};
+
+struct ClusterStatus {
+  uint64_t epoch = 0;
+  bool change_under_way = false;  // of the ring
+  std::vector<MemberInfo> members;
+  uint32_t voters = 0;   // most of whom must answer before the ring can change
+  uint64_t lineage = 1;  // another one after the ring was forced
+  // A node of the first release leaves the following fields empty.
+  std::optional<uint64_t> cluster_id = {};
+  std::string stage = {};                    // of a ring change: none, planned, begun or switched
+  std::vector<std::string> steps = {};       // of that change, in words
+  std::vector<std::string> waiting = {};     // nodes that wait for a plan to take them in
+  std::optional<ClusterHealth> health = {};  // only from Admin::checked_status()
+  // When the latest finished backup of all buckets began, in ms since 1970.
+  std::optional<uint64_t> last_backup_ms = {};
+};
+
+struct RingInfo {
+  uint64_t epoch = 0;
+  std::string digest;
+  uint32_t replicas = 0;
+  uint32_t partitions = 0;
+  std::string placer;
+  std::vector<MemberInfo> members;
+  std::vector<std::string> owners;         // by partition; only when asked for
+  std::string stage = "none";              // of a change: planned, begun, switched (PlanReport)
+  std::vector<std::string> steps;          // of it, in words
+  std::vector<std::string> waiting;        // nodes that ask to join
+  uint64_t lineage = 1;                    // another one after the ring was forced
+  std::vector<std::string> features = {};  // in use; a release without one of them is refused
+};
+
+// What forcing the ring comes to.
+struct ForceReport {
+  bool forced = false;   // false: nothing has happened
+  uint64_t lineage = 0;  // of the new ring; 0: drawn when it is forced
+  uint64_t epoch = 0;    // of the new ring, or the present one
+  std::vector<std::string> survivors;
+  std::vector<std::string> lost;
+  uint32_t partitions = 0;             // of the ring
+  std::vector<uint32_t> without_copy;  // partitions none of whose owners survives
+  uint32_t fewer_than_needed = 0;      // others, of which too few survive to have all that was acknowledged
+  std::string ends;                    // the change under way or the draft that is dropped; empty: none
+};
+
+struct VersionInfo {
+  std::string value;
+  std::string dot;  // ACTOR:COUNTER
+  bool tombstone = false;
+  uint64_t time_us = 0;                   // hybrid time, microseconds since 1970
+  std::optional<uint64_t> expires_at_ms;  // since 1970
+  std::string source;                     // put, read-repair, hint, anti-entropy, transfer
+  // "cell", "hash" or "set" if the version holds a state that merges by itself. `value` is then what this
+  // version alone would show, and `state` has one line for each share, field or member, up to 1,000.
+  std::string type = {};
+  std::vector<std::string> state = {};
+};
+
+// What one replica holds of a key.
+struct LocalRecord {
+  bool found = false;  // a live value is there
+  std::vector<VersionInfo> versions;
+  Context context;
+};
+
+struct ReplicaInfo {
+  std::string node;
+  std::string rack;
+  bool alive = false;
+  std::vector<VersionInfo> versions;
+  std::string hint_for;                 // this is no copy but a hint, kept for that owner
+  bool whole = true;                    // false: it is still fetching what it may have missed
+  std::vector<std::string> blocked_by;  // why a tombstone stays: "n3's life 4a1b…: 17 up to 12 here"
+};
+
+struct Explanation {
+  uint64_t token = 0;
+  uint32_t partition = 0;
+  uint64_t epoch = 0;
+  std::vector<ReplicaInfo> replicas;      // in preference order
+  std::vector<std::string> would_answer;  // with R = 1, 2, 3: "found", "not found", "unavailable"
+};
+
+struct BucketInfo {
+  std::string name = {};
+  std::string conflict = "siblings";  // or lww; fixed when made
+  uint32_t r = 0;                     // 0: quorum
+  uint32_t w = 0;
+  uint64_t ttl_ms = 0;  // 0: none
+};
+
+// New settings for a bucket. Absent fields stay as they are.
+struct BucketChange {
+  std::optional<uint32_t> r = {};
+  std::optional<uint32_t> w = {};
+  std::optional<uint64_t> ttl_ms = {};
+};
+
+// What one node keeps for another.
+struct HintInfo {
+  std::string intended;  // "for"
+  std::string held_by;
+  uint64_t hints = 0;
+  uint64_t bytes = 0;
+  std::optional<double> waiting_seconds = {};  // how long the holder has had hints for that node
+};
+
+// How far `to` has what `from` has.
+struct LagInfo {
+  std::string from;
+  std::string to;
+  std::optional<double> lag_seconds;  // how long `to` has lacked a known write of `from`; 0: it lacks none
+  uint64_t differing_partitions = 0;  // in the round under way, or the last one
+  uint64_t behind = 0;                // writes stamped by `from` that `to` isn't known to have
+  std::string problem;                // why the last round failed; empty: it didn't
+  std::optional<double> compared_seconds = {};  // since the last full comparison began, if there was one
+};
+
+// What a node fetches from another one now: of partitions that differ, until they don't.
+struct TransferInfo {
+  std::string from;
+  std::string to;
+  uint64_t partitions = 0;
+  uint64_t partitions_done = 0;
+  uint64_t keys = 0;  // of partitions that are done
+  uint64_t bytes = 0;
+  double seconds = 0;  // since it began
+};
+
+// All that one node takes in, and how fast it may.
+struct TransferReport {
+  std::string node;
+  uint64_t bytes_per_second = 0;  // that it may take in
+  uint64_t limit = 0;             // an operator's (throttle); 0: none, it follows the requests of clients
+  bool is_strained = false;       // those that it coordinates are slow beside transfers: it bears less
+  uint64_t taken_in = 0;          // in the last second
+  std::string paused;             // why it takes nothing in; empty: it does
+  uint64_t to_take_over = 0;      // partitions that are to be its own, while the ring changes
+  uint64_t taken_over = 0;        // of those
+  uint64_t to_refill = 0;         // partitions that it isn't whole in
+  uint64_t to_let_go = 0;         // that it owns no longer and has data of
+  std::vector<TransferInfo> transfers;
+  std::vector<uint32_t> partitions_to_refill = {};  // the partitions that `to_refill` counts, in order
+  std::vector<uint64_t> cut_off_from = {};          // the ids of running members that it can't reach
+};
+
+struct RepairReport {
+  uint64_t differences = 0;  // keys of which something was lacking
+  uint64_t keys_sent = 0;
+  uint64_t bytes_sent = 0;
+  uint64_t partitions = 0;  // compared, each with each other owner
+  bool partial = false;     // not all owners could be asked
+  std::vector<std::string> problems;
+  std::vector<uint32_t> accepted_loss;  // partitions
+};
+
+struct PurgeReport {
+  uint64_t erased = 0;
+  uint64_t blocked = 0;
+  std::vector<std::string> blocked_by;  // the oldest first
+};
+
+// The size of one node's table files and write buffers around a compaction.
+struct CompactReport {
+  uint64_t bytes_before = 0;
+  uint64_t bytes_after = 0;
+};
+
+// How far the members have come with erasing the records of dropped buckets.
+struct DropProgress {
+  uint64_t erased = 0;               // copies of records, since the last drop or the member's start
+  double share_done = 1;             // 0 to 1, of the members that answered
+  std::vector<std::string> working;  // members that have not finished
+  std::vector<std::string> unknown;  // members that gave no answer; they erase their copies when they return
+};
+
+struct ScrubReport {
+  uint64_t partitions = 0;
+  uint64_t records = 0;
+  uint64_t wrong_leaves = 0;
+  std::vector<std::string> problems;
+  // Written to during every look: their records were checked, but not that none is missing.
+  uint64_t busy_leaves = 0;
+};
+
+// What one node holds of a partition.
+struct PartitionSize {
+  uint32_t partition = 0;
+  uint64_t keys = 0;
+  uint64_t bytes = 0;
+};
+
+struct HotKey {
+  std::string key;  // at most its first 1,024 bytes
+  std::string bucket;
+  bool truncated = false;
+  uint64_t token = 0;
+  uint64_t gets = 0;
+  uint64_t writes = 0;
+  std::vector<std::string> owners = {};
+};
+
+// The keys that clients have asked one node for most often (docs/hot-keys.md).
+struct HotKeyReport {
+  double seconds = 0;     // It covers the last 10 to 20 seconds.
+  uint64_t requests = 0;  // for any key, in that time
+  std::vector<HotKey> keys = {};
+  std::vector<std::string> members = {};  // of the cluster, so that the others can be asked too
+};
+
+// Figures by name. Latencies are in microseconds.
+using Statistics = std::map<std::string, double>;
+
+struct SurveyedBucket {
+  BucketInfo settings;
+  uint64_t generation = 0;  // differs from that of a dropped bucket with the same name
+};
+
+struct SurveyedMember {
+  std::string name;
+  bool up = false;         // The surveyed node can reach it.
+  uint64_t hints_for = 0;  // that the surveyed node holds for it
+};
+
+// What a backup must know of the cluster, as one node sees it.
+struct Survey {
+  uint64_t cluster_id = 0;
+  uint64_t epoch = 0;
+  bool ring_is_changing = false;
+  uint32_t owners = 0;  // of each partition: N, or the number of members if that is less
+  uint32_t partitions = 0;
+  std::vector<SurveyedBucket> buckets = {};
+  std::vector<SurveyedMember> members = {};
+  // The partitions of which the node is an owner with a complete copy, in order, and 16 bytes for each. A
+  // digest covers all buckets, and changes with every write to its partition.
+  std::vector<uint32_t> digested_partitions = {};
+  std::string digests = {};
+  // The cluster's time, by which values expire, in ms since 1970. 0: the node is too old to tell.
+  uint64_t now_ms = 0;
+};
+inline constexpr size_t kPartitionDigestBytes = 16;
+
+// The answers of the members to one question, and the reasons of those that gave none.
+struct Unanswered {
+  std::string member;
+  Status why;
+};
+
+template <class R>
+struct Asked {
+  using Report = R;
+  struct Answer {
+    std::string member;
+    Report report;
+  };
+
+  std::vector<Answer> answers;
+  std::vector<Unanswered> unanswered;
+};
+
+// "n3: timed out after 5 s"; the name once, where the reason begins with it.
+std::string reason_of(const Unanswered& unanswered);
+
+}  // namespace ringkv
+#pragma GCC visibility pop
