@@ -9,6 +9,8 @@
 #include <regex>
 #include <set>
 
+#include "tests/source_tree.h"
+
 namespace ringkv {
 namespace {
 
@@ -18,7 +20,8 @@ namespace fs = std::filesystem;
 // the longest folder name that its path begins with. Tests may include anything.
 const std::map<std::string, std::set<std::string>> kArrows = {
     {"include", {}},
-    {"base", {"include"}},
+    {"util", {"include"}},
+    {"base", {"util"}},
     {"gossip", {"base"}},
     {"runtime", {"base"}},
     {"wire", {"base"}},
@@ -61,7 +64,7 @@ const std::map<std::string, std::set<std::string>> kArrows = {
     {"tools/simulation", {"tools/simulation/nemesis", "tools/simulation/workload", "tools/common"}},
     {"tools", {"tools/common", "tools/formats"}},
     {"tools/formats", {"tools/common"}},
-    {"tools/common", {"include"}},
+    {"tools/common", {"util"}},
 };
 
 // Tools that stand on the cores instead of the public face.
@@ -77,7 +80,7 @@ const std::vector<Library> kLibraries = {
     {"OpenSSL", std::regex("openssl/.*"),
      std::regex("base/(token|secret_tokens)\\.cc|runtime/tls.*|runtime/system_random\\.cc|tools/ringlab/.*|"
                 "client/backup/sha256\\.cc")},
-    {"zlib", std::regex("zlib\\.h"), std::regex("(client/backup|tools/formats)/gzip.*\\.cc")},
+    {"zlib", std::regex("zlib\\.h"), std::regex("util/gzip\\.cc")},
     {"libcsv", std::regex("csv\\.h"), std::regex("tools/formats/.*\\.cc")},
     {"RocksDB", std::regex("rocksdb/.*"), std::regex("storage/rocksdb/.*")},
     {"xxHash", std::regex("xxhash\\.h"), std::regex("storage/record/record_hash\\.cc")},
@@ -171,11 +174,12 @@ std::string fault(const Include& include) {
   const std::string to = include.header.starts_with("ringkv/") ? "include" : folder_of(include.header);
   if (!kArrows.contains(to)) return "not a room: includes start at the root of the tree";
   if (std::regex_match(include.file, kToolsOnCores)) return "";
+  if (to == "util" && std::regex_match(include.file, kCores)) return "forbidden in a core";
   return may_include(from, to) ? "" : "no arrow from " + from + " to " + to;
 }
 
 TEST(Layering, EveryIncludeFollowsAnArrow) {
-  const fs::path root = RINGKV_SOURCE_DIR;
+  const fs::path root = source_tree();
   size_t seen = 0;
   for (const fs::path& path : sources(root)) {
     const std::string file = fs::relative(path, root).string();
@@ -189,7 +193,7 @@ TEST(Layering, EveryIncludeFollowsAnArrow) {
 }
 
 TEST(Layering, CoresNameNoClockAndNoGlobalRandomness) {
-  const fs::path root = RINGKV_SOURCE_DIR;
+  const fs::path root = source_tree();
   for (const fs::path& path : sources(root)) {
     const std::string file = fs::relative(path, root).string();
     if (!std::regex_match(file, kCores)) continue;
@@ -204,7 +208,7 @@ TEST(Layering, CoresNameNoClockAndNoGlobalRandomness) {
 // A file that asks planted() is compiled a second time for kvsim, or its plants would never grow; a header's
 // code would be in other programs too.
 TEST(Layering, FilesWithPlantsAreCompiledForKvsimAlone) {
-  const fs::path root = RINGKV_SOURCE_DIR;
+  const fs::path root = source_tree();
   std::set<std::string> asking;
   for (const fs::path& path : sources(root)) {
     const std::string file = fs::relative(path, root).string();
@@ -230,8 +234,11 @@ TEST(Layering, APlantedFaultIsFound) {
   EXPECT_NE(fault({"gossip/a.cc", 1, "replication/ring/ring.h", true}), "");
   EXPECT_NE(fault({"base/a.h", 1, "node/node.h", true}), "");
   EXPECT_NE(fault({"tools/kvctl.cc", 1, "node/node.h", true}), "");
+  EXPECT_NE(fault({"tools/kvctl.cc", 1, "base/text.h", true}), "");
+  EXPECT_NE(fault({"util/a.cc", 1, "base/text.h", true}), "");
   EXPECT_NE(fault({"replication/replica/a.cc", 1, "mutex", false}), "");
   EXPECT_NE(fault({"gossip/a.cc", 1, "sys/socket.h", false}), "");
+  EXPECT_NE(fault({"gossip/a.cc", 1, "util/file_io.h", true}), "");
   EXPECT_NE(fault({"storage/record_store.cc", 1, "rocksdb/db.h", false}), "");
   EXPECT_NE(fault({"include/ringkv/db.h", 1, "boost/asio.hpp", false}), "");
   EXPECT_NE(fault({"node/node.cc", 1, "wire.pb.h", true}), "");

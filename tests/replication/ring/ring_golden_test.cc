@@ -10,6 +10,7 @@
 #include "replication/ring/ring.h"
 #include "replication/ring/virtual_nodes.h"
 #include "ringkv/hash_ring.h"
+#include "tests/source_tree.h"
 
 namespace ringkv {
 namespace {
@@ -19,7 +20,7 @@ using Names = std::vector<std::string>;
 
 const Json& golden() {
   static const Json json =
-      Json::parse(std::ifstream(RINGKV_SOURCE_DIR "/tests/replication/ring/ring_golden.json"));
+      Json::parse(std::ifstream(std::string(source_tree()) + "/tests/replication/ring/ring_golden.json"));
   return json;
 }
 
