@@ -1,4 +1,6 @@
 """Tests tools/lib/lint.py on a small source tree that has the project's lint configuration."""
+import concurrent.futures
+import os
 import pathlib
 import re
 import shutil
@@ -33,6 +35,7 @@ class Lint(unittest.TestCase):
         for name in (".clang-format", ".clang-tidy", ".flake8", "mypy.ini", ".gitignore"):
             shutil.copy(ROOT / name, self.tree)
         self.exempt()
+        self.cache_home = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
 
     def write(self, name, text):
         path = self.tree / name
@@ -45,7 +48,8 @@ class Lint(unittest.TestCase):
     def assert_failing(self, *checks, mode="lint"):
         """Asserts that exactly these checks fail, and returns the output."""
         run = subprocess.run([sys.executable, ROOT / "tools/lib/lint.py", mode, "--root", self.tree],
-                             stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, timeout=500)
+                             stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, timeout=500,
+                             env={**os.environ, "XDG_CACHE_HOME": str(self.cache_home)})
         self.assertEqual(re.findall(r"^lint: (\S+) FAILED$", run.stdout, re.MULTILINE), list(checks), run.stdout)
         self.assertEqual(run.returncode, 1 if checks else 0, run.stdout)
         self.assertRegex(run.stdout, rf"\n\d+ passed, {len(checks)} failed\n$")
@@ -126,9 +130,24 @@ class Lint(unittest.TestCase):
             self.write(f"node/{name}.cc", f"static int one() {{ return 1; }}\nint {name}() {{ return one(); }}\n")
         self.assert_failing()
 
+    def test_the_rest_of_a_group_is_checked_when_a_source_leaves_it(self):
+        for name in "ab":
+            self.write(f"node/{name}.cc", f"static int one() {{ return 1; }}\nint {name}() {{ return one(); }}\n")
+        self.write("node/c.cc", INTEGER_DIVISION)
+        self.assertRegex(self.assert_failing("clang-tidy"), r"node/c.cc:.*bugprone-integer-division")
+
     def test_a_new_header_must_compile_alone(self):
-        self.write("node/new.h", "#pragma once\n\nstd::string name();\n")
-        self.assert_failing("clang-tidy")
+        self.write("node/a.cc", "using Number = int;\n")
+        self.write("node/new.h", "#pragma once\n\nNumber one();\n")
+        self.assertIn("unknown type name 'Number'", self.assert_failing("clang-tidy"))
+
+    def test_a_header_that_is_checked_with_its_folder_keeps_all_its_findings(self):
+        self.write("node/a.cc", CLEAN_CPP.replace("half", "a"))
+        self.write("node/new.h", INTEGER_DIVISION + "namespace other {\nint one();\n}\nusing other::one;\n"
+                   "inline int crash() {\n  int* place = nullptr;\n  return *place;\n}\n")
+        findings = self.assert_failing("clang-tidy")
+        for check in ("bugprone-integer-division", "misc-unused-using-decls", "NullDereference"):
+            self.assertEqual(len(re.findall(rf"node/new.h:.*{check}", findings)), 1, findings)
 
     def test_a_header_is_checked_through_its_own_source(self):
         self.write("node/new.h", INTEGER_DIVISION)
@@ -152,6 +171,40 @@ class Lint(unittest.TestCase):
                 self.assert_failing("clang-tidy")
                 self.assert_failing("clang-tidy")  # A failure is never cached.
             self.write(name, clean[name])
+
+    def write_source_with_header(self, number_type):
+        self.write("node/number.h", f"using Number = {number_type};\n")
+        self.write("node/half.cc", '#include "node/number.h"\n\nNumber half(Number number) { return number / 2; }\n')
+
+    def test_clean_results_of_two_branches_serve_a_clone_at_another_path(self):
+        for number_type in ("int", "long"):
+            self.write_source_with_header(number_type)
+            self.assertIn("2 of 2 files", self.assert_failing())
+        clone = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()), "clone")
+        self.tree = shutil.copytree(self.tree, clone, ignore=shutil.ignore_patterns("build"))
+        for number_type in ("int", "long"):
+            self.write_source_with_header(number_type)
+            self.assertIn("0 of 2 files", self.assert_failing())
+
+    def test_a_result_that_was_clean_by_an_exemption_ends_with_it(self):
+        self.write("node/old.h", INTEGER_DIVISION)
+        self.write("node/new.cc", '#include "node/old.h"\n')
+        self.exempt("node/old.h")
+        self.assert_failing()
+        self.assert_failing("clang-tidy", mode="tidy")
+
+    def test_runs_at_the_same_time_share_the_cache(self):
+        self.write_source_with_header("int")
+        with concurrent.futures.ThreadPoolExecutor() as pool:
+            list(pool.map(lambda _: self.assert_failing(), range(3)))
+        self.assertIn("0 of 2 files", self.assert_failing())
+
+    def test_a_cache_that_cannot_be_written_only_costs_time(self):
+        (self.cache_home / "ringkv").write_text("a file, where the folder should be")
+        self.write_source_with_header("int")
+        self.assertIn("the results were not cached", self.assert_failing())
+        self.write("node/half.cc", INTEGER_DIVISION)
+        self.assert_failing("clang-tidy")
 
 
 if __name__ == "__main__":

@@ -2,30 +2,43 @@
 
 The build's compile_commands.json lists unity files and GCC's precompiled headers, so clang-tidy cannot use it. Every
 file is parsed with one fixed set of flags instead, which needs no build. Half of the time for one file goes into the
-standard headers, so the sources of one folder can be checked together.
+standard headers, so the sources and headers of a folder can be checked together.
 """
 import concurrent.futures
+import dataclasses
 import hashlib
-import json
 import os
 import re
-import shutil
 import subprocess
+import tempfile
 import time
 from collections.abc import Sequence
 from pathlib import Path
 
-CACHE = Path("build/lint/clean")
-GENERATED = Path("build/lint/generated")
-FLAGS = ("-xc++", "-std=c++20", "-I.", "-Iinclude", "-isystem", str(GENERATED), '-DRINGKV_SOURCE_DIR="."',
-         "-DSPDLOG_COMPILED_LIB", "-DSPDLOG_FMT_EXTERNAL")
+from lint_cache import LintCache, digest_of, user_cache_folder
+
+# Each run generates its files in a folder of its own below this one. clang-tidy finds .clang-tidy from there.
+SCRATCH = Path("build/lint")
+GENERATED = "<generated>/"  # stands for that folder in the cache
+FLAGS = ("-xc++", "-std=c++20", "-I.", "-Iinclude", "-DSPDLOG_COMPILED_LIB", "-DSPDLOG_FMT_EXTERNAL")
 # In its default mode the static analyzer follows every assertion into GoogleTest, which can double a file's time.
 TEST_FLAGS = (*FLAGS, "-Xclang", "-analyzer-config", "-Xclang", "mode=shallow")
-TOGETHER_MAX = 12
 C_FLAGS = ("-xc", "-std=c99", "-Iinclude")
+SOURCES_TOGETHER_MAX = 12
+# A header must also compile alone, and the static analyzer and a few other checks look only at the main file. So a
+# header gets a short parse of its own, without the slow checks that have seen it in its group.
+SHORT_CHECKS = "--checks=-bugprone-*,-modernize-*,-performance-*,-readability-container-size-empty"
 
+ENTRY_POINT = re.compile(r"\bint (main|LLVMFuzzerTestOneInput)\(")
 FINDING = re.compile(r"^(?:(.+?):\d+:\d+: )?(?:warning|error): .*\[([\w.,-]+)\]$", re.MULTILINE)
 INCLUDED = re.compile(r"^\.+ (.+)\n", re.MULTILINE)  # a line that clang prints for -H
+
+
+@dataclasses.dataclass(frozen=True)
+class Parse:
+    """One run of clang-tidy."""
+    files: Sequence[Path]
+    is_short: bool = False
 
 
 def relative(name: str) -> Path:
@@ -34,15 +47,37 @@ def relative(name: str) -> Path:
     return path.relative_to(Path.cwd()) if path.is_relative_to(Path.cwd()) else path
 
 
-def groups_by_folder(files: Sequence[Path]) -> list[list[Path]]:
-    """Headers, C files and sources with a main() stay alone. The largest groups come first, to keep all cores busy."""
+def module_of(path: Path) -> tuple[str, ...]:
+    return path.parent.parts[:2 if path.parts[0] in ("tests", "tools") else 1]
+
+
+def source_count(files: Sequence[Path]) -> int:
+    return sum(path.suffix != ".h" for path in files)
+
+
+def groups_of(files: Sequence[Path]) -> list[list[Path]]:
+    """Groups the files by folder. Small folders of one module share a group. C files and programs stay alone."""
+    alone: list[list[Path]] = []
     folders: dict[Path, list[Path]] = {}
-    for path in files:
-        is_alone = path.suffix != ".cc" or "int main(" in path.read_text(errors="replace")
-        folders.setdefault(path if is_alone else path.parent, []).append(path)
-    groups = [paths[start:start + TOGETHER_MAX] for paths in folders.values()
-              for start in range(0, len(paths), TOGETHER_MAX)]
-    return sorted(groups, key=len, reverse=True)
+    for path in sorted(files, key=lambda path: (path.suffix == ".h", path)):
+        if path.suffix == ".c" or ENTRY_POINT.search(path.read_text(errors="replace")):
+            alone.append([path])
+        else:
+            folders.setdefault(path.parent, []).append(path)
+
+    groups: list[list[Path]] = []
+    for paths in sorted(folders.values(), key=source_count, reverse=True):
+        while source_count(paths) > SOURCES_TOGETHER_MAX:
+            groups.append(paths[:SOURCES_TOGETHER_MAX])
+            paths = paths[SOURCES_TOGETHER_MAX:]
+        for group in groups:
+            if module_of(group[0]) == module_of(paths[0]) and source_count(group + paths) <= SOURCES_TOGETHER_MAX:
+                group.extend(paths)
+                break
+        else:
+            groups.append(paths)
+    # The largest groups come first, to keep all cores busy until the end.
+    return sorted(groups + alone, key=source_count, reverse=True)
 
 
 class ClangTidy:
@@ -51,63 +86,91 @@ class ClangTidy:
         self._exempt = exempt
         self._protos = protos
         self._together = together
-        self._digests: dict[Path, str] = {}
+        self._states: dict[str, str] = {}
+        self._cache = LintCache(user_cache_folder(), self._state_of)
+        self._generated = Path()
         self._started = 0.0
-        self._version = b""
+        self._tool = ""
 
     def check(self, files: Sequence[Path]) -> bool:
         """Prints the findings in `files` and returns whether there are none."""
         if not files:
             return True
-        if not self._generate_headers():
-            return False
-        self._started = time.time()
-        self._version = subprocess.run(["clang-tidy", "--version"], capture_output=True, check=True).stdout
-        changed = [path for path in files if not self._is_known_clean(path)]
-        print(f"clang-tidy: {len(changed)} of {len(files)} files need to be checked", flush=True)
-        clean = True
-        groups = groups_by_folder(changed) if self._together else [[path] for path in changed]
-        pool = concurrent.futures.ThreadPoolExecutor(len(os.sched_getaffinity(0)))
-        try:
-            for findings in pool.map(self._findings_in, groups):
-                print(findings, end="", flush=True)
-                clean = clean and not findings
-        finally:
-            pool.shutdown(cancel_futures=True)
+        version = subprocess.run(["clang-tidy", "--version"], capture_output=True, text=True, check=True).stdout
+        self._tool = digest_of(re.sub(r" *Host CPU.*", "", version) + Path(__file__).read_text())
+        SCRATCH.mkdir(parents=True, exist_ok=True)
+        with tempfile.TemporaryDirectory(prefix="generated-", dir=SCRATCH) as generated:
+            self._generated = relative(generated)
+            if not self._generate_headers():
+                return False
+            self._started = time.time()
+            parses = self._needed_parses(files)
+            print(f"clang-tidy: {len({path for parse in parses for path in parse.files})} of {len(files)} files need "
+                  "to be checked", flush=True)
+            clean = self._run_all(parses)
+        self._cache.trim()
+        if self._cache.write_error:
+            print(f"clang-tidy: the results were not cached: {self._cache.write_error}")
         return clean
 
     def _generate_headers(self) -> bool:
-        shutil.rmtree(GENERATED, ignore_errors=True)
-        GENERATED.mkdir(parents=True)
-        command = ["protoc", "--proto_path=.", f"--cpp_out={GENERATED}", *map(str, self._protos)]
+        command = ["protoc", "--proto_path=.", f"--cpp_out={self._generated}", *map(str, self._protos)]
         return not self._protos or subprocess.run(command, stderr=subprocess.STDOUT, check=False).returncode == 0
+
+    def _needed_parses(self, files: Sequence[Path]) -> list[Parse]:
+        changed = [path for path in files if not self._cache.is_clean(self._key_of(path, is_short=False))]
+        if not self._together:
+            return [Parse([path]) for path in changed]
+        headers = [path for path in files
+                   if path.suffix == ".h" and not self._cache.is_clean(self._key_of(path, is_short=True))]
+        return [*map(Parse, groups_of(changed)), *(Parse([path], is_short=True) for path in headers)]
+
+    def _run_all(self, parses: Sequence[Parse]) -> bool:
+        shown: set[str] = set()  # Several parses can report the same finding in a header.
+        pool = concurrent.futures.ThreadPoolExecutor(len(os.sched_getaffinity(0)))
+        try:
+            for findings in pool.map(self._findings_in, parses):
+                print("".join(finding for finding in findings if finding not in shown), end="", flush=True)
+                shown.update(findings)
+        finally:
+            pool.shutdown(cancel_futures=True)
+        return not shown
 
     def _unit_of(self, group: Sequence[Path]) -> Path:
         if len(group) == 1:
             return group[0]
         # The static analyzer looks into included sources only if the name of the main file has this word.
-        unit = GENERATED / f"UnifiedSource-{'-'.join(group[0].parts)}"
+        unit = SCRATCH / self._generated.name / f"UnifiedSource-{'-'.join(group[0].parts)}.cc"
         unit.write_text("".join(f'#include "{path}"\n' for path in group))
         return unit
 
-    def _findings_in(self, group: Sequence[Path]) -> str:
-        path = group[0]
+    def _findings_in(self, parse: Parse) -> list[str]:
+        path = parse.files[0]
         flags = C_FLAGS if path.suffix == ".c" else TEST_FLAGS if path.parts[0] == "tests" else FLAGS
-        run = subprocess.run(["clang-tidy", "--quiet", r"--header-filter=\.(h|cc)$", str(self._unit_of(group)), "--",
-                              "-H", *flags], capture_output=True, text=True, errors="replace", check=False)
+        run = subprocess.run(["clang-tidy", "--quiet", r"--header-filter=\.(h|cc)$",
+                              *([SHORT_CHECKS] if parse.is_short else []), str(self._unit_of(parse.files)),
+                              "--", "-H", *flags, "-isystem", str(self._generated)],
+                             capture_output=True, text=True, errors="replace", check=False)
         heads = list(FINDING.finditer(run.stdout))
-        if len(group) > 1 and any("clang-diagnostic-error" in head[2] for head in heads):
-            return "".join(self._findings_in([one]) for one in group)  # Their local names may clash.
+        errors = [head for head in heads if "clang-diagnostic-error" in head[2]]
+        if errors and len(parse.files) > 1:
+            return self._findings_apart(parse.files, {relative(error[1]) for error in errors if error[1]})
         if run.returncode < 0 or (run.returncode != 0 and not heads):
-            return f"{path}: clang-tidy ended with status {run.returncode}\n{run.stdout}{INCLUDED.sub('', run.stderr)}"
+            return [f"{path}: clang-tidy ended with status {run.returncode}\n{run.stdout}"
+                    f"{INCLUDED.sub('', run.stderr)}"]
         # A finding's notes follow it, up to the next finding.
         ends = [head.start() for head in heads[1:]] + [len(run.stdout)]
-        findings = "".join(run.stdout[head.start():end] for head, end in zip(heads, ends) if self._counts(head))
+        findings = [run.stdout[head.start():end] for head, end in zip(heads, ends) if self._counts(head)]
         if not findings:
-            headers = sorted({relative(name) for name in INCLUDED.findall(run.stderr)})
-            for one in group:
-                self._remember_clean(one, headers)
+            self._remember_clean(parse, {relative(name) for name in INCLUDED.findall(run.stderr)})
         return findings
+
+    def _findings_apart(self, group: Sequence[Path], with_errors: set[Path]) -> list[str]:
+        """Checks a group that doesn't compile, perhaps because local names clash. The files with errors leave it."""
+        leaving = [path for path in group if path in with_errors] or group
+        rest = [path for path in group if path not in leaving]
+        return [finding for files in (*([path] for path in leaving), rest) if files
+                for finding in self._findings_in(Parse(files))]
 
     def _counts(self, finding: re.Match[str]) -> bool:
         """A compile error counts anywhere. Other findings count only in our own files that are not exempt.
@@ -117,35 +180,30 @@ class ClangTidy:
         if finding[1] is None or "clang-diagnostic-error" in finding[2]:
             return True
         place = relative(finding[1])
-        return not (place.is_absolute() or place.is_relative_to(GENERATED) or place in self._exempt)
+        return not (place.is_absolute() or place.is_relative_to(self._generated) or place in self._exempt)
 
-    # A cache entry names the headers that a clean file included. It holds one digest of everything that decided the
-    # result.
+    # The cache sees only contents, and names that are the same in every checkout.
 
-    def _entry_of(self, path: Path) -> Path:
-        return CACHE / f"{path}.json"
+    def _key_of(self, path: Path, is_short: bool) -> str:
+        files = [*self._settings_of(path), path]
+        return " ".join([self._tool, str(self._together), str(is_short),
+                         *(f"{file} {self._state_of(str(file))}" for file in files)])
 
-    def _is_known_clean(self, path: Path) -> bool:
-        try:
-            entry = json.loads(self._entry_of(path).read_text())
-            return bool(entry["digest"] == self._digest_of_inputs(path, [Path(name) for name in entry["headers"]]))
-        except (OSError, ValueError, KeyError):
-            return False
+    @staticmethod
+    def _settings_of(path: Path) -> list[Path]:
+        return [folder / ".clang-tidy" for folder in path.parents if (folder / ".clang-tidy").exists()]
 
-    def _remember_clean(self, path: Path, headers: Sequence[Path]) -> None:
-        # clang-tidy may have seen an earlier version of a file that was edited during this run.
-        if any(not file.exists() or file.stat().st_mtime > self._started for file in (path, *headers)):
+    def _remember_clean(self, parse: Parse, included: set[Path]) -> None:
+        # clang-tidy may have seen another version of a file that was edited during this run.
+        read = {*included, *parse.files, *self._settings_of(parse.files[0])}
+        if any(not file.exists() or file.stat().st_ctime > self._started for file in read):
             return
-        entry = self._entry_of(path)
-        entry.parent.mkdir(parents=True, exist_ok=True)
-        entry.write_text(json.dumps({"digest": self._digest_of_inputs(path, headers),
-                                     "headers": [str(header) for header in headers]}))
+        inputs = sorted(str(file).replace(f"{self._generated}/", GENERATED) for file in included)
+        for path in parse.files:
+            self._cache.remember_clean(self._key_of(path, parse.is_short), inputs)
 
-    def _digest_of_inputs(self, path: Path, headers: Sequence[Path]) -> str:
-        settings = [folder / ".clang-tidy" for folder in path.parents if (folder / ".clang-tidy").exists()]
-        digest = hashlib.sha256(self._version + bytes([self._together]))
-        for file in (Path(__file__), *settings, path, *headers):
-            if file not in self._digests:
-                self._digests[file] = hashlib.sha256(file.read_bytes()).hexdigest()
-            digest.update(f"{self._digests[file]} {file in self._exempt}\n".encode())
-        return digest.hexdigest()
+    def _state_of(self, name: str) -> str:
+        if name not in self._states:
+            file = Path(name.replace(GENERATED, f"{self._generated}/"))
+            self._states[name] = f"{hashlib.sha256(file.read_bytes()).hexdigest()} {file in self._exempt}"
+        return self._states[name]
