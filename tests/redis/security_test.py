@@ -146,6 +146,11 @@ class Tokens(unittest.TestCase):
                 self.assertIn("TLS", reply)
         self.assertIsNone(self.connect(self.cluster.token).call("GET", "plain"))
 
+    def test_tls_1_2_is_refused(self):
+        old = ssl.create_default_context(cafile=self.cluster.ca_file)
+        old.maximum_version = ssl.TLSVersion.TLSv1_2
+        self.assertRaises((ssl.SSLError, ConnectionError), Connection, self.node.resp_port, old)
+
     def test_redis_cli_with_tls_and_a_token(self):
         answer = subprocess.run(["redis-cli", "-p", str(self.node.resp_port), "--tls", "--cacert", self.cluster.ca_file,
                                  "incr", "by-cli"], capture_output=True, timeout=WAIT_S,

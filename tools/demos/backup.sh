@@ -5,6 +5,7 @@ set -euo pipefail
 cd "$(dirname "$0")/../.."
 . tools/lib/claims.sh
 . tools/lib/measure.sh
+. tools/lib/rates.sh
 . tools/lib/suites.sh
 
 case ${1:-} in
@@ -35,22 +36,14 @@ fi
 bin=${RINGKV_BIN:-$PWD/build/release/bin}
 scratch=$(mktemp -d)
 dir=$scratch/cluster
-keys=${RINGKV_DEMO_KEYS:-100000} seconds=${RINGKV_DEMO_SECONDS:-5} rounds=3
+keys=${RINGKV_DEMO_KEYS:-100000} seconds=${RINGKV_DEMO_SECONDS:-5}
 backing_up=
 trap 'stop_backups || true; tools/cluster destroy --dir "$dir"; rm -rf "$scratch"' EXIT
-unset RINGKV_NODE RINGKV_CREDENTIALS RINGKV_TOKEN RINGKV_CA
 
 # --- speed
 
-bench() { "$bin/kvbench" --json --keys "$keys" --value-size 1000 "$@"; }
-
-# Prints the p99 of a light load, in microseconds. It fails if a request did.
-p99() {
-  local line name
-  line=$(bench --no-load --workload mixed --connections 4 --depth 16 --rate 1000 --duration "$seconds") || return 1
-  for name in errors unknown misses; do same 0 "$(figure $name <<<"$line")" >&2 || return 1; done
-  figure p99_us <<<"$line"
-}
+# Prints the p99 of a light load, in microseconds.
+p99() { measure p99_us --keys "$keys" --value-size 1000 --workload mixed --connections 4 --depth 16 --rate 1000 --duration "$seconds"; }
 
 # Makes one full backup after another at the default rate, so that one is running during a whole measurement.
 start_backups() {
@@ -68,24 +61,17 @@ stop_backups() {
   [ -z "$process" ] || { touch "$scratch/stop" && wait "$process"; }
 }
 
+usual_p99() { settle "$dir" && p99; }
+p99_beside_backups() { start_backups && p99 && stop_backups; }
+
 claim_speed() {
-  local round ratio usual beside
-  tools/cluster up --dir "$dir" --nodes 3 --base-port "${RINGKV_DEMO_PORT:-23400}" 2>"$scratch/said" ||
-    { cat "$scratch/said" >&2; return 1; }
+  three_nodes "$dir" "${RINGKV_DEMO_PORT:-23400}"
   eval "$(tools/cluster env --dir "$dir")"
-  bench --workload get --connections 8 --depth 16 --duration 1 >/dev/null
+  "$bin/kvbench" --keys "$keys" --value-size 1000 --workload get --connections 8 --depth 16 --duration 1 >/dev/null
   "$bin/kvctl" wait converged --timeout 5m >/dev/null
-  for ((round = 0; round < rounds; ++round)); do
-    settle "$dir"
-    if ! { usual=$(p99) && start_backups && beside=$(p99) && stop_backups; }; then
-      claim "no request and no backup fails while the p99 is measured" false
-      return
-    fi
-    awk '{ printf "%.2f %d %d\n", $1 / $2, $1, $2 }' <<<"$beside $usual" >>"$scratch/ratios"
-  done
-  read -r ratio beside usual < <(sort -g "$scratch/ratios" | sed -n "$(((rounds + 1) / 2))p")
-  target "beside a backup the clients' p99 is $ratio times the usual, and at most 2 is wanted: $beside against $usual us \
-(the median of $(cut -d' ' -f1 "$scratch/ratios" | xargs))" awk -v ratio="$ratio" 'BEGIN { exit !(ratio <= 2) }'
+  compare 3 usual_p99 p99_beside_backups || return 0
+  target "beside a backup the clients' p99 is $ratio times the usual, and at most 2 is wanted: $measured against $base us \
+(the median of $ratios)" ratio_is '<=' 2
 }
 
 if [ "${1:-}" = speed ]; then claim_speed; claims_end; fi

@@ -6,6 +6,7 @@ cd "$(dirname "$0")/../.."
 . tools/lib/claims.sh
 . tools/lib/measure.sh
 . tools/lib/node.sh
+. tools/lib/rates.sh
 . tools/lib/suites.sh
 
 case ${1:-} in '' | speed) ;; *) echo "tools/demo redis: unknown argument '$1'; there is only: speed" >&2; exit 2 ;; esac
@@ -19,45 +20,33 @@ fi
 bin=${RINGKV_BIN:-$PWD/build/release/bin}
 scratch=$(mktemp -d)
 dir=$scratch/cluster
-seconds=${RINGKV_DEMO_SECONDS:-3} rounds=3 keys=50000
+seconds=${RINGKV_DEMO_SECONDS:-3} keys=50000
 trap 'tools/cluster destroy --dir "$dir"; rm -rf "$scratch"' EXIT
-unset RINGKV_NODE RINGKV_CREDENTIALS RINGKV_TOKEN RINGKV_CA REDISCLI_AUTH
 
 # --- speed
 
-# rate FLAG…: prints the requests a second. It fails if a request did.
 rate() {
-  local line name
   settle "$dir"
-  line=$("$bin/kvbench" --json --no-load --connections 48 --depth 1 --value-size 100 --keys "$keys" --duration "$seconds" "$@") || return 1
-  for name in errors unknown misses; do same 0 "$(figure $name <<<"$line")" >&2 || return 1; done
-  figure ops_per_s <<<"$line"
+  measure ops_per_s --connections 48 --depth 1 --value-size 100 --keys "$keys" --duration "$seconds" "$@"
 }
+native_rate() { rate --workload "$@"; }
+redis_rate() { rate --workload "$1" --resp "$resp_addresses"; }
 
-# claim_rate COMMAND WORKLOAD NATIVE_NAME [NATIVE_FLAG]
+# claim_rate COMMAND NATIVE_NAME WORKLOAD [NATIVE_FLAG]
 claim_rate() {
-  local round ratio native resp
-  for ((round = 0; round < rounds; ++round)); do
-    if ! native=$(rate --workload "$2" "${@:4}") || ! resp=$(rate --workload "$2" --resp "$resp_addresses"); then
-      claim "no request fails while $1 is measured" false
-      return
-    fi
-    awk '{ printf "%.2f %d %d\n", $1 / $2, $1, $2 }' <<<"$resp $native" >>"$scratch/$2"
-  done
-  read -r ratio resp native < <(sort -g "$scratch/$2" | sed -n "$(((rounds + 1) / 2))p")
-  target "$1 reaches $ratio of the rate of $3, and 0.8 is wanted: $resp against $native a second (the median of \
-$(cut -d' ' -f1 "$scratch/$2" | xargs))" awk -v ratio="$ratio" 'BEGIN { exit !(ratio >= 0.8) }'
+  compare 3 native_rate redis_rate "${@:3}" || return 0
+  target "$1 reaches $ratio of the rate of $2, and 0.8 is wanted: $measured against $base a second (the median of $ratios)" \
+    ratio_is '>=' 0.8
 }
 
 claim_speed() {
   local name
-  tools/cluster up --dir "$dir" --nodes 3 --base-port "${RINGKV_DEMO_PORT:-24400}" -- --durability buffered 2>"$scratch/said" ||
-    { cat "$scratch/said" >&2; return 1; }
+  three_nodes "$dir" "${RINGKV_DEMO_PORT:-24400}" -- --durability buffered
   eval "$(tools/cluster env --dir "$dir")"
   resp_addresses=$(for name in n1 n2 n3; do node_redis_url "$dir/$name"; done | sed 's|^redis://||' | paste -sd,)
   "$bin/kvbench" --workload get --connections 16 --depth 16 --value-size 100 --keys "$keys" --duration 0.1 >/dev/null
-  claim_rate GET get "a native get"
-  claim_rate SET put "a native put that reads first" --read-first
+  claim_rate GET "a native get" get
+  claim_rate SET "a native put that reads first" put --read-first
 }
 
 if [ "${1:-}" = speed ]; then claim_speed; claims_end; fi

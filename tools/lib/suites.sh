@@ -1,5 +1,6 @@
 # shellcheck shell=bash disable=SC2154
 # Lets a demo use tests as evidence. To be sourced in the root of the checkout; it needs `bin` and `scratch`.
+# A demo does not write a check that a test has. tests/scripts/demos_test.py makes sure that the named tests exist.
 
 # suite FILE TEST…: runs tests of tests/FILE as with --long. A skipped test shows nothing, so it counts as a failure.
 suite() {
