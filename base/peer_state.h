@@ -66,7 +66,7 @@ struct PeerState {
   // of id.
   std::vector<NodeId> given_up;
   bool forgetful = false;  // its vote counts only together with all others (gossip/older_copy.h)
-  // The version of its program. The first release sends none, and its lag_ms is the age of a comparison.
+  // The version of its program. Release 0.1.0 sends none, and its lag_ms is the age of a comparison.
   std::string release = {};
   std::vector<HintWait> hint_waits = {};
   uint64_t last_backup_ms = 0;  // the latest that it has heard of; see ClusterStatus

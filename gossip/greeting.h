@@ -57,7 +57,7 @@ struct PeerHello {
   uint64_t epoch = 0;
   PeerChannel channel = PeerChannel::kControl;
   Features features;
-  std::string to_name;                    // of the member that is meant; the first release doesn't send it
+  std::string to_name;                    // of the member that is meant; release 0.1.0 doesn't send it
   std::vector<PastBoot> past_boots = {};  // latest first; empty if the greeter can't or doesn't tell
 };
 

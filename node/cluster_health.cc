@@ -146,7 +146,7 @@ class HealthJudge {
   bool serves_reads(uint16_t member, Partition partition) const {
     if (!answers(member)) return false;
     const std::vector<uint32_t>& incomplete = conditions_[member].report->partitions_to_refill;
-    // The first release only counts its incomplete partitions, so any partition may be one of them.
+    // Release 0.1.0 only counts its incomplete partitions, so any partition may be one of them.
     if (incomplete.empty()) return !is_refilling(member);
     return !std::binary_search(incomplete.begin(), incomplete.end(), partition);
   }

@@ -48,7 +48,7 @@ Result<ClusterHealth> Admin::health() {
   const Result<ClusterStatus> status = checked_status();
   if (!status.ok()) return status.status();
   if (!status->health)
-    return unavailable("the node asked runs a release without a health check: ask an upgraded node");
+    return unavailable("the node asked runs release 0.1.0, which has no health check: ask an upgraded node");
   return *status->health;
 }
 
@@ -150,7 +150,7 @@ Result<PurgeReport> Admin::purge(std::string_view node) {
 Result<CompactReport> Admin::compact(std::string_view node) {
   ClientReply reply = ask({ClientCompact{std::string(node)}, {}});
   if (std::holds_alternative<PurgeReport>(reply.body))
-    return forbidden("compact needs a newer release on this member, and on the node that was asked");
+    return forbidden("compact needs release 0.2.0 or later on this member, and on the node that was asked");
   return result_from<CompactReport>(std::move(reply));
 }
 

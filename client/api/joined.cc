@@ -88,7 +88,7 @@ std::optional<std::string> missing_vote(const ClusterStatus& status, const Membe
   return text;
 }
 
-// A node of the first release says only how many members vote, and not which.
+// A node of release 0.1.0 says only how many members vote, and not which.
 std::optional<std::string> missing_unnamed_votes(const ClusterStatus& status) {
   const auto may_vote = [](const MemberInfo& member) { return !member.voter && member.status != "lost"; };
   const auto members =

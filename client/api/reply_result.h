@@ -25,7 +25,7 @@ Result<T> result_from(ClientReply reply) {
 // A release without hot keys takes the request for one about its hints.
 inline Result<HotKeyReport> hot_keys_from(ClientReply reply) {
   if (std::holds_alternative<std::vector<HintInfo>>(reply.body))
-    return unavailable("it runs an older release, which does not count hot keys");
+    return unavailable("it runs release 0.1.0, which does not count hot keys");
   return result_from<HotKeyReport>(std::move(reply));
 }
 

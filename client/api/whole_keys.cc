@@ -21,7 +21,7 @@ ClientRequest export_request(const ExportOptions& options) {
 
 Result<ExportPage> export_page_from(ClientReply reply) {
   if (std::holds_alternative<ScanPage>(reply.body))
-    return invalid_argument("the node runs an older release, which can't export keys; upgrade it first");
+    return invalid_argument("the node runs release 0.1.0, which can't export keys; upgrade it first");
   const Result<EncodedExport> encoded = result_from<EncodedExport>(std::move(reply));
   if (!encoded.ok()) return encoded.status();
   return decode_export_page(encoded->bytes);
@@ -110,7 +110,7 @@ Result<Survey> WholeKeys::survey(const SurveyOptions& options) {
   });
   if (std::holds_alternative<std::vector<HintInfo>>(reply.body)) {
     return forbidden(cat(options.node.empty() ? "the node" : options.node,
-                         " runs an older release, which has no backups; upgrade all members first"));
+                         " runs release 0.1.0, which has no backups; upgrade all members first"));
   }
   Result<Survey> survey = result_from<Survey>(std::move(reply));
   if (survey.ok() && survey->digests.size() != survey->digested_partitions.size() * kPartitionDigestBytes)

@@ -29,7 +29,7 @@ class Admin {
   // their answers for a second, or half of the timeout if that is less. Nothing is written.
   Result<ClusterStatus> checked_status();
   // The `health` of checked_status(). An unhealthy cluster is a result and not an error. UNAVAILABLE: the
-  // node asked does not serve, or it runs the first release, which has no health check.
+  // node asked does not serve, or it runs release 0.1.0, which has no health check.
   Result<ClusterHealth> health();
   Result<RingInfo> ring(bool owners = false);
   Result<Explanation> explain(std::string_view key, std::string_view bucket = "");
@@ -46,7 +46,7 @@ class Admin {
   // Removes a bucket with all its keys. When this returns, the bucket is gone, and a new one of that name is
   // empty. Each member erases its copies in the background, and resumes after a restart. Repeating the call
   // succeeds, unless 100 other buckets were dropped since.
-  // A cluster's first drop needs a release with this call on every member, and prevents a downgrade.
+  // A cluster's first drop needs release 0.2.0 or later on every member, and prevents a downgrade to 0.1.0.
   Status drop_bucket(std::string_view name);
   // Asks all members.
   Result<DropProgress> drop_progress();

@@ -38,7 +38,7 @@ struct MemberInfo {
   std::optional<uint32_t> takeover_ready;
   // Partitions that it owns no more and has copies of, as far as their owners have yet to take these.
   std::optional<uint32_t> handover_partitions;
-  std::string version = {};  // "0.1.0+COMMIT"; empty if it has not reported one
+  std::string version = {};  // "0.3.0+COMMIT"; empty if it has not reported one
   // Whether it votes on ring changes. A new or wiped member gets its vote once it has all its copies.
   std::optional<bool> voter = {};
   bool stale = false;  // the member does not answer, so its figures are the last ones that it reported
@@ -77,7 +77,7 @@ struct ClusterStatus {
   std::vector<MemberInfo> members;
   uint32_t voters = 0;   // most of whom must answer before the ring can change
   uint64_t lineage = 1;  // another one after the ring was forced
-  // A node of the first release leaves the following fields empty.
+  // A node of release 0.1.0 leaves the following fields empty.
   std::optional<uint64_t> cluster_id = {};
   std::string stage = {};                    // of a ring change: none, planned, begun or switched
   std::vector<std::string> steps = {};       // of that change, in words
@@ -307,7 +307,7 @@ struct Survey {
   // digest covers all buckets, and changes with every write to its partition.
   std::vector<uint32_t> digested_partitions = {};
   std::string digests = {};
-  // The cluster's time, by which values expire, in ms since 1970. 0: the node is too old to tell.
+  // The cluster's time, by which values expire, in ms since 1970. 0: the node runs 0.2.0 or earlier.
   uint64_t now_ms = 0;
 };
 inline constexpr size_t kPartitionDigestBytes = 16;

@@ -48,7 +48,7 @@ typedef struct ringkv_token_t ringkv_token_t;
 typedef struct ringkv_operations_t ringkv_operations_t;
 typedef struct ringkv_update_result_t ringkv_update_result_t;
 
-// The library's version, such as "0.1.0".
+// The library's version, such as "0.3.0".
 const char* ringkv_version(void);
 
 // ---- Codes and errors

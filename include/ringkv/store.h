@@ -118,7 +118,7 @@ struct GetResult {
   uint64_t epoch = 0;
   bool unconfirmed =
       false;  // too few owners could be reached to be sure that no later read goes back in time
-  // When the first of the values expires, in ms since 1970. 0: none does, or the node is too old to tell.
+  // When the first of the values expires, in ms since 1970. 0: none does, or the node runs release 0.1.0.
   uint64_t expires_at_ms = 0;
   // A counter, hash or set always has one value. That of a hash is a JSON object and that of a set a JSON
   // array, in which bytes that are not UTF-8 become U+FFFD. `entries` has their exact bytes.
@@ -305,7 +305,7 @@ class Store {
 
   // Applies the operations to one key, in order and in one step (docs/data-types.md). Unlike puts, the
   // updates of one key that are under way at once may be applied in any order. The first update of a cluster
-  // needs a release with this call on every member, and prevents a downgrade.
+  // needs release 0.2.0 or later on every member, and prevents a downgrade to 0.1.0.
   Result<UpdateResult> update(std::string_view key, const std::vector<Operation>& operations,
                               const UpdateOptions& options = {});
   // Adds to a counter, and returns its new value.

@@ -52,19 +52,19 @@ class WholeKeys {
   explicit WholeKeys(Store& store) : store_(store) {}
 
   // One page of the live keys of a bucket. It fails like a scan if a partition has fewer than r complete
-  // owners. A node of the first release answers INVALID_ARGUMENT.
+  // owners. A node of release 0.1.0 answers INVALID_ARGUMENT.
   Result<ExportPage> export_page(const ExportOptions& options);
   void export_page(const ExportOptions& options, Store::Callback<ExportPage> done);
 
   // Replaces what r owners hold of the key by `whole`, with new versions. W owners must sync it, and hints
   // don't count. The bucket's ttl is not applied. Repeating the call gives the same state, so it also settles
   // an unknown outcome. Siblings of more than 16 MiB in all are written in several steps, which readers can
-  // see. The first import of a cluster needs a release with this call on every member, and prevents a
-  // downgrade.
+  // see. The first import of a cluster needs release 0.2.0 or later on every member, and prevents a
+  // downgrade to 0.1.0.
   Result<PutReceipt> import_key(WholeKey whole, const ImportOptions& options = {});
   void import_key(WholeKey whole, const ImportOptions& options, Store::Callback<PutReceipt> done);
 
-  // FORBIDDEN also if the member runs the first release.
+  // FORBIDDEN also if the member runs release 0.1.0.
   Result<Survey> survey(const SurveyOptions& options = {});
   // Tells the cluster that a backup of all buckets has finished, for its status and its metrics.
   Status note_backup(uint64_t started_at_ms, std::chrono::milliseconds timeout = kRequestTimeoutDefault);

@@ -34,7 +34,7 @@ Result<std::unique_ptr<Sink>> open_dump_output(const std::string& path) {
   return gzipped(*std::move(file));
 }
 
-// Reads a bucket page by page. A node of the first release can't export keys, so it is asked to scan.
+// Reads a bucket page by page. A node of release 0.1.0 can't export keys, so it is asked to scan.
 class DumpPages {
  public:
   DumpPages(Session& session, const std::string& prefix)
@@ -134,8 +134,7 @@ int run(Session& session, const DumpVerb& verb) {
   for (const std::string& warning : writer.warnings()) complain("warning: " + warning);
   for (const std::string& omission : dump_omissions(*buckets, session.target().bucket))
     complain("warning: " + omission);
-  if (pages.lacks_expiry())
-    complain("note: the node runs an older release, so this dump has no expiry times");
+  if (pages.lacks_expiry()) complain("note: the node runs release 0.1.0, so this dump has no expiry times");
   return kDone;
 }
 

@@ -164,7 +164,7 @@ void CommandLine::add_buckets() {
            "Delete a bucket and all its keys permanently\n"
            "The command waits while the members erase their copies. They continue if it is interrupted, and "
            "a member that is down erases its copies when it returns. After the first drop in a cluster, "
-           "releases without this command can no longer run in that cluster.",
+           "it can't be downgraded to release 0.1.0.",
            "kvctl bucket drop sessions --yes");
   add_words(drop, {{"NAME", "The bucket's name"}});
   drop.add_flag("--yes", drop_.yes, "Really drop the bucket. Without --yes, nothing changes");

@@ -67,7 +67,7 @@ void CommandLine::add_load() {
       "It reads JSON lines such as {\"key\": …, \"value\": …} or those of kvctl dump, JSON arrays, the "
       "exports of Consul and etcd, and tables as spreadsheets save them. The file may be compressed with "
       "gzip. A bad row is named, the other rows are loaded, and the exit code is 2. Loading a hash, a set "
-      "or an expiry time prevents a downgrade to the first release.",
+      "or an expiry time prevents a downgrade to release 0.1.0.",
       "kvctl --bucket carts load carts.jsonl.gz\n"
       "kvctl load users.csv --key-field email --key-prefix user: --dry-run");
   add_words(load, {{"FILE", "The file to import, or - for standard input"}});

@@ -63,7 +63,7 @@ void CommandLine::add_restore() {
       "It needs an ID if DIR has backups of several clusters, or if the newest backup has only one bucket "
       "and older ones have others. As a precaution, it refuses a login without the role admin.\n"
       "Clients can see a restore that is half done, and must not use contexts that they got before it. After "
-      "the first restore, the cluster can't be downgraded to the first release.",
+      "the first restore, the cluster can't be downgraded to release 0.1.0.",
       "kvctl restore /var/backups/ringkv\n"
       "kvctl restore /var/backups/ringkv --bucket carts --mode missing\n"
       "kvctl restore /var/backups/ringkv 20270115T031500Z --bucket carts --into old-carts");

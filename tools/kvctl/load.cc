@@ -187,7 +187,7 @@ Result<uint64_t> check_rows(LoadInput& input, const LoadVerb& verb) {
   return entries;
 }
 
-// A node of the first release answers no survey, so this machine's clock has to do.
+// A node of release 0.1.0 answers no survey, so this machine's clock has to do.
 SurveyedClock clock_of_cluster(Session& session) {
   const Target& target = session.target();
   const Result<Survey> survey =

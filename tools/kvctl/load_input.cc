@@ -18,8 +18,8 @@ constexpr size_t kFaultsInOneMessageMax = 5;
 
 std::string input_name(const LoadVerb& verb) { return verb.file == "-" ? "standard input" : verb.file; }
 
-// A load can be resumed only with the flags that it began with. Without any, the checksum is that of the
-// first release, so its progress files stay valid.
+// A load can be resumed only with the flags that it began with. Without any, the checksum is that of
+// release 0.1.0, so its progress files stay valid.
 uint64_t checksum_of_flags(const LoadVerb& verb) {
   const ReadOptions& read = verb.read;
   if (read == ReadOptions() && verb.key_prefix.empty() && !verb.ttl) return 0;

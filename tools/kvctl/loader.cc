@@ -101,7 +101,7 @@ Status Loader::add(const Position& position, LoadEntry entry, std::string text) 
   job->bytes = bytes_of(job->entry) + job->text.size();
   std::unique_lock lock(mutex_);
   lines_.emplace(std::pair(position.line, position.row), std::nullopt);
-  // The first import goes alone, because a node of the first release closes the connection when it gets one.
+  // The first import goes alone, because a node of release 0.1.0 closes the connection when it gets one.
   job->is_import =
       needs_import(job->entry) && (imports_ != Imports::kReplaced || job->entry.type != ValueType::kString);
   const bool goes_alone = job->is_import && imports_ == Imports::kUntried;
@@ -143,7 +143,7 @@ void Loader::submit(const JobPointer& job) {
              [this, job](const Result<PutReceipt>& receipt) { on_answer(job, receipt.status()); });
 }
 
-// The first import of a cluster is FORBIDDEN if a member runs the first release, and UNAVAILABLE if one is
+// The first import of a cluster is FORBIDDEN if a member runs release 0.1.0, and UNAVAILABLE if one is
 // down.
 bool Loader::falls_back_to_puts(Job& job, const Status& status) {
   if (!job.tries_imports) return false;
