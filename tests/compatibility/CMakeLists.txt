@@ -1,10 +1,15 @@
-# These tests use the helpers of tests/cluster and tests/security.
-set(environment RINGKV_BIN=${PROJECT_BINARY_DIR}/bin PYTHONDONTWRITEBYTECODE=1
-  PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/cluster:${PROJECT_SOURCE_DIR}/tests/security)
-foreach(name format_1 upgrade tls_upgrade kvctl typed_values files)
+# These tests use the helpers of four other folders.
+set(helpers cluster security backup redis)
+list(TRANSFORM helpers PREPEND ${PROJECT_SOURCE_DIR}/tests/)
+list(JOIN helpers : python_path)
+set(environment RINGKV_BIN=${PROJECT_BINARY_DIR}/bin PYTHONDONTWRITEBYTECODE=1 PYTHONPATH=${python_path})
+
+# With --long, the first of these that needs an old release builds it.
+set(with_old_programs upgrade secure_upgrade tls_upgrade kvctl typed_values files)
+foreach(name format_1 release_0_2 ${with_old_programs})
   add_test(NAME compatibility.${name} COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/${name}_test.py)
   set_tests_properties(compatibility.${name} PROPERTIES TIMEOUT 600 ENVIRONMENT "${environment}")
+  if(name IN_LIST with_old_programs)
+    set_tests_properties(compatibility.${name} PROPERTIES TIMEOUT 5400 RESOURCE_LOCK old_release)
+  endif()
 endforeach()
-# With --long, the first of these five builds the old release.
-set_tests_properties(compatibility.upgrade compatibility.tls_upgrade compatibility.kvctl compatibility.typed_values
-  compatibility.files PROPERTIES TIMEOUT 5400 RESOURCE_LOCK old_release)

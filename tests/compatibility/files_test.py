@@ -1,4 +1,4 @@
-"""Today's kvctl loads and dumps files while nodes run the release aace8e9.
+"""Today's kvctl loads and dumps files while nodes run release 0.1.0.
 
 Run by hand: RINGKV_LONG=1 PYTHONPATH=tests/cluster python3 tests/compatibility/files_test.py
 """
@@ -6,14 +6,14 @@ import json
 import time
 import unittest
 
-from old_release import NEW, OLD, VersionedCluster, program
+from old_release import NEW, V0_1, VersionedCluster, program
 from processes import DONE, LONG, dump, wait_until
 
 
 @unittest.skipUnless(LONG, "for --long")
 class Files(unittest.TestCase):
     def test_expiry_times_become_ttls_and_dump_scans(self):
-        for versions in ((OLD, OLD, OLD), (NEW, OLD, NEW)):
+        for versions in ((V0_1, V0_1, V0_1), (NEW, V0_1, NEW)):
             with self.subTest(versions), VersionedCluster(versions) as cluster:
                 now_ms = int(time.time() * 1000)
                 lines = [{"key": f"k{number}", "value": "v", "expires_at_ms": now_ms + 3_600_000 if number % 2 else 0}
@@ -33,7 +33,7 @@ class Files(unittest.TestCase):
             self.assertEqual(node.kvctl("load", "-", "--ttl", "1h", stdin=b"key,value\na,1\n").returncode, DONE)
             self.assertEqual(dump(node), {"a": {"1"}})
             self.assertEqual(node.end(), DONE)
-            node.program = program("kvnode", OLD)
+            node.program = program("kvnode", V0_1)
             self.assertEqual(dump(node.start()), {"a": {"1"}})
 
 

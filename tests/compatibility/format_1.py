@@ -6,16 +6,15 @@ early, and the other nodes hold hints for it. n2 was killed, so its latest recor
 import base64
 import pathlib
 
-from processes import ROUNDS_OFF, reserve_ports, run, wait_until
+from processes import ROUNDS_OFF, run
 
 ARCHIVE = pathlib.Path(__file__).with_name("format_1.tar.xz")
-RECORDED = pathlib.Path(__file__).with_name("format_1.json")  # what the old release reported before it was stopped
+RECORDED = pathlib.Path(__file__).with_name("format_1.json")  # what release 0.1.0 reported before it was stopped
 
 NODES = 4
 ABSENT, KILLED = "n3", "n2"
 # Anti-entropy would release the tombstones, and it would hide a hint that was lost.
 FLAGS = ROUNDS_OFF
-# The nodes remember each other's addresses, so they always use these ports. free_ports() never returns them.
 PORTS = list(range(30_100, 30_100 + 2 * NODES))
 
 BULK = {("", b"bulk:%d" % i): [b"value %d" % i] for i in range(10)}
@@ -42,10 +41,6 @@ CONTENTS = {
     ("", b"lasting"): [b"for a century"],
     ("", b"deleted"): [],
 }
-
-
-def reserve_fixed_ports():
-    wait_until(lambda: reserve_ports(PORTS[0], len(PORTS)), f"the ports {PORTS} to be free", 300)
 
 
 def encoded(data):

@@ -1,21 +1,21 @@
-"""Today's kvnode opens data directories of format 1 that the release aace8e9 wrote. format_1.py describes them.
+"""Today's kvnode opens data directories of format 1 that release 0.1.0 wrote. format_1.py describes them.
 
 Run by hand: PYTHONPATH=tests/cluster python3 tests/compatibility/format_1_test.py
 """
 import base64
 import json
-import subprocess
 import unittest
 
 import format_1
+from fixtures import FixtureCase, reserve_fixed_ports
 from format_1 import ABSENT, CONTENTS, KILLED, label
-from processes import DONE, NOT_FOUND, Cluster, members, wait_converged, wait_hints_drained, wait_joined
+from processes import DONE, NOT_FOUND, Cluster, members, wait_converged, wait_joined
 
 RECORDED = json.loads(format_1.RECORDED.read_text())
 
 
 def setUpModule():
-    format_1.reserve_fixed_ports()
+    reserve_fixed_ports(format_1.PORTS)
 
 
 def ask(node, item, *words):
@@ -26,39 +26,9 @@ def versions_at(node, item):
     return json.loads(ask(node, item, "local-get", node.name).stdout)["versions"]
 
 
-def only_fields_of(recorded, reported):
-    """Drops the fields that later releases have added to a report."""
-    if isinstance(recorded, dict) and isinstance(reported, dict):
-        return {name: only_fields_of(recorded[name], reported[name]) for name in recorded if name in reported}
-    if isinstance(recorded, list) and isinstance(reported, list) and len(recorded) == len(reported):
-        return list(map(only_fields_of, recorded, reported))
-    return reported
-
-
-class Format1(unittest.TestCase):
-    maxDiff = None
-
+class Format1(FixtureCase):
     def setUp(self):
-        self.cluster = Cluster(format_1.NODES, flags=format_1.FLAGS)
-        self.cluster.ports[:len(format_1.PORTS)] = format_1.PORTS
-        self.addCleanup(self.cluster.__exit__)
-        for number in range(1, format_1.NODES + 1):
-            node = self.cluster.add(number)
-            subprocess.run(["tar", "-xJf", format_1.ARCHIVE, "--no-same-owner", "-C", node.directory, node.name],
-                           check=True)
-            (node.directory / node.name).rename(node.data)
-            self.assertEqual((node.data / "FORMAT").read_text(), "1\n")
-        self.n1 = self.cluster["n1"]
-
-    def start_all(self):
-        for node in self.cluster.nodes.values():
-            if node not in self.cluster.live():
-                node.start()
-        self.cluster.wait_all_up()
-        wait_hints_drained(self.n1)
-
-    def assert_reports(self, recorded, reported, what=None):
-        self.assertEqual(only_fields_of(recorded, reported), recorded, what)
+        self.unpack_cluster(Cluster(format_1.NODES, flags=format_1.FLAGS), format_1.ARCHIVE, format_1.PORTS)
 
     def assert_serves(self, node, contents):
         for item, values in contents.items():
@@ -98,9 +68,7 @@ class Format1(unittest.TestCase):
 
     def test_the_cluster_serves_every_key_and_its_replicas_agree(self):
         self.start_all()
-        self.assertEqual(self.n1.json("repair")["differences"], 0)
-        scrubbed = self.n1.json("scrub")
-        self.assertEqual((scrubbed["wrong_leaves"], scrubbed["problems"], scrubbed["partial"]), (0, [], False))
+        self.assert_replicas_agree()
         for node in self.cluster.live():
             self.assert_serves(node, CONTENTS)
         scanned = [json.loads(line).get("key_b64") for line in self.n1.kvctl("scan", "--json").stdout.splitlines()[:-1]]

@@ -1,4 +1,4 @@
-"""Scripts that were written for the release aace8e9 keep working when kvctl, the nodes or both are upgraded.
+"""Scripts that were written for an old release keep working when kvctl, the nodes or both are upgraded.
 
 One session of commands runs with the old kvctl against old nodes. Every other combination must give the same exit
 codes and the same data, and its reports must have every JSON field and statistic that the old ones had.
@@ -9,12 +9,14 @@ import json
 import re
 import unittest
 
-from old_release import NEW, OLD, VersionedCluster, program
+from old_release import NEW, V0_1, V0_2, VersionedCluster, program
 from processes import (DONE, FAILED, FORBIDDEN, LONG, NOT_FOUND, ROUNDS_OFF, UNKNOWN, WRONG_USE, plan, run,
                        wait_until)
 
 SEVERAL_VALUES = 6  # an exit code
 LINES = b'{"key_b64":"YQ==","value_b64":"MQ=="}\n{"key_b64":"/w==","value_b64":""}\n'
+TYPED_LINES = (b'{"key":"hash","type":"hash","fields_b64":{"YQ==":"MQ=="}}\n'
+               b'{"key":"set","type":"set","members_b64":["YQ==","Yg=="]}\n')
 
 
 def fields_of(value, path=""):
@@ -52,7 +54,7 @@ class Session:
     def output(self, command, code=DONE, stdin=b""):
         output = self.run(command, code, stdin)
         if command == "dump":
-            output = re.sub(rb',"expires_at_ms":\d+', b"", output)  # a field that was added since
+            output = re.sub(rb',"expires_at_ms":\d+', b"", output)  # a field that 0.1.0 lacks
         self.outputs.append((command, output))
 
     def report(self, command, code=DONE):
@@ -110,6 +112,28 @@ class Session:
         for command in ("fault delay n1 n2 1", "fault clock n2 +0", "fault heal"):
             self.run(command)
 
+    def use_verbs_of_0_2(self):
+        backups = self.cluster["n1"].directory / "backups"
+        self.output("incr counter 5 --w 3")
+        self.report("incr counter -2 --w 3")
+        self.output("incr k", WRONG_USE)
+        self.output("load -", stdin=TYPED_LINES)
+        for command in ("get counter", "get hash", "get set", "dump --prefix hash", "dump --prefix a --format csv"):
+            self.output(command)
+        for command in ("health", "hot", "compact", "whoami", "tls status", "explain hash", "local-get n2 set"):
+            self.report(command)
+        self.run("wait converged")
+        self.report(f"backup create {backups}")
+        self.output("del --prefix hash --yes")
+        self.run("bucket drop sessions --yes")
+        self.output("--bucket sessions get k", WRONG_USE)
+        self.report(f"backup verify {backups} --against-cluster", NOT_FOUND)
+        self.run(f"restore {backups}", WRONG_USE)
+        for command in (f"restore {backups} --mode missing", f"backup create {backups}", f"backup list {backups}"):
+            self.report(command)
+        self.output("get hash")
+        self.output("--bucket sessions get k")
+
     def lose_nodes(self):
         n2, n3 = self.cluster["n2"], self.cluster["n3"]
         n3.end()
@@ -142,38 +166,48 @@ class Session:
         self.output("scan")
 
 
-def session_of(kvctl, nodes):
+def session_of(release, kvctl, nodes):
+    """Runs the commands that `release` has."""
     with VersionedCluster([nodes] * 3, flags=ROUNDS_OFF) as cluster:
         session = Session(program("kvctl", kvctl), cluster)
         session.use_data()
         session.use_buckets()
         session.make_mistakes()
         session.inspect()
+        if release != V0_1:
+            session.use_verbs_of_0_2()
         session.lose_nodes()
         session.change_the_ring()
     return session
 
 
 @unittest.skipUnless(LONG, "for --long")
-class Kvctl(unittest.TestCase):
+class KvctlOf010(unittest.TestCase):
+    old = V0_1
+
     @classmethod
     def setUpClass(cls):
-        cls.release = session_of(kvctl=OLD, nodes=OLD)
+        cls.release = session_of(cls.old, kvctl=cls.old, nodes=cls.old)
 
-    def assert_like_the_release(self, session):
+    def assert_like_the_release(self, kvctl, nodes):
+        session = session_of(self.old, kvctl, nodes)
         self.assertEqual(session.outputs, self.release.outputs)
         for (command, expected), (_, actual) in zip(self.release.reports, session.reports, strict=True):
             with self.subTest(command=command):
                 self.assertEqual(missing_fields(expected, actual), [])
 
     def test_the_old_kvctl_works_with_new_nodes(self):
-        self.assert_like_the_release(session_of(kvctl=OLD, nodes=NEW))
+        self.assert_like_the_release(kvctl=self.old, nodes=NEW)
 
     def test_the_new_kvctl_works_with_old_nodes(self):
-        self.assert_like_the_release(session_of(kvctl=NEW, nodes=OLD))
+        self.assert_like_the_release(kvctl=NEW, nodes=self.old)
 
     def test_the_new_kvctl_with_new_nodes_reports_all_that_the_release_did(self):
-        self.assert_like_the_release(session_of(kvctl=NEW, nodes=NEW))
+        self.assert_like_the_release(kvctl=NEW, nodes=NEW)
+
+
+class KvctlOf020(KvctlOf010):
+    old = V0_2
 
 
 class Comparison(unittest.TestCase):

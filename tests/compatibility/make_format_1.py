@@ -1,4 +1,4 @@
-"""Writes format_1.tar.xz and format_1.json with the programs of the old release.
+"""Writes format_1.tar.xz and format_1.json with the programs of release 0.1.0.
 
 Both files are committed. Run this only to add cases, and never to make a failing test pass:
 
@@ -6,26 +6,15 @@ Both files are committed. Run this only to add cases, and never to make a failin
 """
 import json
 import signal
-import tarfile
 
 import format_1
 import processes
+from fixtures import AnonymousCluster, pack, reserve_fixed_ports
 from format_1 import ABSENT, CONTENTS, KILLED, label
-from old_release import OLD, VersionedCluster, old_programs, program
+from old_release import V0_1, program, programs_of
 from processes import DONE, wait_until
 
 CENTURY = "36500d"
-
-
-class AnonymousCluster(VersionedCluster):
-    """Runs each node under a neutral host name, because RocksDB writes the host name into its table files."""
-
-    def add(self, number, version=None):
-        node = super().add(number, version)
-        command = node.command
-        node.command = lambda *flags: ["unshare", "--map-root-user", "--uts", "sh", "-c",
-                                       'hostname ringkv-fixture && exec "$@"', "sh", *command(*flags)]
-        return node
 
 
 def succeed(answer):
@@ -33,7 +22,7 @@ def succeed(answer):
 
 
 def ask(node, item, *words, stdin=b""):
-    return format_1.ask(program("kvctl", OLD), node, item, *words, stdin=stdin)
+    return format_1.ask(program("kvctl", V0_1), node, item, *words, stdin=stdin)
 
 
 def put(node, item, value, *flags):
@@ -104,26 +93,10 @@ def stop(cluster):
     assert all(value in log for value, in format_1.ONLY_IN_LOG.values())
 
 
-def pack(cluster):
-    def without_traces(member):
-        if "/db/LOG" in member.name:  # RocksDB's text log, which names the directory. Nothing reads it.
-            return None
-        member.uid, member.gid, member.uname, member.gname, member.mtime = 0, 0, "", "", 0
-        return member
-
-    with tarfile.open(format_1.ARCHIVE, "w:xz") as archive:
-        for node in cluster.nodes.values():
-            archive.add(node.data, node.name, filter=without_traces)
-    with tarfile.open(format_1.ARCHIVE) as archive:
-        for member in archive:
-            contents = archive.extractfile(member).read() if member.isfile() else b""
-            assert b"ringkv-test-" not in contents, f"{member.name} names the temporary directory"
-
-
 def main():
-    processes.BIN = old_programs()  # for Node.kvctl
-    format_1.reserve_fixed_ports()
-    cluster = AnonymousCluster([OLD] * format_1.NODES, flags=format_1.FLAGS)
+    processes.BIN = programs_of(V0_1)  # for Node.kvctl
+    reserve_fixed_ports(format_1.PORTS)
+    cluster = AnonymousCluster([V0_1] * format_1.NODES, flags=format_1.FLAGS)
     cluster.ports = format_1.PORTS
     with cluster:
         n1 = cluster["n1"]
@@ -134,7 +107,7 @@ def main():
         recorded = {"ring": n1.json("ring"), "buckets": n1.json("bucket", "list"), "hints": n1.json("hints")["peers"],
                     "records": records}
         stop(cluster)
-        pack(cluster)
+        pack(format_1.ARCHIVE, {name: node.data for name, node in cluster.nodes.items()})
     format_1.RECORDED.write_text(json.dumps(recorded, indent=1, sort_keys=True) + "\n")
 
 

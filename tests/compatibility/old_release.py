@@ -1,6 +1,7 @@
-"""Provides kvnode and kvctl of the release that today's programs must stay compatible with.
+"""Provides kvnode and kvctl of the releases that today's programs must stay compatible with.
 
-The first use builds them from the git history into build/. RINGKV_OLD_BIN may name a folder that already has them.
+The first use of a release builds it from the git history into build/. RINGKV_OLD_BIN may name folders that already have
+the programs of a release, separated by colons.
 """
 import functools
 import os
@@ -8,25 +9,25 @@ import pathlib
 import shutil
 import subprocess
 
-from processes import BIN, ROOT, Cluster, run
+from processes import BIN, DONE, ROOT, Cluster, run
 
-COMMIT = "aace8e9b6c47732fbfab7b72ffbd678e2f6a8ded"
-SHORT_COMMIT = COMMIT[:7]
+V0_1, V0_2, NEW = "0.1.0", "0.2.0", "new"
+# The programs of 0.2.0 call themselves 0.1.0, so only the commit tells the releases apart.
+COMMITS = {V0_1: "aace8e9b6c47732fbfab7b72ffbd678e2f6a8ded", V0_2: "9c02bb1642ce23b196254905e725ca39be6c9e06"}
 PROGRAMS = ("kvnode", "kvctl")
-OLD, NEW = "old", "new"
 
 
-def build(folder):
+def build(release, folder):
     """Leaves the programs in folder/bin, which appears only when it is complete."""
-    if subprocess.run(["git", "-C", ROOT, "cat-file", "-e", COMMIT], capture_output=True).returncode != 0:
-        raise RuntimeError(f"The git history of {ROOT} does not contain the release {SHORT_COMMIT}. In a shallow "
-                           "clone, run `git fetch --unshallow`. Alternatively, set RINGKV_OLD_BIN to a folder with "
-                           "kvnode and kvctl of that release.")
+    if subprocess.run(["git", "-C", ROOT, "cat-file", "-e", COMMITS[release]], capture_output=True).returncode != 0:
+        raise RuntimeError(f"The git history of {ROOT} does not contain the release {release}. In a shallow "
+                           "clone, run `git fetch --unshallow`. Alternatively, add a folder with kvnode and kvctl of "
+                           "that release to RINGKV_OLD_BIN.")
     source = folder / "source"
     shutil.rmtree(source, ignore_errors=True)
     # The build takes the commit for --version from git, so it needs a checkout and not only the files.
     for command in (["git", "clone", "--quiet", "--shared", "--no-checkout", ROOT, source],
-                    ["git", "-C", source, "checkout", "--quiet", "--detach", COMMIT],
+                    ["git", "-C", source, "checkout", "--quiet", "--detach", COMMITS[release]],
                     ["cmake", "-S", source, "--preset", "release", "-DRINGKV_BUILD_TESTS=OFF"],
                     ["cmake", "--build", source / "build/release", "--target", *PROGRAMS]):
         subprocess.run(command, check=True)
@@ -34,24 +35,30 @@ def build(folder):
     shutil.rmtree(source)
 
 
+def release_in(folder):
+    versions = [run(folder / name, "--version").stdout.decode() for name in PROGRAMS]
+    for release, commit in COMMITS.items():
+        if all(f"({commit[:12]})" in version for version in versions):
+            return release
+    raise RuntimeError(f"The programs in {folder} are not those of a release: they report {versions}")
+
+
 @functools.cache
-def old_programs():
-    if os.environ.get("RINGKV_OLD_BIN"):
-        programs = pathlib.Path(os.environ["RINGKV_OLD_BIN"]).resolve()
-    else:
-        programs = ROOT.resolve() / f"build/release-{SHORT_COMMIT}/bin"
-        if not programs.exists():
-            build(programs.parent)
-    for name in PROGRAMS:
-        version = run(programs / name, "--version").stdout.decode()
-        if f"({COMMIT[:12]})" not in version:
-            raise RuntimeError(f"{programs / name} is not from the release {SHORT_COMMIT}: it reports {version}")
-    return programs
+def programs_of(release):
+    given = [pathlib.Path(folder).resolve() for folder in os.environ.get("RINGKV_OLD_BIN", "").split(":") if folder]
+    for folder in given:
+        if release_in(folder) == release:
+            return folder
+    folder = ROOT.resolve() / f"build/release-{release}/bin"
+    if not folder.exists():
+        build(release, folder.parent)
+    assert release_in(folder) == release, f"{folder} has another release"
+    return folder
 
 
 def program(name, version):
-    """Returns the path of the OLD or the NEW kvnode or kvctl."""
-    return (old_programs() if version == OLD else BIN.resolve()) / name
+    """Returns the path of kvnode or kvctl. `version` is a release, or NEW for today's program."""
+    return (BIN.resolve() if version == NEW else programs_of(version)) / name
 
 
 class VersionedCluster(Cluster):
@@ -65,3 +72,11 @@ class VersionedCluster(Cluster):
         node = super().add(number)
         node.program = program("kvnode", version or self.versions[number - 1])
         return node
+
+    def restart(self, node, version, meanwhile=lambda: None):
+        """Stops the node, calls `meanwhile`, and starts that version on the node's directory."""
+        assert node.end() == DONE, node.err()
+        meanwhile()
+        node.program = program("kvnode", version)
+        node.start()
+        self.wait_all_up()

@@ -1,63 +1,34 @@
-"""A cluster of the release aace8e9 is upgraded node by node while old and new clients use it.
+"""A cluster of each old release is upgraded node by node while old and new clients use it.
 
-Run by hand: RINGKV_LONG=1 PYTHONPATH=tests/cluster python3 tests/compatibility/upgrade_test.py
+Run by hand: RINGKV_LONG=1 PYTHONPATH=tests/cluster:tests/redis python3 tests/compatibility/upgrade_test.py
 """
-import base64
 import contextlib
-import json
 import signal
 import unittest
 
-from clients import Answer, Clients, Counting, check_all_there, routed
-from old_release import NEW, OLD, VersionedCluster, program
-from processes import (DONE, DROPPED_AT_ONCE, LONG, NOT_FOUND, ROUNDS_OFF, UNKNOWN, change, load, members, run,
-                       statistic, wait_converged, wait_hints_drained, wait_joined, wait_placed, wait_until)
+from clients import Clients, Counting, check_all_there, routed
+from loads import check_failures, kvctl_for_each_first_node, wait_for_more_writes
+from old_release import NEW, V0_1, V0_2, VersionedCluster
+from processes import (DONE, DROPPED_AT_ONCE, LONG, ROUNDS_OFF, change, load, members, statistic, wait_converged,
+                       wait_hints_drained, wait_joined, wait_placed, wait_until)
 
 BEFORE = {f"before:{i}": f"value {i} " * 10 for i in range(5000)}
 
 
-class OldKvctl:
-    """A client for `Counting` that runs the old kvctl, and with it the old client library."""
-
-    def __init__(self, nodes):
-        self.command = (program("kvctl", OLD), "--json", "--node", ",".join(node.address for node in nodes))
-
-    def put(self, key, value):
-        answer = run(*self.command, "put", key, value)
-        code = {DONE: "OK", UNKNOWN: "UNKNOWN_OUTCOME"}.get(answer.returncode, "FAILED")
-        return Answer(code, message=answer.stderr.decode())
-
-    def get(self, key):
-        answer = run(*self.command, "get", key)
-        if answer.returncode not in (DONE, NOT_FOUND):
-            return Answer("FAILED", message=answer.stderr.decode())
-        return Answer("OK", values=tuple(base64.b64decode(one).decode() for one in json.loads(answer.stdout)["values"]))
-
-
 @unittest.skipUnless(LONG, "for --long")
-class Upgrade(unittest.TestCase):
+class UpgradeFrom010(unittest.TestCase):
+    old = V0_1
+
     @contextlib.contextmanager
     def under_load(self, nodes):
         """Old and new clients write and read. Each read must show every write that was acknowledged before it."""
-        old_clients = [OldKvctl(nodes[first:] + nodes[:first]) for first in range(len(nodes))]
+        old_clients = kvctl_for_each_first_node(self.old, nodes)
         with Clients(*[routed(nodes)] * 4) as new_clients, Counting(new_clients, "new") as new, \
                 Counting(old_clients, "old", pause=0.05) as old:
             self.loads = (old, new)
-            self.wait_for_more_writes()
+            wait_for_more_writes(self.loads)
             yield
-            self.wait_for_more_writes()
-
-    def wait_for_more_writes(self):
-        for writes in self.loads:
-            target = writes.acknowledged + 50
-            wait_until(lambda: writes.check() or writes.acknowledged >= target, f"more {writes.prefix} writes")
-
-    def check_failures(self, stops):
-        """No request may be refused. A put that was on its way to a node that stopped may have an unknown outcome."""
-        for writes in self.loads:
-            writes.check()
-            self.assertEqual(writes.refused, [])
-            self.assertLessEqual(len(writes.unknown), stops * len(writes.clients), writes.unknown[:5])
+            wait_for_more_writes(self.loads)
 
     def check_nothing_is_lost(self, cluster):
         """Also checks that each key is on its owners and that the replicas agree."""
@@ -71,33 +42,30 @@ class Upgrade(unittest.TestCase):
         self.assertEqual(len(cluster.ring_digests()), 1)
 
     def test_a_rolling_upgrade_under_load_loses_no_write_and_refuses_no_request(self):
-        with VersionedCluster([OLD] * 5) as cluster:
+        with VersionedCluster([self.old] * 5) as cluster:
             load(cluster["n1"], BEFORE.items())
             epoch = cluster["n1"].json("ring")["epoch"]
             with self.under_load(cluster.live()):
                 for stops, node in enumerate(cluster.live(), 1):
-                    self.assertEqual(node.end(), DONE, node.err())
-                    self.wait_for_more_writes()  # so that the other nodes hold hints for it
-                    node.program = program("kvnode", NEW)
-                    node.start()
-                    cluster.wait_all_up()
+                    # The writes while it is stopped make the other nodes hold hints for it.
+                    cluster.restart(node, NEW, lambda: wait_for_more_writes(self.loads))
                     wait_hints_drained(node)
-                    self.wait_for_more_writes()
-                    self.check_failures(stops)
-            self.check_failures(stops)
+                    wait_for_more_writes(self.loads)
+                    check_failures(self.loads, stops)
+            check_failures(self.loads, stops)
             self.check_nothing_is_lost(cluster)
             self.assertEqual(cluster["n1"].json("ring")["epoch"], epoch)
 
     def test_the_ring_changes_while_the_versions_are_mixed(self):
         # Each version is once the founder and the majority.
-        for versions in ([OLD, NEW, OLD], [NEW, OLD, NEW]):
+        for versions in ([self.old, NEW, self.old], [NEW, self.old, NEW]):
             with self.subTest(versions=versions), VersionedCluster(versions, flags=DROPPED_AT_ONCE) as cluster:
                 n1, n2 = cluster["n1"], cluster["n2"]
                 load(n1, BEFORE.items())
                 with self.under_load(cluster.live()):
                     for node in (n1, n2):
                         self.check_new_bucket(cluster, node)
-                    for number, version in ((4, NEW), (5, OLD)):
+                    for number, version in ((4, NEW), (5, self.old)):
                         cluster.add(number, version).start()
                         wait_joined(n1)
                     cluster.wait_all_up()
@@ -108,7 +76,7 @@ class Upgrade(unittest.TestCase):
                         wait_joined(asked)
                         self.assertEqual(cluster[leaver].process.wait(30), DONE, cluster[leaver].err())
                         cluster.forget(leaver)
-                self.check_failures(stops=0)
+                check_failures(self.loads, stops=0)
                 self.check_nothing_is_lost(cluster)
 
     def check_new_bucket(self, cluster, creator):
@@ -123,7 +91,7 @@ class Upgrade(unittest.TestCase):
         self.assertEqual(creator.kvctl("--bucket", bucket, "del", "k").returncode, DONE)
 
     def test_anti_entropy_repairs_a_node_from_nodes_of_the_other_version(self):
-        for source, target in ((OLD, NEW), (NEW, OLD)):
+        for source, target in ((self.old, NEW), (NEW, self.old)):
             with self.subTest(target=target), \
                     VersionedCluster([source, source, target], flags=("--hint-budget", "0", *ROUNDS_OFF)) as cluster:
                 n1, n3 = cluster["n1"], cluster["n3"]
@@ -134,6 +102,10 @@ class Upgrade(unittest.TestCase):
                 cluster.wait_all_up()
                 self.assertFalse(n1.json("repair")["partial"])
                 self.assertEqual(statistic(n1, n3, "store.keys"), len(BEFORE))
+
+
+class UpgradeFrom020(UpgradeFrom010):
+    old = V0_2
 
 
 if __name__ == "__main__":
