@@ -54,7 +54,8 @@ class Login(unittest.TestCase):
 
     def test_a_token_that_may_read_sees_the_hot_keys(self):
         self.log_in(self.create("curious", "monitor", "read"))
-        self.assertEqual(self.node.kvctl("get", "greeting").returncode, DONE)
+        for _ in range(20):  # A key with fewer than ten requests is not listed.
+            self.assertEqual(self.node.kvctl("get", "greeting").returncode, DONE)
         self.browser.wait_for_text("#hot", "greeting")
 
     def test_the_form_comes_back_when_the_token_is_revoked(self):
