@@ -1,7 +1,7 @@
 cmake_minimum_required(VERSION 3.25)
 set(parent_version "${CMAKE_PROJECT_VERSION}")
 set(RINGKV_CONSUMER_HAS_CXX ${CMAKE_CXX_COMPILER_LOADED})
-project(ringkv VERSION 0.1.0 LANGUAGES CXX)
+project(ringkv VERSION 0.3.0 LANGUAGES CXX)
 if(PROJECT_IS_TOP_LEVEL)
   set(RINGKV_CONSUMER_HAS_CXX ON)
 endif()
@@ -37,6 +37,7 @@ include(cmake/Embed.cmake)
 include(cmake/Version.cmake)
 
 # One line a room; each states its arrows. tests/layering_test.cc enforces them.
+add_subdirectory(util)
 add_subdirectory(base)
 add_subdirectory(storage)
 add_subdirectory(gossip)

@@ -8,7 +8,6 @@
 #include <set>
 #include <utility>
 
-#include "base/address.h"
 #include "base/check.h"
 #include "base/forks.h"
 #include "client/api/call_backlog.h"
@@ -22,6 +21,7 @@
 #include "ringkv/ring_outline.h"
 #include "runtime/asio_runtime.h"
 #include "runtime/system_random.h"
+#include "util/address.h"
 
 namespace ringkv {
 namespace {

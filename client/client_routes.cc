@@ -5,7 +5,7 @@
 #include <unordered_map>
 #include <utility>
 
-#include "base/address.h"
+#include "util/address.h"
 
 namespace ringkv {
 namespace {

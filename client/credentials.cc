@@ -6,11 +6,11 @@
 #include <system_error>
 #include <utility>
 
-#include "base/address.h"
 #include "base/secret_tokens.h"
 #include "base/text.h"
 #include "client/api/json_credentials.h"
 #include "runtime/tls_client.h"
+#include "util/address.h"
 
 namespace ringkv {
 namespace {

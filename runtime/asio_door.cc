@@ -9,10 +9,10 @@
 #include <cctype>
 #include <utility>
 
-#include "base/address.h"
 #include "base/text.h"
 #include "runtime/asio_socket.h"
 #include "runtime/asio_transport.h"
+#include "util/address.h"
 
 namespace ringkv {
 namespace {

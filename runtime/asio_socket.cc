@@ -6,7 +6,7 @@
 #include <sys/ioctl.h>
 #include <sys/socket.h>
 
-#include "base/address.h"
+#include "util/address.h"
 
 namespace ringkv {
 namespace {

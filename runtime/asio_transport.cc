@@ -12,7 +12,6 @@
 #include <utility>
 #include <vector>
 
-#include "base/address.h"
 #include "base/check.h"
 #include "base/forks.h"
 #include "base/input_waits.h"
@@ -23,6 +22,7 @@
 #include "runtime/asio_socket.h"
 #include "runtime/handshake_queue.h"
 #include "runtime/host_names.h"
+#include "util/address.h"
 
 namespace ringkv {
 namespace {

@@ -13,6 +13,7 @@
 #include "base/text.h"
 #include "runtime/private_files.h"
 #include "runtime/threads.h"
+#include "util/file_io.h"
 
 namespace ringkv {
 namespace {

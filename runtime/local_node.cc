@@ -9,9 +9,9 @@
 #include <map>
 #include <sstream>
 
-#include "base/address.h"
 #include "base/text.h"
 #include "runtime/private_files.h"
+#include "util/address.h"
 
 namespace ringkv {
 

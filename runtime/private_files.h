@@ -29,7 +29,5 @@ Status remove_private_file(const std::filesystem::path& path);
 
 // The error of a system call that has just failed: "can't VERB PATH: REASON".
 Status file_error(std::string_view verb, const std::filesystem::path& path);
-// If it returns false, errno says why.
-bool write_fully(int descriptor, std::string_view bytes);
 
 }  // namespace ringkv

@@ -5,13 +5,13 @@
 #include <memory>
 #include <utility>
 
-#include "base/address.h"
 #include "base/text.h"
 #include "runtime/tls_certificate.h"
 #include "runtime/tls_names.h"
 #include "runtime/tls_pem.h"
 #include "runtime/tls_stream.h"
 #include "runtime/tls_trust.h"
+#include "util/address.h"
 
 namespace ringkv {
 namespace {

@@ -7,10 +7,10 @@
 #include <string_view>
 #include <utility>
 
-#include "base/address.h"
 #include "base/check.h"
 #include "base/text.h"
 #include "runtime/tls_names.h"
+#include "util/address.h"
 
 namespace ringkv {
 namespace {

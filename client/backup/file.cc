@@ -6,10 +6,11 @@
 
 #include <array>
 #include <cerrno>
-#include <cstdio>
+#include <optional>
 #include <system_error>
 
 #include "base/text.h"
+#include "util/draft_file.h"
 
 namespace ringkv::backup {
 
@@ -40,22 +41,9 @@ Result<File> File::create(const std::string& path) {
   return File(descriptor, path);
 }
 
-File::File(File&& other) noexcept
-    : descriptor_(std::exchange(other.descriptor_, -1)), path_(std::move(other.path_)) {}
-
-File& File::operator=(File&& other) noexcept {
-  std::swap(descriptor_, other.descriptor_);
-  std::swap(path_, other.path_);
-  return *this;
-}
-
-File::~File() {
-  if (descriptor_ >= 0) ::close(descriptor_);
-}
-
 Result<size_t> File::read(char* buffer, size_t bytes_max) {
   while (true) {
-    const ssize_t bytes = ::read(descriptor_, buffer, bytes_max);
+    const ssize_t bytes = ::read(descriptor(), buffer, bytes_max);
     if (bytes >= 0) return static_cast<size_t>(bytes);
     if (errno == EIO) return corruption("the disk can't read it");
     if (errno != EINTR) return file_error("read", path_, errno);
@@ -63,15 +51,10 @@ Result<size_t> File::read(char* buffer, size_t bytes_max) {
 }
 
 Status File::write(std::string_view bytes) {
-  while (!bytes.empty()) {
-    const ssize_t written = ::write(descriptor_, bytes.data(), bytes.size());
-    if (written < 0 && errno != EINTR) return file_error("write", path_, errno);
-    if (written > 0) bytes.remove_prefix(static_cast<size_t>(written));
-  }
-  return {};
+  return write_fully(descriptor(), bytes) ? Status() : file_error("write", path_, errno);
 }
 
-Status File::sync() { return ::fsync(descriptor_) == 0 ? Status() : file_error("sync", path_, errno); }
+Status File::sync() { return ::fsync(descriptor()) == 0 ? Status() : file_error("sync", path_, errno); }
 
 Result<std::string> read_file(const std::string& path, size_t bytes_max) {
   Result<File> file = File::open(path);
@@ -88,18 +71,12 @@ Result<std::string> read_file(const std::string& path, size_t bytes_max) {
 }
 
 Status replace_file(const std::string& path, std::string_view bytes) {
-  const std::string temporary = path + ".tmp";
-  Result<File> file = File::create(temporary);
-  if (!file.ok()) return file.status();
-  if (Status status = file->write(bytes); !status.ok()) return status;
-  if (Status status = file->sync(); !status.ok()) return status;
-  return std::rename(temporary.c_str(), path.c_str()) == 0 ? Status() : file_error("replace", path, errno);
+  const std::optional<FileError> error = write_through_draft(path, ".tmp", bytes, {.sync_directory = false});
+  return error ? file_error(error->verb, error->path, error->number) : Status();
 }
 
 Status sync_folder(const std::string& path) {
-  const int descriptor = ::open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-  if (descriptor < 0) return file_error("open", path, errno);
-  return File(descriptor, path).sync();
+  return sync_directory(path) ? Status() : file_error("sync", path, errno);
 }
 
 }  // namespace ringkv::backup

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "ringkv/status.h"
+#include "util/file_io.h"
 
 namespace ringkv::backup {
 
@@ -23,11 +24,8 @@ class File {
   static Result<File> create(const std::string& path);
 
   File(int descriptor, std::string path) : descriptor_(descriptor), path_(std::move(path)) {}
-  File(File&& other) noexcept;
-  File& operator=(File&& other) noexcept;
-  ~File();
 
-  int descriptor() const { return descriptor_; }
+  int descriptor() const { return descriptor_.number(); }
 
   // Returns 0 at the end.
   Result<size_t> read(char* buffer, size_t bytes_max);
@@ -35,7 +33,7 @@ class File {
   Status sync();
 
  private:
-  int descriptor_;
+  FileDescriptor descriptor_;
   std::string path_;
 };
 

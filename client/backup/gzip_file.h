@@ -3,14 +3,12 @@
 
 #include <cstddef>
 #include <cstdint>
-#include <memory>
 #include <string>
 #include <string_view>
 
 #include "client/backup/file.h"
 #include "client/backup/sha256.h"
-
-struct z_stream_s;
+#include "util/gzip.h"
 
 namespace ringkv::backup {
 
@@ -24,11 +22,11 @@ class GzipWriter {
   uint64_t file_bytes() const { return file_bytes_; }
 
  private:
-  Status compress(std::string_view bytes, int flush);
+  Status write_compressed(std::string_view bytes);
 
   File file_;
-  std::unique_ptr<z_stream_s, void (*)(z_stream_s*)> stream_;
-  std::string buffer_;
+  // The fastest level leaves the most CPU time to a node on the same machine.
+  GzipCompressor compressor_{GzipCompressor::Level::kFastest};
   Sha256 sha256_;
   uint64_t file_bytes_ = 0;
 };
@@ -42,8 +40,10 @@ class GzipReader {
 
  private:
   File file_;
-  std::unique_ptr<z_stream_s, void (*)(z_stream_s*)> stream_;
+  GzipDecompressor decompressor_;
   std::string buffer_;
+  size_t filled_ = 0;  // bytes of the buffer that were read from the file
+  size_t used_ = 0;    // of those
   bool has_ended_ = false;
 };
 

@@ -11,6 +11,7 @@
 
 #include "base/forks.h"
 #include "base/text.h"
+#include "util/file_io.h"
 
 namespace ringkv {
 namespace {
@@ -23,38 +24,15 @@ Status system_failure(std::string_view what, const fs::path& path) {
   return unavailable(std::move(message));
 }
 
-class Descriptor {
- public:
-  explicit Descriptor(int number) : number_(number) {}
-  ~Descriptor() {
-    if (number_ >= 0) ::close(number_);
-  }
-  Descriptor(const Descriptor&) = delete;
-  Descriptor& operator=(const Descriptor&) = delete;
-
-  explicit operator bool() const { return number_ >= 0; }
-  int number() const { return number_; }
-
-  // From its beginning. False: errno says why.
-  bool write(std::string_view contents) const {
-    errno = ENOSPC;  // what a short write means
-    return ::pwrite(number_, contents.data(), contents.size(), 0) == static_cast<ssize_t>(contents.size());
-  }
-
- private:
-  int number_;
-};
-
 // A child of fork() shares the lock until it has closed its copy of the descriptor. So the holder unlocks
 // explicitly, and can claim the directory again before a new child has even run.
 class HeldLock final : public Files::Claim {
  public:
-  explicit HeldLock(std::unique_ptr<Descriptor> file)
-      : file_(std::move(file)), close_on_fork_(file_->number()) {}
-  ~HeldLock() override { ::flock(file_->number(), LOCK_UN); }
+  explicit HeldLock(FileDescriptor file) : file_(std::move(file)), close_on_fork_(file_.number()) {}
+  ~HeldLock() override { ::flock(file_.number(), LOCK_UN); }
 
  private:
-  const std::unique_ptr<Descriptor> file_;
+  const FileDescriptor file_;
   const CloseOnFork close_on_fork_;
 };
 
@@ -80,7 +58,7 @@ class SystemFiles final : public Files {
   }
 
   Result<std::optional<std::string>> read(const Path& path) const override {
-    const Descriptor file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
+    const FileDescriptor file = FileDescriptor::open(path, O_RDONLY);
     if (!file) {
       if (errno == ENOENT) return std::optional<std::string>();
       return system_failure("opening", path);
@@ -93,9 +71,9 @@ class SystemFiles final : public Files {
   }
 
   Status write(const Path& path, std::string_view contents) override {
-    const Descriptor file(::open(path.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600));
+    const FileDescriptor file = FileDescriptor::open(path, O_WRONLY | O_CREAT | O_TRUNC);
     if (!file) return system_failure("creating", path);
-    if (!file.write(contents)) return system_failure("writing", path);
+    if (!write_fully(file.number(), contents)) return system_failure("writing", path);
     return ::fsync(file.number()) == 0 ? Status() : system_failure("syncing", path);
   }
 
@@ -112,10 +90,8 @@ class SystemFiles final : public Files {
   }
 
   Status sync_directory(const Path& path) override {
-    const Descriptor directory(::open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
-    if (directory && ::fsync(directory.number()) == 0) return {};
-    const bool never = errno == EACCES || errno == EPERM || errno == EINVAL || errno == EROFS ||
-                       errno == ENOTSUP || errno == ENOSYS || errno == EBADF;
+    if (ringkv::sync_directory(path)) return {};
+    const bool never = is_directory_sync_impossible(errno);
     const Status failure = system_failure("syncing", path);
     return never ? forbidden(failure.message()) : failure;
   }
@@ -123,17 +99,17 @@ class SystemFiles final : public Files {
   // The lock goes with the descriptor, so with the process: a pid left behind by a dead one holds nothing.
   Result<std::unique_ptr<Claim>> claim(const Path& directory) override {
     const Path path = directory / "LOCK";
-    auto file = std::make_unique<Descriptor>(::open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600));
-    if (!*file) return system_failure("opening", path);
-    if (::flock(file->number(), LOCK_EX | LOCK_NB) != 0) {
+    FileDescriptor file = FileDescriptor::open(path, O_RDWR | O_CREAT);
+    if (!file) return system_failure("opening", path);
+    if (::flock(file.number(), LOCK_EX | LOCK_NB) != 0) {
       if (errno != EWOULDBLOCK) return system_failure("locking", path);
       return forbidden(cat(directory.string(), " is in use by process ", holder_of(path),
                            "; stop it first, or choose another directory"));
     }
     const std::string pid = cat(::getpid(), "\n");
     // The pid only serves the message above, so a full disk must not fail the claim.
-    const size_t written = file->write(pid) ? pid.size() : 0;
-    if (::ftruncate(file->number(), static_cast<off_t>(written)) != 0 && written != 0)
+    const size_t written = write_fully(file.number(), pid) ? pid.size() : 0;
+    if (::ftruncate(file.number(), static_cast<off_t>(written)) != 0 && written != 0)
       return system_failure("writing", path);
     std::unique_ptr<Claim> lock = std::make_unique<HeldLock>(std::move(file));
     lock->privacy = close_to_others(directory);

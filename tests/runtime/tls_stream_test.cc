@@ -14,6 +14,7 @@
 #include "base/listeners.h"
 #include "runtime/tls_client.h"
 #include "tests/runtime/support/keyring_bench.h"
+#include "util/file_io.h"
 
 namespace ringkv {
 namespace {

@@ -90,8 +90,8 @@ TEST(Address, WithoutAPortGetsTheDefault) {
 }
 
 TEST(Address, IsRefusedWhenItIsNotOne) {
-  for (const char* text :
-       {"", "7401", "host", ":7401", "host:", "host:x", "host:65536", "host:-1", "::1:7401", "[]:1"})
+  for (const char* text : {"", "7401", "host", ":7401", "host:", "host:x", "host:65536", "host:-1",
+                           "::1:7401", "[]:1", "[a:1", "a]:1"})
     EXPECT_EQ(parse_address(text).status().code(), StatusCode::kInvalidArgument) << text;
 }
 

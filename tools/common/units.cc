@@ -1,7 +1,6 @@
 #include "tools/common/units.h"
 
 #include <algorithm>
-#include <charconv>
 #include <optional>
 #include <sstream>
 #include <string>
@@ -29,21 +28,10 @@ std::string counted(uint64_t count, std::string_view noun) {
 }
 
 Result<HostPort> parse_address(std::string_view text) {
-  const Status refused =
-      invalid_argument("'" + std::string(text) + "' isn't HOST:PORT, like 127.0.0.1:7401 or [::1]:7401");
-  const size_t colon = text.rfind(':');
-  if (colon == std::string_view::npos) return refused;
-  std::string_view host = text.substr(0, colon);
-  const std::string_view digits = text.substr(colon + 1);
-  if (host.starts_with('[') && host.ends_with(']')) {
-    host = host.substr(1, host.size() - 2);
-  } else if (host.find_first_of("[]:") != std::string_view::npos) {
-    return refused;
-  }
-  uint16_t port = 0;
-  const auto [end, error] = std::from_chars(digits.data(), digits.data() + digits.size(), port);
-  if (host.empty() || error != std::errc() || end != digits.data() + digits.size()) return refused;
-  return HostPort{std::string(host), port};
+  Result<HostPort> parsed = host_port_from(text);
+  const bool is_bracketed = parsed.ok() && parsed->host.size() < text.rfind(':');
+  if (is_bracketed || (parsed.ok() && parsed->host.find_first_of("[]") == std::string::npos)) return parsed;
+  return invalid_argument("'" + std::string(text) + "' isn't HOST:PORT, like 127.0.0.1:7401 or [::1]:7401");
 }
 
 Result<std::string> complete_address(std::string_view text, uint16_t default_port) {

@@ -9,18 +9,14 @@
 
 #include "ringkv/status.h"
 #include "ringkv/units.h"
+#include "util/address.h"
 
 namespace ringkv::tools {
 
 // "1 line", "2 lines".
 std::string counted(uint64_t count, std::string_view noun);
 
-struct HostPort {
-  std::string host;  // without the brackets of [IPv6]
-  uint16_t port = 0;
-};
-
-// HOST:PORT, where HOST is a name, IPv4 or [IPv6].
+// Like host_port_from(), but it also refuses stray brackets, and its error shows examples.
 Result<HostPort> parse_address(std::string_view text);
 
 inline constexpr uint16_t kPeerPortDefault = 7400;

@@ -9,6 +9,7 @@
 #include "ringkv/text.h"
 #include "ringkv/units.h"
 #include "tools/formats/json_object.h"
+#include "util/base64.h"
 
 namespace ringkv::tools {
 namespace {
@@ -17,7 +18,7 @@ constexpr uint64_t kExpiryMsMax = 253'402'300'799'999;  // the end of the year 9
 
 Result<std::string> decoded_field(std::string_view json, const std::string& subject) {
   if (!is_json_string(json)) return invalid_argument(subject + " isn't a string");
-  std::optional<std::string> bytes = from_any_base64(json_content(json));
+  std::optional<std::string> bytes = from_base64_in_file(json_content(json));
   if (!bytes) return invalid_argument(subject + " isn't base64");
   return *std::move(bytes);
 }
@@ -183,7 +184,7 @@ class EntryParser {
       return invalid_argument("a hash needs fields_b64, an object with at least one field");
     std::map<std::string, std::string> sorted;
     for (const JsonField& field : hash->fields()) {
-      std::optional<std::string> name = from_any_base64(field.name);
+      std::optional<std::string> name = from_base64_in_file(field.name);
       if (!name) return invalid_argument("a name in fields_b64 isn't base64");
       Result<std::string> value = decoded_field(field.json, "a value in fields_b64");
       if (!value.ok()) return value.status();
@@ -258,19 +259,15 @@ class EntryParser {
 
 }  // namespace
 
-std::optional<std::string> from_any_base64(std::string_view text) {
+std::optional<std::string> from_base64_in_file(std::string_view text) {
   if (std::optional<std::string> bytes = from_base64(text)) return bytes;
-  std::string standard;
-  for (const char digit : without_blanks(text)) {
-    if (digit != '\n' && digit != '\r') standard += digit == '-' ? '+' : digit == '_' ? '/' : digit;
-  }
-  if (standard.ends_with('=')) return from_base64(standard);
-  const size_t digits = standard.size();
-  standard.append((4 - digits % 4) % 4, '=');
-  std::optional<std::string> bytes = from_base64(standard);
-  // An encoder leaves the spare bits of the last digit zero. Most plain words and cut-off texts don't.
-  if (bytes && standard.size() > digits && base64(*bytes) != standard) return std::nullopt;
-  return bytes;
+  std::string digits(without_blanks(text));
+  std::erase_if(digits, [](char digit) { return digit == '\n' || digit == '\r'; });
+  std::optional<std::string> bytes = from_any_base64(digits);
+  if (!bytes || digits.size() % 4 == 0) return bytes;
+  // An encoder pads fully or not at all, and leaves the spare bits of the last digit zero. Most plain words
+  // and cut-off texts don't.
+  return url_safe_base64(*bytes).back() == digits.back() ? bytes : std::nullopt;
 }
 
 Result<LoadEntry> parse_json_entry(const FileRow& row, const ReadOptions& options, Remarks& remarks) {

@@ -1,7 +1,7 @@
 // Makes an entry of one JSON object. docs/import-export.md lists the fields.
 //
 // A line with key_b64 and with value_b64 or siblings_b64 is never refused because of its other fields, since
-// the first release ignored them all. A field that can't be honoured gets a remark.
+// release 0.1.0 ignored them all. A field that can't be honoured gets a remark.
 #pragma once
 
 #include <optional>
@@ -14,8 +14,8 @@
 
 namespace ringkv::tools {
 
-// Also accepts the URL-safe alphabet, missing padding, and line breaks.
-std::optional<std::string> from_any_base64(std::string_view text);
+// Like from_any_base64(), but it allows line breaks, and refuses unpadded text that no encoder would write.
+std::optional<std::string> from_base64_in_file(std::string_view text);
 
 // `options.format` says whether the object is from Consul or etcd.
 Result<LoadEntry> parse_json_entry(const FileRow& row, const ReadOptions& options, Remarks& remarks);

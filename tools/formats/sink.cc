@@ -2,56 +2,65 @@
 
 #include <fcntl.h>
 #include <sys/stat.h>
-#include <unistd.h>
 
 #include <cerrno>
-#include <cstdio>
-#include <cstdlib>
 #include <cstring>
 #include <filesystem>
+#include <optional>
 #include <utility>
+
+#include "util/draft_file.h"
+#include "util/file_io.h"
 
 namespace ringkv::tools {
 namespace {
 
-std::string write_failure(const std::string& path) {
-  const std::string cause = std::strerror(errno);
-  return path + ": can't be written: " + cause;
+std::string write_failure(const std::string& path, int error) {
+  return path + ": can't be written: " + std::strerror(error);
 }
 
+// Writes to a draft, or directly to a device or a pipe.
 class FileSink final : public Sink {
  public:
-  // `draft` is empty if `file` is `path` itself.
-  FileSink(std::FILE* file, std::string path, std::string draft)
-      : file_(file), path_(std::move(path)), draft_(std::move(draft)) {}
+  FileSink(std::string path, std::unique_ptr<DraftFile> draft)
+      : path_(std::move(path)), draft_(std::move(draft)) {}
+  FileSink(std::string path, FileDescriptor device) : path_(std::move(path)), device_(std::move(device)) {}
+  // The reader of a pipe also gets the rows that came before a failure.
   ~FileSink() override {
-    (void)std::fclose(file_);
-    if (!draft_.empty()) ::unlink(draft_.c_str());
+    if (device_) (void)flush();
   }
   FileSink(const FileSink&) = delete;
   FileSink& operator=(const FileSink&) = delete;
 
   Status write(std::string_view bytes) override {
-    return std::fwrite(bytes.data(), 1, bytes.size(), file_) == bytes.size() ? Status() : failure();
+    buffer_ += bytes;
+    return buffer_.size() < kBufferBytes ? Status() : flush();
   }
 
   Status finish() override {
-    if (std::fflush(file_) != 0) return failure();
-    if (draft_.empty()) return {};
-    if (::fsync(::fileno(file_)) != 0 || std::rename(draft_.c_str(), path_.c_str()) != 0) return failure();
-    draft_.clear();
-    return {};
+    if (Status status = flush(); !status.ok() || device_) return status;
+    const std::optional<FileError> error = draft_->commit({.sync_directory = false});
+    return error ? failure(error->number) : Status();
   }
 
  private:
-  Status failure() const {
-    const StatusCode code = errno == ENOSPC ? StatusCode::kOutOfSpace : StatusCode::kUnavailable;
-    return {code, write_failure(path_)};
+  static constexpr size_t kBufferBytes = size_t{64} << 10;
+
+  Status flush() {
+    const bool written = write_fully(device_ ? device_.number() : draft_->descriptor(), buffer_);
+    buffer_.clear();
+    return written ? Status() : failure(errno);
   }
 
-  std::FILE* const file_;
+  Status failure(int error) const {
+    return {error == ENOSPC ? StatusCode::kOutOfSpace : StatusCode::kUnavailable,
+            write_failure(path_, error)};
+  }
+
   const std::string path_;
-  std::string draft_;
+  const std::unique_ptr<DraftFile> draft_;
+  const FileDescriptor device_;
+  std::string buffer_;
 };
 
 mode_t mode_of_new_files() {
@@ -66,24 +75,19 @@ Result<std::unique_ptr<Sink>> replacing_file(const std::string& path) {
   struct stat about {};
   const bool exists = ::stat(path.c_str(), &about) == 0;
   if ((exists && !S_ISREG(about.st_mode)) || path == "/dev/stdout" || path.starts_with("/dev/fd/")) {
-    std::FILE* file = std::fopen(path.c_str(), "ae");
-    if (file == nullptr) return invalid_argument(write_failure(path));
-    return std::unique_ptr<Sink>(std::make_unique<FileSink>(file, path, ""));
+    FileDescriptor device = FileDescriptor::open(path, O_WRONLY | O_APPEND);
+    if (!device) return invalid_argument(write_failure(path, errno));
+    return std::unique_ptr<Sink>(std::make_unique<FileSink>(path, std::move(device)));
   }
   // A symbolic link stays, and the file behind it is replaced.
   std::error_code error;
   const std::string target = exists ? std::filesystem::canonical(path, error).string() : path;
-  if (error) return invalid_argument(path + ": can't be written: " + error.message());
-  std::string draft = target + ".partial-XXXXXX";
-  const int descriptor = ::mkostemp(draft.data(), O_CLOEXEC);
-  if (descriptor < 0) return invalid_argument(write_failure(path));
-  (void)::fchmod(descriptor, exists ? about.st_mode & 0777 : mode_of_new_files());
-  std::FILE* file = ::fdopen(descriptor, "w");
-  if (file != nullptr) return std::unique_ptr<Sink>(std::make_unique<FileSink>(file, target, draft));
-  const Status status = invalid_argument(write_failure(path));
-  ::close(descriptor);
-  ::unlink(draft.c_str());
-  return status;
+  if (error) return invalid_argument(write_failure(path, error.value()));
+  auto draft = std::make_unique<DraftFile>(target);
+  if (const std::optional<FileError> failed = draft->create(".partial-XXXXXX"))
+    return invalid_argument(write_failure(path, failed->number));
+  (void)::fchmod(draft->descriptor(), exists ? about.st_mode & 0777 : mode_of_new_files());
+  return std::unique_ptr<Sink>(std::make_unique<FileSink>(target, std::move(draft)));
 }
 
 }  // namespace ringkv::tools

@@ -6,15 +6,14 @@
 #include <utility>
 
 #include "ringkv/status.h"
+#include "util/draft_file.h"
 
 namespace ringkv::tools {
 
 class SecretFile {
  public:
-  SecretFile(std::string path, bool overwrite) : path_(std::move(path)), overwrite_(overwrite) {}
-  SecretFile(const SecretFile&) = delete;
-  SecretFile& operator=(const SecretFile&) = delete;
-  ~SecretFile();  // Removes a draft that was not committed.
+  SecretFile(std::string path, bool overwrite)
+      : path_(std::move(path)), overwrite_(overwrite), draft_(path_) {}
 
   // Creates a draft beside the file. This shows that the file can be written, before the secret is made.
   Status prepare();
@@ -22,12 +21,11 @@ class SecretFile {
   Status commit(std::string_view content);
 
  private:
-  Status failure() const;  // from errno
+  Status failure(int error) const;
 
   const std::string path_;
   const bool overwrite_;
-  std::string draft_;
-  int descriptor_ = -1;
+  DraftFile draft_;
 };
 
 }  // namespace ringkv::tools

@@ -6,6 +6,7 @@
 #include "base/text.h"
 #include "node/doors/http/parameters.h"
 #include "ringkv/units.h"
+#include "util/base64.h"
 
 namespace ringkv {
 namespace {

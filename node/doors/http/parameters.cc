@@ -5,6 +5,7 @@
 
 #include "base/text.h"
 #include "ringkv/units.h"
+#include "util/base64.h"
 
 namespace ringkv {
 namespace {
@@ -37,24 +38,6 @@ Result<std::string> percent_decoded(std::string_view text) {
   }
   bytes.append(text);
   return bytes;
-}
-
-std::optional<std::string> from_any_base64(std::string_view text) {
-  std::string standard(text);
-  for (char& digit : standard) {
-    if (digit == '-') digit = '+';
-    if (digit == '_') digit = '/';
-  }
-  standard.append((4 - standard.size() % 4) % 4, '=');
-  return from_base64(standard);
-}
-
-std::string url_safe_base64(std::string_view bytes) {
-  std::string text = ringkv::base64(bytes);
-  std::replace(text.begin(), text.end(), '+', '-');
-  std::replace(text.begin(), text.end(), '/', '_');
-  std::erase(text, '=');
-  return text;
 }
 
 Status check_known(std::string_view kind, std::string_view name, const std::vector<std::string>& known) {

@@ -16,10 +16,6 @@ namespace ringkv {
 // Decodes each %XX once. A plus stays a plus.
 Result<std::string> percent_decoded(std::string_view text);
 
-// Reads the standard and the URL-safe alphabet, with or without padding.
-std::optional<std::string> from_any_base64(std::string_view text);
-std::string url_safe_base64(std::string_view bytes);
-
 // INVALID_ARGUMENT for a name that is not one of `known`. It suggests the nearest one. `kind` is "parameter"
 // or "field".
 Status check_known(std::string_view kind, std::string_view name, const std::vector<std::string>& known);

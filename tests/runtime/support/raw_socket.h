@@ -10,7 +10,7 @@
 #include <string_view>
 #include <utility>
 
-#include "base/address.h"
+#include "util/address.h"
 
 namespace ringkv {
 

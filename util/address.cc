@@ -1,19 +1,19 @@
-#include "base/address.h"
+#include "util/address.h"
 
 #include <charconv>
 
-#include "base/text.h"
+#include "ringkv/text.h"
 
 namespace ringkv {
 
 std::string HostPort::to_text() const {
   const bool ipv6 = host.find(':') != std::string::npos;
-  return ipv6 ? cat('[', host, "]:", port) : cat(host, ':', port);
+  return (ipv6 ? '[' + host + ']' : host) + ':' + std::to_string(port);
 }
 
 Result<HostPort> host_port_from(std::string_view address) {
-  const auto wrong = [&](std::string_view why) {
-    return invalid_argument(cat("address '", escaped(address), "' ", why, "; it has the form HOST:PORT"));
+  const auto wrong = [&](const char* why) {
+    return invalid_argument("address '" + escaped(address) + "' " + why + "; it has the form HOST:PORT");
   };
   const size_t colon = address.rfind(':');
   if (colon == std::string_view::npos) return wrong("has no port");

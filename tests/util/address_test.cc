@@ -1,4 +1,4 @@
-#include "base/address.h"
+#include "util/address.h"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-// HOST:PORT taken apart.
+// Parses and prints network addresses of the form HOST:PORT.
 #pragma once
 
 #include <cstdint>

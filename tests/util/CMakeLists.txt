@@ -1,0 +1,1 @@
+ringkv_test(util)
