@@ -98,13 +98,15 @@ Result<TokenSecret> api_token_from(std::string_view text) {
 Result<JoinSecret> join_token_from(std::string_view text) {
   const std::vector<std::string_view> parts = token_parts(text);
   if (parts[0] == kApiPrefix)
-    return invalid_argument(
-        "this is an API token, but a join token is needed: see `kvctl join-token create`");
-  if (parts[0] != kJoinPrefix) return invalid_argument("this is not a join token, which begins with rkj1.");
+    return invalid_argument("this is an API token, but a join token is needed: see `kvctl join-token create`")
+        .with_reason(StatusReason::kJoinToken);
+  if (parts[0] != kJoinPrefix)
+    return invalid_argument("this is not a join token, which begins with rkj1.")
+        .with_reason(StatusReason::kJoinToken);
   const std::optional<TokenSecret> token =
       parts.size() == 4 ? token_secret_from(parts[2], parts[3]) : std::nullopt;
   if (!token || !token_bytes(parts[1], SHA256_DIGEST_LENGTH))
-    return invalid_argument("the join token is cut off or damaged");
+    return invalid_argument("the join token is cut off or damaged").with_reason(StatusReason::kJoinToken);
   return JoinSecret{std::string(parts[1]), *token};
 }
 

@@ -54,16 +54,32 @@ void abort_on_failed_result(const Status& why) {
 
 struct Status::Details {
   std::string message;
-  std::string operation_id;
+  std::string operation_id = {};
+  StatusReason reason = StatusReason::kNone;
 };
 
 Status::Status(StatusCode code, std::string message) : code_(code) {
-  if (!message.empty()) details_ = std::make_shared<const Details>(Details{std::move(message), ""});
+  if (!message.empty()) details_ = std::make_shared<const Details>(Details{std::move(message)});
 }
 
 const std::string& Status::message() const {
   static const std::string none;
   return details_ == nullptr ? none : details_->message;
+}
+
+Status Status::with_message(std::string message) const {
+  Status reworded = *this;
+  reworded.details_ = std::make_shared<const Details>(Details{std::move(message), operation_id(), reason()});
+  return reworded;
+}
+
+StatusReason Status::reason() const { return details_ == nullptr ? StatusReason::kNone : details_->reason; }
+
+Status Status::with_reason(StatusReason reason) const {
+  if (ok() || reason == this->reason()) return *this;
+  Status explained = *this;
+  explained.details_ = std::make_shared<const Details>(Details{message(), operation_id(), reason});
+  return explained;
 }
 
 const std::string& Status::operation_id() const {
@@ -73,7 +89,7 @@ const std::string& Status::operation_id() const {
 
 Status Status::with_operation_id(std::string operation_id) const {
   Status named = *this;
-  named.details_ = std::make_shared<const Details>(Details{message(), std::move(operation_id)});
+  named.details_ = std::make_shared<const Details>(Details{message(), std::move(operation_id), reason()});
   return named;
 }
 

@@ -78,6 +78,14 @@ std::string ClientHome::failure_text() const {
   return cat(denied_ ? "can't log in: " : "no node answers: ", failures());
 }
 
+StatusReason ClientHome::failure_reason() const {
+  for (const ClientNode* node : given_) {
+    const StatusReason reason = node->failure_reason();
+    if (reason == StatusReason::kDialedPeerPort || reason == StatusReason::kDialedHttpPort) return reason;
+  }
+  return StatusReason::kNone;
+}
+
 StatusCode ClientHome::failure_code() const {
   if (denied_) return StatusCode::kForbidden;
   const bool all_full = std::all_of(given_.begin(), given_.end(), std::mem_fn(&ClientNode::is_disk_full));

@@ -40,6 +40,8 @@ class ClientHome {
   StatusCode failure_code() const;
   // The message for such a call.
   std::string failure_text() const;
+  // The reason for such a call: whether one of the given addresses is a peer port or an HTTP port.
+  StatusReason failure_reason() const;
 
  private:
   enum class Phase : uint8_t { kIdle, kPausing, kTrying, kServing };

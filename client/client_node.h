@@ -58,6 +58,9 @@ class ClientNode {
   // Whether the latest try to connect failed because of our login or the node's certificate.
   bool is_denied() const { return denied_; }
   void set_denied(bool denied) { denied_ = denied; }
+  // The reason of the latest failure to connect.
+  StatusReason failure_reason() const { return failure_reason_; }
+  void set_failure_reason(StatusReason reason) { failure_reason_ = reason; }
   Status welcome(ClientLink& link, const Welcome& welcome);  // not OK: it must not serve
   void on_failed(Time now);                                  // a connection that wasn't serving yet
   void on_lost(Time now);                                    // one that was
@@ -77,6 +80,7 @@ class ClientNode {
   Duration rest_;  // after the next failure
   bool disk_full_ = false;
   bool denied_ = false;
+  StatusReason failure_reason_ = StatusReason::kNone;
 };
 
 }  // namespace ringkv

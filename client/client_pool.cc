@@ -37,7 +37,8 @@ void ClientPool::tell_connected() {
   if (!on_connected_) return;
   const ClientHome& home = router_.home();
   if (home.round_failed()) {
-    std::exchange(on_connected_, nullptr)(Status(home.failure_code(), home.failure_text()));
+    std::exchange(on_connected_, nullptr)(
+        Status(home.failure_code(), home.failure_text()).with_reason(home.failure_reason()));
   } else if (home.serving() && (fetched_ || !ground_.options.route)) {
     std::exchange(on_connected_, nullptr)({});
   }
@@ -74,7 +75,8 @@ size_t ClientPool::on_bytes(ConnectionId connection, std::string_view available)
     if (served) {
       on_lost(*link, false, cat(link->node().address(), " sent ", wrong.message()));
     } else {
-      on_failed(*link, cat("it doesn't speak ringkv's protocol: it sent ", wrong.message()));
+      on_failed(*link, unavailable(cat("it doesn't speak ringkv's protocol: it sent ", wrong.message()))
+                           .with_reason(wrong.reason()));
     }
   }
   requests_.send_waiting(*link);
@@ -96,7 +98,7 @@ Status ClientPool::take_frame(ClientLink& link, const Frame& frame) {
   } else {
     link.close();
     // A node of another cluster or release has not judged our login.
-    on_failed(link, wrong.to_string(), welcome.ok() ? StatusCode::kUnavailable : wrong.code());
+    on_failed(link, welcome.ok() ? unavailable(wrong.to_string()) : wrong.with_message(wrong.to_string()));
   }
   return {};
 }
@@ -118,14 +120,15 @@ void ClientPool::on_closed(ConnectionId connection, const Status& why) {
     on_lost(*link, false,
             cat("the connection to ", link->node().address(), " was lost (", why.message(), ")"));
   } else {
-    on_failed(*link, why.message(), why.code());
+    on_failed(*link, why);
   }
 }
 
-void ClientPool::on_failed(ClientLink& link, const std::string& why, StatusCode code) {
-  link.node().set_disk_full(code == StatusCode::kOutOfSpace);
-  link.node().set_denied(code == StatusCode::kForbidden);
-  router_.on_failed(link, why, clock_.now());
+void ClientPool::on_failed(ClientLink& link, const Status& why) {
+  link.node().set_disk_full(why.code() == StatusCode::kOutOfSpace);
+  link.node().set_denied(why.code() == StatusCode::kForbidden);
+  link.node().set_failure_reason(why.reason());
+  router_.on_failed(link, why.message(), clock_.now());
   if (routes()) fetch_later(refresh_pause_);
   requests_.on_failed(link);
   tell_connected();
@@ -153,7 +156,7 @@ void ClientPool::watch(Time now) {
     if (link->idle()) continue;
     if (link->overdue(now)) {
       link->close();
-      on_failed(*link, cat("no answer within ", ground_.options.connect_timeout.count(), " ms"));
+      on_failed(*link, unavailable(cat("no answer within ", ground_.options.connect_timeout.count(), " ms")));
       continue;
     }
     if (held_up) link->on_heard(now);

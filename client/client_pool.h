@@ -53,7 +53,7 @@ class ClientPool final : public TransportHandler {
   ClientLink* link_of(ConnectionId connection) const;
   Status take_frame(ClientLink& link, const Frame& frame);
   void on_served(ClientLink& link);
-  void on_failed(ClientLink& link, const std::string& why, StatusCode code = StatusCode::kUnavailable);
+  void on_failed(ClientLink& link, const Status& why);
   void on_lost(ClientLink& link, bool silent, const std::string& why);
   void watch(Time now);
   void tell_connected();

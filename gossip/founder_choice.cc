@@ -28,9 +28,9 @@ FounderChoice choose_founder(NodeId self, uint32_t expected, const std::vector<S
   std::string silent;
   for (const SeedAnswer& seed : answers) {
     if (!seed.welcome.ok()) {
-      const std::string& why = seed.welcome.status().message();
-      silent +=
-          cat(silent.empty() ? "" : "; ", why.starts_with(seed.address) ? "" : seed.address + ": ", why);
+      const Status& why = seed.welcome.status();
+      const bool names_address = why.reason() == StatusReason::kConnectionFailed;
+      silent += cat(silent.empty() ? "" : "; ", names_address ? "" : seed.address + ": ", why.message());
     } else if (seed.welcome->cluster) {
       return {.action = FounderChoice::Action::kJoin, .member = seed.address};
     } else if (seed.welcome->node != self) {

@@ -62,7 +62,8 @@ void AdminService::serve(const Requester& requester, const ClientHistory&, Time)
 void AdminService::serve(const Requester& requester, const ClientSurvey& request, Time) {
   if (!request.all_buckets && life_.ring().description().find_bucket(request.bucket) == nullptr)
     return replies_.answer(requester,
-                           invalid_argument(cat("there is no bucket ", display_key(request.bucket))));
+                           invalid_argument(cat("there is no bucket ", display_key(request.bucket)))
+                               .with_reason(StatusReason::kNoSuchBucket));
   if (request.finished_backup_ms != 0) member_.note_backup(request.finished_backup_ms);
   replies_.answer(requester, {}, survey_of(life_, member_, request));
 }

@@ -72,10 +72,12 @@ Status check_security_of_first_start(const Options& options) {
   if (!options.join_token.empty()) {
     if (options.bootstrap)
       return invalid_argument(
-          "--bootstrap creates a cluster and a join token joins one: give only one of them");
+                 "--bootstrap creates a cluster and a join token joins one: give only one of them")
+          .with_reason(StatusReason::kJoinToken);
     if (options.join.empty())
       return invalid_argument(
-          "a join token needs --join HOST:PORT (Options::join), the peer address of a member");
+                 "a join token needs --join HOST:PORT (Options::join), the peer address of a member")
+          .with_reason(StatusReason::kJoinToken);
     return join_token_from(options.join_token).status();
   }
   if (options.bootstrap_expect && asks_for_tls(options)) {

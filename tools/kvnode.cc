@@ -68,13 +68,11 @@ Result<std::unique_ptr<Db>> open_node(const Settings& settings, LogFile& log) {
     Result<std::unique_ptr<Db>> db = Db::open(options);
     if (db.ok()) return db;
     const std::string why = db.status().message();
-    const auto is_taken = [&](const std::string& address) {
-      return !address.empty() && why.starts_with("can't listen on " + address + ":");
-    };
-    if (settings.http_is_optional && is_taken(options.http_address)) {
+    const StatusReason reason = db.status().reason();
+    if (settings.http_is_optional && reason == StatusReason::kHttpListenFailed) {
       log.write(LogSeverity::kWarning, "kvnode", "starting without HTTP (see --http): " + why);
       options.http_address.clear();
-    } else if (settings.resp_is_optional && is_taken(options.resp_address)) {
+    } else if (settings.resp_is_optional && reason == StatusReason::kRespListenFailed) {
       log.write(LogSeverity::kWarning, "kvnode", "starting without the Redis port (see --resp): " + why);
       options.resp_address.clear();
     } else {

@@ -29,11 +29,11 @@ void put_u32(std::string& out, size_t at, size_t value) {
 }
 
 [[gnu::cold]] Status wrong_frame_length(std::string_view available, size_t bytes, size_t frame_bytes_max) {
-  // kvctl recognizes this case by the words "is an HTTP port".
   if (available.starts_with("HTTP"))
     return invalid_argument(
-        "this is an HTTP port; clients need the node's client port (default 7401), and other nodes its peer "
-        "port (default 7400)");
+               "this is an HTTP port; clients need the node's client port (default 7401), "
+               "and other nodes its peer port (default 7400)")
+        .with_reason(StatusReason::kDialedHttpPort);
   const std::string_view protocol = foreign_protocol_of(available);
   if (!protocol.empty())
     return invalid_argument(cat(protocol, " traffic, but this port speaks only ringkv's own protocol"));

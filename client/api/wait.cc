@@ -8,7 +8,6 @@
 #include "base/ring_description.h"
 #include "base/text.h"
 #include "client/api/client_wording.h"
-#include "client/api/closed_store.h"
 #include "client/api/converged.h"
 #include "client/api/counted.h"
 #include "client/api/inherited_store.h"
@@ -47,7 +46,8 @@ class ClusterWait {
       // For one node, a check tells whether it answers now. Gossip may still describe its previous process.
       const Result<ClusterStatus> cluster =
           options_.member.empty() ? admin().status() : admin().checked_status();
-      if (is_closed_store_error(cluster.status()) || cluster.status() == inherited_store_error())
+      if (cluster.status().reason() == StatusReason::kStoreClosed ||
+          cluster.status() == inherited_store_error())
         return cluster.status();
       if (cluster.status().code() == StatusCode::kForbidden) return cluster.status();
       Missing missing =

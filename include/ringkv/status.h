@@ -1,5 +1,5 @@
-// What an operation came to. The code says what the caller can do next; the message is for people and names
-// the key, node or file and what to do.
+// What an operation came to. The code says what the caller can do next, and the reason tells failures with
+// the same code apart. The message is for people, and names the key, node or file and what to do.
 //
 // Three answers are never mixed up: ok, failed (nothing was written), unknown (it may have been).
 #pragma once
@@ -33,6 +33,24 @@ enum class StatusCode : uint8_t {
 // "UNAVAILABLE" and so on: the names that people and JSON see.
 std::string_view name_of(StatusCode code);
 
+// Tells failures with the same code apart, so that no program has to read a message. Most failures have no
+// reason. A later release may add reasons, and give one to a failure that has none now. The numbers are part
+// of the client and peer protocols.
+enum class StatusReason : uint8_t {
+  kNone = 0,
+  kWrongType = 1,           // An operation of an update does not fit the type of the key's value.
+  kNoSuchBucket = 2,        // The request names a bucket that does not exist.
+  kUpdatesUnsupported = 3,  // The node runs release 0.1.0, which has no updates or imports.
+  kMemberNotProved = 4,     // A cluster with TLS refuses a node that has not proved which member it is.
+  kJoinToken = 5,           // The join token is missing, malformed, misplaced or refused.
+  kStoreClosed = 6,         // The Db has been closed, so trying again can't help.
+  kDialedPeerPort = 7,      // A client has connected to a node's peer port.
+  kDialedHttpPort = 8,      // A client or a node has connected to an HTTP port.
+  kHttpListenFailed = 9,    // Db::open can't listen on Options::http_address.
+  kRespListenFailed = 10,   // Db::open can't listen on Options::resp_address.
+  kConnectionFailed = 11,   // A node got no answer from another, because its connection failed.
+};
+
 class [[nodiscard]] Status {
  public:
   Status() = default;  // ok
@@ -41,6 +59,12 @@ class [[nodiscard]] Status {
   bool ok() const { return code_ == StatusCode::kOk; }
   StatusCode code() const { return code_; }
   const std::string& message() const;
+  // Returns a copy that has this message, and the same code, reason and operation id.
+  Status with_message(std::string message) const;
+
+  StatusReason reason() const;
+  // Returns a copy that has this reason. An ok status stays as it is.
+  Status with_reason(StatusReason reason) const;
 
   // Set when a put or delete ends with UNKNOWN_OUTCOME: the id by which the write can be repeated, for
   // PutOptions::operation_id. Otherwise it is empty.
@@ -51,6 +75,7 @@ class [[nodiscard]] Status {
   // "UNAVAILABLE: key 'a': …", or "OK".
   std::string to_string() const;
 
+  // Compares only the code and the message.
   friend bool operator==(const Status& a, const Status& b) {
     return a.code_ == b.code_ && a.message() == b.message();
   }

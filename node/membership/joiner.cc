@@ -18,14 +18,14 @@ bool is_final(const Status& status) {
          status.code() == StatusCode::kInvalidArgument;
 }
 
-// PeerErrands begins the failure of a connection with the address. Any other text is the seed's own answer.
-bool is_connection_failure(const Address& seed, const std::string& failure) {
-  return failure.starts_with(seed + ": ");
+// The message of such a failure begins with the address. Any other failure is the seed's own answer.
+bool is_connection_failure(const Status& failure) {
+  return failure.reason() == StatusReason::kConnectionFailed;
 }
 
-std::string seed_failure_text(const Address& seed, const std::string& name, const std::string& failure) {
-  return is_connection_failure(seed, failure) ? failure
-                                              : cat(seed, " is up but can't admit ", name, ": ", failure);
+std::string seed_failure_text(const Address& seed, const std::string& name, const Status& failure) {
+  if (is_connection_failure(failure)) return failure.message();
+  return cat(seed, " is up but can't admit ", name, ": ", failure.message());
 }
 
 }  // namespace
@@ -56,7 +56,7 @@ void Joiner::on_answer(const Address& seed, JoinAnswer answer) {
   if (!done_) return;
   if (is_final(answer.status)) {
     if (!answer.status.ok())
-      answer.status = Status(answer.status.code(), cat(seed, " refuses: ", answer.status.message()));
+      answer.status = answer.status.with_message(cat(seed, " refuses: ", answer.status.message()));
     return std::exchange(done_, nullptr)(std::move(answer));
   }
   ask_at_ = Time();  // from the next tick on
@@ -66,11 +66,11 @@ void Joiner::on_answer(const Address& seed, JoinAnswer answer) {
     waits_for_ = answer.status.message();
     return;
   }
-  std::string& known = failures_[seed];
-  if (known != answer.status.message()) {
-    log_.info("node", cat("not joined yet: ",
-                          seed_failure_text(seed, settings_.request.name, answer.status.message())));
-    known = answer.status.message();
+  Status& known = failures_[seed];
+  if (known.message() != answer.status.message()) {
+    log_.info("node",
+              cat("not joined yet: ", seed_failure_text(seed, settings_.request.name, answer.status)));
+    known = answer.status;
   }
 }
 
@@ -106,8 +106,11 @@ Status Joiner::nobody_answered() const {
   bool any_answered = false;
   for (const Address& seed : settings_.seeds) {
     const auto known = failures_.find(seed);
-    const std::string failure = known == failures_.end() ? seed + ": no answer" : known->second;
-    any_answered = any_answered || !is_connection_failure(seed, failure);
+    const Status failure =
+        known != failures_.end()
+            ? known->second
+            : unavailable(seed + ": no answer").with_reason(StatusReason::kConnectionFailed);
+    any_answered = any_answered || !is_connection_failure(failure);
     reasons += cat(reasons.empty() ? "" : "; ", seed_failure_text(seed, name, failure));
   }
   return unavailable(

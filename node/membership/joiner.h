@@ -52,8 +52,8 @@ class Joiner {
   bool heard_ = false;  // since the last tick: it must wait
   Time waits_said_at_{};
   Time ask_at_{};
-  std::map<Address, std::string> failures_;  // the last of each seed
-  std::string waits_for_;                    // what members said last
+  std::map<Address, Status> failures_;  // the last of each seed
+  std::string waits_for_;               // what members said last
   const std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
 };
 

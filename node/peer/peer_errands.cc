@@ -9,6 +9,10 @@
 namespace ringkv {
 namespace {
 
+Status connection_failure(const Address& address, std::string_view why) {
+  return unavailable(cat(address, ": ", why)).with_reason(StatusReason::kConnectionFailed);
+}
+
 void answer_failed(PeerErrands::Question& question, const Status& why) {
   if (auto* identify = std::get_if<PeerErrands::Identify>(&question)) {
     identify->done(why);
@@ -135,7 +139,7 @@ void PeerErrands::fail(ConnectionId connection, const Status& why) {
   const auto errand = find(connection);
   if (errand == errands_.end()) return;
   Errand failed = take(errand);
-  answer_failed(failed.question, unavailable(cat(failed.address, ": ", why.message())));
+  answer_failed(failed.question, connection_failure(failed.address, why.message()));
 }
 
 void PeerErrands::on_closed(ConnectionId connection, const Status& why) { fail(connection, why); }
@@ -145,7 +149,7 @@ void PeerErrands::on_tick(Time now) {
   for (auto due = std::find_if(errands_.begin(), errands_.end(), is_due); due != errands_.end();
        due = std::find_if(errands_.begin(), errands_.end(), is_due)) {
     Errand failed = take(due);
-    answer_failed(failed.question, unavailable(cat(failed.address, ": no answer in time")));
+    answer_failed(failed.question, connection_failure(failed.address, "no answer in time"));
   }
 }
 

@@ -12,7 +12,7 @@
 namespace ringkv {
 namespace {
 
-// Other nodes recognize a refusal by this beginning, so it must not change.
+// Nodes of release 0.2.0 recognize the refusal by these words.
 constexpr std::string_view kClusterUsesTls = "the cluster uses TLS";
 
 Status check_proof_of_node(const RingDescription& ring, NodeId node, const VerifiedIdentity& proved) {
@@ -34,7 +34,7 @@ const RingDescription* PeerGuard::secure_ring() const {
 }
 
 bool PeerGuard::is_told_to_use_tls(const Status& answer) const {
-  return settings_.has_key && answer.message().starts_with(kClusterUsesTls);
+  return settings_.has_key && answer.reason() == StatusReason::kMemberNotProved;
 }
 
 Status PeerGuard::check_greeting(const PeerHello& hello, const Remote& from) const {
@@ -55,8 +55,8 @@ Status PeerGuard::check_greeting(const PeerHello& hello, const Remote& from) con
 Status PeerGuard::refusal_of(const PeerHello& hello, const VerifiedIdentity& proved,
                              const Status& why) const {
   if (!hello.cluster)
-    return forbidden(
-        "this cluster uses TLS, so a new node needs a join token: see `kvctl join-token create`");
+    return forbidden("this cluster uses TLS, so a new node needs a join token: see `kvctl join-token create`")
+        .with_reason(StatusReason::kJoinToken);
   const RingDescription& ring = *secure_ring();
   // An empty book gives the reasons that follow from the ring alone: removed, replaced, lost, or too old.
   const PeerHello self = settings_.self();
@@ -67,9 +67,10 @@ Status PeerGuard::refusal_of(const PeerHello& hello, const VerifiedIdentity& pro
   if (verdict.kind == PeerBook::Verdict::Kind::kRefuse) return verdict.status;
   const bool has_later_ring = std::tie(hello.lineage, hello.epoch) > std::tie(ring.lineage, ring.epoch);
   const bool may_pass = has_later_ring || !proved.encrypted || !ring.security.domain.empty();
-  return {may_pass ? StatusCode::kUnavailable : StatusCode::kForbidden,
-          cat(kClusterUsesTls, ", and the node that greets as ", escaped(hello.name),
-              " has not proved that it is that member: ", why.message())};
+  return Status(may_pass ? StatusCode::kUnavailable : StatusCode::kForbidden,
+                cat(kClusterUsesTls, ", and the node that greets as ", escaped(hello.name),
+                    " has not proved that it is that member: ", why.message()))
+      .with_reason(StatusReason::kMemberNotProved);
 }
 
 Status PeerGuard::check_answer(NodeId node, const VerifiedIdentity& proved) const {
@@ -100,9 +101,10 @@ Status PeerGuard::check_seed(const VerifiedIdentity& proved) const {
         "it has no certificate of a cluster: it is not a member yet, or its cluster's TLS mode is off");
   if (std::find(proved.roots.begin(), proved.roots.end(), settings_.join_root) == proved.roots.end()) {
     return forbidden(
-        "the join token belongs to another cluster, or was made before the CA was rotated. That node's "
-        "certificate "
-        "does not lead to the CA that the token names, so the secret was not sent");
+               "the join token belongs to another cluster, or was made before the CA was rotated. "
+               "That node's certificate does not lead to the CA that the token names, "
+               "so the secret was not sent")
+        .with_reason(StatusReason::kJoinToken);
   }
   if (settings_.domain.empty()) return {};
   if (!proved.problem.empty())
@@ -111,7 +113,8 @@ Status PeerGuard::check_seed(const VerifiedIdentity& proved) const {
   const auto is_in_domain = [&suffix](const std::string& name) { return name.ends_with(suffix); };
   if (std::any_of(proved.dns_names.begin(), proved.dns_names.end(), is_in_domain)) return {};
   return forbidden(cat("that node's certificate has no DNS name in --tls-domain ", settings_.domain,
-                       ", so the join token was not sent"));
+                       ", so the join token was not sent"))
+      .with_reason(StatusReason::kJoinToken);
 }
 
 }  // namespace ringkv

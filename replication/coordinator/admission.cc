@@ -26,7 +26,8 @@ Result<const BucketDescription*> check_target(const RingDescription& ring, std::
   const BucketDescription* found = ring.find_bucket(bucket);
   if (found == nullptr) {
     return invalid_argument(
-        cat("there is no bucket ", display_key(bucket), "; `kvctl bucket create` creates one"));
+               cat("there is no bucket ", display_key(bucket), "; `kvctl bucket create` creates one"))
+        .with_reason(StatusReason::kNoSuchBucket);
   }
   return found;
 }

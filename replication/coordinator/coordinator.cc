@@ -350,7 +350,8 @@ void Coordinator::on(const Arrival& arrival, const ClientScan& scan, MessageOutb
   };
   const BucketDescription* bucket = environment_.view.ring().description().find_bucket(scan.bucket);
   if (bucket == nullptr)
-    return refuse(invalid_argument(cat("there is no bucket ", display_key(scan.bucket))));
+    return refuse(invalid_argument(cat("there is no bucket ", display_key(scan.bucket)))
+                      .with_reason(StatusReason::kNoSuchBucket));
   const std::optional<std::string> after = from_base64(scan.after);
   if (!after) {
     return refuse(invalid_argument(cat("cursor ", display_key(scan.after), " is not one that a scan gave")));

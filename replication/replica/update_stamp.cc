@@ -42,8 +42,8 @@ Result<UpdateOutcome> prepare_update(StampPut& put, Record& current, const Recor
     // The replica names the key of a damaged record itself.
     return why.code() == StatusCode::kCorruption
                ? why
-               : Status(why.code(),
-                        cat("key ", display_key(put.key), ": ", why.message(), "; nothing was written"));
+               : why.with_message(
+                     cat("key ", display_key(put.key), ": ", why.message(), "; nothing was written"));
   }
   put.context.reset();
   put.kind = applied->kind;

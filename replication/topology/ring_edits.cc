@@ -59,7 +59,8 @@ Result<RingDescription> with_changed_bucket(RingDescription ring, std::string_vi
                                    [&](const BucketDescription& other) { return other.name == name; });
   if (bucket == ring.buckets.end()) {
     return invalid_argument(
-        cat("there is no bucket ", display_key(name), "; `kvctl bucket create` creates one"));
+               cat("there is no bucket ", display_key(name), "; `kvctl bucket create` creates one"))
+        .with_reason(StatusReason::kNoSuchBucket);
   }
   bucket->read_quorum = change.r.value_or(bucket->read_quorum);
   bucket->write_quorum = change.w.value_or(bucket->write_quorum);
@@ -75,7 +76,8 @@ Result<RingDescription> without_bucket(RingDescription ring, const std::string& 
   std::vector<std::string>& dropped = ring.dropped_names;
   if (std::find(dropped.begin(), dropped.end(), name) != dropped.end()) return ring;
   if (std::erase_if(ring.buckets, [&](const BucketDescription& one) { return one.name == name; }) == 0)
-    return invalid_argument(cat("there is no bucket ", display_key(name), "; see `kvctl bucket list`"));
+    return invalid_argument(cat("there is no bucket ", display_key(name), "; see `kvctl bucket list`"))
+        .with_reason(StatusReason::kNoSuchBucket);
   if (dropped.size() == kDroppedNamesMax) dropped.erase(dropped.begin());
   dropped.push_back(name);
   ring.last_drop_epoch = ring.epoch + 1;

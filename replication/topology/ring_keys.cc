@@ -18,12 +18,15 @@ Status check_join_token(const RingSecurity& security, const TokenSecret& shown, 
   const JoinToken* token = security.find_join_token(shown.id);
   if (token == nullptr) {
     return forbidden(cat("the join token ", hex(shown.id),
-                         " was revoked, or has expired and been forgotten: ", kJoinTokenAdvice));
+                         " was revoked, or has expired and been forgotten: ", kJoinTokenAdvice))
+        .with_reason(StatusReason::kJoinToken);
   }
   if (!shown.matches(token->secret_hash))
-    return forbidden(cat("the join token ", hex(shown.id), " has a wrong secret: copy it again"));
+    return forbidden(cat("the join token ", hex(shown.id), " has a wrong secret: copy it again"))
+        .with_reason(StatusReason::kJoinToken);
   if (!token->has_expired(now_ms)) return {};
-  return forbidden(cat("the join token ", hex(shown.id), " has expired: ", kJoinTokenAdvice));
+  return forbidden(cat("the join token ", hex(shown.id), " has expired: ", kJoinTokenAdvice))
+      .with_reason(StatusReason::kJoinToken);
 }
 
 // The earlier holder of a name must not be able to pass for the new one.
@@ -92,7 +95,8 @@ Status check_applicant(const RingDescription& ring, const Applicant& applicant, 
   if (!security.is_on()) return {};
   if (applicant.proved.name.empty() || applicant.token.id == 0) {
     return forbidden(cat("this cluster uses TLS, so ", applicant.name, " needs a join token: ",
-                         kJoinTokenAdvice, ", and give it with --join-token-file (Options::join_token)"));
+                         kJoinTokenAdvice, ", and give it with --join-token-file (Options::join_token)"))
+        .with_reason(StatusReason::kJoinToken);
   }
   const NodeKey* known = security.find_key(applicant.disk);
   if (known != nullptr && known->name == applicant.name) {

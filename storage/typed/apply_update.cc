@@ -282,9 +282,11 @@ Result<AppliedUpdate> apply_update(const Update& update, const Record& record, c
     if (result.fault != OperationFault::kNone && !update.keep_going) {
       const std::string place =
           update.operations.size() == 1 ? "" : cat("operation ", applied.outcome.results.size(), ": ");
-      return Status(
-          result.fault == OperationFault::kTooLarge ? StatusCode::kTooLarge : StatusCode::kInvalidArgument,
-          cat(place, message_of(result.fault)));
+      return Status(result.fault == OperationFault::kTooLarge ? StatusCode::kTooLarge
+                                                              : StatusCode::kInvalidArgument,
+                    cat(place, message_of(result.fault)))
+          .with_reason(result.fault == OperationFault::kWrongType ? StatusReason::kWrongType
+                                                                  : StatusReason::kNone);
     }
     bytes += result_bytes(result);
     if (bytes > kValueBytesMax)

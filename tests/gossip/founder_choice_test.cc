@@ -12,7 +12,9 @@ SeedAnswer empty_seed(uint64_t node, uint64_t founder) {
   return {name + ":7400", PeerWelcome{.node = NodeId{node}, .name = name, .founder = NodeId{founder}}};
 }
 
-SeedAnswer silent_seed() { return {"n9:7400", unavailable("n9:7400: no answer in time")}; }
+SeedAnswer silent_seed() {
+  return {"n9:7400", unavailable("n9:7400: no answer in time").with_reason(StatusReason::kConnectionFailed)};
+}
 
 TEST(ChooseFounder, TheLowestNodeFoundsOnceAllOthersReportIt) {
   const FounderChoice early = choose_founder(NodeId{1}, 3, {empty_seed(2, 1), empty_seed(3, 0)});

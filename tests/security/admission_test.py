@@ -39,7 +39,7 @@ class Refusals(SecurityCase):
         for token, pattern in ((foreign, "another cluster"), (with_other_part(good, 3), "wrong secret"),
                                (expired, "has expired:"), (revoked, "revoked")):
             n2.variables["RINGKV_JOIN_TOKEN"] = token
-            messages.add(self.assert_start_refused(n2, pattern).split(": ", 1)[1])
+            messages.add(self.assert_start_refused(n2, "RINGKV_JOIN_TOKEN: .*" + pattern).split(": ", 1)[1])
             self.assertNotIn(token.strip().split(".")[3], n2.err() + n1.err())
         self.assertEqual(len(messages), 4)
         for token in (cluster.token, good[:-10]):

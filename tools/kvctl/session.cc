@@ -73,10 +73,11 @@ Result<Session> Session::open(const Target& target, bool routed) {
                        client.status().message() + ")");
   }
   // A node has answered, so the advice to start one would mislead.
-  for (const std::string wrong_port : {"is a peer port", "is an HTTP port"}) {
-    if (client.status().message().find(wrong_port) == std::string::npos) continue;
+  if (const StatusReason reason = client.status().reason();
+      reason == StatusReason::kDialedPeerPort || reason == StatusReason::kDialedHttpPort) {
     if (target.nodes.size() > 1) return client.status();
-    return unavailable(target.nodes.front() + " " + wrong_port +
+    const std::string port = reason == StatusReason::kDialedPeerPort ? "a peer port" : "an HTTP port";
+    return unavailable(target.nodes.front() + " is " + port +
                        ". kvctl needs the node's client port (default 7401)");
   }
   std::string nodes;

@@ -45,8 +45,8 @@ Result<GivenJoinToken> read_join_token(const Settings& settings) {
 }
 
 Status with_token_place(const Status& status, const GivenJoinToken& token) {
-  if (token.text.empty() || status.message().find("join token") == std::string::npos) return status;
-  return {status.code(), token.place + ": " + status.message()};
+  if (token.text.empty() || status.reason() != StatusReason::kJoinToken) return status;
+  return status.with_message(token.place + ": " + status.message());
 }
 
 Status check_holds_no_token(std::string_view text) {

@@ -9,6 +9,7 @@
 #include "wire/client/wire_codec_plans.h"
 #include "wire/client/wire_codec_reply.h"
 #include "wire/client/wire_codec_reports.h"
+#include "wire/status_reason.h"
 
 namespace ringkv {
 namespace {
@@ -415,17 +416,17 @@ Result<Hello> WireCodec::decode_hello(const Frame& frame) {
 }
 
 Result<Welcome> WireCodec::decode_welcome(const Frame& frame) {
-  // kvctl recognizes this case by the words "is a peer port".
   if (frame.type == FrameType::kPeerRefused)
-    return invalid_argument("this is a peer port; clients need the node's client port (default 7401)");
+    return invalid_argument("this is a peer port; clients need the node's client port (default 7401)")
+        .with_reason(StatusReason::kDialedPeerPort);
   BoundedParser parser(kParsedReplyBytesMax);
   if (frame.type == FrameType::kRefused) {
     const auto parsed = parse(frame, FrameType::kRefused, "refusal", parser, messages_->refusal);
     if (!parsed.ok()) return parsed.status();
     const wire::Status& refusal = **parsed;
     const bool known = refusal.code() > 0 && refusal.code() <= static_cast<uint32_t>(StatusCode::kOutOfSpace);
-    return Status(known ? static_cast<StatusCode>(refusal.code()) : StatusCode::kForbidden,
-                  refusal.message());
+    return with_reason_from_message(
+        {known ? static_cast<StatusCode>(refusal.code()) : StatusCode::kForbidden, refusal.message()});
   }
   const auto parsed = parse(frame, FrameType::kWelcome, "welcome", parser, messages_->welcome);
   if (!parsed.ok()) return parsed.status();

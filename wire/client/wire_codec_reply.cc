@@ -10,6 +10,7 @@
 #include "wire/client/wire_codec.h"
 #include "wire/client/wire_codec_parser.h"
 #include "wire/client/wire_codec_reports.h"
+#include "wire/status_reason.h"
 
 namespace ringkv {
 namespace {
@@ -392,7 +393,8 @@ Result<ClientReply> WireReplyCodec::decode(const Frame& frame, std::string_view 
   reply.outcome = message.outcome();
   if (message.status().code() > static_cast<uint32_t>(StatusCode::kOutOfSpace))
     return invalid_argument(cat("a reply with unknown status ", message.status().code()));
-  reply.status = Status(static_cast<StatusCode>(message.status().code()), message.status().message());
+  if (const wire::Status& status = message.status(); status.code() != 0)
+    reply.status = with_reason_from_message({static_cast<StatusCode>(status.code()), status.message()});
   ValueReader values(earlier_values, frame.values);
   Result<ClientReply::Body> body = body_from(message, values);
   if (!body.ok()) return body.status();

@@ -2,6 +2,7 @@
 
 #include "base/text.h"
 #include "wire/peer/peer_wire.pb.h"
+#include "wire/status_reason.h"
 
 namespace ringkv {
 
@@ -27,8 +28,8 @@ std::string PeerIncoming::text(const std::string& bytes, size_t bytes_max, std::
 
 Status PeerIncoming::status(const peer_wire::Status& body) {
   const StatusCode code = choice(body.code(), StatusCode::kOutOfSpace, "status");
-  return code == StatusCode::kOk ? Status()
-                                 : Status(code, text(body.message(), kStatusMessageBytesMax, "status"));
+  if (code == StatusCode::kOk) return {};
+  return with_reason_from_message({code, text(body.message(), kStatusMessageBytesMax, "status")});
 }
 
 bool PeerIncoming::count(int items, size_t items_max, std::string_view what) {

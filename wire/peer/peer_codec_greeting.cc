@@ -8,6 +8,7 @@
 #include "wire/peer/peer_codec_bodies.h"
 #include "wire/peer/peer_codec_frames.h"
 #include "wire/peer/peer_wire.pb.h"
+#include "wire/status_reason.h"
 
 namespace ringkv {
 namespace {
@@ -25,8 +26,8 @@ Status refusal_from(const Frame& frame) {
   Status parsed = parse_peer_body(frame, FrameType::kPeerRefused, body);
   if (!parsed.ok()) return parsed;
   const bool known = body.code() > 0 && body.code() <= static_cast<uint32_t>(StatusCode::kOutOfSpace);
-  return {known ? static_cast<StatusCode>(body.code()) : StatusCode::kForbidden,
-          body.message().substr(0, kStatusMessageBytesMax)};
+  return with_reason_from_message({known ? static_cast<StatusCode>(body.code()) : StatusCode::kForbidden,
+                                   body.message().substr(0, kStatusMessageBytesMax)});
 }
 
 template <class Body>

@@ -238,12 +238,9 @@ void UpdateLoad::read_last(size_t key, int attempt) {
 // A node that hasn't heard of the bucket may deny it.
 void UpdateLoad::check_status(const std::string& key, const Status& status) {
   const StatusCode code = status.code();
-  const auto says = [&status](std::string_view words) {
-    return status.message().find(words) != std::string::npos;
-  };
   if (code == StatusCode::kTooLarge || code == StatusCode::kTooManySiblings ||
-      (code == StatusCode::kInvalidArgument && !says("no bucket")) ||
-      (code == StatusCode::kCorruption && says("malformed")))
+      (code == StatusCode::kInvalidArgument && status.reason() != StatusReason::kNoSuchBucket) ||
+      (code == StatusCode::kCorruption && status.message().find("malformed") != std::string::npos))
     wrong_answer_ = Violation{"honest answers", cat("typed key ", key, ": ", status.to_string())};
 }
 
