@@ -87,6 +87,12 @@ class Installed(InScratchFolder):
             "target_link_libraries(program PRIVATE ringkv::ringkv)"))
         output_of(build / "program", self.scratch / "data", timeout=120)
 
+    def test_a_project_may_ask_for_any_earlier_release_but_not_for_a_later_one(self):
+        self.build(self.write_project(
+            "project(program C)", "find_package(ringkv 99 QUIET)",
+            "if(ringkv_FOUND)", '  message(FATAL_ERROR "found a later release")', "endif()",
+            *(f"find_package(ringkv {version} REQUIRED)" for version in ("0.1", "0.2", "0.3"))))
+
     def test_the_package_is_found_through_a_link_to_its_library_folder(self):
         (self.scratch / "lib").symlink_to(self.prefix / "lib")
         build = self.build(self.write_project(
