@@ -17,8 +17,6 @@ constexpr Duration kRetryPauseMax = std::chrono::milliseconds(800);
 constexpr Duration kTimeoutMax = std::chrono::hours(24);
 // The node answers this much earlier, since it can say more about what it lacked than we can.
 constexpr Duration kNodeAnswersEarlierMax = std::chrono::milliseconds(100);
-// A node of a release without updates answers one with these words, and closes the connection.
-constexpr std::string_view kRefusalOfUpdate = "a request with values that isn't a put";
 
 size_t bytes_of(const ClientRequest& request) {
   const auto* put = std::get_if<ClientPut>(&request.body);
@@ -34,11 +32,7 @@ const std::string* bucket_of(const ClientRequest& request) {
 }  // namespace
 
 ClientRequests::ClientRequests(ClientGround& ground, ClientRouter& router, Clock& clock, WireCodec& codec)
-    : ground_(ground),
-      router_(router),
-      clock_(clock),
-      codec_(codec),
-      client_(ground.random.next() | 1) {}  // never zero
+    : ground_(ground), router_(router), clock_(clock), codec_(codec), operation_ids_(ground.random.next()) {}
 
 // ---- taking requests
 
@@ -67,7 +61,7 @@ Status ClientRequests::check(const ClientRequest& request) const {
 
 void ClientRequests::name_operation(ClientRequest& request) {
   auto* put = std::get_if<ClientPut>(&request.body);
-  if (put != nullptr && !put->first_tried) put->operation = {client_, ++last_sequence_};
+  if (put != nullptr && !put->first_tried) put->operation = operation_ids_.next();
 }
 
 void ClientRequests::submit(ClientRequest request, Done done) {
@@ -314,7 +308,7 @@ void ClientRequests::repeat_lost(Number number, Request& request, const std::str
 
 // Without this, the updates would be repeated until their deadline, and end with an unknown outcome.
 void ClientRequests::on_refusal(ClientLink& link, const Frame& frame) {
-  if (codec_.decode_welcome(frame).status().message() != kRefusalOfUpdate) return;
+  if (codec_.decode_welcome(frame).status().reason() != StatusReason::kUpdatesUnsupported) return;
   const std::string why =
       cat("the node at ", link.node().address(),
           " runs an older release, which has no updates or imports; upgrade all members first");
@@ -468,8 +462,7 @@ void ClientRequests::finish(Number number, ClientReply&& reply) {
   if (behind) {
     write_order_.give_up(request.key->identity, number);
   } else if (request.is_ordered()) {
-    const Number next = write_order_.leave(request.key->identity);
-    if (next != 0) make_ready(next);
+    if (const std::optional<Number> next = write_order_.leave(request.key->identity)) make_ready(*next);
   }
   if (request.twin != 0) part_from_twin(request);
   request.done(std::move(reply));

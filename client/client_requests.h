@@ -34,8 +34,9 @@
 #include "base/random.h"
 #include "base/time.h"
 #include "base/token.h"
+#include "client/api/key_order.h"
+#include "client/api/operation_ids.h"
 #include "client/api/seen_contexts.h"
-#include "client/api/write_order.h"
 #include "client/client_router.h"
 #include "wire/client/wire_codec.h"
 
@@ -165,8 +166,8 @@ class ClientRequests {
   ClientRouter& router_;
   Clock& clock_;
   WireCodec& codec_;
-  const uint64_t client_;  // of operation ids
 
+  OperationIds operation_ids_;
   Requests requests_;
   std::deque<Number> ready_;
   std::set<Number> unserved_;
@@ -174,13 +175,12 @@ class ClientRequests {
   std::set<std::pair<Time, Number>> pausing_;  // may name requests that are gone
   std::set<Number> stale_;
   std::set<std::pair<Time, Number>> deadlines_;
-  WriteOrder write_order_;
+  KeyOrder<KeyIdentity> write_order_;
   SeenContexts seen_;
   size_t users_requests_ = 0;
   size_t hedges_ = 0;  // under way
   size_t request_bytes_ = 0;
   Number last_number_ = 0;
-  uint64_t last_sequence_ = 0;
   bool sending_ = false;  // send_ready() is on the stack
   bool shut_down_ = false;
 };

@@ -15,7 +15,6 @@
 #include <thread>
 #include <utility>
 
-#include "base/address.h"
 #include "base/check.h"
 #include "base/client_message.h"
 #include "base/forks.h"
@@ -27,10 +26,10 @@
 #include "client/api/inherited_store.h"
 #include "client/api/own_thread.h"
 #include "node/doors/http/browser_guard.h"
-#include "node/doors/session.h"
 #include "node/host_security.h"
 #include "node/node.h"
 #include "node/security_options.h"
+#include "node/session.h"
 #include "ringkv/version.h"
 #include "runtime/asio_runtime.h"
 #include "runtime/brief_spin.h"
@@ -40,6 +39,7 @@
 #include "storage/engine/data_directory.h"
 #include "storage/rocksdb/rocksdb_engine.h"
 #include "storage/rocksdb/rocksdb_forks.h"
+#include "util/address.h"
 
 namespace ringkv {
 namespace {
@@ -229,7 +229,7 @@ class Peer final : public Db, private LoopHandler {
     Node::Settings node_settings = settings(options);
     security_.add_to(node_settings, options);
     node_ = std::make_unique<Node>(environment(options), std::move(node_settings));
-    session_ = std::make_unique<Session>(random_.next() | 1, this_process(), runtime_, *node_);
+    session_ = std::make_unique<Session>(random_.next(), runtime_, *node_);
     runtime_.set_transport_handler(node_->transport_handler());
     Result<Address> peer = open_door(kPeerListener, options.peer_address, options.advertised_peer_address);
     if (!peer.ok()) return peer.status();
@@ -238,13 +238,13 @@ class Peer final : public Db, private LoopHandler {
     if (!client.ok()) return client.status();
     if (!options.http_address.empty()) {
       Result<Address> http = listen(kHttpListener, options.http_address);
-      if (!http.ok()) return http.status();
+      if (!http.ok()) return http.status().with_reason(StatusReason::kHttpListenFailed);
       http_address_ = *http;
       runtime_.time_turns(turn_durations_);
     }
     if (!options.resp_address.empty()) {
       Result<Address> resp = listen(kRespListener, options.resp_address);
-      if (!resp.ok()) return resp.status();
+      if (!resp.ok()) return resp.status().with_reason(StatusReason::kRespListenFailed);
       resp_address_ = *resp;
     }
     peer_address_ = *peer;

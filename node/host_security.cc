@@ -3,13 +3,13 @@
 #include <system_error>
 #include <utility>
 
-#include "base/address.h"
 #include "base/listeners.h"
 #include "base/secret_tokens.h"
 #include "base/text.h"
 #include "node/security_options.h"
 #include "runtime/local_node.h"
 #include "runtime/tls_names.h"
+#include "util/address.h"
 
 namespace ringkv {
 namespace {
@@ -107,14 +107,14 @@ Result<std::unique_ptr<TlsKeyring>> HostSecurity::open_keyring(const Options& op
 }
 
 void HostSecurity::add_to(Node::Settings& settings, const Options& options) {
-  settings.keyring = keyring_.get();
-  settings.require_tls = options.require_tls;
-  settings.audit = [this](std::string line) { audit_file_.append(std::move(line)); };
-  settings.audit_data = options.audit_data;
+  settings.security.keyring = keyring_.get();
+  settings.security.require_tls = options.require_tls;
+  settings.security.audit = [this](std::string line) { audit_file_.append(std::move(line)); };
+  settings.security.audit_data = options.audit_data;
   if (uses_own_pki(options))
     settings.http_hosts.push_back(certificate_host(cat(settings.identity.name, ".", options.tls_domain)));
   if (!settings.identity.cluster && !options.join_token.empty()) {
-    settings.join_secret = *join_token_from(options.join_token);
+    settings.security.join_secret = *join_token_from(options.join_token);
     settings.founding_rules.nodes_expected = 0;
   }
 }

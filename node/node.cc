@@ -2,19 +2,14 @@
 
 #include <utility>
 
-#include "base/listeners.h"
 #include "base/plants.h"
 #include "base/redaction.h"
 #include "base/request_kinds.h"
 #include "base/text.h"
 #include "node/data_plane/life_metrics.h"
-#include "node/doors/resp/resp_door.h"
-#include "node/security/start_checks.h"
 
 namespace ringkv {
 namespace {
-
-constexpr Duration kDoorCheckPause = std::chrono::seconds(1);
 
 Boot draw_boot(Random& random, const Identity& identity) {
   return Boot{planted(Plant::kReuseActor) ? identity.node.value : random.next()};
@@ -34,62 +29,43 @@ Node::Node(Environment environment, Settings settings)
                    std::move(environment.open_engine)},
       settings_(std::move(settings)),
       identity_(settings_.identity),
-      access_(clock_,
-              {.node = identity_.name,
-               .has_keyring = settings_.keyring != nullptr,
-               .is_serving = [this] { return serving(); },
-               .cluster_time = [this] { return life_ ? life_->moment().wall_now : clock_.wall_now(); },
-               .write_audit = settings_.audit,
-               .audit_data = settings_.audit_data}),
-      doors_(environment_.transport, request_counts_),
-      door_(
-          environment_.transport, environment_.clock, environment_.log, [this] { return welcome(); }, *this,
-          doors_.budget(), access_.gatekeeper()),
-      http_({.transport = environment_.transport,
-             .clock = environment_.clock,
-             .random = environment_.random,
-             .log = environment_.log,
-             .service = *this,
-             .budget = doors_.budget(),
-             .gatekeeper = access_.gatekeeper()},
-            settings_.http_hosts),
-      resp_(make_resp_door()),
-      guard_(guard_settings()),
-      peer_door_(environment_.transport, environment_.clock, environment_.log, faults_, *this, guard_),
-      links_(environment_.transport, environment_.clock, environment_.random, environment_.log, faults_,
-             link_callbacks(), guard_),
-      router_(links_),
+      security_(environment_, settings_.security, security_sources()),
+      ports_(environment_, port_parts()),
       recovery_(environment_.clock, environment_.log),
       disk_space_(environment_.log, {.name = identity_.name,
                                      .reserve_bytes = settings_.disk_reserve_bytes,
                                      .write_buffer_bytes = settings_.write_buffer_bytes,
                                      .is_serving = [this] { return serving(); }}),
-      monitor_(monitor_sources(), http_.routes()),
-      alive_(std::make_shared<bool>(true)) {
-  doors_.add(kClientListener.id, door_);
-  router_.add(kClientListener.id, door_);
-  doors_.add(kRespListener.id, *resp_);
-  router_.add(kRespListener.id, *resp_);
-  router_.add(kHttpListener.id, http_);
-  router_.add(kPeerListener.id, peer_door_);
+      monitor_(monitor_sources(), ports_.http_routes()),
+      alive_(std::make_shared<bool>(true)) {}
+
+Node::~Node() {
+  *alive_ = false;
+  security_.stop_keeping_keys();
 }
 
-Node::~Node() { *alive_ = false; }
+NodeSecurity::Sources Node::security_sources() {
+  return {.identity = identity_,
+          .ring = [this] { return ring(); },
+          .hello = [this] { return hello(); },
+          .is_serving = [this] { return serving(); },
+          .cluster_time = [this] { return life_ ? life_->moment().wall_now : clock_.wall_now(); }};
+}
 
-std::unique_ptr<RespDoor> Node::make_resp_door() {
-  return std::make_unique<RespDoor>(
-      RespSurroundings{.transport = environment_.transport,
-                       .clock = environment_.clock,
-                       .random = environment_.random,
-                       .log = environment_.log,
-                       .service = *this,
-                       .budget = doors_.budget(),
-                       .gatekeeper = access_.gatekeeper(),
-                       .ring = [this] { return life_ == nullptr ? nullptr : &life_->ring().description(); },
-                       .token = settings_.life.token,
-                       .node_name = identity_.name,
-                       .cross_key = settings_.resp_cross_key,
-                       .why_not_ready = [this] { return why_not_ready(); }});
+Ports::Parts Node::port_parts() {
+  return {.service = *this,
+          .counts = request_counts_,
+          .gatekeeper = security_.access().gatekeeper(),
+          .welcome = [this] { return welcome(); },
+          .http_hosts = settings_.http_hosts,
+          .resp = {.ring = [this] { return ring(); },
+                   .token = settings_.life.token,
+                   .node_name = identity_.name,
+                   .cross_key = settings_.resp_cross_key,
+                   .why_not_ready = [this] { return why_not_ready(); }},
+          .reception = *this,
+          .guard = security_.guard(),
+          .links = link_callbacks()};
 }
 
 void Node::set_addresses(Address peer_address, Address client_address) {
@@ -110,7 +86,7 @@ void Node::start(std::function<void(Status)> ready) {
     return join();
   }
   founder_ = std::make_unique<Founder>(
-      links_, environment_.log,
+      ports_.links(), environment_.log,
       Founder::Settings{.self = identity_of(hello()), .rules = rules, .seeds = settings_.join},
       environment_.clock.now(), [this](const Result<Address>& member) { on_founder_done(member); });
 }
@@ -144,27 +120,26 @@ void Node::join(const Address& first_seed) {
                   [&](const Address& seed) { return seed == first_seed || seed == settings_.peer_address; });
     seeds.insert(seeds.begin(), first_seed);
   }
-  joiner_ = std::make_unique<Joiner>(
-      links_, environment_.log,
-      Joiner::Settings{.request = {.protocol = kProtocolVersion,
-                                   .format = kFormatVersion,
-                                   .node = identity_.node,
-                                   .disk = identity_.disk,
-                                   .boot = next_boot_,
-                                   .name = identity_.name,
-                                   .rack = settings_.founding.rack,
-                                   .weight = settings_.founding.weight,
-                                   .peer_address = settings_.peer_address,
-                                   .client_address = settings_.client_address,
-                                   .replicas = settings_.replicas_expected,
-                                   .partitions = settings_.partitions_expected,
-                                   .placer = settings_.placer_expected,
-                                   .plan_only = settings_.plan_only,
-                                   .features = settings_.features,
-                                   .token = settings_.join_secret.value_or(JoinSecret()).token},
-                       .seeds = std::move(seeds),
-                       .patience = settings_.join_timeout},
-      [this](JoinAnswer answer) { on_joined(std::move(answer)); });
+  joiner_ = std::make_unique<Joiner>(ports_.links(), environment_.log,
+                                     Joiner::Settings{.request = {.protocol = kProtocolVersion,
+                                                                  .format = kFormatVersion,
+                                                                  .node = identity_.node,
+                                                                  .disk = identity_.disk,
+                                                                  .boot = next_boot_,
+                                                                  .name = identity_.name,
+                                                                  .rack = settings_.founding.rack,
+                                                                  .weight = settings_.founding.weight,
+                                                                  .peer_address = settings_.peer_address,
+                                                                  .client_address = settings_.client_address,
+                                                                  .replicas = settings_.replicas_expected,
+                                                                  .partitions = settings_.partitions_expected,
+                                                                  .placer = settings_.placer_expected,
+                                                                  .plan_only = settings_.plan_only,
+                                                                  .features = settings_.features,
+                                                                  .token = security_.join_secret().token},
+                                                      .seeds = std::move(seeds),
+                                                      .patience = settings_.join_timeout},
+                                     [this](JoinAnswer answer) { on_joined(std::move(answer)); });
   joiner_->start(environment_.clock.now());
 }
 
@@ -181,48 +156,15 @@ void Node::on_joined(JoinAnswer answer) {
   settings_.founding.joined_ring = std::move(answer.description);
   joined_ = true;
   joined_peers_ = std::move(answer.peers);
-  joined_ca_keys_ = std::move(answer.ca_keys);
+  security_.on_joined(std::move(answer.ca_keys));
   open();
 }
 
-// A start that is interrupted before the ring is on disk founds the cluster again, with another CA.
-Status Node::found_with_tls() {
-  Founding& founding = settings_.founding;
-  if (settings_.keyring == nullptr || !founding.bootstrap || identity_.founded || joined_ ||
-      founding.security.is_on())
-    return {};
-  Result<FoundedSecurity> founded =
-      found_security(*settings_.keyring, identity_, environment_.clock.wall_now() / 1000);
-  if (!founded.ok()) return founded.status();
-  founding.security = std::move(founded->security);
-  founders_token_ = std::move(founded->join_token);
-  return {};
-}
-
-Status Node::start_keeping_keys() {
-  if (settings_.keyring == nullptr) return {};
-  key_keeper_ = std::make_unique<KeyKeeper>(environment_, doors_, *life_, *member_, *settings_.keyring,
-                                            [this](AuditEvent event) { audit(std::move(event)); });
-  Status status = key_keeper_->start(joined_ca_keys_, founders_token_);
-  if (!status.ok()) return status;
-  joined_ca_keys_.clear();
-  founders_token_ = {};
-  return {};
-}
-
-void Node::audit(AuditEvent event) { access_.audit(std::move(event)); }
-
-PeerGuard::Settings Node::guard_settings() {
-  return {.ring = [this] { return life_ == nullptr ? nullptr : &life_->ring().description(); },
-          .self = [this] { return hello(); },
-          .audit = [this](AuditEvent event) { audit(std::move(event)); },
-          .join_root = settings_.join_secret.value_or(JoinSecret()).root,
-          .domain = settings_.keyring == nullptr ? "" : settings_.keyring->certificate().domain,
-          .has_key = settings_.keyring != nullptr};
-}
+void Node::audit(AuditEvent event) { security_.access().audit(std::move(event)); }
 
 void Node::open() {
-  if (Status status = ready_ ? found_with_tls() : Status(); !status.ok())
+  const bool founds = ready_ && settings_.founding.bootstrap && !identity_.founded && !joined_;
+  if (Status status = founds ? security_.found(settings_.founding) : Status(); !status.ok())
     return fail_start(std::move(status));
   opening_ = true;
   if (life_ != nullptr) {
@@ -232,10 +174,10 @@ void Node::open() {
   auto opened = std::make_shared<std::optional<Result<OpenedStore>>>();
   // A failed life's engine must be closed before its files are opened again; both may wait for the disk.
   std::shared_ptr<Engine> old = life_ == nullptr ? nullptr : life_->release_engine();
-  key_keeper_.reset();
+  security_.stop_keeping_keys();
   requests_.reset();
   member_.reset();
-  links_.close_all();  // what the life before has dialed: refusals of it are not the next one's
+  ports_.links().close_all();  // what the life before has dialed: refusals of it are not the next one's
   traffic_.reset();
   life_.reset();
   greeted_ = false;
@@ -270,12 +212,7 @@ Status Node::enter_cluster(OpenedStore& opened) {
   }
   if (Status status = check_features(opened.ring, identity_.name, settings_.features); !status.ok())
     return status;
-  if (Status status = check_keyring_fits(opened.ring, identity_, settings_.keyring); !status.ok())
-    return status;
-  if (settings_.require_tls) {
-    if (Status status = check_tls_is_required(opened.ring.security); !status.ok()) return status;
-  }
-  access_.on_ring(opened.ring);
+  if (Status status = security_.on_opened(opened.ring); !status.ok()) return status;
   const Life::DiskSpace space{opened.engine->disk_free_bytes(), opened.engine->disk_size_bytes()};
   if (settings_.peer_address.empty() && opened.ring.members.size() > 1) {
     return invalid_argument(cat(identity_.name, " has ", opened.ring.members.size() - 1,
@@ -307,34 +244,35 @@ Status Node::enter_cluster(OpenedStore& opened) {
   life_ = std::make_unique<Life>(environment_, identity_.node, settings_.life, std::move(opened),
                                  life_callbacks());
   traffic_ = std::make_unique<PeerTraffic>(
-      identity_.node, environment_.clock, *life_, links_,
+      identity_.node, environment_.clock, *life_, ports_.links(),
       [this](NodeId from, GossipMessage message) { member_->on_gossip(from, std::move(message)); });
-  Result<std::unique_ptr<ClusterMember>> entered =
-      ClusterMember::make(environment_, std::move(member), *life_, links_, *traffic_, member_callbacks());
+  Result<std::unique_ptr<ClusterMember>> entered = ClusterMember::make(
+      environment_, std::move(member), *life_, ports_.links(), *traffic_, member_callbacks());
   Status status = entered.status();
   if (status.ok()) {
     member_ = *std::move(entered);
-    status = start_keeping_keys();
+    status = security_.start_keeping_keys(ports_.doors(), *life_, *member_);
   }
   if (!status.ok()) {
-    key_keeper_.reset();
+    security_.stop_keeping_keys();
     member_.reset();
     traffic_.reset();
     life_.reset();
     return status;
   }
   requests_ = std::make_unique<NodeRequests>(
-      environment_, *life_, *member_, doors_,
-      AdminService::Parts{.name = identity_.name,
-                          .enable_faults = settings_.enable_faults,
-                          .faults = faults_,
-                          .clock = clock_,
-                          .disk_space = disk_space_,
-                          .metrics = [this] { return metrics(); },
-                          .history = [this] { return monitor_.history(); },
-                          .links = links_,
-                          .keyring = settings_.keyring,
-                          .fill_open_use = [this](MemberTls& report) { access_.fill_open_use(report); }},
+      environment_, *life_, *member_, ports_.doors(),
+      AdminService::Parts{
+          .name = identity_.name,
+          .enable_faults = settings_.enable_faults,
+          .faults = ports_.faults(),
+          .clock = clock_,
+          .disk_space = disk_space_,
+          .metrics = [this] { return metrics(); },
+          .history = [this] { return monitor_.history(); },
+          .links = ports_.links(),
+          .keyring = settings_.security.keyring,
+          .fill_open_use = [this](MemberTls& report) { security_.access().fill_open_use(report); }},
       settings_.founding_rules.nodes_expected);
   disk_space_.on_opened(*life_, space);
   member_->start([this](Status greeted) { on_greeted(std::move(greeted)); });
@@ -342,39 +280,37 @@ Status Node::enter_cluster(OpenedStore& opened) {
 }
 
 Life::Callbacks Node::life_callbacks() {
-  return {.answer = [this](const Requester& to, const ClientReply& reply) { doors_.answer(to, reply); },
-          .send =
-              [this](NodeId to, const PeerMessage& message) {
-                if (ended_.ok()) traffic_->send(to, message);
-              },
-          .gossip =
-              [this](GossipMessage message) {
-                if (ended_.ok()) member_->on_gossip(identity_.node, std::move(message));
-              },
-          .serve = [this](const Requester& requester,
-                          ClientRequest request) { on_handed_over(requester, std::move(request)); },
-          .damaged = [this](const Status& why) { return on_damaged(why); },
-          .failed = [this](const Status& why) { on_failed(why); },
-          .committed = [this](Duration took) { monitor_.page().on_committed(took); }};
+  return {
+      .answer = [this](const Requester& to, const ClientReply& reply) { ports_.doors().answer(to, reply); },
+      .send =
+          [this](NodeId to, const PeerMessage& message) {
+            if (ended_.ok()) traffic_->send(to, message);
+          },
+      .gossip =
+          [this](GossipMessage message) {
+            if (ended_.ok()) member_->on_gossip(identity_.node, std::move(message));
+          },
+      .serve = [this](const Requester& requester,
+                      ClientRequest request) { on_handed_over(requester, std::move(request)); },
+      .damaged = [this](const Status& why) { return on_damaged(why); },
+      .failed = [this](const Status& why) { on_failed(why); },
+      .committed = [this](Duration took) { monitor_.page().on_committed(took); }};
 }
 
 ClusterMember::Callbacks Node::member_callbacks() {
   return {.on_ring =
               [this] {
-                access_.on_ring(life_->ring().description());
-                // This node has lost its key since the others learned it.
-                if (settings_.keyring == nullptr && life_->ring().description().security.is_on())
-                  return on_fenced(check_keyring_fits(life_->ring().description(), identity_, nullptr));
-                peer_door_.check_proofs();
-                links_.check_proofs();
-                if (key_keeper_ != nullptr) key_keeper_->on_ring();
+                if (const Status status = security_.on_ring(life_->ring().description()); !status.ok())
+                  return on_fenced(status);
+                ports_.check_peer_proofs();
+                security_.update_keys();
                 warn_of_labels();
                 requests_->on_ring();
               },
-          .on_boot = [this](NodeId node, Boot boot) { peer_door_.keep_only(node, boot); },
+          .on_boot = [this](NodeId node, Boot boot) { ports_.peer_door().keep_only(node, boot); },
           .on_fenced = [this](const Status& why) { on_fenced(why); },
           .on_left = [this](const Status& why) { on_left(why); },
-          .on_removed = [this](NodeId node, const Status& why) { peer_door_.refuse(node, why); }};
+          .on_removed = [this](NodeId node, const Status& why) { ports_.peer_door().refuse(node, why); }};
 }
 
 // By the latest ring that those it has reached hold: a plan may have changed it while this node was away.
@@ -408,7 +344,7 @@ void Node::warn_of_labels() {
 void Node::fail_start(Status status) {
   ended_ = status;
   joiner_.reset();
-  key_keeper_.reset();
+  security_.stop_keeping_keys();
   requests_.reset();
   member_.reset();
   std::exchange(ready_, nullptr)(std::move(status));
@@ -426,8 +362,7 @@ void Node::stop_serving(const Status& why) {
   member_->fail_all(why);
   member_->end_roll_call(why);
   life_->answer_all(why);
-  peer_door_.close_all();
-  links_.close_all();
+  ports_.close_peers();
 }
 
 void Node::on_left(const Status& why) {
@@ -437,8 +372,7 @@ void Node::on_left(const Status& why) {
         forbidden(cat(identity_.name, " has left its cluster; the other members hold its data"));
     environment_.log.info("node", left.message());
     stop_serving(left);
-    const Status erased = settings_.keyring == nullptr ? Status() : settings_.keyring->erase();
-    if (!erased.ok()) environment_.log.error("node", cat("the keys were not erased: ", erased.message()));
+    security_.on_left();
   } else {
     on_fenced(forbidden(cat("the join of ", identity_.name, " was cancelled: ", why.message())));
   }
@@ -486,9 +420,7 @@ void Node::end_life(const Status& reason) {
     member_->end_roll_call(unavailable(reason.message()));
   }
   // What was sent to this life and is still under way must not come to the next one as if it were new.
-  doors_.close_all(reason.message());
-  peer_door_.close_all();
-  links_.close_all();
+  ports_.abandon_requests(reason.message());
 }
 
 void Node::reopen_when_quiet(Time now) {
@@ -499,9 +431,9 @@ void Node::reopen_when_quiet(Time now) {
 }
 
 void Node::submit(const Caller& caller, ClientRequest request, Done done) {
-  const Boot boot = life_ == nullptr ? Boot() : life_->boot();
-  const Requester requester = doors_.add_call(request, boot, environment_.clock.now(), std::move(done),
-                                              request_counts_.ticket_for(caller, request));
+  const Requester requester =
+      ports_.doors().add_call(request, boot(), environment_.clock.now(), std::move(done),
+                              request_counts_.ticket_for(caller, request));
   admit(caller, std::move(request), requester);
 }
 
@@ -514,36 +446,24 @@ void Node::submit_numbered(const Caller& caller, ClientRequest request, const Re
 // A refusal names no boot, because nobody has checked whether an earlier try of the request was written.
 void Node::admit(const Caller& caller, ClientRequest&& request, const Requester& requester) {
   if (std::holds_alternative<ClientStatistics>(request.body)) count_local_reads();
-  Status status = access_.admit(caller, request);
-  const Requester asker = status.ok() ? audited(caller, request, requester) : requester;
+  Status status = security_.access().admit(caller, request);
+  const Requester asker =
+      status.ok() ? security_.audited(ports_.doors(), boot(), caller, request, requester) : requester;
   if (status.ok() && (!serving() || stopping_)) status = refusal_for_clients();
   if (status.ok() && asks_for(request, SecurityAction::kWhoAmI)) {
-    return Replies(doors_, *life_)
-        .answer(asker, {}, SecurityReport{.caller = access_.gatekeeper().describe(caller)});
+    return Replies(ports_.doors(), *life_)
+        .answer(asker, {}, SecurityReport{.caller = security_.access().gatekeeper().describe(caller)});
   }
   if (status.ok()) return requests_->route(asker, std::move(request));
-  if (asker.forwarded_by) return Replies(doors_, *life_).answer(asker, std::move(status));
-  doors_.answer(asker, {.status = std::move(status), .epoch = epoch()});
-}
-
-// The answer to an audited request passes through a call, so that its entry is written even if the client
-// has gone or no answer comes. A forwarded request was audited by the node that the client asked.
-Requester Node::audited(const Caller& caller, const ClientRequest& request, const Requester& requester) {
-  AccessControl::AuditOutcome write_entry =
-      requester.forwarded_by ? nullptr : access_.begin_audit(caller, request);
-  if (!write_entry) return requester;
-  return doors_.add_call(request, life_ == nullptr ? Boot() : life_->boot(), environment_.clock.now(),
-                         [this, requester, write_entry = std::move(write_entry)](const ClientReply& reply) {
-                           write_entry(reply);
-                           doors_.answer(requester, reply);
-                         });
+  if (asker.forwarded_by) return Replies(ports_.doors(), *life_).answer(asker, std::move(status));
+  ports_.doors().answer(asker, {.status = std::move(status), .epoch = epoch()});
 }
 
 // Another member may only forward a request that names this node, so that no request travels in a circle.
 void Node::on_handed_over(const Requester& requester, ClientRequest request) {
   const std::string* target = target_of(request);
   if (target == nullptr || *target != identity_.name) {
-    return Replies(doors_, *life_)
+    return Replies(ports_.doors(), *life_)
         .answer(requester, invalid_argument("this request cannot be forwarded to another node"));
   }
   admit(forwarding_member(), std::move(request), requester);
@@ -560,11 +480,7 @@ Metrics Node::metrics() const {
 }
 
 void Node::add_lasting_metrics(Metrics& metrics) const {
-  metrics.gauge("peer_port.connections", peer_door_.statistics().connections_now,
-                "Open connections from other nodes.");
-  door_.add_to(metrics);
-  http_.add_to(metrics);
-  resp_->add_to(metrics);
+  ports_.add_to(metrics);
   recovery_.add_to(metrics);
   disk_space_.add_to(metrics);
 }
@@ -588,7 +504,7 @@ Monitor::Sources Node::monitor_sources() {
               },
           .add_host_metrics =
               [this](Metrics& metrics) {
-                access_.add_to(metrics);
+                security_.access().add_to(metrics);
                 if (settings_.add_host_metrics) settings_.add_host_metrics(metrics);
               }};
 }
@@ -606,21 +522,11 @@ void Node::on_tick(Time now) {
   count_local_reads();
   if (requests_ != nullptr) requests_->on_tick(now);
   // Between two lives nobody introduces himself.
-  if (founder_ || joiner_ || (member_ != nullptr && !failing_ && ended_.ok())) links_.on_tick(now);
+  if (founder_ || joiner_ || (member_ != nullptr && !failing_ && ended_.ok())) ports_.links().on_tick(now);
   if (!ready_ || failing_ || recovery_.is_out_of_space()) reopen_when_quiet(now);
-  if (serving() && !stopping_ && key_keeper_ != nullptr) key_keeper_->on_tick(now);
+  security_.on_tick(now, serving() && !stopping_);
   if (serving() && !stopping_) disk_space_.on_tick(*life_, now);
-  if (now >= door_checked_at_ + kDoorCheckPause) {
-    door_checked_at_ = now;
-    // It will never serve again, and a client goes on asking whom it is connected to.
-    if (!ended_.ok()) doors_.close_all(ended_.message());
-    doors_.on_tick(now);
-    peer_door_.on_tick(now);
-  }
-  door_.check_logins(now);
-  resp_->check_logins(now);
-  http_.on_tick(now);
-  access_.on_tick(now);
+  ports_.on_tick(now, ended_);
   monitor_.on_tick(now);
   finish_stopping(now);
 }
@@ -659,7 +565,7 @@ void Node::finish_stopping(Time now) {
   if (serves && !stopping_->peers_closed && life_->coordinator().under_way() == 0) {
     // What others still send would never end. They see at once that this node is gone.
     stopping_->peers_closed = true;
-    peer_door_.close_all();
+    ports_.peer_door().close_all();
   }
   const bool quiet = life_ == nullptr ? !opening_ : failing_ || life_->idle();
   if (!quiet && now < stopping_->until) return;
@@ -675,11 +581,8 @@ void Node::finish_stopping(Time now) {
 
 void Node::end_stopping(Status status) {
   environment_.log.info("node", "stopped");
-  doors_.close_all(cat(identity_.name, " has stopped"));
-  http_.close_all();
-  access_.on_stopped();
-  peer_door_.close_all();
-  links_.close_all();
+  ports_.close_all(cat(identity_.name, " has stopped"));
+  security_.access().on_stopped();
   if (!status.ok())
     environment_.log.error("storage", cat("stopped without a final flush: ", status.message()));
   const std::function<void(Status)> done = std::exchange(stopping_->done, nullptr);
@@ -783,18 +686,7 @@ void Node::on_join(const JoinRequest& request, std::function<void(JoinAnswer)> a
   if (!serving() || stopping_) return answer({.status = unavailable(why_not_serving())});
   member_->on_join(request, [this, alive = alive_, request, answer = std::move(answer)](JoinAnswer given) {
     if (!*alive) return;
-    // The ring is the one in the answer, so the joiner has proved its key if the mode is not off.
-    if (given.status.ok() && life_->ring().description().security.is_on())
-      given.ca_keys = settings_.keyring->export_keys();
-    if (!given.not_yet) {
-      audit({.who = request.name,
-             .from = request.from,
-             .door = "peer",
-             .action = "join",
-             .target = request.name,
-             .outcome = given.status.ok() ? "ok" : given.status.to_string(),
-             .is_refusal = !given.status.ok()});
-    }
+    security_.on_join_answered(request, given);
     answer(std::move(given));
   });
 }

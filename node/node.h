@@ -14,19 +14,12 @@
 
 #include "base/audit_event.h"
 #include "base/client_message.h"
-#include "base/keyring.h"
 #include "base/loop.h"
 #include "base/metrics.h"
-#include "base/secret_tokens.h"
-#include "node/connection_router.h"
 #include "node/data_plane/environment.h"
 #include "node/data_plane/life.h"
 #include "node/data_plane/store_opener.h"
 #include "node/disk_space_watch.h"
-#include "node/doors/access_control.h"
-#include "node/doors/client_door.h"
-#include "node/doors/doors.h"
-#include "node/doors/http/http_door.h"
 #include "node/doors/request_counts.h"
 #include "node/doors/request_service.h"
 #include "node/membership/cluster_member.h"
@@ -36,10 +29,9 @@
 #include "node/monitoring/monitor.h"
 #include "node/node_requests.h"
 #include "node/peer/peer_door.h"
-#include "node/peer/peer_faults.h"
-#include "node/peer/peer_guard.h"
 #include "node/peer/peer_links.h"
-#include "node/security/key_keeper.h"
+#include "node/ports.h"
+#include "node/security/node_security.h"
 #include "node/skewed_clock.h"
 #include "node/store_recovery.h"
 #include "replication/topology/labels.h"
@@ -47,8 +39,6 @@
 #include "storage/engine/data_directory.h"
 
 namespace ringkv {
-
-class RespDoor;
 
 class Node final : public LoopHandler, public RequestService, private PeerReception {
  public:
@@ -84,12 +74,8 @@ class Node final : public LoopHandler, public RequestService, private PeerRecept
     uint64_t write_buffer_bytes = 0;
     bool wait_for_disk_space = false;     // A start on a full disk is tried again instead of failing.
     std::vector<std::string> http_hosts;  // the names that the HTTP port answers to
-    std::function<void(Metrics&)> add_host_metrics;         // what /metrics says of the process and its loop
-    Keyring* keyring = nullptr;                             // outlives the node; nullptr: it has no key
-    std::optional<JoinSecret> join_secret = {};             // needs a keyring
-    bool require_tls = false;                               // as in Options
-    std::function<void(std::string json_line)> audit = {};  // called on the loop; it must not block
-    bool audit_data = false;
+    std::function<void(Metrics&)> add_host_metrics;  // what /metrics says of the process and its loop
+    NodeSecurity::Settings security = {};
     bool resp_cross_key = false;  // as in Options
   };
 
@@ -118,7 +104,7 @@ class Node final : public LoopHandler, public RequestService, private PeerRecept
   Metrics metrics() const;
   Monitor& monitor() { return monitor_; }
 
-  TransportHandler& transport_handler() { return router_; }
+  TransportHandler& transport_handler() { return ports_.transport_handler(); }
 
   void on_tick(Time now) override;
   void on_turn_end() override;
@@ -150,6 +136,9 @@ class Node final : public LoopHandler, public RequestService, private PeerRecept
   void on_disputed(const Status& why);
   void finish_stopping(Time now);
   void end_stopping(Status status);
+  // Returns nullptr while the store is closed.
+  const RingDescription* ring() const { return life_ == nullptr ? nullptr : &life_->ring().description(); }
+  Boot boot() const { return life_ == nullptr ? Boot() : life_->boot(); }
   PeerHello hello() const;
   Result<Welcome> welcome() const;
   std::string why_not_serving() const;
@@ -157,22 +146,17 @@ class Node final : public LoopHandler, public RequestService, private PeerRecept
   std::string why_not_ready() const { return serving() && !stopping_ ? "" : why_not_serving(); }
   Status refusal_for_clients() const;
   void admit(const Caller& caller, ClientRequest&& request, const Requester& requester);
-  Requester audited(const Caller& caller, const ClientRequest& request, const Requester& requester);
   void count_local_reads();
   void add_lasting_metrics(Metrics& metrics) const;
   Monitor::Sources monitor_sources();
-  std::unique_ptr<RespDoor> make_resp_door();
+  NodeSecurity::Sources security_sources();
+  Ports::Parts port_parts();
 
   // ---- A disk that fails or is damaged
   void on_failed(const Status& why);
   bool on_damaged(const Status& why);
   void end_life(const Status& reason);
   void reopen_when_quiet(Time now);
-
-  // ---- Keys
-  Status found_with_tls();
-  Status start_keeping_keys();
-  PeerGuard::Settings guard_settings();
 
   // ---- Other nodes
   PeerLinks::Callbacks link_callbacks();
@@ -186,16 +170,8 @@ class Node final : public LoopHandler, public RequestService, private PeerRecept
   Settings settings_;
   Identity identity_;
   RequestCounts request_counts_{clock_};
-  AccessControl access_;
-  Doors doors_;
-  ClientDoor door_;
-  HttpDoor http_;
-  const std::unique_ptr<RespDoor> resp_;
-  PeerFaults faults_;
-  PeerGuard guard_;
-  PeerDoor peer_door_;
-  PeerLinks links_;
-  ConnectionRouter router_;
+  NodeSecurity security_;
+  Ports ports_;
   StoreRecovery recovery_;
   DiskSpaceWatch disk_space_;
   Monitor monitor_;
@@ -206,15 +182,12 @@ class Node final : public LoopHandler, public RequestService, private PeerRecept
   std::unique_ptr<PeerTraffic> traffic_;    // beside the life
   std::unique_ptr<ClusterMember> member_;   // beside the life, unless the start has failed
   std::unique_ptr<NodeRequests> requests_;  // beside the member
-  std::unique_ptr<KeyKeeper> key_keeper_;   // beside the member, if there is a keyring
   bool joined_ = false;                     // just now: the joiner may go
   bool greeted_ = false;                    // the others have taken this life
   bool failing_ = false;                    // the life has failed and waits to be replaced
   Status ended_;  // why it never serves again: no member any more, or its start failed
   std::vector<PeerState> joined_peers_;
-  std::string joined_ca_keys_;  // until the keyring has them
-  TokenSecret founders_token_;  // likewise
-  std::string labels_warned_;   // what was last said of them
+  std::string labels_warned_;  // what was last said of them
   std::function<void(Status)> ready_;
   Boot next_boot_;
   bool opening_ = false;
@@ -228,8 +201,6 @@ class Node final : public LoopHandler, public RequestService, private PeerRecept
     bool peers_closed = false;
   };
   std::optional<Stopping> stopping_;
-
-  Time door_checked_at_{};
 
   // Continuations of work off the loop look here whether their node is still there.
   const std::shared_ptr<bool> alive_;

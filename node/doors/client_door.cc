@@ -12,8 +12,6 @@ namespace ringkv {
 namespace {
 
 constexpr Duration kGreetWithin = std::chrono::seconds(10);
-// Ticks come about once a second. After a longer gap than this, the node itself has been stalled.
-constexpr Duration kTickGapMax = std::chrono::seconds(3);
 // Sooner than a client wonders (ClientLink::kAskAfter).
 constexpr Duration kTellStillReadingEvery = std::chrono::milliseconds(100);
 
@@ -32,15 +30,14 @@ size_t value_bytes_of(const ClientReply& reply) {
 
 }  // namespace
 
-ClientDoor::ClientDoor(Transport& transport, const Clock& clock, Log& log, WelcomeOf welcome,
-                       RequestService& service, DoorBudget& budget, const Gatekeeper& gatekeeper)
-    : transport_(transport),
-      clock_(clock),
-      log_(log),
+ClientDoor::ClientDoor(const DoorSurroundings& node, WelcomeOf welcome)
+    : transport_(node.transport),
+      clock_(node.clock),
+      log_(node.log),
       welcome_(std::move(welcome)),
-      service_(service),
-      budget_(budget),
-      gatekeeper_(gatekeeper) {}
+      service_(node.service),
+      budget_(node.budget),
+      gatekeeper_(node.gatekeeper) {}
 
 void ClientDoor::answer(const Requester& requester, const ClientReply& reply) {
   const auto connection = connections_.find(requester.connection);
@@ -50,21 +47,11 @@ void ClientDoor::answer(const Requester& requester, const ClientReply& reply) {
 }
 
 void ClientDoor::write_answer(ConnectionId id, uint64_t request, const ClientReply& reply) {
-  if (!budget_.has_room_for_answer(value_bytes_of(reply))) {
-    const Status why = overloaded(cat(human_bytes(budget_.unsent_bytes()),
-                                      " of replies are waiting for clients to read them: try again"));
-    return write_answer(id, request, {.status = why, .epoch = reply.epoch, .boot = reply.boot});
-  }
+  if (!budget_.has_room_for_answer(value_bytes_of(reply)))
+    return write_answer(id, request,
+                        {.status = budget_.no_room_for_answer(), .epoch = reply.epoch, .boot = reply.boot});
   codec_.encode(reply, request, transport_.output(id));
   budget_.on_answered(id);
-}
-
-void ClientDoor::end_slow_reader(ConnectionId id) {
-  ++statistics_.dropped_slow_readers;
-  log_.warning("node", cat("client ", connections_.at(id).caller.from,
-                           " doesn't read its answers and was disconnected with ",
-                           human_bytes(transport_.unsent_bytes(id)), " unsent"));
-  end(id);
 }
 
 void ClientDoor::close_all() {
@@ -88,7 +75,10 @@ void ClientDoor::on_accepted(ConnectionId connection, ListenerId, const Remote& 
   connections_.emplace(connection, Connection{.caller = {.from = from.address},
                                               .proved = from.identity,
                                               .greet_by = clock_.now() + kGreetWithin});
-  budget_.add(connection, [this, connection] { end_slow_reader(connection); });
+  budget_.add(connection, cat("client ", from.address), [this, connection] {
+    ++statistics_.dropped_slow_readers;
+    end(connection);
+  });
   ++statistics_.connections_now;
   ++statistics_.connections_total;
 }
@@ -208,8 +198,6 @@ bool ClientDoor::check_login(Connection& connection) {
 }
 
 void ClientDoor::check_logins(Time now) {
-  if (gatekeeper_.mode() == TlsMode::kOff || now < logins_checked_at_ + kLoginCheckPause) return;
-  logins_checked_at_ = now;
   std::vector<ConnectionId> ended;
   for (auto& [id, connection] : connections_) {
     if (!connection.welcomed || check_login(connection)) continue;
@@ -275,7 +263,7 @@ void ClientDoor::on_closed(ConnectionId id, const Status&) {
   --statistics_.connections_now;
 }
 
-bool ClientDoor::is_too_slow(ConnectionId id, Upload& upload, Time now) {
+bool ClientDoor::is_too_slow(ConnectionId id, Upload& upload, const DoorTick& tick) {
   // We stop reading from a client that has many unread replies. While it drains them, that counts as
   // progress.
   const size_t unsent = transport_.unsent_bytes(id);
@@ -283,7 +271,8 @@ bool ClientDoor::is_too_slow(ConnectionId id, Upload& upload, Time now) {
   const auto [less, more] = std::minmax(unsent, unsent_before);
   if (more >= kUnsentBytesMax / 2) upload.progress_bytes += more - less;
 
-  const bool node_was_stalled = now > last_tick_ + kTickGapMax;
+  const Time now = tick.now;
+  const bool node_was_stalled = tick.was_stalled();
   if (!node_was_stalled && now < upload.window_began_at + kUploadWindow) return false;
   if (!node_was_stalled && upload.progress_bytes < kUploadBytesPerSecondMin * kUploadWindow.count())
     return true;
@@ -306,17 +295,16 @@ void ClientDoor::end_slow_upload(ConnectionId id) {
   end(id);
 }
 
-void ClientDoor::on_tick(Time now) {
+void ClientDoor::on_tick(const DoorTick& tick) {
   std::vector<ConnectionId> silent;
   std::vector<ConnectionId> slow;
   for (auto& [id, connection] : connections_) {
-    if (!connection.welcomed && now >= connection.greet_by) {
+    if (!connection.welcomed && tick.now >= connection.greet_by) {
       silent.push_back(id);
-    } else if (connection.upload.bytes != 0 && is_too_slow(id, connection.upload, now)) {
+    } else if (connection.upload.bytes != 0 && is_too_slow(id, connection.upload, tick)) {
       slow.push_back(id);
     }
   }
-  last_tick_ = now;
   for (const ConnectionId id : silent) end(id);
   for (const ConnectionId id : slow) end_slow_upload(id);
 }

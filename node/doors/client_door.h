@@ -16,9 +16,7 @@
 #include "base/metrics.h"
 #include "base/time.h"
 #include "base/transport.h"
-#include "node/doors/doors.h"
-#include "node/doors/gatekeeper.h"
-#include "node/doors/request_service.h"
+#include "node/doors/request_door.h"
 #include "wire/client/wire_codec.h"
 
 namespace ringkv {
@@ -43,20 +41,16 @@ class ClientDoor final : public RequestDoor {
   static constexpr size_t kUploadBytesPerSecondMin = size_t{16} << 10;
   static constexpr std::chrono::seconds kUploadWindow{10};
 
-  ClientDoor(Transport& transport, const Clock& clock, Log& log, WelcomeOf welcome, RequestService& service,
-             DoorBudget& budget, const Gatekeeper& gatekeeper = Gatekeeper::without_logins());
+  ClientDoor(const DoorSurroundings& node, WelcomeOf welcome);
 
   void answer(const Requester& requester, const ClientReply& reply) override;
 
   // Ends connections that never greet or that send a large request too slowly.
-  void on_tick(Time now) override;
-
-  // Ends the connections whose login has ended. Call it on every tick of the loop.
-  void check_logins(Time now);
-
+  void on_tick(const DoorTick& tick) override;
+  void check_logins(Time now) override;
   void close_all() override;
 
-  void add_to(Metrics& metrics) const;
+  void add_to(Metrics& metrics) const override;
   const Statistics& statistics() const { return statistics_; }
   bool owns(ConnectionId connection) const override { return connections_.contains(connection); }
 
@@ -99,9 +93,8 @@ class ClientDoor final : public RequestDoor {
   bool check_login(Connection& connection);
   void write_answer(ConnectionId id, uint64_t request, const ClientReply& reply);
   void end(ConnectionId id);
-  bool is_too_slow(ConnectionId id, Upload& upload, Time now);
+  bool is_too_slow(ConnectionId id, Upload& upload, const DoorTick& tick);
   void end_slow_upload(ConnectionId id);
-  void end_slow_reader(ConnectionId id);
   // Each tells how many of these bytes it has used.
   size_t await_rest(ConnectionId id, Connection& connection, std::string_view begun);
   size_t drop_refused(ConnectionId id, Connection& connection, size_t available_bytes);
@@ -121,8 +114,6 @@ class ClientDoor final : public RequestDoor {
   WireCodec codec_;
   std::unordered_map<ConnectionId, Connection> connections_;
   std::map<ClientKey, ConnectionId> by_client_;
-  Time logins_checked_at_;
-  Time last_tick_;
   Statistics statistics_;
 };
 

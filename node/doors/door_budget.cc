@@ -3,10 +3,12 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/text.h"
+
 namespace ringkv {
 
-void DoorBudget::add(ConnectionId connection, std::function<void()> end) {
-  readers_.emplace(connection, Reader{std::move(end)});
+void DoorBudget::add(ConnectionId connection, std::string client, std::function<void()> end) {
+  readers_.emplace(connection, Reader{std::move(client), std::move(end)});
 }
 
 void DoorBudget::remove(ConnectionId connection) {
@@ -22,8 +24,13 @@ bool DoorBudget::has_room_for_answer(size_t bytes) {
   return has_room;
 }
 
+Status DoorBudget::no_room_for_answer() const {
+  return overloaded(
+      cat(human_bytes(unsent_bytes_), " of replies are waiting for clients to read them: try again"));
+}
+
 void DoorBudget::on_answered(ConnectionId connection) {
-  if (reads_too_slowly(connection, readers_.at(connection))) end(connection);
+  if (reads_too_slowly(connection, readers_.at(connection))) end_slow_reader(connection);
 }
 
 // When all clients together are over their bound, only one that holds much of it is ended.
@@ -48,7 +55,7 @@ void DoorBudget::on_tick() {
   count_unsent();
   std::pair<size_t, ConnectionId> most{};
   for (const auto& [connection, reader] : readers_) most = std::max(most, {reader.unsent_bytes, connection});
-  if (most.first > kUnsentBytesMax) end(most.second);
+  if (most.first > kUnsentBytesMax) end_slow_reader(most.second);
 }
 
 void DoorBudget::count_unsent() {
@@ -59,9 +66,11 @@ void DoorBudget::count_unsent() {
   }
 }
 
-void DoorBudget::end(ConnectionId connection) {
-  const std::function<void()> end_it = readers_.at(connection).end;  // a copy: the call removes the reader
-  end_it();
+void DoorBudget::end_slow_reader(ConnectionId connection) {
+  const Reader reader = readers_.at(connection);  // A copy, because `end` removes the reader.
+  log_.warning("node", cat(reader.client, " doesn't read its answers and was disconnected with ",
+                           human_bytes(transport_.unsent_bytes(connection)), " unsent"));
+  reader.end();
 }
 
 }  // namespace ringkv

@@ -6,9 +6,12 @@
 
 #include <cstddef>
 #include <functional>
+#include <string>
 #include <unordered_map>
 
+#include "base/log.h"
 #include "base/transport.h"
+#include "ringkv/status.h"
 
 namespace ringkv {
 
@@ -20,18 +23,25 @@ class DoorBudget {
   static constexpr size_t kUnreadBytesMax = size_t{128} << 20;
   static constexpr size_t kAllUnreadBytesMax = size_t{256} << 20;
   static constexpr size_t kAllUploadBytesMax = size_t{256} << 20;
+  // The transport gives a closed connection only a few seconds, which more output than this may exceed.
+  static constexpr size_t kClosingBytesMax = size_t{64} << 10;
 
-  explicit DoorBudget(const Transport& transport) : transport_(transport) {}
+  DoorBudget(const Transport& transport, Log& log) : transport_(transport), log_(log) {}
 
-  // `end` is called if the client reads too slowly. It must close the connection and remove() it.
-  void add(ConnectionId connection, std::function<void()> end);
+  // `client` names the other end in the log. `end` is called if it reads too slowly, and must close the
+  // connection and remove() it.
+  void add(ConnectionId connection, std::string client, std::function<void()> end);
   void remove(ConnectionId connection);
 
   // Ask before writing an answer that the client could ask for again. If there is no room, the next tick ends
   // the connection with the most unread bytes.
   bool has_room_for_answer(size_t bytes);
+  // The error that replaces an answer for which there is no room.
+  Status no_room_for_answer() const;
   // Call after writing an answer. It may end the connection.
   void on_answered(ConnectionId connection);
+  // Names the client in the log, and ends its connection.
+  void end_slow_reader(ConnectionId connection);
   size_t unsent_bytes() const { return unsent_bytes_; }
 
   // Counts bytes of an unfinished request that have arrived. A length that was only announced takes no room.
@@ -45,15 +55,16 @@ class DoorBudget {
 
  private:
   struct Reader {
+    std::string client;
     std::function<void()> end;
     size_t unsent_bytes = 0;  // when it was last counted
   };
 
   bool reads_too_slowly(ConnectionId connection, Reader& reader);
   void count_unsent();
-  void end(ConnectionId connection);
 
   const Transport& transport_;
+  Log& log_;
   std::unordered_map<ConnectionId, Reader> readers_;
   size_t unsent_bytes_ = 0;  // the sum over readers_
   size_t upload_bytes_ = 0;

@@ -1,6 +1,13 @@
 #include "node/doors/doors.h"
 
+#include <optional>
+#include <utility>
+
 namespace ringkv {
+
+void Doors::add(ListenerId listener, RequestDoor& door) {
+  doors_.push_back({listener, &door, DoorTicker(door.tick_pause())});
+}
 
 Requester Doors::add_call(const ClientRequest& request, Boot boot, Time now, LocalCalls::Done done,
                           const RequestTicket& ticket) {
@@ -10,20 +17,36 @@ Requester Doors::add_call(const ClientRequest& request, Boot boot, Time now, Loc
 void Doors::answer(const Requester& requester, const ClientReply& reply) {
   if (requester.door == kNoListener) return calls_.answer(requester.request, reply);
   counts_.count(requester.ticket, reply.status);
-  for (const auto& [listener, door] : doors_) {
-    if (listener == requester.door) return door->answer(requester, reply);
+  for (const Entry& entry : doors_) {
+    if (entry.listener == requester.door) return entry.door->answer(requester, reply);
   }
 }
 
 void Doors::on_tick(Time now) {
-  for (const auto& [listener, door] : doors_) door->on_tick(now);
-  budget_.on_tick();
-  calls_.give_up_overdue(now);
+  for (Entry& entry : doors_) {
+    if (const std::optional<DoorTick> tick = entry.ticker.take_due(now)) entry.door->on_tick(*tick);
+  }
+  if (ticker_.take_due(now)) {
+    budget_.on_tick();
+    calls_.give_up_overdue(now);
+  }
+  if (gatekeeper_.mode() != TlsMode::kOff && login_ticker_.take_due(now)) {
+    for (const Entry& entry : doors_) entry.door->check_logins(now);
+  }
+}
+
+void Doors::abandon_requests(std::string_view why) {
+  for (const Entry& entry : doors_) entry.door->abandon_requests();
+  calls_.give_up_all(why);
 }
 
 void Doors::close_all(std::string_view why) {
-  for (const auto& [listener, door] : doors_) door->close_all();
-  calls_.give_up_all(why);
+  abandon_requests(why);
+  for (const Entry& entry : doors_) entry.door->close_all();
+}
+
+void Doors::add_to(Metrics& metrics) const {
+  for (const Entry& entry : doors_) entry.door->add_to(metrics);
 }
 
 }  // namespace ringkv

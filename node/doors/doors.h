@@ -4,38 +4,31 @@
 #pragma once
 
 #include <string_view>
-#include <utility>
 #include <vector>
 
 #include "base/client_message.h"
+#include "base/log.h"
+#include "base/metrics.h"
 #include "base/requester.h"
 #include "base/time.h"
 #include "base/transport.h"
 #include "node/doors/door_budget.h"
+#include "node/doors/door_ticker.h"
+#include "node/doors/gatekeeper.h"
 #include "node/doors/local_calls.h"
 #include "node/doors/request_counts.h"
+#include "node/doors/request_door.h"
 
 namespace ringkv {
-
-// Turns the bytes of one protocol into requests for the RequestService, and answers into bytes.
-class RequestDoor : public ListenerHandler {
- public:
-  // Does nothing if the connection is gone.
-  virtual void answer(const Requester& requester, const ClientReply& reply) = 0;
-  // Called about once a second.
-  virtual void on_tick(Time now) = 0;
-  // Ends all connections once their output has left.
-  virtual void close_all() = 0;
-};
 
 class Doors {
  public:
   // Each answer to a request with a ticket is counted in `counts`.
-  Doors(const Transport& transport, RequestCounts& counts)
-      : counts_(counts), budget_(transport), calls_(counts) {}
+  Doors(const Transport& transport, Log& log, RequestCounts& counts, const Gatekeeper& gatekeeper)
+      : counts_(counts), gatekeeper_(gatekeeper), budget_(transport, log), calls_(counts) {}
 
   // The door must stay valid as long as this object is used.
-  void add(ListenerId listener, RequestDoor& door) { doors_.emplace_back(listener, &door); }
+  void add(ListenerId listener, RequestDoor& door);
   DoorBudget& budget() { return budget_; }
 
   // Keeps the callback of a request to the given boot, and returns the address under which it is answered.
@@ -44,16 +37,31 @@ class Doors {
 
   void answer(const Requester& requester, const ClientReply& reply);
 
-  // Ends connections that are stuck, and calls that are overdue.
+  // Ends connections that are stuck or whose login has ended, and calls that are overdue. Call it on every
+  // tick of the loop.
   void on_tick(Time now);
-  // Ends all connections, and the calls that still wait.
+  // For a node that can't answer its requests any more. Ends the waiting calls, and the connections that
+  // might wait for a numbered request.
+  void abandon_requests(std::string_view why);
+  // The same, and then ends all other connections.
   void close_all(std::string_view why);
 
+  void add_to(Metrics& metrics) const;
+
  private:
+  struct Entry {
+    ListenerId listener;
+    RequestDoor* door;
+    DoorTicker ticker;
+  };
+
   RequestCounts& counts_;
+  const Gatekeeper& gatekeeper_;
   DoorBudget budget_;
   LocalCalls calls_;
-  std::vector<std::pair<ListenerId, RequestDoor*>> doors_;
+  std::vector<Entry> doors_;
+  DoorTicker ticker_{DoorTicker::kUsualPause};
+  DoorTicker login_ticker_{kLoginCheckPause};
 };
 
 }  // namespace ringkv

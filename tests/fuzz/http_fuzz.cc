@@ -214,7 +214,7 @@ class FuzzedDoor {
   void pass(std::chrono::seconds time) {
     for (std::chrono::seconds passed{0}; passed < time; passed += std::chrono::seconds(2)) {
       clock_.advance(std::chrono::seconds(2));
-      door_.on_tick(clock_.now());
+      door_.on_tick({clock_.now()});
       budget_.on_tick();
     }
     take_output();
@@ -231,7 +231,7 @@ class FuzzedDoor {
   FakeClock clock_;
   FakeTransport transport_;
   NoLog log_;
-  DoorBudget budget_{transport_};
+  DoorBudget budget_{transport_, log_};
   ScriptedService service_{random_};
   HttpDoor door_{{transport_, clock_, random_, log_, service_, budget_}, {"kv.example.com"}};
   std::string_view unsent_;

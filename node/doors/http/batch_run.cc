@@ -1,10 +1,12 @@
 #include "node/doors/http/batch_run.h"
 
-#include <map>
+#include <optional>
 #include <string_view>
+#include <unordered_map>
 #include <utility>
 
 #include "base/text.h"
+#include "client/api/json_writer.h"
 
 namespace ringkv {
 namespace {
@@ -18,6 +20,22 @@ Status answer_too_large() {
                        ": ask for this key again"));
 }
 
+// Covers the fixed text around the parts of a result, so that a large string never has to grow.
+constexpr size_t kBatchFramingBytes = 32;
+
+std::string batch_result_json(const HttpResponse& response) {
+  JsonWriter out;
+  out.reserve(response.body.size() + kBatchFramingBytes);
+  out.begin_object();
+  out.field("status").number(response.status);
+  for (const HttpHeader& header : response.headers) {
+    if (response.status == 404 && header.name == "Ringkv-Context") out.field("context").text(header.value);
+  }
+  out.fields_of(response.body);
+  out.end_object();
+  return out.take();
+}
+
 }  // namespace
 
 HttpBatchRun::HttpBatchRun(HttpCallPtr call, std::shared_ptr<KeyOperations> keys, const Clock& clock,
@@ -28,16 +46,12 @@ HttpBatchRun::HttpBatchRun(HttpCallPtr call, std::shared_ptr<KeyOperations> keys
       budget_(budget),
       deadline_(call_->arrived_at + timeout) {
   for (Operation& operation : operations) steps_.push_back({.operation = std::move(operation)});
-  std::map<std::string_view, size_t> last_step_of;
+  std::unordered_map<std::string_view, size_t> first_step_of;
   for (size_t i = 0; i < steps_.size(); ++i) {
     const auto key =
         std::visit([](const auto& request) { return std::string_view(request.key); }, steps_[i].operation);
-    const auto [last, is_first] = last_step_of.try_emplace(key, i);
-    if (is_first) {
-      ready_.push_back(i);
-    } else {
-      steps_[std::exchange(last->second, i)].follower = i;
-    }
+    steps_[i].key = first_step_of.try_emplace(key, i).first->second;
+    if (order_.enter(steps_[i].key, i)) ready_.push_back(i);
   }
 }
 
@@ -106,17 +120,10 @@ Status HttpBatchRun::admit(size_t key_bytes, const GetResult& got) {
 
 void HttpBatchRun::on_result(size_t index, const HttpResponse& response) {
   Step& step = steps_[index];
-  // Each body is a JSON object with fields. The status goes in front of them.
-  step.result = R"({"status":)" + std::to_string(response.status) + ',';
-  if (response.status == 404) {
-    for (const HttpHeader& header : response.headers) {
-      if (header.name == "Ringkv-Context") step.result += R"("context":")" + header.value + R"(",)";
-    }
-  }
-  step.result.append(response.body, 1);
-  if (step.follower) {
-    steps_[*step.follower].follows_unknown_write = step.follows_unknown_write || response.status == 504;
-    ready_.push_back(*step.follower);
+  step.result = batch_result_json(response);
+  if (const std::optional<uint64_t> next = order_.leave(step.key)) {
+    steps_[*next].follows_unknown_write = step.follows_unknown_write || response.status == 504;
+    ready_.push_back(*next);
   }
   --under_way_;
   run();
@@ -124,13 +131,16 @@ void HttpBatchRun::on_result(size_t index, const HttpResponse& response) {
 
 void HttpBatchRun::respond() const {
   budget_.release_upload(reserved_bytes_);
-  HttpResponse response{.body = R"({"results":[)"};
-  for (const Step& step : steps_) {
-    if (&step != &steps_.front()) response.body += ',';
-    response.body += step.result;
-  }
-  response.body += "]}";
-  call_->respond(response);
+  size_t bytes = kBatchFramingBytes;
+  for (const Step& step : steps_) bytes += step.result.size() + 1;
+  JsonWriter out;
+  out.reserve(bytes);
+  out.begin_object();
+  out.field("results").begin_array();
+  for (const Step& step : steps_) out.document(step.result);
+  out.end_array();
+  out.end_object();
+  call_->respond({.body = out.take()});
 }
 
 }  // namespace ringkv

@@ -4,12 +4,12 @@
 #include <cstddef>
 #include <deque>
 #include <memory>
-#include <optional>
 #include <string>
 #include <variant>
 #include <vector>
 
 #include "base/time.h"
+#include "client/api/key_order.h"
 #include "node/doors/door_budget.h"
 #include "node/doors/http/http_call.h"
 #include "node/doors/http/key_operations.h"
@@ -32,7 +32,7 @@ class HttpBatchRun : public std::enable_shared_from_this<HttpBatchRun> {
  private:
   struct Step {
     Operation operation;
-    std::optional<size_t> follower = {};  // the next step of the same key
+    size_t key = 0;  // the index of the first step with the same key
     bool follows_unknown_write = false;
     std::string result = {};
   };
@@ -49,6 +49,7 @@ class HttpBatchRun : public std::enable_shared_from_this<HttpBatchRun> {
   DoorBudget& budget_;
   const Time deadline_;
   std::vector<Step> steps_;
+  KeyOrder<size_t> order_;
   std::deque<size_t> ready_;
   size_t under_way_ = 0;
   size_t answer_bytes_ = 0;

@@ -16,7 +16,6 @@ namespace {
 // After so many pipelined requests, other connections get their turn. The transport offers the remaining
 // bytes again when the responses have left.
 constexpr int kRequestsPerTurnMax = 32;
-constexpr size_t kClosingBytesMax = size_t{64} << 10;
 constexpr size_t kCheaplyMovedBytesMax = size_t{16} << 10;
 
 bool expects_continue(const HttpRequest& request) {
@@ -200,19 +199,16 @@ void HttpConnection::respond(const HttpResponse& response) {
   answered_body_bytes_ = 0;
   reserve(held_bytes_);
   if (state_ == State::kEnded) return;
-  HttpSurroundings& node = shared_.node;
+  DoorSurroundings& node = shared_.node;
   // The response to a write must not be replaced, because it tells the outcome.
-  if (is_read_ && framing_.with_body && !node.budget.has_room_for_answer(response.body.size())) {
-    return respond(
-        error_response(overloaded(cat(human_bytes(node.budget.unsent_bytes()),
-                                      " of replies are waiting for clients to read them: try again"))));
-  }
+  if (is_read_ && framing_.with_body && !node.budget.has_room_for_answer(response.body.size()))
+    return respond(error_response(node.budget.no_room_for_answer()));
   if (drops_input_) framing_.keep_alive = false;
   write_http_response(response, framing_, node.transport.output(id_));
   unsent_bytes_ = node.transport.unsent_bytes(id_);
   enter(framing_.keep_alive ? State::kIdle : State::kDraining, kIdleMax);
   // The transport gives a closed connection only a few seconds, which a large response may exceed.
-  if (state_ == State::kDraining && unsent_bytes_ <= kClosingBytesMax) return end();
+  if (state_ == State::kDraining && unsent_bytes_ <= DoorBudget::kClosingBytesMax) return end();
   node.budget.on_answered(id_);
 }
 
@@ -241,23 +237,22 @@ void HttpConnection::enter(State state, Duration patience) {
 }
 
 // A request that is under way gets a short time to be answered, or to be refused with the reason.
-bool HttpConnection::end_if_logged_out(Time now) {
-  if (!caller_) return false;
+void HttpConnection::check_login(Time now) {
+  if (!caller_) return;
   const Status login = shared_.node.gatekeeper.check(*caller_);
-  if (login.ok()) return false;
+  if (login.ok()) return;
   if (!logged_out_at_) logged_out_at_ = now;
-  if (state_ != State::kIdle && now < *logged_out_at_ + kLoginGrace) return false;
+  if (state_ != State::kIdle && now < *logged_out_at_ + kLoginGrace) return;
   shared_.node.gatekeeper.report_refusal(*caller_, "disconnect", "", login);
   end();
-  return true;
 }
 
-void HttpConnection::check_time(Time now, Duration stalled) {
-  if (end_if_logged_out(now)) return;
-  deadline_ += stalled;
+void HttpConnection::check_time(const DoorTick& tick) {
+  const Time now = tick.now;
+  deadline_ += tick.stalled;
   const size_t unsent = shared_.node.transport.unsent_bytes(id_);
   const bool is_reading = unsent < std::exchange(unsent_bytes_, unsent);
-  if (state_ == State::kDraining && unsent <= kClosingBytesMax) return end();
+  if (state_ == State::kDraining && unsent <= DoorBudget::kClosingBytesMax) return end();
   if (is_reading && (state_ == State::kIdle || state_ == State::kDraining)) deadline_ = now + kIdleMax;
   if (now < deadline_ || state_ == State::kAnswering) return;
   if (state_ == State::kHeader)
@@ -268,13 +263,6 @@ void HttpConnection::check_time(Time now, Duration stalled) {
     return refuse_for_now(
         too_slow(cat("the body arrived at less than ", human_bytes(kBodyBytesPerSecondMin), " a second")));
   deadline_ = now + kBodyWindow;
-}
-
-void HttpConnection::end_slow_reader() {
-  shared_.node.log.warning(
-      "node", cat("HTTP client ", remote_.address, " doesn't read its answers and was disconnected with ",
-                  human_bytes(shared_.node.transport.unsent_bytes(id_)), " unsent"));
-  end();
 }
 
 void HttpConnection::end() {

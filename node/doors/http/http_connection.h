@@ -13,30 +13,15 @@
 #include <string_view>
 #include <variant>
 
-#include "base/log.h"
 #include "base/principal.h"
-#include "base/random.h"
 #include "base/time.h"
 #include "base/transport.h"
-#include "node/doors/door_budget.h"
-#include "node/doors/gatekeeper.h"
 #include "node/doors/http/browser_guard.h"
 #include "node/doors/http/http_routes.h"
-#include "node/doors/request_service.h"
+#include "node/doors/request_door.h"
 #include "wire/http/http_codec.h"
 
 namespace ringkv {
-
-// The parts of the node that the HTTP port uses. They outlive it.
-struct HttpSurroundings {
-  Transport& transport;
-  const Clock& clock;
-  Random& random;
-  Log& log;
-  RequestService& service;
-  DoorBudget& budget;
-  const Gatekeeper& gatekeeper = Gatekeeper::without_logins();
-};
 
 class HttpConnection : public std::enable_shared_from_this<HttpConnection> {
  public:
@@ -48,7 +33,7 @@ class HttpConnection : public std::enable_shared_from_this<HttpConnection> {
 
   // What all connections of a door share.
   struct Shared {
-    HttpSurroundings node;
+    DoorSurroundings node;
     BrowserGuard guard;
     HttpRoutes routes;
     std::function<void(ConnectionId)> on_ended;
@@ -58,15 +43,13 @@ class HttpConnection : public std::enable_shared_from_this<HttpConnection> {
   HttpConnection(Shared& shared, ConnectionId id, Remote remote);
 
   size_t on_bytes(std::string_view available);
-  // `stalled` is how long the node itself has stood still since the last call. It doesn't count as the
-  // client's time.
-  void check_time(Time now, Duration stalled);
+  void check_time(const DoorTick& tick);
+  void check_login(Time now);
 
   // Closes the connection. The transport still sends its output for a few seconds.
   void end();
   // For a connection that the transport has closed.
   void release();
-  void end_slow_reader();
 
  private:
   enum class State : uint8_t {
@@ -82,7 +65,6 @@ class HttpConnection : public std::enable_shared_from_this<HttpConnection> {
   size_t read(std::string_view available);
   void on_header();
   void judge(const HttpRequest& request);
-  bool end_if_logged_out(Time now);
   void on_body_grown();
   void dispatch(size_t bytes_behind);
   size_t hold_input(size_t bytes);

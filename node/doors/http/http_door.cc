@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "base/text.h"
 #include "node/doors/http/batch_route.h"
 #include "node/doors/http/bucket_routes.h"
 #include "node/doors/http/console_routes.h"
@@ -15,13 +16,8 @@
 #include "node/doors/http/update_route.h"
 
 namespace ringkv {
-namespace {
 
-constexpr Duration kHttpStalledAfter = std::chrono::seconds(2);
-
-}  // namespace
-
-HttpDoor::HttpDoor(const HttpSurroundings& node, const std::vector<std::string>& hosts)
+HttpDoor::HttpDoor(const DoorSurroundings& node, const std::vector<std::string>& hosts)
     : shared_{.node = node, .guard = BrowserGuard(hosts)} {
   shared_.on_ended = [this](ConnectionId connection) {
     shared_.node.budget.remove(connection);
@@ -40,12 +36,12 @@ HttpDoor::HttpDoor(const HttpSurroundings& node, const std::vector<std::string>&
   add_console_routes(routes());
 }
 
-void HttpDoor::on_tick(Time now) {
-  if (now < checked_at_ + kLoginCheckPause) return;
-  const Duration gap = checked_at_ == Time() ? Duration() : now - checked_at_;
-  checked_at_ = now;
-  for (const auto& connection : all_connections())
-    connection->check_time(now, gap > kHttpStalledAfter ? gap : Duration());
+void HttpDoor::on_tick(const DoorTick& tick) {
+  for (const auto& connection : all_connections()) connection->check_time(tick);
+}
+
+void HttpDoor::check_logins(Time now) {
+  for (const auto& connection : all_connections()) connection->check_login(now);
 }
 
 void HttpDoor::close_all() {
@@ -67,8 +63,8 @@ void HttpDoor::add_to(Metrics& metrics) const {
 
 void HttpDoor::on_accepted(ConnectionId connection, ListenerId, const Remote& from) {
   connections_.emplace(connection, std::make_shared<HttpConnection>(shared_, connection, from));
-  shared_.node.budget.add(
-      connection, [this, connection] { std::shared_ptr(connections_.at(connection))->end_slow_reader(); });
+  shared_.node.budget.add(connection, cat("HTTP client ", from.address),
+                          [this, connection] { std::shared_ptr(connections_.at(connection))->end(); });
 }
 
 size_t HttpDoor::on_bytes(ConnectionId connection, std::string_view available) {

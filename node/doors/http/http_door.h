@@ -1,11 +1,9 @@
 // The HTTP port: its connections and its routes.
 //
-// It is not one of the node's Doors, because it must keep its connections when the store fails: probes still
-// get answers then. Its requests are calls with a callback, and the node answers each of those.
-//
 // All calls happen on the loop thread.
 #pragma once
 
+#include <chrono>
 #include <map>
 #include <memory>
 #include <string>
@@ -16,23 +14,31 @@
 #include "base/transport.h"
 #include "node/doors/http/http_connection.h"
 #include "node/doors/http/http_routes.h"
+#include "node/doors/request_door.h"
 
 namespace ringkv {
 
-class HttpDoor final : public ListenerHandler {
+class HttpDoor final : public RequestDoor {
  public:
   // `hosts` are the names that it answers to; see BrowserGuard.
-  HttpDoor(const HttpSurroundings& node, const std::vector<std::string>& hosts);
+  HttpDoor(const DoorSurroundings& node, const std::vector<std::string>& hosts);
 
   // The node adds the routes that look into it.
   HttpRoutes& routes() { return shared_.routes; }
 
-  // Ends the connections that are idle or too slow, and those whose login has ended.
-  void on_tick(Time now);
-  void close_all();
+  // This port submits its requests with callbacks, and the node calls each of those. Its connections
+  // therefore stay open when the store fails, so that probes still get answers.
+  void answer(const Requester&, const ClientReply&) override {}
+  void abandon_requests() override {}
+  void close_all() override;
+
+  void on_tick(const DoorTick& tick) override;
+  // A client that reads a large response until the connection ends has to wait for the next tick.
+  Duration tick_pause() const override { return std::chrono::milliseconds(250); }
+  void check_logins(Time now) override;
 
   size_t connections() const { return connections_.size(); }
-  void add_to(Metrics& metrics) const;
+  void add_to(Metrics& metrics) const override;
 
   bool owns(ConnectionId connection) const override { return connections_.contains(connection); }
   void on_accepted(ConnectionId connection, ListenerId listener, const Remote& from) override;
@@ -44,7 +50,6 @@ class HttpDoor final : public ListenerHandler {
 
   HttpConnection::Shared shared_;
   std::map<ConnectionId, std::shared_ptr<HttpConnection>> connections_;
-  Time checked_at_;
 };
 
 }  // namespace ringkv

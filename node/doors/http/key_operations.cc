@@ -11,6 +11,7 @@
 #include "client/api/json_document.h"
 #include "client/api/update_reply.h"
 #include "ringkv/json.h"
+#include "util/base64.h"
 
 namespace ringkv {
 namespace {
@@ -72,15 +73,10 @@ HttpResponse receipt_response(const PutReceipt& receipt, std::string body) {
   return response;
 }
 
-// Status has no code for a wrong type, so only the end of the message tells.
-bool is_wrong_type(const Status& status) {
-  return status.code() == StatusCode::kInvalidArgument &&
-         status.message().ends_with(cat(message_of(OperationFault::kWrongType), "; nothing was written"));
-}
-
 HttpResponse failed_write_response(const ClientPut& named, const Status& status, Boot answered_by) {
-  HttpResponse response = is_wrong_type(status) ? error_response(409, "WRONG_TYPE", status.message())
-                                                : key_error_response(status);
+  HttpResponse response = status.reason() == StatusReason::kWrongType
+                              ? error_response(409, "WRONG_TYPE", status.message())
+                              : key_error_response(status);
   if (!status.operation_id().empty()) {
     response.headers.push_back({"Ringkv-Operation-Id", status.operation_id()});
   } else if (const Boot boot = named.first_tried ? named.first_tried : answered_by) {
@@ -195,11 +191,7 @@ void KeyOperations::update(const HttpCall& call, ClientPut put, const Update& up
 
 void KeyOperations::submit_write(const HttpCall& call, ClientPut put, size_t operations, Duration timeout,
                                  Respond respond) {
-  if (!put.operation) {
-    if (!last_operation_) last_operation_.client = random_.next() | 1;
-    ++last_operation_.sequence;
-    put.operation = last_operation_;
-  }
+  if (!put.operation) put.operation = operation_ids_.next();
   auto done = [named = name_of_write(put), operations, respond = std::move(respond)](ClientReply reply) {
     respond(write_response(named, operations, std::move(reply)));
   };

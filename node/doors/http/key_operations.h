@@ -12,6 +12,7 @@
 #include "base/client_message.h"
 #include "base/random.h"
 #include "base/update_codec.h"
+#include "client/api/operation_ids.h"
 #include "node/doors/http/http_call.h"
 
 namespace ringkv {
@@ -43,7 +44,7 @@ class KeyOperations {
   // May refuse a result before the time is spent to encode it.
   using Admit = std::function<Status(const GetResult&)>;
 
-  explicit KeyOperations(Random& random) : random_(random) {}
+  explicit KeyOperations(Random& random) : operation_ids_(random) {}
 
   static void get(const HttpCall& call, ClientGet get, Duration timeout, Format format, Respond respond,
                   Admit admit = {});
@@ -56,8 +57,7 @@ class KeyOperations {
   void submit_write(const HttpCall& call, ClientPut put, size_t operations, Duration timeout,
                     Respond respond);
 
-  Random& random_;
-  OperationId last_operation_;
+  OperationIds operation_ids_;
 };
 
 }  // namespace ringkv

@@ -7,7 +7,9 @@
 
 #include "base/text.h"
 #include "client/api/json_entries.h"
+#include "client/api/json_writer.h"
 #include "ringkv/json.h"
+#include "util/base64.h"
 
 namespace ringkv {
 namespace {
@@ -67,23 +69,32 @@ std::string cursor_for_url(const std::string& cursor) {
   return url_safe_base64(base64(position));
 }
 
-std::string page_json(const ScanPage& page, bool with_values) {
-  std::string json = R"({"entries":[)";
-  for (const ScanEntry& entry : page.entries) {
-    if (&entry != &page.entries.front()) json += ',';
-    json += key_json(entry.key);
-    json.pop_back();  // More fields follow.
-    if (with_values) {
-      json += R"(,"values":[)";
-      for (const std::string& value : entry.values)
-        json += (&value == &entry.values.front() ? "\"" : ",\"") + base64(value) + '"';
-      json += ']';
-    }
-    if (entry.expires_at_ms != 0) json += R"(,"expires_at":")" + utc_text(entry.expires_at_ms) + '"';
-    json += type_fields_json(entry.type, entry.entries) + '}';
+void write_scan_entry(JsonWriter& out, const ScanEntry& entry, bool with_values) {
+  out.begin_object();
+  out.fields_of(key_json(entry.key));
+  if (with_values) {
+    out.field("values").begin_array();
+    for (const std::string& value : entry.values) out.base64_text(value);
+    out.end_array();
   }
-  return json + R"(],"after":)" + (page.after.empty() ? "null" : '"' + cursor_for_url(page.after) + '"') +
-         '}';
+  if (entry.expires_at_ms != 0) out.field("expires_at").text(utc_text(entry.expires_at_ms));
+  write_type_fields(out, entry.type, entry.entries);
+  out.end_object();
+}
+
+std::string page_json(const ScanPage& page, bool with_values) {
+  JsonWriter out;
+  out.begin_object();
+  out.field("entries").begin_array();
+  for (const ScanEntry& entry : page.entries) write_scan_entry(out, entry, with_values);
+  out.end_array();
+  if (page.after.empty()) {
+    out.field("after").null();
+  } else {
+    out.field("after").text(cursor_for_url(page.after));
+  }
+  out.end_object();
+  return out.take();
 }
 
 void handle_scan(const HttpCallPtr& call) {

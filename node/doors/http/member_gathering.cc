@@ -1,6 +1,6 @@
 #include "node/doors/http/member_gathering.h"
 
-#include "client/api/json_document.h"
+#include "client/api/json_writer.h"
 
 namespace ringkv {
 
@@ -28,11 +28,15 @@ std::vector<std::string> member_names(const RingInfo& ring) {
   return names;
 }
 
-std::string with_unreachable(std::string document, const std::vector<Unanswered>& unanswered) {
-  Json names = Json::array();
-  for (const Unanswered& one : unanswered) names.push_back(one.member);
-  document.insert(document.size() - 1, R"(,"unreachable":)" + one_line(names));
-  return document;
+std::string with_unreachable(std::string_view document, const std::vector<Unanswered>& unanswered) {
+  JsonWriter out;
+  out.begin_object();
+  out.fields_of(document);
+  out.field("unreachable").begin_array();
+  for (const Unanswered& one : unanswered) out.text(one.member);
+  out.end_array();
+  out.end_object();
+  return out.take();
 }
 
 void SharedResponse::serve(const HttpCallPtr& call) {

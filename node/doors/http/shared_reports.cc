@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-#include "client/api/json_document.h"
+#include "client/api/json_writer.h"
 #include "client/api/plan_sizes.h"
 #include "client/api/reply_result.h"
 #include "ringkv/json.h"
@@ -76,8 +76,14 @@ std::string with_moving_partitions(std::string ring, const PlanOutline& outline)
   std::set<Partition> moving;
   for (const PlanOutline::Share& share : outline.shares)
     moving.insert(share.partitions.begin(), share.partitions.end());
-  ring.insert(ring.size() - 1, R"(,"moving_partitions":)" + one_line(moving));
-  return ring;
+  JsonWriter out;
+  out.begin_object();
+  out.fields_of(ring);
+  out.field("moving_partitions").begin_array();
+  for (const Partition partition : moving) out.number(partition);
+  out.end_array();
+  out.end_object();
+  return out.take();
 }
 
 // The node answers both questions at once, so they are about the same ring.

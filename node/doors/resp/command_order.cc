@@ -1,5 +1,6 @@
 #include "node/doors/resp/command_order.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "base/check.h"
@@ -14,13 +15,15 @@ void CommandOrder::enter(Number number, Keys keys) {
     if (entries_.empty()) startable_.push_back(number);
     return;
   }
-  Entry& entry = entries_.emplace(number, Entry{std::move(keys)}).first->second;
-  keys_ += entry.keys.size();
+  const size_t keys_named = keys.size();
+  keys_ += keys_named;
+  // A command that names a key twice must not wait for itself.
+  std::sort(keys.begin(), keys.end());
+  keys.erase(std::unique(keys.begin(), keys.end()), keys.end());
+  if (planted(Plant::kReorderRespCommands)) keys.clear();
+  Entry& entry = entries_.emplace(number, Entry{std::move(keys), keys_named}).first->second;
   for (const size_t key : entry.keys) {
-    const Number before = std::exchange(last_of_key_.try_emplace(key, number).first->second, number);
-    if (before == number || planted(Plant::kReorderRespCommands)) continue;
-    entries_.at(before).followers.push_back(number);
-    ++entry.waits_for;
+    if (!key_order_.enter(key, number)) ++entry.waits_for;
   }
   if (entry.waits_for == 0) startable_.push_back(number);
 }
@@ -36,14 +39,15 @@ void CommandOrder::leave(Number number) {
   if (keyless_ == number) return keyless_.reset();
   const auto left = entries_.extract(number);
   const Entry& entry = left.mapped();
-  keys_ -= entry.keys.size();
+  keys_ -= entry.keys_named;
+  std::ptrdiff_t freed = 0;
   for (const size_t key : entry.keys) {
-    const auto last = last_of_key_.find(key);
-    if (last != last_of_key_.end() && last->second == number) last_of_key_.erase(last);
+    const std::optional<Number> next = key_order_.leave(key);
+    if (!next || --entries_.at(*next).waits_for > 0) continue;
+    startable_.push_back(*next);
+    ++freed;
   }
-  for (const Number follower : entry.followers) {
-    if (--entries_.at(follower).waits_for == 0) startable_.push_back(follower);
-  }
+  std::sort(startable_.end() - freed, startable_.end());
   if (keyless_ && entries_.empty()) startable_.push_back(*keyless_);
 }
 

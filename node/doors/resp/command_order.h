@@ -11,6 +11,8 @@
 #include <unordered_map>
 #include <vector>
 
+#include "client/api/key_order.h"
+
 namespace ringkv {
 
 class CommandOrder {
@@ -32,13 +34,13 @@ class CommandOrder {
 
  private:
   struct Entry {
-    Keys keys;
+    Keys keys;  // each once
+    size_t keys_named = 0;
     size_t waits_for = 0;
-    std::vector<Number> followers = {};  // once for each key that they wait for
   };
 
   std::unordered_map<Number, Entry> entries_;  // the unfinished commands that have keys
-  std::unordered_map<size_t, Number> last_of_key_;
+  KeyOrder<size_t> key_order_;
   size_t keys_ = 0;
   std::optional<Number> keyless_;
   std::deque<Number> startable_;

@@ -128,7 +128,7 @@ void on_reset(const RespArguments&, RespSession& session, RespWriter& out) {
 // Load balancers check a server's health with PING.
 void on_ping(const RespArguments& arguments, RespSession& session, RespWriter& out) {
   if (arguments.size() > 2) return out.error(resp_error(resp_wrong_arity("ping")));
-  if (std::string why = session.port.node.why_not_ready(); !why.empty())
+  if (std::string why = session.port.settings.why_not_ready(); !why.empty())
     return out.error(resp_error(unavailable(std::move(why))));
   if (arguments.size() == 2) return out.bulk(arguments[1]);
   out.simple("PONG");
@@ -185,7 +185,7 @@ class SelectJob final : public RespJob {
 
  private:
   bool try_to_select(RespRun& run) {
-    const RingDescription* ring = run.session().port.node.ring();
+    const RingDescription* ring = run.session().port.settings.ring();
     if (must_exist_ && (ring == nullptr || ring->find_bucket(bucket_) == nullptr)) return false;
     run.session().selection.select(bucket_);
     run.out().ok();

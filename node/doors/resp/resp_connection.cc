@@ -17,8 +17,6 @@ constexpr int kRespCommandsPerTurnMax = 1024;
 // A connection takes no more commands while its unanswered ones are this many, or take this much memory.
 constexpr size_t kRespRunsMax = 1024;
 constexpr size_t kRespRunsBytesMax = size_t{8} << 20;
-// The transport gives a closed connection only a few seconds, which more output than this may exceed.
-constexpr size_t kRespClosingBytesMax = size_t{64} << 10;
 // A transaction up to this size may stay open for any time.
 constexpr size_t kRespIdleTransactionBytesMax = size_t{1} << 20;
 
@@ -161,7 +159,7 @@ void RespConnection::write_replies() {
   }
   if (state_ == State::kHungUp && first_run_ >= writes_end_) return end();
   if (state_ == State::kClosing && runs_.empty() &&
-      node().transport.unsent_bytes(session_.id) <= kRespClosingBytesMax)
+      node().transport.unsent_bytes(session_.id) <= DoorBudget::kClosingBytesMax)
     end();
 }
 
@@ -171,11 +169,9 @@ void RespConnection::write_reply(RespRun& run) {
   if (const size_t bytes = run.reply().size();
       bytes > DoorBudget::kSmallBytesMax && !run.may_have_written()) {
     const size_t unsent = node().transport.unsent_bytes(session_.id);
-    if (unsent + bytes > DoorBudget::kUnreadBytesMax - kUnsentBytesMax ||
-        !budget.has_room_for_answer(bytes)) {
-      run.fail(overloaded(cat(human_bytes(budget.unsent_bytes()),
-                              " of replies are waiting for clients to read them: try again")));
-    }
+    // Many replies can become due at once. They fail before they reach the limit that ends the connection.
+    if (unsent + bytes > DoorBudget::kUnreadBytesMax - kUnsentBytesMax || !budget.has_room_for_answer(bytes))
+      run.fail(budget.no_room_for_answer());
   }
   node().transport.output(session_.id).append(run.reply());
   unsent_bytes_ += run.reply().size();
@@ -201,17 +197,18 @@ void RespConnection::log_out(Time now) {
   stop_reading();
 }
 
-void RespConnection::check_time(Time now, bool node_was_stalled) {
-  for (size_t i = 0; i < runs_.size() && !node_was_stalled; ++i) {
+void RespConnection::check_time(const DoorTick& tick) {
+  for (size_t i = 0; i < runs_.size() && !tick.was_stalled(); ++i) {
     if (runs_[i].is_done()) continue;
-    runs_[i].give_up_if_overdue(now);
+    runs_[i].give_up_if_overdue(tick.now);
     if (runs_[i].is_done()) order_.leave(first_run_ + i);
   }
   advance();
-  if (is_connected()) check_progress(now, node_was_stalled);
+  if (is_connected()) check_progress(tick);
 }
 
-void RespConnection::check_progress(Time now, bool node_was_stalled) {
+void RespConnection::check_progress(const DoorTick& tick) {
+  const Time now = tick.now;
   const size_t unsent = node().transport.unsent_bytes(session_.id);
   progress_bytes_ += unsent_bytes_ - std::min(unsent_bytes_, unsent);
   unsent_bytes_ = unsent;
@@ -219,25 +216,18 @@ void RespConnection::check_progress(Time now, bool node_was_stalled) {
   const bool holds_memory = state_ == State::kClosing ||
                             waiting_bytes_ + parser_.held_bytes() > DoorBudget::kSmallBytesMax ||
                             dispatcher_.held_bytes() > kRespIdleTransactionBytesMax;
-  if (node_was_stalled || !runs_.empty() || !holds_memory || progress_bytes_ >= kProgressBytesMin) {
+  if (tick.was_stalled() || !runs_.empty() || !holds_memory || progress_bytes_ >= kProgressBytesMin) {
     window_began_at_ = now;
     progress_bytes_ = 0;
     return;
   }
   if (now < window_began_at_ + (must_read ? kReadingWindow : kSendingWindow)) return;
-  if (must_read) return end_slow_reader();
+  if (must_read) return node().budget.end_slow_reader(session_.id);
   const std::string why =
       cat("a large command or transaction arrived too slowly: ", human_bytes(progress_bytes_), " in ",
           kSendingWindow.count(), " s");
   node().log.warning("node", cat("Redis client ", session_.remote.address, " was disconnected: ", why));
   refuse_and_close(unavailable(why));
-}
-
-void RespConnection::end_slow_reader() {
-  node().log.warning("node", cat("Redis client ", session_.remote.address,
-                                 " doesn't read its answers and was disconnected with ",
-                                 human_bytes(node().transport.unsent_bytes(session_.id)), " unsent"));
-  end();
 }
 
 void RespConnection::on_hung_up() {

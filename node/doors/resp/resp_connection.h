@@ -40,7 +40,7 @@ class RespConnection {
   size_t on_bytes(std::string_view available);
   void on_reply(uint64_t request, const ClientReply& reply);
   // Ends overdue commands, and a connection that is too slow. A stall of the node isn't the client's fault.
-  void check_time(Time now, bool node_was_stalled);
+  void check_time(const DoorTick& tick);
   void check_login(Time now);
 
   // The transport has closed the connection. The writes that were accepted still run, as in Redis.
@@ -48,7 +48,6 @@ class RespConnection {
   bool is_connected() const { return state_ == State::kOpen || state_ == State::kClosing; }
   // Closes the connection at once, and starts no more commands.
   void end();
-  void end_slow_reader();
 
  private:
   enum class State : uint8_t {
@@ -58,7 +57,7 @@ class RespConnection {
     kEnded,
   };
 
-  const RespSurroundings& node() const { return session_.port.node; }
+  const DoorSurroundings& node() const { return session_.port.node; }
   bool must_log_in() const;
   bool has_room() const;
   size_t serve(std::string_view available);
@@ -71,7 +70,7 @@ class RespConnection {
   void advance();
   void write_replies();
   void write_reply(RespRun& run);
-  void check_progress(Time now, bool node_was_stalled);
+  void check_progress(const DoorTick& tick);
   void disconnect(State next);
 
   const std::function<void()> on_ended_;

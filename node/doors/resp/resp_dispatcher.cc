@@ -48,7 +48,7 @@ RespTask RespDispatcher::dispatch(RespArguments arguments) {
   }
   if (const auto* refusal = std::get_if<RespRefusal>(&command.action))
     return refuse(&command, resp_error(resp_unsupported(command.name, refusal->reason)));
-  if ((command.flags & kRespNeedsCrossKey) != 0 && !session_.port.node.cross_key) {
+  if ((command.flags & kRespNeedsCrossKey) != 0 && !session_.port.settings.cross_key) {
     return refuse(&command, resp_error(resp_unsupported(command.name,
                                                         "it can't be atomic; a node with --resp-cross-key "
                                                         "carries it out key by key")));
@@ -83,7 +83,7 @@ RespTask RespDispatcher::control(RespControl control) {
   switch (control) {
     case RespControl::kMulti:
       if (transaction_) return error_task("ERR MULTI calls can not be nested");
-      transaction_.emplace(session_.port.node.cross_key);
+      transaction_.emplace(session_.port.settings.cross_key);
       break;
     case RespControl::kDiscard:
       if (!transaction_) return error_task("ERR DISCARD without MULTI");

@@ -1,31 +1,20 @@
 #include "node/doors/resp/resp_door.h"
 
-#include <chrono>
-#include <utility>
-
+#include "base/text.h"
 #include "node/doors/resp/resp_connection.h"
 
 namespace ringkv {
-namespace {
-
-// Ticks come about once a second. After a longer gap than this, the node itself has been stalled.
-constexpr Duration kRespTickGapMax = std::chrono::seconds(3);
-
-}  // namespace
 
 void RespDoor::answer(const Requester& requester, const ClientReply& reply) {
   const auto found = connections_.find(requester.connection);
   if (found != connections_.end()) std::shared_ptr(found->second)->on_reply(requester.request, reply);
 }
 
-void RespDoor::on_tick(Time now) {
-  const bool was_stalled = now > std::exchange(last_tick_, now) + kRespTickGapMax;
-  for (const auto& connection : all_connections()) connection->check_time(now, was_stalled);
+void RespDoor::on_tick(const DoorTick& tick) {
+  for (const auto& connection : all_connections()) connection->check_time(tick);
 }
 
 void RespDoor::check_logins(Time now) {
-  if (port_.node.gatekeeper.mode() == TlsMode::kOff || now < logins_checked_at_ + kLoginCheckPause) return;
-  logins_checked_at_ = now;
   for (const auto& connection : all_connections()) connection->check_login(now);
 }
 
@@ -52,8 +41,8 @@ bool RespDoor::owns(ConnectionId connection) const {
 void RespDoor::on_accepted(ConnectionId connection, ListenerId, const Remote& from) {
   const auto forget = [this, connection] { connections_.erase(connection); };
   connections_.emplace(connection, std::make_shared<RespConnection>(port_, connection, from, forget));
-  port_.node.budget.add(
-      connection, [this, connection] { std::shared_ptr(connections_.at(connection))->end_slow_reader(); });
+  port_.node.budget.add(connection, cat("Redis client ", from.address),
+                        [this, connection] { std::shared_ptr(connections_.at(connection))->end(); });
   ++port_.connections;
 }
 

@@ -7,6 +7,7 @@
 #include <map>
 #include <memory>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "base/client_message.h"
@@ -14,7 +15,7 @@
 #include "base/requester.h"
 #include "base/time.h"
 #include "base/transport.h"
-#include "node/doors/doors.h"
+#include "node/doors/request_door.h"
 #include "node/doors/resp/resp_session.h"
 #include "ringkv/status.h"
 
@@ -24,15 +25,16 @@ class RespConnection;
 
 class RespDoor final : public RequestDoor {
  public:
-  explicit RespDoor(const RespSurroundings& node) : port_{node, node.clock.now()} {}
+  RespDoor(const DoorSurroundings& node, RespSettings settings)
+      : port_{node, std::move(settings), node.clock.now(), OperationIds(node.random)} {}
 
   void answer(const Requester& requester, const ClientReply& reply) override;
-  void on_tick(Time now) override;
-  // Ends the connections whose login has ended or has not come. Call it on every tick of the loop.
-  void check_logins(Time now);
+  void on_tick(const DoorTick& tick) override;
+  // Also ends the connections whose login has not come.
+  void check_logins(Time now) override;
   void close_all() override;
 
-  void add_to(Metrics& metrics) const;
+  void add_to(Metrics& metrics) const override;
 
   bool owns(ConnectionId connection) const override;
   void on_accepted(ConnectionId connection, ListenerId listener, const Remote& from) override;
@@ -45,8 +47,6 @@ class RespDoor final : public RequestDoor {
   RespPort port_;
   // A connection may end during a call of it, so each call holds a pointer.
   std::map<ConnectionId, std::shared_ptr<RespConnection>> connections_;
-  Time last_tick_;
-  Time logins_checked_at_;
 };
 
 }  // namespace ringkv

@@ -101,13 +101,10 @@ void RespRun::read(size_t tag, std::string_view key) {
 
 void RespRun::update(size_t tag, std::string_view bucket, std::string_view key,
                      const std::vector<Operation>& operations, bool keep_going) {
-  RespPort& port = session().port;
-  if (!port.last_operation) port.last_operation.client = port.node.random.next() | 1;
-  ++port.last_operation.sequence;
   submit(tag, {ClientPut{.bucket = std::string(bucket),
                          .key = std::string(key),
                          .change = EncodedUpdate{encode_update(operations, keep_going)},
-                         .operation = port.last_operation},
+                         .operation = session().port.operation_ids.next()},
                kRequestTimeoutDefault});
 }
 

@@ -135,16 +135,16 @@ void on_config_get(const RespArguments& arguments, RespSession&, RespWriter& out
 
 void on_info(const RespArguments& arguments, RespSession& session, RespWriter& out) {
   const RespPort& port = session.port;
-  const RingDescription* ring = port.node.ring();
+  const RingDescription* ring = port.settings.ring();
   const auto uptime =
       std::chrono::duration_cast<std::chrono::seconds>(port.node.clock.now() - port.opened_at);
   const std::array<std::pair<std::string_view, std::string>, 5> sections = {{
       {"Server",
        cat("redis_version:", kRespRedisVersion, "\r\nredis_mode:standalone\r\nserver_name:ringkv",
-           "\r\nringkv_version:", version(), "\r\nringkv_node:", port.node.node_name,
+           "\r\nringkv_version:", version(), "\r\nringkv_node:", port.settings.node_name,
            "\r\nringkv_epoch:", ring == nullptr ? 0 : ring->epoch, "\r\nuptime_in_seconds:", uptime.count())},
       {"Clients", cat("connected_clients:", port.connections)},
-      {"Persistence", port.node.why_not_ready().empty() ? "loading:0" : "loading:1"},
+      {"Persistence", port.settings.why_not_ready().empty() ? "loading:0" : "loading:1"},
       {"Replication", "role:master\r\nconnected_slaves:0"},
       {"Cluster", "cluster_enabled:0"},
   }};

@@ -86,7 +86,7 @@ class ScanJob final : public WalkJob {
                  });
     found_.after = page.after;
     const std::optional<uint64_t> next =
-        end_scan_page(found_, cursor_, scan().bucket, run.session().port.node.token);
+        end_scan_page(found_, cursor_, scan().bucket, run.session().port.settings.token);
     if (!next) return ask_for_page(run);
     RespWriter out = run.out();
     out.array(2);
@@ -153,7 +153,7 @@ class FlushJob final : public WalkJob {
     const RespSession& session = run.session();
     if (Status status = check_rights(session); !status.ok()) return status;
     if (!all_databases_) return begin(run, {.bucket = session.selection.bucket(), .limit = kFlushPageKeys});
-    const RingDescription* ring = session.port.node.ring();
+    const RingDescription* ring = session.port.settings.ring();
     for (int64_t database = 1; database < kRespDatabases && ring != nullptr; ++database) {
       if (ring->find_bucket(resp_bucket_of(database)) != nullptr)
         buckets_left_.push_back(resp_bucket_of(database));

@@ -122,6 +122,8 @@ std::map<std::string, RoleSet> roles_by_route() {
 class AccessControlTest : public testing::Test, public RequestService {
  protected:
   AccessControlTest() {
+    doors.add(kClientListener.id, native);
+    doors.add(kHttpListener.id, http);
     for (const std::string& role : kEveryRole) tokens[role] = ring.add_token(role, {role});
     adopt();
   }
@@ -174,8 +176,7 @@ class AccessControlTest : public testing::Test, public RequestService {
     constexpr std::chrono::milliseconds kTick{10};
     for (const Time end = clock.now() + time; clock.now() < end;) {
       clock.advance(kTick);
-      native.check_logins(clock.now());
-      http.on_tick(clock.now());
+      doors.on_tick(clock.now());
     }
   }
   bool was_sent(ConnectionId id, std::string_view text) const {
@@ -194,10 +195,11 @@ class AccessControlTest : public testing::Test, public RequestService {
                         .has_keyring = true,
                         .is_serving = [] { return true; },
                         .cluster_time = [this] { return clock.wall_now(); }}};
-  DoorBudget budget{transport};
-  ClientDoor native{transport,          clock, log, [] { return Result<Welcome>(Welcome()); }, *this, budget,
-                    access.gatekeeper()};
-  HttpDoor http{{transport, clock, random, log, *this, budget, access.gatekeeper()}, {}};
+  RequestCounts counts{clock};
+  Doors doors{transport, log, counts, access.gatekeeper()};
+  const DoorSurroundings node{transport, clock, random, log, *this, doors.budget(), access.gatekeeper()};
+  ClientDoor native{node, [] { return Result<Welcome>(Welcome()); }};
+  HttpDoor http{node, {}};
   std::deque<std::pair<ClientRequest, Done>> admitted;
 };
 

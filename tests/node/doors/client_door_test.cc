@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "base/listeners.h"
+#include "node/doors/doors.h"
 #include "tests/base/support/fake_transport.h"
 
 namespace ringkv {
@@ -19,8 +20,7 @@ class DoorWarnings final : public Log {
 class ClientDoorTranscript : public testing::Test, private RequestService {
  protected:
   ClientDoorTranscript()
-      : door(
-            transport, clock, log, [this] { return welcome; }, *this, doors.budget()) {
+      : door({transport, clock, random, log, *this, doors.budget()}, [this] { return welcome; }) {
     doors.add(kClientListener.id, door);
   }
 
@@ -77,12 +77,13 @@ class ClientDoorTranscript : public testing::Test, private RequestService {
 
   FakeClock clock;
   FakeTransport transport;
+  SeededRandom random{1};
   DoorWarnings log;
   WireCodec codec;
   Result<Welcome> welcome = Welcome{.node = NodeId{1}, .name = "n1", .boot = Boot{1}};
   std::vector<Requester> asked;
   RequestCounts counts{clock};
-  Doors doors{transport, counts};
+  Doors doors{transport, log, counts, Gatekeeper::without_logins()};
   ClientDoor door;
 };
 
@@ -335,8 +336,8 @@ TEST_F(ClientDoorTranscript, ALargeAnswerForWhichThoseOfOthersLeaveNoRoomIsOverl
   };
   EXPECT_EQ(answered(), StatusCode::kOverloaded);
   transport.unsent = size_t{5} << 20;
-  doors.on_tick(clock.now());
-  doors.on_tick(clock.now());
+  pass_one_second();
+  pass_one_second();
   EXPECT_EQ(door.statistics().dropped_slow_readers, 1U) << "one who holds much makes room";
   transport.unsent = 0;
   EXPECT_EQ(answered(), StatusCode::kOk);

@@ -122,11 +122,11 @@ Node::Settings SimulatedNode::node_settings() {
                    .bounds = drawn_bounds(world_.faults, random_)};
   settings.join = settings_.others();
   settings.features = features_;
-  settings.keyring = tls_ ? &keyring_ : nullptr;
-  settings.audit = settings_.audit;
+  settings.security.keyring = tls_ ? &keyring_ : nullptr;
+  settings.security.audit = settings_.audit;
   if (const Result<JoinSecret> secret = join_token_from(settings_.join_token());
       secret.ok() && !identity_.cluster)
-    settings.join_secret = *secret;
+    settings.security.join_secret = *secret;
   settings.plan_only = plan_only_;
   settings.peer_address = peer_address();
   settings.client_address = client_address();

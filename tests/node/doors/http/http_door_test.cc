@@ -52,7 +52,7 @@ class HttpDoorTest : public testing::Test, public RequestService {
   void pass(seconds time) {
     for (seconds passed{0}; passed < time; ++passed) {
       clock_.advance(seconds(1));
-      door_.on_tick(clock_.now());
+      door_.on_tick({clock_.now()});
     }
   }
 
@@ -62,7 +62,7 @@ class HttpDoorTest : public testing::Test, public RequestService {
   FakeTransport transport_;
   SeededRandom random_{1};
   NoLog log_;
-  DoorBudget budget_{transport_};
+  DoorBudget budget_{transport_, log_};
   HttpDoor door_{{transport_, clock_, random_, log_, *this, budget_}, {}};
   std::map<ConnectionId, std::string> inputs_;
   std::deque<std::pair<ClientRequest, Done>> asked_;
@@ -142,6 +142,7 @@ TEST_F(HttpDoorTest, TheTimeInWhichTheNodeStoodStillIsNotTheClients) {
   send(id, "GET /v1/kv/k HTTP/1.1\r\n");
   pass(seconds(1));
   clock_.advance(seconds(30));
+  door_.on_tick({.now = clock_.now(), .stalled = seconds(30)});
   pass(seconds(1));
 
   send(id, "Host: localhost\r\n\r\n");

@@ -49,6 +49,17 @@ TEST(CommandOrder, ACommandWaitsForAllItsKeysButNotForItself) {
   EXPECT_EQ(take_all_startable(order), CommandNumbers{3});
 }
 
+TEST(CommandOrder, CommandsThatWaitedForTheSameOneStartInTheOrderOfTheirArrival) {
+  CommandOrder order;
+  order.enter(0, {7, 8});
+  order.enter(1, {8});
+  order.enter(2, {7});
+  EXPECT_EQ(take_all_startable(order), CommandNumbers{0});
+
+  order.leave(0);
+  EXPECT_EQ(take_all_startable(order), (CommandNumbers{1, 2}));
+}
+
 TEST(CommandOrder, ACommandWithoutAKeyRunsAlone) {
   CommandOrder order;
   order.enter(0, {7});

@@ -51,7 +51,7 @@ class RespDoorTest : public testing::Test, public RequestService {
   void pass(int seconds) {
     for (int passed = 0; passed < seconds; ++passed) {
       clock_.advance(std::chrono::seconds(1));
-      door_.on_tick(clock_.now());
+      door_.on_tick({clock_.now()});
     }
   }
 
@@ -63,8 +63,8 @@ class RespDoorTest : public testing::Test, public RequestService {
   FakeTransport transport_;
   SeededRandom random_{1};
   NoLog log_;
-  DoorBudget budget_{transport_};
-  RespDoor door_{{transport_, clock_, random_, log_, *this, budget_}};
+  DoorBudget budget_{transport_, log_};
+  RespDoor door_{{transport_, clock_, random_, log_, *this, budget_}, {}};
   std::map<ConnectionId, std::string> inputs_;
   std::deque<Requester> asked_;
 };

@@ -1,4 +1,4 @@
-#include "node/doors/session.h"
+#include "node/session.h"
 
 #include "base/text.h"
 #include "client/api/client_wording.h"
@@ -10,8 +10,8 @@ const ClientPut& put_of(const ClientRequest& request) { return std::get<ClientPu
 
 }  // namespace
 
-Session::Session(uint64_t client, Caller caller, const Clock& clock, RequestService& service)
-    : client_(client), caller_(std::move(caller)), clock_(clock), service_(service) {}
+Session::Session(uint64_t random_bits, const Clock& clock, RequestService& service)
+    : clock_(clock), service_(service), operation_ids_(random_bits) {}
 
 void Session::submit(ClientRequest request, Done done) {
   const std::optional<SeenContexts::Key> key = SeenContexts::key_of(request);
@@ -20,7 +20,7 @@ void Session::submit(ClientRequest request, Done done) {
   if (put == nullptr) return get(*key, std::move(request), std::move(done));
 
   const Number number = ++last_number_;
-  if (!put->operation) put->operation = {client_, number};
+  if (!put->operation) put->operation = operation_ids_.next();
   const Time deadline = clock_.now() + request.timeout;
   Write write{std::move(request), std::move(done), *key, deadline};
   if (!put_of(write.request).traits().is_ordered || order_.enter(key->identity, number))
@@ -29,9 +29,7 @@ void Session::submit(ClientRequest request, Done done) {
 }
 
 void Session::get(const SeenContexts::Key& key, ClientRequest request, Done done) {
-  ++submitted_;
   service_.submit(caller_, std::move(request), [this, key, done = std::move(done)](ClientReply reply) {
-    --submitted_;
     seen_.note(key, reply);
     done(std::move(reply));
   });
@@ -63,21 +61,19 @@ void Session::begin(Write write) {
   if (put.wants_seen()) put.seen = seen_.seen(write.key.identity);
   auto on_reply = [this, key = write.key, operation = put.operation, first_tried = put.first_tried,
                    is_ordered = put.traits().is_ordered, done = std::move(write.done)](ClientReply reply) {
-    --submitted_;
     seen_.note(key, reply);
     name_operation(reply, operation, first_tried);
     done(std::move(reply));
     if (is_ordered) begin_next(key.identity);
   };
-  ++submitted_;
   service_.submit(caller_, std::move(write.request), std::move(on_reply));
 }
 
 // Not recursive, however many the node refuses at once.
 void Session::begin_next(const KeyIdentity& key) {
-  const Number next = order_.leave(key);
-  if (next == 0) return;
-  due_.push_back(end_waiting(next));
+  const std::optional<Number> next = order_.leave(key);
+  if (!next) return;
+  due_.push_back(end_waiting(*next));
   if (std::exchange(beginning_, true)) return;
   while (!due_.empty()) {
     Write write = std::move(due_.front());

@@ -1,4 +1,4 @@
-#include "node/doors/session.h"
+#include "node/session.h"
 
 #include <gtest/gtest.h>
 
@@ -37,11 +37,11 @@ class SessionTest : public testing::Test, private RequestService {
   std::deque<Call> calls_;
   bool refuses_ = false;
   std::map<std::string, StatusCode> codes_;  // by value
-  Session client_{7, anonymous_caller("10.0.0.1:9"), clock_, *this};
+  Session client_{7, clock_, *this};
 
  private:
   void submit(const Caller& caller, ClientRequest request, Done done) override {
-    EXPECT_EQ(caller.from, "10.0.0.1:9");
+    EXPECT_EQ(caller.principal.name, this_process().principal.name);
     if (refuses_) return done({.status = unavailable("it is stopping")});
     calls_.push_back({std::move(request), std::move(done)});
   }
@@ -90,15 +90,6 @@ TEST_F(SessionTest, AnUnknownOutcomeGetsItsOperationIdWhateverItsMessageSays) {
   EXPECT_EQ(answer.operation_id(), "0000000000000007.1@000000000000000b");
   EXPECT_EQ(operation_id_in(answer), answer.operation_id());
   EXPECT_EQ(answer.message(), "timed out");
-}
-
-TEST_F(SessionTest, IsIdleOnceItsLastWriteIsAnswered) {
-  put("k", "1");
-  put("k", "2");
-  answer_first();
-  EXPECT_FALSE(client_.idle());
-  answer_first();
-  EXPECT_TRUE(client_.idle());
 }
 
 }  // namespace

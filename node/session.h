@@ -1,9 +1,8 @@
-// One caller's sequence of requests to this node, with the promises of a Client (client_requests.h). Its
-// writes get operation ids. Its puts and deletes of a key go one after another, in the order of the calls;
-// updates don't wait. Its blind puts replace what it has seen of the key, whatever coordinator they come to.
+// Gives the calls of a Db the promises of a Client (client_requests.h). Its writes get operation ids. Its
+// puts and deletes of a key go one after another, in the order of the calls; updates don't wait. Its blind
+// puts replace what it has seen of the key, whatever coordinator they come to.
 //
-// The process around a Db has one session. A protocol whose clients don't keep this state themselves needs
-// one for each connection. A session may be destroyed only when it is idle(), and not from a callback.
+// No answer may come after the session is destroyed.
 //
 // Loop thread.
 #pragma once
@@ -16,8 +15,9 @@
 
 #include "base/client_message.h"
 #include "base/time.h"
+#include "client/api/key_order.h"
+#include "client/api/operation_ids.h"
 #include "client/api/seen_contexts.h"
-#include "client/api/write_order.h"
 #include "node/doors/request_service.h"
 
 namespace ringkv {
@@ -30,18 +30,16 @@ class Session {
   static constexpr size_t kWaitingMax = 10'000;
   static constexpr size_t kWaitingBytesMax = size_t{256} << 20;
 
-  // `client`: random bits that name its operations.
-  Session(uint64_t client, Caller caller, const Clock& clock, RequestService& service);
+  // `random_bits` go into its operation ids.
+  Session(uint64_t random_bits, const Clock& clock, RequestService& service);
 
   void submit(ClientRequest request, Done done);
   // Gives up writes whose time has passed behind another.
   void on_tick(Time now);
-  // No answer that is still to come refers to this object.
-  bool idle() const { return submitted_ == 0 && waiting_.empty() && due_.empty(); }
   bool has_waiting() const { return !waiting_.empty(); }
 
  private:
-  using Number = WriteOrder::Number;
+  using Number = KeyOrder<KeyIdentity>::Number;
   struct Write {
     ClientRequest request;
     Done done;
@@ -55,14 +53,13 @@ class Session {
   void begin(Write write);
   void begin_next(const KeyIdentity& key);
 
-  const uint64_t client_;
-  const Caller caller_;
+  const Caller caller_ = this_process();
   const Clock& clock_;
   RequestService& service_;
+  OperationIds operation_ids_;
   Number last_number_ = 0;
-  size_t submitted_ = 0;  // requests whose answer will come back to this object
   SeenContexts seen_;
-  WriteOrder order_;
+  KeyOrder<KeyIdentity> order_;
   std::unordered_map<Number, Write> waiting_;
   std::set<std::pair<Time, Number>> deadlines_;  // of those
   size_t waiting_bytes_ = 0;

@@ -1,0 +1,51 @@
+// What every port for clients implements, and what it gets from its node.
+//
+// All calls happen on the loop thread.
+#pragma once
+
+#include "base/client_message.h"
+#include "base/log.h"
+#include "base/metrics.h"
+#include "base/random.h"
+#include "base/requester.h"
+#include "base/time.h"
+#include "base/transport.h"
+#include "node/doors/door_budget.h"
+#include "node/doors/door_ticker.h"
+#include "node/doors/gatekeeper.h"
+#include "node/doors/request_service.h"
+
+namespace ringkv {
+
+// The parts of the node that all ports use. They outlive the ports.
+struct DoorSurroundings {
+  Transport& transport;
+  const Clock& clock;
+  Random& random;
+  Log& log;
+  RequestService& service;
+  DoorBudget& budget;
+  const Gatekeeper& gatekeeper = Gatekeeper::without_logins();
+};
+
+// Turns the bytes of one protocol into requests for the RequestService, and answers into bytes.
+class RequestDoor : public ListenerHandler {
+ public:
+  // Gets the answer to a request of RequestService::submit_numbered(). Does nothing if the connection is
+  // gone.
+  virtual void answer(const Requester& requester, const ClientReply& reply) = 0;
+  // The numbered requests that are under way may never be answered. Their clients must not go on waiting.
+  virtual void abandon_requests() { close_all(); }
+  // Ends all connections once their output has left.
+  virtual void close_all() = 0;
+
+  // Ends the connections that are too slow. It is called once after each tick_pause().
+  virtual void on_tick(const DoorTick& tick) = 0;
+  virtual Duration tick_pause() const { return DoorTicker::kUsualPause; }
+  // Ends the connections whose login has ended. It is called after each kLoginCheckPause, unless TLS is off.
+  virtual void check_logins(Time now) = 0;
+
+  virtual void add_to(Metrics& metrics) const = 0;
+};
+
+}  // namespace ringkv

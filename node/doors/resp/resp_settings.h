@@ -1,0 +1,22 @@
+// What the Redis port needs to know about its node, beyond the DoorSurroundings of all ports.
+#pragma once
+
+#include <functional>
+#include <string>
+
+#include "base/ring_description.h"
+#include "base/token.h"
+
+namespace ringkv {
+
+struct RespSettings {
+  // Returns nullptr while the store is closed.
+  std::function<const RingDescription*()> ring = [] { return nullptr; };
+  TokenFunction token = &token_of;
+  std::string node_name = {};
+  bool cross_key = false;  // as Options::resp_cross_key
+  // Returns an empty text while /readyz gives 200.
+  std::function<std::string()> why_not_ready = [] { return std::string(); };
+};
+
+}  // namespace ringkv
