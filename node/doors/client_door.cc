@@ -43,14 +43,18 @@ void ClientDoor::answer(const Requester& requester, const ClientReply& reply) {
   const auto connection = connections_.find(requester.connection);
   if (connection == connections_.end()) return;  // hung up meanwhile
   --connection->second.unanswered;
-  write_answer(requester.connection, requester.request, reply);
+  write_answer(requester.connection, connection->second, requester.request, reply);
 }
 
-void ClientDoor::write_answer(ConnectionId id, uint64_t request, const ClientReply& reply) {
+void ClientDoor::write_answer(ConnectionId id, Connection& connection, uint64_t request,
+                              const ClientReply& reply) {
   if (!budget_.has_room_for_answer(value_bytes_of(reply)))
-    return write_answer(id, request,
+    return write_answer(id, connection, request,
                         {.status = budget_.no_room_for_answer(), .epoch = reply.epoch, .boot = reply.boot});
-  codec_.encode(reply, request, transport_.output(id));
+  std::string& output = transport_.output(id);
+  const size_t bytes_before = output.size();
+  codec_.encode(reply, request, output);
+  connection.upload.progress.on_written(output.size() - bytes_before);
   budget_.on_answered(id);
 }
 
@@ -74,7 +78,8 @@ void ClientDoor::add_to(Metrics& metrics) const {
 void ClientDoor::on_accepted(ConnectionId connection, ListenerId, const Remote& from) {
   connections_.emplace(connection, Connection{.caller = {.from = from.address},
                                               .proved = from.identity,
-                                              .greet_by = clock_.now() + kGreetWithin});
+                                              .greet_by = clock_.now() + kGreetWithin,
+                                              .login = {gatekeeper_, clock_}});
   budget_.add(connection, cat("client ", from.address), [this, connection] {
     ++statistics_.dropped_slow_readers;
     end(connection);
@@ -113,11 +118,9 @@ size_t ClientDoor::await_rest(ConnectionId id, Connection& connection, std::stri
   Upload& upload = connection.upload;
   if (upload.bytes == 0) {
     const Time now = clock_.now();
-    upload = {.bytes = frame.bytes,
-              .request = frame.request,
-              .told_at = now,
-              .window_began_at = now,
-              .unsent_bytes = transport_.unsent_bytes(id)};
+    upload = {.bytes = frame.bytes, .request = frame.request, .told_at = now};
+    upload.progress.count_read(transport_.unsent_bytes(id));
+    upload.progress.begin_window(now);
   }
   const size_t held = upload.arrived;
   on_upload_grown(id, upload, begun.size());
@@ -128,7 +131,7 @@ size_t ClientDoor::await_rest(ConnectionId id, Connection& connection, std::stri
                                     " of partly received requests are buffered: try again"));
   budget_.release_upload(held);
   upload.refused = true;
-  write_answer(id, frame.request, {.status = why});
+  write_answer(id, connection, frame.request, {.status = why});
   return begun.size();
 }
 
@@ -143,7 +146,7 @@ size_t ClientDoor::drop_refused(ConnectionId id, Connection& connection, size_t 
 // The client's question whether this node lives is stuck behind the upload.
 void ClientDoor::on_upload_grown(ConnectionId id, Upload& upload, size_t arrived) {
   if (arrived <= upload.arrived) return;
-  upload.progress_bytes += arrived - std::exchange(upload.arrived, arrived);
+  upload.progress.on_received(arrived - std::exchange(upload.arrived, arrived));
   const Time now = clock_.now();
   if (now < upload.told_at + kTellStillReadingEvery) return;
   upload.told_at = now;
@@ -187,23 +190,13 @@ bool ClientDoor::on_hello(ConnectionId id, Connection& connection, const Frame& 
   return true;
 }
 
-bool ClientDoor::check_login(Connection& connection) {
-  if (!connection.logged_out.ok()) return false;
-  Status login = gatekeeper_.check(connection.caller, connection.proved);
-  if (login.ok()) return true;
-  gatekeeper_.report_refusal(connection.caller, "disconnect", "", login);
-  connection.logged_out = std::move(login);
-  connection.end_by = clock_.now() + kLoginGrace;
-  return false;
-}
-
 void ClientDoor::check_logins(Time now) {
   std::vector<ConnectionId> ended;
   for (auto& [id, connection] : connections_) {
-    if (!connection.welcomed || check_login(connection)) continue;
-    if (connection.unanswered == 0 || now >= connection.end_by) ended.push_back(id);
+    if (!connection.welcomed || connection.login.holds(connection.caller, connection.proved)) continue;
+    if (connection.login.must_close(now, connection.unanswered > 0)) ended.push_back(id);
   }
-  for (const ConnectionId id : ended) refuse(id, connections_.at(id), connections_.at(id).logged_out);
+  for (const ConnectionId id : ended) refuse(id, connections_.at(id), connections_.at(id).login.why_ended());
 }
 
 void ClientDoor::end(ConnectionId id) {
@@ -220,13 +213,13 @@ bool ClientDoor::on_frame(ConnectionId id, Connection& connection, const Frame& 
         too_large(cat("a request of ", frame.message.size(), " bytes without its value; at most ",
                       kRequestMessageBytesMax, " are allowed"));
     log_.warning("node", cat("client ", connection.caller.from, " sent ", why.message()));
-    write_answer(id, frame.request, {.status = why});
+    write_answer(id, connection, frame.request, {.status = why});
     return owns(id);
   }
   Result<ClientRequest> request = codec_.decode_client_request(frame);
   if (!request.ok()) return refuse(id, connection, request.status()), false;
-  if (!check_login(connection)) {
-    write_answer(id, frame.request, {.status = connection.logged_out});
+  if (!connection.login.holds(connection.caller, connection.proved)) {
+    write_answer(id, connection, frame.request, {.status = connection.login.why_ended()});
     return owns(id);
   }
   if (std::holds_alternative<ClientPut>(request->body))
@@ -264,31 +257,18 @@ void ClientDoor::on_closed(ConnectionId id, const Status&) {
 }
 
 bool ClientDoor::is_too_slow(ConnectionId id, Upload& upload, const DoorTick& tick) {
-  // We stop reading from a client that has many unread replies. While it drains them, that counts as
-  // progress.
-  const size_t unsent = transport_.unsent_bytes(id);
-  const size_t unsent_before = std::exchange(upload.unsent_bytes, unsent);
-  const auto [less, more] = std::minmax(unsent, unsent_before);
-  if (more >= kUnsentBytesMax / 2) upload.progress_bytes += more - less;
-
-  const Time now = tick.now;
-  const bool node_was_stalled = tick.was_stalled();
-  if (!node_was_stalled && now < upload.window_began_at + kUploadWindow) return false;
-  if (!node_was_stalled && upload.progress_bytes < kUploadBytesPerSecondMin * kUploadWindow.count())
-    return true;
-  upload.window_began_at = now;
-  upload.progress_bytes = 0;
-  return false;
+  upload.progress.count_read(transport_.unsent_bytes(id));
+  return upload.progress.is_too_slow(tick);
 }
 
 void ClientDoor::end_slow_upload(ConnectionId id) {
   const Connection& connection = connections_.at(id);
   const Upload& upload = connection.upload;
   ++statistics_.dropped_slow_uploads;
-  const std::string why =
-      cat("a request of ", human_bytes(upload.bytes),
-          " arrived too slowly: ", human_bytes(upload.progress_bytes), " in ", kUploadWindow.count(),
-          " s, and the minimum is ", human_bytes(kUploadBytesPerSecondMin), " a second");
+  const std::string why = cat("a request of ", human_bytes(upload.bytes),
+                              " arrived too slowly: ", human_bytes(upload.progress.window_bytes()), " in ",
+                              ProgressWatch::kUploadWindow.count(), " s, and the minimum is ",
+                              human_bytes(ProgressWatch::kBytesPerSecondMin), " a second");
   log_.warning("node", cat("client ", connection.caller.from, " was disconnected: ", why));
   if (!upload.refused)
     codec_.encode(ClientReply{.status = unavailable(why)}, upload.request, transport_.output(id));

@@ -4,7 +4,6 @@
 // Loop thread.
 #pragma once
 
-#include <chrono>
 #include <cstdint>
 #include <functional>
 #include <map>
@@ -16,6 +15,8 @@
 #include "base/metrics.h"
 #include "base/time.h"
 #include "base/transport.h"
+#include "node/doors/login_watch.h"
+#include "node/doors/progress_watch.h"
 #include "node/doors/request_door.h"
 #include "wire/client/wire_codec.h"
 
@@ -37,9 +38,6 @@ class ClientDoor final : public RequestDoor {
   // A request without its value. The largest key and two of the largest contexts take less than a third of
   // this.
   static constexpr size_t kRequestMessageBytesMax = size_t{1} << 20;
-  // An unfinished large request must keep up this rate, on average over each window.
-  static constexpr size_t kUploadBytesPerSecondMin = size_t{16} << 10;
-  static constexpr std::chrono::seconds kUploadWindow{10};
 
   ClientDoor(const DoorSurroundings& node, WelcomeOf welcome);
 
@@ -66,9 +64,7 @@ class ClientDoor final : public RequestDoor {
     size_t arrived = 0;    // of those bytes; unless it is refused, they count in the budget
     bool refused = false;  // for want of room: what arrives is dropped
     Time told_at;          // that it is still being read
-    Time window_began_at;
-    size_t progress_bytes = 0;  // in this window
-    size_t unsent_bytes = 0;    // of its connection, at the last tick
+    ProgressWatch progress;
   };
 
   struct Connection {
@@ -79,9 +75,7 @@ class ClientDoor final : public RequestDoor {
     uint64_t client = 0;  // as it greeted; 0: it gave none
     Upload upload;
     uint64_t unanswered = 0;
-    // Why its login has ended. It then waits for its last answers, until `end_by` at the latest.
-    Status logged_out;
-    Time end_by;
+    LoginWatch login;
   };
 
   // A client's id counts only within one token, so that nobody can end the connections of another.
@@ -89,9 +83,7 @@ class ClientDoor final : public RequestDoor {
 
   // True: go on with this connection.
   bool on_hello(ConnectionId id, Connection& connection, const Frame& frame);
-  // False: its login has ended.
-  bool check_login(Connection& connection);
-  void write_answer(ConnectionId id, uint64_t request, const ClientReply& reply);
+  void write_answer(ConnectionId id, Connection& connection, uint64_t request, const ClientReply& reply);
   void end(ConnectionId id);
   bool is_too_slow(ConnectionId id, Upload& upload, const DoorTick& tick);
   void end_slow_upload(ConnectionId id);

@@ -45,7 +45,10 @@ HttpResponse too_slow(std::string_view message) {
 }  // namespace
 
 HttpConnection::HttpConnection(Shared& shared, ConnectionId id, Remote remote)
-    : shared_(shared), id_(id), remote_(std::move(remote)) {
+    : shared_(shared),
+      id_(id),
+      remote_(std::move(remote)),
+      login_(shared.node.gatekeeper, shared.node.clock) {
   // The first request is the login.
   enter(State::kIdle, shared.node.gatekeeper.mode() == TlsMode::kRequired ? kHeaderWithin : kIdleMax);
 }
@@ -118,8 +121,9 @@ void HttpConnection::on_header() {
   if (const auto* refusal = std::get_if<HttpResponse>(&verdict_); refusal != nullptr && (waits || !is_small))
     return refuse_and_close(*refusal);
   if (waits) write_http_continue(shared_.node.transport.output(id_));
-  body_bytes_before_window_ = 0;
-  enter(State::kBody, kBodyWindow);
+  state_ = State::kBody;
+  counted_body_bytes_ = 0;
+  progress_.begin_window(shared_.node.clock.now());
 }
 
 void HttpConnection::judge(const HttpRequest& request) {
@@ -131,12 +135,13 @@ void HttpConnection::judge(const HttpRequest& request) {
     return;
   }
   caller_ = std::get<Caller>(std::move(admitted));
-  logged_out_at_.reset();
+  login_.reset();
   verdict_ = shared_.routes.match(request, route);
 }
 
 void HttpConnection::on_body_grown() {
   const size_t bytes = parser_.request().body.size();
+  progress_.on_received(bytes - std::exchange(counted_body_bytes_, bytes));
   if (const auto* match = std::get_if<HttpMatch>(&verdict_)) {
     if (const Status status = check_body_bytes(*match->route, bytes); !status.ok())
       return refuse_and_close(error_response(status));
@@ -152,10 +157,9 @@ void HttpConnection::dispatch(size_t bytes_behind) {
   state_ = State::kAnswering;
   if (const auto* refusal = std::get_if<HttpResponse>(&verdict_)) return respond(*refusal);
   // The login may have ended while the body arrived.
-  if (const Status login = shared_.node.gatekeeper.check(*caller_); !login.ok()) {
-    shared_.node.gatekeeper.report_refusal(*caller_, "disconnect", "", login);
+  if (!login_.holds(*caller_, remote_.identity)) {
     framing_.keep_alive = false;
-    return respond(login_refusal(remote_, login));
+    return respond(login_refusal(remote_, login_.why_ended()));
   }
   auto& match = std::get<HttpMatch>(verdict_);
   // The body stays in the budget until the response, because a batch holds its values for that long, even
@@ -204,11 +208,13 @@ void HttpConnection::respond(const HttpResponse& response) {
   if (is_read_ && framing_.with_body && !node.budget.has_room_for_answer(response.body.size()))
     return respond(error_response(node.budget.no_room_for_answer()));
   if (drops_input_) framing_.keep_alive = false;
+  const size_t unsent_before = node.transport.unsent_bytes(id_);
   write_http_response(response, framing_, node.transport.output(id_));
-  unsent_bytes_ = node.transport.unsent_bytes(id_);
+  const size_t unsent = node.transport.unsent_bytes(id_);
+  progress_.on_written(unsent - unsent_before);
   enter(framing_.keep_alive ? State::kIdle : State::kDraining, kIdleMax);
   // The transport gives a closed connection only a few seconds, which a large response may exceed.
-  if (state_ == State::kDraining && unsent_bytes_ <= DoorBudget::kClosingBytesMax) return end();
+  if (state_ == State::kDraining && unsent <= DoorBudget::kClosingBytesMax) return end();
   node.budget.on_answered(id_);
 }
 
@@ -236,33 +242,28 @@ void HttpConnection::enter(State state, Duration patience) {
   deadline_ = shared_.node.clock.now() + patience;
 }
 
-// A request that is under way gets a short time to be answered, or to be refused with the reason.
 void HttpConnection::check_login(Time now) {
-  if (!caller_) return;
-  const Status login = shared_.node.gatekeeper.check(*caller_);
-  if (login.ok()) return;
-  if (!logged_out_at_) logged_out_at_ = now;
-  if (state_ != State::kIdle && now < *logged_out_at_ + kLoginGrace) return;
-  shared_.node.gatekeeper.report_refusal(*caller_, "disconnect", "", login);
-  end();
+  if (caller_ && !login_.holds(*caller_, remote_.identity) && login_.must_close(now, state_ != State::kIdle))
+    end();
 }
 
 void HttpConnection::check_time(const DoorTick& tick) {
-  const Time now = tick.now;
   deadline_ += tick.stalled;
   const size_t unsent = shared_.node.transport.unsent_bytes(id_);
-  const bool is_reading = unsent < std::exchange(unsent_bytes_, unsent);
-  if (state_ == State::kDraining && unsent <= DoorBudget::kClosingBytesMax) return end();
-  if (is_reading && (state_ == State::kIdle || state_ == State::kDraining)) deadline_ = now + kIdleMax;
-  if (now < deadline_ || state_ == State::kAnswering) return;
-  if (state_ == State::kHeader)
+  const bool is_reading = progress_.count_read(unsent);
+  if (state_ == State::kBody && progress_.is_too_slow(tick)) return end_slow_upload();
+  if (state_ == State::kHeader && tick.now >= deadline_)
     return refuse_and_close(too_slow(cat("the headers did not arrive within ", kHeaderWithin.count(), " s")));
-  if (state_ != State::kBody) return end();
-  const size_t bytes = parser_.request().body.size();
-  if (bytes - std::exchange(body_bytes_before_window_, bytes) < kBodyBytesPerSecondMin * kBodyWindow.count())
-    return refuse_for_now(
-        too_slow(cat("the body arrived at less than ", human_bytes(kBodyBytesPerSecondMin), " a second")));
-  deadline_ = now + kBodyWindow;
+  if (state_ != State::kIdle && state_ != State::kDraining) return;
+  if (is_reading) deadline_ = tick.now + kIdleMax;
+  if (tick.now >= deadline_ || (state_ == State::kDraining && unsent <= DoorBudget::kClosingBytesMax)) end();
+}
+
+void HttpConnection::end_slow_upload() {
+  const std::string why =
+      cat("the body arrived at less than ", human_bytes(ProgressWatch::kBytesPerSecondMin), " a second");
+  shared_.node.log.warning("node", cat("HTTP client ", remote_.address, " was disconnected: ", why));
+  refuse_for_now(too_slow(why));
 }
 
 void HttpConnection::end() {

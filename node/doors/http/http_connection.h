@@ -18,6 +18,8 @@
 #include "base/transport.h"
 #include "node/doors/http/browser_guard.h"
 #include "node/doors/http/http_routes.h"
+#include "node/doors/login_watch.h"
+#include "node/doors/progress_watch.h"
 #include "node/doors/request_door.h"
 #include "wire/http/http_codec.h"
 
@@ -27,9 +29,6 @@ class HttpConnection : public std::enable_shared_from_this<HttpConnection> {
  public:
   static constexpr std::chrono::seconds kHeaderWithin{10};
   static constexpr std::chrono::seconds kIdleMax{60};
-  // A body must keep up this rate, on average over each window.
-  static constexpr size_t kBodyBytesPerSecondMin = size_t{16} << 10;
-  static constexpr std::chrono::seconds kBodyWindow{10};
 
   // What all connections of a door share.
   struct Shared {
@@ -66,6 +65,7 @@ class HttpConnection : public std::enable_shared_from_this<HttpConnection> {
   void on_header();
   void judge(const HttpRequest& request);
   void on_body_grown();
+  void end_slow_upload();
   void dispatch(size_t bytes_behind);
   size_t hold_input(size_t bytes);
   bool reserve(size_t bytes);
@@ -77,8 +77,8 @@ class HttpConnection : public std::enable_shared_from_this<HttpConnection> {
   Shared& shared_;
   const ConnectionId id_;
   const Remote remote_;
-  std::optional<Caller> caller_;       // of the latest request that was admitted
-  std::optional<Time> logged_out_at_;  // when that caller's login was found to have ended
+  std::optional<Caller> caller_;  // of the latest request that was admitted
+  LoginWatch login_;
   HttpRequestParser parser_;
   State state_ = State::kIdle;
   Time deadline_;
@@ -90,8 +90,8 @@ class HttpConnection : public std::enable_shared_from_this<HttpConnection> {
   size_t held_bytes_ = 0;     // of pipelined requests that wait in the transport
   size_t served_bytes_ = 0;   // at the start of the transport's input, which has not been told of them yet
   bool drops_input_ = false;  // There was no room for it, so this connection ends after its present response.
-  size_t body_bytes_before_window_ = 0;
-  size_t unsent_bytes_ = 0;  // when it was last checked
+  size_t counted_body_bytes_ = 0;  // of the present request, in `progress_`
+  ProgressWatch progress_;
 };
 
 }  // namespace ringkv

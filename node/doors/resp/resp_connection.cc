@@ -28,7 +28,9 @@ RespConnection::RespConnection(RespPort& port, ConnectionId id, const Remote& re
       session_{port, id, remote},
       shared_{session_, RespMemory(port.node.budget)},
       log_in_by_(port.node.clock.now() + kLoginWithin),
-      window_began_at_(port.node.clock.now()) {}
+      login_(port.node.gatekeeper, port.node.clock) {
+  progress_.begin_window(port.node.clock.now());
+}
 
 bool RespConnection::must_log_in() const {
   return !session_.caller && node().gatekeeper.mode() == TlsMode::kRequired;
@@ -45,7 +47,7 @@ bool RespConnection::has_room() const {
 // pipeline would take quadratic time, so used bytes are reported once they are a fair share of the input.
 size_t RespConnection::on_bytes(std::string_view available) {
   const size_t used = serve(available.substr(served_bytes_));
-  progress_bytes_ += used;
+  progress_.on_received(used);
   served_bytes_ += used;
   waiting_bytes_ = available.size() - served_bytes_;
   count_input();
@@ -87,7 +89,7 @@ void RespConnection::accept(RespTask task, size_t bytes_behind) {
     const Time now = node().clock.now();
     runs_.back().set_arrival(node().transport.arrival_of(session_.id, bytes_behind, now), now);
   }
-  if (task.then == RespTask::Then::kLoggedOut) log_out(node().clock.now());
+  if (task.then == RespTask::Then::kLoggedOut) check_logged_in();
   if (task.then == RespTask::Then::kClose) stop_reading();
   advance();
   if (RespRun* run = find_run(number)) run->on_accepted();
@@ -174,7 +176,7 @@ void RespConnection::write_reply(RespRun& run) {
       run.fail(budget.no_room_for_answer());
   }
   node().transport.output(session_.id).append(run.reply());
-  unsent_bytes_ += run.reply().size();
+  progress_.on_written(run.reply().size());
   budget.on_answered(session_.id);
 }
 
@@ -183,18 +185,14 @@ void RespConnection::check_login(Time now) {
   if (must_log_in() && now >= log_in_by_) return end();
   if (!session_.caller) return;
   log_in_by_ = now + kLoginWithin;  // RESET logs out
-  if (!logged_out_at_ && node().gatekeeper.check(*session_.caller).ok()) return;
-  log_out(now);
-  if (runs_.empty() || now >= *logged_out_at_ + kLoginGrace) end();
+  if (!check_logged_in() && login_.must_close(now, !runs_.empty())) end();
 }
 
-// The commands that are under way get a short time to be answered.
-void RespConnection::log_out(Time now) {
-  if (logged_out_at_) return;
-  logged_out_at_ = now;
-  const Gatekeeper& gatekeeper = node().gatekeeper;
-  gatekeeper.report_refusal(*session_.caller, "disconnect", "", gatekeeper.check(*session_.caller));
+// A connection whose login has ended takes no more commands.
+bool RespConnection::check_logged_in() {
+  if (login_.holds(*session_.caller, session_.remote.identity)) return true;
   stop_reading();
+  return false;
 }
 
 void RespConnection::check_time(const DoorTick& tick) {
@@ -208,24 +206,18 @@ void RespConnection::check_time(const DoorTick& tick) {
 }
 
 void RespConnection::check_progress(const DoorTick& tick) {
-  const Time now = tick.now;
   const size_t unsent = node().transport.unsent_bytes(session_.id);
-  progress_bytes_ += unsent_bytes_ - std::min(unsent_bytes_, unsent);
-  unsent_bytes_ = unsent;
+  progress_.count_read(unsent);
   const bool must_read = state_ == State::kClosing || unsent >= kUnsentBytesMax / 2;
   const bool holds_memory = state_ == State::kClosing ||
                             waiting_bytes_ + parser_.held_bytes() > DoorBudget::kSmallBytesMax ||
                             dispatcher_.held_bytes() > kRespIdleTransactionBytesMax;
-  if (tick.was_stalled() || !runs_.empty() || !holds_memory || progress_bytes_ >= kProgressBytesMin) {
-    window_began_at_ = now;
-    progress_bytes_ = 0;
-    return;
-  }
-  if (now < window_began_at_ + (must_read ? kReadingWindow : kSendingWindow)) return;
+  if (!runs_.empty() || !holds_memory) return progress_.begin_window(tick.now);
+  if (!progress_.is_too_slow(tick, must_read ? kReadingWindow : ProgressWatch::kUploadWindow)) return;
   if (must_read) return node().budget.end_slow_reader(session_.id);
   const std::string why =
-      cat("a large command or transaction arrived too slowly: ", human_bytes(progress_bytes_), " in ",
-          kSendingWindow.count(), " s");
+      cat("a large command or transaction arrived too slowly: ", human_bytes(progress_.window_bytes()),
+          " in ", ProgressWatch::kUploadWindow.count(), " s");
   node().log.warning("node", cat("Redis client ", session_.remote.address, " was disconnected: ", why));
   refuse_and_close(unavailable(why));
 }

@@ -15,6 +15,8 @@
 #include "base/client_message.h"
 #include "base/time.h"
 #include "base/transport.h"
+#include "node/doors/login_watch.h"
+#include "node/doors/progress_watch.h"
 #include "node/doors/resp/command_order.h"
 #include "node/doors/resp/resp_dispatcher.h"
 #include "node/doors/resp/resp_run.h"
@@ -28,10 +30,7 @@ class RespConnection {
  public:
   // If the cluster requires a token, a client must send it within this time.
   static constexpr std::chrono::seconds kLoginWithin{10};
-  // While a large command or transaction is unfinished, the client must send this much in each window. While
-  // it holds up its own commands by not reading, it must read as much in each of the longer windows.
-  static constexpr size_t kProgressBytesMin = size_t{160} << 10;
-  static constexpr std::chrono::seconds kSendingWindow{10};
+  // A client that holds up its own commands by not reading gets this longer window from the ProgressWatch.
   static constexpr std::chrono::seconds kReadingWindow{60};
 
   // `on_ended` is called once, when the connection needs no more calls.
@@ -65,7 +64,7 @@ class RespConnection {
   void count_input();
   void refuse_and_close(const Status& why);
   void stop_reading();
-  void log_out(Time now);
+  bool check_logged_in();
   RespRun* find_run(uint64_t number);
   void advance();
   void write_replies();
@@ -90,10 +89,8 @@ class RespConnection {
   size_t input_bytes_ = 0;    // as counted in the memory: all input that isn't part of a run
 
   Time log_in_by_;
-  std::optional<Time> logged_out_at_;
-  Time window_began_at_;
-  size_t progress_bytes_ = 0;  // in this window
-  size_t unsent_bytes_ = 0;    // at the last check, and what was written since
+  LoginWatch login_;
+  ProgressWatch progress_;
 };
 
 }  // namespace ringkv

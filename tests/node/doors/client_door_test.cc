@@ -257,7 +257,7 @@ TEST_F(ClientDoorTranscript, AFastStartDoesNotPayForLaterWindows) {
   pass_one_second();
   const ConnectionId connection = begin_uploads(put(kValueBytesMax).substr(0, 15 << 20), 1)[0];
 
-  for (int second = 0; second < 20; ++second) pass_one_second();
+  for (int second = 0; second < 11; ++second) pass_one_second();
 
   EXPECT_FALSE(is_open(connection));
   EXPECT_EQ(doors.budget().upload_bytes(), 0U);

@@ -127,14 +127,14 @@ TEST_F(HttpDoorTest, ABodyMustKeepUpItsRate) {
   const ConnectionId steady = accept(), slow = accept();
   for (const ConnectionId id : {steady, slow}) send(id, put_header(size_t{1} << 20));
   for (int second = 0; second < 30; ++second) {
-    send(steady, std::string(HttpConnection::kBodyBytesPerSecondMin, 'v'));
-    if (door_.owns(slow)) send(slow, std::string(HttpConnection::kBodyBytesPerSecondMin - 1, 'v'));
+    send(steady, std::string(ProgressWatch::kBytesPerSecondMin, 'v'));
+    if (door_.owns(slow)) send(slow, std::string(ProgressWatch::kBytesPerSecondMin - 1, 'v'));
     pass(seconds(1));
   }
 
   EXPECT_TRUE(door_.owns(steady));
   EXPECT_EQ(status_of(slow), "HTTP/1.1 408");
-  EXPECT_EQ(budget_.upload_bytes(), 30 * HttpConnection::kBodyBytesPerSecondMin);
+  EXPECT_EQ(budget_.upload_bytes(), 30 * ProgressWatch::kBytesPerSecondMin);
 }
 
 TEST_F(HttpDoorTest, TheTimeInWhichTheNodeStoodStillIsNotTheClients) {
