@@ -23,7 +23,8 @@ Names permitted_for(Role role) {
 
 TEST(RequestKinds, EachHasANameOfItsOwnAndAnAdministratorMayAskForAll) {
   Names names = permitted_for(Role::kAdmin);
-  // Flags give a put other names.
+  // A ClientPut has the name of its kind of write.
+  EXPECT_EQ(names.erase("delete"), 1U);
   EXPECT_EQ(names.erase("import"), 1U);
   EXPECT_EQ(names.erase("update"), 1U);
   EXPECT_EQ(names.size(), std::variant_size_v<ClientRequestKinds::Variant>);
@@ -34,7 +35,7 @@ TEST(RequestKinds, EachOtherRoleMayAskForItsKindsAlone) {
   EXPECT_EQ(permitted_for(Role::kRead),
             (Names{"routing", "get", "scan", "local-get", "explain", "hot", "survey"}));
   EXPECT_EQ(permitted_for(Role::kWrite), (Names{"routing", "get", "scan", "local-get", "explain", "hot",
-                                                "survey", "put", "update", "import"}));
+                                                "survey", "put", "delete", "update", "import"}));
   Names monitor = permitted_for(Role::kMonitor);
   monitor.erase("stats");  // depends on its flag; see below
   EXPECT_EQ(monitor, (Names{"routing", "hints", "lag", "transfers", "status", "ring", "partition-sizes",
