@@ -39,7 +39,7 @@ class FileSink final : public Sink {
 
   Status finish() override {
     if (Status status = flush(); !status.ok() || device_) return status;
-    const std::optional<FileError> error = draft_->commit({.sync_directory = false});
+    const std::optional<FileError> error = draft_->commit();
     return error ? failure(error->number) : Status();
   }
 

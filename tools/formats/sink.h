@@ -17,8 +17,9 @@ class Sink {
   virtual Status finish() = 0;
 };
 
-// Writes to PATH.partial-XXXXXX, which finish() syncs and renames to `path`. Without finish(), the draft is
-// removed and an earlier file stays as it was. A device or a pipe is written directly.
+// Writes to PATH.partial-XXXXXX. finish() syncs this draft, renames it to `path`, and syncs the directory.
+// Without finish(), the draft is removed and an earlier file stays as it was. A device or a pipe is written
+// directly.
 Result<std::unique_ptr<Sink>> replacing_file(const std::string& path);
 
 }  // namespace ringkv::tools
