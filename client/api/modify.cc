@@ -50,7 +50,7 @@ Result<PutReceipt> write_until_settled(Store& store, std::string_view key, const
          time_until(deadline) > kWriteTryMin)
     receipt = write();
 
-  options.operation_id = operation_id_in(receipt.status());
+  options.operation_id = receipt.status().operation_id();
   if (receipt.status().code() != StatusCode::kUnknownOutcome || options.operation_id.empty()) return receipt;
 
   const auto is_worth_repeating = [](const Status& status) {

@@ -70,7 +70,8 @@ ClientRequest awaited(ClientRequest request) {
 
 }  // namespace
 
-// The last one: the message begins with the key, which may look like anything.
+// Only users' programs call this function. It takes the last id, because the message begins with the key,
+// which may look like anything.
 std::string operation_id_in(const Status& status) {
   if (!status.operation_id().empty()) return status.operation_id();
   constexpr std::string_view kMark = "operation id ";

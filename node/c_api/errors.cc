@@ -35,7 +35,7 @@ ringkv_error_t caught_error(ringkv_code_t unexpected) {
 ringkv_error_t error_from(const Status& status) {
   return {.code = static_cast<ringkv_code_t>(status.code()),
           .message = status.message(),
-          .operation_id = operation_id_in(status)};
+          .operation_id = status.operation_id()};
 }
 
 void refuse(ringkv_code_t code, std::string message) {

@@ -141,7 +141,7 @@ TEST_F(LoaderTest, TriesAgainWhenNothingWasWritten) {
 // Put anew it would be a sibling of itself, or replace what somebody has written since.
 TEST_F(LoaderTest, AsksByItsNameForAPutOfUnknownOutcome) {
   store_.answer = [this](const ClientPut&) {
-    return store_.puts.size() == 1 ? unknown_outcome("repeat it with operation id a.1@b to learn") : Status();
+    return store_.puts.size() == 1 ? unknown_outcome("timed out").with_operation_id("a.1@b") : Status();
   };
   ASSERT_TRUE(add(1, "a", {"x", "y"}).ok());
   ASSERT_TRUE(loader_.finish().ok());
@@ -154,7 +154,7 @@ TEST_F(LoaderTest, AsksByItsNameForAPutOfUnknownOutcome) {
 
 TEST_F(LoaderTest, PutsAnewWhatStaysUnknownAndNeverSaysThatItWasNotStored) {
   store_.answer = [this](const ClientPut&) {
-    return store_.puts.size() <= 4 ? unknown_outcome("repeat it with operation id a.1@b")
+    return store_.puts.size() <= 4 ? unknown_outcome("timed out").with_operation_id("a.1@b")
                                    : unavailable("no node");
   };
   ASSERT_TRUE(add(1, "a").ok());

@@ -164,8 +164,7 @@ bool Loader::falls_back_to_puts(Job& job, const Status& status) {
 void Loader::note_outcome(Job& job, const Status& status) const {
   job.may_be_stored = !status.ok() && (job.may_be_stored || status.code() == StatusCode::kUnknownOutcome);
   job.repetitions = job.operation_id.empty() ? 0 : job.repetitions + 1;
-  job.operation_id =
-      !job.is_import && job.repetitions < limits_.repetitions_max ? operation_id_in(status) : "";
+  job.operation_id = !job.is_import && job.repetitions < limits_.repetitions_max ? status.operation_id() : "";
 }
 
 void Loader::on_answer(const JobPointer& job, const Status& status) {

@@ -43,7 +43,7 @@ void complain(const std::string& message) { std::cerr << "kvctl: " << for_standa
 
 int fail(const Status& status) {
   complain(status.to_string());
-  if (const std::string id = operation_id_in(status); !id.empty())
+  if (const std::string& id = status.operation_id(); !id.empty())
     complain("it may have been written; repeat the command with --op-id " + id + " to apply it at most once");
   return exit_code_of(status);
 }
