@@ -1,9 +1,22 @@
 #include "wire/status_reason.h"
 
+#include <algorithm>
+#include <array>
 #include <string_view>
 
 namespace ringkv {
 namespace {
+
+constexpr std::array kSentReasons = {StatusReason::kWrongType, StatusReason::kNoSuchBucket,
+                                     StatusReason::kUpdatesUnsupported, StatusReason::kMemberNotProved,
+                                     StatusReason::kJoinToken};
+
+StatusReason sent_reason_with_number(uint32_t number) {
+  const auto found = std::find_if(kSentReasons.begin(), kSentReasons.end(), [number](StatusReason reason) {
+    return static_cast<uint32_t>(reason) == number;
+  });
+  return found == kSentReasons.end() ? StatusReason::kNone : *found;
+}
 
 // These are the words of released nodes, so they never change. Released clients and nodes look for the same
 // words in our messages. A message may name a user's key, so only its beginning or its end is compared.
@@ -22,6 +35,14 @@ StatusReason reason_in_message(StatusCode code, std::string_view message) {
 }
 
 }  // namespace
+
+uint32_t reason_to_send(const Status& status) {
+  return static_cast<uint32_t>(sent_reason_with_number(static_cast<uint32_t>(status.reason())));
+}
+
+Status with_reason_from_number(const Status& received, uint32_t number) {
+  return received.with_reason(sent_reason_with_number(number));
+}
 
 Status with_reason_from_message(const Status& received) {
   return received.with_reason(reason_in_message(received.code(), received.message()));

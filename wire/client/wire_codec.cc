@@ -374,6 +374,7 @@ void WireCodec::encode(const Welcome& welcome, uint64_t epoch, std::string& out)
 void WireCodec::encode_refusal(const Status& why, std::string& out) {
   messages_->refusal.set_code(static_cast<uint32_t>(why.code()));
   messages_->refusal.set_message(why.message());
+  messages_->refusal.set_reason(reason_to_send(why));
   write_frame(messages_->refusal, FrameType::kRefused, 0, out);
 }
 
@@ -425,7 +426,8 @@ Result<Welcome> WireCodec::decode_welcome(const Frame& frame) {
     if (!parsed.ok()) return parsed.status();
     const wire::Status& refusal = **parsed;
     const bool known = refusal.code() > 0 && refusal.code() <= static_cast<uint32_t>(StatusCode::kOutOfSpace);
-    return with_reason_from_message(
+    return with_reason_from(
+        refusal,
         {known ? static_cast<StatusCode>(refusal.code()) : StatusCode::kForbidden, refusal.message()});
   }
   const auto parsed = parse(frame, FrameType::kWelcome, "welcome", parser, messages_->welcome);

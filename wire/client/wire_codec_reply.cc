@@ -348,6 +348,7 @@ void WireReplyCodec::encode(const ClientReply& reply, uint64_t request_number, s
   if (!reply.status.ok()) {
     message.mutable_status()->set_code(static_cast<uint32_t>(reply.status.code()));
     message.mutable_status()->set_message(reply.status.message());
+    message.mutable_status()->set_reason(reason_to_send(reply.status));
   }
   ValueList values;
   std::visit(
@@ -394,7 +395,7 @@ Result<ClientReply> WireReplyCodec::decode(const Frame& frame, std::string_view 
   if (message.status().code() > static_cast<uint32_t>(StatusCode::kOutOfSpace))
     return invalid_argument(cat("a reply with unknown status ", message.status().code()));
   if (const wire::Status& status = message.status(); status.code() != 0)
-    reply.status = with_reason_from_message({static_cast<StatusCode>(status.code()), status.message()});
+    reply.status = with_reason_from(status, {static_cast<StatusCode>(status.code()), status.message()});
   ValueReader values(earlier_values, frame.values);
   Result<ClientReply::Body> body = body_from(message, values);
   if (!body.ok()) return body.status();
