@@ -311,7 +311,7 @@ void ClientRequests::on_refusal(ClientLink& link, const Frame& frame) {
   if (codec_.decode_welcome(frame).status().reason() != StatusReason::kUpdatesUnsupported) return;
   const std::string why =
       cat("the node at ", link.node().address(),
-          " runs an older release, which has no updates or imports; upgrade all members first");
+          " runs release 0.1.0, which has no updates or imports; upgrade all members first");
   const Boot older = link.boot();
   for (const Number number : numbers_at(link)) {
     const auto found = requests_.find(number);

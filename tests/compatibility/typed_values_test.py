@@ -23,7 +23,7 @@ class TypedValues(unittest.TestCase):
                 for node in (n1, n2):
                     answer = node.kvctl("incr", key)
                     self.assertEqual(answer.returncode, FORBIDDEN, answer.stderr)
-                    self.assertRegex(answer.stderr, rb"runs an older release|needs a newer release on n1")
+                    self.assertRegex(answer.stderr, rb"runs release 0\.1\.0|needs a newer release on n1")
             cluster.restart(n2, V0_1)  # The refused updates have not prevented a downgrade.
             for node in (n1, n2):
                 cluster.restart(node, NEW)
