@@ -7,8 +7,8 @@ import threading
 import time
 import unittest
 
-from processes import (DONE, FAILED, FORBIDDEN, LONG, UNKNOWN, WRONG_USE, Cluster, ClusterTool, Node, free_ports, kvctl,
-                       wait_until)
+from processes import (DONE, FAILED, FORBIDDEN, LONG, LONG_TIMEOUT, UNKNOWN, WRONG_USE, Cluster, ClusterTool, Node,
+                       free_ports, kvctl, wait_until)
 
 KEYS = [f"key:{i}" for i in range(60)]
 
@@ -136,9 +136,10 @@ class Tool(ClusterTool):
                 answer = kvctl("--node", address[here], *words)
                 self.assertEqual(answer.returncode, DONE, (key, here, answer.stderr))
             self.assertEqual(answer.stdout, b"during")
-            begun = time.monotonic()
-            self.assertEqual(kvctl("--node", address[there], "get", key).returncode, FAILED, key)
-            self.assertLess(time.monotonic() - begun, 1)
+            # The simulator's AnswerTimes tests bound how long this takes.
+            refused = kvctl("--node", address[there], "get", key, *LONG_TIMEOUT)
+            self.assertEqual(refused.returncode, FAILED, key)
+            self.assertIn(b"can't be reached", refused.stderr)
             written += 1
         self.assertEqual(written, len(KEYS))
 
@@ -238,11 +239,12 @@ class Joining(unittest.TestCase):
 
     def test_a_joiner_that_hears_nobody_ends_after_its_time_out(self):
         nobody = f"127.0.0.1:{free_ports(1)[0]}"
+        patient = self.newcomer(peers=nobody).launch()
         node = self.newcomer("--join-timeout", "2s", peers=nobody)
         begun = time.monotonic()
-        self.assert_refused(node, nobody, code=FAILED)
+        self.assert_refused(node, nobody, "could not join the cluster in time", code=FAILED)
         self.assertGreater(time.monotonic() - begun, 1.5)
-        self.assertLess(time.monotonic() - begun, 10)
+        self.assertIsNone(patient.process.poll(), "a joiner that began earlier, with the default timeout, still waits")
 
     def test_faults_are_only_for_nodes_that_allow_them(self):
         with Node() as node:
@@ -346,9 +348,8 @@ class Load(unittest.TestCase):
                 for thread in threads:
                     thread.start()
                 wait_until(lambda: len(stored) > 20 + 7 * moment, "some puts")
-                begun = time.monotonic()
                 self.assertEqual(node.end(signal.SIGTERM), 0, node.err())
-                self.assertLess(time.monotonic() - begun, 30)
+                self.assertNotIn("not everything was written in time", node.err())  # It gives up after 20 s.
                 stop.set()
                 for thread in threads:
                     thread.join(30)
@@ -386,9 +387,7 @@ class Load(unittest.TestCase):
             put_all(survivor, "again ", KEYS[:5])
 
     def check_get(self, node, key, readable):
-        begun = time.monotonic()
-        answer = node.kvctl("get", key)
-        self.assertLess(time.monotonic() - begun, 2, key)
+        answer = node.kvctl("get", key, *LONG_TIMEOUT)  # The simulator's AnswerTimes tests bound how long this takes.
         if readable:
             self.assertEqual((answer.returncode, answer.stdout), (DONE, b"v" + key.encode()), answer.stderr)
         else:

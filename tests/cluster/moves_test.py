@@ -124,10 +124,11 @@ class Moves(unittest.TestCase):
             self.assertLess(there["taken_over"], there["to_take_over"], "10 MB take longer than that")
             shown = {m["name"]: m for m in n1.json("status")["members"]}["n4"]
             self.assertEqual(shown["takeover_partitions"], there["to_take_over"])
+            # At this rate the rest would take minutes, so the join ends in time only if the next rate takes effect.
+            self.assertEqual(n1.kvctl("throttle", "10KB").returncode, DONE)
+            wait_until(lambda: members()["n4"]["bytes_per_second"] == 10_000, "n4 to slow down")
             self.assertEqual(cluster["n2"].kvctl("throttle", "1GB").returncode, DONE)
-            lifted = time.monotonic()
             wait_joined(n1)
-            self.assertLess(time.monotonic() - lifted, 30)
             n4.wait_ready()
             self.assertEqual(members()["n4"]["throttle"], 10**9)
             self.assertEqual(keys_seen(n4), KEYS)

@@ -26,6 +26,8 @@ DONE, NOT_FOUND, WRONG_USE, FAILED, UNKNOWN, FORBIDDEN = range(6)  # exit codes
 DROPPED_AT_ONCE = ("--drop-grace", "0s")
 ROUNDS_OFF = ("--anti-entropy-interval", "0s")
 HINTS_OFF = ("--hint-budget", "0")
+# For a kvctl that must not wait for its timeout. If it does, it outlasts WAIT_S and the test fails.
+LONG_TIMEOUT = ("--timeout", "10m")
 
 
 def wait_until(condition, what, seconds=WAIT_S):
@@ -95,7 +97,7 @@ class Node:
         self.resp_address = self.resp if resp is not True else None
         self.credentials = credentials
         self.url = self.url_of(self.http) if http and http is not True else None  # With port 0, `ready` tells it.
-        # No other cluster knows a test's ports. This is a variable because the first release has no such flag.
+        # No other cluster knows a test's ports. This is a variable because release 0.1.0 has no such flag.
         self.variables = {"RINGKV_BOOTSTRAP_WAIT": "0s"}
         self.process = None
         self.address = None  # of its clients

@@ -9,12 +9,11 @@ import socket
 import subprocess
 import tempfile
 import threading
-import time
 import tomllib
 import unittest
 
 import processes
-from processes import BIN, Node, kvctl, run, wait_until
+from processes import BIN, LONG_TIMEOUT, Node, kvctl, run, wait_until
 
 KEY_BYTES_MAX = 65_535
 VALUE_BYTES_MAX = 16 << 20
@@ -385,12 +384,10 @@ class NobodyThere(unittest.TestCase):
         with socket.socket() as free:
             free.bind(("127.0.0.1", 0))  # bound, not listening: refused
             address = "127.0.0.1:%d" % free.getsockname()[1]
-            begun = time.monotonic()
-            answer = kvctl("--node", address, "get", "k")
+            answer = kvctl("--node", address, "get", "k", *LONG_TIMEOUT)
         self.assertEqual(answer.returncode, 3)
         for word in (address, "kvnode --dev", "tools/quickstart"):
             self.assertIn(word, answer.stderr.decode())
-        self.assertLess(time.monotonic() - begun, 10)
 
     def test_the_first_node_that_answers_serves(self):
         with Node() as node, socket.socket() as free:
@@ -431,9 +428,8 @@ class Life(unittest.TestCase):
             for thread in threads:
                 thread.start()
             wait_until(lambda: len(stored) > 40, "some puts")
-            begun = time.monotonic()
             self.assertEqual(node.end(signal.SIGTERM), 0, node.err())
-            self.assertLess(time.monotonic() - begun, 30)
+            self.assertNotIn("not everything was written in time", node.err())  # It gives up after 20 s.
             stop.set()
             for thread in threads:
                 thread.join(30)

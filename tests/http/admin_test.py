@@ -179,18 +179,13 @@ class WholeCluster(AdminCase):
 
 
 class ChangingCluster(AdminCase):
-    def timed(self, target):
-        begun = time.monotonic()
-        answer = request(self.node, "GET", target)
-        self.assertLess(time.monotonic() - begun, 3, target)  # It needs 1 s. The usual timeout is 5 s.
-        return answer
-
     def assert_named(self, name):
+        """The simulator's AnswerTimes tests bound how long these reports wait for the member."""
         targets = [f"/v1/{report}" for report in (*GATHERED, "explain/k1", f"stats?node={name}",
                                                   f"local/k1?node={name}")]
         time.sleep(1)  # Reports from before may be shared for so long.
         with concurrent.futures.ThreadPoolExecutor(len(targets)) as pool:
-            *reports, explained, stats, local = pool.map(self.timed, targets)
+            *reports, explained, stats, local = pool.map(lambda target: request(self.node, "GET", target), targets)
         self.assertEqual([report.json["unreachable"] for report in reports], [[name]] * len(GATHERED))
         self.assertEqual(len(reports[-1].json["members"]), len(self.cluster.nodes) - 1)
         self.assertEqual([one["node"] for one in explained.json["replicas"] if not one["alive"]], [name])

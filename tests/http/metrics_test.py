@@ -143,10 +143,11 @@ class FourNodes(MetricsCase):
             return {field: round(5 * sum(sample[field] for sample in history["samples"]))
                     for field in expected} == expected
 
+        asked = time.time()
         wait_until(has_all, f"{expected} in the history")
         times = [sample["time_ms"] for sample in history["samples"]]
         self.assertEqual(times, list(range(times[0], times[-1] + 1, 5000)))
-        self.assertAlmostEqual(times[-1] / 1000, time.time(), delta=15)
+        self.assertTrue(asked - 15 <= times[-1] / 1000 <= time.time() + 15, times)
         for sample in history["samples"]:
             if sample["requests_per_s"] > 0:
                 self.assertTrue(0 < sample["p50_us"] <= sample["p99_us"], sample)
@@ -260,11 +261,11 @@ class Trouble(MetricsCase):
             resource.prlimit(n2.process.pid, resource.RLIMIT_NOFILE, limits)
             self.assertGreater(Scrape(n2).sum("ringkv_connections_refused_total", door="client"), 10)
 
-    @unittest.skipUnless(LONG, "builds the old release")
-    def test_a_member_of_the_first_release_is_named_as_having_no_history(self):
+    @unittest.skipUnless(LONG, "builds release 0.1.0")
+    def test_a_member_of_release_0_1_is_named_as_having_no_history(self):
         sys.path.append(str(ROOT / "tests/compatibility"))
-        from old_release import NEW, OLD, VersionedCluster
-        cluster = VersionedCluster([NEW, OLD], http=True)
+        from old_release import NEW, V0_1, VersionedCluster
+        cluster = VersionedCluster([NEW, V0_1], http=True)
         self.addCleanup(cluster.__exit__)
         n1, n2 = cluster.add(1), cluster.add(2)
         n2.http = None

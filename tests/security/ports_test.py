@@ -8,7 +8,6 @@ import socket
 import ssl
 import struct
 import subprocess
-import time
 import unittest
 
 from checks import SecurityCase, peer_refusal, stop, succeed
@@ -160,16 +159,15 @@ class Strangers(SecurityCase):
         self.assert_refused(answer, f"{self.n1.data}.*Permission denied", WRONG_USE)
 
     @unittest.skipUnless(LONG, "waits for 10 s")
-    def test_a_handshake_or_login_that_stalls_is_closed_after_10_seconds(self):
+    def test_a_handshake_or_login_that_stalls_is_closed(self):
         stalled = []
         for address in ports_of(self.n1).values():
             stalled += [self.enterContext(Connection(address, tls=tls)) for tls in (True, False)]
             stalled[-1].socket.sendall(client_hello()[:20])
-        began = time.monotonic()
+        # A connection that stays open raises TimeoutError. The unit tests of the ports check the 10 s on a fake clock.
         for connection in stalled:
             with contextlib.suppress(ConnectionError, ssl.SSLError):
                 connection.input.read()
-        self.assertLess(time.monotonic() - began, 20)
 
 
 class Defaults(SecurityCase):
