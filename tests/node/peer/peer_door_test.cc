@@ -74,8 +74,22 @@ TEST_F(PeerDoorTranscript, AJudgementAfterTheDoorIsGoneIsDropped) {
   codec.encode(sample_join(), bytes);
   say(accept(), bytes);
   door.reset();
+  // A new door takes the old one's place in memory and its connection ids, so a stray answer would reach it.
+  transport = FakeTransport();
+  door.emplace(transport, clock, log, faults, reception);
+  const ConnectionId greeting = greeted();
+  const ConnectionId joining = accept();
+  say(joining, bytes);
+
   reception.answers.at(0)(sample_welcome());
   reception.join_answers.at(0)(JoinAnswer{});
+
+  EXPECT_EQ(transport.sent(greeting), "");
+  EXPECT_EQ(transport.sent(joining), "");
+  reception.answers.at(1)(sample_welcome());
+  reception.join_answers.at(1)(JoinAnswer{});
+  EXPECT_NE(transport.sent(greeting), "");
+  EXPECT_NE(transport.sent(joining), "");
 }
 
 TEST_F(PeerDoorTranscript, WhoIsRefusedLearnsWhy) {

@@ -377,11 +377,24 @@ TEST(PeerCodec, UnknownTypesAreRefusedAndUnknownFieldsAreNot) {
   EXPECT_EQ(received->ring.lineage, 3U);
 }
 
-TEST(PeerCodec, RandomBytesNeverHarm) {
+// A decoder takes only frames of its own type, and says why it refuses one.
+template <class Decoded>
+void expect_own_type_or_refusal(const Result<Decoded>& result, const Frame& frame, FrameType own) {
+  if (result.ok()) {
+    EXPECT_EQ(frame.type, own);
+  } else if (frame.type != FrameType::kPeerRefused) {  // That frame brings its sender's status.
+    EXPECT_EQ(result.status().code(), StatusCode::kInvalidArgument) << result.status().to_string();
+    EXPECT_NE(result.status().message(), "");
+  }
+}
+
+TEST(PeerCodec, RandomBytesAreRefusedOrAreAMessageThatCanBeSentOn) {
   std::vector<FrameType> types;
   for (int type = 32; type < 80; ++type) types.push_back(static_cast<FrameType>(type));
   PeerCodec codec;
-  for (uint64_t seed = 1; seed <= 60'000; ++seed) {
+  size_t accepted = 0;
+  for (uint64_t seed = 1; seed <= 60'000 && !HasFailure(); ++seed) {
+    SCOPED_TRACE(seed);
     SeededRandom random(seed);
     std::string body(random.below(60), '\0'), values(random.below(20), '\0');
     for (char& byte : body) byte = static_cast<char>(random.one_in(2) ? random.below(24) : random.next());
@@ -390,12 +403,25 @@ TEST(PeerCodec, RandomBytesNeverHarm) {
     frame.type = types[random.below(types.size())];
     frame.message = body;
     frame.values = values;
-    (void)codec.decode(frame, {}, kNow);
-    (void)codec.decode_hello(frame);
-    (void)codec.decode_welcome(frame);
-    (void)codec.decode_join(frame);
-    (void)codec.decode_join_answer(frame, {});
+    expect_own_type_or_refusal(codec.decode_hello(frame), frame, FrameType::kPeerHello);
+    expect_own_type_or_refusal(codec.decode_welcome(frame), frame, FrameType::kPeerWelcome);
+    expect_own_type_or_refusal(codec.decode_join(frame), frame, FrameType::kJoinRequest);
+    expect_own_type_or_refusal(codec.decode_join_answer(frame, {}), frame, FrameType::kJoinAnswer);
+
+    const Result<ReceivedPeerMessage> received = codec.decode(frame, {}, kNow);
+    if (!received.ok()) {
+      EXPECT_NE(received.status().message(), "");
+      continue;
+    }
+    ++accepted;
+    const std::string bytes = encoded(received->message);
+    EXPECT_EQ(only_frame(bytes).type, frame.type);
+    const Result<ReceivedPeerMessage> again = decoded(bytes);
+    ASSERT_TRUE(again.ok()) << again.status().to_string();
+    EXPECT_EQ(encoded(again->message), bytes);
   }
+  EXPECT_GT(accepted, 0U);
+  EXPECT_LT(accepted, 6'000U) << "most random bytes are malformed";
 }
 
 // Each message with one bit flipped, behind a right checksum: refused, or some other message.
