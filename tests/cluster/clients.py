@@ -56,8 +56,9 @@ class Client:
     def begin(self, *words):
         return self.clients.begin(str(self.number), *words)
 
-    def begin_put(self, key, value, context="-", w=0):
-        return self.begin("put", word_of(key), word_of(value), context or "-", str(w))
+    def begin_put(self, key, value, context="-", w=0, timeout_s=None):
+        timeout = [str(timeout_s)] if timeout_s else []
+        return self.begin("put", word_of(key), word_of(value), context or "-", str(w), *timeout)
 
     def begin_del(self, key):
         return self.begin("del", word_of(key))

@@ -49,7 +49,8 @@ class Behind(unittest.TestCase):
                 n4.freeze()
                 cluster.add(6).start()
                 wait_joined(n1)
-                puts = [client.begin_put(key, "v") for key in keys]
+                # n4 counts its whole pause against these puts, and the join takes about as long as their usual timeout.
+                puts = [client.begin_put(key, "v", timeout_s=45) for key in keys]
                 n4.process.send_signal(signal.SIGCONT)
                 codes = {put.result(60)[0] for put in puts}
             # It is put right, or says what it can't do.

@@ -5,11 +5,12 @@
 // It says "ready" when all are connected. A request a line on standard input, and its answer a line on
 // standard output as soon as it is there, whatever came before: words with blanks between, bytes in base64,
 // "-" for nothing.
-//   NUMBER CLIENT put KEY VALUE CONTEXT W      NUMBER OK CONTEXT
+//   NUMBER CLIENT put KEY VALUE CONTEXT W [S]  NUMBER OK CONTEXT  S: a timeout in seconds
 //   NUMBER CLIENT del KEY                      NUMBER OK CONTEXT
 //   NUMBER CLIENT get KEY R                    NUMBER OK CONTEXT [VALUE…]
 //   NUMBER CLIENT owners KEY…                  NUMBER OK NAME,…  of each
 //                                              NUMBER CODE MESSAGE
+#include <chrono>
 #include <cstdlib>
 #include <iostream>
 #include <memory>
@@ -73,6 +74,7 @@ class Requests {
     const std::string context = *words;
     PutOptions options{.w = static_cast<uint32_t>(std::stoul(*words))};
     if (context != "-") options.context = Context(bytes_of(context));
+    if (int seconds = 0; words >> seconds) options.timeout = std::chrono::seconds(seconds);
     client.put(key, value, options, [this, number](const Result<PutReceipt>& receipt) {
       if (!receipt.ok()) return refuse(number, receipt.status());
       say(number + " OK " + word_of(receipt->context.bytes()));
