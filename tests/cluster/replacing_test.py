@@ -163,7 +163,8 @@ class Replaced(unittest.TestCase):
                 n3.freeze()
                 wait_joined(n1)
                 keys = [f"late:{i}" for i in range(200)]
-                puts = [client.begin_put(key, "v") for key in keys]
+                # n3 counts its whole pause against these puts, so the usual timeout could refuse them all.
+                puts = [client.begin_put(key, "v", timeout_s=20) for key in keys]
                 n3.process.send_signal(signal.SIGCONT)
                 acked = [key for key, put in zip(keys, puts) if wait(put)[0] == "OK"]
             # What it has handed on is at the owners.
