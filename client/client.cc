@@ -9,11 +9,11 @@
 #include <utility>
 
 #include "base/check.h"
-#include "base/forks.h"
-#include "client/api/call_backlog.h"
-#include "client/api/inherited_store.h"
-#include "client/api/own_thread.h"
-#include "client/api/reply_result.h"
+#include "base/environment/forks.h"
+#include "client/api/calls/call_backlog.h"
+#include "client/api/calls/inherited_store.h"
+#include "client/api/calls/own_thread.h"
+#include "client/api/calls/reply_result.h"
 #include "client/client_login.h"
 #include "client/client_pool.h"
 #include "client/client_routes.h"

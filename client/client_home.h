@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "base/random.h"
+#include "base/environment/random.h"
 #include "base/time.h"
 #include "client/client_node.h"
 

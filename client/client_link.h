@@ -13,9 +13,9 @@
 #include <string>
 #include <unordered_map>
 
+#include "base/environment/transport.h"
 #include "base/ids.h"
 #include "base/time.h"
-#include "base/transport.h"
 #include "wire/client/wire_codec.h"
 
 namespace ringkv {

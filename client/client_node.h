@@ -5,11 +5,11 @@
 #include <deque>
 #include <string>
 
-#include "base/bounded_loads.h"
-#include "base/random.h"
-#include "base/stall_watch.h"
+#include "base/environment/random.h"
+#include "base/environment/transport.h"
+#include "base/statistics/bounded_loads.h"
+#include "base/statistics/stall_watch.h"
 #include "base/time.h"
-#include "base/transport.h"
 #include "client/client_link.h"
 #include "ringkv/client.h"
 

@@ -10,10 +10,10 @@
 #include <memory>
 #include <string>
 
-#include "base/client_message.h"
-#include "base/random.h"
+#include "base/environment/random.h"
+#include "base/environment/transport.h"
+#include "base/requests/client_message.h"
 #include "base/time.h"
-#include "base/transport.h"
 #include "client/client_requests.h"
 #include "client/client_router.h"
 #include "client/client_routes.h"

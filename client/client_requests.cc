@@ -5,7 +5,7 @@
 #include "base/check.h"
 #include "base/limits.h"
 #include "base/text.h"
-#include "client/api/client_wording.h"
+#include "client/api/calls/client_wording.h"
 
 namespace ringkv {
 namespace {

@@ -30,13 +30,13 @@
 #include <utility>
 #include <vector>
 
-#include "base/client_message.h"
-#include "base/random.h"
+#include "base/environment/random.h"
+#include "base/requests/client_message.h"
+#include "base/ring/token.h"
 #include "base/time.h"
-#include "base/token.h"
-#include "client/api/key_order.h"
-#include "client/api/operation_ids.h"
-#include "client/api/seen_contexts.h"
+#include "client/api/calls/key_order.h"
+#include "client/api/calls/operation_ids.h"
+#include "client/api/calls/seen_contexts.h"
 #include "client/client_router.h"
 #include "wire/client/wire_codec.h"
 

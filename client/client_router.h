@@ -12,10 +12,10 @@
 #include <string>
 #include <vector>
 
-#include "base/client_message.h"
-#include "base/frequent_keys.h"
+#include "base/requests/client_message.h"
+#include "base/ring/token.h"
+#include "base/statistics/frequent_keys.h"
 #include "base/time.h"
-#include "base/token.h"
 #include "client/client_home.h"
 #include "client/client_node.h"
 #include "client/client_routes.h"

@@ -9,8 +9,8 @@
 #include <string_view>
 #include <vector>
 
-#include "base/admin_requests.h"
-#include "base/transport.h"
+#include "base/environment/transport.h"
+#include "base/requests/admin_requests.h"
 #include "replication/ring/ring.h"
 
 namespace ringkv {

@@ -12,10 +12,10 @@
 #include <string>
 #include <vector>
 
+#include "base/environment/random.h"
+#include "base/environment/transport.h"
 #include "base/ids.h"
-#include "base/random.h"
 #include "base/time.h"
-#include "base/transport.h"
 #include "ringkv/client.h"
 #include "wire/client/wire_codec.h"
 

@@ -6,9 +6,9 @@
 #include <system_error>
 #include <utility>
 
-#include "base/secret_tokens.h"
+#include "base/security/secret_tokens.h"
 #include "base/text.h"
-#include "client/api/json_credentials.h"
+#include "client/api/json/json_credentials.h"
 #include "runtime/tls_client.h"
 #include "util/address.h"
 

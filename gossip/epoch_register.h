@@ -16,8 +16,8 @@
 #include <string>
 #include <string_view>
 
+#include "base/environment/random.h"
 #include "base/ids.h"
-#include "base/random.h"
 #include "base/time.h"
 #include "gossip/acceptor.h"
 #include "gossip/electorate.h"

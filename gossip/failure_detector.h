@@ -17,7 +17,7 @@
 #include <optional>
 #include <vector>
 
-#include "base/random.h"
+#include "base/environment/random.h"
 #include "base/time.h"
 #include "gossip/health_table.h"
 #include "gossip/messages.h"

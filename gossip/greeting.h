@@ -7,13 +7,13 @@
 #include <string>
 #include <vector>
 
-#include "base/features.h"
+#include "base/environment/transport.h"
 #include "base/ids.h"
-#include "base/peer_state.h"
-#include "base/ring_description.h"
-#include "base/secret_tokens.h"
+#include "base/ring/features.h"
+#include "base/ring/peer_state.h"
+#include "base/ring/ring_description.h"
+#include "base/security/secret_tokens.h"
 #include "base/time.h"
-#include "base/transport.h"
 #include "ringkv/status.h"
 
 namespace ringkv {

@@ -8,10 +8,10 @@
 #include <variant>
 #include <vector>
 
-#include "base/cluster_view.h"
 #include "base/ids.h"
 #include "base/outbox.h"
-#include "base/peer_state.h"
+#include "base/ring/cluster_view.h"
+#include "base/ring/peer_state.h"
 
 namespace ringkv {
 

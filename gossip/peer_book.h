@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "base/outbox.h"
-#include "base/ring_description.h"
+#include "base/ring/ring_description.h"
 #include "gossip/greeting.h"
 
 namespace ringkv {

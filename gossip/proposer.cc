@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "base/plants.h"
-#include "base/ring_description.h"
+#include "base/ring/ring_description.h"
 #include "base/text.h"
 #include "gossip/acceptor.h"
 

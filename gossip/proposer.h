@@ -19,7 +19,7 @@
 #include <variant>
 #include <vector>
 
-#include "base/random.h"
+#include "base/environment/random.h"
 #include "base/time.h"
 #include "gossip/electorate.h"
 #include "gossip/messages.h"

@@ -9,8 +9,8 @@
 #include <cstdint>
 #include <vector>
 
-#include "base/peer_state.h"
-#include "base/random.h"
+#include "base/environment/random.h"
+#include "base/ring/peer_state.h"
 #include "base/time.h"
 #include "gossip/messages.h"
 

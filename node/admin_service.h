@@ -1,5 +1,5 @@
 // Serves the requests that show or change the node and its ring: those marked ServedBy::kAdmin in
-// base/request_kinds.h. It lives as long as one boot's data plane and membership.
+// base/requests/request_kinds.h. It lives as long as one boot's data plane and membership.
 //
 // All calls happen on the loop thread.
 #pragma once
@@ -7,9 +7,9 @@
 #include <functional>
 #include <string>
 
-#include "base/admin_requests.h"
-#include "base/keyring.h"
-#include "base/metrics.h"
+#include "base/requests/admin_requests.h"
+#include "base/security/keyring.h"
+#include "base/statistics/metrics.h"
 #include "node/compactions.h"
 #include "node/data_plane/life.h"
 #include "node/disk_space_watch.h"

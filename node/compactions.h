@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-#include "base/requester.h"
+#include "base/requests/requester.h"
 #include "base/time.h"
 #include "node/data_plane/life.h"
 #include "node/replies.h"

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "base/check.h"
-#include "base/transport.h"
+#include "base/environment/transport.h"
 
 namespace ringkv {
 

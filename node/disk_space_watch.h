@@ -11,8 +11,8 @@
 #include <string>
 #include <utility>
 
-#include "base/log.h"
-#include "base/metrics.h"
+#include "base/environment/log.h"
+#include "base/statistics/metrics.h"
 #include "base/time.h"
 #include "node/data_plane/life.h"
 #include "node/garbage_trigger.h"

@@ -8,8 +8,8 @@
 #include <deque>
 #include <utility>
 
-#include "base/data_requests.h"
-#include "base/requester.h"
+#include "base/requests/data_requests.h"
+#include "base/requests/requester.h"
 #include "base/time.h"
 #include "replication/coordinator/admission.h"
 

@@ -3,8 +3,8 @@
 #include <system_error>
 #include <utility>
 
-#include "base/listeners.h"
-#include "base/secret_tokens.h"
+#include "base/environment/listeners.h"
+#include "base/security/secret_tokens.h"
 #include "base/text.h"
 #include "node/security_options.h"
 #include "runtime/local_node.h"

@@ -10,9 +10,9 @@
 #include <string>
 #include <vector>
 
-#include "base/audit_event.h"
-#include "base/log.h"
-#include "base/metrics.h"
+#include "base/environment/log.h"
+#include "base/security/audit_event.h"
+#include "base/statistics/metrics.h"
 #include "base/time.h"
 #include "node/node.h"
 #include "ringkv/options.h"

@@ -3,8 +3,8 @@
 #include <utility>
 
 #include "base/plants.h"
-#include "base/redaction.h"
-#include "base/request_kinds.h"
+#include "base/requests/request_kinds.h"
+#include "base/security/redaction.h"
 #include "base/text.h"
 #include "node/data_plane/life_metrics.h"
 

@@ -12,10 +12,10 @@
 #include <string>
 #include <vector>
 
-#include "base/audit_event.h"
-#include "base/client_message.h"
-#include "base/loop.h"
-#include "base/metrics.h"
+#include "base/environment/loop.h"
+#include "base/requests/client_message.h"
+#include "base/security/audit_event.h"
+#include "base/statistics/metrics.h"
 #include "node/data_plane/environment.h"
 #include "node/data_plane/life.h"
 #include "node/data_plane/store_opener.h"

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "base/plants.h"
-#include "base/request_kinds.h"
+#include "base/requests/request_kinds.h"
 #include "base/text.h"
 #include "replication/coordinator/stamp_draft.h"
 

@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "base/listeners.h"
+#include "base/environment/listeners.h"
 #include "node/doors/client_door.h"
 #include "node/doors/http/http_door.h"
 #include "node/doors/resp/resp_door.h"

@@ -10,10 +10,10 @@
 #include <string_view>
 #include <vector>
 
-#include "base/client_message.h"
-#include "base/metrics.h"
+#include "base/environment/transport.h"
+#include "base/requests/client_message.h"
+#include "base/statistics/metrics.h"
 #include "base/time.h"
-#include "base/transport.h"
 #include "node/connection_router.h"
 #include "node/data_plane/environment.h"
 #include "node/doors/door_ticker.h"

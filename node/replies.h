@@ -5,7 +5,7 @@
 
 #include <utility>
 
-#include "base/client_message.h"
+#include "base/requests/client_message.h"
 #include "node/data_plane/life.h"
 #include "node/doors/doors.h"
 

@@ -4,7 +4,7 @@
 #include <string>
 #include <utility>
 
-#include "base/secret_tokens.h"
+#include "base/security/secret_tokens.h"
 #include "base/text.h"
 #include "runtime/tls_names.h"
 

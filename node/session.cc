@@ -1,7 +1,7 @@
 #include "node/session.h"
 
 #include "base/text.h"
-#include "client/api/client_wording.h"
+#include "client/api/calls/client_wording.h"
 
 namespace ringkv {
 namespace {

@@ -13,11 +13,11 @@
 #include <unordered_map>
 #include <utility>
 
-#include "base/client_message.h"
+#include "base/requests/client_message.h"
 #include "base/time.h"
-#include "client/api/key_order.h"
-#include "client/api/operation_ids.h"
-#include "client/api/seen_contexts.h"
+#include "client/api/calls/key_order.h"
+#include "client/api/calls/operation_ids.h"
+#include "client/api/calls/seen_contexts.h"
 #include "node/doors/request_service.h"
 
 namespace ringkv {

@@ -8,8 +8,8 @@
 #include <optional>
 #include <string>
 
-#include "base/log.h"
-#include "base/metrics.h"
+#include "base/environment/log.h"
+#include "base/statistics/metrics.h"
 #include "base/time.h"
 #include "node/data_plane/store_opener.h"
 

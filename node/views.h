@@ -1,9 +1,9 @@
 // What operators and clients see of a node: pure views of its ring, its life and what it knows of others.
 #pragma once
 
-#include "base/admin_requests.h"
-#include "base/peer_state.h"
-#include "base/ring_description.h"
+#include "base/requests/admin_requests.h"
+#include "base/ring/peer_state.h"
+#include "base/ring/ring_description.h"
 #include "node/data_plane/life.h"
 #include "node/membership/cluster_member.h"
 #include "ringkv/admin_reports.h"

@@ -16,8 +16,8 @@
 #include <optional>
 #include <vector>
 
-#include "base/forks.h"
-#include "base/transport.h"
+#include "base/environment/forks.h"
+#include "base/environment/transport.h"
 #include "ringkv/status.h"
 
 namespace ringkv {

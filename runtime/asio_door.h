@@ -10,9 +10,9 @@
 #include <functional>
 #include <optional>
 
-#include "base/forks.h"
+#include "base/environment/forks.h"
+#include "base/environment/transport.h"
 #include "base/time.h"
-#include "base/transport.h"
 #include "ringkv/status.h"
 
 namespace ringkv {

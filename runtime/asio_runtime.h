@@ -9,11 +9,11 @@
 #include <memory>
 #include <string>
 
-#include "base/executor.h"
-#include "base/loop.h"
-#include "base/metrics.h"
+#include "base/environment/executor.h"
+#include "base/environment/loop.h"
+#include "base/environment/transport.h"
+#include "base/statistics/metrics.h"
 #include "base/time.h"
-#include "base/transport.h"
 #include "ringkv/status.h"
 #include "runtime/stream.h"
 

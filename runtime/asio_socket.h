@@ -4,7 +4,7 @@
 #include <boost/asio/ip/tcp.hpp>
 #include <string>
 
-#include "base/transport.h"
+#include "base/environment/transport.h"
 
 namespace ringkv {
 

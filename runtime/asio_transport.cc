@@ -13,8 +13,8 @@
 #include <vector>
 
 #include "base/check.h"
-#include "base/forks.h"
-#include "base/input_waits.h"
+#include "base/environment/forks.h"
+#include "base/environment/input_waits.h"
 #include "base/limits.h"
 #include "base/text.h"
 #include "runtime/asio_dial.h"

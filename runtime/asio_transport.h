@@ -8,8 +8,8 @@
 #include <functional>
 #include <memory>
 
+#include "base/environment/transport.h"
 #include "base/time.h"
-#include "base/transport.h"
 #include "ringkv/status.h"
 #include "runtime/stream.h"
 

@@ -17,7 +17,7 @@
 #include <thread>
 #include <vector>
 
-#include "base/log.h"
+#include "base/environment/log.h"
 #include "ringkv/status.h"
 
 namespace ringkv {

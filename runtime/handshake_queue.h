@@ -12,8 +12,8 @@
 #include <unordered_map>
 #include <vector>
 
+#include "base/environment/transport.h"
 #include "base/time.h"
-#include "base/transport.h"
 
 namespace ringkv {
 

@@ -5,7 +5,7 @@
 #include <filesystem>
 #include <string>
 
-#include "base/transport.h"
+#include "base/environment/transport.h"
 #include "ringkv/status.h"
 
 namespace ringkv {

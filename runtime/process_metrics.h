@@ -3,7 +3,7 @@
 
 #include <cstddef>
 
-#include "base/metrics.h"
+#include "base/statistics/metrics.h"
 
 namespace ringkv {
 

@@ -9,7 +9,7 @@
 #include <mutex>
 #include <utility>
 
-#include "base/forks.h"
+#include "base/environment/forks.h"
 #include "base/text.h"
 #include "ringkv/log.h"
 

@@ -12,8 +12,8 @@
 #include <span>
 #include <string_view>
 
+#include "base/environment/transport.h"
 #include "base/time.h"
-#include "base/transport.h"
 #include "ringkv/status.h"
 
 namespace ringkv {

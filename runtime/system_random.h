@@ -4,7 +4,7 @@
 #include <array>
 #include <cstddef>
 
-#include "base/random.h"
+#include "base/environment/random.h"
 
 namespace ringkv {
 

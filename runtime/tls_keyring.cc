@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/listeners.h"
+#include "base/environment/listeners.h"
 #include "base/text.h"
 #include "runtime/private_files.h"
 #include "runtime/tls_certificate.h"

@@ -11,10 +11,10 @@
 #include <string_view>
 #include <vector>
 
-#include "base/audit_event.h"
-#include "base/executor.h"
-#include "base/keyring.h"
-#include "base/log.h"
+#include "base/environment/executor.h"
+#include "base/environment/log.h"
+#include "base/security/audit_event.h"
+#include "base/security/keyring.h"
 #include "base/time.h"
 #include "ringkv/status.h"
 #include "runtime/stream.h"

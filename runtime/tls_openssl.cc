@@ -3,7 +3,7 @@
 #include <openssl/crypto.h>
 #include <openssl/err.h>
 
-#include "base/forks.h"
+#include "base/environment/forks.h"
 
 namespace ringkv {
 namespace {

@@ -3,7 +3,7 @@
 #include <functional>
 #include <utility>
 
-#include "base/member_proof.h"
+#include "base/security/member_proof.h"
 #include "base/text.h"
 #include "runtime/private_files.h"
 #include "runtime/tls_certificate.h"

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "base/transport.h"
+#include "base/environment/transport.h"
 #include "ringkv/status.h"
 #include "runtime/tls_openssl.h"
 

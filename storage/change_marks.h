@@ -7,7 +7,7 @@
 #include <cstddef>
 #include <functional>
 
-#include "base/token.h"
+#include "base/ring/token.h"
 #include "storage/merkle/leaf_journal.h"
 
 namespace ringkv {

@@ -4,7 +4,7 @@
 #include <string>
 #include <string_view>
 
-#include "base/token.h"
+#include "base/ring/token.h"
 #include "storage/merkle/leaf_table.h"
 
 namespace ringkv {

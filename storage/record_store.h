@@ -20,7 +20,7 @@
 #include <vector>
 
 #include "base/outbox.h"
-#include "base/token.h"
+#include "base/ring/token.h"
 #include "storage/cache/engine_odds.h"
 #include "storage/cache/record_cache.h"
 #include "storage/cache/version_cache.h"

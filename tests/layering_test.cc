@@ -78,7 +78,8 @@ struct Library {
 
 const std::vector<Library> kLibraries = {
     {"OpenSSL", std::regex("openssl/.*"),
-     std::regex("base/(token|secret_tokens)\\.cc|runtime/tls.*|runtime/system_random\\.cc|tools/ringlab/.*|"
+     std::regex("base/(ring/token|security/secret_tokens)\\.cc|runtime/tls.*|runtime/"
+                "system_random\\.cc|tools/ringlab/.*|"
                 "client/backup/sha256\\.cc")},
     {"zlib", std::regex("zlib\\.h"), std::regex("util/gzip\\.cc")},
     {"libcsv", std::regex("csv\\.h"), std::regex("tools/formats/.*\\.cc")},
@@ -91,7 +92,7 @@ const std::vector<Library> kLibraries = {
     {"CLI11", std::regex("CLI/.*"), std::regex("tools/.*")},
     {"toml++", std::regex("toml\\+\\+/.*"), std::regex("tools/.*|node/config.*")},
     {"nlohmann-json", std::regex("nlohmann/.*"),
-     std::regex("tools/.*|client/api/json_.*|client/backup/.*|storage/typed/json_entries\\.cc|node/doors/"
+     std::regex("tools/.*|client/api/json/.*|client/backup/.*|storage/typed/json_entries\\.cc|node/doors/"
                 "http/json_fields\\.h")},
     {"GoogleTest", std::regex("(gtest|gmock)/.*"), std::regex("(?!)")},
     {"Google Benchmark", std::regex("benchmark/.*"), std::regex("(?!)")},

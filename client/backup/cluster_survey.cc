@@ -6,9 +6,9 @@
 #include <map>
 #include <thread>
 
-#include "base/ring_description.h"
+#include "base/ring/ring_description.h"
 #include "base/text.h"
-#include "client/api/counted.h"
+#include "client/api/admin/counted.h"
 #include "client/backup/chain.h"
 #include "client/backup/page_reader.h"
 

@@ -2,8 +2,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/ring/token.h"
 #include "base/text.h"
-#include "base/token.h"
 #include "client/backup/checkpoint.h"
 #include "client/backup/clock_checks.h"
 #include "client/backup/cluster_survey.h"

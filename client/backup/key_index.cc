@@ -4,7 +4,7 @@
 #include <bit>
 #include <tuple>
 
-#include "base/whole_key_codec.h"
+#include "base/requests/whole_key_codec.h"
 #include "ringkv/token.h"
 
 namespace ringkv::backup {

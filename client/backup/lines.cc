@@ -5,7 +5,7 @@
 #include <cstring>
 
 #include "base/text.h"
-#include "client/api/json_entries.h"
+#include "client/api/json/json_entries.h"
 #include "ringkv/token.h"
 
 namespace ringkv::backup {

@@ -6,9 +6,9 @@
 #include <stdexcept>
 
 #include "base/limits.h"
-#include "base/ring_description.h"
+#include "base/ring/ring_description.h"
 #include "base/text.h"
-#include "client/api/json_document.h"
+#include "client/api/json/json_document.h"
 #include "client/backup/backup_id.h"
 #include "client/backup/lines.h"
 #include "client/backup/sha256.h"

@@ -1,5 +1,5 @@
 // The documents of `kvctl backup … --json`.
-#include "client/api/json_document.h"
+#include "client/api/json/json_document.h"
 #include "ringkv/backup.h"
 #include "ringkv/json.h"
 #include "ringkv/text.h"

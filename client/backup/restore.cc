@@ -4,9 +4,9 @@
 #include <functional>
 #include <utility>
 
-#include "base/ring_description.h"
+#include "base/ring/ring_description.h"
 #include "base/text.h"
-#include "client/api/counted.h"
+#include "client/api/admin/counted.h"
 #include "client/backup/backup_choice.h"
 #include "client/backup/bucket_walk.h"
 #include "client/backup/clock_checks.h"

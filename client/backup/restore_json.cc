@@ -1,7 +1,7 @@
 // The JSON documents of a restore and of a comparison.
 #include <utility>
 
-#include "client/api/json_document.h"
+#include "client/api/json/json_document.h"
 #include "ringkv/backup.h"
 #include "ringkv/json.h"
 

@@ -4,8 +4,8 @@
 #include <optional>
 #include <utility>
 
+#include "base/ring/token.h"
 #include "base/text.h"
-#include "base/token.h"
 
 namespace ringkv::backup {
 namespace {

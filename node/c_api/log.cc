@@ -10,7 +10,7 @@
 #include <string_view>
 #include <utility>
 
-#include "base/forks.h"
+#include "base/environment/forks.h"
 #include "base/text.h"
 #include "node/c_api/errors.h"
 #include "node/c_api/settings.h"

@@ -5,7 +5,7 @@
 #include <memory>
 #include <string>
 
-#include "base/forks.h"
+#include "base/environment/forks.h"
 #include "ringkv/c.h"
 #include "ringkv/db.h"
 #include "ringkv/status.h"

@@ -8,9 +8,9 @@
 #include <cstdint>
 #include <functional>
 
-#include "base/cluster_view.h"
 #include "base/outbox.h"
-#include "base/peer_state.h"
+#include "base/ring/cluster_view.h"
+#include "base/ring/peer_state.h"
 #include "gossip/messages.h"
 #include "replication/convergence/boot_closing.h"
 #include "replication/convergence/transfer_pace.h"

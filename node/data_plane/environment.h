@@ -1,11 +1,11 @@
 // Everything outside a node, passed in: the real network, disk, clock and randomness, or simulated ones.
 #pragma once
 
-#include "base/executor.h"
-#include "base/log.h"
-#include "base/random.h"
+#include "base/environment/executor.h"
+#include "base/environment/log.h"
+#include "base/environment/random.h"
+#include "base/environment/transport.h"
 #include "base/time.h"
-#include "base/transport.h"
 #include "storage/engine/engine.h"
 
 namespace ringkv {

@@ -5,8 +5,8 @@
 #include <cstdint>
 #include <map>
 
+#include "base/environment/log.h"
 #include "base/ids.h"
-#include "base/log.h"
 #include "replication/protocol/ring_view.h"
 #include "storage/hint_store.h"
 

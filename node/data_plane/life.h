@@ -13,8 +13,8 @@
 #include <variant>
 #include <vector>
 
-#include "base/cluster_view.h"
-#include "base/request_kinds.h"
+#include "base/requests/request_kinds.h"
+#include "base/ring/cluster_view.h"
 #include "node/data_plane/data_plane.h"
 #include "node/data_plane/environment.h"
 #include "node/data_plane/hint_overflow_log.h"

@@ -1,7 +1,7 @@
 // The metrics of an open store, its coordinator and its background work.
 #pragma once
 
-#include "base/metrics.h"
+#include "base/statistics/metrics.h"
 #include "node/data_plane/life.h"
 
 namespace ringkv {

@@ -13,8 +13,8 @@
 #include <optional>
 #include <vector>
 
-#include "base/client_message.h"
-#include "base/ring_description.h"
+#include "base/requests/client_message.h"
+#include "base/ring/ring_description.h"
 #include "storage/change_marks.h"
 #include "storage/engine/engine.h"
 #include "storage/place.h"

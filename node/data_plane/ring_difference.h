@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "base/ring_description.h"
+#include "base/ring/ring_description.h"
 
 namespace ringkv {
 

@@ -5,7 +5,7 @@
 #include <memory>
 #include <string>
 
-#include "base/ring_description.h"
+#include "base/ring/ring_description.h"
 #include "gossip/greeting.h"
 #include "replication/replica/wholeness.h"
 #include "storage/engine/data_directory.h"

@@ -3,10 +3,10 @@
 #include <utility>
 #include <variant>
 
-#include "base/listeners.h"
+#include "base/environment/listeners.h"
 #include "base/plants.h"
-#include "base/redaction.h"
-#include "base/request_kinds.h"
+#include "base/requests/request_kinds.h"
+#include "base/security/redaction.h"
 #include "base/text.h"
 #include "node/doors/audit_subject.h"
 

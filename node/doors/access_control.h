@@ -7,11 +7,11 @@
 #include <functional>
 #include <string>
 
-#include "base/audit_event.h"
-#include "base/client_message.h"
-#include "base/metrics.h"
-#include "base/principal.h"
-#include "base/ring_description.h"
+#include "base/requests/client_message.h"
+#include "base/ring/ring_description.h"
+#include "base/security/audit_event.h"
+#include "base/security/principal.h"
+#include "base/statistics/metrics.h"
 #include "base/time.h"
 #include "node/doors/auditor.h"
 #include "node/doors/gatekeeper.h"

@@ -6,8 +6,8 @@
 #include <variant>
 #include <vector>
 
-#include "base/plan_step.h"
-#include "base/request_kinds.h"
+#include "base/requests/request_kinds.h"
+#include "base/ring/plan_step.h"
 #include "base/text.h"
 
 namespace ringkv {

@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "base/client_message.h"
+#include "base/requests/client_message.h"
 
 namespace ringkv {
 

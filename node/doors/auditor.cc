@@ -2,7 +2,7 @@
 
 #include <chrono>
 
-#include "base/redaction.h"
+#include "base/security/redaction.h"
 #include "base/text.h"
 #include "ringkv/json.h"
 

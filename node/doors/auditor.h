@@ -16,8 +16,8 @@
 #include <string_view>
 #include <utility>
 
-#include "base/audit_event.h"
-#include "base/metrics.h"
+#include "base/security/audit_event.h"
+#include "base/statistics/metrics.h"
 #include "base/time.h"
 
 namespace ringkv {

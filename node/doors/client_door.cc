@@ -4,7 +4,7 @@
 #include <utility>
 #include <vector>
 
-#include "base/listeners.h"
+#include "base/environment/listeners.h"
 #include "base/text.h"
 #include "wire/foreign_traffic.h"
 

@@ -10,11 +10,11 @@
 #include <unordered_map>
 #include <utility>
 
-#include "base/client_message.h"
-#include "base/log.h"
-#include "base/metrics.h"
+#include "base/environment/log.h"
+#include "base/environment/transport.h"
+#include "base/requests/client_message.h"
+#include "base/statistics/metrics.h"
 #include "base/time.h"
-#include "base/transport.h"
 #include "node/doors/login_watch.h"
 #include "node/doors/progress_watch.h"
 #include "node/doors/request_door.h"

@@ -9,8 +9,8 @@
 #include <string>
 #include <unordered_map>
 
-#include "base/log.h"
-#include "base/transport.h"
+#include "base/environment/log.h"
+#include "base/environment/transport.h"
 #include "ringkv/status.h"
 
 namespace ringkv {

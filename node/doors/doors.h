@@ -6,12 +6,12 @@
 #include <string_view>
 #include <vector>
 
-#include "base/client_message.h"
-#include "base/log.h"
-#include "base/metrics.h"
-#include "base/requester.h"
+#include "base/environment/log.h"
+#include "base/environment/transport.h"
+#include "base/requests/client_message.h"
+#include "base/requests/requester.h"
+#include "base/statistics/metrics.h"
 #include "base/time.h"
-#include "base/transport.h"
 #include "node/doors/door_budget.h"
 #include "node/doors/door_ticker.h"
 #include "node/doors/gatekeeper.h"

@@ -2,9 +2,9 @@
 
 #include <utility>
 
-#include "base/listeners.h"
-#include "base/member_proof.h"
-#include "base/secret_tokens.h"
+#include "base/environment/listeners.h"
+#include "base/security/member_proof.h"
+#include "base/security/secret_tokens.h"
 #include "base/text.h"
 
 namespace ringkv {

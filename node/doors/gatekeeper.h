@@ -16,11 +16,11 @@
 #include <unordered_map>
 #include <utility>
 
-#include "base/audit_event.h"
-#include "base/principal.h"
-#include "base/ring_description.h"
+#include "base/environment/transport.h"
+#include "base/ring/ring_description.h"
+#include "base/security/audit_event.h"
+#include "base/security/principal.h"
 #include "base/time.h"
-#include "base/transport.h"
 #include "ringkv/security.h"
 #include "ringkv/status.h"
 

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "base/text.h"
-#include "client/api/client_wording.h"
+#include "client/api/calls/client_wording.h"
 
 namespace ringkv {
 

@@ -10,7 +10,7 @@
 #include <string_view>
 #include <unordered_map>
 
-#include "base/client_message.h"
+#include "base/requests/client_message.h"
 #include "base/time.h"
 #include "node/doors/request_counts.h"
 

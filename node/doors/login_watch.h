@@ -2,9 +2,9 @@
 // close. A login that has ended stays so.
 #pragma once
 
-#include "base/principal.h"
+#include "base/environment/transport.h"
+#include "base/security/principal.h"
 #include "base/time.h"
-#include "base/transport.h"
 #include "node/doors/gatekeeper.h"
 #include "ringkv/status.h"
 

@@ -4,7 +4,7 @@
 #include <string>
 #include <variant>
 
-#include "base/listeners.h"
+#include "base/environment/listeners.h"
 
 namespace ringkv {
 namespace {

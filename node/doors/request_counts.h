@@ -8,10 +8,10 @@
 #include <cstddef>
 #include <cstdint>
 
-#include "base/client_message.h"
-#include "base/metrics.h"
-#include "base/principal.h"
-#include "base/requester.h"
+#include "base/requests/client_message.h"
+#include "base/requests/requester.h"
+#include "base/security/principal.h"
+#include "base/statistics/metrics.h"
 #include "base/time.h"
 
 namespace ringkv {

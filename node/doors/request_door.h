@@ -3,13 +3,13 @@
 // All calls happen on the loop thread.
 #pragma once
 
-#include "base/client_message.h"
-#include "base/log.h"
-#include "base/metrics.h"
-#include "base/random.h"
-#include "base/requester.h"
+#include "base/environment/log.h"
+#include "base/environment/random.h"
+#include "base/environment/transport.h"
+#include "base/requests/client_message.h"
+#include "base/requests/requester.h"
+#include "base/statistics/metrics.h"
 #include "base/time.h"
-#include "base/transport.h"
 #include "node/doors/door_budget.h"
 #include "node/doors/door_ticker.h"
 #include "node/doors/gatekeeper.h"

@@ -5,9 +5,9 @@
 
 #include <functional>
 
-#include "base/client_message.h"
-#include "base/principal.h"
-#include "base/requester.h"
+#include "base/requests/client_message.h"
+#include "base/requests/requester.h"
+#include "base/security/principal.h"
 
 namespace ringkv {
 

@@ -5,9 +5,9 @@
 
 #include <functional>
 
-#include "base/admin_requests.h"
-#include "base/log.h"
-#include "base/ring_description.h"
+#include "base/environment/log.h"
+#include "base/requests/admin_requests.h"
+#include "base/ring/ring_description.h"
 #include "base/time.h"
 #include "node/data_plane/environment.h"
 

@@ -14,8 +14,8 @@
 #include <utility>
 #include <vector>
 
-#include "base/cluster_view.h"
-#include "base/metrics.h"
+#include "base/ring/cluster_view.h"
+#include "base/statistics/metrics.h"
 #include "gossip/cluster_clock.h"
 #include "gossip/epoch_register.h"
 #include "gossip/failure_detector.h"
@@ -79,7 +79,7 @@ class ClusterMember final : private ClusterGreetings::Observer {
   void on_gossip(NodeId from, GossipMessage message);  // from this node too
 
   void change_ring(RingEdit edit, Time deadline, RingChanger::Done done);
-  // Call before a feature is used (base/features.h). Once `done` gets OK, the ring lists the feature.
+  // Call before a feature is used (base/ring/features.h). Once `done` gets OK, the ring lists the feature.
   void use_feature(const std::string& feature, Time deadline, RingChanger::Done done);
   // Like change_ring, but `done` also waits until the other members have the new ring (ring_spread.h).
   void change_and_spread_ring(RingEdit edit, Time deadline, RingChanger::Done done);

@@ -13,7 +13,7 @@
 #include <string>
 #include <vector>
 
-#include "base/log.h"
+#include "base/environment/log.h"
 #include "base/time.h"
 #include "gossip/founder_choice.h"
 #include "gossip/greeting.h"

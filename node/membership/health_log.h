@@ -6,8 +6,8 @@
 #include <map>
 #include <string>
 
-#include "base/log.h"
-#include "base/ring_description.h"
+#include "base/environment/log.h"
+#include "base/ring/ring_description.h"
 #include "gossip/failure_detector.h"
 
 namespace ringkv {

@@ -11,7 +11,7 @@
 #include <string>
 #include <vector>
 
-#include "base/log.h"
+#include "base/environment/log.h"
 #include "base/time.h"
 #include "gossip/greeting.h"
 #include "node/peer/peer_links.h"

@@ -4,7 +4,7 @@
 #include <string>
 
 #include "base/bytes.h"
-#include "base/token.h"
+#include "base/ring/token.h"
 
 namespace ringkv {
 namespace {

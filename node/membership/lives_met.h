@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "base/ids.h"
-#include "base/ring_description.h"
+#include "base/ring/ring_description.h"
 #include "gossip/state_gossip.h"
 #include "replication/convergence/boot_closing.h"
 

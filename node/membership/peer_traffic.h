@@ -7,7 +7,7 @@
 
 #include <functional>
 
-#include "base/metrics.h"
+#include "base/statistics/metrics.h"
 #include "base/time.h"
 #include "node/membership/epoch_gate.h"
 #include "node/peer/peer_links.h"

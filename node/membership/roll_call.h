@@ -18,7 +18,7 @@
 #include <map>
 #include <vector>
 
-#include "base/random.h"
+#include "base/environment/random.h"
 #include "base/time.h"
 #include "gossip/electorate.h"
 #include "gossip/messages.h"

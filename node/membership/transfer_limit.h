@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <tuple>
 
-#include "base/peer_state.h"
+#include "base/ring/peer_state.h"
 
 namespace ringkv {
 

@@ -6,7 +6,7 @@
 
 #include <string>
 
-#include "base/metrics.h"
+#include "base/statistics/metrics.h"
 #include "base/time.h"
 #include "node/data_plane/life.h"
 #include "node/membership/cluster_member.h"

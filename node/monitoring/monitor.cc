@@ -8,7 +8,7 @@
 #include <variant>
 #include <vector>
 
-#include "client/api/json_document.h"
+#include "client/api/json/json_document.h"
 #include "node/monitoring/prometheus_text.h"
 
 namespace ringkv {

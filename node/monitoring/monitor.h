@@ -6,8 +6,8 @@
 
 #include <functional>
 
-#include "base/admin_requests.h"
-#include "base/metrics.h"
+#include "base/requests/admin_requests.h"
+#include "base/statistics/metrics.h"
 #include "base/time.h"
 #include "node/doors/http/http_routes.h"
 #include "node/doors/http/member_gathering.h"

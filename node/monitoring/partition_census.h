@@ -6,8 +6,8 @@
 #include <cstdint>
 #include <string>
 
-#include "base/cluster_view.h"
 #include "base/ids.h"
+#include "base/ring/cluster_view.h"
 #include "replication/replica/wholeness.h"
 #include "replication/ring/ring.h"
 

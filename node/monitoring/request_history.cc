@@ -5,7 +5,7 @@
 #include <numeric>
 #include <utility>
 
-#include "base/metrics.h"
+#include "base/statistics/metrics.h"
 
 namespace ringkv {
 namespace {

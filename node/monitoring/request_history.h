@@ -13,7 +13,7 @@
 #include <optional>
 #include <vector>
 
-#include "base/admin_requests.h"
+#include "base/requests/admin_requests.h"
 #include "base/time.h"
 #include "node/doors/request_counts.h"
 

@@ -15,9 +15,9 @@
 #include <variant>
 #include <vector>
 
-#include "base/log.h"
+#include "base/environment/log.h"
+#include "base/environment/transport.h"
 #include "base/time.h"
-#include "base/transport.h"
 #include "gossip/greeting.h"
 #include "node/peer/peer_faults.h"
 #include "node/peer/peer_guard.h"

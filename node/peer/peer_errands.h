@@ -9,8 +9,8 @@
 #include <variant>
 #include <vector>
 
+#include "base/environment/transport.h"
 #include "base/time.h"
-#include "base/transport.h"
 #include "gossip/greeting.h"
 #include "node/peer/peer_faults.h"
 #include "node/peer/peer_guard.h"

@@ -4,8 +4,8 @@
 #include <string_view>
 #include <tuple>
 
-#include "base/member_proof.h"
 #include "base/plants.h"
+#include "base/security/member_proof.h"
 #include "base/text.h"
 #include "gossip/peer_book.h"
 

@@ -9,9 +9,9 @@
 #include <string>
 #include <utility>
 
-#include "base/audit_event.h"
-#include "base/ring_description.h"
-#include "base/transport.h"
+#include "base/environment/transport.h"
+#include "base/ring/ring_description.h"
+#include "base/security/audit_event.h"
 #include "gossip/greeting.h"
 #include "ringkv/status.h"
 

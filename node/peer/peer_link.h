@@ -9,9 +9,9 @@
 #include <string>
 #include <variant>
 
-#include "base/random.h"
+#include "base/environment/random.h"
+#include "base/environment/transport.h"
 #include "base/time.h"
-#include "base/transport.h"
 #include "wire/peer/peer_codec.h"
 #include "wire/peer/peer_message.h"
 

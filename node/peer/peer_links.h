@@ -12,10 +12,10 @@
 #include <map>
 #include <unordered_map>
 
-#include "base/log.h"
-#include "base/random.h"
+#include "base/environment/log.h"
+#include "base/environment/random.h"
+#include "base/environment/transport.h"
 #include "base/time.h"
-#include "base/transport.h"
 #include "gossip/greeting.h"
 #include "node/peer/peer_errands.h"
 #include "node/peer/peer_faults.h"

@@ -7,8 +7,8 @@
 #include <string>
 #include <string_view>
 
+#include "base/environment/log.h"
 #include "base/ids.h"
-#include "base/log.h"
 #include "base/time.h"
 #include "ringkv/status.h"
 

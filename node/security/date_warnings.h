@@ -8,8 +8,8 @@
 #include <string>
 #include <vector>
 
-#include "base/keyring.h"
-#include "base/ring_security.h"
+#include "base/ring/ring_security.h"
+#include "base/security/keyring.h"
 
 namespace ringkv {
 

@@ -10,9 +10,9 @@
 #include <string>
 #include <vector>
 
-#include "base/audit_event.h"
-#include "base/keyring.h"
-#include "base/secret_tokens.h"
+#include "base/security/audit_event.h"
+#include "base/security/keyring.h"
+#include "base/security/secret_tokens.h"
 #include "node/security/member_questions.h"
 
 namespace ringkv {

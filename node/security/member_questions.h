@@ -6,7 +6,7 @@
 #include <functional>
 #include <memory>
 
-#include "base/security_requests.h"
+#include "base/requests/security_requests.h"
 #include "node/data_plane/life.h"
 #include "node/doors/doors.h"
 #include "node/membership/cluster_member.h"

@@ -10,8 +10,8 @@
 #include <string>
 #include <utility>
 
-#include "base/keyring.h"
-#include "base/secret_tokens.h"
+#include "base/security/keyring.h"
+#include "base/security/secret_tokens.h"
 #include "node/data_plane/environment.h"
 #include "node/data_plane/store_opener.h"
 #include "node/doors/access_control.h"

@@ -6,8 +6,8 @@
 #include <functional>
 #include <utility>
 
-#include "base/keyring.h"
-#include "base/security_requests.h"
+#include "base/requests/security_requests.h"
+#include "base/security/keyring.h"
 #include "node/membership/cluster_member.h"
 #include "node/peer/peer_links.h"
 #include "node/security/tls_survey.h"

@@ -3,9 +3,9 @@
 
 #include <cstdint>
 
-#include "base/keyring.h"
-#include "base/ring_description.h"
-#include "base/secret_tokens.h"
+#include "base/ring/ring_description.h"
+#include "base/security/keyring.h"
+#include "base/security/secret_tokens.h"
 #include "ringkv/status.h"
 #include "storage/engine/data_directory.h"
 

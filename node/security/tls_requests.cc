@@ -6,7 +6,7 @@
 #include <optional>
 #include <utility>
 
-#include "base/member_proof.h"
+#include "base/security/member_proof.h"
 #include "base/text.h"
 #include "node/security/date_warnings.h"
 #include "replication/topology/ring_access.h"

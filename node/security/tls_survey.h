@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "base/keyring.h"
+#include "base/security/keyring.h"
 #include "node/security/member_questions.h"
 #include "ringkv/security.h"
 

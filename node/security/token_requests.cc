@@ -5,7 +5,7 @@
 #include <utility>
 #include <vector>
 
-#include "base/secret_tokens.h"
+#include "base/security/secret_tokens.h"
 #include "base/text.h"
 #include "node/security/tls_requests.h"
 #include "replication/topology/ring_access.h"

@@ -11,7 +11,7 @@
 #include <string>
 #include <string_view>
 
-#include "base/metrics.h"
+#include "base/statistics/metrics.h"
 #include "replication/convergence/convergence_environment.h"
 
 namespace ringkv {

@@ -9,8 +9,8 @@
 #include <string_view>
 #include <vector>
 
-#include "base/cluster_view.h"
-#include "base/metrics.h"
+#include "base/ring/cluster_view.h"
+#include "base/statistics/metrics.h"
 #include "replication/convergence/boot_closing.h"
 #include "replication/convergence/bucket_eraser.h"
 #include "replication/convergence/convergence_environment.h"

@@ -13,9 +13,9 @@
 #include <vector>
 
 #include "base/ids.h"
-#include "base/peer_state.h"
+#include "base/ring/peer_state.h"
+#include "base/ring/token.h"
 #include "base/time.h"
-#include "base/token.h"
 #include "replication/protocol/ring_view.h"
 #include "storage/hint_store.h"
 

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/random.h"
-#include "base/redaction.h"
+#include "base/environment/random.h"
+#include "base/security/redaction.h"
 #include "base/text.h"
 #include "replication/convergence/round_source.h"
 

@@ -12,7 +12,7 @@
 #include <string>
 #include <vector>
 
-#include "base/metrics.h"
+#include "base/statistics/metrics.h"
 #include "replication/convergence/convergence_environment.h"
 
 namespace ringkv {

@@ -5,8 +5,8 @@
 #include <cstddef>
 #include <string_view>
 
-#include "base/data_requests.h"
-#include "base/ring_description.h"
+#include "base/requests/data_requests.h"
+#include "base/ring/ring_description.h"
 #include "replication/protocol/ring_view.h"
 #include "ringkv/status.h"
 

@@ -5,8 +5,8 @@
 #include <utility>
 
 #include "base/plants.h"
+#include "base/requests/update_codec.h"
 #include "base/text.h"
-#include "base/update_codec.h"
 #include "replication/coordinator/reply_merge.h"
 #include "replication/coordinator/scoped_operation.h"
 #include "storage/record/record_codec.h"

@@ -4,7 +4,7 @@
 #include <cstdint>
 #include <vector>
 
-#include "base/client_message.h"
+#include "base/requests/client_message.h"
 #include "replication/coordinator/get_request.h"
 #include "replication/coordinator/put_copies.h"
 #include "replication/protocol/ring_view.h"

@@ -12,7 +12,7 @@
 #include <functional>
 #include <string>
 
-#include "base/cluster_view.h"
+#include "base/ring/cluster_view.h"
 #include "replication/coordinator/admission.h"
 #include "replication/coordinator/forwards.h"
 #include "replication/coordinator/gets.h"

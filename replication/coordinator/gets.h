@@ -11,9 +11,9 @@
 #include <utility>
 #include <vector>
 
-#include "base/bounded_loads.h"
-#include "base/latency_estimate.h"
-#include "base/stall_watch.h"
+#include "base/statistics/bounded_loads.h"
+#include "base/statistics/latency_estimate.h"
+#include "base/statistics/stall_watch.h"
 #include "replication/coordinator/get_request.h"
 #include "replication/coordinator/hedge_budget.h"
 #include "replication/coordinator/repair_watch.h"

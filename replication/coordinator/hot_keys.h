@@ -10,8 +10,8 @@
 #include <string>
 #include <string_view>
 
-#include "base/admin_requests.h"
-#include "base/frequent_keys.h"
+#include "base/requests/admin_requests.h"
+#include "base/statistics/frequent_keys.h"
 #include "base/time.h"
 #include "replication/protocol/ring_view.h"
 #include "storage/place.h"

@@ -15,8 +15,8 @@
 #include <vector>
 
 #include "base/ids.h"
+#include "base/ring/token.h"
 #include "base/time.h"
-#include "base/token.h"
 #include "replication/coordinator/scoped_operation.h"
 
 namespace ringkv {

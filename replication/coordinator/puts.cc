@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "base/check.h"
-#include "base/features.h"
+#include "base/ring/features.h"
 #include "base/text.h"
 #include "replication/coordinator/admission.h"
 #include "replication/coordinator/answers.h"

@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "base/client_message.h"
+#include "base/requests/client_message.h"
 #include "replication/coordinator/operation_table.h"
 #include "replication/coordinator/request_statistics.h"
 #include "replication/protocol/arrival.h"

@@ -5,7 +5,7 @@
 #include <cstdint>
 #include <string_view>
 
-#include "base/metrics.h"
+#include "base/statistics/metrics.h"
 #include "base/time.h"
 #include "ringkv/latency_histogram.h"
 #include "ringkv/status.h"

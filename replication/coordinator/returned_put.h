@@ -3,8 +3,8 @@
 
 #include <vector>
 
-#include "base/data_requests.h"
-#include "base/requester.h"
+#include "base/requests/data_requests.h"
+#include "base/requests/requester.h"
 #include "base/time.h"
 #include "ringkv/status.h"
 

@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "base/plants.h"
+#include "base/requests/whole_key_codec.h"
 #include "base/text.h"
-#include "base/whole_key_codec.h"
 #include "replication/coordinator/answers.h"
 #include "replication/coordinator/exported_key.h"
 #include "replication/coordinator/reply_merge.h"

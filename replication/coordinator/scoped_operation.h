@@ -6,8 +6,8 @@
 #include <cstdint>
 #include <functional>
 
-#include "base/data_requests.h"
 #include "base/ids.h"
+#include "base/requests/data_requests.h"
 
 namespace ringkv {
 

@@ -4,8 +4,8 @@
 #include <utility>
 #include <variant>
 
+#include "base/requests/whole_key_codec.h"
 #include "base/text.h"
-#include "base/whole_key_codec.h"
 #include "replication/coordinator/scoped_operation.h"
 
 namespace ringkv {

@@ -3,8 +3,8 @@
 
 #include <cstddef>
 
-#include "base/client_message.h"
-#include "base/ring_description.h"
+#include "base/requests/client_message.h"
+#include "base/ring/ring_description.h"
 #include "base/time.h"
 #include "ringkv/status.h"
 #include "storage/record/record.h"

@@ -1,6 +1,6 @@
 // What the coordinator, the replicas and the shell say to each other. A node's own replica is addressed like
 // any other, through the outbox, so that a local and a remote copy have one path. Buckets are given by their
-// stored names (base/stored_bucket.h), except inside a client's request.
+// stored names (base/ring/stored_bucket.h), except inside a client's request.
 #pragma once
 
 #include <cstdint>
@@ -10,12 +10,12 @@
 #include <variant>
 #include <vector>
 
-#include "base/client_message.h"
 #include "base/ids.h"
 #include "base/one_of.h"
 #include "base/outbox.h"
+#include "base/requests/client_message.h"
+#include "base/requests/update_codec.h"
 #include "base/time.h"
-#include "base/update_codec.h"
 #include "storage/floor_tail.h"
 #include "storage/hint_store.h"
 #include "storage/place.h"

@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "base/ids.h"
-#include "base/ring_description.h"
+#include "base/ring/ring_description.h"
 
 namespace ringkv {
 

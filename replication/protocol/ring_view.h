@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "base/cluster_view.h"
+#include "base/ring/cluster_view.h"
 #include "replication/ring/ring.h"
 #include "ringkv/status.h"
 #include "storage/place.h"

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
+#include "base/ring/token.h"
 #include "base/text.h"
-#include "base/token.h"
 #include "replication/ring/rack_rounds.h"
 #include "replication/ring/virtual_nodes.h"
 

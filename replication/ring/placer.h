@@ -3,7 +3,7 @@
 // without any other member the table is empty.
 #pragma once
 
-#include "base/ring_description.h"
+#include "base/ring/ring_description.h"
 
 namespace ringkv {
 

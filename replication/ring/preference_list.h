@@ -7,7 +7,7 @@
 #include <cstdint>
 #include <vector>
 
-#include "base/ring_description.h"
+#include "base/ring/ring_description.h"
 
 namespace ringkv {
 

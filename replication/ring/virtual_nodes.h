@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "base/token.h"
+#include "base/ring/token.h"
 
 namespace ringkv {
 

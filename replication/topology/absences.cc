@@ -1,6 +1,6 @@
 #include "replication/topology/absences.h"
 
-#include "base/peer_state.h"
+#include "base/ring/peer_state.h"
 
 namespace ringkv {
 

@@ -5,7 +5,7 @@
 #include <optional>
 #include <string>
 
-#include "base/ring_description.h"
+#include "base/ring/ring_description.h"
 
 namespace ringkv {
 

@@ -5,7 +5,7 @@
 #include <string_view>
 #include <vector>
 
-#include "base/ring_description.h"
+#include "base/ring/ring_description.h"
 
 namespace ringkv {
 

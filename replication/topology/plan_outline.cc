@@ -6,7 +6,7 @@
 #include <span>
 #include <tuple>
 
-#include "base/plan_step.h"
+#include "base/ring/plan_step.h"
 #include "base/text.h"
 #include "replication/protocol/ring_view.h"
 #include "replication/ring/preference_list.h"

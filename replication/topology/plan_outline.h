@@ -4,9 +4,9 @@
 
 #include <functional>
 
-#include "base/admin_requests.h"
-#include "base/peer_state.h"
-#include "base/ring_description.h"
+#include "base/requests/admin_requests.h"
+#include "base/ring/peer_state.h"
+#include "base/ring/ring_description.h"
 
 namespace ringkv {
 

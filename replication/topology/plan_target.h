@@ -4,7 +4,7 @@
 
 #include <span>
 
-#include "base/ring_description.h"
+#include "base/ring/ring_description.h"
 
 namespace ringkv {
 

@@ -26,7 +26,7 @@
 #include <string>
 #include <vector>
 
-#include "base/peer_state.h"
+#include "base/ring/peer_state.h"
 #include "base/time.h"
 #include "replication/protocol/ring_view.h"
 #include "replication/topology/ring_edits.h"

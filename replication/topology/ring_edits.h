@@ -6,7 +6,7 @@
 #include <functional>
 #include <string_view>
 
-#include "base/ring_description.h"
+#include "base/ring/ring_description.h"
 #include "ringkv/admin_reports.h"
 
 namespace ringkv {

@@ -1,10 +1,10 @@
-// Records in the ring that a feature is in use (base/features.h). Pure.
+// Records in the ring that a feature is in use (base/ring/features.h). Pure.
 #pragma once
 
 #include <functional>
 #include <string>
 
-#include "base/features.h"
+#include "base/ring/features.h"
 #include "replication/topology/ring_edits.h"
 
 namespace ringkv {

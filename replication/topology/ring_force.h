@@ -8,8 +8,8 @@
 #include <string>
 #include <vector>
 
-#include "base/cluster_view.h"
-#include "base/ring_description.h"
+#include "base/ring/cluster_view.h"
+#include "base/ring/ring_description.h"
 #include "base/time.h"
 #include "replication/topology/ring_edits.h"
 #include "ringkv/admin_reports.h"

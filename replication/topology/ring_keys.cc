@@ -4,8 +4,8 @@
 #include <utility>
 #include <vector>
 
-#include "base/member_proof.h"
 #include "base/plants.h"
+#include "base/security/member_proof.h"
 #include "base/text.h"
 
 namespace ringkv {

@@ -5,8 +5,8 @@
 #include <cstdint>
 #include <string>
 
-#include "base/secret_tokens.h"
-#include "base/transport.h"
+#include "base/environment/transport.h"
+#include "base/security/secret_tokens.h"
 #include "replication/topology/ring_edits.h"
 
 namespace ringkv {

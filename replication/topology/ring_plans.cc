@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/plan_step.h"
+#include "base/ring/plan_step.h"
 #include "base/text.h"
 #include "replication/topology/member_tables.h"
 #include "replication/topology/plan_target.h"

@@ -11,7 +11,7 @@
 #include <optional>
 #include <string_view>
 
-#include "base/token.h"
+#include "base/ring/token.h"
 #include "storage/cache/zeroed_array.h"
 
 namespace ringkv {

@@ -11,7 +11,7 @@
 #include <cstdint>
 #include <optional>
 
-#include "base/token.h"
+#include "base/ring/token.h"
 #include "storage/cache/vector_patterns.h"
 #include "storage/cache/zeroed_array.h"
 #include "storage/record/record_codec.h"

@@ -13,8 +13,8 @@
 #include <utility>
 
 #include "base/plants.h"
+#include "base/ring/token.h"
 #include "base/text.h"
-#include "base/token.h"
 
 namespace ringkv {
 namespace {

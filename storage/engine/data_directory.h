@@ -19,8 +19,8 @@
 #include <string>
 #include <string_view>
 
+#include "base/environment/random.h"
 #include "base/ids.h"
-#include "base/random.h"
 #include "ringkv/status.h"
 #include "storage/engine/files.h"
 

@@ -9,7 +9,7 @@
 #include <cstring>
 #include <utility>
 
-#include "base/forks.h"
+#include "base/environment/forks.h"
 #include "base/text.h"
 #include "util/file_io.h"
 

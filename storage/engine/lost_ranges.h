@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-#include "base/token.h"
+#include "base/ring/token.h"
 #include "ringkv/status.h"
 #include "storage/engine/engine.h"
 

@@ -13,7 +13,7 @@
 #include <string>
 #include <vector>
 
-#include "base/random.h"
+#include "base/environment/random.h"
 #include "storage/engine/engine.h"
 #include "storage/engine/lost_ranges.h"
 

@@ -2,7 +2,7 @@
 
 #include <memory>
 
-#include "base/token.h"
+#include "base/ring/token.h"
 #include "storage/record/storage_key.h"
 
 namespace ringkv {

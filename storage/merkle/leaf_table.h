@@ -9,7 +9,7 @@
 #include <span>
 #include <vector>
 
-#include "base/token.h"
+#include "base/ring/token.h"
 #include "storage/record/record_hash.h"
 
 namespace ringkv {

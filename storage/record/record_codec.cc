@@ -8,8 +8,8 @@
 
 #include "base/bytes.h"
 #include "base/check.h"
+#include "base/requests/update_codec.h"
 #include "base/text.h"
-#include "base/update_codec.h"
 
 // A record has format 2 if one of its versions is typed, and otherwise format 1. Numbers without a size are
 // varints:

@@ -10,7 +10,7 @@
 #include <string_view>
 #include <vector>
 
-#include "base/token.h"
+#include "base/ring/token.h"
 #include "ringkv/status.h"
 #include "ringkv/store.h"
 #include "storage/record/record.h"

@@ -1,13 +1,13 @@
 // Keys of the `data` family: token (8 bytes, big-endian), bucket, a zero byte, key. So a partition is one
 // contiguous range, in token order: streamed and dropped sequentially. Bucket names have no zero byte.
-// The bucket is given by its stored name (base/stored_bucket.h).
+// The bucket is given by its stored name (base/ring/stored_bucket.h).
 #pragma once
 
 #include <optional>
 #include <string>
 #include <string_view>
 
-#include "base/token.h"
+#include "base/ring/token.h"
 
 namespace ringkv {
 

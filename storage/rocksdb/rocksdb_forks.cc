@@ -9,7 +9,7 @@
 #include <iostream>
 
 #include "base/check.h"
-#include "base/forks.h"
+#include "base/environment/forks.h"
 
 namespace ringkv {
 namespace {

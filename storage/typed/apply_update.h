@@ -4,7 +4,7 @@
 #include <cstdint>
 #include <string>
 
-#include "base/update_codec.h"
+#include "base/requests/update_codec.h"
 #include "storage/record/record.h"
 
 namespace ringkv {

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "base/random.h"
+#include "base/environment/random.h"
 
 namespace ringkv {
 namespace {

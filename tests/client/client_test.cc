@@ -8,9 +8,9 @@
 #include <mutex>
 #include <thread>
 
+#include "base/environment/listeners.h"
 #include "base/limits.h"
-#include "base/listeners.h"
-#include "base/ring_description.h"
+#include "base/ring/ring_description.h"
 #include "runtime/asio_runtime.h"
 #include "tests/runtime/support/loop_fixture.h"
 #include "tests/runtime/support/raw_socket.h"

@@ -16,7 +16,7 @@
 #include <vector>
 
 #include "base/check.h"
-#include "base/listeners.h"
+#include "base/environment/listeners.h"
 #include "node/doors/http/http_door.h"
 #include "tests/base/support/fake_transport.h"
 

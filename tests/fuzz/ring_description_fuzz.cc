@@ -5,8 +5,8 @@
 #include <string_view>
 
 #include "base/check.h"
-#include "base/member_proof.h"
-#include "base/ring_description.h"
+#include "base/ring/ring_description.h"
+#include "base/security/member_proof.h"
 
 namespace ringkv {
 namespace {

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "base/check.h"
-#include "base/update_codec.h"
+#include "base/requests/update_codec.h"
 #include "storage/typed/apply_update.h"
 #include "storage/typed/typed_view.h"
 

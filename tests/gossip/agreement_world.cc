@@ -5,7 +5,7 @@
 
 #include "base/bytes.h"
 #include "base/check.h"
-#include "base/ring_description.h"
+#include "base/ring/ring_description.h"
 #include "base/text.h"
 
 namespace ringkv {

@@ -11,7 +11,7 @@
 #include <variant>
 #include <vector>
 
-#include "base/random.h"
+#include "base/environment/random.h"
 #include "base/time.h"
 #include "gossip/epoch_register.h"
 #include "gossip/older_copy.h"

@@ -5,7 +5,7 @@
 #include <deque>
 #include <set>
 
-#include "base/ring_description.h"
+#include "base/ring/ring_description.h"
 #include "tests/gossip/agreement_sample.h"
 
 namespace ringkv {

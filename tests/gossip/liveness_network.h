@@ -10,7 +10,7 @@
 #include <variant>
 #include <vector>
 
-#include "base/random.h"
+#include "base/environment/random.h"
 #include "gossip/failure_detector.h"
 #include "gossip/state_gossip.h"
 

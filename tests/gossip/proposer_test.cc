@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "base/ring_description.h"
+#include "base/ring/ring_description.h"
 #include "gossip/acceptor.h"
 #include "tests/gossip/agreement_sample.h"
 

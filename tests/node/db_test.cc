@@ -7,8 +7,8 @@
 #include <set>
 #include <thread>
 
-#include "client/api/call_backlog.h"
-#include "client/api/own_thread.h"
+#include "client/api/calls/call_backlog.h"
+#include "client/api/calls/own_thread.h"
 #include "ringkv/admin.h"
 #include "ringkv/client.h"
 #include "tests/storage/support/temp_directory.h"

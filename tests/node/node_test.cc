@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "base/listeners.h"
+#include "base/environment/listeners.h"
 #include "tests/node/support/node_fixture.h"
 
 namespace ringkv {

@@ -5,7 +5,7 @@
 #include <future>
 #include <mutex>
 
-#include "base/listeners.h"
+#include "base/environment/listeners.h"
 #include "node/peer/peer_door.h"
 #include "node/peer/peer_links.h"
 #include "runtime/asio_runtime.h"

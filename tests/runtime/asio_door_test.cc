@@ -9,7 +9,7 @@
 #include <map>
 #include <string>
 
-#include "base/listeners.h"
+#include "base/environment/listeners.h"
 #include "tests/runtime/support/loop_fixture.h"
 #include "tests/runtime/support/raw_socket.h"
 

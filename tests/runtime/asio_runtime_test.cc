@@ -6,7 +6,7 @@
 #include <future>
 #include <thread>
 
-#include "base/listeners.h"
+#include "base/environment/listeners.h"
 #include "tests/runtime/support/loop_fixture.h"
 
 namespace ringkv {

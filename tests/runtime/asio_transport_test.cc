@@ -4,7 +4,7 @@
 #include <gtest/gtest.h>
 #include <sys/resource.h>
 
-#include "base/listeners.h"
+#include "base/environment/listeners.h"
 #include "tests/runtime/support/loop_fixture.h"
 #include "tests/runtime/support/raw_socket.h"
 

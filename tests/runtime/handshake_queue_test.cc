@@ -4,7 +4,7 @@
 
 #include <vector>
 
-#include "base/listeners.h"
+#include "base/environment/listeners.h"
 
 namespace ringkv {
 namespace {

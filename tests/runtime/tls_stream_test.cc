@@ -11,7 +11,7 @@
 #include <memory>
 #include <string>
 
-#include "base/listeners.h"
+#include "base/environment/listeners.h"
 #include "runtime/tls_client.h"
 #include "tests/runtime/support/keyring_bench.h"
 #include "util/file_io.h"

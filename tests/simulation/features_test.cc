@@ -1,4 +1,4 @@
-// Nodes of different releases in one ring (base/features.h).
+// Nodes of different releases in one ring (base/ring/features.h).
 #include <gtest/gtest.h>
 
 #include <optional>

@@ -6,7 +6,7 @@
 #include <string>
 #include <utility>
 
-#include "base/secret_tokens.h"
+#include "base/security/secret_tokens.h"
 #include "tests/simulation/support/scripted_peer.h"
 #include "tests/simulation/support/secure_ring.h"
 

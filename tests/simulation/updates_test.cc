@@ -9,8 +9,8 @@
 #include <string>
 #include <vector>
 
-#include "base/features.h"
-#include "base/update_codec.h"
+#include "base/requests/update_codec.h"
+#include "base/ring/features.h"
 #include "tests/simulation/support/typed_ring.h"
 
 namespace ringkv::simulation {

@@ -8,8 +8,8 @@
 #include <string>
 #include <vector>
 
-#include "base/update_codec.h"
-#include "base/whole_key_codec.h"
+#include "base/requests/update_codec.h"
+#include "base/requests/whole_key_codec.h"
 #include "tests/simulation/support/typed_ring.h"
 
 namespace ringkv::simulation {

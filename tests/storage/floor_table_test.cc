@@ -7,7 +7,7 @@
 #include <map>
 #include <set>
 
-#include "base/random.h"
+#include "base/environment/random.h"
 #include "storage/engine/memory_engine.h"
 #include "tests/storage/support/sample_records.h"
 

@@ -10,7 +10,7 @@
 #include <limits>
 #include <optional>
 
-#include "base/random.h"
+#include "base/environment/random.h"
 #include "storage/record/record.h"
 #include "tests/storage/support/sample_records.h"
 

@@ -5,7 +5,7 @@
 #include <deque>
 #include <map>
 
-#include "base/client_message.h"
+#include "base/requests/client_message.h"
 
 namespace ringkv::tools {
 namespace {

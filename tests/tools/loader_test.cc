@@ -7,7 +7,7 @@
 #include <mutex>
 #include <thread>
 
-#include "base/client_message.h"
+#include "base/requests/client_message.h"
 
 namespace ringkv::tools {
 namespace {

@@ -3,7 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "base/bytes.h"
-#include "base/random.h"
+#include "base/environment/random.h"
 
 namespace ringkv {
 namespace {

@@ -5,7 +5,7 @@
 #include <cmath>
 
 #include "base/check.h"
-#include "base/token.h"
+#include "base/ring/token.h"
 
 namespace ringkv::ringlab {
 namespace {

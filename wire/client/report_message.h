@@ -1,6 +1,6 @@
-// Writes and reads one report in the Protobuf encoding, by its entry in base/report_fields.h. The bytes are
-// those of a proto3 message: text is `bytes`, integers are unsigned, lists of integers are packed, and a
-// field that is not optional is left out if it is zero. Unknown fields are skipped.
+// Writes and reads one report in the Protobuf encoding, by its entry in base/requests/report_fields.h. The
+// bytes are those of a proto3 message: text is `bytes`, integers are unsigned, lists of integers are packed,
+// and a field that is not optional is left out if it is zero. Unknown fields are skipped.
 #pragma once
 
 #include <bit>
@@ -14,7 +14,7 @@
 #include <vector>
 
 #include "base/bytes.h"
-#include "base/report_fields.h"
+#include "base/requests/report_fields.h"
 
 namespace ringkv::reports {
 

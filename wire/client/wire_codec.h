@@ -7,8 +7,8 @@
 #include <string>
 #include <string_view>
 
-#include "base/client_message.h"
 #include "base/ids.h"
+#include "base/requests/client_message.h"
 #include "ringkv/status.h"
 #include "wire/frame.h"
 

@@ -1,6 +1,6 @@
 #include "wire/client/wire_codec_plans.h"
 
-#include "base/ring_description.h"
+#include "base/ring/ring_description.h"
 #include "base/text.h"
 #include "wire/client/wire.pb.h"
 

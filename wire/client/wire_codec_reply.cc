@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "base/bytes.h"
+#include "base/requests/update_codec.h"
 #include "base/text.h"
-#include "base/update_codec.h"
 #include "wire/append_message.h"
 #include "wire/client/wire.pb.h"
 #include "wire/client/wire_codec.h"

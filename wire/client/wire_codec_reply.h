@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "base/client_message.h"
+#include "base/requests/client_message.h"
 #include "ringkv/status.h"
 #include "wire/frame.h"
 

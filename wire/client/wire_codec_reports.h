@@ -1,10 +1,11 @@
-// Admin reports as Protobuf messages, derived from base/report_fields.h. For wire/client/wire_codec*.cc.
+// Admin reports as Protobuf messages, derived from base/requests/report_fields.h. For
+// wire/client/wire_codec*.cc.
 #pragma once
 
 #include <string>
 #include <string_view>
 
-#include "base/client_message.h"
+#include "base/requests/client_message.h"
 #include "ringkv/status.h"
 
 namespace ringkv {

@@ -1,5 +1,5 @@
 // Gossip and agreement.
-#include "base/ring_description.h"
+#include "base/ring/ring_description.h"
 #include "wire/peer/peer_codec_bodies.h"
 #include "wire/peer/peer_wire.pb.h"
 

@@ -1,7 +1,7 @@
 // Greetings and joins.
 #include <utility>
 
-#include "base/ring_description.h"
+#include "base/ring/ring_description.h"
 #include "gossip/peer_book.h"
 #include "wire/append_message.h"
 #include "wire/peer/peer_codec.h"

@@ -1,8 +1,8 @@
 // Copies, reads, and what is forwarded.
 #include <utility>
 
-#include "base/ring_description.h"
-#include "base/stored_bucket.h"
+#include "base/ring/ring_description.h"
+#include "base/ring/stored_bucket.h"
 #include "base/text.h"
 #include "storage/record/record_codec.h"
 #include "wire/peer/peer_codec_bodies.h"

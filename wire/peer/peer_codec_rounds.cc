@@ -2,8 +2,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/ring_description.h"
-#include "base/stored_bucket.h"
+#include "base/ring/ring_description.h"
+#include "base/ring/stored_bucket.h"
 #include "storage/record/record_codec.h"
 #include "wire/peer/peer_codec_bodies.h"
 #include "wire/peer/peer_codec_packed.h"

@@ -5,8 +5,8 @@
 #include <functional>
 #include <utility>
 
-#include "base/client_message.h"
-#include "client/api/reply_result.h"
+#include "base/requests/client_message.h"
+#include "client/api/calls/reply_result.h"
 #include "node/doors/http/http_call.h"
 #include "node/doors/http/key_operations.h"
 

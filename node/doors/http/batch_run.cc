@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "base/text.h"
-#include "client/api/json_writer.h"
+#include "client/api/json/json_writer.h"
 
 namespace ringkv {
 namespace {

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "base/time.h"
-#include "client/api/key_order.h"
+#include "client/api/calls/key_order.h"
 #include "node/doors/door_budget.h"
 #include "node/doors/http/http_call.h"
 #include "node/doors/http/key_operations.h"

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "base/text.h"
-#include "client/api/json_document.h"
+#include "client/api/json/json_document.h"
 #include "node/doors/http/admin_body.h"
 #include "node/doors/http/admin_calls.h"
 #include "ringkv/json.h"

@@ -10,8 +10,8 @@
 #include <string>
 #include <utility>
 
-#include "base/client_message.h"
-#include "base/principal.h"
+#include "base/requests/client_message.h"
+#include "base/security/principal.h"
 #include "base/time.h"
 #include "node/doors/http/http_errors.h"
 #include "node/doors/http/parameters.h"

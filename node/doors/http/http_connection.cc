@@ -5,7 +5,7 @@
 #include <string>
 #include <utility>
 
-#include "base/data_requests.h"
+#include "base/requests/data_requests.h"
 #include "base/text.h"
 #include "node/doors/http/http_errors.h"
 #include "node/doors/http/http_login.h"

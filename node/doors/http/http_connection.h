@@ -13,9 +13,9 @@
 #include <string_view>
 #include <variant>
 
-#include "base/principal.h"
+#include "base/environment/transport.h"
+#include "base/security/principal.h"
 #include "base/time.h"
-#include "base/transport.h"
 #include "node/doors/http/browser_guard.h"
 #include "node/doors/http/http_routes.h"
 #include "node/doors/login_watch.h"

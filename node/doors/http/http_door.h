@@ -10,8 +10,8 @@
 #include <string_view>
 #include <vector>
 
-#include "base/metrics.h"
-#include "base/transport.h"
+#include "base/environment/transport.h"
+#include "base/statistics/metrics.h"
 #include "node/doors/http/http_connection.h"
 #include "node/doors/http/http_routes.h"
 #include "node/doors/request_door.h"

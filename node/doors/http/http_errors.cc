@@ -1,6 +1,6 @@
 #include "node/doors/http/http_errors.h"
 
-#include "client/api/json_document.h"
+#include "client/api/json/json_document.h"
 
 namespace ringkv {
 namespace {

@@ -5,8 +5,8 @@
 #include <string_view>
 #include <utility>
 
-#include "base/listeners.h"
-#include "base/missing_role.h"
+#include "base/environment/listeners.h"
+#include "base/security/missing_role.h"
 #include "base/text.h"
 #include "node/doors/http/http_errors.h"
 

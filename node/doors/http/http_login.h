@@ -4,8 +4,8 @@
 
 #include <variant>
 
-#include "base/principal.h"
-#include "base/transport.h"
+#include "base/environment/transport.h"
+#include "base/security/principal.h"
 #include "node/doors/gatekeeper.h"
 #include "node/doors/http/browser_guard.h"
 #include "node/doors/http/http_routes.h"

@@ -11,7 +11,7 @@
 #include <variant>
 #include <vector>
 
-#include "base/principal.h"
+#include "base/security/principal.h"
 #include "node/doors/http/http_call.h"
 #include "node/doors/http/parameters.h"
 #include "wire/http/http_message.h"

@@ -5,11 +5,11 @@
 #include <utility>
 
 #include "base/plants.h"
+#include "base/requests/update_codec.h"
 #include "base/text.h"
-#include "base/update_codec.h"
-#include "client/api/client_wording.h"
-#include "client/api/json_document.h"
-#include "client/api/update_reply.h"
+#include "client/api/calls/client_wording.h"
+#include "client/api/json/json_document.h"
+#include "client/api/keys/update_reply.h"
 #include "ringkv/json.h"
 #include "util/base64.h"
 

@@ -9,10 +9,10 @@
 #include <string>
 #include <string_view>
 
-#include "base/client_message.h"
-#include "base/random.h"
-#include "base/update_codec.h"
-#include "client/api/operation_ids.h"
+#include "base/environment/random.h"
+#include "base/requests/client_message.h"
+#include "base/requests/update_codec.h"
+#include "client/api/calls/operation_ids.h"
 #include "node/doors/http/http_call.h"
 
 namespace ringkv {

@@ -6,8 +6,8 @@
 #include <vector>
 
 #include "base/text.h"
-#include "client/api/json_entries.h"
-#include "client/api/json_writer.h"
+#include "client/api/json/json_entries.h"
+#include "client/api/json/json_writer.h"
 #include "ringkv/json.h"
 #include "util/base64.h"
 

@@ -1,6 +1,6 @@
 #include "node/doors/http/member_gathering.h"
 
-#include "client/api/json_writer.h"
+#include "client/api/json/json_writer.h"
 
 namespace ringkv {
 

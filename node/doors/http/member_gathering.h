@@ -14,9 +14,9 @@
 #include <utility>
 #include <vector>
 
-#include "base/client_message.h"
+#include "base/requests/client_message.h"
 #include "base/time.h"
-#include "client/api/reply_result.h"
+#include "client/api/calls/reply_result.h"
 #include "node/doors/http/http_call.h"
 #include "ringkv/admin_reports.h"
 

@@ -6,7 +6,7 @@
 #include <utility>
 #include <vector>
 
-#include "base/ring_description.h"
+#include "base/ring/ring_description.h"
 #include "base/text.h"
 #include "node/doors/http/admin_body.h"
 #include "node/doors/http/admin_calls.h"

@@ -3,7 +3,7 @@
 
 #include <memory>
 
-#include "base/random.h"
+#include "base/environment/random.h"
 #include "node/doors/http/http_routes.h"
 #include "node/doors/http/shared_reports.h"
 

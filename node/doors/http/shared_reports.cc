@@ -7,9 +7,9 @@
 #include <utility>
 #include <vector>
 
-#include "client/api/json_writer.h"
-#include "client/api/plan_sizes.h"
-#include "client/api/reply_result.h"
+#include "client/api/admin/plan_sizes.h"
+#include "client/api/calls/reply_result.h"
+#include "client/api/json/json_writer.h"
 #include "ringkv/json.h"
 
 namespace ringkv {

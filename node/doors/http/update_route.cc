@@ -11,8 +11,8 @@
 #include <utility>
 #include <vector>
 
+#include "base/requests/update_codec.h"
 #include "base/text.h"
-#include "base/update_codec.h"
 #include "node/doors/http/json_fields.h"
 
 namespace ringkv {

@@ -11,7 +11,7 @@
 #include <unordered_map>
 #include <vector>
 
-#include "client/api/key_order.h"
+#include "client/api/calls/key_order.h"
 
 namespace ringkv {
 

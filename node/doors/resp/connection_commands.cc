@@ -8,8 +8,8 @@
 #include <string_view>
 #include <utility>
 
-#include "base/listeners.h"
-#include "base/ring_description.h"
+#include "base/environment/listeners.h"
+#include "base/ring/ring_description.h"
 #include "base/text.h"
 #include "node/doors/resp/command_groups.h"
 #include "node/doors/resp/resp_errors.h"

@@ -10,8 +10,8 @@
 #include <utility>
 #include <vector>
 
-#include "base/client_message.h"
-#include "base/update_codec.h"
+#include "base/requests/client_message.h"
+#include "base/requests/update_codec.h"
 #include "node/doors/resp/resp_command.h"
 #include "node/doors/resp/resp_run.h"
 #include "ringkv/status.h"

@@ -10,8 +10,8 @@
 #include <vector>
 
 #include "base/limits.h"
+#include "base/requests/update_codec.h"
 #include "base/text.h"
-#include "base/update_codec.h"
 #include "node/doors/resp/command_groups.h"
 #include "node/doors/resp/resp_errors.h"
 

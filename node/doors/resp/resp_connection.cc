@@ -4,7 +4,7 @@
 #include <string>
 #include <utility>
 
-#include "base/listeners.h"
+#include "base/environment/listeners.h"
 #include "base/text.h"
 #include "node/doors/resp/resp_errors.h"
 

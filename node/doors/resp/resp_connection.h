@@ -12,9 +12,9 @@
 #include <optional>
 #include <string_view>
 
-#include "base/client_message.h"
+#include "base/environment/transport.h"
+#include "base/requests/client_message.h"
 #include "base/time.h"
-#include "base/transport.h"
 #include "node/doors/login_watch.h"
 #include "node/doors/progress_watch.h"
 #include "node/doors/resp/command_order.h"

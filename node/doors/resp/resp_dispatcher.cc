@@ -5,7 +5,7 @@
 #include <utility>
 #include <variant>
 
-#include "base/listeners.h"
+#include "base/environment/listeners.h"
 #include "base/text.h"
 #include "node/doors/resp/command_table.h"
 #include "node/doors/resp/resp_errors.h"

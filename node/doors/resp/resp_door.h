@@ -10,11 +10,11 @@
 #include <utility>
 #include <vector>
 
-#include "base/client_message.h"
-#include "base/metrics.h"
-#include "base/requester.h"
+#include "base/environment/transport.h"
+#include "base/requests/client_message.h"
+#include "base/requests/requester.h"
+#include "base/statistics/metrics.h"
 #include "base/time.h"
-#include "base/transport.h"
 #include "node/doors/request_door.h"
 #include "node/doors/resp/resp_session.h"
 #include "ringkv/status.h"

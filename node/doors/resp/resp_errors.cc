@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <cstddef>
 
-#include "base/data_requests.h"
+#include "base/requests/data_requests.h"
 #include "base/text.h"
 
 namespace ringkv {

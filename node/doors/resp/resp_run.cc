@@ -4,8 +4,8 @@
 #include <utility>
 #include <variant>
 
+#include "base/requests/update_codec.h"
 #include "base/text.h"
-#include "base/update_codec.h"
 #include "node/doors/local_calls.h"
 #include "node/doors/resp/resp_errors.h"
 

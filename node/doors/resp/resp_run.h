@@ -13,7 +13,7 @@
 #include <string_view>
 #include <vector>
 
-#include "base/client_message.h"
+#include "base/requests/client_message.h"
 #include "base/time.h"
 #include "node/doors/resp/resp_memory.h"
 #include "node/doors/resp/resp_session.h"

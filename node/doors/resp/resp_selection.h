@@ -6,7 +6,7 @@
 
 #include <string>
 
-#include "base/principal.h"
+#include "base/security/principal.h"
 #include "ringkv/status.h"
 
 namespace ringkv {

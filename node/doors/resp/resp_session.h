@@ -5,10 +5,10 @@
 #include <optional>
 #include <string>
 
-#include "base/principal.h"
+#include "base/environment/transport.h"
+#include "base/security/principal.h"
 #include "base/time.h"
-#include "base/transport.h"
-#include "client/api/operation_ids.h"
+#include "client/api/calls/operation_ids.h"
 #include "node/doors/request_door.h"
 #include "node/doors/resp/resp_selection.h"
 #include "node/doors/resp/resp_settings.h"

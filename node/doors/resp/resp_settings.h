@@ -4,8 +4,8 @@
 #include <functional>
 #include <string>
 
-#include "base/ring_description.h"
-#include "base/token.h"
+#include "base/ring/ring_description.h"
+#include "base/ring/token.h"
 
 namespace ringkv {
 

@@ -9,7 +9,7 @@
 #include <string>
 #include <string_view>
 
-#include "base/token.h"
+#include "base/ring/token.h"
 #include "ringkv/store.h"
 
 namespace ringkv {

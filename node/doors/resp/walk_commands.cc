@@ -11,7 +11,7 @@
 #include <variant>
 #include <vector>
 
-#include "base/missing_role.h"
+#include "base/security/missing_role.h"
 #include "base/text.h"
 #include "node/doors/resp/command_groups.h"
 #include "node/doors/resp/glob.h"

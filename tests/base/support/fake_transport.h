@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
+#include "base/environment/transport.h"
 #include "base/time.h"
-#include "base/transport.h"
 
 namespace ringkv {
 

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "base/token.h"
+#include "base/ring/token.h"
 #include "replication/ring/placer.h"
 #include "replication/ring/ring.h"
 #include "replication/ring/virtual_nodes.h"

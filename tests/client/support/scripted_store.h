@@ -5,7 +5,7 @@
 #include <utility>
 #include <vector>
 
-#include "base/client_message.h"
+#include "base/requests/client_message.h"
 #include "ringkv/store.h"
 
 namespace ringkv {

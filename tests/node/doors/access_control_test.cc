@@ -1,5 +1,6 @@
 // Logins and roles through the real ports. The tables here are written from the manual, not from
-// base/request_kinds.h, so a new kind of request or a new route fails until somebody has decided on its role.
+// base/requests/request_kinds.h, so a new kind of request or a new route fails until somebody has decided on
+// its role.
 #include "node/doors/access_control.h"
 
 #include <gtest/gtest.h>
@@ -13,7 +14,7 @@
 #include <variant>
 #include <vector>
 
-#include "base/listeners.h"
+#include "base/environment/listeners.h"
 #include "base/text.h"
 #include "node/connection_router.h"
 #include "node/doors/client_door.h"

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "base/redaction.h"
+#include "base/security/redaction.h"
 #include "base/text.h"
 #include "node/doors/http/json_fields.h"
 #include "tests/node/support/secure_ring.h"

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "base/listeners.h"
+#include "base/environment/listeners.h"
 #include "node/doors/doors.h"
 #include "tests/base/support/fake_transport.h"
 

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "base/listeners.h"
+#include "base/environment/listeners.h"
 #include "tests/node/support/secure_ring.h"
 
 namespace ringkv {

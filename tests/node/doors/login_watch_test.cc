@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "base/listeners.h"
+#include "base/environment/listeners.h"
 #include "tests/base/support/fake_transport.h"
 
 namespace ringkv {

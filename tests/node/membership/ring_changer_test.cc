@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "base/random.h"
+#include "base/environment/random.h"
 #include "replication/topology/ring_plans.h"
 #include "tests/replication/support/ring_samples.h"
 

@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-#include "base/listeners.h"
+#include "base/environment/listeners.h"
 #include "node/peer/peer_door.h"
 #include "tests/base/support/fake_transport.h"
 #include "tests/wire/support/peer_samples.h"

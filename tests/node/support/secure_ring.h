@@ -6,10 +6,10 @@
 #include <string_view>
 #include <vector>
 
-#include "base/ring_description.h"
-#include "base/secret_tokens.h"
+#include "base/environment/transport.h"
+#include "base/ring/ring_description.h"
+#include "base/security/secret_tokens.h"
 #include "base/time.h"
-#include "base/transport.h"
 
 namespace ringkv {
 

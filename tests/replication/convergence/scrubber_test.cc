@@ -4,7 +4,7 @@
 
 #include <functional>
 
-#include "base/random.h"
+#include "base/environment/random.h"
 #include "base/text.h"
 #include "replication/ring/placer.h"
 #include "storage/loss_recovery.h"

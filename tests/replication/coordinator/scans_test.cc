@@ -3,7 +3,7 @@
 
 #include <gtest/gtest.h>
 
-#include "base/random.h"
+#include "base/environment/random.h"
 #include "base/text.h"
 #include "tests/replication/support/cluster_fixture.h"
 

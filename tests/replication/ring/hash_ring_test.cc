@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <cmath>
 
+#include "base/ring/token.h"
 #include "base/text.h"
-#include "base/token.h"
 #include "replication/ring/virtual_nodes.h"
 
 namespace ringkv {

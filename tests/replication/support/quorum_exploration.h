@@ -14,7 +14,7 @@
 #include <string>
 #include <vector>
 
-#include "base/random.h"
+#include "base/environment/random.h"
 #include "tests/replication/support/cluster_fixture.h"
 #include "tests/replication/support/floor_oracle.h"
 

@@ -15,7 +15,7 @@
 #include <utility>
 #include <vector>
 
-#include "base/random.h"
+#include "base/environment/random.h"
 #include "tests/replication/support/round_fixture.h"
 #include "tests/replication/support/sight.h"
 #include "tests/replication/support/write_oracle.h"

@@ -6,7 +6,7 @@
 #include <utility>
 #include <vector>
 
-#include "base/random.h"
+#include "base/environment/random.h"
 #include "tests/replication/support/round_bytes.h"
 #include "tests/replication/support/round_fixture.h"
 

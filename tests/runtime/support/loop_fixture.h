@@ -11,7 +11,7 @@
 #include <string>
 #include <vector>
 
-#include "base/listeners.h"
+#include "base/environment/listeners.h"
 #include "runtime/asio_runtime.h"
 
 namespace ringkv {

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "base/listeners.h"
+#include "base/environment/listeners.h"
 #include "wire/frame.h"
 
 namespace ringkv::simulation {

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "base/check.h"
-#include "base/listeners.h"
+#include "base/environment/listeners.h"
 #include "tests/simulation/support/small_ring.h"
 #include "wire/peer/peer_codec.h"
 

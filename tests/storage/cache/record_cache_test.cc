@@ -6,7 +6,7 @@
 #include <map>
 #include <string>
 
-#include "base/random.h"
+#include "base/environment/random.h"
 #include "tests/storage/support/store_fixture.h"
 
 namespace ringkv {

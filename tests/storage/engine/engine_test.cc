@@ -7,7 +7,7 @@
 #include <atomic>
 #include <thread>
 
-#include "base/random.h"
+#include "base/environment/random.h"
 #include "base/text.h"
 #include "storage/engine/memory_engine.h"
 #include "storage/rocksdb/rocksdb_engine.h"

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "base/random.h"
+#include "base/environment/random.h"
 #include "base/text.h"
 #include "storage/loss_recovery.h"
 #include "storage/range_walk.h"

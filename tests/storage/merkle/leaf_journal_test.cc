@@ -7,7 +7,7 @@
 #include <set>
 
 #include "base/bytes.h"
-#include "base/random.h"
+#include "base/environment/random.h"
 #include "base/text.h"
 #include "storage/engine/memory_engine.h"
 

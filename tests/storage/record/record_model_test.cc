@@ -7,7 +7,7 @@
 #include <algorithm>
 #include <bitset>
 
-#include "base/random.h"
+#include "base/environment/random.h"
 #include "storage/record/record.h"
 #include "tests/storage/support/sample_records.h"
 

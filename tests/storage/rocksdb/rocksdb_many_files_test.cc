@@ -4,7 +4,7 @@
 #include <map>
 #include <string>
 
-#include "base/random.h"
+#include "base/environment/random.h"
 #include "tests/storage/support/rocksdb_files.h"
 #include "tests/storage/support/temp_directory.h"
 

@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-#include "base/random.h"
+#include "base/environment/random.h"
 #include "storage/record/record.h"
 
 namespace ringkv::sample {

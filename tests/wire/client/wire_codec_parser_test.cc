@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "base/bytes.h"
-#include "base/ring_description.h"
+#include "base/ring/ring_description.h"
 #include "wire/client/wire.pb.h"
 #include "wire/client/wire_codec.h"
 #include "wire/peer/peer_codec.h"

@@ -4,8 +4,8 @@
 
 #include <set>
 
-#include "base/random.h"
-#include "base/secret_tokens.h"
+#include "base/environment/random.h"
+#include "base/security/secret_tokens.h"
 #include "ringkv/json.h"
 #include "tests/wire/support/wire_samples.h"
 

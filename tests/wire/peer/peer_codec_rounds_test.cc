@@ -1,7 +1,7 @@
 // Hints and rounds on the wire, and what gossip says for them.
 #include <gtest/gtest.h>
 
-#include "base/ring_description.h"
+#include "base/ring/ring_description.h"
 #include "node/peer/peer_channel.h"
 #include "storage/record/record_codec.h"
 #include "tests/wire/support/peer_samples.h"

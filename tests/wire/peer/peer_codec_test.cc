@@ -4,8 +4,8 @@
 
 #include <set>
 
-#include "base/random.h"
-#include "base/ring_description.h"
+#include "base/environment/random.h"
+#include "base/ring/ring_description.h"
 #include "node/peer/peer_channel.h"
 #include "storage/record/record_codec.h"
 #include "tests/wire/support/peer_samples.h"

@@ -4,8 +4,8 @@
 #include <string>
 #include <vector>
 
-#include "base/client_message.h"
-#include "base/update_codec.h"
+#include "base/requests/client_message.h"
+#include "base/requests/update_codec.h"
 
 namespace ringkv {
 

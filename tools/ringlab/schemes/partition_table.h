@@ -3,7 +3,7 @@
 // for one copy.
 #pragma once
 
-#include "base/ring_description.h"
+#include "base/ring/ring_description.h"
 #include "tools/ringlab/scheme.h"
 
 namespace ringkv::ringlab {

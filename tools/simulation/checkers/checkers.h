@@ -5,7 +5,7 @@
 
 #include <optional>
 
-#include "base/ring_description.h"
+#include "base/ring/ring_description.h"
 #include "replication/replica/wholeness.h"
 #include "storage/engine/memory_engine.h"
 #include "storage/record_store.h"

@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "base/peer_state.h"
+#include "base/ring/peer_state.h"
 #include "replication/ring/ring.h"
 #include "tools/simulation/history/history.h"
 

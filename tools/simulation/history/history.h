@@ -10,8 +10,8 @@
 #include <string>
 #include <vector>
 
-#include "base/client_message.h"
 #include "base/ids.h"
+#include "base/requests/client_message.h"
 #include "base/time.h"
 #include "tools/simulation/world/calendar.h"
 

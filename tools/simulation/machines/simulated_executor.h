@@ -12,7 +12,7 @@
 #include <memory>
 #include <vector>
 
-#include "base/executor.h"
+#include "base/environment/executor.h"
 #include "tools/simulation/world/gate.h"
 #include "tools/simulation/world/world.h"
 

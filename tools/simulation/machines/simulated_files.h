@@ -7,7 +7,7 @@
 #include <string>
 #include <utility>
 
-#include "base/random.h"
+#include "base/environment/random.h"
 #include "storage/engine/files.h"
 
 namespace ringkv::simulation {

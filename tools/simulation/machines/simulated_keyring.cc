@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "base/member_proof.h"
+#include "base/security/member_proof.h"
 #include "base/text.h"
 
 namespace ringkv::simulation {

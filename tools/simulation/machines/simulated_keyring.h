@@ -11,8 +11,8 @@
 #include <utility>
 #include <vector>
 
-#include "base/keyring.h"
-#include "base/random.h"
+#include "base/environment/random.h"
+#include "base/security/keyring.h"
 #include "base/time.h"
 #include "tools/simulation/machines/simulated_tls.h"
 

@@ -18,8 +18,8 @@
 #include <utility>
 #include <vector>
 
-#include "base/input_waits.h"
-#include "base/transport.h"
+#include "base/environment/input_waits.h"
+#include "base/environment/transport.h"
 #include "tools/simulation/machines/simulated_tls.h"
 #include "tools/simulation/world/gate.h"
 #include "tools/simulation/world/world.h"

@@ -3,8 +3,8 @@
 #include <iterator>
 #include <utility>
 
-#include "base/listeners.h"
-#include "base/secret_tokens.h"
+#include "base/environment/listeners.h"
+#include "base/security/secret_tokens.h"
 #include "base/text.h"
 
 namespace ringkv::simulation {

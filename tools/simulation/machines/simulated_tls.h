@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "base/transport.h"
+#include "base/environment/transport.h"
 #include "ringkv/status.h"
 
 namespace ringkv::simulation {

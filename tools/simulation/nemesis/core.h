@@ -5,7 +5,7 @@
 #include <functional>
 #include <vector>
 
-#include "base/random.h"
+#include "base/environment/random.h"
 #include "tools/simulation/machines/simulated_node.h"
 
 namespace ringkv::simulation {

@@ -4,8 +4,8 @@
 #include <chrono>
 #include <utility>
 
+#include "base/requests/update_codec.h"
 #include "base/text.h"
-#include "base/update_codec.h"
 #include "tools/simulation/workload/workload.h"
 
 namespace ringkv::simulation {

@@ -5,7 +5,7 @@
 #include <string_view>
 #include <vector>
 
-#include "base/random.h"
+#include "base/environment/random.h"
 #include "base/time.h"
 #include "ringkv/status.h"
 

@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "base/random.h"
+#include "base/environment/random.h"
 #include "tools/simulation/world/event_queue.h"
 
 namespace ringkv::simulation {

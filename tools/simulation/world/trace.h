@@ -6,7 +6,7 @@
 #include <ostream>
 #include <string_view>
 
-#include "base/log.h"
+#include "base/environment/log.h"
 #include "base/time.h"
 
 namespace ringkv::simulation {

@@ -1,7 +1,7 @@
 // What all parts of one simulation share. Borrowed by them; the simulation owns it.
 #pragma once
 
-#include "base/random.h"
+#include "base/environment/random.h"
 #include "tools/simulation/world/calendar.h"
 #include "tools/simulation/world/event_queue.h"
 #include "tools/simulation/world/faults.h"

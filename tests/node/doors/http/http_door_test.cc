@@ -9,7 +9,7 @@
 #include <string>
 #include <utility>
 
-#include "base/listeners.h"
+#include "base/environment/listeners.h"
 #include "base/text.h"
 #include "tests/base/support/fake_transport.h"
 

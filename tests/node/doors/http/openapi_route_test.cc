@@ -9,7 +9,7 @@
 #include <set>
 #include <string>
 
-#include "base/listeners.h"
+#include "base/environment/listeners.h"
 #include "base/text.h"
 #include "node/connection_router.h"
 #include "node/doors/http/http_door.h"

@@ -12,8 +12,8 @@
 #include <string_view>
 #include <utility>
 
-#include "base/listeners.h"
-#include "base/update_codec.h"
+#include "base/environment/listeners.h"
+#include "base/requests/update_codec.h"
 #include "tests/base/support/fake_transport.h"
 
 namespace ringkv {

@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "base/token.h"
+#include "base/ring/token.h"
 #include "ringkv/text.h"
 #include "storage/record/storage_key.h"
 

@@ -1,8 +1,0 @@
-#include "base/client_message.h"
-
-namespace ringkv {
-
-template struct OneOf<ClientRequestKinds>;
-template struct OneOf<ClientReplyKinds>;
-
-}  // namespace ringkv

@@ -1,0 +1,183 @@
+// The requests of operators, and the answers to them that are not public. The others are in
+// ringkv/admin_reports.h.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "base/ids.h"
+#include "base/ring/token.h"
+#include "ringkv/admin_reports.h"
+#include "ringkv/plan.h"
+
+namespace ringkv {
+
+struct ClientLocalGet {
+  std::string node;
+  std::string bucket;
+  std::string key;
+};
+
+struct ClientExplain {
+  std::string bucket;
+  std::string key;
+};
+
+struct ClientStatus {
+  bool check_health = false;  // see Admin::checked_status()
+};
+
+struct ClientRing {
+  bool owners = false;
+};
+
+struct ClientStatistics {
+  std::string node;  // empty: the one asked
+  bool reset_latencies = false;
+};
+
+struct ClientBuckets {};
+
+// What a client needs to go to the right node at once.
+struct ClientRouting {};
+
+// Only on nodes that were started for it.
+struct ClientFault {
+  // The disk faults are for the node asked. They are never forwarded, so older members never see them.
+  enum class Kind : uint8_t { kDrop, kDelay, kHeal, kClock, kDiskFull, kDiskFree, kDropOutgoing };
+
+  Kind kind = Kind::kHeal;
+  std::string peer;       // name of the member with which traffic is dropped or delayed; empty for kHeal
+  uint64_t delay_ms = 0;  // each way
+  int64_t offset_ms = 0;  // kClock: of the clock of `peer`, which takes it by itself
+};
+
+struct ClientCreateBucket {
+  BucketInfo bucket;
+};
+
+struct ClientChangeBucket {
+  std::string name;
+  BucketChange change;
+};
+
+struct ClientDropBucket {
+  std::string name;
+};
+
+// Of one node by name; empty: the one asked.
+struct ClientHints {
+  std::string node;
+};
+struct ClientLag {
+  std::string node;
+};
+struct ClientTransfers {
+  std::string node;
+};
+// For all members.
+struct ClientThrottle {
+  uint64_t bytes_per_second = 0;  // 0: as clients' requests bear
+};
+struct ClientRepair {
+  std::string node;
+  std::optional<Partition> partition;  // nothing: all
+  bool accept_loss = false;            // then takes what is left for the whole
+};
+struct ClientPurge {
+  std::string node;
+};
+struct ClientCompact {
+  std::string node;
+};
+struct ClientScrub {
+  std::string node;
+};
+struct ClientPartitionSizes {
+  std::string node;
+};
+struct ClientHistory {
+  std::string node;
+};
+
+// The node that a client asks narrows the buckets to those that the client may read.
+struct ClientHotKeys {
+  std::string node = {};
+  bool all_buckets = true;
+  std::vector<std::string> buckets = {};  // otherwise
+};
+
+// As in SurveyOptions.
+struct ClientSurvey {
+  std::string node = {};
+  std::string bucket = {};
+  bool all_buckets = true;
+  bool digests = false;
+  uint64_t finished_backup_ms = 0;  // If not zero, a backup that began then has finished.
+};
+
+struct ClientPlanShow {};
+
+struct ClientPlan {
+  std::vector<PlanStep> steps;
+};
+
+struct ClientCommitPlan {
+  uint64_t epoch = 0;
+  uint64_t commit_id = 0;  // drawn for each commit
+};
+
+struct ClientCancelPlan {
+  uint64_t epoch = 0;
+};
+
+struct ClientForceRing {
+  std::vector<std::string> lost;
+  bool apply = false;
+};
+
+struct RoutingTable {
+  struct ClientAddress {
+    NodeId node;
+    std::string address;  // empty: it serves no clients of other processes, or isn't known
+  };
+
+  std::string description;  // the ring description, encoded
+  std::vector<ClientAddress> addresses;
+};
+
+// What a plan, or a change under way, moves: all but the sizes, which only those that hold the data know.
+struct PlanOutline {
+  struct Share {
+    std::string from;
+    std::string to;
+    std::string counted_at;  // a live owner; empty: there is none
+    std::vector<Partition> partitions;
+  };
+
+  PlanReport report;  // without moves and seconds
+  std::vector<Share> shares;
+};
+
+// The gets, puts, deletes and scans that clients asked of one node in one interval.
+struct HistorySample {
+  uint64_t requests = 0;
+  uint64_t errors = 0;
+  uint64_t gets = 0;
+  uint64_t puts = 0;
+  std::vector<uint64_t> durations = {};  // by the buckets of DurationHistogram, without trailing zeros
+
+  friend bool operator==(const HistorySample&, const HistorySample&) = default;
+};
+
+// One node's part of /v1/history. It names no time of day, because the members' clocks may differ.
+struct HistoryReport {
+  std::vector<HistorySample> samples;  // of consecutive intervals, oldest first
+  uint64_t age_ms = 0;                 // how long ago the last sample ended
+  uint64_t disk_free_bytes = 0;
+  uint64_t disk_reserve_bytes = 0;
+};
+
+}  // namespace ringkv

@@ -1,0 +1,90 @@
+// The requests that read and write keys, and the names of operations. The answers are in ringkv/store.h.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "base/ids.h"
+#include "base/requests/write_kinds.h"
+#include "ringkv/store.h"
+
+namespace ringkv {
+
+// A write of any kind. All kinds travel, are counted and are repeated alike.
+struct ClientPut {
+  std::string bucket;
+  std::string key;
+  WriteChange change;
+  std::optional<std::string> context;  // encoded; nothing: blind; empty: replaces nothing
+  uint32_t w = 0;
+  std::optional<Durability> durability;
+  bool primary = false;
+  std::optional<uint64_t> ttl_ms;
+  bool read_first = false;  // without a context: takes what r replicas hold; every delete does
+  // Of a blind put: the context that its client had last for the key, encoded; joined with what the
+  // coordinator holds, so that one client's writes follow each other through whatever coordinator.
+  std::string seen;
+  OperationId operation;
+  Boot first_tried;  // the boot that this operation was sent to before; zero: this is the first try
+  // The id of the caller's API token, or zero. Operation ids count only within one token. The node that the
+  // client asks sets it, whatever the client sent.
+  uint64_t token = 0;
+
+  const WriteTraits& traits() const { return traits_of(change); }
+  bool is_delete() const { return std::holds_alternative<Delete>(change); }
+  // Whether it replaces what its client has seen before, although the caller gave no context.
+  bool wants_seen() const { return !context && traits().read_first != ReadFirst::kValue; }
+};
+
+// What a put holds while it is under way.
+size_t bytes_of(const ClientPut& put);
+
+struct ClientGet {
+  std::string bucket;
+  std::string key;
+  uint32_t r = 0;
+  bool values = true;  // false: only whether there are any
+  // Only within a node. The reply is an ExistsAnswer, and its `outcome` is that of one Operation::read().
+  bool joined = false;
+};
+
+// The part of ExportOptions that a scan doesn't have.
+struct ExportRange {
+  uint64_t first_token = 0;
+  uint64_t last_token = 0;
+  bool all_acknowledged = false;
+};
+
+struct ClientScan {
+  std::string bucket;
+  std::string prefix;
+  std::string after;
+  uint32_t limit = 0;
+  bool values = false;
+  std::optional<ExportRange> exported = {};  // With it, the reply is an EncodedExport.
+};
+
+struct EncodedExport {
+  std::string bytes;  // base/requests/whole_key_codec.h
+};
+
+struct ExistsAnswer {
+  bool found = false;
+};
+
+// "9f86d081884c7d65.17@4a1b…": client, sequence, and the boot that the operation was first sent to.
+struct OperationName {
+  OperationId operation;
+  Boot boot;
+};
+std::string to_text(const OperationName& name);
+std::optional<OperationName> operation_name_from(std::string_view text);
+
+// A node ends the message of an unknown outcome with these words and the operation's name.
+inline constexpr std::string_view kRepetitionAdvice = ": repeat it with operation id ";
+std::string_view without_repetition_advice(std::string_view message);
+
+}  // namespace ringkv

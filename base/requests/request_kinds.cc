@@ -1,0 +1,126 @@
+#include "base/requests/request_kinds.h"
+
+#include <type_traits>
+#include <variant>
+
+#include "base/security/missing_role.h"
+
+namespace ringkv {
+namespace {
+
+RequestTraits security_traits(SecurityAction action) {
+  const auto row = [](std::string_view name, Effect effect, Role role) {
+    return RequestTraits{.name = name, .effect = effect, .role = role};
+  };
+  switch (action) {
+    case SecurityAction::kWhoAmI:
+      return row("whoami", Effect::kRead, Role::kNone);
+    case SecurityAction::kCreateToken:
+      return row("token-create", Effect::kChange, Role::kAdmin);
+    case SecurityAction::kListTokens:
+      return row("token-list", Effect::kRead, Role::kAdmin);
+    case SecurityAction::kRevokeToken:
+      return row("token-revoke", Effect::kChange, Role::kAdmin);
+    case SecurityAction::kCreateJoinToken:
+      return row("join-token-create", Effect::kChange, Role::kAdmin);
+    case SecurityAction::kListJoinTokens:
+      return row("join-token-list", Effect::kRead, Role::kAdmin);
+    case SecurityAction::kRevokeJoinToken:
+      return row("join-token-revoke", Effect::kChange, Role::kAdmin);
+    case SecurityAction::kTlsStatus:
+      return row("tls-status", Effect::kRead, Role::kMonitor);
+    case SecurityAction::kTlsCa:
+      return row("tls-ca", Effect::kRead, Role::kNone);
+    case SecurityAction::kEnableTls:
+      return row("tls-enable", Effect::kRepeatable, Role::kAdmin);
+    case SecurityAction::kRequireTls:
+      return row("tls-require", Effect::kRepeatable, Role::kAdmin);
+    case SecurityAction::kRotateCa:
+      return row("tls-rotate-ca", Effect::kChange, Role::kAdmin);
+    case SecurityAction::kFinishRotation:
+      return row("tls-finish-rotation", Effect::kChange, Role::kAdmin);
+    case SecurityAction::kMemberReport:
+      return row("tls-member-report", Effect::kRead, Role::kAdmin);
+    case SecurityAction::kCaKeys:
+      return row("tls-ca-keys", Effect::kRead, Role::kAdmin);
+  }
+  return kTraitsOf<ClientSecurity>;
+}
+
+// Returns nullptr unless the request reads or writes keys.
+const std::string* bucket_of_keys(const ClientRequest& request) {
+  return std::visit(
+      []<class Request>(const Request& body) -> const std::string* {
+        // A request for hot keys names several buckets, or none.
+        if constexpr ((kTraitsOf<Request>.role == Role::kRead || kTraitsOf<Request>.role == Role::kWrite) &&
+                      !std::is_same_v<Request, ClientHotKeys>) {
+          return &body.bucket;
+        } else {
+          return nullptr;
+        }
+      },
+      request.body);
+}
+
+}  // namespace
+
+RequestTraits traits_of(const ClientRequest& request) {
+  if (const auto* security = std::get_if<ClientSecurity>(&request.body))
+    return security_traits(security->action);
+  RequestTraits traits =
+      std::visit([]<class Request>(const Request&) { return kTraitsOf<Request>; }, request.body);
+  if (const auto* put = std::get_if<ClientPut>(&request.body)) traits.name = put->traits().name;
+  if (const auto* survey = std::get_if<ClientSurvey>(&request.body);
+      survey != nullptr && survey->finished_backup_ms != 0) {
+    traits.name = "backup-finished";
+    traits.effect = Effect::kRepeatable;
+  }
+  if (const auto* force = std::get_if<ClientForceRing>(&request.body); force != nullptr && !force->apply)
+    traits.effect = Effect::kRead;
+  if (const auto* stats = std::get_if<ClientStatistics>(&request.body);
+      stats != nullptr && stats->reset_latencies) {
+    traits.effect = Effect::kRepeatable;
+    traits.role = Role::kAdmin;
+  }
+  return traits;
+}
+
+const std::string* target_of(const ClientRequest& request) {
+  return std::visit(
+      []<class Request>(const Request& body) -> const std::string* {
+        if constexpr (kTraitsOf<Request>.forwarding != Forwarding::kToNamedNode) {
+          return nullptr;
+        } else if constexpr (std::is_same_v<Request, ClientFault>) {
+          return body.kind == ClientFault::Kind::kClock ? &body.peer : nullptr;
+        } else {
+          return body.node.empty() ? nullptr : &body.node;
+        }
+      },
+      request.body);
+}
+
+Status check_permitted(const Principal& principal, const ClientRequest& request) {
+  if (principal.has(Role::kAdmin)) return {};
+  const RequestTraits traits = traits_of(request);
+  if (const auto* survey = std::get_if<ClientSurvey>(&request.body);
+      survey != nullptr && (survey->all_buckets || survey->finished_backup_ms != 0)) {
+    // No bucket can have this name, so only a role for all buckets matches it.
+    return principal.has(Role::kRead, "*")
+               ? Status()
+               : forbidden(cat("a backup of all buckets needs the role read:*, which ",
+                               display_key(principal.name), " doesn't have"));
+  }
+  if (const auto* hot = std::get_if<ClientHotKeys>(&request.body)) {
+    for (const std::string& bucket : hot->buckets) {
+      if (!principal.has(Role::kRead, bucket))
+        return missing_role(traits.name, principal, Role::kRead, bucket);
+    }
+  }
+  const std::string* bucket = bucket_of_keys(request);
+  if (bucket == nullptr)
+    return principal.has(traits.role) ? Status() : missing_role(traits.name, principal, traits.role, {});
+  if (principal.has(traits.role, *bucket)) return {};
+  return missing_role(traits.name, principal, traits.role, *bucket);
+}
+
+}  // namespace ringkv

@@ -1,0 +1,143 @@
+// content:  type (1 byte), number of siblings, {value, expiry}, number of entries, {name, value}
+// import:   content
+// page:     cursor, reason why it is degraded, {token (8 bytes), hash, key, content} up to the end
+//
+// Numbers are varints, and each string has its length in front.
+#include "base/requests/whole_key_codec.h"
+
+#include <algorithm>
+
+#include "base/bytes.h"
+#include "base/limits.h"
+#include "base/text.h"
+
+namespace ringkv {
+namespace {
+
+constexpr uint64_t kImportedExpiryMax = 253'402'300'799'999;  // the end of the year 9999
+
+void write_content(const WholeKey& whole, ByteWriter& out) {
+  out.u8(static_cast<uint8_t>(whole.type));
+  out.varint(whole.siblings.size());
+  for (const Sibling& sibling : whole.siblings) {
+    out.string(sibling.value);
+    out.varint(sibling.expires_at_ms);
+  }
+  out.varint(whole.entries.size());
+  for (const ValueEntry& entry : whole.entries) {
+    out.string(entry.name);
+    out.string(entry.value);
+  }
+}
+
+std::string read_any_string(ByteReader& in) { return std::string(in.string(in.rest().size())); }
+
+// The counts are bounded, because two bytes of input become a much larger element.
+void read_content(ByteReader& in, size_t entries_max, WholeKey& whole) {
+  const uint8_t type = in.u8();
+  if (type > static_cast<uint8_t>(ValueType::kSet)) return in.fail();
+  whole.type = static_cast<ValueType>(type);
+  const size_t siblings = in.count(2);
+  if (siblings > kImportSiblingsMax) return in.fail();
+  whole.siblings.resize(siblings);
+  for (Sibling& sibling : whole.siblings) {
+    sibling.value = read_any_string(in);
+    sibling.expires_at_ms = in.varint();
+  }
+  const size_t entries = in.count(2);
+  if (entries > entries_max) return in.fail();
+  whole.entries.resize(entries);
+  for (ValueEntry& entry : whole.entries) {
+    entry.name = read_any_string(in);
+    entry.value = read_any_string(in);
+  }
+}
+
+Status check_imported_entries(const WholeKey& whole, const std::string& subject) {
+  if (whole.siblings.size() != 1 || !whole.siblings.front().value.empty())
+    return invalid_argument(subject + "a hash or set needs one sibling, with an empty value");
+  if (whole.entries.empty()) return invalid_argument(subject + "a hash or set needs at least one entry");
+  size_t bytes = 0;
+  for (const ValueEntry& entry : whole.entries) {
+    if (whole.type == ValueType::kSet && !entry.value.empty())
+      return invalid_argument(subject + "a member of a set has no value");
+    bytes += entry.name.size() + entry.value.size();
+  }
+  if (whole.entries.size() <= kImportEntriesMax && bytes <= kImportEntriesBytesMax) return {};
+  return too_large(cat(subject, "it has ", whole.entries.size(), " entries of ", human_bytes(bytes),
+                       ", and the limits are ", kImportEntriesMax, " and ",
+                       human_bytes(kImportEntriesBytesMax)));
+}
+
+}  // namespace
+
+Status check_import(const WholeKey& whole) {
+  if (Status status = check_key(whole.key); !status.ok()) return status;
+  const auto subject = [&whole] { return cat("key ", display_key(whole.key), ": "); };
+  if (whole.siblings.empty()) return invalid_argument(subject() + "an import needs at least one value");
+  size_t bytes = 0;
+  for (const Sibling& sibling : whole.siblings) {
+    if (Status status = check_value(whole.key, sibling.value.size()); !status.ok()) return status;
+    if (sibling.expires_at_ms > kImportedExpiryMax)
+      return invalid_argument(subject() + "its expiry lies after the year 9999");
+    bytes += sibling.value.size();
+  }
+  if (whole.siblings.size() > kImportSiblingsMax || bytes > kImportBytesMax) {
+    return too_large(cat(subject(), "it has ", whole.siblings.size(), " siblings of ", human_bytes(bytes),
+                         ", and the limits are ", kImportSiblingsMax, " and ", human_bytes(kImportBytesMax)));
+  }
+  if (whole.type != ValueType::kString) return check_imported_entries(whole, subject());
+  return whole.entries.empty() ? Status() : invalid_argument(subject() + "a string has no entries");
+}
+
+std::string encode_import(const WholeKey& whole) {
+  std::string bytes;
+  ByteWriter out(bytes);
+  write_content(whole, out);
+  return bytes;
+}
+
+Result<WholeKey> decode_import(std::string_view key, std::string_view bytes) {
+  WholeKey whole{.key = std::string(key)};
+  ByteReader in(bytes);
+  read_content(in, kImportEntriesMax, whole);
+  if (!in.finished()) return invalid_argument(cat("key ", display_key(key), ": the import is malformed"));
+  if (Status status = check_import(whole); !status.ok()) return status;
+  return whole;
+}
+
+void encode_export_start(std::string_view after, std::string_view degraded, std::string& out) {
+  ByteWriter writer(out);
+  writer.string(after);
+  writer.string(degraded);
+}
+
+void encode_exported_key(const ExportedKey& exported, std::string& out) {
+  ByteWriter writer(out);
+  writer.u64(exported.token);
+  writer.string(exported.hash);
+  writer.string(exported.whole.key);
+  write_content(exported.whole, writer);
+}
+
+Result<ExportPage> decode_export_page(std::string_view bytes) {
+  constexpr size_t kExportedKeysMax = 100'000;
+  constexpr size_t kExportedEntriesMax = 2'000'000;
+  ByteReader in(bytes);
+  ExportPage page;
+  page.after = read_any_string(in);
+  page.degraded = read_any_string(in);
+  size_t entries_left = kExportedEntriesMax;
+  while (in.ok() && !in.at_end() && page.keys.size() < kExportedKeysMax) {
+    ExportedKey& exported = page.keys.emplace_back();
+    exported.token = in.u64();
+    exported.hash = read_any_string(in);
+    exported.whole.key = read_any_string(in);
+    read_content(in, entries_left, exported.whole);
+    entries_left -= std::min(entries_left, exported.whole.entries.size() + exported.whole.siblings.size());
+  }
+  if (!in.finished()) return corruption("the node has sent a malformed page of keys");
+  return page;
+}
+
+}  // namespace ringkv

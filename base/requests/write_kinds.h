@@ -1,0 +1,69 @@
+// The kinds of write, and the one table of how they differ. A kind that is added to WriteChange doesn't
+// compile until it has a row here.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <variant>
+
+#include "base/ring/features.h"
+#include "ringkv/status.h"
+
+namespace ringkv {
+
+enum class ReadFirst : uint8_t {
+  kIfAsked,   // It reads the versions only if the client asks for that and gives no context.
+  kVersions,  // Without a context, it reads which versions there are, to replace them.
+  kValue,     // It is computed from the present value, so it uses no context and has results.
+};
+
+enum class StampedBy : uint8_t {
+  kAnyOwner,    // unless it has no context and the key holds a typed value
+  kFirstOwner,  // the first one that can be reached
+};
+
+struct WriteTraits {
+  std::string_view name;
+  const char* feature = nullptr;  // that the ring must have recorded (base/ring/features.h)
+  ReadFirst read_first = ReadFirst::kIfAsked;
+  StampedBy stamped_by = StampedBy::kAnyOwner;
+  bool is_ordered = true;  // A client sends such writes of one key one after another.
+
+  bool has_results() const { return read_first == ReadFirst::kValue; }
+};
+
+struct PutValue {
+  static constexpr WriteTraits kTraits{"put", nullptr, ReadFirst::kIfAsked, StampedBy::kAnyOwner, true};
+  std::string bytes;
+};
+
+struct Delete {
+  static constexpr WriteTraits kTraits{"delete", nullptr, ReadFirst::kVersions, StampedBy::kAnyOwner, true};
+};
+
+// Operations on a counter, hash or set (base/requests/update_codec.h).
+struct EncodedUpdate {
+  static constexpr WriteTraits kTraits{"update", kTypedValuesFeature, ReadFirst::kValue,
+                                       StampedBy::kFirstOwner, false};
+  std::string bytes;
+};
+
+// Siblings with their expiry times, or a hash or set (base/requests/whole_key_codec.h).
+struct EncodedImport {
+  static constexpr WriteTraits kTraits{"import", kTypedValuesFeature, ReadFirst::kIfAsked,
+                                       StampedBy::kAnyOwner, true};
+  std::string bytes;
+};
+
+using WriteChange = std::variant<PutValue, Delete, EncodedUpdate, EncodedImport>;
+
+const WriteTraits& traits_of(const WriteChange& change);
+// Returns the bytes that travel with the write. A delete has none.
+std::string_view payload_of(const WriteChange& change);
+// Returns a write of the same kind without those bytes.
+WriteChange without_payload(const WriteChange& change);
+// Returns TOO_LARGE, naming the key, if the payload exceeds the limit of its kind.
+Status check_payload(std::string_view key, const WriteChange& change);
+
+}  // namespace ringkv

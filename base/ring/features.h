@@ -1,0 +1,43 @@
+// Features let a release add a kind of peer message or a stored format while older nodes are still running.
+//
+// A node lists the features of its build in its greetings. Before a feature is first used, it is recorded in
+// the ring (ClusterMember::use_feature), which is possible only if every member has listed it. From then on,
+// a node without it is refused. Until then the ring is unchanged, and older releases keep working beside
+// newer ones.
+#pragma once
+
+#include <cstddef>
+#include <set>
+#include <string>
+
+namespace ringkv {
+
+// A name has up to 32 of the characters that node names may have. The limits keep a greeting within its
+// frame.
+using Features = std::set<std::string>;
+inline constexpr size_t kFeaturesMax = 64;
+inline constexpr size_t kFeatureBytesMax = 32;
+
+// Buckets have generations, and the ring records drops (format 5 in base/ring/ring_description.cc).
+inline constexpr const char* kBucketDropFeature = "bucket-drop";
+
+// The ring holds keys and tokens (format 6), and members ask each other ClientSecurity requests.
+inline constexpr const char* kTlsFeature = "tls";
+
+// Members forward updates and imports to each other, and store records of format 2
+// (storage/record/record_codec.cc).
+inline constexpr const char* kTypedValuesFeature = "typed-values";
+
+// The features of this build. A name that has been released must stay in this list for good.
+inline Features supported_features() { return {kBucketDropFeature, kTlsFeature, kTypedValuesFeature}; }
+
+// Returns the needed features that are missing, separated by commas. It is empty if none is missing.
+inline std::string missing_features(const Features& needed, const Features& supported) {
+  std::string missing;
+  for (const std::string& feature : needed) {
+    if (!supported.contains(feature)) missing += (missing.empty() ? "" : ", ") + feature;
+  }
+  return missing;
+}
+
+}  // namespace ringkv

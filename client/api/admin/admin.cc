@@ -1,0 +1,267 @@
+#include "ringkv/admin.h"
+
+#include <algorithm>
+#include <random>
+
+#include "base/requests/client_message.h"
+#include "client/api/admin/drop_progress.h"
+#include "client/api/admin/plan_sizes.h"
+#include "client/api/calls/reply_result.h"
+
+namespace ringkv {
+namespace {
+
+template <class Part>
+Result<Part> part_of(const Result<SecurityReport>& report, Part SecurityReport::*part) {
+  if (!report.ok()) return report.status();
+  return (*report).*part;
+}
+
+template <class Part>
+Result<Part> part_of(const Result<SecurityReport>& report, std::optional<Part> SecurityReport::*part) {
+  if (!report.ok()) return report.status();
+  if (!((*report).*part)) return corruption("the node's answer lacks the report that was asked for");
+  return *((*report).*part);
+}
+
+// The node refuses zero with the allowed range.
+uint64_t ttl_ms_of(std::chrono::milliseconds ttl) { return ttl.count() < 0 ? 0 : ttl.count(); }
+
+}  // namespace
+
+ClientReply Admin::ask(ClientRequest request) {
+  request.timeout = std::min<std::chrono::milliseconds>(timeout_, std::chrono::hours(24));
+  return await_reply(store_, [&](auto done) { store_.submit(std::move(request), std::move(done)); });
+}
+
+Result<SecurityReport> Admin::ask_security(ClientSecurity request) {
+  return result_from<SecurityReport>(ask({std::move(request), {}}));
+}
+
+Result<ClusterStatus> Admin::status() { return result_from<ClusterStatus>(ask({ClientStatus{}, {}})); }
+
+Result<ClusterStatus> Admin::checked_status() {
+  return result_from<ClusterStatus>(ask({ClientStatus{.check_health = true}, {}}));
+}
+
+Result<ClusterHealth> Admin::health() {
+  const Result<ClusterStatus> status = checked_status();
+  if (!status.ok()) return status.status();
+  if (!status->health)
+    return unavailable("the node asked runs release 0.1.0, which has no health check: ask an upgraded node");
+  return *status->health;
+}
+
+Result<RingInfo> Admin::ring(bool owners) { return result_from<RingInfo>(ask({ClientRing{owners}, {}})); }
+
+Result<Explanation> Admin::explain(std::string_view key, std::string_view bucket) {
+  return result_from<Explanation>(ask({ClientExplain{std::string(bucket), std::string(key)}, {}}));
+}
+
+Result<LocalRecord> Admin::local_get(std::string_view node, std::string_view key, std::string_view bucket) {
+  return result_from<LocalRecord>(
+      ask({ClientLocalGet{std::string(node), std::string(bucket), std::string(key)}, {}}));
+}
+
+Result<Statistics> Admin::statistics(std::string_view node, bool reset_latencies) {
+  return result_from<Statistics>(ask({ClientStatistics{std::string(node), reset_latencies}, {}}));
+}
+
+Result<std::vector<BucketInfo>> Admin::buckets() {
+  return result_from<std::vector<BucketInfo>>(ask({ClientBuckets{}, {}}));
+}
+
+Status Admin::create_bucket(const BucketInfo& bucket) { return ask({ClientCreateBucket{bucket}, {}}).status; }
+
+Status Admin::drop_bucket(std::string_view name) {
+  return ask({ClientDropBucket{std::string(name)}, {}}).status;
+}
+
+Result<DropProgress> Admin::drop_progress() {
+  const Result<ClusterStatus> cluster = status();
+  if (!cluster.ok()) return cluster.status();
+  const Result<RingInfo> info = ring();
+  if (!info.ok()) return info.status();
+  std::vector<MemberFigures> members;
+  for (const MemberInfo& member : cluster->members) {
+    members.push_back(
+        {.name = member.name,
+         .partitions =
+             member.share * info->partitions * std::min<double>(info->replicas, info->members.size()),
+         .figures = member.state == "down" ? unavailable("it is down") : statistics(member.name)});
+  }
+  return drop_progress_of(members);
+}
+
+Status Admin::drop_traffic(std::string_view peer) {
+  return ask({ClientFault{ClientFault::Kind::kDrop, std::string(peer), 0}, {}}).status;
+}
+
+Status Admin::drop_outgoing_traffic(std::string_view peer) {
+  return ask({ClientFault{ClientFault::Kind::kDropOutgoing, std::string(peer), 0}, {}}).status;
+}
+
+Status Admin::delay_traffic(std::string_view peer, std::chrono::milliseconds delay) {
+  if (delay.count() < 0) return invalid_argument("a delay must not be negative");
+  return ask({ClientFault{ClientFault::Kind::kDelay, std::string(peer), static_cast<uint64_t>(delay.count())},
+              {}})
+      .status;
+}
+
+Status Admin::simulate_full_disk(bool full) {
+  return ask({ClientFault{.kind = full ? ClientFault::Kind::kDiskFull : ClientFault::Kind::kDiskFree}, {}})
+      .status;
+}
+
+Status Admin::heal_traffic() { return ask({ClientFault{}, {}}).status; }
+
+Result<std::vector<HintInfo>> Admin::hints(std::string_view node) {
+  return result_from<std::vector<HintInfo>>(ask({ClientHints{std::string(node)}, {}}));
+}
+
+Result<std::vector<LagInfo>> Admin::lag(std::string_view node) {
+  return result_from<std::vector<LagInfo>>(ask({ClientLag{std::string(node)}, {}}));
+}
+
+Result<TransferReport> Admin::transfers(std::string_view node) {
+  return result_from<TransferReport>(ask({ClientTransfers{std::string(node)}, {}}));
+}
+
+Result<HotKeyReport> Admin::hot_keys(std::string_view node, std::string_view bucket) {
+  ClientHotKeys request{.node = std::string(node), .all_buckets = bucket.empty()};
+  if (!bucket.empty()) request.buckets.emplace_back(bucket);
+  return hot_keys_from(ask({std::move(request), {}}));
+}
+
+Status Admin::throttle(uint64_t bytes_per_second) {
+  return ask({ClientThrottle{bytes_per_second}, {}}).status;
+}
+
+Result<RepairReport> Admin::repair(std::string_view node, std::optional<uint32_t> partition,
+                                   bool accept_loss) {
+  return result_from<RepairReport>(ask({ClientRepair{std::string(node), partition, accept_loss}, {}}));
+}
+
+Result<PurgeReport> Admin::purge(std::string_view node) {
+  return result_from<PurgeReport>(ask({ClientPurge{std::string(node)}, {}}));
+}
+
+// A release without compaction takes the request for a purge (wire/client/wire.proto).
+Result<CompactReport> Admin::compact(std::string_view node) {
+  ClientReply reply = ask({ClientCompact{std::string(node)}, {}});
+  if (std::holds_alternative<PurgeReport>(reply.body))
+    return forbidden("compact needs release 0.2.0 or later on this member, and on the node that was asked");
+  return result_from<CompactReport>(std::move(reply));
+}
+
+Result<ScrubReport> Admin::scrub(std::string_view node) {
+  return result_from<ScrubReport>(ask({ClientScrub{std::string(node)}, {}}));
+}
+
+Result<std::vector<PartitionSize>> Admin::partition_sizes(std::string_view node) {
+  return result_from<std::vector<PartitionSize>>(ask({ClientPartitionSizes{std::string(node)}, {}}));
+}
+
+Status Admin::plan(std::vector<PlanStep> steps) { return ask({ClientPlan{std::move(steps)}, {}}).status; }
+
+Result<PlanReport> Admin::show_plan() {
+  Result<PlanOutline> outline = result_from<PlanOutline>(ask({ClientPlanShow{}, {}}));
+  if (!outline.ok()) return outline.status();
+  return counted(*std::move(outline));
+}
+
+PlanReport Admin::counted(PlanOutline outline) {
+  Asked<std::vector<PartitionSize>> asked;
+  for (const std::string& member : members_to_count(outline))
+    add_reply(member, ask({ClientPartitionSizes{member}, {}}), asked);
+  return counted_plan(std::move(outline), asked);
+}
+
+Result<uint64_t> Admin::commit_plan(uint64_t from_epoch) {
+  std::random_device random;
+  const uint64_t commit_id = uint64_t{random()} << 32 | random() | 1;  // 0 is nobody's
+  const Status status = ask({ClientCommitPlan{from_epoch, commit_id}, {}}).status;
+  if (!status.ok()) return status;
+  return from_epoch + 1;
+}
+
+Status Admin::cancel_plan(uint64_t from_epoch) { return ask({ClientCancelPlan{from_epoch}, {}}).status; }
+
+Result<ForceReport> Admin::force_ring(std::vector<std::string> lost, bool apply) {
+  return result_from<ForceReport>(ask({ClientForceRing{std::move(lost), apply}, {}}));
+}
+
+Status Admin::skew_clock(std::string_view node, std::chrono::milliseconds offset) {
+  ClientFault fault{.kind = ClientFault::Kind::kClock, .peer = std::string(node)};
+  fault.offset_ms = offset.count();
+  return ask({std::move(fault), {}}).status;
+}
+
+Status Admin::change_bucket(std::string_view name, const BucketChange& change) {
+  return ask({ClientChangeBucket{std::string(name), change}, {}}).status;
+}
+
+Result<NewToken> Admin::create_token(std::string_view name, std::vector<std::string> roles,
+                                     std::optional<std::chrono::milliseconds> ttl) {
+  ClientSecurity request{
+      .action = SecurityAction::kCreateToken, .name = std::string(name), .roles = std::move(roles)};
+  if (ttl) request.ttl_ms = ttl_ms_of(*ttl);
+  return part_of(ask_security(std::move(request)), &SecurityReport::new_token);
+}
+
+Result<std::vector<TokenInfo>> Admin::tokens() {
+  return part_of(ask_security({SecurityAction::kListTokens}), &SecurityReport::tokens);
+}
+
+Result<Revocation> Admin::revoke_token(std::string_view name) {
+  return part_of(ask_security({SecurityAction::kRevokeToken, std::string(name)}),
+                 &SecurityReport::revocation);
+}
+
+Result<CallerInfo> Admin::whoami() {
+  return part_of(ask_security({SecurityAction::kWhoAmI}), &SecurityReport::caller);
+}
+
+Result<JoinTokenInfo> Admin::create_join_token(std::chrono::milliseconds ttl) {
+  const Result<SecurityReport> report =
+      ask_security({.action = SecurityAction::kCreateJoinToken, .ttl_ms = ttl_ms_of(ttl)});
+  if (!report.ok()) return report.status();
+  if (report->join_tokens.size() != 1) return corruption("the node's answer lacks the new join token");
+  return report->join_tokens.front();
+}
+
+Result<std::vector<JoinTokenInfo>> Admin::join_tokens() {
+  return part_of(ask_security({SecurityAction::kListJoinTokens}), &SecurityReport::join_tokens);
+}
+
+Result<Revocation> Admin::revoke_join_token(uint64_t id) {
+  return part_of(ask_security({.action = SecurityAction::kRevokeJoinToken, .id = id}),
+                 &SecurityReport::revocation);
+}
+
+Result<TlsStatus> Admin::tls_status() {
+  return part_of(ask_security({SecurityAction::kTlsStatus}), &SecurityReport::status);
+}
+
+Result<std::string> Admin::tls_ca() {
+  return part_of(ask_security({SecurityAction::kTlsCa}), &SecurityReport::pem);
+}
+
+Result<TlsStatus> Admin::enable_tls() {
+  return part_of(ask_security({SecurityAction::kEnableTls}), &SecurityReport::status);
+}
+
+Result<TlsStatus> Admin::require_tls(bool force) {
+  return part_of(ask_security({.action = SecurityAction::kRequireTls, .force = force}),
+                 &SecurityReport::status);
+}
+
+Result<TlsStatus> Admin::rotate_ca() {
+  return part_of(ask_security({SecurityAction::kRotateCa}), &SecurityReport::status);
+}
+
+Result<TlsStatus> Admin::finish_ca_rotation() {
+  return part_of(ask_security({SecurityAction::kFinishRotation}), &SecurityReport::status);
+}
+
+}  // namespace ringkv

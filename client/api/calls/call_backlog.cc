@@ -1,0 +1,56 @@
+#include "client/api/calls/call_backlog.h"
+
+#include <chrono>
+#include <thread>
+#include <utility>
+
+#include "base/text.h"
+#include "client/api/calls/client_wording.h"
+
+namespace ringkv {
+namespace {
+
+size_t bytes_held_by(const ClientRequest& request) {
+  if (const auto* put = std::get_if<ClientPut>(&request.body)) return bytes_of(*put);
+  const std::string* key = key_of(request);
+  return key == nullptr ? 0 : key->size();
+}
+
+Status refusal_of(const ClientRequest& request, size_t calls, size_t bytes) {
+  const std::string why = cat(calls, " calls of ", human_bytes(bytes),
+                              " are already queued for this store; wait for some to finish");
+  const auto* put = std::get_if<ClientPut>(&request.body);
+  if (put != nullptr && put->first_tried) return unknown_put(request, why);
+  return overloaded(cat(subject_of(request), why));
+}
+
+}  // namespace
+
+CallBacklog::CallBacklog(Serve serve, size_t calls_max) : serve_(std::move(serve)), calls_max_(calls_max) {}
+
+void CallBacklog::hold_up_caller() const {
+  if (is_full(calls_, bytes_)) std::this_thread::sleep_for(std::chrono::milliseconds(1));
+}
+
+std::function<void()> CallBacklog::task_for(ClientRequest&& request, Done&& done) {
+  const size_t bytes = bytes_held_by(request);
+  const size_t calls_before = calls_.fetch_add(1);
+  const size_t bytes_before = bytes_.fetch_add(bytes);
+  if (is_full(calls_before, bytes_before)) {
+    leave(bytes);
+    return [refusal = refusal_of(request, calls_before, bytes_before), done = std::move(done)] {
+      done({.status = refusal});
+    };
+  }
+  return [this, bytes, request = std::move(request), done = std::move(done)]() mutable {
+    leave(bytes);
+    serve_(std::move(request), std::move(done));
+  };
+}
+
+void CallBacklog::leave(size_t bytes) {
+  --calls_;
+  bytes_ -= bytes;
+}
+
+}  // namespace ringkv

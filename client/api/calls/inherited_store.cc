@@ -1,0 +1,25 @@
+#include "client/api/calls/inherited_store.h"
+
+#include <utility>
+#include <variant>
+
+#include "client/api/calls/client_wording.h"
+#include "client/api/calls/own_thread.h"
+
+namespace ringkv {
+
+Status inherited_store_error() {
+  return forbidden(
+      "this store was inherited through fork() and works only in the parent process: connect a new Client "
+      "here");
+}
+
+void refuse_inherited_call(const Store& store, const ClientRequest& request,
+                           std::function<void(ClientReply)> done) {
+  Status why = inherited_store_error();
+  const auto* put = std::get_if<ClientPut>(&request.body);
+  if (put != nullptr && put->first_tried) why = unknown_put(request, why.message());
+  call_back_in_turn(store, [done = std::move(done), why] { done({.status = why}); });
+}
+
+}  // namespace ringkv

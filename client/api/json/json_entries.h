@@ -1,0 +1,18 @@
+// How the JSON documents of gets, scans and dumps show a hash or a set.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "client/api/json/json_writer.h"
+#include "ringkv/update.h"
+
+namespace ringkv {
+
+// Adds fields to the open object: `type`, and unless `entries` is empty either `fields_b64` (an object) or
+// `members_b64` (an array). A string has none of them.
+void write_type_fields(JsonWriter& out, ValueType type, const std::vector<ValueEntry>& entries);
+// Returns the same fields, each with a comma in front.
+std::string type_fields_json(ValueType type, const std::vector<ValueEntry>& entries);
+
+}  // namespace ringkv

@@ -1,0 +1,181 @@
+#include "ringkv/store.h"
+
+#include "base/requests/client_message.h"
+#include "base/requests/update_codec.h"
+#include "base/text.h"
+#include "client/api/calls/reply_result.h"
+#include "client/api/calls/request_timeout.h"
+#include "client/api/keys/batch.h"
+#include "client/api/keys/modify.h"
+#include "client/api/keys/update_reply.h"
+
+namespace ringkv {
+namespace {
+
+Result<ClientRequest> write_request(std::string_view key, WriteChange change, const PutOptions& options) {
+  ClientPut put;
+  put.bucket = options.bucket;
+  put.key = key;
+  put.change = std::move(change);
+  if (options.context) put.context = options.context->bytes();
+  put.w = options.w;
+  put.durability = options.durability;
+  put.primary = options.primary;
+  put.read_first = options.read_first;
+  if (options.ttl) {
+    if (options.ttl->count() <= 0)
+      return invalid_argument(cat("key ", display_key(key), ": the ttl must be longer than 0"));
+    put.ttl_ms = static_cast<uint64_t>(options.ttl->count());
+  }
+  if (!options.operation_id.empty()) {
+    const auto name = operation_name_from(options.operation_id);
+    if (!name) {
+      return invalid_argument(cat("'", escaped(options.operation_id),
+                                  "' isn't an operation id; it has the form CLIENT.NUMBER@BOOT, as in the "
+                                  "error message of the original write"));
+    }
+    put.operation = name->operation;
+    put.first_tried = name->boot;
+  }
+  return ClientRequest{std::move(put), timeout_from(options.timeout)};
+}
+
+Result<ClientRequest> put_request(std::string_view key, std::string_view value, const PutOptions& options) {
+  return write_request(key, PutValue{std::string(value)}, options);
+}
+
+Result<ClientRequest> remove_request(std::string_view key, const PutOptions& options) {
+  return write_request(key, Delete(), options);
+}
+
+Result<ClientRequest> update_request(std::string_view key, const std::vector<Operation>& operations,
+                                     const UpdateOptions& options) {
+  return write_request(key, EncodedUpdate{encode_update(operations, options.keep_going)},
+                       {.bucket = options.bucket,
+                        .w = options.w,
+                        .durability = options.durability,
+                        .primary = options.primary,
+                        .operation_id = options.operation_id,
+                        .timeout = options.timeout});
+}
+
+ClientRequest get_request(std::string_view key, const GetOptions& options, bool values) {
+  return {ClientGet{options.bucket, std::string(key), options.r, values}, timeout_from(options.timeout)};
+}
+
+ClientRequest awaited(ClientRequest request) {
+  request.caller_waits = true;
+  return request;
+}
+
+}  // namespace
+
+// Only users' programs call this function. It takes the last id, because the message begins with the key,
+// which may look like anything.
+std::string operation_id_in(const Status& status) {
+  if (!status.operation_id().empty()) return status.operation_id();
+  constexpr std::string_view kMark = "operation id ";
+  const std::string& message = status.message();
+  const size_t mark = message.rfind(kMark);
+  if (status.code() != StatusCode::kUnknownOutcome || mark == std::string::npos) return "";
+  const size_t start = mark + kMark.size();
+  const std::string id =
+      message.substr(start, message.find_first_not_of("0123456789abcdef.@", start) - start);
+  return operation_name_from(id) ? id : "";
+}
+
+void Store::put(std::string_view key, std::string_view value, const PutOptions& options,
+                Callback<PutReceipt> done) {
+  Result<ClientRequest> request = put_request(key, value, options);
+  if (!request.ok()) return done(request.status());
+  submit(std::move(*request),
+         [done = std::move(done)](ClientReply reply) { done(result_from<PutReceipt>(std::move(reply))); });
+}
+
+void Store::remove(std::string_view key, const PutOptions& options, Callback<PutReceipt> done) {
+  Result<ClientRequest> request = remove_request(key, options);
+  if (!request.ok()) return done(request.status());
+  submit(std::move(*request),
+         [done = std::move(done)](ClientReply reply) { done(result_from<PutReceipt>(std::move(reply))); });
+}
+
+void Store::get(std::string_view key, const GetOptions& options, Callback<GetResult> done) {
+  submit(get_request(key, options, true),
+         [done = std::move(done)](ClientReply reply) { done(result_from<GetResult>(std::move(reply))); });
+}
+
+void Store::update(std::string_view key, const std::vector<Operation>& operations,
+                   const UpdateOptions& options, Callback<UpdateResult> done) {
+  Result<ClientRequest> request = update_request(key, operations, options);
+  if (!request.ok()) return done(request.status());
+  submit(std::move(*request), [count = operations.size(), done = std::move(done)](ClientReply reply) {
+    done(update_result_from(std::move(reply), count));
+  });
+}
+
+Result<UpdateResult> Store::update(std::string_view key, const std::vector<Operation>& operations,
+                                   const UpdateOptions& options) {
+  Result<ClientRequest> request = update_request(key, operations, options);
+  if (!request.ok()) return request.status();
+  return update_result_from(
+      await_reply(*this, [&](auto done) { submit(awaited(*std::move(request)), std::move(done)); }),
+      operations.size());
+}
+
+Result<int64_t> Store::increment(std::string_view key, int64_t amount, const UpdateOptions& options) {
+  UpdateOptions strict = options;
+  strict.keep_going = false;  // A number can't name a fault.
+  const Result<UpdateResult> updated = update(key, {Operation::increment(amount)}, strict);
+  if (!updated.ok()) return updated.status();
+  return updated->results.front().number;
+}
+
+Result<PutReceipt> Store::put(std::string_view key, std::string_view value, const PutOptions& options) {
+  Result<ClientRequest> request = put_request(key, value, options);
+  if (!request.ok()) return request.status();
+  return result_from<PutReceipt>(
+      await_reply(*this, [&](auto done) { submit(awaited(*std::move(request)), std::move(done)); }));
+}
+
+Result<PutReceipt> Store::remove(std::string_view key, const PutOptions& options) {
+  Result<ClientRequest> request = remove_request(key, options);
+  if (!request.ok()) return request.status();
+  return result_from<PutReceipt>(
+      await_reply(*this, [&](auto done) { submit(awaited(*std::move(request)), std::move(done)); }));
+}
+
+Result<GetResult> Store::get(std::string_view key, const GetOptions& options) {
+  return result_from<GetResult>(await_reply(
+      *this, [&](auto done) { submit(awaited(get_request(key, options, true)), std::move(done)); }));
+}
+
+Result<bool> Store::exists(std::string_view key, const GetOptions& options) {
+  const Result<ExistsAnswer> answer = result_from<ExistsAnswer>(await_reply(
+      *this, [&](auto done) { submit(awaited(get_request(key, options, false)), std::move(done)); }));
+  if (!answer.ok()) return answer.status();
+  return answer->found;
+}
+
+Result<ScanPage> Store::scan(const ScanOptions& options) {
+  ClientScan scan{options.bucket, options.prefix, options.after, options.limit, options.values};
+  return result_from<ScanPage>(await_reply(*this, [&](auto done) {
+    submit({std::move(scan), timeout_from(options.timeout)}, std::move(done));
+  }));
+}
+
+std::vector<Result<GetResult>> Store::get_many(const std::vector<std::string>& keys,
+                                               const GetOptions& options) {
+  return get_batch(*this, keys, options);
+}
+
+std::vector<Result<PutReceipt>> Store::put_many(const std::vector<PutEntry>& entries,
+                                                const PutOptions& options) {
+  return put_batch(*this, entries, options);
+}
+
+Result<PutReceipt> Store::modify(std::string_view key, const Modifier& function,
+                                 const ModifyOptions& options) {
+  return read_and_modify(*this, key, function, options);
+}
+
+}  // namespace ringkv

@@ -1,0 +1,130 @@
+#include "ringkv/whole_keys.h"
+
+#include <algorithm>
+#include <future>
+#include <utility>
+
+#include "base/requests/client_message.h"
+#include "base/requests/whole_key_codec.h"
+#include "base/text.h"
+#include "client/api/calls/reply_result.h"
+#include "client/api/calls/request_timeout.h"
+
+namespace ringkv {
+namespace {
+
+ClientRequest export_request(const ExportOptions& options) {
+  return {ClientScan{options.bucket, options.prefix, options.after, options.limit, options.values,
+                     ExportRange{options.first_token, options.last_token, options.all_acknowledged}},
+          timeout_from(options.timeout)};
+}
+
+Result<ExportPage> export_page_from(ClientReply reply) {
+  if (std::holds_alternative<ScanPage>(reply.body))
+    return invalid_argument("the node runs release 0.1.0, which can't export keys; upgrade it first");
+  const Result<EncodedExport> encoded = result_from<EncodedExport>(std::move(reply));
+  if (!encoded.ok()) return encoded.status();
+  return decode_export_page(encoded->bytes);
+}
+
+}  // namespace
+
+SurveyedClock::SurveyedClock()
+    : start_ms_(static_cast<uint64_t>(std::chrono::system_clock::now().time_since_epoch() /
+                                      std::chrono::milliseconds(1))) {}
+
+SurveyedClock::SurveyedClock(const Survey& survey) : SurveyedClock() {
+  if (survey.now_ms != 0) start_ms_ = survey.now_ms;
+}
+
+uint64_t SurveyedClock::now_ms() const {
+  return start_ms_ +
+         static_cast<uint64_t>((std::chrono::steady_clock::now() - start_) / std::chrono::milliseconds(1));
+}
+
+struct WholeKeys::ImportRun {
+  Store& store;
+  WholeKey whole;
+  ImportOptions options;
+  Store::Callback<PutReceipt> done;
+  size_t siblings_sent = 0;
+};
+
+Result<ExportPage> WholeKeys::export_page(const ExportOptions& options) {
+  return export_page_from(
+      await_reply(store_, [&](auto done) { store_.submit(export_request(options), std::move(done)); }));
+}
+
+void WholeKeys::export_page(const ExportOptions& options, Store::Callback<ExportPage> done) {
+  store_.submit(export_request(options),
+                [done = std::move(done)](ClientReply reply) { done(export_page_from(std::move(reply))); });
+}
+
+Result<PutReceipt> WholeKeys::import_key(WholeKey whole, const ImportOptions& options) {
+  if (Status status = check_may_wait_for(store_); !status.ok()) return status;
+  std::promise<Result<PutReceipt>> imported;
+  import_key(std::move(whole), options,
+             [&imported](Result<PutReceipt> receipt) { imported.set_value(std::move(receipt)); });
+  return imported.get_future().get();
+}
+
+void WholeKeys::import_key(WholeKey whole, const ImportOptions& options, Store::Callback<PutReceipt> done) {
+  if (Status status = check_import(whole); !status.ok()) return done(std::move(status));
+  import_next(std::make_shared<ImportRun>(ImportRun{store_, std::move(whole), options, std::move(done)}));
+}
+
+// One step carries as many siblings as fit into a frame. The first step replaces, and the others add.
+void WholeKeys::import_next(const std::shared_ptr<ImportRun>& run) {
+  const bool is_first = run->siblings_sent == 0;
+  std::vector<Sibling>& siblings = run->whole.siblings;
+  WholeKey step{.key = {}, .type = run->whole.type, .entries = std::move(run->whole.entries)};
+  for (size_t bytes = 0; run->siblings_sent < siblings.size(); ++run->siblings_sent) {
+    bytes += siblings[run->siblings_sent].value.size();
+    if (bytes > kValueBytesMax) break;
+    step.siblings.push_back(std::move(siblings[run->siblings_sent]));
+  }
+  ClientPut put{.bucket = run->options.bucket,
+                .key = run->whole.key,
+                .change = EncodedImport{encode_import(step)},
+                .w = run->options.w,
+                .durability = Durability::kSynced,
+                .primary = true,
+                .read_first = is_first};
+  if (!is_first) put.context = "";
+  run->store.submit({std::move(put), timeout_from(run->options.timeout)}, [run, is_first](ClientReply reply) {
+    if (reply.status.ok() && run->siblings_sent < run->whole.siblings.size()) return import_next(run);
+    if (reply.status.ok() || is_first) return run->done(result_from<PutReceipt>(std::move(reply)));
+    run->done(unknown_outcome(cat("key ", display_key(run->whole.key),
+                                  " has only some of its siblings; import it again (", reply.status.message(),
+                                  ")")));
+  });
+}
+
+Result<Survey> WholeKeys::survey(const SurveyOptions& options) {
+  const ClientSurvey request{.node = options.node,
+                             .bucket = options.all_buckets ? "" : options.bucket,
+                             .all_buckets = options.all_buckets,
+                             .digests = options.digests};
+  ClientReply reply = await_reply(store_, [&](auto done) {
+    store_.submit({request, timeout_from(options.timeout)}, std::move(done));
+  });
+  if (std::holds_alternative<std::vector<HintInfo>>(reply.body)) {
+    return forbidden(cat(options.node.empty() ? "the node" : options.node,
+                         " runs release 0.1.0, which has no backups; upgrade all members first"));
+  }
+  Result<Survey> survey = result_from<Survey>(std::move(reply));
+  if (survey.ok() && survey->digests.size() != survey->digested_partitions.size() * kPartitionDigestBytes)
+    return corruption("the node's digests don't match its partitions");
+  return survey;
+}
+
+Status WholeKeys::note_backup(uint64_t started_at_ms, std::chrono::milliseconds timeout) {
+  const ClientSurvey request{.finished_backup_ms = std::max<uint64_t>(started_at_ms, 1)};
+  return await_reply(store_,
+                     [&](auto done) {
+                       store_.submit({request, timeout_from(timeout)}, std::move(done));
+                     })
+      .status;
+}
+
+}  // namespace ringkv
