@@ -21,7 +21,7 @@ class HeldStore final : public Store {
     ClientReply reply;
     reply.status = status;
     if (auto* put = std::get_if<ClientPut>(&request.body)) {
-      if (status.ok()) values[put->key] = put->value;
+      if (status.ok()) values[put->key] = std::get<PutValue>(put->change).bytes;
       reply.body = PutReceipt();
     } else {
       const std::string& key = std::get<ClientGet>(request.body).key;

@@ -96,7 +96,7 @@ TEST_F(LoaderTest, SiblingsComeBackAsSiblings) {
   EXPECT_FALSE(store_.puts[0].context.has_value());
   EXPECT_EQ(store_.puts[1].context, std::string());
   EXPECT_EQ(store_.puts[2].context, std::string());
-  EXPECT_EQ(store_.puts[2].value, "z");
+  EXPECT_EQ(std::get<PutValue>(store_.puts[2].change).bytes, "z");
   EXPECT_EQ(loader_.stored(), 1U);
 }
 
@@ -147,7 +147,7 @@ TEST_F(LoaderTest, AsksByItsNameForAPutOfUnknownOutcome) {
   ASSERT_TRUE(loader_.finish().ok());
 
   ASSERT_EQ(store_.puts.size(), 3U);
-  EXPECT_EQ(store_.puts[1].value, "x");
+  EXPECT_EQ(std::get<PutValue>(store_.puts[1].change).bytes, "x");
   EXPECT_EQ(store_.puts[1].operation, (OperationId{0xa, 1}));
   EXPECT_FALSE(store_.puts[2].operation);
 }
@@ -203,7 +203,7 @@ TEST_F(LoaderTest, AnEntryWaitsForAnEarlierOneOfItsKey) {
   ASSERT_TRUE(second.get().ok());
   ASSERT_TRUE(loader_.finish().ok());
   ASSERT_EQ(store_.puts.size(), 2U);
-  EXPECT_EQ(store_.puts[1].value, "second");
+  EXPECT_EQ(std::get<PutValue>(store_.puts[1].change).bytes, "second");
   EXPECT_FALSE(store_.overlapped);
 }
 
