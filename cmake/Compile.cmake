@@ -18,6 +18,8 @@ endif()
 # units name their files from the root of the source tree, which must be on the target's include path.
 function(ringkv_unity target)
   cmake_parse_arguments(UNITY "" "" "APART" ${ARGN})
+  # A parent project's CMAKE_UNITY_BUILD would join the units of different folders, whose local names clash.
+  set_target_properties(${target} PROPERTIES UNITY_BUILD OFF)
   get_target_property(sources ${target} SOURCES)
   set(groups "")
   set(compiled "")

@@ -215,9 +215,14 @@ void NodeRequests::take_first_read(const Requester& requester, Request request, 
 }
 
 void NodeRequests::on_ring() {
-  if (life_.ring().description().features.contains(kTypedValuesFeature)) {
-    for (FirstPuts::Waiting& waiting : first_updates_.take())
+  for (FirstPuts::Waiting& waiting : first_updates_.take()) {
+    if (life_.ring().description().features.contains(waiting.put.traits().feature)) {
       take_put(waiting.requester, std::move(waiting.put), waiting.deadline);
+    } else {
+      const Requester requester = waiting.requester;
+      if (Status status = first_updates_.add(std::move(waiting)); !status.ok())
+        replies_.refuse_put(requester, std::move(status));
+    }
   }
   if (!life_.ring().description().open || first_puts_.empty()) return;
   for (FirstPuts::Waiting& waiting : first_puts_.take())

@@ -53,7 +53,9 @@ Result<std::string> read_unless_mode_has(const fs::path& path, mode_t refused_bi
 
 Status sync_name(const fs::path& path) {
   const fs::path directory = directory_of(path);
-  return sync_directory_of(path) ? Status() : file_error("sync", directory);
+  // Only a file system that has no such sync is excused. A key must not be lost for want of a permission.
+  if (sync_directory(directory) || errno == EINVAL || errno == ENOTSUP) return {};
+  return file_error("sync", directory);
 }
 
 }  // namespace
@@ -76,8 +78,9 @@ Status write_private_file(const fs::path& path, std::string_view contents) {
     if (::mkdir(directory.c_str(), 0700) != 0) return file_error("create", directory);
     if (Status status = sync_name(directory); !status.ok()) return status;
   }
-  const std::optional<FileError> error = write_through_draft(path, kUnfinishedSuffix, contents);
-  return error ? status_of(*error) : Status();
+  const std::optional<FileError> error =
+      write_through_draft(path, kUnfinishedSuffix, contents, {.sync_directory = false});
+  return error ? status_of(*error) : sync_name(path);
 }
 
 Status remove_private_file(const fs::path& path) {

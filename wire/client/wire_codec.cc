@@ -38,10 +38,18 @@ void write_frame(const Message& message, FrameType type, uint64_t epoch, std::st
 
 // ---- request bodies, one pair of functions each
 
+// Each kind of write needs a case, so that none travels as a plain put by mistake.
+struct FieldOfWrite {
+  wire::ClientRequest& request;
+
+  wire::Put* operator()(const PutValue&) const { return request.mutable_put(); }
+  wire::Put* operator()(const Delete&) const { return request.mutable_put(); }
+  wire::Put* operator()(const EncodedUpdate&) const { return request.mutable_update(); }
+  wire::Put* operator()(const EncodedImport&) const { return request.mutable_import_put(); }
+};
+
 void fill(const ClientPut& put, wire::ClientRequest& request) {
-  wire::Put& message = std::holds_alternative<EncodedUpdate>(put.change)   ? *request.mutable_update()
-                       : std::holds_alternative<EncodedImport>(put.change) ? *request.mutable_import_put()
-                                                                           : *request.mutable_put();
+  wire::Put& message = *std::visit(FieldOfWrite{request}, put.change);
   message.set_bucket(put.bucket);
   message.set_key(put.key);
   message.set_tombstone(put.is_delete());

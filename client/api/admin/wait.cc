@@ -11,7 +11,6 @@
 #include "client/api/admin/counted.h"
 #include "client/api/admin/joined.h"
 #include "client/api/calls/client_wording.h"
-#include "client/api/calls/inherited_store.h"
 #include "client/api/calls/own_thread.h"
 
 namespace ringkv {
@@ -46,9 +45,7 @@ class ClusterWait {
       // For one node, a check tells whether it answers now. Gossip may still describe its previous process.
       const Result<ClusterStatus> cluster =
           options_.member.empty() ? admin().status() : admin().checked_status();
-      if (cluster.status().reason() == StatusReason::kStoreClosed ||
-          cluster.status() == inherited_store_error())
-        return cluster.status();
+      if (cluster.status().reason() == StatusReason::kStoreClosed) return cluster.status();
       if (cluster.status().code() == StatusCode::kForbidden) return cluster.status();
       Missing missing =
           cluster.ok() ? missing_members(*cluster, options_.members) : cluster.status().to_string();
