@@ -15,12 +15,12 @@ endforeach()
 set_tests_properties(cluster.soak PROPERTIES TIMEOUT 5400)
 set_tests_properties(cluster.joining cluster.leaving cluster.replacing cluster.flapping PROPERTIES TIMEOUT 1500)
 
-# tools/test runs these suites side by side, with three slots for each core (tools/lib/run_tests.py). A suite that mostly
+# tools/test runs these suites side by side, with two slots for each core (tools/lib/run_tests.py). A suite that mostly
 # waits takes one slot. A suite that puts its nodes under load takes two.
 set_tests_properties(cluster.flapping cluster.joining cluster.large cluster.leaving cluster.moves cluster.replacing
   cluster.routing cluster.soak PROPERTIES PROCESSORS 2)
 # kvbench saturates two cores, and its measurements last only 0.3 s.
-set_tests_properties(cluster.bench PROPERTIES PROCESSORS 6)
+set_tests_properties(cluster.bench PROPERTIES PROCESSORS 4)
 # ctest starts the suites with the highest cost first, so that no long suite is left to run alone at the end. It gives a
 # single free slot to a suite that needs only one, so the suites with two slots begin either first or last.
 set_tests_properties(cluster.bench PROPERTIES COST 300)

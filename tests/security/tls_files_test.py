@@ -244,8 +244,9 @@ class OwnCa(FilesCase):
                 return connection.recv(1) == b""
             return False
 
+        # The port has 256 places. Which connections got them depends on the order in which the node saw their bytes.
+        wait_until(lambda: sum(map(is_closed, half_open)) >= len(half_open) - 256, "the surplus handshakes to be ended")
         self.assertEqual(sum(map(is_closed, silent)), 0)
-        self.assertTrue(is_closed(half_open[0]))
         self.assertFalse(is_closed(half_open[-1]))
 
     def test_a_client_with_hundreds_of_connections_does_not_time_out(self):

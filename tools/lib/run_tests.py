@@ -18,13 +18,14 @@ from collections.abc import Callable, Iterable, Sequence
 from pathlib import Path
 from xml.etree import ElementTree
 
-# A suite that is not named here counts as a real-time suite, which is the safe choice.
-DETERMINISTIC = re.compile(r"layering|dynamo_paper|util|base|wire|storage|gossip|replication|ringlab|planted"
+# A suite that is not named here counts as a real-time suite, which is the safe choice. The storage suite waits
+# for real disks and threads, and would starve at a low priority.
+DETERMINISTIC = re.compile(r"layering|dynamo_paper|util|base|wire|gossip|replication|ringlab|planted"
                            r"|instructions|simulation(_.*)?|scripts\..*")
 LOW_PRIORITY = ("nice", "-n", "15")
 CORES = len(os.sched_getaffinity(0))
 # A real-time suite takes one slot, or as many as its PROCESSORS property says. All of them share one disk.
-REAL_TIME_SLOTS = min(3 * CORES, 8)
+REAL_TIME_SLOTS = min(2 * CORES, 8)
 OUTPUT_BYTES_MAX = str(10 << 20)  # of one suite in ctest's report; the counts are at the end of the output
 
 
