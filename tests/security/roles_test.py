@@ -190,12 +190,15 @@ class EndedLogins(unittest.TestCase):
         admin("token", "revoke", "revoked")
         self.assert_ended(token, *connections)
 
-    def test_expiry_goes_by_the_nodes_clock(self):
+    def test_expiry_goes_by_the_clusters_time(self):
         token = create("brief", "write", flags=("--ttl", "1h"))
         connections = self.open_connections(token)
         for name in cluster.nodes:
             admin("fault", "clock", name, "2h")
             self.addCleanup(admin, "fault", "clock", name, "0s")
+        # A node corrects its own clock by the others', until it has heard that theirs have moved too.
+        wait_until(lambda: all(ask(token, "GET", "/v1/kv/k", node=name).status == 401 for name in cluster.nodes),
+                   "the token to expire at every node")
         self.assert_ended(token, *connections)
 
     def test_an_administrator_that_revokes_its_own_token_gets_the_answer(self):
