@@ -54,7 +54,7 @@ class InputWaits {
     Duration last_byte_wait;
   };
 
-  // What may have waited at the sender.
+  // The bytes that may have waited at the sender.
   struct Backlog {
     Duration wait;
     Time until;
