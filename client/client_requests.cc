@@ -173,6 +173,7 @@ void ClientRequests::send(Number number, Request& request) {
 Status ClientRequests::encode(Number number, Request& request, Duration left) {
   auto* put = std::get_if<ClientPut>(&request.request.body);
   const bool blind = put != nullptr && put->wants_seen();
+  if (request.key && !request.offered) request.offered = seen_.offer(request.key->identity, request.request);
   if (blind) put->seen = seen_.seen(request.key->identity);
   const Duration timeout =
       std::exchange(request.request.timeout, left - std::min(left / 20, kNodeAnswersEarlierMax));
@@ -383,7 +384,8 @@ Status ClientRequests::take_reply(ClientLink& link, const Frame& frame, Request&
 
 void ClientRequests::learn(const Request& request, const ClientReply& reply) {
   if (!request.key) return;
-  seen_.note(SeenContexts::Key{request.key->identity, token_of(request.key->digest)}, reply);
+  seen_.note(SeenContexts::Key{request.key->identity, token_of(request.key->digest)}, reply,
+             request.offered.value_or(""));
 }
 
 void ClientRequests::settle(Number number, ClientReply&& reply) {

@@ -118,6 +118,7 @@ class ClientRequests {
     uint32_t passed_over = 0;  // those of them that another owner may not give
     Status refusal;            // the last of them
     std::string earlier_values;
+    std::optional<std::string> offered;  // see SeenContexts::offer; nothing until it is first encoded
 
     bool is_get() const { return std::holds_alternative<ClientGet>(request.body); }
     bool is_put() const { return std::holds_alternative<ClientPut>(request.body); }

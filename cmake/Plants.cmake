@@ -5,6 +5,7 @@ set(RINGKV_PLANTED_SOURCES
   storage/engine/data_directory.cc
   storage/record/record.cc
   storage/record/record_merge.cc
+  storage/record/retired_boots.cc
   storage/record_store.cc
   storage/typed/apply_update.cc
   storage/typed/cell.cc
@@ -22,6 +23,7 @@ set(RINGKV_PLANTED_SOURCES
   gossip/older_copy.cc
   gossip/proposer.cc
   replication/convergence/boot_closing.cc
+  replication/convergence/boot_retirement.cc
   replication/convergence/former_ranges.cc
   replication/coordinator/answers.cc
   replication/coordinator/get_request.cc
@@ -34,11 +36,13 @@ set(RINGKV_PLANTED_SOURCES
   replication/coordinator/put_copies.cc
   replication/replica/replica.cc
   replication/replica/replica_reads.cc
+  replication/replica/stamp_rules.cc
   replication/convergence/sweeper.cc
   replication/convergence/takeover.cc
   node/membership/cluster_member.cc
   node/membership/epoch_gate.cc
   node/membership/founder.cc
+  node/membership/lives_met.cc
   node/node_requests.cc
   node/doors/access_control.cc
   node/doors/http/key_operations.cc
@@ -52,6 +56,8 @@ set(RINGKV_PLANTED_SOURCES
   replication/topology/ring_features.cc
   replication/topology/ring_keys.cc
   node/peer/peer_guard.cc
+  node/peer/peer_door.cc
+  node/peer/peer_links.cc
   node/data_plane/store_opener.cc
 )
 

@@ -76,6 +76,7 @@ struct PeerWelcome {
       boots_known;  // earlier lives of who greets, on the same disk, that it has met; latest first
   Features features;
   NodeId founder;  // whom an empty node has chosen to found the cluster (founder_choice.h); else zero
+  uint64_t retired_head = 0;  // as in PeerState; the greeter need not send the batches up to there
 };
 
 // Who it is, of one that greets as `self`; the rest is for each greeting to say.

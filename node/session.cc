@@ -29,10 +29,12 @@ void Session::submit(ClientRequest request, Done done) {
 }
 
 void Session::get(const SeenContexts::Key& key, ClientRequest request, Done done) {
-  service_.submit(caller_, std::move(request), [this, key, done = std::move(done)](ClientReply reply) {
-    seen_.note(key, reply);
-    done(std::move(reply));
-  });
+  std::string offered = seen_.offer(key.identity, request);
+  service_.submit(caller_, std::move(request),
+                  [this, key, offered = std::move(offered), done = std::move(done)](ClientReply reply) {
+                    seen_.note(key, reply, offered);
+                    done(std::move(reply));
+                  });
 }
 
 void Session::wait(Number number, Write write) {
@@ -60,8 +62,10 @@ void Session::begin(Write write) {
   auto& put = std::get<ClientPut>(write.request.body);
   if (put.wants_seen()) put.seen = seen_.seen(write.key.identity);
   auto on_reply = [this, key = write.key, operation = put.operation, first_tried = put.first_tried,
-                   is_ordered = put.traits().is_ordered, done = std::move(write.done)](ClientReply reply) {
-    seen_.note(key, reply);
+                   is_ordered = put.traits().is_ordered,
+                   offered = seen_.offer(write.key.identity, write.request),
+                   done = std::move(write.done)](ClientReply reply) {
+    seen_.note(key, reply, offered);
     name_operation(reply, operation, first_tried);
     done(std::move(reply));
     if (is_ordered) begin_next(key.identity);

@@ -57,6 +57,14 @@ void add_hint_waits(const RingDescription& ring, const PeerState& holder, std::v
   }
 }
 
+RetirementStatus retirement_status(const Life& life) {
+  const RetiredBoots& retired = life.store().retired();
+  RetirementStatus status{retired.boots_under(retired.head()), life.retirement().waiting_boots(), {}};
+  for (const NodeId node : life.retirement().held_up_by())
+    status.held_up_by.push_back(life.ring_view().name_of(node));
+  return status;
+}
+
 }  // namespace
 
 void add_state(MemberInfo& info, const PeerState& state) {
@@ -100,6 +108,7 @@ ClusterStatus cluster_status(const Life& life, const ClusterMember& member, Node
   const std::vector<Member>& members = ring.members;
   const PeerState own = member.own_state();
   if (own.last_backup_ms != 0) status.last_backup_ms = own.last_backup_ms;
+  status.retirement = retirement_status(life);
   std::vector<const PeerState*> hint_holders = {&own};
   status.voters = static_cast<uint32_t>(
       std::count_if(members.begin(), members.end(), [](const Member& one) { return one.voter; }));

@@ -8,6 +8,8 @@
 //              value u8 version (1) | actors | each: u64 node, u64 boot
 //   limits:    key   "limits", in Family::kMeta
 //              value u8 version (1) | groups | each: vector of the own lives | one bit a partition
+//   outgrown:  key   "outgrown", in Family::kMeta
+//              value u8 version (1) | vector of marks
 //   a vector:  entries | each: u64 node, u64 boot, counter
 //
 // The floor of a partition is the maximum of its own record and of the wide ones that name it. Where a wide
@@ -29,6 +31,7 @@ constexpr char kPartitionPrefix = 'f';
 constexpr char kWidePrefix = 'w';
 constexpr char kClosedKey = 'c';
 constexpr std::string_view kLimitsKey = "limits";
+constexpr std::string_view kOutgrownKey = "outgrown";
 constexpr uint8_t kVersion = 1;
 constexpr size_t kActorBytes = 16;
 constexpr size_t kEntryBytesMin = 17;
@@ -108,16 +111,33 @@ Status damaged(std::string_view key) {
 
 }  // namespace
 
-FloorTable::FloorTable(uint32_t partitions) : partitions_(partitions), is_limited_(partitions) {}
+FloorTable::FloorTable(uint32_t partitions, const RetiredBoots* retired)
+    : retired_(retired), partitions_(partitions, empty_floor()), is_limited_(partitions) {
+  outgrown_.read_marks_by(retired_);
+}
 
-Result<FloorTable> FloorTable::recover(Engine& engine, uint32_t partitions) {
-  FloorTable table(partitions);
-  std::string limits;
-  const Result<Lookup> found = engine.get(Family::kMeta, kLimitsKey, limits);
-  if (!found.ok()) return found.status();
-  if (*found == Lookup::kFound) {
-    if (Status status = table.read_limits(limits); !status.ok()) return status;
+FloorTable::PartitionFloor FloorTable::empty_floor() const {
+  PartitionFloor empty;
+  empty.floor.read_marks_by(retired_);
+  empty.erased.vector.read_marks_by(retired_);
+  return empty;
+}
+
+Status FloorTable::read_meta_records(Engine& engine) {
+  for (const std::string_view key : {kLimitsKey, kOutgrownKey}) {
+    std::string value;
+    const Result<Lookup> found = engine.get(Family::kMeta, key, value);
+    if (!found.ok()) return found.status();
+    if (*found != Lookup::kFound) continue;
+    if (Status status = key == kLimitsKey ? read_limits(value) : read_outgrown(value); !status.ok())
+      return status;
   }
+  return {};
+}
+
+Result<FloorTable> FloorTable::recover(Engine& engine, uint32_t partitions, const RetiredBoots* retired) {
+  FloorTable table(partitions, retired);
+  if (Status status = table.read_meta_records(engine); !status.ok()) return status;
   for (const char prefix : {kClosedKey, kPartitionPrefix, kWidePrefix}) {
     const std::unique_ptr<Cursor> cursor = seek_all(engine, prefix);
     for (; cursor->valid(); cursor->next()) {
@@ -128,6 +148,7 @@ Result<FloorTable> FloorTable::recover(Engine& engine, uint32_t partitions) {
   // Wide records of closed lives are there only if a lost file has brought them back: they go with the next
   // batch.
   table.forget_closed();
+  for (Partition partition = 0; partition < partitions; ++partition) table.shorten(partition);
   return table;
 }
 
@@ -157,9 +178,9 @@ Status FloorTable::read_partition(std::string_view key, std::string_view value) 
   ByteReader reader(value);
   if (!partition || *partition >= partitions_.size() || reader.u8() != kVersion) return damaged(key);
   PartitionFloor& floor = partitions_[*partition];
-  floor.floor = read_vector(reader);
+  floor.floor.join(read_vector(reader));
   floor.erased.highest_time = reader.u64();
-  floor.erased.vector = read_vector(reader);
+  floor.erased.vector.join(read_vector(reader));
   return reader.finished() ? Status() : damaged(key);
 }
 
@@ -196,6 +217,21 @@ Status FloorTable::read_limits(std::string_view value) {
   return reader.finished() ? Status() : damaged(kLimitsKey);
 }
 
+Status FloorTable::read_outgrown(std::string_view value) {
+  ByteReader reader(value);
+  if (reader.u8() != kVersion) return damaged(kOutgrownKey);
+  outgrown_.join(read_vector(reader));
+  return reader.finished() ? Status() : damaged(kOutgrownKey);
+}
+
+// What was erased lies under the floor, so the floor's mark may stand for it.
+void FloorTable::shorten(Partition partition) {
+  PartitionFloor& held = partitions_[partition];
+  if (!held.floor.has_marks()) return;
+  held.floor.shorten();
+  if (!held.erased.vector.empty()) held.erased.vector.add_mark(held.floor.highest_mark());
+}
+
 const VersionVector& FloorTable::floor(Partition partition) const { return partitions_[partition].floor; }
 
 const CausalContext& FloorTable::erased(Partition partition) const { return partitions_[partition].erased; }
@@ -218,11 +254,15 @@ bool FloorTable::raise(Partition partition, const VersionVector& floor, const Ca
   bool is_new = add_erased(partition, erased);
   for (const VersionVector::Entry& entry : floor.entries()) {
     const bool is_known = !is_limited_[partition] && is_closed(entry.actor);
-    if (held.counter_of(entry.actor) >= entry.counter || is_known) continue;
+    if (held.covers({entry.actor, entry.counter}) || is_known) continue;
     held.raise(entry.actor, entry.counter);
+    if (is_mark(entry.actor)) changed_marks_.insert(partition);
     is_new = true;
   }
-  if (is_new) changed_.insert(partition);
+  if (is_new) {
+    changed_.insert(partition);
+    shorten(partition);
+  }
   if (is_limited_[partition]) lift_limit(partition);
   return is_new;
 }
@@ -238,7 +278,7 @@ bool FloorTable::raise(const std::vector<Partition>& partitions, const VersionVe
   for (const Partition partition : partitions) set_bit(named, partition);
   bool is_new = false;
   for (const VersionVector::Entry& entry : floor.entries()) {
-    if (is_closed(entry.actor)) continue;
+    if (is_closed(entry.actor) || is_mark(entry.actor)) continue;
     is_new = raise_wide(partitions, named, entry) || is_new;
   }
   return is_new;
@@ -254,7 +294,7 @@ bool FloorTable::raise_wide(const std::vector<Partition>& partitions, const Part
   std::vector<Partition> raised;
   for (const Partition partition : partitions) {
     VersionVector& floor = partitions_[partition].floor;
-    if (floor.counter_of(entry.actor) >= entry.counter) continue;
+    if (floor.covers({entry.actor, entry.counter})) continue;
     floor.raise(entry.actor, entry.counter);
     raised.push_back(partition);
   }
@@ -283,6 +323,7 @@ bool FloorTable::add_erased(Partition partition, const CausalContext& context) {
   erased.vector.join(context.vector);
   erased.highest_time = std::max(erased.highest_time, context.highest_time);
   changed_.insert(partition);
+  shorten(partition);
   return true;
 }
 
@@ -326,7 +367,8 @@ void FloorTable::limit_closed(const std::vector<Partition>& partitions) {
 }
 
 void FloorTable::reset(Partition partition) {
-  partitions_[partition] = {};
+  if (partitions_[partition].floor.has_marks()) changed_marks_.insert(partition);
+  partitions_[partition] = empty_floor();
   changed_.insert(partition);
   for (auto& [actor, wide] : wide_) {
     if (!has_bit(wide.partitions, partition)) continue;
@@ -376,7 +418,7 @@ FloorTail FloorTable::tail(Partition partition, const VersionVector& own_lives) 
 void FloorTable::lift_limit(Partition partition) {
   const VersionVector& floor = partitions_[partition].floor;
   const bool has_closed = std::all_of(closed_.begin(), closed_.end(), [&](const Actor& actor) {
-    return floor.counter_of(actor) == UINT64_MAX;
+    return floor.covers({actor, UINT64_MAX});
   });
   if (!has_closed || !floor.covers(limits_.at(partition))) return;
   limits_.erase(partition);
@@ -387,10 +429,25 @@ void FloorTable::lift_limit(Partition partition) {
       [this](const VersionVector::Entry& entry) { return is_closed(entry.actor); });
 }
 
+void FloorTable::outgrow(const Mark& mark) {
+  outgrown_.add_mark(mark);
+  outgrown_changed_ = true;
+  const auto is_outgrown = [this](const Actor& actor) { return outgrown_.marks_cover({actor, 1}); };
+  closed_changed_ = std::erase_if(closed_, is_outgrown) > 0 || closed_changed_;
+  for (auto& [partition, own_lives] : limits_)
+    own_lives.erase_if([&](const VersionVector::Entry& entry) { return is_outgrown(entry.actor); });
+  limits_changed_ = limits_changed_ || !limits_.empty();
+  for (const auto& [actor, wide] : wide_) {
+    if (is_outgrown(actor)) changed_wide_.insert(actor);
+  }
+  std::erase_if(wide_, [&](const auto& wide) { return is_outgrown(wide.first); });
+}
+
 void FloorTable::put_changes(Batch& batch) {
   for (const Partition partition : std::exchange(changed_, {})) put_partition(partition, batch);
   for (const Actor& actor : std::exchange(changed_wide_, {})) put_wide(actor, batch);
   if (std::exchange(limits_changed_, false)) put_limits(batch);
+  if (std::exchange(outgrown_changed_, false)) put_outgrown(batch);
   if (!std::exchange(closed_changed_, false)) return;
   std::string value;
   ByteWriter writer(value);
@@ -432,6 +489,14 @@ void FloorTable::put_limits(Batch& batch) const {
     writer.bytes(bits);
   }
   batch.put(Family::kMeta, kLimitsKey, value);
+}
+
+void FloorTable::put_outgrown(Batch& batch) const {
+  std::string value;
+  ByteWriter writer(value);
+  writer.u8(kVersion);
+  write_vector(writer, outgrown_);
+  batch.put(Family::kMeta, kOutgrownKey, value);
 }
 
 void FloorTable::put_wide(const Actor& actor, Batch& batch) const {

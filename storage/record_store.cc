@@ -9,6 +9,7 @@
 #include "storage/engine/lost_ranges.h"
 #include "storage/range_walk.h"
 #include "storage/record/storage_key.h"
+#include "storage/retired_records.h"
 
 namespace ringkv {
 namespace {
@@ -24,14 +25,19 @@ RecordStore::RecordStore(Engine& engine, RecoveredStore recovered, const Setting
       hasher_(settings.secret),
       actor_(recovered.actor),
       past_boots_(std::move(recovered.past_boots)),
+      retired_(std::move(recovered.retired)),
       highest_time_(std::max(past_boots_.highest_time, recovered.leaves.end.stamper.highest_time)),
       floors_(std::move(recovered.floors)),
+      claimed_boots_(claimed_boots(past_boots_, floors_)),
       leaves_(std::move(recovered.leaves.leaves)),
       journal_(leaves_, recovered.leaves.end, recovered.leaves.waiting),
       audit_(leaves_, journal_.next_number() - 1),
       heads_(settings.cache_bytes),
       records_(settings.record_cache_bytes),
-      open_batch_(engine.new_batch()) {}
+      open_batch_(engine.new_batch()) {
+  for (Partition partition = 0; partition < leaves_.partitions(); ++partition)
+    committed_marks_.push_back(floors_.floor(partition).highest_mark());
+}
 
 Result<std::optional<RecordHead>> RecordStore::newest_head(const Place& place, EngineOdds* odds) {
   const auto pinned = pinned_.find(place.identity);
@@ -119,7 +125,7 @@ BatchNumber RecordStore::being_written(const Place& place) const {
 }
 
 Floor RecordStore::own_lives() const {
-  Floor floor = past_boots_;
+  Floor floor = claimed_boots_;
   floor.vector.raise(actor_, counter_);
   floor.highest_time = highest_time_;
   return floor;
@@ -137,7 +143,7 @@ Floor RecordStore::floor(Partition partition) const {
 bool RecordStore::floor_covers(Partition partition, const Dot& dot) const {
   if (dot.actor.node == actor_.node && floors_.claims_own(partition, dot.actor)) {
     if (dot.actor == actor_) return dot.counter <= counter_;
-    if (past_boots_.covers(dot)) return true;
+    if (claimed_boots_.covers(dot)) return true;
   }
   return floors_.covers(partition, dot);
 }
@@ -146,7 +152,7 @@ bool RecordStore::floor_covers(Partition partition, const Dot& dot) const {
 VersionVector RecordStore::unknown_of(const Floor& floor) const {
   VersionVector unknown = floor.vector;
   unknown.erase_if([this](const VersionVector::Entry& entry) {
-    return entry.actor == actor_ || past_boots_.covers({entry.actor, entry.counter});
+    return entry.actor == actor_ || claimed_boots_.covers({entry.actor, entry.counter});
   });
   return unknown;
 }
@@ -177,6 +183,21 @@ void RecordStore::extend_floor(Partition partition, const FloorTail& tail) {
 
 void RecordStore::close_lives(const std::vector<Actor>& ended) { floors_.close(ended); }
 
+void RecordStore::learn(RetiredBatch batch) {
+  if (retired_->add(std::move(batch))) stage(retired_record(*retired_, retired_->size() - 1));
+}
+
+void RecordStore::retire(Partition partition, const Mark& mark) {
+  VersionVector marks;
+  marks.add_mark(mark);
+  floors_.raise(partition, marks, {});
+}
+
+void RecordStore::outgrow(const Mark& mark) {
+  floors_.outgrow(mark);
+  claimed_boots_ = claimed_boots(std::move(claimed_boots_), floors_);
+}
+
 void RecordStore::leave_out_of_closing(Partition partition) {
   if (floors_.is_limited(partition)) return;
   if (has_anything_of(partition)) return floors_.limit_as_it_is(partition);
@@ -192,8 +213,12 @@ void RecordStore::reset_floor(Partition partition) { floors_.reset(partition); }
 
 BatchNumber RecordStore::last_staged() const { return has_staged() ? open_batch() : under_way_; }
 
-void RecordStore::restore(CausalContext& context) const {
-  if (context.stripped) fill(context, past_boots_);
+void RecordStore::restore(CausalContext& context, const Mark& mark) const {
+  context.vector.read_marks_by(retired_.get());
+  if (!context.stripped) return;
+  context.vector.raise(mark.entry().actor, mark.number);
+  fill(context, context.vector.covers(floors_.outgrown()) ? claimed_boots_ : past_boots_);
+  context.vector.shorten();
 }
 
 EncodedRecord RecordStore::encoded(const Place& place, std::string_view key, const Record& record) const {
@@ -206,9 +231,9 @@ EncodedRecord RecordStore::encoded(const Place& place, std::string_view key, con
   return encoded;
 }
 
-// A bare context stays whole: its hash is over it.
+// A bare context stays whole: its hash is over it. Once boots are retired, marks keep contexts short instead.
 void RecordStore::strip_for_disk(Partition partition, EncodedRecord& record) const {
-  if (record.head.dots.empty() || floors_.is_limited(partition)) return;
+  if (record.head.dots.empty() || floors_.is_limited(partition) || retired_->size() > 0) return;
   if (record.head.context.vector.entries().size() <= kContextEntriesKept) return;
   strip(record.head.context, past_boots_, actor_);
   if (!record.head.context.stripped) return;
@@ -341,6 +366,8 @@ Commit RecordStore::take() {
   commit.sync = std::exchange(open_sync_, false);
   journal_.finish(*open_batch_, {.boot = actor_.boot, .counter = counter_, .highest_time = highest_time_});
   commit.batch = std::exchange(open_batch_, engine_.new_batch());
+  for (const Partition partition : floors_.take_changed_marks())
+    commit.marks.emplace_back(partition, floors_.floor(partition).highest_mark());
   commit.keys = open_keys_;
   open_keys_.clear();
   commit.bytes = under_way_bytes_ = commit.batch->bytes();
@@ -353,6 +380,8 @@ void RecordStore::committed(const Commit& commit) {
   synced_ = commit.sync;
   changes_->set_committed(commit.number);
   audit_.on_committed(commit.number);
+  for (const auto& [partition, mark] : commit.marks) committed_marks_[partition] = mark;
+  mark_commits_ += commit.marks.empty() ? 0 : 1;
   for (const KeyIdentity& key : commit.keys) {
     const auto pinned = pinned_.find(key);
     if (pinned == pinned_.end() || pinned->second.batch != commit.number) continue;  // staged again since

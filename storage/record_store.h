@@ -17,6 +17,7 @@
 #include <string>
 #include <string_view>
 #include <unordered_map>
+#include <utility>
 #include <vector>
 
 #include "base/outbox.h"
@@ -44,6 +45,7 @@ struct Commit {
   std::unique_ptr<Batch> batch;
   std::vector<KeyIdentity> keys;
   size_t bytes = 0;
+  std::vector<std::pair<Partition, Mark>> marks = {};  // those that this batch changes
 };
 
 class RecordStore {
@@ -109,7 +111,8 @@ class RecordStore {
   const std::vector<Actor>& closed(Partition partition) const { return floors_.closed(partition); }
   // The part of an absent record's context that it must not forget (storage/floor_table.h).
   const CausalContext& erased(Partition partition) const { return floors_.erased(partition); }
-  // This node's own lives alone: what is merged here, whatever the partition; but not in limited ones.
+  // This node's own lives alone: what is merged here, whatever the partition; but not in limited ones. Boots
+  // that the floors have outgrown are left out.
   Floor own_lives() const;
   const FloorTable& floors() const { return floors_; }
 
@@ -123,6 +126,20 @@ class RecordStore {
   void close_lives(const std::vector<Actor>& ended);
   // Of a partition that isn't owned: lives that are closed from now on don't count there.
   void leave_out_of_closing(Partition partition);
+
+  const RetiredBoots& retired() const { return *retired_; }
+  // Adds the batch to the list, and stages it. A batch that is known, or follows an unknown one, is ignored.
+  void learn(RetiredBatch batch);
+  // Every write of the boots under the mark has been merged in this partition.
+  void retire(Partition partition, const Mark& mark);
+  // See FloorTable::outgrow.
+  void outgrow(const Mark& mark);
+  // The highest mark of each partition's floor, as far as it is committed. It holds for a committed record
+  // that is read after the mark. A later mark may cover a version that the reader has missed.
+  const std::vector<Mark>& committed_marks() const { return committed_marks_; }
+  // Grows whenever one of those changes.
+  uint64_t mark_commits() const { return mark_commits_; }
+
   // Records, or a floor that stands for deleted ones.
   bool has_anything_of(Partition partition) const;
   void reset_floor(Partition partition);
@@ -141,7 +158,9 @@ class RecordStore {
 
   // Puts back what stage() left out of a context. Not the whole floor: that covers what is staged and not
   // committed yet, and who got it with a committed record would replace siblings that nobody has seen.
-  void restore(CausalContext& context) const;
+  // The context reads its marks by this store's list afterwards. `mark` must hold for the record. It then
+  // stands for the retired ones of the boots that were left out.
+  void restore(CausalContext& context, const Mark& mark = {}) const;
 
   // Its context is filled.
   EncodedRecord encoded(const Place& place, std::string_view key, const Record& record) const;
@@ -226,10 +245,14 @@ class RecordStore {
   const RecordHasher hasher_;
   const Actor actor_;
   const Floor past_boots_;
+  const std::unique_ptr<RetiredBoots> retired_;
 
   uint64_t counter_ = 0;  // of this life; the highest dot stamped
   HybridTime highest_time_ = 0;
   FloorTable floors_;
+  Floor claimed_boots_;  // the past boots that the floors have not outgrown
+  std::vector<Mark> committed_marks_;
+  uint64_t mark_commits_ = 0;
   LeafTable leaves_;
   LeafJournal journal_;
   LeafAudit audit_;

@@ -10,6 +10,7 @@
 #include "storage/merkle/leaf_sums.h"
 #include "storage/range_walk.h"
 #include "storage/record/storage_key.h"
+#include "storage/retired_records.h"
 
 namespace ringkv {
 namespace {
@@ -118,7 +119,10 @@ Result<RecoveredStore> recover_store(Engine& engine, uint32_t partitions, const 
   close_last_life(*boots, leaves->end);
   forget_oldest(*boots);
 
-  Result<FloorTable> floors = FloorTable::recover(engine, partitions);
+  Result<RetiredBoots> listed = recover_retired_boots(engine);
+  if (!listed.ok()) return listed.status();
+  auto retired = std::make_unique<RetiredBoots>(std::move(*listed));
+  Result<FloorTable> floors = FloorTable::recover(engine, partitions, retired.get());
   if (!floors.ok()) return floors.status();
 
   Floor past;
@@ -131,7 +135,15 @@ Result<RecoveredStore> recover_store(Engine& engine, uint32_t partitions, const 
 
   boots->lives.emplace_back(actor.boot, 0);
   if (Status status = write_meta(engine, kBootsKey, encode(*boots)); !status.ok()) return status;
-  return RecoveredStore{std::move(*leaves), actor, std::move(past), std::move(known), std::move(*floors)};
+  return RecoveredStore{std::move(*leaves), actor, std::move(past), std::move(known), std::move(*floors),
+                        std::move(retired)};
+}
+
+Floor claimed_boots(Floor past_boots, const FloorTable& floors) {
+  past_boots.vector.erase_if([&](const VersionVector::Entry& entry) {
+    return floors.outgrown().covers({entry.actor, 1});
+  });
+  return past_boots;
 }
 
 Result<LeafTable> index_records(Engine& engine, uint32_t partitions) {
@@ -176,7 +188,7 @@ Status replace_derived(Engine& engine, const LeafTable& leaves, const std::vecto
 }
 
 Status limit_claims(Engine& engine, RecoveredStore& recovered, const std::vector<Partition>& partitions) {
-  recovered.floors.raise(partitions, recovered.past_boots.vector);
+  recovered.floors.raise(partitions, claimed_boots(recovered.past_boots, recovered.floors).vector);
   recovered.floors.limit_closed(partitions);
   recovered.past_boots.vector = {};
   OwnBoots boots;

@@ -8,6 +8,7 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -26,7 +27,11 @@ struct RecoveredStore {
   Floor past_boots;               // this node's earlier lives that stamped something, at their last counters
   std::vector<Boot> known_boots;  // all earlier lives that this directory remembers, latest last
   FloorTable floors;
+  std::unique_ptr<RetiredBoots> retired;  // The floors refer to it.
 };
+
+// Returns the past boots that the node still claims by their counters. See FloorTable::outgrow.
+Floor claimed_boots(Floor past_boots, const FloorTable& floors);
 
 // Blocks: reads pages and journal, no data. The engine must not be written by anybody else.
 Result<RecoveredStore> recover_store(Engine& engine, uint32_t partitions, const Actor& actor);

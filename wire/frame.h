@@ -76,6 +76,8 @@ enum class FrameType : uint8_t {
   kRoundSlice = 79,
   kRangesOffered = 80,
   kRangesTaken = 81,
+  kBootsEnded = 82,
+  kRetiredBatches = 83,
 };
 
 struct Frame {

@@ -49,6 +49,9 @@ struct ClientGet {
   bool values = true;  // false: only whether there are any
   // Only within a node. The reply is an ExistsAnswer, and its `outcome` is that of one Operation::read().
   bool joined = false;
+  // A long context that the client remembers of the key. The reply's `seen` is the same context without the
+  // entries that its marks cover. Releases before 0.3.0 ignore it.
+  std::string seen = {};
 };
 
 // The part of ExportOptions that a scan doesn't have.

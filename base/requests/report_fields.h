@@ -101,6 +101,16 @@ struct Fields<ClusterHealth> {
 };
 
 template <>
+struct Fields<RetirementStatus> {
+  template <class Visit>
+  static void each(Visit field) {
+    field(&RetirementStatus::retired_boots, {1, "retired_boots"});
+    field(&RetirementStatus::waiting_boots, {2, "waiting_boots"});
+    field(&RetirementStatus::held_up_by, {3, "held_up_by"});
+  }
+};
+
+template <>
 struct Fields<ClusterStatus> {
   template <class Visit>
   static void each(Visit field) {
@@ -115,6 +125,7 @@ struct Fields<ClusterStatus> {
     field(&ClusterStatus::waiting, {8, "waiting"});
     field(&ClusterStatus::health, {9, "health"});
     field(&ClusterStatus::last_backup_ms, {10, "last_backup_ms"});
+    field(&ClusterStatus::retirement, {11, "retirement"});
   }
 };
 

@@ -28,8 +28,13 @@ inline constexpr const char* kTlsFeature = "tls";
 // (storage/record/record_codec.cc).
 inline constexpr const char* kTypedValuesFeature = "typed-values";
 
+// Members keep a list of retired boots, and version vectors hold marks (storage/record/retired_boots.h).
+inline constexpr const char* kRetiredBootsFeature = "retired-boots";
+
 // The features of this build. A name that has been released must stay in this list for good.
-inline Features supported_features() { return {kBucketDropFeature, kTlsFeature, kTypedValuesFeature}; }
+inline Features supported_features() {
+  return {kBucketDropFeature, kRetiredBootsFeature, kTlsFeature, kTypedValuesFeature};
+}
 
 // Returns the needed features that are missing, separated by commas. It is empty if none is missing.
 inline std::string missing_features(const Features& needed, const Features& supported) {

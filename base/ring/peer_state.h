@@ -70,6 +70,10 @@ struct PeerState {
   std::string release = {};
   std::vector<HintWait> hint_waits = {};
   uint64_t last_backup_ms = 0;  // the latest that it has heard of; see ClusterStatus
+  // The digest of the highest mark in its stored list of retired boots, or 0. The flag says that the stored
+  // floors of all its partitions have that mark.
+  uint64_t retired_head = 0;
+  bool closed_retired_head = false;
 
   std::pair<uint64_t, uint64_t> age() const { return {generation, version}; }
 

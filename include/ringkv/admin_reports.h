@@ -71,6 +71,13 @@ struct ClusterHealth {
   std::vector<CutLink> cut_links = {};                // at most 100, in the order of the ring's members
 };
 
+// Contexts name every boot of a node until the cluster retires it, which needs all members.
+struct RetirementStatus {
+  uint64_t retired_boots = 0;
+  uint64_t waiting_boots = 0;           // ended, and still named one by one on the node that was asked
+  std::vector<std::string> held_up_by;  // the members that can't be reached, if boots are due to be retired
+};
+
 struct ClusterStatus {
   uint64_t epoch = 0;
   bool change_under_way = false;  // of the ring
@@ -85,6 +92,7 @@ struct ClusterStatus {
   std::optional<ClusterHealth> health = {};  // only from Admin::checked_status()
   // When the latest finished backup of all buckets began, in ms since 1970.
   std::optional<uint64_t> last_backup_ms = {};
+  std::optional<RetirementStatus> retirement = {};  // Releases before 0.3.0 leave it empty.
 };
 
 struct RingInfo {

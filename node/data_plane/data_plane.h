@@ -13,6 +13,7 @@
 #include "base/ring/peer_state.h"
 #include "gossip/messages.h"
 #include "replication/convergence/boot_closing.h"
+#include "replication/convergence/boot_retirement.h"
 #include "replication/convergence/transfer_pace.h"
 #include "replication/protocol/ring_view.h"
 
@@ -56,6 +57,7 @@ class DataPlane {
 
   // Returns this node's gossip state with only the figures about its data filled in.
   virtual PeerState summary() const = 0;
+  virtual const BootRetirement& retirement() const = 0;
 };
 
 }  // namespace ringkv

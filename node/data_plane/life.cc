@@ -54,7 +54,8 @@ Life::Life(Environment& environment, NodeId self, const Settings& settings, Open
                     .hints = settings.hint_budget_bytes > 0,
                     .token = settings.token,
                     .coalesce_gets = settings.coalesce_gets,
-                    .spread_gets = settings.spread_gets},
+                    .spread_gets = settings.spread_gets,
+                    .retired = &store_.retired()},
                    *ring_),
       convergence_({.self = self,
                     .boot = store_.actor().boot,
@@ -93,7 +94,9 @@ void Life::update_local_reader(bool serves) {
                                  .placement = {ring_->partitions(), settings_.token},
                                  .epoch = ring.epoch,
                                  .owners = ring_->read_list(0).size(),
-                                 .buckets = ring.buckets};
+                                 .buckets = ring.buckets,
+                                 .retired = &store_.retired(),
+                                 .floor_marks = store_.committed_marks()};
   for (Partition partition = 0; partition < ring_->partitions(); ++partition) {
     const std::vector<NodeId> owners = ring_view().owners_of(partition);
     snapshot.owned.push_back(std::find(owners.begin(), owners.end(), self_) != owners.end());
@@ -280,6 +283,13 @@ void Life::on_message(NodeId, const ReclaimDisk& range, MessageOutbox&) {
       });
 }
 
+// The batches are staged ahead of the messages that follow them, so they reach the disk no later than those.
+void Life::on_message(NodeId, RetiredBatches retired, MessageOutbox& outbox) {
+  withdraw_from_local_reader();  // Its threads read the list.
+  for (RetiredBatch& batch : retired.batches) store_.learn(std::move(batch));
+  outbox.staged();
+}
+
 template <class Body>
 void Life::on_message(NodeId from, Body body, MessageOutbox& outbox) {
   if constexpr (requires { reads_.read(std::move(body)); }) {
@@ -347,6 +357,7 @@ void Life::on_committed(const Commit& commit, Status status) {
   ++commits_;
   callbacks_.committed(environment_.clock.now() - commit_began_at_);
   store_.committed(commit);
+  if (!commit.marks.empty()) withdraw_from_local_reader();  // The next snapshot has the new marks.
   std::vector<Waiting> done = std::exchange(committing_, {});
   for (Waiting& waiting : done) {
     if (failed_) break;  // by one of these: a life that has failed acknowledges nothing more
@@ -504,7 +515,9 @@ PeerState Life::summary() const {
           .takeover_ready = static_cast<uint32_t>(convergence_.taken_over()),
           .bears = convergence_.pace().bears(),
           .taken_in = convergence_.pace().taken_in(),
-          .hint_waits = convergence_.missing_writes().longest_hint_waits(environment_.clock.now())};
+          .hint_waits = convergence_.missing_writes().longest_hint_waits(environment_.clock.now()),
+          .retired_head = retirement().stored_head().digest,
+          .closed_retired_head = retirement().has_closed_head()};
 }
 
 void Life::lose_all() {

@@ -106,6 +106,7 @@ class Life final : public DataPlane {
   void pace_transfers(TransferPace::Second second) override;
   void lose_all() override;
   PeerState summary() const override;
+  const BootRetirement& retirement() const override { return convergence_.retirement(); }
 
   // Lets the local reader answer gets, if the node `serves` and the state of its ring and copies allows that.
   void update_local_reader(bool serves);
@@ -204,6 +205,7 @@ class Life final : public DataPlane {
   void on_message(NodeId from, ForwardedReply reply, MessageOutbox& outbox);
   void on_message(NodeId from, const ClientAnswer& answer, MessageOutbox& outbox);
   void on_message(NodeId from, const ReclaimDisk& range, MessageOutbox& outbox);
+  void on_message(NodeId from, RetiredBatches retired, MessageOutbox& outbox);
   template <class Body>
   void on_message(NodeId from, Body body, MessageOutbox& outbox);  // of converging, and reads
   template <class Answer>

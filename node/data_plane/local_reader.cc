@@ -55,7 +55,8 @@ std::optional<ClientReply> LocalReader::get(const ClientGet& get) {
     reply.body = ExistsAnswer{record->has_live_value(now_ms)};
     return reply;
   }
-  GetResult result{.context = Context(encode_client_context(record->context, place.token)),
+  const Mark mark = snapshot_->floor_marks[place.partition];
+  GetResult result{.context = Context(encode_client_context(*record, mark, place.token)),
                    .epoch = snapshot_->epoch,
                    .unconfirmed = snapshot_->owners > 1,
                    .expires_at_ms = first_expiry_of(*record, now_ms)};
@@ -76,6 +77,7 @@ std::optional<Record> LocalReader::committed_record(const Place& place) const {
   if (*found == Lookup::kAbsent) return Record();
   Result<Record> record = decode_record(bytes);
   if (!record.ok()) return std::nullopt;
+  record->context.vector.read_marks_by(snapshot_->retired);
   if (record->context.stripped) fill(record->context, snapshot_->past_boots);
   return *std::move(record);
 }

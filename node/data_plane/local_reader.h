@@ -34,6 +34,8 @@ class LocalReader {
     size_t owners = 0;        // of each partition
     std::vector<bool> owned;  // by partition
     std::vector<BucketDescription> buckets;
+    const RetiredBoots* retired = nullptr;  // It doesn't change while the snapshot holds.
+    std::vector<Mark> floor_marks = {};     // by partition; committed before the snapshot was made
   };
   struct Counts {
     uint64_t gets = 0;

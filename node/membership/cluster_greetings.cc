@@ -57,6 +57,7 @@ PeerWelcome ClusterGreetings::welcome_for(const PeerHello& hello) const {
   welcome.epoch = ring().epoch();
   welcome.wall = environment_.clock.wall_now();
   PeerBook::Remembered remembered = book_.remembered(hello);
+  welcome.retired_head = data_plane_.retirement().stored_head().digest;
   welcome.generation_known = remembered.generation;
   welcome.boots_known = std::move(remembered.boots);
   return welcome;

@@ -8,7 +8,6 @@
 #include "base/text.h"
 #include "node/membership/cluster_forcing.h"
 #include "replication/topology/member_tables.h"
-#include "replication/topology/ring_features.h"
 
 namespace ringkv {
 namespace {
@@ -382,7 +381,23 @@ void ClusterMember::update_own_state(Time now) {
   state_updated_at_ = now;
   absences_.look(ring_view(), now);
   gossip_->set_own(own_state());
-  data_plane_.set_boots(greetings_.lives_met().agreed(ring().description(), *gossip_, gossip_->own()));
+  update_boots(now);
+}
+
+void ClusterMember::update_boots(Time now) {
+  const RingDescription& ring = this->ring().description();
+  BootClosing::Boots boots = greetings_.lives_met().agreed(ring, *gossip_, gossip_->own());
+  boots.retires = check_unasked_feature(ring, kRetiredBootsFeature, features_of()).ok();
+  const bool lacks_feature = boots.retires && !ring.features.contains(kRetiredBootsFeature);
+  data_plane_.set_boots(std::move(boots));
+  if (!lacks_feature || !data_plane_.retirement().needs_feature() || !changer_.idle()) return;
+  // A failure is not reported, because the next call tries again.
+  change_ring(with_unasked_feature(kRetiredBootsFeature, features_of()), now + RingDriver::kTurn,
+              [](const Status&) {});
+}
+
+FeaturesOf ClusterMember::features_of() const {
+  return [this](const Member& member) { return greetings_.features_of(member); };
 }
 
 void ClusterMember::limit_transfers(uint64_t bytes_per_second) {
@@ -508,8 +523,7 @@ void ClusterMember::fail_all(const Status& why) {
 
 void ClusterMember::use_feature(const std::string& feature, Time deadline, RingChanger::Done done) {
   if (ring().description().features.contains(feature)) return done({});
-  const auto features_of = [this](const Member& member) { return greetings_.features_of(member); };
-  change_ring(with_feature(feature, features_of), deadline, std::move(done));
+  change_ring(with_feature(feature, features_of()), deadline, std::move(done));
 }
 
 void ClusterMember::call_roll(RollCall::Read read) {

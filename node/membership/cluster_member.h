@@ -35,6 +35,7 @@
 #include "node/peer/peer_links.h"
 #include "replication/topology/absences.h"
 #include "replication/topology/ring_driver.h"
+#include "replication/topology/ring_features.h"
 
 namespace ringkv {
 
@@ -148,6 +149,8 @@ class ClusterMember final : private ClusterGreetings::Observer {
   void take_outcome();
   void update_view();
   void update_own_state(Time now);
+  void update_boots(Time now);
+  FeaturesOf features_of() const;
   void pace_transfers();
   void update_clock(Time now);
   void look_at_clock();

@@ -2,8 +2,10 @@
 
 #include <algorithm>
 #include <string>
+#include <utility>
 
 #include "base/bytes.h"
+#include "base/plants.h"
 #include "base/ring/token.h"
 
 namespace ringkv {
@@ -32,7 +34,7 @@ uint64_t LivesMet::digest(const RingDescription& ring) const {
     const Boot boot = latest_of(node);
     if (!boot) return 0;
     writer.u64(node.value);
-    writer.u64(boot.value);
+    if (!planted(Plant::kIgnoreBoots)) writer.u64(boot.value);
   }
   return token_of(sha1_of(bytes));
 }
@@ -41,19 +43,27 @@ BootClosing::Boots LivesMet::agreed(const RingDescription& ring, const StateGoss
                                     const PeerState& own) const {
   BootClosing::Boots boots;
   boots.digest = digest(ring);
-  boots.all_met = boots.all_without_hints = boots.digest != 0;
+  boots.epoch = ring.epoch;
+  boots.all_met = boots.all_without_hints = boots.all_closed_head = boots.digest != 0;
+  bool all_same_head = boots.digest != 0;
+  bool may_skip = planted(Plant::kSkipMember);
   for (const NodeId node : members_of(ring)) {
     const Boot boot = latest_of(node);
     if (boot) boots.latest.push_back({node, boot});
     const PeerState* state = node == own.node ? &own : states.find(node);
     const bool speaks = state != nullptr && state->boot == boot;
     // What lies at a former owner may have to come here yet.
-    const bool met = speaks && state->boots_met == boots.digest && state->former_partitions == 0;
+    const bool met = speaks && state->boots_met == boots.digest &&
+                     (state->former_partitions == 0 || planted(Plant::kIgnoreFormer));
     const bool without_hints = met && state->boots_without_hints == boots.digest;
+    if (!without_hints && node != own.node && std::exchange(may_skip, false)) continue;
+    all_same_head = all_same_head && met && state->retired_head == own.retired_head;
+    boots.all_closed_head = boots.all_closed_head && all_same_head && state->closed_retired_head;
     boots.all_met = boots.all_met && met;
     boots.all_without_hints = boots.all_without_hints && without_hints;
     if (!without_hints) boots.missing.push_back(node);
   }
+  if (all_same_head) boots.retired_head = own.retired_head;
   return boots;
 }
 

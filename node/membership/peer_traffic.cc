@@ -22,7 +22,9 @@ PeerTraffic::PeerTraffic(NodeId self, const Clock& clock, Life& life, PeerLinks&
       gate_(
           self,
           [this](NodeId from, PeerMessage&& message) { life_.on_peer_message(from, std::move(message)); },
-          [this](NodeId to, const PeerMessage& message) { send(to, message); }) {}
+          [this](NodeId to, const PeerMessage& message) { send(to, message); }) {
+  links_.set_retired_boots(&life_.store().retired());
+}
 
 void PeerTraffic::on_message(NodeId from, EpochGate::RingOrder theirs, PeerMessage&& message) {
   const Time now = clock_.now();

@@ -21,6 +21,9 @@ class PeerTraffic {
   using OnGossip = std::function<void(NodeId from, GossipMessage)>;
 
   PeerTraffic(NodeId self, const Clock& clock, Life& life, PeerLinks& links, OnGossip on_gossip);
+  ~PeerTraffic() { links_.set_retired_boots(nullptr); }
+  PeerTraffic(const PeerTraffic&) = delete;
+  PeerTraffic& operator=(const PeerTraffic&) = delete;
 
   // `theirs` is the ring that the sender had.
   void on_message(NodeId from, EpochGate::RingOrder theirs, PeerMessage&& message);

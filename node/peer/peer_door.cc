@@ -3,6 +3,7 @@
 #include <optional>
 #include <utility>
 
+#include "base/plants.h"
 #include "base/text.h"
 #include "node/peer/peer_channel.h"
 #include "wire/foreign_traffic.h"
@@ -170,6 +171,7 @@ void PeerDoor::answer_hello(ConnectionId id, const Who& who, const Result<PeerWe
   if (who.channel == PeerChannel::kIdentify) return end(id);
 
   connection->state = Welcomed{who, {}};
+  if (planted(Plant::kHearEndedBoot)) return;
   keep_only(who.node, who.boot);
   for (const auto& [older, other] : welcomed_of(who.node)) {
     if (older != id && other.channel == who.channel) end(older);
@@ -202,7 +204,8 @@ void PeerDoor::answer_join(ConnectionId id, const JoinAnswer& answer) {
 bool PeerDoor::on_message(ConnectionId id, Connection& connection, const Frame& frame, size_t bytes_behind) {
   auto& welcomed = std::get<Welcomed>(connection.state);
   const Who who = welcomed.who;
-  if (faults_.drops(who.node)) {
+  // A real connection that loses a batch ends, and the next one carries the batch again. This one would not.
+  if (faults_.drops(who.node) && frame.type != FrameType::kRetiredBatches) {
     parts_bytes_ -= std::exchange(welcomed.parts, {}).size();
     return true;
   }
@@ -252,6 +255,7 @@ Status PeerDoor::check(const Who& who, const PeerMessage& message) const {
 // ---- ending
 
 void PeerDoor::keep_only(NodeId node, Boot boot) {
+  if (planted(Plant::kHearEndedBoot)) return;
   for (const auto& [id, who] : welcomed_of(node)) {
     if (who.boot == boot) continue;
     const Status over = forbidden(

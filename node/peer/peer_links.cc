@@ -4,6 +4,8 @@
 #include <utility>
 #include <vector>
 
+#include "base/check.h"
+#include "base/plants.h"
 #include "base/text.h"
 #include "node/peer/peer_channel.h"
 
@@ -108,6 +110,7 @@ void PeerLinks::send(NodeId to, const PeerMessage& message, uint64_t lineage, ui
     return;
   }
   if (link->is_idle()) dial(name);
+  if (name.channel == PeerChannel::kRequests && link->is_up()) send_retired_boots(peers_.at(to));
   const size_t held = link->held_bytes(transport_);
   const bool has_room = held <= kMuch || held_bytes_ <= kAllLinksHeldBytesMax;
   const Status sent =
@@ -118,6 +121,16 @@ void PeerLinks::send(NodeId to, const PeerMessage& message, uint64_t lineage, ui
   if (sent.ok()) return;
   ++statistics_.dropped_messages;
   log_.debug("node", cat("a message to node ", hex(to.value), " was dropped: ", sent.message()));
+}
+
+// These go straight into the connection, so that they are ahead of what waits, and are never dropped.
+void PeerLinks::send_retired_boots(Peer& peer) {
+  if (retired_ == nullptr || planted(Plant::kDataBeforeList)) return;
+  while (std::optional<RetiredBatches> batches = peer.retired.next(*retired_)) {
+    std::string& output = transport_.output(peer.link(PeerChannel::kRequests).connection());
+    const Status encoded = codec_.encode(PeerMessage(std::move(*batches)), {}, clock_.now(), output);
+    CHECK(encoded.ok());
+  }
 }
 
 // ---- a link's life
@@ -211,6 +224,11 @@ void PeerLinks::on_welcome(const LinkName& name, PeerWelcome welcome) {
   const bool maybe_lost = greeted.may_have_lost();
   if (greeted.is_failing() && name.channel == PeerChannel::kRequests)
     log_.info("node", cat(callbacks_.name_of(name.node), " is reachable again at ", address));
+  if (name.channel == PeerChannel::kRequests) {
+    Peer& peer = peers_.at(name.node);
+    peer.retired = RetiredFeed(welcome.retired_head);
+    send_retired_boots(peer);
+  }
   greeted.on_welcomed(clock_.now(), transport_);
   watch(greeted);
   if (name.channel == PeerChannel::kRequests) callbacks_.on_reachable(name.node, maybe_lost);

@@ -20,6 +20,7 @@
 #include "node/peer/peer_errands.h"
 #include "node/peer/peer_faults.h"
 #include "node/peer/peer_link.h"
+#include "node/peer/retired_feed.h"
 #include "wire/peer/peer_codec.h"
 #include "wire/peer/peer_message.h"
 
@@ -73,6 +74,10 @@ class PeerLinks final : public TransportHandler {
   // deadline is taken now, so a message that waits is overstated by that. Calls back nobody.
   void send(NodeId to, const PeerMessage& message, uint64_t lineage, uint64_t epoch);
 
+  // Each connection for requests carries this list ahead of its other messages. It is borrowed until the next
+  // call, and may be nullptr.
+  void set_retired_boots(const RetiredBoots* retired) { retired_ = retired; }
+
   bool is_reachable(NodeId node) const;  // not known to be unreachable
 
   // Who is there? UNAVAILABLE: the connection, or then the answer, takes longer than the time.
@@ -110,6 +115,7 @@ class PeerLinks final : public TransportHandler {
     std::array<PeerLink, kChannels.size()> links;  // by channel
     // What each link's connection has proved. While it is being dialed, only `encrypted` is set.
     std::array<VerifiedIdentity, kChannels.size()> proofs;
+    RetiredFeed retired;  // of the connection for requests
 
     VerifiedIdentity& proof(PeerChannel channel) { return proofs[static_cast<size_t>(channel)]; }
     PeerLink& link(PeerChannel channel) { return links[static_cast<size_t>(channel)]; }
@@ -123,6 +129,7 @@ class PeerLinks final : public TransportHandler {
   PeerLink* find(const LinkName& name);
   void dial(const LinkName& name);
   void hang_up(PeerLink& link);
+  void send_retired_boots(Peer& peer);
   void on_welcome(const LinkName& name, PeerWelcome welcome);
   void on_refused(const LinkName& name, const Status& why);
   void fail(const LinkName& name, const Status& why);
@@ -140,6 +147,7 @@ class PeerLinks final : public TransportHandler {
   const PeerGuard& guard_;
   PeerCodec codec_;
   PeerErrands errands_;
+  const RetiredBoots* retired_ = nullptr;
 
   std::map<NodeId, Peer> peers_;  // in order, so that a simulation repeats itself
   std::unordered_map<ConnectionId, LinkName> by_connection_;

@@ -56,14 +56,12 @@ void BootClosing::tick(Moment moment, const std::map<Actor, Sweeper::Blocked>& b
   if (clear_digest_ != boots_.digest) return look(moment, outbox);
   if (!boots_.all_without_hints && !planted(Plant::kCloseBeforeRounds)) return all_clear_since_.reset();
   if (!all_clear_since_) all_clear_since_ = moment.now;
-  if (moment.now < close_at_) return;
+  if (boots_.retires || moment.now < close_at_) return;
   close_at_ = moment.now + kClosePause;
   const std::vector<Actor> ended = to_close(moment.now, blocking, last_complete);
   const std::vector<Partition> limited = limited_partitions();
   if (ended.empty() && limited.empty()) return;
-  if (!has_pulled_from_all(*all_clear_since_ + kSettles, last_complete) &&
-      !planted(Plant::kCloseBeforeRounds))
-    return;
+  if (!may_close(Time::min(), last_complete) && !planted(Plant::kCloseBeforeRounds)) return;
   leave_out_foreign();
   environment_.store.close_lives(ended);
   // Where closed lives didn't count until now, since the data had gone with a move: they do from now on, for
@@ -119,7 +117,7 @@ void BootClosing::look_again(Time now) {
 
 bool BootClosing::on(const HintsRead& read, Moment moment, MessageOutbox& outbox) {
   if (!look_ || look_->ticket != read.ticket) return false;
-  if (!read.status.ok() || has_life_over(read.slice)) {
+  if (!read.status.ok() || (has_life_over(read.slice) && !planted(Plant::kIgnoreHints))) {
     look_again(moment.now);
     return true;
   }
@@ -134,7 +132,7 @@ bool BootClosing::on(const HintsRead& read, Moment moment, MessageOutbox& outbox
 }
 
 bool BootClosing::is_over(const Actor& actor) const {
-  return !std::binary_search(boots_.latest.begin(), boots_.latest.end(), actor);
+  return !is_mark(actor) && !std::binary_search(boots_.latest.begin(), boots_.latest.end(), actor);
 }
 
 // What its context covers doesn't matter: that only says what is superseded. Nor does a hint that can't be
@@ -161,7 +159,9 @@ std::vector<NodeId> BootClosing::other_owners() const {
   return {others.begin(), others.end()};
 }
 
-bool BootClosing::has_pulled_from_all(Time since, const LastComplete& last_complete) {
+bool BootClosing::may_close(Time since, const LastComplete& last_complete) const {
+  if (!all_clear_since_ || !boots_.all_met || !boots_.all_without_hints) return false;
+  since = planted(Plant::kEarlyRounds) ? Time::min() : std::max(since, *all_clear_since_ + kSettles);
   return std::all_of(other_owners_.begin(), other_owners_.end(), [&](NodeId node) {
     const std::optional<Time> begun = last_complete(node);
     return begun && *begun > since;
@@ -201,7 +201,7 @@ std::vector<Partition> BootClosing::limited_partitions() const {
   std::vector<Partition> limited;
   for (const Partition partition : floors.limited()) {
     const bool lacks = std::any_of(floors.closed().begin(), floors.closed().end(), [&](const Actor& actor) {
-      return floors.floor(partition).counter_of(actor) != UINT64_MAX;
+      return !floors.floor(partition).covers({actor, UINT64_MAX});
     });
     if (lacks && environment_.view.ring().is_owner(environment_.view.self(), partition))
       limited.push_back(partition);

@@ -15,6 +15,9 @@
 // owner decides that by itself: a closed life is a part of the floor that rounds carry to the others. Only
 // this waits for members that are down.
 //
+// This class closes lives by itself only until the cluster retires boots. From then on it only establishes
+// the conditions, and BootRetirement closes whole batches under them.
+//
 // All that is true of the partitions that it owns then, and of no others. Whoever claimed it of one that he
 // comes to own later would take all its old values for deleted, and have the other owners erase them.
 #pragma once
@@ -47,6 +50,12 @@ class BootClosing {
     bool all_met = false;            // every member says the same digest
     bool all_without_hints = false;  // and that it keeps no hint of another life
     std::vector<NodeId> missing;     // members that don't say so: for people
+    uint64_t epoch = 0;
+    bool retires = false;  // The ring has the feature retired-boots, or nothing keeps it from getting it.
+    // The head of the list of retired boots, if every member reports the same; and whether all have closed
+    // it.
+    std::optional<uint64_t> retired_head = {};
+    bool all_closed_head = false;
 
     friend bool operator==(const Boots&, const Boots&) = default;
   };
@@ -67,6 +76,10 @@ class BootClosing {
   // The digest for which this node has looked through its hints; 0: none.
   uint64_t boots_without_hints() const { return clear_digest_; }
   const Boots& boots() const { return boots_; }
+  // Whether conditions 1 to 3 hold, with rounds that began after `since`.
+  bool may_close(Time since, const LastComplete& last_complete) const;
+  // The boot is not the latest one of a member.
+  bool is_over(const Actor& actor) const;
 
  private:
   // A walk through all hints that were on disk when it began.
@@ -83,10 +96,8 @@ class BootClosing {
   void look_again(Time now);
   bool is_on_disk(BatchNumber batch) const;
 
-  bool is_over(const Actor& actor) const;
   bool has_life_over(const HintSlice& slice) const;
   std::vector<NodeId> other_owners() const;
-  bool has_pulled_from_all(Time since, const LastComplete& last_complete);
   std::vector<Actor> to_close(Time now, const std::map<Actor, Sweeper::Blocked>& blocking,
                               const LastComplete& last_complete);
   bool was_replaced(const Actor& actor, const LastComplete& last_complete) const;

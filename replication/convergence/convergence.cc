@@ -194,6 +194,10 @@ void Convergence::on(NodeId from, const RangesTaken& taken, Moment moment, Messa
   former_.on(from, taken, moment);
 }
 
+void Convergence::on(NodeId, const BootsEnded& ended, Moment moment, MessageOutbox&) {
+  retirement_.on(ended, moment.now);
+}
+
 void Convergence::on(RangeRead read, Moment moment, MessageOutbox& outbox) {
   if (source_.on(read, outbox) || rounds_.on(read, moment, outbox)) return;
   if (eraser_.on(read, moment, outbox)) return;
@@ -218,6 +222,7 @@ void Convergence::on_committed(BatchNumber batch, Moment moment, MessageOutbox& 
   source_.on_committed(batch, outbox);
   rounds_.on_committed(batch, outbox);
   scrubber_.on_committed(batch, moment, outbox);
+  retirement_.on_committed(batch);
 }
 
 void Convergence::tick(Moment moment, MessageOutbox& outbox) {
@@ -225,8 +230,9 @@ void Convergence::tick(Moment moment, MessageOutbox& outbox) {
   hint_pacer_.tick(moment.now, outbox);
   rounds_.tick(moment, outbox);
   sweeper_.tick(moment, outbox);
-  closing_.tick(
-      moment, sweeper_.blocked(), [this](NodeId node) { return rounds_.last_complete(node); }, outbox);
+  const BootClosing::LastComplete last_complete = [this](NodeId node) { return rounds_.last_complete(node); };
+  closing_.tick(moment, sweeper_.blocked(), last_complete, outbox);
+  retirement_.tick(moment.now, sweeper_.blocked(), last_complete, outbox);
   scrubber_.tick(moment, outbox);
   former_.tick(moment, outbox);
   environment_.missing.tick(environment_.view, environment_.wholeness.incomplete() > 0,
@@ -277,6 +283,7 @@ void Convergence::add_to(Metrics& metrics, Time now, WallMicros wall_now) const 
   metrics.counter("scrub.problems", counted.scrub_problems, "Unreadable or altered records found by scrubs.");
   sweeper_.add_to(metrics, wall_now);
   eraser_.add_to(metrics);
+  retirement_.add_to(metrics);
 }
 
 }  // namespace ringkv

@@ -12,6 +12,7 @@
 #include "base/ring/cluster_view.h"
 #include "base/statistics/metrics.h"
 #include "replication/convergence/boot_closing.h"
+#include "replication/convergence/boot_retirement.h"
 #include "replication/convergence/bucket_eraser.h"
 #include "replication/convergence/convergence_environment.h"
 #include "replication/convergence/former_ranges.h"
@@ -65,6 +66,7 @@ class Convergence {
   void on(NodeId from, RoundSlice slice, Moment moment, MessageOutbox& outbox);
   void on(NodeId from, RangesOffered offered, Moment moment, MessageOutbox& outbox);
   void on(NodeId from, const RangesTaken& taken, Moment moment, MessageOutbox& outbox);
+  void on(NodeId from, const BootsEnded& ended, Moment moment, MessageOutbox& outbox);
   void on(RangeRead read, Moment moment, MessageOutbox& outbox);
   void on(HintRead read, Moment moment, MessageOutbox& outbox);
   void on(HintsRead read, Moment moment, MessageOutbox& outbox);
@@ -85,6 +87,7 @@ class Convergence {
   uint64_t boots_without_hints() const { return closing_.boots_without_hints(); }
   // The epoch of a begun change for which all that this node is to own is here, and on disk; 0: none.
   uint64_t ready_epoch() const { return ready_.on_disk ? ready_.epoch : 0; }
+  const BootRetirement& retirement() const { return retirement_; }
   const FormerRanges& former() const { return former_; }
   const Takeover& takeover() const { return environment_.takeover; }
   size_t taken_over() const { return environment_.takeover.ready(environment_.view, environment_.wholeness); }
@@ -110,6 +113,7 @@ class Convergence {
   Rounds rounds_;
   Sweeper sweeper_;
   BootClosing closing_;
+  BootRetirement retirement_{environment_, closing_};
   Scrubber scrubber_;
   FormerRanges former_;
   BucketEraser eraser_;

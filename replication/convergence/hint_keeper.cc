@@ -46,6 +46,7 @@ void HintKeeper::on(NodeId from, HintPut put, Moment moment, MessageOutbox& outb
     Result<RecordOutline> outline = decode_record_outline(*keep.put.record);
     if (outline.ok() && !outline->head.context.stripped) {
       keep.arriving = std::move(*outline);
+      keep.arriving.head.context.vector.read_marks_by(&environment_.store.retired());
     } else {
       status = outline.ok() ? corruption("another node sent an incomplete record") : outline.status();
     }
@@ -79,6 +80,7 @@ Status HintKeeper::check_room(size_t bytes) const {
 
 void HintKeeper::on(HintCovered covered, Moment moment, MessageOutbox& outbox) {
   covered.place = environment_.view.place(covered.bucket, covered.key);
+  covered.context.vector.read_marks_by(&environment_.store.retired());
   // Lost for want of room it only costs a delivery of what the intended node has already.
   if (!check_room(0).ok()) return;
   take(std::move(covered), moment.now, outbox);
@@ -161,15 +163,18 @@ void HintKeeper::run(const std::string& hint_key, const std::string* read, Time 
 void HintKeeper::apply(Keep& keep, const std::string& held, MessageOutbox& outbox) {
   const HintPut& put = keep.put;
   if (held.empty()) return stage(keep, *put.record, held, outbox);
-  const Result<RecordHead> head = decode_record_head(held);
+  Result<RecordHead> head = decode_record_head(held);
   if (!head.ok()) return refuse(keep, head.status(), outbox);
+  head->context.vector.read_marks_by(&environment_.store.retired());
   const ArrivalEffect effect = effect_of(keep.arriving, *head, put.conflict, Source::kPut);
   if (effect == ArrivalEffect::kNothingNew) return acknowledge_unchanged(keep, outbox);
   if (effect == ArrivalEffect::kReplacesAll) return stage(keep, *put.record, held, outbox);
-  const Result<Record> ours = decode_record(held);
+  Result<Record> ours = decode_record(held);
   if (!ours.ok()) return refuse(keep, ours.status(), outbox);
   Result<Record> arriving = decode_record(*put.record);
   CHECK(arriving.ok());  // its outline was read
+  ours->context = head->context;
+  arriving->context = keep.arriving.head.context;
   const Record merged = merge_with(*ours, std::move(*arriving), put.conflict, Source::kPut);
   if (!within_limits(merged)) {
     return refuse(

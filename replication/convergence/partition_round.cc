@@ -59,6 +59,7 @@ bool PartitionRound::on(RoundLeaves& leaves, Moment moment, MessageOutbox& outbo
     fail(std::move(leaves.status));
     return true;
   }
+  leaves.floor.vector.read_marks_by(&environment_.store.retired());
   claims_ = {std::move(leaves.floor), std::move(leaves.closed)};
   erased_ = std::move(leaves.erased);
   tail_ = std::move(leaves.tail);
@@ -276,6 +277,7 @@ bool PartitionRound::on(RoundSlice& slice, Moment moment, MessageOutbox& outbox)
   if (question_ == 0 || slice.round != question_) return false;
   question_ = 0;
   settle(slice);
+  slice.floor.vector.read_marks_by(&environment_.store.retired());
   if (slice.status.code() == StatusCode::kOverloaded) {
     ask_again_at_ = moment.now + kBusyPause;
     return true;
@@ -358,8 +360,9 @@ void PartitionRound::take_bare(RoundSlice::Entry& entry, const OwnKey* own,
                                const std::shared_ptr<const Floor>& floor, const SourceClaims& claims,
                                Moment moment, MessageOutbox& outbox) {
   if (entry.record == nullptr) return fail(corruption("has sent neither versions nor a context"));
-  const Result<RecordHead> head = decode_record_head(*entry.record);
+  Result<RecordHead> head = decode_record_head(*entry.record);
   if (!head.ok()) return fail(head.status());
+  head->context.vector.read_marks_by(&environment_.store.retired());
   const Difference difference = bare_difference_of(head->context, own, claims, [this](const Dot& dot) {
     return environment_.store.floor_covers(partition_, dot);
   });

@@ -189,7 +189,8 @@ bool RoundSource::on(RangeRead& read, MessageOutbox& outbox) {
         ++environment_.statistics.keys_sent;
         environment_.statistics.bytes_sent += entry.record->size();
       }
-      if (entry.head.context.stripped) entry.record = filled(*entry.record);
+      if (entry.head.context.stripped)
+        entry.record = filled(*entry.record, slice.floor.vector.highest_mark());
     } else if (entry.head.dots.empty()) {
       environment_.store.restore(entry.head.context);
       auto bare = std::make_shared<std::string>();
@@ -203,11 +204,11 @@ bool RoundSource::on(RangeRead& read, MessageOutbox& outbox) {
   return true;
 }
 
-SharedBytes RoundSource::filled(const std::string& bytes) const {
+SharedBytes RoundSource::filled(const std::string& bytes, const Mark& mark) const {
   Result<Record> record = decode_record(bytes);
   const Result<RecordHead> head = decode_record_head(bytes);
   if (!record.ok() || !head.ok()) return std::make_shared<const std::string>(bytes);  // the puller says so
-  environment_.store.restore(record->context);
+  environment_.store.restore(record->context, mark);
   auto whole = std::make_shared<std::string>();
   encode_record(*record, head->hash, head->content_bytes, *whole);
   return whole;

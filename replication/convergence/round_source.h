@@ -48,7 +48,7 @@ class RoundSource {
   void add_digests(const std::vector<Partition>& shared, RoundDigests& reply) const;
   Status check_keys(const RoundWalk& walk) const;
   void read(uint64_t ticket, MessageOutbox& outbox);
-  SharedBytes filled(const std::string& bytes) const;
+  SharedBytes filled(const std::string& bytes, const Mark& mark) const;
 
   ConvergenceEnvironment& environment_;
   std::unordered_map<uint64_t, Walk> walks_;      // by ticket

@@ -390,6 +390,7 @@ void Rounds::on(const Arrival& arrival, const ClientLag&, MessageOutbox& outbox)
       info.compared_seconds = std::chrono::duration<double>(arrival.now - *source.last_complete).count();
     info.differing_partitions = source.differing_partitions;
     for (const Partition partition : shared_partitions(view, view.self(), node)) {
+      if (environment_.store.floor_covers(partition, {source.life, source.counter})) continue;
       const uint64_t merged = environment_.store.floors().floor(partition).counter_of(source.life);
       info.behind = std::max(info.behind, source.counter - std::min(source.counter, merged));
     }

@@ -109,7 +109,7 @@ void Sweeper::look_at(const TransientSlice::Entry& entry, Moment moment, Message
 bool Sweeper::is_blocked(Partition partition, const RecordHead& head) {
   const RecordStore& store = environment_.store;
   CausalContext context = head.context;
-  store.restore(context);
+  store.restore(context, store.floors().floor(partition).highest_mark());
   for (const Dot& dot : head.dots) context.vector.raise(dot.actor, dot.counter);
   bool blocked = false;
   for (const VersionVector::Entry& covered : context.vector.entries()) {
@@ -117,7 +117,8 @@ bool Sweeper::is_blocked(Partition partition, const RecordHead& head) {
     Blocked& by = found_.blocked_by[covered.actor];
     by.oldest = by.records++ == 0 ? context.highest_time : std::min(by.oldest, context.highest_time);
     const Ring& ring = environment_.view.ring();
-    if (ring.is_owner(environment_.view.self(), partition) && !ring.is_owner(covered.actor.node, partition))
+    if (!is_mark(covered.actor) && ring.is_owner(environment_.view.self(), partition) &&
+        !ring.is_owner(covered.actor.node, partition))
       found_.unvouched[covered.actor.node][partition].raise(covered.actor, covered.counter);
     blocked = true;
   }
@@ -173,8 +174,11 @@ void Sweeper::answer_purges(const Status& status, MessageOutbox& outbox) {
 }
 
 std::string Sweeper::blocked_text(const Actor& actor, const Blocked& blocked) const {
-  return cat(blocked.records, blocked.records == 1 ? " record is" : " records are",
-             " kept until this node has synced with ", environment_.view.name_of(actor.node), " (run ",
+  const std::string kept =
+      cat(blocked.records, blocked.records == 1 ? " record is" : " records are", " kept");
+  if (is_mark(actor))
+    return cat(kept, " until this node has synced with all members and retired their ended runs");
+  return cat(kept, " until this node has synced with ", environment_.view.name_of(actor.node), " (run ",
              hex(actor.boot.value), ")");
 }
 
@@ -184,7 +188,7 @@ void Sweeper::add_to(Metrics& metrics, WallMicros wall_now) const {
                 "Tombstones and expired values that can't be erased yet.");
   uint64_t oldest_s = 0;
   for (const auto& [actor, blocked] : last_.blocked_by) {
-    const std::string member = environment_.view.name_of(actor.node);
+    const std::string member = is_mark(actor) ? "(retired)" : environment_.view.name_of(actor.node);
     const std::string boot = hex(actor.boot.value);
     metrics.gauge("transient.blocked_by", blocked.records, "Records that wait for the writes of one boot.")
         .label({{"member", member}, {"boot", boot}}, cat("transient.blocked_by.", member, ".", boot));

@@ -43,7 +43,7 @@ std::vector<VersionInfo> version_infos(const Record& record) {
     if (version.expires_at_ms != 0) info.expires_at_ms = version.expires_at_ms;
     info.source = name_of(version.source);
     if (!is_typed(version.kind)) continue;
-    VersionView typed = view_of(version);
+    VersionView typed = view_of(version, record.context.vector.retired());
     info.value = std::move(typed.value);
     info.type = std::move(typed.type);
     info.state = std::move(typed.lines);
@@ -52,7 +52,7 @@ std::vector<VersionInfo> version_infos(const Record& record) {
 }
 
 Context context_of(const GetRequest& get) {
-  return Context(encode_client_context(get.record().context, get.question().place.token));
+  return Context(encode_client_context(get.record(), get.mark(), get.question().place.token));
 }
 
 // What a get with R = `read_quorum` would answer from these replies, taken in preference order.
@@ -76,6 +76,7 @@ ReplicaInfo replica_info(NodeId node, const RingView& view) {
 }
 
 std::string blocked_text(const Dot& dot, const RingView& view) {
+  if (is_mark(dot.actor)) return cat("this node has yet to retire the ended runs of batch ", dot.counter);
   return cat("this node has yet to sync with ", view.name_of(dot.actor.node), " (run ",
              hex(dot.actor.boot.value), ", write ", dot.counter, ")");
 }
@@ -158,6 +159,7 @@ ClientReply joined_reply(const GetRequest& get, const RingView& view, bool confi
     if (purpose == GetPurpose::kJoined) reply.outcome = encode_outcome(outcome);
     return reply;
   }
+  reply.seen = get.question().seen;
   GetResult result{.context = context_of(get), .epoch = view.ring().epoch(), .unconfirmed = !confirmed};
   if (value) {
     result.values = {shown_value(*value)};
@@ -209,6 +211,7 @@ ClientReply get_reply(const GetRequest& get, const RingView& view, bool confirme
       return joined_reply(get, view, confirmed, now_ms);
     case GetPurpose::kGet:
       if (is_joined) return joined_reply(get, view, confirmed, now_ms);
+      reply.seen = get.question().seen;
       reply.body = GetResult{.values = live_values(get.record(), now_ms),
                              .context = context_of(get),
                              .epoch = view.ring().epoch(),

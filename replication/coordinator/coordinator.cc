@@ -285,7 +285,10 @@ void Coordinator::on(const Arrival& arrival, const ClientGet& get, MessageOutbox
       check_target(environment_.view.ring().description(), get.bucket, get.key);
   if (!bucket.ok()) return environment_.answer(arrival.requester, refusal(bucket.status()), outbox);
   Place place = environment_.view.place((*bucket)->stored_name(), get.key);
-  const bool is_hot = hot_keys_.count({get.bucket, get.key}, place, arrival.wall_now);
+  // The answer to a get with `seen` is only for its own client, so that get shares no read.
+  const bool is_hot = hot_keys_.count({get.bucket, get.key}, place, arrival.wall_now) && get.seen.empty();
+  std::string seen =
+      get.seen.empty() ? "" : shortened_client_context(get.seen, environment_.settings.retired, place.token);
   start_get(arrival,
             {.purpose = get.joined   ? GetPurpose::kJoined
                         : get.values ? GetPurpose::kGet
@@ -296,7 +299,8 @@ void Coordinator::on(const Arrival& arrival, const ClientGet& get, MessageOutbox
              .conflict = conflict_of(**bucket),
              .r = get.r,
              .deadline = arrival.deadline,
-             .is_hot = is_hot},
+             .is_hot = is_hot,
+             .seen = std::move(seen)},
             outbox);
 }
 
@@ -374,7 +378,8 @@ void Coordinator::on(const Arrival& arrival, const ClientScan& scan, MessageOutb
        .values = scan.values,
        .conflict = conflict_of(*bucket),
        .deadline = arrival.deadline,
-       .exported = scan.exported},
+       .exported = scan.exported,
+       .retired = environment_.settings.retired},
       moment_of(arrival), outbox);
 }
 
@@ -392,12 +397,18 @@ void Coordinator::on(const ReplicaPutAck& ack, Time now, WallMicros wall_now, Me
 
 void Coordinator::on(ReplicaGetReply reply, Time now, WallMicros wall_now, MessageOutbox& outbox) {
   if (reply.status.code() == StatusCode::kStaleEpoch) environment_.statistics.count_stale_epoch();
+  const RetiredBoots* retired = environment_.settings.retired;
+  reply.record.context.vector.read_marks_by(retired);
+  reply.floor.read_marks_by(retired);
+  for (ReplicaGetReply::HeldHint& hint : reply.hints) hint.record.context.vector.read_marks_by(retired);
   if (!puts_.on(reply, now, outbox)) gets_.on(std::move(reply), {now, wall_now}, outbox);
   shared_gets_.advance({now, wall_now}, outbox);
 }
 
 void Coordinator::on(ReplicaScanReply reply, Time now, WallMicros wall_now, MessageOutbox& outbox) {
   if (reply.status.code() == StatusCode::kStaleEpoch) environment_.statistics.count_stale_epoch();
+  for (ReplicaScanReply::PartitionFloor& floor : reply.floors)
+    floor.floor.read_marks_by(environment_.settings.retired);
   scans_.on(std::move(reply), {now, wall_now}, outbox);
 }
 

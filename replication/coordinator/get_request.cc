@@ -243,6 +243,15 @@ void GetRequest::resolve(const RecordHasher& hasher) {
   hash_ = all_alike ? replies.front()->hash : hasher.hash(question_.place.digest, record_);
 }
 
+Mark GetRequest::mark() const {
+  Mark highest;
+  for (const Owner& owner : owners_) {
+    if (owner.state == State::kAnswered && owner.reply.hash == hash_)
+      highest = std::max(highest, owner.reply.mark);
+  }
+  return highest;
+}
+
 // It holds what was merged, and nothing beside it. Where nothing is left it must know so: an owner that has
 // never heard of the key looks the same.
 bool GetRequest::agrees(const Owner& owner) const {

@@ -54,6 +54,7 @@ class GetRequest {
     RequestNumber update = 0;  // kBeforeUpdate: the update that waits for this read
     bool is_hot = false;
     uint64_t shared_read = 0;  // its number in SharedGets, if several gets may wait for it
+    std::string seen = {};     // ClientGet::seen, shortened
   };
   // What the question comes to by one ring.
   struct Plan {
@@ -117,6 +118,8 @@ class GetRequest {
   bool resolved() const { return resolved_; }
   const Record& record() const { return record_; }
   const Hash128& hash() const { return hash_; }
+  // The highest mark of an owner that holds the same versions. It is only for the client's context.
+  Mark mark() const;
 
   // Who must be sent the merge now; taken as sent.
   std::vector<NodeId> next_repairs(const RingView& view);

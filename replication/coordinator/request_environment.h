@@ -34,6 +34,7 @@ struct CoordinatorSettings {
   TokenFunction token = &token_of;
   bool coalesce_gets = true;  // of hot keys
   bool spread_gets = true;
+  const RetiredBoots* retired = nullptr;  // the node's list, by which the marks in answers are read
 };
 
 struct RequestEnvironment {

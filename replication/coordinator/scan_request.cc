@@ -248,6 +248,7 @@ Result<ScanRequest::Copies> ScanRequest::copies_up_to(const std::string& horizon
       const Result<RecordHead> head = decode_record_head(*entry.record);
       if (!record.ok()) return corruption(cat(view.name_of(part.node), ": ", record.status().message()));
       if (!head.ok()) return corruption(cat(view.name_of(part.node), ": ", head.status().message()));
+      record->context.vector.read_marks_by(question_.retired);
       copies[entry.storage_key].push_back({part.node, std::move(*record), head->hash});
     }
   }

@@ -42,6 +42,7 @@ class ScanRequest {
     Conflict conflict = Conflict::kSiblings;
     Time deadline;
     std::optional<ExportRange> exported = {};
+    const RetiredBoots* retired = nullptr;
   };
 
   ScanRequest(Requester requester, Question question, Time started)

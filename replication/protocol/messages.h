@@ -71,6 +71,7 @@ struct StampPut {
   std::shared_ptr<const StampUpdate> update = {};
   std::shared_ptr<const WholeKey> imported = {};  // It takes the place of the kind, the value and the expiry.
   OnTyped on_typed = OnTyped::kAsUsual;
+  bool had_unknown_mark = false;  // set by the replica, which has dropped it from the context
 };
 
 // To its coordinator, ahead of the record on its way to the disk: what goes to the other owners.
@@ -176,6 +177,7 @@ struct ReplicaGetReply {
   std::vector<Dot> blocked_by;  // of a tombstone that stays: what of its context the floor doesn't cover yet
   bool whole = true;
   bool typed = false;  // Only in a digest: one of the versions is typed. Older releases never say so.
+  Mark mark = {};      // of the partition's floor, from before the record was read
 };
 
 // Of so many partitions an answer carries floors: each names all lives that were ever met.
@@ -326,6 +328,20 @@ struct RangesTaken {
   std::vector<Partition> partitions;  // in order; those that failed aren't named
 };
 
+// ---- Retired boots (replication/convergence/boot_retirement.h). Both need the feature retired-boots.
+
+// To the member that appends to the list: these boots have ended, and the list doesn't name them.
+struct BootsEnded {
+  std::vector<Actor> boots;  // in order; at most as many as a batch holds
+};
+
+// Batches of the list, each behind the one that it follows. They arrive before any message with their marks.
+struct RetiredBatches {
+  static constexpr size_t kBatchesMax = 32;  // The largest ones then fit into one frame.
+
+  std::vector<RetiredBatch> batches;
+};
+
 // To the own disk: what was erased of the records in [lower, upper) is given back. Without an answer.
 struct ReclaimDisk {
   std::string lower;
@@ -422,7 +438,7 @@ struct MessageKinds {
                    ReplicaScan, ReplicaScanReply, ForwardedRequest, ForwardedReply, ReadRecord, ReadSlice,
                    ClientAnswer, HintPut, HintCovered, RoundCompare, RoundDigests, RoundOpen, RoundLeaves,
                    RoundWalk, RoundSlice, RangesOffered, RangesTaken, ReadRange, ReadHint, ReadHints,
-                   ReadTransient, ReclaimDisk, EraseRecord>;
+                   ReadTransient, ReclaimDisk, EraseRecord, BootsEnded, RetiredBatches>;
 };
 using Message = OneOf<MessageKinds>;
 extern template struct OneOf<MessageKinds>;

@@ -63,6 +63,7 @@ Record merge_over(const RecordHead& held, Record arriving, Conflict conflict, So
   }
   arriving.context.join(held.context);
   if (conflict == Conflict::kLastWriterWins) keep_winner(arriving);
+  shorten(arriving.context, arriving.versions);
   return arriving;
 }
 

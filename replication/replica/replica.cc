@@ -42,12 +42,14 @@ Floor open_floor(const RecordStore& store, Partition partition) {
 }
 
 // A context gathers the lives of all that it follows, and at kContextActorsMax its key could never be written
-// again. Closed ones can go, but for those of `held`: the floor says the same. Not sooner than need be, since
-// an owner that has missed a write then keeps what that had replaced, as a sibling, until it hears a floor.
+// again. Marks prevent that. Beside members of older releases there are none, and closed boots are dropped
+// instead, except those of `held`. An owner that has missed a write then keeps what that write had replaced,
+// as a sibling, until it hears a floor.
 void shed_closed(const RecordStore& store, Partition partition, const std::vector<Dot>& held,
                  CausalContext& context) {
   constexpr size_t kLivesNamedMax = 256;
-  if (context.vector.entries().size() <= kLivesNamedMax) return;
+  if (context.vector.entries().size() <= kLivesNamedMax || store.floors().floor(partition).has_marks())
+    return;
   context.vector.erase_if([&](const VersionVector::Entry& entry) {
     const auto is_its = [&](const Dot& dot) { return dot.actor == entry.actor; };
     return is_closed(store, partition, entry.actor) && std::none_of(held.begin(), held.end(), is_its);
@@ -82,6 +84,7 @@ void Replica::on(StampPut put, Time now, WallMicros wall_now, MessageOutbox& out
   store_.prefetch(put.place);
   if (Status status = check_owned(put.place, put.key); !status.ok())
     return refuse(put, std::move(status), outbox);
+  drop_unknown_marks(put, store_.retired());
   take(std::move(put), now, wall_now, outbox);
 }
 
@@ -96,6 +99,7 @@ void Replica::on(NodeId from, ReplicaPut put, Time now, WallMicros wall_now, Mes
     Result<RecordOutline> outline = decode_record_outline(*merge.put.record);
     if (outline.ok() && !outline->head.context.stripped && !outline->head.absent()) {
       merge.arriving = std::move(*outline);
+      merge.arriving.head.context.vector.read_marks_by(&store_.retired());
       // A bare context may come from one that has made it up, without a hash.
       merge.as_it_came = !merge.arriving.head.dots.empty();
     } else {
@@ -298,7 +302,7 @@ Result<std::optional<Record>> Replica::find_values(const Attempt& attempt, const
 
 // An absent key must not forget what was erased in its partition.
 bool Replica::fill_context(const Place& place, RecordHead& newest) const {
-  store_.restore(newest.context);
+  store_.restore(newest.context, store_.floors().floor(place.partition).highest_mark());
   if (!newest.absent()) return true;
   newest.context.join(store_.erased(place.partition));
   return false;

@@ -112,6 +112,7 @@ class Replica {
     // Of an inspection: hints that only the disk knows, the last of them being read first.
     std::vector<NodeId> hints_unread;
     std::vector<ReplicaGetReply::HeldHint> hints;
+    Mark mark = {};  // noted before the record is read
   };
   struct Read {
     std::variant<LatchRead, Get> purpose;
@@ -127,6 +128,7 @@ class Replica {
     std::vector<Actor> closed;                              // then
     std::map<std::string, CausalContext> erased_meanwhile;  // by storage key: what was remembered of it
     LeafCheck leaf_check;                                   // only with floors
+    std::vector<Mark> marks = {};                           // of each partition, noted before the walk
   };
   // Gets of one key whose floors were noted.
   struct NotedGets {
@@ -223,6 +225,7 @@ class Replica {
   Status check_still_routed(const Change& change) const;
   void inspect(const Get& get, ReplicaGetReply& reply) const;
   void note_floors(Scan& scan) const;
+  Mark mark_for(const Scan& scan, std::string_view storage_key) const;
   void add_floor(const Get& get, ReplicaGetReply& reply);
 
   const Settings settings_;

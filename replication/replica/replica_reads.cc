@@ -9,6 +9,7 @@
 #include "base/text.h"
 #include "replication/protocol/large_records.h"
 #include "replication/replica/replica.h"
+#include "storage/record/storage_key.h"
 
 namespace ringkv {
 namespace {
@@ -98,6 +99,7 @@ void Replica::begin(Get&& waiting, MessageOutbox& outbox) {
     const NodeId intended = waiting.hints_unread.back();
     return read({.place = asked.place, .deadline = asked.deadline, .hint_for = intended}, waiting, outbox);
   }
+  waiting.mark = store_.committed_marks()[asked.place.partition];
   if (asked.with_floor) {
     waiting.floor = store_.floor(asked.place.partition).vector;
     waiting.closed = store_.closed(asked.place.partition);
@@ -155,8 +157,9 @@ void Replica::on_record_read(Get&& waiting, RecordRead&& read, MessageOutbox& ou
 bool Replica::answered_from_memory(const Get& get, MessageOutbox& outbox) {
   std::optional<RecordHead> head = store_.committed_head(get.get.place);
   if (!head) return false;
-  store_.restore(head->context);
+  store_.restore(head->context, get.mark);
   ReplicaGetReply reply = digest_reply(std::move(*head));
+  reply.mark = get.mark;
   reply.request = get.get.request;
   reply.replica = settings_.self;
   outbox.send(get.from, std::move(reply));
@@ -173,7 +176,10 @@ void Replica::answer(const Get& get, const Status& status, std::string_view byte
   ReplicaGetReply reply;
   if (read.ok()) {
     reply = std::move(*read);
-    store_.restore(reply.record.context);
+    reply.mark = planted(Plant::kMarkAfterRead)
+                     ? store_.floors().floor(get.get.place.partition).highest_mark()
+                     : get.mark;
+    store_.restore(reply.record.context, reply.mark);
   } else if (read.status().code() == StatusCode::kCorruption) {
     reply.status = corruption(cat("key ", display_key(get.get.key), ": ", read.status().message()));
   } else {
@@ -290,6 +296,8 @@ void Replica::on(NodeId from, ReplicaScan scan, Time now, MessageOutbox& outbox)
   const uint64_t ticket = ++last_ticket_;
   Scan& waiting = scans_.emplace(ticket, Scan{from, scan.request, scan.partitions, scan.after}).first->second;
   waiting.with_floors = scan.with_floors;
+  for (const Partition partition : scan.partitions)
+    waiting.marks.push_back(store_.committed_marks()[partition]);
   if (scan.with_floors) {
     note_floors(waiting);
     waiting.leaf_check = store_.begin_leaf_check();
@@ -324,6 +332,12 @@ void Replica::note_floors(Scan& scan) const {
   if (!each) scan.closed = store_.floors().closed();
 }
 
+Mark Replica::mark_for(const Scan& scan, std::string_view storage_key) const {
+  const Partition partition = partition_of(token_at(storage_key), settings_.placement.partitions);
+  const auto place = std::find(scan.partitions.begin(), scan.partitions.end(), partition);
+  return place == scan.partitions.end() ? Mark() : scan.marks[place - scan.partitions.begin()];
+}
+
 // The worker may have seen what is being written and isn't synced yet: the answer waits for it.
 void Replica::on(SliceRead read, MessageOutbox& outbox) {
   const auto at = scans_.find(read.ticket);
@@ -354,7 +368,7 @@ void Replica::on(SliceRead read, MessageOutbox& outbox) {
       Result<Record> record = decode_record(found.bytes);
       const Result<RecordHead> head = decode_record_head(found.bytes);
       CHECK(record.ok() && head.ok());  // the worker has decoded it
-      store_.restore(record->context);
+      store_.restore(record->context, mark_for(scan, found.storage_key));
       found.bytes.clear();
       encode_record(*record, head->hash, head->content_bytes, found.bytes);
       filled_bytes += found.bytes.size();

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/plants.h"
 #include "base/text.h"
 #include "ringkv/whole_key_types.h"
 
@@ -14,6 +15,17 @@ HybridTime latest_claimed(HybridTime highest_time, WallMicros wall_now) {
 }
 
 }  // namespace
+
+void drop_unknown_marks(StampPut& put, const RetiredBoots& retired) {
+  VersionVector& claimed = (put.context ? *put.context : put.seen).vector;
+  claimed.read_marks_by(&retired);
+  const uint64_t number = claimed.has_marks() ? claimed.entries().front().counter : 0;
+  put.had_unknown_mark = claimed.drop_unknown_marks();
+  if (!put.had_unknown_mark || !planted(Plant::kMarkByNumber)) return;
+  Mark own = retired.head();
+  while (own.number > number) own = retired.before(own);
+  claimed.add_mark(own);
+}
 
 // Contexts aren't secret, and one that claims the end of time would stop this store's time for good. But an
 // honest one may come from a node whose clock was wrong by days: in a bucket of siblings its time tells
@@ -44,7 +56,9 @@ size_t payload_bytes(const StampPut& put) {
 
 Status check_size(const StampPut& put, const RecordHead& before, const Record& after) {
   const bool is_import = put.imported != nullptr;
-  if (after.versions.size() > (is_import ? kImportSiblingsMax : kSiblingsMax) &&
+  // The siblings that stay may be older values, which the put would have replaced by the mark.
+  const bool is_limited = !put.had_unknown_mark || after.versions.size() > kRecordVersionsMax;
+  if (is_limited && after.versions.size() > (is_import ? kImportSiblingsMax : kSiblingsMax) &&
       after.versions.size() >= before.dots.size()) {
     return too_many_siblings(cat("key ", display_key(put.key), " has ", before.dots.size(),
                                  " siblings, which is the limit: get it and put one value with its context"));

@@ -24,6 +24,10 @@ struct StampingLife {
   HybridTime highest_time = 0;  // of all that it has stamped or merged
 };
 
+// The client may have its context from a node with a later list of retired boots, or from before a restore.
+// The put still replaces the versions that the client was shown, because the context names their dots.
+void drop_unknown_marks(StampPut& put, const RetiredBoots& retired);
+
 // What a client's context claims must be possible: no more of this life than it has stamped
 // (INVALID_ARGUMENT; of other lives only they know), and, where time decides, no later than a day ahead
 // (UNAVAILABLE).

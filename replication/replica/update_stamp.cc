@@ -28,6 +28,11 @@ Result<UpdateOutcome> prepare_update(StampPut& put, Record& current, const Recor
                                      WallMicros wall_now) {
   const StampUpdate& asked = *put.update;
   if (!planted(Plant::kUpdateWithoutRead)) add_what_was_read(put, current, store);
+  const RetiredBoots& retired = store.retired();
+  const Mark mark = store.floors().floor(put.place.partition).highest_mark();
+  // A batch is appended only when every owner has closed the one before.
+  Mark foldable = planted(Plant::kFoldEarly) ? mark : retired.before(mark);
+  if (planted(Plant::kFoldUnclosed)) foldable = retired.head();
   // stamped_record() gives the version this dot and this time.
   const UpdateMoment moment{.dot = {store.actor(), store.counter() + 1},
                             .time = next_time(wall_now, current.context, nullptr,
@@ -35,7 +40,10 @@ Result<UpdateOutcome> prepare_update(StampPut& put, Record& current, const Recor
                             .now_ms = wall_now / 1000,
                             .doubt_ms = asked.doubt_ms,
                             .bucket_ttl_ms = asked.bucket_ttl_ms,
-                            .conflict = put.conflict};
+                            .conflict = put.conflict,
+                            .retired = &retired,
+                            .mark = planted(Plant::kSetMarkFromList) ? retired.head() : mark,
+                            .foldable = foldable};
   Result<AppliedUpdate> applied = apply_update(asked.update, current, moment);
   if (!applied.ok()) {
     const Status& why = applied.status();

@@ -50,4 +50,20 @@ RingEdit with_feature(std::string feature, FeaturesOf features_of) {
   };
 }
 
+Status check_unasked_feature(const RingDescription& ring, const std::string& feature,
+                             const FeaturesOf& features_of) {
+  if (ring.features.contains(feature)) return {};
+  if (ring.plan || ring.change)
+    return unavailable(cat("the feature ", feature, " waits for the end of a plan"));
+  return check_all_have(ring, feature, features_of);
+}
+
+RingEdit with_unasked_feature(std::string feature, FeaturesOf features_of) {
+  return [feature = std::move(feature),
+          features_of = std::move(features_of)](const RingDescription& ring) -> Result<RingDescription> {
+    if (Status status = check_unasked_feature(ring, feature, features_of); !status.ok()) return status;
+    return with_feature(feature, features_of)(ring);
+  };
+}
+
 }  // namespace ringkv

@@ -17,4 +17,10 @@ using FeaturesOf = std::function<const Features*(const Member&)>;
 // ring, so that they are checked when they ask again.
 RingEdit with_feature(std::string feature, FeaturesOf features_of);
 
+// For a feature that the cluster begins to use by itself. The new epoch would make the commit of a drafted
+// plan fail, so this also refuses while the ring has a plan or is changing.
+Status check_unasked_feature(const RingDescription& ring, const std::string& feature,
+                             const FeaturesOf& features_of);
+RingEdit with_unasked_feature(std::string feature, FeaturesOf features_of);
+
 }  // namespace ringkv

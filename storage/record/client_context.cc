@@ -10,6 +10,8 @@
 //        actors (varint), then each: u64 node, u64 boot, counter (varint)   in order, each once
 //   u32  CRC-32C of all before it
 //
+// An entry whose node is zero is a mark (retired_boots.h).
+//
 // The checksum finds damage, not intent: a client that makes up contexts can only hurt keys it may write.
 
 namespace ringkv {
@@ -77,6 +79,28 @@ Result<CausalContext> decode_client_context(std::string_view bytes, Token token)
   if (!reader.finished()) return damaged();
   if (made_for != token) return invalid_argument("the context was made for another key");
   return context;
+}
+
+// A record without versions gets no mark. Its absence may be a loss that nobody has noticed yet.
+std::string encode_client_context(const Record& record, const Mark& mark, Token token) {
+  const VersionVector& vector = record.context.vector;
+  if (!mark && !vector.has_marks()) return encode_client_context(record.context, token);
+  CausalContext plain = record.context;
+  shorten(plain, record.versions);
+  if (record.versions.empty() || vector.covers(mark.entry())) return encode_client_context(plain, token);
+  CausalContext marked = plain;
+  marked.vector.add_mark(mark);
+  shorten(marked, record.versions);
+  const bool is_shorter = marked.vector.entries().size() < plain.vector.entries().size();
+  return encode_client_context(is_shorter ? marked : plain, token);
+}
+
+std::string shortened_client_context(std::string_view bytes, const RetiredBoots* retired, Token token) {
+  Result<CausalContext> context = decode_client_context(bytes, token);
+  if (!context.ok()) return "";
+  context->vector.read_marks_by(retired);
+  context->vector.shorten();
+  return encode_client_context(*context, token);
 }
 
 }  // namespace ringkv

@@ -40,6 +40,13 @@ bool Record::has_live_value(uint64_t now_ms) const {
                      [now_ms](const Version& version) { return is_live(version, now_ms); });
 }
 
+void shorten(CausalContext& context, const std::vector<Version>& versions) {
+  if (!context.vector.has_marks()) return;
+  context.vector.shorten();
+  if (planted(Plant::kMarkHidesDots)) return;
+  for (const Version& version : versions) context.vector.raise(version.dot.actor, version.dot.counter);
+}
+
 bool beats(const Version& a, const Version& b) {
   // No expiry (0) wraps around to the longest of all.
   const auto rank = [](const Version& version) {
@@ -74,6 +81,9 @@ Record stamped(const Record& current, const Stamp& stamp, Conflict conflict) {
       std::lower_bound(record.versions.begin(), record.versions.end(), stamp.version.dot, dot_before);
   record.versions.insert(at, stamp.version);
   if (conflict == Conflict::kLastWriterWins) keep_winner(record);
+  shorten(record.context, record.versions);
+  if (planted(Plant::kShedWithoutMark))
+    record.context.vector.erase_if([](const VersionVector::Entry& entry) { return is_mark(entry.actor); });
   return record;
 }
 

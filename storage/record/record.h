@@ -72,6 +72,10 @@ bool is_transient(const std::vector<Version>& versions);
 // True for a value whose time has not run out.
 bool is_live(const Version& version, uint64_t now_ms);
 
+// Drops the entries of the context that one of its marks covers, except those of these versions. Whoever gets
+// the context can then replace the versions without knowing the mark.
+void shorten(CausalContext& context, const std::vector<Version>& versions);
+
 // Both records in one: a version is dropped only where the other side's context covers it and the other side
 // does not hold it. Commutative, associative, idempotent. Of what lies outside the hash the smaller source
 // and the operation that is known stay. Contexts must be filled.

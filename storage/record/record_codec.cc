@@ -63,7 +63,7 @@ std::vector<Actor> actors_of(const Record& record) {
   actors.reserve(record.context.vector.entries().size() + record.versions.size());
   for (const VersionVector::Entry& entry : record.context.vector.entries()) actors.push_back(entry.actor);
   for (const Version& version : record.versions) {
-    if (!record.context.covers({version.dot.actor, 1})) actors.push_back(version.dot.actor);
+    if (record.context.vector.counter_of(version.dot.actor) == 0) actors.push_back(version.dot.actor);
   }
   if (actors.size() == record.context.vector.entries().size()) return actors;
   std::sort(actors.begin(), actors.end());

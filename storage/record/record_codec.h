@@ -76,4 +76,10 @@ Status empty_record();
 std::string encode_client_context(const CausalContext& context, Token token);
 Result<CausalContext> decode_client_context(std::string_view bytes, Token token);
 
+// The context for a client that is shown this record. `mark` is that of an owner which holds the same
+// versions, and is added if it makes the context shorter.
+std::string encode_client_context(const Record& record, const Mark& mark, Token token);
+// Returns the same context without the entries that its marks cover, or an empty text if it is damaged.
+std::string shortened_client_context(std::string_view bytes, const RetiredBoots* retired, Token token);
+
 }  // namespace ringkv

@@ -53,6 +53,7 @@ Record merged(const Side& a, const Side& b) {
       record.versions.push_back(one_of(*left++, *right++));
     }
   }
+  shorten(record.context, record.versions);
   return record;
 }
 

@@ -17,8 +17,10 @@ bool before(const VersionVector::Entry& entry, const Actor& actor) { return entr
 bool VersionVector::covers(const VersionVector& other) const {
   auto ours = entries_.begin();
   for (const Entry& theirs : other.entries_) {
-    while (ours != entries_.end() && ours->actor != theirs.actor) ++ours;
-    if (ours == entries_.end() || ours->counter < theirs.counter) return false;
+    while (ours != entries_.end() && ours->actor < theirs.actor) ++ours;
+    const bool is_named = ours != entries_.end() && ours->actor == theirs.actor;
+    if ((!is_named || ours->counter < theirs.counter) && !marks_cover({theirs.actor, theirs.counter}))
+      return false;
   }
   return true;
 }
@@ -60,6 +62,7 @@ bool VersionVector::joined_in_place(const VersionVector& other) {
 
 // In one pass: raising entry by entry would be quadratic, and the other side may have come from outside.
 void VersionVector::join(const VersionVector& other) {
+  if (retired_ == nullptr) retired_ = other.retired_;
   if (joined_in_place(other)) return;
   std::vector<Entry> joined;
   joined.reserve(entries_.size() + other.entries_.size());
@@ -73,6 +76,55 @@ void VersionVector::join(const VersionVector& other) {
   }
   joined.insert(joined.end(), theirs, other.entries_.end());
   entries_ = std::move(joined);
+  shorten();
+}
+
+Mark VersionVector::highest_mark() const {
+  Mark highest;
+  for (const Entry& entry : entries_) {
+    if (retired_ == nullptr || !is_mark(entry.actor)) break;
+    const Mark mark = Mark::of({entry.actor, entry.counter});
+    if (retired_->knows(mark)) highest = std::max(highest, mark);
+  }
+  return highest;
+}
+
+bool VersionVector::marks_cover(const Dot& dot) const {
+  for (const Entry& entry : entries_) {
+    if (retired_ == nullptr || !is_mark(entry.actor)) break;
+    if (entry.actor == dot.actor) continue;
+    const Mark mark = Mark::of({entry.actor, entry.counter});
+    if (is_mark(dot.actor) ? retired_->covers(mark, Mark::of(dot)) : retired_->covers(mark, dot.actor))
+      return true;
+  }
+  return false;
+}
+
+void VersionVector::add_mark(const Mark& mark) {
+  raise(mark.entry().actor, mark.number);
+  shorten();
+}
+
+// A mark that is about to go covers nothing that the mark which covers it doesn't.
+void VersionVector::shorten() {
+  if (retired_ == nullptr || !has_marks()) return;
+  bool has_covered = false;
+  for (Entry& entry : entries_) {
+    if (!marks_cover({entry.actor, entry.counter})) continue;
+    entry.counter = 0;
+    has_covered = true;
+  }
+  if (has_covered) erase_if([](const Entry& entry) { return entry.counter == 0; });
+}
+
+bool VersionVector::drop_unknown_marks() {
+  const size_t before = entries_.size();
+  if (!has_marks()) return false;
+  erase_if([this](const Entry& entry) {
+    return is_mark(entry.actor) &&
+           (retired_ == nullptr || !retired_->knows(Mark::of({entry.actor, entry.counter})));
+  });
+  return entries_.size() != before;
 }
 
 }  // namespace ringkv

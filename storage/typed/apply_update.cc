@@ -16,10 +16,6 @@ namespace {
 // An entry of a result takes some 64 bytes of memory beside its text.
 constexpr size_t kResultEntryCost = 16;
 
-size_t entry_bytes(std::string_view name, const std::vector<Add>& adds) {
-  return adds.empty() ? 0 : name.size() + text_of(cell_of(adds)).size();
-}
-
 size_t result_bytes(const OperationResult& result) {
   if (!result.value) return 0;
   size_t bytes = result.value->bytes.size();
@@ -53,7 +49,7 @@ class Updater {
       applied.value = std::move(state_->cell.base);
       return;
     }
-    if (state_->type != ValueType::kString) state_->seen.raise(moment_.dot.actor, moment_.dot.counter);
+    if (state_->type != ValueType::kString) note_seen();
     applied.kind = typed_kind(state_->type);
     applied.value = encode_state(*state_);
   }
@@ -63,6 +59,28 @@ class Updater {
   bool is_other_than(ValueType type) const { return exists() && state_->type != type; }
   bool drops_siblings() const {
     return moment_.conflict == Conflict::kLastWriterWins && !planted(Plant::kTypedInLww);
+  }
+
+  // The mark is added only if it replaces an entry. A vector without one may be that of a value which was
+  // made anew after it had expired, and must not remove the adds of a sibling whose expiry was put off.
+  void note_seen() {
+    VersionVector& seen = state_->seen;
+    seen.raise(moment_.dot.actor, moment_.dot.counter);
+    if (!moment_.mark) return;
+    VersionVector marked = seen;
+    marked.add_mark(moment_.mark);
+    if (marked.entries().size() <= seen.entries().size()) seen = std::move(marked);
+  }
+
+  OperationResult increment(Cell& cell, int64_t amount) const {
+    OperationResult result = increment_cell(cell, amount, moment_.dot, moment_.time);
+    if (result.fault == OperationFault::kNone && moment_.foldable)
+      fold_shares(cell, moment_.foldable, *moment_.retired);
+    return result;
+  }
+
+  size_t entry_bytes(std::string_view name, const std::vector<Add>& adds) const {
+    return adds.empty() ? 0 : name.size() + text_of(cell_of(adds, moment_.retired)).size();
   }
 
   // A plain version says that its bytes and its expiry were both set at its own time.
@@ -122,6 +140,7 @@ class Updater {
   TypedState& state_for(ValueType type) {
     if (exists()) return *state_;
     VersionVector seen = state_ && state_->type == type ? std::move(state_->seen) : VersionVector();
+    seen.read_marks_by(moment_.retired);
     entries_bytes_ = 0;
     return state_.emplace(TypedState{.type = type, .seen = std::move(seen), .expires_at_ms = *expiry_of({})});
   }
@@ -153,8 +172,7 @@ class Updater {
   OperationResult increment(int64_t amount) {
     if (drops_siblings()) return {OperationFault::kLastWriterWins};
     if (is_other_than(ValueType::kString)) return {OperationFault::kWrongType};
-    OperationResult result =
-        increment_cell(state_for(ValueType::kString).cell, amount, moment_.dot, moment_.time);
+    OperationResult result = increment(state_for(ValueType::kString).cell, amount);
     changed_ = changed_ || result.fault == OperationFault::kNone;
     return result;
   }
@@ -225,8 +243,8 @@ class Updater {
     }
     Cell cell;
     if (operation.kind == Kind::kHashIncrement) {
-      if (present != nullptr) cell = cell_of(*present);
-      result = increment_cell(cell, operation.amount, moment_.dot, moment_.time);
+      if (present != nullptr) cell = cell_of(*present, moment_.retired);
+      result = increment(cell, operation.amount);
       if (result.fault != OperationFault::kNone) return std::nullopt;
     } else {
       if (present != nullptr && operation.if_absent) return std::nullopt;

@@ -16,6 +16,9 @@ struct UpdateMoment {
   uint64_t doubt_ms = 0;  // The true time may be so much later, so a ttl counts from then.
   uint64_t bucket_ttl_ms = 0;
   Conflict conflict = Conflict::kSiblings;
+  const RetiredBoots* retired = nullptr;
+  Mark mark = {};      // of the partition's floor
+  Mark foldable = {};  // Every owner holds all increments under this one.
 };
 
 struct AppliedUpdate {

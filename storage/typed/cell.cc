@@ -5,6 +5,7 @@
 #include <limits>
 #include <optional>
 #include <tuple>
+#include <utility>
 
 #include "base/plants.h"
 
@@ -43,9 +44,51 @@ std::vector<Share>::iterator place_of_share(std::vector<Share>& shares, const Do
                           [](const Share& share, const Dot& dot) { return share.first < dot; });
 }
 
+// Returns the mark of the cell's sum of retired boots, or no mark.
+Mark folded_mark(const Cell& cell) {
+  Mark highest;
+  for (const Share& share : cell.shares) {
+    if (!is_mark(share.first.actor)) break;
+    highest = std::max(highest, Mark::of(share.first));
+  }
+  return highest;
+}
+
+void drop_folded_shares(Cell& cell, const RetiredBoots* retired) {
+  const Mark folded = folded_mark(cell);
+  if (!folded) return;
+  std::erase_if(cell.shares, [&](const Share& share) {
+    if (is_mark(share.first.actor)) return Mark::of(share.first) != folded;
+    return retired != nullptr && retired->covers(folded, share.first.actor) &&
+           !planted(Plant::kKeepFoldedShares);
+  });
+}
+
 }  // namespace
 
-void join_cell(Cell& cell, const Cell& other) {
+void fold_shares(Cell& cell, const Mark& mark, const RetiredBoots& retired) {
+  // Another owner may have folded further, or on another branch of the list.
+  if (!mark || mark == folded_mark(cell) || !retired.covers(mark, folded_mark(cell))) return;
+  drop_folded_shares(cell, &retired);
+  const auto is_retired = [&](const Share& share) {
+    return !is_mark(share.first.actor) && retired.covers(mark, share.first.actor);
+  };
+  if (std::none_of(cell.shares.begin(), cell.shares.end(), is_retired)) return;
+  Share folded{.first = mark.entry(), .last_counter = mark.number};
+  std::vector<Share> shares{folded};
+  for (const Share& share : cell.shares) {
+    if (is_mark(share.first.actor) || is_retired(share)) {
+      folded.last_time = std::max(folded.last_time, share.last_time);
+      folded.sum = wrapping_sum(folded.sum, share.sum);
+    } else {
+      shares.push_back(share);
+    }
+  }
+  shares.front() = folded;
+  cell.shares = std::move(shares);
+}
+
+void join_cell(Cell& cell, const Cell& other, const RetiredBoots* retired) {
   if (std::tie(other.base_time, other.base) > std::tie(cell.base_time, cell.base)) {
     cell.base = other.base;
     cell.base_time = other.base_time;
@@ -58,6 +101,7 @@ void join_cell(Cell& cell, const Cell& other) {
       *own = share;
     }
   }
+  drop_folded_shares(cell, retired);
   std::erase_if(cell.shares, [&cell](const Share& share) { return share.last_time <= cell.base_time; });
 }
 

@@ -15,7 +15,7 @@ namespace ringkv {
 __extension__ using WideSum = __int128;
 
 // Only the life of `first` adds to a share, so of two copies the one with the higher counter has all of the
-// other. Shares are never folded together, because concurrent folds would count twice.
+// other. If `first` is a mark, the share is the sum of all shares of the retired boots under that mark.
 struct Share {
   Dot first;
   uint64_t last_counter = 0;
@@ -33,8 +33,13 @@ struct Cell {
   friend bool operator==(const Cell&, const Cell&) = default;
 };
 
-// The later base wins, and the shares that are not later than it are dropped.
-void join_cell(Cell& cell, const Cell& other);
+// The later base wins, and the shares that are not later than it are dropped. Of the sums of retired boots,
+// the one with the highest mark wins, and the shares under that mark are dropped.
+void join_cell(Cell& cell, const Cell& other, const RetiredBoots* retired = nullptr);
+
+// Replaces the shares under the mark by their sum. Every owner must hold all increments of those boots, so
+// that concurrent folds come to the same sum.
+void fold_shares(Cell& cell, const Mark& mark, const RetiredBoots& retired);
 
 // The base plus the shares. A base that is no integer stands alone.
 std::string text_of(const Cell& cell);

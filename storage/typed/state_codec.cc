@@ -17,6 +17,8 @@
 //   dot      the actor's index, counter
 //   cell     string base, base time, list of shares in order
 //   share    first dot, last counter, last time, u64 low and u64 high half of the sum
+//
+// With the feature retired-boots, a dot of the vector and the first dot of a share may be a mark.
 namespace ringkv {
 namespace {
 
@@ -133,7 +135,7 @@ class StateReader {
     std::vector<Add> adds;
     for (size_t left = in_.count(kDotBytesMin); left > 0 && in_.ok(); --left) {
       const Dot dot = read_dot();
-      expect(state.seen.covers(dot) && (adds.empty() || adds.back().dot < dot));
+      expect((state.seen.has_marks() || state.seen.covers(dot)) && (adds.empty() || adds.back().dot < dot));
       adds.push_back({dot, state.type == ValueType::kHash ? read_cell() : Cell()});
     }
     expect(!adds.empty());

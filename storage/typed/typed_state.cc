@@ -41,7 +41,7 @@ void join_state(TypedState& state, TypedState other) {
     state.expiry_time = other.expiry_time;
     state.expires_at_ms = other.expires_at_ms;
   }
-  state.type == ValueType::kString ? join_cell(state.cell, other.cell)
+  state.type == ValueType::kString ? join_cell(state.cell, other.cell, state.seen.retired())
                                    : join_entries(state, std::move(other));
 }
 
@@ -61,13 +61,14 @@ VersionKind typed_kind(ValueType type) {
   return type == ValueType::kSet ? VersionKind::kSet : VersionKind::kCell;
 }
 
-Result<TypedState> state_of(const Version& version) {
-  if (!is_typed(version.kind))
-    return TypedState{.cell = {version.value, version.time},
-                      .expires_at_ms = version.expires_at_ms,
-                      .expiry_time = version.time};
-  Result<TypedState> state = decode_state(type_of(version.kind), version.value);
-  if (state.ok()) state->expires_at_ms = version.expires_at_ms;
+Result<TypedState> state_of(const Version& version, const RetiredBoots* retired) {
+  Result<TypedState> state = is_typed(version.kind)
+                                 ? decode_state(type_of(version.kind), version.value)
+                                 : Result<TypedState>(TypedState{.cell = {version.value, version.time},
+                                                                 .expiry_time = version.time});
+  if (!state.ok()) return state;
+  state->expires_at_ms = version.expires_at_ms;
+  state->seen.read_marks_by(retired);
   return state;
 }
 
@@ -86,7 +87,7 @@ Result<std::optional<TypedState>> joined_state(const Record& record, uint64_t no
     if (latest == nullptr || !is_joined(version, now_ms) || type_of(version.kind) != type_of(latest->kind))
       continue;
     if (planted(Plant::kLatestSiblingWins) && &version != latest) continue;
-    Result<TypedState> state = state_of(version);
+    Result<TypedState> state = state_of(version, record.context.vector.retired());
     if (!state.ok()) return state.status();
     if (joined) {
       join_state(*joined, *std::move(state));
@@ -97,16 +98,17 @@ Result<std::optional<TypedState>> joined_state(const Record& record, uint64_t no
   return joined;
 }
 
-Cell cell_of(const std::vector<Add>& adds) {
+Cell cell_of(const std::vector<Add>& adds, const RetiredBoots* retired) {
   Cell cell;
-  for (const Add& add : adds) join_cell(cell, add.cell);
+  for (const Add& add : adds) join_cell(cell, add.cell, retired);
   return cell;
 }
 
 Value value_of(const TypedState& state) {
   Value value{.type = state.type, .bytes = text_of(state.cell), .expires_at_ms = state.expires_at_ms};
   value.entries.reserve(state.entries.size());
-  for (const auto& [name, adds] : state.entries) value.entries.push_back({name, text_of(cell_of(adds))});
+  for (const auto& [name, adds] : state.entries)
+    value.entries.push_back({name, text_of(cell_of(adds, state.seen.retired()))});
   return value;
 }
 

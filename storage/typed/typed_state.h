@@ -29,7 +29,8 @@ struct Add {
 struct TypedState {
   ValueType type = ValueType::kString;
   Cell cell = {};  // of a string
-  // A hash or set has these two. An add that `seen` covers and `entries` lacks was removed.
+  // A hash or set has these two. An add that `seen` covers and `entries` lacks was removed. The marks of the
+  // whole state are read by the list that `seen` has.
   VersionVector seen = {};
   std::map<std::string, std::vector<Add>, std::less<>> entries = {};  // the adds are in order of dot
   uint64_t expires_at_ms = 0;
@@ -45,14 +46,14 @@ ValueType type_of(VersionKind kind);
 VersionKind typed_kind(ValueType type);
 
 // The version must not be a tombstone. CORRUPTION if its state is malformed.
-Result<TypedState> state_of(const Version& version);
+Result<TypedState> state_of(const Version& version, const RetiredBoots* retired = nullptr);
 // Returns the latest of the live versions, whose type wins, or nullptr.
 const Version* latest_live(const Record& record, uint64_t now_ms);
-// Returns nothing if no version is live.
+// Returns nothing if no version is live. Marks are read by the list that the record's context has.
 Result<std::optional<TypedState>> joined_state(const Record& record, uint64_t now_ms);
 
 // The join of a field's cells.
-Cell cell_of(const std::vector<Add>& adds);
+Cell cell_of(const std::vector<Add>& adds, const RetiredBoots* retired);
 Value value_of(const TypedState& state);
 
 }  // namespace ringkv

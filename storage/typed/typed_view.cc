@@ -14,8 +14,12 @@ constexpr size_t kStateLinesMax = 1000;
 void describe_cell(const std::string& prefix, const Cell& cell, std::vector<std::string>& lines) {
   if (cell.base_time != 0)
     lines.push_back(cat(prefix, "base ", display_key(cell.base), " set at ", cell.base_time, " us"));
-  for (const Share& share : cell.shares)
-    lines.push_back(cat(prefix, "share ", dot_text(share.first), " adds ", wide_text(share.sum)));
+  for (const Share& share : cell.shares) {
+    const std::string whose = is_mark(share.first.actor)
+                                  ? cat("of retired boots up to batch ", share.first.counter)
+                                  : dot_text(share.first);
+    lines.push_back(cat(prefix, "share ", whose, " adds ", wide_text(share.sum)));
+  }
 }
 
 }  // namespace
@@ -40,11 +44,11 @@ std::string shown_value(const Value& value) {
   return value.type == ValueType::kString ? value.bytes : entries_json(value.type, value.entries);
 }
 
-VersionView view_of(const Version& version) {
+VersionView view_of(const Version& version, const RetiredBoots* retired) {
   const ValueType type = type_of(version.kind);
   VersionView view{
       .type = std::string(type == ValueType::kString ? "cell" : name_of(type)), .value = {}, .lines = {}};
-  const Result<TypedState> state = state_of(version);
+  const Result<TypedState> state = state_of(version, retired);
   if (!state.ok()) {
     view.lines.push_back(state.status().message());
     return view;

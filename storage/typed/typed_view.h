@@ -27,7 +27,7 @@ struct VersionView {
   std::vector<std::string> lines;  // one for each share, field or member, up to 1,000
 };
 // The version must be typed.
-VersionView view_of(const Version& version);
+VersionView view_of(const Version& version, const RetiredBoots* retired = nullptr);
 
 std::string dot_text(const Dot& dot);
 

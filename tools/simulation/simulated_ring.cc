@@ -128,6 +128,7 @@ RingFacts SimulatedRing::facts() const {
   facts.closed_lives = closed_lives_;
   facts.rings = &ring_history_;
   facts.stamps = &stamps_;
+  facts.retired = &retired_;
   facts.files_damaged = files_damaged_;
   for (const RingDescription& ring : watch_.descriptions()) {
     for (const BucketDescription& bucket : ring.buckets) facts.bucket_since.emplace(bucket.name, ring.epoch);
@@ -305,7 +306,7 @@ void SimulatedRing::age() {
     if (node.running()) node.kill();
   }
   const auto has_closed = [](const auto& node) {
-    return node->serving() && !node->life()->store().floors().closed().empty();
+    return node->serving() && node->life()->store().floors().outgrown().has_marks();
   };
   for (const Time give_up_at = now() + kClosingMax; now() < give_up_at && !violation_; pass(kStep)) {
     if (std::all_of(nodes_.begin(), nodes_.begin() + settings_.nodes, has_closed))
@@ -339,6 +340,9 @@ void SimulatedRing::look_at_lives() {
     if (life == nullptr) continue;
     if (node->serving() && ring_history_.is_new(life->ring())) note_ring(life->ring());
     look_at_time(*node, *life);
+    const RetiredBoots& retired = life->store().retired();
+    size_t& batches_seen = batches_seen_[life->boot()];
+    while (batches_seen < retired.size()) retired_.add(retired.batch(batches_seen++));
     if (life->wholeness().incomplete() == common_.partitions) history_.notice_loss(node->name());
   }
 }

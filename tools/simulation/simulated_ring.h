@@ -131,7 +131,9 @@ class SimulatedRing {
   bool a_clock_was_wrong_ = false;
   std::set<Boot> lives_at_last_ring_;
   std::map<Actor, Step> last_served_;
-  std::map<Actor, Step> closed_lives_;         // as in RingFacts
+  std::map<Actor, Step> closed_lives_;  // as in RingFacts
+  RetiredBoots retired_;                // as in RingFacts
+  std::map<Boot, size_t> batches_seen_;
   std::map<std::string, size_t> closed_seen_;  // of each node, so many
   SimulatedNode::Settings common_;
   std::unique_ptr<TlsOperator> tls_operator_;  // nullptr: a run without TLS

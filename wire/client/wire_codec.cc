@@ -94,10 +94,12 @@ void fill(const ClientGet& get, wire::ClientRequest& request) {
   message.set_key(get.key);
   message.set_r(get.r);
   message.set_without_values(!get.values);
+  if (!get.seen.empty()) message.set_seen(get.seen);
 }
 
 ClientGet body_from(const wire::Get& message) {
-  return {message.bucket(), message.key(), message.r(), !message.without_values()};
+  return {message.bucket(),          message.key(),    message.r(),
+          !message.without_values(), /*joined=*/false, message.seen()};
 }
 
 void fill(const ClientScan& scan, wire::ClientRequest& request) {

@@ -23,6 +23,7 @@ namespace ringkv {
 namespace peer_wire {
 class Accept;
 class Accepted;
+class BootsEnded;
 class EpochAsked;
 class EpochHeld;
 class ForwardedReply;
@@ -47,6 +48,7 @@ class ReplicaPut;
 class ReplicaPutAck;
 class ReplicaScan;
 class ReplicaScanReply;
+class RetiredBatches;
 class RingChosen;
 class RingWanted;
 class RoundCompare;
@@ -161,6 +163,8 @@ RINGKV_PEER_MESSAGE(RoundWalk);
 RINGKV_PEER_MESSAGE(RoundSlice);
 RINGKV_PEER_MESSAGE(RangesOffered);
 RINGKV_PEER_MESSAGE(RangesTaken);
+RINGKV_PEER_MESSAGE(BootsEnded);
+RINGKV_PEER_MESSAGE(RetiredBatches);
 
 #undef RINGKV_PEER_MESSAGE
 
@@ -183,5 +187,7 @@ Status append_values(const RoundDigests& digests, WireCodec&, std::string& out);
 Status append_values(const RoundLeaves& leaves, WireCodec&, std::string& out);
 Status append_values(const RoundWalk& walk, WireCodec&, std::string& out);
 Status append_values(const RoundSlice& slice, WireCodec&, std::string& out);
+Status append_values(const BootsEnded& ended, WireCodec&, std::string& out);
+Status append_values(const RetiredBatches& retired, WireCodec&, std::string& out);
 
 }  // namespace ringkv

@@ -108,6 +108,8 @@ void fill(const PeerState& state, peer_wire::PeerState& body) {
   body.set_incomplete_partitions(state.incomplete_partitions);
   body.set_boots_met(state.boots_met);
   body.set_boots_without_hints(state.boots_without_hints);
+  body.set_retired_head(state.retired_head);
+  body.set_closed_retired_head(state.closed_retired_head);
   body.set_ready_epoch(state.ready_epoch);
   body.set_former_partitions(state.former_partitions);
   body.set_former_untaken(state.former_untaken);
@@ -146,6 +148,8 @@ PeerState from_body(const peer_wire::PeerState& body, PeerIncoming& in) {
   state.incomplete_partitions = body.incomplete_partitions();
   state.boots_met = body.boots_met();
   state.boots_without_hints = body.boots_without_hints();
+  state.retired_head = body.retired_head();
+  state.closed_retired_head = body.closed_retired_head();
   state.ready_epoch = body.ready_epoch();
   state.former_partitions = body.former_partitions();
   state.former_untaken = body.former_untaken();

@@ -111,6 +111,7 @@ void PeerCodec::encode(const PeerWelcome& welcome, std::string& out) {
   body.set_generation_known(welcome.generation_known);
   body.set_wall(welcome.wall);
   body.set_founder(welcome.founder.value);
+  body.set_retired_head(welcome.retired_head);
   for (const Boot boot : welcome.boots_known) body.add_boots_known(boot.value);
   body.set_lineage(welcome.lineage);
   for (const std::string& feature : welcome.features) body.add_features(feature);
@@ -135,6 +136,7 @@ Result<PeerWelcome> PeerCodec::decode_welcome(const Frame& frame) {
   welcome.generation_known = body.generation_known();
   welcome.wall = body.wall();
   welcome.founder.value = body.founder();
+  welcome.retired_head = body.retired_head();
   welcome.features = features_from(body, in);
   if (static_cast<size_t>(body.boots_known_size()) > kEarlierBootsMax) in.fail("earlier boots");
   for (const uint64_t boot : body.boots_known()) welcome.boots_known.push_back({boot});

@@ -146,6 +146,8 @@ void fill(const ReplicaGetReply& reply, peer_wire::ReplicaGetReply& body) {
   if (!reply.blocked_by.empty() || !reply.hints.empty()) body.set_inspection(packed_inspection(reply));
   body.set_incomplete(!reply.whole);
   body.set_typed(reply.typed);
+  body.set_mark_number(reply.mark.number);
+  body.set_mark_digest(reply.mark.digest);
 }
 
 // An absent record that nothing was ever seen of has no bytes.
@@ -165,6 +167,7 @@ ReplicaGetReply from_body(const peer_wire::ReplicaGetReply& body, PeerIncoming& 
   unpack_inspection(body.inspection(), reply, in);
   reply.whole = !body.incomplete();
   reply.typed = body.typed();
+  reply.mark = {body.mark_number(), body.mark_digest()};
   if (in.peek_values().empty()) return reply;
   Result<Record> record = decode_record(in.peek_values());
   if (record.ok()) {

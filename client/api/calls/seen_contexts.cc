@@ -8,9 +8,16 @@
 namespace ringkv {
 namespace {
 
-constexpr size_t kSlotsMin = 1024;  // a power of two
+constexpr size_t kSlotsMin = 1024;             // a power of two
+constexpr size_t kShortContextBytesMax = 640;  // about 32 entries
 
 uint32_t index_in(uint64_t slot) { return static_cast<uint32_t>(slot) - 1; }
+
+bool has_new_mark(const VersionVector& arrived, std::string_view known, Token token) {
+  if (!arrived.has_marks()) return false;
+  const Result<CausalContext> earlier = decode_client_context(known, token);
+  return earlier.ok() && earlier->vector.counter_of(arrived.entries().front().actor) == 0;
+}
 
 // Both in one. Where the two are more than a context may hold, the newer: a put must not be refused for it.
 std::string joined(std::string_view known, std::string_view arrived, CausalContext context, Token token) {
@@ -36,8 +43,36 @@ std::optional<SeenContexts::Key> SeenContexts::key_of(const ClientRequest& reque
   return std::nullopt;
 }
 
-void SeenContexts::note(const Key& key, const ClientReply& reply) {
+// A repeated put may be answered with the context of its first try, which the offer was no part of.
+std::string SeenContexts::offer(const KeyIdentity& key, ClientRequest& request) {
+  if (to_offer_.empty()) return "";
+  auto* get = std::get_if<ClientGet>(&request.body);
+  const auto* put = std::get_if<ClientPut>(&request.body);
+  const bool is_answered =
+      get != nullptr ? get->values : put != nullptr && put->wants_seen() && !put->first_tried;
+  if (!is_answered || to_offer_.erase(key) == 0) return "";
+  std::string context = seen(key);
+  if (get != nullptr) get->seen = context;
+  return context;
+}
+
+// Other answers may have been noted since the offer, and what they have added stays.
+void SeenContexts::exchange(const Key& key, std::string_view offered, std::string_view shortened) {
+  const Index known = find(key.identity);
+  if (known == kNone) return;
+  Result<CausalContext> context = decode_client_context(entries_[known].context, key.token);
+  const Result<CausalContext> sent = decode_client_context(offered, key.token);
+  const Result<CausalContext> got = decode_client_context(shortened, key.token);
+  if (!context.ok() || !sent.ok() || !got.ok()) return;
+  context->vector.erase_if([&](const auto& entry) { return sent->covers({entry.actor, entry.counter}); });
+  context->join(*got);
+  if (context->vector.entries().size() <= kContextActorsMax)
+    replace(entries_[known], encode_client_context(*context, key.token));
+}
+
+void SeenContexts::note(const Key& key, const ClientReply& reply, std::string_view offered) {
   if (!reply.status.ok()) return;
+  if (!offered.empty()) exchange(key, offered, reply.seen);
   const auto* got = std::get_if<GetResult>(&reply.body);
   note(key.identity, key.token, got != nullptr ? got->context.bytes() : reply.seen);
 }
@@ -54,6 +89,9 @@ void SeenContexts::note(const KeyIdentity& key, Token token, std::string_view co
   if (known == kNone) {
     replace(entries_[add(key)], context);
   } else {
+    const std::string& earlier = entries_[known].context;
+    if (earlier.size() > kShortContextBytesMax && has_new_mark(decoded->vector, earlier, token))
+      to_offer_.insert(key);
     replace(entries_[known], joined(entries_[known].context, context, *std::move(decoded), token));
   }
   while (keys() > 0 && bytes_ > limits_.bytes_max) entries_[drop_oldest()].context.shrink_to_fit();
@@ -153,6 +191,7 @@ SeenContexts::Index SeenContexts::drop_oldest() {
   const Index index = oldest_;
   Entry& entry = entries_[index];
   empty_slot(slot_of(entry.key));
+  if (!to_offer_.empty()) to_offer_.erase(entry.key);
   take_out(entry);
   entry.newer = entry.older = kNone;
   bytes_ -= entry.context.size();

@@ -4,6 +4,9 @@
 // Bounded: the least recently used key goes first. A put of a key that went may leave a sibling of the
 // client's own earlier write, when it comes to a coordinator that has not heard of that one.
 //
+// A joined context names every boot that any answer has named, and only a node knows which of them a mark
+// covers. So a long one is sent along with a request, and the context in the reply then takes its place.
+//
 // No thread of its own: called on one.
 #pragma once
 
@@ -12,6 +15,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <unordered_set>
 #include <vector>
 
 #include "base/requests/client_message.h"
@@ -36,8 +40,12 @@ class SeenContexts {
   // Of a put or a get; nothing: the request shows no context of one key.
   static std::optional<Key> key_of(const ClientRequest& request);
 
-  // What an answer to such a request shows.
-  void note(const Key& key, const ClientReply& reply);
+  // Call before such a request is first sent. If the key's context is long and has got a new mark, this
+  // returns it, and puts it into a get. A blind put carries it anyway. Otherwise the result is empty.
+  std::string offer(const KeyIdentity& key, ClientRequest& request);
+
+  // What an answer to such a request shows. `offered` is what offer() has returned for that request.
+  void note(const Key& key, const ClientReply& reply, std::string_view offered = {});
 
   // `context`: encoded, from an answer about the key. Joined with what is there, since a late answer of a
   // replica that was behind must not take anything back; what is empty or doesn't decode changes nothing.
@@ -72,6 +80,7 @@ class SeenContexts {
   void make_newest(Index index);
   void replace(Entry& entry, std::string_view context);
   Index drop_oldest();
+  void exchange(const Key& key, std::string_view offered, std::string_view shortened);
 
   const Limits limits_;
   // Every request comes by here, so the table is made for few cache misses: linear probing over words that
@@ -82,6 +91,7 @@ class SeenContexts {
   Index newest_ = kNone;
   Index oldest_ = kNone;
   size_t bytes_ = 0;
+  std::unordered_set<KeyIdentity> to_offer_;  // some of the remembered keys
 };
 
 }  // namespace ringkv

@@ -15,7 +15,7 @@ bool may_name(const CausalContext& context, const Write& write) {
   return std::all_of(write.shown_within.begin(), write.shown_within.end(), [&](const CausalContext& shown) {
     const std::vector<VersionVector::Entry>& entries = shown.vector.entries();
     return std::any_of(entries.begin(), entries.end(), [&](const VersionVector::Entry& entry) {
-      return context.covers(Dot{entry.actor, 1});
+      return is_mark(entry.actor) || context.covers(Dot{entry.actor, 1});
     });
   });
 }

@@ -26,8 +26,10 @@ bool HintLedger::has_kept(const Operation& operation, const Acknowledgement& ack
   const Result<CausalContext> left =
       decode_client_context(std::get<PutReceipt>(operation.reply.body).context.bytes(), token);
   return std::any_of(written->second.begin(), written->second.end(), [&](const Written& hint) {
+    VersionVector covered = hint.covered;
+    covered.read_marks_by(ring.retired);
     return hint.at <= operation.completed_at && ring.names.at(hint.intended) == ack.hint_for &&
-           (!left.ok() || hint.covered.covers(left->vector));
+           (!left.ok() || covered.covers(left->vector));
   });
 }
 

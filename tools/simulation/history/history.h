@@ -13,6 +13,7 @@
 #include "base/ids.h"
 #include "base/requests/client_message.h"
 #include "base/time.h"
+#include "storage/record/retired_boots.h"
 #include "tools/simulation/world/calendar.h"
 
 namespace ringkv::simulation {
@@ -120,8 +121,9 @@ struct RingFacts {
   bool files_damaged = false;  // some node found a file that it couldn't read
   // Contexts needn't list them any more; each with a step at which it wasn't closed yet.
   std::map<Actor, Step> closed_lives;
-  const RingHistory* rings = nullptr;   // nothing: owners never changed
-  const StampLedger* stamps = nullptr;  // nothing: nobody has looked at the disks
+  const RingHistory* rings = nullptr;     // nothing: owners never changed
+  const StampLedger* stamps = nullptr;    // nothing: nobody has looked at the disks
+  const RetiredBoots* retired = nullptr;  // every batch that any node has had
 };
 
 // A broken promise: the invariant's name, and what happened.

@@ -75,6 +75,7 @@ class Sorter {
     if (bytes.empty()) return CausalContext();
     Result<CausalContext> decoded = decode_client_context(bytes, history.token);
     if (!decoded.ok()) return std::nullopt;
+    decoded->vector.read_marks_by(ring_.retired);
     return std::move(*decoded);
   }
 
