@@ -45,6 +45,9 @@ void add_what_runs(CLI::App& app, SeedFlags& flags) {
       ->check(CLI::IsMember({"off", "ca", "pki", "enable"}))
       ->capture_default_str();
   app.add_flag("--updates", flags.updates, "Clients also update counters, hashes and sets");
+  app.add_flag("--ageing", flags.ageing,
+               "Faults and many restarts take turns with calm times, in which boots are retired. It includes "
+               "--updates");
 }
 
 void add_how(CLI::App& app, SeedFlags& flags) {
@@ -121,6 +124,7 @@ std::optional<int> read_flags(int argc, const char* const* argv, SeedFlags& flag
   }
   const Result<Numbers> numbers = chosen_operations(flags);
   if (!numbers.ok()) return tools::refuse(app, "--only-operations: " + numbers.status().message());
+  if (flags.ageing && flags.mode != "safety") return tools::refuse(app, "--ageing needs --mode safety");
   if (!flags.trace.empty() && flags.seeds > 1)
     return tools::refuse(app, "--trace is for one seed: leave --seeds out");
   return std::nullopt;
@@ -134,7 +138,8 @@ SimulationSettings settings_of(const SeedFlags& flags) {
                               .operations_per_second = flags.operations_per_second,
                               .faults = *faults_from(flags.faults),
                               .tls = chosen_tls(flags),
-                              .updates = flags.updates};
+                              .updates = flags.updates || flags.ageing,
+                              .ageing = flags.ageing};
   if (!flags.only_faults.empty()) settings.only_faults = chosen_strikes(flags);
   if (!flags.only_operations.empty()) settings.only_operations = *chosen_operations(flags);
   return settings;
@@ -146,6 +151,7 @@ std::string command_of(const SeedFlags& flags, uint64_t seed) {
                             " --faults ", flags.faults, " --mode ", flags.mode);
   if (flags.tls != "off") command += cat(" --tls ", flags.tls);
   if (flags.updates) command += " --updates";
+  if (flags.ageing) command += " --ageing";
   if (!flags.only_faults.empty()) command += cat(" --only-faults ", flags.only_faults);
   if (!flags.only_operations.empty()) command += cat(" --only-operations ", flags.only_operations);
   if (!flags.plant.empty()) command += cat(" --plant ", flags.plant);

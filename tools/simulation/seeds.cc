@@ -178,6 +178,8 @@ bool Seeds::met_everything() const {
 
 // A loss is accepted for what is healed; a core may always be found; none is overloaded, or meets a twin.
 bool Seeds::is_of_mode(std::string_view what) const {
+  if (settings_.ageing || what.starts_with("ageing: "))
+    return settings_.ageing && what.starts_with("ageing: ");
   if (settings_.mode == Mode::kSafety) return !what.starts_with("liveness: ");
   return what != sighting::kLossAccepted && what != sighting::kNoCore && what != sighting::kOverloaded &&
          what != sighting::kTwinRefused;

@@ -8,6 +8,7 @@
 #include "base/text.h"
 #include "gossip/cluster_clock.h"
 #include "storage/record/storage_key.h"
+#include "storage/typed/typed_state.h"
 #include "tools/simulation/machines/state_text.h"
 
 namespace ringkv::simulation {
@@ -49,6 +50,16 @@ bool is_dropped(const Life& life, std::string_view storage_key) {
   const Partition partition = partition_of(parts->token, ring.partitions());
   return !ring.is_owner(life.store().actor().node, partition) &&
          !life.convergence().former().held().contains(partition);
+}
+
+bool has_folded_counter(std::string_view bytes) {
+  const Result<Record> record = decode_record(bytes);
+  if (!record.ok()) return false;
+  return std::any_of(record->versions.begin(), record->versions.end(), [](const Version& version) {
+    if (version.kind != VersionKind::kCell) return false;
+    const Result<TypedState> state = state_of(version);
+    return state.ok() && !state->cell.shares.empty() && is_mark(state->cell.shares.front().first.actor);
+  });
 }
 
 }  // namespace
@@ -178,6 +189,8 @@ void SimulatedRing::note_write(const std::string& machine, Family family, std::s
     CHECK(parts.has_value());
     stamps_.wrote(parts->token, record, {history_.mark(), now()});
   };
+  if (family == Family::kData && settings_.ageing && has_folded_counter(value))
+    sightings_.saw(sighting::kFoldStored);
   if (family == Family::kData) return note_stamps(key, value);
   const std::optional<HintEntry> hint = parse_hint(key, value);
   CHECK(hint.has_value());
@@ -261,7 +274,8 @@ void SimulatedRing::add_user_load() {
 void SimulatedRing::add_update_load() {
   UpdateLoad::Settings settings{.may_write = [this] { return workload_->is_at_work(); },
                                 .seed = hash_bytes(settings_.seed, "updates"),
-                                .credentials = credentials()};
+                                .credentials = credentials(),
+                                .lasting_keys = settings_.ageing};
   for (uint32_t i = 0; i < settings_.nodes; ++i) settings.nodes.push_back(nodes_[i]->client_addresses());
   update_load_ = std::make_unique<UpdateLoad>(world_, network_, history_, std::move(settings));
 }
@@ -294,7 +308,7 @@ void SimulatedRing::found() {
   workload_->start();
   if (tls_operator_ != nullptr) tls_operator_->change_within(settings_.duration / 2);
   if (!in_peace) return;
-  if (random_.one_in(2) && settings_.faults.kill > Duration::zero()) age();
+  if (random_.one_in(2) && settings_.faults.kill > Duration::zero() && !settings_.ageing) age();
   nemesis_->let_loose();
 }
 

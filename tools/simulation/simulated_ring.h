@@ -77,6 +77,7 @@ class SimulatedRing {
   UpdateLoad* update_load() const { return update_load_.get(); }  // the same
   Twin* twin() const { return twin_.get(); }                      // the same
   Nemesis& nemesis() const { return *nemesis_; }
+  Strikes& strikes() { return strikes_; }
   History& history() { return history_; }
   const ClusterWatch& watch() const { return watch_; }
   const HintLedger& hints() const { return hints_; }

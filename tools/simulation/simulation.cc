@@ -1,8 +1,10 @@
 #include "tools/simulation/simulation.h"
 
+#include <optional>
 #include <set>
 
 #include "base/text.h"
+#include "tools/simulation/ageing.h"
 #include "tools/simulation/core_progress.h"
 #include "tools/simulation/peace.h"
 #include "tools/simulation/simulated_ring.h"
@@ -44,9 +46,13 @@ void pass_with_user(SimulatedRing& ring, Duration duration) {
 
 SimulationResult simulate(const SimulationSettings& settings) {
   SimulatedRing ring(settings);
+  std::optional<Ageing> ageing;
+  if (settings.ageing) ageing.emplace(ring, settings.seed);
   ring.found();
   ring.nemesis().strike_members();
-  if (ring.user_load() != nullptr) {
+  if (ageing) {
+    ageing->run(settings.duration);
+  } else if (ring.user_load() != nullptr) {
     pass_with_user(ring, settings.duration);
   } else {
     ring.pass(settings.duration);
@@ -58,6 +64,7 @@ SimulationResult simulate(const SimulationSettings& settings) {
   } else {
     Peace(ring).demand();
   }
+  if (ageing) ageing->demand_short_floors();
   if (!ring.violation() && ring.update_load() != nullptr)
     ring.note(ring.update_load()->verdict(*ring.facts().stamps));
   if (!ring.violation()) check_ring_changes(ring);

@@ -34,6 +34,7 @@ struct SimulationSettings {
   MakeWorkload make_workload;  // beside the simulator's own; nothing: none
   TlsUse tls = TlsUse::kOff;
   bool updates = false;  // Clients also update counters, hashes and sets.
+  bool ageing = false;   // Many restarts take turns with calm times (ageing.h). Clients also update.
 };
 
 struct SimulationResult {

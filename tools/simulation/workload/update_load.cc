@@ -15,6 +15,7 @@ constexpr Duration kUpdateTimeout = std::chrono::seconds(5);
 constexpr uint64_t kShortUpdateTimeoutMicrosMax = 20'000;
 constexpr uint64_t kUpdatePauseMicrosMax = 300'000;
 constexpr size_t kTypedKeysInUse = 4;
+constexpr size_t kLastingKeysInUse = 32;
 constexpr size_t kTypedKeysMax = 400;
 constexpr uint64_t kUpdatesAtOnceMax = 6;
 constexpr uint64_t kUpdateTtlMsMax = 20'000;
@@ -46,7 +47,8 @@ UpdateLoad::UpdateLoad(World& world, SimulatedNetwork& network, History& history
   for (const std::vector<Address>& node : settings_.nodes) all.insert(all.end(), node.begin(), node.end());
   add_client(all, true);
   for (const std::vector<Address>& node : settings_.nodes) add_client(node, false);
-  while (in_use_.size() < kTypedKeysInUse) in_use_.push_back(new_key());
+  while (in_use_.size() < (settings_.lasting_keys ? kLastingKeysInUse : kTypedKeysInUse))
+    in_use_.push_back(new_key());
   schedule_next();
 }
 

@@ -25,6 +25,7 @@ class UpdateLoad {
     std::function<bool()> may_write;  // The bucket exists, and the run isn't ending.
     uint64_t seed = 0;
     const SimulatedCredentials* credentials = nullptr;
+    bool lasting_keys = false;  // The updates go to many keys, so that each is in use for minutes.
   };
 
   UpdateLoad(World& world, SimulatedNetwork& network, History& history, Settings settings);

@@ -44,6 +44,11 @@ inline constexpr std::string_view kDripped = "a connection passed a few bytes at
 inline constexpr std::string_view kDuplicated = "a message came twice";
 inline constexpr std::string_view kFrozenUnderLoad = "a process stood still while requests were under way";
 inline constexpr std::string_view kAged = "a ring that had closed lives before its faults began";
+inline constexpr std::string_view kBatchClosed = "ageing: all members closed a batch of retired boots";
+inline constexpr std::string_view kStormAmidClosing =
+    "ageing: faults began when only some had closed a batch";
+inline constexpr std::string_view kUpgradedWithClosed = "ageing: a ring with closed lives was upgraded";
+inline constexpr std::string_view kFoldStored = "ageing: a counter with a sum of retired boots was written";
 inline constexpr std::string_view kMoved = "a node came back at other addresses";
 inline constexpr std::string_view kSwapped = "two nodes came back with each other's addresses";
 inline constexpr std::string_view kSlowDisk = "a disk was a hundred times slower";

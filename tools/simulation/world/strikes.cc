@@ -28,7 +28,7 @@ void Strikes::schedule(std::shared_ptr<Process> process) {
 
 void Strikes::strike(const Process& process) {
   const std::string name = cat(process.name, ":", process.strikes);
-  if (only_ && !only_->contains(name)) return;
+  if (paused_ || (only_ && !only_->contains(name))) return;
   struck_.push_back({name, events_.now() - EventQueue().now(), {}});
   random_ = SeededRandom(hash_bytes(seed_, name));
   process.strike();

@@ -33,6 +33,8 @@ class Strikes {
   // Strikes from now on, again and again, on average so far apart; zero: never.
   void add(const std::string& name, Duration apart, std::function<void()> strike);
   void end() { ended_ = true; }
+  // The strikes that are due during a pause are left out.
+  void set_paused(bool paused) { paused_ = paused; }
 
   // For what a strike draws, and what follows from it.
   Random& random() { return random_; }
@@ -55,6 +57,7 @@ class Strikes {
   const std::optional<Names> only_;
   SeededRandom random_;
   bool ended_ = false;
+  bool paused_ = false;
   std::vector<Happening> struck_;
 };
 
