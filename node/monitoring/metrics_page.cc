@@ -76,6 +76,8 @@ std::vector<RenamedFamily> renamed_families() {
       {"oldest_blocked_tombstone_seconds",
        "Age of the oldest tombstone or expired value that can't be erased yet.",
        {{"transient.oldest_blocked_s"}}},
+      {"boots_waiting", "Ended boots that this node still names one by one.", {{"boots.waiting"}}},
+      {"boots_retired", "Ended boots that the cluster has retired.", {{"boots.retired"}}},
       {"disk_free_bytes", "Free bytes on the data directory's disk.", {{"disk.free_bytes"}}},
       {"disk_reserve_bytes", "Puts are refused while fewer bytes are free.", {{"disk.reserve_bytes"}}},
       {"puts_refused",

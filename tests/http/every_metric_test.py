@@ -49,7 +49,8 @@ def connect_to(address):
 
 class EveryMetric(unittest.TestCase):
     def test_it_moves(self):
-        stories = (self.members_that_fail, self.a_cut_link, self.a_slow_join, self.a_damaged_disk, self.a_node_with_tls)
+        stories = (self.members_that_fail, self.a_cut_link, self.a_slow_join, self.a_damaged_disk, self.a_node_with_tls,
+                   self.many_restarts)
         self.read_initial_values()
         with concurrent.futures.ThreadPoolExecutor(len(stories)) as pool:
             for story in [pool.submit(story) for story in stories]:
@@ -204,6 +205,16 @@ class EveryMetric(unittest.TestCase):
                 file.write(bytes(100))
             node.kvctl("scrub")
             self.see([node], "store_fences_total", "damaged_files_total")
+
+    def many_restarts(self):
+        with Node("--partitions", "16", http=True) as node:
+            for restarts in range(1, 8):  # The seventh ended boot makes a batch due.
+                done(node.kvctl("put", "k", "v"))
+                node.end()
+                node.start()
+                if restarts == 1:
+                    self.see([node], "boots_waiting")
+            self.see([node], "boots_retired")
 
     def a_node_with_tls(self):
         with security.Pki() as pki:

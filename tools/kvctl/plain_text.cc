@@ -137,6 +137,10 @@ std::string status_notes(const ClusterStatus& status) {
   if (std::any_of(status.members.begin(), status.members.end(), has_stale_figures))
     text += "* stale: the member does not answer, and this is the last figure that it reported\n";
   if (status.health) text += further_problems(*status.health);
+  if (status.retirement && !status.retirement->held_up_by.empty()) {
+    text += "the retirement of ended boots waits for " + listed(status.retirement->held_up_by) +
+            "; contexts and counters grow with each restart until every absent member is back or removed\n";
+  }
   if (status.stage == "planned") {
     text += "drafted plan: " + listed(status.steps) +
             "; `kvctl plan commit` begins it, and `kvctl plan cancel` drops it\n";

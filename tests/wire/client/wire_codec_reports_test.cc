@@ -61,7 +61,8 @@ TEST(ReleasedReports, OfTheClusterKeepTheirNumbersAndNames) {
             R"("takeover_partitions":18,"takeover_ready":19,"handover_partitions":20,"epoch":15,)"
             R"("peer":"peer_address","client":"client_address","version":null,"voter":null,)"
             R"("stale":false,"down_seconds":null,"cut_off":false}],)"
-            R"("cluster_id":null,"stage":null,"steps":[],"waiting":[],"health":null,"last_backup_ms":null})");
+            R"("cluster_id":null,"stage":null,"steps":[],"waiting":[],"health":null,"last_backup_ms":null,)"
+            R"("retirement":null})");
   EXPECT_EQ(to_json(released<RingInfo>(kRing)),
             R"({"epoch":1,"digest":"digest","replicas":3,"partitions":4,"placer":"placer",)"
             R"("members":[{"name":"name","id":"0000000000000002","rack":"rack","weight":4.5,)"
