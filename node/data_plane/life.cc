@@ -21,6 +21,13 @@ bool has_unreachable_member(const RingView& view) {
                      [&](const Member& member) { return !view.is_reachable(member.node); });
 }
 
+// Restored members can retire the boot of a node that their ring doesn't have yet. A mark would cover
+// whatever that boot still writes, so the store must be opened again with a new one.
+bool has_retired_boot(const RecordStore& store) {
+  if (planted(Plant::kRetireLiveBoot) || planted(Plant::kCoverUnlistedBoot)) return false;
+  return store.retired().head() && store.retired().covers(store.retired().head(), store.actor());
+}
+
 bool votes_alone(const Ring& ring, NodeId self) {
   const std::vector<Member>& members = ring.description().members;
   return std::none_of(members.begin(), members.end(),
@@ -376,6 +383,9 @@ void Life::on_committed(const Commit& commit, Status status) {
   convergence_.on_committed(commit.number, {now, wall_now}, outbox);
   perform(outbox);
   if (!failed_ && !store_.loss().ok()) callbacks_.failed(store_.loss());
+  if (!failed_ && has_retired_boot(store_))
+    callbacks_.failed(
+        unavailable("members that were restored from older copies have retired this run of the node"));
 }
 
 void Life::refuse_puts(const std::string& reason) {

@@ -56,9 +56,10 @@ void BootClosing::tick(Moment moment, const std::map<Actor, Sweeper::Blocked>& b
   if (clear_digest_ != boots_.digest) return look(moment, outbox);
   if (!boots_.all_without_hints && !planted(Plant::kCloseBeforeRounds)) return all_clear_since_.reset();
   if (!all_clear_since_) all_clear_since_ = moment.now;
-  if (boots_.retires || moment.now < close_at_) return;
+  if (moment.now < close_at_ || (boots_.retires && environment_.store.floors().closed().empty())) return;
   close_at_ = moment.now + kClosePause;
-  const std::vector<Actor> ended = to_close(moment.now, blocking, last_complete);
+  const std::vector<Actor> ended =
+      boots_.retires ? std::vector<Actor>() : to_close(moment.now, blocking, last_complete);
   const std::vector<Partition> limited = limited_partitions();
   if (ended.empty() && limited.empty()) return;
   if (!may_close(Time::min(), last_complete) && !planted(Plant::kCloseBeforeRounds)) return;

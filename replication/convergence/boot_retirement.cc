@@ -12,6 +12,8 @@ namespace {
 
 constexpr Duration kRetirementTick = std::chrono::milliseconds(200);
 constexpr Duration kFloorWalkPause = std::chrono::minutes(1);
+// After a restart, rounds have yet to bring the ended boot into the floors.
+constexpr Duration kSecondFloorWalk = std::chrono::seconds(15);
 // The round that proves a boot's end often frees the tombstones too. The sweeper gets time to see that.
 constexpr Duration kReportPause = std::chrono::seconds(2);
 // The reports of several members become one batch.
@@ -112,8 +114,8 @@ void BootRetirement::note_candidates(Time now, const Blocking& blocking) {
   const BootClosing::Boots& boots = closing_.boots();
   if (boots.latest.empty()) return;
   if (boots.digest != boots_digest_ || now >= list_at_) {
+    list_at_ = now + (boots.digest != boots_digest_ ? kSecondFloorWalk : kFloorWalkPause);
     boots_digest_ = boots.digest;
-    list_at_ = now + kFloorWalkPause;
     list_named_boots();
   }
   std::erase_if(named_, [this](const Actor& boot) { return !has_ended(boot); });
@@ -206,7 +208,8 @@ void BootRetirement::close(Time now, const BootClosing::LastComplete& last_compl
   if (!agreement_ || agreement_->head != head || agreement_->boots_digest != boots.digest)
     agreement_ = {boots.digest, head, now};
   if (staged_.is_closed || !closing_.may_close(agreement_->since, last_complete)) return;
-  // The conditions say nothing of a boot that still runs. It is closed after its node's next restart.
+  // The conditions say nothing of a boot that still runs. Its node takes a new boot when it learns of the
+  // batch.
   const auto is_retired = [&](const Actor& boot) { return retired().covers(head, boot); };
   if (std::any_of(boots.latest.begin(), boots.latest.end(), is_retired) && !planted(Plant::kRetireLiveBoot) &&
       !planted(Plant::kCoverUnlistedBoot))

@@ -307,6 +307,11 @@ void Rounds::on(const Arrival& arrival, const ClientRepair& repair, MessageOutbo
       begun.report.problems.push_back(cat(view.name_of(source), " can't be reached"));
     }
   }
+  // Without periodic rounds, nothing else would ask these members which boots they run (boot_retirement.h).
+  for (const auto& [node, source] : sources_) {
+    if (!source.shares && !repair.partition && view.is_reachable(node) && !pulls_all_of(node))
+      start(node, {}, moment, outbox);
+  }
   repairs_.push_back(std::move(begun));
   answer_repairs(moment, outbox);
 }

@@ -57,9 +57,8 @@ size_t payload_bytes(const StampPut& put) {
 Status check_size(const StampPut& put, const RecordHead& before, const Record& after) {
   const bool is_import = put.imported != nullptr;
   // The siblings that stay may be older values, which the put would have replaced by the mark.
-  const bool is_limited = !put.had_unknown_mark || after.versions.size() > kRecordVersionsMax;
-  if (is_limited && after.versions.size() > (is_import ? kImportSiblingsMax : kSiblingsMax) &&
-      after.versions.size() >= before.dots.size()) {
+  const size_t siblings_max = is_import ? kImportSiblingsMax : kSiblingsMax * (put.had_unknown_mark ? 2 : 1);
+  if (after.versions.size() > siblings_max && after.versions.size() >= before.dots.size()) {
     return too_many_siblings(cat("key ", display_key(put.key), " has ", before.dots.size(),
                                  " siblings, which is the limit: get it and put one value with its context"));
   }

@@ -12,6 +12,17 @@ constexpr size_t kWalkedEntriesMax = 64;
 
 bool before(const VersionVector::Entry& entry, const Actor& actor) { return entry.actor < actor; }
 
+Mark highest_mark_below(const Mark& limit, const std::vector<VersionVector::Entry>& entries,
+                        const RetiredBoots& retired) {
+  Mark highest;
+  for (const VersionVector::Entry& entry : entries) {
+    if (!is_mark(entry.actor)) break;
+    const Mark mark = Mark::of({entry.actor, entry.counter});
+    if (mark > highest && mark < limit && retired.knows(mark)) highest = mark;
+  }
+  return highest;
+}
+
 }  // namespace
 
 bool VersionVector::covers(const VersionVector& other) const {
@@ -80,13 +91,7 @@ void VersionVector::join(const VersionVector& other) {
 }
 
 Mark VersionVector::highest_mark() const {
-  Mark highest;
-  for (const Entry& entry : entries_) {
-    if (retired_ == nullptr || !is_mark(entry.actor)) break;
-    const Mark mark = Mark::of({entry.actor, entry.counter});
-    if (retired_->knows(mark)) highest = std::max(highest, mark);
-  }
-  return highest;
+  return retired_ == nullptr ? Mark() : highest_mark_below({UINT64_MAX, 0}, entries_, *retired_);
 }
 
 bool VersionVector::marks_cover(const Dot& dot) const {
@@ -105,16 +110,16 @@ void VersionVector::add_mark(const Mark& mark) {
   shorten();
 }
 
-// A mark that is about to go covers nothing that the mark which covers it doesn't.
+// A client's context may hold thousands of marks, so the entries are compared only with those that stay.
 void VersionVector::shorten() {
   if (retired_ == nullptr || !has_marks()) return;
-  bool has_covered = false;
-  for (Entry& entry : entries_) {
-    if (!marks_cover({entry.actor, entry.counter})) continue;
-    entry.counter = 0;
-    has_covered = true;
-  }
-  if (has_covered) erase_if([](const Entry& entry) { return entry.counter == 0; });
+  const auto covers_entry = [this](const Mark& mark, const Entry& entry) {
+    const Mark other = Mark::of({entry.actor, entry.counter});
+    return is_mark(entry.actor) ? other != mark && retired_->covers(mark, other)
+                                : retired_->covers(mark, entry.actor);
+  };
+  for (Mark mark = highest_mark(); mark; mark = highest_mark_below(mark, entries_, *retired_))
+    erase_if([&](const Entry& entry) { return covers_entry(mark, entry); });
 }
 
 bool VersionVector::drop_unknown_marks() {

@@ -1,5 +1,6 @@
 #include "storage/typed/apply_update.h"
 
+#include <algorithm>
 #include <limits>
 #include <optional>
 #include <utility>
@@ -22,6 +23,16 @@ size_t result_bytes(const OperationResult& result) {
   for (const ValueEntry& entry : result.value->entries)
     bytes += entry.name.size() + entry.value.size() + kResultEntryCost;
   return bytes;
+}
+
+// See TypedState::first_usable_mark.
+void guard_expired_siblings(TypedState& state, const Record& record, const UpdateMoment& moment) {
+  if (moment.retired == nullptr || !moment.retired->head()) return;
+  const auto is_left_out = [&](const Version& version) {
+    return is_typed(version.kind) && type_of(version.kind) == state.type && !is_live(version, moment.now_ms);
+  };
+  if (std::any_of(record.versions.begin(), record.versions.end(), is_left_out))
+    state.first_usable_mark = std::max(state.first_usable_mark, moment.retired->head().number + 1);
 }
 
 class Updater {
@@ -61,12 +72,14 @@ class Updater {
     return moment_.conflict == Conflict::kLastWriterWins && !planted(Plant::kTypedInLww);
   }
 
+  bool may_use_marks() const { return moment_.mark && moment_.mark.number >= state_->first_usable_mark; }
+
   // The mark is added only if it replaces an entry. A vector without one may be that of a value which was
   // made anew after it had expired, and must not remove the adds of a sibling whose expiry was put off.
   void note_seen() {
     VersionVector& seen = state_->seen;
     seen.raise(moment_.dot.actor, moment_.dot.counter);
-    if (!moment_.mark) return;
+    if (!may_use_marks()) return;
     VersionVector marked = seen;
     marked.add_mark(moment_.mark);
     if (marked.entries().size() <= seen.entries().size()) seen = std::move(marked);
@@ -74,7 +87,7 @@ class Updater {
 
   OperationResult increment(Cell& cell, int64_t amount) const {
     OperationResult result = increment_cell(cell, amount, moment_.dot, moment_.time);
-    if (result.fault == OperationFault::kNone && moment_.foldable)
+    if (result.fault == OperationFault::kNone && moment_.foldable && may_use_marks())
       fold_shares(cell, moment_.foldable, *moment_.retired);
     return result;
   }
@@ -139,10 +152,15 @@ class Updater {
   // A hash or set that was emptied keeps its vector, so that what was removed does not come back.
   TypedState& state_for(ValueType type) {
     if (exists()) return *state_;
-    VersionVector seen = state_ && state_->type == type ? std::move(state_->seen) : VersionVector();
+    const bool was_emptied = state_ && state_->type == type;
+    VersionVector seen = was_emptied ? std::move(state_->seen) : VersionVector();
+    const uint64_t first_usable_mark = was_emptied ? state_->first_usable_mark : 0;
     seen.read_marks_by(moment_.retired);
     entries_bytes_ = 0;
-    return state_.emplace(TypedState{.type = type, .seen = std::move(seen), .expires_at_ms = *expiry_of({})});
+    return state_.emplace(TypedState{.type = type,
+                                     .seen = std::move(seen),
+                                     .expires_at_ms = *expiry_of({}),
+                                     .first_usable_mark = first_usable_mark});
   }
 
   OperationResult set(const Operation& operation) {
@@ -292,6 +310,7 @@ Result<AppliedUpdate> apply_update(const Update& update, const Record& record, c
   // A key whose state is damaged can still be deleted.
   const bool only_deletes = update.operations == std::vector{Operation::remove()};
   if (!state.ok() && !only_deletes) return state.status();
+  if (state.ok() && *state) guard_expired_siblings(**state, record, moment);
   Updater updater(state.ok() ? *std::move(state) : TypedState(), moment);
   AppliedUpdate applied{.outcome = {.now_ms = moment.now_ms}};
   size_t bytes = 0;

@@ -18,7 +18,8 @@
 //   cell     string base, base time, list of shares in order
 //   share    first dot, last counter, last time, u64 low and u64 high half of the sum
 //
-// With the feature retired-boots, a dot of the vector and the first dot of a share may be a mark.
+// With the feature retired-boots, a dot of the vector and the first dot of a share may be a mark. The state
+// then ends with the number of its first usable mark, unless that is zero.
 namespace ringkv {
 namespace {
 
@@ -117,6 +118,13 @@ class StateReader {
     return state;
   }
 
+  uint64_t read_first_usable_mark() {
+    if (in_.finished()) return 0;
+    const uint64_t number = in_.varint();
+    expect(number > 1);
+    return number;
+  }
+
   bool finished() const { return in_.finished(); }
 
  private:
@@ -163,12 +171,14 @@ class StateReader {
 std::string encode_state(const TypedState& state) {
   std::string bytes;
   StateWriter(bytes).write(state);
+  if (state.first_usable_mark != 0) ByteWriter(bytes).varint(state.first_usable_mark);
   return bytes;
 }
 
 Result<TypedState> decode_state(ValueType type, std::string_view bytes) {
   StateReader reader(bytes);
   TypedState state = reader.read(type);
+  state.first_usable_mark = reader.read_first_usable_mark();
   if (!reader.finished())
     return corruption(cat("the state of a ", name_of(type), " is malformed (", bytes.size(), " bytes)"));
   return state;

@@ -41,6 +41,7 @@ void join_state(TypedState& state, TypedState other) {
     state.expiry_time = other.expiry_time;
     state.expires_at_ms = other.expires_at_ms;
   }
+  state.first_usable_mark = std::max(state.first_usable_mark, other.first_usable_mark);
   state.type == ValueType::kString ? join_cell(state.cell, other.cell, state.seen.retired())
                                    : join_entries(state, std::move(other));
 }

@@ -35,6 +35,10 @@ struct TypedState {
   std::map<std::string, std::vector<Add>, std::less<>> entries = {};  // the adds are in order of dot
   uint64_t expires_at_ms = 0;
   HybridTime expiry_time = 0;  // of the update that set the expiry; zero if none did
+  // A mark is used for this state only once the floor's mark has this number. An update that leaves out an
+  // expired sibling sets it: another owner may have joined that sibling in time, and the mark would remove
+  // those adds and shares. An owner that has closed a later batch holds that owner's state too.
+  uint64_t first_usable_mark = 0;
 
   // Concurrent removals can leave a hash or set empty. It then counts as absent.
   bool exists() const { return type == ValueType::kString || !entries.empty(); }
