@@ -3,7 +3,7 @@ import signal
 import unittest
 
 from clients import Clients, Counting, check_all_there, routed, through
-from processes import (DROPPED_AT_ONCE, LONG, Cluster, change, load, wait_hints_drained, wait_joined)
+from processes import (DROPPED_AT_ONCE, LONG, Cluster, change, load, wait_hints_drained, wait_joined, wait_until)
 
 
 class Restarted(unittest.TestCase):
@@ -19,12 +19,14 @@ class Restarted(unittest.TestCase):
                     n3.start()
                     cluster.wait_all_up()
                     wait_hints_drained(n1)
-                    self.assertEqual(n1.json("ring")["epoch"], epoch)
+                    # The only change is the one that records the retirement of ended boots.
+                    ring = n1.json("ring")
+                    self.assertEqual(ring["epoch"], epoch + ring.get("features", []).count("retired-boots"))
                     self.check(writes, cycle + 1)
             self.check(writes, cycle + 1)
             self.assertGreater(writes.acknowledged, 100)
             check_all_there(n1, before, writes)
-            self.assertEqual(len(cluster.ring_digests()), 1)
+            wait_until(lambda: len(cluster.ring_digests()) == 1, "all nodes to have the same ring")
 
 
     # No write fails. Of one that was on its way to the node when that stopped the client can't know what became of it:

@@ -55,7 +55,7 @@ class SecureUpgrade(unittest.TestCase):
         self.assertTrue(any(NEW_META_KEY in file.read_bytes() for file in (node.data / "db").iterdir()))
 
     def test_a_rolling_upgrade_and_a_downgrade_lose_no_write_and_refuse_no_request(self):
-        self.start([V0_2] * 4)
+        self.start([V0_2] * 4)  # At most six boots end here, so none is retired, which would end downgrades.
         ring = self.nodes[0].json("ring")
         self.assertEqual(ring["features"], ["tls", "typed-values"])
         for node in self.nodes:
@@ -68,7 +68,7 @@ class SecureUpgrade(unittest.TestCase):
         self.restart(n2, NEW)
         self.check_nothing_is_lost()
 
-    def test_a_new_cluster_that_uses_every_feature_can_go_back_to_0_2_0(self):
+    def test_a_new_cluster_that_uses_every_feature_of_0_2_0_can_go_back_to_it(self):
         self.start([NEW] * 3)
         old, new = Kvctl(V0_2, self.nodes), Kvctl(NEW, self.nodes)
         backups = self.cluster.secrets / "backups"
