@@ -13,7 +13,7 @@ namespace {
 
 class NewerCopy : public testing::Test {
  protected:
-  // Only the newer copy holds v2, which has replaced v1. The other owners have closed the boot of v2.
+  // Only the newer copy holds v2, which has replaced v1. The other owners have retired the boot of v2.
   void SetUp() override {
     ring_.found();
     ASSERT_EQ(ask(ClientPut{.key = "k", .change = PutValue{"v1"}, .w = 3}).status, Status());
@@ -32,10 +32,12 @@ class NewerCopy : public testing::Test {
 
     node_.put_back(older);
     start();
-    // Its tombstone waits for that boot, so the boot is closed.
+    // Its tombstone waits for that boot, so the boot is retired.
     ASSERT_EQ(ask(ClientPut{.key = "other", .change = Delete()}).status, Status());
-    ASSERT_TRUE(ring_.pass_until([&] { return ring_.node(2).life()->store().floors().is_closed(abandoned); },
-                                 std::chrono::minutes(3)));
+    const auto is_retired = [&] {
+      return ring_.node(2).life()->store().floors().outgrown().covers(Dot{abandoned, 1});
+    };
+    ASSERT_TRUE(ring_.pass_until(is_retired, std::chrono::minutes(3)));
     settle();
     node_.kill();
   }
