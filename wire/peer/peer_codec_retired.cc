@@ -1,4 +1,5 @@
-// The messages about retired boots.
+// The messages about retired boots. A list of batches begins with their count.
+#include <cstdint>
 #include <string>
 
 #include "wire/peer/peer_codec_bodies.h"
@@ -29,6 +30,7 @@ void fill(const RetiredBatches& /*message*/, peer_wire::RetiredBatches& /*body*/
 
 Status append_values(const RetiredBatches& retired, WireCodec& /*codec*/, std::string& out) {
   ByteWriter writer(out);
+  writer.varint(retired.batches.size());
   for (const RetiredBatch& batch : retired.batches) write_batch(batch, writer);
   return {};
 }
@@ -36,11 +38,10 @@ Status append_values(const RetiredBatches& retired, WireCodec& /*codec*/, std::s
 RetiredBatches from_body(const peer_wire::RetiredBatches& /*body*/, PeerIncoming& in) {
   ByteReader reader(in.peek_values());
   RetiredBatches retired;
-  while (reader.ok() && !reader.finished()) {
-    if (retired.batches.size() == RetiredBatches::kBatchesMax) reader.fail();
-    retired.batches.push_back(read_batch(reader));
-  }
-  if (!reader.ok()) in.fail("batch of retired boots");
+  const uint64_t count = reader.varint();
+  if (count > RetiredBatches::kBatchesMax) reader.fail();
+  while (reader.ok() && retired.batches.size() < count) retired.batches.push_back(read_batch(reader));
+  if (!reader.finished()) in.fail("batch of retired boots");
   in.drop_values();
   return retired;
 }

@@ -1,6 +1,7 @@
 #include <gtest/gtest.h>
 
 #include <algorithm>
+#include <chrono>
 #include <limits>
 #include <random>
 #include <string>
@@ -27,8 +28,11 @@ class TypedOwner {
   std::vector<OperationResult> update(const std::vector<Operation>& operations) {
     const HybridTime time = next_time(now_ms * 1000, record.context, nullptr, {});
     const Dot dot{actor_, counter_ + 1};
-    Result<AppliedUpdate> applied =
-        apply_update({operations, true}, record, {dot, time, now_ms, 0, bucket_ttl_ms, conflict});
+    record.context.vector.read_marks_by(retired);
+    const Mark mark = retired == nullptr ? Mark() : retired->head();
+    Result<AppliedUpdate> applied = apply_update({operations, true}, record,
+                                                 {dot, time, now_ms, 0, bucket_ttl_ms, conflict, retired,
+                                                  mark, mark ? retired->before(mark) : Mark()});
     EXPECT_EQ(applied.status(), Status());
     if (applied->outcome.written) {
       ++counter_;
@@ -50,6 +54,7 @@ class TypedOwner {
   uint64_t now_ms = kTypedNowMs;
   uint64_t bucket_ttl_ms = 0;
   Conflict conflict = Conflict::kSiblings;
+  const RetiredBoots* retired = nullptr;  // The owner has closed all of it.
 
  private:
   Actor actor_;
@@ -66,6 +71,74 @@ class TypedValues : public testing::Test {
   TypedOwner a_{1};
   TypedOwner b_{2};
 };
+
+// Both owners hold two siblings of retired boots. The first expires, and the second has put that off.
+class SiblingsOfRetiredBoots : public TypedValues {
+ protected:
+  void write_siblings(const Operation& first, const Operation& second) {
+    TypedOwner early(8);
+    TypedOwner late(9);
+    early.update({first, Operation::expire(std::chrono::milliseconds(500))});
+    late.now_ms += 1;
+    late.update({second, Operation::expire(std::chrono::hours(1))});
+    retired_.add({{}, {{{8}, {8}}, {{9}, {9}}}});
+    retired_.add({retired_.head(), {}});
+    for (TypedOwner* owner : {&a_, &b_}) {
+      owner->hear(early);
+      owner->hear(late);
+      owner->retired = &retired_;
+    }
+  }
+  size_t shares() const { return state_of(a_.record.versions.at(0))->cell.shares.size(); }
+
+  RetiredBoots retired_;
+};
+
+TEST_F(SiblingsOfRetiredBoots, AreFoldedByTwoOwnersAndCountOnce) {
+  write_siblings(Operation::increment(1), Operation::increment(10));
+  a_.apply(Operation::increment(100));
+  b_.apply(Operation::increment(1000));
+  EXPECT_EQ(shares(), 2U);
+
+  meet();
+
+  EXPECT_EQ(a_.shown(), "1111");
+}
+
+TEST_F(SiblingsOfRetiredBoots, KeepTheIncrementsThatOnlyOneOwnerSawInTime) {
+  write_siblings(Operation::increment(1), Operation::increment(10));
+  b_.apply(Operation::increment(100));
+  a_.now_ms += 1000;
+  a_.apply(Operation::increment(1000));
+  a_.apply(Operation::increment(1000));
+
+  meet();
+
+  EXPECT_EQ(a_.shown(), "2111");
+}
+
+TEST_F(SiblingsOfRetiredBoots, KeepTheMembersThatOnlyOneOwnerSawInTime) {
+  write_siblings(Operation::set_add("early"), Operation::set_add("late"));
+  b_.apply(Operation::set_add("b"));
+  a_.now_ms += 1000;
+  a_.apply(Operation::set_add("a"));
+  a_.apply(Operation::set_add("a"));
+
+  meet();
+
+  EXPECT_EQ(a_.shown(), R"(["a","b","early","late"])");
+}
+
+TEST_F(SiblingsOfRetiredBoots, AreFoldedAfterTheNextBatchThoughOneHadExpired) {
+  write_siblings(Operation::increment(1), Operation::increment(10));
+  a_.now_ms += 1000;
+  a_.apply(Operation::increment(100));
+  retired_.add({retired_.head(), {}});
+
+  EXPECT_EQ(a_.apply(Operation::increment(100)).number, 210);
+
+  EXPECT_TRUE(is_mark(state_of(a_.record.versions.at(0))->cell.shares.at(0).first.actor));
+}
 
 TEST_F(TypedValues, ConcurrentIncrementsCountOnceOnTopOfASet) {
   a_.apply(Operation::set("5"));

@@ -43,6 +43,39 @@ TEST(SeenContexts, AnOlderContextTakesNothingBack) {
   EXPECT_EQ(seen.keys(), 1U);
 }
 
+// A client has seen one key in 40 boots, and then gets an answer with a mark.
+class LongSeenContext : public testing::Test {
+ protected:
+  void SetUp() override {
+    for (uint64_t node = 1; node <= 40; ++node) seen_.note(key("a"), token("a"), context("a", node, 1));
+    seen_.note(key("a"), token("a"), mark_);
+  }
+
+  const std::string mark_ = context("a", 0, 1);
+  SeenContexts seen_;
+  ClientRequest get_{ClientGet{.key = "a"}};
+};
+
+TEST_F(LongSeenContext, IsExchangedForTheNodesShortOneAndKeepsWhatCameMeanwhile) {
+  const std::string offered = seen_.offer(key("a"), get_);
+  EXPECT_EQ(std::get<ClientGet>(get_.body).seen, seen_.seen(key("a")));
+  seen_.note(key("a"), token("a"), context("a", 40, 2));
+
+  seen_.note({key("a"), token("a")}, {.body = GetResult(), .seen = mark_}, offered);
+
+  EXPECT_EQ(decoded(seen_, "a").vector.entries().size(), 2U);
+  EXPECT_EQ(decoded(seen_, "a").vector.counter_of({NodeId{40}, Boot{40}}), 2U);
+}
+
+TEST_F(LongSeenContext, StaysIfAnOlderNodeIgnoresTheOfferAndIsNotOfferedAgain) {
+  const std::string offered = seen_.offer(key("a"), get_);
+
+  seen_.note({key("a"), token("a")}, {.body = GetResult()}, offered);
+
+  EXPECT_EQ(decoded(seen_, "a").vector.entries().size(), 41U);
+  EXPECT_EQ(seen_.offer(key("a"), get_), "");
+}
+
 // What doesn't decode would have every later put of the key refused.
 TEST(SeenContexts, WhatIsEmptyOrDamagedOrOfAnotherKeyChangesNothing) {
   SeenContexts seen;
