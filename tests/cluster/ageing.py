@@ -9,7 +9,7 @@ import time
 
 from processes import DONE, NOT_FOUND, Placement, wait_converged, wait_until
 
-FAST_ROUNDS = ("--anti-entropy-interval", "500ms")
+FAST_ROUNDS = ("--anti-entropy-interval", "500ms")  # With slower ones, the last ended boot often misses its batch.
 UNRETIRED_BOOTS_MAX = 6  # A batch is due when more have ended.
 RETIRED_WITHIN_S = 240
 KEY, DELETED, SET = "config", "job", "members"

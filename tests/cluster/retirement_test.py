@@ -31,7 +31,7 @@ class Restarts(unittest.TestCase):
 
     @unittest.skipUnless(LONG, "for --long")
     def test_300_restarts_leave_no_more_than_30(self):
-        with Cluster(3, http=True) as cluster:
+        with Cluster(3, flags=FAST_ROUNDS, http=True) as cluster:
             ageing = Ageing(cluster)
             sizes = {}
             for restarts in (30, 300):

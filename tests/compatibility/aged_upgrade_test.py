@@ -11,13 +11,13 @@ from loads import Kvctl, kvctl_for_each_first_node, wait_for_more_writes
 from old_release import NEW, V0_2, VersionedCluster, program
 from processes import DONE, LONG, dump
 
-FAST_ROUNDS = ("--anti-entropy-interval", "2s")
+ROUNDS_OFTEN = ("--anti-entropy-interval", "2s")
 
 
 @unittest.skipUnless(LONG, "for --long")
 class AgedUpgrade(unittest.TestCase):
     def test_it_becomes_small_keeps_old_clients_working_and_refuses_the_old_release(self):
-        cluster = self.enterContext(VersionedCluster([V0_2] * 3, flags=FAST_ROUNDS, http=True))
+        cluster = self.enterContext(VersionedCluster([V0_2] * 3, flags=ROUNDS_OFTEN, http=True))
         n1, n2, _ = nodes = cluster.live()
         ageing = Ageing(cluster)
         ageing.restart(57)
