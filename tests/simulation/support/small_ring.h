@@ -64,6 +64,7 @@ class SmallRing {
   World& world() { return world_; }
   SimulatedNetwork& network() { return network_; }
   SeededRandom& random() { return random_; }
+  Faults& faults() { return faults_; }
 
  private:
   void add_node(uint32_t index, const Adjust& adjust) {
