@@ -18,6 +18,10 @@ using Updating = PutRequest::Updating;
 using Stamping = PutRequest::Stamping;
 using Replicating = PutRequest::Replicating;
 
+bool reads_versions(const ClientPut& put) {
+  return put.read_first || put.traits().read_first == ReadFirst::kVersions;
+}
+
 }  // namespace
 
 void Puts::start(const Arrival& arrival, ClientPut&& put, const BucketDescription& bucket, Place&& place,
@@ -62,15 +66,15 @@ void Puts::start(const Arrival& arrival, ClientPut&& put, const BucketDescriptio
   const bool alone = targets->lists.present.size() == 1 && targets->lists.next.empty();
   if (draft->update)
     return start_update(request, *std::move(draft), alone, {arrival.now, arrival.wall_now}, outbox);
-  const bool reads_versions = put.read_first || put.traits().read_first == ReadFirst::kVersions;
-  if (!alone && !put.context && reads_versions)
+  if (!alone && !put.context && reads_versions(put))
     return read_first(request, std::move(draft->stamp), arrival.now, outbox);
   stamp(request, std::move(draft->stamp), outbox);
 }
 
 OnTyped Puts::typed_rule_for(const ClientPut& put, bool stamps_updates) const {
-  if (put.context || put.traits().stamped_by == StampedBy::kFirstOwner ||
-      !environment_.view.ring().description().features.contains(kTypedValuesFeature))
+  if (put.context || put.traits().stamped_by == StampedBy::kFirstOwner) return OnTyped::kAsUsual;
+  // A read may bring the first typed value, together with the ring that allows it.
+  if (!reads_versions(put) && !environment_.view.ring().description().features.contains(kTypedValuesFeature))
     return OnTyped::kAsUsual;
   return stamps_updates ? OnTyped::kReplaceAll : OnTyped::kDecline;
 }
