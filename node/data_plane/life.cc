@@ -80,7 +80,10 @@ Life::Life(Environment& environment, NodeId self, const Settings& settings, Open
           },
           [this](LifeReads::Found&& found) {
             std::visit([this](auto& read) { on_read(std::move(read)); }, found);
-          }) {}
+          }) {
+  // Hints may arrive before the first tick has set the pace.
+  convergence_.pace_transfers({.has_just_returned = true});
+}
 
 Life::~Life() {
   withdraw_from_local_reader();
