@@ -19,6 +19,13 @@ constexpr Duration kReportPause = std::chrono::seconds(2);
 // The reports of several members become one batch.
 constexpr Duration kGatherReportsFor = std::chrono::milliseconds(500);
 
+// Another batch follows such a one in any case, and takes the ended boots that were seen too late for it.
+bool has_large_last_batch(const RetiredBoots& retired) {
+  const Mark head = retired.head();
+  return retired.boots_under(head) - retired.boots_under(retired.before(head)) >
+         BootRetirement::kSmallBatchBootsMax;
+}
+
 }  // namespace
 
 void BootRetirement::tick(Time now, const Blocking& blocking, const BootClosing::LastComplete& last_complete,
@@ -64,6 +71,7 @@ void BootRetirement::look_at_floors(MessageOutbox& outbox) {
     return;
   }
   const bool is_same_question = now.epoch == staged_.epoch && now.head == staged_.head;
+  if (now.head != staged_.head) list_at_ = {};
   if (!is_same_question || now.mark_commits != staged_.mark_commits) {
     const std::vector<Partition> owned = owned_partitions();
     now.is_closed = std::all_of(owned.begin(), owned.end(), [&](Partition partition) {
@@ -134,7 +142,8 @@ void BootRetirement::note_candidates(Time now, const Blocking& blocking) {
 // A closed boot keeps the limits of partitions from being lifted until a mark covers it.
 bool BootRetirement::is_due() const {
   const std::vector<Actor>& closed = environment_.store.floors().closed();
-  return is_blocked_ || named_.size() > BootClosing::kEndedLivesListed ||
+  return is_blocked_ ||
+         named_.size() > (has_large_last_batch(retired()) ? 0 : BootClosing::kEndedLivesListed) ||
          (has_feature() && std::any_of(closed.begin(), closed.end(),
                                        [this](const Actor& boot) { return named_.contains(boot); }));
 }
@@ -163,10 +172,12 @@ void BootRetirement::report_ended(Time now, const BootClosing::LastComplete& las
     needs_feature_ = false;
     return report_at_.reset();
   }
-  if (!report_at_) report_at_ = now + kReportPause;
+  const bool is_follow_up = has_large_last_batch(retired());
+  if (!report_at_) report_at_ = is_follow_up ? now : now + kReportPause;
   if (now < *report_at_) return;
   needs_feature_ = !has_feature();
-  if (needs_feature_ || (!closing_.boots().all_closed_head && !planted(Plant::kHurryBatch))) return;
+  const bool is_awaited = closing_.boots().all_closed_head || is_follow_up || planted(Plant::kHurryBatch);
+  if (needs_feature_ || !is_awaited) return;
   report_at_ = now + kReportPause;
   outbox.send(appender(), BootsEnded{std::move(ended)});
 }
@@ -191,8 +202,7 @@ void BootRetirement::append(Time now, MessageOutbox& outbox) {
   for (const Actor& boot : retired().boots_off_branch()) {
     if (ended.size() < RetiredBatch::kBootsMax) ended.insert(boot);
   }
-  const uint64_t last_boots = retired().boots_under(head) - retired().boots_under(retired().before(head));
-  if (ended.empty() && last_boots <= kSmallBatchBootsMax) return;
+  if (ended.empty() && !has_large_last_batch(retired())) return;
   const RetiredBatches next{{{.follows = head, .boots = {ended.begin(), ended.end()}}}};
   for (const Actor& member : boots.latest) outbox.send(member.node, next);
 }
