@@ -232,6 +232,15 @@ bool Causality::surely_lacks(const CausalContext& context, const Dot& dot, Step 
   return closed == ring_.closed_lives.end() || told < closed->second;
 }
 
+bool Causality::has_merged(const Reading& reading, const Write& write) const {
+  if (!reading.context || !write.is_within(*reading.context)) return false;
+  if (!reading.context->vector.has_marks()) return true;
+  CausalContext named = *reading.context;
+  named.vector.read_marks_by(nullptr);
+  return write.is_within(named) || !may_have_lost_since(write.invoked, reading.look) ||
+         must_include_once_healed(write, reading.look);
+}
+
 bool Causality::may_have_lost_since(Step step, const Look& look) const {
   return losses_.any_cut_between(step, look.invoked) || losses_.any_disk_lost_between(step, look.invoked);
 }

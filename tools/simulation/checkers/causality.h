@@ -42,6 +42,9 @@ class Causality {
   // The context doesn't cover it, and it isn't of a life that was closed when that was told: those needn't be
   // listed.
   bool surely_lacks(const CausalContext& context, const Dot& dot, Step told) const;
+  // The answer's context shows that its record has merged the write. A mark also covers the writes whose
+  // every copy was lost, so it shows that only for the others.
+  bool has_merged(const Reading& reading, const Write& write) const;
 
   // A power cut or the loss of a disk may have taken from some node what it held at that step.
   bool may_have_lost_since(Step step, const Look& look) const;

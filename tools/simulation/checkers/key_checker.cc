@@ -110,7 +110,7 @@ void KeyChecker::check_values(const Reading& reading) {
 
 // The record behind the answer has merged the write: its context says so, or an owner was asked that had.
 bool KeyChecker::includes(const Reading& reading, const Write& write) const {
-  if (reading.context && write.is_within(*reading.context)) return true;
+  if (causality_.has_merged(reading, write)) return true;
   return causality_.must_include(write, reading.look);
 }
 
@@ -203,7 +203,7 @@ void KeyChecker::check_nothing_is_missing(const Reading& reading) {
     const bool lacks = reading.context && write.dot() &&
                        causality_.surely_lacks(*reading.context, *write.dot(), reading.look.completed);
     if (!lacks && (shown || is_discharged(write, reading))) continue;
-    const bool covered = reading.context && write.is_within(*reading.context);
+    const bool covered = causality_.has_merged(reading, write);
     const bool expected = causality_.must_include(write, reading.look);
     if (!covered && !expected) continue;
     if (shown) {
