@@ -39,6 +39,9 @@ enum class Plant : uint8_t {
   kStaleEpoch,
   kDenyBucketUnasked,
   kAnswerBeforeSpread,
+  // Large clusters
+  kVoteBeforeSpread,
+  kVotesForAllJoiners,
   // Writes that time out
   kIgnoreSocketWait,
   kAbandonSilentOwner,
@@ -53,6 +56,10 @@ enum class Plant : uint8_t {
   kCloseEverywhere,
   kTrustAbsence,
   kUnpacedHints,
+  kNarrowFarPulls,
+  kUnboundedFarWalks,
+  kNarrowFarHints,
+  kHastyTwinCheck,
   // Retired boots
   kRetireLiveBoot,
   kCoverUnlistedBoot,
@@ -131,8 +138,18 @@ enum class Plant : uint8_t {
   kImportWithoutRead,
   // Gets on the caller's thread
   kReadLocalUncommitted,
+  // Gets with r below a majority, and round trips
+  kConfirmNearestCopy,
+  kSkipLateRepair,
+  kEarlyByBucket,
+  kUpdateFromNearest,
+  kConfirmByEveryBucket,
+  kDropUnconfirmedHedge,
+  kMeasureNoRoundTrips,
   // Hot keys
   kJoinRunningRead,
+  // Idle loops
+  kRestWhileBusy,
 };
 
 #ifdef RINGKV_PLANTS

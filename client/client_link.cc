@@ -1,5 +1,9 @@
 #include "client/client_link.h"
 
+#include <algorithm>
+
+#include "base/statistics/round_trip.h"
+
 namespace ringkv {
 
 void ClientLink::dial(const Address& address, Time give_up_at, const VerifiedIdentity& expected) {
@@ -9,7 +13,8 @@ void ClientLink::dial(const Address& address, Time give_up_at, const VerifiedIde
   table_.emplace(connection_, this);
 }
 
-void ClientLink::greet(WireCodec& codec, const std::string& token) {
+void ClientLink::greet(WireCodec& codec, const std::string& token, Time now) {
+  greeted_at_ = now;
   codec.encode(Hello{kProtocolVersion, place_, token}, output());
 }
 
@@ -27,6 +32,7 @@ void ClientLink::end() {
   table_.erase(connection_);
   connection_ = 0;
   phase_ = Phase::kIdle;
+  fastest_answer_.reset();
   unanswered_ = 0;
   quiet_since_.reset();
   asked_at_.reset();
@@ -53,6 +59,10 @@ void ClientLink::on_answered() {
   if (unanswered_ == 0) quiet_since_.reset();
 }
 
+void ClientLink::note_answer_time(Duration took) {
+  fastest_answer_ = std::min(fastest_answer_.value_or(took), took);
+}
+
 // The quiet goes on: requests with short deadlines, one after another, must find a silent node too.
 void ClientLink::on_abandoned() {
   if (unanswered_ > 0) --unanswered_;
@@ -61,10 +71,11 @@ void ClientLink::on_abandoned() {
 ClientLink::Quiet ClientLink::listen(Time now) {
   if (!serving() || !quiet_since_) return Quiet::kNo;
   const Duration quiet = now - *quiet_since_;
-  if (quiet >= kGoneAfter) return Quiet::kGone;
-  if (asked_at_ && now - *asked_at_ >= kAnswersWithin) silent_ = true;
+  const Duration round_trip = rounded_round_trip(fastest_answer_.value_or(Duration::zero()));
+  if (quiet >= kGoneAfter + 3 * round_trip) return Quiet::kGone;
+  if (asked_at_ && now - *asked_at_ >= kAnswersWithin + 3 * round_trip) silent_ = true;
   if (silent_) return Quiet::kSilent;
-  if (asked_at_ || quiet < kAskAfter) return Quiet::kNo;
+  if (asked_at_ || quiet < kAskAfter + round_trip) return Quiet::kNo;
   asked_at_ = now;
   return Quiet::kToBeAsked;
 }

@@ -5,6 +5,8 @@
 // either it is silent, whatever TCP believes: nothing new is sent to it until it is heard again, and after a
 // longer while the connection is given up. A node that is only slow with one request answers the small
 // question; one that can't see the question behind a large request says that it is still reading.
+//
+// A far node gets more time for each of these steps. Its round trip is the fastest answer on this connection.
 #pragma once
 
 #include <cstdint>
@@ -44,9 +46,11 @@ class ClientLink {
   bool serving() const { return phase_ == Phase::kServing; }
   bool usable() const { return serving() && !silent_; }
   bool overdue(Time now) const { return dialing() && now >= give_up_at_; }
+  bool awaits_answer() const { return dialing() || quiet_since_.has_value(); }
 
   void dial(const Address& address, Time give_up_at, const VerifiedIdentity& expected = {});
-  void greet(WireCodec& codec, const std::string& token);
+  void greet(WireCodec& codec, const std::string& token, Time now);
+  Time greeted_at() const { return greeted_at_; }
   void serve(Boot boot);
   void close();  // by us
   void end();    // the connection is gone
@@ -57,10 +61,11 @@ class ClientLink {
   std::string& output() { return transport_.output(connection_); }
   bool has_room() const { return transport_.unsent_bytes(connection_) <= kUnsentBytesMax; }
 
-  void on_sent(Time now);   // a request
-  void on_heard(Time now);  // any bytes
-  void on_answered();       // a request
-  void on_abandoned();      // a request whose answer isn't waited for any longer
+  void on_sent(Time now);                // a request
+  void on_heard(Time now);               // any bytes
+  void on_answered();                    // a request
+  void note_answer_time(Duration took);  // of the greeting or a request
+  void on_abandoned();                   // a request whose answer isn't waited for any longer
   size_t under_way() const { return unanswered_ + queue.size(); }  // requests
 
   // kToBeAsked once for each quiet; the others as long as they hold.
@@ -82,6 +87,8 @@ class ClientLink {
   Phase phase_ = Phase::kIdle;
   ConnectionId connection_ = 0;
   Time give_up_at_{};
+  Time greeted_at_{};
+  std::optional<Duration> fastest_answer_;
   Boot boot_;
   size_t unanswered_ = 0;            // requests
   std::optional<Time> quiet_since_;  // while an answer is due

@@ -53,7 +53,7 @@ ClientLink* ClientPool::link_of(ConnectionId connection) const {
 
 void ClientPool::on_connected(ConnectionId connection, const VerifiedIdentity& identity) {
   if (ClientLink* link = link_of(connection))
-    link->greet(codec_, identity.encrypted ? ground_.options.token : std::string());
+    link->greet(codec_, identity.encrypted ? ground_.options.token : std::string(), clock_.now());
 }
 
 size_t ClientPool::on_bytes(ConnectionId connection, std::string_view available) {
@@ -94,6 +94,7 @@ Status ClientPool::take_frame(ClientLink& link, const Frame& frame) {
   const Result<Welcome> welcome = codec_.decode_welcome(frame);
   const Status wrong = welcome.ok() ? link.node().welcome(link, *welcome) : welcome.status();
   if (wrong.ok()) {
+    link.note_answer_time(clock_.now() - link.greeted_at());
     on_served(link);
   } else {
     link.close();
@@ -148,6 +149,14 @@ void ClientPool::on_tick(Time now) {
   router_.on_tick(now);
   if (now >= fetch_at_ && router_.any_serving()) fetch_routes(nullptr);
   requests_.on_tick(now);
+}
+
+Time ClientPool::tick_due_at() const {
+  if (!requests_.is_idle() || on_connected_) return Time::min();
+  for (const auto& [connection, link] : ground_.links) {
+    if (link->awaits_answer()) return Time::min();
+  }
+  return Time::max();
 }
 
 void ClientPool::watch(Time now) {

@@ -165,6 +165,7 @@ void ClientRequests::send(Number number, Request& request) {
   const Status encoded = encode(number, request, left);
   if (!encoded.ok()) return finish(number, {encoded, {}, 0, {}, ""});
   request.at = At::kOnWire;
+  request.sent_at = now;
   request.sent_to = request.link->boot();
   request.link->on_sent(now);
   if (request.key) request.link->node().stalls(request.is_put()).on_asked(now);
@@ -376,7 +377,9 @@ Status ClientRequests::take_reply(ClientLink& link, const Frame& frame, Request&
   Result<ClientReply> reply = codec_.decode_client_reply(frame, request.earlier_values);
   if (!reply.ok()) return reply.status();
   link.on_answered();
-  if (request.key) link.node().stalls(request.is_put()).on_heard(clock_.now());
+  const Time now = clock_.now();
+  link.note_answer_time(now - request.sent_at);
+  if (request.key) link.node().stalls(request.is_put()).on_heard(now);
   request.at = At::kReady;
   settle(frame.request, *std::move(reply));
   return {};

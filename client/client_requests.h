@@ -13,8 +13,8 @@
 // Everything else is final. While the nodes refuse this client's login, requests fail without waiting for
 // their deadlines.
 //
-// A get that waits at a node which stalls is asked of another owner too, once, and the first confirmed value
-// answers it (Dean and Barroso, "The tail at scale", 2013: hedged requests).
+// A get that waits at a node which stalls is asked of another owner too, once (Dean and Barroso, "The tail at
+// scale", 2013: hedged requests). A quorum read takes that owner's answer only if it is confirmed.
 //
 // Puts and deletes of one key follow each other; what waits behind another counts as under way. Updates are
 // repeated like puts, but don't wait for other writes.
@@ -75,6 +75,7 @@ class ClientRequests {
   void send_waiting();
   void send_waiting(ClientLink& link);  // the connection may have room again
   void on_tick(Time now);
+  bool is_idle() const { return requests_.empty(); }
 
  private:
   // Numbers are drawn anew for each sending and never again: a late answer finds nobody.
@@ -101,6 +102,7 @@ class ClientRequests {
     ClientRequest request;
     Done done;
     Time deadline;
+    Time sent_at;            // while it is on the wire
     std::optional<Key> key;  // of a put or a get
     bool own = false;        // the client's, not its user's
     bool named = false;      // its operation id is the user's, who may repeat it: it is never given another
@@ -161,6 +163,7 @@ class ClientRequests {
   void hedge_stalled_gets(Time now);
   void hedge(Number number, Request& request);
   void settle_hedge(Number number, ClientReply&& reply);
+  bool reads_below_majority(const Request& request) const;
   void part_from_twin(const Request& ended);
 
   ClientGround& ground_;

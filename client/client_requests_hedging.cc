@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/plants.h"
 #include "client/client_requests.h"
 
 namespace ringkv {
@@ -50,12 +51,24 @@ void ClientRequests::hedge(Number number, Request& request) {
   take(std::move(second));
 }
 
+// Such a get is always answered as unconfirmed.
+bool ClientRequests::reads_below_majority(const Request& request) const {
+  const std::shared_ptr<const ClientRoutes>& routes = router_.routes();
+  if (routes == nullptr || planted(Plant::kDropUnconfirmedHedge)) return false;
+  const auto& get = std::get<ClientGet>(request.request.body);
+  const BucketDescription* bucket = routes->ring().description().find_bucket(get.bucket);
+  const uint32_t r = get.r == 0 && bucket != nullptr ? bucket->read_quorum : get.r;
+  return r != 0 && r <= routes->owners(request.key->digest).size() / 2;
+}
+
 // Anything less than the first node may yet say is dropped, and nothing is learnt from it: the next blind put
 // must not claim what its user was never shown.
 void ClientRequests::settle_hedge(Number number, ClientReply&& reply) {
   const auto* result = std::get_if<GetResult>(&reply.body);
-  if (!reply.status.ok() || (result != nullptr && result->unconfirmed)) return finish(number, {});
-  settle(requests_.at(number).twin, std::move(reply));
+  const Request& second = requests_.at(number);
+  const bool lacks_confirmation = result != nullptr && result->unconfirmed && !reads_below_majority(second);
+  if (!reply.status.ok() || lacks_confirmation) return finish(number, {});
+  settle(second.twin, std::move(reply));
 }
 
 // A hedge ends with its get.

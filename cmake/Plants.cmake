@@ -12,6 +12,7 @@ set(RINGKV_PLANTED_SOURCES
   storage/typed/typed_state.cc
   replication/coordinator/coordinator.cc
   replication/coordinator/forwards.cc
+  replication/coordinator/gets.cc
   replication/coordinator/scan_request.cc
   replication/coordinator/shared_gets.cc
   replication/replica/import_stamp.cc
@@ -22,6 +23,8 @@ set(RINGKV_PLANTED_SOURCES
   gossip/founder_choice.cc
   gossip/older_copy.cc
   gossip/proposer.cc
+  gossip/round_trips.cc
+  client/client_requests_hedging.cc
   replication/convergence/boot_closing.cc
   replication/convergence/boot_retirement.cc
   replication/convergence/former_ranges.cc
@@ -32,6 +35,7 @@ set(RINGKV_PLANTED_SOURCES
   replication/convergence/hint_pacer.cc
   replication/coordinator/operation_table.cc
   replication/convergence/partition_round.cc
+  replication/convergence/pull.cc
   replication/ring/preference_list.cc
   replication/coordinator/put_copies.cc
   replication/replica/replica.cc
@@ -39,10 +43,12 @@ set(RINGKV_PLANTED_SOURCES
   replication/replica/stamp_rules.cc
   replication/convergence/sweeper.cc
   replication/convergence/takeover.cc
+  node/membership/cluster_greetings.cc
   node/membership/cluster_member.cc
   node/membership/epoch_gate.cc
   node/membership/founder.cc
   node/membership/lives_met.cc
+  node/membership/vote_gate.cc
   node/node_requests.cc
   node/doors/access_control.cc
   node/doors/http/key_operations.cc

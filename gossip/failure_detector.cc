@@ -30,6 +30,7 @@ FailureDetector::FailureDetector(NodeId self, uint64_t generation, const Setting
 void FailureDetector::set_members(const std::vector<NodeId>& others, Time now) {
   notice(now);
   table_.set_members(others);
+  round_trips_.keep(others);
   turn_.clear();
   std::erase_if(round_, [this](const Asked& asked) { return !table_.is_member(asked.node); });
   std::erase_if(missed_, [this](const auto& missed) { return !table_.is_member(missed.first); });
@@ -49,11 +50,29 @@ void FailureDetector::tick(Moment moment, GossipOutbox& outbox) {
   if (now >= patient_until_) table_.expire(now);
   if (now >= round_ends_at_) {
     judge_round(now);
+    table_.on_round();
     begin_round(now, outbox);
   } else if (now >= ask_others_at_) {
     for (Asked& asked : round_) ask_others(asked, outbox);
   }
   try_ways(outbox);
+}
+
+Time FailureDetector::tick_due_at() const {
+  const auto is_up = [this](NodeId node) { return table_.health(node) != Health::kDown; };
+  const bool has_way_to_try = std::any_of(untried_.begin(), untried_.end(), [&](const auto& untried) {
+    return !untried.second && is_up(untried.first);
+  });
+  if (!started_ || !table_.suspects().empty() || has_way_to_try) return Time::min();
+  const bool may_ask_others = std::any_of(round_.begin(), round_.end(), [&](const Asked& asked) {
+    return !asked.answered && !asked.others_asked && is_up(asked.node);
+  });
+  return may_ask_others ? ask_others_at_ : round_ends_at_;
+}
+
+bool FailureDetector::is_calm() const {
+  return table_.suspects().empty() && table_.down().empty() && unheard_.empty() && relayed_.empty() &&
+         untried_.empty();
 }
 
 void FailureDetector::on(NodeId from, const Probe& probe, Moment moment, GossipOutbox& outbox) {
@@ -72,6 +91,7 @@ void FailureDetector::on(NodeId from, const ProbeAck& ack, Moment moment, Gossip
   }
   for (Asked& asked : round_) {
     if (asked.sequence != ack.sequence || asked.node != ack.target) continue;
+    if (from == asked.node && !asked.answered_directly) round_trips_.add(from, moment.now - round_began_at_);
     if (from == asked.node) asked.answered_directly = true;
     if (from == asked.node || asked.others_asked) asked.answered = true;
     return;
@@ -141,6 +161,7 @@ void FailureDetector::take(const std::vector<HealthClaim>& claims, Time now) {
 }
 
 void FailureDetector::begin_round(Time now, GossipOutbox& outbox) {
+  round_began_at_ = now;
   ask_others_at_ = now + settings_.probe_timeout;
   round_ends_at_ = now + settings_.probe_interval;
   round_.clear();

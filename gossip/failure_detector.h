@@ -21,6 +21,7 @@
 #include "base/time.h"
 #include "gossip/health_table.h"
 #include "gossip/messages.h"
+#include "gossip/round_trips.h"
 
 namespace ringkv {
 
@@ -42,8 +43,10 @@ class FailureDetector {
     WallMicros wall = 0;
   };
 
-  // At least every tenth of the probe time-out: a longer silence looks like a freeze.
+  // At least every fifth of the probe time-out: a much longer silence looks like a freeze.
   void tick(Moment moment, GossipOutbox& outbox);
+  // Before this time, tick() has nothing to send or to judge.
+  Time tick_due_at() const;
   void on(NodeId from, const Probe& probe, Moment moment, GossipOutbox& outbox);
   void on(NodeId from, const ProbeAck& ack, Moment moment, GossipOutbox& outbox);
   void on(NodeId from, const ProbeRequest& request, Moment moment, GossipOutbox& outbox);
@@ -71,6 +74,13 @@ class FailureDetector {
   // True if the member is running but the link to it is cut. Since its last direct answer, it has answered
   // through other nodes in more rounds than a new connection takes. Silence alone never counts.
   bool is_cut_off(NodeId node) const;
+
+  // Returns zero if the member is near or has not been measured yet. No member is judged by it.
+  Duration round_trip(NodeId node) const { return round_trips_.of(node); }
+  const std::map<NodeId, Duration>& round_trips() const { return round_trips_.far(); }  // of the far members
+
+  // True if every member is alive and the way to it is open.
+  bool is_calm() const;
 
   struct Statistics {
     uint64_t suspected = 0;  // suspicions begun here
@@ -130,9 +140,11 @@ class FailureDetector {
   // Who has been DOWN and hasn't answered since; once it is back, the probe that it was sent then.
   std::map<NodeId, std::optional<uint64_t>> untried_;
   std::vector<Relay> relays_;
+  RoundTrips round_trips_;
 
   bool started_ = false;
   Time noticed_at_{};  // when this node was last seen to live
+  Time round_began_at_{};
   Time ask_others_at_{};
   Time round_ends_at_{};
   Time patient_until_{};  // until then nobody goes DOWN here

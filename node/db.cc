@@ -362,8 +362,9 @@ class Peer final : public Db, private LoopHandler {
 
   void submit(ClientRequest request, std::function<void(ClientReply)> done) override {
     if (process_.is_inherited()) return refuse_inherited_call(*this, request, std::move(done));
-    if (const auto* get = std::get_if<ClientGet>(&request.body);
-        get != nullptr && request.caller_waits && request.timeout > Duration()) {
+    auto* const get = std::get_if<ClientGet>(&request.body);
+    if (get != nullptr && local_reader_.was_forwarded(get->bucket, get->key)) get->wants_confirmation = true;
+    if (get != nullptr && request.caller_waits && request.timeout > Duration()) {
       if (std::optional<ClientReply> reply = local_reader_.get(*get)) return done(*std::move(reply));
     }
     if (!is_quick(request) || is_spinning_.exchange(true))
@@ -409,6 +410,9 @@ class Peer final : public Db, private LoopHandler {
     is_alone_.store(node_->serving() && node_->life()->ring().description().members.size() == 1,
                     std::memory_order_relaxed);
     security_.on_tick(now, *node_);
+  }
+  Time tick_due_at() const override {
+    return closing_ || session_->has_waiting() ? Time::min() : node_->tick_due_at();
   }
   void on_turn_end() override {
     if (closing_) stop_node_once_it_has_all_writes();

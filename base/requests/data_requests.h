@@ -52,6 +52,8 @@ struct ClientGet {
   // A long context that the client remembers of the key. The reply's `seen` is the same context without the
   // entries that its marks cover. Releases before 0.3.0 ignore it.
   std::string seen = {};
+  // Only within a node. The get waits for its confirmation even if r is below a majority.
+  bool wants_confirmation = false;
 };
 
 // The part of ExportOptions that a scan doesn't have.

@@ -4,9 +4,11 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <map>
 #include <vector>
 
 #include "base/ids.h"
+#include "base/time.h"
 
 namespace ringkv {
 
@@ -21,12 +23,19 @@ struct ClusterView {
   std::vector<NodeId> silent = {};
   // Members that have answered only through other nodes for some seconds, in order. Only reports use this.
   std::vector<NodeId> cut_off = {};
+  // The round trips to the far members (base/statistics/round_trip.h).
+  std::map<NodeId, Duration> round_trips = {};
 
   bool is_cut_off(NodeId node) const { return std::binary_search(cut_off.begin(), cut_off.end(), node); }
   bool is_reachable(NodeId node) const {
     return !std::binary_search(unreachable.begin(), unreachable.end(), node);
   }
   bool is_silent(NodeId node) const { return std::binary_search(silent.begin(), silent.end(), node); }
+  // Returns zero if the member is near or has not been measured yet.
+  Duration round_trip(NodeId node) const {
+    const auto far = round_trips.find(node);
+    return far == round_trips.end() ? Duration::zero() : far->second;
+  }
 
   friend bool operator==(const ClusterView&, const ClusterView&) = default;
 };

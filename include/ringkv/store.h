@@ -116,8 +116,9 @@ struct GetResult {
   std::vector<std::string> values;  // the siblings, each distinct value once; empty: not found
   Context context;                  // also of a key that is not there: its deletes are part of what was seen
   uint64_t epoch = 0;
-  bool unconfirmed =
-      false;  // too few owners could be reached to be sure that no later read goes back in time
+  // A later quorum read may return an older value. This is set if the get's r is below a majority, or if too
+  // few owners could be reached.
+  bool unconfirmed = false;
   // When the first of the values expires, in ms since 1970. 0: none does, or the node runs release 0.1.0.
   uint64_t expires_at_ms = 0;
   // A counter, hash or set always has one value. That of a hash is a JSON object and that of a set a JSON

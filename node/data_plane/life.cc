@@ -128,7 +128,7 @@ void Life::note_if_forwarded(const Message& message) const {
   const Place place = ring_view().place(bucket->stored_name(), put->key);
   const std::vector<NodeId> owners = ring_view().owners_of(place.partition);
   if (std::find(owners.begin(), owners.end(), self_) != owners.end())
-    settings_.local_reader->note_forwarded(place);
+    settings_.local_reader->note_forwarded(put->bucket, put->key);
 }
 
 template <class AnyMessage>

@@ -25,6 +25,11 @@ const BucketDescription* bucket_named(const std::vector<BucketDescription>& buck
   return found == buckets.end() ? nullptr : &*found;
 }
 
+size_t forwarded_hash_of(std::string_view bucket, std::string_view key) {
+  const std::hash<std::string_view> hash;
+  return hash(key) + 31 * hash(bucket);
+}
+
 }  // namespace
 
 std::optional<ClientReply> LocalReader::get(const ClientGet& get) {
@@ -36,7 +41,7 @@ std::optional<ClientReply> LocalReader::get(const ClientGet& get) {
   if (bucket == nullptr || (get.r == 0 && bucket->read_quorum != 1 && snapshot_->owners > 1))
     return std::nullopt;
   const Place place = place_of(snapshot_->placement, bucket->stored_name(), get.key);
-  if (!snapshot_->owned[place.partition] || was_forwarded(place)) return std::nullopt;
+  if (!snapshot_->owned[place.partition] || was_forwarded(get.bucket, get.key)) return std::nullopt;
   std::optional<Record> record = committed_record(place);
   if (!record) return std::nullopt;
   if (bucket->conflict == BucketConflict::kLastWriterWins) keep_winner(*record);
@@ -82,13 +87,13 @@ std::optional<Record> LocalReader::committed_record(const Place& place) const {
   return *std::move(record);
 }
 
-bool LocalReader::was_forwarded(const Place& place) const {
-  const size_t hash = std::hash<KeyIdentity>()(place.identity);
+bool LocalReader::was_forwarded(std::string_view bucket, std::string_view key) const {
+  const size_t hash = forwarded_hash_of(bucket, key);
   return (forwarded_[hash / 64 % kForwardedWords].load(std::memory_order_acquire) >> hash % 64 & 1) != 0;
 }
 
-void LocalReader::note_forwarded(const Place& place) {
-  const size_t hash = std::hash<KeyIdentity>()(place.identity);
+void LocalReader::note_forwarded(std::string_view bucket, std::string_view key) {
+  const size_t hash = forwarded_hash_of(bucket, key);
   forwarded_[hash / 64 % kForwardedWords].fetch_or(uint64_t{1} << hash % 64);
 }
 

@@ -11,6 +11,7 @@
 #include <memory>
 #include <mutex>
 #include <optional>
+#include <string_view>
 #include <vector>
 
 #include "base/requests/client_message.h"
@@ -56,8 +57,10 @@ class LocalReader {
   // Expiry is judged by the cluster's time.
   void set_time(Moment moment);
   // Another owner stamps a write of this key, and may acknowledge it before the copy here has it. The key is
-  // left to the loop from now on, which asks that owner too.
-  void note_forwarded(const Place& place);
+  // left to the loop from now on, where its gets must set ClientGet::wants_confirmation.
+  void note_forwarded(std::string_view bucket, std::string_view key);
+  // Any thread may call this. It can also be true for a key that shares its hash with a forwarded one.
+  bool was_forwarded(std::string_view bucket, std::string_view key) const;
   // Returns how many requests were answered since the last call.
   Counts take_counts();
 
@@ -73,7 +76,6 @@ class LocalReader {
 
   void replace(std::unique_ptr<const Snapshot> snapshot);
   std::optional<Record> committed_record(const Place& place) const;
-  bool was_forwarded(const Place& place) const;
 
   const Clock& clock_;
   std::array<Stripe, kStripes> stripes_;

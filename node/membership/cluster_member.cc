@@ -8,6 +8,7 @@
 #include "base/text.h"
 #include "node/membership/cluster_forcing.h"
 #include "replication/topology/member_tables.h"
+#include "storage/recovery.h"
 
 namespace ringkv {
 namespace {
@@ -16,6 +17,8 @@ constexpr Duration kTickPause = std::chrono::milliseconds(50);  // nothing here 
 constexpr Duration kJoinDecidedWithin = std::chrono::seconds(20);
 constexpr Duration kStatePause = std::chrono::seconds(1);
 constexpr Duration kClockPause = std::chrono::milliseconds(100);
+// A look at the clocks walks all members, so a large cluster looks less often, but at least once a second.
+constexpr Duration kClockPausePerMember = std::chrono::milliseconds(5);
 constexpr Duration kDrivePause = std::chrono::milliseconds(200);
 constexpr Duration kGossipRound = std::chrono::seconds(1);
 
@@ -80,6 +83,10 @@ ClusterMember::ClusterMember(Environment& environment, Settings settings, DataPl
                  const Member* member = ring().description().find_member(node);
                  return member == nullptr ? hex(node.value) : member->name;
                }),
+      driver_([this](const Member& member) {
+        const Features* features = greetings_.features_of(member);
+        return features != nullptr && features->contains(kVoteBatchesFeature);
+      }),
       newcomers_(
           {.self = settings_.self.node,
            .ring = [this]() -> const Ring& { return ring(); },
@@ -98,7 +105,8 @@ ClusterMember::ClusterMember(Environment& environment, Settings settings, DataPl
                  gossip_->learn(state);
                  learn_addresses();
                },
-           .wall_now = [this] { return cluster_time().now; }},
+           .wall_now = [this] { return cluster_time().now; },
+           .now = [this] { return environment_.clock.now(); }},
           links) {
   epoch_on_disk_ = ring().epoch();
   driver_.set_ring(ring_view(), environment_.clock.now());
@@ -289,6 +297,8 @@ void ClusterMember::on_gossip(NodeId from, GossipMessage message) {
             outbox.send(from, chosen_ring());
           } else if constexpr (std::is_same_v<Body, RingChosen>) {
             adopt(body.description);
+            vote_gate_.on_sent(from, body);
+            vote_gate_.advance(now, outbox);
           } else if constexpr (std::is_same_v<Body, StateDigests> || std::is_same_v<Body, StateDeltas>) {
             gossip_->on(from, body, outbox);
           } else if constexpr (std::is_same_v<Body, Prepare> || std::is_same_v<Body, Accept>) {
@@ -302,6 +312,7 @@ void ClusterMember::on_gossip(NodeId from, GossipMessage message) {
             roll_call_.on(from, body);
             roll_call_.advance(register_.electorate(), now, outbox);
             spread_.on(from, body);
+            vote_gate_.on_held(from, body);
             advance_spread(outbox);
           } else {
             detector_->on(from, body, moment(), outbox);
@@ -312,10 +323,11 @@ void ClusterMember::on_gossip(NodeId from, GossipMessage message) {
         },
         message);
   });
+  if (const std::optional<std::string> released = vote_gate_.released()) adopt(*released);
   greetings_.raise_generation(gossip_->generation_to_pass());
   learn_addresses();
   take_outcome();
-  update_view();
+  update_view_unless_calm();
 }
 
 void ClusterMember::on_tick(Time now) {
@@ -328,16 +340,30 @@ void ClusterMember::on_tick(Time now) {
     detector_->tick(moment(), outbox);
     gossip_->tick(now, detector_->down(), outbox);
     register_.tick(now, outbox);
+    vote_gate_.advance(now, outbox);
     roll_call_.advance(register_.electorate(), now, outbox);
     advance_spread(outbox);
   });
   take_outcome();
-  update_view();
+  if (now >= state_updated_at_ + kStatePause) is_view_calm_ = false;
+  update_view_unless_calm();
   update_own_state(now);
   update_clock(now);
   traffic_.gate().tick(ring(), now);
   drive_change(now);
+  newcomers_.on_tick(now);
   greetings_.on_tick(now, view_);  // last: a start that is refused ends this member
+}
+
+Time ClusterMember::tick_due_at() const {
+  if (is_busy()) return ticks_at_;
+  return std::max(ticks_at_, std::min(detector_->tick_due_at(), state_updated_at_ + kStatePause));
+}
+
+bool ClusterMember::is_busy() const {
+  return !behind_.empty() || register_.proposing() || !changer_.idle() || !roll_call_.idle() ||
+         !spread_.idle() || !traffic_.gate().is_idle() || !vote_gate_.is_idle() || !newcomers_.is_idle() ||
+         gossip_->own().epoch != epoch_on_disk_ || ring().description().change;
 }
 
 void ClusterMember::drive_change(Time now) {
@@ -447,7 +473,8 @@ void ClusterMember::pace_transfers() {
 
 // In between the life goes on by monotonic time, so that nothing is judged by a clock that has just jumped.
 void ClusterMember::update_clock(Time now) {
-  if (now >= clock_looked_at_ + kClockPause) look_at_clock();
+  const Duration pause = kClockPausePerMember * static_cast<int64_t>(others_.size());
+  if (now >= clock_looked_at_ + std::clamp(pause, kClockPause, kStatePause)) look_at_clock();
 }
 
 // Both clocks are read here: with the time of the tick's start a pause since then would pass for a jump.
@@ -463,6 +490,11 @@ bool ClusterMember::is_up(NodeId node) const {
          (detector_->health(node) != Health::kDown && links_.is_reachable(node));
 }
 
+// Saves the walk over all members while all is well. The links report their own changes.
+void ClusterMember::update_view_unless_calm() {
+  if (!is_view_calm_ || !detector_->is_calm() || view_.round_trips != detector_->round_trips()) update_view();
+}
+
 void ClusterMember::update_view() {
   ClusterView view;
   for (const NodeId node : others_) {
@@ -476,6 +508,8 @@ void ClusterMember::update_view() {
     if (links_.is_reachable(node)) view.silent.push_back(node);
   }
   std::sort(view.cut_off.begin(), view.cut_off.end());
+  view.round_trips = detector_->round_trips();
+  is_view_calm_ = view.unreachable.empty() && detector_->is_calm();
   if (view == view_) return;
   std::erase_if(down_since_, [&view](const auto& entry) { return view.is_reachable(entry.first); });
   for (const NodeId node : view.unreachable) {
@@ -485,7 +519,17 @@ void ClusterMember::update_view() {
   view_ = view;
   // Who makes a quorum from now on may have just said that this node's clock is wrong.
   look_at_clock();
+  apply_round_trips();
   data_plane_.set_view(view_);
+}
+
+void ClusterMember::apply_round_trips() {
+  Duration longest{};
+  for (const NodeId node : others_) {
+    links_.set_round_trip(node, view_.round_trip(node));
+    longest = std::max(longest, view_.round_trip(node));
+  }
+  register_.set_round_trip(longest);
 }
 
 // ---- Rings
@@ -538,6 +582,8 @@ void ClusterMember::answer_roll_call(NodeId from, const EpochAsked& asked, Gossi
   if (!older_copy_.may_answer(from, held)) return;
   Voter self = voter_of(settings_.self);
   self.forgetful = is_forgetful();
+  // New voters rely on the answer (vote_gate.h), so it must stay true after a power cut.
+  if (epoch_on_disk_ < held.epoch) outbox.record({std::string(kRingKey), ring().encoded()});
   outbox.send(from, EpochHeld{asked.call, self, held.lineage, held.epoch});
 }
 
@@ -577,6 +623,7 @@ void ClusterMember::adopt(std::string_view description, std::function<void()> on
   // This node was downgraded after it had listed the feature. The others refuse it once they have that ring.
   if (Status status = check_features(*next, settings_.self.name, settings_.self.features); !status.ok())
     return environment_.log.error("gossip", cat("ignored a ring that another node sent: ", status.message()));
+  if (vote_gate_.holds_back(ring().description(), *next, description)) return;
   log_lineage(environment_.log, ring().description(), *next);
   const Member* self = next->find_member(settings_.self.node);
   Status fenced;

@@ -37,7 +37,7 @@ std::vector<RenamedFamily> renamed_families() {
       {"hedged_gets_total", "Gets that asked another owner because one was slow.", {{"get.hedged"}}},
       {"coalesced_gets_total", "Gets that shared the quorum read of another.", {{"get.coalesced"}}},
       {"unconfirmed_gets_total",
-       "Gets answered although too few owners hold the value.",
+       "Quorum reads answered although too few owners hold the value.",
        {{"get.unconfirmed"}}},
       {"hint_events_total",
        "What happened to hints on this node.",

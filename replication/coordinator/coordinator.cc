@@ -285,8 +285,9 @@ void Coordinator::on(const Arrival& arrival, const ClientGet& get, MessageOutbox
       check_target(environment_.view.ring().description(), get.bucket, get.key);
   if (!bucket.ok()) return environment_.answer(arrival.requester, refusal(bucket.status()), outbox);
   Place place = environment_.view.place((*bucket)->stored_name(), get.key);
-  // The answer to a get with `seen` is only for its own client, so that get shares no read.
-  const bool is_hot = hot_keys_.count({get.bucket, get.key}, place, arrival.wall_now) && get.seen.empty();
+  // The answer to a get with `seen` or `wants_confirmation` is only for its own client, so it shares no read.
+  const bool is_hot = hot_keys_.count({get.bucket, get.key}, place, arrival.wall_now) && get.seen.empty() &&
+                      !get.wants_confirmation;
   std::string seen =
       get.seen.empty() ? "" : shortened_client_context(get.seen, environment_.settings.retired, place.token);
   start_get(arrival,
@@ -300,7 +301,8 @@ void Coordinator::on(const Arrival& arrival, const ClientGet& get, MessageOutbox
              .r = get.r,
              .deadline = arrival.deadline,
              .is_hot = is_hot,
-             .seen = std::move(seen)},
+             .seen = std::move(seen),
+             .wants_confirmation = get.wants_confirmation},
             outbox);
 }
 

@@ -213,7 +213,7 @@ GetRequest::Progress GetRequest::progress(const RingView& view, Time now) {
   if (usable_now >= plan_.read_quorum) {
     const bool inspects = is_inspection(question_.purpose);
     if (nobody_else || (!inspects && usable_now >= needed())) return Progress::kResolved;
-    if (!inspects && now >= *enough_since_ + kConfirmationPatience) return Progress::kResolved;
+    if (!inspects && now >= *enough_since_ + plan_.patience) return Progress::kResolved;
     return Progress::kWaits;
   }
   const uint32_t answered_or_asked = count(
@@ -241,6 +241,16 @@ void GetRequest::resolve(const RecordHasher& hasher) {
   if (replies.empty()) return;
   if (record_.versions.empty()) return;
   hash_ = all_alike ? replies.front()->hash : hasher.hash(question_.place.digest, record_);
+}
+
+void GetRequest::begin_comparison(Time deadline) {
+  is_comparison_ = true;
+  question_.deadline = deadline;
+  plan_.holders = plan_.compared_afterwards;
+  enough_since_.reset();
+  resolved_ = false;
+  record_ = {};
+  hash_ = {};
 }
 
 Mark GetRequest::mark() const {
@@ -321,7 +331,7 @@ GetRequest::Confirmation GetRequest::confirmation(const RingView& view, Time now
     return holds(owner) || owner.repair == Repair::kSent || owner.state == State::kAsked ||
            is_untouched(owner, view);
   });
-  const bool patient = enough_since_ && now < *enough_since_ + kConfirmationPatience;
+  const bool patient = enough_since_ && now < *enough_since_ + plan_.patience;
   return possible && patient ? Confirmation::kWaits : Confirmation::kUnconfirmed;
 }
 

@@ -7,6 +7,9 @@
 // owner has dropped), merged, and the merge is written back: the answer is confirmed when so many owners hold
 // it that no later quorum read can go back in time.
 //
+// A get with r below a majority is answered early, from its first r owners. The same request then goes on as
+// a comparison, which asks further owners and repairs those that differ.
+//
 // Decides and sends nothing. Values of the key are held as long as it lives.
 #pragma once
 
@@ -33,7 +36,7 @@ constexpr bool is_inspection(GetPurpose purpose) {
 
 class GetRequest {
  public:
-  // After R answers it waits this long for the owners that confirm them.
+  // After R answers it waits this long for the owners that confirm them, if they are near.
   static constexpr Duration kConfirmationPatience = std::chrono::milliseconds(200);
 
   struct Question {
@@ -53,8 +56,9 @@ class GetRequest {
     std::string outcome = {};  // of that operation, if it is an update
     RequestNumber update = 0;  // kBeforeUpdate: the update that waits for this read
     bool is_hot = false;
-    uint64_t shared_read = 0;  // its number in SharedGets, if several gets may wait for it
-    std::string seen = {};     // ClientGet::seen, shortened
+    uint64_t shared_read = 0;         // its number in SharedGets, if several gets may wait for it
+    std::string seen = {};            // ClientGet::seen, shortened
+    bool wants_confirmation = false;  // as in ClientGet
   };
   // What the question comes to by one ring.
   struct Plan {
@@ -66,6 +70,9 @@ class GetRequest {
     // too.
     std::vector<NodeId> other_list;
     uint32_t other_holders = 0;
+    Duration patience = kConfirmationPatience;
+    // If this is not zero, the get is answered early, and so many owners are compared afterwards.
+    uint32_t compared_afterwards = 0;
   };
 
   GetRequest(Requester requester, Question question, Plan plan, Time started);
@@ -101,7 +108,7 @@ class GetRequest {
   std::optional<Time> next_alarm(const RingView& view, Allowance allowance) const {
     std::optional<Time> alarm;
     const auto consider = [&alarm](Time at) { alarm = alarm ? std::min(*alarm, at) : at; };
-    if (enough_since_ && readable()) consider(*enough_since_ + kConfirmationPatience);
+    if (enough_since_ && readable()) consider(*enough_since_ + plan_.patience);
     if (resolved_ || !has_alternatives(view)) return alarm;
     for (const Owner& owner : owners_) {
       if (owner.awaited() && !owner.late) consider(owner.asked_at + allowance(owner.node));
@@ -120,6 +127,10 @@ class GetRequest {
   const Hash128& hash() const { return hash_; }
   // The highest mark of an owner that holds the same versions. It is only for the client's context.
   Mark mark() const;
+
+  // Call this after the early answer. The request keeps its replies, and must be resolved again.
+  void begin_comparison(Time deadline);
+  bool is_comparison() const { return is_comparison_; }
 
   // Who must be sent the merge now; taken as sent.
   std::vector<NodeId> next_repairs(const RingView& view);
@@ -193,6 +204,7 @@ class GetRequest {
   StatusCode failure_code_ = StatusCode::kOk;  // of all failures alike; kUnavailable where they differ
   size_t held_bytes_ = 0;
 
+  bool is_comparison_ = false;
   bool resolved_ = false;
   Record record_;
   Hash128 hash_;

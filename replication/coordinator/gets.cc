@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/plants.h"
 #include "replication/coordinator/admission.h"
 #include "replication/coordinator/answers.h"
 #include "replication/protocol/quorum.h"
@@ -12,9 +13,37 @@ namespace {
 
 constexpr size_t kOthersExplained = 64;  // asked for hints
 
+// The gets of clients, as opposed to the reads that serve a write or must see one.
+bool is_plain_get(const GetRequest::Question& question) {
+  const GetPurpose purpose = question.purpose;
+  if (purpose == GetPurpose::kBeforeUpdate) return planted(Plant::kUpdateFromNearest);
+  return purpose != GetPurpose::kRetriedPut && !question.wants_confirmation;
+}
+
+// The number of owners that include one of every quorum of this size, and one of every majority. A quorum of
+// 0 is a bucket's default.
+uint32_t owners_to_meet(uint32_t quorum, uint32_t owners) {
+  return owners - (quorum == 0 ? majority_of(owners) : std::min(quorum, majority_of(owners))) + 1;
+}
+
+// A get is confirmed when no later quorum read can miss its answer. The other reads also count the readers
+// that use the bucket's default r, so an update in a bucket with r = 1 hears every owner that answers in
+// time.
+uint32_t holders_to_confirm(const GetRequest::Question& question, const BucketDescription& bucket,
+                            uint32_t owners) {
+  return owners_to_meet(is_plain_get(question) ? 0 : bucket.read_quorum, owners);
+}
+
+// So many owners show every write that was acknowledged with the bucket's default w. If the bucket's default
+// r is small, the comparison also reaches the copies that such reads rely on.
+uint32_t owners_to_compare(const BucketDescription& bucket, uint32_t owners) {
+  return std::max({majority_of(owners), owners_to_meet(bucket.write_quorum, owners),
+                   owners_to_meet(bucket.read_quorum, owners)});
+}
+
 }  // namespace
 
-// The own copy first: it costs no message.
+// The own copy comes first, because it costs no message. The nearest owners follow.
 Result<GetRequest::Plan> Gets::plan(const GetRequest::Question& question, Time now) const {
   const RingView& view = environment_.view;
   if (question.purpose == GetPurpose::kLocalGet)
@@ -37,15 +66,25 @@ Result<GetRequest::Plan> Gets::plan(const GetRequest::Question& question, Time n
   const Result<uint32_t> read_quorum = quorum_for("r", question.r, bucket->read_quorum, owners);
   if (!read_quorum.ok()) return read_quorum.status();
   plan.read_quorum = *read_quorum;
-  plan.holders = view.holders_for_confirmation(owners);
+  const bool is_below_majority =
+      plan.read_quorum < majority_of(owners) || (planted(Plant::kEarlyByBucket) && bucket->read_quorum == 1);
+  if (is_below_majority && is_plain_get(question)) {
+    plan.compared_afterwards = owners_to_compare(*bucket, owners);
+  } else {
+    plan.holders = planted(Plant::kConfirmByEveryBucket) ? view.holders_for_confirmation(owners)
+                                                         : holders_to_confirm(question, *bucket, owners);
+  }
   if (question.purpose == GetPurpose::kRetriedPut) {
     const Result<uint32_t> write_quorum = quorum_for("w", question.w, bucket->write_quorum, owners);
     plan.read_quorum = std::max(plan.read_quorum, majority_of(owners));
     plan.holders = std::max(plan.holders, write_quorum.ok() ? *write_quorum : owners);
   }
   if (question.is_hot && environment_.settings.spread_gets) put_loaded_last(plan.owners, now);
-  plan_other_list(question, *bucket, plan);
+  if (plan.compared_afterwards == 0) plan_other_list(question, *bucket, plan);
   put_stalled_last(plan.owners, now);
+  put_nearest_first(plan.owners);
+  plan.patience +=
+      2 * std::max(view.longest_round_trip(plan.owners), view.longest_round_trip(plan.other_list));
   const auto self = std::find(plan.owners.begin(), plan.owners.end(), view.self());
   if (self != plan.owners.end()) std::rotate(plan.owners.begin(), self, self + 1);
   return plan;
@@ -68,11 +107,25 @@ void Gets::put_loaded_last(std::vector<NodeId>& owners, Time now) const {
 void Gets::put_stalled_last(std::vector<NodeId>& owners, Time now) const {
   const auto goes_on = [&](NodeId owner) {
     const auto pace = paces_.find(owner);
-    return pace == paces_.end() || !pace->second.stalls.is_stalled(now);
+    if (pace == paces_.end()) return true;
+    const Duration round_trip = environment_.view.round_trip(owner);
+    if (round_trip == Duration::zero()) return !pace->second.near_stalls.is_stalled(now);
+    // Under load the answers follow each other closely, so the usual silence may not include the round trip.
+    return !pace->second.far_stalls.is_stalled(now - round_trip);
   };
   // (It would allocate.)
   if (!std::all_of(owners.begin(), owners.end(), goes_on))
     std::stable_partition(owners.begin(), owners.end(), goes_on);
+}
+
+// A near owner stays ahead of a far one even while it stalls. Most stalls end sooner than a long round trip,
+// and the hedge asks the far owner soon enough.
+void Gets::put_nearest_first(std::vector<NodeId>& owners) const {
+  const RingView& view = environment_.view;
+  const auto is_nearer = [&view](NodeId a, NodeId b) { return view.round_trip(a) < view.round_trip(b); };
+  // The check saves the sort's allocation.
+  if (!std::is_sorted(owners.begin(), owners.end(), is_nearer))
+    std::stable_sort(owners.begin(), owners.end(), is_nearer);
 }
 
 // What was read must not go back in time when the ring is switched, or the change is called off: so many of
@@ -86,7 +139,7 @@ void Gets::plan_other_list(const GetRequest::Question& question, const BucketDes
   if (lists.next.empty()) return;
   plan.other_list = change->switched ? lists.present : lists.next;
   const auto others = static_cast<uint32_t>(plan.other_list.size());
-  plan.other_holders = view.holders_for_confirmation(others);
+  plan.other_holders = holders_to_confirm(question, bucket, others);
   if (question.purpose == GetPurpose::kRetriedPut) {
     const Result<uint32_t> write_quorum = quorum_for("w", question.w, bucket.write_quorum, others);
     plan.other_holders = std::max(plan.other_holders, write_quorum.ok() ? *write_quorum : others);
@@ -136,7 +189,7 @@ void Gets::advance(RequestNumber request, Moment moment, MessageOutbox& outbox) 
     for (const GetRequest::Ask& next : get.next_asks(view, moment.now)) {
       if (next.node != view.self()) {
         Pace& pace = pace_of(next.node);
-        pace.stalls.on_asked(moment.now);
+        stalls_of(next.node, pace).on_asked(moment.now);
         pace.load.add(moment.now);
       }
       ask(get, request, next, outbox);
@@ -150,7 +203,33 @@ void Gets::advance(RequestNumber request, Moment moment, MessageOutbox& outbox) 
     get.resolve(view.hasher());
   }
   if (get.question().update != 0) return hand_to_update(request, moment.now, outbox);
+  if (get.is_comparison()) {
+    repair(get, request, get.next_repairs(view), outbox);
+    return forget(request);
+  }
+  if (get.plan().compared_afterwards != 0) return answer_early(request, get, moment, outbox);
   if (!advance_repair(request, get, moment, outbox)) set_alarm(request, get);
+}
+
+void Gets::answer_early(RequestNumber request, GetRequest& get, Moment moment, MessageOutbox& outbox) {
+  const RingView& view = environment_.view;
+  const bool confirmed = planted(Plant::kConfirmNearestCopy);
+  answer(get, get_reply(get, view, confirmed, milliseconds(moment.wall_now)), moment.now, outbox);
+  if (!may_compare(get)) {
+    repair(get, request, get.next_repairs(view), outbox);
+    return forget(request);
+  }
+  compared_keys_.insert(get.question().place.identity);
+  get.begin_comparison(moment.now + kComparisonTimeout);
+  environment_.numbers.wake(request, get.question().deadline);
+  advance(request, moment, outbox);
+}
+
+// Comparisons must not take the memory that the requests of clients need.
+bool Gets::may_compare(const GetRequest& get) const {
+  return compared_keys_.size() < kComparisonsMax && !compared_keys_.contains(get.question().place.identity) &&
+         environment_.held_bytes - get.held_bytes() < environment_.settings.bounds.held_bytes_max / 8 &&
+         !planted(Plant::kSkipLateRepair);
 }
 
 // True when it was answered.
@@ -160,7 +239,9 @@ bool Gets::advance_repair(RequestNumber request, GetRequest& get, Moment moment,
   const GetRequest::Confirmation confirmation = get.confirmation(view, moment.now);
   if (confirmation == GetRequest::Confirmation::kWaits) return false;
   const bool confirmed = confirmation == GetRequest::Confirmation::kConfirmed;
-  if (!confirmed) environment_.statistics.count_unconfirmed();
+  const auto owners = static_cast<uint32_t>(get.plan().owners.size());
+  if (!confirmed && get.plan().read_quorum >= majority_of(owners))
+    environment_.statistics.count_unconfirmed();
   finish(request, get_reply(get, view, confirmed, milliseconds(moment.wall_now)), moment.now, outbox);
   return true;
 }
@@ -179,7 +260,10 @@ void Gets::repair(const GetRequest& get, RequestNumber request, const std::vecto
 
 Duration Gets::usual_of(NodeId node) const {
   const auto at = paces_.find(node);
-  if (at != paces_.end() && at->second.answers) return std::max(kHedgeAfterMin, at->second.answers->p95());
+  const Duration round_trip = environment_.view.round_trip(node);
+  if (at != paces_.end() && at->second.answers)
+    return std::max(round_trip + kHedgeAfterMin, at->second.answers->p95());
+  if (round_trip > Duration::zero()) return round_trip + kHedgeAfterUnmeasured;
   const Duration of_others = usual_silence_.p95();
   return of_others == Duration() ? kHedgeAfterUnmeasured : std::max(kHedgeAfterMin, of_others);
 }
@@ -192,7 +276,7 @@ void Gets::set_alarm(RequestNumber request, const GetRequest& get) {
 
 void Gets::on(ReplicaGetReply&& reply, Moment moment, MessageOutbox& outbox) {
   Pace& pace = pace_of(reply.replica);
-  pace.stalls.on_heard(moment.now);
+  stalls_of(reply.replica, pace).on_heard(moment.now);
   const auto at = gets_.find(reply.request);
   if (at == gets_.end()) {
     std::optional<ReplicaPut> copy = stragglers_.on(reply);
@@ -231,12 +315,20 @@ void Gets::finish(RequestNumber request, ClientReply&& reply, Time now, MessageO
     gets_.erase(at);
     return on_read_(update, std::move(reply.status), false, now, outbox);
   }
-  if (get.question().shared_read != 0) {
-    on_shared_read_(get.question().shared_read, std::move(reply));
-  } else {
-    environment_.statistics.count(request_kind_of(get.question().purpose), reply.status, now - get.started());
-    environment_.answer(get.requester(), std::move(reply), outbox);
-  }
+  if (!get.is_comparison()) answer(get, std::move(reply), now, outbox);
+  forget(request);
+}
+
+void Gets::answer(const GetRequest& get, ClientReply&& reply, Time now, MessageOutbox& outbox) {
+  if (get.question().shared_read != 0) return on_shared_read_(get.question().shared_read, std::move(reply));
+  environment_.statistics.count(request_kind_of(get.question().purpose), reply.status, now - get.started());
+  environment_.answer(get.requester(), std::move(reply), outbox);
+}
+
+void Gets::forget(RequestNumber request) {
+  const auto at = gets_.find(request);
+  const GetRequest& get = at->second;
+  if (get.is_comparison()) compared_keys_.erase(get.question().place.identity);
   environment_.held_bytes -= get.held_bytes();
   if (get.resolved()) stragglers_.add(request, get);
   gets_.erase(at);
@@ -258,12 +350,15 @@ void Gets::wake(RequestNumber request, Moment moment, MessageOutbox& outbox) {
   GetRequest& get = at->second;
   const RingView& view = environment_.view;
   if (moment.now < get.question().deadline) {
-    if (!get.resolved() && get.mark_late(moment.now, [this](NodeId node) { return allowance(node); })) {
+    const bool hedges =
+        !get.resolved() && get.mark_late(moment.now, [this](NodeId node) { return allowance(node); });
+    if (hedges && !get.is_comparison()) {
       environment_.statistics.count_hedged();
       hedges_.on_hedge();
     }
     return advance(request, moment, outbox);
   }
+  if (get.is_comparison()) return forget(request);
   if (!get.readable()) {
     return finish(request, get_failure(get.question(), get.failure(view, "timed out")), moment.now, outbox);
   }
@@ -279,6 +374,10 @@ void Gets::on_ring(Moment moment, MessageOutbox& outbox) {
   std::erase_if(paces_, [&](const auto& pace) { return ring.find_member(pace.first) == nullptr; });
   for (const RequestNumber old : sorted_numbers(gets_)) {
     const GetRequest& get = gets_.at(old);
+    if (get.is_comparison()) {
+      forget(old);
+      continue;
+    }
     Result<GetRequest::Plan> plan = this->plan(get.question(), moment.now);
     if (!plan.ok()) {
       finish(old, get_failure(get.question(), plan.status()), moment.now, outbox);
@@ -318,11 +417,12 @@ void Gets::fail_all(const Status& why, MessageOutbox& outbox) {
   for (const RequestNumber request : sorted_numbers(gets_)) {
     const GetRequest& get = gets_.at(request);
     // Updates and the waiters of shared reads are failed by those who hold them.
-    if (get.question().update == 0 && get.question().shared_read == 0)
+    if (get.question().update == 0 && get.question().shared_read == 0 && !get.is_comparison())
       environment_.answer(get.requester(), get_failure(get.question(), unavailable(why.message())), outbox);
     environment_.held_bytes -= get.held_bytes();
   }
   gets_.clear();
+  compared_keys_.clear();
   stragglers_.clear();
 }
 

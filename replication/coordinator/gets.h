@@ -1,13 +1,18 @@
 // The reads that this node coordinates. Any node does: to ask the owners itself is one hop less than to have
 // an owner ask them.
 //
-// A get is answered once it is confirmed, or marked as unconfirmed where too few owners can be reached in
-// time. Owners that differ are repaired: on the way, as far as the confirmation needs them, or afterwards.
+// A quorum read is answered once it is confirmed, or marked as unconfirmed where too few owners can be
+// reached in time. Owners that differ are repaired: on the way, as far as the confirmation needs them, or
+// afterwards.
+//
+// A get with r below a majority is answered from the nearest complete copies, and is always marked as
+// unconfirmed. Its owners are compared and repaired after the answer.
 #pragma once
 
 #include <functional>
 #include <optional>
 #include <unordered_map>
+#include <unordered_set>
 #include <utility>
 #include <vector>
 
@@ -31,6 +36,10 @@ class Gets {
   static constexpr Duration kHedgeAfterMin = std::chrono::milliseconds(2);
   // Until some other node's answers have been measured.
   static constexpr Duration kHedgeAfterUnmeasured = std::chrono::milliseconds(50);
+  // So many comparisons after an early answer run at once, and one for each key. Further gets compare
+  // nothing.
+  static constexpr size_t kComparisonsMax = 1'000;
+  static constexpr Duration kComparisonTimeout = std::chrono::seconds(2);
 
   // Gets the merged record of a read for an update, and whether that is confirmed. Such a read repairs
   // nobody, because the update sends the owners its own record.
@@ -59,32 +68,44 @@ class Gets {
   bool contains(RequestNumber request) const {
     return gets_.contains(request) || stragglers_.contains(request) || repairs_.contains(request);
   }
-  size_t size() const { return gets_.size(); }
+  size_t size() const { return gets_.size() - compared_keys_.size(); }  // not answered yet
 
  private:
   struct Pace {
-    explicit Pace(LatencyEstimate& usual_silence) : stalls(usual_silence) {}
+    Pace(LatencyEstimate& usual_silence, LatencyEstimate& usual_far_silence)
+        : near_stalls(usual_silence), far_stalls(usual_far_silence) {}
 
     std::optional<LatencyEstimate> answers;
-    StallWatch stalls;
+    StallWatch near_stalls;
+    StallWatch far_stalls;  // used instead while the node is far
     RecentLoad load;
   };
 
   Result<GetRequest::Plan> plan(const GetRequest::Question& question, Time now) const;
   void put_loaded_last(std::vector<NodeId>& owners, Time now) const;
   void put_stalled_last(std::vector<NodeId>& owners, Time now) const;
+  void put_nearest_first(std::vector<NodeId>& owners) const;
   void plan_other_list(const GetRequest::Question& question, const BucketDescription& bucket,
                        GetRequest::Plan& plan) const;
   void insert(RequestNumber request, GetRequest&& get);
   void advance(RequestNumber request, Moment moment, MessageOutbox& outbox);
   bool advance_repair(RequestNumber request, GetRequest& get, Moment moment, MessageOutbox& outbox);
+  void answer_early(RequestNumber request, GetRequest& get, Moment moment, MessageOutbox& outbox);
+  bool may_compare(const GetRequest& get) const;
   void ask(const GetRequest& get, RequestNumber request, GetRequest::Ask ask, MessageOutbox& outbox) const;
   void repair(const GetRequest& get, RequestNumber request, const std::vector<NodeId>& owners,
               MessageOutbox& outbox);
   void set_alarm(RequestNumber request, const GetRequest& get);
   void finish(RequestNumber request, ClientReply&& reply, Time now, MessageOutbox& outbox);
+  void answer(const GetRequest& get, ClientReply&& reply, Time now, MessageOutbox& outbox);
+  void forget(RequestNumber request);
   void hand_to_update(RequestNumber request, Time now, MessageOutbox& outbox);
-  Pace& pace_of(NodeId node) { return paces_.try_emplace(node, usual_silence_).first->second; }
+  Pace& pace_of(NodeId node) {
+    return paces_.try_emplace(node, usual_silence_, usual_far_silence_).first->second;
+  }
+  StallWatch& stalls_of(NodeId node, Pace& pace) const {
+    return environment_.view.is_far(node) ? pace.far_stalls : pace.near_stalls;
+  }
   Duration usual_of(NodeId node) const;
   Duration allowance(NodeId node) const { return hedges_.allowance(usual_of(node)); }
 
@@ -92,10 +113,12 @@ class Gets {
   const OnRead on_read_;
   const OnSharedRead on_shared_read_;
   std::unordered_map<RequestNumber, GetRequest> gets_;
+  std::unordered_set<KeyIdentity> compared_keys_;  // one for each comparison in `gets_`
   Stragglers stragglers_;
   RepairWatch repairs_{environment_.statistics};
   HedgeBudget hedges_;
-  LatencyEstimate usual_silence_;  // of other nodes
+  LatencyEstimate usual_silence_;  // of other nodes that are near
+  LatencyEstimate usual_far_silence_;
   std::unordered_map<NodeId, Pace> paces_;
 };
 

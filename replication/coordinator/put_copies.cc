@@ -18,7 +18,7 @@ bool cannot_store_now(StatusCode code) {
 }  // namespace
 
 PutCopies::PutCopies(const WriteLists& lists, NodeId self, const Rules& rules, Time sent)
-    : self_(self), rules_(rules), silent_at_(sent + rules.hint_delay) {
+    : self_(self), rules_(rules), sent_(sent) {
   slots_.reserve(lists.present.size() + lists.next.size());
   held_by_.reserve(lists.present.size());
   for (const NodeId owner : lists.present) slots_.push_back({.owner = owner, .keepers = {}});
@@ -30,6 +30,10 @@ PutCopies::PutCopies(const WriteLists& lists, NodeId self, const Rules& rules, T
     }
   }
   if (lists.next.empty() || planted(Plant::kSkipDualWrite)) rules_.needed_next = 0;
+}
+
+void PutCopies::set_hint_delay(NodeId owner, Duration delay) {
+  if (Slot* slot = slot_of(owner)) slot->hint_delay = delay;
 }
 
 PutCopies::Slot* PutCopies::slot_of(NodeId owner) {
@@ -113,7 +117,7 @@ std::vector<PutCopies::Hint> PutCopies::ask_keepers(const RingView& view, Partit
     if (!stand_ins) stand_ins = view.stand_ins(partition);
     const std::optional<NodeId> keeper = next_keeper(slot, *stand_ins, view);
     if (!keeper) continue;
-    slot.keepers.push_back({.node = *keeper, .silent_at = now + rules_.hint_delay});
+    slot.keepers.push_back({.node = *keeper, .silent_at = now + keeper_delay(*keeper, view)});
     asks.push_back({slot.owner, *keeper});
   }
   return asks;
@@ -128,7 +132,7 @@ bool PutCopies::needs_keeper(const Slot& slot, Time now, bool at_once) const {
     const Keeper& last = slot.keepers.back();
     return last.state != KeeperState::kAsked || now >= last.silent_at;
   }
-  return at_once || is_away(slot) || now >= silent_at_;
+  return at_once || is_away(slot) || now >= sent_ + slot.hint_delay.value_or(rules_.hint_delay);
 }
 
 std::optional<NodeId> PutCopies::next_keeper(const Slot& slot, const std::vector<NodeId>& stand_ins,

@@ -36,6 +36,14 @@ class PutCopies {
 
   // All owners are sent the record at `sent`.
   PutCopies(const WriteLists& lists, NodeId self, const Rules& rules, Time sent);
+  Time sent() const { return sent_; }
+
+  // Replaces Rules::hint_delay for this owner.
+  void set_hint_delay(NodeId owner, Duration delay);
+  // How long a node that was asked to keep a hint may be silent before the next one is asked.
+  Duration keeper_delay(NodeId keeper, const RingView& view) const {
+    return rules_.hint_delay + 2 * view.round_trip(keeper);
+  }
 
   // Whom to tell that the hints which they were asked to keep aren't needed any more.
   std::vector<Hint> on_held(NodeId owner);
@@ -79,7 +87,8 @@ class PutCopies {
     bool on_present = true;  // list
     bool on_next = false;
     OwnerState state = OwnerState::kAwaited;
-    std::vector<Keeper> keepers;  // in order of asking
+    std::vector<Keeper> keepers;              // in order of asking
+    std::optional<Duration> hint_delay = {};  // if it is not that of the rules
   };
 
   Slot* slot_of(NodeId owner);
@@ -99,7 +108,7 @@ class PutCopies {
 
   NodeId self_;
   Rules rules_;
-  Time silent_at_;
+  Time sent_;
   std::vector<Slot> slots_;  // in preference order, those of the present list first
   std::vector<NodeId> held_by_;
 };

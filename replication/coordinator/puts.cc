@@ -341,6 +341,7 @@ void Puts::on_ring(Time now, MessageOutbox& outbox) {
 
 void Puts::on_view(Time now, MessageOutbox& outbox) {
   const RingView& view = environment_.view;
+  hint_delays_.on_view();
   for (const RequestNumber request : sorted_numbers(puts_)) {
     PutRequest& put = puts_.at(request);
     std::vector<NodeId> given_up;

@@ -17,6 +17,7 @@
 #include <vector>
 
 #include "replication/coordinator/gets.h"
+#include "replication/coordinator/hint_delays.h"
 #include "replication/coordinator/put_request.h"
 #include "replication/coordinator/request_environment.h"
 #include "replication/coordinator/returned_put.h"
@@ -105,6 +106,7 @@ class Puts {
   RequestEnvironment& environment_;
   Gets& gets_;
   const OnReturned on_returned_;
+  HintDelays hint_delays_{environment_.view, environment_.settings.hint_delay};
   Table puts_;
   size_t lingering_ = 0;  // of them
   size_t lingering_bytes_ = 0;

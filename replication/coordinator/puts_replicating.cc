@@ -59,6 +59,10 @@ void Puts::send_out(RequestNumber request, PutRequest& put, Time now, MessageOut
   PutCopies& copies = std::get<Replicating>(put.stage()).copies;
   for (const NodeId owner : copies.owners_without()) {
     if (owner != environment_.settings.self) send_copy(owner, request, put, outbox);
+    if (!environment_.settings.hints || !environment_.view.is_far(owner)) continue;
+    const Duration delay = hint_delays_.of(owner, put.asked().deadline - now);
+    copies.set_hint_delay(owner, delay);
+    environment_.numbers.wake(request, now + delay);
   }
   for (const NodeId owner : copies.on_view(environment_.view)) {
     put.failures().add(owner, "can't be reached");
@@ -112,14 +116,20 @@ void Puts::ask_keepers(RequestNumber request, PutRequest& put, Time now, Message
   auto& replicating = std::get<Replicating>(put.stage());
   const std::vector<PutCopies::Hint> hints =
       replicating.copies.ask_keepers(environment_.view, put.asked().place.partition, now);
-  for (const PutCopies::Hint& hint : hints) send_hint(hint, request, put, outbox);
-  if (!hints.empty()) environment_.numbers.wake(request, now + environment_.settings.hint_delay);
+  for (const PutCopies::Hint& hint : hints) {
+    send_hint(hint, request, put, outbox);
+    environment_.numbers.wake(request, now + replicating.copies.keeper_delay(hint.keeper, environment_.view));
+  }
 }
 
 bool Puts::on(const ReplicaPutAck& ack, Time now, MessageOutbox& outbox) {
   const auto at = puts_.find(ack.request);
   if (at == puts_.end()) return false;
   if (ack.hint_for && ack.status.ok()) environment_.statistics.count_hinted();
+  const auto* replicating = std::get_if<Replicating>(&at->second.stage());
+  if (!ack.hint_for && ack.status.ok() && replicating != nullptr &&
+      replicating->copies.awaits_owner(ack.replica))
+    hint_delays_.on_acknowledged(ack.replica, now - replicating->copies.sent());
   cancel(at->second.on_ack(ack), at->second, outbox);
   advance(ack.request, now, outbox);
   return true;

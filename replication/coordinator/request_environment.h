@@ -28,7 +28,7 @@ struct CoordinatorSettings {
   Boot boot;
   Durability durability = Durability::kSynced;
   CoordinatorBounds bounds = {};
-  // Of an owner that is silent for so long after a put was sent to it a hint is kept.
+  // A hint is kept for a near owner that has not acknowledged a put after this time. See hint_delays.h.
   Duration hint_delay = std::chrono::milliseconds(200);
   bool hints = true;  // false: none are kept, and only owners acknowledge puts
   TokenFunction token = &token_of;

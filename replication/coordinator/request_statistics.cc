@@ -68,7 +68,8 @@ void RequestStatistics::add_to(Metrics& metrics) const {
                   "Answered puts whose slow owners were given up to save memory.");
   metrics.counter("get.hedged", hedged_, "Gets that asked another owner because one was slow.");
   metrics.counter("get.coalesced", coalesced_, "Gets that shared the quorum read of another.");
-  metrics.counter("get.unconfirmed", unconfirmed_, "Gets answered although too few owners hold the value.");
+  metrics.counter("get.unconfirmed", unconfirmed_,
+                  "Quorum reads answered although too few owners hold the value.");
   metrics.counter("get.read_repairs", read_repairs_, "Copies sent to owners that differed.");
   metrics.counter("get.read_repairs_awaited", awaited_repairs_,
                   "Read repairs acknowledged before their get was answered.");

@@ -1,6 +1,7 @@
 #include "replication/coordinator/scan_request.h"
 
 #include <algorithm>
+#include <tuple>
 
 #include "base/plants.h"
 #include "base/requests/whole_key_codec.h"
@@ -48,7 +49,8 @@ Partition ScanRequest::partition_at(std::string_view storage_key, const RingView
   return partition_of(token_at(storage_key), view.ring().partitions());
 }
 
-// Those that are asked already, or are this node, first: one message a node serves all its partitions.
+// This node comes first, and then the nearest owners. Among equally near ones, those that are asked already
+// come first, because one message to a node serves all its partitions.
 std::vector<NodeId> ScanRequest::usable_owners(const RingView& view, Partition partition) const {
   std::vector<NodeId> usable;
   for (const NodeId owner : view.owners_of(partition)) {
@@ -57,7 +59,9 @@ std::vector<NodeId> ScanRequest::usable_owners(const RingView& view, Partition p
     if (!failed && view.is_reachable(owner)) usable.push_back(owner);
   }
   std::stable_sort(usable.begin(), usable.end(), [&](NodeId a, NodeId b) {
-    const auto rank = [&](NodeId node) { return node == view.self() ? 0 : find(node) != nullptr ? 1 : 2; };
+    const auto rank = [&](NodeId node) {
+      return std::tuple(node != view.self(), view.round_trip(node), find(node) == nullptr);
+    };
     return rank(a) < rank(b);
   });
   return usable;
@@ -149,7 +153,7 @@ std::vector<std::pair<NodeId, ReplicaScan>> ScanRequest::begin_round(const RingV
   const Partition first = partition_at(position_, view);
   const bool with_floors = this->with_floors(view);
   const Partition window =
-      with_floors ? std::min<Partition>(kFlooredPartitionsMax, with_floors_until_ - first) : kWindow;
+      with_floors ? std::min<Partition>(kFlooredPartitionsMax, with_floors_until_ - first) : window_;
   Partition end = first;
   const Partition last = question_.exported ? partition_of(question_.exported->last_token, all) : all - 1;
   while (end <= last && end < first + window) {
@@ -160,7 +164,9 @@ std::vector<std::pair<NodeId, ReplicaScan>> ScanRequest::begin_round(const RingV
   window_end_ = end == all ? std::string() : first_storage_key(end, all);
   std::vector<std::pair<NodeId, ReplicaScan>> asks;
   asks.reserve(parts_.size());
+  round_trip_ = Duration::zero();
   for (Part& part : parts_) {
+    round_trip_ = std::max(round_trip_, view.round_trip(part.node));
     part.asked.with_floors = with_floors;
     asks.emplace_back(part.node, part.asked);
   }
@@ -191,7 +197,7 @@ bool ScanRequest::on_reply(ReplicaScanReply reply) {
 
 // As long as each of the window's partitions still has its owners.
 bool ScanRequest::give_up_silent(const RingView& view, Time now) {
-  if (now < round_started_ + kPatience) return false;
+  if (now < round_started_ + patience()) return false;
   round_started_ = now;
   const size_t failed_before = failed_.size();
   std::vector<Partition> affected;
@@ -265,6 +271,18 @@ bool ScanRequest::differ(Partition partition, const std::vector<Copy>& copies, u
                      [&](const Copy& copy) { return copy.hash != copies.front().hash; });
 }
 
+std::vector<Partition> ScanRequest::differing(const Copies& found, const RingView& view,
+                                              uint64_t now_ms) const {
+  std::vector<Partition> partitions;
+  for (const auto& [storage_key, copies] : found) {
+    if (is_past_range(storage_key)) break;
+    const Partition partition = partition_at(storage_key, view);
+    if ((partitions.empty() || partitions.back() != partition) && differ(partition, copies, now_ms))
+      partitions.push_back(partition);
+  }
+  return partitions;
+}
+
 // Owners that have nothing of the key say so by their floors too.
 Record ScanRequest::resolved(Partition partition, std::vector<Copy> copies) const {
   std::vector<ReplicaGetReply> replies;
@@ -291,18 +309,45 @@ Status ScanRequest::finish_round(const RingView& view, uint64_t now_ms) {
   const std::string horizon = this->horizon();
   Result<Copies> found = copies_up_to(horizon, view);
   if (!found.ok()) return found.status();
-  const bool ask_again =
-      !with_floors(view) && std::any_of(found->begin(), found->end(), [&](const auto& one) {
-        return !is_past_range(one.first) && differ(partition_at(one.first, view), one.second, now_ms);
-      });
-  if (ask_again) {
-    with_floors_until_ = window_end_.empty() ? view.ring().partitions() : partition_at(window_end_, view);
+  const std::vector<Partition> to_ask_again =
+      with_floors(view) ? std::vector<Partition>() : differing(*found, view, now_ms);
+  Status status;
+  if (!with_floors(view) && (round_trip_ > Duration::zero() || window_ > kWindow)) {
+    status = take_from_far(*std::move(found), horizon, to_ask_again, view, now_ms);
+  } else if (to_ask_again.empty()) {
+    status = take(*std::move(found), horizon, view, now_ms);
   } else {
-    if (Status status = take(*std::move(found), horizon, view, now_ms); !status.ok()) return status;
+    with_floors_until_ = window_end_.empty() ? view.ring().partitions() : partition_at(window_end_, view);
   }
   parts_.clear();
   held_bytes_ = 0;
-  return {};
+  return status;
+}
+
+// A round with floors covers only a few partitions, so it would take long to ask a wide window again. The
+// page takes the keys before the first difference, and floors are asked only for the differences close to it.
+Status ScanRequest::take_from_far(Copies found, const std::string& horizon,
+                                  const std::vector<Partition>& to_ask_again, const RingView& view,
+                                  uint64_t now_ms) {
+  if (!to_ask_again.empty()) {
+    const Partition first = to_ask_again.front();
+    with_floors_until_ =
+        *(std::lower_bound(to_ask_again.begin(), to_ask_again.end(), first + kWindow) - 1) + 1;
+    window_ = std::max(kWindow, window_ / 2);
+    if (first == partition_at(position_, view)) return {};
+    const std::string before = first_storage_key(first, view.ring().partitions());
+    found.erase(found.lower_bound(before), found.end());
+    return take(std::move(found), before, view, now_ms);
+  }
+  const size_t keys_before = page_keys_;
+  const size_t bytes_before = page_bytes_;
+  Status status = take(std::move(found), horizon, view, now_ms);
+  const size_t bytes = page_bytes_ - bytes_before;
+  const bool fills_little = 2 * (page_keys_ - keys_before) < question_.limit && 2 * bytes < kPageBytesMax;
+  if (fills_little && horizon == window_end_) window_ = std::min(2 * window_, kWindowMax);
+  // Most of another such round would not fit, and the next page would fetch it again.
+  if (2 * bytes >= kPageBytesMax) full_ = true;
+  return status;
 }
 
 Status ScanRequest::take(Copies found, const std::string& horizon, const RingView& view, uint64_t now_ms) {

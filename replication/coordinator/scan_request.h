@@ -7,6 +7,9 @@
 // doesn't fit into the page is asked for again by the next one, so that little is held. A partition without r
 // owners ends the page before it: never a short answer that looks whole.
 //
+// Each round with a far owner costs a long round trip. The window therefore doubles as long as such a round
+// fills less than half a page.
+//
 // Decides and sends nothing.
 #pragma once
 
@@ -25,7 +28,8 @@ namespace ringkv {
 
 class ScanRequest {
  public:
-  static constexpr Partition kWindow = 64;
+  static constexpr Partition kWindow = 64;  // of a page's first round
+  static constexpr Partition kWindowMax = 4'096;
   static constexpr size_t kEntriesMax = 10'000;  // a page
   static constexpr size_t kPageBytesMax = size_t{1} << 20;
   // A page of few live keys isn't long under way either.
@@ -57,6 +61,8 @@ class ScanRequest {
   bool on_reply(ReplicaScanReply reply);
   // True when owners have been silent for too long and others can be asked: the round must begin anew.
   bool give_up_silent(const RingView& view, Time now);
+  // How long the owners of this round may be silent.
+  Duration patience() const { return kPatience + 2 * round_trip_; }
 
   std::vector<NodeId> awaited() const;
   bool round_complete() const;
@@ -103,6 +109,10 @@ class ScanRequest {
   using Copies = std::map<std::string_view, std::vector<Copy>>;  // by storage key
   Result<Copies> copies_up_to(const std::string& horizon, const RingView& view) const;
   bool differ(Partition partition, const std::vector<Copy>& copies, uint64_t now_ms) const;
+  // The partitions in which the owners hold different copies, in order.
+  std::vector<Partition> differing(const Copies& found, const RingView& view, uint64_t now_ms) const;
+  Status take_from_far(Copies found, const std::string& horizon, const std::vector<Partition>& to_ask_again,
+                       const RingView& view, uint64_t now_ms);
   Record resolved(Partition partition, std::vector<Copy> copies) const;
   Status take(Copies found, const std::string& horizon, const RingView& view, uint64_t now_ms);
   Status add(std::string_view storage_key, Record record, uint64_t now_ms);
@@ -116,6 +126,8 @@ class ScanRequest {
   std::vector<Part> parts_;      // of this round
   std::string window_end_;       // storage keys of the round are below; empty: to the end of the ring
   Time round_started_;
+  Duration round_trip_{};  // to the farthest owner of this round
+  Partition window_ = kWindow;
   Status blocked_;
   size_t held_bytes_ = 0;
   Partition with_floors_until_ = 0;  // partitions below are asked with floors

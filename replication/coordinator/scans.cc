@@ -18,7 +18,7 @@ void Scans::begin_round(ScanRequest scan, Moment moment, MessageOutbox& outbox) 
   }
   const RequestNumber request = environment_.numbers.next();
   environment_.numbers.wake(request, scan.question().deadline);
-  environment_.numbers.wake(request, moment.now + ScanRequest::kPatience);
+  environment_.numbers.wake(request, moment.now + scan.patience());
   for (auto& [node, ask] : asks) {
     ask.request = request;
     outbox.send(node, std::move(ask));
@@ -64,7 +64,7 @@ void Scans::wake(RequestNumber request, Moment moment, MessageOutbox& outbox) {
   ScanRequest& scan = at->second;
   if (moment.now < scan.question().deadline) {
     if (scan.give_up_silent(environment_.view, moment.now)) return begin_round(take(request), moment, outbox);
-    if (scan.question().exported) environment_.numbers.wake(request, moment.now + ScanRequest::kPatience);
+    if (scan.question().exported) environment_.numbers.wake(request, moment.now + scan.patience());
     return;
   }
   Status status;

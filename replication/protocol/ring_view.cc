@@ -21,6 +21,14 @@ bool has_lost_members(const Ring& ring) {
   return std::any_of(members.begin(), members.end(), [](const Member& member) { return member.lost; });
 }
 
+std::vector<Partition> partitions_held_by(NodeId node, const Ring& ring) {
+  std::vector<Partition> held;
+  for (Partition partition = 0; partition < ring.partitions(); ++partition) {
+    if (ring.is_owner(node, partition)) held.push_back(partition);
+  }
+  return held;
+}
+
 }  // namespace
 
 RingView::RingView(NodeId self, const Ring& ring, TokenFunction token)
@@ -29,12 +37,14 @@ RingView::RingView(NodeId self, const Ring& ring, TokenFunction token)
       ring_(&ring),
       nodes_on_ring_(count_nodes_on(ring)),
       has_lost_members_(has_lost_members(ring)),
+      held_(partitions_held_by(self, ring)),
       hasher_(ring.description().secret) {}
 
 void RingView::set_ring(const Ring& ring) {
   ring_ = &ring;
   nodes_on_ring_ = count_nodes_on(ring);
   has_lost_members_ = has_lost_members(ring);
+  held_ = partitions_held_by(self_, ring);
   hasher_ = RecordHasher(ring.description().secret);
 }
 
@@ -73,6 +83,22 @@ WriteLists RingView::write_lists(Partition partition) const {
 
 std::vector<NodeId> RingView::holders_of(Partition partition) const { return write_lists(partition).all(); }
 
+// Compares positions, so that the walk doesn't touch the description of each owner.
+std::vector<Partition> RingView::shared_with(NodeId other) const {
+  std::vector<Partition> shared;
+  const Member* const member = ring_->description().find_member(other);
+  if (member == nullptr) return shared;
+  const auto position = static_cast<uint16_t>(member - ring_->description().members.data());
+  const auto is_on = [position](std::span<const uint16_t> list) {
+    return std::find(list.begin(), list.end(), position) != list.end();
+  };
+  for (const Partition partition : held_) {
+    if (is_on(ring_->preference_list(partition)) || is_on(ring_->next_preference_list(partition)))
+      shared.push_back(partition);
+  }
+  return shared;
+}
+
 // The walk ends with the last node met, soon where partitions are mixed well.
 std::vector<NodeId> RingView::stand_ins(Partition partition) const {
   const OwnerTable& table = ring_->description().owners;
@@ -95,18 +121,23 @@ std::vector<NodeId> RingView::stand_ins(Partition partition) const {
   return found;
 }
 
+Duration RingView::longest_round_trip(std::span<const NodeId> nodes) const {
+  Duration longest{};
+  for (const NodeId node : nodes) {
+    if (round_trip(node) > longest && is_reachable(node)) longest = round_trip(node);
+  }
+  return longest;
+}
+
 std::string RingView::name_of(NodeId node) const {
   const Member* member = ring_->description().find_member(node);
   return member == nullptr ? hex(node.value) : member->name;
 }
 
 std::string RingView::names_of(std::span<const NodeId> nodes) const {
-  std::string names;
-  for (size_t i = 0; i < nodes.size(); ++i) {
-    if (i > 0) names += i + 1 == nodes.size() ? " and " : ", ";
-    names += name_of(nodes[i]);
-  }
-  return names;
+  std::vector<std::string> names;
+  for (const NodeId node : nodes) names.push_back(name_of(node));
+  return names.empty() ? "" : short_list(names, " and ");
 }
 
 Status RingView::unreachable(NodeId node) const {

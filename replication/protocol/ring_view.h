@@ -44,18 +44,26 @@ class RingView {
   WriteLists write_lists(Partition partition) const;
   // All that hold copies: of both lists while the ring changes.
   std::vector<NodeId> holders_of(Partition partition) const;
+  // The partitions of which both this node and the other hold copies, in order.
+  std::vector<Partition> shared_with(NodeId other) const;
   // Who stands in for owners: all nodes outside the lists, in the order in which a walk clockwise meets them.
   std::vector<NodeId> stand_ins(Partition partition) const;
 
   bool is_reachable(NodeId node) const { return node == self_ || view_.is_reachable(node); }
   bool is_silent(NodeId node) const { return view_.is_silent(node); }
   const std::vector<NodeId>& cut_off() const { return view_.cut_off; }
+  // Returns zero for this node, for a near one, and for one that has not been measured yet.
+  Duration round_trip(NodeId node) const { return view_.round_trip(node); }
+  bool is_far(NodeId node) const { return round_trip(node) > Duration::zero(); }
+  // The longest round trip to any of these nodes that can be reached.
+  Duration longest_round_trip(std::span<const NodeId> nodes) const;
   std::string name_of(NodeId node) const;
   std::string names_of(std::span<const NodeId> nodes) const;  // "n1, n2 and n3"
   Status unreachable(NodeId node) const;
 
-  // How many owners of a key must hold a record so that no later quorum read misses it: N - r + 1, where r is
-  // the smallest default of any bucket.
+  // How many owners a read with the default r of any bucket is sure to meet one of: N - r + 1, where r is the
+  // smallest default. Ring changes use this count. A get is confirmed by fewer
+  // (replication/coordinator/gets.cc).
   uint32_t holders_for_confirmation(uint32_t owners) const;
   // From how many whole owners one must have heard so as to have all that was acknowledged, and all that was
   // confirmed to a get: max(N - w + 1, r), with the smallest w and the largest r that any bucket has by
@@ -78,6 +86,7 @@ class RingView {
   const Ring* ring_;
   size_t nodes_on_ring_ = 0;  // members with partitions in the present table
   bool has_lost_members_ = false;
+  std::vector<Partition> held_;  // of which this node holds copies, in order
   RecordHasher hasher_;
   ClusterView view_;
 };

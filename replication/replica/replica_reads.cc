@@ -334,8 +334,9 @@ void Replica::note_floors(Scan& scan) const {
 
 Mark Replica::mark_for(const Scan& scan, std::string_view storage_key) const {
   const Partition partition = partition_of(token_at(storage_key), settings_.placement.partitions);
-  const auto place = std::find(scan.partitions.begin(), scan.partitions.end(), partition);
-  return place == scan.partitions.end() ? Mark() : scan.marks[place - scan.partitions.begin()];
+  const auto place = std::lower_bound(scan.partitions.begin(), scan.partitions.end(), partition);
+  return place == scan.partitions.end() || *place != partition ? Mark()
+                                                               : scan.marks[place - scan.partitions.begin()];
 }
 
 // The worker may have seen what is being written and isn't synced yet: the answer waits for it.

@@ -112,6 +112,12 @@ class EveryMetric(unittest.TestCase):
             unread = iter(keys)
             self.see(nodes, "hint_events_total{delivered}")
             self.see([n1], "read_repairs_total", meanwhile=lambda: n1.kvctl("get", next(unread), "--r", "3"))
+            # n1 has measured n3 as near, so it doesn't wait for the repair of n3.
+            done(n1.kvctl("fault", "delay", "n1", "n3", "150"))
+            done(n1.kvctl("fault", "drop", "n1", "n2"))
+            self.see([n1], "unconfirmed_gets_total", meanwhile=lambda: request(n1, "GET", f"/v1/kv/{next(unread)}"))
+            heal(n1)
+            cluster.wait_all_up()
             wait_converged(n1)
             self.see(nodes, "rounds_total{different}", "round_differences_total")
 
@@ -126,9 +132,6 @@ class EveryMetric(unittest.TestCase):
             for node in (n1, n2):
                 node.end(signal.SIGKILL)
             self.see([n3], "rounds_total{failed}", "partitions_unavailable")
-            n3.end(signal.SIGKILL)
-            n1.start()
-            self.see([n1], "unconfirmed_gets_total", meanwhile=lambda: n1.kvctl("get", "k1", "--r", "1"))
 
     def a_cut_link(self):
         with Cluster(3, flags=("--partitions", "16"), http=True) as cluster:

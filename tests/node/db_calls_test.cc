@@ -169,6 +169,25 @@ TEST_F(RealPeers, AClosedDbFailsWaitsAndBatchesWithItsOwnError) {
   EXPECT_EQ(db.put_many(numbered_entries(1000)).back().status(), unavailable("n1 is closed"));
 }
 
+// The full disk refuses the copies of the updates that other owners stamp.
+TEST_F(RealPeers, AGetFromOneOwnerSeesTheUpdatesThatItsPeerHasForwarded) {
+  add_peer(3);
+  add_peer(3);
+  Db& db = add_peer(3);
+  ASSERT_EQ(wait_until_joined(db, {.timeout = kSlowMachine, .members = 3}), Status());
+  ASSERT_TRUE(db.increment("first").ok());
+  ASSERT_EQ(Admin(db).simulate_full_disk(true), Status());
+
+  int forwarded = 0;
+  for (int i = 0; i < 20; ++i) {
+    const std::string key = "k" + std::to_string(i);
+    if (!db.increment(key).ok()) continue;  // This peer is the key's first owner.
+    ++forwarded;
+    EXPECT_EQ(db.get(key, {.r = 1})->values, Values{"1"}) << key;
+  }
+  EXPECT_GT(forwarded, 0);
+}
+
 TEST_F(RealPeers, WaitsEndWhenTheLastPeerHasJoinedAndHasItsCopies) {
   Db& first = add_peer(2);
   ASSERT_TRUE(first.put("k", "v").ok());

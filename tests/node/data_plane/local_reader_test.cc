@@ -70,7 +70,7 @@ TEST_F(LocalReads, LeaveToTheLoopWhatTheyCannotBeSureOf) {
   EXPECT_EQ(read_here({.key = "k", .r = 2}), "left to the loop");
   EXPECT_EQ(read_here({.bucket = "unknown", .key = "k"}), "left to the loop");
   EXPECT_EQ(read_here({.key = ""}), "left to the loop");
-  fixture_.local_reader.note_forwarded(place_of({.partitions = 16}, "", "k"));
+  fixture_.local_reader.note_forwarded("", "k");
   EXPECT_EQ(read_here(), "left to the loop");
 }
 

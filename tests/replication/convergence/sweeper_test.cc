@@ -186,6 +186,7 @@ TEST_F(SweeperTest, KeysThatAreNoTransientOnesAnyMoreAreForgotten) {
 // ---- When it turns
 
 TEST_F(SweeperTest, TurnsAgainWhenFloorsWereRaisedAndNotMoreOftenThanEvery200Milliseconds) {
+  hold("blocked", tombstone_of(kElsewhere, 1));
   run_for(milliseconds(500));
   EXPECT_EQ(steps_, 1U) << "a start looks once";
   for (int i = 0; i < 100; ++i) {
@@ -194,6 +195,19 @@ TEST_F(SweeperTest, TurnsAgainWhenFloorsWereRaisedAndNotMoreOftenThanEvery200Mil
   }
   EXPECT_GE(steps_, 4U);
   EXPECT_LE(steps_, 6U);
+}
+
+TEST_F(SweeperTest, IgnoresRaisedFloorsUntilSomethingIsWrittenIfNothingWaitsForThem) {
+  put("expires later", 3'600'000);
+  purged();
+  steps_ = 0;
+  node().environment->floors_raised = true;
+  run_for(milliseconds(1000));
+  EXPECT_EQ(steps_, 0U);
+
+  hold("blocked", tombstone_of(kElsewhere, 1));
+  run_for(milliseconds(1000));
+  EXPECT_EQ(steps_, 1U);
 }
 
 TEST_F(SweeperTest, RestsTheLongerTheMoreStaysButNotForAPurge) {
@@ -402,7 +416,7 @@ TEST_F(SweeperOfThree, TombstonesThatWentOnSomeNodesOnlyComeBackOnNone) {
     for (int i = 0; i < 100; ++i) {
       const GetResult result = cluster_.get(1 + (i + round) % 3, "k" + std::to_string(i), 1 + i % 3);
       EXPECT_TRUE(result.values.empty());
-      EXPECT_FALSE(result.unconfirmed);
+      EXPECT_EQ(result.unconfirmed, i % 3 == 0) << "only r = 1 is unconfirmed";
     }
   }
   EXPECT_EQ(records(1), 0U);

@@ -165,23 +165,22 @@ TEST(Gets, AreUnconfirmedWhereNoRepairSucceedsInTime) {
   EXPECT_EQ(std::get<GetResult>(cluster.answer(request)->body).values, Values{"v"});
 }
 
-TEST(Gets, WithOneAnswerAreUnconfirmedAtOnceWhereNobodyElseCanBeReached) {
+TEST(Gets, WithOneAnswerAreUnconfirmedWhoeverElseCanBeReached) {
   ClusterFixture cluster(3);
   const Written written(cluster, {});
   cluster.see_unreachable({2, 3});
   EXPECT_TRUE(cluster.get(1, written.key, 1).unconfirmed);
   cluster.see_unreachable({3});
-  EXPECT_FALSE(cluster.get(1, written.key, 1).unconfirmed);
+  EXPECT_TRUE(cluster.get(1, written.key, 1).unconfirmed);
 }
 
-// N - r + 1 counts the smallest default r of any bucket: its readers must not miss what was answered either.
-TEST(Gets, AskAllWhereABucketReadsFromOne) {
+TEST(Gets, AskOnlyAMajorityThoughAnotherBucketReadsFromOne) {
   ClusterFixture cluster(3);
   const Ring& next = cluster.next_ring([](RingDescription& ring) { ring.buckets[1].read_quorum = 1; });
   for (const uint64_t node : {1, 2, 3}) cluster.adopt(node, next);
   const Written written(cluster, {3});
   EXPECT_FALSE(cluster.get(1, written.key).unconfirmed);
-  EXPECT_EQ(cluster.values(3, written.key), Values{"v"});
+  EXPECT_TRUE(cluster.values(3, written.key).empty());
 }
 
 TEST(Gets, AStragglerThatDiffersIsRepairedAfterTheAnswer) {

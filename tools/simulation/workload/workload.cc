@@ -423,7 +423,9 @@ void Workload::note_sightings(const Operation& operation) {
     if (before.code() == StatusCode::kUnknownOutcome) sightings.saw(sighting::kOutcomeLearnt);
   }
   if (const auto* result = std::get_if<GetResult>(&reply.body)) {
-    if (result->unconfirmed) sightings.saw(sighting::kReadingUnconfirmed);
+    // A get with r = 1 is always unconfirmed, which proves nothing.
+    const auto* get = std::get_if<ClientGet>(&operation.request.body);
+    if (result->unconfirmed && get != nullptr && get->r != 1) sightings.saw(sighting::kReadingUnconfirmed);
     if (result->values.size() > 1) sightings.saw(sighting::kSiblings);
   }
   if (const auto* receipt = std::get_if<PutReceipt>(&reply.body);
