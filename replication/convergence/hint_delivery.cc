@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <memory>
 #include <optional>
+#include <string_view>
 #include <utility>
 
 #include "base/plants.h"
@@ -20,7 +21,8 @@ constexpr Duration kRestBetweenTurns = std::chrono::milliseconds(100);
 // By so much an acknowledgement takes longer than the quickest.
 constexpr Duration kQuick = std::chrono::milliseconds(20);
 constexpr Duration kSlow = std::chrono::milliseconds(100);
-constexpr size_t kWindowMax = 128;
+constexpr size_t kNearWindowMax = 128;
+constexpr size_t kFarWindowMax = 2'048;
 constexpr size_t kBytesInFlightMax = size_t{4} << 20;
 
 bool contains(const std::vector<NodeId>& nodes, NodeId node) {
@@ -79,8 +81,9 @@ void HintDelivery::pump(NodeId node, Course& course, Time now, MessageOutbox& ou
   }
   if (course.ticket != 0) return;
   if (!course.at_end) {
-    const bool has_room =
-        course.queue.size() <= course.window / 2 && course.bytes_in_flight < kBytesInFlightMax;
+    // Queued hints may be large, so a far node's wider window doesn't read further ahead.
+    const bool has_room = course.queue.size() <= std::min(course.window, kNearWindowMax) / 2 &&
+                          course.bytes_in_flight < kBytesInFlightMax;
     if (course.queue.empty() || has_room) read_on(node, course, outbox);
   } else if (course.queue.empty() && course.flights.empty()) {
     end_turn(node, course, now);
@@ -107,14 +110,15 @@ bool HintDelivery::on(HintsRead& read, Moment moment, MessageOutbox& outbox) {
     course.rests_until = moment.now + kRestAfterFailure;
     return true;
   }
-  const auto is_in_flight = [&](const std::string& storage_key) {
-    return std::any_of(course.flights.begin(), course.flights.end(),
-                       [&](const auto& flight) { return flight.second.hint.storage_key == storage_key; });
-  };
+  // A hint that is in flight is read again only if the walk has gone back after a failure.
+  std::set<std::string_view> in_flight;
+  for (const auto& [number, flight] : course.flights) {
+    if (flight.hint.storage_key > course.after) in_flight.insert(flight.hint.storage_key);
+  }
   course.at_end = read.slice.at_end || read.slice.hints.empty();
   for (HintSlice::Hint& hint : read.slice.hints) {
     std::string previous = std::exchange(course.after, hint.storage_key);
-    if (is_in_flight(hint.storage_key)) continue;
+    if (in_flight.contains(hint.storage_key)) continue;
     course.queue.push_back({std::move(hint.storage_key), std::move(previous),
                             std::make_shared<const std::string>(std::move(hint.record))});
   }
@@ -209,7 +213,7 @@ bool HintDelivery::on(const ReplicaPutAck& ack, Moment moment, MessageOutbox& ou
 void HintDelivery::on_held(NodeId node, Course& course, RequestNumber number, Time now,
                            MessageOutbox& outbox) {
   Flight flight = take(course, number);
-  adapt(course, now - flight.sent, flight.sent, now);
+  adapt(node, course, now - flight.sent, flight.sent, now);
   const std::optional<StorageKeyParts> parts = parse_storage_key(flight.hint.storage_key);
   outbox.send(environment_.settings.self,
               HintCovered{.intended = node,
@@ -245,10 +249,13 @@ void HintDelivery::expire(Course& course, Time now) {
   for (const RequestNumber number : silent) on_failure(course, number, StatusCode::kOverloaded, now);
 }
 
-void HintDelivery::adapt(Course& course, Duration latency, Time sent, Time now) const {
-  course.quickest = std::min(course.quickest, latency);
+void HintDelivery::adapt(NodeId node, Course& course, Duration latency, Time sent, Time now) const {
+  const Duration round_trip = environment_.view.round_trip(node);
+  const bool far = round_trip > Duration::zero() && !planted(Plant::kNarrowFarHints);
+  // The link may have become longer since the quickest acknowledgement.
+  course.quickest = std::max(std::min(course.quickest, latency), round_trip);
   if (latency < course.quickest + kQuick) {
-    course.window = std::min(course.window + 1, kWindowMax);
+    course.window = std::min(course.window + 1, far ? kFarWindowMax : kNearWindowMax);
   } else if (latency > course.quickest + kSlow && sent > course.window_since) {
     halve(course, now);
   }

@@ -73,7 +73,7 @@ class HintDelivery {
   void on_held(NodeId node, Course& course, RequestNumber number, Time now, MessageOutbox& outbox);
   void on_failure(Course& course, RequestNumber number, StatusCode why, Time now);
   void expire(Course& course, Time now);
-  void adapt(Course& course, Duration latency, Time sent, Time now) const;
+  void adapt(NodeId node, Course& course, Duration latency, Time sent, Time now) const;
   void halve(Course& course, Time now) const;
   Flight take(Course& course, RequestNumber number);
   void stop(Course& course);

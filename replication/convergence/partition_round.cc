@@ -5,6 +5,7 @@
 
 #include "base/plants.h"
 #include "base/text.h"
+#include "replication/protocol/large_records.h"
 #include "storage/record/record_codec.h"
 #include "storage/record/storage_key.h"
 
@@ -72,10 +73,11 @@ bool PartitionRound::on(RoundLeaves& leaves, Moment moment, MessageOutbox& outbo
     return true;
   }
   compare(leaves.leaves);
+  const Duration round_trip = environment_.view.round_trip(source_);
   if (to_pull_.empty()) {
     finish();
-  } else if (to_pull_.size() <= kFewLeaves) {
-    pauses_until_ = moment.now + kSecondLook;
+  } else if (to_pull_.size() <= kFewLeaves || round_trip > Duration::zero()) {
+    pauses_until_ = moment.now + kSecondLook + round_trip;
   } else {
     begin_pull(moment, outbox);
   }
@@ -96,7 +98,13 @@ void PartitionRound::compare(const std::vector<RoundLeaves::LeafDigest>& digests
   }
 }
 
+// The source stops adding to an answer once it is full, so its last record or leaf may go beyond that.
+uint64_t PartitionRound::answer_bytes_max() const {
+  return RangeStep().bytes_max + std::min<uint64_t>(largest_leaf_bytes_, kSentRecordBytesMax);
+}
+
 void PartitionRound::resume(Moment moment, MessageOutbox& outbox) {
+  was_resumed_ = true;
   pauses_until_.reset();
   heard_at_ = moment.now;
   std::erase_if(to_pull_,

@@ -10,6 +10,8 @@
 // and the source doesn't list is superseded as far as the source's floor covers it (round_difference.h
 // decides).
 //
+// With a far source it always pauses, and the pull resumes it when there is room for another walk (pull.h).
+//
 // Everything that is pulled ends in a ReplicaPut to the own replica. When all of them are acknowledged, this
 // node has all that the source had when its leaves were read, and its floor may say so.
 //
@@ -34,6 +36,7 @@ namespace ringkv {
 
 class PartitionRound {
  public:
+  // The source's round trip is added to this.
   static constexpr Duration kSecondLook = std::chrono::milliseconds(100);
   static constexpr Duration kPatience = std::chrono::seconds(10);
 
@@ -55,11 +58,14 @@ class PartitionRound {
   void tick(Moment moment, Time patient_until, MessageOutbox& outbox);
   // Of the source's leaves that differ: no record that comes is larger.
   uint64_t largest_leaf_bytes() const { return largest_leaf_bytes_; }
+  // The most that one answer to a walk can hold. It doesn't change once the source's leaves have come.
+  uint64_t answer_bytes_max() const;
 
   // Until resume(), which is due at pauses_until(): there is nothing to wait for from anybody.
   bool pauses() const { return pauses_until_.has_value(); }
   Time pauses_until() const { return *pauses_until_; }
   void resume(Moment moment, MessageOutbox& outbox);
+  bool was_resumed() const { return was_resumed_; }
 
   bool ended() const { return ended_; }
   // Nobody waits for its answers any more.
@@ -130,6 +136,7 @@ class PartitionRound {
   std::map<uint32_t, Leaf> to_pull_;  // leaves that differ, as they were there
   uint64_t largest_leaf_bytes_ = 0;
   std::optional<Time> pauses_until_;
+  bool was_resumed_ = false;
   LeafSet lacking_;                   // leaves to ask for lacking keys
   LeafSet surplus_;                   // leaves of which more is here, to look for what the source hasn't
   std::vector<LeafAnswer> answered_;  // of leaves that were asked for

@@ -5,6 +5,7 @@
 #include <span>
 #include <utility>
 
+#include "base/plants.h"
 #include "base/text.h"
 #include "replication/convergence/round_source.h"
 #include "replication/protocol/large_records.h"
@@ -14,6 +15,7 @@ namespace {
 
 constexpr size_t kPartitionsAsked = 4096;  // in one question
 constexpr size_t kTriedAtOnce = 64;
+static_assert(Pull::kFarWalksMax <= RoundSource::kWalksMax, "a source would refuse the walks of one pull");
 
 // No other partition would fare better.
 bool ends_all(const Status& status) {
@@ -31,7 +33,7 @@ Pull::Pull(ConvergenceEnvironment& environment, OpenPartitions& open, NodeId sou
       vouched_(std::move(vouched)),
       began_(moment.now),
       epoch_(environment.view.ring().epoch()) {
-  shared_ = is_of_all() ? shared_partitions(environment.view, environment.view.self(), source) : named_;
+  shared_ = is_of_all() ? environment.view.shared_with(source) : named_;
 }
 
 // ---- Down to the partitions that differ
@@ -164,23 +166,67 @@ void Pull::found_equal(std::vector<Partition> partitions, const Floor& lives) {
 
 // Those that have paused first: they are nearer to their end.
 void Pull::pull_on(Moment moment, MessageOutbox& outbox) {
-  while (!ended() && rounds_.size() < kPartitionsAtOnce && open_.count < OpenPartitions::kMax) {
-    if (!paused_.empty() && moment.now >= paused_.front().pauses_until()) {
+  look_at_distance();
+  while (!ended()) {
+    if (!paused_.empty() && moment.now >= paused_.front().pauses_until() && may_resume(paused_.front())) {
       PartitionRound& round = rounds_.emplace_back(std::move(paused_.front()));
       paused_.pop_front();
-      ++open_.count;
       round.resume(moment, outbox);
-    } else if (paused_.size() < kPausedMax && take_next()) {
+      hold(round);
+    } else if (may_open() && take_next()) {
       const auto vouched = vouched_.find(to_pull_.front());
       PartitionRound& round =
           rounds_.emplace_back(environment_, source_, to_pull_.front(),
                                vouched == vouched_.end() ? VersionVector() : vouched->second);
       to_pull_.pop_front();
-      ++open_.count;
+      hold(round);
       round.start(moment, outbox);
     } else {
       return;
     }
+  }
+}
+
+// The round trip may become known, or change, while a long pull runs.
+void Pull::look_at_distance() {
+  const bool far = environment_.view.is_far(source_) && !planted(Plant::kNarrowFarPulls);
+  if (far == far_) return;
+  for (const PartitionRound& round : rounds_) release(round);
+  far_ = far;
+  for (const PartitionRound& round : rounds_) hold(round);
+}
+
+bool Pull::may_resume(const PartitionRound& round) const {
+  if (!far_) return rounds_.size() < kPartitionsAtOnce && open_.count < OpenPartitions::kMax;
+  if (far_walks_ == 0 || planted(Plant::kUnboundedFarWalks)) return true;
+  return far_walks_ < kFarWalksMax &&
+         open_.far_bytes + round.answer_bytes_max() <= OpenPartitions::kFarBytesMax;
+}
+
+// While a near source sends, a far one must not reserve the partitions that the near one would send sooner.
+bool Pull::may_open() const {
+  if (far_)
+    return rounds_.size() + paused_.size() < (open_.count > 0 ? kPartitionsAtOnce : kFarPartitionsAtOnce);
+  return rounds_.size() < kPartitionsAtOnce && open_.count < OpenPartitions::kMax &&
+         paused_.size() < kPausedMax;
+}
+
+// A round with a far source always pauses before it walks.
+void Pull::hold(const PartitionRound& round) {
+  if (!far_) {
+    ++open_.count;
+  } else if (round.was_resumed()) {
+    ++far_walks_;
+    open_.far_bytes += round.answer_bytes_max();
+  }
+}
+
+void Pull::release(const PartitionRound& round) {
+  if (!far_) {
+    --open_.count;
+  } else if (round.was_resumed()) {
+    --far_walks_;
+    open_.far_bytes -= round.answer_bytes_max();
   }
 }
 
@@ -195,8 +241,8 @@ bool Pull::take_next() {
 }
 
 void Pull::close_all() {
-  open_.count -= rounds_.size();
   for (PartitionRound& round : rounds_) {
+    release(round);
     round.give_up();
     open_.taken.erase(round.partition());
   }
@@ -219,13 +265,13 @@ void Pull::settle(Moment moment, MessageOutbox& outbox) {
       const auto round = at++;
       if (round->ended()) take(*round);
       if (ended()) return;
+      release(*round);
       if (round->pauses()) {
         paused_.push_back(std::move(*round));
       } else {
         open_.taken.erase(round->partition());
       }
       rounds_.erase(round);
-      --open_.count;
       some = true;
     }
   }

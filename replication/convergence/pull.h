@@ -4,6 +4,9 @@
 //
 // A partition that fails doesn't hold up the others, unless there is no use in going on: the source is
 // silent, or the own disk is full. A pull in which one failed has failed.
+//
+// Every partition costs a round trip or two, so a pull from a far source keeps many more of them open. An
+// open partition costs little until its keys and records are walked, and the walks have limits of their own.
 #pragma once
 
 #include <cstdint>
@@ -23,15 +26,21 @@ namespace ringkv {
 // send the same.
 struct OpenPartitions {
   static constexpr size_t kMax = 48;
+  // A pull that walks nothing may exceed this by one walk, so that no source waits for the others.
+  static constexpr uint64_t kFarBytesMax = uint64_t{32} << 20;
 
-  size_t count = 0;           // but for those that pause
-  std::set<Partition> taken;  // those too
+  size_t count = 0;           // of near sources, without those that pause
+  uint64_t far_bytes = 0;     // what the walks with far sources can have in flight
+  std::set<Partition> taken;  // of all sources, with those that pause
 };
 
 class Pull {
  public:
   static constexpr size_t kPartitionsAtOnce = 16;
   static constexpr size_t kPausedMax = 4096;
+  // From a far source. This includes the partitions that pause.
+  static constexpr size_t kFarPartitionsAtOnce = 256;
+  static constexpr size_t kFarWalksMax = 48;
   static constexpr Duration kPatience = std::chrono::seconds(5);
   // Where the source has another ring: it takes a moment until all have the same.
   static constexpr Duration kEpochPause = std::chrono::milliseconds(200);
@@ -89,6 +98,12 @@ class Pull {
   void found_equal(std::vector<Partition> partitions, const Floor& lives);
   void pull_on(Moment moment, MessageOutbox& outbox);
   bool take_next();
+  void look_at_distance();
+  bool may_resume(const PartitionRound& round) const;
+  bool may_open() const;
+  // These count a round against the limits while it is in `rounds_`.
+  void hold(const PartitionRound& round);
+  void release(const PartitionRound& round);
   void close_all();
   void settle(Moment moment, MessageOutbox& outbox);
   void take(const PartitionRound& round);
@@ -121,6 +136,8 @@ class Pull {
   std::list<PartitionRound> rounds_;
   Time answered_at_{};                 // any of them, by the source
   std::deque<PartitionRound> paused_;  // in the order in which they go on
+  bool far_ = false;                   // by which limits `rounds_` is counted
+  size_t far_walks_ = 0;
 
   std::vector<Partition> pulled_;
   uint64_t differing_ = 0;
