@@ -40,7 +40,7 @@ Status EpochRegister::propose(std::string description, Time now, Time deadline, 
     return too_large(cat("the ring description has ", description.size(), " bytes; the limit is ",
                          kDescriptionBytesMax, " (", human_bytes(kDescriptionBytesMax), ")"));
   proposer_.emplace(self_, electorate_, boot_of_, random_,
-                    Proposer::Proposal{std::move(description), deadline, last_round_});
+                    Proposer::Proposal{std::move(description), deadline, last_round_, round_trip_});
   proposer_->start(now, outbox);
   return {};
 }

@@ -42,6 +42,8 @@ class EpochRegister {
   Status propose(std::string description, Time now, Time deadline, GossipOutbox& outbox);
   bool proposing() const { return proposer_.has_value(); }
   const Electorate& electorate() const { return electorate_; }
+  // The round trip to the farthest voter. It applies from the next proposal on.
+  void set_round_trip(Duration round_trip) { round_trip_ = round_trip; }
 
   void set_forgetful(bool forgetful) { acceptor_.set_forgetful(forgetful); }
   void on(NodeId from, const Prepare& prepare, GossipOutbox& outbox);
@@ -73,6 +75,7 @@ class EpochRegister {
   std::optional<Proposer> proposer_;
   std::optional<Outcome> outcome_;
   uint64_t last_round_ = 0;  // no ballot of this boot is ever used twice
+  Duration round_trip_{};
 };
 
 }  // namespace ringkv

@@ -27,6 +27,7 @@ Proposer::Proposer(const Voter& self, Electorate electorate, BootOf boot_of, Ran
       random_(random),
       description_(std::move(proposal.description)),
       deadline_(proposal.deadline),
+      link_allowance_(3 * proposal.round_trip),
       round_(proposal.last_round) {}
 
 void Proposer::prepare(Time now, GossipOutbox& outbox) {
@@ -51,7 +52,7 @@ void Proposer::send_to_missing(Time now, GossipOutbox& outbox) {
       outbox.send(seat.node, Accept{epoch(), electorate_.digest, ballot_, accepting->value});
     }
   }
-  send_again_at_ = now + kSendAgain;
+  send_again_at_ = now + kSendAgain + link_allowance_;
 }
 
 bool Proposer::admit(NodeId from, const Voter& voter) {
@@ -68,7 +69,8 @@ bool Proposer::goes_on(const Ballot& ballot, const Ballot& promised, Time now) {
   if (promised < ballot_ || promised.round > kRoundMax) return false;
   round_ = std::max(round_, promised.round);
   if (std::holds_alternative<Pausing>(phase_)) return false;
-  const Duration pause_max = kFirstPauseMax * (uint64_t{1} << std::min(ballots_lost_++, kPauseDoublingsMax));
+  const Duration pause_max =
+      kFirstPauseMax * (uint64_t{1} << std::min(ballots_lost_++, kPauseDoublingsMax)) + link_allowance_;
   phase_ = Pausing{now + Duration(random_.below(static_cast<uint64_t>(pause_max.count())))};
   return false;
 }

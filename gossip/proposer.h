@@ -43,6 +43,7 @@ class Proposer {
     std::string description;
     Time deadline;
     uint64_t last_round = 0;  // used by this boot for earlier proposals
+    Duration round_trip{};    // to the farthest voter; zero: all are near
   };
 
   Proposer(const Voter& self, Electorate electorate, BootOf boot_of, Random& random, Proposal proposal);
@@ -89,6 +90,7 @@ class Proposer {
   Random& random_;
   const std::string description_;
   const Time deadline_;
+  const Duration link_allowance_;  // added to every wait, so that a ballot can finish on long links
 
   uint64_t round_;  // the last used or heard of
   Ballot ballot_;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/plants.h"
 #include "base/text.h"
 #include "node/membership/epoch_gate.h"
 #include "node/membership/founder.h"
@@ -11,7 +12,7 @@
 namespace ringkv {
 namespace {
 
-constexpr Duration kGreetWithin = std::chrono::seconds(3);
+constexpr Duration kIntroduceWithin = std::chrono::seconds(3);
 constexpr Duration kSeedsPause = std::chrono::seconds(5);
 constexpr Duration kTwinAnswersWithin = std::chrono::milliseconds(500);
 constexpr uint64_t kGenerationMax = uint64_t{1} << 62;
@@ -71,7 +72,7 @@ void ClusterGreetings::ask_seeds() {
     const auto refused_by = [this, alive = alive_, seed](NodeId member) {
       if (*alive && member != settings_.self.node) greet_at_seed(member, seed);
     };
-    links_.identify_seed(seed, kGreetWithin, refused_by,
+    links_.identify_seed(seed, kIntroduceWithin, refused_by,
                          [this, alive = alive_, seed](const Result<PeerWelcome>& found) {
                            if (*alive) on_seed(seed, found);
                          });
@@ -106,7 +107,7 @@ void ClusterGreetings::start(const std::vector<NodeId>& others, std::function<vo
   ask_seeds();
   for (const NodeId node : others) links_.greet(node);
   introduction_.on_ring_held(EpochGate::order_of(ring()));
-  introduction_.begin(others, settings_.seeds.size(), environment_.clock.now() + kGreetWithin,
+  introduction_.begin(others, settings_.seeds.size(), environment_.clock.now() + kIntroduceWithin,
                       std::move(greeted));
 }
 
@@ -169,7 +170,7 @@ void ClusterGreetings::on_hello(const PeerHello& hello, const Answer& answer) {
   }
   // Does the life that we know still answer where it was? Then this is a second one, of a copied directory.
   links_.identify(
-      verdict.known.peer_address, hello.node, kTwinAnswersWithin,
+      verdict.known.peer_address, hello.node, identify_within(hello.node),
       [this, alive = alive_, hello, answer, known = verdict.known](const Result<PeerWelcome>& found) {
         if (!*alive) return;
         if (found.ok() && found->node == hello.node && found->boot != hello.boot) {
@@ -286,9 +287,15 @@ void ClusterGreetings::doubt_wholeness(NodeId node) {
   data_plane_.lose_all();
 }
 
+// With TLS, connecting alone takes two round trips.
+Duration ClusterGreetings::identify_within(NodeId node) const {
+  if (planted(Plant::kHastyTwinCheck)) return kTwinAnswersWithin;
+  return kTwinAnswersWithin + 3 * data_plane_.ring_view().round_trip(node);
+}
+
 void ClusterGreetings::ask_for_generation(NodeId node) {
   introduction_.on_behind(node);
-  links_.identify(links_.address_of(node), node, kTwinAnswersWithin,
+  links_.identify(links_.address_of(node), node, identify_within(node),
                   [this, alive = alive_, node](const Result<PeerWelcome>& found) {
                     if (!*alive) return;
                     if (found.ok()) return raise_generation(found->generation_known);

@@ -95,6 +95,7 @@ class ClusterGreetings {
   void on_seed(const Address& seed, const Result<PeerWelcome>& found);
   void doubt_wholeness(NodeId node);
   void ask_for_generation(NodeId node);
+  Duration identify_within(NodeId node) const;
 
   Environment& environment_;
   const Settings settings_;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/statistics/round_trip.h"
 #include "base/text.h"
 
 namespace ringkv {
@@ -42,11 +43,15 @@ Time PeerLink::due_at() const {
 }
 
 void PeerLink::on_dialed(ConnectionId connection, Time now) {
-  state_ = Dialing{connection, now + kAnswerWithin};
+  state_ = Dialing{connection, now + kAnswerWithin + 3 * round_trip_};
   dialed_at_ = now;
 }
 
-void PeerLink::on_connected(Time now) { state_ = Greeting{connection(), now + kAnswerWithin}; }
+// A node that has just started has measured no round trip yet, but connecting has taken at least one.
+void PeerLink::on_connected(Time now) {
+  const Duration round_trip = std::max(round_trip_, std::min<Duration>(now - dialed_at_, kRoundTripMax));
+  state_ = Greeting{connection(), now + kAnswerWithin + 3 * round_trip};
+}
 
 void PeerLink::on_welcomed(Time now, Transport& transport) {
   state_ = Up{connection(), now};

@@ -57,6 +57,9 @@ class PeerLink {
   // Before that, time alone does nothing to it: neither of the two, nor does what waits become due.
   Time due_at() const;
 
+  // A far node gets three round trips more to accept a connection, and again to answer the greeting.
+  void set_round_trip(Duration round_trip) { round_trip_ = round_trip; }
+
   void on_dialed(ConnectionId connection, Time now);
   void on_connected(Time now);
   void on_welcomed(Time now, Transport& transport);
@@ -87,6 +90,7 @@ class PeerLink {
   bool failing_ = false;
   bool lost_ = false;  // something that was sent, or waited, since it was welcomed last
   Time dialed_at_{};
+  Duration round_trip_{};  // zero: the node is near, or has not been measured
   Duration pause_{};  // until the next attempt, should this one fail; zero: a lost link is dialed at once
   std::deque<Waiting> waiting_;
   size_t waiting_bytes_ = 0;

@@ -15,9 +15,11 @@ using std::chrono::milliseconds;
 
 // A proposes "ring of 5"; its first ballot is of round 1.
 struct Fixture {
-  explicit Fixture(const std::vector<NodeId>& voters = {kA, kB, kC})
+  explicit Fixture(const std::vector<NodeId>& voters = {kA, kB, kC}, Duration round_trip = {})
       : proposer(voter(kA), ring_of(voters), [this](NodeId node) { return known.at(node); }, random,
-                 {.description = "ring of 5", .deadline = now + std::chrono::seconds(5)}) {
+                 {.description = "ring of 5",
+                  .deadline = now + std::chrono::seconds(5),
+                  .round_trip = round_trip}) {
     proposer.start(now, outbox);
   }
 
@@ -237,6 +239,30 @@ TEST(Proposer, AsksAgainThoseThatHaveNotAnswered) {
   fixture.pass(milliseconds(300));
   EXPECT_EQ(receivers(fixture.outbox), (std::vector{kB, kC}));
   EXPECT_EQ(all<Accept>(fixture.outbox).at(0).value, "ring of 5");
+}
+
+TEST(Proposer, GivesFarVotersThreeRoundTripsMoreBeforeItAsksAgain) {
+  Fixture fixture({kA, kB, kC}, milliseconds(200));
+  fixture.pass(milliseconds(899));
+  EXPECT_TRUE(fixture.outbox.empty());
+  fixture.pass(milliseconds(1));
+  EXPECT_EQ(receivers(fixture.outbox), (std::vector{kA, kB, kC}));
+}
+
+// The winner needs two round trips to finish.
+TEST(Proposer, PausesUpToThreeRoundTripsLongerAmongFarVoters) {
+  Duration longest{};
+  for (int seed = 0; seed < 30; ++seed) {
+    Fixture fixture({kA, kB, kC}, milliseconds(200));
+    for (int drawn = 0; drawn < seed; ++drawn) fixture.random.next();
+    fixture.refuse_first_for(ballot(1, kC));
+    Duration pause = milliseconds(20);
+    for (; fixture.outbox.empty() && pause < std::chrono::seconds(2); pause += milliseconds(1))
+      fixture.pass(milliseconds(1));
+    longest = std::max(longest, pause);
+  }
+  EXPECT_GT(longest, milliseconds(400));
+  EXPECT_LE(longest, milliseconds(620));
 }
 
 TEST(Proposer, TimesOutNamingTheVotersThatNeverAnswered) {

@@ -143,6 +143,25 @@ TEST_F(PeerLinksTranscript, SilenceForASecondIsAFailure) {
   EXPECT_EQ(unreachable.size(), 2U) << "a greeting without an answer";
 }
 
+TEST_F(PeerLinksTranscript, AFarNodeGetsThreeRoundTripsMoreToAcceptAConnection) {
+  links.set_round_trip(kPeer, milliseconds(200));
+  send(1);
+  pass(milliseconds(1590));
+  EXPECT_TRUE(unreachable.empty());
+  pass(milliseconds(10));
+  EXPECT_EQ(unreachable.size(), 1U);
+}
+
+TEST_F(PeerLinksTranscript, TheTimeToConnectStandsInForARoundTripThatIsNotMeasuredYet) {
+  send(1);
+  pass(milliseconds(200));
+  connected(1);
+  pass(milliseconds(1590));
+  EXPECT_TRUE(unreachable.empty());
+  pass(milliseconds(10));
+  EXPECT_EQ(unreachable.size(), 1U);
+}
+
 // Silence uses up its pause: attempts don't come ever more seldom than two seconds.
 TEST_F(PeerLinksTranscript, ASilentNodeIsTriedEveryTwoSecondsToo) {
   send(1);
