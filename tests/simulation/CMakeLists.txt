@@ -19,6 +19,8 @@ add_test(NAME simulation_update_seeds COMMAND sh -c "${run_seeds}" $<TARGET_FILE
 add_test(NAME simulation_ageing_seeds COMMAND sh -c "${run_seeds}" $<TARGET_FILE:kvsim> 6 150 safety off --ageing)
 set_tests_properties(simulation_seeds simulation_liveness_seeds simulation_update_seeds simulation_ageing_seeds
   PROPERTIES TIMEOUT 1800 PROCESSORS 2)
+add_test(NAME simulation_long_link_seeds COMMAND sh -c "${run_seeds}" $<TARGET_FILE:kvsim> 4 60 safety off --long-links)
+set_tests_properties(simulation_long_link_seeds PROPERTIES TIMEOUT 1800 PROCESSORS 2)
 foreach(tls IN ITEMS ca pki enable)
   add_test(NAME simulation_tls_${tls} COMMAND sh -c "${run_seeds}" $<TARGET_FILE:kvsim> 2 40 safety ${tls})
   set_tests_properties(simulation_tls_${tls} PROPERTIES TIMEOUT 1800 PROCESSORS 2)

@@ -48,6 +48,8 @@ void add_what_runs(CLI::App& app, SeedFlags& flags) {
   app.add_flag("--ageing", flags.ageing,
                "Faults and many restarts take turns with calm times, in which boots are retired. It includes "
                "--updates");
+  app.add_flag("--long-links", flags.long_links,
+               "The racks form two or three groups, with round trips of 150 to 300 ms between them");
 }
 
 void add_how(CLI::App& app, SeedFlags& flags) {
@@ -139,7 +141,8 @@ SimulationSettings settings_of(const SeedFlags& flags) {
                               .faults = *faults_from(flags.faults),
                               .tls = chosen_tls(flags),
                               .updates = flags.updates || flags.ageing,
-                              .ageing = flags.ageing};
+                              .ageing = flags.ageing,
+                              .long_links = flags.long_links};
   if (!flags.only_faults.empty()) settings.only_faults = chosen_strikes(flags);
   if (!flags.only_operations.empty()) settings.only_operations = *chosen_operations(flags);
   return settings;
@@ -152,6 +155,7 @@ std::string command_of(const SeedFlags& flags, uint64_t seed) {
   if (flags.tls != "off") command += cat(" --tls ", flags.tls);
   if (flags.updates) command += " --updates";
   if (flags.ageing) command += " --ageing";
+  if (flags.long_links) command += " --long-links";
   if (!flags.only_faults.empty()) command += cat(" --only-faults ", flags.only_faults);
   if (!flags.only_operations.empty()) command += cat(" --only-operations ", flags.only_operations);
   if (!flags.plant.empty()) command += cat(" --plant ", flags.plant);

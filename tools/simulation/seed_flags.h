@@ -21,6 +21,7 @@ struct SeedFlags {
   std::string tls = "off";
   bool updates = false;
   bool ageing = false;
+  bool long_links = false;
   uint32_t jobs = 1;
   std::string only_faults;      // empty: all; "none"; or names of strikes with commas between them
   std::string only_operations;  // empty: all; "none"; or numbers and ranges

@@ -9,6 +9,7 @@
 #include "gossip/cluster_clock.h"
 #include "storage/record/storage_key.h"
 #include "storage/typed/typed_state.h"
+#include "tools/simulation/long_links.h"
 #include "tools/simulation/machines/state_text.h"
 
 namespace ringkv::simulation {
@@ -105,6 +106,13 @@ void SimulatedRing::add_twin() {
   twin_ = std::make_unique<Twin>(world_, network_, std::move(settings), original, pause);
 }
 
+void SimulatedRing::spread_out(const std::vector<std::string>& clients) {
+  LongLinks links(network_, hash_bytes(settings_.seed, "long links"));
+  for (size_t number = 0; number < nodes_.size(); ++number) links.add(nodes_[number]->name(), number);
+  for (size_t number = 0; number < clients.size(); ++number) links.add(clients[number], number);
+  links.add("twin", 0);
+}
+
 void SimulatedRing::add_nemesis() {
   Nemesis::Setting setting{.strikes = strikes_, .rings = ring_history_};
   for (const auto& node : nodes_) setting.nodes.push_back(node.get());
@@ -115,6 +123,7 @@ void SimulatedRing::add_nemesis() {
   if (update_load_ != nullptr) {
     for (std::string& name : update_load_->client_names()) setting.clients.push_back(std::move(name));
   }
+  if (settings_.long_links) spread_out(setting.clients);
   setting.requests_under_way = [this] { return workload_->under_way() > 0; };
   setting.on_other_disk = [this](const SimulatedNode& node) { watch_.forget(node.name(), node.node()); };
   nemesis_ = std::make_unique<Nemesis>(strikes_world_, network_, std::move(setting), history_);

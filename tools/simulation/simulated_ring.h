@@ -93,6 +93,7 @@ class SimulatedRing {
   void add_user_load();
   void add_update_load();
   std::vector<Address> client_addresses() const;
+  void spread_out(const std::vector<std::string>& clients);
   void add_nemesis();
   void add_twin();
   std::optional<Member> known_member(const std::string& name) const;

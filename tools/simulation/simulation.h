@@ -33,8 +33,9 @@ struct SimulationSettings {
   std::optional<Numbers> only_operations;
   MakeWorkload make_workload;  // beside the simulator's own; nothing: none
   TlsUse tls = TlsUse::kOff;
-  bool updates = false;  // Clients also update counters, hashes and sets.
-  bool ageing = false;   // Many restarts take turns with calm times (ageing.h). Clients also update.
+  bool updates = false;     // Clients also update counters, hashes and sets.
+  bool ageing = false;      // Many restarts take turns with calm times (ageing.h). Clients also update.
+  bool long_links = false;  // The machines form groups that are far apart (long_links.h).
 };
 
 struct SimulationResult {

@@ -100,6 +100,7 @@ void SimulatedHost::flush() {
   for (const EndPointer& end : dirty_) {
     end->dirty = false;
     if (end->state != State::kOpen) continue;
+    bytes_sent_ += end->output.size() - std::min(end->output.size(), end->output_before_turn);
     network_.duplicate(*end);
     network_.pump(end);
   }
@@ -164,7 +165,7 @@ void SimulatedNetwork::heal(const Way& way) {
 }
 
 void SimulatedNetwork::heal_all() {
-  for (auto& [way, condition] : conditions_) condition = {};
+  for (auto& [way, condition] : conditions_) condition = {.distance = condition.distance};
   send_stalled();
 }
 
@@ -183,6 +184,11 @@ void SimulatedNetwork::send_stalled() {
 }
 
 void SimulatedNetwork::delay(const Way& way, Duration longer) { conditions_[way].longer = longer; }
+
+void SimulatedNetwork::set_round_trip(const std::string& one, const std::string& other, Duration round_trip) {
+  conditions_[{one, other}].distance = round_trip / 2;
+  conditions_[{other, one}].distance = round_trip / 2;
+}
 
 SimulatedNetwork::EndPointer SimulatedNetwork::add_end(SimulatedHost& host, State state) {
   auto end = std::make_shared<End>();
@@ -203,7 +209,7 @@ Duration SimulatedNetwork::latency() {
 }
 
 Time SimulatedNetwork::arrival(End& from, bool in_order) {
-  const Time time = world_.events.now() + latency() + from.way->longer;
+  const Time time = world_.events.now() + latency() + from.way->longer + from.way->distance;
   if (!in_order) return time;
   const Duration pause = is_dripping(from) ? world_.up_to(kDripPauseMax) : Duration::zero();
   return from.last_arrival = std::max(time, from.last_arrival + pause);
@@ -211,7 +217,13 @@ Time SimulatedNetwork::arrival(End& from, bool in_order) {
 
 void SimulatedNetwork::connect(const EndPointer& from, const Address& to) {
   const Time give_up_at = world_.events.now() + kSilenceMax;
-  world_.events.after(latency(), [this, from, to, give_up_at] { on_connect(from, to, give_up_at); });
+  const auto machine = machines_.find(to);
+  const Duration distance =
+      machine == machines_.end() ? Duration::zero() : condition(*from->host, *machine->second).distance;
+  // The whole handshake is charged here, except for the last answer. TLS adds a round trip to that of TCP.
+  const Duration handshake = distance * (from->identity.encrypted ? 3 : 1);
+  world_.events.after(latency() + handshake,
+                      [this, from, to, give_up_at] { on_connect(from, to, give_up_at); });
 }
 
 void SimulatedNetwork::on_connect(const EndPointer& from, const Address& to, Time give_up_at) {

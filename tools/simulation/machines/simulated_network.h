@@ -52,6 +52,7 @@ class SimulatedHost final : public Transport {
 
   const std::string& name() const { return name_; }
   size_t connections() const { return ends_.size(); }
+  uint64_t bytes_sent() const { return bytes_sent_; }  // without the headers of TCP and IP
 
   // Closed while the process stands still. After the process has gone it is to be opened, so that what waits
   // finds nobody.
@@ -80,6 +81,7 @@ class SimulatedHost final : public Transport {
   struct Condition {
     uint32_t cuts = 0;
     Duration longer{};
+    Duration distance{};  // is no fault, and is never healed
   };
 
   struct End;
@@ -128,6 +130,7 @@ class SimulatedHost final : public Transport {
   std::map<ConnectionId, EndPointer> ends_;  // usable ones
   std::vector<EndPointer> dirty_;
   std::string nowhere_;
+  uint64_t bytes_sent_ = 0;
 };
 
 class SimulatedNetwork {
@@ -146,6 +149,8 @@ class SimulatedNetwork {
   void heal_all();
   // What takes that way takes so much longer.
   void delay(const Way& way, Duration longer);
+  // Puts two machines this round trip apart for good. Delays come on top of it.
+  void set_round_trip(const std::string& one, const std::string& other, Duration round_trip);
 
  private:
   friend class SimulatedHost;
