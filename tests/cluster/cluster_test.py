@@ -1,6 +1,7 @@
 """Several real nodes: how they become one cluster and stay one, and what clients see of it while nodes come and go."""
 import json
 import os
+import re
 import shutil
 import signal
 import threading
@@ -89,6 +90,34 @@ class Tool(ClusterTool):
             return os.readlink(f"/proc/{pid}/exe")
         except OSError:
             return ""
+
+    def test_a_delay_between_groups_outlasts_a_restart_and_ends_with_heal(self):
+        self.up("--nodes", "3")
+        for words, problem in ((("n1,n2/n3",), "two arguments"), (("n1,n2", "100"), "list of groups"),
+                               (("n1/n1", "100"), "named twice"), (("n1/n4", "100"), "no node is called"),
+                               (("n1/n2", "soon"), "isn't a number")):
+            self.assertIn(problem, self.tool("delay", *words, code=2).stderr)
+
+        def delays_in_log(name):
+            return re.findall(r"traffic with (n\d) is delayed", self.tool("logs", name).stdout)
+
+        def seconds_to_reach_all(key):
+            begun = time.monotonic()
+            self.ctl("put", key, "v", "--w", "all")
+            return time.monotonic() - begun
+
+        self.tool("delay", "n1,n2/n3", "100")
+        self.assertEqual([delays_in_log(name) for name in ("n1", "n2", "n3")], [["n3"], ["n3"], ["n1", "n2"]])
+        self.tool("stop", "n3")
+        self.tool("start", "n3")
+        self.assertEqual(delays_in_log("n3"), ["n1", "n2"] * 2)
+        self.ctl("wait", "converged")
+        self.assertGreaterEqual(seconds_to_reach_all("k"), 0.2)
+
+        self.tool("heal")
+        self.tool("stop", "n3")
+        self.tool("start", "n3")
+        self.assertEqual(delays_in_log("n3"), ["n1", "n2"] * 2)
 
     def test_a_wiped_node_takes_its_own_place(self):
         self.up("--nodes", "3")

@@ -22,8 +22,6 @@ trap 'cluster destroy; rm -rf "$scratch"' EXIT
 
 bench() { "$bin/kvbench" --json --keys "$keys" --value-size "$value_bytes" "$@"; }
 light_load() { bench --no-load --workload mixed --connections 4 --depth 16 --rate "$rate" --duration "$seconds"; }
-# total STATISTIC NODE…
-total() { for node in "${@:2}"; do "$bin/kvctl" --json stats "$node" | tr -d ' ' | figure "$1"; done | awk '{ sum += $1 } END { printf "%d", sum }'; }
 
 cluster up --nodes 3 --base-port "${RINGKV_DEMO_PORT:-28700}" -- --hint-budget "$budget" 2>/dev/null
 eval "$(cluster env)"

@@ -4,6 +4,9 @@
 # figure NAME: of the line of JSON on standard input.
 figure() { grep -o "\"$1\":[0-9.]*" | head -1 | cut -d: -f2; }
 
+# total STATISTIC NODE…: the sum of a statistic over these nodes.
+total() { for node in "${@:2}"; do "$bin/kvctl" --json stats "$node" | tr -d ' ' | figure "$1"; done | awk '{ sum += $1 } END { printf "%d", sum }'; }
+
 # settle FOLDER: waits, a minute at most, until the cluster there has flushed and compacted what was written to it. That would
 # count as the price of whatever is measured next.
 settle() {
