@@ -156,6 +156,17 @@ std::string human_bytes(uint64_t bytes) {
   return text.data();
 }
 
+std::string short_list(const std::vector<std::string>& names, std::string_view last_separator) {
+  constexpr size_t kCompleteMax = 12;
+  constexpr size_t kShownOfMore = 8;
+  if (names.empty()) return "none";
+  const size_t shown = names.size() <= kCompleteMax ? names.size() : kShownOfMore;
+  std::string text = names.front();
+  for (size_t i = 1; i < shown; ++i)
+    text.append(i + 1 == names.size() ? last_separator : ", ").append(names[i]);
+  return shown == names.size() ? text : cat(text, " and ", names.size() - shown, " more");
+}
+
 std::optional<std::string> nearest(std::string_view word, const std::vector<std::string>& candidates) {
   std::optional<std::string> best;
   size_t best_distance = word.size() / 3 + 2;

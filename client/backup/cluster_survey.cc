@@ -79,10 +79,8 @@ ClusterSurvey sum_of(const Survey& first, const std::map<std::string, Survey>& a
 
 std::vector<std::string> ClusterSurvey::degradations() const {
   std::vector<std::string> reasons;
-  std::string names;
-  for (const std::string& name : silent_members) names += (names.empty() ? "" : ", ") + name;
-  if (!names.empty()) {
-    reasons.push_back(cat(names, silent_members.size() == 1 ? " was" : " were",
+  if (!silent_members.empty()) {
+    reasons.push_back(cat(short_list(silent_members), silent_members.size() == 1 ? " was" : " were",
                           " down at the start, and may hold writes that no other member has"));
   }
   if (hints > 0) reasons.push_back(cat(counted(hints, "hint"), " had not been delivered at the start"));

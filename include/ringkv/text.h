@@ -33,6 +33,10 @@ std::optional<std::string> from_base64(std::string_view text);
 // "64 MiB", "1.5 GiB": exact units of 1024.
 std::string human_bytes(uint64_t bytes);
 
+// "n1, n2, n3", or "none". More than 12 names are cut to the first 8, followed by "and 92 more".
+// `last_separator` stands before the last name of a complete list.
+std::string short_list(const std::vector<std::string>& names, std::string_view last_separator = ", ");
+
 // The candidate that `word` was probably meant to be, or nothing when none is near (edit distance <= 1/3 +
 // 1).
 std::optional<std::string> nearest(std::string_view word, const std::vector<std::string>& candidates);

@@ -73,9 +73,9 @@ void RingChanger::finish(Status status) {
 
 Status RingChanger::undecided(const EpochRegister::Outcome& outcome) const {
   const auto naming = [this](std::string_view what, const std::vector<NodeId>& nodes) {
-    std::string text;
-    for (const NodeId node : nodes) text += cat(text.empty() ? what : ", ", name_of_(node));
-    return text;
+    std::vector<std::string> names;
+    for (const NodeId node : nodes) names.push_back(name_of_(node));
+    return names.empty() ? std::string() : cat(what, short_list(names));
   };
   return unknown_outcome(
       cat("the ring change timed out, but may still take effect: a majority of the voters must agree",

@@ -41,9 +41,9 @@ OwnerTable renumbered(const OwnerTable& owners, const std::vector<Member>& befor
 }
 
 std::string names_of(const std::vector<Member>& members) {
-  std::string names;
-  for (const Member& member : members) names += (names.empty() ? "" : ", ") + member.name;
-  return names.empty() ? "none" : names;
+  std::vector<std::string> names;
+  for (const Member& member : members) names.push_back(member.name);
+  return short_list(names);
 }
 
 Status no_such_member(const RingDescription& ring, std::string_view name) {

@@ -59,6 +59,15 @@ TEST(Text, BytesHaveUnits) {
   EXPECT_EQ(human_bytes(1ULL << 30), "1 GiB");
 }
 
+TEST(Text, AListOfMoreThanTwelveNamesIsCut) {
+  std::vector<std::string> names;
+  EXPECT_EQ(short_list(names), "none");
+  for (char name = 'a'; name <= 'l'; ++name) names.emplace_back(1, name);
+  EXPECT_EQ(short_list(names, " and "), "a, b, c, d, e, f, g, h, i, j, k and l");
+  names.emplace_back("m");
+  EXPECT_EQ(short_list(names, " and "), "a, b, c, d, e, f, g, h and 5 more");
+}
+
 TEST(Text, PartsAreWrittenAsAStreamWould) {
   EXPECT_EQ(cat("a", std::string("b"), std::string_view("c"), 'd', -1, ' ', UINT64_MAX, ' ', 0.5, true),
             "abcd-1 18446744073709551615 0.51");

@@ -9,12 +9,6 @@
 namespace ringkv {
 namespace {
 
-std::string name_list(const std::vector<std::string>& names) {
-  std::string text;
-  for (const std::string& name : names) text += (text.empty() ? "" : ", ") + name;
-  return text.empty() ? "none" : text;
-}
-
 bool is_passing(const std::string& status) { return status == "joining" || status == "leaving"; }
 
 // What a leaver keeps until others have it.
@@ -60,7 +54,7 @@ std::optional<std::string> missing_majority(const ClusterStatus& status) {
   if (without.size() * 2 < members) return std::nullopt;
   return "epoch " + std::to_string(status.epoch) + " is known to only " +
          std::to_string(members - without.size()) + " of " + counted(members, "member") +
-         "; missing: " + name_list(without);
+         "; missing: " + short_list(without);
 }
 
 std::optional<std::string> newer_ring(const ClusterStatus& status) {
@@ -152,18 +146,22 @@ std::optional<std::string> missing_for_joined(const ClusterStatus& status, const
 
 std::optional<std::string> missing_members(const ClusterStatus& status, uint32_t wanted) {
   std::vector<std::string> joined;
+  constexpr size_t kPassingNamedMax = 12;
   std::string others;
+  size_t passing_members = 0;
   for (const MemberInfo& member : status.members) {
     if (const auto why = passing(member)) {
-      others += "; " + *why;
+      if (++passing_members <= kPassingNamedMax) others += "; " + *why;
     } else if (member.status != "lost") {
       joined.push_back(member.name);
     }
   }
   if (joined.size() >= wanted) return std::nullopt;
-  if (!status.waiting.empty()) others += "; waiting for a plan: " + name_list(status.waiting);
+  if (passing_members > kPassingNamedMax)
+    others += "; and " + std::to_string(passing_members - kPassingNamedMax) + " more";
+  if (!status.waiting.empty()) others += "; waiting for a plan: " + short_list(status.waiting);
   return "the ring has " + std::to_string(joined.size()) + " of " + counted(wanted, "member") + " (" +
-         name_list(joined) + ")" + others;
+         short_list(joined) + ")" + others;
 }
 
 }  // namespace ringkv
