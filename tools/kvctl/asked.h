@@ -1,7 +1,11 @@
 // One question to every member, each of which answers for itself.
 #pragma once
 
+#include <algorithm>
+#include <atomic>
+#include <optional>
 #include <string>
+#include <thread>
 #include <type_traits>
 #include <utility>
 #include <vector>
@@ -10,6 +14,7 @@
 #include "tools/kvctl/member_progress.h"
 #include "tools/kvctl/session.h"
 #include "tools/kvctl/standard_output.h"
+#include "tools/kvctl/summary_text.h"
 
 namespace ringkv::tools {
 
@@ -31,11 +36,24 @@ auto ask_each(const std::vector<MemberInfo>& members, const Ask& ask, MemberProg
   return asked;
 }
 
-// Where it is quick.
+// Asks many members at once, so that their round trips and timeouts don't add up. This is for questions that
+// cost a member little. `ask` is called from several threads.
 template <class Ask>
 auto ask_each(const std::vector<MemberInfo>& members, const Ask& ask) {
+  constexpr size_t kAskedAtOnceMax = 32;
+  std::vector<std::optional<decltype(ask(std::string()))>> replies(members.size());
+  std::atomic<size_t> next = 0;
+  std::vector<std::thread> threads;
+  while (threads.size() < std::min(members.size(), kAskedAtOnceMax)) {
+    threads.emplace_back([&] {
+      for (size_t i = next++; i < members.size(); i = next++) replies[i].emplace(ask(members[i].name));
+    });
+  }
+  for (std::thread& thread : threads) thread.join();
   MemberProgress nothing_shown;
-  return ask_each(members, ask, nothing_shown);
+  auto reply = replies.begin();
+  return ask_each(
+      members, [&reply](const std::string&) { return std::move(*reply++).value(); }, nothing_shown);
 }
 
 // What couldn't be found out is said whatever else was; only when nobody has answered is that a failure.
@@ -47,7 +65,8 @@ int finish(const Asked<Report>& asked, const std::string& document) {
   }
   write_out(document);
   flush_out();
-  for (const Unanswered& one : asked.unanswered) complain(reason_of(one));
+  const size_t members = asked.answers.size() + asked.unanswered.size();
+  for (const std::string& line : unanswered_lines(asked.unanswered, members)) complain(line);
   return kDone;
 }
 

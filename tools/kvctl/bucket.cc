@@ -78,11 +78,16 @@ int run(Session& session, const DropBucketVerb& verb) {
   }
   if (session.target().json) line_out(to_json(*progress));
   complain("erased " + counted(progress->erased, "record") + ", counting each copy");
-  for (const std::string& member : progress->working)
-    complain(member +
-             " has not finished and continues in the background; repeat the command to see its progress");
-  for (const std::string& member : progress->unknown)
-    complain(member + " gave no answer; it erases its copies when it returns");
+  if (const std::vector<std::string>& working = progress->working; !working.empty()) {
+    complain(short_list(working) +
+             (working.size() == 1 ? " has not finished and continues" : " have not finished and continue") +
+             " in the background; repeat the command to see the progress");
+  }
+  if (const std::vector<std::string>& unknown = progress->unknown; !unknown.empty()) {
+    complain(short_list(unknown) + " gave no answer; " +
+             (unknown.size() == 1 ? "it erases its copies when it returns"
+                                  : "they erase their copies when they return"));
+  }
   return kDone;
 }
 

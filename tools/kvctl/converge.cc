@@ -7,6 +7,7 @@
 #include "tools/kvctl/asked.h"
 #include "tools/kvctl/plain_text.h"
 #include "tools/kvctl/standard_output.h"
+#include "tools/kvctl/summary_text.h"
 #include "tools/kvctl/verbs.h"
 
 namespace ringkv::tools {
@@ -46,18 +47,24 @@ void leave_out_strangers(Asked<RepairReport>& asked) {
                 [](const Unanswered& one) { return one.why.code() == StatusCode::kInvalidArgument; });
 }
 
+template <class OfAll>
+std::string document_of(const Session& session, const OfAll& all, bool in_full, size_t members) {
+  if (session.target().json) return to_json(all) + '\n';
+  return in_full || !is_large_cluster(members) ? to_text(all) : summary_text(all);
+}
+
 }  // namespace
 
-int run(Session& session, const HintsVerb&) {
+int run(Session& session, const HintsVerb& verb) {
   const Result<ClusterStatus> status = session.admin().status();
   if (!status.ok()) return fail(status.status());
   const auto asked =
       ask_each(status->members, [&](const std::string& name) { return session.admin().hints(name); });
   const HintsOfAll all = together(asked);
-  return finish(asked, session.target().json ? to_json(all) + '\n' : to_text(all));
+  return finish(asked, document_of(session, all, verb.all, status->members.size()));
 }
 
-int run(Session& session, const LagVerb&) {
+int run(Session& session, const LagVerb& verb) {
   const Result<ClusterStatus> status = session.admin().status();
   if (!status.ok()) return fail(status.status());
   const auto lags =
@@ -65,16 +72,16 @@ int run(Session& session, const LagVerb&) {
   const auto hints =
       ask_each(status->members, [&](const std::string& name) { return session.admin().hints(name); });
   const LagOfAll all = together(lags, hints);
-  return finish(lags, session.target().json ? to_json(all) + '\n' : to_text(all));
+  return finish(lags, document_of(session, all, verb.all, status->members.size()));
 }
 
-int run(Session& session, const TransfersVerb&) {
+int run(Session& session, const TransfersVerb& verb) {
   const Result<ClusterStatus> status = session.admin().status();
   if (!status.ok()) return fail(status.status());
   const auto asked =
       ask_each(status->members, [&](const std::string& name) { return session.admin().transfers(name); });
   const TransfersOfAll all = together(asked);
-  return finish(asked, session.target().json ? to_json(all) + '\n' : to_text(all));
+  return finish(asked, document_of(session, all, verb.all, status->members.size()));
 }
 
 int run(Session& session, const ThrottleVerb& verb) {
@@ -101,9 +108,9 @@ int run(Session& session, const RepairVerb& verb) {
   const RepairOfAll all = together(asked);
   const int code =
       finish(asked, session.target().json ? to_json(all) + '\n' : to_text(all, verb.accept_loss));
-  for (const auto& [member, report] : asked.answers) {
-    for (const std::string& problem : report.problems) complain(member + ": " + problem);
-  }
+  std::vector<std::string> problems = together(Asked<RepairReport>{asked.answers, {}}).sum.problems;
+  if (is_large_cluster(status->members.size())) problems = first_lines(std::move(problems), "--json");
+  for (const std::string& problem : problems) complain(problem);
   const auto partial = [](const auto& answer) { return answer.report.partial; };
   const bool refused = verb.accept_loss && std::any_of(asked.answers.begin(), asked.answers.end(), partial);
   return refused ? int{kFailed} : code;
@@ -116,7 +123,9 @@ int run(Session& session, const PurgeVerb& verb) {
   MemberProgress progress("purge");
   const auto asked = ask_each(
       status->members, [&](const std::string& name) { return patient.purge(name); }, progress);
-  const PurgeOfAll all = together(asked);
+  PurgeOfAll all = together(asked);
+  if (!session.target().json && is_large_cluster(status->members.size()))
+    all.sum.blocked_by = first_lines(std::move(all.sum.blocked_by), "--json");
   return finish(asked, session.target().json ? to_json(all) + '\n' : to_text(all));
 }
 

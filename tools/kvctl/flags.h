@@ -144,6 +144,7 @@ struct ExplainVerb {
 
 struct StatusVerb {
   bool verbose = false;  // with addresses and epochs
+  bool all = false;      // no summary, however large the cluster is
 };
 
 struct HealthVerb {};
@@ -190,11 +191,17 @@ struct WaitVerb {
 // Of all members, one after the other; `timeout` is of each, for work that takes as long as it takes.
 struct HotVerb {};
 
-struct HintsVerb {};
+struct HintsVerb {
+  bool all = false;
+};
 
-struct LagVerb {};
+struct LagVerb {
+  bool all = false;
+};
 
-struct TransfersVerb {};
+struct TransfersVerb {
+  bool all = false;
+};
 
 struct ThrottleVerb {
   uint64_t bytes_per_second = 0;  // 0: auto
@@ -224,7 +231,9 @@ struct PlanVerb {
   std::vector<PlanStep> steps;
 };
 
-struct ShowPlanVerb {};
+struct ShowPlanVerb {
+  bool all = false;
+};
 
 struct CommitPlanVerb {
   std::optional<uint64_t> epoch;  // nothing: whatever is drafted

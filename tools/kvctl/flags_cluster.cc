@@ -45,10 +45,15 @@ void CommandLine::add_inspection() {
   add_words(explain, {key_word()});
   when_given(explain, [this, &explain]() -> Verb { return ExplainVerb{words(explain)[0]}; });
 
-  CLI::App& status =
-      verb(app_, "status", "Show the cluster's health and the state of each member", "kvctl status -v");
-  status.add_flag("-v", status_.verbose,
-                  "Also show hint sizes, clocks, partitions still to be fetched, epochs and addresses");
+  CLI::App& status = verb(
+      app_, "status",
+      "Show the cluster's health and the state of each member\n"
+      "With more than 12 members, it shows a line for each rack and only the members that need attention.",
+      "kvctl status -v");
+  status.add_flag("--all", status_.all, "List every member, also in a large cluster");
+  status.add_flag(
+      "-v", status_.verbose,
+      "Also show hint sizes, clocks, partitions still to be fetched, epochs and addresses. It implies --all");
   when_given(status, [this, &status]() -> Verb {
     (void)words(status);
     return status_;

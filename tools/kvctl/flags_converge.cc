@@ -95,9 +95,11 @@ void CommandLine::add_convergence() {
                          "Show the writes that wait for delivery to other nodes\n"
                          "A hint is a write that one node keeps for an owner that couldn't take it.",
                          "kvctl hints --json");
+  hints.add_flag("--all")->description(
+      "List every pair of members. Otherwise a cluster of more than 12 shows a sum for each recipient");
   when_given(hints, [this, &hints]() -> Verb {
     (void)words(hints);
-    return HintsVerb{};
+    return HintsVerb{.all = hints.count("--all") > 0};
   });
 
   CLI::App& lag = verb(app_, "lag",
@@ -105,17 +107,22 @@ void CommandLine::add_convergence() {
                        "For each pair, it shows how long one node has been missing a known write of the "
                        "other, when they last compared data, and how many writes are missing.",
                        "kvctl lag");
+  lag.add_flag("--all")->description(
+      "List every pair. Otherwise a cluster of more than 12 members shows totals and the worst pairs");
   when_given(lag, [this, &lag]() -> Verb {
     (void)words(lag);
-    return LagVerb{};
+    return LagVerb{.all = lag.count("--all") > 0};
   });
 
   CLI::App& transfers =
       verb(app_, "transfers", "Show data transfers between nodes, with progress and rate limits",
            "kvctl transfers --json");
+  transfers.add_flag("--all")->description(
+      "List every member and transfer. Otherwise a cluster of more than 12 shows totals and "
+      "the busiest members");
   when_given(transfers, [this, &transfers]() -> Verb {
     (void)words(transfers);
-    return TransfersVerb{};
+    return TransfersVerb{.all = transfers.count("--all") > 0};
   });
 
   CLI::App& throttle = verb(

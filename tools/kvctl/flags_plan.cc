@@ -37,9 +37,10 @@ void CommandLine::add_plan() {
 
   CLI::App& show = verb(plan, "show", "Show the draft or running change, what it moves, and its progress",
                         "kvctl plan show --json");
+  show.add_flag("--all")->description("List every move and warning, also of a plan for more than 12 members");
   when_given(show, [this, &show]() -> Verb {
     (void)words(show);
-    return ShowPlanVerb{};
+    return ShowPlanVerb{.all = show.count("--all") > 0};
   });
 
   CLI::App& commit = verb(plan, "commit", "Start the drafted change", "kvctl plan commit");

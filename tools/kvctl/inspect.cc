@@ -1,6 +1,7 @@
 #include "ringkv/json.h"
 #include "tools/kvctl/plain_text.h"
 #include "tools/kvctl/standard_output.h"
+#include "tools/kvctl/summary_text.h"
 #include "tools/kvctl/terminal_text.h"
 #include "tools/kvctl/verbs.h"
 
@@ -33,7 +34,10 @@ int run(Session& session, const ExplainVerb& verb) {
 int run(Session& session, const StatusVerb& verb) {
   const Result<ClusterStatus> status = session.admin().checked_status();
   if (!status.ok()) return fail(status.status());
-  write_out(session.target().json ? to_json(*status) + '\n' : to_text(*status, verb.verbose));
+  const bool in_full = verb.all || verb.verbose || !is_large_cluster(status->members.size());
+  write_out(session.target().json ? to_json(*status) + '\n'
+            : in_full             ? to_text(*status, verb.verbose)
+                                  : summary_text(*status));
   return kDone;
 }
 

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <cmath>
-#include <iomanip>
 #include <optional>
 #include <sstream>
 
@@ -15,14 +14,6 @@ namespace ringkv::tools {
 namespace {
 
 constexpr size_t kValueBytesShown = 64;
-constexpr double kSkewSecondsMax = 5;  // what nodes tolerate of each other
-
-std::string decimal(double value, int digits) {
-  std::ostringstream out;
-  const bool rounds_to_zero = std::fabs(value) * std::pow(10, digits) < 0.5;
-  out << std::fixed << std::setprecision(digits) << (rounds_to_zero ? 0.0 : value);
-  return out.str();
-}
 
 template <class T>
 std::string or_dash(const std::optional<T>& value) {
@@ -60,9 +51,7 @@ std::string versions_text(const std::vector<VersionInfo>& versions) {
 
 // The end of a line that sums up.
 std::string not_asked(const std::vector<std::string>& names) {
-  std::string text;
-  for (const std::string& name : names) text += (text.empty() ? "; no answer from " : ", ") + name;
-  return text + '\n';
+  return names.empty() ? "\n" : "; no answer from " + short_list(names) + '\n';
 }
 
 std::string replica_text(const ReplicaInfo& replica) {
@@ -89,10 +78,6 @@ std::string further_problems(const ClusterHealth& health) {
   add("problem: ", health.reasons);
   add("warning: ", health.warnings);
   return text;
-}
-
-std::string lag_text(const std::optional<double>& seconds) {
-  return seconds ? decimal(*seconds, 1) + "s" : "-";
 }
 
 Row member_row(const MemberInfo& member, bool verbose) {
@@ -138,18 +123,18 @@ std::string status_notes(const ClusterStatus& status) {
     text += "* stale: the member does not answer, and this is the last figure that it reported\n";
   if (status.health) text += further_problems(*status.health);
   if (status.retirement && !status.retirement->held_up_by.empty()) {
-    text += "the retirement of ended boots waits for " + listed(status.retirement->held_up_by) +
+    text += "the retirement of ended boots waits for " + short_list(status.retirement->held_up_by) +
             "; contexts and counters grow with each restart until every absent member is back or removed\n";
   }
   if (status.stage == "planned") {
-    text += "drafted plan: " + listed(status.steps) +
+    text += "drafted plan: " + short_list(status.steps) +
             "; `kvctl plan commit` begins it, and `kvctl plan cancel` drops it\n";
   } else if (!status.steps.empty()) {
-    text += "under way: " + listed(status.steps) + '\n';
+    text += "under way: " + short_list(status.steps) + '\n';
   }
   if (!status.waiting.empty()) {
     text +=
-        "waiting to join: " + listed(status.waiting) +
+        "waiting to join: " + short_list(status.waiting) +
         (status.stage == "none" ? "; use `kvctl plan join NAME` or `kvctl plan replace OLD NAME`\n" : "\n");
   }
   return text;
@@ -196,14 +181,24 @@ std::string to_text(const LocalRecord& record) {
   return (record.found ? "found\n" : "not found\n") + versions_text(record.versions);
 }
 
-std::string to_text(const ClusterStatus& status, bool verbose) {
+std::vector<Row> member_rows(const std::vector<MemberInfo>& members, bool verbose) {
   std::vector<Row> rows = {{"NAME", "STATE", "RACK", "WEIGHT", "SHARE", "KEYS", "BYTES", "HINTS", "LAG"}};
   if (verbose)
     rows.front().insert(rows.front().end(), {"HINT BYTES", "SKEW", "TO REFILL", "EPOCH", "PEER", "CLIENT"});
   rows.front().emplace_back("VERSION");
-  for (const MemberInfo& member : status.members) rows.push_back(member_row(member, verbose));
+  for (const MemberInfo& member : members) rows.push_back(member_row(member, verbose));
+  return rows;
+}
+
+std::string status_around(const ClusterStatus& status, const std::string& tables) {
+  const std::string notes = status_notes(status);
+  return status_heading(status, false) + tables + (notes.empty() ? "" : '\n' + notes);
+}
+
+std::string to_text(const ClusterStatus& status, bool verbose) {
   const std::string notes = status_notes(status) + warnings(status);
-  return status_heading(status, verbose) + table(rows) + (notes.empty() ? "" : '\n' + notes);
+  return status_heading(status, verbose) + table(member_rows(status.members, verbose)) +
+         (notes.empty() ? "" : '\n' + notes);
 }
 
 std::string to_text(const ClusterHealth& health) { return health.summary + '\n' + further_problems(health); }

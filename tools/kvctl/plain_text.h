@@ -10,12 +10,19 @@
 
 namespace ringkv::tools {
 
+inline constexpr double kSkewSecondsMax = 5;  // what nodes tolerate of each other
+
 std::string to_text(const Explanation& explanation);
 std::string to_text(const LocalRecord& record);
 std::string to_text(const ClusterStatus& status, bool verbose);
 std::string to_text(const ClusterHealth& health);
 std::string to_text(const RingInfo& ring);
 std::string to_text(const std::vector<BucketInfo>& buckets);
+
+// The table of `kvctl status`, with its headings.
+std::vector<std::vector<std::string>> member_rows(const std::vector<MemberInfo>& members, bool verbose);
+// Puts `tables` between the heading of `kvctl status` and its notes on the whole cluster.
+std::string status_around(const ClusterStatus& status, const std::string& tables);
 
 // plan_text.cc
 std::string to_text(const PlanReport& report);

@@ -1,15 +1,18 @@
 #include "ringkv/json.h"
 #include "tools/kvctl/plain_text.h"
 #include "tools/kvctl/standard_output.h"
+#include "tools/kvctl/summary_text.h"
 #include "tools/kvctl/verbs.h"
 
 namespace ringkv::tools {
 namespace {
 
-int show(Session& session) {
+int show(Session& session, const ShowPlanVerb& verb) {
   const Result<PlanReport> report = session.admin().show_plan();
   if (!report.ok()) return fail(report.status());
-  write_out(session.target().json ? to_json(*report) + '\n' : to_text(*report));
+  write_out(session.target().json ? to_json(*report) + '\n'
+            : verb.all            ? to_text(*report)
+                                  : summary_text(*report));
   return kDone;
 }
 
@@ -24,10 +27,10 @@ std::string_view said_of_cancelled(std::string_view stage) {
 
 int run(Session& session, const PlanVerb& verb) {
   const Status status = session.admin().plan(verb.steps);
-  return status.ok() ? show(session) : fail(status);
+  return status.ok() ? show(session, {}) : fail(status);
 }
 
-int run(Session& session, const ShowPlanVerb&) { return show(session); }
+int run(Session& session, const ShowPlanVerb& verb) { return show(session, verb); }
 
 int run(Session& session, const CommitPlanVerb& verb) {
   std::optional<uint64_t> from_epoch = verb.epoch;

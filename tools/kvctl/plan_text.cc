@@ -43,7 +43,7 @@ std::string end_of(const PlanReport& report) {
   if (report.stage == "planned") return "nothing has happened yet; `kvctl plan commit` begins it\n";
   if (report.not_ready.empty()) return "";
   return (report.stage == "begun" ? "still receiving copies: " : "not yet on the new ring: ") +
-         listed(report.not_ready) + '\n';
+         short_list(report.not_ready) + '\n';
 }
 
 }  // namespace

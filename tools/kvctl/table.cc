@@ -1,6 +1,9 @@
 #include "tools/kvctl/table.h"
 
 #include <algorithm>
+#include <cmath>
+#include <iomanip>
+#include <sstream>
 
 #include "tools/kvctl/terminal_text.h"
 
@@ -26,6 +29,17 @@ std::string table(const std::vector<Row>& rows, const std::set<size_t>& right) {
     text += '\n';
   }
   return text;
+}
+
+std::string decimal(double value, int digits) {
+  std::ostringstream out;
+  const bool rounds_to_zero = std::fabs(value) * std::pow(10, digits) < 0.5;
+  out << std::fixed << std::setprecision(digits) << (rounds_to_zero ? 0.0 : value);
+  return out.str();
+}
+
+std::string lag_text(const std::optional<double>& seconds) {
+  return seconds ? decimal(*seconds, 1) + "s" : "-";
 }
 
 std::string listed(const std::vector<std::string>& words) {
