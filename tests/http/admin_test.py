@@ -163,6 +163,13 @@ class WholeCluster(AdminCase):
         self.refused("POST", "/v1/plan", {"steps": [["join", *["n"] * 1001]]}, 413, "1000 steps")
         self.assertEqual(self.get("/v1/ring")["digest"], digest)
 
+    def test_the_lagging_pairs_can_be_listed_alone(self):
+        self.ask("POST", "/v1/repair")
+        wait_until(lambda: self.get("/v1/lag?lagging=true")["pairs"] == [], "no pair to lag")
+        self.assertEqual(self.get("/v1/lag?lagging=true")["omitted"], 6)
+        self.assertEqual(len(self.get("/v1/lag")["pairs"]), 6)
+        self.assertEqual(request(self.cluster["n1"], "GET", "/v1/lag?lagging=few").status, 400)
+
     def test_many_watchers_share_one_gathering_a_second(self):
         self.ask("POST", "/v1/repair")  # From now on, compared_s differs in every gathering.
         begun = time.monotonic()

@@ -103,7 +103,8 @@ class Answers(unittest.TestCase):
     def check_reports(self):
         for target in ("status", "ring", "ring?owners=true&changes=true", "hints", "lag", "transfers", "stats",
                        "history", "plan", "buckets", "explain/k", "explain/gone", "explain?key_b64=_w",
-                       "whoami", "hot", "hot?bucket=", "local/k?node=n1", "local?key_b64=_w&node=n1"):
+                       "whoami", "hot", "hot?bucket=", "local/k?node=n1", "local?key_b64=_w&node=n1",
+                       "lag?lagging=true"):
             self.check(200, "GET", f"/v1/{target}")
         for target in ("/healthz", "/readyz", "/metrics"):
             self.check(200, "GET", target)

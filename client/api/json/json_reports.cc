@@ -2,6 +2,7 @@
 #include <cmath>
 #include <optional>
 #include <type_traits>
+#include <utility>
 #include <vector>
 
 #include "base/requests/report_fields.h"
@@ -136,7 +137,7 @@ std::string to_json(const LagOfAll& lag) {
     Json& json = pairs.emplace_back(report_json(pair.lag));
     json["hint_bytes"] = value_json(pair.hint_bytes, Form::kPlain, Shown::kAlways);
   }
-  return one_line({{"pairs", pairs}, {"unknown", lag.unknown}});
+  return one_line({{"pairs", std::move(pairs)}, {"unknown", lag.unknown}});
 }
 
 std::string to_json(const TransfersOfAll& transfers) {

@@ -1,8 +1,19 @@
 #include "node/doors/http/member_gathering.h"
 
+#include <algorithm>
+
 #include "client/api/json/json_writer.h"
 
 namespace ringkv {
+namespace {
+
+// With up to 200 members, the callers of one route cause at most 20 questions to members a second.
+Duration freshness_among(size_t members) {
+  return std::clamp<Duration>(std::chrono::milliseconds(50 * members), std::chrono::seconds(1),
+                              std::chrono::seconds(10));
+}
+
+}  // namespace
 
 void collect_replies(const HttpCall& call, const std::vector<std::string>& members,
                      const MemberQuestion& question, std::function<void(std::vector<ClientReply>)> done) {
@@ -50,7 +61,7 @@ void SharedResponse::serve_by_ring(const HttpCallPtr& call, const RingInfo& ring
   const Time now = clock_.now();
   if (const std::shared_ptr<Gathering> last = last_; last != nullptr && last->ring_digest == ring.digest) {
     if (!last->response) return last->waiting.push_back(call);
-    if (now < last->begun + kFreshFor) return call->respond(*last->response);
+    if (now < last->begun + freshness_among(ring.members.size())) return call->respond(*last->response);
   }
   last_ = std::make_shared<Gathering>(Gathering{.begun = now, .ring_digest = ring.digest, .waiting = {call}});
   const auto gatherer = std::make_shared<HttpCall>();

@@ -63,14 +63,13 @@ HttpResponse response_of_members(const Asked<Report>& asked, std::string_view do
   return error_response(Status(first.why.code(), reason_of(first)));
 }
 
-// The response of one route. It is gathered at most once a second, however many callers ask for it. A change
-// of this node's ring discards it, so a caller never sees an older ring than the node has.
+// The response of one route. It is gathered at most once a second, however many callers ask for it, and less
+// often in a large cluster. A change of this node's ring discards it, so a caller never sees an older ring
+// than the node has.
 //
 // It must outlive the calls that it is given.
 class SharedResponse {
  public:
-  static constexpr Duration kFreshFor = std::chrono::seconds(1);
-
   using Respond = std::function<void(const HttpResponse&)>;
   // Asks `members`, which are all members of the ring, through `call`, whose caller is report_gatherer(). It
   // must call `respond` exactly once, and must not respond to `call` itself.

@@ -30,6 +30,12 @@ void handle_ring(SharedReports& reports, const HttpCallPtr& call) {
   (owners ? reports.ring_with_owners_and_changes : reports.ring_with_changes).serve(call);
 }
 
+void handle_lag(SharedReports& reports, const HttpCallPtr& call) {
+  const bool only_lagging = call->parameters.flag("lagging");
+  if (call->failed(call->parameters.status())) return;
+  (only_lagging ? reports.lagging : reports.lag).serve(call);
+}
+
 void handle_stats(const HttpCallPtr& call) {
   show_report<Statistics>(call, ClientStatistics{call->parameters.text("node").value_or("")});
 }
@@ -94,7 +100,8 @@ void add_report_routes(HttpRoutes& routes, const std::shared_ptr<SharedReports>&
   };
   add("/v1/status", Role::kMonitor, {}, [reports](const HttpCallPtr& call) { reports->status.serve(call); });
   add("/v1/hints", Role::kMonitor, {}, [reports](const HttpCallPtr& call) { reports->hints.serve(call); });
-  add("/v1/lag", Role::kMonitor, {}, [reports](const HttpCallPtr& call) { reports->lag.serve(call); });
+  add("/v1/lag", Role::kMonitor, {"lagging"},
+      [reports](const HttpCallPtr& call) { handle_lag(*reports, call); });
   add("/v1/transfers", Role::kMonitor, {},
       [reports](const HttpCallPtr& call) { reports->transfers.serve(call); });
   add("/v1/ring", Role::kMonitor, {"owners", "changes"},

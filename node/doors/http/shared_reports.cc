@@ -53,7 +53,30 @@ void gather_sum(const HttpCallPtr& call, const MemberNames& members, const Share
   });
 }
 
+std::string all_pairs_json(const LagOfAll& lag) { return to_json(lag); }
+
+// The document of all pairs grows with the square of the cluster, and the event loop has to write it.
+std::string lagging_pairs_json(const LagOfAll& lag) {
+  LagOfAll lagging{.pairs = {}, .unknown = lag.unknown};
+  uint64_t unconfirmed = 0;
+  for (const LagOfAll::Pair& pair : lag.pairs) {
+    if (pair.lag.lag_seconds != 0.0 || !pair.lag.problem.empty()) {
+      lagging.pairs.push_back(pair);
+    } else if (pair.lag.behind > 0 || !pair.lag.compared_seconds) {
+      ++unconfirmed;
+    }
+  }
+  JsonWriter out;
+  out.begin_object();
+  out.fields_of(to_json(lagging));
+  out.field("omitted").number(lag.pairs.size() - lagging.pairs.size());
+  out.field("omitted_unconfirmed").number(unconfirmed);
+  out.end_object();
+  return out.take();
+}
+
 // Both questions are asked at once, so that a frozen member costs one second and not two.
+template <std::string (*json_of)(const LagOfAll&)>
 void gather_lag(const HttpCallPtr& call, const MemberNames& members, const SharedResponse::Respond& respond) {
   struct Parts {
     std::optional<Asked<std::vector<LagInfo>>> lags;
@@ -64,7 +87,7 @@ void gather_lag(const HttpCallPtr& call, const MemberNames& members, const Share
     return [parts, respond, &part](auto asked) {
       part = std::move(asked);
       if (parts->lags && parts->hints)
-        respond(response_of_members(*parts->lags, to_json(together(*parts->lags, *parts->hints))));
+        respond(response_of_members(*parts->lags, json_of(together(*parts->lags, *parts->hints))));
     };
   };
   ask_members<std::vector<LagInfo>>(*call, members, question_for<ClientLag>, store_in(parts->lags));
@@ -114,7 +137,8 @@ void gather_plan(const HttpCallPtr& call, const SharedResponse::Respond& respond
 SharedReports::SharedReports(const Clock& clock)
     : status(clock, gather_status),
       hints(clock, gather_sum<ClientHints, std::vector<HintInfo>>),
-      lag(clock, gather_lag),
+      lag(clock, gather_lag<all_pairs_json>),
+      lagging(clock, gather_lag<lagging_pairs_json>),
       transfers(clock, gather_sum<ClientTransfers, TransferReport>),
       plan(clock, [](const HttpCallPtr& call, const MemberNames&,
                      const SharedResponse::Respond& respond) { gather_plan(call, respond); }),
@@ -122,7 +146,7 @@ SharedReports::SharedReports(const Clock& clock)
       ring_with_owners_and_changes(clock, ring_gatherer(true)) {}
 
 void SharedReports::forget() {
-  for (SharedResponse* report : {&status, &hints, &lag, &transfers, &plan}) report->forget();
+  for (SharedResponse* report : {&status, &hints, &lag, &lagging, &transfers, &plan}) report->forget();
 }
 
 }  // namespace ringkv

@@ -16,6 +16,7 @@ struct SharedReports {
   SharedResponse status;
   SharedResponse hints;
   SharedResponse lag;
+  SharedResponse lagging;  // only the pairs that lag or have a problem
   SharedResponse transfers;
   SharedResponse plan;
   SharedResponse ring_with_changes;

@@ -18,7 +18,7 @@ class SharedResponseTest : public testing::Test, public RequestService {
   using Bodies = std::vector<std::string>;
 
   void submit(const Caller&, ClientRequest, Done done) override {
-    done({.body = RingInfo{.digest = digest_}});
+    done({.body = RingInfo{.digest = digest_, .members = std::vector<MemberInfo>(members_)}});
   }
   void submit_numbered(const Caller&, ClientRequest, const Requester&) override { FAIL(); }
 
@@ -31,6 +31,7 @@ class SharedResponseTest : public testing::Test, public RequestService {
 
   FakeClock clock_;
   std::string digest_ = "first ring";
+  size_t members_ = 3;
   std::vector<SharedResponse::Respond> gatherings_;
   Bodies seen_;
   SharedResponse shared_{
@@ -46,6 +47,19 @@ TEST_F(SharedResponseTest, GathersOnceASecondForAllCallers) {
   clock_.advance(std::chrono::milliseconds(999));
   watch();
   EXPECT_EQ(seen_, (Bodies{"a", "a", "a"}));
+  EXPECT_EQ(gatherings_.size(), 1U);
+
+  clock_.advance(std::chrono::milliseconds(1));
+  watch();
+  EXPECT_EQ(gatherings_.size(), 2U);
+}
+
+TEST_F(SharedResponseTest, GathersEveryFiveSecondsAmongAHundredMembers) {
+  members_ = 100;
+  watch();
+  gatherings_.at(0)({.body = "a"});
+  clock_.advance(std::chrono::milliseconds(4999));
+  watch();
   EXPECT_EQ(gatherings_.size(), 1U);
 
   clock_.advance(std::chrono::milliseconds(1));
