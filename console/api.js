@@ -1,11 +1,15 @@
 // Fetches documents from the node that served the page. The console sends nothing but these GET requests.
 
 import { storedToken } from "./login.js";
+import { isLarge } from "./racks.js";
 
-/** @import {Explanation, Snapshot} from "./documents.js" */
+/** @import {Explanation, Snapshot, Status} from "./documents.js" */
 
 // A node waits one second for the other members, so a longer silence means that the node itself is stuck.
 const TIMEOUT_MS = 4000;
+// Each detailed report is a question to every member, so a large cluster is asked for them less often.
+const DETAILS_MS_PER_MEMBER = 150;
+const DETAILS_MS_MAX = 60000;
 
 /** The node wants a token, or one with another role. */
 export class AccessError extends Error {}
@@ -51,29 +55,55 @@ async function fetchHotKeys(previous) {
 }
 
 /**
+ * The details of a large cluster are fetched at once when this text changes.
+ * @param {Status} status
+ */
+const outlineOf = ({ epoch, members }) =>
+  JSON.stringify([epoch, members.map((member) => [member.state, member.stale, member.cut_off])]);
+
+/**
+ * The reports other than the status and the ring. Those of a large cluster are kept for a while.
+ * @param {Status} status
+ * @param {Snapshot?} previous
+ */
+async function fetchDetails(status, previous) {
+  const { members } = status;
+  const keptMs = isLarge(members) ? Math.min(DETAILS_MS_PER_MEMBER * members.length, DETAILS_MS_MAX) : 0;
+  const nowMs = performance.now();
+  const kept =
+    previous && nowMs - previous.detailsMs < keptMs && outlineOf(previous.status) === outlineOf(status)
+      ? previous
+      : null;
+  const [lag, hints, transfers, history, plan, hot] = await Promise.all([
+    kept?.lag ?? getOrNull(isLarge(members) ? "lag?lagging=true" : "lag"),
+    kept?.hints ?? getOrNull("hints"),
+    kept?.transfers ?? getOrNull("transfers"),
+    kept?.history ?? getOrNull("history"),
+    status.stage === "none" ? null : (kept?.plan ?? getOrNull("plan")),
+    kept ? kept.hot : fetchHotKeys(previous),
+  ]);
+  return { lag, hints, transfers, history, plan, hot, detailsMs: kept?.detailsMs ?? nowMs };
+}
+
+/**
  * Rejects if the node gives no status. The ring can be large, so it is fetched only when its epoch changes.
  * @param {Snapshot?} previous
  * @returns {Promise<Snapshot>}
  */
 export async function fetchSnapshot(previous) {
   // The first request goes alone, so that a missing token is refused and audited only once.
-  const firstStatus = previous === null ? await get("status") : null;
-  const [status, lag, hints, transfers, history] = await Promise.all([
-    firstStatus ?? get("status"),
-    ...["lag", "hints", "transfers", "history"].map(getOrNull),
-  ]);
+  const status = await get("status");
   const isSameRing =
     previous?.ring?.epoch === status.epoch &&
     previous?.status.lineage === status.lineage &&
     previous?.status.cluster_id === status.cluster_id;
   const kept = isSameRing ? previous : null;
-  const [ring, buckets, plan, hot] = await Promise.all([
+  const [ring, buckets, details] = await Promise.all([
     kept?.ring ?? getOrNull("ring?owners=true&changes=true"),
     kept?.buckets ?? getOrNull("buckets"),
-    status.stage === "none" ? null : getOrNull("plan"),
-    fetchHotKeys(previous),
+    fetchDetails(status, previous),
   ]);
-  return { status, ring, buckets, lag, hints, transfers, plan, history, hot };
+  return { status, ring, buckets, ...details };
 }
 
 /**

@@ -2,6 +2,7 @@
 
 import { byId, html, update } from "./dom.js";
 import { bytes, count, counted, duration, listed } from "./format.js";
+import { combined, isLarge } from "./racks.js";
 import { meter, noAnswerNote, note, shortTable, sign, withCode } from "./widgets.js";
 
 /** @import {Plan, Receiver, Snapshot, Status, Transfer} from "./documents.js" */
@@ -9,6 +10,8 @@ import { meter, noAnswerNote, note, shortTable, sign, withCode } from "./widgets
 
 // An estimate from less progress than this can be wrong by hours.
 const PROGRESS_ESTIMATED_MIN = 0.02;
+const RECEIVERS_SHOWN_MAX = 8;
+const WARNINGS_SHOWN_MAX = 8;
 const STAGES = [
   ["planned", "Planned"],
   ["begun", "Copying"],
@@ -49,7 +52,8 @@ function planPart({ stage, steps }, plan) {
     ),
     ...(plan && stage === "planned" ? draftPart(plan) : []),
     plan && plan.not_ready.length > 0 && note(`The next stage waits for ${listed(plan.not_ready)}.`),
-    ...warnings.map((warning) => html("p", {}, sign("warning"), ...withCode(warning))),
+    ...warnings.slice(0, WARNINGS_SHOWN_MAX).map((warning) => html("p", {}, sign("warning"), ...withCode(warning))),
+    warnings.length > WARNINGS_SHOWN_MAX && note(`\`kvctl plan show --all\` lists all ${warnings.length} warnings.`),
   ];
 }
 
@@ -100,11 +104,49 @@ function receiverItems({ name, to_take_over: all, taken_over: done, taken_in: sp
 }
 
 /**
+ * Makes one transfer of all that a member receives.
+ * @type {(receiver: Receiver) => Receiver}
+ */
+function withOneTransfer(receiver) {
+  const { name, transfers } = receiver;
+  if (transfers.length < 2) return receiver;
+  const sum = {
+    from: counted(transfers.length, "member"),
+    to: name,
+    partitions: combined(transfers, (transfer) => transfer.partitions) ?? 0,
+    partitions_done: combined(transfers, (transfer) => transfer.partitions_done) ?? 0,
+    bytes: combined(transfers, (transfer) => transfer.bytes) ?? 0,
+    seconds: combined(transfers, (transfer) => transfer.seconds, Math.max) ?? 0,
+  };
+  return { ...receiver, transfers: [sum] };
+}
+
+/**
+ * The receivers of a large cluster that are paused or have the most left.
+ * @param {Receiver[]} receivers
+ * @param {Palette} palette
+ */
+function busiestItems(receivers, palette) {
+  /** @param {Receiver} receiver */
+  const leftOf = ({ transfers }) => combined(transfers, (one) => one.partitions - one.partitions_done) ?? 0;
+  const busy = receivers
+    .filter((receiver) => receiver.paused || receiver.to_take_over > 0 || receiver.transfers.length > 0)
+    .sort((a, b) => Number(Boolean(b.paused)) - Number(Boolean(a.paused)) || leftOf(b) - leftOf(a));
+  const items = busy.slice(0, RECEIVERS_SHOWN_MAX).flatMap((one) => receiverItems(withOneTransfer(one), palette));
+  const others = busy.length - RECEIVERS_SHOWN_MAX;
+  if (others > 0) items.push(html("li", {}, note(`and ${count(others)} more; \`kvctl transfers --all\` lists all`)));
+  return items;
+}
+
+/**
  * @param {Snapshot} snapshot
  * @param {Palette} palette
  */
 export function showChanges({ status, plan, transfers }, palette) {
-  const items = transfers?.members.flatMap((receiver) => receiverItems(receiver, palette)) ?? [];
+  const receivers = transfers?.members ?? [];
+  const items = isLarge(status.members)
+    ? busiestItems(receivers, palette)
+    : receivers.flatMap((receiver) => receiverItems(receiver, palette));
   const hasPlan = status.stage !== "none";
   update(
     byId("changes-body"),

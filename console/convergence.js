@@ -1,16 +1,29 @@
 // The convergence panel: the lag of each pair of members, the hints that wait, and the partitions being refilled.
+// A large cluster shows the lag of each pair of racks, and sums the hints by their recipient.
 
-import { byId, html, svg, update } from "./dom.js";
+import { byId, html, update } from "./dom.js";
 import { UNKNOWN, bytes, compareNames, count, counted, duration } from "./format.js";
+import { combined, grouped, isLarge } from "./racks.js";
 import { LAG_WARNING_S } from "./verdict.js";
 import { noAnswerNote, note, shortTable, sign } from "./widgets.js";
 
-/** @import {Hints, Lag, Member, Snapshot} from "./documents.js" */
+/** @import {HintPair, Hints, Lag, Member, Snapshot} from "./documents.js" */
 /** @import {Tone} from "./widgets.js" */
-/** @typedef {{tone: Tone, text: string, meaning: string, seconds: number}} Cell */
+/** @typedef {{tone: Tone, text: string, meaning: string}} Cell */
+/** @typedef {{to: string, from: string, seconds: number}} KnownLag */
 
-// With more members, the cells are too small for text.
-const TABLE_MEMBERS_MAX = 10;
+// A table of more racks would not fit the panel.
+const TABLE_RACKS_MAX = 12;
+
+/** @type {(lag: KnownLag) => Cell} */
+const lagCell = ({ to, from, seconds }) => ({
+  tone: seconds === 0 ? "good" : seconds < LAG_WARNING_S ? "busy" : "warning",
+  text: duration(seconds),
+  meaning: `${to} lags ${duration(seconds)} behind ${from}`,
+});
+
+/** @type {(meaning: string) => Cell} */
+const unknownCell = (meaning) => ({ tone: "unknown", text: "?", meaning });
 
 /**
  * One row for each member, which says how far it lags behind each other member. A cell is null where the two
@@ -29,17 +42,14 @@ function cellsOf(names, lag, hints) {
       // A member that is down reports nothing, but a hint for it is a write that it is known to lack.
       const seconds = pair?.lag_s ?? waits.get(`${to} ${from}`) ?? null;
       if (to === from || (!pair && seconds === null && !lag.unreachable.includes(to))) return null;
-      if (pair?.problem && !seconds)
-        return { tone: "unknown", text: "?", meaning: `${from}: ${pair.problem}`, seconds: 0 };
-      if (seconds === null) return { tone: "unknown", text: "?", meaning: `${to} did not report its lag`, seconds: 0 };
-      const tone = seconds === 0 ? "good" : seconds < LAG_WARNING_S ? "busy" : "warning";
-      return { tone, text: duration(seconds), meaning: `${to} lags ${duration(seconds)} behind ${from}`, seconds };
+      if (pair?.problem && !seconds) return unknownCell(`${from}: ${pair.problem}`);
+      return seconds === null ? unknownCell(`${to} did not report its lag`) : lagCell({ to, from, seconds });
     }),
   );
 }
 
-/** @type {(names: string[], cells: (Cell | null)[][]) => Element} */
-function lagTable(names, cells) {
+/** @type {(names: string[], cells: (Cell | null)[][], areMembers: boolean) => Element} */
+function lagTable(names, cells, areMembers) {
   /** @param {Cell?} cell */
   const cellElement = (cell) =>
     cell
@@ -56,7 +66,12 @@ function lagTable(names, cells) {
         "tbody",
         {},
         ...cells.map((row, i) =>
-          html("tr", { "data-member": names[i] }, html("th", { scope: "row" }, names[i]), ...row.map(cellElement)),
+          html(
+            "tr",
+            { "data-member": areMembers && names[i] },
+            html("th", { scope: "row" }, names[i]),
+            ...row.map(cellElement),
+          ),
         ),
       ),
     ),
@@ -64,48 +79,90 @@ function lagTable(names, cells) {
 }
 
 /**
- * One path for each tone, and the worst pairs in words.
- * @type {(names: string[], cells: (Cell | null)[][]) => Element}
+ * The pairs that lag, the worst first. A hint for a member that reports nothing is a write that it is known to lack.
+ * @type {(lag: Lag, hints: Hints?) => KnownLag[]}
  */
-function lagMap(names, cells) {
-  const placed = cells.flatMap((row, y) => row.flatMap((cell, x) => (cell ? [{ cell, x, y }] : [])));
-  const lagging = placed.filter(({ cell }) => cell.seconds > 0).sort((a, b) => b.cell.seconds - a.cell.seconds);
-  const unknown = placed.filter(({ cell }) => cell.tone === "unknown").length;
+function knownLags(lag, hints) {
+  const silent = new Set(lag.unreachable);
+  return [
+    ...lag.pairs.map(({ to, from, lag_s: seconds }) => ({ to, from, seconds: seconds ?? 0 })),
+    ...(hints?.peers ?? [])
+      .filter((peer) => silent.has(peer.for))
+      .map((peer) => ({ to: peer.for, from: peer.held_by, seconds: peer.waiting_s ?? 0 })),
+  ]
+    .filter(({ seconds }) => seconds > 0)
+    .sort((a, b) => b.seconds - a.seconds);
+}
+
+/**
+ * Each cell shows the worst pair of members of its two racks.
+ * @type {(members: Member[], lag: Lag, lagging: KnownLag[]) => Element | false}
+ */
+function rackTable(members, lag, lagging) {
+  const rackOf = new Map(members.map((member) => [member.name, member.rack]));
+  const racks = [...new Set(rackOf.values())].sort(compareNames);
+  if (racks.length < 2 || racks.length > TABLE_RACKS_MAX) return false;
+  /** @param {{to: string, from: string}} pair */
+  const racksOf = ({ to, from }) => `${rackOf.get(to)} ${rackOf.get(from)}`;
+  const worst = grouped(lagging, racksOf);
+  const failing = new Set(lag.pairs.filter((pair) => pair.problem || pair.lag_s === null).map(racksOf));
+  const silent = new Set(lag.unreachable.map((name) => rackOf.get(name)));
+  const cells = racks.map((to) =>
+    racks.map((from) => {
+      const pair = worst.get(`${to} ${from}`)?.[0];
+      if (pair) return lagCell(pair);
+      if (silent.has(to)) return unknownCell(`Some members of rack ${to} did not report their lag`);
+      if (failing.has(`${to} ${from}`)) return unknownCell(`Some members of racks ${to} and ${from} cannot compare`);
+      return lagCell({ to: `Rack ${to}`, from: `rack ${from}`, seconds: 0 });
+    }),
+  );
+  return lagTable(racks, cells, false);
+}
+
+/** @type {(members: Member[], lag: Lag, hints: Hints?) => Element} */
+function lagSummary(members, lag, hints) {
+  const lagging = knownLags(lag, hints);
+  const reported = counted(lag.pairs.length + (lag.omitted ?? 0), "pair");
+  const failing = lag.pairs.filter((pair) => pair.problem).length;
   return html(
     "div",
     "stack",
-    svg(
-      "svg",
-      { class: "lag-map", viewBox: `0 0 ${names.length} ${names.length}`, "aria-hidden": "true" },
-      ...["good", "unknown", "busy", "warning"].map((tone) =>
-        svg("path", {
-          class: tone,
-          d: placed
-            .filter(({ cell }) => cell.tone === tone)
-            .map(({ x, y }) => `M${x} ${y}h.85v.85h-.85z`)
-            .join(""),
-        }),
-      ),
-    ),
-    note(`Of ${counted(placed.length, "pair")}: ${count(lagging.length)} lagging, ${count(unknown)} unknown.`),
+    rackTable(members, lag, lagging),
+    note(`${reported} of members reported. Lagging: ${count(lagging.length)}. With a problem: ${count(failing)}.`),
     lagging.length > 0 &&
       shortTable(
         ["Member", "Behind", "Lag"],
         2,
-        lagging.map(({ cell, x, y }) => [names[y], names[x], cell.text]),
+        [...grouped(lagging, (pair) => pair.to)].map(([to, pairs]) => [
+          to,
+          pairs.length === 1 ? pairs[0].from : counted(pairs.length, "member"),
+          duration(pairs[0].seconds),
+        ]),
       ),
   );
 }
 
-/** @type {(names: string[], lag: Lag?, hints: Hints?) => Element} */
-function lagPart(names, lag, hints) {
-  if (names.length === 1) return note("There is no other member to compare with.");
+/** @type {(members: Member[], lag: Lag?, hints: Hints?) => Element} */
+function lagPart(members, lag, hints) {
+  if (members.length === 1) return note("There is no other member to compare with.");
   if (lag === null) return note("The node did not send the lag.");
-  return (names.length <= TABLE_MEMBERS_MAX ? lagTable : lagMap)(names, cellsOf(names, lag, hints));
+  if (isLarge(members)) return lagSummary(members, lag, hints);
+  const names = members.map((member) => member.name).sort(compareNames);
+  return lagTable(names, cellsOf(names, lag, hints), true);
 }
 
-/** @param {Hints?} hints */
-function hintsPart(hints) {
+/** @type {(peers: HintPair[]) => HintPair[]} */
+const summedByRecipient = (peers) =>
+  [...grouped(peers, (peer) => peer.for)].map(([recipient, own]) => ({
+    for: recipient,
+    held_by: own.length === 1 ? own[0].held_by : counted(own.length, "member"),
+    hints: combined(own, (peer) => peer.hints) ?? 0,
+    bytes: combined(own, (peer) => peer.bytes) ?? 0,
+    waiting_s: combined(own, (peer) => peer.waiting_s, Math.max),
+  }));
+
+/** @type {(members: Member[], hints: Hints?) => Element} */
+function hintsPart(members, hints) {
   if (hints === null) return note("The node did not send the hints.");
   const waiting = hints.peers.filter((peer) => peer.hints > 0);
   if (waiting.length === 0)
@@ -118,7 +175,7 @@ function hintsPart(hints) {
   return shortTable(
     ["Held by", "For", "Hints", "Bytes", "Waiting"],
     2,
-    waiting
+    (isLarge(members) ? summedByRecipient(waiting) : waiting)
       .sort((a, b) => b.hints - a.hints)
       .map((peer) => [
         peer.held_by,
@@ -144,11 +201,10 @@ function refillsPart(members) {
 
 /** @param {Snapshot} snapshot */
 export function showConvergence({ status, lag, hints }) {
-  const names = status.members.map((member) => member.name).sort(compareNames);
   update(
     byId("convergence-body"),
-    lagPart(names, lag, hints),
-    hintsPart(hints),
+    lagPart(status.members, lag, hints),
+    hintsPart(status.members, hints),
     refillsPart(status.members),
     noAnswerNote(lag?.unreachable ?? []),
   );

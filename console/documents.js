@@ -61,7 +61,14 @@
  * @property {string?} problem
  */
 
-/** @typedef {{pairs: LagPair[], unreachable: string[]}} Lag */
+/**
+ * @typedef {object} Lag
+ * @property {LagPair[]} pairs
+ * @property {number} [omitted] pairs that have no lag and no problem, and are left out in a large cluster
+ * @property {number} [omitted_unconfirmed] those of them that are behind or have not been compared
+ * @property {string[]} unreachable
+ */
+
 /** @typedef {{for: string, held_by: string, hints: number, bytes: number, waiting_s: number?}} HintPair */
 /** @typedef {{hints: number, bytes: number, peers: HintPair[], unreachable: string[]}} Hints */
 
@@ -170,6 +177,7 @@
  * @property {Plan?} plan
  * @property {History?} history
  * @property {HotKeys | "forbidden" | null} hot
+ * @property {number} detailsMs when the documents from `lag` on were fetched, by performance.now()
  */
 
 export {};

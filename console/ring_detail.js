@@ -84,7 +84,7 @@ export function ringDetail(scene, cursor, marked) {
       "p",
       "muted",
       "Each track shows where one member is the first owner.",
-      scene.down.size > 0 && " A hollow track is down or cut off.",
+      scene.down.size > 0 && " A hollow or red track is down or cut off.",
       scene.moving.size > 0 && " Arrowheads mark the partitions of the plan.",
       scene.unavailable.size > 0 && " Red blocks on the rim mark unavailable partitions.",
     ),

@@ -1,6 +1,7 @@
 // Decides what the headline says. It claims only what the documents show, and says so when one is missing.
 
 import { counted, duration, listed } from "./format.js";
+import { isLarge } from "./racks.js";
 
 /** @import {Health, Member, Snapshot, Status} from "./documents.js" */
 /** @import {Tone} from "./widgets.js" */
@@ -17,9 +18,20 @@ export const SKEW_WARNING_S = 2;
 const asSentence = (message) =>
   `${message.replace(/^(the|each|only) /, (word) => word[0].toUpperCase() + word.slice(1))}.`;
 
-/** @param {Member[]} down */
-function downClause(down) {
-  const names = listed(down.map((member) => member.name));
+/**
+ * Names the rack if that is exactly what is down in a large cluster.
+ * @type {(down: Member[], members: Member[]) => string}
+ */
+function namesOfDown(down, members) {
+  const { rack } = down[0];
+  const isRack = members.every((member) => (member.rack === rack) === down.includes(member));
+  if (isLarge(members) && isRack && down.length > 1) return `${down.length} nodes, all of rack ${rack},`;
+  return listed(down.map((member) => member.name));
+}
+
+/** @type {(down: Member[], members: Member[]) => string} */
+function downClause(down, members) {
+  const names = namesOfDown(down, members);
   const seconds = Math.round(Math.min(...down.map((member) => member.down_seconds ?? 0)));
   if (seconds === 0) return `${names} ${down.length === 1 ? "is" : "are"} down`;
   return `${names} ${down.length === 1 ? "has been down for" : "have been down for at least"} ${duration(seconds)}`;
@@ -37,10 +49,11 @@ function cutClause({ cut_links: links = [] }) {
 /**
  * @param {Health} health
  * @param {Member[]} down
+ * @param {Member[]} members
  */
-function outageSentence(health, down) {
+function outageSentence(health, down, members) {
   const outage = health.summary.replace(/ because .*/s, "");
-  const cause = down.length > 0 ? downClause(down) : cutClause(health).replace(/^Several /, "several ");
+  const cause = down.length > 0 ? downClause(down, members) : cutClause(health).replace(/^Several /, "several ");
   return cause ? `${outage}: ${cause}` : outage;
 }
 
@@ -70,7 +83,7 @@ function judgeCopies({ status, lag, hints, transfers }) {
     return [
       "warning",
       `but ${failing.to} cannot compare its copies with ${failing.from}`,
-      `${failing.from}: ${failing.problem}. Run \`kvctl lag\` for all pairs.`,
+      `${failing.from}: ${failing.problem}. Run \`kvctl lag\` for the other pairs.`,
     ];
   }
   if (hints.hints > 0)
@@ -85,7 +98,10 @@ function judgeCopies({ status, lag, hints, transfers }) {
   if (seconds > 0) return ["good", `copies lag by up to ${duration(seconds)}`];
   const isQuiet = transfers !== null && transfers.members.every((member) => member.transfers.length === 0);
   const isConfirmed =
-    isQuiet && lag.pairs.length > 0 && lag.pairs.every((pair) => pair.behind === 0 && pair.compared_s !== null);
+    isQuiet &&
+    lag.pairs.length + (lag.omitted ?? 0) > 0 &&
+    !lag.omitted_unconfirmed &&
+    lag.pairs.every((pair) => pair.behind === 0 && pair.compared_s !== null);
   return ["good", isConfirmed ? "copies agree" : "no copy is known to lag"];
 }
 
@@ -100,10 +116,10 @@ export function judge(snapshot) {
     return { tone: "unknown", sentence: "The cluster's health is not known", details: ["Run `kvctl health`."] };
   const details = [...[...health.reasons, ...health.warnings].map(asSentence), ...statusDetails(status)];
   const down = members.filter((member) => member.state === "down" && !member.cut_off);
-  if (!health.healthy) return { tone: "bad", sentence: outageSentence(health, down), details };
+  if (!health.healthy) return { tone: "bad", sentence: outageSentence(health, down, members), details };
 
   const stillServing = "but all keys can be read and written";
-  if (down.length > 0) return { tone: "warning", sentence: `${downClause(down)}, ${stillServing}`, details };
+  if (down.length > 0) return { tone: "warning", sentence: `${downClause(down, members)}, ${stillServing}`, details };
   const cut = cutClause(health);
   if (cut) return { tone: "warning", sentence: `${cut}, ${stillServing}`, details };
   const silent = members.filter((member) => member.stale).map((member) => member.name);

@@ -24,3 +24,18 @@ def healthy_cluster(size, partitions, racks=3):
         "hot": {"keys": [], "requests": 0, "seconds": 12, "unreachable": []},
         "history": {"interval_s": 5, "samples": samples, "members": [], "unreachable": []},
     }
+
+
+def lose_rack(documents, rack):
+    """Marks the rack's members as down for 40 s, and lets every other member hold hints for them."""
+    members = documents["status"]["members"]
+    down = [member["name"] for member in members if member["rack"] == rack]
+    for member in members:
+        if member["name"] in down:
+            member.update(state="down", stale=True, down_seconds=40, hints=None, lag_s=40, skew_s=None)
+    pairs = [{**pair, "problem": "can't be reached" if pair["from"] in down else None}
+             for pair in documents["lag"]["pairs"] if pair["to"] not in down]
+    documents["lag"] = {"pairs": pairs, "unreachable": down}
+    peers = [{"for": name, "held_by": member["name"], "hints": 2, "bytes": 1024, "waiting_s": 40}
+             for name in down for member in members if member["name"] not in down]
+    documents["hints"] = {"hints": 2 * len(peers), "bytes": 1024 * len(peers), "peers": peers, "unreachable": down}

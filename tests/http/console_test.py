@@ -8,7 +8,7 @@ import sys
 import unittest
 
 from browser import Browser
-from console_documents import healthy_cluster
+from console_documents import healthy_cluster, lose_rack
 from processes import ROOT, Cluster, Node, change, heal, load, transfers_held_back, wait_joined, wait_until
 from shown_text import SHOWN
 from support import request
@@ -251,11 +251,13 @@ class OneNode(unittest.TestCase):
         documents = healthy_cluster(100, 65536, racks=5)
         documents["lag"]["pairs"][0]["lag_s"] = 75
         self.assertEqual(self.show(documents), "All 100 nodes are up, but copies lag by 75 s")
-        self.assertEqual(len(member_names()), 100)
+        self.assertEqual(browser.texts("#members .rack td:nth-child(2)"), ["20 of 20 up"] * 5)
+        self.assertEqual(member_names(), [])
         self.assertEqual(browser.each("#ring .arcs", "e.getBBox().width > 150"), [True] * 100)
         self.assertEqual(browser.texts("#ring .label"), ["r0", "r1", "r2", "r3", "r4"])
-        self.assertLess(len(browser.each("*", "0")), 4000)
-        self.assertEqual(browser.texts("#convergence tbody td"), ["n2", "n1", "75 s"])
+        self.assertLess(len(browser.each("*", "0")), 1200)
+        self.assertEqual(browser.texts("#convergence .list td"), ["n2", "n1", "75 s"])
+        self.assertEqual(browser.each(".lag-grid .warning", "e.title"), ["n2 lags 75 s behind n1"])
         screenshot("large")
 
         def colours():
@@ -264,6 +266,7 @@ class OneNode(unittest.TestCase):
         self.assertEqual(colours(), 5)
         browser.page("click", "#colouring [value=owner]")
         self.assertEqual(colours(), 8)
+        browser.page("click", "[data-rack=r0]")
         browser.page("hover", "#members [data-member=n6]")
         self.assertEqual(browser.each(".track:not(.dimmed)", "e.dataset.member"), ["n6"])
         screenshot("large-marked")
@@ -271,6 +274,61 @@ class OneNode(unittest.TestCase):
         browser.page("setViewportSize", {"width": 360, "height": 700})
         self.assertEqual(page_overflow(), 0)
         self.assertEqual(browser.errors(), [])
+
+    def test_a_large_cluster_shows_its_problems_first_and_expands_by_keyboard(self):
+        documents = healthy_cluster(100, 4096, racks=5)
+        lose_rack(documents, "r3")
+        documents["status"]["members"][1]["skew_s"] = -7
+        transfers = [{"from": f"n{number}", "to": "n1", "partitions": 4, "partitions_done": 1, "bytes": 1 << 20,
+                      "seconds": 10} for number in range(20, 30)]
+        documents["transfers"]["members"] = [{"name": f"n{number}", "to_take_over": 0, "transfers": transfers}
+                                             for number in range(1, 13)]
+        self.assertIn("20 nodes, all of rack r3, have been down for at least 40 s", self.show(documents))
+        self.assertEqual(browser.texts("[data-rack]"), ["r3", "r1", "r0", "r2", "r4"])
+        self.assertEqual(browser.texts("#members .rack td")[:4], ["0 of 20 up", "20.0%", "3,090,000*", "20.0 GiB*"])
+        self.assertEqual(member_names(), ["n4", "n9", "n14", "n2"])
+        self.assertIn("and 17 more that need attention", browser.texts("#members td"))
+        self.assertIn("21 need attention", browser.texts("#members-note")[0])
+        self.assertEqual(browser.texts(".lag-grid tr:nth-child(4) td"), ["40 s", "40 s", "40 s", "?", "40 s"])
+        self.assertEqual(browser.texts(".lag-grid tbody tr:nth-child(1) td"), ["0 s", "0 s", "0 s", "?", "0 s"])
+        self.assertIn("n480 members40 s", browser.texts("#convergence .list tr"))
+        self.assertIn("80 membersn416080.0 KiB40 s", browser.texts("#convergence .list tr"))
+        self.assertEqual(browser.texts(".progress .spread")[0], "10 members → n110 of 40 · 1.0 MiB/s · 30 s left")
+        self.assertEqual(len(browser.texts(".progress")), 8)
+        screenshot("rack-down")
+
+        browser.page("focus", "[data-rack=r1]")
+        browser.press("Enter")
+        self.assertEqual(browser.texts("[aria-expanded=true]"), ["r1"])
+        self.assertEqual(member_names()[3:6], ["n2", "n7", "n12"])
+        self.assertEqual(len(member_names()), 23)
+        browser.page("emulateMedia", {"colorScheme": "dark"})
+        screenshot("rack-expanded")
+        browser.press("Space")
+        self.assertEqual(len(member_names()), 4)
+        browser.page("setViewportSize", {"width": 360, "height": 700})
+        self.assertEqual(page_overflow(), 0)
+        screenshot("rack-down-narrow")
+        self.assertEqual(browser.errors(), [])
+
+    def test_a_large_cluster_is_asked_for_details_only_when_they_are_old_or_a_member_changes(self):
+        documents = healthy_cluster(100, 8)
+        documents["lag"].update(pairs=[], omitted=9900, omitted_unconfirmed=0)
+        self.assertEqual(self.show(documents), "All 100 nodes are up, copies agree")
+        self.assertIn(["GET", f"{self.node.url}/v1/lag?lagging=true"], browser.requests())
+
+        def keeps_details(alteration):
+            return browser.evaluate(f"""import('/console/api.js').then(async ({{fetchSnapshot}}) => {{
+                const old = await fetchSnapshot(null);
+                old.detailsMs = Infinity;
+                {alteration};
+                const fresh = await fetchSnapshot(old);
+                return ['lag', 'hints', 'transfers', 'history', 'hot'].map(name => fresh[name] === old[name]);
+            }})""")
+
+        self.assertEqual(keeps_details(""), [True] * 5)
+        self.assertEqual(keeps_details("old.detailsMs = performance.now() - 15000"), [False] * 5)
+        self.assertEqual(keeps_details("old.status.members[7].state = 'down'"), [False] * 5)
 
     def test_figures_are_summed_sorted_and_charted(self):
         documents = healthy_cluster(4, 64, racks=2)
@@ -315,6 +373,7 @@ class OneNode(unittest.TestCase):
             ("copies agree", lambda documents: None),
             ("no copy is known to lag", lambda documents: documents["lag"]["pairs"][0].update(behind=1)),
             ("no copy is known to lag", lambda documents: documents["lag"]["pairs"][0].update(compared_s=None)),
+            ("no copy is known to lag", lambda documents: documents["lag"].update(omitted=1, omitted_unconfirmed=1)),
             ("copies lag by up to 2 s", lambda documents: documents["lag"]["pairs"][0].update(lag_s=2)),
             ("n2 cannot compare its copies", lambda documents: documents["lag"]["pairs"][0].update(problem="x")),
             ("not all have reported on their copies", lambda documents: documents["lag"].update(unreachable=["n2"])),
