@@ -28,6 +28,7 @@ class BucketEraser {
   // Call after the replica and the environment have the new ring.
   void on_ring();
   void tick(Moment moment, MessageOutbox& outbox);
+  bool is_idle() const { return left_.empty(); }
   // Both return false if the answer is not for the eraser.
   bool on(RangeRead& read, Moment moment, MessageOutbox& outbox);
   bool on(const ReplicaPutAck& ack, Moment moment, MessageOutbox& outbox);

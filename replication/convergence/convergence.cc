@@ -1,5 +1,6 @@
 #include "replication/convergence/convergence.h"
 
+#include <algorithm>
 #include <utility>
 
 namespace ringkv {
@@ -240,6 +241,18 @@ void Convergence::tick(Moment moment, MessageOutbox& outbox) {
   eraser_.tick(moment, outbox);
   record_wholeness(outbox);
   look_ready(moment.now, outbox);
+}
+
+Time Convergence::tick_due_at() const {
+  const RingView& view = environment_.view;
+  const HintCounts& hints = environment_.hints.counts();
+  const bool delivers_hints = std::any_of(
+      hints.begin(), hints.end(), [&view](const auto& held) { return view.is_reachable(held.first); });
+  const bool takes_in_data = view.ring().description().change || environment_.wholeness.incomplete() > 0;
+  if (delivers_hints || takes_in_data || !hint_pacer_.is_idle() || !rounds_.is_idle() ||
+      !sweeper_.is_idle() || !eraser_.is_idle())
+    return Time::min();
+  return std::min(scrubber_.tick_due_at(), former_.drops_at());
 }
 
 void Convergence::fail_all(const Status& why, MessageOutbox& outbox) {

@@ -74,6 +74,8 @@ class Convergence {
 
   void on_committed(BatchNumber batch, Moment moment, MessageOutbox& outbox);
   void tick(Moment moment, MessageOutbox& outbox);
+  // Before this time, tick() has only periodic work.
+  Time tick_due_at() const;
   void fail_all(const Status& why, MessageOutbox& outbox);
 
   void answer(const Requester& requester, ClientReply reply, MessageOutbox& outbox) const {

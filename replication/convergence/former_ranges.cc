@@ -34,6 +34,7 @@ void FormerRanges::set_ring(Moment moment) {
     }
     look_whether_taken(partition, former_.at(partition), moment.now);
   }
+  look_ahead();
 }
 
 void FormerRanges::on_boot(NodeId node) {
@@ -43,6 +44,7 @@ void FormerRanges::on_boot(NodeId node) {
     if (former.taken_by.erase(node) > 0 && environment_.view.ring().is_owner(node, partition))
       former.taken_at.reset();
   }
+  look_ahead();
 }
 
 void FormerRanges::on(NodeId from, const RangesTaken& taken, Moment moment) {
@@ -54,6 +56,22 @@ void FormerRanges::on(NodeId from, const RangesTaken& taken, Moment moment) {
     look_whether_taken(partition, former->second, moment.now);
   }
   offered_[from].next_at = moment.now;
+  look_ahead();
+}
+
+Time FormerRanges::drop_time_of(const Former& former) const {
+  if (planted(Plant::kDropUntaken)) return Time::min();
+  if (!former.taken_at || planted(Plant::kKeepFormer)) return Time::max();
+  return std::max(*former.taken_at + environment_.settings.drop_grace, former.since + kSettles);
+}
+
+void FormerRanges::look_ahead() {
+  has_offers_ = false;
+  drops_at_ = Time::max();
+  for (const auto& [partition, former] : former_) {
+    has_offers_ = has_offers_ || !former.taken_at;
+    drops_at_ = std::min(drops_at_, drop_time_of(former));
+  }
 }
 
 void FormerRanges::look_whether_taken(Partition partition, Former& former, Time now) {
@@ -82,11 +100,8 @@ uint32_t FormerRanges::untaken() const {
 }
 
 void FormerRanges::tick(Moment moment, MessageOutbox& outbox) {
-  if (!former_.empty()) {
-    offer(moment, outbox);
-    if (planted(Plant::kKeepFormer)) return;
-    drop_due(moment, outbox);
-  }
+  if (has_offers_) offer(moment, outbox);
+  if (moment.now >= drops_at_) drop_due(moment, outbox);
   if (former_.empty() && to_reclaim_) reclaim(outbox);
 }
 
@@ -120,11 +135,7 @@ void FormerRanges::drop_due(Moment moment, MessageOutbox& outbox) {
   size_t drops = 0;
   for (auto at = former_.begin(); at != former_.end() && drops < kDroppedAtOnce;) {
     const auto& [partition, former] = *at;
-    const bool is_due =
-        planted(Plant::kDropUntaken) ||
-        (former.taken_at && moment.now >= *former.taken_at + environment_.settings.drop_grace &&
-         moment.now >= former.since + kSettles);
-    if (!is_due) {
+    if (moment.now < drop_time_of(former)) {
       ++at;
       continue;
     }
@@ -139,6 +150,7 @@ void FormerRanges::drop_due(Moment moment, MessageOutbox& outbox) {
                               : std::pair(partition, partition);
     at = former_.erase(at);
   }
+  look_ahead();
 }
 
 // Once, when all has gone: the disk's files hold the partitions of others in between. Behind what was

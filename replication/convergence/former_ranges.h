@@ -34,6 +34,7 @@ class FormerRanges {
   void on_boot(NodeId node);
   void on(NodeId from, const RangesTaken& taken, Moment moment);
   void tick(Moment moment, MessageOutbox& outbox);
+  Time drops_at() const { return drops_at_; }  // nothing is dropped sooner
 
   const std::set<Partition>& held() const { return environment_.former; }
   uint32_t partitions() const { return static_cast<uint32_t>(former_.size()); }
@@ -56,9 +57,14 @@ class FormerRanges {
   void drop_due(Moment moment, MessageOutbox& outbox);
   void look_whether_taken(Partition partition, Former& former, Time now);
   void reclaim(MessageOutbox& outbox);
+  Time drop_time_of(const Former& former) const;
+  void look_ahead();
 
   ConvergenceEnvironment& environment_;
   std::map<Partition, Former> former_;
+  // What look_ahead() has found in those, so that a tick need not walk them.
+  bool has_offers_ = false;
+  Time drops_at_ = Time::max();
   struct Offered {
     Time next_at{};
     Partition last = 0;

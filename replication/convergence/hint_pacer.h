@@ -32,6 +32,7 @@ class HintPacer {
   // Returns true if the acknowledgement must not be sent yet. tick() then sends it when it is due.
   bool delays(NodeId to, const ReplicaPutAck& ack);
   void tick(Time now, MessageOutbox& outbox);
+  bool is_idle() const { return delayed_.empty(); }
 
  private:
   struct Delayed {

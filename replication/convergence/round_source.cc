@@ -11,20 +11,12 @@
 
 namespace ringkv {
 
-std::vector<Partition> shared_partitions(const RingView& view, NodeId a, NodeId b) {
-  std::vector<Partition> shared;
-  for (Partition partition = 0; partition < view.ring().partitions(); ++partition) {
-    if (view.ring().is_owner(a, partition) && view.ring().is_owner(b, partition)) shared.push_back(partition);
-  }
-  return shared;
-}
-
 void RoundSource::on(NodeId from, const RoundCompare& compare, MessageOutbox& outbox) {
   const RingView& view = environment_.view;
   RoundDigests reply{.round = compare.round, .source = view.self(), .level = compare.level};
   reply.lives = environment_.store.own_lives();
   reply.epoch = view.ring().epoch();
-  const std::vector<Partition> shared = shared_partitions(view, view.self(), from);
+  const std::vector<Partition> shared = view.shared_with(from);
   if (environment_.wholeness.incomplete() > 0) {
     std::copy_if(shared.begin(), shared.end(), std::back_inserter(reply.incomplete),
                  [&](Partition partition) { return !environment_.wholeness.is_whole(partition); });

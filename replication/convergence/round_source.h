@@ -55,7 +55,4 @@ class RoundSource {
   std::multimap<BatchNumber, uint64_t> waiting_;  // tickets of walks that wait for a commit
 };
 
-// The partitions that both nodes own, in order.
-std::vector<Partition> shared_partitions(const RingView& view, NodeId a, NodeId b);
-
 }  // namespace ringkv

@@ -6,7 +6,6 @@
 #include "base/environment/random.h"
 #include "base/security/redaction.h"
 #include "base/text.h"
-#include "replication/convergence/round_source.h"
 
 namespace ringkv {
 namespace {
@@ -37,12 +36,13 @@ void Rounds::learn_sources(Moment moment) {
   const RingView& view = environment_.view;
   if (sources_epoch_ == view.ring().epoch()) return;
   sources_epoch_ = view.ring().epoch();
+  starts_at_ = {};
   std::map<NodeId, Source> before = std::exchange(sources_, {});
   for (const Member& member : view.ring().description().members) {
     if (member.node == view.self()) continue;
     Source& source = sources_[member.node];
     if (const auto known = before.find(member.node); known != before.end()) source = known->second;
-    source.shares = !shared_partitions(view, view.self(), member.node).empty();
+    source.shares = !view.shared_with(member.node).empty();
     source.last_complete.reset();
     SeededRandom random(environment_.settings.boot.value ^ member.node.value);
     source.next_at = moment.now + kSoon + Duration(static_cast<int64_t>(random.next() % 900'000));
@@ -54,19 +54,33 @@ void Rounds::tick(Moment moment, MessageOutbox& outbox) {
   for (auto& [id, pull] : pulls_) pull.tick(moment, outbox);
   take_ended(moment, outbox);
   // Without an interval, too, a change of the ring takes over what it must.
+  const bool is_wanted =
+      environment_.settings.round_interval > Duration() || environment_.takeover.partitions() > 0;
+  if (is_wanted && moment.now >= starts_at_) start_due(moment, outbox);
+  answer_repairs(moment, outbox);
+}
+
+void Rounds::start_due(Moment moment, MessageOutbox& outbox) {
   const bool is_periodic = environment_.settings.round_interval > Duration();
-  if (is_periodic || environment_.takeover.partitions() > 0) {
-    for (auto& [node, source] : sources_) {
-      if (moment.now < source.next_at || !environment_.view.is_reachable(node)) continue;
-      const bool is_in_need =
-          environment_.takeover.partitions() > 0 || environment_.wholeness.incomplete() > 0;
+  const bool is_in_need = environment_.takeover.partitions() > 0 || environment_.wholeness.incomplete() > 0;
+  starts_at_ = Time::max();
+  for (auto& [node, source] : sources_) {
+    if (moment.now >= source.next_at && environment_.view.is_reachable(node)) {
       const bool rests = moment.now < source.rests_until && !is_in_need;
       source.next_at = moment.now + (is_periodic ? jittered(node) : kRetryAfter);
       if (!rests && !pulls_all_of(node)) start(node, {}, moment, outbox);
       ask_to_vouch(node, moment, outbox);
     }
+    starts_at_ = std::min(starts_at_, source.next_at);
   }
-  answer_repairs(moment, outbox);
+}
+
+// A periodic comparison goes on by its answers, and waits seconds for each.
+bool Rounds::is_idle() const {
+  return repairs_.empty() && std::all_of(pulls_.begin(), pulls_.end(), [](const auto& entry) {
+           const Pull& pull = entry.second;
+           return pull.is_of_all() && pull.differing() == 0 && pull.to_do() == 0;
+         });
 }
 
 bool Rounds::pulls_all_of(NodeId source) const {
@@ -100,6 +114,7 @@ void Rounds::soon(NodeId source, Moment moment) {
   const auto at = sources_.find(source);
   if (at == sources_.end()) return;
   at->second.next_at = std::min(at->second.next_at, moment.now + kSoon);
+  starts_at_ = std::min(starts_at_, at->second.next_at);
 }
 
 void Rounds::void_pulls_of(NodeId source, const Status& why) {
@@ -248,6 +263,7 @@ void Rounds::count(const Pull& pull, Moment moment) {
       source.problem = without_keys(std::move(source.problem));
     const Duration pause = kRetryAfter * (1U << std::min(source.failures++, 10U));
     source.next_at = std::min(source.next_at, moment.now + pause);
+    starts_at_ = std::min(starts_at_, source.next_at);
   }
 }
 
@@ -394,7 +410,7 @@ void Rounds::on(const Arrival& arrival, const ClientLag&, MessageOutbox& outbox)
     if (source.last_complete)
       info.compared_seconds = std::chrono::duration<double>(arrival.now - *source.last_complete).count();
     info.differing_partitions = source.differing_partitions;
-    for (const Partition partition : shared_partitions(view, view.self(), node)) {
+    for (const Partition partition : view.shared_with(node)) {
       if (environment_.store.floor_covers(partition, {source.life, source.counter})) continue;
       const uint64_t merged = environment_.store.floors().floor(partition).counter_of(source.life);
       info.behind = std::max(info.behind, source.counter - std::min(source.counter, merged));

@@ -20,6 +20,8 @@ class Rounds {
   explicit Rounds(ConvergenceEnvironment& environment) : environment_(environment) {}
 
   void tick(Moment moment, MessageOutbox& outbox);
+  // True if nothing is being repaired or transferred.
+  bool is_idle() const;
   // What was under way by the ring before is void.
   void set_ring(Moment moment, MessageOutbox& outbox);
   void make_void(const Status& why);
@@ -78,6 +80,7 @@ class Rounds {
   void begin_accepting_loss(Repair& repair, Moment moment, MessageOutbox& outbox);
   void accept_loss(Repair& repair);
   void learn_sources(Moment moment);
+  void start_due(Moment moment, MessageOutbox& outbox);
   Duration jittered(NodeId source);
   bool pulls_all_of(NodeId source) const;
   void forget_periodic_pull_of(NodeId source);
@@ -98,6 +101,7 @@ class Rounds {
   ConvergenceEnvironment& environment_;
   std::map<NodeId, Source> sources_;
   uint64_t sources_epoch_ = 0;  // the ring that they were found by
+  Time starts_at_{};            // no source is due sooner
   OpenPartitions open_;
   std::map<uint64_t, Pull> pulls_;  // by a running number
   uint64_t last_pull_ = 0;

@@ -27,6 +27,11 @@ void Scrubber::on(const Arrival& arrival, const ClientScrub&, MessageOutbox& out
   waiting_.push_back({arrival.requester, arrival.deadline, environment_.view.ring().partitions()});
 }
 
+Time Scrubber::tick_due_at() const {
+  if (look_ || !waiting_.empty()) return Time::min();
+  return environment_.settings.scrub_interval > Duration() ? due_ : Time::max();
+}
+
 void Scrubber::tick(Moment moment, MessageOutbox& outbox) {
   const uint32_t partitions = environment_.view.ring().partitions();
   const Duration pause = environment_.settings.scrub_interval / partitions;

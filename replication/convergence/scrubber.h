@@ -32,6 +32,8 @@ class Scrubber {
   explicit Scrubber(ConvergenceEnvironment& environment) : environment_(environment) {}
 
   void tick(Moment moment, MessageOutbox& outbox);
+  // Before this time, tick() has nothing to do.
+  Time tick_due_at() const;
   void on_committed(BatchNumber batch, Moment moment, MessageOutbox& outbox);
   bool on(RangeRead& read, Moment moment, MessageOutbox& outbox);  // false: another's
   void on(const Arrival& arrival, const ClientScrub& scrub, MessageOutbox& outbox);

@@ -35,7 +35,7 @@ void Sweeper::tick(Moment moment, MessageOutbox& outbox) {
                         refusal(unavailable("purge: timed out; it continues in the background")), outbox);
     return true;
   });
-  if (std::exchange(environment_.floors_raised, false)) due_ = true;
+  if (!is_settled() && std::exchange(environment_.floors_raised, false)) due_ = true;
   if (last_.next_expiry_ms && time_trusted_ && milliseconds(moment.wall_now) >= *last_.next_expiry_ms)
     due_ = true;
   if (!under_way_) {
@@ -52,12 +52,19 @@ void Sweeper::tick(Moment moment, MessageOutbox& outbox) {
   answer_purges({}, outbox);
 }
 
+// Every round raises floors, even an equal one. That can free nothing if the last turn left only values that
+// have yet to expire, and nothing was written since.
+bool Sweeper::is_settled() const {
+  return last_.records == last_.unexpired && last_.committed == environment_.store.last_committed();
+}
+
 void Sweeper::begin_turn(MessageOutbox& outbox) {
   due_ = false;
   under_way_ = true;
   at_end_ = false;
   ++turn_;
   found_ = {};
+  found_.committed = environment_.store.last_committed();
   position_.clear();
   read_on(outbox);
 }
@@ -99,6 +106,7 @@ void Sweeper::look_at(const TransientSlice::Entry& entry, Moment moment, Message
   const uint64_t goes_at = expiry + kSkewBoundMs + 1;
   if (expiry != 0 && (!time_trusted_ || milliseconds(moment.wall_now) < goes_at)) {
     found_.next_expiry_ms = std::min(found_.next_expiry_ms.value_or(goes_at), goes_at);
+    ++found_.unexpired;
     return;
   }
   erasures_.push_back({place, head.dots, expiry != 0, moment.now});

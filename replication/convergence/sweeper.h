@@ -25,6 +25,7 @@ class Sweeper {
   void set_time_trusted(bool trusted) { time_trusted_ = trusted; }
 
   void tick(Moment moment, MessageOutbox& outbox);
+  bool is_idle() const { return !under_way_ && purges_.empty(); }
   bool on(TransientRead& read, Moment moment, MessageOutbox& outbox);  // false: another's
   // Goes once around now; answers with what went and what is blocked by whom.
   void on(const Arrival& arrival, const ClientPurge& purge, MessageOutbox& outbox);
@@ -53,6 +54,7 @@ class Sweeper {
     Time asked_at;
   };
 
+  bool is_settled() const;
   void begin_turn(MessageOutbox& outbox);
   void read_on(MessageOutbox& outbox);
   void look_at(const TransientSlice::Entry& entry, Moment moment, MessageOutbox& outbox);
@@ -78,6 +80,8 @@ class Sweeper {
     uint64_t records = 0;
     uint64_t blocked = 0;
     uint64_t erased = 0;
+    uint64_t unexpired = 0;
+    std::optional<BatchNumber> committed;  // the last batch that was on disk when the turn began
     std::optional<uint64_t> next_expiry_ms;
     std::map<Actor, Blocked> blocked_by;
     std::map<NodeId, std::map<Partition, VersionVector>> unvouched;

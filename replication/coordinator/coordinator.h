@@ -83,6 +83,8 @@ class Coordinator {
 
   // Answers what is past its deadline, asks others beside owners that are slow.
   void tick(Time now, WallMicros wall_now, MessageOutbox& outbox);
+  // Before this time, tick() has no request to look at.
+  Time tick_due_at() const { return under_way() > 0 ? Time::min() : environment_.numbers.next_alarm_at(); }
 
   // The store has failed: whatever was stamped may or may not be on disk.
   void fail_all(const Status& why, Time now, MessageOutbox& outbox);

@@ -40,6 +40,7 @@ class RequestNumbers {
   }
 
   size_t alarms() const { return alarms_.size(); }
+  Time next_alarm_at() const { return alarms_.empty() ? Time::max() : alarms_.front().at; }
 
   // Requests are answered long before their deadlines; what they leave behind here is swept now and then.
   template <class Predicate>
