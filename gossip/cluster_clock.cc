@@ -23,19 +23,22 @@ void ClusterClock::on_heard(NodeId node, WallMicros theirs, Time now) {
   readings_[node] = {theirs, now};
 }
 
+std::optional<int64_t> ClusterClock::Reading::offset_micros(WallMicros own, Time now) const {
+  if (now - at > kHeardWithin) return std::nullopt;
+  return static_cast<int64_t>(wall) + (now - at).count() - static_cast<int64_t>(own);
+}
+
 std::optional<int64_t> ClusterClock::offset_micros(NodeId node, WallMicros own, Time now) const {
   const auto found = readings_.find(node);
-  if (found == readings_.end() || now - found->second.at > kHeardWithin) return std::nullopt;
-  const auto theirs = static_cast<int64_t>(found->second.wall) + (now - found->second.at).count();
-  return theirs - static_cast<int64_t>(own);
+  return found == readings_.end() ? std::nullopt : found->second.offset_micros(own, now);
 }
 
 std::vector<int64_t> ClusterClock::offsets_micros(WallMicros own, Time now) const {
   std::vector<int64_t> offsets;
   offsets.reserve(others_.size() + 1);
   offsets.push_back(0);
-  for (const NodeId node : others_) {
-    if (const std::optional<int64_t> offset = offset_micros(node, own, now)) offsets.push_back(*offset);
+  for (const auto& [node, reading] : readings_) {
+    if (const std::optional<int64_t> offset = reading.offset_micros(own, now)) offsets.push_back(*offset);
   }
   std::sort(offsets.begin(), offsets.end());
   return offsets;
@@ -68,8 +71,8 @@ bool ClusterClock::heard_majority(Time now) const {
 bool ClusterClock::is_confirmed(WallMicros own, Time now) const {
   const int64_t offset_min = correction_micros(own, now) - kSkewBoundMicros;
   size_t as_late = offset_min <= 0 ? 1 : 0;
-  for (const NodeId node : others_) {
-    const std::optional<int64_t> offset = offset_micros(node, own, now);
+  for (const auto& [node, reading] : readings_) {
+    const std::optional<int64_t> offset = reading.offset_micros(own, now);
     as_late += offset && *offset >= offset_min ? 1 : 0;
   }
   return is_majority(as_late);

@@ -64,6 +64,8 @@ class ClusterClock {
   struct Reading {
     WallMicros wall = 0;
     Time at;
+
+    std::optional<int64_t> offset_micros(WallMicros own, Time now) const;
   };
 
   // Of all clocks that were heard, and the own one, in order.

@@ -148,7 +148,8 @@ void FailureDetector::thaw(Duration frozen, Time now) {
   missed_.clear();
   unheard_.clear();
   relays_.clear();
-  round_ends_at_ = now;
+  // A starved node thaws several times a second. In a large cluster, a round each time would starve others.
+  if (table_.members().size() <= kProbesMax) round_ends_at_ = now;
   table_.postpone_suspicions(frozen);
   patient_until_ = now + settings_.probe_timeout;
 }
@@ -181,7 +182,14 @@ std::vector<NodeId> FailureDetector::next_targets() {
   for (const auto& [node, rounds] : unheard_) {
     if (table_.health(node) != Health::kDown) targets.push_back(node);
   }
-  const size_t wanted = std::min(kProbesMax, table_.members().size());
+  size_t wanted = table_.members().size();
+  // In a large cluster, late answers must not lead to ever more probes. A node that doubts itself sends
+  // fewer.
+  if (wanted > kProbesMax) {
+    wanted = kProbesMax / (1 + local_health_);
+    while (targets.size() > 2 * wanted)
+      targets.erase(targets.begin() + static_cast<std::ptrdiff_t>(random_.below(targets.size())));
+  }
   while (targets.size() < wanted) {
     const NodeId node = next_in_turn();
     if (std::find(targets.begin(), targets.end(), node) == targets.end()) targets.push_back(node);

@@ -45,7 +45,12 @@ bool HealthTable::take(const HealthClaim& claim, const Suspicion::Patience& pati
   Member& member = at->second;
 
   const Life life{claim.generation, claim.incarnation};
-  if (life < member.life) return false;
+  if (life < member.life) {
+    // Its sender has missed the news.
+    if (std::find(newest_first_.begin(), newest_first_.end(), claim.node) == newest_first_.end())
+      changed(claim.node);
+    return false;
+  }
   if (life > member.life) {
     member.life = life;
     believe(claim.node, member, Alive{});
@@ -105,6 +110,11 @@ void HealthTable::postpone_suspicions(Duration by) {
   for (const NodeId node : suspects_) std::get<Suspicion>(members_.at(node).belief).postpone(by);
 }
 
+void HealthTable::on_round() {
+  if (!suspects_.empty() || ++quiet_rounds_ != kNewsRounds) return;
+  std::erase_if(newest_first_, [this](NodeId node) { return health(node) == Health::kAlive; });
+}
+
 Health HealthTable::health(NodeId node) const {
   if (node == self_) return Health::kAlive;
   const auto at = members_.find(node);
@@ -146,6 +156,7 @@ void HealthTable::believe(NodeId node, Member& member, std::variant<Alive, Suspi
 }
 
 void HealthTable::changed(NodeId node) {
+  quiet_rounds_ = 0;
   auto at = std::find(newest_first_.begin(), newest_first_.end(), node);
   if (at == newest_first_.end()) at = newest_first_.insert(at, node);
   std::rotate(newest_first_.begin(), at, at + 1);

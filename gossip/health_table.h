@@ -22,6 +22,8 @@ namespace ringkv {
 
 // Claims in one message, at most.
 inline constexpr size_t kClaimsMax = 32;
+// After so many rounds without a change, a table stops passing on that members are alive.
+inline constexpr uint32_t kNewsRounds = 10;
 
 class HealthTable {
  public:
@@ -54,6 +56,8 @@ class HealthTable {
   // Suspicions whose time is over become DOWN.
   void expire(Time now);
   void postpone_suspicions(Duration by);
+  // Call once in each round of probes.
+  void on_round();
 
   Health health(NodeId node) const;                                  // of nodes that aren't members: kDown
   const std::vector<NodeId>& down() const { return down_; }          // in order
@@ -61,7 +65,7 @@ class HealthTable {
 
   // For a message to `receiver` that concerns `about` (zero: nobody): this node's own first; then, if it
   // doesn't count as alive here, the receiver's; then that about `about`; then those that changed most
-  // recently.
+  // recently. That a member is alive is left out once it is no news, until somebody claims something older.
   std::vector<HealthClaim> claims_for(NodeId receiver, NodeId about) const;
 
   uint64_t suspicions() const { return suspicions_; }
@@ -90,9 +94,10 @@ class HealthTable {
   Life own_life_;
   std::unordered_map<NodeId, Member> members_;
   std::vector<NodeId> order_;         // of members_
-  std::vector<NodeId> newest_first_;  // by their last change; not those that never changed
+  std::vector<NodeId> newest_first_;  // by their last change; those that are passed on
   std::vector<NodeId> suspects_;
   std::vector<NodeId> down_;
+  uint32_t quiet_rounds_ = 0;  // since the last change
 
   uint64_t suspicions_ = 0;
   uint64_t refutations_ = 0;

@@ -174,6 +174,22 @@ TEST(HealthTable, ThirtyTwoClaimsLeaveTheLatestChangesFirst) {
   EXPECT_EQ(claims[31].node, members[69]);
 }
 
+TEST(HealthTable, OldNewsIsPassedOnOnlyIfItIsBadOrSomebodyHasMissedIt) {
+  HealthTable table = table_of_four();
+  take(table, {kA, 1, 1, Health::kAlive, {}});
+  take(table, {kB, 1, 0, Health::kSuspect, kC});
+  table.expire(kStart + seconds(2));
+  for (uint32_t round = 1; round < kNewsRounds; ++round) table.on_round();
+  EXPECT_NE(find(table.claims_for(kC, {}), kA), nullptr);
+
+  table.on_round();
+  EXPECT_EQ(find(table.claims_for(kC, {}), kA), nullptr);
+  EXPECT_NE(find(table.claims_for(kC, {}), kB), nullptr);
+
+  take(table, {kA, 1, 0, Health::kDown, kC});
+  EXPECT_EQ(table.claims_for(kC, {}).at(1), (HealthClaim{kA, 1, 1, Health::kAlive, {}}));
+}
+
 TEST(HealthTable, TheReceiverHearsWhatIsHeldAgainstItHoweverOldThatIs) {
   HealthTable table(kSelf, 7);
   std::vector<NodeId> members;
