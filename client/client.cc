@@ -107,6 +107,7 @@ class AsioClient final : public Client, private LoopHandler {
     pool_.on_tick(now);
     check_.on_tick(now);
   }
+  Time tick_due_at() const override { return check_.is_under_way() ? Time::min() : pool_.tick_due_at(); }
   void on_turn_end() override {
     if (pool_.node() != shown_node_ || pool_.routes() != shown_routes_) show();
   }

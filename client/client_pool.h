@@ -38,6 +38,7 @@ class ClientPool final : public TransportHandler {
   void shut_down() { requests_.shut_down(); }
 
   void on_tick(Time now);
+  Time tick_due_at() const;  // see LoopHandler
 
   // The given node that serves what isn't routed, or is tried.
   const std::string& node() const { return router_.home().node().address(); }

@@ -33,6 +33,7 @@ class ClusterCheck final : public TransportHandler {
   // Calls `done` once: with FORBIDDEN if nodes of two clusters have answered, and otherwise with OK.
   void start(const ClientOptions& options, std::function<void(const Status&)> done);
   void on_tick(Time now);
+  bool is_under_way() const { return done_ != nullptr; }
 
   void on_accepted(ConnectionId, ListenerId, const Remote&) override {}
   void on_connected(ConnectionId connection, const VerifiedIdentity& identity) override;

@@ -65,6 +65,7 @@ class AdminService {
   void serve(const Requester& requester, const ClientSecurity& request, Time deadline);
 
   void on_tick(Time now);
+  bool is_idle() const { return compactions_.is_idle() && survey_.is_idle(); }
 
  private:
   bool refused_for_lack_of_voters(const Requester& requester);

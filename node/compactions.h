@@ -22,6 +22,7 @@ class Compactions {
 
   void add(const Requester& requester, Time deadline);
   void on_tick(Time now);
+  bool is_idle() const { return requests_.empty(); }
 
  private:
   struct Request {

@@ -10,6 +10,8 @@ namespace ringkv {
 namespace {
 
 constexpr Duration kDiskCheckPause = std::chrono::milliseconds(100);
+// While the node writes nothing and its disk has room.
+constexpr Duration kIdleDiskCheckPause = std::chrono::seconds(1);
 constexpr uint64_t kDiskReserveBytesMax = uint64_t{1} << 30;
 constexpr uint64_t kDiskReserveShare = 20;  // a twentieth of the disk
 
@@ -30,7 +32,9 @@ void DiskSpaceWatch::on_opened(Life& life, const Life::DiskSpace& space) {
 }
 
 void DiskSpaceWatch::on_tick(Life& life, Time now) {
-  if (measuring_ || now < measured_at_ + kDiskCheckPause) return;
+  const bool is_idle = life.commits() == commits_seen_ && life.coordinator().puts_refused().empty();
+  if (measuring_ || now < measured_at_ + (is_idle ? kIdleDiskCheckPause : kDiskCheckPause)) return;
+  commits_seen_ = life.commits();
   measured_at_ = now;
   measuring_ = true;
   life.measure_disk([this, &life](Life::DiskSpace space) {

@@ -52,7 +52,8 @@ class DiskSpaceWatch {
 
   Time measured_at_{};
   bool measuring_ = false;
-  Life::DiskSpace space_;  // as last measured
+  uint64_t commits_seen_ = 0;  // when the disk was last measured
+  Life::DiskSpace space_;      // as last measured
   bool simulates_full_ = false;
   ReclaimTrigger reclaim_trigger_;
   std::optional<GarbageTrigger> garbage_trigger_;  // from the first boot on

@@ -24,7 +24,7 @@ class GarbageTrigger {
   // An earlier process may have ended before its rewrite. Only the size of the files tells that.
   GarbageTrigger(const Live& live, uint64_t stored_bytes);
 
-  // Call several times a second, also during a rewrite. Stays true until on_rewrite().
+  // Call at least once a second, also during a rewrite. Stays true until on_rewrite().
   bool is_due(const Live& live, Time now);
   // A rewrite has begun, for whatever reason.
   void on_rewrite(const Live& live);

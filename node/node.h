@@ -108,6 +108,7 @@ class Node final : public LoopHandler, public RequestService, private PeerRecept
 
   void on_tick(Time now) override;
   void on_turn_end() override;
+  Time tick_due_at() const override;
 
   bool serving() const { return life_ != nullptr && greeted_ && !failing_ && ended_.ok(); }
   uint64_t epoch() const { return life_ == nullptr ? 0 : life_->ring().epoch(); }

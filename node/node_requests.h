@@ -29,6 +29,8 @@ class NodeRequests {
   // Call after a ring was adopted.
   void on_ring();
   void on_tick(Time now);
+  // True if no request waits here for a tick.
+  bool is_idle() const { return first_puts_.empty() && first_updates_.empty() && admin_.is_idle(); }
   // Refuses the puts that wait for the ring to open, and the updates that wait for their feature.
   void refuse_waiting(std::string_view reason);
 

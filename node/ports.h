@@ -51,6 +51,7 @@ class Ports {
   HttpRoutes& http_routes() { return *http_routes_; }
   PeerDoor& peer_door() { return peer_door_; }
   PeerLinks& links() { return links_; }
+  const PeerLinks& links() const { return links_; }
   PeerFaults& faults() { return faults_; }
 
   // Ticks all ports, but not the links. `ended` is an error once the node will never serve again.

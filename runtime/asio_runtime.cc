@@ -27,7 +27,6 @@ namespace {
 namespace asio = boost::asio;
 using Task = std::function<void()>;
 
-constexpr std::chrono::milliseconds kTickEvery{10};
 // A turn ends after so many events even when more are ready: peers that never pause must not keep answers
 // back.
 constexpr size_t kEventsATurn = 512;
@@ -136,7 +135,8 @@ struct AsioRuntime::Impl {
   }
 
   void turn_until_finished() {
-    tick();
+    ticked_at = now();
+    plan_tick();
     while (!stopping || unfinished_before_stop > 0 || transport.is_ending()) {
       events = 1;
       wakefulness.spin_until_set(has_posted);
@@ -150,6 +150,7 @@ struct AsioRuntime::Impl {
       for (LaneThreads& lane : lanes) lane.wake();
       if (turn_began_at) turn_durations->add(now() - *turn_began_at);
       turn_began_at.reset();
+      plan_tick();
     }
   }
 
@@ -158,15 +159,29 @@ struct AsioRuntime::Impl {
     if (turn_durations != nullptr && !turn_began_at) turn_began_at = now();
   }
 
+  // Sets the timer after a tick, and sets it earlier if a turn has ended the loop's rest.
+  void plan_tick() {
+    if (ticks_at <= ticked_at + kLoopTick) return;
+    const Time time = now();
+    if (ticks_at <= time + kLoopTick) return;
+    const Time due_at = transport.has_deadlines() ? Time::min() : handler->tick_due_at();
+    if (const Time next = next_tick_at(ticked_at, due_at, time); next < ticks_at) {
+      ticks_at = next;
+      tick_timer.expires_after(next - time);
+      tick_timer.async_wait([this](const boost::system::error_code& cancelled) {
+        if (!cancelled) tick();
+      });
+    }
+    if (ticks_at > ticked_at + kLoopTick) transport.rest_until(ticks_at);
+  }
+
   void tick() {
-    tick_timer.expires_after(kTickEvery);
-    tick_timer.async_wait([this](const boost::system::error_code&) {
-      note_work();
-      const Time time = now();
-      transport.on_tick(time);
-      handler->on_tick(time);
-      tick();
-    });
+    note_work();
+    const Time time = now();
+    transport.on_tick(time);
+    handler->on_tick(time);
+    ticked_at = now();
+    ticks_at = Time::max();
   }
 
   void post(Task task) {
@@ -184,6 +199,7 @@ struct AsioRuntime::Impl {
   // A turn's worth; what is left comes before anything that is posted later.
   void run_posted() {
     note_work();
+    transport.end_rest();
     if (running.empty()) {
       const std::lock_guard lock(posted_mutex);
       running.swap(posted);
@@ -239,6 +255,8 @@ struct AsioRuntime::Impl {
   LoopHandler* handler = nullptr;
   DurationHistogram* turn_durations = nullptr;
   std::optional<Time> turn_began_at;
+  Time ticked_at;
+  Time ticks_at = Time::max();  // while the timer is set
 
   std::mutex posted_mutex;
   std::vector<Task> posted;              // under the mutex

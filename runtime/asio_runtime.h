@@ -3,6 +3,8 @@
 //
 // A turn of the loop: wait for something, run all that is ready (bounded), on_turn_end(), then one write for
 // each connection with output. What many requests of one turn produce leaves together.
+//
+// The loop leaves out the ticks that its handler doesn't need (base/environment/loop.h).
 #pragma once
 
 #include <functional>

@@ -1,5 +1,7 @@
 #include "runtime/asio_transport.h"
 
+#include <poll.h>
+
 #include <algorithm>
 #include <array>
 #include <boost/asio/io_context.hpp>
@@ -15,6 +17,7 @@
 #include "base/check.h"
 #include "base/environment/forks.h"
 #include "base/environment/input_waits.h"
+#include "base/environment/loop.h"
 #include "base/limits.h"
 #include "base/text.h"
 #include "runtime/asio_dial.h"
@@ -42,7 +45,7 @@ constexpr size_t kRestBytesMax = size_t{256} << 20;
 constexpr Duration kHandshakeTimeATurn = std::chrono::milliseconds(1);
 constexpr Duration kSendRestWithin = std::chrono::seconds(5);
 constexpr Duration kLingerFor = std::chrono::milliseconds(900);
-// The loop ticks more often than this. After a longer time without a tick or a read, it has stood still.
+// After a longer time without a tick or a read, a loop that doesn't rest has stood still.
 constexpr Duration kStallMin = std::chrono::milliseconds(50);
 // Linux first offers a receive window of about 64 KiB. With less than this unread, it has room left.
 constexpr size_t kFullSocketBytesMin = size_t{48} << 10;
@@ -96,6 +99,7 @@ struct AsioTransport::Impl {
     bool writing = false;      // waits to be writable
     bool paused = false;       // more than kUnsentBytesMax unsent, and not yet below half
     InputWaits waits;
+    uint64_t rests_checked = 0;  // see check_rest()
     std::optional<Time> handshake_since;
     Time end_by{};  // closing, lingering
   };
@@ -219,6 +223,7 @@ struct AsioTransport::Impl {
     notice_stall();
     Connection& connection = add();
     connection.adopt(std::move(socket));
+    connection.rests_checked = long_rests;
     // The kernel accepts connections and their requests while this process stands still.
     if (const Duration age = socket_ages(connection.socket.native_handle()).of_output; age >= kStallMin)
       note_stall(connection, age);
@@ -307,19 +312,51 @@ struct AsioTransport::Impl {
 
   // ---- stalls of this process
 
-  // Takes one system call for each accepted connection, and happens at most once in kStallMin.
+  // Happens at most once in kStallMin. A starved node comes here at every turn, so one system call finds the
+  // connections that have input, and only those cost further calls.
   void notice_stall() {
     if (clock == nullptr) return;
     const Time time = clock();
     const Duration stall = time - std::exchange(active_at, time);
+    const std::optional<Time> tick_at = std::exchange(rests_until, std::nullopt);
     if (stall < kStallMin) return;
+    if (tick_at && time < *tick_at + kStallMin - kLoopTick) {
+      ++long_rests;
+      long_rest = stall;
+      return;
+    }
+    long_rest.reset();
+    std::vector<Connection*> awaited;
+    std::vector<pollfd> sockets;
     for (const auto& [id, connection] : connections) {
       const bool is_awaited =
           connection->state == State::kAccepting ||
           (connection->state == State::kOpen && connection->reading && !connection->paused);
-      if (connection->door != nullptr && is_awaited) note_stall(*connection, stall);
+      if (connection->door == nullptr || !is_awaited) continue;
+      awaited.push_back(connection.get());
+      sockets.push_back({.fd = connection->socket.native_handle(), .events = POLLIN, .revents = 0});
+    }
+    const bool polled = ::poll(sockets.data(), sockets.size(), 0) >= 0;
+    for (size_t i = 0; i < awaited.size(); ++i) {
+      Connection& connection = *awaited[i];
+      if (!polled || sockets[i].revents != 0 ||
+          (connection.stream != nullptr && connection.stream->has_pending_input())) {
+        note_stall(connection, stall);
+      } else {
+        connection.waits.on_socket_empty();
+      }
     }
     active_at = clock();
+  }
+
+  // A stall that ends before the tick is overdue looks like a rest. Bytes would have woken the loop at once,
+  // so old ones reveal it. Takes one system call for each connection that is read in the turn after a rest.
+  void check_rest(Connection& connection) const {
+    if (!long_rest || connection.door == nullptr || connection.state != State::kOpen ||
+        std::exchange(connection.rests_checked, long_rests) == long_rests)
+      return;
+    if (socket_ages(connection.socket.native_handle()).of_input >= kStallMin)
+      note_stall(connection, *long_rest);
   }
 
   void note_stall(Connection& connection, Duration length) const {
@@ -367,6 +404,7 @@ struct AsioTransport::Impl {
     connection->reading = false;
     if (!may_read(*connection)) return;
     if (error) return fail(id, closed_because(error));
+    check_rest(*connection);
     const Stream::Progress read = connection->stream->read(read_buffer);
     if (!read.failure.ok()) return fail(id, read.failure);
     count_read(*connection, read.bytes);
@@ -413,6 +451,7 @@ struct AsioTransport::Impl {
   // ---- writing
 
   void flush() {
+    long_rest.reset();
     flushing.swap(dirty);
     for (const ConnectionId id : flushing) {
       Connection* connection = find(id);
@@ -534,7 +573,10 @@ struct AsioTransport::Impl {
   std::array<char, kReadBytes> read_buffer{};
   Time now{};  // of the last tick
   Time (*clock)() = nullptr;
-  Time active_at{};  // when notice_stall() was last called
+  Time active_at{};                   // when notice_stall() was last called
+  std::optional<Time> rests_until;    // from the end of a turn until the loop wakes
+  std::optional<Duration> long_rest;  // that ended with this turn, if a stall could hide in it
+  uint64_t long_rests = 0;
 };
 
 AsioTransport::AsioTransport(asio::io_context& context) : impl_(std::make_unique<Impl>(context)) {}
@@ -596,6 +638,17 @@ void AsioTransport::on_tick(Time now) {
   impl_->end_slow_handshakes();
   impl_->end_what_is_due();
   for (const auto& door : impl_->doors) door->on_tick(now);
+}
+
+bool AsioTransport::has_deadlines() const { return !impl_->handshaking.empty() || !impl_->ending.empty(); }
+
+void AsioTransport::rest_until(Time tick_at) {
+  impl_->notice_stall();
+  impl_->rests_until = tick_at;
+}
+
+void AsioTransport::end_rest() {
+  if (impl_->rests_until) impl_->notice_stall();
 }
 
 ConnectionId AsioTransport::connect(const Address& to, const VerifiedIdentity& expected) {

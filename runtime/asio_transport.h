@@ -52,6 +52,13 @@ class AsioTransport final : public Transport {
 
   // Ends what waits too long for a polite end.
   void on_tick(Time now);
+  // True while a handshake or the end of a connection needs every tick.
+  bool has_deadlines() const;
+
+  // The loop is about to sleep, at most until `tick_at`. That sleep is no stall.
+  void rest_until(Time tick_at);
+  // Call when the loop wakes for other work than the transport's. The time of that work is no rest.
+  void end_rest();
 
   ConnectionId connect(const Address& to, const VerifiedIdentity& expected) override;
   std::string& output(ConnectionId connection) override;

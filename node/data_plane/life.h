@@ -5,6 +5,7 @@
 // Routes, never decides. Loop thread.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <functional>
 #include <memory>
@@ -112,6 +113,8 @@ class Life final : public DataPlane {
   void update_local_reader(bool serves);
 
   void on_tick(Time now);
+  // See LoopHandler.
+  Time tick_due_at() const { return std::min(coordinator_.tick_due_at(), convergence_.tick_due_at()); }
   void on_turn_end();  // hands reads over, and the open batch if none is under way
 
   // Nothing is under way any more and all that was staged is on disk.

@@ -45,6 +45,7 @@ class EpochGate {
   void forget(NodeId from);
 
   void tick(const Ring& ring, Time now);
+  bool is_idle() const { return held_.empty(); }
 
   struct Statistics {
     uint64_t refused = 0;  // requests of an older ring

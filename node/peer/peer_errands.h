@@ -46,6 +46,7 @@ class PeerErrands {
 
   bool owns(ConnectionId connection) const;
   void on_tick(Time now);
+  bool is_idle() const { return errands_.empty(); }
   void on_connected(ConnectionId connection, const VerifiedIdentity& proved, Time now);
   size_t on_bytes(ConnectionId connection, std::string_view available);
   void on_closed(ConnectionId connection, const Status& why);

@@ -61,6 +61,8 @@ class PeerLinks final : public TransportHandler {
   void set_address(NodeId node, const Address& address);
   Address address_of(NodeId node) const;  // empty: none is known
   void forget(NodeId node);
+  // A far node gets more time for its handshakes. Does nothing for a node without an address.
+  void set_round_trip(NodeId node, Duration round_trip);
 
   // Call after a ring was adopted. A link that no longer proves its node is dialed anew, and what is sent
   // meanwhile waits for the new connection.
@@ -96,6 +98,7 @@ class PeerLinks final : public TransportHandler {
             std::function<void(JoinAnswer)> done);
 
   void on_tick(Time now);
+  Time tick_due_at() const;  // see LoopHandler
   // Ends all connections, answers all that identifies or joins. Addresses stay, and what is sent afterwards
   // is dialed for anew: for the end of a node, and for its next life.
   void close_all();
@@ -154,7 +157,7 @@ class PeerLinks final : public TransportHandler {
   // The cluster has enabled TLS in a ring that this node may have missed. If the others don't know its
   // present address, it gets that ring only by dialing them with TLS.
   bool told_to_use_tls_ = false;
-  size_t held_bytes_ = 0;      // by all links; counted at each tick, between them only added to
+  size_t held_bytes_ = 0;      // by all links, at most; counted anew at a tick if it is much
   Time due_at_ = Time::max();  // no link is due sooner
   Statistics statistics_;
 };

@@ -32,6 +32,7 @@ class TlsSurvey {
   // Asks again for up to three seconds, until all members that answer have the keys of the CAs.
   void run_until_keys_have_spread(Time deadline, Done done);
   void on_tick(Time now);
+  bool is_idle() const { return repetitions_.empty(); }
 
  private:
   struct Repetition {

@@ -18,7 +18,9 @@ class CountingLoop final : public LoopHandler {
     if (++ticks == 3) three_ticks.set_value();
   }
   void on_turn_end() override { ++turns; }
+  Time tick_due_at() const override { return due_at; }
 
+  Time due_at = Time::min();
   int ticks = 0;
   int turns = 0;
   std::promise<void> three_ticks;
@@ -54,6 +56,19 @@ TEST(AsioRuntime, TicksByItselfAndEndsEachTurn) {
 
   runtime.stop();
   EXPECT_GE(loop.turns, loop.ticks);
+}
+
+// A loaded machine can only make the three ticks later.
+TEST(AsioRuntime, LeavesOutTicksThatItsHandlerDoesNotNeed) {
+  CountingLoop loop;
+  loop.due_at = Time::max();
+  AsioRuntime runtime("test", 0);
+  const Time started_at = runtime.now();
+  runtime.start(loop);
+
+  ASSERT_EQ(loop.three_ticks.get_future().wait_for(kPatience), std::future_status::ready);
+
+  EXPECT_GT(runtime.now() - started_at, 2 * kLoopRestMax);
 }
 
 // Commits begin and answers leave only at the end of a turn.

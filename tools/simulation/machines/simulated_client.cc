@@ -1,12 +1,12 @@
 #include "tools/simulation/machines/simulated_client.h"
 
+#include <algorithm>
 #include <utility>
+
+#include "base/environment/loop.h"
 
 namespace ringkv::simulation {
 namespace {
-
-constexpr Duration kTick = std::chrono::milliseconds(10);
-constexpr Duration kTickAtRest = 10 * kTick;
 
 ClientOptions options_of(const SimulatedClient::Settings& settings) {
   ClientOptions options;
@@ -36,7 +36,8 @@ void SimulatedClient::open_pool() {
     host_.set_tls(this);
   }
   host_.attach(pool_.emplace(options, host_, clock_, random_), [this] { end_turn(); });
-  tick_after(world_.up_to(kTick));
+  ticked_at_ = world_.events.now();
+  tick_at(ticked_at_ + world_.up_to(kLoopTick));
 }
 
 Result<VerifiedIdentity> SimulatedClient::verify(const SimulatedCertificate& other) const {
@@ -47,24 +48,33 @@ Result<VerifiedIdentity> SimulatedClient::verify(const SimulatedCertificate& oth
 
 void SimulatedClient::submit(ClientRequest request, const ClientPool::Done& done) {
   if (!pool_) open_pool();
-  ++under_way_;
-  pool_->submit(std::move(request), [this, done](ClientReply reply) {
-    --under_way_;
-    done(std::move(reply));
-  });
-  if (ticks_at_ > world_.events.now() + kTick) tick_after(kTick);
+  pool_->submit(std::move(request), done);
+  plan_tick();
 }
 
-void SimulatedClient::tick_after(Duration pause) {
-  ticks_at_ = world_.events.now() + pause;
+void SimulatedClient::end_turn() {
+  host_.flush();
+  if (pool_) plan_tick();
+}
+
+void SimulatedClient::plan_tick() {
+  if (ticks_at_ <= ticked_at_ + kLoopTick) return;
+  const Time now = world_.events.now();
+  const Time next = std::max(now, next_tick_at(ticked_at_, pool_->tick_due_at(), now));
+  if (next < ticks_at_) tick_at(next);
+}
+
+void SimulatedClient::tick_at(Time time) {
+  ticks_at_ = time;
   world_.events.at(ticks_at_, [this, number = ++last_tick_] { tick(number); });
 }
 
 void SimulatedClient::tick(uint64_t number) {
   if (number != last_tick_) return;
   pool_->on_tick(world_.events.now());
+  ticked_at_ = world_.events.now();
+  ticks_at_ = Time::max();
   end_turn();
-  tick_after(under_way_ > 0 ? kTick : kTickAtRest);
 }
 
 }  // namespace ringkv::simulation

@@ -37,7 +37,7 @@ class SimulatedClient : private SimulatedTls {
 
   // Once a turn: what is submitted leaves at its end.
   void submit(ClientRequest request, const ClientPool::Done& done);
-  void end_turn() { host_.flush(); }
+  void end_turn();
 
   const std::string& name() const { return host_.name(); }
 
@@ -49,7 +49,8 @@ class SimulatedClient : private SimulatedTls {
   bool always_dials_tls() const override { return true; }
 
   void open_pool();
-  void tick_after(Duration pause);
+  void plan_tick();
+  void tick_at(Time time);
   void tick(uint64_t number);
 
   World& world_;
@@ -58,9 +59,9 @@ class SimulatedClient : private SimulatedTls {
   SimulatedHost host_;
   SimulatedClock clock_;
   std::optional<ClientPool> pool_;
-  uint64_t under_way_ = 0;
   uint64_t last_tick_ = 0;  // that is to come; earlier ones don't
   Time ticks_at_{};
+  Time ticked_at_{};
 };
 
 }  // namespace ringkv::simulation

@@ -10,9 +10,7 @@
 namespace ringkv::simulation {
 namespace {
 
-constexpr Duration kTick = std::chrono::milliseconds(10);
 constexpr Duration kStopPatience = std::chrono::seconds(20);
-constexpr Duration kAnsweredWithin = std::chrono::seconds(5);
 constexpr uint32_t kReplicas = 3;
 constexpr uint64_t kBackdatedMs = uint64_t{3600} * 1000;
 constexpr uint64_t kDamagedAtMostOneIn = 2;
@@ -105,6 +103,7 @@ Node::Settings SimulatedNode::node_settings() {
   const std::optional<Member> known = settings_.known(settings_.name);
   Node::Settings settings;
   settings.identity = identity_;
+  settings.resp_cross_key = true;
   settings.founding = {.bootstrap = founds_,
                        .replicas = kReplicas,
                        .partitions = settings_.partitions,
@@ -189,7 +188,7 @@ void SimulatedNode::start() {
     start_failure_ = status;
     process_->stopped = true;
   });
-  world_.events.after(world_.up_to(kTick), [this, number = last_process_] { tick(number); });
+  world_.events.after(world_.up_to(kLoopTick), [this, number = last_process_] { tick(number); });
 }
 
 bool SimulatedNode::open_directory() {
@@ -378,9 +377,10 @@ void SimulatedNode::tell_erased(std::string_view key, std::string_view before) {
 Statistics SimulatedNode::figures() const {
   Statistics figures;
   if (!serving() || frozen()) return figures;
-  process_->node.submit(this_process(), {ClientStatistics(), kTick}, [&figures](const ClientReply& reply) {
-    if (const auto* found = std::get_if<Statistics>(&reply.body)) figures = *found;
-  });
+  process_->node.submit(this_process(), {ClientStatistics(), kLoopTick},
+                        [&figures](const ClientReply& reply) {
+                          if (const auto* found = std::get_if<Statistics>(&reply.body)) figures = *found;
+                        });
   return figures;
 }
 
@@ -398,9 +398,9 @@ void SimulatedNode::ask(const ClientRequest::Body& body, std::string_view what,
 }
 
 void SimulatedNode::submit(const ClientRequest::Body& body, std::string_view what,
-                           std::function<void(const ClientReply&)> done) {
+                           std::function<void(const ClientReply&)> done, Duration timeout) {
   world_.trace.add(world_.events.now(), name(), what);
-  process_->node.submit(this_process(), {body, kAnsweredWithin},
+  process_->node.submit(this_process(), {body, timeout},
                         [this, number = last_process_, done = std::move(done)](const ClientReply& reply) {
                           if (!running() || process_->number != number) return;
                           process_->log->info("operator", reply.status.to_string());
@@ -429,10 +429,16 @@ void SimulatedNode::end_turn() {
   host_.flush();
 }
 
+// The node gets only the ticks that the real loop would give it. The machine is looked at in between too.
 void SimulatedNode::tick(uint64_t number) {
   if (!running() || process_->number != number) return;
   if (frozen()) return host_.gate().pass([this, number] { tick(number); });
-  process_->node.on_tick(world_.events.now());
+  const Time now = world_.events.now();
+  if (next_tick_at(process_->ticked_at, process_->node.tick_due_at(), process_->ticked_at) <= now) {
+    process_->ticked_at = now;
+    ++ticks_;
+    process_->node.on_tick(now);
+  }
   end_turn();
   if (process_->stopped) {
     host_.detach_killed();
@@ -440,7 +446,7 @@ void SimulatedNode::tick(uint64_t number) {
     return on_ended();
   }
   look_at_life();
-  world_.events.after(kTick, [this, number] { tick(number); });
+  world_.events.after(kLoopTick, [this, number] { tick(number); });
 }
 
 void SimulatedNode::look_at_life() {

@@ -25,6 +25,8 @@ namespace ringkv::simulation {
 
 class SimulatedNode {
  public:
+  static constexpr Duration kAnsweredWithin = std::chrono::seconds(5);
+
   struct Settings {
     std::string name;
     std::string rack;
@@ -146,7 +148,7 @@ class SimulatedNode {
            std::function<void(const Status&)> done = nullptr);
   // The same, for a caller that needs the whole reply.
   void submit(const ClientRequest::Body& body, std::string_view what,
-              std::function<void(const ClientReply&)> done);
+              std::function<void(const ClientReply&)> done, Duration timeout = kAnsweredWithin);
   // From its next start on, the node has a key, or has none.
   void set_tls(bool tls) { tls_ = tls; }
   SimulatedKeyring& keyring() { return keyring_; }
@@ -177,6 +179,8 @@ class SimulatedNode {
   Monitor& monitor() { return process_->node.monitor(); }  // while it runs
   // Adds them up, as the life's end would.
   void count_figures();
+  uint64_t ticks() const { return ticks_; }  // that its processes have had
+  const SimulatedHost& host() const { return host_; }
 
   // A part of the family's keys, or all of them but for records, stands in a file that can't be read; or in
   // one of which a single block can't be read.
@@ -204,6 +208,7 @@ class SimulatedNode {
     Node node;
     bool stopping = false;
     bool stopped = false;
+    Time ticked_at;
     Boot shown;  // to on_life_
   };
 
@@ -256,6 +261,7 @@ class SimulatedNode {
   Doors doors_;
   Time slow_until_{};
   uint64_t last_process_ = 0;
+  uint64_t ticks_ = 0;
   std::unique_ptr<Process> process_;
 };
 
