@@ -35,6 +35,9 @@ class LostTail : public testing::Test {
   void SetUp() override {
     ring_.record_feature();
     choose_key();
+  }
+
+  void age_and_write_v1() {
     ring_.age(writer_, RetiringRing::kBootsDue - 1);
     boot_ = ring_.store_at(writer_).actor();
     ring_.put(writer_, key_, "v1", 3);
@@ -62,9 +65,11 @@ class LostTail : public testing::Test {
   }
 
   // The writer and the keeper acknowledge v2. Afterwards the writer is down, and the keeper can't deliver its
-  // hint.
+  // hint. The cut comes before all restarts, or its two members could report the earlier boots without the
+  // last.
   void leave_v2_only_in_a_hint() {
     ring_.cut(keeper_, intended_);
+    age_and_write_v1();
     for (const uint32_t owner : {intended_, third_}) ring_.cut(writer_, owner);
     ASSERT_EQ(put_v2(2), Status());
     lose_v2_at_the_writer();
@@ -82,7 +87,9 @@ class LostTail : public testing::Test {
     return ring_.get(third_, key_).values;
   }
 
-  RetiringRing ring_{{.members = 4}};
+  // Every member must finish its rounds before it reports the earlier boots, or the batch leaves out the
+  // last.
+  RetiringRing ring_{{.members = 4, .round_interval = std::chrono::seconds(1)}};
   std::string key_;
   uint32_t writer_ = 0;
   uint32_t intended_ = 0;  // the owner for which the hint is kept
@@ -133,6 +140,7 @@ TEST_F(LostTail, DoesNotEraseTheEarlierValueWhenItArrivesAfterTheClosing) {
     for (const uint32_t other : {intended_, third_, keeper_})
       ring_.network().delay({ring_.node(writer_).name(), ring_.node(other).name()}, delay);
   };
+  age_and_write_v1();
   delay_the_writer(RetiringRing::kClosingTime);
   ASSERT_EQ(put_v2(1), Status());
   ring_.pass(std::chrono::milliseconds(20));

@@ -33,13 +33,14 @@ class RetiringRing : public SmallRing {
     uint32_t spares = 0;  // further machines, which are not started
     Features features = supported_features();
     bool hints = true;
+    Duration round_interval = std::chrono::seconds(2);
   };
 
   explicit RetiringRing(const Options& options)
       : SmallRing(options.members + options.spares, nullptr,
                   [&options](SimulatedNode::Settings& settings) {
                     settings.partitions = 16;
-                    settings.round_interval = std::chrono::seconds(2);
+                    settings.round_interval = options.round_interval;
                     if (!options.hints) settings.hint_budget_bytes = 0;
                   }),
         machines_(options.members + options.spares) {
