@@ -311,6 +311,28 @@ class HealthJudge {
                         " can't reach each other; check the network"));
   }
 
+  // A plan needs a majority of the voters, and in a cluster with data also enough owners of every key.
+  void say_never_started(const Positions& members, const Outage& outage,
+                         std::vector<std::string>& lines) const {
+    if (members.empty()) return;
+    std::string names;
+    for (const uint16_t member : members) names += cat(names.empty() ? "" : ",", ring_.member(member).name);
+    const auto is_joining = [this](uint16_t one) {
+      return ring_.member(one).status == MemberStatus::kJoining;
+    };
+    std::string command = members.size() == 1
+                              ? cat("`kvctl plan leave ", names, " --force` and `kvctl plan commit`")
+                              : "`kvctl plan leave NAME --force` for each and `kvctl plan commit`";
+    if (!has_voter_majority() || (outage.exists() && ring_.description().open)) {
+      command =
+          cat("`kvctl ring force --lost ", members.size() > kNamesShownMax ? "NAME,..." : names, " --yes`");
+    } else if (std::any_of(members.begin(), members.end(), is_joining)) {
+      command = "`kvctl plan cancel`";
+    }
+    say(members, cat("was admitted but has never come up; start it, or remove it with ", command),
+        cat("were admitted but have never come up; start them, or remove them with ", command), lines);
+  }
+
   std::vector<std::string> problems_of(const Outage& outage, const CutLinks& links) const {
     const auto absent = [&](const std::function<bool(uint16_t)>& is_so) {
       return members_where(
@@ -320,7 +342,9 @@ class HealthJudge {
     const std::string_view if_gone =
         has_voter_majority() ? "kvctl plan replace --help" : "kvctl ring force --help";
     std::vector<std::string> lines;
-    say(absent([&](uint16_t one) { return conditions_[one].is_down && !is_lost(one); }),
+    const auto is_new = [&](uint16_t one) { return conditions_[one].never_started && !is_lost(one); };
+    say_never_started(absent(is_new), outage, lines);
+    say(absent([&](uint16_t one) { return conditions_[one].is_down && !is_lost(one) && !is_new(one); }),
         cat("is down; start it or check the network, or see `", if_gone, "` if it is gone for good"),
         cat("are down; start them or check the network, or see `", if_gone, "` if they are gone for good"),
         lines);
@@ -362,7 +386,8 @@ class HealthJudge {
       lines.emplace_back("the ring is being changed; follow it with `kvctl plan show`");
     const auto lacks_vote = [this](uint16_t one) {
       const Member& member = ring_.member(one);
-      return !member.voter && !member.lost && member.status == MemberStatus::kNormal;
+      return !member.voter && !member.lost && member.status == MemberStatus::kNormal &&
+             !conditions_[one].never_started;
     };
     say(members_where(lacks_vote), "has no vote yet; run `kvctl wait joined` before you stop another node",
         "have no vote yet; run `kvctl wait joined` before you stop another node", lines);

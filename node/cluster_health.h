@@ -20,6 +20,7 @@ struct MemberCondition {
   std::optional<TransferReport> report;  // nothing if the member did not answer
   bool is_down = false;                  // it was already known to be unreachable
   bool is_forgetful = false;             // it was restored from an older copy (gossip/older_copy.h)
+  bool never_started = false;            // it was admitted, and has not come up
 };
 
 // The settings of the node asked that decide whether it takes a put.

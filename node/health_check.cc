@@ -56,6 +56,7 @@ ClusterStatus HealthCheck::judge(const Reports& reports, const std::vector<std::
     const NodeId node{info.id};
     MemberCondition& condition = conditions.emplace_back();
     condition.is_down = !member_.view().is_reachable(node);
+    condition.never_started = info.never_started;
     if (const auto report = reports.find(node); report != reports.end() && !condition.is_down)
       condition.report = report->second;
     if (const PeerState* state = member_.states().find(node)) condition.is_forgetful = state->forgetful;

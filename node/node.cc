@@ -1,5 +1,6 @@
 #include "node/node.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "base/plants.h"
@@ -531,6 +532,14 @@ void Node::on_tick(Time now) {
   finish_stopping(now);
 }
 
+// The ports, the monitor and the watches of the disk and the keys only have periodic work.
+Time Node::tick_due_at() const {
+  if (!serving() || stopping_ || joiner_) return Time::min();
+  if (planted(Plant::kRestWhileBusy)) return Time::max();
+  if (!requests_->is_idle()) return Time::min();
+  return std::min({life_->tick_due_at(), member_->tick_due_at(), ports_.links().tick_due_at()});
+}
+
 void Node::on_turn_end() {
   if (life_ == nullptr) return;
   life_->update_local_reader(serving() && !stopping_);
@@ -671,6 +680,9 @@ void Node::on_hello(const PeerHello& hello, std::function<void(Result<PeerWelcom
     if (is_disputed_by(hello)) return on_disputed(second_cluster_error(hello, identity_.name, true));
     return member_->greetings().on_hello(hello, std::move(answer));
   }
+  if (joiner_ && hello.channel != PeerChannel::kIdentify && hello.to == identity_.node &&
+      hello.peer_address.size() <= kAddressBytesMax)
+    joiner_->on_greeted(hello.peer_address);
   // Who takes in a joiner looks whether it can be reached.
   if (joiner_ && hello.channel == PeerChannel::kIdentify && (!hello.to || hello.to == identity_.node)) {
     return answer(PeerWelcome{.cluster = identity_.cluster,

@@ -124,6 +124,7 @@ ClusterStatus cluster_status(const Life& life, const ClusterMember& member, Node
     } else if (const PeerState* state = member.states().find(node)) {
       add_what_is_known(info, *state);
       info.stale = member.detector().health(node) != Health::kAlive;
+      info.never_started = state->has_never_started() && member.detector().health(node) == Health::kDown;
       if (is_reachable) hint_holders.push_back(state);
     }
     if (!is_reachable) show_down(info);

@@ -71,6 +71,7 @@ struct Fields<MemberInfo> {
     field(&MemberInfo::stale, {23, "stale", Form::kPlain, Shown::kInStatus});
     field(&MemberInfo::down_seconds, {24, "down_seconds", Form::kPlain, Shown::kInStatus});
     field(&MemberInfo::cut_off, {25, "cut_off", Form::kPlain, Shown::kInStatus});
+    field(&MemberInfo::never_started, {26, "never_started", Form::kPlain, Shown::kInStatus});
   }
 };
 

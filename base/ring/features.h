@@ -31,9 +31,13 @@ inline constexpr const char* kTypedValuesFeature = "typed-values";
 // Members keep a list of retired boots, and version vectors hold marks (storage/record/retired_boots.h).
 inline constexpr const char* kRetiredBootsFeature = "retired-boots";
 
+// The node may get its vote in the same epoch as others (node/membership/vote_gate.h). This feature leaves
+// nothing behind that an older release could misread, so the ring never records it.
+inline constexpr const char* kVoteBatchesFeature = "vote-batches";
+
 // The features of this build. A name that has been released must stay in this list for good.
 inline Features supported_features() {
-  return {kBucketDropFeature, kRetiredBootsFeature, kTlsFeature, kTypedValuesFeature};
+  return {kBucketDropFeature, kRetiredBootsFeature, kTlsFeature, kTypedValuesFeature, kVoteBatchesFeature};
 }
 
 // Returns the needed features that are missing, separated by commas. It is empty if none is missing.

@@ -76,6 +76,8 @@ struct PeerState {
   bool closed_retired_head = false;
 
   std::pair<uint64_t, uint64_t> age() const { return {generation, version}; }
+  // This state was made from the node's join request, and no member has reported a start of it since.
+  bool has_never_started() const { return boot && generation == 0; }
 
   friend bool operator==(const PeerState&, const PeerState&) = default;
 };

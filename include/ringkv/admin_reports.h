@@ -47,6 +47,8 @@ struct MemberInfo {
   std::optional<double> down_seconds = {};
   // The member is running and answers other nodes, but it and the node asked can't reach each other.
   bool cut_off = false;
+  // The member was admitted and is down, and no member has ever heard from it since. It holds no data.
+  bool never_started = false;
 };
 
 // Two running members that can't reach each other. It is enough that one direction loses its messages.

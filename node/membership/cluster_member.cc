@@ -21,6 +21,7 @@ constexpr Duration kClockPause = std::chrono::milliseconds(100);
 constexpr Duration kClockPausePerMember = std::chrono::milliseconds(5);
 constexpr Duration kDrivePause = std::chrono::milliseconds(200);
 constexpr Duration kGossipRound = std::chrono::seconds(1);
+constexpr size_t kMembersViewedAtOnce = 15;
 
 Electorate electorate_of(const Ring& ring) {
   Electorate electorate{
@@ -327,7 +328,8 @@ void ClusterMember::on_gossip(NodeId from, GossipMessage message) {
   greetings_.raise_generation(gossip_->generation_to_pass());
   learn_addresses();
   take_outcome();
-  update_view_unless_calm();
+  // A large cluster sends too many messages for a walk over all members after each. The next tick makes it.
+  if (others_.size() <= kMembersViewedAtOnce) update_view_unless_calm();
 }
 
 void ClusterMember::on_tick(Time now) {

@@ -32,6 +32,7 @@
 #include "node/membership/ring_spread.h"
 #include "node/membership/roll_call.h"
 #include "node/membership/transfer_limit.h"
+#include "node/membership/vote_gate.h"
 #include "node/peer/peer_links.h"
 #include "replication/topology/absences.h"
 #include "replication/topology/ring_driver.h"
@@ -73,6 +74,7 @@ class ClusterMember final : private ClusterGreetings::Observer {
   void start(std::function<void(Status)> greeted);
 
   void on_tick(Time now);
+  Time tick_due_at() const;  // see LoopHandler
 
   ClusterGreetings& greetings() { return greetings_; }
   const ClusterGreetings& greetings() const { return greetings_; }
@@ -148,6 +150,9 @@ class ClusterMember final : private ClusterGreetings::Observer {
   void advance_spread(GossipOutbox& outbox);
   void take_outcome();
   void update_view();
+  void update_view_unless_calm();
+  bool is_busy() const;
+  void apply_round_trips();
   void update_own_state(Time now);
   void update_boots(Time now);
   FeaturesOf features_of() const;
@@ -181,6 +186,7 @@ class ClusterMember final : private ClusterGreetings::Observer {
   RingChanger changer_;
   RollCall roll_call_{environment_.random};
   RingSpread spread_;
+  VoteGate vote_gate_{settings_.self.node};
   RingDriver driver_;
   std::string why_absent_stay_;  // as the log has it
   Time driven_at_{};
@@ -188,6 +194,7 @@ class ClusterMember final : private ClusterGreetings::Observer {
 
   uint64_t epoch_on_disk_ = 0;
   ClusterView view_;
+  bool is_view_calm_ = false;  // It was made while every member was alive and reachable.
   std::map<NodeId, Time> down_since_;
   std::vector<NodeId> others_;  // members of the ring, without this node
   std::set<NodeId> behind_;     // welcomed this node by an older ring

@@ -12,6 +12,9 @@ constexpr Duration kAnswerWithin = std::chrono::seconds(10);
 constexpr Duration kPause = std::chrono::milliseconds(200);
 constexpr Duration kWaitingPause = std::chrono::seconds(1);
 constexpr Duration kWaitingSaidEvery = std::chrono::minutes(1);
+// A node keeps its place in a member's queue by asking that member again. It moves on after this many
+// answers, because that member may be cut off.
+constexpr uint32_t kWaitsAtOneSeed = 10;
 
 bool is_final(const Status& status) {
   return status.ok() || status.code() == StatusCode::kForbidden ||
@@ -41,17 +44,36 @@ void Joiner::start(Time now) {
 }
 
 void Joiner::ask_next(Time now) {
-  const Address& seed = settings_.seeds[next_seed_];
+  const size_t seed = next_seed_;
   next_seed_ = (next_seed_ + 1) % settings_.seeds.size();
   asking_ = true;
+  asked_greeter_ = false;
   const Duration left = std::max(until_ - now, Duration(1));
-  links_.join(seed, settings_.request, std::min(left, kAnswerWithin),
+  links_.join(settings_.seeds[seed], settings_.request, std::min(left, kAnswerWithin),
               [this, alive = alive_, seed](JoinAnswer answer) {
                 if (*alive) on_answer(seed, std::move(answer));
               });
 }
 
-void Joiner::on_answer(const Address& seed, JoinAnswer answer) {
+void Joiner::on_greeted(const Address& member) {
+  greeted_ = true;
+  greeter_ = member;
+}
+
+// A greeting proves nothing, so only a ring counts as an answer. The seeds have the last word on a refusal.
+void Joiner::ask_greeter() {
+  asking_ = true;
+  asked_greeter_ = true;
+  links_.join(std::exchange(greeter_, {}), settings_.request, kAnswerWithin,
+              [this, alive = alive_](JoinAnswer answer) {
+                if (!*alive) return;
+                asking_ = false;
+                if (done_ && answer.status.ok()) std::exchange(done_, nullptr)(std::move(answer));
+              });
+}
+
+void Joiner::on_answer(size_t seed_index, JoinAnswer answer) {
+  const Address& seed = settings_.seeds[seed_index];
   asking_ = false;
   if (!done_) return;
   if (is_final(answer.status)) {
@@ -62,6 +84,7 @@ void Joiner::on_answer(const Address& seed, JoinAnswer answer) {
   ask_at_ = Time();  // from the next tick on
   if (answer.not_yet) {
     heard_ = true;
+    if (++waits_heard_ % kWaitsAtOneSeed != 0) next_seed_ = seed_index;
     if (waits_for_ != answer.status.message()) waits_said_at_ = Time();
     waits_for_ = answer.status.message();
     return;
@@ -86,12 +109,14 @@ void Joiner::on_heard(Time now) {
 void Joiner::on_tick(Time now) {
   if (!done_) return;
   if (heard_) on_heard(now);
+  if (std::exchange(greeted_, false)) until_ = now + settings_.patience;
   if (now >= until_) {
     JoinAnswer answer;
     answer.status = nobody_answered();
     return std::exchange(done_, nullptr)(std::move(answer));
   }
   if (asking_) return;
+  if (!greeter_.empty() && !asked_greeter_) return ask_greeter();
   if (ask_at_ == Time()) {
     // The next seed at once, a pause before the first is asked again.
     ask_at_ = next_seed_ == 0 ? now + kPause : now;

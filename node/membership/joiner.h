@@ -1,6 +1,7 @@
 // Becoming a member: asks one seed after another to be taken into the ring, until one does, one says why not,
 // or time is up. Time stands still as long as members say that it must wait: for a plan that takes it in, or
-// for another change of the ring to end.
+// for another change of the ring to end. It also stands still while members greet this node, because they
+// have admitted it then.
 //
 // Loop thread.
 #pragma once
@@ -33,12 +34,15 @@ class Joiner {
 
   void start(Time now);
   void on_tick(Time now);
+  // A member at that address has greeted this node as a member. It is asked for the ring.
+  void on_greeted(const Address& member);
 
   const JoinRequest& request() const { return settings_.request; }
 
  private:
   void ask_next(Time now);
-  void on_answer(const Address& seed, JoinAnswer answer);
+  void ask_greeter();
+  void on_answer(size_t seed_index, JoinAnswer answer);
   void on_heard(Time now);
   Status nobody_answered() const;
 
@@ -47,6 +51,10 @@ class Joiner {
   const Settings settings_;
   Done done_;
   size_t next_seed_ = 0;
+  uint32_t waits_heard_ = 0;
+  Address greeter_;             // the latest one that has not been asked
+  bool greeted_ = false;        // since the last tick
+  bool asked_greeter_ = false;  // since it last asked a seed
   Time until_{};
   bool asking_ = false;
   bool heard_ = false;  // since the last tick: it must wait

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "base/text.h"
+#include "replication/topology/join_batch.h"
 #include "replication/topology/member_tables.h"
 #include "replication/topology/ring_changes.h"
 #include "replication/topology/ring_keys.h"
@@ -14,6 +15,10 @@ namespace ringkv {
 namespace {
 
 constexpr Duration kReachBackWithin = std::chrono::seconds(1);
+// A large cluster proposes a ring once no further node has come for this long. With data it waits for those
+// that ask only every second, because a node that misses this change must wait until its data has moved.
+constexpr Duration kQuietWithoutData = std::chrono::milliseconds(200);
+constexpr Duration kQuietWithData = std::chrono::milliseconds(1500);
 
 std::string_view name_of(PlacerKind placer) { return placer == PlacerKind::kHashed ? "hashed" : "balanced"; }
 
@@ -142,11 +147,11 @@ void Newcomers::on_join(const JoinRequest& request, Answer answer) {
     } else if (Status status = check_may_join(ring, joiner); !status.ok()) {
       return answer(refusal_by_ring(std::move(status)));
     }
-    return reach_back(request, answer);
+    return queue_.has(request) ? enqueue(request, answer) : reach_back(request, answer);
   }
   // A plan has taken it in, or it has joined and the answer got lost.
   if (same_name->disk == request.disk) {
-    member_.learn(state_of(request, same_name->node));
+    learn_address(request);
     return answer(accepted(request));
   }
   take_place(request, *same_name, answer);
@@ -158,8 +163,7 @@ void Newcomers::reach_back(const JoinRequest& request, const Answer& answer) {
       request.peer_address, request.node, kReachBackWithin,
       [this, alive = alive_, request, answer](const Result<PeerWelcome>& found) {
         if (!*alive) return;
-        if (found.ok() && found->node == request.node)
-          return request.plan_only ? wait(request, answer) : join(request, answer);
+        if (found.ok() && found->node == request.node) return enqueue(request, answer);
         answer(refusal(unavailable(
             cat("node ", request.name, " can't be reached back at ", request.peer_address, " (",
                 found.ok() ? cat("node ", found->name, " is there") : found.status().message(),
@@ -168,15 +172,75 @@ void Newcomers::reach_back(const JoinRequest& request, const Answer& answer) {
       request.proved.name);
 }
 
-void Newcomers::join(const JoinRequest& request, const Answer& answer) {
+void Newcomers::enqueue(const JoinRequest& request, const Answer& answer) {
   const ringkv::Member joiner = member_of(request);
-  // The first put may come in between: the ring that the edit is tried on says which of the two it is.
-  change(
-      request,
-      [joiner](const RingDescription& ring) {
-        return ring.open ? begun_join(joiner)(ring) : joined(joiner)(ring);
+  const bool is_open = member_.ring().description().open;
+  const RingEdit alone = request.plan_only ? waits(joiner) : is_open ? begun_join(joiner) : joined(joiner);
+  if (Status status = check_voters(alone); !status.ok()) return answer(refusal(std::move(status)));
+  // A node that is told to wait doesn't give up. That is wrong while the members fail to agree.
+  const auto answer_honestly = [this, answer](JoinAnswer given) {
+    answer(given.not_yet && !undecided_.ok() ? refusal(undecided_) : std::move(given));
+  };
+  queue_.add(request, answer_honestly, member_.now());
+  propose_if_due(member_.now());
+}
+
+void Newcomers::on_tick(Time now) {
+  queue_.on_tick(now);
+  propose_if_due(now);
+}
+
+void Newcomers::propose_if_due(Time now) {
+  const RingDescription& ring = member_.ring().description();
+  const Duration quiet = ring.open ? kQuietWithData : kQuietWithoutData;
+  if (proposing_ || !queue_.is_due(ring.members.size() < kSmallClusterMembers ? Duration() : quiet, now))
+    return;
+  proposing_ = true;
+  member_.change_ring(
+      [this](const RingDescription& present) -> Result<RingDescription> {
+        return with_queue_admitted(present);
       },
-      answer);
+      [this, alive = alive_](const Status& status) {
+        if (*alive) on_decided(status);
+      });
+}
+
+// This runs again whenever another ring comes first, and then takes those that have come since.
+RingDescription Newcomers::with_queue_admitted(const RingDescription& ring) {
+  const std::vector<JoinQueue::Asker> askers = queue_.undecided();
+  std::vector<JoinCandidate> candidates;
+  for (const JoinQueue::Asker& asker : askers) {
+    candidates.push_back({member_of(asker.request), asker.request.plan_only,
+                          [this, &asker](RingEdit edit) { return guarded(asker.request, std::move(edit)); }});
+  }
+  JoinBatch batch = join_batch(ring, candidates);
+  judged_.clear();
+  for (size_t i = 0; i < askers.size(); ++i) {
+    if (const std::optional<Status>& outcome = batch.outcomes[i]) judged_.emplace_back(askers[i], *outcome);
+  }
+  return std::move(batch.ring);
+}
+
+// The next proposal waits for a tick, because the ring changer is still in its own call.
+void Newcomers::on_decided(const Status& status) {
+  proposing_ = false;
+  undecided_ = status.code() == StatusCode::kUnknownOutcome ? status : Status();
+  const auto judged = std::exchange(judged_, {});
+  // Each answer must carry the addresses of all the others.
+  for (const auto& [asker, outcome] : judged) learn_address(asker.request);
+  for (const auto& [asker, outcome] : judged) {
+    if (!outcome.ok() || !status.ok()) {
+      queue_.decide(asker.ticket, refusal_by_ring(outcome.ok() ? status : outcome));
+    } else {
+      const JoinRequest& request = asker.request;
+      queue_.decide(asker.ticket, request.plan_only ? told_to_wait(request.name) : accepted(request));
+    }
+  }
+}
+
+void Newcomers::learn_address(const JoinRequest& request) {
+  const ringkv::Member* member = member_.ring().description().find_member(request.name);
+  if (member != nullptr && member->disk == request.disk) member_.learn(state_of(request, member->node));
 }
 
 // Without a majority the proposal would outlast the joiner's request, and the joiner would never learn why.
@@ -195,16 +259,6 @@ Status Newcomers::check_voters(const RingEdit& edit) const {
   return unavailable(cat(
       "a join needs ", voters / 2 + 1, " of the ", voters, " voters, and these are down: ", names_of(down),
       ". Start them with their data directories, or see `kvctl ring force --help` if those are lost"));
-}
-
-void Newcomers::wait(const JoinRequest& request, const Answer& answer) {
-  if (Status status = check_voters(waits(member_of(request))); !status.ok())
-    return answer(refusal(std::move(status)));
-  member_.change_ring(guarded(request, waits(member_of(request))),
-                      [alive = alive_, request, answer](Status status) {
-                        if (!*alive) return;
-                        answer(status.ok() ? told_to_wait(request.name) : refusal_by_ring(std::move(status)));
-                      });
 }
 
 // An empty directory under the name of a member: it takes that member's place if that is DOWN and nobody
@@ -248,17 +302,13 @@ void Newcomers::take_place(const JoinRequest& request, const ringkv::Member& mem
 }
 
 void Newcomers::replace(const JoinRequest& request, DiskId lost, const Answer& answer) {
-  change(request, replaced_disk(request.name, lost, request.disk), answer);
-}
-
-void Newcomers::change(const JoinRequest& request, RingEdit edit, const Answer& answer) {
+  RingEdit edit = replaced_disk(request.name, lost, request.disk);
   if (Status status = check_voters(edit); !status.ok()) return answer(refusal(std::move(status)));
   member_.change_ring(guarded(request, std::move(edit)),
                       [this, alive = alive_, request, answer](Status status) {
                         if (!*alive) return;
                         if (!status.ok()) return answer(refusal_by_ring(std::move(status)));
-                        const ringkv::Member* member = member_.ring().description().find_member(request.name);
-                        if (member != nullptr) member_.learn(state_of(request, member->node));
+                        learn_address(request);
                         answer(accepted(request));
                       });
 }

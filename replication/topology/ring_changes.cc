@@ -38,7 +38,7 @@ void add_joiner(RingDescription& ring, Member joiner) {
 
 // Votes stay where they are: they come and go one an epoch (voting(), removed()), so that the majorities of
 // neighbouring epochs meet, which a voter that has forgotten what it promised relies on
-// (gossip/older_copy.h).
+// (gossip/older_copy.h). all_voting() keeps that promise in another way (node/membership/vote_gate.h).
 void keep_votes(const std::vector<Member>& before, std::vector<Member>& after) {
   for (Member& member : after) {
     const Member* same = find_in(before, member.name);
@@ -96,11 +96,17 @@ Result<RingDescription> with_waiting(RingDescription ring, Member joiner) {
   return ring;
 }
 
-Result<RingDescription> with_begun_join(const RingDescription& ring, const Member& joiner) {
-  if (is_same_directory(ring.find_member(joiner.name), joiner)) return ring;
-  const Result<RingDescription> waiting = with_waiting(ring, joiner);
-  if (!waiting.ok()) return waiting.status();
-  Result<RingDescription> next = with_begun_step(*waiting, PlanJoin{joiner.name});
+Result<RingDescription> with_begun_joins(RingDescription ring, const std::vector<Member>& joiners) {
+  std::vector<PlanStep> steps;
+  for (const Member& joiner : joiners) {
+    if (is_same_directory(ring.find_member(joiner.name), joiner)) continue;
+    Result<RingDescription> waiting = with_waiting(std::move(ring), joiner);
+    if (!waiting.ok()) return waiting.status();
+    ring = *std::move(waiting);
+    steps.emplace_back(PlanJoin{joiner.name});
+  }
+  if (steps.empty()) return ring;
+  Result<RingDescription> next = with_begun_steps(ring, steps);
   if (next.ok()) next->auto_removed = 0;
   return next;
 }
@@ -205,8 +211,11 @@ RingEdit begun_leave(std::string_view name) {
   return [name = std::string(name)](const RingDescription& ring) { return with_begun_leave(ring, name); };
 }
 
-RingEdit begun_join(const Member& joiner) {
-  return [joiner](const RingDescription& ring) { return with_begun_join(ring, joiner); };
+RingEdit begun_join(const Member& joiner) { return begun_joins({joiner}); }
+
+RingEdit begun_joins(std::vector<Member> joiners) {
+  return
+      [joiners = std::move(joiners)](const RingDescription& ring) { return with_begun_joins(ring, joiners); };
 }
 
 RingEdit begun_replace(std::string_view old_name, const Member& joiner) {
@@ -288,6 +297,16 @@ RingEdit cancelled(uint64_t epoch) {
 
 RingEdit voting(std::string_view name) {
   return [name = std::string(name)](const RingDescription& ring) { return with_vote(ring, name); };
+}
+
+RingEdit all_voting(uint64_t epoch, std::vector<std::string> names) {
+  return [epoch, names = std::move(names)](const RingDescription& ring) {
+    Result<RingDescription> next = ring;
+    for (const std::string& name : names) {
+      if (ring.epoch == epoch && next.ok()) next = with_vote(*std::move(next), name);
+    }
+    return next;
+  };
 }
 
 RingEdit removed(std::string_view name) {

@@ -15,6 +15,8 @@ namespace ringkv {
 
 // A member more, to which copies move.
 RingEdit begun_join(const Member& joiner);
+// The same for several members in one change.
+RingEdit begun_joins(std::vector<Member> joiners);
 // A member's copies move to the others. It stays a member, without partitions, until it is removed.
 RingEdit begun_leave(std::string_view name);
 // A new member takes the place of one that is gone for good, which is no member any more at the end.
@@ -40,6 +42,9 @@ RingEdit removed_unheard(std::string_view name);
 // A member without a vote gets one: a joiner, or an empty directory that took a member's place, once it has
 // its copies.
 RingEdit voting(std::string_view name);
+// The same for several members, of the ring of `epoch` only. Each of them must have that ring on disk and
+// list kVoteBatchesFeature.
+RingEdit all_voting(uint64_t epoch, std::vector<std::string> names);
 
 // ---- For edits
 

@@ -5,6 +5,7 @@
 #include "base/plants.h"
 #include "base/text.h"
 #include "replication/ring/preference_list.h"
+#include "replication/topology/join_batch.h"
 #include "replication/topology/ring_changes.h"
 
 namespace ringkv {
@@ -217,14 +218,44 @@ std::optional<RingDriver::Step> RingDriver::next(const RingView& view, const Sta
   return own_turn ? std::move(step) : std::nullopt;
 }
 
+bool RingDriver::gives_votes_together(const RingView& view) const {
+  const std::vector<Member>& members = view.ring().description().members;
+  if (!batches_votes_ || members.size() <= kSmallClusterMembers) return false;
+  return std::all_of(members.begin(), members.end(), [&](const Member& member) {
+    return !member.voter || !view.is_reachable(member.node) || batches_votes_(member);
+  });
+}
+
+std::optional<RingDriver::Step> RingDriver::next_vote(const RingView& view, const StateOf& state_of,
+                                                      Time now) const {
+  const Member* first = nullptr;
+  std::vector<std::string> together;
+  bool awaits_gossip = false;
+  const bool may_batch = gives_votes_together(view);
+  for (const Member& member : view.ring().description().members) {
+    const PeerState* state = state_of(member.node);
+    if (may_vote(view, member, state)) {
+      if (first == nullptr) first = &member;
+      if (may_batch && batches_votes_(member)) together.push_back(member.name);
+    } else if (!member.voter && !member.lost && member.status == MemberStatus::kNormal) {
+      awaits_gossip = awaits_gossip || !is_of_now(view, member, state);
+    }
+  }
+  if (first == nullptr || (may_batch && awaits_gossip && now < since_ + kVotesGatherFor)) return std::nullopt;
+  if (together.size() < 2) return Step{voting(first->name), cat(first->name, " votes from now on")};
+  std::string what = cat(together.size(), " more members vote from now on");
+  return Step{all_voting(view.ring().epoch(), std::move(together)), std::move(what)};
+}
+
 // Votes are given before they go: or the last voters might go first.
 std::optional<RingDriver::Step> RingDriver::next_of_members(const RingView& view, const StateOf& state_of,
                                                             Time now) {
   const std::vector<Member>& members = view.ring().description().members;
-  for (const Member& member : members) {
-    if (may_vote(view, member, state_of(member.node)))
-      return Step{voting(member.name), cat(member.name, " votes from now on")};
-  }
+  if (std::optional<Step> vote = next_vote(view, state_of, now)) return vote;
+  const auto awaits_vote = [&](const Member& member) {
+    return may_vote(view, member, state_of(member.node));
+  };
+  if (std::any_of(members.begin(), members.end(), awaits_vote)) return std::nullopt;
   const bool others_vote = std::any_of(members.begin(), members.end(), [](const Member& member) {
     return member.voter && member.status != MemberStatus::kLeaving;
   });
@@ -233,12 +264,15 @@ std::optional<RingDriver::Step> RingDriver::next_of_members(const RingView& view
     // Who learns of its own removal first ends, and may be the only one to know.
     if (member.status != MemberStatus::kLeaving || member.node == view.self() || !others_vote) continue;
     if (member.lost && !step) step = Step{removed(member.name), cat(member.name, " was declared lost")};
+    const PeerState* state = state_of(member.node);
+    if (state != nullptr && state->has_never_started() && !view.is_reachable(member.node) && !step)
+      step = Step{removed_unheard(member.name), cat(member.name, " was leaving, and has never come up")};
     if ((is_given_up(view, member.node, now) || is_given_up_by_majority(view, member, state_of)) && !step) {
       step = Step{removed_unheard(member.name),
                   cat(member.name, " was leaving, and has been unreachable for too long"),
                   /*is_loss=*/true};
     }
-    if (has_left(view, member, state_of(member.node)) && !step)
+    if (has_left(view, member, state) && !step)
       step = Step{removed(member.name), cat(member.name, " has left")};
   }
   return step;

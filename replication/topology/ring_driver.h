@@ -8,9 +8,11 @@
 //   finish: every member that is up has adopted the switched ring, and so many of the present owners of each
 //           partition that moves (N - r + 1) that no read quorum by the begun ring is possible any more
 //   cancel: a node that gains partitions has been unreachable for too long, before the switch
-//   vote:   a member that has none, since it joined or lost its disk, has all its copies
+//   vote:   a member that has none, since it joined or lost its disk, has all its copies. In a large
+//           cluster, all such members get their votes in one epoch
 //   remove: a leaver without partitions keeps no hints for others any more, and the owners have pulled what
-//           it has still; or it has been unreachable for too long, which counts as a lost disk
+//           it has still; or it has been unreachable for too long or has never started, which counts as a
+//           lost disk
 //   leave:  nothing else is under way or drafted, and a majority of the voters, this one among them, haven't
 //           reached a member for their auto_remove_after. It goes as if it had been told to leave, together
 //           with all that are absent, unless an operator must decide (check_auto_removal), or some key would
@@ -24,6 +26,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "base/ring/peer_state.h"
@@ -37,9 +40,17 @@ class RingDriver {
  public:
   static constexpr Duration kTurn = std::chrono::seconds(5);
   static constexpr Duration kGivenUpAfter = std::chrono::minutes(10);
+  // How long votes wait for gossip from further members that could get theirs in the same epoch.
+  static constexpr Duration kVotesGatherFor = std::chrono::seconds(10);
 
   // What it says of itself; nullptr: nothing has come yet.
   using StateOf = std::function<const PeerState*(NodeId)>;
+
+  // Whether the member has listed kVoteBatchesFeature.
+  using BatchesVotes = std::function<bool(const Member&)>;
+
+  RingDriver() = default;
+  explicit RingDriver(BatchesVotes batches_votes) : batches_votes_(std::move(batches_votes)) {}
 
   void set_ring(const RingView& view, Time now);
 
@@ -62,6 +73,8 @@ class RingDriver {
   bool is_given_up(const RingView& view, NodeId node, Time now);
   std::optional<NodeId> given_up(const RingView& view, Time now);
   std::optional<Step> next_of_members(const RingView& view, const StateOf& state_of, Time now);
+  std::optional<Step> next_vote(const RingView& view, const StateOf& state_of, Time now) const;
+  bool gives_votes_together(const RingView& view) const;
   std::optional<Step> next_of_absent(const RingView& view, const StateOf& state_of);
   static std::vector<NodeId> given_up_by(const RingView& view, const Member& member, const StateOf& state_of);
   static bool has_untaken(const RingView& view, const StateOf& state_of);
@@ -71,6 +84,7 @@ class RingDriver {
   static bool has_left(const RingView& view, const Member& member, const PeerState* state);
   static bool may_vote(const RingView& view, const Member& member, const PeerState* state);
 
+  BatchesVotes batches_votes_;
   Time since_{};
   std::set<NodeId> gaining_;
   std::map<NodeId, Time> unreachable_since_;    // of those, and of leavers

@@ -128,6 +128,23 @@ Result<RingDescription> with_joiner(RingDescription ring, const Member& joiner) 
   return ring;
 }
 
+// No data has to move, so the table is made anew. That is more even than the present table with many changes.
+Result<RingDescription> with_joiners(RingDescription ring, const std::vector<Member>& joiners) {
+  if (joiners.size() == 1) return with_joiner(std::move(ring), joiners.front());
+  if (ring.open) return forbidden("the cluster has taken its first put meanwhile");
+  for (Member joiner : joiners) {
+    if (Status status = check_may_join(ring, joiner); !status.ok()) return status;
+    if (ring.find_member(joiner.name) != nullptr) continue;
+    std::erase_if(ring.waiting, [&](const Member& one) { return one.name == joiner.name; });
+    joiner.voter = planted(Plant::kVotesForAllJoiners);
+    insert_in_order(ring.members, joiner);
+  }
+  ring.owners = ring.placer == PlacerKind::kHashed
+                    ? place_hashed(ring.members, ring.partitions())
+                    : place_balanced({}, {}, ring.members, ring.partitions(), ring.replicas);
+  return ring;
+}
+
 }  // namespace
 
 RingEdit new_bucket(const BucketInfo& bucket) {
@@ -154,6 +171,10 @@ RingEdit opened() {
 
 RingEdit joined(const Member& joiner) {
   return [joiner](const RingDescription& ring) { return with_joiner(ring, joiner); };
+}
+
+RingEdit all_joined(std::vector<Member> joiners) {
+  return [joiners = std::move(joiners)](const RingDescription& ring) { return with_joiners(ring, joiners); };
 }
 
 RingEdit replaced_disk(std::string_view name, DiskId lost, DiskId disk) {

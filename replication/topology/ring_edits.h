@@ -5,6 +5,7 @@
 
 #include <functional>
 #include <string_view>
+#include <vector>
 
 #include "base/ring/ring_description.h"
 #include "ringkv/admin_reports.h"
@@ -25,6 +26,9 @@ RingEdit opened();
 // A member more, its vote and its share of the partitions with it. Only while the ring isn't open; refused,
 // naming both sides, when the name or the node belongs to somebody else.
 RingEdit joined(const Member& joiner);
+// The same for several members, with one placement. They get no votes, because a majority must not depend
+// on nodes that may never come up.
+RingEdit all_joined(std::vector<Member> joiners);
 
 // An empty directory takes the place of a member's lost one. Where there are data it has no vote until it has
 // got its copies.

@@ -112,6 +112,20 @@ TEST_F(RingDriverTest, GivesAVoteToWhoHasAllItsCopies) {
   EXPECT_EQ(step(), "") << "a plan is meant for its epoch";
 }
 
+TEST_F(RingDriverTest, RemovesNoLeaverWhileVotesAreGathered) {
+  description_ = ClusterFixture::description(9, 3);
+  description_.epoch = 7;
+  for (uint16_t& owner : description_.owners) owner = static_cast<uint16_t>(owner % 3);
+  description_.members[4].status = MemberStatus::kLeaving;
+  description_.members[7].voter = description_.members[8].voter = false;
+  for (uint64_t node = 1; node <= 8; ++node) states_[NodeId{node}] = {.node = NodeId{node}, .epoch = 7};
+  RingDriver driver([](const Member&) { return true; });
+
+  EXPECT_EQ(step(driver, {}, NodeId{1}, kStart, /*anew=*/true), "") << "n9 has not been heard from yet";
+  states_[NodeId{9}] = {.node = NodeId{9}, .epoch = 7};
+  EXPECT_EQ(step(driver, {}, NodeId{1}, kStart), "2 more members vote from now on");
+}
+
 TEST_F(RingDriverTest, GivesUpOnWhoIsUnreachableForTooLongBeforeTheSwitch) {
   RingDriver driver;
   const std::vector<NodeId> gone = {NodeId{4}};

@@ -60,7 +60,7 @@ TEST(ReleasedReports, OfTheClusterKeepTheirNumbersAndNames) {
             R"("hint_bytes":11,"lag_s":12.5,"skew_s":16.5,"incomplete_partitions":17,)"
             R"("takeover_partitions":18,"takeover_ready":19,"handover_partitions":20,"epoch":15,)"
             R"("peer":"peer_address","client":"client_address","version":null,"voter":null,)"
-            R"("stale":false,"down_seconds":null,"cut_off":false}],)"
+            R"("stale":false,"down_seconds":null,"cut_off":false,"never_started":false}],)"
             R"("cluster_id":null,"stage":null,"steps":[],"waiting":[],"health":null,"last_backup_ms":null,)"
             R"("retirement":null})");
   EXPECT_EQ(to_json(released<RingInfo>(kRing)),
