@@ -16,6 +16,16 @@ namespace {
 constexpr size_t kAllLinksHeldBytesMax = size_t{256} << 20;
 constexpr size_t kMuch = size_t{4} << 20;
 
+// A node that starts greets all others at once, and so may many nodes together. A greeting that is given up
+// is done again, which only adds to that load. So handshakes get more time in a large cluster. The sum stays
+// below the ten seconds for which the peer port waits.
+Duration handshake_slack(size_t peers) {
+  constexpr size_t kPeersWithoutSlack = 15;
+  constexpr size_t kPeersWithFullSlack = 95;
+  const size_t further = std::clamp(peers, kPeersWithoutSlack, kPeersWithFullSlack) - kPeersWithoutSlack;
+  return std::chrono::milliseconds(100) * static_cast<int>(further);
+}
+
 }  // namespace
 
 PeerLinks::PeerLinks(Transport& transport, const Clock& clock, Random& random, Log& log,
@@ -57,6 +67,12 @@ void PeerLinks::forget(NodeId node) {
   if (peer == peers_.end()) return;
   for (PeerLink& link : peer->second.links) hang_up(link);
   peers_.erase(peer);
+}
+
+void PeerLinks::set_round_trip(NodeId node, Duration round_trip) {
+  const auto peer = peers_.find(node);
+  if (peer == peers_.end()) return;
+  for (PeerLink& link : peer->second.links) link.set_round_trip(round_trip);
 }
 
 void PeerLinks::check_proofs() {
@@ -277,19 +293,24 @@ void PeerLinks::fail(const LinkName& name, const Status& why) {
 
 void PeerLinks::on_tick(Time now) {
   errands_.on_tick(now);
-  if (held_bytes_ > 0) count_held_bytes();
+  if (held_bytes_ > kMuch) count_held_bytes();
   if (now < due_at_) return;
   due_at_ = Time::max();
   std::vector<LinkName> due;
+  const Duration slack = handshake_slack(peers_.size());
   for (auto& [node, peer] : peers_) {
     for (const PeerChannel channel : kChannels) {
       PeerLink& link = peer.link(channel);
       link.send_due(now, transport_);
-      watch(link);
-      if (link.wants_dial(now) || link.is_overdue(now)) due.push_back({node, channel});
+      due_at_ = std::min(due_at_, link.is_overdue(now) ? link.due_at() + slack : link.due_at());
+      if (link.wants_dial(now) || link.is_overdue(now - slack)) due.push_back({node, channel});
     }
   }
   for (const LinkName& name : due) on_link_due(name, now);
+}
+
+Time PeerLinks::tick_due_at() const {
+  return errands_.is_idle() && held_bytes_ <= kMuch ? due_at_ : Time::min();
 }
 
 void PeerLinks::count_held_bytes() {

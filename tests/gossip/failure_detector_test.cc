@@ -32,6 +32,24 @@ TEST_F(FailureDetectorTest, ProbesFifteenARoundAndNobodyWaitsLongerThanTwoPasses
   }
 }
 
+// Each gap between its turns counts as a freeze.
+TEST(AStarvedFailureDetector, SendsFewerProbesInALargeCluster) {
+  SeededRandom random(1);
+  FailureDetector detector(NodeId{1000}, 1, {}, random);
+  std::vector<NodeId> others;
+  for (uint64_t node = 1; node < 100; ++node) others.push_back(NodeId{node});
+  Time now{};
+  detector.set_members(others, now);
+  const auto messages_in_ten_seconds = [&] {
+    GossipOutbox outbox;
+    for (int turn = 0; turn < 20; ++turn) detector.tick({now += milliseconds(500)}, outbox);
+    return outbox.envelopes().size();
+  };
+  messages_in_ten_seconds();
+
+  EXPECT_EQ(messages_in_ten_seconds(), 30U) << "three probes a second";
+}
+
 TEST_F(FailureDetectorTest, RoundsBeginASecondApart) {
   begin(nodes(3));
   answer_all();

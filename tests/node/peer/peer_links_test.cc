@@ -163,6 +163,16 @@ TEST_F(PeerLinksTranscript, TheTimeToConnectStandsInForARoundTripThatIsNotMeasur
 }
 
 // Silence uses up its pause: attempts don't come ever more seldom than two seconds.
+TEST_F(PeerLinksTranscript, AHandshakeMayTakeNineSecondsAmongAHundredMembers) {
+  for (uint64_t node = 1; node < 99; ++node) links.set_address(NodeId{0x1000 + node}, "other:1");
+  send(1);
+  connected(transport.last);
+  pass(milliseconds(8990));
+  EXPECT_TRUE(unreachable.empty());
+  pass(milliseconds(10));
+  EXPECT_EQ(unreachable.size(), 1U);
+}
+
 TEST_F(PeerLinksTranscript, ASilentNodeIsTriedEveryTwoSecondsToo) {
   send(1);
   pass(seconds(60));
