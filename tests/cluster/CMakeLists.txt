@@ -13,7 +13,8 @@ foreach(test IN LISTS cluster_tests)
 endforeach()
 # With --long these go on for longer.
 set_tests_properties(cluster.soak PROPERTIES TIMEOUT 5400)
-set_tests_properties(cluster.joining cluster.leaving cluster.replacing cluster.flapping PROPERTIES TIMEOUT 1500)
+set_tests_properties(cluster.joining cluster.leaving cluster.replacing cluster.flapping cluster.fleet
+  PROPERTIES TIMEOUT 1500)
 
 # tools/test runs these suites side by side, with two slots for each core (tools/lib/run_tests.py). A suite that mostly
 # waits takes one slot. A suite that puts its nodes under load takes two.
@@ -21,9 +22,11 @@ set_tests_properties(cluster.flapping cluster.joining cluster.large cluster.leav
   cluster.routing cluster.soak PROPERTIES PROCESSORS 2)
 # kvbench saturates two cores, and its measurements last only 0.3 s.
 set_tests_properties(cluster.bench PROPERTIES PROCESSORS 4)
+# With --long, a hundred nodes need the whole machine.
+set_tests_properties(cluster.fleet PROPERTIES PROCESSORS 4)
 # ctest starts the suites with the highest cost first, so that no long suite is left to run alone at the end. It gives a
 # single free slot to a suite that needs only one, so the suites with two slots begin either first or last.
-set_tests_properties(cluster.bench PROPERTIES COST 300)
+set_tests_properties(cluster.bench cluster.fleet PROPERTIES COST 300)
 set_tests_properties(cluster.cluster cluster.converge cluster.disk cluster.identity PROPERTIES COST 200)
 set_tests_properties(cluster.joining cluster.large cluster.leaving cluster.moves cluster.replacing cluster.soak
   PROPERTIES COST 100)
