@@ -92,7 +92,8 @@ class Fleet(unittest.TestCase):
         time.sleep(IDLE_S)
         node_seconds = FLEET_NODES * (time.monotonic() - began)
         report(f"an idle node uses {100 * (sum(map(cpu_seconds, self.nodes)) - cpu) / node_seconds:.2f} % of a core, "
-               f"and sends {(loopback_bytes() - traffic) / node_seconds / 1000:.1f} kB/s with TCP/IP headers")
+               f"and sends {(loopback_bytes() - traffic) / node_seconds / 1000:.1f} kB/s "
+               "(its share of all loopback traffic, with TCP/IP headers)")
         node = self.nodes[-1]
         report(f"a node has {process_status(node, 'VmRSS') // 1024} MiB of memory, {process_status(node, 'Threads')} "
                f"threads and {len(os.listdir(f'/proc/{node.process.pid}/fd'))} file descriptors")
