@@ -17,8 +17,6 @@ constexpr Duration kTickPause = std::chrono::milliseconds(50);  // nothing here 
 constexpr Duration kJoinDecidedWithin = std::chrono::seconds(20);
 constexpr Duration kStatePause = std::chrono::seconds(1);
 constexpr Duration kClockPause = std::chrono::milliseconds(100);
-// A look at the clocks walks all members, so a large cluster looks less often, but at least once a second.
-constexpr Duration kClockPausePerMember = std::chrono::milliseconds(5);
 constexpr Duration kDrivePause = std::chrono::milliseconds(200);
 constexpr Duration kGossipRound = std::chrono::seconds(1);
 constexpr size_t kMembersViewedAtOnce = 15;
@@ -475,8 +473,7 @@ void ClusterMember::pace_transfers() {
 
 // In between the life goes on by monotonic time, so that nothing is judged by a clock that has just jumped.
 void ClusterMember::update_clock(Time now) {
-  const Duration pause = kClockPausePerMember * static_cast<int64_t>(others_.size());
-  if (now >= clock_looked_at_ + std::clamp(pause, kClockPause, kStatePause)) look_at_clock();
+  if (now >= clock_looked_at_ + kClockPause) look_at_clock();
 }
 
 // Both clocks are read here: with the time of the tick's start a pause since then would pass for a jump.
