@@ -94,7 +94,12 @@ class RenameJob final : public RespJob {
   RenameJob(std::string from, std::string to) : from_(std::move(from)), to_(std::move(to)) {}
 
   Status start(RespRun& run) override {
-    run.read(kRead, from_);
+    // The delete removes what every owner holds, so the value must not come from the nearest copy alone.
+    run.submit(kRead, {ClientGet{.bucket = run.session().selection.bucket(),
+                                 .key = from_,
+                                 .joined = true,
+                                 .wants_confirmation = true},
+                       kRequestTimeoutDefault});
     return {};
   }
 
