@@ -12,6 +12,17 @@
 namespace ringkv::simulation {
 namespace {
 
+// The reads of these nodes then take so long that several writes are acknowledged during each of them.
+void delay_answers_to_non_owners(SmallRing& ring, uint32_t nodes, const std::string& key) {
+  const RingView& view = ring.node(1).life()->ring_view();
+  const auto owners = view.owners_of(view.place("", key).partition);
+  for (uint32_t to = 1; to <= nodes; ++to) {
+    if (std::find(owners.begin(), owners.end(), ring.node(to).node()) != owners.end()) continue;
+    for (uint32_t from = 1; from <= nodes; ++from)
+      ring.network().delay({ring.node(from).name(), ring.node(to).name()}, std::chrono::milliseconds(3));
+  }
+}
+
 TEST(HotKeys, ASharedReadIsNeverOlderThanItsWaitersStart) {
   constexpr Duration kTimeout = std::chrono::seconds(5);
   constexpr uint64_t kWrites = 1000;
@@ -20,6 +31,8 @@ TEST(HotKeys, ASharedReadIsNeverOlderThanItsWaitersStart) {
   SimulatedClient writer(ring.world(), ring.network(),
                          {"writer", ring.node(1).client_addresses(), true, 1, 1});
   ASSERT_TRUE(ring.ask(writer, ClientPut{.key = "k", .change = PutValue{"0"}}).status.ok());
+
+  delay_answers_to_non_owners(ring, 5, "k");
 
   uint64_t acknowledged = 0;
   std::function<void()> write = [&] {

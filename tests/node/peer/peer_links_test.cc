@@ -382,8 +382,7 @@ TEST_F(PeerLinksTranscript, UnsentOutputIsBoundedAndWhatHasBegunToLeaveStays) {
 }
 
 TEST_F(PeerLinksTranscript, AllLinksTogetherAreBoundedToo) {
-  standing_link();
-  send_large(size_t{5} << 20);  // The links are counted only after much has been sent.
+  send_large(size_t{5} << 20);  // The links are counted only while much may be held.
   transport.unsent = size_t{20} << 20;
   for (uint64_t node = 1; node <= 14; ++node) {
     links.set_address(NodeId{node}, "n:1");
