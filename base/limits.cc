@@ -12,6 +12,12 @@ Status check_key(std::string_view key) {
   return {};
 }
 
+Status check_ordered_key(std::string_view key) {
+  if (key.size() <= kOrderedKeyBytesMax) return {};
+  return too_large(cat("key ", display_key(key), ": it has ", key.size(),
+                       " bytes, and a key of an ordered bucket has at most ", kOrderedKeyBytesMax));
+}
+
 Status check_ttl(uint64_t ttl_ms) {
   if (ttl_ms <= kTtlMillisecondsMax) return {};
   return invalid_argument(cat("the ttl must be at most 100 years, not ", ttl_ms, " ms"));

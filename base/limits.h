@@ -12,6 +12,9 @@ namespace ringkv {
 // INVALID_ARGUMENT: empty; TOO_LARGE: more than kKeyBytesMax.
 Status check_key(std::string_view key);
 
+// TOO_LARGE: more than kOrderedKeyBytesMax. Only nodes check this, because it depends on the bucket.
+Status check_ordered_key(std::string_view key);
+
 // A century: longer ones are mistakes, and near the end of their type they would wrap around.
 inline constexpr uint64_t kTtlMillisecondsMax = uint64_t{100} * 366 * 24 * 3600 * 1000;
 

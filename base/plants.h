@@ -148,6 +148,17 @@ enum class Plant : uint8_t {
   kMeasureNoRoundTrips,
   // Hot keys
   kJoinRunningRead,
+  // Ordered buckets
+  kContextOfGroup,
+  kRangePastHorizon,
+  kRangeWithoutFloors,
+  kWindowGap,
+  kDropOutsideWindow,
+  kOverruleUnaudited,
+  kLimitMerges,
+  // Watches
+  kReadBeforeSubscribe,
+  kEventFromOneCopy,
   // Idle loops
   kRestWhileBusy,
 };

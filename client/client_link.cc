@@ -45,6 +45,7 @@ void ClientLink::on_sent(Time now) {
 }
 
 void ClientLink::on_heard(Time now) {
+  heard_at_ = now;
   asked_at_.reset();
   silent_ = false;
   if (unanswered_ > 0) {
@@ -69,6 +70,7 @@ void ClientLink::on_abandoned() {
 }
 
 ClientLink::Quiet ClientLink::listen(Time now) {
+  if (!quiet_since_ && !waits.empty() && now >= heard_at_ + kAskWaitingAfter) quiet_since_ = now - kAskAfter;
   if (!serving() || !quiet_since_) return Quiet::kNo;
   const Duration quiet = now - *quiet_since_;
   const Duration round_trip = rounded_round_trip(fastest_answer_.value_or(Duration::zero()));

@@ -29,6 +29,8 @@ class ClientLink {
   static constexpr Duration kAskAfter = std::chrono::milliseconds(250);
   static constexpr Duration kAnswersWithin = std::chrono::milliseconds(250);  // what it was asked then
   static constexpr Duration kGoneAfter = std::chrono::seconds(2);
+  // A node that only holds waits owes no answer. It is asked after this longer quiet.
+  static constexpr Duration kAskWaitingAfter = std::chrono::seconds(1);
 
   enum class Quiet : uint8_t { kNo, kToBeAsked, kSilent, kGone };
   using Table = std::unordered_map<ConnectionId, ClientLink*>;  // whose each connection is
@@ -73,6 +75,8 @@ class ClientLink {
 
   // Numbers of requests that wait for this connection: for room, or to be dialed again.
   std::set<uint64_t> queue;
+  // The frame numbers of the waits that the node holds. They don't count in under_way().
+  std::set<uint64_t> waits;
   // The last one. Its answer finds nobody, but says that the node goes on.
   uint64_t abandoned_get = 0;
 
@@ -88,6 +92,7 @@ class ClientLink {
   ConnectionId connection_ = 0;
   Time give_up_at_{};
   Time greeted_at_{};
+  Time heard_at_{};
   std::optional<Duration> fastest_answer_;
   Boot boot_;
   size_t unanswered_ = 0;            // requests

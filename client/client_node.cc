@@ -85,7 +85,7 @@ bool ClientNode::trying() const {
 
 bool ClientNode::unused() const {
   return std::none_of(links_.begin(), links_.end(),
-                      [](const ClientLink& link) { return link.under_way() > 0; });
+                      [](const ClientLink& link) { return link.under_way() > 0 || !link.waits.empty(); });
 }
 
 Status ClientNode::welcome(ClientLink& link, const Welcome& welcome) {

@@ -4,6 +4,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/requests/wait_rules.h"
 #include "base/text.h"
 
 namespace ringkv {
@@ -25,12 +26,26 @@ ClientPool::ClientPool(const ClientOptions& options, Transport& transport, Clock
       clock_(clock),
       router_(ground_),
       requests_(ground_, router_, clock, codec_),
+      waits_(ground_, router_, clock, codec_, requests_.seen()),
       refresh_pause_(kRefreshPauseFirst),
       last_tick_(clock.now()) {}
 
 void ClientPool::connect(std::function<void(const Status&)> done) {
   on_connected_ = std::move(done);
   router_.home().want(clock_.now());
+}
+
+void ClientPool::submit(ClientRequest request, Done done) {
+  if (is_wait(request)) return waits_.submit(std::move(request), std::move(done));
+  const auto* cancel = std::get_if<ClientCancelWait>(&request.body);
+  if (cancel == nullptr) return requests_.submit(std::move(request), std::move(done));
+  waits_.cancel(cancel->number);
+  done({});
+}
+
+void ClientPool::shut_down() {
+  requests_.shut_down();
+  waits_.shut_down();
 }
 
 void ClientPool::tell_connected() {
@@ -86,7 +101,8 @@ size_t ClientPool::on_bytes(ConnectionId connection, std::string_view available)
 // Not OK: the connection can't be used any more.
 Status ClientPool::take_frame(ClientLink& link, const Frame& frame) {
   if (link.serving()) {
-    const Status status = requests_.on_frame(link, frame);
+    const Status status =
+        ClientWaits::owns(frame) ? waits_.on_frame(link, frame) : requests_.on_frame(link, frame);
     const bool newer = routes() && frame.epoch > routes()->epoch();
     if (requests_.await_routes() || newer) want_routes(link);
     return status;
@@ -138,8 +154,10 @@ void ClientPool::on_failed(ClientLink& link, const Status& why) {
 
 void ClientPool::on_lost(ClientLink& link, bool silent, const std::string& why) {
   router_.on_lost(link, silent, clock_.now());
+  waits_.on_lost(link, why);
   requests_.on_lost(link, why);
   requests_.send_waiting();
+  waits_.send_due();
 }
 
 // ---- time
@@ -149,6 +167,7 @@ void ClientPool::on_tick(Time now) {
   router_.on_tick(now);
   if (now >= fetch_at_ && router_.any_serving()) fetch_routes(nullptr);
   requests_.on_tick(now);
+  waits_.on_tick(now);
 }
 
 Time ClientPool::tick_due_at() const {
@@ -156,7 +175,7 @@ Time ClientPool::tick_due_at() const {
   for (const auto& [connection, link] : ground_.links) {
     if (link->awaits_answer()) return Time::min();
   }
-  return Time::max();
+  return waits_.tick_due_at();
 }
 
 void ClientPool::watch(Time now) {
@@ -173,6 +192,7 @@ void ClientPool::watch(Time now) {
     if (quiet == ClientLink::Quiet::kNo) continue;
     if (quiet != ClientLink::Quiet::kGone) {
       requests_.on_quiet(*link, quiet);
+      if (quiet == ClientLink::Quiet::kSilent) waits_.on_silent(*link);
       continue;
     }
     link->close();

@@ -17,6 +17,7 @@
 #include "client/client_requests.h"
 #include "client/client_router.h"
 #include "client/client_routes.h"
+#include "client/client_waits.h"
 #include "ringkv/client.h"
 #include "wire/client/wire_codec.h"
 
@@ -33,9 +34,9 @@ class ClientPool final : public TransportHandler {
   // nodes found none, naming each with its reason. It is FORBIDDEN instead if ClientHome::denied().
   void connect(std::function<void(const Status&)> done);
 
-  // See ClientRequests.
-  void submit(ClientRequest request, Done done) { requests_.submit(std::move(request), std::move(done)); }
-  void shut_down() { requests_.shut_down(); }
+  // See ClientRequests and ClientWaits.
+  void submit(ClientRequest request, Done done);
+  void shut_down();
 
   void on_tick(Time now);
   Time tick_due_at() const;  // see LoopHandler
@@ -69,6 +70,7 @@ class ClientPool final : public TransportHandler {
   WireCodec codec_;
   ClientRouter router_;
   ClientRequests requests_;
+  ClientWaits waits_;
 
   std::function<void(const Status&)> on_connected_;
   bool fetching_ = false;

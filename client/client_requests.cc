@@ -6,17 +6,14 @@
 #include "base/limits.h"
 #include "base/text.h"
 #include "client/api/calls/client_wording.h"
+#include "client/client_sending.h"
 
 namespace ringkv {
 namespace {
 
 constexpr uint32_t kUnavailableRetriesMax = 3;
 constexpr uint32_t kStaleRetriesAtOnceMax = 3;
-constexpr Duration kRetryPauseFirst = std::chrono::milliseconds(50);
-constexpr Duration kRetryPauseMax = std::chrono::milliseconds(800);
 constexpr Duration kTimeoutMax = std::chrono::hours(24);
-// The node answers this much earlier, since it can say more about what it lacked than we can.
-constexpr Duration kNodeAnswersEarlierMax = std::chrono::milliseconds(100);
 
 size_t bytes_of(const ClientRequest& request) {
   const auto* put = std::get_if<ClientPut>(&request.body);
@@ -130,13 +127,32 @@ void ClientRequests::send_ready() {
   sending_ = false;
 }
 
+// The bucket's separator comes with the routes, which may be newer than the request.
+std::optional<GroupDigest> ClientRequests::group_of(const Request& request) const {
+  const ClientRoutes* routes = router_.routes().get();
+  const auto separator_of = [routes](const std::string& bucket) {
+    return routes == nullptr ? Separator() : routes->separator_of(bucket);
+  };
+  if (request.key) {
+    const std::string& bucket = *bucket_of(request.request);
+    const Separator separator = separator_of(bucket);
+    if (!separator) return own_group_of(request.key->digest);
+    return group_digest_of(bucket, *key_of(request.request), separator);
+  }
+  const auto* scan = std::get_if<ClientScan>(&request.request.body);
+  if (scan == nullptr) return std::nullopt;
+  const Separator separator = separator_of(scan->bucket);
+  if (!names_group(scan->prefix, separator)) return std::nullopt;
+  return group_digest_of(scan->bucket, scan->prefix, separator);
+}
+
 void ClientRequests::dispatch(Number number, Request& request) {
   const Time now = clock_.now();
   ClientRouter::Choice choice{std::exchange(request.link, nullptr), 0};
   if (choice.link == nullptr || !choice.link->usable()) {
     const auto* put = std::get_if<ClientPut>(&request.request.body);
     choice = router_.choose(
-        {.key = request.key ? &request.key->digest : nullptr,
+        {.group = group_of(request),
          .first_tried = put == nullptr ? Boot() : put->first_tried,
          .passed_over = request.passed_over,
          .is_put = request.is_put(),
@@ -176,8 +192,7 @@ Status ClientRequests::encode(Number number, Request& request, Duration left) {
   const bool blind = put != nullptr && put->wants_seen();
   if (request.key && !request.offered) request.offered = seen_.offer(request.key->identity, request.request);
   if (blind) put->seen = seen_.seen(request.key->identity);
-  const Duration timeout =
-      std::exchange(request.request.timeout, left - std::min(left / 20, kNodeAnswersEarlierMax));
+  const Duration timeout = std::exchange(request.request.timeout, timeout_for_node(left));
   Status encoded = codec_.encode(request.request, number, request.epoch, request.link->output());
   request.request.timeout = timeout;
   if (blind) put->seen = {};
@@ -202,7 +217,7 @@ bool ClientRequests::does_anybody_serve() {
   const auto next = unserved_.upper_bound(last_unserved_);
   last_unserved_ = next == unserved_.end() ? *unserved_.begin() : *next;
   const Request& request = requests_.at(last_unserved_);
-  return router_.choose({.key = request.key ? &request.key->digest : nullptr}, clock_.now()).link != nullptr;
+  return router_.choose({.group = group_of(request)}, clock_.now()).link != nullptr;
 }
 
 void ClientRequests::send_waiting() {
@@ -341,8 +356,7 @@ void ClientRequests::move_reads_off(ClientLink& link) {
   for (const Number number : numbers_at(link)) {
     Request& request = requests_.at(number);
     if (request.at == At::kOnWire && !is_read(request.request)) continue;
-    const ClientRouter::Choice other =
-        router_.choose({.key = request.key ? &request.key->digest : nullptr}, clock_.now());
+    const ClientRouter::Choice other = router_.choose({.group = group_of(request)}, clock_.now());
     if (other.link != nullptr) make_ready(renumber(number));
   }
 }
@@ -368,12 +382,7 @@ Status ClientRequests::on_frame(ClientLink& link, const Frame& frame) {
 }
 
 Status ClientRequests::take_reply(ClientLink& link, const Frame& frame, Request& request) {
-  if (frame.type == FrameType::kClientReplyValues) {
-    if (request.earlier_values.size() + frame.values.size() > kReplyBytesMax)
-      return invalid_argument("a reply that exceeds the size limit");
-    request.earlier_values += frame.values;
-    return {};
-  }
+  if (frame.type == FrameType::kClientReplyValues) return collect_reply_values(frame, request.earlier_values);
   Result<ClientReply> reply = codec_.decode_client_reply(frame, request.earlier_values);
   if (!reply.ok()) return reply.status();
   link.on_answered();
@@ -387,7 +396,7 @@ Status ClientRequests::take_reply(ClientLink& link, const Frame& frame, Request&
 
 void ClientRequests::learn(const Request& request, const ClientReply& reply) {
   if (!request.key) return;
-  seen_.note(SeenContexts::Key{request.key->identity, token_of(request.key->digest)}, reply,
+  seen_.note(SeenContexts::Key{request.key->identity, key_tag_of(request.key->digest)}, reply,
              request.offered.value_or(""));
 }
 
@@ -433,11 +442,7 @@ bool ClientRequests::retry_refused(Number number, Request& request, const Status
   if (refusal.code() == StatusCode::kStaleEpoch && is_nameless_change(request.request)) return false;
   ++request.refusals;
   if (refusal.code() == StatusCode::kUnavailable && request.refusals > kUnavailableRetriesMax) return false;
-  const Duration longest =
-      std::min(kRetryPauseMax, kRetryPauseFirst * (1 << std::min<uint32_t>(request.refusals - 1, 8)));
-  const Duration pause =
-      longest / 2 + Duration(ground_.random.below(static_cast<uint64_t>(longest.count()) / 2 + 1));
-  const Time at = clock_.now() + pause;
+  const Time at = clock_.now() + retry_pause(request.refusals, ground_.random);
   if (at >= request.deadline) return false;
 
   request.refusal = refusal;

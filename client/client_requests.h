@@ -76,6 +76,7 @@ class ClientRequests {
   void send_waiting(ClientLink& link);  // the connection may have room again
   void on_tick(Time now);
   bool is_idle() const { return requests_.empty(); }
+  SeenContexts& seen() { return seen_; }
 
  private:
   // Numbers are drawn anew for each sending and never again: a late answer finds nobody.
@@ -138,6 +139,7 @@ class ClientRequests {
   bool does_anybody_serve();
   void fail_locked_out();
   void send_ready();
+  std::optional<GroupDigest> group_of(const Request& request) const;
   void dispatch(Number number, Request& request);
   void send(Number number, Request& request);
   Status encode(Number number, Request& request, Duration left);

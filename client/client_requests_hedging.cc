@@ -32,7 +32,7 @@ void ClientRequests::hedge_stalled_gets(Time now) {
     if (hedges_ == kHedgesMax) return;
     const auto found = requests_.find(number);
     if (found == requests_.end()) continue;
-    const ClientLink* other = router_.choose({.key = &found->second.key->digest}, now).link;
+    const ClientLink* other = router_.choose({.group = group_of(found->second)}, now).link;
     if (other != nullptr && !stalls(*other, now)) hedge(number, found->second);
   }
 }
@@ -58,7 +58,7 @@ bool ClientRequests::reads_below_majority(const Request& request) const {
   const auto& get = std::get<ClientGet>(request.request.body);
   const BucketDescription* bucket = routes->ring().description().find_bucket(get.bucket);
   const uint32_t r = get.r == 0 && bucket != nullptr ? bucket->read_quorum : get.r;
-  return r != 0 && r <= routes->owners(request.key->digest).size() / 2;
+  return r != 0 && r <= routes->ring().read_list(0).size() / 2;
 }
 
 // Anything less than the first node may yet say is dropped, and nothing is learnt from it: the next blind put

@@ -30,11 +30,12 @@ ClientRouter::Choice ClientRouter::choose(const Wanted& wanted, Time now) {
   if (wanted.first_tried) {
     if (ClientLink* first = link_of(wanted.first_tried)) return {first, 0};
   }
-  if (wanted.key != nullptr && routes_) {
+  if (wanted.group && routes_) {
+    const std::span<const uint16_t> owners = routes_->owners(*wanted.group);
     const bool spreads = wanted.read != nullptr && wanted.passed_over == 0 && ground_.options.spread_gets &&
                          count_get(*wanted.read, now);
-    const uint32_t spread_by = spreads ? first_below_bound(routes_->owners(*wanted.key), now) : 0;
-    if (ClientLink* owner = owner_for(wanted, wanted.passed_over + spread_by, now)) {
+    const uint32_t spread_by = spreads ? first_below_bound(owners, now) : 0;
+    if (ClientLink* owner = owner_for(wanted, owners, wanted.passed_over + spread_by, now)) {
       owner->node().load().add(now);
       return {owner, routes_->epoch(), spread_by};
     }
@@ -43,7 +44,7 @@ ClientRouter::Choice ClientRouter::choose(const Wanted& wanted, Time now) {
   home_.want(now);
   ClientLink* const any = any_usable();
   // A request without a key has no owners that would be dialed in place of the given nodes.
-  if (any == nullptr && wanted.key == nullptr && !home_.denied() && !home_.failures().empty()) {
+  if (any == nullptr && !wanted.group && !home_.denied() && !home_.failures().empty()) {
     for (ClientNode* member : members_) {
       if (member != nullptr && !member->given()) member->want(now);
     }
@@ -53,8 +54,8 @@ ClientRouter::Choice ClientRouter::choose(const Wanted& wanted, Time now) {
 
 // Owners that aren't connected are dialed on the way, and nobody waits for them: another node is quicker than
 // a connection to one that may be gone. One that stalls is still better than one that has refused.
-ClientLink* ClientRouter::owner_for(const Wanted& wanted, size_t first, Time now) {
-  const auto owners = routes_->owners(*wanted.key);
+ClientLink* ClientRouter::owner_for(const Wanted& wanted, std::span<const uint16_t> owners, size_t first,
+                                    Time now) {
   ClientLink* first_stalled = nullptr;
   for (size_t i = 0; i < owners.size(); ++i) {
     ClientNode* node = members_[owners[(i + first) % owners.size()]];

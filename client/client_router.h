@@ -1,13 +1,14 @@
-// To which node a client's request goes. Puts and gets go to the first owner of their key, in preference
-// order, that can be reached; a node that isn't connected, that failed a moment ago or is silent is passed
-// over and tried beside; one that stalls comes last, except for an update. Everything else, and all while no
-// routes are known or no owner is reachable, goes to the given node that serves, or to any: a node takes any
-// request. A get of a hot key passes over the owners that this client has loaded most.
+// To which node a client's request goes. Puts, gets and scans of one group go to the first owner of their
+// key, in preference order, that can be reached; a node that isn't connected, that failed a moment ago or is
+// silent is passed over and tried beside; one that stalls comes last, except for an update. Everything else,
+// and all while no routes are known or no owner is reachable, goes to the given node that serves, or to any:
+// a node takes any request. A get of a hot key passes over the owners that this client has loaded most.
 #pragma once
 
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <optional>
 #include <span>
 #include <string>
 #include <vector>
@@ -25,9 +26,9 @@ namespace ringkv {
 class ClientRouter {
  public:
   struct Wanted {
-    const KeyDigest* key = nullptr;  // of a put or a get
-    Boot first_tried;                // of a repeated put: whoever is this boot, if that is known
-    uint32_t passed_over = 0;        // so many owners have refused it already
+    std::optional<GroupDigest> group = {};  // Its owners are preferred.
+    Boot first_tried;                       // of a repeated put: whoever is this boot, if that is known
+    uint32_t passed_over = 0;               // so many owners have refused it already
     bool is_put = false;
     bool needs_first_owner = false;     // Another owner would only forward it to the one that stalls.
     const KeyIdentity* read = nullptr;  // The key of a get that may be spread.
@@ -69,7 +70,7 @@ class ClientRouter {
   std::vector<ClientNode*> given_in_order() const;
   ClientNode* node_at(const Address& address);
   ClientLink* link_of(Boot boot);
-  ClientLink* owner_for(const Wanted& wanted, size_t first, Time now);
+  ClientLink* owner_for(const Wanted& wanted, std::span<const uint16_t> owners, size_t first, Time now);
   bool count_get(const KeyIdentity& key, Time now);  // Returns whether the key is hot.
   uint32_t first_below_bound(std::span<const uint16_t> owners, Time now);
   ClientLink* any_usable();

@@ -31,12 +31,17 @@ Result<std::shared_ptr<const ClientRoutes>> ClientRoutes::from(const RoutingTabl
   }
   std::vector<Address> addresses;
   for (const Member& member : (*ring)->description().members) addresses.push_back(known[member.node]);
-  return std::shared_ptr<const ClientRoutes>(new ClientRoutes(*std::move(ring), std::move(addresses)));
+  return std::shared_ptr<const ClientRoutes>(new ClientRoutes(*std::move(ring), std::move(addresses), table));
+}
+
+Separator ClientRoutes::separator_of(std::string_view bucket) const {
+  const auto found = separators_.find(bucket);
+  return found == separators_.end() ? Separator() : Separator(found->second);
 }
 
 std::vector<std::string> ClientRoutes::names_of_owners(std::string_view bucket, std::string_view key) const {
   std::vector<std::string> names;
-  for (const uint16_t position : owners(digest_of(bucket, key)))
+  for (const uint16_t position : owners(group_digest_of(bucket, key, separator_of(bucket))))
     names.push_back(ring_->member(position).name);
   return names;
 }

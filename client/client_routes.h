@@ -3,6 +3,8 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
+#include <map>
 #include <memory>
 #include <span>
 #include <string>
@@ -28,9 +30,12 @@ class ClientRoutes {
   // Of a member, by its position in the description; empty: it serves no clients, or isn't known.
   const Address& address(uint16_t position) const { return addresses_[position]; }
 
+  // The ring's own description has no separators (ring_for_clients).
+  Separator separator_of(std::string_view bucket) const;
+
   // Positions, in preference order.
-  std::span<const uint16_t> owners(const KeyDigest& key) const {
-    return ring_->read_list(ring_->partition(key));
+  std::span<const uint16_t> owners(const GroupDigest& group) const {
+    return ring_->read_list(ring_->partition(group));
   }
   std::vector<std::string> names_of_owners(std::string_view bucket, std::string_view key) const;
 
@@ -41,11 +46,14 @@ class ClientRoutes {
   bool may_replace(const ClientRoutes& other) const;
 
  private:
-  ClientRoutes(std::shared_ptr<const Ring> ring, std::vector<Address> addresses)
-      : ring_(std::move(ring)), addresses_(std::move(addresses)) {}
+  ClientRoutes(std::shared_ptr<const Ring> ring, std::vector<Address> addresses, const RoutingTable& table)
+      : ring_(std::move(ring)),
+        addresses_(std::move(addresses)),
+        separators_(table.separators.begin(), table.separators.end()) {}
 
   std::shared_ptr<const Ring> ring_;
   std::vector<Address> addresses_;
+  std::map<std::string, char, std::less<>> separators_;
 };
 
 }  // namespace ringkv

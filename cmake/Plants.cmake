@@ -3,6 +3,7 @@
 # which is undefined still. tests/layering_test.cc knows if a file is missing here.
 set(RINGKV_PLANTED_SOURCES
   storage/engine/data_directory.cc
+  storage/place.cc
   storage/record/record.cc
   storage/record/record_merge.cc
   storage/record/retired_boots.cc
@@ -17,6 +18,8 @@ set(RINGKV_PLANTED_SOURCES
   replication/coordinator/shared_gets.cc
   replication/replica/import_stamp.cc
   replication/replica/update_stamp.cc
+  replication/watch/subscriptions.cc
+  replication/watch/watches.cc
   gossip/abandoned_writes.cc
   gossip/acceptor.cc
   gossip/failure_detector.cc

@@ -79,24 +79,21 @@ void AdminService::serve(const Requester& requester, const ClientBuckets&, Time)
 }
 
 void AdminService::serve(const Requester& requester, const ClientCreateBucket& request, Time deadline) {
-  change_buckets(requester, new_bucket(request.bucket), deadline);
+  RingEdit create = new_bucket(request.bucket);
+  if (request.bucket.separator.empty()) return change_buckets(requester, std::move(create), deadline);
+  if (refused_in_advance(requester, create)) return;
+  change_buckets_with(kOrderedBucketsFeature, requester, std::move(create), deadline);
 }
 
 void AdminService::serve(const Requester& requester, const ClientChangeBucket& request, Time deadline) {
   change_buckets(requester, changed_bucket(request.name, request.change), deadline);
 }
 
-// The drop is checked first, because a mistyped name must not record the feature and so prevent a downgrade.
 void AdminService::serve(const Requester& requester, const ClientDropBucket& request, Time deadline) {
   RingEdit drop = dropped_bucket(request.name);
-  if (Status status = drop(life_.ring().description()).status(); !status.ok())
-    return replies_.answer(requester, std::move(status));
-  if (refused_for_lack_of_voters(requester)) return;
+  if (refused_in_advance(requester, drop)) return;
   environment_.log.info("node", cat("an operator drops bucket ", display_key(request.name)));
-  member_.use_feature(kBucketDropFeature, deadline, [this, requester, drop, deadline](Status recorded) {
-    if (!recorded.ok()) return replies_.answer(requester, std::move(recorded));
-    change_buckets(requester, drop, deadline);
-  });
+  change_buckets_with(kBucketDropFeature, requester, std::move(drop), deadline);
 }
 
 void AdminService::serve(const Requester& requester, const ClientCompact&, Time deadline) {
@@ -176,6 +173,24 @@ bool AdminService::refused_for_lack_of_voters(const Requester& requester) {
   const Status status = member_.check_voters_reachable();
   if (!status.ok()) replies_.answer(requester, status);
   return !status.ok();
+}
+
+// An edit that needs a feature is tried first, because a mistake must not record the feature and so prevent a
+// downgrade.
+bool AdminService::refused_in_advance(const Requester& requester, const RingEdit& edit) {
+  Status status = edit(life_.ring().description()).status();
+  if (status.ok()) return refused_for_lack_of_voters(requester);
+  replies_.answer(requester, std::move(status));
+  return true;
+}
+
+void AdminService::change_buckets_with(const char* feature, const Requester& requester, RingEdit edit,
+                                       Time deadline) {
+  member_.use_feature(feature, deadline,
+                      [this, requester, edit = std::move(edit), deadline](Status recorded) {
+                        if (!recorded.ok()) return replies_.answer(requester, std::move(recorded));
+                        change_buckets(requester, edit, deadline);
+                      });
 }
 
 void AdminService::change_ring(const Requester& requester, RingEdit edit, Time deadline) {

@@ -366,6 +366,19 @@ class HealthJudge {
     return lines;
   }
 
+  // The owners of a group all report it, so only the fullest one is named.
+  void say_fullest_group(std::vector<std::string>& lines) const {
+    const TransferReport* fullest = nullptr;
+    for (const MemberCondition& condition : conditions_) {
+      const uint32_t most = fullest == nullptr ? 0 : fullest->fullest_group_percent;
+      if (condition.report && condition.report->fullest_group_percent > most) fullest = &*condition.report;
+    }
+    if (fullest == nullptr) return;
+    lines.push_back(cat("a group of an ordered bucket in partition ", fullest->fullest_group_partition,
+                        " has reached ", fullest->fullest_group_percent,
+                        "% of its size limit; add a month or a number to the group's name"));
+  }
+
   std::vector<std::string> warnings_besides(const Outage& outage, const CutLinks& links) const {
     const auto is_leaving = [this](uint16_t one) {
       return ring_.member(one).status == MemberStatus::kLeaving;
@@ -396,6 +409,7 @@ class HealthJudge {
       lines.push_back(
           cat("each key has only ", copies, " of its ", ring.replicas, " copies; add more nodes"));
     }
+    say_fullest_group(lines);
     return lines;
   }
 

@@ -295,7 +295,8 @@ Life::Callbacks Node::life_callbacks() {
                       ClientRequest request) { on_handed_over(requester, std::move(request)); },
       .damaged = [this](const Status& why) { return on_damaged(why); },
       .failed = [this](const Status& why) { on_failed(why); },
-      .committed = [this](Duration took) { monitor_.page().on_committed(took); }};
+      .committed = [this](Duration took) { monitor_.page().on_committed(took); },
+      .read_for_watch = [this](WatchRead read) { requests_->waits().read(std::move(read)); }};
 }
 
 ClusterMember::Callbacks Node::member_callbacks() {
@@ -455,9 +456,30 @@ void Node::admit(const Caller& caller, ClientRequest&& request, const Requester&
     return Replies(ports_.doors(), *life_)
         .answer(asker, {}, SecurityReport{.caller = security_.access().gatekeeper().describe(caller)});
   }
+  if (status.ok() && is_wait(request)) {
+    const Requester checked = with_login_check(caller, request, asker);
+    return requests_->route(checked, std::move(request));
+  }
   if (status.ok()) return requests_->route(asker, std::move(request));
   if (asker.forwarded_by) return Replies(ports_.doors(), *life_).answer(asker, std::move(status));
   ports_.doors().answer(asker, {.status = std::move(status), .epoch = epoch()});
+}
+
+// The ports notice an ended login only after a while. A wait must not show a write of that time.
+Requester Node::with_login_check(const Caller& caller, const ClientRequest& wait,
+                                 const Requester& requester) {
+  if (caller.door == kNoListener || security_.access().gatekeeper().mode() == TlsMode::kOff) return requester;
+  return ports_.doors().add_call(wait, boot(), environment_.clock.now(),
+                                 [this, caller, requester](ClientReply reply) {
+                                   Status login = security_.access().gatekeeper().check(caller);
+                                   if (!login.ok())
+                                     reply = {.status = std::move(login), .epoch = reply.epoch};
+                                   ports_.doors().answer(requester, reply);
+                                 });
+}
+
+void Node::end_waits_of(uint64_t connection, const Status& why) {
+  if (life_ != nullptr) life_->end_waits({connection, 0}, {connection, ~uint64_t{0}}, why);
 }
 
 // Another member may only forward a request that names this node, so that no request travels in a circle.
@@ -561,6 +583,7 @@ void Node::stop(Duration patience, std::function<void(Status)> done) {
   founder_.reset();
   joiner_.reset();
   if (life_ != nullptr) life_->stop_converging();
+  if (life_ != nullptr) life_->end_all_waits(why_not_serving());
   if (requests_ != nullptr) requests_->refuse_waiting(why_not_serving());
 }
 

@@ -96,6 +96,7 @@ class Node final : public LoopHandler, public RequestService, private PeerRecept
 
   void submit(const Caller& caller, ClientRequest request, Done done) override;
   void submit_numbered(const Caller& caller, ClientRequest request, const Requester& requester) override;
+  void end_waits_of(uint64_t connection, const Status& why) override;
 
   // Adds an entry to the audit log.
   void audit(AuditEvent event);
@@ -147,6 +148,7 @@ class Node final : public LoopHandler, public RequestService, private PeerRecept
   std::string why_not_ready() const { return serving() && !stopping_ ? "" : why_not_serving(); }
   Status refusal_for_clients() const;
   void admit(const Caller& caller, ClientRequest&& request, const Requester& requester);
+  Requester with_login_check(const Caller& caller, const ClientRequest& wait, const Requester& requester);
   void count_local_reads();
   void add_lasting_metrics(Metrics& metrics) const;
   Monitor::Sources monitor_sources();

@@ -1,5 +1,6 @@
 #include "node/node_requests.h"
 
+#include <functional>
 #include <type_traits>
 #include <utility>
 
@@ -17,9 +18,6 @@ template <class Request>
 constexpr bool kIsRead = std::is_same_v<Request, ClientGet> || std::is_same_v<Request, ClientScan>;
 
 size_t bytes_of(const ClientGet& get) { return get.bucket.size() + get.key.size(); }
-size_t bytes_of(const ClientScan& scan) {
-  return scan.bucket.size() + scan.prefix.size() + scan.after.size();
-}
 
 std::string subject_of(const ClientGet& get) { return cat("key ", display_key(get.key)); }
 std::string subject_of(const ClientScan&) { return "the page"; }
@@ -54,6 +52,7 @@ NodeRequests::NodeRequests(Environment& environment, Life& life, ClusterMember& 
       name_(parts.name),
       replies_(doors, life),
       admin_(environment, life, member, doors, std::move(parts), members_expected),
+      waits_(environment.clock, life, member, doors, std::bind_front(&NodeRequests::route, this)),
       members_expected_(members_expected) {}
 
 void NodeRequests::route(const Requester& requester, ClientRequest&& request) {
@@ -65,7 +64,15 @@ void NodeRequests::route(const Requester& requester, ClientRequest&& request) {
                      std::holds_alternative<ClientSecurity>(request.body);
   const std::string* target = stays ? nullptr : target_of(request);
   if (target != nullptr && *target != name_) return hand_over(requester, std::move(request), deadline);
-  std::visit([&](auto& body) { serve(requester, std::move(body), deadline); }, request.body);
+  std::visit(
+      [&]<class Request>(Request& body) {
+        if constexpr (kTraitsOf<Request>.served_by == ServedBy::kWatches) {
+          waits_.serve(requester, request);
+        } else {
+          serve(requester, std::move(body), deadline);
+        }
+      },
+      request.body);
 }
 
 template <class Request>

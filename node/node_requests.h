@@ -13,6 +13,7 @@
 #include "base/requests/client_message.h"
 #include "node/admin_service.h"
 #include "node/first_puts.h"
+#include "node/node_waits.h"
 #include "node/replies.h"
 
 namespace ringkv {
@@ -25,6 +26,8 @@ class NodeRequests {
 
   // The caller has checked that the node serves and that the request is permitted.
   void route(const Requester& requester, ClientRequest&& request);
+
+  NodeWaits& waits() { return waits_; }
 
   // Call after a ring was adopted.
   void on_ring();
@@ -58,6 +61,7 @@ class NodeRequests {
   const std::string name_;
   const Replies replies_;
   AdminService admin_;
+  NodeWaits waits_;
   const uint32_t members_expected_;
   FirstPuts first_puts_;
   bool opening_ring_ = false;

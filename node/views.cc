@@ -160,6 +160,9 @@ RingInfo ring_info(const Ring& ring, bool owners) {
 RoutingTable routing_table(const Ring& ring, const StateGossip& states) {
   RoutingTable table;
   table.description = encode_ring_description(ring_for_clients(ring.description()));
+  for (const BucketDescription& bucket : ring.description().buckets) {
+    if (bucket.separator) table.separators.emplace(bucket.name, *bucket.separator);
+  }
   for (const Member& member : ring.description().members) {
     const PeerState* state = states.find(member.node);
     table.addresses.push_back({member.node, state == nullptr ? std::string() : state->client_address});
@@ -217,7 +220,8 @@ std::vector<BucketInfo> bucket_infos(const RingDescription& ring) {
                      .conflict = bucket.conflict == BucketConflict::kLastWriterWins ? "lww" : "siblings",
                      .r = bucket.read_quorum,
                      .w = bucket.write_quorum,
-                     .ttl_ms = bucket.ttl_ms});
+                     .ttl_ms = bucket.ttl_ms,
+                     .separator = separator_text(bucket.separator)});
   }
   return infos;
 }

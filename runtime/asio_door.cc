@@ -23,12 +23,6 @@ namespace errors = boost::asio::error;
 constexpr int kBacklog = 4096;
 constexpr int kAcceptsATurn = 64;
 
-size_t connections_max(const Listener& listener) {
-  rlimit limit{};
-  if (::getrlimit(RLIMIT_NOFILE, &limit) != 0 || limit.rlim_cur == RLIM_INFINITY) return kDoorConnectionsMax;
-  return std::min<size_t>(kDoorConnectionsMax, limit.rlim_cur * listener.descriptors_percent / 100);
-}
-
 int open_spare() { return ::open("/dev/null", O_RDONLY | O_CLOEXEC); }
 
 Result<AsioDoor::Tcp::endpoint> endpoint_of(boost::asio::io_context& context, const HostPort& address) {
@@ -66,6 +60,12 @@ AsioDoor::AsioDoor(boost::asio::io_context& context, const Listener& listener, s
       acceptor_(context) {}
 
 AsioDoor::~AsioDoor() { close(); }
+
+size_t AsioDoor::connections_max(const Listener& listener) {
+  rlimit limit{};
+  if (::getrlimit(RLIMIT_NOFILE, &limit) != 0 || limit.rlim_cur == RLIM_INFINITY) return kDoorConnectionsMax;
+  return std::min<size_t>(kDoorConnectionsMax, limit.rlim_cur * listener.descriptors_percent / 100);
+}
 
 Result<Address> AsioDoor::open(const Address& text) {
   const Result<HostPort> address = host_port_from(text);

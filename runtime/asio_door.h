@@ -31,6 +31,8 @@ class AsioDoor {
   AsioDoor(const AsioDoor&) = delete;
   AsioDoor& operator=(const AsioDoor&) = delete;
 
+  static size_t connections_max(const Listener& listener);
+
   // The address with its real port.
   Result<Address> open(const Address& address);
   void close();

@@ -676,6 +676,10 @@ size_t AsioTransport::unsent_bytes(ConnectionId id) const {
 }
 
 // A stall may also begin while the handler works through what was read.
+size_t AsioTransport::connections_max(const Listener& listener) const {
+  return AsioDoor::connections_max(listener);
+}
+
 Time AsioTransport::arrival_of(ConnectionId id, size_t bytes_behind, Time now) const {
   const Impl::Connection* connection = impl_->find(id);
   if (connection == nullptr || impl_->clock == nullptr) return now;

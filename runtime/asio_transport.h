@@ -64,6 +64,7 @@ class AsioTransport final : public Transport {
   std::string& output(ConnectionId connection) override;
   size_t unsent_bytes(ConnectionId connection) const override;
   Time arrival_of(ConnectionId connection, size_t bytes_behind, Time now) const override;
+  size_t connections_max(const Listener& listener) const override;
   void close(ConnectionId connection) override;
 
  private:

@@ -1,5 +1,6 @@
 #include "storage/place.h"
 
+#include "base/plants.h"
 #include "storage/record/storage_key.h"
 
 namespace ringkv {
@@ -8,7 +9,10 @@ Place place_of(const Placement& placement, std::string_view bucket, std::string_
   Place place;
   place.digest = digest_of(bucket, key);
   place.identity = identity_of(bucket, key);
-  place.token = placement.token(place.digest);
+  const Separator separator = bucket_separator(bucket);
+  place.token =
+      placement.token(separator ? group_digest_of(bucket, key, separator) : own_group_of(place.digest));
+  place.tag = planted(Plant::kContextOfGroup) ? KeyTag{place.token} : key_tag_of(place.digest);
   place.partition = partition_of(place.token, placement.partitions);
   place.leaf = leaf_of(place.token, placement.partitions);
   place.storage_key = storage_key(place.token, bucket, key);

@@ -10,9 +10,10 @@
 namespace ringkv {
 
 struct Place {
-  KeyDigest digest;      // for the ring and the record's hash
+  KeyDigest digest;      // for the record's hash
   KeyIdentity identity;  // for whatever is kept by key
-  Token token = 0;
+  KeyTag tag{};          // for contexts and operation ids
+  Token token = 0;       // of the key's group
   Partition partition = 0;
   LeafId leaf = 0;
   std::string storage_key;
@@ -24,6 +25,7 @@ struct Placement {
   TokenFunction token = &token_of;
 };
 
+// `bucket` must be a stored name, because only that tells the separator (base/ring/stored_bucket.h).
 Place place_of(const Placement& placement, std::string_view bucket, std::string_view key);
 
 }  // namespace ringkv

@@ -1,5 +1,6 @@
 #include "storage/range_walk.h"
 
+#include <algorithm>
 #include <optional>
 #include <utility>
 
@@ -24,7 +25,8 @@ Status damaged(std::string_view storage_key, const Status& why) {
 
 class RangeWalk {
  public:
-  RangeWalk(Engine& engine, const RangeStep& step) : engine_(engine), step_(step) {
+  RangeWalk(Engine& engine, const RangeStep& step)
+      : engine_(engine), step_(step), from_(step.after.empty() ? std::string() : step.after + '\0') {
     slice_.last = step.after;
   }
 
@@ -43,15 +45,19 @@ class RangeWalk {
 
  private:
   Status walk() {
-    const std::string from = step_.after.empty() ? std::string() : step_.after + '\0';
+    if (step_.known.records > 0) {
+      const Result<bool> equal = has_just(step_.known);
+      if (!equal.ok()) return equal.status();
+      slice_.equal = *equal;
+      cursor_.reset();
+    }
     for (uint32_t leaf = 0; leaf < kLeavesPerPartition; ++leaf) {
-      if (!step_.leaves[leaf]) continue;
-      const std::string upper = upper_of(leaf);
-      if (!upper.empty() && upper <= from) continue;
+      if (!is_walked(leaf)) continue;
       const std::string lower = lower_of(leaf);
-      go_to(std::max(lower, from));
-      if (Status status = walk_leaf(upper, from <= lower ? sum_of(leaf) : nullptr); !status.ok())
-        return status;
+      Leaf* sum = from_ <= lower ? sum_of(leaf) : nullptr;
+      if (slice_.equal && sum == nullptr) continue;
+      go_to(std::max(lower, from_));
+      if (Status status = walk_leaf(upper_of(leaf), sum); !status.ok()) return status;
       if (full_) return {};
       if (!cursor_->valid() && !step_.sum_leaves) break;  // the other leaves are empty
     }
@@ -61,13 +67,42 @@ class RangeWalk {
 
   Status walk_leaf(const std::string& upper, Leaf* sum) {
     for (; is_below(upper); cursor_->next()) {
+      const bool is_listed = !full_ && !slice_.equal && !is_behind_walk(cursor_->key());
+      if (!is_listed && sum == nullptr) return {};
       Result<RecordHead> head = decode_record_head(cursor_->value());
       if (!head.ok()) return damaged(cursor_->key(), head.status());
       if (sum != nullptr) add_record(*head, *sum);
-      if (!full_) take(cursor_->key(), *std::move(head), cursor_->value());
+      if (is_listed) take(cursor_->key(), *std::move(head), cursor_->value());
       if (full_ && sum == nullptr) return {};
     }
     return cursor_->status();
+  }
+
+  // Reads no more records than the digest counts.
+  Result<bool> has_just(const WindowDigest& wanted) {
+    WindowDigest found;
+    for (uint32_t leaf = 0; leaf < kLeavesPerPartition; ++leaf) {
+      if (!is_walked(leaf)) continue;
+      const std::string upper = upper_of(leaf);
+      go_to(std::max(lower_of(leaf), from_));
+      for (; is_below(upper) && !is_behind_walk(cursor_->key()); cursor_->next()) {
+        if (found.records++ == wanted.records) return false;
+        const Result<RecordHead> head = decode_record_head(cursor_->value());
+        if (!head.ok()) return damaged(cursor_->key(), head.status());
+        found.hash ^= head->hash;
+      }
+      if (Status status = cursor_->status(); !status.ok()) return status;
+    }
+    return found == wanted;
+  }
+
+  bool is_behind_walk(std::string_view position) const {
+    return !step_.through.empty() && position > step_.through;
+  }
+  bool is_walked(uint32_t leaf) const {
+    if (!step_.leaves[leaf]) return false;
+    const std::string upper = upper_of(leaf);
+    return (upper.empty() || upper > from_) && !is_behind_walk(lower_of(leaf));
   }
 
   // Returns nullptr if no sums are wanted.
@@ -181,7 +216,8 @@ class RangeWalk {
     slice_.last = storage_key;
     slice_.entries.push_back({std::string(storage_key), std::move(head),
                               step_.records ? std::make_shared<const std::string>(bytes) : nullptr});
-    full_ = bytes_ >= step_.bytes_max || slice_.entries.size() >= (step_.records ? kRecordsMax : kHeadsMax);
+    const size_t entries_max = std::min(step_.entries_max, step_.records ? kRecordsMax : kHeadsMax);
+    full_ = bytes_ >= step_.bytes_max || slice_.entries.size() >= entries_max;
   }
   size_t size_of(std::string_view storage_key, const RecordHead& head, std::string_view bytes) const {
     return storage_key.size() + head.dots.size() * sizeof(Dot) + sizeof(RangeEntry) +
@@ -190,6 +226,7 @@ class RangeWalk {
 
   Engine& engine_;
   const RangeStep& step_;
+  const std::string from_;          // the lowest position of the walk
   std::unique_ptr<Cursor> cursor_;  // of the partition
   RangeSlice slice_;
   size_t bytes_ = 0;       // of the answer

@@ -33,6 +33,14 @@ struct LeafAnswer {
   friend bool operator==(const LeafAnswer&, const LeafAnswer&) = default;
 };
 
+// Stands for the records in a window of a round, including those that have no live value.
+struct WindowDigest {
+  Hash128 hash;  // the XOR of their hashes
+  uint32_t records = 0;
+
+  friend bool operator==(const WindowDigest&, const WindowDigest&) = default;
+};
+
 struct RangeStep {
   Partition partition = 0;
   uint32_t ring_partitions = 0;
@@ -49,6 +57,10 @@ struct RangeStep {
   size_t leaf_records_max = 64;  // of a leaf that is looked at as a whole; at most kSubsetMax
   // Adds up each leaf that begins in this step, reading past the step's end to finish the last one.
   bool sum_leaves = false;
+  std::string through = {};  // The walk ends with this storage key. If it is empty, it ends with the leaves.
+  // If this counts any records, and the whole walk would find just those, the step lists nothing.
+  WindowDigest known = {};
+  size_t entries_max = SIZE_MAX;
 };
 
 struct RangeEntry {
@@ -65,6 +77,7 @@ struct RangeSlice {
   std::vector<LeafAnswer> answered;  // of `leaves_elsewhere`, as they are here
   LeafSet told;  // of those: the other leaf holds what is here but for the entries, and nothing else
   LeafSums sums;
+  bool equal = false;  // to the step's `known`
 };
 
 // CORRUPTION names the key of a damaged record.

@@ -290,6 +290,7 @@ void RecordStore::pin(const Place& place, EncodedRecord record) {
   Pinned& pin = pinned->second;
   if (is_new || pin.batch != open_batch()) {
     open_keys_.push_back(place.identity);
+    open_tokens_.push_back(place.token);
     pin.earlier_batch = pin.batch;
     pin.batch = open_batch();
   }
@@ -370,6 +371,8 @@ Commit RecordStore::take() {
     commit.marks.emplace_back(partition, floors_.floor(partition).highest_mark());
   commit.keys = open_keys_;
   open_keys_.clear();
+  commit.tokens = open_tokens_;
+  open_tokens_.clear();
   commit.bytes = under_way_bytes_ = commit.batch->bytes();
   return commit;
 }

@@ -46,6 +46,7 @@ struct Commit {
   std::vector<KeyIdentity> keys;
   size_t bytes = 0;
   std::vector<std::pair<Partition, Mark>> marks = {};  // those that this batch changes
+  std::vector<Token> tokens = {};                      // one for each of `keys`
 };
 
 class RecordStore {
@@ -94,6 +95,10 @@ class RecordStore {
   // The batch under way that holds the key, or 0. The engine may show what is being written before it is
   // synced.
   BatchNumber being_written(const Place& place) const;
+  // The same for any key of the leaf.
+  BatchNumber leaf_being_written(LeafId leaf) const {
+    return under_way_ != 0 && audit_.is_changed_by(leaf, under_way_) ? under_way_ : 0;
+  }
 
   // The next dot of this life. Each is used once.
   Dot next_dot() { return {actor_, ++counter_}; }
@@ -267,6 +272,7 @@ class RecordStore {
 
   std::unique_ptr<Batch> open_batch_;
   std::vector<KeyIdentity> open_keys_;
+  std::vector<Token> open_tokens_;
   bool open_sync_ = false;
   bool synced_ = true;         // what a life finds was synced before its boot was
   BatchNumber under_way_ = 0;  // 0: none

@@ -18,22 +18,41 @@ constexpr size_t kSeenBytesMax = size_t{16} << 20;
 struct KeyRange {
   std::string lower;
   std::string upper;  // empty: to the end
-  Partition last = 0;
+  LeafId last_leaf = 0;
+
+  bool is_empty() const { return !upper.empty() && upper <= lower; }
+  void start_at_least_at(const std::string& position) {
+    if (position > lower) lower = position;
+  }
+  void end_at_most_at(const std::string& position, uint32_t ring_partitions) {
+    if (position.empty() || (!upper.empty() && upper <= position)) return;
+    upper = position;
+    last_leaf = leaf_at(position, ring_partitions);
+  }
 };
 
+// Returns what the step has yet to walk, in the order of the walk.
 std::vector<KeyRange> ranges_of(const ScanStep& step) {
   std::vector<KeyRange> ranges;
   for (size_t i = 0; i < step.partitions.size(); ++i) {
     const Partition partition = step.partitions[i];
     if (partition >= step.ring_partitions) break;
-    std::string upper = end_storage_key(partition, step.ring_partitions);
-    if (i > 0 && step.partitions[i - 1] + 1 == partition) {
-      ranges.back().upper = std::move(upper);
-      ranges.back().last = partition;
-    } else {
-      ranges.push_back({first_storage_key(partition, step.ring_partitions), std::move(upper), partition});
+    if (i == 0 || step.partitions[i - 1] + 1 != partition)
+      ranges.push_back({.lower = first_storage_key(partition, step.ring_partitions)});
+    ranges.back().upper = end_storage_key(partition, step.ring_partitions);
+    ranges.back().last_leaf = (partition + 1) * kLeavesPerPartition - 1;
+  }
+  for (KeyRange& range : ranges) {
+    range.start_at_least_at(step.bounds.lower);
+    range.end_at_most_at(step.bounds.upper, step.ring_partitions);
+    if (step.bounds.reverse) {
+      range.end_at_most_at(step.after, step.ring_partitions);
+    } else if (!step.after.empty()) {
+      range.start_at_least_at(step.after + '\0');  // the least key behind it
     }
   }
+  std::erase_if(ranges, [](const KeyRange& range) { return range.is_empty(); });
+  if (step.bounds.reverse) std::reverse(ranges.begin(), ranges.end());
   return ranges;
 }
 
@@ -42,11 +61,8 @@ class Walk {
   Walk(Engine& engine, const ScanStep& step) : engine_(engine), step_(step) { slice_.last = step.after; }
 
   Result<ScanSlice> run() {
-    // The least key behind `after`.
-    const std::string from = step_.after.empty() ? std::string() : step_.after + '\0';
     for (const KeyRange& range : ranges_of(step_)) {
-      if (!range.upper.empty() && range.upper <= from) continue;
-      if (Status status = run(std::max(range.lower, from), range); !status.ok()) return status;
+      if (Status status = step_.sum_leaves ? walk_and_sum(range) : walk(range); !status.ok()) return status;
       if (full()) return std::move(slice_);
     }
     slice_.at_end = true;
@@ -59,36 +75,60 @@ class Walk {
            seen_ >= kRecordsSeenMax || seen_bytes_ >= kSeenBytesMax;
   }
 
-  Status run(const std::string& lower, const KeyRange& range) {
-    const LeafId first_leaf = leaf_at(lower, step_.ring_partitions);
-    const std::unique_ptr<Cursor> cursor = engine_.seek(
-        Family::kData, step_.sum_leaves ? first_key_of_leaf(first_leaf, step_.ring_partitions) : lower,
-        range.upper);
-    for (; cursor->valid() && cursor->key() < lower; cursor->next()) add_to_sums(*cursor);
-    for (; cursor->valid() && !full(); cursor->next()) {
-      ++seen_;
-      seen_bytes_ += cursor->key().size() + cursor->value().size();
-      slice_.last = cursor->key();
-      add_to_sums(*cursor);
-      if (Status status = take(cursor->key(), cursor->value()); !status.ok()) return status;
-    }
-    if (step_.sum_leaves) {
-      const LeafId last_leaf = full() ? std::max(first_leaf, leaf_at(slice_.last, step_.ring_partitions))
-                                      : (range.last + 1) * kLeavesPerPartition - 1;
-      complete_sums(*cursor, first_leaf, last_leaf);
+  std::unique_ptr<Cursor> open(std::string_view lower, std::string_view upper, Caching caching) {
+    return step_.bounds.reverse ? engine_.seek_back(Family::kData, lower, upper, caching)
+                                : engine_.seek_forward(Family::kData, lower, upper, caching);
+  }
+
+  // Clients read the same part of a group again and again, such as its latest keys.
+  Status walk(const KeyRange& range) {
+    const std::unique_ptr<Cursor> cursor =
+        open(range.lower, range.upper, step_.bounds.only_token() ? Caching::kOn : Caching::kOff);
+    while (cursor->valid() && !full()) {
+      if (Status status = look_at(*cursor); !status.ok()) return status;
+      if (!full()) cursor->next();
     }
     return cursor->status();
   }
 
-  void add_to_sums(const Cursor& at) {
-    if (step_.sum_leaves)
-      add_stored_record(at.key(), at.value(), slice_.sums[leaf_at(at.key(), step_.ring_partitions)]);
+  // The cursor covers whole leaves, so it begins before the range and ends behind it.
+  Status walk_and_sum(const KeyRange& range) {
+    LeafId first = leaf_at(range.lower, step_.ring_partitions);
+    LeafId last = range.last_leaf;
+    const std::unique_ptr<Cursor> cursor = open(first_key_of_leaf(first, step_.ring_partitions),
+                                                end_key_of_leaf(last, step_.ring_partitions), Caching::kOff);
+    const ScanBounds wanted{range.lower, range.upper};
+    for (; cursor->valid() && !full(); cursor->next()) {
+      add_to_sums(*cursor);
+      if (!wanted.contains(cursor->key())) continue;
+      if (Status status = look_at(*cursor); !status.ok()) return status;
+    }
+    if (full()) {
+      const LeafId reached = std::clamp(leaf_at(slice_.last, step_.ring_partitions), first, last);
+      (step_.bounds.reverse ? first : last) = reached;
+    }
+    complete_sums(*cursor, first, last);
+    return cursor->status();
   }
 
-  // Reads the rest of the last leaf, and lists the leaves in which nothing was found.
+  Status look_at(const Cursor& at) {
+    ++seen_;
+    seen_bytes_ += at.key().size() + at.value().size();
+    slice_.last = at.key();
+    return take(at.key(), at.value());
+  }
+
+  void add_to_sums(const Cursor& at) {
+    add_stored_record(at.key(), at.value(), slice_.sums[leaf_at(at.key(), step_.ring_partitions)]);
+  }
+
+  // Reads the rest of the leaf that the walk has reached, and lists the leaves in which nothing was found.
   void complete_sums(Cursor& cursor, LeafId first, LeafId last) {
-    for (; cursor.valid() && leaf_at(cursor.key(), step_.ring_partitions) <= last; cursor.next())
+    for (; cursor.valid(); cursor.next()) {
+      const LeafId leaf = leaf_at(cursor.key(), step_.ring_partitions);
+      if (leaf < first || leaf > last) break;
       add_to_sums(cursor);
+    }
     for (LeafId leaf = first; leaf <= last; ++leaf) slice_.sums.try_emplace(leaf);
   }
 

@@ -1,5 +1,5 @@
-// One bounded step of a walk over a store's records in token order, partition by partition. Blocks on the
-// disk: for a read worker.
+// One bounded step of a walk over a store's records, partition by partition, in the order of their storage
+// keys or against it. Blocks on the disk: for a read worker.
 #pragma once
 
 #include <cstdint>
@@ -11,6 +11,7 @@
 #include "storage/engine/engine.h"
 #include "storage/merkle/leaf_sums.h"
 #include "storage/record/record.h"
+#include "storage/scan_bounds.h"
 
 namespace ringkv {
 
@@ -24,6 +25,7 @@ struct ScanStep {
   bool values = false;     // false: they are left out of the records, which still tell who lives
   // Adds up each leaf that the step touches, reading beyond both of its ends as far as that needs.
   bool sum_leaves = false;
+  ScanBounds bounds = {};
 };
 
 struct ScanRecord {
@@ -35,7 +37,7 @@ struct ScanRecord {
 struct ScanSlice {
   std::vector<ScanRecord> records;  // deleted and expired ones too: they replace what others hold
   std::string last;                 // storage key of the last record looked at
-  bool at_end = false;              // there is none behind it in these partitions
+  bool at_end = false;              // there is none behind it in these partitions and bounds
   LeafSums sums;
 };
 

@@ -100,13 +100,22 @@ CAUGHT_BY = {
     "update-from-nearest": ("simulation", "QuorumReads.OfAnUpdateInABucketThatReadsFromOneHearEveryOwner"),
     "measure-no-round-trips": ("simulation", "NearReads.AskTheNearestOwner"),
     "join-running-read": ("simulation", "HotKeys.ASharedReadIsNeverOlderThanItsWaitersStart"),
+    "read-before-subscribe": ("simulation", "Watching.MissesNoPutWhileItSubscribes"),
+    "event-from-one-copy": ("simulation", "Watching.NeverGoesBackInTimeAtAnotherNode"),
     "rest-while-busy": ("simulation", "RestingNodes.AnswerWithinOneTickOfADeadline"),
+    "window-gap": ("simulation", "LargeGroups.ARoundFetchesTheKeysBetweenItsWindows"),
+    "drop-outside-window": ("simulation", "LargeGroups.ARoundErasesJustWhatWasDeleted"),
+    "overrule-unaudited": ("simulation", "LargeGroups.ALostRecordIsNotDeletedByAGet"),
+    "limit-merges": ("simulation", "FullGroups.StillTakeTheCopiesOfOtherOwners"),
     "stamp-typed-anywhere": ("simulation", "BusyHash.LosesItsOldFieldToADeleteThroughAnyNode"),
     "keep-unseen-typed": ("simulation", "BusyHash.LosesItsOldFieldToADeleteThroughAnyNode"),
     "ignore-socket-wait": ("simulation", "LateWrites.AreNotStampedByAnOwnerThatWasPausedBeyondTheirTimeout"),
     "abandon-silent-owner": ("simulation", "LateWrites.DoNotOverwriteTheNextWriteWhateverTheLengthOfThePause"),
     "welcome-newer-copy": ("simulation", "NewerCopy.IsRefusedAndTheReplacedValueStays"),
     "reorder-resp-commands": ("simulation", "RespPort.RunsTheCommandsOfOneKeyInOrder"),
+    "context-of-group": ("simulation", "Ranges.AContextOfANeighbourReplacesNothing"),
+    "range-past-horizon": ("simulation", "Ranges.EndAPageWhereTheSlowestOwnerHasStopped"),
+    "range-without-floors": ("simulation", "Ranges.DoNotShowAKeyWhoseTombstoneIsGone"),
 }
 
 

@@ -78,6 +78,9 @@ enum class FrameType : uint8_t {
   kRangesTaken = 81,
   kBootsEnded = 82,
   kRetiredBatches = 83,
+  kSubscribe = 84,
+  kSubscribeAck = 85,
+  kChanged = 86,
 };
 
 struct Frame {

@@ -112,6 +112,9 @@ class Transport {
   // still is counted. The time for which the handler left it unused, or the connection wasn't read, is not.
   virtual Time arrival_of(ConnectionId, size_t /*bytes_behind*/, Time now) const { return now; }
 
+  // How many connections the port takes, together with the ports that count with it.
+  virtual size_t connections_max(const Listener&) const { return SIZE_MAX; }
+
   // Sends what was appended, within bounds of time and memory, then closes. on_closed is not called for it.
   virtual void close(ConnectionId connection) = 0;
 };

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -146,6 +147,7 @@ struct RoutingTable {
 
   std::string description;  // the ring description, encoded
   std::vector<ClientAddress> addresses;
+  std::map<std::string, char> separators = {};  // of the ordered buckets, by name
 };
 
 // What a plan, or a change under way, moves: all but the sizes, which only those that hold the data know.

@@ -14,6 +14,7 @@
 #include "base/requests/data_requests.h"
 #include "base/requests/requester.h"
 #include "base/requests/security_requests.h"
+#include "base/requests/wait_requests.h"
 #include "base/time.h"
 #include "ringkv/admin_reports.h"
 #include "ringkv/status.h"
@@ -27,7 +28,8 @@ struct ClientRequestKinds {
                    ClientFault, ClientHints, ClientLag, ClientRepair, ClientPurge, ClientScrub,
                    ClientPartitionSizes, ClientPlanShow, ClientPlan, ClientCommitPlan, ClientCancelPlan,
                    ClientTransfers, ClientThrottle, ClientForceRing, ClientDropBucket, ClientCompact,
-                   ClientHistory, ClientSecurity, ClientSurvey, ClientHotKeys>;
+                   ClientHistory, ClientSecurity, ClientSurvey, ClientHotKeys, ClientWatch, ClientWaitingScan,
+                   ClientCancelWait>;
 };
 extern template struct OneOf<ClientRequestKinds>;
 
@@ -38,6 +40,7 @@ struct ClientRequest {
   bool caller_waits = false;  // Only within a process: the caller's thread blocks until the reply comes.
   // Only within a process. A port sets it for a write, whose timeout then counts from this earlier time.
   std::optional<Time> arrived_at = {};
+  WaitName wait_name = {};  // Only within a process. It matters only for the kinds in wait_requests.h.
 };
 
 struct ClientReplyKinds {
@@ -46,7 +49,7 @@ struct ClientReplyKinds {
                    ClusterStatus, RingInfo, Statistics, std::vector<BucketInfo>, RoutingTable,
                    std::vector<HintInfo>, std::vector<LagInfo>, RepairReport, PurgeReport, ScrubReport,
                    std::vector<PartitionSize>, PlanOutline, TransferReport, ForceReport, CompactReport,
-                   HistoryReport, SecurityReport, EncodedExport, Survey, HotKeyReport>;
+                   HistoryReport, SecurityReport, EncodedExport, Survey, HotKeyReport, WatchResult>;
 };
 extern template struct OneOf<ClientReplyKinds>;
 

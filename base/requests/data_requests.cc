@@ -10,6 +10,11 @@ size_t bytes_of(const ClientPut& put) {
   return put.key.size() + payload_of(put.change).size() + (put.context ? put.context->size() : 0);
 }
 
+size_t bytes_of(const ClientScan& scan) {
+  return scan.bucket.size() + scan.prefix.size() + scan.after.size() + scan.from.size() + scan.until.size() +
+         (scan.exported ? scan.exported->first_key.size() : 0);
+}
+
 std::string to_text(const OperationName& name) {
   return hex(name.operation.client) + '.' + std::to_string(name.operation.sequence) + '@' +
          hex(name.boot.value);

@@ -54,6 +54,8 @@ struct ClientGet {
   std::string seen = {};
   // Only within a node. The get waits for its confirmation even if r is below a majority.
   bool wants_confirmation = false;
+  // Only within a node. The get reads at least a majority, and its reply is a WatchResult.
+  bool is_for_watch = false;
 };
 
 // The part of ExportOptions that a scan doesn't have.
@@ -61,6 +63,9 @@ struct ExportRange {
   uint64_t first_token = 0;
   uint64_t last_token = 0;
   bool all_acknowledged = false;
+  bool allow_ordered = false;
+  // Nodes use it only for an ordered bucket. The client drops the keys below it from the other pages.
+  std::string first_key = {};
 };
 
 struct ClientScan {
@@ -70,7 +75,16 @@ struct ClientScan {
   uint32_t limit = 0;
   bool values = false;
   std::optional<ExportRange> exported = {};  // With it, the reply is an EncodedExport.
+  std::string from = {};                     // This and the next two are as in ScanOptions.
+  std::string until = {};
+  bool reverse = false;
+
+  // Only the scan of one group of an ordered bucket may have them.
+  bool has_range_options() const { return !from.empty() || !until.empty() || reverse; }
 };
+
+// What a scan holds while it waits.
+size_t bytes_of(const ClientScan& scan);
 
 struct EncodedExport {
   std::string bytes;  // base/requests/whole_key_codec.h

@@ -25,6 +25,7 @@ enum class Form : uint8_t {
   kNullIfEmpty,  // text
   kUnlessEmpty,  // a list or text that JSON leaves out if it is empty
   kAutoIfZero,   // a limit: zero is "auto" in JSON
+  kBytes,        // Unless it is empty, JSON has it as NAME_b64, and also as NAME if it is valid UTF-8.
 };
 
 // The status and the ring both list members, but their JSON shows different fields of them.
@@ -158,6 +159,7 @@ struct Fields<BucketInfo> {
     field(&BucketInfo::r, {3, "r"});
     field(&BucketInfo::w, {4, "w"});
     field(&BucketInfo::ttl_ms, {5, "ttl_ms"});
+    field(&BucketInfo::separator, {6, "separator", Form::kBytes});
   }
 };
 
@@ -218,6 +220,8 @@ struct Fields<TransferReport> {
     field(&TransferReport::transfers, {11, "transfers"});
     field(&TransferReport::partitions_to_refill, {12, "", Form::kPlain, Shown::kNever});
     field(&TransferReport::cut_off_from, {13, "", Form::kPlain, Shown::kNever});
+    field(&TransferReport::fullest_group_percent, {14, "", Form::kPlain, Shown::kNever});
+    field(&TransferReport::fullest_group_partition, {15, "", Form::kPlain, Shown::kNever});
   }
 };
 

@@ -52,8 +52,11 @@ const std::string* bucket_of_keys(const ClientRequest& request) {
   return std::visit(
       []<class Request>(const Request& body) -> const std::string* {
         // A request for hot keys names several buckets, or none.
-        if constexpr ((kTraitsOf<Request>.role == Role::kRead || kTraitsOf<Request>.role == Role::kWrite) &&
-                      !std::is_same_v<Request, ClientHotKeys>) {
+        if constexpr (std::is_same_v<Request, ClientWaitingScan>) {
+          return &body.scan.bucket;
+        } else if constexpr ((kTraitsOf<Request>.role == Role::kRead ||
+                              kTraitsOf<Request>.role == Role::kWrite) &&
+                             !std::is_same_v<Request, ClientHotKeys>) {
           return &body.bucket;
         } else {
           return nullptr;

@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "base/requests/client_message.h"
+#include "base/requests/wait_rules.h"
 #include "base/security/principal.h"
 
 namespace ringkv {
@@ -19,7 +20,7 @@ enum class Effect : uint8_t {
   kChange,      // it may apply twice, so nobody repeats it without asking the user
 };
 
-enum class ServedBy : uint8_t { kCoordinator, kConvergence, kAdmin };
+enum class ServedBy : uint8_t { kCoordinator, kConvergence, kAdmin, kWatches };
 
 enum class Forwarding : uint8_t {
   kNever,
@@ -54,6 +55,9 @@ RINGKV_REQUEST_KIND(ClientGet,            "get",             kRead,       kCoord
 RINGKV_REQUEST_KIND(ClientScan,           "scan",            kRead,       kCoordinator, kNever,       kRead);
 RINGKV_REQUEST_KIND(ClientLocalGet,       "local-get",       kRead,       kCoordinator, kNever,       kRead);
 RINGKV_REQUEST_KIND(ClientExplain,        "explain",         kRead,       kCoordinator, kNever,       kRead);
+RINGKV_REQUEST_KIND(ClientWatch,          "watch",           kRead,       kWatches,     kNever,       kRead);
+RINGKV_REQUEST_KIND(ClientWaitingScan,    "waiting-scan",    kRead,       kWatches,     kNever,       kRead);
+RINGKV_REQUEST_KIND(ClientCancelWait,     "cancel-wait",     kRead,       kWatches,     kNever,       kNone);
 RINGKV_REQUEST_KIND(ClientHints,          "hints",           kRead,       kConvergence, kToNamedNode, kMonitor);
 RINGKV_REQUEST_KIND(ClientLag,            "lag",             kRead,       kConvergence, kToNamedNode, kMonitor);
 RINGKV_REQUEST_KIND(ClientTransfers,      "transfers",       kRead,       kConvergence, kToNamedNode, kMonitor);

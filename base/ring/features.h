@@ -35,9 +35,17 @@ inline constexpr const char* kRetiredBootsFeature = "retired-boots";
 // nothing behind that an older release could misread, so the ring never records it.
 inline constexpr const char* kVoteBatchesFeature = "vote-batches";
 
+// Buckets may have a separator (format 7), which changes where their keys lie, and scans between members may
+// have bounds and a direction.
+inline constexpr const char* kOrderedBucketsFeature = "ordered-buckets";
+
+// Members send each other Subscribe and Changed (replication/protocol/watch_messages.h).
+inline constexpr const char* kWatchFeature = "watch";
+
 // The features of this build. A name that has been released must stay in this list for good.
 inline Features supported_features() {
-  return {kBucketDropFeature, kRetiredBootsFeature, kTlsFeature, kTypedValuesFeature, kVoteBatchesFeature};
+  return {kBucketDropFeature,  kOrderedBucketsFeature, kRetiredBootsFeature, kTlsFeature,
+          kTypedValuesFeature, kVoteBatchesFeature,    kWatchFeature};
 }
 
 // Returns the needed features that are missing, separated by commas. It is empty if none is missing.

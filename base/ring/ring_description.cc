@@ -13,7 +13,7 @@
 //
 //   u8      format: 1; 2 with a change under way, a plan or nodes that wait; 3 with a member that is lost, or
 //           some that were removed automatically; 4 with features; 5 once a bucket has been dropped;
-//           6 with TLS
+//           6 with TLS; 7 with an ordered bucket
 //   u64     lineage, from 1          u64 epoch, from 1          u64 cluster
 //   u8      open, 0 or 1
 //   string  hash name
@@ -21,9 +21,9 @@
 //   varint  replicas, 1 to 1,000
 //   varint  members, 1 to 1,000, in order of name; each
 //             u64 node (not 0, no two alike), u64 disk, string name, string rack (may be empty),
-//             f64 weight, u8 status, u8 voter: 0 no, 1 yes; formats 3 to 6 also 2: no, it is lost
+//             f64 weight, u8 status, u8 voter: 0 no, 1 yes; formats 3 to 7 also 2: no, it is lost
 //   varint  partitions, a power of two up to 65,536; for each a varint: its owner's position
-//   (formats 2 to 6)
+//   (formats 2 to 7)
 //     u8      a change is under way, 0 or 1; then
 //       u8      switched, 0 or 1          u64 commit id
 //       varint  replicas
@@ -33,18 +33,21 @@
 //       varint  replicas
 //       varint  members as above; partitions and their owners as above
 //     varint  nodes that wait, up to 1,000, as members above
-//   (formats 3 to 6)
+//   (formats 3 to 7)
 //     varint  members removed automatically, up to 1,000
-//   (formats 4 to 6)
+//   (formats 4 to 7)
 //     varint  features, 1 to 64, in order; each a string of up to 32 bytes
 //   (format 1: varint 0)
 //   varint  buckets, in order of name, the first is ""; each
 //             string name, u8 conflict, varint read quorum, varint write quorum, varint ttl in ms
-//   (formats 5 and 6)
-//     varint  the last epoch that dropped a bucket; 0 only in format 6
+//   (formats 5 to 7)
+//     varint  the last epoch that dropped a bucket; 0 only in formats 6 and 7
 //     varint  names of dropped buckets, up to 100; each a string
 //     for each bucket above a varint: its generation
-//   (format 6) keys and tokens, as drawn in ring_security.cc
+//   (format 7)
+//     for each bucket above a string: its separator, or nothing
+//     u8      TLS is on, 0 or 1
+//   (format 6, and format 7 with TLS) keys and tokens, as drawn in ring_security.cc
 //   string  secret, 32 bytes
 namespace ringkv {
 namespace {
@@ -55,6 +58,7 @@ constexpr uint8_t kFormatWithLosses = 3;
 constexpr uint8_t kFormatWithFeatures = 4;
 constexpr uint8_t kFormatWithDrops = 5;
 constexpr uint8_t kFormatWithTls = 6;
+constexpr uint8_t kFormatWithSeparators = 7;
 constexpr uint8_t kLostVoter = 2;
 constexpr size_t kNameBytesMax = 64;
 constexpr size_t kSecretBytes = 32;
@@ -94,6 +98,8 @@ bool any_lost(const std::vector<Member>& members) {
 }
 
 uint8_t format_of(const RingDescription& ring) {
+  const auto is_ordered = [](const BucketDescription& bucket) { return bucket.separator.has_value(); };
+  if (std::any_of(ring.buckets.begin(), ring.buckets.end(), is_ordered)) return kFormatWithSeparators;
   if (ring.security.is_on()) return kFormatWithTls;
   if (ring.last_drop_epoch != 0) return kFormatWithDrops;
   if (!ring.features.empty()) return kFormatWithFeatures;
@@ -249,7 +255,11 @@ RingDescription read_fields(ByteReader& in, uint8_t format) {
   ring.buckets.resize(in.count(kBucketBytesMin));
   for (BucketDescription& bucket : ring.buckets) bucket = read_bucket(in);
   if (format >= kFormatWithDrops) read_drops(in, ring);
-  if (format >= kFormatWithTls) ring.security = read_ring_security(in);
+  if (format >= kFormatWithSeparators) {
+    for (BucketDescription& bucket : ring.buckets) bucket.separator = separator_from(in.string(1));
+  }
+  if (format >= kFormatWithSeparators ? read_flag(in) : format == kFormatWithTls)
+    ring.security = read_ring_security(in);
   ring.secret = in.string(kSecretBytes);
   return ring;
 }
@@ -283,6 +293,7 @@ std::optional<std::string> fault_of(const std::vector<Member>& members) {
 
 std::optional<std::string> fault_of(const std::vector<BucketDescription>& buckets) {
   if (buckets.empty() || !buckets.front().name.empty()) return "the default bucket is missing";
+  if (buckets.front().separator) return "the default bucket has a separator";
   if (!in_order_of_name(buckets)) return "buckets aren't in order of name";
   for (size_t i = 1; i < buckets.size(); ++i) {
     if (Status named = check_name("bucket", buckets[i].name); !named.ok()) return named.message();
@@ -380,7 +391,9 @@ const BucketDescription* RingDescription::find_bucket(std::string_view name) con
 
 const BucketDescription* RingDescription::find_stored_bucket(std::string_view stored) const {
   const BucketDescription* bucket = find_bucket(plain_bucket(stored));
-  return bucket != nullptr && bucket->generation == bucket_generation(stored) ? bucket : nullptr;
+  if (bucket == nullptr || bucket->generation != bucket_generation(stored)) return nullptr;
+  // After a forced ring, the same name and generation may belong to a bucket with another separator.
+  return bucket->separator == bucket_separator(stored) ? bucket : nullptr;
 }
 
 // A bucket is made before it is dropped, so this ring knows of every generation up to its last drop.
@@ -395,7 +408,10 @@ RingDescription ring_for_clients(RingDescription ring) {
   ring.features.clear();
   ring.last_drop_epoch = 0;
   ring.dropped_names.clear();
-  for (BucketDescription& bucket : ring.buckets) bucket.generation = 0;
+  for (BucketDescription& bucket : ring.buckets) {
+    bucket.generation = 0;
+    bucket.separator.reset();
+  }
   return ring;
 }
 
@@ -426,7 +442,11 @@ std::string encode_ring_description(const RingDescription& ring) {
   out.varint(ring.buckets.size());
   for (const BucketDescription& bucket : ring.buckets) write_bucket(out, bucket);
   if (format >= kFormatWithDrops) write_drops(out, ring);
-  if (format >= kFormatWithTls) write_ring_security(out, ring.security);
+  if (format >= kFormatWithSeparators) {
+    for (const BucketDescription& bucket : ring.buckets) out.string(separator_text(bucket.separator));
+    out.u8(ring.security.is_on() ? 1 : 0);
+  }
+  if (ring.security.is_on()) write_ring_security(out, ring.security);
   out.string(ring.secret);
   return bytes;
 }
@@ -434,9 +454,9 @@ std::string encode_ring_description(const RingDescription& ring) {
 Result<RingDescription> decode_ring_description(std::string_view bytes) {
   ByteReader in(bytes);
   const uint8_t format = in.u8();
-  if (in.ok() && (format < kFormatAtRest || format > kFormatWithTls)) {
+  if (in.ok() && (format < kFormatAtRest || format > kFormatWithSeparators)) {
     return corruption(cat("ring description: format ", int{format}, ", this build reads ", int{kFormatAtRest},
-                          " to ", int{kFormatWithTls}));
+                          " to ", int{kFormatWithSeparators}));
   }
   RingDescription ring = read_fields(in, format);
   if (!in.finished()) return corruption(cat("ring description: malformed (", bytes.size(), " bytes)"));

@@ -52,8 +52,9 @@ struct BucketDescription {
   uint32_t write_quorum = 0;  // 0: quorum
   uint64_t ttl_ms = 0;        // 0: values don't expire by themselves
   uint64_t generation = 0;    // the epoch that made it, or 0 if no bucket had been dropped before
+  Separator separator = {};   // It makes the bucket ordered, and never changes.
 
-  std::string stored_name() const { return stored_bucket(name, generation); }
+  std::string stored_name() const { return stored_bucket(name, generation, separator); }
 
   friend bool operator==(const BucketDescription&, const BucketDescription&) = default;
 };
@@ -120,8 +121,8 @@ struct RingDescription {
 
 std::string encode_ring_description(const RingDescription& ring);
 
-// Returns the ring without features, drops and security, and with zeros for its secret. Clients need none of
-// those, and released ones can't read the first three.
+// Returns the ring without features, drops, security and separators, and with zeros for its secret. Released
+// clients can't read the first four. Newer ones get the separators beside the ring, in the RoutingTable.
 RingDescription ring_for_clients(RingDescription ring);
 
 // Bytes from outside or from disk: CORRUPTION when malformed, or when it breaks a rule of this page (order,

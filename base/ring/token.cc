@@ -9,7 +9,6 @@
 #include <bit>
 #include <cstring>
 
-#include "base/ring/stored_bucket.h"
 #include "ringkv/token.h"
 
 namespace ringkv {
@@ -28,6 +27,12 @@ KeyDigest digest_of(std::string_view bucket, std::string_view key) {
   return digest;
 }
 
+GroupDigest group_digest_of(std::string_view bucket, std::string_view key, Separator separator) {
+  return own_group_of(digest_of(bucket, group_of_key(key, separator)));
+}
+
+KeyTag key_tag_of(const KeyDigest& digest) { return KeyTag{token_of(Sha1Digest{digest.sha1})}; }
+
 KeyIdentity identity_of(std::string_view bucket, std::string_view key) {
   const auto bucket_bytes = static_cast<uint8_t>(bucket.size());  // at most kStoredBucketBytesMax
   SHA256_CTX sha256;
@@ -42,16 +47,18 @@ KeyIdentity identity_of(std::string_view bucket, std::string_view key) {
   return identity;
 }
 
-KeyDigest sha1_of(std::string_view bytes) { return digest_of({}, bytes); }
+Sha1Digest sha1_of(std::string_view bytes) { return {digest_of({}, bytes).sha1}; }
 
-Token token_of(const KeyDigest& digest) {
+Token token_of(const Sha1Digest& digest) {
   uint64_t token = 0;
   std::memcpy(&token, digest.sha1.data(), sizeof token);
   return be64toh(token);
 }
 
-uint64_t token_of_key(std::string_view key, std::string_view bucket) {
-  return token_of(digest_of(bucket, key));
+uint64_t token_of_key(std::string_view key, std::string_view bucket) { return token_of_key(key, bucket, ""); }
+
+uint64_t token_of_key(std::string_view key, std::string_view bucket, std::string_view separator) {
+  return token_of(group_digest_of(bucket, key, separator_from(separator)));
 }
 
 Partition partition_of(Token token, uint32_t partitions) {

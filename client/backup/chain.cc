@@ -6,6 +6,12 @@
 
 namespace ringkv::backup {
 
+Separators Chain::separators() const {
+  Separators separators;
+  for (const Manifest& manifest : manifests) separators.add(manifest.buckets);
+  return separators;
+}
+
 Result<Chain> read_chain(const Directory& directory, const std::string& id) {
   Chain chain{directory.path()};
   const auto damaged = [&chain](std::string file, std::string fault) {

@@ -9,6 +9,7 @@
 
 #include "client/backup/directory.h"
 #include "client/backup/manifest.h"
+#include "client/backup/separators.h"
 
 namespace ringkv::backup {
 
@@ -22,6 +23,8 @@ struct Chain {
   std::vector<BackupDamage> damage = {};
 
   const Manifest& newest() const { return manifests.back(); }
+  // These include the dropped buckets, because an increment lists their keys as gone.
+  Separators separators() const;
 };
 
 // Reads only manifests.

@@ -102,7 +102,7 @@ Status compare_chain(Store& store, const Chain& chain, const ComparisonOptions& 
   Result<Survey> survey = WholeKeys(store).survey(
       {.all_buckets = !bucket, .bucket = bucket.value_or(""), .timeout = options.timeout});
   if (!survey.ok()) return survey.status();
-  selection->clock = SurveyedClock(*survey);
+  aim_at(*survey, chain.newest(), *selection);
   return ClusterComparison(store, options, chain, *std::move(selection), std::move(survey->buckets), report)
       .run();
 }

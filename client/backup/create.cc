@@ -147,6 +147,9 @@ Result<BackupReport> write_backup(Store& store, Directory& directory, ParentChoi
   if (!survey.ok()) return survey.status();
   if (options.strict && !survey->degradations().empty())
     return refuse_degraded(survey->degradations().front());
+  // The files of a chain are merged, so they must all sort a bucket's keys by the same tokens.
+  if (!parent.chain.separators().agree_with(survey->buckets)) parent.chain.manifests.clear();
+  if (Status status = directory.raise_format(format_for(survey->buckets)); !status.ok()) return status;
   Result<Manifest> manifest = begin_backup(directory, parent, *survey, started_at_ms, options);
   if (!manifest.ok()) return manifest.status();
   const bool resumed = manifest->started_at_ms != started_at_ms;

@@ -54,19 +54,20 @@ Status remove_folder(const std::string& path) {
   return error ? file_error("remove", path, error.value()) : Status();
 }
 
-Status check_format(const std::string& path) {
+Result<uint64_t> read_format(const std::string& path) {
   const Result<std::string> text = read_file(path + "/FORMAT", kSmallFileBytesMax);
   if (!text.ok() && text.status().code() != StatusCode::kCorruption) return text.status();
   uint64_t format = 0;
   if (text.ok() && text->starts_with(kFormatPrefix))
     std::from_chars(text->data() + kFormatPrefix.size(), text->data() + text->size(), format);
   if (format == 0) {
-    return corruption(
-        cat(path, "/FORMAT is damaged or missing; it should hold the line '", kFormatPrefix, kFormat, "'"));
+    return corruption(cat(path, "/FORMAT is damaged or missing; it should hold the line '", kFormatPrefix,
+                          kFirstFormat, "'"));
   }
-  if (format <= kFormat) return {};
-  return invalid_argument(cat(path, " has backup format ", format, ", and this release reads only format ",
-                              kFormat, "; use a newer ringkv"));
+  if (format <= kNewestFormat) return format;
+  return invalid_argument(cat(path, " has backup format ", format,
+                              ", and this release reads only up to format ", kNewestFormat,
+                              "; use a newer ringkv"));
 }
 
 // Returns true if the folder is a backup directory, and false if it may become one.
@@ -77,7 +78,7 @@ Result<bool> has_format(const std::string& path, Directory::Access access) {
     return std::any_of(names->begin(), names->end(), is_wanted);
   };
   if (has([](const std::string& name) { return name == "FORMAT" || is_backup_id(name); })) {
-    if (Status status = check_format(path); !status.ok()) return status;
+    if (Status status = read_format(path).status(); !status.ok()) return status;
     return true;
   }
   if (has([](const std::string& name) { return name == "manifest.sha256"; }))
@@ -90,10 +91,8 @@ Result<bool> has_format(const std::string& path, Directory::Access access) {
   return false;
 }
 
-Status write_format(const std::string& path) {
-  // Only the owner may change the mode. The folders inside are private in any case.
-  (void)::chmod(path.c_str(), 0700);
-  if (Status status = replace_file(path + "/FORMAT", cat(kFormatPrefix, kFormat, "\n")); !status.ok())
+Status write_format(const std::string& path, uint32_t format) {
+  if (Status status = replace_file(path + "/FORMAT", cat(kFormatPrefix, format, "\n")); !status.ok())
     return status;
   return sync_folder(path);
 }
@@ -128,11 +127,19 @@ Result<Directory> Directory::open(const std::string& path, Access access) {
   Result<std::optional<File>> lock = lock_directory(path, access);
   if (!lock.ok()) return lock.status();
   if (!*is_made) {
-    if (Status status = write_format(path); !status.ok()) return status;
+    // Only the owner may change the mode. The folders inside are private in any case.
+    (void)::chmod(path.c_str(), 0700);
+    if (Status status = write_format(path, kFirstFormat); !status.ok()) return status;
   }
   Directory directory(path, *std::move(lock));
   if (Status status = directory.read_names(access); !status.ok()) return status;
   return directory;
+}
+
+Status Directory::raise_format(uint32_t format) {
+  const Result<uint64_t> present = read_format(path_);
+  if (!present.ok()) return present.status();
+  return *present < format ? write_format(path_, format) : Status();
 }
 
 Status Directory::read_names(Access access) {

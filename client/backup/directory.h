@@ -34,6 +34,10 @@ class Directory {
 
   // The rest needs kChange or kCreate.
 
+  // Call this before writing a backup of that format. Older releases then refuse the whole directory. They
+  // would otherwise take the backup for damaged, and prune the backups that it rests on.
+  Status raise_format(uint32_t format);
+
   // The backups that were begun and not finished, oldest first.
   const std::vector<std::string>& partial_ids() const { return partial_ids_; }
   std::string partial_path(const std::string& id) const { return path_of(id + ".partial"); }

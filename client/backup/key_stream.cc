@@ -13,15 +13,21 @@ constexpr uint32_t kStreamFirstPageKeys = 32;
 
 }  // namespace
 
-KeyStream::KeyStream(PageReader& pages, const std::vector<std::string>& buckets, TokenRange span, bool values)
+KeyStream::KeyStream(PageReader& pages, const std::vector<std::string>& buckets, const Position& first,
+                     uint64_t last_token, bool values)
     : pages_(pages), share_bytes_(kStreamHeldBytesMax / std::max<size_t>(buckets.size(), 1)) {
   for (const std::string& name : buckets) {
-    turns_.emplace(span.first, buckets_.size());
+    // The keys that an earlier bucket has at the first token lie before `first`.
+    const bool is_earlier = name < first.bucket;
+    if (is_earlier && first.token == last_token) continue;
+    const uint64_t first_token = is_earlier ? first.token + 1 : first.token;
+    turns_.emplace(first_token, buckets_.size());
     buckets_.push_back({{.bucket = name,
-                         .first_token = span.first,
-                         .last_token = span.last,
+                         .first_token = first_token,
+                         .last_token = last_token,
                          .limit = kStreamFirstPageKeys,
-                         .values = values}});
+                         .values = values,
+                         .first_key = name == first.bucket ? first.key : ""}});
   }
 }
 
@@ -55,9 +61,6 @@ Status KeyStream::read_page(Bucket& bucket) {
   bucket.has_ended = page->after.empty();
   bucket.request.after = std::move(page->after);
   bucket.held = std::move(page->keys);
-  std::erase_if(bucket.held, [&bucket](const ExportedKey& exported) {
-    return exported.token == bucket.request.first_token && exported.whole.key < bucket.first_key;
-  });
   if (bucket.held.empty()) return {};
   std::reverse(bucket.held.begin(), bucket.held.end());
   for (const ExportedKey& exported : bucket.held) bucket.held_bytes += bytes_of(exported);
@@ -72,7 +75,7 @@ void KeyStream::keep_to_share(Bucket& bucket) const {
     bucket.held_bytes -= bytes_of(*kept);
     bucket.request.first_token = kept->token;
     bucket.request.after.clear();
-    bucket.first_key = kept->whole.key;
+    bucket.request.first_key = kept->whole.key;
     bucket.has_ended = false;
   }
   bucket.held.erase(bucket.held.begin(), kept);

@@ -18,11 +18,6 @@
 
 namespace ringkv::backup {
 
-struct TokenRange {
-  uint64_t first = 0;  // It includes both ends.
-  uint64_t last = 0;
-};
-
 struct StreamedKey {
   LineHead head;
   WholeKey whole;
@@ -30,16 +25,16 @@ struct StreamedKey {
 
 class KeyStream {
  public:
-  // `buckets` must be in order of name.
-  KeyStream(PageReader& pages, const std::vector<std::string>& buckets, TokenRange span, bool values);
+  // `buckets` must be in order of name. The stream includes `first` and all keys of `last_token`.
+  KeyStream(PageReader& pages, const std::vector<std::string>& buckets, const Position& first,
+            uint64_t last_token, bool values);
 
   // Returns nothing at the end.
   Result<std::optional<StreamedKey>> next();
 
  private:
   struct Bucket {
-    ExportOptions request;       // for the page after `held`
-    std::string first_key = {};  // Keys before it at the request's first token have been read already.
+    ExportOptions request;               // for the page after `held`
     std::vector<ExportedKey> held = {};  // the next key is at the back
     size_t held_bytes = 0;
     bool has_ended = false;

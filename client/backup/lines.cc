@@ -6,7 +6,6 @@
 
 #include "base/text.h"
 #include "client/api/json/json_entries.h"
-#include "ringkv/token.h"
 
 namespace ringkv::backup {
 namespace {
@@ -84,7 +83,8 @@ void LineWriter::add_expiry(const std::vector<Sibling>& siblings) {
   if (siblings.size() > 1) add("]");
 }
 
-LineReader::LineReader(Input input) : input_(std::move(input)), buffer_(kLineBufferBytes, '\0') {}
+LineReader::LineReader(Input input, Separators separators)
+    : input_(std::move(input)), separators_(std::move(separators)), buffer_(kLineBufferBytes, '\0') {}
 
 Result<std::optional<LineHead>> LineReader::next() {
   if (is_inside_line_) skip_line();
@@ -106,7 +106,7 @@ Result<std::optional<LineHead>> LineReader::next() {
   if (head.is_gone()) expect("}\n");
   if (!status_.ok()) return status_;
   is_inside_line_ = !head.is_gone();
-  head.position.token = token_of_key(head.position.key, head.position.bucket);
+  head.position.token = separators_.token_of(head.position.bucket, head.position.key);
   return std::optional(std::move(head));
 }
 

@@ -16,6 +16,7 @@
 #include <utility>
 
 #include "client/backup/line_head.h"
+#include "client/backup/separators.h"
 #include "ringkv/whole_key_types.h"
 
 namespace ringkv::backup {
@@ -49,7 +50,7 @@ class LineReader {
   // Fills a buffer, and returns 0 at the end.
   using Input = std::function<Result<size_t>(char* buffer, size_t bytes_max)>;
 
-  explicit LineReader(Input input);
+  explicit LineReader(Input input, Separators separators = {});
 
   // Skips what is left of the previous line. Returns nothing at the end. CORRUPTION names the line.
   Result<std::optional<LineHead>> next();
@@ -74,6 +75,7 @@ class LineReader {
   std::string_view unread() const { return std::string_view(buffer_).substr(begin_, end_ - begin_); }
 
   Input input_;
+  Separators separators_;
   std::string buffer_;
   size_t begin_ = 0;
   size_t end_ = 0;

@@ -97,13 +97,29 @@ Slice slice_from(const ParsedJson& json, uint32_t index) {
   return slice;
 }
 
+Json bucket_document(const SurveyedBucket& bucket) {
+  const BucketInfo& settings = bucket.settings;
+  Json json = {{"name", settings.name}, {"conflict", settings.conflict}, {"r", settings.r},
+               {"w", settings.w},       {"ttl_ms", settings.ttl_ms},     {"generation", bucket.generation}};
+  if (!settings.separator.empty()) json["separator_b64"] = base64(settings.separator);
+  return json;
+}
+
+std::string separator_field(const ParsedJson& bucket) {
+  if (!bucket.contains("separator_b64")) return {};
+  std::string separator = from_base64(text_field(bucket, "separator_b64")).value_or("");
+  require(separator.size() == 1 && !text_field(bucket, "name").empty(), "separator_b64");
+  return separator;
+}
+
 SurveyedBucket bucket_from(const ParsedJson& json) {
   constexpr uint64_t kQuorumMax = std::numeric_limits<uint32_t>::max();
   const BucketInfo settings{.name = text_field(json, "name"),
                             .conflict = text_field(json, "conflict"),
                             .r = static_cast<uint32_t>(number_field(json, "r", kQuorumMax)),
                             .w = static_cast<uint32_t>(number_field(json, "w", kQuorumMax)),
-                            .ttl_ms = number_field(json, "ttl_ms", kTtlMillisecondsMax)};
+                            .ttl_ms = number_field(json, "ttl_ms", kTtlMillisecondsMax),
+                            .separator = separator_field(json)};
   require(is_bucket_name(settings.name), "name");
   require(settings.conflict == "siblings" || settings.conflict == "lww", "conflict");
   return {settings, number_field(json, "generation")};
@@ -119,7 +135,7 @@ std::optional<std::string> partition_digest_from(const ParsedJson& json) {
 }
 
 Manifest head_from(const ParsedJson& json) {
-  require(number_field(json, "format") == kFormat, "format");
+  require(number_field(json, "format") <= kNewestFormat, "format");
   Manifest manifest{.id = text_field(json, "id"), .version = text_field(json, "version")};
   require(is_backup_id(manifest.id), "id");
   if (json.contains("parent")) {
@@ -145,6 +161,7 @@ Manifest manifest_from(const ParsedJson& json) {
   Manifest manifest = head_from(json);
   for (const ParsedJson& bucket : list_field(json, "buckets"))
     manifest.buckets.push_back(bucket_from(bucket));
+  require(number_field(json, "format") == format_for(manifest.buckets), "format");
   for (const ParsedJson& slice : list_field(json, "slices")) {
     const auto index = static_cast<uint32_t>(number_field(slice, "slice", kSlices - 1));
     require(manifest.slices.emplace(index, slice_from(slice, index)).second, "slice");
@@ -160,10 +177,15 @@ Manifest manifest_from(const ParsedJson& json) {
 
 }  // namespace
 
+uint32_t format_for(const std::vector<SurveyedBucket>& buckets) {
+  const auto is_ordered = [](const SurveyedBucket& bucket) { return !bucket.settings.separator.empty(); };
+  return std::any_of(buckets.begin(), buckets.end(), is_ordered) ? kFormatWithSeparators : kFirstFormat;
+}
+
 std::string file_name_of(uint32_t slice) { return hex(slice).substr(14) + ".jsonl.gz"; }
 
 std::string encode_manifest(const Manifest& manifest) {
-  Json json = {{"format", kFormat}, {"id", manifest.id}};
+  Json json = {{"format", format_for(manifest.buckets)}, {"id", manifest.id}};
   if (!manifest.parent.empty()) {
     json["parent"] = manifest.parent;
     json["parent_sha256"] = manifest.parent_sha256;
@@ -177,14 +199,7 @@ std::string encode_manifest(const Manifest& manifest) {
   json["warnings"] = manifest.warnings;
   json["content_digest"] = content_digest_of(manifest);
   json["buckets"] = Json::array();
-  for (const SurveyedBucket& bucket : manifest.buckets) {
-    json["buckets"].push_back({{"name", bucket.settings.name},
-                               {"conflict", bucket.settings.conflict},
-                               {"r", bucket.settings.r},
-                               {"w", bucket.settings.w},
-                               {"ttl_ms", bucket.settings.ttl_ms},
-                               {"generation", bucket.generation}});
-  }
+  for (const SurveyedBucket& bucket : manifest.buckets) json["buckets"].push_back(bucket_document(bucket));
   json["slices"] = Json::array();
   for (const auto& [index, slice] : manifest.slices) json["slices"].push_back(slice_document(index, slice));
   Json& digests = json["partition_digests"] = Json::array();
@@ -239,7 +254,8 @@ bool is_same_series(const Manifest& a, const Manifest& b) {
 
 bool has_same_buckets(const std::vector<SurveyedBucket>& a, const std::vector<SurveyedBucket>& b) {
   return std::equal(a.begin(), a.end(), b.begin(), b.end(), [](const auto& one, const auto& other) {
-    return one.settings.name == other.settings.name && one.generation == other.generation;
+    return one.settings.name == other.settings.name && one.generation == other.generation &&
+           one.settings.separator == other.settings.separator;
   });
 }
 

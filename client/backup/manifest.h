@@ -14,7 +14,12 @@
 
 namespace ringkv::backup {
 
-inline constexpr uint32_t kFormat = 1;
+// A backup gets the lowest format that can describe it, so that older releases read as many as possible.
+inline constexpr uint32_t kFirstFormat = 1;
+inline constexpr uint32_t kFormatWithSeparators = 2;
+inline constexpr uint32_t kNewestFormat = kFormatWithSeparators;
+uint32_t format_for(const std::vector<SurveyedBucket>& buckets);
+
 inline constexpr size_t kManifestBytesMax = size_t{8} << 20;
 
 // A slice is one of the 64 equal ranges of tokens. A backup has at most one file for each.
@@ -75,7 +80,7 @@ BackupInfo info_of(const Manifest& manifest);
 
 // Whether both are of the same cluster and the same choice of buckets.
 bool is_same_series(const Manifest& a, const Manifest& b);
-// Whether both have the same buckets in the same generations. Their settings may differ.
+// Whether both have the same buckets with the same generations and separators. Other settings may differ.
 bool has_same_buckets(const std::vector<SurveyedBucket>& a, const std::vector<SurveyedBucket>& b);
 
 }  // namespace ringkv::backup

@@ -44,6 +44,7 @@ Status refuse_degraded(const std::string& reason) {
 
 Result<ExportPage> PageReader::read(ExportOptions request) {
   request.all_acknowledged = true;
+  request.allow_ordered = true;
   request.timeout = options_.timeout;
   const Clock::time_point start = Clock::now();
   for (auto pause = kPageRetryPauseMin;; pause = std::min(2 * pause, kPageRetryPauseMax)) {

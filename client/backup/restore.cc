@@ -125,7 +125,7 @@ class RestoreRun {
       if (found.whole.siblings.empty()) return Status();
       if (entry != nullptr &&
           (entry->content_hash == content_hash_of(found.whole) ||
-           entry->is_outdated(selection_.clock.now_ms()) || journal_.is_partial(found.token)))
+           entry->is_outdated(selection_.clock.now_ms()) || journal_.is_partial(bucket, found.whole.key)))
         return Status();
       return invalid_argument(cat("the interrupted restore can't continue, because ", bucket_phrase(bucket),
                                   " has been written to since: its key ", display_key(found.whole.key),
@@ -177,7 +177,8 @@ class RestoreRun {
     // A resumed restore in mode `empty` has checked that all keys of the target are from the backup.
     const bool keeps_keys = options_.mode == RestoreMode::kMissing ||
                             (options_.mode == RestoreMode::kEmpty && journal_.resumes());
-    if (journal_.is_partial(key.token)) return keeps_keys ? Action::kWriteIfPartial : Action::kWrite;
+    if (journal_.is_partial(key.bucket, key.whole.key))
+      return keeps_keys ? Action::kWriteIfPartial : Action::kWrite;
     if (keeps_keys) return Action::kWriteIfAbsent;
     return keys_before < journal_.keys_done() ? Action::kWriteIfDifferent : Action::kWrite;
   }
@@ -281,7 +282,7 @@ Status verify_and_restore(Store& store, const std::string& path, const RestoreOp
   // The verification may have taken hours.
   survey = WholeKeys(store).survey({.timeout = options.timeout});
   if (!survey.ok()) return survey.status();
-  selection->clock = SurveyedClock(*survey);
+  aim_at(*survey, chain->newest(), *selection);
   return RestoreRun(store, options, *chain, *std::move(selection), *std::move(survey), report).run();
 }
 

@@ -15,6 +15,10 @@ std::string ttl_setting(uint64_t ttl_ms) {
   return ttl_ms == 0 ? "none" : duration_text(std::chrono::milliseconds(ttl_ms));
 }
 
+std::string separator_setting(const std::string& separator) {
+  return separator.empty() ? "none" : display_key(separator);
+}
+
 void plan_new_bucket(BucketInfo bucket, uint32_t replicas, BucketPlan& plan) {
   const auto lower = [&](std::string_view setting, uint32_t& count) {
     if (count <= replicas) return;
@@ -41,6 +45,7 @@ Status plan_existing_bucket(const BucketInfo& backed_up, const BucketInfo& exist
   compare("r", quorum_setting(existing.r), quorum_setting(backed_up.r));
   compare("w", quorum_setting(existing.w), quorum_setting(backed_up.w));
   compare("ttl", ttl_setting(existing.ttl_ms), ttl_setting(backed_up.ttl_ms));
+  compare("separator", separator_setting(existing.separator), separator_setting(backed_up.separator));
   return {};
 }
 
@@ -49,11 +54,8 @@ Status plan_existing_bucket(const BucketInfo& backed_up, const BucketInfo& exist
 Result<BucketPlan> plan_buckets(const Manifest& manifest, const Selection& selection, const Survey& target,
                                 uint32_t replicas) {
   BucketPlan plan;
-  for (const SurveyedBucket& backed_up : manifest.buckets) {
-    const auto names = selection.buckets.find(backed_up.settings.name);
-    if (names == selection.buckets.end()) continue;
-    BucketInfo bucket = backed_up.settings;
-    bucket.name = names->second;
+  for (const SurveyedBucket& backed_up : target_buckets(manifest, selection)) {
+    const BucketInfo& bucket = backed_up.settings;
     const auto existing =
         std::find_if(target.buckets.begin(), target.buckets.end(),
                      [&bucket](const SurveyedBucket& one) { return one.settings.name == bucket.name; });
@@ -63,6 +65,9 @@ Result<BucketPlan> plan_buckets(const Manifest& manifest, const Selection& selec
       return status;
     }
   }
+  // A cluster with an older member refuses an ordered bucket. Nothing must have changed by then.
+  std::stable_partition(plan.to_create.begin(), plan.to_create.end(),
+                        [](const BucketInfo& bucket) { return !bucket.separator.empty(); });
   return plan;
 }
 

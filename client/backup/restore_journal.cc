@@ -5,6 +5,7 @@
 #include <nlohmann/json.hpp>
 #include <utility>
 
+#include "base/ring/token.h"
 #include "base/text.h"
 #include "client/backup/clock_checks.h"
 #include "client/backup/file.h"
@@ -23,6 +24,10 @@ std::string journal_path(const RestoreOptions& options, const Manifest& manifest
       cat(cluster_id, "/", manifest.sha256, "/", options.bucket.value_or("*"), "/",
           options.into.value_or("*"), "/", options.shift_expiry ? "shifted" : "", "/", options.prefix);
   return cat(options.progress_directory, "/restore-", sha256_of(identity).substr(0, 32), ".json");
+}
+
+uint64_t journal_tag_of(const std::string& bucket, const std::string& key) {
+  return static_cast<uint64_t>(key_tag_of(bucket, key));
 }
 
 }  // namespace
@@ -83,12 +88,16 @@ void RestoreJournal::advance(uint64_t keys_done) {
   save();
 }
 
-void RestoreJournal::mark_partial(uint64_t token) {
-  if (partial_.insert(token).second) save();
+bool RestoreJournal::is_partial(const std::string& bucket, const std::string& key) const {
+  return !partial_.empty() && partial_.contains(journal_tag_of(bucket, key));
 }
 
-void RestoreJournal::mark_complete(uint64_t token) {
-  if (partial_.erase(token) != 0) save();
+void RestoreJournal::mark_partial(const std::string& bucket, const std::string& key) {
+  if (partial_.insert(journal_tag_of(bucket, key)).second) save();
+}
+
+void RestoreJournal::mark_complete(const std::string& bucket, const std::string& key) {
+  if (!partial_.empty() && partial_.erase(journal_tag_of(bucket, key)) != 0) save();
 }
 
 void RestoreJournal::remove() {

@@ -31,13 +31,13 @@ class RestoreJournal {
   // How many of the selected keys are done, in the order of the backup.
   uint64_t keys_done() const { return keys_done_; }
   // Whether the key may lack some of its siblings or copies. The next run must not skip such a key.
-  bool is_partial(uint64_t token) const { return partial_.contains(token); }
+  bool is_partial(const std::string& bucket, const std::string& key) const;
 
   // These save the journal. A restore goes on if that fails, and failure() says why.
   void begin(BucketGenerations buckets);
   void advance(uint64_t keys_done);
-  void mark_partial(uint64_t token);
-  void mark_complete(uint64_t token);
+  void mark_partial(const std::string& bucket, const std::string& key);
+  void mark_complete(const std::string& bucket, const std::string& key);
   void remove();
 
   const Status& failure() const { return failure_; }
@@ -55,7 +55,7 @@ class RestoreJournal {
   uint64_t expiry_shift_ms_ = 0;
   uint64_t keys_done_ = 0;
   BucketGenerations buckets_;
-  std::set<uint64_t> partial_;
+  std::set<uint64_t> partial_;  // the keys' tags, because the keys of a group share their token
   Status failure_;
 };
 

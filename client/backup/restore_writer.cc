@@ -7,6 +7,8 @@
 #include <utility>
 #include <vector>
 
+#include "client/backup/bucket_walk.h"
+
 namespace ringkv::backup {
 namespace {
 
@@ -108,17 +110,13 @@ void RestoreWriter::send(uint64_t id) {
 
 // A get would not do. It shows only the first expiry, and with a small r it can miss an acknowledged write.
 void RestoreWriter::send_export(uint64_t id, const Job& job) {
-  WholeKeys(store_).export_page({.bucket = job.key.bucket,
-                                 .prefix = job.key.whole.key,
-                                 .first_token = job.key.token,
-                                 .last_token = job.key.token,
-                                 .all_acknowledged = true,
-                                 .timeout = options_.timeout},
-                                [answers = answers_, id](Result<ExportPage> page) {
-                                  Answer answer{id, page.status()};
-                                  if (page.ok()) answer.page = *std::move(page);
-                                  answers->add(std::move(answer));
-                                });
+  ExportOptions request = export_of_key({job.key.token, job.key.bucket, job.key.whole.key});
+  request.timeout = options_.timeout;
+  WholeKeys(store_).export_page(request, [answers = answers_, id](Result<ExportPage> page) {
+    Answer answer{id, page.status()};
+    if (page.ok()) answer.page = *std::move(page);
+    answers->add(std::move(answer));
+  });
 }
 
 void RestoreWriter::send_import(uint64_t id, const Job& job) {
@@ -129,7 +127,8 @@ void RestoreWriter::send_import(uint64_t id, const Job& job) {
                   std::chrono::duration_cast<Clock::duration>(cost);
   }
   // Such a key takes several requests, and a crash can come between them.
-  if (job.bytes > kValueBytesMax && job.key.whole.siblings.size() > 1) journal_.mark_partial(job.key.token);
+  if (job.bytes > kValueBytesMax && job.key.whole.siblings.size() > 1)
+    journal_.mark_partial(job.key.bucket, job.key.whole.key);
   WholeKeys(store_).import_key(job.key.whole, {.bucket = job.key.bucket, .timeout = options_.timeout},
                                [answers = answers_, id](const Result<PutReceipt>& done) {
                                  answers->add({id, done.status()});
@@ -150,7 +149,7 @@ void RestoreWriter::on_answer(const Answer& answer) {
   const Job& job = jobs_.at(answer.id);
   if (job.action == Action::kWrite) {
     ++report_.written;
-    journal_.mark_complete(job.key.token);
+    journal_.mark_complete(job.key.bucket, job.key.whole.key);
   } else if (job.action == Action::kDelete) {
     ++report_.deleted;
   } else if (answer.found) {
@@ -197,7 +196,8 @@ void RestoreWriter::on_failure(uint64_t id, const Status& why) {
   }
   is_forbidden_ |= why.code() == StatusCode::kForbidden;
   // The key may be on too few owners. A get could find it there, so the next run must not skip it.
-  if (job.may_be_applied && job.action == Action::kWrite) journal_.mark_partial(job.key.token);
+  if (job.may_be_applied && job.action == Action::kWrite)
+    journal_.mark_partial(job.key.bucket, job.key.whole.key);
   report_.failures.push_back(
       {job.key.bucket, job.key.whole.key, job.may_be_applied ? unknown_outcome(why.message()) : why});
   forget(id);

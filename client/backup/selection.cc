@@ -1,20 +1,23 @@
 #include "client/backup/selection.h"
 
-#include <algorithm>
+#include <set>
 #include <utility>
 
 #include "base/text.h"
 #include "client/backup/slice_reader.h"
-#include "ringkv/token.h"
 
 namespace ringkv::backup {
 namespace {
 
-// A token depends on the bucket's name, so the keys of a renamed bucket may come from any slice.
-TokenSpan span_in_backup(const Selection& selection, const TokenSpan& span) {
-  const bool renames = std::any_of(selection.buckets.begin(), selection.buckets.end(),
-                                   [](const auto& names) { return names.first != names.second; });
-  return renames ? TokenSpan{} : span;
+// The selected buckets whose keys have other tokens in the cluster, because the name or the separator
+// differs.
+std::set<std::string> moved_buckets(const Chain& chain, const Selection& selection) {
+  const Separators backed_up = chain.separators();
+  std::set<std::string> moved;
+  for (const auto& [source, target] : selection.buckets) {
+    if (source != target || backed_up.of(source) != selection.separators.of(target)) moved.insert(source);
+  }
+  return moved;
 }
 
 void shift_expiry(WholeKey& whole, uint64_t shift_ms) {
@@ -37,16 +40,33 @@ Result<Selection> select_buckets(const Manifest& manifest, const std::optional<s
           manifest.bucket ? cat("; it holds only ", bucket_phrase(*manifest.bucket)) : std::string()));
 }
 
+std::vector<SurveyedBucket> target_buckets(const Manifest& manifest, const Selection& selection) {
+  std::vector<SurveyedBucket> buckets;
+  for (const SurveyedBucket& backed_up : manifest.buckets) {
+    const auto names = selection.buckets.find(backed_up.settings.name);
+    if (names != selection.buckets.end()) buckets.emplace_back(backed_up).settings.name = names->second;
+  }
+  return buckets;
+}
+
+void aim_at(const Survey& cluster, const Manifest& manifest, Selection& selection) {
+  selection.clock = SurveyedClock(cluster);
+  selection.separators.add(target_buckets(manifest, selection));
+  selection.separators.add(cluster.buckets);
+}
+
 Status walk_selection(const Chain& chain, const Selection& selection, const TokenSpan& span,
                       const std::function<Status(SelectedKey)>& visit) {
-  const TokenSpan read = span_in_backup(selection, span);
+  const std::set<std::string> moved = moved_buckets(chain, selection);
+  const TokenSpan read = moved.empty() ? span : TokenSpan{};
   for (uint32_t slice = slice_of(read.first); slice <= slice_of(read.last); ++slice) {
     SliceReader reader(chain, slice);
     while (const LineHead* head = reader.next()) {
       const Position& at = head->position;
       const auto names = selection.buckets.find(at.bucket);
       if (names == selection.buckets.end() || !at.key.starts_with(selection.prefix)) continue;
-      const uint64_t token = names->second == at.bucket ? at.token : token_of_key(at.key, names->second);
+      const uint64_t token =
+          moved.contains(at.bucket) ? selection.separators.token_of(names->second, at.key) : at.token;
       if (token < span.first || token > span.last) continue;
       const double share_done = share_of_span(read, at.token);
       Result<WholeKey> whole = reader.read_value();

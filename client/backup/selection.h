@@ -7,6 +7,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "client/backup/chain.h"
 #include "ringkv/whole_keys.h"
@@ -20,6 +21,7 @@ struct TokenSpan {
 
 struct Selection {
   std::map<std::string, std::string> buckets = {};  // from the name in the backup to the name in the cluster
+  Separators separators = {};                       // of the cluster's buckets; aim_at() sets them
   std::string prefix = {};
   uint64_t expiry_shift_ms = 0;
   SurveyedClock clock = {};  // decides which values have expired
@@ -27,6 +29,13 @@ struct Selection {
 
 // Selects `bucket`, or else all buckets. INVALID_ARGUMENT if the backup has no such bucket.
 Result<Selection> select_buckets(const Manifest& manifest, const std::optional<std::string>& bucket);
+
+// The selected buckets with the backup's settings, under their names in the cluster.
+std::vector<SurveyedBucket> target_buckets(const Manifest& manifest, const Selection& selection);
+
+// Takes over the cluster's clock and separators. A bucket that the cluster lacks keeps the backup's
+// separator.
+void aim_at(const Survey& cluster, const Manifest& manifest, Selection& selection);
 
 struct SelectedKey {
   std::string bucket;     // in the cluster

@@ -6,6 +6,7 @@
 
 #include "base/ring/token.h"
 #include "base/text.h"
+#include "client/backup/bucket_walk.h"
 
 namespace ringkv::backup {
 namespace {
@@ -75,21 +76,21 @@ Result<Slice> SliceCopy::run() {
 // It lists keys without their values, until so many have changed that reading all values is cheaper.
 Status SliceCopy::copy(TokenRange span) {
   bool has_values = plan_.parent.manifests.empty() || are_changes_dense();
-  std::optional<KeyStream> stream(std::in_place, pages_, plan_.buckets, span, has_values);
-  for (uint64_t merged_token = span.first;;) {
+  std::optional<KeyStream> stream(std::in_place, pages_, plan_.buckets, Position{span.first}, span.last,
+                                  has_values);
+  while (true) {
     const Result<std::optional<StreamedKey>> next = stream->next();
     if (!next.ok()) return next.status();
     const std::optional<StreamedKey>& found = *next;
     if (!found) return {};
-    const uint64_t token = found->head.position.token;
-    if (!has_values && are_changes_dense() && token > merged_token) {
+    const Position& position = found->head.position;
+    if (!has_values && are_changes_dense()) {
       has_values = true;
-      stream.emplace(pages_, plan_.buckets, TokenRange{token, span.last}, has_values);
+      stream.emplace(pages_, plan_.buckets, position, span.last, has_values);
       continue;
     }
     if (Status status = merge(*found, has_values); !status.ok()) return status;
-    merged_token = token;
-    share_done_.store(static_cast<double>(token - first_token_of_slice(slice_)) /
+    share_done_.store(static_cast<double>(position.token - first_token_of_slice(slice_)) /
                           static_cast<double>(last_token_of_slice(0)),
                       std::memory_order_relaxed);
   }
@@ -116,14 +117,18 @@ Status SliceCopy::merge(const StreamedKey& found, bool has_value) {
 
 // The key may have changed again or vanished since it was listed.
 Status SliceCopy::fetch(const Position& position, bool is_in_chain) {
-  KeyStream stream(pages_, {position.bucket}, {position.token, position.token}, true);
-  while (true) {
-    const Result<std::optional<StreamedKey>> next = stream.next();
-    if (!next.ok()) return next.status();
-    const std::optional<StreamedKey>& found = *next;
-    if (!found) return is_in_chain ? writer_.write_gone(position) : Status();
-    if (found->head.position == position) return write(*found);
-  }
+  ExportOptions request = export_of_key(position);
+  do {
+    Result<ExportPage> page = pages_.read(request);
+    if (!page.ok()) return page.status();
+    if (!page->keys.empty()) {
+      ExportedKey& found = page->keys.front();
+      if (found.whole.key != position.key) break;
+      return write({{position, std::move(found.hash)}, std::move(found.whole)});
+    }
+    request.after = std::move(page->after);
+  } while (!request.after.empty());
+  return is_in_chain ? writer_.write_gone(position) : Status();
 }
 
 Status SliceCopy::write(const StreamedKey& found) {

@@ -15,6 +15,11 @@
 
 namespace ringkv::backup {
 
+struct TokenRange {
+  uint64_t first = 0;  // It includes both ends.
+  uint64_t last = 0;
+};
+
 // What all slices of one backup have in common.
 struct CopyPlan {
   std::string folder;

@@ -13,12 +13,13 @@ namespace ringkv::backup {
 // One backup's file of the slice, and the line at which it stands.
 class SliceReader::Source {
  public:
-  Source(std::string name, File file, uint32_t slice, SliceFile recorded)
+  Source(std::string name, File file, uint32_t slice, SliceFile recorded, const Separators& separators)
       : name_(std::move(name)),
         slice_(slice),
         recorded_(std::move(recorded)),
         gzip_(std::move(file)),
-        lines_([this](char* buffer, size_t bytes_max) { return gzip_.read(buffer, bytes_max); }) {}
+        lines_([this](char* buffer, size_t bytes_max) { return gzip_.read(buffer, bytes_max); }, separators) {
+  }
 
   const std::string& name() const { return name_; }
   // Null at the end.
@@ -53,6 +54,7 @@ class SliceReader::Source {
 };
 
 SliceReader::SliceReader(const Chain& chain, uint32_t slice) : directory_(chain.directory) {
+  const Separators separators = chain.separators();
   for (const Manifest& manifest : chain.manifests) {
     const std::optional<SliceFile>& recorded = manifest.slices.at(slice).file;
     if (!recorded) continue;
@@ -62,7 +64,8 @@ SliceReader::SliceReader(const Chain& chain, uint32_t slice) : directory_(chain.
       fail(name, file.status());
       return;
     }
-    advance(*sources_.emplace_back(std::make_unique<Source>(name, *std::move(file), slice, *recorded)));
+    advance(*sources_.emplace_back(
+        std::make_unique<Source>(name, *std::move(file), slice, *recorded, separators)));
   }
 }
 

@@ -39,8 +39,9 @@ class Admin {
   Result<std::vector<BucketInfo>> buckets();
   // Once this has returned OK, every member serves requests for the bucket. If the name was dropped before, a
   // member that has been cut off since then still writes to the old bucket (docs/deleting.md).
+  // A cluster's first ordered bucket needs release 0.3.0 or later on every member, and prevents a downgrade.
   Status create_bucket(const BucketInfo& bucket);
-  // Absent fields stay as they are. The way conflicts are resolved can't be changed.
+  // Absent fields stay as they are. The separator and the way conflicts are resolved can't be changed.
   using BucketChange = ringkv::BucketChange;
   Status change_bucket(std::string_view name, const BucketChange& change);
   // Removes a bucket with all its keys. When this returns, the bucket is gone, and a new one of that name is

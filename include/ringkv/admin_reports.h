@@ -169,6 +169,9 @@ struct BucketInfo {
   uint32_t r = 0;                     // 0: quorum
   uint32_t w = 0;
   uint64_t ttl_ms = 0;  // 0: none
+  // One byte of any value makes the bucket ordered: keys with the same part before their first separator lie
+  // together, in byte order. It is empty for a plain bucket, and is fixed when the bucket is created.
+  std::string separator = {};
 };
 
 // New settings for a bucket. Absent fields stay as they are.
@@ -224,6 +227,9 @@ struct TransferReport {
   std::vector<TransferInfo> transfers;
   std::vector<uint32_t> partitions_to_refill = {};  // the partitions that `to_refill` counts, in order
   std::vector<uint64_t> cut_off_from = {};          // the ids of running members that it can't reach
+  // How near its largest group of an ordered bucket is to the limit. It is 0 below 50.
+  uint32_t fullest_group_percent = 0;
+  uint32_t fullest_group_partition = 0;
 };
 
 struct RepairReport {

@@ -33,7 +33,7 @@ Status remove_keys(Store& store, const std::vector<std::string>& keys, const Rem
 
 struct RemoveProgress {
   uint64_t removed = 0;   // keys, by this call
-  double share_done = 0;  // of the scan, 0 to 1
+  double share_done = 0;  // of the scan, 0 to 1; in one group of an ordered bucket, 0 until the end
   std::string after;      // a scan's cursor: all keys up to it are done. Empty at the end.
 };
 

@@ -36,6 +36,7 @@ typedef struct ringkv_options_t ringkv_options_t;
 typedef struct ringkv_client_options_t ringkv_client_options_t;
 typedef struct ringkv_request_options_t ringkv_request_options_t;
 typedef struct ringkv_wait_options_t ringkv_wait_options_t;
+typedef struct ringkv_bucket_options_t ringkv_bucket_options_t;
 typedef struct ringkv_log_queue_t ringkv_log_queue_t;
 typedef struct ringkv_store_t ringkv_store_t;
 typedef struct ringkv_entry_t ringkv_entry_t;
@@ -191,8 +192,8 @@ ringkv_code_t ringkv_client_options_set_ca_pem(ringkv_client_options_t* options,
 ringkv_code_t ringkv_client_options_set_token(ringkv_client_options_t* options, const char* token);
 ringkv_code_t ringkv_client_options_set_data_directory(ringkv_client_options_t* options, const char* path);
 
-// For reads, writes and scans. See the options in ringkv/store.h. A call ignores what does not apply to it,
-// and takes NULL for the defaults.
+// For reads, writes, scans and watches. See the options in ringkv/store.h. A call ignores what does not apply
+// to it, and takes NULL for the defaults.
 ringkv_request_options_t* ringkv_request_options_create(void);
 void ringkv_request_options_free(ringkv_request_options_t* options);
 ringkv_code_t ringkv_request_options_set_bucket(ringkv_request_options_t* options, const char* bucket);
@@ -216,6 +217,34 @@ ringkv_code_t ringkv_request_options_set_keep_going(ringkv_request_options_t* op
 // For scans. By default they return values, and fetch as many entries at a time as fit into a page.
 ringkv_code_t ringkv_request_options_set_keys_only(ringkv_request_options_t* options, int keys_only);
 ringkv_code_t ringkv_request_options_set_page_size(ringkv_request_options_t* options, uint32_t entries);
+// For scans of one group of an ordered bucket (docs/ordered.md). The bounds are whole keys, and an empty one
+// is no bound. `from` is included and `until` is excluded, in both directions.
+ringkv_code_t ringkv_request_options_set_range(ringkv_request_options_t* options, const char* from,
+                                               size_t from_size, const char* until, size_t until_size);
+ringkv_code_t ringkv_request_options_set_reverse(ringkv_request_options_t* options, int reverse);
+// For watches, and for scans of one group (docs/watch.md). The wait is at most 10 minutes, and the timeout
+// counts on top of it. By default a watch waits for 30 seconds, and a scan does not wait.
+ringkv_code_t ringkv_request_options_set_wait(ringkv_request_options_t* options, uint64_t ms);
+// Ends each watch and each waiting scan with these options, now and later, with RINGKV_CANCELLED. The node
+// drops the wait too. Any thread may call this function while another one waits. It affects no other call.
+void ringkv_request_options_cancel(ringkv_request_options_t* options);
+
+// For ringkv_create_bucket, which takes NULL for the defaults. See ringkv::BucketInfo
+// (ringkv/admin_reports.h).
+ringkv_bucket_options_t* ringkv_bucket_options_create(void);
+void ringkv_bucket_options_free(ringkv_bucket_options_t* options);
+// A separator of one byte makes the bucket ordered.
+ringkv_code_t ringkv_bucket_options_set_separator(ringkv_bucket_options_t* options, const char* separator,
+                                                  size_t size);
+// The rule is "siblings" or "lww".
+ringkv_code_t ringkv_bucket_options_set_conflict(ringkv_bucket_options_t* options, const char* rule);
+ringkv_code_t ringkv_bucket_options_set_r(ringkv_bucket_options_t* options, uint32_t answers);
+ringkv_code_t ringkv_bucket_options_set_w(ringkv_bucket_options_t* options, uint32_t acknowledgements);
+ringkv_code_t ringkv_bucket_options_set_ttl(ringkv_bucket_options_t* options, uint64_t ms);
+// The call also succeeds if the bucket exists with this separator and this conflict rule. It then leaves the
+// bucket's r, w and ttl as they are.
+ringkv_code_t ringkv_bucket_options_set_exist_ok(ringkv_bucket_options_t* options, int exist_ok);
+ringkv_code_t ringkv_bucket_options_set_timeout(ringkv_bucket_options_t* options, uint64_t ms);
 
 // For the waits, which take NULL for the defaults. See ringkv::WaitOptions (ringkv/wait.h).
 ringkv_wait_options_t* ringkv_wait_options_create(void);
@@ -262,8 +291,11 @@ ringkv_code_t ringkv_exists(ringkv_store_t* store, const ringkv_request_options_
 const char* ringkv_entry_key(const ringkv_entry_t* entry, size_t* size);
 size_t ringkv_entry_value_count(const ringkv_entry_t* entry);
 const char* ringkv_entry_value(const ringkv_entry_t* entry, size_t index, size_t* size);
-// Only the entry of a get has a context. For others the result is empty.
+// The entry of a get or a watch has a context. So does the entry of a scan that reads one group with its
+// values. For others the result is empty.
 const char* ringkv_entry_context(const ringkv_entry_t* entry, size_t* size);
+// The cursor for the next ringkv_watch of this key. It is "" unless the entry comes from a watch.
+const char* ringkv_entry_cursor(const ringkv_entry_t* entry);
 // When the first of the values expires, in milliseconds since 1970, or 0 if none does.
 uint64_t ringkv_entry_expires_at_ms(const ringkv_entry_t* entry);
 // Nonzero if too few owners answered to be sure that no later read returns an older value.
@@ -276,6 +308,15 @@ size_t ringkv_entry_item_count(const ringkv_entry_t* entry);
 const char* ringkv_entry_item_name(const ringkv_entry_t* entry, size_t index, size_t* size);
 const char* ringkv_entry_item_value(const ringkv_entry_t* entry, size_t index, size_t* size);
 void ringkv_entry_free(ringkv_entry_t* entry);
+
+// ---- Watching. See docs/watch.md.
+
+// Waits until the key differs from the cursor `after`, or until the options' wait has passed. If `after` is
+// NULL or "", the call returns the key's state at once. If the wait has passed without a change, the result
+// is RINGKV_OK and *entry is NULL. Otherwise the entry has the present state and the next cursor.
+ringkv_code_t ringkv_watch(ringkv_store_t* store, const ringkv_request_options_t* options, const char* key,
+                           size_t key_size, const char* after, ringkv_entry_t** entry,
+                           ringkv_error_t** error);
 
 // ---- Writing. `receipt` may be NULL.
 
@@ -415,14 +456,26 @@ void ringkv_results_free(ringkv_results_t* results);
 
 // ---- Scanning
 
-// Begins a scan of the keys that have this prefix. They come in hash order, and are not a snapshot.
+// Begins a scan of the keys that have this prefix. It is not a snapshot. If the bucket is ordered and the
+// prefix contains its separator, the keys come in byte order. Otherwise they come in hash order.
 ringkv_code_t ringkv_scan(ringkv_store_t* store, const ringkv_request_options_t* options, const char* prefix,
                           size_t prefix_size, ringkv_scan_t** scan, ringkv_error_t** error);
 // Sets *entry to the next entry, or to NULL at the end. The entry is borrowed until the next call. After an
 // error, the next call tries again at the same place. Once the store is closed or freed, the result is
 // RINGKV_CLOSED.
+//
+// A scan with a wait follows its range. At the end, this call waits for a key above the last one. NULL then
+// means that none came in time, and the next call waits again. A reverse scan waits only for its first key.
 ringkv_code_t ringkv_scan_next(ringkv_scan_t* scan, const ringkv_entry_t** entry, ringkv_error_t** error);
+// How many more entries ringkv_scan_next returns before it sends a request.
+size_t ringkv_scan_buffered_count(const ringkv_scan_t* scan);
 void ringkv_scan_free(ringkv_scan_t* scan);
+
+// ---- Buckets
+
+// Once this call has succeeded, every member serves the bucket. A client needs the role admin.
+ringkv_code_t ringkv_create_bucket(ringkv_store_t* store, const char* name,
+                                   const ringkv_bucket_options_t* options, ringkv_error_t** error);
 
 // ---- TLS and tokens. See ringkv/admin.h and docs/security.md.
 

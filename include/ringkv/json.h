@@ -21,6 +21,8 @@ struct NamedKey {
 };
 
 std::string to_json(const NamedKey& key, const GetResult& result);
+// The document of the state's get, with `changed` and `after`.
+std::string to_json(const NamedKey& key, const WatchResult& result);
 std::string to_json(const NamedKey& key, bool exists);
 std::string to_json(const NamedKey& key, const Explanation& explanation);
 std::string to_json(const NamedKey& key, const LocalRecord& record);

@@ -49,6 +49,7 @@ enum class StatusReason : uint8_t {
   kHttpListenFailed = 9,    // Db::open can't listen on Options::http_address.
   kRespListenFailed = 10,   // Db::open can't listen on Options::resp_address.
   kConnectionFailed = 11,   // A node got no answer from another, because its connection failed.
+  kWaitCancelled = 12,      // WaitHandle::cancel() has ended a watch or a waiting scan.
 };
 
 class [[nodiscard]] Status {

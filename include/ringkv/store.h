@@ -44,8 +44,11 @@ struct PlanOutline;
 namespace ringkv {
 
 inline constexpr size_t kKeyBytesMax = 65'535;
+inline constexpr size_t kOrderedKeyBytesMax = 1024;  // in an ordered bucket
 inline constexpr size_t kValueBytesMax = size_t{16} << 20;
 inline constexpr std::chrono::milliseconds kRequestTimeoutDefault{5000};
+inline constexpr std::chrono::milliseconds kWaitDefault{30'000};  // of a watch
+inline constexpr std::chrono::milliseconds kWaitMax{600'000};     // of a watch or a scan
 
 // What a reader has seen of a key. Opaque; comes from a get or a put and goes into the next put of the same
 // key, which then replaces exactly that. Refused for another key, or when damaged.
@@ -125,10 +128,14 @@ struct GetResult {
   // array, in which bytes that are not UTF-8 become U+FFFD. `entries` has their exact bytes.
   ValueType type = ValueType::kString;
   std::vector<ValueEntry> entries = {};
+  // The key's token, if its bucket is ordered. In a plain bucket the token follows from the key alone.
+  std::optional<uint64_t> group_token = {};
 
   bool found() const { return !values.empty(); }
 };
 
+// A scan of an ordered bucket whose prefix contains the bucket's separator reads one group, in byte order.
+// Any other scan walks the whole bucket in token order.
 struct ScanOptions {
   std::string bucket = {};
   std::string prefix = {};
@@ -136,6 +143,14 @@ struct ScanOptions {
   uint32_t limit = 0;      // entries a page at most; 0: as many as fit
   bool values = false;     // keys only, or with their values
   std::chrono::milliseconds timeout = kRequestTimeoutDefault;
+  // These three are only for the scan of one group, and give INVALID_ARGUMENT elsewhere. The bounds are whole
+  // keys, and an empty one is no bound. `from` is included and `until` is excluded, in both directions.
+  std::string from = {};
+  std::string until = {};
+  bool reverse = false;  // The highest key comes first.
+  // Only for the scan of one group. If the range has no key, the scan answers when one appears, or with an
+  // empty page after this time. `timeout` then counts from the end of the wait.
+  std::chrono::milliseconds wait{0};
 };
 
 struct ScanEntry {
@@ -146,6 +161,7 @@ struct ScanEntry {
   uint64_t expires_at_ms = 0;
   ValueType type = ValueType::kString;
   std::vector<ValueEntry> entries = {};  // as in GetResult, if the scan asks for values
+  Context context = {};                  // as in GetResult, if the scan reads one group and asks for values
 
   // `auto& [key, values] = entry` binds these two fields, however many others there are.
   template <size_t kField>
@@ -163,8 +179,39 @@ struct ScanEntry {
 };
 
 struct ScanPage {
-  std::vector<ScanEntry> entries;  // in token order; may be empty before the end
+  std::vector<ScanEntry> entries;  // in the scan's order; may be empty before the end
   std::string after;               // the cursor of the next page; empty: this was the last
+};
+
+struct WatchOptions {
+  std::string bucket = {};
+  std::string after = {};  // the cursor of an earlier result; empty: the watch answers at once
+  std::chrono::milliseconds wait = kWaitDefault;
+  std::chrono::milliseconds timeout = kRequestTimeoutDefault;  // It counts from the end of the wait.
+};
+
+struct WatchResult {
+  bool changed = false;  // False if the wait has ended and the key still matches the cursor.
+  GetResult state;       // It is always filled, and never unconfirmed.
+  std::string after;     // The cursor of this state. It works at every node, also after restarts.
+};
+
+// Ends a watch or a waiting scan early. Destroying the handle does not.
+class WaitHandle {
+ public:
+  WaitHandle() = default;
+
+  // The callback gets UNAVAILABLE with StatusReason::kWaitCancelled, unless an answer comes first. Any thread
+  // may call this. It does nothing once the callback has begun, even if the store is gone.
+  void cancel() const {
+    if (cancel_) cancel_();
+  }
+
+ private:
+  friend class Store;
+  explicit WaitHandle(std::function<void()> cancel) : cancel_(std::move(cancel)) {}
+
+  std::function<void()> cancel_;
 };
 
 class Store;
@@ -281,7 +328,13 @@ class Store {
   Result<bool> exists(std::string_view key, const GetOptions& options = {});
   Result<ScanPage> scan(const ScanOptions& options = {});
 
-  // Walks all pages of a scan. `limit` is the size of a page, and `timeout` applies to each page.
+  // Answers as soon as the key differs from the cursor, or when the wait has ended (docs/watch.md). The
+  // answer is the present state, so quick writes may be merged. It never goes back in time. The first call of
+  // a cluster that has to wait needs release 0.3.0 or later on every member, and prevents a downgrade.
+  Result<WatchResult> watch(std::string_view key, const WatchOptions& options = {});
+
+  // Walks all pages of a scan. `limit` is the size of a page, and `timeout` applies to each page. Only
+  // the first page may wait.
   ScanRange scan_all(ScanOptions options = {}) { return {*this, std::move(options)}; }
 
   // These two keep many requests in flight, and return one result for each key, in the order given. They are
@@ -319,6 +372,8 @@ class Store {
            Callback<PutReceipt> done);
   void get(std::string_view key, const GetOptions& options, Callback<GetResult> done);
   void remove(std::string_view key, const PutOptions& options, Callback<PutReceipt> done);
+  WaitHandle scan(const ScanOptions& options, Callback<ScanPage> done);  // Only a wait can be cancelled.
+  WaitHandle watch(std::string_view key, const WatchOptions& options, Callback<WatchResult> done);
   void update(std::string_view key, const std::vector<Operation>& operations, const UpdateOptions& options,
               Callback<UpdateResult> done);
 
@@ -327,6 +382,7 @@ class Store {
   friend class WholeKeys;
   // Hands one request over; the callback gets the reply or why there is none.
   virtual void submit(struct ClientRequest request, std::function<void(struct ClientReply)> done) = 0;
+  WaitHandle submit_wait(struct ClientRequest request, std::function<void(struct ClientReply)> done);
 };
 
 }  // namespace ringkv

@@ -11,5 +11,9 @@ namespace ringkv {
 // default bucket, else of the bucket's name, a zero byte, the key. Its top bits are the key's partition.
 uint64_t token_of_key(std::string_view key, std::string_view bucket = "");
 
+// In an ordered bucket, only the part of the key before its first separator is hashed. `separator` is the
+// bucket's BucketInfo::separator: one byte, or empty for a plain bucket.
+uint64_t token_of_key(std::string_view key, std::string_view bucket, std::string_view separator);
+
 }  // namespace ringkv
 #pragma GCC visibility pop

@@ -58,6 +58,10 @@ struct ExportOptions {
   // Reads N - w + 1 owners instead of r, so that every write which w owners have acknowledged is seen.
   bool all_acknowledged = false;
   std::chrono::milliseconds timeout = kRequestTimeoutDefault;
+  // The caller knows that many keys of an ordered bucket share a token, and that the token depends on the
+  // separator. Without this flag, the export of such a bucket fails with FORBIDDEN.
+  bool allow_ordered = false;
+  std::string first_key = {};  // Keys of `first_token` that are below this one are left out.
 };
 
 struct ExportedKey {

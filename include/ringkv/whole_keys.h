@@ -52,7 +52,8 @@ class WholeKeys {
   explicit WholeKeys(Store& store) : store_(store) {}
 
   // One page of the live keys of a bucket. It fails like a scan if a partition has fewer than r complete
-  // owners. A node of release 0.1.0 answers INVALID_ARGUMENT.
+  // owners. A node of release 0.1.0 answers INVALID_ARGUMENT. If the bucket is ordered and the prefix
+  // contains its separator, only that group is read.
   Result<ExportPage> export_page(const ExportOptions& options);
   void export_page(const ExportOptions& options, Store::Callback<ExportPage> done);
 

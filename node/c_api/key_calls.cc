@@ -1,4 +1,4 @@
-// The calls for one key: get, exists, put, delete and modify.
+// The calls for one key: get, exists, watch, put, delete and modify.
 #include <cstddef>
 #include <memory>
 #include <optional>
@@ -11,6 +11,7 @@
 #include "node/c_api/results.h"
 #include "node/c_api/settings.h"
 #include "node/c_api/store_handle.h"
+#include "node/c_api/waiting_call.h"
 #include "ringkv/c.h"
 #include "ringkv/store.h"
 
@@ -78,6 +79,23 @@ ringkv_code_t ringkv_exists(ringkv_store_t* store, const ringkv_request_options_
     int& output = required(exists, "exists");
     output =
         value_of(borrow(store)->exists(bytes_from(key, key_size, "key"), or_defaults(options).for_get()));
+  });
+}
+
+ringkv_code_t ringkv_watch(ringkv_store_t* store, const ringkv_request_options_t* options, const char* key,
+                           size_t key_size, const char* after, ringkv_entry_t** entry,
+                           ringkv_error_t** error) {
+  clear_output(entry);
+  return guarded(error, [&] {
+    ringkv_entry_t*& output = required(entry, "entry");
+    const std::string_view wanted = bytes_from(key, key_size, "key");
+    const ringkv::WatchOptions watch = or_defaults(options).for_watch(after == nullptr ? "" : after);
+    auto result = ringkv::c_api::run_waiting_call<ringkv::WatchResult>(
+        *required(store, "store").closable, *ringkv::c_api::cancellation_of(options),
+        [&](ringkv::Store& borrowed, auto done) { return borrowed.watch(wanted, watch, std::move(done)); });
+    if (!result.changed) return;
+    output = new ringkv_entry_t{
+        .key = std::string(wanted), .read = std::move(result.state), .cursor = std::move(result.after)};
   });
 }
 

@@ -31,6 +31,10 @@ const char* ringkv_entry_context(const ringkv_entry_t* entry, size_t* size) {
   return hand_out(entry ? &entry->read.context.bytes() : nullptr, size);
 }
 
+const char* ringkv_entry_cursor(const ringkv_entry_t* entry) {
+  return entry ? entry->cursor.c_str() : nullptr;
+}
+
 uint64_t ringkv_entry_expires_at_ms(const ringkv_entry_t* entry) {
   return entry ? entry->read.expires_at_ms : 0;
 }

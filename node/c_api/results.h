@@ -12,6 +12,7 @@
 struct ringkv_entry_t {
   std::string key;
   ringkv::GetResult read;
+  std::string cursor = {};  // of a watch
 };
 
 struct ringkv_receipt_t {

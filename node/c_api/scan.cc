@@ -1,31 +1,40 @@
 // A scan as a C iterator. Unlike ScanRange, it can go on after an error, and it does not keep its store open.
+#include <chrono>
 #include <cstddef>
 #include <memory>
+#include <string>
 #include <utility>
 #include <vector>
 
+#include "node/c_api/cancellation.h"
 #include "node/c_api/errors.h"
 #include "node/c_api/results.h"
 #include "node/c_api/settings.h"
 #include "node/c_api/store_handle.h"
+#include "node/c_api/waiting_call.h"
 #include "ringkv/c.h"
 #include "ringkv/store.h"
 
 struct ringkv_scan_t {
  public:
-  ringkv_scan_t(std::shared_ptr<ringkv::c_api::ClosableStore> store, ringkv::ScanOptions options)
-      : store_(std::move(store)), options_(std::move(options)) {}
+  ringkv_scan_t(std::shared_ptr<ringkv::c_api::ClosableStore> store, ringkv::ScanOptions options,
+                std::shared_ptr<ringkv::c_api::Cancellation> cancellation)
+      : store_(std::move(store)), cancellation_(std::move(cancellation)), options_(std::move(options)) {}
 
-  // Returns null at the end. Throws if a page cannot be fetched.
+  size_t buffered_count() const { return page_.size() - next_in_page_; }
+
+  // Returns null at the end, or when a wait has passed. Throws if a page cannot be fetched.
   const ringkv_entry_t* next() {
     store_->require_open();
-    while (next_in_page_ == page_.size()) {
+    while (buffered_count() == 0) {
       if (is_last_page_) return nullptr;
       fetch_page();
+      if (page_.empty() && options_.after.empty()) return nullptr;
     }
     ringkv::ScanEntry& entry = page_[next_in_page_++];
     current_ = {.key = std::move(entry.key),
                 .read = {.values = std::move(entry.values),
+                         .context = std::move(entry.context),
                          .expires_at_ms = entry.expires_at_ms,
                          .type = entry.type,
                          .entries = std::move(entry.entries)}};
@@ -33,15 +42,39 @@ struct ringkv_scan_t {
   }
 
  private:
+  bool waits() const { return options_.wait.count() > 0; }
+
+  ringkv::ScanPage request_page() const {
+    if (!waits() || !options_.after.empty()) {
+      ringkv::ScanOptions at_once = options_;  // A waiting scan gets a cursor only when its wait is over.
+      at_once.wait = std::chrono::milliseconds(0);
+      return ringkv::c_api::value_of(store_->borrow()->scan(at_once));
+    }
+    return ringkv::c_api::run_waiting_call<ringkv::ScanPage>(
+        *store_, *cancellation_,
+        [this](ringkv::Store& store, auto done) { return store.scan(options_, std::move(done)); });
+  }
+
   void fetch_page() {
-    ringkv::ScanPage page = ringkv::c_api::value_of(store_->borrow()->scan(options_));
+    ringkv::ScanPage page = request_page();
     page_ = std::move(page.entries);
     next_in_page_ = 0;
-    is_last_page_ = page.after.empty();
     options_.after = std::move(page.after);
+    if (waits() && !page_.empty()) move_wait_past(page_.back().key);
+    is_last_page_ = options_.after.empty() && !waits();
+  }
+
+  void move_wait_past(const std::string& key) {
+    if (options_.reverse) {
+      options_.wait = std::chrono::milliseconds(0);
+    } else {
+      options_.from = key + '\0';
+      options_.after.clear();
+    }
   }
 
   const std::shared_ptr<ringkv::c_api::ClosableStore> store_;
+  const std::shared_ptr<ringkv::c_api::Cancellation> cancellation_;
   ringkv::ScanOptions options_;  // its `after` is the cursor of the next page
   std::vector<ringkv::ScanEntry> page_;
   size_t next_in_page_ = 0;
@@ -59,9 +92,10 @@ ringkv_code_t ringkv_scan(ringkv_store_t* store, const ringkv_request_options_t*
   return guarded(error, [&] {
     ringkv_scan_t*& output = required(scan, "scan");
     required(store, "store").closable->require_open();
-    output =
-        new ringkv_scan_t(store->closable, ringkv::c_api::or_defaults(options).for_scan(
-                                               ringkv::c_api::bytes_from(prefix, prefix_size, "prefix")));
+    output = new ringkv_scan_t(store->closable,
+                               ringkv::c_api::or_defaults(options).for_scan(
+                                   ringkv::c_api::bytes_from(prefix, prefix_size, "prefix")),
+                               ringkv::c_api::cancellation_of(options));
   });
 }
 
@@ -72,5 +106,7 @@ ringkv_code_t ringkv_scan_next(ringkv_scan_t* scan, const ringkv_entry_t** entry
     output = required(scan, "scan").next();
   });
 }
+
+size_t ringkv_scan_buffered_count(const ringkv_scan_t* scan) { return scan ? scan->buffered_count() : 0; }
 
 void ringkv_scan_free(ringkv_scan_t* scan) { delete scan; }

@@ -2,6 +2,7 @@
 // log.cc.
 #include "node/c_api/settings.h"
 
+using ringkv::c_api::bytes_from;
 using ringkv::c_api::create;
 using ringkv::c_api::duration_from;
 using ringkv::c_api::enum_from;
@@ -228,6 +229,26 @@ ringkv_code_t ringkv_request_options_set_keys_only(ringkv_request_options_t* opt
 
 ringkv_code_t ringkv_request_options_set_page_size(ringkv_request_options_t* options, uint32_t entries) {
   return set(options, __func__, [&](auto& to) { to.page_size = entries; });
+}
+
+ringkv_code_t ringkv_request_options_set_range(ringkv_request_options_t* options, const char* from,
+                                               size_t from_size, const char* until, size_t until_size) {
+  return set(options, __func__, [&](auto& to) {
+    to.from = bytes_from(from, from_size, "from");
+    to.until = bytes_from(until, until_size, "until");
+  });
+}
+
+ringkv_code_t ringkv_request_options_set_reverse(ringkv_request_options_t* options, int reverse) {
+  return set(options, __func__, [&](auto& to) { to.reverse = reverse != 0; });
+}
+
+ringkv_code_t ringkv_request_options_set_wait(ringkv_request_options_t* options, uint64_t ms) {
+  return set(options, __func__, [&](auto& to) { to.wait = duration_from(ms); });
+}
+
+void ringkv_request_options_cancel(ringkv_request_options_t* options) {
+  if (options != nullptr) options->cancellation->cancel();
 }
 
 // ---- The options of a wait

@@ -5,6 +5,7 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -12,6 +13,7 @@
 
 #include "base/limits.h"
 #include "base/text.h"
+#include "node/c_api/cancellation.h"
 #include "node/c_api/errors.h"
 #include "ringkv/c.h"
 #include "ringkv/client.h"
@@ -92,7 +94,17 @@ struct RequestOptions {
             .prefix = std::string(prefix),
             .limit = page_size,
             .values = !keys_only,
-            .timeout = put.timeout};
+            .timeout = put.timeout,
+            .from = from,
+            .until = until,
+            .reverse = reverse,
+            .wait = wait.value_or(std::chrono::milliseconds(0))};
+  }
+
+  WatchOptions for_watch(std::string_view after) const {
+    WatchOptions watch{.bucket = put.bucket, .after = std::string(after), .timeout = put.timeout};
+    if (wait) watch.wait = *wait;
+    return watch;
   }
 
   ModifyOptions for_modify() const {
@@ -120,6 +132,10 @@ struct RequestOptions {
   uint32_t page_size = 0;
   bool keys_only = false;
   bool keep_going = false;
+  std::string from;
+  std::string until;
+  bool reverse = false;
+  std::optional<std::chrono::milliseconds> wait;  // Watches and scans have different defaults.
 };
 
 // Unlike the C++ options, these have no default node.
@@ -133,8 +149,21 @@ struct ringkv_options_t : ringkv::c_api::Settings<ringkv::Options> {
   std::atomic<bool> cancelled = false;
 };
 struct ringkv_client_options_t : ringkv::c_api::Settings<ringkv::c_api::ConnectOptions> {};
-struct ringkv_request_options_t : ringkv::c_api::Settings<ringkv::c_api::RequestOptions> {};
+struct ringkv_request_options_t : ringkv::c_api::Settings<ringkv::c_api::RequestOptions> {
+  // Scans share it, because they may outlive their options.
+  const std::shared_ptr<ringkv::c_api::Cancellation> cancellation =
+      std::make_shared<ringkv::c_api::Cancellation>();
+};
 struct ringkv_batch_t : ringkv::c_api::Settings<std::vector<ringkv::PutEntry>> {};
 struct ringkv_wait_options_t : ringkv::c_api::Settings<ringkv::WaitOptions> {
   std::atomic<bool> cancelled = false;
 };
+
+namespace ringkv::c_api {
+
+// A call without options gets a cancellation that nobody else has.
+inline std::shared_ptr<Cancellation> cancellation_of(const ringkv_request_options_t* options) {
+  return options == nullptr ? std::make_shared<Cancellation>() : options->cancellation;
+}
+
+}  // namespace ringkv::c_api

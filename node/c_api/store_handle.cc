@@ -20,14 +20,14 @@ std::shared_ptr<Store> ClosableStore::borrow() const {
 }
 
 void ClosableStore::require_open() const {
-  if (closed_) refuse(RINGKV_CLOSED, "the store is closed");
+  if (closing_.is_cancelled()) refuse(RINGKV_CLOSED, "the store is closed");
 }
 
 Status ClosableStore::close() {
+  closing_.cancel();
   std::shared_ptr<Store> released;  // A client must be destroyed outside the mutex.
   {
     const std::lock_guard lock(mutex_);
-    closed_ = true;
     released = std::move(store_);
   }
   return peer_ ? peer_->close() : Status();

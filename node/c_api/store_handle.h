@@ -1,11 +1,11 @@
 // The store behind a ringkv_store_t. It can be closed while other threads are in calls.
 #pragma once
 
-#include <atomic>
 #include <memory>
 #include <string>
 
 #include "base/environment/forks.h"
+#include "node/c_api/cancellation.h"
 #include "ringkv/c.h"
 #include "ringkv/db.h"
 #include "ringkv/status.h"
@@ -25,12 +25,14 @@ class ClosableStore {
   void require_open() const;
 
   Status close();
+  // close() cancels this. Otherwise a watch would keep a client connected until its wait has passed.
+  Cancellation& closing() { return closing_; }
 
  private:
   const std::shared_ptr<Db> peer_;  // null for a client
   mutable ForkSafeMutex mutex_;
   std::shared_ptr<Store> store_;  // under the mutex; null after close()
-  std::atomic<bool> closed_ = false;
+  Cancellation closing_;
 };
 
 // Throws if the handle is NULL or closed.

@@ -52,7 +52,8 @@ Life::Life(Environment& environment, NodeId self, const Settings& settings, Open
       hints_(*engine_, store_, std::move(opened.hints)),
       replica_({.self = self,
                 .placement = {ring_->partitions(), settings.token},
-                .damage = std::move(opened.damage)},
+                .damage = std::move(opened.damage),
+                .leaf_limits = settings.leaf_limits},
                *ring_, store_, hints_, wholeness_),
       coordinator_({.self = self,
                     .boot = store_.actor().boot,
@@ -70,7 +71,8 @@ Life::Life(Environment& environment, NodeId self, const Settings& settings, Open
                     .hint_budget_bytes = settings.hint_budget_bytes,
                     .scrub_interval = settings.scrub_interval,
                     .drop_grace = settings.drop_grace,
-                    .token = settings.token},
+                    .token = settings.token,
+                    .leaf_limits = settings.leaf_limits},
                    *ring_, store_, hints_, wholeness_, opened.buckets_erased_record),
       cluster_time_{environment.clock.now(), environment.clock.wall_now()},
       reads_(
@@ -281,9 +283,10 @@ void Life::on_message(NodeId, const ClientAnswer& answer, MessageOutbox&) {
 
 // Takes its time, on a worker. What fails here gives back less disk, and nothing else.
 void Life::on_message(NodeId, const ReclaimDisk& range, MessageOutbox&) {
+  if (range.is_one_leaf && is_reclaiming()) return;  // Only one worker is set aside for compactions.
   auto status = std::make_shared<Status>();
   ++reclaims_;
-  ++reclaims_begun_;
+  if (!range.is_one_leaf) ++reclaims_begun_;
   run_off_loop(
       Lane::kRead,
       [range, status](Engine& engine) { *status = engine.reclaim(Family::kData, range.lower, range.upper); },
@@ -298,6 +301,26 @@ void Life::on_message(NodeId, RetiredBatches retired, MessageOutbox& outbox) {
   withdraw_from_local_reader();  // Its threads read the list.
   for (RetiredBatch& batch : retired.batches) store_.learn(std::move(batch));
   outbox.staged();
+}
+
+void Life::on_message(NodeId from, const Subscribe& subscribe, MessageOutbox& outbox) {
+  subscribers_.on_subscribe(from, subscribe, environment_.clock.now(), outbox);
+}
+
+void Life::on_message(NodeId from, const SubscribeAck& ack, MessageOutbox& outbox) {
+  watches_.on_ack(from, ack, environment_.clock.now(), outbox);
+}
+
+void Life::on_message(NodeId, const Changed& changed, MessageOutbox& outbox) {
+  watches_.on_changed(changed, environment_.clock.now(), outbox);
+}
+
+void Life::on_message(NodeId, WatchRead&& read, MessageOutbox&) {
+  if (!failed_) callbacks_.read_for_watch(std::move(read));
+}
+
+void Life::on_message(NodeId, const WatchAnswer& answer, MessageOutbox&) {
+  for (const Requester& requester : answer.requesters) callbacks_.answer(requester, answer.reply);
 }
 
 template <class Body>
@@ -382,6 +405,7 @@ void Life::on_committed(const Commit& commit, Status status) {
   run_ready();
   MessageOutbox outbox;
   const auto [now, wall_now] = moment();
+  if (!failed_) subscribers_.on_committed(commit, outbox);
   replica_.on_committed(commit.number, now, wall_now, outbox);
   convergence_.on_committed(commit.number, {now, wall_now}, outbox);
   perform(outbox);
@@ -389,6 +413,37 @@ void Life::on_committed(const Commit& commit, Status status) {
   if (!failed_ && has_retired_boot(store_))
     callbacks_.failed(
         unavailable("members that were restored from older copies have retired this run of the node"));
+}
+
+void Life::add_wait(const Requester& requester, const ClientRequest& request) {
+  MessageOutbox outbox;
+  watches_.add(requester, request, environment_.clock.now(), outbox);
+  perform(outbox);
+}
+
+bool Life::on_watch_read(uint64_t query, ClientReply reply) {
+  MessageOutbox outbox;
+  const bool needs_feature = watches_.on_read(query, std::move(reply), moment(), outbox);
+  perform(outbox);
+  return needs_feature;
+}
+
+void Life::end_waits(const WaitName& first, const WaitName& last, const Status& why) {
+  MessageOutbox outbox;
+  watches_.end_named(first, last, why, environment_.clock.now(), outbox);
+  if (!outbox.empty()) perform(outbox);
+}
+
+void Life::end_polling_waits(const Status& why) {
+  MessageOutbox outbox;
+  watches_.end_polling(why, environment_.clock.now(), outbox);
+  perform(outbox);
+}
+
+void Life::end_all_waits(const std::string& why) {
+  MessageOutbox outbox;
+  watches_.end_all(unavailable(why), environment_.clock.now(), outbox);
+  if (!outbox.empty()) perform(outbox);
 }
 
 void Life::refuse_puts(const std::string& reason) {
@@ -417,6 +472,7 @@ void Life::adopt_ring(RingDescription description, std::function<void()> on_disk
   const auto [now, wall_now] = moment();
   replica_.set_ring(*ring, outbox);
   coordinator_.set_ring(*ring, now, wall_now, outbox);
+  watches_.on_ring(now, outbox);
   convergence_.set_ring(*ring, {now, wall_now}, outbox);
   const bool was_alone = votes_alone(*ring_, self_);
   environment_.log.info(
@@ -434,6 +490,7 @@ void Life::adopt_ring(RingDescription description, std::function<void()> on_disk
 }
 
 void Life::answer_all(const Status& why) {
+  end_all_waits(why.message());
   MessageOutbox outbox;
   coordinator_.fail_all(why, environment_.clock.now(), outbox);
   convergence_.fail_all(why, outbox);
@@ -451,6 +508,7 @@ void Life::set_view(const ClusterView& view) {
   MessageOutbox outbox;
   const auto [now, wall_now] = moment();
   coordinator_.set_view(view, now, wall_now, outbox);
+  watches_.on_view(now);
   convergence_.set_view(view, {now, wall_now}, outbox);
   perform(outbox);
 }
@@ -459,6 +517,7 @@ void Life::on_link_restored(NodeId node) {
   if (failed_) return;
   MessageOutbox outbox;
   coordinator_.on_link_restored(node, outbox);
+  watches_.on_interrupted(node, environment_.clock.now());
   convergence_.on_link_restored(node, moment(), outbox);
   perform(outbox);
 }
@@ -466,6 +525,7 @@ void Life::on_link_restored(NodeId node) {
 void Life::on_boot(NodeId node) {
   if (failed_) return;
   MessageOutbox outbox;
+  watches_.on_interrupted(node, environment_.clock.now());
   convergence_.on_boot(node, moment(), outbox);
   perform(outbox);
 }
@@ -543,6 +603,8 @@ void Life::on_tick(Time now) {
   MessageOutbox outbox;
   const Moment moment = this->moment();
   coordinator_.tick(now, moment.wall_now, outbox);
+  watches_.tick(now, outbox);
+  subscribers_.tick(now);
   if (converging_) convergence_.tick(moment, outbox);
   hint_overflow_log_.look(convergence_.hint_keeper().overflows(), hints_.counts(), ring_view());
   if (!outbox.empty()) perform(outbox);
@@ -590,11 +652,14 @@ void Life::fail_all(const Status& why) {
   committing_.clear();
   reads_.clear();
   MessageOutbox outbox;
+  watches_.end_all(unavailable(why.message()), environment_.clock.now(), outbox);
   coordinator_.fail_all(why, environment_.clock.now(), outbox);
   convergence_.fail_all(why, outbox);
   for (MessageOutbox::Envelope& envelope : outbox.envelopes()) {
     if (const auto* answer = std::get_if<ClientAnswer>(&envelope.message)) {
       callbacks_.answer(answer->requester, answer->reply);
+    } else if (const auto* ended = std::get_if<WatchAnswer>(&envelope.message)) {
+      on_message(self_, *ended, outbox);
     } else if (envelope.to != self_) {
       callbacks_.send(envelope.to, peer_message(std::move(envelope.message)));
     }

@@ -26,6 +26,8 @@
 #include "replication/coordinator/coordinator.h"
 #include "replication/replica/replica.h"
 #include "replication/ring/ring.h"
+#include "replication/watch/subscribers.h"
+#include "replication/watch/watches.h"
 #include "storage/record_store.h"
 #include "wire/peer/peer_message.h"
 
@@ -46,6 +48,7 @@ class Life final : public DataPlane {
     LocalReader* local_reader = nullptr;  // If there is one, it outlives the life.
     bool coalesce_gets = true;
     bool spread_gets = true;
+    LeafLimits leaf_limits = {};
   };
   // What a life tells its node.
   struct Callbacks {
@@ -58,7 +61,8 @@ class Life final : public DataPlane {
     std::function<bool(const Status&)> damaged;
     std::function<void(Status)>
         failed;  // the disk refused a write, or lost records: nothing more is acknowledged in this life
-    std::function<void(Duration)> committed;  // a batch is on disk, and took that long
+    std::function<void(Duration)> committed;        // a batch is on disk, and took that long
+    std::function<void(WatchRead)> read_for_watch;  // The reply goes to on_watch_read().
   };
 
   Life(Environment& environment, NodeId self, const Settings& settings, OpenedStore opened,
@@ -80,6 +84,14 @@ class Life final : public DataPlane {
   }
   // Describes a request that arrives now.
   Arrival arrival(const Requester& requester, Time deadline) const;
+
+  // These are as in Watches.
+  void add_wait(const Requester& requester, const ClientRequest& request);
+  bool on_watch_read(uint64_t query, ClientReply reply);
+  void end_waits(const WaitName& first, const WaitName& last, const Status& why);
+  void end_polling_waits(const Status& why);
+  // The waits get UNAVAILABLE, so that their clients resume them at another node.
+  void end_all_waits(const std::string& why);
 
   // To who asked for it, by whatever way it came.
   void answer(const Requester& requester, ClientReply reply);
@@ -114,7 +126,9 @@ class Life final : public DataPlane {
 
   void on_tick(Time now);
   // See LoopHandler.
-  Time tick_due_at() const { return std::min(coordinator_.tick_due_at(), convergence_.tick_due_at()); }
+  Time tick_due_at() const {
+    return std::min({coordinator_.tick_due_at(), convergence_.tick_due_at(), watches_.tick_due_at()});
+  }
   void on_turn_end();  // hands reads over, and the open batch if none is under way
 
   // Nothing is under way any more and all that was staged is on disk.
@@ -170,6 +184,8 @@ class Life final : public DataPlane {
   Coordinator& coordinator() { return coordinator_; }
   const Coordinator& coordinator() const { return coordinator_; }
   const Convergence& convergence() const { return convergence_; }
+  const Watches& watches() const { return watches_; }
+  const Subscribers& subscribers() const { return subscribers_; }
   const HintStore& hints() const { return hints_; }
   const Wholeness& wholeness() const { return wholeness_; }
   uint64_t commits() const { return commits_; }
@@ -209,6 +225,11 @@ class Life final : public DataPlane {
   void on_message(NodeId from, const ClientAnswer& answer, MessageOutbox& outbox);
   void on_message(NodeId from, const ReclaimDisk& range, MessageOutbox& outbox);
   void on_message(NodeId from, RetiredBatches retired, MessageOutbox& outbox);
+  void on_message(NodeId from, const Subscribe& subscribe, MessageOutbox& outbox);
+  void on_message(NodeId from, const SubscribeAck& ack, MessageOutbox& outbox);
+  void on_message(NodeId from, const Changed& changed, MessageOutbox& outbox);
+  void on_message(NodeId from, WatchRead&& read, MessageOutbox& outbox);
+  void on_message(NodeId from, const WatchAnswer& answer, MessageOutbox& outbox);
   template <class Body>
   void on_message(NodeId from, Body body, MessageOutbox& outbox);  // of converging, and reads
   template <class Answer>
@@ -230,6 +251,8 @@ class Life final : public DataPlane {
   Replica replica_;
   Coordinator coordinator_;
   Convergence convergence_;
+  Watches watches_{coordinator_.view()};
+  Subscribers subscribers_;
   bool converging_ = true;
   HintOverflowLog hint_overflow_log_{environment_.log, settings_.hint_budget_bytes};
   std::optional<Time> paced_at_;

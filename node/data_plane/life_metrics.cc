@@ -30,6 +30,9 @@ void add_metrics(const Life& life, Metrics& metrics) {
   metrics.gauge("partitions.incomplete", life.wholeness().incomplete(),
                 "Partitions that are catching up and serve no reads.");
   coordinator.statistics().add_to(metrics);
+  life.watches().add_to(metrics);
+  metrics.gauge("watch.subscriptions", life.subscribers().size(),
+                "Subscriptions of coordinators that this node keeps as an owner.");
   const Moment moment = life.moment();
   life.convergence().add_to(metrics, moment.now, moment.wall_now);
 }

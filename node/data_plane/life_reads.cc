@@ -9,6 +9,7 @@ namespace {
 using Amount = DiskReads::Amount;
 
 constexpr size_t kLittleBytes = size_t{16} << 10;
+constexpr size_t kShortSliceRecordsMax = 128;
 
 // Moves what a worker has found into its answer.
 template <class Found, class Value>
@@ -27,6 +28,17 @@ void read_into(Engine& engine, const ReadRecord& read, RecordRead& result) {
   take(read_record(engine, key, read.sum_leaf, read.ring_partitions), found, result.status);
   result.bytes = std::move(found.bytes);
   result.sums = std::move(found.sums);
+}
+
+// Within a group, a step takes every record that it looks at. So `records_max` bounds its time.
+bool is_short(const ScanStep& step) {
+  return step.bounds.only_token() && !step.sum_leaves && step.records_max <= kShortSliceRecordsMax;
+}
+
+Amount amount_of(const ScanSlice& slice) {
+  size_t bytes = 0;
+  for (const ScanRecord& record : slice.records) bytes += record.bytes.size();
+  return bytes <= kLittleBytes ? Amount::kLittle : Amount::kMuch;
 }
 
 Status passed_over() { return unavailable("timed out while waiting for a disk read"); }
@@ -51,14 +63,17 @@ void LifeReads::read(ReadRecord read) {
 void LifeReads::read(ReadSlice read) {
   auto result = std::make_shared<SliceRead>();
   result->ticket = read.ticket;
-  reads_.add_alone(read.deadline, {[step = std::move(read.step), result](Engine& engine) {
-                                     take(scan_slice(engine, step), result->slice, result->status);
-                                     return Amount::kMuch;
-                                   },
-                                   [this, result](bool in_time) {
-                                     if (!in_time) result->status = passed_over();
-                                     on_read_(std::move(*result));
-                                   }});
+  const bool has_company = is_short(read.step);
+  DiskReads::Read job{[step = std::move(read.step), result, has_company](Engine& engine) {
+                        take(scan_slice(engine, step), result->slice, result->status);
+                        return has_company ? amount_of(result->slice) : Amount::kMuch;
+                      },
+                      [this, result](bool in_time) {
+                        if (!in_time) result->status = passed_over();
+                        on_read_(std::move(*result));
+                      }};
+  if (has_company) return reads_.add(read.deadline, std::move(job));
+  reads_.add_alone(read.deadline, std::move(job));
 }
 
 template <class Answer, class Work>

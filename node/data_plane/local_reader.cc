@@ -40,6 +40,7 @@ std::optional<ClientReply> LocalReader::get(const ClientGet& get) {
   const BucketDescription* bucket = bucket_named(snapshot_->buckets, get.bucket);
   if (bucket == nullptr || (get.r == 0 && bucket->read_quorum != 1 && snapshot_->owners > 1))
     return std::nullopt;
+  if (bucket->separator && !check_ordered_key(get.key).ok()) return std::nullopt;
   const Place place = place_of(snapshot_->placement, bucket->stored_name(), get.key);
   if (!snapshot_->owned[place.partition] || was_forwarded(get.bucket, get.key)) return std::nullopt;
   std::optional<Record> record = committed_record(place);
@@ -61,10 +62,11 @@ std::optional<ClientReply> LocalReader::get(const ClientGet& get) {
     return reply;
   }
   const Mark mark = snapshot_->floor_marks[place.partition];
-  GetResult result{.context = Context(encode_client_context(*record, mark, place.token)),
+  GetResult result{.context = Context(encode_client_context(*record, mark, place.tag)),
                    .epoch = snapshot_->epoch,
                    .unconfirmed = snapshot_->owners > 1,
                    .expires_at_ms = first_expiry_of(*record, now_ms)};
+  if (bucket->separator) result.group_token = place.token;
   result.values = live_values(*std::move(record), now_ms);
   reply.body = std::move(result);
   return reply;

@@ -22,7 +22,8 @@ AuditSubject subject_for(const ClientCreateBucket& create) {
   const BucketInfo& bucket = create.bucket;
   return {.target = bucket.name,
           .detail = cat("conflict ", bucket.conflict, ", r ", bucket.r, ", w ", bucket.w, ", ttl_ms ",
-                        bucket.ttl_ms)};
+                        bucket.ttl_ms,
+                        bucket.separator.empty() ? "" : ", separator " + display_key(bucket.separator))};
 }
 
 AuditSubject subject_for(const ClientChangeBucket& request) {
@@ -34,6 +35,8 @@ AuditSubject subject_for(const ClientChangeBucket& request) {
 }
 
 AuditSubject subject_for(const ClientDropBucket& drop) { return {.target = drop.name}; }
+
+AuditSubject subject_for(const ClientWaitingScan& waiting) { return {.target = waiting.scan.bucket}; }
 
 AuditSubject subject_for(const ClientPlan& plan) {
   AuditSubject subject;
@@ -98,6 +101,8 @@ const std::string* key_or_prefix_of(const Request& request) {
     return &request.key;
   } else if constexpr (std::is_same_v<Request, ClientScan>) {
     return &request.prefix;
+  } else if constexpr (std::is_same_v<Request, ClientWaitingScan>) {
+    return &request.scan.prefix;
   } else {
     return nullptr;
   }
@@ -112,7 +117,8 @@ std::string_view audit_action_of(const ClientRequest& request) {
 bool begins_dump(const ClientRequest& request) {
   const auto* scan = std::get_if<ClientScan>(&request.body);
   if (scan == nullptr || !scan->values || !scan->after.empty()) return false;
-  // An export of one token is like a get.
+  // A range of one group is like a get, and so is an export of one token.
+  if (scan->has_range_options()) return false;
   return !scan->exported || scan->exported->first_token != scan->exported->last_token;
 }
 

@@ -20,6 +20,8 @@ size_t value_bytes_of(const ClientReply& reply) {
   size_t bytes = 0;
   if (const auto* got = std::get_if<GetResult>(&reply.body)) {
     for (const std::string& value : got->values) bytes += value.size();
+  } else if (const auto* watched = std::get_if<WatchResult>(&reply.body)) {
+    for (const std::string& value : watched->state.values) bytes += value.size();
   } else if (const auto* page = std::get_if<ScanPage>(&reply.body)) {
     for (const ScanEntry& entry : page->entries) {
       for (const std::string& value : entry.values) bytes += value.size();
@@ -194,9 +196,16 @@ void ClientDoor::check_logins(Time now) {
   std::vector<ConnectionId> ended;
   for (auto& [id, connection] : connections_) {
     if (!connection.welcomed || connection.login.holds(connection.caller, connection.proved)) continue;
-    if (connection.login.must_close(now, connection.unanswered > 0)) ended.push_back(id);
+    ended.push_back(id);
   }
-  for (const ConnectionId id : ended) refuse(id, connections_.at(id), connections_.at(id).login.why_ended());
+  for (const ConnectionId id : ended) {
+    if (!owns(id)) continue;  // An answer may end a connection that doesn't read.
+    const Status why = connections_.at(id).login.why_ended();
+    service_.end_waits_of(id, why);
+    const auto found = connections_.find(id);
+    if (found != connections_.end() && found->second.login.must_close(now, found->second.unanswered > 0))
+      refuse(id, found->second, why);
+  }
 }
 
 void ClientDoor::end(ConnectionId id) {
@@ -224,6 +233,7 @@ bool ClientDoor::on_frame(ConnectionId id, Connection& connection, const Frame& 
   }
   if (std::holds_alternative<ClientPut>(request->body))
     request->arrived_at = transport_.arrival_of(id, bytes_behind, clock_.now());
+  request->wait_name = {id, frame.request};
   ++connection.unanswered;
   service_.submit_numbered(connection.caller, std::move(*request),
                            {.connection = id, .request = frame.request, .door = kClientListener.id});
@@ -254,6 +264,7 @@ void ClientDoor::on_closed(ConnectionId id, const Status&) {
   end_upload(connection->second.upload);
   connections_.erase(connection);
   --statistics_.connections_now;
+  service_.end_waits_of(id, unavailable("the client's connection was closed"));
 }
 
 bool ClientDoor::is_too_slow(ConnectionId id, Upload& upload, const DoorTick& tick) {

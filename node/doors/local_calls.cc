@@ -1,8 +1,10 @@
 #include "node/doors/local_calls.h"
 
+#include <algorithm>
 #include <map>
 #include <utility>
 
+#include "base/requests/wait_rules.h"
 #include "base/text.h"
 #include "client/api/calls/client_wording.h"
 
@@ -11,7 +13,7 @@ namespace ringkv {
 uint64_t LocalCalls::add(const ClientRequest& request, Boot boot, Time now, Done done,
                          const RequestTicket& ticket) {
   Call call{.done = std::move(done),
-            .deadline = now + request.timeout,
+            .deadline = now + wait_of(request) + request.timeout,
             .ticket = ticket,
             .is_read = is_read(request)};
   if (const auto* put = std::get_if<ClientPut>(&request.body)) {
@@ -19,6 +21,7 @@ uint64_t LocalCalls::add(const ClientRequest& request, Boot boot, Time now, Done
     call.key = put->key;
     call.kind = without_payload(put->change);
   }
+  none_due_before_ = std::min(none_due_before_, call.deadline);
   calls_.emplace(++last_number_, std::move(call));
   return last_number_;
 }
@@ -35,9 +38,15 @@ void LocalCalls::give_up_overdue(Time now) { give_up(now - kGrace, "timed out wi
 void LocalCalls::give_up_all(std::string_view why) { give_up(Time::max(), why); }
 
 void LocalCalls::give_up(Time due_by, std::string_view why) {
+  if (due_by < none_due_before_) return;
+  none_due_before_ = Time::max();
   std::map<uint64_t, Status> due;  // in the order in which they were made
   for (const auto& [number, call] : calls_) {
-    if (call.deadline <= due_by) due.emplace(number, call.given_up(why));
+    if (call.deadline <= due_by) {
+      due.emplace(number, call.given_up(why));
+    } else {
+      none_due_before_ = std::min(none_due_before_, call.deadline);
+    }
   }
   for (auto& [number, status] : due) answer(number, {.status = std::move(status)});
 }

@@ -52,6 +52,7 @@ class LocalCalls {
   RequestCounts& counts_;
   std::unordered_map<uint64_t, Call> calls_;
   uint64_t last_number_ = 0;
+  Time none_due_before_ = Time::max();  // It saves a walk over thousands of waits on each tick.
 };
 
 }  // namespace ringkv

@@ -3,6 +3,7 @@
 // All calls happen on the loop thread. The answer may come from within the call.
 #pragma once
 
+#include <cstdint>
 #include <functional>
 
 #include "base/requests/client_message.h"
@@ -17,12 +18,16 @@ class RequestService {
 
   virtual ~RequestService() = default;
 
-  // Calls `done` exactly once, at the latest shortly after the request's timeout.
+  // Calls `done` exactly once, at the latest shortly after the request's wait and timeout.
   virtual void submit(const Caller& caller, ClientRequest request, Done done) = 0;
 
   // The same without a closure for each request. The answer goes to RequestDoor::answer() of the door that
   // `requester` names. If no answer comes, the node closes that door's connections.
   virtual void submit_numbered(const Caller& caller, ClientRequest request, const Requester& requester) = 0;
+
+  // Answers the watches and waiting scans that name this connection in their `wait_name` with the error
+  // `why`. A port calls it when a connection or its login ends.
+  virtual void end_waits_of(uint64_t /*connection*/, const Status& /*why*/) {}
 };
 
 }  // namespace ringkv

@@ -5,16 +5,17 @@
         assert db.get("greeting").values == [b"hello"]
 """
 from ._errors import Code, Error, FailedError, UnknownOutcomeError
+from ._feeds import Feed
 from ._library import library_version
 from ._modify import DELETE, KEEP, Action
 from ._opening import connect, open
 from ._operations import Operation
-from ._results import Fault, GetResult, OperationResult, Receipt, ScanEntry, UpdateResult, Value
+from ._results import Fault, GetResult, OperationResult, Receipt, ScanEntry, UpdateResult, Value, WatchResult
 from ._store import Store
 from ._tokens import NewToken
 
 __version__ = library_version()
 
-__all__ = ["DELETE", "KEEP", "Action", "Code", "Error", "FailedError", "Fault", "GetResult", "NewToken", "Operation",
-           "OperationResult", "Receipt", "ScanEntry", "Store", "UnknownOutcomeError", "UpdateResult", "Value",
-           "connect", "open"]
+__all__ = ["DELETE", "KEEP", "Action", "Code", "Error", "FailedError", "Fault", "Feed", "GetResult", "NewToken",
+           "Operation", "OperationResult", "Receipt", "ScanEntry", "Store", "UnknownOutcomeError", "UpdateResult",
+           "Value", "WatchResult", "connect", "open"]

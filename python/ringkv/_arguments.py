@@ -17,10 +17,11 @@ Duration = Union[float, timedelta]  # a number counts seconds
 # The names are in the order of their constants in ringkv/c.h.
 Durability = Literal["synced", "buffered"]
 Placer = Literal["balanced", "hashed"]
+Conflict = Literal["siblings", "lww"]  # The C API takes these names as strings.
 
 _CHOICES = {"durability": get_args(Durability), "placer": get_args(Placer)}
 _DURATIONS = {"timeout", "ttl", "connect_timeout", "join_timeout", "bootstrap_timeout", "bootstrap_wait",
-              "round_interval", "scrub_interval", "drop_grace", "auto_remove_after", "tls_lifetime"}
+              "round_interval", "scrub_interval", "drop_grace", "auto_remove_after", "tls_lifetime", "wait"}
 _PATHS = {"tls_cert", "tls_key", "tls_ca", "audit_file", "credentials_file", "data_directory"}
 _DURATION_SECONDS_MAX = 100 * 366 * 24 * 3600
 
@@ -113,6 +114,9 @@ def options_of(kind: str, **values: object) -> Handle:
         if name == "context":
             context = bytes_of(name, value)
             setter(options, context, len(context))
+        elif name == "separator":
+            separator = key_of(value, name)
+            setter(options, separator, len(separator))
         else:
             setter(options, _option_of(name, value, SIGNATURES[f"{kind}_set_{name}"][-1]))
     return options

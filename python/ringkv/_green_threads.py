@@ -5,20 +5,28 @@ A greenlet that waits inside the library never yields, so it stops all other gre
 from __future__ import annotations
 
 import collections
+import importlib
 import os
+import posix
 import sys
 import threading
 from collections.abc import Callable, Iterator
 from typing import Any, TypeVar
+
+from ._errors import Code, FailedError
 
 T = TypeVar("T")
 _POLL_SECONDS = 0.05
 _WAITING_ITEMS_MAX = 10_000
 
 
+def _has_gevent_threads() -> bool:
+    return "gevent.monkey" in sys.modules and bool(sys.modules["gevent.monkey"].is_module_patched("threading"))
+
+
 def _find_originals() -> Callable[[str, str], Any] | None:
     """Returns a function that looks up the unpatched attribute of a module, or None if threads are not patched."""
-    if "gevent.monkey" in sys.modules and sys.modules["gevent.monkey"].is_module_patched("threading"):
+    if _has_gevent_threads():
         return lambda module, name: sys.modules["gevent.monkey"].get_original(module, name)
     if "eventlet.patcher" in sys.modules and sys.modules["eventlet.patcher"].is_monkey_patched("thread"):
         return lambda module, name: getattr(sys.modules["eventlet.patcher"].original(module), name)
@@ -60,3 +68,56 @@ def _through_real_thread(items: Iterator[T], start_thread: Callable[..., object]
             yield waiting.popleft()
         else:
             pause.wait(_POLL_SECONDS)
+
+
+def call_cooperatively(function: Callable[[], T], otherwise: Callable[[Callable[[], T]], T]) -> T:
+    """If threads are greenlets, a real thread calls `function` while they run. Else returns otherwise(function).
+
+    If this greenlet is killed or interrupted, the function goes on, and its result is dropped.
+    """
+    original = _find_originals()
+    if original is None:
+        return otherwise(function)
+    results: list[T] = []
+    errors: list[BaseException] = []
+    process, bell = os.getpid(), _Bell()
+
+    def run() -> None:
+        try:
+            results.append(function())
+        except BaseException as exception:
+            errors.append(exception)
+        finally:
+            bell.ring()
+
+    original("_thread", "start_new_thread")(run, ())
+    bell.wait()
+    if os.getpid() != process:
+        raise FailedError(Code.FORBIDDEN, "this wait began before a fork, and its result belongs to the parent")
+    if errors:
+        raise errors.pop()
+    return results.pop()
+
+
+class _Bell:
+    """A pipe through which a real thread wakes a greenlet. It stays open until both have let go of it.
+
+    The patching leaves the module `posix` alone, so any thread can use its functions.
+    """
+
+    def __init__(self) -> None:
+        self._ends: tuple[int, ...] = ()  # __del__ also runs if there is no descriptor left for the pipe.
+        self._ends = posix.pipe()
+
+    def ring(self) -> None:
+        posix.write(self._ends[1], b"!")
+
+    def wait(self) -> None:
+        if _has_gevent_threads():
+            importlib.import_module("gevent.socket").wait_read(self._ends[0])
+        else:
+            importlib.import_module("eventlet.hubs").trampoline(self._ends[0], read=True)
+
+    def __del__(self, close: Callable[[int], None] = posix.close) -> None:
+        for end in self._ends:
+            close(end)

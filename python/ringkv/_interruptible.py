@@ -6,6 +6,8 @@ from collections.abc import Callable
 from concurrent.futures import Future, wait
 from typing import TypeVar
 
+from ._green_threads import call_cooperatively
+
 T = TypeVar("T")
 _POLL_SECONDS = 0.1  # A signal that another thread receives does not wake the main thread.
 
@@ -30,3 +32,8 @@ def interruptible(function: Callable[[], T]) -> T:
         wait([future], _POLL_SECONDS)
     thread.join()  # Until it ends, it holds a reference to the result.
     return future.result()
+
+
+def wait_for(function: Callable[[], T]) -> T:
+    """Like interruptible(), but other greenlets also run meanwhile. The function must not start a greenlet."""
+    return call_cooperatively(function, otherwise=interruptible)

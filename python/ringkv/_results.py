@@ -38,6 +38,13 @@ class GetResult:
 
 
 @dataclasses.dataclass(frozen=True)
+class WatchResult(GetResult):
+    """One state of a watched key."""
+
+    cursor: str = ""  # A watch with after=cursor returns the next state that differs from this one.
+
+
+@dataclasses.dataclass(frozen=True)
 class ScanEntry:
     """One key of a scan."""
 
@@ -47,6 +54,7 @@ class ScanEntry:
     type: ValueType = "string"
     fields: dict[bytes, bytes] = dataclasses.field(default_factory=dict)
     members: frozenset[bytes] = frozenset()
+    context: bytes = b""  # as in GetResult; empty unless the scan reads one group with its values
 
 
 @dataclasses.dataclass(frozen=True)
@@ -134,8 +142,13 @@ def get_result_of(entry: Handle | int) -> GetResult:
                      bool(lib.ringkv_entry_unconfirmed(entry)), *_contents_of(entry))
 
 
+def watch_result_of(entry: Handle) -> WatchResult:
+    return WatchResult(**vars(get_result_of(entry)), cursor=text_of(lib.ringkv_entry_cursor(entry)))
+
+
 def scan_entry_of(entry: int) -> ScanEntry:
-    return ScanEntry(_copy(lib.ringkv_entry_key, entry), values_of(entry), _expiry_of(entry), *_contents_of(entry))
+    return ScanEntry(_copy(lib.ringkv_entry_key, entry), values_of(entry), _expiry_of(entry), *_contents_of(entry),
+                     _copy(lib.ringkv_entry_context, entry))
 
 
 def receipt_of(receipt: Handle | int) -> Receipt:

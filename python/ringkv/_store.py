@@ -4,17 +4,19 @@ from __future__ import annotations
 import ctypes
 import sys
 from collections.abc import Callable, Iterable, Iterator, Mapping
-from typing import Any, NoReturn, Optional, Union
+from typing import Any, Literal, NoReturn, Optional, Union, overload
 
-from ._arguments import Bytes, Durability, Duration, Key, bytes_of, key_of, options_of, signed_of
+from ._arguments import Bytes, Conflict, Durability, Duration, Key, bytes_of, key_of, options_of, signed_of, string_of
 from ._errors import Error
-from ._interruptible import interruptible
+from ._feeds import Feed, KeyFeed, RangeFeed
+from ._interruptible import wait_for
 from ._library import Handle, call, call_for, lib, text_of
 from ._lifetime import Lifetime
 from ._modify import Modifier, modify
 from ._operations import Operation, operations_of
-from ._results import (GetResult, Receipt, ScanEntry, UpdateResult, get_result_of, receipt_of, results_of,
-                       scan_entry_of, update_result_of)
+from ._results import (GetResult, Receipt, ScanEntry, UpdateResult, WatchResult, get_result_of, receipt_of, results_of,
+                       update_result_of)
+from ._scans import ScanRequest, next_entry_of
 from ._tokens import NewToken, create_join_token, create_token, revoke_token
 
 PutItem = Union[tuple[Key, Bytes], tuple[Key, Bytes, Optional[bytes]]]  # a key, a value and perhaps a context
@@ -184,12 +186,64 @@ class Store:
         results = call_for("results", lib.ringkv_put_many, self._handle, options, _batch_of(items))
         return results_of(results, lib.ringkv_results_receipt, receipt_of)
 
-    def scan(self, prefix: Key = b"", *, bucket: str | None = None, keys_only: bool = False,
+    @overload
+    def scan(self, prefix: Key, *, follow: Literal[True], wait: Duration | None = None, bucket: str | None = None,
+             start: Key | None = None, until: Key | None = None, keys_only: bool = False,
+             page_size: int | None = None, timeout: Duration | None = None) -> Feed[ScanEntry]: ...
+
+    @overload
+    def scan(self, prefix: Key = b"", *, bucket: str | None = None, start: Key | None = None, until: Key | None = None,
+             reverse: bool = False, follow: bool = False, wait: Duration | None = None, keys_only: bool = False,
+             page_size: int | None = None, timeout: Duration | None = None) -> Iterator[ScanEntry]: ...
+
+    def scan(self, prefix: Key = b"", *, bucket: str | None = None, start: Key | None = None, until: Key | None = None,
+             reverse: bool = False, follow: bool = False, wait: Duration | None = None, keys_only: bool = False,
              page_size: int | None = None, timeout: Duration | None = None) -> Iterator[ScanEntry]:
-        """Iterates over the keys that have this prefix, in hash order. The timeout applies to each page."""
-        prefix = key_of(prefix, "the prefix")
-        options = _request(bucket=bucket, keys_only=keys_only, page_size=page_size, timeout=timeout)
-        return self._entries_of(call_for("scan", lib.ringkv_scan, self._handle, options, prefix, len(prefix)))
+        """Iterates over the keys that have this prefix. The timeout applies to each page.
+
+        If the bucket is ordered and the prefix contains its separator, the keys come in byte order. Otherwise they
+        come in hash order, and these options are refused:
+
+        start, until: whole keys that bound the range. `start` is included and `until` is excluded, also in reverse.
+        reverse: the highest key comes first.
+        follow: at the end of the range, the iterator waits for further keys. It is then a Feed. It does not return a
+            key that is written below the last one that it has returned.
+        wait: with `follow`, the iteration ends when no key has come for this long, which is at most 10 minutes.
+        """
+        request = ScanRequest(key_of(prefix, "the prefix"), b"" if start is None else key_of(start, "start"),
+                              b"" if until is None else key_of(until, "until"), reverse=reverse, bucket=bucket,
+                              keys_only=keys_only, page_size=page_size, timeout=timeout)
+        if follow and reverse:
+            raise ValueError("follow waits for higher keys, so it can't be combined with reverse")
+        if follow:
+            return RangeFeed(self, self._handle, request, wait)
+        if wait is not None:
+            raise ValueError("wait needs follow=True")
+        return self._entries_of(request.begin(self._handle, request.options()))
+
+    def watch(self, key: Key, *, bucket: str | None = None, after: str | None = None, wait: Duration | None = None,
+              timeout: Duration | None = None) -> Feed[WatchResult]:
+        """Iterates over the states of a key: first the present one, and then each new one as it appears.
+
+        Quick writes may be merged into one state. A key that does not exist has no values.
+
+        after: the cursor of an earlier state. The iterator then begins with the first state that differs from it.
+        wait: the iteration ends when the key has not changed for this long, which is at most 10 minutes.
+        """
+        return KeyFeed(self, self._handle, key_of(key), after=b"" if after is None else string_of("after", after),
+                       wait=wait, bucket=bucket, timeout=timeout)
+
+    def create_bucket(self, name: str, *, separator: Key | None = None, conflict: Conflict | None = None,
+                      r: int | None = None, w: int | None = None, ttl: Duration | None = None, exist_ok: bool = False,
+                      timeout: Duration | None = None) -> None:
+        """Creates a bucket. A separator of one byte, such as "/", makes it ordered. A client needs the role admin.
+
+        With `exist_ok`, the call also succeeds if the bucket exists with this separator and this conflict rule. It
+        then leaves the bucket's r, w and ttl as they are.
+        """
+        options = options_of("bucket_options", separator=separator, conflict=conflict, r=r, w=w, ttl=ttl,
+                             exist_ok=exist_ok, timeout=timeout)
+        call(lib.ringkv_create_bucket, self._handle, string_of("name", name), options)
 
     def wait_until_joined(self, *, members: int | None = None, member: str | None = None,
                           timeout: Duration | None = None) -> None:
@@ -229,7 +283,7 @@ class Store:
     def close(self) -> None:
         """Stops a peer and flushes its data, or disconnects a client.
 
-        Requests of other threads that were accepted still finish. Later calls raise FailedError with CLOSED.
+        Requests of other threads that were accepted still finish. Waits and later calls raise FailedError with CLOSED.
         """
         self._lifetime.close()
 
@@ -248,16 +302,12 @@ class Store:
 
     def _entries_of(self, scan: Handle) -> Iterator[ScanEntry]:
         """As a method, this generator keeps the store alive."""
-        entry = ctypes.c_void_p()
-        while True:
-            call(lib.ringkv_scan_next, scan, ctypes.byref(entry))
-            if entry.value is None:
-                return
-            yield scan_entry_of(entry.value)
+        while (entry := next_entry_of(scan)) is not None:
+            yield entry
 
     def _wait(self, function: Callable[..., int], **values: object) -> None:
         options = options_of("wait_options", **values)
         try:
-            interruptible(lambda: call(function, self._handle, options))
+            wait_for(lambda: call(function, self._handle, options))
         finally:
             lib.ringkv_wait_options_cancel(options)

@@ -283,10 +283,15 @@ void Convergence::add_to(Metrics& metrics, Time now, WallMicros wall_now) const 
   metrics.counter("rounds.keys_sent", counted.keys_sent, "Keys sent by anti-entropy.");
   metrics.counter("rounds.bytes_sent", counted.bytes_sent, "Bytes sent by anti-entropy.");
   metrics.counter("rounds.leaves_opened", counted.leaves_opened, "Merkle leaves whose keys were compared.");
+  metrics.counter("rounds.windows", counted.windows, "Windows in which large Merkle leaves were compared.");
+  metrics.counter("rounds.windows_equal", counted.windows_equal,
+                  "Windows that the source did not have to list.");
   metrics.gauge("rounds.lag_ms", lag_ms(now),
                 "How long this node has lacked writes that anti-entropy has found.");
   metrics.counter("tombstones.erased", counted.tombstones_erased, "Tombstones erased.");
   metrics.counter("expired.erased", counted.expired_erased, "Expired values erased.");
+  metrics.counter("groups.compacted", counted.leaves_compacted,
+                  "Compactions of a group after many erasures.");
   metrics.counter("lives.closed", counted.lives_closed, "Past boots from which no further write can arrive.");
   metrics.gauge("former.partitions", former_.partitions(),
                 "Partitions that this node stores but no longer owns.");

@@ -16,6 +16,7 @@
 #include "replication/protocol/ring_view.h"
 #include "replication/replica/wholeness.h"
 #include "storage/hint_store.h"
+#include "storage/merkle/large_leaves.h"
 #include "storage/record_store.h"
 
 namespace ringkv {
@@ -28,6 +29,7 @@ struct ConvergenceSettings {
   Duration scrub_interval = std::chrono::hours(7 * 24);  // zero: only when asked to
   Duration drop_grace = std::chrono::minutes(10);  // data of former partitions are kept so long at least
   TokenFunction token = &token_of;
+  LeafLimits leaf_limits = {};
 };
 
 // Counters since the start of this life; `stats` shows them by these names.
@@ -47,8 +49,11 @@ struct ConvergenceStatistics {
   uint64_t keys_sent = 0;
   uint64_t bytes_sent = 0;
   uint64_t leaves_opened = 0;
+  uint64_t windows = 0;
+  uint64_t windows_equal = 0;
   uint64_t tombstones_erased = 0;
   uint64_t expired_erased = 0;
+  uint64_t leaves_compacted = 0;
   uint64_t lives_closed = 0;
   uint64_t scrubbed_records = 0;
   uint64_t scrub_problems = 0;  // records that can't be read, or aren't what their stored hash says

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/plants.h"
+#include "base/ring/features.h"
 #include "base/text.h"
 #include "replication/protocol/large_records.h"
 #include "storage/record/record_codec.h"
@@ -127,9 +128,8 @@ void PartitionRound::begin_pull(Moment moment, MessageOutbox& outbox) {
 
 void PartitionRound::pull_leaves(Moment moment, MessageOutbox& outbox) {
   if (to_pull_.empty()) return finish();
-  with_records_.reset();
-  keys_only_.reset();
-  own_.clear();
+  pulled_.reset();
+  pulled_with_records_.reset();
   uint64_t keys = 0;
   uint64_t bytes = 0;
   while (!to_pull_.empty() && keys < kKeysAtOnce && bytes < kBytesAtOnce) {
@@ -138,7 +138,8 @@ void PartitionRound::pull_leaves(Moment moment, MessageOutbox& outbox) {
     const Leaf own = own_leaf(leaf);
     keys += own.keys + theirs.keys;
     bytes += theirs.bytes;
-    (wants_records(own, theirs) ? with_records_ : keys_only_).set(leaf);
+    pulled_.set(leaf);
+    pulled_with_records_[leaf] = wants_records(own, theirs);
   }
   list_own(outbox);
   advance(moment, outbox);
@@ -148,8 +149,8 @@ void PartitionRound::pull_leaves(Moment moment, MessageOutbox& outbox) {
 
 // What is staged counts too, and is on disk once it is committed.
 void PartitionRound::list_own(MessageOutbox& outbox) {
-  charge_for(with_records_ | keys_only_ | surplus_);
-  own_position_.clear();
+  if (window_.is_first()) charge_for(pulled_ | surplus_);
+  own_position_ = window_.after();
   own_listed_ = false;
   own_waits_for_ = environment_.store.last_staged();
   if (own_waits_for_ == 0) read_own(outbox);
@@ -169,13 +170,32 @@ void PartitionRound::read_own(MessageOutbox& outbox) {
 RangeStep PartitionRound::own_step() const {
   RangeStep step{.partition = partition_,
                  .ring_partitions = environment_.view.ring().partitions(),
-                 .leaves = with_records_ | keys_only_,
+                 .leaves = pulled_,
                  .after = own_position_,
                  .records = false};
   for (const auto& [leaf, theirs] : to_pull_) {
     if (surplus_[leaf]) step.leaves_elsewhere.push_back({static_cast<uint8_t>(leaf), theirs.hash});
   }
+  if (uses_windows() && surplus_.none()) step.entries_max = window_records() - window_.records().size();
   return step;
+}
+
+// An older source would ignore the end of each window, and list the rest of the leaf again and again.
+bool PartitionRound::uses_windows() const {
+  return environment_.view.ring().description().features.contains(kOrderedBucketsFeature);
+}
+
+// This node has listed its records in the window. Both nodes read each of them.
+void PartitionRound::begin_window() {
+  if (planted(Plant::kDropOutsideWindow) && !window_.is_last())
+    window_.end_with(window_.records().begin()->first);
+  const LeafSet leaves = pulled_ & window_.leaves();
+  with_records_ = leaves & pulled_with_records_;
+  keys_only_ = leaves & ~pulled_with_records_;
+  if (window_.is_only()) return;
+  ++environment_.statistics.windows;
+  counts_.keys_in_windows += window_.records().size();
+  environment_.pace.charge_comparison(1, 2 * window_.records().size());
 }
 
 bool PartitionRound::on(RangeRead& read, Moment moment, MessageOutbox& outbox) {
@@ -186,9 +206,15 @@ bool PartitionRound::on(RangeRead& read, Moment moment, MessageOutbox& outbox) {
     fail(std::move(read.status));
     return true;
   }
+  const bool is_surplus = surplus_.any();
   keep_own(read.slice);
   own_position_ = std::move(read.slice.last);
   own_listed_ = read.slice.at_end;
+  if (!is_surplus && !own_listed_ && uses_windows() && window_.is_full(window_records())) {
+    window_.end_with(own_position_);
+    own_listed_ = true;
+  }
+  if (!is_surplus && own_listed_) begin_window();
   for (const LeafAnswer& answer : read.slice.answered) surplus_.reset(answer.leaf);
   std::erase_if(to_pull_, [&](const auto& theirs) { return read.slice.told[theirs.first]; });
   if (!own_listed_) read_own(outbox);
@@ -204,7 +230,7 @@ void PartitionRound::keep_own(RangeSlice& slice) {
     environment_.store.restore(head.context);
     OwnKey own{std::move(head.dots), std::move(head.context), head.transient};
     if (is_surplus && gone_dots(own, {}, claims_).empty()) continue;
-    own_[std::move(entry.storage_key)] = {std::move(own), false};
+    window_.add(std::move(entry.storage_key), {std::move(own), head.hash}, head.content_bytes);
   }
 }
 
@@ -215,6 +241,8 @@ void PartitionRound::keep_own(RangeSlice& slice) {
 void PartitionRound::advance(Moment moment, MessageOutbox& outbox) {
   if (ended_ || !own_listed_ || question_ != 0 || ask_again_at_ || !puts_.empty()) return;
   if (must_wait(moment.now)) return;
+  // The source may have far more keys in the window than this node, so the listing pauses for their fetch.
+  if (walk_ == Walk::kKeysOnly && to_fetch_.size() >= window_records()) walk_ = Walk::kFetch;
   if (walk_ != Walk::kNone) return ask(outbox);
   if (lacking_.any()) return begin(Walk::kLacking, outbox);
   drop_equal_leaves();
@@ -223,7 +251,10 @@ void PartitionRound::advance(Moment moment, MessageOutbox& outbox) {
   if (keys_only_.any()) return begin(Walk::kKeysOnly, outbox);
   if (!to_fetch_.empty()) return begin(Walk::kFetch, outbox);
   drop_unlisted(moment, outbox);
-  if (puts_.empty() && !ended_) pull_leaves(moment, outbox);
+  if (!puts_.empty() || ended_) return;
+  window_.move_on();
+  if (window_.is_first()) return pull_leaves(moment, outbox);
+  list_own(outbox);
 }
 
 // For its turn: transfers have a pace.
@@ -249,9 +280,13 @@ void PartitionRound::charge_for(const LeafSet& leaves) {
 
 void PartitionRound::begin(Walk walk, MessageOutbox& outbox) {
   if (walk == Walk::kLacking) charge_for(lacking_);
-  if (walk == Walk::kKeysOnly) charge_for(keys_only_);
+  if (walk == Walk::kKeysOnly && window_.is_only()) charge_for(keys_only_);
   walk_ = walk;
-  walk_position_.clear();
+  walk_position_ = window_.after();
+  if (planted(Plant::kWindowGap) && !window_.is_first() && !window_.records().empty()) {
+    walk_position_ = window_.records().begin()->first;
+    window_.records().begin()->second.listed = true;
+  }
   ask(outbox);
 }
 
@@ -275,8 +310,11 @@ void PartitionRound::ask(MessageOutbox& outbox) {
       if (lacking_[leaf]) asked.lacking.push_back({static_cast<uint8_t>(leaf), own_leaf(leaf).hash});
     }
   } else {
-    asked.leaves = walk_ == Walk::kWithRecords ? with_records_ : keys_only_;
+    asked.leaves = walked_leaves();
     asked.after = walk_position_;
+    asked.through = window_.through();
+    if (!window_.is_only() && walk_position_ == window_.after())
+      asked.known = window_.digest_in(asked.leaves);
   }
   outbox.send(source_, std::move(asked));
 }
@@ -326,9 +364,10 @@ void PartitionRound::take(RoundSlice& slice, Moment moment, MessageOutbox& outbo
 void PartitionRound::take(RoundSlice::Entry& entry, const std::shared_ptr<const Floor>& floor,
                           const SourceClaims& claims, Moment moment, MessageOutbox& outbox) {
   if (is_in_dropped_bucket(environment_.view, entry.storage_key)) return;
-  const auto held = own_.find(entry.storage_key);
-  if (held != own_.end()) held->second.listed = true;
-  const OwnKey* own = held == own_.end() ? nullptr : &held->second.own;
+  const auto held = window_.records().find(entry.storage_key);
+  const bool is_held = held != window_.records().end();
+  if (is_held) held->second.listed = true;
+  const OwnKey* own = is_held ? &held->second.own : nullptr;
   if (entry.dots.empty()) return take_bare(entry, own, floor, claims, moment, outbox);
   if (walk_ != Walk::kFetch) {
     const Difference difference = difference_of(entry.dots, own, claims, [this](const Dot& dot) {
@@ -391,11 +430,15 @@ void PartitionRound::go_behind(RoundSlice& slice) {
       }
     }
     to_fetch_.erase(to_fetch_.begin(), to_fetch_.begin() + static_cast<ptrdiff_t>(seen));
-    if (to_fetch_.empty()) walk_ = Walk::kNone;
+    if (to_fetch_.empty()) walk_ = keys_only_.any() ? Walk::kKeysOnly : Walk::kNone;
   } else if (walk_ == Walk::kLacking) {
     note_answered(slice);
   } else if (slice.at_end) {
-    (walk_ == Walk::kWithRecords ? with_records_ : keys_only_).reset();
+    if (slice.equal) {
+      ++environment_.statistics.windows_equal;
+      window_.mark_listed(walked_leaves());
+    }
+    walked_leaves().reset();
     walk_ = Walk::kNone;
   } else {
     walk_position_ = std::move(slice.last);
@@ -421,7 +464,7 @@ void PartitionRound::drop_equal_leaves() {
 }
 
 void PartitionRound::drop_unlisted(Moment moment, MessageOutbox& outbox) {
-  for (const auto& [storage_key, held] : std::exchange(own_, {})) {
+  for (const auto& [storage_key, held] : std::exchange(window_.records(), {})) {
     if (held.listed || is_in_dropped_bucket(environment_.view, storage_key)) continue;
     const std::vector<Dot> gone = gone_dots(held.own, {}, claims_);
     if (gone.empty()) continue;

@@ -10,6 +10,9 @@
 // and the source doesn't list is superseded as far as the source's floor covers it (round_difference.h
 // decides).
 //
+// Leaves in which this node has many records are compared in windows (round_window.h). The source lists a
+// window only if its hash differs there.
+//
 // With a far source it always pauses, and the pull resumes it when there is room for another walk (pull.h).
 //
 // Everything that is pulled ends in a ReplicaPut to the own replica. When all of them are acknowledged, this
@@ -31,6 +34,7 @@
 
 #include "replication/convergence/convergence_environment.h"
 #include "replication/convergence/round_difference.h"
+#include "replication/convergence/round_window.h"
 
 namespace ringkv {
 
@@ -44,7 +48,11 @@ class PartitionRound {
   // lacking here, up to these dots; empty: of an owner, which is asked for all that it has.
   PartitionRound(ConvergenceEnvironment& environment, NodeId source, Partition partition,
                  VersionVector wanted = {})
-      : environment_(environment), source_(source), partition_(partition), wanted_(std::move(wanted)) {}
+      : environment_(environment),
+        source_(source),
+        partition_(partition),
+        wanted_(std::move(wanted)),
+        window_(environment.view.ring().partitions()) {}
 
   void start(Moment moment, MessageOutbox& outbox);
   // Each false: another's.
@@ -77,6 +85,7 @@ class PartitionRound {
     uint64_t keys = 0;         // records that came and were lacking
     uint64_t bytes = 0;
     uint64_t keys_ahead = 0;  // read here only because a source that isn't whole has yet to get them
+    uint64_t keys_in_windows = 0;
   };
   const Counts& counts() const { return counts_; }
   bool source_is_whole() const { return source_is_whole_; }  // there, when its leaves were read
@@ -84,10 +93,6 @@ class PartitionRound {
 
  private:
   enum class Walk : uint8_t { kNone, kLacking, kWithRecords, kKeysOnly, kFetch };
-  struct Held {
-    OwnKey own;
-    bool listed = false;  // by the source
-  };
 
   Leaf own_leaf(uint32_t leaf) const;
   void compare(const std::vector<RoundLeaves::LeafDigest>& digests);
@@ -96,6 +101,10 @@ class PartitionRound {
   void list_own(MessageOutbox& outbox);
   RangeStep own_step() const;
   void read_own(MessageOutbox& outbox);
+  bool uses_windows() const;
+  size_t window_records() const { return environment_.settings.leaf_limits.window_records; }
+  void begin_window();
+  LeafSet& walked_leaves() { return walk_ == Walk::kWithRecords ? with_records_ : keys_only_; }
   void advance(Moment moment, MessageOutbox& outbox);
   void begin(Walk walk, MessageOutbox& outbox);
   bool must_wait(Time now);
@@ -142,9 +151,11 @@ class PartitionRound {
   std::vector<LeafAnswer> answered_;  // of leaves that were asked for
 
   // Of the leaves that are being pulled.
-  LeafSet with_records_;
+  LeafSet pulled_;
+  LeafSet pulled_with_records_;
+  RoundWindow window_;
+  LeafSet with_records_;  // These two are the leaves that have yet to be walked in this window.
   LeafSet keys_only_;
-  std::map<std::string, Held, std::less<>> own_;
   std::string own_position_;
   uint64_t own_ticket_ = 0;        // of the read under way
   BatchNumber own_waits_for_ = 0;  // commit before it is read

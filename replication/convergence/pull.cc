@@ -283,6 +283,7 @@ void Pull::take(const PartitionRound& round) {
   counts_.keys += round.counts().keys;
   counts_.bytes += round.counts().bytes;
   counts_.keys_ahead += round.counts().keys_ahead;
+  counts_.keys_in_windows += round.counts().keys_in_windows;
   if (round.status().ok()) {
     if (!round.source_is_whole()) source_incomplete_.insert(round.partition());
     environment_.on_round({round.partition()}, source_, source_incomplete_);

@@ -150,7 +150,9 @@ void RoundSource::read(uint64_t ticket, MessageOutbox& outbox) {
                                                    .storage_keys = asked.storage_keys,
                                                    .leaves_elsewhere = asked.lacking,
                                                    .records = asked.records,
-                                                   .sum_leaves = true}});
+                                                   .sum_leaves = true,
+                                                   .through = asked.through,
+                                                   .known = asked.known}});
 }
 
 bool RoundSource::on(RangeRead& read, MessageOutbox& outbox) {
@@ -174,6 +176,7 @@ bool RoundSource::on(RangeRead& read, MessageOutbox& outbox) {
   slice.closed = std::move(walk.closed);
   slice.last = std::move(read.slice.last);
   slice.at_end = read.slice.at_end;
+  slice.equal = read.slice.equal;
   slice.answered = std::move(read.slice.answered);
   for (RangeEntry& entry : read.slice.entries) {
     if (entry.record != nullptr) {

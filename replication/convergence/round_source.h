@@ -6,7 +6,8 @@
 // then is committed, and only then reads. What it lists is then no earlier than its floor says.
 //
 // The puller erases what the floor covers and a walk doesn't list. So a walk also checks each Merkle leaf
-// against the records that it finds, and fails if one is missing.
+// against the records that it finds, and fails if one is missing. A leaf that spans several steps or windows
+// is checked once, in the step in which it begins.
 #pragma once
 
 #include <map>

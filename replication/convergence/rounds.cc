@@ -16,10 +16,27 @@ constexpr size_t kRepairsMax = 16;
 
 // A round with a source that is being filled reads all that it lacks still, to learn whether it has let any
 // of it go. One after the other they would keep disk and core busy for as long as the filling lasts.
+// A large group that is written all the time is likewise read in full by each round.
 Duration rest_after(const Pull& pull) {
   constexpr Duration kRestPerKey = std::chrono::microseconds(20);  // some eight times what reading it takes
   constexpr Duration kRestMax = std::chrono::minutes(10);
-  return std::min(kRestMax, kRestPerKey * static_cast<int64_t>(pull.counts().keys_ahead));
+  const uint64_t keys = std::max(pull.counts().keys_ahead, pull.counts().keys_in_windows);
+  return std::min(kRestMax, kRestPerKey * static_cast<int64_t>(keys));
+}
+
+void add_fullest_group(const ConvergenceEnvironment& environment, TransferReport& report) {
+  const Ring& ring = environment.view.ring();
+  const std::vector<BucketDescription>& buckets = ring.description().buckets;
+  const auto is_ordered = [](const BucketDescription& bucket) { return bucket.separator.has_value(); };
+  if (std::none_of(buckets.begin(), buckets.end(), is_ordered)) return;
+  for (Partition partition = 0; partition < ring.partitions(); ++partition) {
+    const uint32_t percent =
+        fullest_group_percent(environment.store.leaves(), partition, environment.settings.leaf_limits);
+    if (percent <= report.fullest_group_percent || !ring.is_owner(environment.view.self(), partition))
+      continue;
+    report.fullest_group_percent = percent;
+    report.fullest_group_partition = partition;
+  }
 }
 
 }  // namespace
@@ -437,6 +454,7 @@ void Rounds::on(const Arrival& arrival, const ClientTransfers&, MessageOutbox& o
                         .to_let_go = environment_.former.size(),
                         .partitions_to_refill = environment_.wholeness.incomplete_partitions()};
   for (const NodeId node : view.cut_off()) report.cut_off_from.push_back(node.value);
+  add_fullest_group(environment_, report);
   for (const auto& [id, pull] : pulls_) {
     if (pull.differing() == 0) continue;
     report.transfers.push_back(

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/plants.h"
+#include "base/ring/stored_bucket.h"
 #include "base/text.h"
 #include "storage/record/storage_key.h"
 
@@ -17,6 +18,8 @@ constexpr Duration kRestPerRecord = std::chrono::microseconds(100);
 constexpr Duration kRestMax = std::chrono::minutes(10);
 constexpr Duration kIdlePause = std::chrono::seconds(60);
 constexpr Duration kErasurePatience = std::chrono::seconds(1);  // behind other changes of its key
+// Each compaction flushes the store and occupies a read worker.
+constexpr Duration kLeafReclaimPause = std::chrono::seconds(10);
 constexpr uint64_t kSkewBoundMs = 5000;
 
 // When all of it has run out; 0: it is no value that expires.
@@ -49,6 +52,7 @@ void Sweeper::tick(Moment moment, MessageOutbox& outbox) {
   if (!erasures_.empty()) return;
   if (!at_end_) return read_on(outbox);
   end_turn(moment.now);
+  reclaim_if_due(moment.now, outbox);
   answer_purges({}, outbox);
 }
 
@@ -109,7 +113,8 @@ void Sweeper::look_at(const TransientSlice::Entry& entry, Moment moment, Message
     ++found_.unexpired;
     return;
   }
-  erasures_.push_back({place, head.dots, expiry != 0, moment.now});
+  erasures_.push_back(
+      {place, head.dots, expiry != 0, moment.now, bucket_separator(parts->bucket).has_value()});
   outbox.send(environment_.settings.self, EraseRecord{std::move(place), entry.storage_key});
 }
 
@@ -144,6 +149,7 @@ void Sweeper::settle_erasures(Time now) {
     if (!(*head)->absent()) return (*head)->dots != erasure.dots;
     if (store.pending(erasure.place) != 0) return false;
     ++found_.erased;
+    if (erasure.is_in_group) erased_in_groups_.on_erased(erasure.place.leaf);
     ++(erasure.expired ? environment_.statistics.expired_erased : environment_.statistics.tombstones_erased);
     return true;
   });
@@ -155,6 +161,19 @@ void Sweeper::end_turn(Time now) {
   found_.records -= found_.erased;
   environment_.unvouched = std::move(found_.unvouched);
   last_ = std::exchange(found_, {});
+}
+
+void Sweeper::reclaim_if_due(Time now, MessageOutbox& outbox) {
+  if (now < next_reclaim_at_) return;
+  const std::optional<LeafId> leaf = erased_in_groups_.take_due();
+  if (!leaf) return;
+  next_reclaim_at_ = now + kLeafReclaimPause;
+  ++environment_.statistics.leaves_compacted;
+  StorageKeyRange range =
+      storage_key_range(*leaf, *leaf, environment_.view.ring().partitions() * kLeavesPerPartition);
+  outbox.send(
+      environment_.settings.self,
+      ReclaimDisk{.lower = std::move(range.lower), .upper = std::move(range.upper), .is_one_leaf = true});
 }
 
 void Sweeper::on(const Arrival& arrival, const ClientPurge&, MessageOutbox&) {

@@ -14,6 +14,7 @@
 
 #include "base/statistics/metrics.h"
 #include "replication/convergence/convergence_environment.h"
+#include "replication/convergence/erasure_counts.h"
 
 namespace ringkv {
 
@@ -52,6 +53,7 @@ class Sweeper {
     std::vector<Dot> dots;  // that it had
     bool expired = false;
     Time asked_at;
+    bool is_in_group = false;
   };
 
   bool is_settled() const;
@@ -61,6 +63,7 @@ class Sweeper {
   bool is_blocked(Partition partition, const RecordHead& head);
   void settle_erasures(Time now);
   void end_turn(Time now);
+  void reclaim_if_due(Time now, MessageOutbox& outbox);
   void answer_purges(const Status& status, MessageOutbox& outbox);
   std::string blocked_text(const Actor& actor, const Blocked& blocked) const;
 
@@ -74,6 +77,8 @@ class Sweeper {
   std::string position_;
   bool at_end_ = false;
   std::vector<Erasure> erasures_;  // of the last step, not through yet
+  ErasureCounts erased_in_groups_;
+  Time next_reclaim_at_{};
 
   // Of the turn under way, and of the one before.
   struct Found {

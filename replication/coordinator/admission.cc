@@ -29,6 +29,9 @@ Result<const BucketDescription*> check_target(const RingDescription& ring, std::
                cat("there is no bucket ", display_key(bucket), "; `kvctl bucket create` creates one"))
         .with_reason(StatusReason::kNoSuchBucket);
   }
+  if (found->separator) {
+    if (Status status = check_ordered_key(key); !status.ok()) return status;
+  }
   return found;
 }
 

@@ -4,6 +4,7 @@
 #include <string>
 #include <utility>
 
+#include "base/bytes.h"
 #include "base/plants.h"
 #include "base/requests/update_codec.h"
 #include "base/text.h"
@@ -52,7 +53,12 @@ std::vector<VersionInfo> version_infos(const Record& record) {
 }
 
 Context context_of(const GetRequest& get) {
-  return Context(encode_client_context(get.record(), get.mark(), get.question().place.token));
+  return Context(encode_client_context(get.record(), get.mark(), get.question().place.tag));
+}
+
+std::optional<Token> group_token_of(const GetRequest& get) {
+  if (!bucket_separator(get.question().bucket)) return std::nullopt;
+  return get.question().place.token;
 }
 
 // What a get with R = `read_quorum` would answer from these replies, taken in preference order.
@@ -160,7 +166,10 @@ ClientReply joined_reply(const GetRequest& get, const RingView& view, bool confi
     return reply;
   }
   reply.seen = get.question().seen;
-  GetResult result{.context = context_of(get), .epoch = view.ring().epoch(), .unconfirmed = !confirmed};
+  GetResult result{.context = context_of(get),
+                   .epoch = view.ring().epoch(),
+                   .unconfirmed = !confirmed,
+                   .group_token = group_token_of(get)};
   if (value) {
     result.values = {shown_value(*value)};
     result.expires_at_ms = value->expires_at_ms;
@@ -202,7 +211,27 @@ uint64_t first_expiry_of(const Record& record, uint64_t now_ms) {
   return first;
 }
 
-ClientReply get_reply(const GetRequest& get, const RingView& view, bool confirmed, uint64_t now_ms) {
+namespace {
+
+// The cursor is a hash of the key and the dots of its live versions. Clients keep cursors, so this must give
+// the same text in every release.
+std::string watch_cursor(const GetRequest& get, uint64_t now_ms) {
+  std::string state;
+  ByteWriter writer(state);
+  for (const uint8_t byte : get.question().place.identity.bytes) writer.u8(byte);
+  for (const Version& version : get.record().versions) {
+    if (!is_live(version, now_ms)) continue;
+    writer.u64(version.dot.actor.node.value);
+    writer.u64(version.dot.actor.boot.value);
+    writer.u64(version.dot.counter);
+  }
+  constexpr std::string_view kDigits = "0123456789abcdef";
+  std::string cursor;
+  for (const uint8_t byte : identity_of("", state).bytes) cursor += {kDigits[byte >> 4], kDigits[byte & 0xF]};
+  return cursor;
+}
+
+ClientReply reply_for_purpose(const GetRequest& get, const RingView& view, bool confirmed, uint64_t now_ms) {
   const bool is_joined = has_live_typed_version(get.record(), now_ms);
   ClientReply reply;
   switch (get.question().purpose) {
@@ -216,7 +245,8 @@ ClientReply get_reply(const GetRequest& get, const RingView& view, bool confirme
                              .context = context_of(get),
                              .epoch = view.ring().epoch(),
                              .unconfirmed = !confirmed,
-                             .expires_at_ms = first_expiry_of(get.record(), now_ms)};
+                             .expires_at_ms = first_expiry_of(get.record(), now_ms),
+                             .group_token = group_token_of(get)};
       break;
     case GetPurpose::kExists:
       if (is_joined) return joined_reply(get, view, confirmed, now_ms);
@@ -232,6 +262,16 @@ ClientReply get_reply(const GetRequest& get, const RingView& view, bool confirme
     case GetPurpose::kRetriedPut:
       return retried_put(get, view, confirmed);
   }
+  return reply;
+}
+
+}  // namespace
+
+ClientReply get_reply(const GetRequest& get, const RingView& view, bool confirmed, uint64_t now_ms) {
+  ClientReply reply = reply_for_purpose(get, view, confirmed, now_ms);
+  auto* result = std::get_if<GetResult>(&reply.body);
+  if (result != nullptr && get.question().is_for_watch)
+    reply.body = WatchResult{.state = std::move(*result), .after = watch_cursor(get, now_ms)};
   return reply;
 }
 

@@ -7,12 +7,11 @@
 #include "base/plants.h"
 #include "base/text.h"
 #include "replication/coordinator/answers.h"
-#include "storage/record/storage_key.h"
+#include "replication/coordinator/scan_question.h"
 
 namespace ringkv {
 namespace {
 
-constexpr size_t kCursorBytesMax = kKeyBytesMax + 128;  // token, bucket, key
 constexpr Duration kExplainTimeout = std::chrono::milliseconds(800);
 
 Moment moment_of(const Arrival& arrival) { return {arrival.now, arrival.wall_now}; }
@@ -77,7 +76,7 @@ void Coordinator::route(const Arrival& arrival, ClientPut&& put, const BucketDes
     const Status why =
         unavailable(cat("key ", display_key(put.key), ": timed out while it waited for ",
                         environment_.view.name_of(environment_.settings.self), "; nothing was written"));
-    return environment_.refuse(arrival, put, place.token, why, outbox);
+    return environment_.refuse(arrival, put, place.tag, why, outbox);
   }
   Status room = check_room(load(arrival), bytes_of(put));
   // Conditions are exact, and counters have no siblings, as long as one owner stamps all updates of a key.
@@ -91,22 +90,22 @@ void Coordinator::route(const Arrival& arrival, ClientPut&& put, const BucketDes
   if (stamps && !puts_refused_.empty() && !only_removes(put)) {
     room = out_of_space(cat("key ", display_key(put.key), " is not stored: ", puts_refused_));
   }
-  if (!room.ok()) return environment_.refuse(arrival, put, place.token, std::move(room), outbox);
-  if (!stamps) return hand_on(arrival, std::move(put), place.token, owners, outbox);
+  if (!room.ok()) return environment_.refuse(arrival, put, place.tag, std::move(room), outbox);
+  if (!stamps) return hand_on(arrival, std::move(put), place.tag, owners, outbox);
   if (planted(Plant::kImportWithoutRead) && std::holds_alternative<EncodedImport>(put.change))
     put.read_first = false;
   puts_.start(arrival, std::move(put), bucket, std::move(place),
               stamps_updates || planted(Plant::kStampTypedAnywhere), outbox);
 }
 
-void Coordinator::hand_on(const Arrival& arrival, ClientPut put, Token token,
+void Coordinator::hand_on(const Arrival& arrival, ClientPut put, KeyTag tag,
                           const std::vector<NodeId>& owners, MessageOutbox& outbox) {
   const RingView& view = environment_.view;
   const auto best =
       std::find_if(owners.begin(), owners.end(), [&view](NodeId owner) { return view.is_reachable(owner); });
   if (best == owners.end()) {
     return environment_.refuse(
-        arrival, put, token,
+        arrival, put, tag,
         unavailable(cat("key ", display_key(put.key), ": none of its owners ", view.names_of(owners),
                         " can be reached; nothing was written")),
         outbox);
@@ -154,19 +153,19 @@ void Coordinator::take_back(const Forwards::Returned& returned, Moment moment, M
 void Coordinator::hand_on_again(const Arrival& arrival, const Forwards::Returned& returned,
                                 MessageOutbox& outbox) {
   const RingView& view = environment_.view;
-  const Place place = view.place(returned.put.bucket, returned.put.key);
-  const std::vector<NodeId> owners = view.owners_of(place.partition);
+  const KeyTag tag = key_tag_of(returned.put.bucket, returned.put.key);
+  const std::vector<NodeId> owners =
+      view.owners_of(view.ring().partition(returned.put.bucket, returned.put.key));
   const auto next = std::find_if(owners.begin(), owners.end(), [&](NodeId owner) {
     return view.is_reachable(owner) &&
            std::find(returned.full.begin(), returned.full.end(), owner) == returned.full.end();
   });
-  if (next == owners.end())
-    return environment_.refuse(arrival, returned.put, place.token, returned.why_full, outbox);
+  if (next == owners.end()) return environment_.refuse(arrival, returned.put, tag, returned.why_full, outbox);
   // An update comes back to this owner if those before it are full.
   if (*next == environment_.settings.self) {
     const Result<const BucketDescription*> bucket = check_put(view.ring().description(), returned.put);
     if (!bucket.ok() || !puts_refused_.empty())
-      return environment_.refuse(arrival, returned.put, place.token,
+      return environment_.refuse(arrival, returned.put, tag,
                                  bucket.ok() ? returned.why_full : bucket.status(), outbox);
     return puts_.start(arrival, ClientPut(returned.put), **bucket,
                        view.place((*bucket)->stored_name(), returned.put.key), /*stamps_updates=*/true,
@@ -195,7 +194,7 @@ bool Coordinator::answered_as_retry(const Arrival& arrival, const ClientPut& put
   // From now on this life has spoken of it, and may be named as the one that knows: it must never stamp it.
   environment_.operations.begin(scoped_operation(put),
                                 {.request = environment_.numbers.next(),
-                                 .token = place.token,
+                                 .key = place.tag,
                                  .outcome = OperationTable::Outcome::kUnknown,
                                  .seen = {}},
                                 arrival.deadline);
@@ -211,7 +210,7 @@ bool Coordinator::answered_from_table(const Arrival& arrival, const ClientPut& p
     environment_.answer(arrival.requester, std::move(reply), outbox);
     return true;
   };
-  if (known.token != place.token) {
+  if (known.key != place.tag) {
     return answer(refusal(invalid_argument(
         cat("key ", display_key(put.key), ": this operation id belongs to a put of another key"))));
   }
@@ -286,10 +285,10 @@ void Coordinator::on(const Arrival& arrival, const ClientGet& get, MessageOutbox
   if (!bucket.ok()) return environment_.answer(arrival.requester, refusal(bucket.status()), outbox);
   Place place = environment_.view.place((*bucket)->stored_name(), get.key);
   // The answer to a get with `seen` or `wants_confirmation` is only for its own client, so it shares no read.
-  const bool is_hot = hot_keys_.count({get.bucket, get.key}, place, arrival.wall_now) && get.seen.empty() &&
-                      !get.wants_confirmation;
+  const bool is_hot = !get.is_for_watch && hot_keys_.count({get.bucket, get.key}, place, arrival.wall_now) &&
+                      get.seen.empty() && !get.wants_confirmation;
   std::string seen =
-      get.seen.empty() ? "" : shortened_client_context(get.seen, environment_.settings.retired, place.token);
+      get.seen.empty() ? "" : shortened_client_context(get.seen, environment_.settings.retired, place.tag);
   start_get(arrival,
             {.purpose = get.joined   ? GetPurpose::kJoined
                         : get.values ? GetPurpose::kGet
@@ -302,7 +301,8 @@ void Coordinator::on(const Arrival& arrival, const ClientGet& get, MessageOutbox
              .deadline = arrival.deadline,
              .is_hot = is_hot,
              .seen = std::move(seen),
-             .wants_confirmation = get.wants_confirmation},
+             .wants_confirmation = get.wants_confirmation,
+             .is_for_watch = get.is_for_watch},
             outbox);
 }
 
@@ -351,38 +351,12 @@ void Coordinator::start_get(const Arrival& arrival, GetRequest::Question&& quest
 }
 
 void Coordinator::on(const Arrival& arrival, const ClientScan& scan, MessageOutbox& outbox) {
-  const auto refuse = [&](Status status) {
-    environment_.answer(arrival.requester, refusal(std::move(status)), outbox);
-  };
-  const BucketDescription* bucket = environment_.view.ring().description().find_bucket(scan.bucket);
-  if (bucket == nullptr)
-    return refuse(invalid_argument(cat("there is no bucket ", display_key(scan.bucket)))
-                      .with_reason(StatusReason::kNoSuchBucket));
-  const std::optional<std::string> after = from_base64(scan.after);
-  if (!after) {
-    return refuse(invalid_argument(cat("cursor ", display_key(scan.after), " is not one that a scan gave")));
-  }
-  if (scan.prefix.size() > kKeyBytesMax || after->size() > kCursorBytesMax) {
-    return refuse(too_large("the scan's prefix or cursor is longer than any key"));
-  }
-  if (scan.exported && std::max(scan.exported->first_token, token_at(*after)) > scan.exported->last_token)
-    return refuse(invalid_argument("the first token or the cursor of the export lies behind its last token"));
-  if (Status status = check_room(load(arrival), scan.prefix.size() + after->size()); !status.ok()) {
-    return refuse(std::move(status));
-  }
-  const size_t limit = scan.limit == 0 ? ScanRequest::kEntriesMax : scan.limit;
-  scans_.start(
-      arrival.requester,
-      {.bucket = bucket->stored_name(),
-       .prefix = scan.prefix,
-       .after = scan.exported ? std::max(*after, position_before(scan.exported->first_token)) : *after,
-       .limit = std::min(limit, ScanRequest::kEntriesMax),
-       .values = scan.values,
-       .conflict = conflict_of(*bucket),
-       .deadline = arrival.deadline,
-       .exported = scan.exported,
-       .retired = environment_.settings.retired},
-      moment_of(arrival), outbox);
+  Result<ScanRequest::Question> question = scan_question(scan, environment_.view);
+  Status status = question.ok() ? check_room(load(arrival), bytes_of(scan)) : question.status();
+  if (!status.ok()) return environment_.answer(arrival.requester, refusal(std::move(status)), outbox);
+  question->deadline = arrival.deadline;
+  question->retired = environment_.settings.retired;
+  scans_.start(arrival.requester, *std::move(question), moment_of(arrival), outbox);
 }
 
 void Coordinator::on(PutStamped stamped, Time now, MessageOutbox& outbox) {

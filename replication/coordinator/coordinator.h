@@ -109,7 +109,7 @@ class Coordinator {
                       const Place& place, MessageOutbox& outbox);
   void route(const Arrival& arrival, ClientPut&& put, const BucketDescription& bucket, Place&& place,
              MessageOutbox& outbox);
-  void hand_on(const Arrival& arrival, ClientPut put, Token token, const std::vector<NodeId>& owners,
+  void hand_on(const Arrival& arrival, ClientPut put, KeyTag tag, const std::vector<NodeId>& owners,
                MessageOutbox& outbox);
   void take_back(const Forwards::Returned& returned, Moment moment, MessageOutbox& outbox);
   void hand_on_again(const Arrival& arrival, const Forwards::Returned& returned, MessageOutbox& outbox);

@@ -20,7 +20,7 @@ std::string hash_of_dots(const std::vector<Version>& versions) {
     out.u64(version.dot.actor.boot.value);
     out.u64(version.dot.counter);
   }
-  const KeyDigest digest = sha1_of(dots);
+  const Sha1Digest digest = sha1_of(dots);
   ByteReader in({reinterpret_cast<const char*>(digest.sha1.data()), digest.sha1.size()});
   std::string hash = hex(in.u64());
   return hash + hex(in.u64());

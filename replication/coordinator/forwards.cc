@@ -25,8 +25,8 @@ void Forwards::start(const Arrival& arrival, ClientRequest request, NodeId to, s
     // This node's table says that it hasn't been sent anywhere: for its target it is a first try.
     put->first_tried = {};
     if (put->operation) {
-      const Token token = environment_.view.place(put->bucket, put->key).token;
-      environment_.operations.begin(scoped_operation(*put), {.request = number, .token = token},
+      environment_.operations.begin(scoped_operation(*put),
+                                    {.request = number, .key = key_tag_of(put->bucket, put->key)},
                                     forward.deadline);
     }
   }

@@ -131,7 +131,7 @@ GetRequest::Ask GetRequest::ask(Owner& owner, Time now, bool whole, bool with_fl
   owner.asked_whole = whole;
   owner.asked_floor = with_floor;
   owner.asked_at = now;
-  return {owner.node, !whole, with_floor};
+  return {owner.node, !whole, with_floor, owner.needs_audit};
 }
 
 // Of all who have answered with something, since any of them may have dropped what another shows.
@@ -160,7 +160,7 @@ void GetRequest::ask_for_records(Time now, std::vector<Ask>& asks) {
 std::optional<GetRequest::Ask> GetRequest::unanswered(NodeId node) const {
   const Owner* owner = find(node);
   if (owner == nullptr || !owner->awaited()) return std::nullopt;
-  return Ask{node, !owner->asked_whole, owner->asked_floor};
+  return Ask{node, !owner->asked_whole, owner->asked_floor, owner->needs_audit};
 }
 
 // An owner whose epoch is newer has refused nothing: the newer ring is on its way here.
@@ -182,7 +182,24 @@ std::optional<Duration> GetRequest::on_reply(ReplicaGetReply reply, Time now) {
   held_bytes_ += value_bytes(reply.record);
   held_bytes_ -= value_bytes(owner->reply.record);
   owner->reply = std::move(reply);
+  if (!planted(Plant::kOverruleUnaudited)) withdraw_unaudited_floors();
   return took;
+}
+
+// Any new reply may bring a version that an earlier floor covers. A reply without a floor overrules nothing
+// and doesn't count, and ask_for_floors() asks its owner again.
+void GetRequest::withdraw_unaudited_floors() {
+  const auto is_unaudited = [](const Owner& owner) { return owner.reply.unaudited; };
+  if (std::none_of(owners_.begin(), owners_.end(), is_unaudited)) return;
+  std::vector<const ReplicaGetReply*> replies;
+  for (const Owner& owner : owners_) {
+    if (owner.state == State::kAnswered) replies.push_back(&owner.reply);
+  }
+  for (Owner& owner : owners_) {
+    if (!needs_audit(owner.reply, replies)) continue;
+    owner.reply.with_floor = false;
+    owner.needs_audit = true;
+  }
 }
 
 void GetRequest::on_failure(NodeId node, const Status& why) {

@@ -7,6 +7,9 @@
 // owner has dropped), merged, and the merge is written back: the answer is confirmed when so many owners hold
 // it that no later quorum read can go back in time.
 //
+// The owner of a large leaf first sends its floor without checking the leaf. If that floor would overrule a
+// version, it doesn't count, and the owner is asked again with the check.
+//
 // A get with r below a majority is answered early, from its first r owners. The same request then goes on as
 // a comparison, which asks further owners and repairs those that differ.
 //
@@ -59,6 +62,7 @@ class GetRequest {
     uint64_t shared_read = 0;         // its number in SharedGets, if several gets may wait for it
     std::string seen = {};            // ClientGet::seen, shortened
     bool wants_confirmation = false;  // as in ClientGet
+    bool is_for_watch = false;        // as in ClientGet
   };
   // What the question comes to by one ring.
   struct Plan {
@@ -82,6 +86,7 @@ class GetRequest {
     NodeId node;
     bool digest = false;
     bool with_floor = false;
+    bool needs_audit = false;
   };
   std::vector<Ask> next_asks(const RingView& view, Time now);
 
@@ -167,6 +172,7 @@ class GetRequest {
     bool awaits_record = false;  // its digest came, its record has been asked for
     bool late = false;
     bool has_record = false;
+    bool needs_audit = false;
     Repair repair = Repair::kNone;
     Time asked_at;
     ReplicaGetReply reply;  // of kAnswered
@@ -192,6 +198,7 @@ class GetRequest {
   uint32_t usable() const;
   void ask_for_records(Time now, std::vector<Ask>& asks);
   void ask_for_floors(Time now, std::vector<Ask>& asks);
+  void withdraw_unaudited_floors();
   void fail(Owner& owner, const Status& why);
 
   Question question_;

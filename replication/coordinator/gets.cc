@@ -66,6 +66,7 @@ Result<GetRequest::Plan> Gets::plan(const GetRequest::Question& question, Time n
   const Result<uint32_t> read_quorum = quorum_for("r", question.r, bucket->read_quorum, owners);
   if (!read_quorum.ok()) return read_quorum.status();
   plan.read_quorum = *read_quorum;
+  if (question.is_for_watch) plan.read_quorum = std::max(plan.read_quorum, majority_of(owners));
   const bool is_below_majority =
       plan.read_quorum < majority_of(owners) || (planted(Plant::kEarlyByBucket) && bucket->read_quorum == 1);
   if (is_below_majority && is_plain_get(question)) {
@@ -79,6 +80,7 @@ Result<GetRequest::Plan> Gets::plan(const GetRequest::Question& question, Time n
     plan.read_quorum = std::max(plan.read_quorum, majority_of(owners));
     plan.holders = std::max(plan.holders, write_quorum.ok() ? *write_quorum : owners);
   }
+  if (question.is_for_watch && planted(Plant::kEventFromOneCopy)) plan.read_quorum = plan.holders = 1;
   if (question.is_hot && environment_.settings.spread_gets) put_loaded_last(plan.owners, now);
   if (plan.compared_afterwards == 0) plan_other_list(question, *bucket, plan);
   put_stalled_last(plan.owners, now);
@@ -179,7 +181,8 @@ void Gets::ask(const GetRequest& get, RequestNumber request, GetRequest::Ask ask
                                    .digest = ask.digest,
                                    .inspect = is_inspection(question.purpose),
                                    .with_floor = ask.with_floor,
-                                   .deadline = question.deadline});
+                                   .deadline = question.deadline,
+                                   .may_skip_audit = ask.with_floor && !ask.needs_audit});
 }
 
 void Gets::advance(RequestNumber request, Moment moment, MessageOutbox& outbox) {

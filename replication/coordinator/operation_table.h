@@ -33,7 +33,7 @@ class OperationTable {
   // record.
   struct Entry {
     uint64_t request = 0;  // the coordinator's number of it
-    Token token = 0;       // of its key
+    KeyTag key{};
     Outcome outcome = Outcome::kUnderWay;
     bool synced = false;
     // By which owners, as bits_of() its key's preference list; 0: not known. Who kept hints isn't remembered.

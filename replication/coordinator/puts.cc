@@ -31,7 +31,7 @@ void Puts::start(const Arrival& arrival, ClientPut&& put, const BucketDescriptio
   const bool stand_ins = environment_.settings.hints && !put.primary;
   if (Status status = targets.ok() ? check_reachable(view, put.key, *targets, stand_ins) : targets.status();
       !status.ok())
-    return environment_.refuse(arrival, put, place.token, std::move(status), outbox);
+    return environment_.refuse(arrival, put, place.tag, std::move(status), outbox);
 
   const OnTyped on_typed = typed_rule_for(put, stamps_updates);
   std::unique_ptr<PutRequest::Original> original;
@@ -41,7 +41,7 @@ void Puts::start(const Arrival& arrival, ClientPut&& put, const BucketDescriptio
   const size_t bytes = bytes_of(put);
   Result<StampDraft> draft =
       draft_stamp(put, {arrival, bucket, place, environment_.clock_doubt, environment_.settings.durability});
-  if (!draft.ok()) return environment_.refuse(arrival, put, place.token, draft.status(), outbox);
+  if (!draft.ok()) return environment_.refuse(arrival, put, place.tag, draft.status(), outbox);
   draft->stamp.on_typed = on_typed;
 
   environment_.held_bytes += bytes;
@@ -93,7 +93,7 @@ RequestNumber Puts::insert(PutRequest&& put) {
   environment_.numbers.wake(request, asked.deadline);
   if (asked.operation && !put.is_answered()) {
     environment_.operations.begin({asked.operation, asked.api_token},
-                                  {.request = request, .token = asked.place.token, .synced = asked.sync},
+                                  {.request = request, .key = asked.place.tag, .synced = asked.sync},
                                   asked.deadline);
   }
   puts_.emplace(request, std::move(put));
@@ -275,7 +275,7 @@ ClientReply Puts::receipt_of(const PutRequest& put) const {
   const PutCopies& copies = replicating.copies;
   reply.body = receipt(environment_.view, copies.held_by(), put.asked().sync, copies.hints_kept());
   if (put.is_unchanged()) return reply;
-  reply.seen = encode_client_context(replicating.context, put.asked().place.token);
+  reply.seen = encode_client_context(replicating.context, put.asked().place.tag);
   if (!replicating.siblings_stay) std::get<PutReceipt>(reply.body).context = Context(reply.seen);
   return reply;
 }

@@ -15,6 +15,12 @@ bool under_floor(const ReplicaGetReply& reply, const Dot& dot) {
          (reply.floor.covers(dot) || std::binary_search(reply.closed.begin(), reply.closed.end(), dot.actor));
 }
 
+// Only the reply's floor says that the version is superseded.
+bool is_overruled_by(const ReplicaGetReply& reply, const Version& version) {
+  return !holds(reply.record, version.dot) && !reply.record.context.covers(version.dot) &&
+         under_floor(reply, version.dot);
+}
+
 }  // namespace
 
 Record merged(const std::vector<const ReplicaGetReply*>& replies) {
@@ -32,6 +38,20 @@ Record merged(const std::vector<const ReplicaGetReply*>& replies) {
     result = i == 0 ? std::move(own) : merge(result, own);
   }
   return result;
+}
+
+// An overruled tombstone matters beside a value, which it may have beaten by its time.
+bool needs_audit(const ReplicaGetReply& reply, const std::vector<const ReplicaGetReply*>& replies) {
+  if (!reply.unaudited) return false;
+  bool has_value = false;
+  bool overrules = false;
+  for (const ReplicaGetReply* other : replies) {
+    for (const Version& version : other->record.versions) {
+      has_value = has_value || version.kind != VersionKind::kTombstone;
+      overrules = overrules || is_overruled_by(reply, version);
+    }
+  }
+  return has_value && overrules;
 }
 
 bool knows(const ReplicaGetReply& reply, const VersionVector& seen) {

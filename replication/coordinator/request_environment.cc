@@ -17,12 +17,12 @@ void RequestEnvironment::answer(const Requester& requester, ClientReply reply, M
   }
 }
 
-void RequestEnvironment::refuse(const Arrival& arrival, const ClientPut& put, Token token, Status why,
+void RequestEnvironment::refuse(const Arrival& arrival, const ClientPut& put, KeyTag tag, Status why,
                                 MessageOutbox& outbox) {
   if (put.operation && put.first_tried) {
     operations.begin(
         scoped_operation(put),
-        {.request = numbers.next(), .token = token, .outcome = OperationTable::Outcome::kRefused, .seen = {}},
+        {.request = numbers.next(), .key = tag, .outcome = OperationTable::Outcome::kRefused, .seen = {}},
         arrival.deadline);
   }
   answer(arrival.requester, refusal(std::move(why)), outbox);
@@ -34,7 +34,7 @@ void RequestEnvironment::let_begin_anew(ClientPut& put, Time deadline) {
   if (!put.operation) return;
   operations.begin(scoped_operation(put),
                    {.request = numbers.next(),
-                    .token = view.place(put.bucket, put.key).token,
+                    .key = key_tag_of(put.bucket, put.key),
                     .outcome = OperationTable::Outcome::kRefused},
                    deadline);
   put.first_tried = settings.boot;

@@ -49,7 +49,7 @@ struct RequestEnvironment {
 
   // Nothing was written. A retry that was refused is remembered: its first try, should it come late, must not
   // be taken.
-  void refuse(const Arrival& arrival, const ClientPut& put, Token token, Status why, MessageOutbox& outbox);
+  void refuse(const Arrival& arrival, const ClientPut& put, KeyTag tag, Status why, MessageOutbox& outbox);
 
   // Prepares a put that was not stamped for being routed again.
   void let_begin_anew(ClientPut& put, Time deadline);

@@ -28,10 +28,17 @@ size_t bytes_of(const ReplicaScanReply& reply) {
 }
 
 size_t bytes_of(const ScanEntry& entry) {
-  size_t bytes = entry.key.size();
+  size_t bytes = entry.key.size() + entry.context.bytes().size();
   for (const std::string& value : entry.values) bytes += value.size();
   for (const ValueEntry& one : entry.entries) bytes += one.name.size() + one.value.size();
   return bytes;
+}
+
+std::vector<const ReplicaGetReply*> pointers_to(const std::vector<ReplicaGetReply>& replies) {
+  std::vector<const ReplicaGetReply*> all;
+  all.reserve(replies.size());
+  for (const ReplicaGetReply& reply : replies) all.push_back(&reply);
+  return all;
 }
 
 // A page may end at a record of another bucket, whose key the client must not learn. The cursor then moves on
@@ -47,6 +54,17 @@ std::string without_foreign_key(const std::string& position, std::string_view bu
 // A cursor is some storage key, which begins with its token.
 Partition ScanRequest::partition_at(std::string_view storage_key, const RingView& view) {
   return partition_of(token_at(storage_key), view.ring().partitions());
+}
+
+Partition ScanRequest::present_partition(const RingView& view) const {
+  return question_.group ? partition_of(*question_.group, view.ring().partitions())
+                         : partition_at(position_, view);
+}
+
+Partition ScanRequest::last_partition(const RingView& view) const {
+  const Partition all = view.ring().partitions();
+  if (question_.group) return partition_of(*question_.group, all);
+  return question_.exported ? partition_of(question_.exported->last_token, all) : all - 1;
 }
 
 // This node comes first, and then the nearest owners. Among equally near ones, those that are asked already
@@ -90,6 +108,16 @@ size_t ScanRequest::owners_asked(Partition partition) const {
   return static_cast<size_t>(std::count_if(parts_.begin(), parts_.end(), [partition](const Part& part) {
     return std::binary_search(part.asked.partitions.begin(), part.asked.partitions.end(), partition);
   }));
+}
+
+size_t ScanRequest::records_wanted() const {
+  const size_t lacking = question_.limit - page_keys_;
+  // Each round asks for more, the more tombstones the page has met. A long run of them then takes few rounds.
+  if (question_.group) return lacking + kSpareRecordsOfGroup + 4 * (records_seen_ - page_keys_);
+  // Without bounds, the second record shows that the token has no other key.
+  const bool is_one_token =
+      question_.exported && question_.exported->first_token == question_.exported->last_token;
+  return is_one_token && question_.bounds == ScanBounds() ? 2 : lacking + 16;
 }
 
 bool ScanRequest::is_past_range(std::string_view position) const {
@@ -136,12 +164,10 @@ ScanRequest::Part& ScanRequest::part_of(NodeId node) {
   part.asked = {.bucket = question_.bucket,
                 .prefix = question_.prefix,
                 .after = position_,
-                .records_max = static_cast<uint32_t>(question_.limit - page_keys_ + 16),
+                .records_max = static_cast<uint32_t>(records_wanted()),
                 .values = question_.values,
-                .deadline = question_.deadline};
-  // The second record shows that the token has no other key.
-  if (question_.exported && question_.exported->first_token == question_.exported->last_token)
-    part.asked.records_max = 2;
+                .deadline = question_.deadline,
+                .bounds = question_.bounds};
   return part;
 }
 
@@ -150,27 +176,41 @@ std::vector<std::pair<NodeId, ReplicaScan>> ScanRequest::begin_round(const RingV
   held_bytes_ = 0;
   round_started_ = now;
   const Partition all = view.ring().partitions();
-  const Partition first = partition_at(position_, view);
+  const Partition first = present_partition(view);
   const bool with_floors = this->with_floors(view);
   const Partition window =
       with_floors ? std::min<Partition>(kFlooredPartitionsMax, with_floors_until_ - first) : window_;
   Partition end = first;
-  const Partition last = question_.exported ? partition_of(question_.exported->last_token, all) : all - 1;
+  const Partition last = last_partition(view);
   while (end <= last && end < first + window) {
     blocked_ = plan(view, end);
     if (!blocked_.ok()) break;
     ++end;
   }
-  window_end_ = end == all ? std::string() : first_storage_key(end, all);
+  window_end_ = end == all || question_.group ? std::string() : first_storage_key(end, all);
   std::vector<std::pair<NodeId, ReplicaScan>> asks;
   asks.reserve(parts_.size());
   round_trip_ = Duration::zero();
   for (Part& part : parts_) {
     round_trip_ = std::max(round_trip_, view.round_trip(part.node));
     part.asked.with_floors = with_floors;
+    part.asked.may_skip_audit = with_floors && !audits_;
     asks.emplace_back(part.node, part.asked);
   }
   return asks;
+}
+
+bool ScanRequest::is_in_order(const ReplicaScanReply& reply) const {
+  const ScanBounds& bounds = question_.bounds;
+  if (!reply.at_end && !bounds.is_ahead(reply.last, position_)) return false;
+  const std::vector<ReplicaScanReply::Entry>& entries = reply.entries;
+  if (entries.empty()) return true;
+  const auto precedes = [&bounds](const ReplicaScanReply::Entry& a, const ReplicaScanReply::Entry& b) {
+    return bounds.precedes(a.storage_key, b.storage_key);
+  };
+  return std::is_sorted(entries.begin(), entries.end(), precedes) &&
+         bounds.is_ahead(entries.front().storage_key, position_) &&
+         bounds.contains(entries.back().storage_key);
 }
 
 bool ScanRequest::on_reply(ReplicaScanReply reply) {
@@ -180,13 +220,7 @@ bool ScanRequest::on_reply(ReplicaScanReply reply) {
     failed_.push_back({reply.replica, reply.status.message()});
     return true;
   }
-  const auto is_ordered = [](const ReplicaScanReply::Entry& a, const ReplicaScanReply::Entry& b) {
-    return a.storage_key < b.storage_key;
-  };
-  const bool is_sound = std::is_sorted(reply.entries.begin(), reply.entries.end(), is_ordered) &&
-                        (reply.entries.empty() || reply.entries.front().storage_key > position_) &&
-                        (reply.at_end || reply.last > position_);
-  if (!is_sound) {
+  if (!is_in_order(reply)) {
     failed_.push_back({reply.replica, "has answered with keys out of order"});
     return true;
   }
@@ -239,23 +273,27 @@ std::string ScanRequest::horizon() const {
   std::string horizon = window_end_;
   for (const Part& part : parts_) {
     const ReplicaScanReply& reply = *part.reply;
-    if (!reply.at_end && (horizon.empty() || reply.last < horizon)) horizon = reply.last;
+    if (planted(Plant::kRangePastHorizon) && question_.group) {
+      if (reply.at_end) return {};
+      if (horizon.empty() || question_.bounds.precedes(horizon, reply.last)) horizon = reply.last;
+    } else if (!reply.at_end && (horizon.empty() || question_.bounds.precedes(reply.last, horizon))) {
+      horizon = reply.last;
+    }
   }
   return horizon;
 }
 
 Result<ScanRequest::Copies> ScanRequest::copies_up_to(const std::string& horizon,
                                                       const RingView& view) const {
-  Copies copies;
+  Copies copies(InScanOrder{&question_.bounds});
   for (const Part& part : parts_) {
     for (const ReplicaScanReply::Entry& entry : part.reply->entries) {
-      if (!horizon.empty() && entry.storage_key > horizon) break;
-      Result<Record> record = decode_record(*entry.record);
-      const Result<RecordHead> head = decode_record_head(*entry.record);
+      if (!horizon.empty() && question_.bounds.precedes(horizon, entry.storage_key)) break;
+      Hash128 hash;
+      Result<Record> record = decode_record(*entry.record, hash);
       if (!record.ok()) return corruption(cat(view.name_of(part.node), ": ", record.status().message()));
-      if (!head.ok()) return corruption(cat(view.name_of(part.node), ": ", head.status().message()));
       record->context.vector.read_marks_by(question_.retired);
-      copies[entry.storage_key].push_back({part.node, std::move(*record), head->hash});
+      copies[entry.storage_key].push_back({part.node, std::move(*record), hash});
     }
   }
   return copies;
@@ -284,7 +322,7 @@ std::vector<Partition> ScanRequest::differing(const Copies& found, const RingVie
 }
 
 // Owners that have nothing of the key say so by their floors too.
-Record ScanRequest::resolved(Partition partition, std::vector<Copy> copies) const {
+std::vector<ReplicaGetReply> ScanRequest::replies_of(Partition partition, std::vector<Copy> copies) const {
   std::vector<ReplicaGetReply> replies;
   for (const Part& part : parts_) {
     const auto& asked = part.asked.partitions;
@@ -292,6 +330,7 @@ Record ScanRequest::resolved(Partition partition, std::vector<Copy> copies) cons
     ReplicaGetReply& reply = replies.emplace_back();
     reply.with_floor = true;
     reply.closed = part.reply->closed;
+    reply.unaudited = part.reply->unaudited;
     for (const ReplicaScanReply::PartitionFloor& at : part.reply->floors) {
       if (at.partition == partition) reply.floor = at.floor;
     }
@@ -299,20 +338,43 @@ Record ScanRequest::resolved(Partition partition, std::vector<Copy> copies) cons
       if (copy.node == part.node) reply.record = std::move(copy.record);
     }
   }
-  std::vector<const ReplicaGetReply*> all;
-  all.reserve(replies.size());
-  for (const ReplicaGetReply& reply : replies) all.push_back(&reply);
-  return merged(all);
+  return replies;
+}
+
+Record ScanRequest::resolved(Partition partition, std::vector<Copy> copies) const {
+  return merged(pointers_to(replies_of(partition, std::move(copies))));
+}
+
+// Most differences in a busy group are writes under way, which no floor covers yet.
+bool ScanRequest::must_audit(const Copies& found, const RingView& view, uint64_t now_ms) const {
+  const auto is_unaudited = [](const Part& part) { return part.reply->unaudited; };
+  if (std::none_of(parts_.begin(), parts_.end(), is_unaudited) || planted(Plant::kOverruleUnaudited))
+    return false;
+  for (const auto& [storage_key, copies] : found) {
+    const Partition partition = partition_at(storage_key, view);
+    if (!differ(partition, copies, now_ms)) continue;
+    const std::vector<ReplicaGetReply> replies = replies_of(partition, copies);
+    const std::vector<const ReplicaGetReply*> all = pointers_to(replies);
+    for (const ReplicaGetReply& reply : replies) {
+      if (needs_audit(reply, all)) return true;
+    }
+  }
+  return false;
 }
 
 Status ScanRequest::finish_round(const RingView& view, uint64_t now_ms) {
   const std::string horizon = this->horizon();
   Result<Copies> found = copies_up_to(horizon, view);
   if (!found.ok()) return found.status();
+  const bool is_final = with_floors(view) || (planted(Plant::kRangeWithoutFloors) && question_.group);
   const std::vector<Partition> to_ask_again =
-      with_floors(view) ? std::vector<Partition>() : differing(*found, view, now_ms);
+      is_final ? std::vector<Partition>() : differing(*found, view, now_ms);
+  audits_ = must_audit(*found, view, now_ms);
   Status status;
-  if (!with_floors(view) && (round_trip_ > Duration::zero() || window_ > kWindow)) {
+  if (audits_) {
+    // The position stays, so the same round is asked again.
+  } else if (!question_.group && !with_floors(view) &&
+             (round_trip_ > Duration::zero() || window_ > kWindow)) {
     status = take_from_far(*std::move(found), horizon, to_ask_again, view, now_ms);
   } else if (to_ask_again.empty()) {
     status = take(*std::move(found), horizon, view, now_ms);
@@ -386,6 +448,11 @@ Status ScanRequest::add(std::string_view storage_key, Record record, uint64_t no
   }
   ScanEntry entry{std::string(parts->key), {}, first_expiry_of(record, now_ms)};
   entry.type = type_of(latest_live(record, now_ms)->kind);
+  if (question_.values && question_.group) {
+    const KeyTag tag =
+        planted(Plant::kContextOfGroup) ? KeyTag{parts->token} : key_tag_of(parts->bucket, parts->key);
+    entry.context = Context(encode_client_context(record, Mark(), tag));
+  }
   if (question_.values && has_live_typed_version(record, now_ms)) {
     Result<std::optional<Value>> joined = joined_value(record, now_ms);
     if (!joined.ok()) return corruption(cat("key ", display_key(entry.key), ": ", joined.status().message()));

@@ -1,4 +1,5 @@
-// One page of a walk over all keys in token order, under way at its coordinator.
+// One page of a walk over all keys in token order, or over a range of one group, under way at its
+// coordinator.
 //
 // It goes in rounds. Each asks, for a window of consecutive partitions, r owners of each partition for what
 // they hold behind the present position, one message a node; merges key by key up to where all of them have
@@ -9,6 +10,9 @@
 //
 // Each round with a far owner costs a long round trip. The window therefore doubles as long as such a round
 // fills less than half a page.
+//
+// The scan of one group has only that group's partition, and goes through it in either direction. If the
+// owners agree and the range has few tombstones, a page takes one round.
 //
 // Decides and sends nothing.
 #pragma once
@@ -35,6 +39,8 @@ class ScanRequest {
   // A page of few live keys isn't long under way either.
   static constexpr size_t kRecordsSeenMax = 20'000;
   static constexpr int kRoundsMax = 64;
+  // Beyond those that a page of a group lacks. They show whether the range ends, or make up for a tombstone.
+  static constexpr size_t kSpareRecordsOfGroup = 2;
   static constexpr Duration kPatience = std::chrono::milliseconds(500);
 
   struct Question {
@@ -47,6 +53,8 @@ class ScanRequest {
     Time deadline;
     std::optional<ExportRange> exported = {};
     const RetiredBoots* retired = nullptr;
+    std::optional<Token> group = {};  // The scan reads only this group, and `bounds` lie within it.
+    ScanBounds bounds = {};
   };
 
   ScanRequest(Requester requester, Question question, Time started)
@@ -90,12 +98,16 @@ class ScanRequest {
     std::string why;
   };
 
-  bool with_floors(const RingView& view) const { return partition_at(position_, view) < with_floors_until_; }
+  bool with_floors(const RingView& view) const { return present_partition(view) < with_floors_until_; }
+  Partition present_partition(const RingView& view) const;
+  Partition last_partition(const RingView& view) const;
   static Partition partition_at(std::string_view storage_key, const RingView& view);
   std::vector<NodeId> usable_owners(const RingView& view, Partition partition) const;
   uint32_t owners_needed(const RingView& view, Partition partition) const;
   uint32_t owners_wanted(const RingView& view, Partition partition) const;
   size_t owners_asked(Partition partition) const;
+  size_t records_wanted() const;
+  bool is_in_order(const ReplicaScanReply& reply) const;
   bool is_past_range(std::string_view position) const;
   Status plan(const RingView& view, Partition partition);
   Part& part_of(NodeId node);
@@ -106,13 +118,21 @@ class ScanRequest {
     Record record;
     Hash128 hash;
   };
-  using Copies = std::map<std::string_view, std::vector<Copy>>;  // by storage key
+  struct InScanOrder {
+    const ScanBounds* bounds;
+    bool operator()(std::string_view one, std::string_view other) const {
+      return bounds->precedes(one, other);
+    }
+  };
+  using Copies = std::map<std::string_view, std::vector<Copy>, InScanOrder>;  // by storage key
   Result<Copies> copies_up_to(const std::string& horizon, const RingView& view) const;
   bool differ(Partition partition, const std::vector<Copy>& copies, uint64_t now_ms) const;
   // The partitions in which the owners hold different copies, in order.
   std::vector<Partition> differing(const Copies& found, const RingView& view, uint64_t now_ms) const;
   Status take_from_far(Copies found, const std::string& horizon, const std::vector<Partition>& to_ask_again,
                        const RingView& view, uint64_t now_ms);
+  std::vector<ReplicaGetReply> replies_of(Partition partition, std::vector<Copy> copies) const;
+  bool must_audit(const Copies& found, const RingView& view, uint64_t now_ms) const;
   Record resolved(Partition partition, std::vector<Copy> copies) const;
   Status take(Copies found, const std::string& horizon, const RingView& view, uint64_t now_ms);
   Status add(std::string_view storage_key, Record record, uint64_t now_ms);
@@ -131,6 +151,7 @@ class ScanRequest {
   Status blocked_;
   size_t held_bytes_ = 0;
   Partition with_floors_until_ = 0;  // partitions below are asked with floors
+  bool audits_ = false;              // The owners of the next round must check even large leaves.
 
   std::vector<ScanEntry> entries_;
   std::string exported_;  // the encoded keys of an export, in place of `entries_`

@@ -16,16 +16,16 @@ Status with_key(const ClientPut& put, StatusCode code, std::string_view message)
 }
 
 // What its client has seen goes into the stamp.
-Status take_contexts(const ClientPut& put, Token token, StampPut& stamp) {
+Status take_contexts(const ClientPut& put, KeyTag tag, StampPut& stamp) {
   if (put.context) {
     stamp.context = CausalContext();
     if (!put.context->empty()) {
-      Result<CausalContext> context = decode_client_context(*put.context, token);
+      Result<CausalContext> context = decode_client_context(*put.context, tag);
       if (!context.ok()) return context.status();
       stamp.context = std::move(*context);
     }
   } else if (!put.seen.empty()) {
-    Result<CausalContext> seen = decode_client_context(put.seen, token);
+    Result<CausalContext> seen = decode_client_context(put.seen, tag);
     if (!seen.ok()) return seen.status();
     stamp.seen = std::move(*seen);
   }
@@ -84,7 +84,7 @@ Result<StampDraft> draft_stamp(ClientPut& put, const StampSetting& setting) {
                     .conflict = conflict_of(setting.bucket),
                     .sync = put.durability.value_or(setting.durability) == Durability::kSynced,
                     .deadline = setting.arrival.deadline}};
-  if (const Status status = take_contexts(put, setting.place.token, draft.stamp); !status.ok())
+  if (const Status status = take_contexts(put, setting.place.tag, draft.stamp); !status.ok())
     return with_key(put, StatusCode::kInvalidArgument, status.message());
   if (Status status = std::visit(Drafter{put, setting, draft}, put.change); !status.ok()) return status;
   return draft;

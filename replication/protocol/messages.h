@@ -16,6 +16,7 @@
 #include "base/requests/client_message.h"
 #include "base/requests/update_codec.h"
 #include "base/time.h"
+#include "replication/protocol/watch_messages.h"
 #include "storage/floor_tail.h"
 #include "storage/hint_store.h"
 #include "storage/place.h"
@@ -155,6 +156,8 @@ struct ReplicaGet {
   // the floor alone knows. (Always of one moment: record and floor. Only asked for where digests differ.)
   bool with_floor = false;
   Time deadline;
+  // The coordinator asks again without this flag before it lets an unaudited floor overrule a version.
+  bool may_skip_audit = false;
 };
 
 struct ReplicaGetReply {
@@ -176,14 +179,15 @@ struct ReplicaGetReply {
   std::vector<HeldHint> hints;  // that this node keeps of the key
   std::vector<Dot> blocked_by;  // of a tombstone that stays: what of its context the floor doesn't cover yet
   bool whole = true;
-  bool typed = false;  // Only in a digest: one of the versions is typed. Older releases never say so.
-  Mark mark = {};      // of the partition's floor, from before the record was read
+  bool typed = false;      // Only in a digest: one of the versions is typed. Older releases never say so.
+  Mark mark = {};          // of the partition's floor, from before the record was read
+  bool unaudited = false;  // The replica has not checked the key's leaf, so an absence may be a loss.
 };
 
 // Of so many partitions an answer carries floors: each names all lives that were ever met.
 inline constexpr size_t kFlooredPartitionsMax = 8;
 
-// To an owner of some partitions: the records of one walk that fall into them, in token order.
+// To an owner of some partitions: the records of one walk that fall into them, in the walk's order.
 struct ReplicaScan {
   RequestNumber request = 0;
   std::string bucket;
@@ -194,6 +198,9 @@ struct ReplicaScan {
   bool values = false;  // false: values may be left out of the records, as long as it can be told who lives
   bool with_floors = false;
   Time deadline;
+  // Only for an ordered bucket. A release that would skip this field can't hold a ring with such a bucket.
+  ScanBounds bounds = {};
+  bool may_skip_audit = false;  // as in ReplicaGet
 };
 
 struct ReplicaScanReply {
@@ -216,6 +223,7 @@ struct ReplicaScanReply {
   // As asked: what a partition's floor covers and a record there doesn't hold is superseded at this owner.
   std::vector<PartitionFloor> floors;  // as of before the walk; in order
   std::vector<Actor> closed;           // in order
+  bool unaudited = false;              // as in ReplicaGetReply
 };
 
 // To the best owner of its key, once: serve it as its coordinator.
@@ -346,6 +354,7 @@ struct RetiredBatches {
 struct ReclaimDisk {
   std::string lower;
   std::string upper;
+  bool is_one_leaf = false;  // That doesn't count as a rewrite of the store.
 };
 
 // The keys and versions of some leaves, or of some keys; or what the puller lacks of some leaves, told by
@@ -358,6 +367,9 @@ struct RoundWalk {
   std::vector<std::string> storage_keys;  // not empty: these, and no walk
   bool records = false;                   // whole records, not only their dots
   std::vector<LeafHash> lacking;          // not empty: in order; records, and neither leaves nor keys
+  // These two are as in RangeStep. They are set only once the ring uses kOrderedBucketsFeature.
+  std::string through = {};
+  WindowDigest known = {};
 };
 
 struct RoundSlice {
@@ -378,6 +390,7 @@ struct RoundSlice {
   std::string last;
   bool at_end = false;
   std::vector<LeafAnswer> answered;  // of `lacking`, as they are at the source
+  bool equal = false;  // The source has just what the walk's `known` stands for, and lists nothing.
 };
 
 // To the own disk; each comes back as its answer.
@@ -438,7 +451,8 @@ struct MessageKinds {
                    ReplicaScan, ReplicaScanReply, ForwardedRequest, ForwardedReply, ReadRecord, ReadSlice,
                    ClientAnswer, HintPut, HintCovered, RoundCompare, RoundDigests, RoundOpen, RoundLeaves,
                    RoundWalk, RoundSlice, RangesOffered, RangesTaken, ReadRange, ReadHint, ReadHints,
-                   ReadTransient, ReclaimDisk, EraseRecord, BootsEnded, RetiredBatches>;
+                   ReadTransient, ReclaimDisk, EraseRecord, BootsEnded, RetiredBatches, Subscribe,
+                   SubscribeAck, Changed, WatchRead, WatchAnswer>;
 };
 using Message = OneOf<MessageKinds>;
 extern template struct OneOf<MessageKinds>;

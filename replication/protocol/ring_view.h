@@ -37,6 +37,7 @@ class RingView {
   NodeId self() const { return self_; }
   const RecordHasher& hasher() const { return hasher_; }
 
+  // `bucket` must be a stored name.
   Place place(std::string_view bucket, std::string_view key) const;
   // Whom gets ask, and who stamps puts; in preference order.
   std::vector<NodeId> owners_of(Partition partition) const;

@@ -198,7 +198,7 @@ Result<Replica::Step> Replica::try_to_apply(StampPut& put, const Attempt& attemp
   // A stamp with a context covers the whole floor, and so would replace a lost version that its writer has
   // never seen. A blind put would have replaced that version anyway.
   if (put.context && ring_->description().members.size() > 1 && is_absence_unchecked(put.place, newest))
-    return wait_for_read(attempt, SumLeaf::kAlways);
+    return wait_for_leaf_check(attempt);
   fill_context(put.place, newest);
   // Filled by the floor, as what leaves a node must be (Gonçalves et al., "DottedDB", SRDS 2017): others may
   // hold what the floor covers.
@@ -228,7 +228,7 @@ Result<Replica::Step> Replica::try_to_apply(Merge& merge, const Attempt& attempt
   const std::vector<Dot>& dots = merge.arriving.head.dots;
   const auto is_covered = [&](const Dot& dot) { return store_.floor_covers(place.partition, dot); };
   if (is_absence_unchecked(place, newest) && std::any_of(dots.begin(), dots.end(), is_covered))
-    return wait_for_read(attempt, SumLeaf::kAlways);
+    return wait_for_leaf_check(attempt);
   merge.onto_bare = fill_context(place, newest) && newest.dots.empty();
   if (!merge.onto_bare) shed_closed(store_, place.partition, newest.dots, newest.context);
   apply_floors(merge, newest);
@@ -262,7 +262,7 @@ Result<Replica::Step> Replica::try_to_apply(const EraseRecord& erase, const Atte
 Result<std::optional<RecordHead>> Replica::find_head(const Attempt& attempt) {
   if (attempt.bytes == nullptr || store_.pending(attempt.place) != 0) {
     Result<std::optional<RecordHead>> found = store_.newest_head_at_hand(attempt.place);
-    if (found.ok() && !found->has_value()) wait_for_read(attempt, SumLeaf::kNever);
+    if (found.ok() && !found->has_value()) wait_for_read(attempt);
     return found;
   }
   if (attempt.bytes->empty()) return std::optional(RecordHead());
@@ -289,7 +289,7 @@ Result<std::optional<Record>> Replica::find_values(const Attempt& attempt, const
     const Result<Lookup> found = store_.read_cached(attempt.place, cached);
     if (!found.ok()) return found.status();
     if (*found == Lookup::kWouldBlock) {
-      wait_for_read(attempt, SumLeaf::kNever);
+      wait_for_read(attempt);
       return std::optional<Record>();
     }
     bytes = &cached;
@@ -314,9 +314,21 @@ bool Replica::is_absence_unchecked(const Place& place, const RecordHead& newest)
   return newest.absent() && !store_.is_leaf_verified(place.leaf) && store_.pending(place) == 0;
 }
 
-Replica::Step Replica::wait_for_read(const Attempt& attempt, SumLeaf sum_leaf) {
-  read({.place = attempt.place, .deadline = attempt.deadline, .sum_leaf = sum_leaf},
-       LatchRead{attempt.place.identity}, attempt.outbox);
+void Replica::wait_for_read(const Attempt& attempt) {
+  read({.place = attempt.place, .deadline = attempt.deadline}, LatchRead{attempt.place.identity},
+       attempt.outbox);
+}
+
+// The changes of one leaf share its check. Otherwise each insert into a large group would read all of it.
+Replica::Step Replica::wait_for_leaf_check(const Attempt& attempt) {
+  const Place& place = attempt.place;
+  const auto [waiters, is_first] = leaf_waiters_.try_emplace(place.leaf);
+  if (is_first) {
+    read({.place = place, .deadline = attempt.deadline, .sum_leaf = SumLeaf::kAlways},
+         LatchRead{place.identity, place.leaf}, attempt.outbox);
+  } else {
+    waiters->second.push_back(place.identity);
+  }
   return Step::kWaits;
 }
 
@@ -368,8 +380,9 @@ void Replica::apply(StampPut& put, const RecordHead& newest, const Record* held,
                                          : stamped_record(put, std::move(current), store_.next_dot(),
                                                           life.highest_time, wall_now);
   shed_closed(store_, put.place.partition, newest.dots, after.context);
-  if (Status status = check_size(put, newest, after); !status.ok())
-    return refuse(put, std::move(status), outbox);
+  Status fits = check_size(put, newest, after);
+  if (fits.ok()) fits = check_group_size(put, newest, after, store_.leaves(), settings_.leaf_limits);
+  if (!fits.ok()) return refuse(put, std::move(fits), outbox);
 
   EncodedRecord encoded = store_.encoded(put.place, put.key, after);
   // Before the own record: the others write while this disk does. A counter that the disk then loses dies
@@ -460,6 +473,9 @@ void Replica::apply(Merge& merge, const RecordHead& newest, const Record* held, 
   if (planted(Plant::kRepairOverwrites) && put.source == Source::kReadRepair)
     return stage(merge, {put.record, std::move(merge.arriving.head)}, newest, outbox);
   if (tells_nothing(merge, newest)) return acknowledge_unchanged(merge, outbox);
+  if (planted(Plant::kLimitMerges) &&
+      group_size_in(store_.leaves(), put.place.leaf).keys > settings_.leaf_limits.group_keys_max)
+    return refuse(merge, too_large("the group is full"), outbox);
   if (Status status = check_space(merge, newest); !status.ok())
     return refuse(merge, std::move(status), outbox);
   const ArrivalEffect effect = effect_of(merge.arriving, newest, put.conflict, put.source);
@@ -531,7 +547,8 @@ void Replica::erase(const Place& place, const RecordHead& newest, const CausalCo
   for (auto& [ticket, scan] : scans_) {
     if (!scan.with_floors) continue;
     if (!std::binary_search(scan.partitions.begin(), scan.partitions.end(), place.partition)) continue;
-    if (place.storage_key > scan.after) scan.erased_meanwhile[place.storage_key].join(remembered);
+    if (scan.bounds.is_ahead(place.storage_key, scan.after))
+      scan.erased_meanwhile[place.storage_key].join(remembered);
   }
 }
 
@@ -593,7 +610,15 @@ void Replica::on(RecordRead read, Time now, WallMicros wall_now, MessageOutbox& 
     if (!get->hints_unread.empty()) return on_hint_read(std::move(*get), read, outbox);
     return on_record_read(std::move(*get), std::move(read), outbox);
   }
-  const KeyIdentity key = std::get<LatchRead>(purpose).key;
+  const LatchRead& latch = std::get<LatchRead>(purpose);
+  std::vector<KeyIdentity> waiters;
+  if (latch.checked_leaf) waiters = std::move(leaf_waiters_.extract(*latch.checked_leaf).mapped());
+  on_latch_read(latch.key, read, {now, wall_now}, outbox);
+  for (const KeyIdentity& key : waiters) run_latch(key, nullptr, now, wall_now, outbox);
+}
+
+void Replica::on_latch_read(const KeyIdentity& key, const RecordRead& read, Moment moment,
+                            MessageOutbox& outbox) {
   if (!read.status.ok()) {
     std::deque<Change>& changes = latches_.at(key).changes;
     if (!changes.empty()) {
@@ -601,9 +626,8 @@ void Replica::on(RecordRead read, Time now, WallMicros wall_now, MessageOutbox& 
       latched_bytes_ -= bytes_of(changes.front());
       changes.pop_front();
     }
-    return run_latch(key, nullptr, now, wall_now, outbox);
   }
-  run_latch(key, &read.bytes, now, wall_now, outbox);
+  run_latch(key, read.status.ok() ? &read.bytes : nullptr, moment.now, moment.wall_now, outbox);
 }
 
 // Readers first: what a latch stages would hold back their answers.

@@ -43,6 +43,7 @@ class Replica {
                             << 20;  // of changes that wait, and of what the store holds; more: OVERLOADED
     size_t reads_max = 20'000;      // that wait for the disk at once; more: OVERLOADED
     std::string damage;             // why it isn't whole, where files were damaged: named where it refuses
+    LeafLimits leaf_limits = {};
   };
 
   // All are borrowed and outlive the replica; the ring until the next set_ring.
@@ -99,6 +100,7 @@ class Replica {
   // What a ReadRecord is for: the first change of a latch, or a get.
   struct LatchRead {
     KeyIdentity key;
+    std::optional<LeafId> checked_leaf = {};
   };
   struct Get {
     NodeId from;
@@ -113,6 +115,7 @@ class Replica {
     std::vector<NodeId> hints_unread;
     std::vector<ReplicaGetReply::HeldHint> hints;
     Mark mark = {};  // noted before the record is read
+    bool unaudited = false;
   };
   struct Read {
     std::variant<LatchRead, Get> purpose;
@@ -127,8 +130,10 @@ class Replica {
     std::vector<ReplicaScanReply::PartitionFloor> floors;   // noted before the walk
     std::vector<Actor> closed;                              // then
     std::map<std::string, CausalContext> erased_meanwhile;  // by storage key: what was remembered of it
-    LeafCheck leaf_check;                                   // only with floors
+    LeafCheck leaf_check;                                   // only with floors that are audited
     std::vector<Mark> marks = {};                           // of each partition, noted before the walk
+    ScanBounds bounds = {};
+    bool unaudited = false;
   };
   // Gets of one key whose floors were noted.
   struct NotedGets {
@@ -180,7 +185,9 @@ class Replica {
   // Completes the context of the head. Returns whether the key has a record.
   bool fill_context(const Place& place, RecordHead& newest) const;
   bool is_absence_unchecked(const Place& place, const RecordHead& newest) const;
-  Step wait_for_read(const Attempt& attempt, SumLeaf sum_leaf);
+  void wait_for_read(const Attempt& attempt);
+  Step wait_for_leaf_check(const Attempt& attempt);
+  void on_latch_read(const KeyIdentity& key, const RecordRead& read, Moment moment, MessageOutbox& outbox);
   void read(ReadRecord what, std::variant<LatchRead, Get> purpose, MessageOutbox& outbox);
   void run_latch(const KeyIdentity& key, const std::string* bytes, Time now, WallMicros wall_now,
                  MessageOutbox& outbox);
@@ -211,6 +218,8 @@ class Replica {
   void begin(Get&& waiting, MessageOutbox& outbox);
   void on_hint_read(Get waiting, const RecordRead& read, MessageOutbox& outbox);
   SumLeaf leaf_check_for(const Get& get) const;
+  bool skips_audit(const ReplicaGet& get) const;
+  bool skips_audit(const ReplicaScan& scan) const;
   void answer_or_read(Get&& waiting, MessageOutbox& outbox);
   void on_record_read(Get&& waiting, RecordRead&& read, MessageOutbox& outbox);
   bool answered_from_memory(const Get& get, MessageOutbox& outbox);
@@ -225,6 +234,7 @@ class Replica {
   Status check_still_routed(const Change& change) const;
   void inspect(const Get& get, ReplicaGetReply& reply) const;
   void note_floors(Scan& scan) const;
+  BatchNumber batch_to_await(const Scan& scan) const;
   Mark mark_for(const Scan& scan, std::string_view storage_key) const;
   void add_floor(const Get& get, ReplicaGetReply& reply);
 
@@ -241,6 +251,8 @@ class Replica {
   std::unordered_map<uint64_t, Read> reads_;  // by ticket
   std::unordered_map<uint64_t, Scan> scans_;  // by ticket
   std::unordered_map<KeyIdentity, NotedGets> noted_;
+  // The leaves that are being checked for a change, each with the other latches that wait for that check.
+  std::unordered_map<LeafId, std::vector<KeyIdentity>> leaf_waiters_;
   uint64_t last_ticket_ = 0;
   std::multimap<BatchNumber, WaitingGet> gets_waiting_;
   std::multimap<BatchNumber, ReadSlice> scans_waiting_;

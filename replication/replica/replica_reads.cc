@@ -6,6 +6,7 @@
 #include "base/check.h"
 #include "base/limits.h"
 #include "base/plants.h"
+#include "base/ring/stored_bucket.h"
 #include "base/text.h"
 #include "replication/protocol/large_records.h"
 #include "replication/replica/replica.h"
@@ -34,18 +35,20 @@ ReplicaGetReply digest_reply(RecordHead head) {
 }
 
 // Keys that the walk may have found gone, by what is remembered of them.
-void add_erased(std::map<std::string, CausalContext> erased, ReplicaScanReply& reply) {
+void add_erased(std::map<std::string, CausalContext> erased, const ScanBounds& bounds,
+                ReplicaScanReply& reply) {
   if (erased.empty()) return;
   std::vector<ReplicaScanReply::Entry>& entries = reply.entries;
   for (const ReplicaScanReply::Entry& entry : entries) erased.erase(entry.storage_key);
   for (auto& [storage_key, context] : erased) {
-    if (!reply.at_end && storage_key > reply.last) break;
+    if (!reply.at_end && bounds.precedes(reply.last, storage_key)) continue;
     auto bytes = std::make_shared<std::string>();
     encode_record({std::move(context), {}}, {}, 0, *bytes);
     entries.push_back({storage_key, std::move(bytes)});
   }
-  std::sort(entries.begin(), entries.end(),
-            [](const auto& a, const auto& b) { return a.storage_key < b.storage_key; });
+  std::sort(entries.begin(), entries.end(), [&bounds](const auto& a, const auto& b) {
+    return bounds.precedes(a.storage_key, b.storage_key);
+  });
 }
 
 Result<ReplicaGetReply> reply_from(std::string_view bytes, bool digest) {
@@ -104,6 +107,7 @@ void Replica::begin(Get&& waiting, MessageOutbox& outbox) {
     waiting.floor = store_.floor(asked.place.partition).vector;
     waiting.closed = store_.closed(asked.place.partition);
     waiting.floor_noted = true;
+    waiting.unaudited = skips_audit(asked);
     ++noted_[asked.place.identity].count;
     if (const BatchNumber batch = store_.last_staged(); batch != 0) {
       gets_waiting_.emplace(batch, WaitingGet{std::move(waiting), std::nullopt});
@@ -113,11 +117,36 @@ void Replica::begin(Get&& waiting, MessageOutbox& outbox) {
   answer_or_read(std::move(waiting), outbox);
 }
 
+// A leaf's count leaves out tombstones, so any leaf of an ordered bucket's key may be large.
+//
+// The first check of a leaf in a boot is never skipped. An older record that has come back gets a context
+// that covers all earlier boots, so it would overrule the version that was lost even without the floor.
+bool Replica::skips_audit(const ReplicaGet& get) const {
+  if (!get.may_skip_audit || get.inspect || !store_.is_leaf_verified(get.place.leaf)) return false;
+  return bucket_separator(get.bucket) ||
+         store_.leaves().at(get.place.leaf).keys > settings_.leaf_limits.window_records;
+}
+
+bool Replica::skips_audit(const ReplicaScan& scan) const {
+  if (!scan.may_skip_audit || !scan.with_floors) return false;
+  if (const std::optional<Token> group = scan.bounds.only_token(); group && bucket_separator(scan.bucket))
+    return store_.is_leaf_verified(leaf_of(*group, settings_.placement.partitions));
+  bool may_be_large = bucket_separator(scan.bucket).has_value();
+  for (const Partition partition : scan.partitions) {
+    may_be_large = may_be_large || has_large_leaf(store_.leaves(), partition, settings_.leaf_limits);
+    for (uint32_t leaf = 0; leaf < kLeavesPerPartition; ++leaf) {
+      if (!store_.is_leaf_verified(partition * kLeavesPerPartition + leaf)) return false;
+    }
+  }
+  return may_be_large;
+}
+
 // Only an answer with a floor can overrule another owner's version. An absence is checked every time. A
 // record that is there may be an older one that has come back, which is checked once in a boot.
 SumLeaf Replica::leaf_check_for(const Get& get) const {
   const LeafId leaf = get.get.place.leaf;
-  if (!get.floor_noted || get.get.inspect || store_.leaves().at(leaf) == Leaf()) return SumLeaf::kNever;
+  if (!get.floor_noted || get.unaudited || get.get.inspect || store_.leaves().at(leaf) == Leaf())
+    return SumLeaf::kNever;
   return store_.is_leaf_verified(leaf) ? SumLeaf::kIfAbsent : SumLeaf::kAlways;
 }
 
@@ -198,6 +227,7 @@ void Replica::add_floor(const Get& get, ReplicaGetReply& reply) {
   reply.with_floor = true;
   reply.floor = get.floor;
   reply.closed = get.closed;
+  reply.unaudited = get.unaudited;
   const auto noted = noted_.find(get.get.place.identity);
   if (reply.record.versions.empty()) reply.record.context.join(noted->second.erased_meanwhile);
   if (--noted->second.count == 0) noted_.erase(noted);
@@ -296,12 +326,13 @@ void Replica::on(NodeId from, ReplicaScan scan, Time now, MessageOutbox& outbox)
   const uint64_t ticket = ++last_ticket_;
   Scan& waiting = scans_.emplace(ticket, Scan{from, scan.request, scan.partitions, scan.after}).first->second;
   waiting.with_floors = scan.with_floors;
+  waiting.bounds = scan.bounds;
+  waiting.unaudited = skips_audit(scan);
+  const bool audits = scan.with_floors && !waiting.unaudited;
   for (const Partition partition : scan.partitions)
     waiting.marks.push_back(store_.committed_marks()[partition]);
-  if (scan.with_floors) {
-    note_floors(waiting);
-    waiting.leaf_check = store_.begin_leaf_check();
-  }
+  if (scan.with_floors) note_floors(waiting);
+  if (audits) waiting.leaf_check = store_.begin_leaf_check();
   ReadSlice read{ticket,
                  {.bucket = std::move(scan.bucket),
                   .prefix = std::move(scan.prefix),
@@ -310,7 +341,8 @@ void Replica::on(NodeId from, ReplicaScan scan, Time now, MessageOutbox& outbox)
                   .ring_partitions = settings_.placement.partitions,
                   .records_max = std::min<size_t>(scan.records_max, kScanRecordsMax),
                   .values = scan.values,
-                  .sum_leaves = scan.with_floors},
+                  .sum_leaves = audits,
+                  .bounds = std::move(scan.bounds)},
                  scan.deadline};
   // A floor claims what is staged: of other keys of its partition too.
   const BatchNumber staged = scan.with_floors ? store_.last_staged() : 0;
@@ -339,19 +371,27 @@ Mark Replica::mark_for(const Scan& scan, std::string_view storage_key) const {
                                                                : scan.marks[place - scan.partitions.begin()];
 }
 
-// The worker may have seen what is being written and isn't synced yet: the answer waits for it.
+// The worker may have seen what is being written and isn't synced yet, so the answer waits for that batch. A
+// group lies in one leaf, and its reader need not wait for the writes of other leaves.
+BatchNumber Replica::batch_to_await(const Scan& scan) const {
+  const std::optional<Token> token = scan.bounds.only_token();
+  if (!token || scan.with_floors) return store_.under_way();
+  return store_.leaf_being_written(leaf_of(*token, settings_.placement.partitions));
+}
+
 void Replica::on(SliceRead read, MessageOutbox& outbox) {
   const auto at = scans_.find(read.ticket);
   if (at == scans_.end()) return;
   Scan scan = std::move(at->second);
   scans_.erase(at);
-  if (scan.with_floors) {
+  if (scan.with_floors && !scan.unaudited) {
     if (Status status = store_.finish_leaf_check(scan.leaf_check, read.slice.sums); !status.ok())
       read = {.status = std::move(status)};
   }
   ReplicaScanReply reply{.request = scan.request, .replica = settings_.self};
   reply.floors = std::move(scan.floors);
   reply.closed = std::move(scan.closed);
+  reply.unaudited = scan.unaudited;
   reply.status = std::move(read.status);
   reply.last = std::move(read.slice.last);
   reply.at_end = read.slice.at_end;
@@ -377,12 +417,12 @@ void Replica::on(SliceRead read, MessageOutbox& outbox) {
     reply.entries.push_back(
         {std::move(found.storage_key), std::make_shared<const std::string>(std::move(found.bytes))});
   }
-  add_erased(std::move(scan.erased_meanwhile), reply);
+  add_erased(std::move(scan.erased_meanwhile), scan.bounds, reply);
   size_t bytes = 0;
   for (const ReplicaScanReply::Entry& entry : reply.entries)
     bytes += entry.storage_key.size() + entry.record->size();
-  if (store_.under_way() == 0 || may_wait(bytes))
-    return answer(scan.from, store_.under_way(), std::move(reply), outbox, bytes);
+  const BatchNumber batch = batch_to_await(scan);
+  if (batch == 0 || may_wait(bytes)) return answer(scan.from, batch, std::move(reply), outbox, bytes);
   outbox.send(scan.from, ReplicaScanReply{
                              .request = scan.request, .replica = settings_.self, .status = too_much_waits()});
 }

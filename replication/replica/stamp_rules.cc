@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/plants.h"
+#include "base/ring/stored_bucket.h"
 #include "base/text.h"
 #include "ringkv/whole_key_types.h"
 
@@ -13,6 +14,9 @@ namespace {
 HybridTime latest_claimed(HybridTime highest_time, WallMicros wall_now) {
   return std::max<HybridTime>(highest_time, wall_now) + kClaimedAheadMicrosMax;
 }
+
+// Other keys share the group's leaf. The margin lets a group reach its limit beside them.
+bool is_beyond_margin(uint64_t size, uint64_t limit) { return size >= limit + limit / 10; }
 
 }  // namespace
 
@@ -73,6 +77,19 @@ Status check_size(const StampPut& put, const RecordHead& before, const Record& a
                                  " of siblings: get it and put one value with its context"));
   }
   return {};
+}
+
+Status check_group_size(const StampPut& put, const RecordHead& before, const Record& after,
+                        const LeafTable& leaves, const LeafLimits& limits) {
+  if (put.imported != nullptr || !bucket_separator(put.bucket)) return {};
+  if (content_bytes(put.key, after) <= before.content_bytes) return {};
+  const GroupSize size = group_size_in(leaves, put.place.leaf);
+  const bool has_too_many = before.content_bytes == 0 && is_beyond_margin(size.keys, limits.group_keys_max);
+  if (!has_too_many && !is_beyond_margin(size.bytes, limits.group_bytes_max)) return {};
+  return too_large(
+      cat("key ", display_key(put.key), ": its group is full (the limit is ",
+          has_too_many ? cat(limits.group_keys_max, " keys") : human_bytes(limits.group_bytes_max),
+          "): add a month or a number to the group's name, or delete some of its keys"));
 }
 
 bool replaces_all(const std::optional<CausalContext>& context, const std::vector<Dot>& dots) {

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "replication/protocol/messages.h"
+#include "storage/merkle/large_leaves.h"
 #include "storage/record/record_codec.h"
 
 namespace ringkv {
@@ -39,6 +40,11 @@ size_t payload_bytes(const StampPut& put);
 // Siblings are capped where a version is stamped, unless its context makes the record smaller; a merge never
 // is.
 Status check_size(const StampPut& put, const RecordHead& before, const Record& after);
+
+// TOO_LARGE if the put would enlarge a full group of an ordered bucket. An import is never refused, so that
+// every backup can be restored.
+Status check_group_size(const StampPut& put, const RecordHead& before, const Record& after,
+                        const LeafTable& leaves, const LeafLimits& limits);
 
 // True when nothing of the record stays beside the new version, so that its values needn't be known.
 bool replaces_all(const std::optional<CausalContext>& context, const std::vector<Dot>& dots);

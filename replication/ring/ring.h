@@ -22,8 +22,13 @@ class Ring {
   uint64_t epoch() const { return description_.epoch; }
   uint32_t partitions() const { return description_.partitions(); }
 
-  Token token(const KeyDigest& key) const { return token_(key); }
-  Partition partition(const KeyDigest& key) const { return partition_of(token_(key), partitions()); }
+  Token token(const GroupDigest& group) const { return token_(group); }
+  Partition partition(const GroupDigest& group) const { return partition_of(token_(group), partitions()); }
+  // Takes a bucket's plain name. A bucket that this ring doesn't have counts as plain.
+  Partition partition(std::string_view bucket, std::string_view key) const {
+    const BucketDescription* known = description_.find_bucket(bucket);
+    return partition(group_digest_of(bucket, key, known == nullptr ? Separator() : known->separator));
+  }
 
   // min(N, members with partitions) owners in order of acceptance, as positions in description().members. By
   // the present table, and by the one that a change under way leads to (without a change: the same).

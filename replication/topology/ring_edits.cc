@@ -37,6 +37,10 @@ Result<RingDescription> with_new_bucket(RingDescription ring, const BucketInfo& 
   if (bucket.conflict != "siblings" && bucket.conflict != "lww") {
     return invalid_argument(cat("--conflict is siblings or lww, not ", display_key(bucket.conflict)));
   }
+  if (bucket.separator.size() > 1) {
+    return invalid_argument(cat("the separator must be one byte, and ", display_key(bucket.separator),
+                                " has ", bucket.separator.size()));
+  }
   if (Status status = check_quorums(ring, bucket.r, bucket.w); !status.ok()) return status;
   if (Status status = check_ttl(bucket.ttl_ms); !status.ok()) return status;
   const BucketDescription made{
@@ -45,7 +49,8 @@ Result<RingDescription> with_new_bucket(RingDescription ring, const BucketInfo& 
       .read_quorum = bucket.r,
       .write_quorum = bucket.w,
       .ttl_ms = bucket.ttl_ms,
-      .generation = ring.last_drop_epoch == 0 || planted(Plant::kReuseDroppedBucket) ? 0 : ring.epoch + 1};
+      .generation = ring.last_drop_epoch == 0 || planted(Plant::kReuseDroppedBucket) ? 0 : ring.epoch + 1,
+      .separator = separator_from(bucket.separator)};
   std::erase(ring.dropped_names, made.name);
   const auto behind = std::find_if(ring.buckets.begin(), ring.buckets.end(),
                                    [&](const BucketDescription& other) { return made.name < other.name; });

@@ -14,7 +14,8 @@ namespace ringkv {
 
 using RingEdit = std::function<Result<RingDescription>(const RingDescription&)>;
 
-// INVALID_ARGUMENT says what is wrong with the bucket.
+// INVALID_ARGUMENT says what is wrong with the bucket. If it has a separator, the ring must use
+// kOrderedBucketsFeature before the result is proposed.
 RingEdit new_bucket(const BucketInfo& bucket);
 RingEdit changed_bucket(std::string_view name, const BucketChange& change);
 // The ring must use kBucketDropFeature before the result is proposed.

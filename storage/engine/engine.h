@@ -29,7 +29,8 @@ class Batch {
   virtual bool empty() const = 0;
 };
 
-// Walks one family in key order, on a snapshot. One thread at a time; never outlives its engine.
+// Walks one family in key order or against it, on a snapshot. One thread at a time; never outlives its
+// engine.
 class Cursor {
  public:
   virtual ~Cursor() = default;
@@ -37,12 +38,17 @@ class Cursor {
   virtual std::string_view key() const = 0;    // until it is moved
   virtual std::string_view value() const = 0;  // until it is moved
   virtual void next() = 0;
-  // On to the first entry whose key isn't below `from`, which lies above key(). While valid().
+  // On to the first entry whose key isn't below `from`, which lies above key(). While valid(), and
+  // only on a cursor that walks forward.
   virtual void skip_to(std::string_view from) = 0;
   virtual Status status() const = 0;  // why valid() became false: ok at the end of the range
 };
 
 enum class Lookup : uint8_t { kFound, kAbsent, kWouldBlock };
+
+// Whether the engine keeps in memory what a cursor reads from the disk. A long walk would push out what
+// clients need, while a short one that clients repeat gains much.
+enum class Caching : uint8_t { kOff, kOn };
 
 class Engine {
  public:
@@ -69,6 +75,14 @@ class Engine {
 
   // [lower, upper); an empty upper is the end of the family. May wait for the disk.
   virtual std::unique_ptr<Cursor> seek(Family family, std::string_view lower, std::string_view upper) = 0;
+  // The same for a caller that chooses the caching. seek() has none.
+  virtual std::unique_ptr<Cursor> seek_forward(Family family, std::string_view lower, std::string_view upper,
+                                               Caching) {
+    return seek(family, lower, upper);
+  }
+  // The same range, from its highest key down: next() moves to the key before.
+  virtual std::unique_ptr<Cursor> seek_back(Family family, std::string_view lower, std::string_view upper,
+                                            Caching caching) = 0;
 
   // Everything written so far into table files, synced.
   virtual Status flush() = 0;

@@ -1,6 +1,7 @@
 #include "storage/engine/memory_engine.h"
 
 #include <algorithm>
+#include <iterator>
 #include <utility>
 
 #include "base/check.h"
@@ -49,11 +50,15 @@ Status failure(std::string_view what, DiskError error) {
 
 class MemoryCursor final : public Cursor {
  public:
-  MemoryCursor(MemoryDisk& disk, Family family, std::string_view lower, std::string_view upper)
-      : disk_(disk), family_(family), upper_(upper) {
+  MemoryCursor(MemoryDisk& disk, Family family, std::string_view lower, std::string_view upper, bool reverse)
+      : disk_(disk), family_(family), lower_(lower), upper_(upper), reverse_(reverse) {
     const std::lock_guard lock(disk_.mutex_);
     disk_.cursors_.push_back(this);
-    settle(lower, disk_.table(family_).lower_bound(lower), before_.end());
+    if (reverse_) {
+      settle_back(upper, upper.empty() ? table().end() : table().lower_bound(upper), before_.end());
+    } else {
+      settle_forward(lower, table().lower_bound(lower), before_.end());
+    }
   }
 
   // The read that finds the first entry failed.
@@ -72,31 +77,49 @@ class MemoryCursor final : public Cursor {
 
   void next() override {
     const std::lock_guard lock(disk_.mutex_);
-    settle(key_, disk_.table(family_).upper_bound(key_), before_.upper_bound(key_));
+    if (reverse_) return settle_back(key_, table().lower_bound(key_), before_.lower_bound(key_));
+    settle_forward(key_, table().upper_bound(key_), before_.upper_bound(key_));
   }
   void skip_to(std::string_view from) override {
-    CHECK(valid_ && from > key_);  // what was changed behind it isn't remembered
+    CHECK(valid_ && !reverse_ && from > key_);  // what was changed behind it isn't remembered
     const std::lock_guard lock(disk_.mutex_);
-    settle(from, disk_.table(family_).lower_bound(from), before_.lower_bound(from));
+    settle_forward(from, table().lower_bound(from), before_.lower_bound(from));
   }
 
   // A key is about to change for everybody else. Only the first change hides what this cursor is to see.
   void on_change(Family family, const std::string& key, const std::optional<std::string>& before) {
-    if (!valid_ || family != family_ || key <= key_ || is_past_end(key)) return;
+    if (!valid_ || family != family_ || !precedes(key_, key) || is_past_end(key)) return;
     before_.emplace(key, before);
   }
 
  private:
   using Before = std::map<std::string, std::optional<std::string>, std::less<>>;
 
-  bool is_past_end(const std::string& key) const { return !upper_.empty() && key >= upper_; }
+  const MemoryDisk::Table& table() const { return disk_.table(family_); }
+  bool precedes(const std::string& one, const std::string& other) const {
+    return reverse_ ? other < one : one < other;
+  }
+  bool is_past_end(const std::string& key) const {
+    return reverse_ ? key < lower_ : !upper_.empty() && key >= upper_;
+  }
+
+  void settle_forward(std::string_view from, MemoryDisk::Table::const_iterator now,
+                      Before::const_iterator before) {
+    settle(from, now, table().cend(), before, before_.cend());
+  }
+  // The iterators point behind the entries that come next.
+  void settle_back(std::string_view from, MemoryDisk::Table::const_iterator now,
+                   Before::const_iterator before) {
+    settle(from, std::make_reverse_iterator(now), table().crend(), std::make_reverse_iterator(before),
+           before_.crend());
+  }
 
   // Takes the first entry of two: what the table holds from `now` on, under what it held before it was
   // changed. Damage on the way ends the walk.
-  void settle(std::string_view from, MemoryDisk::Table::const_iterator now, Before::const_iterator before) {
-    const auto end = disk_.table(family_).cend();
-    while (now != end || before != before_.cend()) {
-      const bool changed = before != before_.cend() && (now == end || before->first <= now->first);
+  template <class InTable, class InBefore>
+  void settle(std::string_view from, InTable now, InTable end, InBefore before, InBefore before_end) {
+    while (now != end || before != before_end) {
+      const bool changed = before != before_end && (now == end || !precedes(now->first, before->first));
       if (!changed) return take(from, now->first, now->second);
       if (before->second) return take(from, before->first, *before->second);
       if (now != end && now->first == before->first) ++now;
@@ -107,7 +130,8 @@ class MemoryCursor final : public Cursor {
 
   void take(std::string_view from, const std::string& key, const std::string& value) {
     if (is_past_end(key)) return finish(from);
-    status_ = disk_.check_walk(family_, {.from = from, .to = key, .to_is_seen = true});
+    status_ = reverse_ ? disk_.check_walk(family_, {.from = key, .to = from})
+                       : disk_.check_walk(family_, {.from = from, .to = key, .to_is_seen = true});
     valid_ = status_.ok();
     if (!valid_) return;
     key_ = key;
@@ -116,12 +140,15 @@ class MemoryCursor final : public Cursor {
 
   void finish(std::string_view from) {
     valid_ = false;
-    status_ = disk_.check_walk(family_, {.from = from, .to = upper_});
+    status_ = reverse_ ? disk_.check_walk(family_, {.from = lower_, .to = from})
+                       : disk_.check_walk(family_, {.from = from, .to = upper_});
   }
 
   MemoryDisk& disk_;
   const Family family_;
+  const std::string lower_;
   const std::string upper_;
+  const bool reverse_ = false;
   Status status_;
   Before before_;  // keys ahead that were changed since this cursor was made; nothing: they were absent
   bool valid_ = false;
@@ -396,13 +423,23 @@ Result<Lookup> MemoryEngine::get_cached(Family family, std::string_view key, std
 }
 
 std::unique_ptr<Cursor> MemoryEngine::seek(Family family, std::string_view lower, std::string_view upper) {
+  return open_cursor(family, lower, upper, /*reverse=*/false);
+}
+
+std::unique_ptr<Cursor> MemoryEngine::seek_back(Family family, std::string_view lower, std::string_view upper,
+                                                Caching) {
+  return open_cursor(family, lower, upper, /*reverse=*/true);
+}
+
+std::unique_ptr<Cursor> MemoryEngine::open_cursor(Family family, std::string_view lower,
+                                                  std::string_view upper, bool reverse) {
   std::optional<DiskError> error;
   {
     const std::lock_guard lock(disk_.mutex_);
     error = disk_.fault_of(DiskCall::kGet);
   }
   if (error) return std::make_unique<MemoryCursor>(disk_, failure("reading", *error));
-  return std::make_unique<MemoryCursor>(disk_, family, lower, upper);
+  return std::make_unique<MemoryCursor>(disk_, family, lower, upper, reverse);
 }
 
 Status MemoryEngine::flush() {

@@ -153,6 +153,8 @@ class MemoryEngine final : public Engine {
   Result<Lookup> get(Family family, std::string_view key, std::string& value) override;
   Result<Lookup> get_cached(Family family, std::string_view key, std::string& value) override;
   std::unique_ptr<Cursor> seek(Family family, std::string_view lower, std::string_view upper) override;
+  std::unique_ptr<Cursor> seek_back(Family family, std::string_view lower, std::string_view upper,
+                                    Caching) override;
   Status flush() override;
   Status reclaim(Family, std::string_view, std::string_view) override { return {}; }
   void stop_reclaiming() override {}
@@ -163,6 +165,8 @@ class MemoryEngine final : public Engine {
  private:
   friend class MemoryCursor;
 
+  std::unique_ptr<Cursor> open_cursor(Family family, std::string_view lower, std::string_view upper,
+                                      bool reverse);
   Result<Lookup> look_up(Family family, std::string_view key, std::string& value);
   Status fence(Status why);
   Status fenced() const;

@@ -24,6 +24,11 @@ void LeafAudit::on_committed(BatchNumber batch) {
   changes_.erase(changes_.begin(), std::find_if_not(changes_.begin(), changes_.end(), is_obsolete));
 }
 
+bool LeafAudit::is_changed_by(LeafId leaf, BatchNumber batch) const {
+  return std::any_of(changes_.begin(), changes_.end(),
+                     [&](const Change& change) { return change.leaf == leaf && change.batch == batch; });
+}
+
 LeafCheck LeafAudit::begin() {
   checks_.insert(last_committed_);
   return {last_committed_};

@@ -36,6 +36,8 @@ class LeafAudit {
     changes_.push_back({batch, leaf, before});
   }
   void on_committed(BatchNumber batch);
+  // Whether a batch that is not committed yet changes the leaf.
+  bool is_changed_by(LeafId leaf, BatchNumber batch) const;
 
   LeafCheck begin();
   // Returns the first leaf whose sum is wrong. A read that failed finishes its check with no sums.

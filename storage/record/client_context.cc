@@ -5,7 +5,7 @@
 // A client's context, format 1:
 //
 //   u8   format (1)
-//   u64  token of the key
+//   u64  tag of the key (base/ring/token.h)
 //   u64  highest time
 //        actors (varint), then each: u64 node, u64 boot, counter (varint)   in order, each once
 //   u32  CRC-32C of all before it
@@ -47,12 +47,12 @@ Status damaged() {
 
 }  // namespace
 
-std::string encode_client_context(const CausalContext& context, Token token) {
+std::string encode_client_context(const CausalContext& context, KeyTag key) {
   std::string out;
   out.reserve(kHeadBytes + kEntryBytesUsual * context.vector.entries().size());
   ByteWriter writer(out);
   writer.u8(kFormat);
-  writer.u64(token);
+  writer.u64(static_cast<uint64_t>(key));
   writer.u64(context.highest_time);
   writer.varint(context.vector.entries().size());
   for (const VersionVector::Entry& entry : context.vector.entries()) {
@@ -64,7 +64,7 @@ std::string encode_client_context(const CausalContext& context, Token token) {
   return out;
 }
 
-Result<CausalContext> decode_client_context(std::string_view bytes, Token token) {
+Result<CausalContext> decode_client_context(std::string_view bytes, KeyTag key) {
   if (bytes.size() < kChecksumBytes) return damaged();
   const std::string_view summed = bytes.substr(0, bytes.size() - kChecksumBytes);
   ByteReader checksum(bytes.substr(summed.size()));
@@ -74,33 +74,33 @@ Result<CausalContext> decode_client_context(std::string_view bytes, Token token)
   if (reader.u8() != kFormat) {
     return invalid_argument("the context was made by another version of ringkv: get the key again");
   }
-  const Token made_for = reader.u64();
+  const auto made_for = static_cast<KeyTag>(reader.u64());
   CausalContext context = read_context(reader);
   if (!reader.finished()) return damaged();
-  if (made_for != token) return invalid_argument("the context was made for another key");
+  if (made_for != key) return invalid_argument("the context was made for another key");
   return context;
 }
 
 // A record without versions gets no mark. Its absence may be a loss that nobody has noticed yet.
-std::string encode_client_context(const Record& record, const Mark& mark, Token token) {
+std::string encode_client_context(const Record& record, const Mark& mark, KeyTag key) {
   const VersionVector& vector = record.context.vector;
-  if (!mark && !vector.has_marks()) return encode_client_context(record.context, token);
+  if (!mark && !vector.has_marks()) return encode_client_context(record.context, key);
   CausalContext plain = record.context;
   shorten(plain, record.versions);
-  if (record.versions.empty() || vector.covers(mark.entry())) return encode_client_context(plain, token);
+  if (record.versions.empty() || vector.covers(mark.entry())) return encode_client_context(plain, key);
   CausalContext marked = plain;
   marked.vector.add_mark(mark);
   shorten(marked, record.versions);
   const bool is_shorter = marked.vector.entries().size() < plain.vector.entries().size();
-  return encode_client_context(is_shorter ? marked : plain, token);
+  return encode_client_context(is_shorter ? marked : plain, key);
 }
 
-std::string shortened_client_context(std::string_view bytes, const RetiredBoots* retired, Token token) {
-  Result<CausalContext> context = decode_client_context(bytes, token);
+std::string shortened_client_context(std::string_view bytes, const RetiredBoots* retired, KeyTag key) {
+  Result<CausalContext> context = decode_client_context(bytes, key);
   if (!context.ok()) return "";
   context->vector.read_marks_by(retired);
   context->vector.shorten();
-  return encode_client_context(*context, token);
+  return encode_client_context(*context, key);
 }
 
 }  // namespace ringkv

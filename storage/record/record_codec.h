@@ -71,15 +71,15 @@ Result<RecordOutline> decode_record_outline(std::string_view bytes);
 // deleted, on all owners: so who finds a key without any must say this.
 Status empty_record();
 
-// A client's context: opaque to it, bound to the key's token, with a checksum. INVALID_ARGUMENT when it is
+// A client's context: opaque to it, bound to the key's tag, with a checksum. INVALID_ARGUMENT when it is
 // damaged, or was made for another key. (The format is drawn in client_context.cc.)
-std::string encode_client_context(const CausalContext& context, Token token);
-Result<CausalContext> decode_client_context(std::string_view bytes, Token token);
+std::string encode_client_context(const CausalContext& context, KeyTag key);
+Result<CausalContext> decode_client_context(std::string_view bytes, KeyTag key);
 
 // The context for a client that is shown this record. `mark` is that of an owner which holds the same
 // versions, and is added if it makes the context shorter.
-std::string encode_client_context(const Record& record, const Mark& mark, Token token);
+std::string encode_client_context(const Record& record, const Mark& mark, KeyTag key);
 // Returns the same context without the entries that its marks cover, or an empty text if it is damaged.
-std::string shortened_client_context(std::string_view bytes, const RetiredBoots* retired, Token token);
+std::string shortened_client_context(std::string_view bytes, const RetiredBoots* retired, KeyTag key);
 
 }  // namespace ringkv

@@ -19,7 +19,7 @@ std::string expand(std::string_view secret) {
   for (uint8_t number = 0; expanded.size() < kExpandedSecretBytes; ++number) {
     std::string block(secret);
     block.push_back(static_cast<char>(number));
-    const KeyDigest digest = sha1_of(block);
+    const Sha1Digest digest = sha1_of(block);
     expanded.append(digest.sha1.begin(), digest.sha1.end());
   }
   return expanded;

@@ -39,6 +39,13 @@ Token token_at(std::string_view position) {
   return token;
 }
 
+// The zero byte behind the bucket's name ends the loop at the latest.
+std::string position_behind_prefix(std::string prefix) {
+  while (prefix.back() == '\xff') prefix.pop_back();
+  prefix.back() = static_cast<char>(static_cast<uint8_t>(prefix.back()) + 1);
+  return prefix;
+}
+
 std::string first_storage_key(Partition partition, uint32_t partitions) {
   std::string bytes;
   append_token(first_token_of(partition, partitions), bytes);

@@ -28,6 +28,9 @@ inline std::string position_before(Token token) {
   return storage_key(token, "", "").substr(0, sizeof(Token));
 }
 
+// The lowest position behind all storage keys that begin with this storage key.
+std::string position_behind_prefix(std::string prefix);
+
 // The lower end of a partition's range; the upper end is the next one's, or empty for the last.
 std::string first_storage_key(Partition partition, uint32_t partitions);
 std::string end_storage_key(Partition partition, uint32_t partitions);

@@ -2,6 +2,7 @@
 
 #include <rocksdb/table_properties.h>
 
+#include "base/check.h"
 #include "storage/rocksdb/rocksdb_tuning.h"
 #include "storage/rocksdb/rocksdb_versions.h"
 
@@ -12,26 +13,35 @@ constexpr bool kIgnoresErasures = ROCKSDB_MAJOR < 9;
 
 }  // namespace
 
-RocksdbCursor::RocksdbCursor(const Source& source, std::string_view lower, std::string_view upper)
+RocksdbCursor::RocksdbCursor(const Source& source, const Walk& walk)
     : source_(source),
-      upper_(upper),
+      reverse_(walk.reverse),
+      lower_(walk.reverse ? walk.lower : std::string_view()),
+      lower_slice_(lower_),
+      upper_(walk.upper),
       upper_slice_(upper_),
       snapshot_(&source.database),
       near_erasures_(kIgnoresErasures && source.erasures.flushed < source.erasures.begun) {
   rocksdb::ReadOptions options = read_options();
   if (!upper_.empty()) options.iterate_upper_bound = &upper_slice_;
-  options.fill_cache = false;  // a walk over a partition would push out what clients read
+  if (!lower_.empty()) options.iterate_lower_bound = &lower_slice_;
+  options.fill_cache = walk.caching == Caching::kOn;
 #if ROCKSDB_MAJOR < 9
   options.ignore_range_deletions = true;
   // Asked of each file as it is entered: before any key within its bounds is shown, which its tombstones
-  // widen.
+  // widen. That holds in both directions.
   options.table_filter = [this](const rocksdb::TableProperties& file) {
     if (file.num_range_deletions > 0) near_erasures_ = true;
     return true;
   };
 #endif
   iterator_.reset(source_.database.NewIterator(options, source_.family));
-  skip_to(lower);
+  if (reverse_) {
+    iterator_->SeekToLast();  // It goes to the last key below the upper bound.
+  } else {
+    iterator_->Seek(walk.lower);
+  }
+  pass_erased();
 }
 
 rocksdb::ReadOptions RocksdbCursor::read_options() {
@@ -40,18 +50,21 @@ rocksdb::ReadOptions RocksdbCursor::read_options() {
   return options;
 }
 
+void RocksdbCursor::step() { reverse_ ? iterator_->Prev() : iterator_->Next(); }
+
 void RocksdbCursor::next() {
-  iterator_->Next();
+  step();
   pass_erased();
 }
 
 void RocksdbCursor::skip_to(std::string_view from) {
+  CHECK(!reverse_);
   iterator_->Seek(from);
   pass_erased();
 }
 
 void RocksdbCursor::pass_erased() {
-  for (; near_erasures_ && iterator_->Valid(); iterator_->Next()) {
+  for (; near_erasures_ && iterator_->Valid(); step()) {
     rocksdb::PinnableSlice value;
     const rocksdb::Status found =
         source_.database.Get(read_options(), source_.family, iterator_->key(), &value);

@@ -34,7 +34,14 @@ class RocksdbCursor final : public Cursor {
     const RangeErasures& erasures;
   };
 
-  RocksdbCursor(const Source& source, std::string_view lower, std::string_view upper);
+  struct Walk {
+    std::string_view lower;
+    std::string_view upper;
+    bool reverse = false;
+    Caching caching = Caching::kOff;
+  };
+
+  RocksdbCursor(const Source& source, const Walk& walk);
 
   bool valid() const override { return looked_up_.ok() && iterator_->Valid(); }
   std::string_view key() const override { return iterator_->key().ToStringView(); }
@@ -45,9 +52,13 @@ class RocksdbCursor final : public Cursor {
 
  private:
   rocksdb::ReadOptions read_options();
+  void step();
   void pass_erased();
 
   const Source source_;
+  const bool reverse_;
+  const std::string lower_;  // only in reverse
+  const rocksdb::Slice lower_slice_;
   const std::string upper_;
   const rocksdb::Slice upper_slice_;
   rocksdb::ManagedSnapshot snapshot_;

@@ -138,8 +138,15 @@ class RocksdbEngine final : public Engine {
   }
 
   std::unique_ptr<Cursor> seek(Family family, std::string_view lower, std::string_view upper) override {
-    return std::make_unique<RocksdbCursor>(RocksdbCursor::Source{*open_.database, handle(family), erasures_},
-                                           lower, upper);
+    return open_cursor(family, {.lower = lower, .upper = upper});
+  }
+  std::unique_ptr<Cursor> seek_forward(Family family, std::string_view lower, std::string_view upper,
+                                       Caching caching) override {
+    return open_cursor(family, {.lower = lower, .upper = upper, .caching = caching});
+  }
+  std::unique_ptr<Cursor> seek_back(Family family, std::string_view lower, std::string_view upper,
+                                    Caching caching) override {
+    return open_cursor(family, {.lower = lower, .upper = upper, .reverse = true, .caching = caching});
   }
 
   Status flush() override {
@@ -193,6 +200,11 @@ class RocksdbEngine final : public Engine {
  private:
   rocksdb::ColumnFamilyHandle* handle(Family family) const {
     return open_.handles[static_cast<size_t>(family) + 1];
+  }
+
+  std::unique_ptr<Cursor> open_cursor(Family family, const RocksdbCursor::Walk& walk) {
+    return std::make_unique<RocksdbCursor>(RocksdbCursor::Source{*open_.database, handle(family), erasures_},
+                                           walk);
   }
 
   // A family that alone is ahead of the log makes damage there fatal.

@@ -123,6 +123,28 @@ const TokenLists::Node* TokenLists::next(const Node* node) const {
   return found != nullptr ? found : first_from(list_of(node->token) + 1);
 }
 
+// The trail has the node itself on its lowest levels, so the node is linked on each of them. There we walk
+// up to it from the nearest earlier place that the trail has.
+const TokenLists::Node* TokenLists::previous(const Node* node, Trail& trail) const {
+  const size_t list = list_of(node->token);
+  if (trail[0] == node) {
+    size_t level = 1;
+    while (level < trail.size() && trail[level] == node) ++level;
+    const void* place = level < trail.size() ? trail[level] : head_of(list);
+    while (level-- > 0) {
+      for (;;) {
+        const Node* behind = link_of(place, static_cast<int>(level)).load(std::memory_order_acquire);
+        if (behind == node) break;
+        place = behind;
+      }
+      trail[level] = place;
+    }
+  } else {
+    find(node->token, compare_.decode_key(node->entry()), trail.data());
+  }
+  return trail[0] != head_of(list) ? static_cast<const Node*>(trail[0]) : last_before(list);
+}
+
 const TokenLists::Node* TokenLists::first_from(size_t list) const {
   for (; list < lists_; list += kListsAWord - list % kListsAWord) {
     const uint64_t bits = used_[list / kListsAWord].load(std::memory_order_acquire) >> list % kListsAWord;
@@ -133,14 +155,19 @@ const TokenLists::Node* TokenLists::first_from(size_t list) const {
   return nullptr;
 }
 
-// Only backward iteration needs this, which is rare.
 const TokenLists::Node* TokenLists::last_before(size_t list) const {
-  while (list-- > 0) {
-    const void* place = head_of(list);
+  while (list > 0) {
+    const size_t word = (list - 1) / kListsAWord;
+    const size_t lists_in_word = list - word * kListsAWord;
+    const uint64_t bits =
+        used_[word].load(std::memory_order_acquire) & ~uint64_t{0} >> (kListsAWord - lists_in_word);
+    list = word * kListsAWord;
+    if (bits == 0) continue;
+    const void* place = head_of(list + static_cast<size_t>(std::bit_width(bits)) - 1);
     for (int level = kHeight - 1; level >= 0; --level) {
       while (const Node* behind = link_of(place, level).load(std::memory_order_acquire)) place = behind;
     }
-    if (place != head_of(list)) return static_cast<const Node*>(place);
+    return static_cast<const Node*>(place);
   }
   return nullptr;
 }

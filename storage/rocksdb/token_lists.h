@@ -1,13 +1,15 @@
 // The entries of a token memtable, in order: an array of skip lists, indexed by the first bits of the key.
 //
-// Each list is a skip list because keys are not always spread evenly. A hot key has many versions, a node of
-// a large cluster owns few partitions, and a transfer writes one partition after the other.
+// Each list is a skip list because keys are not always spread evenly. A hot key has many versions, the keys
+// of a group share a token, a node of a large cluster owns few partitions, and a transfer writes one
+// partition after the other.
 //
 // One thread inserts, and any number may read meanwhile. Nothing is ever removed.
 #pragma once
 
 #include <rocksdb/memtablerep.h>
 
+#include <array>
 #include <atomic>
 #include <cstddef>
 #include <cstdint>
@@ -17,6 +19,8 @@ namespace ringkv {
 
 class TokenLists {
  public:
+  static constexpr int kHeight = 8;  // The head of a list fills one cache line.
+
   // Its links lie in front of it in memory, the lowest last, and its entry lies behind it.
   struct Node {
     uint64_t token = 0;  // the first 8 bytes of the key, which decide nearly every comparison
@@ -26,6 +30,8 @@ class TokenLists {
   };
   // The memory must live as long as the lists. It need not be aligned.
   using Allocate = std::function<char*(size_t bytes)>;
+  // What a backward walk remembers between its steps: for each level, a place at or before its node.
+  using Trail = std::array<const void*, kHeight>;
 
   // There are 2^`index_bits` lists, and `index_bits` is 6 to 16.
   TokenLists(const rocksdb::MemTableRep::KeyComparator& compare, Allocate allocate, int index_bits);
@@ -38,6 +44,8 @@ class TokenLists {
   const Node* first() const { return first_from(0); }
   const Node* last() const { return last_before(lists_); }
   const Node* next(const Node* node) const;
+  // If `node` is what the last call with this trail returned, no keys are compared. A new trail is all zero.
+  const Node* previous(const Node* node, Trail& trail) const;
   const Node* first_not_below(const rocksdb::Slice& key) const;
   const Node* last_below(const rocksdb::Slice& key) const;
   // These two stay within one list, which has all versions of a key.
@@ -46,7 +54,6 @@ class TokenLists {
 
  private:
   using Link = std::atomic<Node*>;
-  static constexpr int kHeight = 8;  // The head of a list fills one cache line.
 
   // A place in a list is given by the address behind its links, so that a head and a node look alike.
   static Link& link_of(const void* place, int level) {

@@ -26,7 +26,7 @@ class TokenIterator : public MemTableRep::Iterator {
   bool Valid() const override { return node_ != nullptr; }
   const char* key() const override { return node_->entry(); }
   void Next() override { node_ = lists_.next(node_); }
-  void Prev() override { node_ = lists_.last_below(compare_.decode_key(node_->entry())); }
+  void Prev() override { node_ = lists_.previous(node_, trail_); }
   void Seek(const rocksdb::Slice& key, const char*) override { node_ = lists_.first_not_below(key); }
   void SeekForPrev(const rocksdb::Slice& key, const char*) override {
     node_ = lists_.first_not_below_in_list(key);
@@ -39,6 +39,7 @@ class TokenIterator : public MemTableRep::Iterator {
   const TokenLists& lists_;
   const MemTableRep::KeyComparator& compare_;
   const TokenLists::Node* node_ = nullptr;
+  TokenLists::Trail trail_{};
 };
 
 class ArenaIterator final : public TokenIterator {

@@ -6,6 +6,7 @@ import json
 import pathlib
 import subprocess
 import sys
+import tarfile
 import tempfile
 import unittest
 
@@ -26,9 +27,10 @@ def lines_in(file):
     return [json.loads(line) for line in gzip.decompress(file.read_bytes()).splitlines()]
 
 
-def position_of(line):
+def position_of(line, separator=None):
     bucket, key = line["bucket"].encode(), base64.b64decode(line["key_b64"])
-    return hashlib.sha1(bucket + b"\0" + key if bucket else key).digest()[:8], bucket, key
+    group = key.partition(separator)[0] if separator else key
+    return hashlib.sha1(bucket + b"\0" + group if bucket else group).digest()[:8], bucket, key
 
 
 def state_of(folder):
@@ -103,3 +105,30 @@ class BackupCase(unittest.TestCase):
         self.assertEqual(state_of(self.backups / report["id"]), state)
         self.assertEqual(report["keys"], len(state))
         self.assertTrue(self.offline("verify", report["id"])["intact"])
+
+
+class FixtureChecks:
+    """The tests of a BackupCase whose ARCHIVE has a full backup and an increment.
+
+    COUNTS has the keys, the written keys and the gone keys of each. STATE and CONTENT_DIGEST describe the increment.
+    """
+
+    def setUp(self):
+        super().setUp()
+        with tarfile.open(pathlib.Path(__file__).with_name(self.ARCHIVE)) as archive:
+            archive.extractall(self.scratch)
+
+    def test_is_listed_and_verified(self):
+        full, increment = self.offline("list")["backups"]
+        self.assertEqual((full["parent"], increment["parent"]), (None, full["id"]))
+        self.assertEqual([(one["keys"], one["keys_written"], one["keys_gone"]) for one in (full, increment)],
+                         self.COUNTS)
+        self.assertEqual(increment["content_digest"], self.CONTENT_DIGEST)
+        self.check(increment, self.STATE)
+
+    def test_is_restored(self):
+        with processes.Node() as node:
+            ctl(node, "restore", self.backups)
+            again = create(node, self.scratch / "again")
+        self.assertEqual(state_of(self.scratch / "again" / again["id"]), self.STATE)
+        self.assertEqual(again["content_digest"], self.CONTENT_DIGEST)

@@ -119,13 +119,57 @@ TEST_F(EmbeddedBackup, StreamsEachKeyOnceAndInOrderIfPagesAreGivenUp) {
   std::sort(expected.begin(), expected.end());
   const BackupOptions options{.bytes_per_second = 0};
   PageReader pages(*db_, options);
-  KeyStream stream(pages, buckets, {0, ~uint64_t{0}}, true);
+  KeyStream stream(pages, buckets, {}, ~uint64_t{0}, true);
 
   std::vector<Position> found;
   while (const std::optional<StreamedKey> key = *stream.next()) found.push_back(key->head.position);
 
   EXPECT_TRUE(found == expected);
   EXPECT_GT(pages.keys_read(), expected.size());
+}
+
+// The key "b\0key" of the default bucket has the token of the group "key" in the bucket "b".
+TEST_F(EmbeddedBackup, StreamBeginsInsideAGroupWithoutReadingItsEarlierKeys) {
+  ASSERT_TRUE(Admin(*db_, kPatience).create_bucket({.name = "b", .separator = ":"}).ok());
+  fill(100, "value", "b");
+  ASSERT_TRUE(db_->put(std::string("b\0key", 5), "earlier").ok());
+  const uint64_t token = token_of_key("key:", "b", ":");
+  const BackupOptions options{.bytes_per_second = 0};
+
+  for (const uint64_t last_token : {token, ~uint64_t{0}}) {
+    PageReader pages(*db_, options);
+    KeyStream stream(pages, {"", "b"}, {token, "b", "key:97"}, last_token, true);
+    std::vector<std::string> found;
+    while (const std::optional<StreamedKey> key = *stream.next()) found.push_back(key->whole.key);
+
+    EXPECT_EQ(found, (std::vector<std::string>{"key:97", "key:98", "key:99"}));
+    EXPECT_EQ(pages.keys_read(), 3U);
+  }
+}
+
+TEST_F(EmbeddedBackup, ListsAGroupOnceAndFetchesOnlyItsChangedKey) {
+  ASSERT_TRUE(Admin(*db_, kPatience).create_bucket({.name = "b", .separator = ":"}).ok());
+  fill(1000, "old", "b");
+  ASSERT_EQ(create_backup(*db_, backups_).status(), Status());
+  ASSERT_TRUE(db_->put("key:9", "new", {.bucket = "b"}).ok());
+
+  const BackupReport report = *create_backup(*db_, backups_);
+
+  EXPECT_EQ(report.backup.keys_written, 1U);
+  EXPECT_EQ(report.keys_read, 1001U);
+}
+
+TEST_F(EmbeddedBackup, GoesOverToReadingValuesInsideAGroup) {
+  ASSERT_TRUE(Admin(*db_, kPatience).create_bucket({.name = "b", .separator = ":"}).ok());
+  fill(1000, "old", "b");
+  ASSERT_EQ(create_backup(*db_, backups_).status(), Status());
+  fill(1000, "new", "b");
+
+  const BackupReport report = *create_backup(*db_, backups_);
+
+  EXPECT_EQ(report.backup.keys_written, 1000U);
+  EXPECT_LT(report.keys_read, 1200U);  // Listing each key and then fetching it would read 2,000.
+  EXPECT_EQ(verify_backup(backups_)->status(), Status());
 }
 
 TEST(BackupId, ComesAfterTheNewestEvenIfTheClockWasSetBack) {

@@ -85,8 +85,8 @@ class Listing(Directory):
         self.assertEqual(os.listdir(self.scratch), ["backups"])
 
     def test_refuses_a_newer_format(self):
-        (self.backups / "FORMAT").write_text("ringkv backup format 2\n")
-        self.assertRegex(self.complaint("prune", self.backups, "--keep", "1", code=WRONG_USE), "format 2.*format 1")
+        (self.backups / "FORMAT").write_text("ringkv backup format 3\n")
+        self.assertRegex(self.complaint("prune", self.backups, "--keep", "1", code=WRONG_USE), "format 3.*format 2")
 
     def test_a_writer_keeps_readers_out(self):
         with open(self.backups / "LOCK") as lock:
@@ -157,8 +157,17 @@ class Verifying(Directory):
         manifest = manifest_of(folder)
         outside = json.loads(json.dumps(manifest))
         next(one for one in outside["slices"] if "file" in one)["file"]["name"] = "../FORMAT"
+
+        def with_bucket(number, name, separator):
+            return {**manifest, "format": number,
+                    "buckets": [{**manifest["buckets"][0], "name": name, "separator_b64": separator}]}
+
         for wrong, cause in ((outside, '"name"'), ({**manifest, "parent": "../x"}, '"parent"'),
                              ({**manifest, "parent": IDS[5]}, '"parent"'),
+                             ({**manifest, "format": 3}, '"format"'), (with_bucket(1, "b", "Lw=="), '"format"'),
+                             (with_bucket(2, "b", "Ly8="), '"separator_b64"'),
+                             (with_bucket(2, "b", ""), '"separator_b64"'),
+                             (with_bucket(2, "", "Lw=="), '"separator_b64"'),
                              ({**manifest, "slices": manifest["slices"][1:]}, '"content_digest"'),
                              (manifest_of(self.backups / IDS[3]), "belongs to"),
                              (b"[" * 1_000_000, "more values"), (b"[" + b"0," * 1_000_000 + b"0]", "more values"),

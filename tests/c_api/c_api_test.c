@@ -301,6 +301,128 @@ static void test_calls(ringkv_store_t* store) {
   test_a_failed_setter_fails_the_call(store);
 }
 
+// ---- Ordered buckets and watches
+
+static void test_a_bucket_is_created_once(ringkv_store_t* store, const char* name) {
+  ringkv_bucket_options_t* options = ringkv_bucket_options_create();
+  OK(ringkv_bucket_options_set_separator(options, BYTES("/")));
+  OK(ringkv_create_bucket(store, name, options, &error));
+  FAILS(ringkv_create_bucket(store, name, NULL, &error), RINGKV_INVALID_ARGUMENT, "exists already");
+  OK(ringkv_bucket_options_set_exist_ok(options, 1));
+  OK(ringkv_create_bucket(store, name, options, &error));
+  OK(ringkv_bucket_options_set_separator(options, BYTES(":")));
+  FAILS(ringkv_create_bucket(store, name, options, &error), RINGKV_INVALID_ARGUMENT,
+        "exists with the separator");
+  FAILS(ringkv_create_bucket(store, NULL, NULL, &error), RINGKV_INVALID_ARGUMENT, "name");
+  ringkv_bucket_options_free(options);
+}
+
+static ringkv_request_options_t* options_for(const char* bucket) {
+  ringkv_request_options_t* options = ringkv_request_options_create();
+  OK(ringkv_request_options_set_bucket(options, bucket));
+  return options;
+}
+
+// A NULL key stands for the end of the scan.
+static int next_key_is(ringkv_scan_t* scan, const char* key) {
+  const ringkv_entry_t* entry = NULL;
+  OK(ringkv_scan_next(scan, &entry, &error));
+  if (key == NULL || entry == NULL) return key == NULL && entry == NULL;
+  return strcmp(ringkv_entry_key(entry, NULL), key) == 0;
+}
+
+static void test_a_range_comes_in_order_with_contexts(ringkv_store_t* store, const char* bucket) {
+  ringkv_request_options_t* options = options_for(bucket);
+  const char* const keys[] = {"a/3", "a/1", "b/2", "a/4", "a/2"};
+  for (int i = 0; i < 5; ++i) OK(ringkv_put(store, options, keys[i], 3, BYTES("old"), NULL, &error));
+  OK(ringkv_request_options_set_range(options, BYTES("a/2"), BYTES("a/4")));
+  ringkv_scan_t* scan = NULL;
+  OK(ringkv_scan(store, options, BYTES("a/"), &scan, &error));
+  REQUIRE(next_key_is(scan, "a/2") && ringkv_scan_buffered_count(scan) == 1);
+  REQUIRE(next_key_is(scan, "a/3") && next_key_is(scan, NULL));
+  ringkv_scan_free(scan);
+
+  OK(ringkv_request_options_set_range(options, NULL, 0, BYTES("a/4")));
+  OK(ringkv_request_options_set_reverse(options, 1));
+  OK(ringkv_request_options_set_page_size(options, 1));
+  OK(ringkv_request_options_set_wait(options, 600000));  // A reverse scan must not wait at its end.
+  OK(ringkv_scan(store, options, BYTES("a/"), &scan, &error));
+  REQUIRE(next_key_is(scan, "a/3") && next_key_is(scan, "a/2"));
+  const ringkv_entry_t* entry = NULL;
+  OK(ringkv_scan_next(scan, &entry, &error));
+  size_t size = 0;
+  const char* context = ringkv_entry_context(entry, &size);
+  OK(ringkv_request_options_set_context(options, context, size));
+  REQUIRE(next_key_is(scan, NULL));
+  ringkv_scan_free(scan);
+
+  ringkv_entry_t* read = NULL;
+  OK(ringkv_put(store, options, BYTES("a/1"), BYTES("new"), NULL, &error));
+  OK(ringkv_get(store, options, BYTES("a/1"), &read, &error));
+  REQUIRE(ringkv_entry_value_count(read) == 1 && has_value(read, BYTES("new")));
+  ringkv_entry_free(read);
+  ringkv_request_options_free(options);
+}
+
+static void test_a_scan_with_a_wait_follows_its_range(ringkv_store_t* store, const char* bucket) {
+  ringkv_request_options_t* options = options_for(bucket);
+  OK(ringkv_request_options_set_wait(options, 1));
+  ringkv_scan_t* scan = NULL;
+  OK(ringkv_scan(store, options, BYTES("log/"), &scan, &error));
+  REQUIRE(next_key_is(scan, NULL));
+  OK(ringkv_put(store, options, BYTES("log/2"), BYTES(""), NULL, &error));
+  REQUIRE(next_key_is(scan, "log/2") && next_key_is(scan, NULL));
+  OK(ringkv_put(store, options, BYTES("log/1"), BYTES(""), NULL, &error));
+  OK(ringkv_put(store, options, BYTES("log/3"), BYTES(""), NULL, &error));
+  REQUIRE(next_key_is(scan, "log/3"));
+
+  ringkv_request_options_cancel(options);
+  ringkv_request_options_free(options);
+  const ringkv_entry_t* entry = NULL;
+  FAILS(ringkv_scan_next(scan, &entry, &error), RINGKV_CANCELLED, "cancelled");
+  ringkv_scan_free(scan);
+}
+
+static void* cancel_waits(void* options) {
+  ringkv_request_options_cancel(options);
+  return NULL;
+}
+
+static void test_a_watch_returns_each_new_state(ringkv_store_t* store, const char* bucket) {
+  ringkv_request_options_t* options = options_for(bucket);
+  ringkv_entry_t* absent = NULL;
+  OK(ringkv_watch(store, options, BYTES("w"), NULL, &absent, &error));
+  REQUIRE(absent != NULL && ringkv_entry_value_count(absent) == 0);
+  ringkv_entry_t* entry = NULL;
+  OK(ringkv_request_options_set_wait(options, 1));
+  OK(ringkv_watch(store, options, BYTES("w"), ringkv_entry_cursor(absent), &entry, &error));
+  REQUIRE(entry == NULL);
+
+  OK(ringkv_request_options_set_wait(options, 600000));
+  OK(ringkv_put(store, options, BYTES("w"), BYTES("on"), NULL, &error));
+  OK(ringkv_watch(store, options, BYTES("w"), ringkv_entry_cursor(absent), &entry, &error));
+  REQUIRE(has_value(entry, BYTES("on")));
+  ringkv_entry_free(absent);
+
+  pthread_t thread;
+  ringkv_entry_t* none = NULL;
+  REQUIRE(pthread_create(&thread, NULL, cancel_waits, options) == 0);
+  FAILS(ringkv_watch(store, options, BYTES("w"), ringkv_entry_cursor(entry), &none, &error), RINGKV_CANCELLED,
+        "cancelled");
+  REQUIRE(pthread_join(thread, NULL) == 0);
+  FAILS(ringkv_watch(store, NULL, BYTES("w"), NULL, NULL, &error), RINGKV_INVALID_ARGUMENT, "entry");
+  FAILS(ringkv_watch(NULL, NULL, BYTES("w"), NULL, &none, &error), RINGKV_INVALID_ARGUMENT, "store");
+  ringkv_entry_free(entry);
+  ringkv_request_options_free(options);
+}
+
+static void test_ranges_and_watches(ringkv_store_t* store, const char* bucket) {
+  test_a_bucket_is_created_once(store, bucket);
+  test_a_range_comes_in_order_with_contexts(store, bucket);
+  test_a_scan_with_a_wait_follows_its_range(store, bucket);
+  test_a_watch_returns_each_new_state(store, bucket);
+}
+
 static void count_line(void* lines, int severity, const char* module, const char* message) {
   if (severity >= RINGKV_LOG_INFO && *module != '\0' && *message != '\0')
     __atomic_add_fetch((int*)lines, 1, __ATOMIC_RELAXED);
@@ -336,6 +458,8 @@ static void test_a_peer_and_its_client(const char* directory) {
 
   test_calls(client);
   test_calls(peer);
+  test_ranges_and_watches(client, "of-client");
+  test_ranges_and_watches(peer, "of-peer");
   test_calls_after_close_fail(client);
   test_calls_after_close_fail(peer);
   REQUIRE(log_lines > 0);

@@ -273,8 +273,7 @@ TEST_F(ClientTranscript, ABlindPutCarriesWhatTheClientHasSeenOfItsKey) {
   answer(sent_one().number, {}, GetResult{{"v"}, Context(read), 1, false});
   answer(second.number, {}, PutReceipt{});
   submit_put("k");
-  const Result<CausalContext> both =
-      decode_client_context(sent_one().put().seen, token_of(digest_of("", "k")));
+  const Result<CausalContext> both = decode_client_context(sent_one().put().seen, key_tag_of("", "k"));
   ASSERT_TRUE(both.ok());
   EXPECT_TRUE(both->covers({{NodeId{1}, kBoot}, 7}));
   EXPECT_TRUE(both->covers({{NodeId{2}, kBoot}, 3}));

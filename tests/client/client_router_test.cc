@@ -42,6 +42,20 @@ TEST_F(ClientRingTranscript, ASpreadGetThatIsRefusedGoesToAnotherOwner) {
   EXPECT_EQ(sent_to(3).size(), 0U);
 }
 
+TEST_F(ClientRingTranscript, RequestsForAGroupGoToItsFirstOwner) {
+  separators = {{"mail", '/'}};
+  know_all();
+  std::string group = "g";
+  while (Ring(ring).partition("mail", group) % 3 != 1) group += 'g';  // n2 is its first owner
+
+  for (int i = 0; i < 5; ++i) submit(ClientGet{.bucket = "mail", .key = group + '/' + std::to_string(i)});
+  submit(ClientScan{.bucket = "mail", .prefix = group + "/1", .reverse = true});
+  submit(ClientScan{.bucket = "mail", .prefix = group});
+
+  EXPECT_EQ(sent_to(2).size(), 6U);
+  EXPECT_EQ(std::get<ClientScan>(sent_one_to(1).request.body).prefix, group);
+}
+
 TEST_F(ClientRingTranscript, EverythingElseGoesToTheGivenNode) {
   know_all();
   submit(ClientStatus{});
@@ -469,7 +483,7 @@ TEST_F(StalledOwner, AHedgeAnswersAGetThatWasRefusedMeanwhile) {
 TEST_F(StalledOwner, ABlindPutDoesNotClaimWhatALateHedgeHasRead) {
   CausalContext newer;
   newer.vector.raise({NodeId{3}, boot_of(3)}, 1);
-  const Context unseen(encode_client_context(newer, token_of(digest_of("", key_of(2)))));
+  const Context unseen(encode_client_context(newer, key_tag_of("", key_of(2))));
   pass(milliseconds(10));
   answer_from(2, held_up, {}, GetResult{});
   answer_from(3, sent_one_to(3).number, {}, GetResult{.context = unseen});

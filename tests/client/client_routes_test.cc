@@ -72,7 +72,8 @@ TEST(ClientRoutes, AgreeWithTheRingAboutAHundredThousandKeys) {
       std::string key(1 + random.below(12), '\0');
       for (char& byte : key) byte = static_cast<char>(random.next());
       std::vector<std::string> expected;
-      for (const uint16_t owner : server.preference_list(server.partition(digest_of(bucket, key))))
+      for (const uint16_t owner :
+           server.preference_list(server.partition(group_digest_of(bucket, key, Separator()))))
         expected.push_back(server.member(owner).name);
       const std::vector<std::string> routed = routes->names_of_owners(bucket, key);
       different += routed != expected ? 1 : 0;

@@ -19,7 +19,7 @@ set_tests_properties(cluster.joining cluster.leaving cluster.replacing cluster.f
 # tools/test runs these suites side by side, with two slots for each core (tools/lib/run_tests.py). A suite that mostly
 # waits takes one slot. A suite that puts its nodes under load takes two.
 set_tests_properties(cluster.flapping cluster.joining cluster.large cluster.leaving cluster.moves cluster.replacing
-  cluster.routing cluster.soak PROPERTIES PROCESSORS 2)
+  cluster.routing cluster.soak cluster.bench_ranges PROPERTIES PROCESSORS 2)
 # kvbench saturates two cores, and its measurements last only 0.3 s.
 set_tests_properties(cluster.bench PROPERTIES PROCESSORS 4)
 # With --long, a hundred nodes need the whole machine.

@@ -25,10 +25,10 @@ void read_as_record(std::string_view bytes) {
 }
 
 void read_as_client_context(std::string_view bytes) {
-  constexpr Token kToken = 0;
-  const Result<CausalContext> context = decode_client_context(bytes, kToken);
+  constexpr KeyTag kTag{};
+  const Result<CausalContext> context = decode_client_context(bytes, kTag);
   if (!context.ok()) return;
-  const Result<CausalContext> reread = decode_client_context(encode_client_context(*context, kToken), kToken);
+  const Result<CausalContext> reread = decode_client_context(encode_client_context(*context, kTag), kTag);
   CHECK(reread.ok() && *reread == *context);
 }
 

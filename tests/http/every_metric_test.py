@@ -50,7 +50,7 @@ def connect_to(address):
 class EveryMetric(unittest.TestCase):
     def test_it_moves(self):
         stories = (self.members_that_fail, self.a_cut_link, self.a_slow_join, self.a_damaged_disk, self.a_node_with_tls,
-                   self.many_restarts)
+                   self.many_restarts, self.watches)
         self.read_initial_values()
         with concurrent.futures.ThreadPoolExecutor(len(stories)) as pool:
             for story in [pool.submit(story) for story in stories]:
@@ -208,6 +208,19 @@ class EveryMetric(unittest.TestCase):
                 file.write(bytes(100))
             node.kvctl("scrub")
             self.see([node], "store_fences_total", "damaged_files_total")
+
+    def watches(self):
+        with Node("--partitions", "16", http=True) as node, concurrent.futures.ThreadPoolExecutor(1) as pool:
+            path = "/v1/watch/k?after=" + request(node, "GET", "/v1/watch/k").json["after"]
+            request(node, "GET", path + "&wait=10ms")
+            request(node, "GET", path + "&wait=11m")
+            request(node, "GET", path + "&bucket=none")
+            pool.submit(request, node, "GET", path)
+            self.see([node], "waits", "watch_subscriptions")
+            done(node.kvctl("put", "k", "v"))
+            outcomes = ("changed", "unchanged", "ended", "refused")
+            self.see([node], "watch_reads_total", "watch_notices_total",
+                     *(f"wait_answers_total{{{outcome}}}" for outcome in outcomes))
 
     def many_restarts(self):
         with Node("--partitions", "16", http=True) as node:

@@ -125,6 +125,14 @@ class Answers(unittest.TestCase):
             {"op": "put", "key": "b", "value_b64": "dg==", "ttl": "1h", "context": "none"}, {"op": "get", "key": "b"},
             {"op": "delete", "key": "b"}, {"op": "get", "key": "b"}]})
 
+    def check_ranges_and_waits(self):
+        self.check(201, "POST", "/v1/buckets", json={"name": "mail", "separator": "/"})
+        self.check(200, "PUT", "/v1/kv/a/1?bucket=mail&ttl=1h", "v")
+        self.check(200, "GET", "/v1/keys?bucket=mail&prefix=a/&from=a/0&until=a/2&reverse=true&values=true&wait=1s")
+        for target in ("/v1/watch/a/1?bucket=mail", "/v1/watch/hash?", "/v1/watch?key_b64=_w"):
+            after = self.check(200, "GET", target).json["after"]
+            self.check(200, "GET", f"{target}&after={after}&wait=10ms")
+
     def check_updates(self):
         for key, op in (("counter", {"op": "incr", "by": "2"}), ("hash", {"op": "hset", "field": "f", "value": "v"}),
                         ("set", {"op": "sadd", "member_b64": "/w=="})):
@@ -203,6 +211,7 @@ class Answers(unittest.TestCase):
             self.assertEqual(self.check(200, "GET", "/openapi.json").body, SOURCE.read_bytes())
             self.check_keys()
             self.check_updates()
+            self.check_ranges_and_waits()
             self.check_reports()
             self.check_refusals()
             self.check_changes(cluster)

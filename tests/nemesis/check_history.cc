@@ -20,6 +20,9 @@ std::string context_in(const Event& event) {
   return from_base64(event.at("context").get<std::string>()).value();
 }
 
+// ranges_checker.py and watches_checker.py judge the other calls.
+bool is_judged_here(const Event& call) { return call.at("type") != "ranged" && call.at("type") != "watched"; }
+
 // A write with `primary` is on a quorum of owners. Any other may count a hint, and is owed only in the end.
 PutReceipt receipt_for(const Event& call) {
   if (!call.at("primary").get<bool>())
@@ -34,6 +37,7 @@ class Replay {
     if (kind == "healed") return history_.heal();
     if (kind == "call") return take_call(event);
     const Call& call = calls_.at(event.at("id"));
+    if (!is_judged_here(call.event)) return;
     call.event.at("type") == "plain" ? take_plain_answer(call, event) : take_typed_answer(call, event);
   }
 
@@ -68,7 +72,7 @@ class Replay {
       operation.context_source = event.at("after").get<size_t>();
     }
     Call call{event, history_.operations()[history_.invoke(std::move(operation), {})].invoked};
-    if (!is_plain && !reads) {
+    if (!is_plain && !reads && is_judged_here(event)) {
       UpdateLedger::Asked asked{.primary = event.at("primary"), .invoked = call.invoked};
       if (event.contains("removes")) asked.removes = event.at("removes").get<size_t>();
       call.update = updates_.asked(key, asked);

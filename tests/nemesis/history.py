@@ -6,13 +6,17 @@
 {"event": "answer", "id", "time", "outcome": "ok" | "refused" | "unknown"}. That of a get also has "values", and for a
  plain key "context" and "unconfirmed". "removed" tells whether the member to remove was there.
 {"event": "healed"}: all faults have ended and all copies are equal.
+
+ranges_checker.py judges the calls of the type "ranged", and watches_checker.py those of the type "watched". They
+describe the further fields of those calls. A call may name a "bucket".
 """
 import dataclasses
 import json
+import math
 import pathlib
 import threading
 import time
-from typing import Any, Callable
+from typing import Any, Callable, Iterable
 
 Fields = dict[str, Any]
 
@@ -32,6 +36,50 @@ class Sample:
     port: str
     is_write: bool
     outcome: str
+
+
+@dataclasses.dataclass
+class Call:
+    """A call with its answer. `begun` and `ended` are the numbers of their events."""
+
+    asked: Fields
+    begun: int
+    is_after_healing: bool
+    answer: Fields = dataclasses.field(default_factory=lambda: {"outcome": "unknown"})
+    ended: float = math.inf
+
+    def __str__(self) -> str:
+        return f"operation {self.asked['id']}"
+
+    @property
+    def is_ok(self) -> bool:
+        return bool(self.answer["outcome"] == "ok")
+
+    @property
+    def is_refused(self) -> bool:
+        return bool(self.answer["outcome"] == "refused")
+
+    def may_precede(self, read: "Call") -> bool:
+        """Tells whether the read can have seen this write."""
+        return not self.is_refused and self.begun < read.ended
+
+
+class Violation(Exception):
+    """A promise is broken. The text begins with the promise's name."""
+
+
+def calls_of(kind: str, events: Iterable[Fields]) -> list[Call]:
+    """Returns the calls of one type, in the order in which they began."""
+    calls: dict[int, Call] = {}
+    is_healed = False
+    for number, event in enumerate(events):
+        if event["event"] == "healed":
+            is_healed = True
+        elif event["event"] == "call" and event["type"] == kind:
+            calls[event["id"]] = Call(event, number, is_healed)
+        elif event["event"] == "answer" and event["id"] in calls:
+            calls[event["id"]].answer, calls[event["id"]].ended = event, number
+    return list(calls.values())
 
 
 class History:
@@ -59,9 +107,15 @@ class History:
             fields = {"outcome": type(error).__name__.lower(), "message": str(error)}
         with self.lock:
             answer = self._write(event="answer", id=call["id"], **fields)
-            self.samples.append(Sample(call["time"], answer["time"] - call["time"], call["port"], call["verb"] != "get",
-                                       answer["outcome"]))
+            if call["verb"] != "watch" and not call.get("waits"):  # The time of a wait is no latency.
+                self.samples.append(Sample(call["time"], answer["time"] - call["time"], call["port"],
+                                           call["verb"] not in ("get", "scan"), answer["outcome"]))
         return answer
+
+    def call(self, port: Any, **fields: Any) -> Fields:
+        """Makes a call through one of the clients of ports.py, and returns the answer."""
+        call = self.begin(port=port.name, **fields)
+        return self.perform(call, lambda: port.request(call))
 
     def mark_healed(self) -> None:
         with self.lock:
@@ -69,6 +123,11 @@ class History:
 
     def close(self) -> None:
         self._file.close()
+
+    def read_calls(self, kind: str) -> list[Call]:
+        """The history must be closed."""
+        with self.path.open() as lines:
+            return calls_of(kind, map(json.loads, lines))
 
     def _write(self, **event: Any) -> Fields:
         event["time"] = round(self.now(), 6)

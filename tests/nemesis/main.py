@@ -45,8 +45,9 @@ def parse_arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(
         prog="tools/nemesis", allow_abbrev=False,
         description="Runs real nodes on loopback under faults, with clients on the native, HTTP and Redis ports. It "
-        "then checks that no acknowledged write is lost, no deleted value is back, no refused write is visible, and "
-        "every counter is within its bounds. The exit code is 0 if all of that holds, 1 if not, 2 for a wrong use, and "
+        "then checks that no acknowledged write is lost, no deleted value is back, no refused write is visible, "
+        "every counter is within its bounds, ranges are ordered and complete, and watches never go back. "
+        "The exit code is 0 if all of that holds, 1 if not, 2 for a wrong use, and "
         "3 if it could not run.", epilog="Example: tools/nemesis --minutes 1 --plot timeline.svg")
     parser.add_argument("--minutes", type=minutes_of, default=1, metavar="M",
                         help=f"How long faults go on, up to {MINUTES_MAX} (default: 1)")
@@ -86,6 +87,7 @@ def report(experiment: "Experiment", seed: int) -> str:
     for port in sorted({sample.port for sample in experiment.history.samples}):
         outcomes = collections.Counter(sample.outcome for sample in experiment.history.samples if sample.port == port)
         print(f"{port}: {outcomes['ok']} ok, {outcomes['refused']} refused, {outcomes['unknown']} unknown")
+    print(f"checked: {experiment.scans} scans with keys, {experiment.changes} changes seen by watchers")
     for problem in experiment.problems:
         print(problem)
     return f"FAILED: seed {seed}" if experiment.problems else f"ok: seed {seed} kept every promise"

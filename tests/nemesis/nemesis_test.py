@@ -1,4 +1,5 @@
 """tools/nemesis passes on real nodes, and fails on nodes with a planted fault."""
+import itertools
 import json
 import os
 import pathlib
@@ -7,7 +8,10 @@ import tempfile
 import unittest
 from xml.etree import ElementTree
 
+from history import Violation, calls_of
 from processes import BIN, ROOT
+from ranges_checker import check_ranges
+from watches_checker import check_watches
 
 # What `kvctl --json get k` shows after one put. The checkers rely on a context covering the values beside it.
 CONTEXT_OF_ONE_PUT = "AV0OOT2c1/sTlfg3/bRjBgABCOW3GvEAEfwh8iB/fxAhrgE7VGl2"
@@ -79,6 +83,126 @@ class Checker(unittest.TestCase):
                       [write("counter"), write("counter", "unknown"), get("counter", "1"), get("counter", "5")]):
             run = self.verdict(*calls)
             self.assertEqual(run.returncode, 0, (calls, run))
+
+
+HEALED = "healed"
+
+
+def events_of(kind, steps):
+    """A step is HEALED, or a call with its answer. A list of steps begins all its calls before any is answered."""
+    numbers = itertools.count()
+    for step in steps:
+        if step == HEALED:
+            yield {"event": "healed"}
+            continue
+        together = [(next(numbers), *each) for each in (step if isinstance(step, list) else [step])]
+        yield from ({"event": "call", "id": number, "type": kind, **call} for number, call, _ in together)
+        yield from ({"event": "answer", "id": number, **answer} for number, _, answer in together)
+
+
+class PythonChecker(unittest.TestCase):
+    def assert_verdicts(self, kind, check, wrong=(), right=()):
+        for promise, steps in wrong:
+            with self.subTest(steps=steps), self.assertRaisesRegex(Violation, f"^{promise}:"):
+                check(calls_of(kind, events_of(kind, steps)))
+        for steps in right:
+            with self.subTest(steps=steps):
+                check(calls_of(kind, events_of(kind, steps)))
+
+
+def stored(name, outcome="ok", primary=True):
+    return {"verb": "put", "key": f"g/{name}", "value": "v", "primary": primary}, {"outcome": outcome}
+
+
+def erased(name, outcome="ok", primary=True):
+    return {"verb": "delete", "key": f"g/{name}", "primary": primary}, {"outcome": outcome}
+
+
+def scan(names, low=None, until=None, reverse=False, complete=True, values=("v",), group="g"):
+    """Each letter of `names` is a key that the scan shows."""
+    entries = [{"key": f"g/{name}", "values": list(values)} for name in names]
+    return ({"verb": "scan", "key": f"{group}/", "from": low and f"g/{low}", "until": until and f"g/{until}",
+             "reverse": reverse}, {"outcome": "ok", "entries": entries, "complete": complete})
+
+
+class RangesChecker(PythonChecker):
+    ABC = [stored("a"), stored("b"), stored("c")]
+
+    def test_each_kind_of_wrong_scan_is_rejected(self):
+        self.assert_verdicts("ranged", check_ranges, wrong=[
+            ("range order", [*self.ABC, scan("acb")]),
+            ("range order", [*self.ABC, scan("abbc")]),
+            ("range order", [*self.ABC, scan("abc", reverse=True)]),
+            ("range bounds", [*self.ABC, scan("abc", low="b")]),
+            ("range bounds", [*self.ABC, scan("cba", until="c", reverse=True)]),
+            ("range bounds", [*self.ABC, scan("a", group="h")]),
+            ("I1", [*self.ABC, scan("")]),
+            ("I1", [*self.ABC, scan("ab")]),
+            ("I1", [*self.ABC, scan("c", low="b")]),
+            ("I1", [*self.ABC, scan("ac", complete=False)]),
+            ("I1", [*self.ABC, scan("b", reverse=True, complete=False)]),
+            ("I1", [*self.ABC, erased("b", "refused"), scan("ac")]),
+            ("I1", [*self.ABC, scan("ac"), erased("b")]),
+            ("I1", [stored("a", primary=False), HEALED, scan("")]),
+            ("I2", [*self.ABC, erased("b"), scan("abc")]),
+            ("I2", [*self.ABC, erased("b", primary=False), HEALED, scan("abc")]),
+            ("I5", [stored("a", "refused"), scan("a")]),
+            ("I6", [scan("a")]),
+            ("I6", [scan("a"), stored("a")]),
+            ("I6", [stored("a"), scan("a", values=["w"])]),
+            ("I6", [stored("a"), scan("a", values=["v", "v"])])])
+
+    def test_a_scan_owes_only_what_was_acknowledged_before_it_and_lies_in_its_range(self):
+        self.assert_verdicts("ranged", check_ranges, right=[
+            [*self.ABC, scan("abc"), scan("cba", reverse=True), scan("b", low="b", until="c")],
+            [*self.ABC, scan("a", complete=False), scan("c", reverse=True, complete=False)],
+            [[stored("a"), scan(""), scan("a")]],
+            [stored("a"), [scan(""), scan("a"), erased("a")], scan("")],
+            [stored("a", "unknown"), scan("a"), scan(""), HEALED, scan("a")],
+            [stored("a"), erased("a", "unknown"), scan(""), scan("a")],
+            [stored("a", primary=False), scan(""), scan("a"), erased("a", primary=False), scan("a")]])
+
+
+def changed(value, *saw, outcome="ok"):
+    """A put of the value, or a delete if that is None."""
+    return {"verb": "put" if value else "delete", "key": "k", "value": value, "saw": list(saw)}, {"outcome": outcome}
+
+
+def heard(*values, watcher=0, is_change=True):
+    return {"verb": "watch", "key": "k", "watcher": watcher}, {"outcome": "ok", "changed": is_change, "values": values}
+
+
+def final(*values):
+    return {"verb": "get", "key": "k"}, {"outcome": "ok", "values": values}
+
+
+class WatchesChecker(PythonChecker):
+    ABC = [changed("a"), changed("b", "a"), changed("c", "b")]
+
+    def test_each_kind_of_wrong_answer_is_rejected(self):
+        self.assert_verdicts("watched", check_watches, wrong=[
+            ("watch order", [*self.ABC, heard("b"), heard("a")]),
+            ("watch order", [*self.ABC, heard("c"), heard("a")]),
+            ("watch order", [*self.ABC, heard("a", "b")]),
+            ("watch order", [changed("a"), heard("a"), changed(None, "a"), heard(), heard("a")]),
+            ("watch order", [changed("a"), heard("a"), heard()]),
+            ("watch order", [changed("a"), heard("a"), heard(), changed(None, "a")]),
+            ("watch order", [changed("a"), heard("a"), changed(None, "a", outcome="refused"), heard()]),
+            ("watch repeat", [changed("a"), heard("a"), heard("a")]),
+            ("watch end", [*self.ABC, heard("c"), heard("b", watcher=1), HEALED, final("c")]),
+            ("watch end", [changed("a"), heard("a"), changed(None, "a"), HEALED, final()]),
+            ("watch end", [heard(is_change=False), HEALED, final()]),
+            ("I5", [changed("a", outcome="refused"), heard("a")]),
+            ("I6", [heard("a")]),
+            ("I6", [heard("a"), changed("a")])])
+
+    def test_a_watch_may_skip_states_and_show_siblings(self):
+        self.assert_verdicts("watched", check_watches, right=[
+            [heard(), *self.ABC, heard("c"), heard("c", is_change=False), HEALED, final("c")],
+            [*self.ABC, heard("c"), heard("b", watcher=1), HEALED, final("c"), heard("c", watcher=1)],
+            [changed("a"), heard("a"), [heard(), changed(None, "a", outcome="unknown")], HEALED, final()],
+            [changed("a"), changed("b", "a", outcome="unknown"), changed("c", "a"), heard("c"), heard("b", "c")],
+            [changed("a"), heard("a"), changed("b"), heard("b")]])
 
 
 if __name__ == "__main__":

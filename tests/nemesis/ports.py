@@ -2,9 +2,11 @@
 import base64
 import contextlib
 import http.client
+import itertools
 import json
 import random
 import ssl
+import urllib.parse
 from typing import Any, Iterator, Optional
 
 import ringkv
@@ -16,6 +18,11 @@ from support import Response
 
 TIMEOUT_S = 2
 SOCKET_TIMEOUT_S = TIMEOUT_S + 1
+WAIT = "300ms"  # for watches and waiting scans over HTTP; it must fit into the socket's timeout
+
+
+def texts_of(encoded: list[str]) -> list[str]:
+    return [base64.b64decode(value).decode() for value in encoded]
 
 
 class NativePort:
@@ -27,26 +34,44 @@ class NativePort:
     def __init__(self, cluster: FaultyCluster, route: bool = True) -> None:
         self._store = ringkv.connect([node.client for node in cluster.staying()], route=route, connect_timeout=10,
                                      ca_pem=cluster.ca_file and cluster.ca_file.read_text(), token=cluster.token)
+        self._states: Optional[Iterator[Any]] = None
 
     def close(self) -> None:
         self._store.close()
 
     def request(self, call: Fields) -> Fields:
         try:
-            return self._get(call["key"]) if call["verb"] == "get" else self._write(call)
+            return {"get": self._get, "scan": self._scan, "watch": self._watch}.get(call["verb"], self._write)(call)
         except ringkv.UnknownOutcomeError as error:
             raise Unknown(error) from None
         except ringkv.Error as error:
             raise Refused(error) from None
 
-    def _get(self, key: str) -> Fields:
-        found = self._store.get(key, timeout=TIMEOUT_S)
+    def _get(self, call: Fields) -> Fields:
+        found = self._store.get(call["key"], bucket=call.get("bucket"), timeout=TIMEOUT_S)
         values = found.members if found.type == "set" else found.values
         return {"values": [value.decode() for value in values], "context": base64.b64encode(found.context).decode(),
                 "unconfirmed": found.unconfirmed}
 
+    def _scan(self, call: Fields) -> Fields:
+        scan = self._store.scan(call["key"], bucket=call["bucket"], start=call["from"], until=call["until"],
+                                reverse=call["reverse"], page_size=call["page_size"], timeout=TIMEOUT_S)
+        entries = [{"key": entry.key.decode(), "values": [value.decode() for value in entry.values],
+                    "context": base64.b64encode(entry.context).decode()}
+                   for entry in itertools.islice(scan, call["limit"])]
+        return {"entries": entries, "complete": len(entries) < call["limit"]}
+
+    def _watch(self, call: Fields) -> Fields:
+        """Waits until the key changes or the port is closed. A port watches only one key."""
+        states, self._states = self._states, None  # An iterator that fails is not used again.
+        states = states or self._store.watch(call["key"], bucket=call.get("bucket"), after=call["after"] or None,
+                                             timeout=TIMEOUT_S)
+        state = next(states)
+        self._states = states
+        return {"changed": True, "values": [value.decode() for value in state.values], "after": state.cursor}
+
     def _write(self, call: Fields) -> Fields:
-        options = {"primary": call["primary"], "timeout": TIMEOUT_S}
+        options = {"bucket": call.get("bucket"), "primary": call["primary"], "timeout": TIMEOUT_S}
         if call["verb"] == "add":
             self._store.increment(call["key"], call["amount"], **options)
         elif call["verb"] == "put":
@@ -101,13 +126,19 @@ class HttpPort(SocketPort):
 
     def request(self, call: Fields) -> Fields:
         key = call["key"]
+        bucket = f"&bucket={call['bucket']}" if call.get("bucket") else ""
+        if call["verb"] == "scan":
+            return self._scan(call)
+        if call["verb"] == "watch":
+            cursor = f"&after={call['after']}" if call["after"] else ""
+            state = self._send("GET", f"/v1/watch/{key}?wait={WAIT}{cursor}{bucket}").json
+            return {"changed": state["changed"], "values": texts_of(state["values"]), "after": state["after"]}
         if call["verb"] == "get":
-            answer = self._send("GET", f"/v1/kv/{key}?format=json")
-            values = answer.json["values"] if answer.status == 200 else []
-            return {"values": [base64.b64decode(value).decode() for value in values],
+            answer = self._send("GET", f"/v1/kv/{key}?format=json{bucket}")
+            return {"values": texts_of(answer.json["values"]) if answer.status == 200 else [],
                     "context": answer.headers["Ringkv-Context"] or "",
                     "unconfirmed": answer.headers["Ringkv-Unconfirmed"] == "true"}
-        query = f"?primary={json.dumps(call['primary'])}"
+        query = f"?primary={json.dumps(call['primary'])}{bucket}"
         if call["verb"] == "add":
             body = json.dumps({"key": key, "ops": [{"op": "incr", "by": str(call["amount"])}]})
             self._send("POST", f"/v1/update{query}", body, {"Content-Type": "application/json"})
@@ -116,13 +147,28 @@ class HttpPort(SocketPort):
                        {"Ringkv-Context": call["context"] or "none"})
         return {}
 
+    def _scan(self, call: Fields) -> Fields:
+        """Follows the cursor until it has `limit` keys. Another node may serve the next page."""
+        query = {"bucket": call["bucket"], "prefix": call["key"], "from": call["from"], "until": call["until"],
+                 "reverse": call["reverse"] and "true", "limit": call["page_size"], "values": "true",
+                 "wait": call["waits"] and WAIT}
+        entries: list[Fields] = []
+        while True:
+            given = {name: value for name, value in query.items() if value}
+            page = self._send("GET", f"/v1/keys?{urllib.parse.urlencode(given)}").json
+            entries += [{"key": entry["key"], "values": texts_of(entry["values"]), "context": entry["context"]}
+                        for entry in page["entries"]]
+            if page["after"] is None or len(entries) >= call["limit"]:
+                return {"entries": entries, "complete": page["after"] is None}
+            query.update(after=page["after"], wait=None)
+
     def _send(self, method: str, target: str, body: Optional[str] = None,
               headers: Optional[dict[str, str]] = None) -> Response:
         login = {"Authorization": f"Bearer {self._token}"} if self._token else {}
         with self._connected() as connection:
             connection.request(method, f"{target}&timeout={TIMEOUT_S}s", body, login | (headers or {}))
             answer = Response(connection.getresponse())
-        if answer.status == 200 or (method, answer.status) == ("GET", 404):
+        if answer.status == 200 or ((method, answer.status) == ("GET", 404) and target.startswith("/v1/kv/")):
             return answer
         raise (Unknown if answer.status == 504 else Refused)(answer)
 

@@ -41,10 +41,7 @@ class Workload(Load):
         return list(self._writes)
 
     def get(self, port: Port, key: str) -> Fields:
-        return self._perform(port, self._history.begin(port=port.name, type=key.split(":")[0], verb="get", key=key))
-
-    def _perform(self, port: Port, call: Fields) -> Fields:
-        return self._history.perform(call, lambda: port.request(call))
+        return self._history.call(port, type=key.split(":")[0], verb="get", key=key)
 
     def _reserve_write(self, kind: str, slot: int) -> tuple[str, int]:
         """Returns the slot's key and the number of the write."""
@@ -61,8 +58,8 @@ class Workload(Load):
         if seen["outcome"] != "ok":
             return
         write = {"verb": "delete"} if chance.random() < 0.25 else {"verb": "put", "value": f"{key}.{number}"}
-        self._perform(port, self._history.begin(port=port.name, type="plain", key=key, context=seen["context"],
-                                                after=seen["id"], primary=chance.random() < 0.5, **write))
+        self._history.call(port, type="plain", key=key, context=seen["context"], after=seen["id"],
+                           primary=chance.random() < 0.5, **write)
 
     def _add(self, port: Port, kind: str, slot: int, chance: random.Random) -> None:
         primary = not isinstance(port, RedisPort) and chance.random() < 0.5
@@ -73,4 +70,4 @@ class Workload(Load):
             if kind == "set" and number > 0 and chance.random() < 0.3:
                 write["removes"] = chance.randrange(number)
             call = self._history.begin(port=port.name, type=kind, verb="add", key=key, primary=primary, **write)
-        self._perform(port, call)
+        self._history.perform(call, lambda: port.request(call))

@@ -47,6 +47,17 @@ TEST_F(JudgeHealth, AClusterWithoutProblemsHasNoWarnings) {
   EXPECT_TRUE(health().warnings.empty());
 }
 
+TEST_F(JudgeHealth, TheFullestGroupIsOneWarning) {
+  make_members(3);
+  report_of(1).fullest_group_percent = 55;
+  report_of(2).fullest_group_percent = 62;
+  report_of(2).fullest_group_partition = 9;
+  EXPECT_TRUE(health().healthy);
+  EXPECT_EQ(health().warnings, std::vector<std::string>{
+                                   "a group of an ordered bucket in partition 9 has reached 62% of its size "
+                                   "limit; add a month or a number to the group's name"});
+}
+
 TEST_F(JudgeHealth, OneOfThreeDownIsAWarningAndTwoAreAnOutage) {
   make_members(3);
   stop(2);

@@ -1,4 +1,4 @@
-"""The Python example, and the code blocks of the pages about Python and C."""
+"""The Python example, and the code blocks of the pages about Python, C and watches."""
 import sys
 import unittest
 
@@ -15,9 +15,12 @@ class Examples(TestCase):
         blocks = code_blocks(ROOT / "docs/python.md", "python")
         self.assert_script_prints("\n".join(blocks), "b'user:1' [b'Ada']\n")
 
+    def test_the_blocks_of_the_watch_page_run_in_order(self):
+        blocks = code_blocks(ROOT / "docs/watch.md", "python")
+        self.assert_script_prints("\n".join(blocks), "[b'on']\n[b'off']\nb'lobby/0042' [b'hello']\n")
+
     def test_the_program_of_the_c_page_compiles_and_runs(self):
-        (program,) = code_blocks(ROOT / "docs/c-api.md", "c")
-        (self.folder / "hello.c").write_text(program)
+        (self.folder / "hello.c").write_text("\n".join(code_blocks(ROOT / "docs/c-api.md", "c")))
         compiled = self.run_program("gcc", "-std=c99", "-Wall", "-Wextra", "-Wpedantic", "-Werror", "hello.c", "-o",
                                     "hello", f"-I{ROOT}/include", LIBRARY, f"-Wl,-rpath,{LIBRARY.parent}")
         self.assertEqual(compiled.returncode, 0, compiled.stderr)

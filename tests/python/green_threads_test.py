@@ -35,6 +35,53 @@ class GreenThreads(TestCase):
             print(threads == {os.readlink("/proc/thread-self")}, any("shop" in entry for entry in entries))
             """, "[b'v']\nTrue True\n")
 
+    def test_other_greenlets_run_during_a_wait_and_can_end_it(self):
+        self.assert_prints_when_patched("""
+            import threading, time, ringkv
+            def soon(function):
+                threading.Timer(0.05, function).start()
+            peer = ringkv.open(DIRECTORY, bootstrap=True, replicas=1, partitions=16, client_address="127.0.0.1:0")
+            peer.create_bucket("log", separator="/")
+            for name, db in (("a/", ringkv.connect(peer.client_address)), ("b/", peer)):
+                watch, scan = db.watch(name, bucket="log"), db.scan(name, bucket="log", follow=True)
+                next(watch)
+                soon(lambda: db.put(name, b"v", bucket="log"))
+                print(next(scan).values, next(watch).values)
+                soon(scan.close)
+                print(list(scan))
+                soon(db.close)
+                try:
+                    next(watch)
+                except ringkv.FailedError as error:
+                    print(error.code.name)
+            """, "[b'v'] [b'v']\n[]\nCLOSED\n" * 2)
+
+    def test_ctrl_c_and_a_timeout_end_a_wait_and_leave_no_thread_or_descriptor(self):
+        self.assert_prints_when_patched("""
+            import gc, os, signal, sys, time, ringkv
+            db = ringkv.open(DIRECTORY, bootstrap=True, replicas=1, partitions=16, log=False)
+            watch = db.watch("k", wait=600)
+            next(watch)
+            descriptors = len(os.listdir("/proc/self/fd"))
+            Timeout = sys.modules[DIRECTORY].Timeout
+            try:
+                with Timeout(0.05):
+                    next(watch)
+            except Timeout:
+                print("timeout")
+            signal.signal(signal.SIGALRM, signal.default_int_handler)
+            try:
+                signal.setitimer(signal.ITIMER_REAL, 0.05)
+                next(watch)
+            except KeyboardInterrupt:
+                print("interrupted")
+            while len(sys._current_frames()) > 1 or len(os.listdir("/proc/self/fd")) > descriptors:
+                gc.collect()
+                time.sleep(0.01)
+            db.put("k", b"v")
+            print(next(watch).values)
+            """, "timeout\ninterrupted\n[b'v']\n")
+
     def test_a_failed_open_raises_and_the_process_exits_with_an_open_peer(self):
         self.assert_prints_when_patched("""
             import ringkv

@@ -1,5 +1,6 @@
 """Imports the module of the checkout, and has the fixtures of its tests."""
 import contextlib
+import json
 import os
 import pathlib
 import socket
@@ -13,14 +14,19 @@ import unittest
 TESTS = pathlib.Path(__file__).resolve().parents[1]
 sys.path[1:1] = [str(TESTS.parent / "python"), str(TESTS / "cluster"), str(TESTS / "manual")]
 from pages import code_blocks  # noqa: E402
-from processes import BIN, LONG, WAIT_S, Node, free_ports, wait_until  # noqa: E402
+from processes import BIN, LONG, WAIT_S, Cluster, Node, free_ports, kvctl, wait_until  # noqa: E402
 
 ROOT = TESTS.parent
 LIBRARY = pathlib.Path(os.environ.setdefault("RINGKV_LIBRARY", str(BIN.resolve().parent / "lib/libringkv.so.0")))
 import ringkv  # noqa: E402
 
-__all__ = ["LIBRARY", "LONG", "ROOT", "WAIT_S", "Node", "Relay", "TestCase", "code_blocks", "free_ports", "ringkv",
-           "wait_until"]
+__all__ = ["LIBRARY", "LONG", "ROOT", "WAIT_S", "Cluster", "Node", "Relay", "TestCase", "code_blocks", "free_ports",
+           "ringkv", "wait_until", "waits_at"]
+
+
+def waits_at(address):
+    """How many watches and waiting scans the node with this client address holds."""
+    return json.loads(kvctl("--node", address, "--json", "stats").stdout)["watch.waiting"]
 
 
 class TestCase(unittest.TestCase):

@@ -7,6 +7,7 @@ import json
 import time
 import unittest
 
+from following import Follower, wait_for_waits
 from processes import DONE, WAIT_S, Cluster, Node, kvctl, wait_until
 from support import REFUSED, Connection, endpoint, error_in, field, fixed64, refusal_in, tls_context
 
@@ -204,6 +205,51 @@ class EndedLogins(unittest.TestCase):
     def test_an_administrator_that_revokes_its_own_token_gets_the_answer(self):
         answer = kvctl_as(create("leaving", "admin"), "token", "revoke", "leaving")
         self.assertEqual(answer.returncode, DONE, answer.stderr)
+
+
+class Waits(unittest.TestCase):
+    VERBS = (("watch", "a/1"), ("scan", "--prefix", "a/", "--follow"))
+
+    @classmethod
+    def setUpClass(cls):
+        admin("bucket", "create", "chat", "--separator", "/")
+        admin("--bucket", "chat", "put", "a/1", "private-value")
+        cursor = json.loads(admin("--bucket", "chat", "watch", "a/1", "--once"))["after"]
+        cls.targets = (f"/v1/watch/a/1?bucket=chat&after={cursor}", "/v1/keys?bucket=chat&prefix=a/&from=a/2")
+
+    def test_ranges_and_waits_need_the_role_read_for_their_bucket(self):
+        for number, (role, code, status) in enumerate((("read:chat", DONE, 200), ("read:other", FORBIDDEN, 403),
+                                                       ("monitor", FORBIDDEN, 403))):
+            token = create(f"waiter-{number}", role)
+            for words in (("watch", "a/1", "--once"), ("scan", "--prefix", "a/", "--reverse"),
+                          ("scan", "--prefix", "a/", "--follow", "--limit", "1")):
+                self.assertEqual(kvctl_as(token, "--bucket", "chat", *words).returncode, code, (role, words))
+            for target in self.targets:
+                for wait in ("0s", "10ms"):
+                    self.assertEqual(ask(token, "GET", f"{target}&wait={wait}").status, status, (role, target))
+
+    def test_revocation_ends_waits(self):
+        token = create("revoked-waiter", "read:chat")
+        file = cluster.secrets / "waiter.token"
+        file.touch(0o600)
+        file.write_text(token)
+        login = ("--ca", cluster.ca_file, "--token-file", file, "--bucket", "chat")
+        followers = [self.enterContext(Follower(cluster["n1"], *login, *verb)) for verb in self.VERBS]
+        for follower in followers:
+            self.assertIn("a/1", follower.line())
+        connections = [self.enterContext(https("n2")) for _ in self.targets]
+        for connection, target in zip(connections, self.targets):
+            connection.request("GET", f"{target}&wait=10m", headers={"Authorization": f"Bearer {token}"})
+        wait_for_waits(4, *cluster.live())
+
+        admin("token", "revoke", "revoked-waiter")
+
+        for connection in connections:
+            answer = connection.getresponse()
+            self.assertEqual((answer.status, answer.headers["Connection"]), (401, "close"))
+            self.assertNotIn(b"values", answer.read())
+        self.assertEqual([follower.wait()[0] for follower in followers], [FORBIDDEN] * 2)
+        wait_for_waits(0, *cluster.live())
 
 
 class AuditLog(unittest.TestCase):

@@ -38,6 +38,25 @@ TEST_F(ApiTokens, WorkAtEveryMemberOnceTheirCreationReturns) {
   }
 }
 
+TEST_F(ApiTokens, ARevokedOneEndsItsWatchesAndShowsThemNoLaterPut) {
+  SimulatedClient& client = client_of(2, &make_token("reader", "read"));
+  std::vector<StatusCode> answers;
+  for (const char* key : {"written", "quiet"}) {
+    const std::string cursor = std::get<WatchResult>(ask(client, ClientWatch{.key = key}).body).after;
+    client.submit({ClientWatch{"", key, cursor, 60'000}, std::chrono::seconds(5)},
+                  [&answers](const ClientReply& reply) { answers.push_back(reply.status.code()); });
+    client.end_turn();
+  }
+  pass(std::chrono::seconds(1));
+  ASSERT_TRUE(answers.empty());
+
+  EXPECT_TRUE(revoke("reader").empty());
+  EXPECT_EQ(operate(1, ClientPut{.key = "written", .change = PutValue{"v"}}).status, Status());
+  pass(std::chrono::milliseconds(500));
+
+  EXPECT_EQ(answers, std::vector(2, StatusCode::kForbidden));
+}
+
 TEST_F(ApiTokens, AreNeededAlsoOverTls) {
   SimulatedCredentials& tokenless = make_token("shop", "write");
   tokenless.token.clear();

@@ -51,6 +51,16 @@ TEST(Simulation, ACoreOfARingOfFiveGoesOn) {
   EXPECT_GT(sum.sightings.find(sighting::kCoreServesKey)->second, 40U);
 }
 
+// Only a run without faults bounds the time in which a wait hears of a put.
+TEST(Simulation, RangesAndWatchesKeepTheirPromisesWithoutFaults) {
+  const SimulationResult result =
+      simulate({.seed = 1, .nodes = 5, .duration = seconds(120), .ordered = true});
+  expect_kept(1, result);
+  for (const std::string_view met :
+       {sighting::kRangeContinued, sighting::kRangeContextUsed, sighting::kWatchWoken, sighting::kRangeWoken})
+    EXPECT_GT(result.sightings.find(met)->second, 0U) << met;
+}
+
 TEST(Simulation, WithoutFaultsNearlyEverythingSucceeds) {
   const SimulationResult result = simulate({.seed = 1, .nodes = 5, .duration = seconds(60)});
   expect_kept(1, result);

@@ -65,7 +65,7 @@ TEST(BenchFlags, WhatDoesntFitIsRefusedAndSaysWhatWould) {
     EXPECT_NE(outcome.err.find("hotspot:F"), std::string::npos) << outcome.err;
   }
   EXPECT_EQ(parse({"--rate", "0"}).exit_code(), 2);
-  EXPECT_EQ(parse({"--workload", "ycsb-e"}).exit_code(), 2);
+  EXPECT_EQ(parse({"--workload", "ycsb-g"}).exit_code(), 2);
   EXPECT_EQ(parse({"--keys", "0"}).exit_code(), 2);
   EXPECT_EQ(parse({"--duration", "1ms"}).exit_code(), 2);
 }
@@ -83,6 +83,36 @@ TEST(BenchFlags, AComparisonRefusesWhatItCantDoToTheOthers) {
     const Outcome outcome = parse(all);
     EXPECT_EQ(outcome.exit_code(), 2) << words[0];
     EXPECT_NE(outcome.err.find("leave out " + words[0]), std::string::npos) << outcome.err;
+  }
+}
+
+TEST(BenchFlags, RangeWorkloadsHaveGroupsAndLengthsOfTheirOwn) {
+  const BenchSettings scans = parse({"--workload", "ycsb-e", "--bucket", "b", "--keys", "2001"}).settings();
+  EXPECT_EQ(scans.groups, 3U);
+  EXPECT_EQ(scans.scan_length, 100U);
+  EXPECT_EQ(name_of(scans.distribution), "zipfian");
+
+  const BenchSettings tails = parse({"--workload", "tail", "--bucket", "b", "--groups", "7"}).settings();
+  EXPECT_EQ(tails.groups, 7U);
+  EXPECT_EQ(tails.scan_length, 20U);
+
+  EXPECT_EQ(parse({"--bucket", "b"}).settings().groups, 0U);
+}
+
+TEST(BenchFlags, FlagsThatDontFitRangesOrWatchesAreNamed) {
+  const std::vector<std::pair<std::vector<std::string>, std::string>> cases = {
+      {{"--workload", "ycsb-e"}, "--separator /"},
+      {{"--workload", "tail", "--bucket", "b", "--r", "1"}, "leave out --r"},
+      {{"--scan-length", "5"}, "only for the workloads"},
+      {{"--keys", "5", "--groups", "6"}, "more than --keys"},
+      {{"--workload", "watch", "--rate", "5"}, "leave out --rate"},
+      {{"--watches", "1", "--duration", "540"}, "9 minutes"},
+      {{"--compare", "--groups", "2"}, "leave out --groups"},
+      {{"--http", "127.0.0.1", "--bucket", "b"}, "leave out --bucket"}};
+  for (const auto& [words, cause] : cases) {
+    const Outcome outcome = parse(words);
+    EXPECT_EQ(outcome.exit_code(), 2) << cause;
+    EXPECT_NE(outcome.err.find(cause), std::string::npos) << outcome.err;
   }
 }
 

@@ -24,5 +24,10 @@ TEST(DumpOmissions, NamesTheOtherBucketsAndTheSettingsOfItsOwn) {
           "this dump leaves out the default bucket, bucket 'carts'; dump each bucket with --bucket NAME"}));
 }
 
+TEST(DumpOmissions, NamesTheSeparator) {
+  EXPECT_EQ(dump_omissions({{.name = "mail", .separator = "|"}}, "mail"),
+            DumpWarnings{"this dump leaves out the settings of bucket 'mail': --separator '|'"});
+}
+
 }  // namespace
 }  // namespace ringkv::tools

@@ -45,6 +45,19 @@ TEST(JsonText, AGetHasTokenValuesAndContext) {
   EXPECT_FALSE(json.contains("unconfirmed"));
 }
 
+TEST(JsonText, AGetInAnOrderedBucketHasTheTokenOfItsGroup) {
+  const Json json = Json::parse(to_json({.key = "ada/1", .bucket = "mail"}, GetResult{.group_token = 0x12}));
+  EXPECT_EQ(json["token"], "0000000000000012");
+}
+
+TEST(JsonText, ASeparatorIsTextOnlyWhenItIsUtf8) {
+  const std::string settings = R"({"name":"b","conflict":"siblings","r":0,"w":0,"ttl_ms":0)";
+  EXPECT_EQ(bucket_json({.name = "b"}), settings + "}");
+  EXPECT_EQ(bucket_json({.name = "b", .separator = "/"}),
+            settings + R"(,"separator":"/","separator_b64":"Lw=="})");
+  EXPECT_EQ(bucket_json({.name = "b", .separator = "\xff"}), settings + R"(,"separator_b64":"/w=="})");
+}
+
 TEST(JsonText, AMissingKeyIsADocumentToo) {
   const Json json = Json::parse(to_json({.key = "a", .bucket = ""}, GetResult{}));
 

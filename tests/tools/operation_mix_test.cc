@@ -27,12 +27,17 @@ TEST(OperationMix, WorkloadsDoWhatYcsbSays) {
   EXPECT_EQ(hundred(Workload::kYcsbC), (Counts{{kRead, 100}}));
   EXPECT_EQ(hundred(Workload::kYcsbD), (Counts{{kRead, 95}, {OperationKind::kInsert, 5}}));
   EXPECT_EQ(hundred(Workload::kYcsbF), (Counts{{kRead, 50}, {OperationKind::kReadModifyWrite, 50}}));
+  EXPECT_EQ(hundred(Workload::kYcsbE), (Counts{{OperationKind::kScan, 95}, {OperationKind::kInsert, 5}}));
+  EXPECT_EQ(hundred(Workload::kAppend), (Counts{{OperationKind::kInsert, 100}}));
+  EXPECT_EQ(hundred(Workload::kTail), (Counts{{OperationKind::kTail, 100}}));
 }
 
 TEST(OperationMix, OnlyPutsWantNoKeysBefore) {
   EXPECT_FALSE(reads(mix_of(Workload::kPut)));
-  for (const Workload workload : {Workload::kGet, Workload::kMixed, Workload::kYcsbA, Workload::kYcsbB,
-                                  Workload::kYcsbC, Workload::kYcsbD, Workload::kYcsbF})
+  EXPECT_FALSE(reads(mix_of(Workload::kAppend)));
+  for (const Workload workload :
+       {Workload::kGet, Workload::kMixed, Workload::kYcsbA, Workload::kYcsbB, Workload::kYcsbC,
+        Workload::kYcsbD, Workload::kYcsbE, Workload::kYcsbF, Workload::kTail})
     EXPECT_TRUE(reads(mix_of(workload))) << name_of(workload);
 }
 

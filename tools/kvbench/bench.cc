@@ -5,6 +5,8 @@
 #include <random>
 #include <thread>
 
+#include "tools/kvbench/waiting_watches.h"
+
 namespace ringkv::tools {
 namespace {
 
@@ -12,10 +14,17 @@ using Clock = LoadGenerator::Clock;
 
 // Each client has a thread of its own: a few with many connections each leave the cores to the node.
 constexpr uint32_t kClientsMax = 2;
-constexpr std::chrono::seconds kWarmUp{1};
 constexpr std::chrono::milliseconds kTick{50};
 
 }  // namespace
+
+Result<std::unique_ptr<Client>> connect_for_bench(const ClientOptions& options) {
+  Result<std::unique_ptr<Client>> client = Client::connect(options);
+  if (client.ok() || client.status().code() == StatusCode::kForbidden) return client;
+  return Status(
+      client.status().code(),
+      client.status().message() + "; start nodes with tools/cluster up, or give their addresses with --node");
+}
 
 Status Bench::connect() {
   const uint32_t clients = std::min(settings_.connections, kClientsMax);
@@ -25,18 +34,31 @@ Status Bench::connect() {
     options.pipeline_depth = settings_.depth;
     const uint32_t requests = options.connections * settings_.depth;
     options.requests_max = std::max(options.requests_max, requests);
-    Result<std::unique_ptr<Client>> client = Client::connect(options);
-    if (client.status().code() == StatusCode::kForbidden) return client.status();
-    if (!client.ok())
-      return {client.status().code(),
-              client.status().message() +
-                  "; start nodes with tools/cluster up, or give their addresses with --node"};
+    Result<std::unique_ptr<Client>> client = connect_for_bench(options);
+    if (!client.ok()) return client.status();
     clients_.push_back(*std::move(client));
     // Other keys in each run: those of the run before are in the nodes' caches.
     generators_.push_back(std::make_unique<LoadGenerator>(*clients_.back(), keys_, settings_, requests,
                                                           std::random_device()()));
   }
   return {};
+}
+
+Status Bench::check_bucket() {
+  if (settings_.bucket.empty()) return {};
+  Client& client = *clients_.front();
+  const KeyNames names(settings_.groups);
+  if (!reads_ranges(mix_of(settings_.workload))) {
+    const Status status = client.get(names.name_of(0), {.bucket = settings_.bucket}).status();
+    // A token may be allowed to write and not to read.
+    return status.code() == StatusCode::kForbidden ? Status() : status;
+  }
+  const Status status =
+      client.scan({.bucket = settings_.bucket, .prefix = names.prefix_of(0), .limit = 1, .reverse = true})
+          .status();
+  if (status.code() != StatusCode::kInvalidArgument) return status;
+  return invalid_argument("the workload " + name_of(settings_.workload) +
+                          " needs an ordered bucket with the separator '/': " + status.message());
 }
 
 Status Bench::load() {
@@ -56,7 +78,8 @@ Status Bench::load() {
 
 Measurement Bench::measure(bool by_second) {
   const Clock::time_point start = Clock::now();
-  const LoadGenerator::Window window{.from = start + kWarmUp, .until = start + kWarmUp + settings_.duration};
+  const LoadGenerator::Window window{.from = start + settings_.warm_up,
+                                     .until = start + settings_.warm_up + settings_.duration};
   for (size_t i = 0; i < generators_.size(); ++i) generators_[i]->start(window, pace_of(i, start), by_second);
   run_until(window.until, by_second);
   Measurement measurement;
@@ -96,17 +119,18 @@ Clock::time_point Bench::next_turn() const {
 void Bench::show_second() {
   Tally tally;
   for (auto& generator : generators_) tally.add(generator->take_second());
-  std::cerr << second_text(++seconds_shown_, tally) << '\n';
+  std::cerr << second_text(++seconds_shown_, tally, settings_.warm_up) << '\n';
 }
 
 Result<Measurement> run_bench(const BenchSettings& settings, bool by_second) {
   Bench bench(settings);
   if (const Status status = bench.connect(); !status.ok()) return status;
+  if (const Status status = bench.check_bucket(); !status.ok()) return status;
   if (settings.load && reads(mix_of(settings.workload))) {
     std::cerr << "kvbench: storing " << settings.keys << " keys first\n";
     if (const Status status = bench.load(); !status.ok()) return status;
   }
-  return bench.measure(by_second);
+  return beside_waiting_watches(settings, [&] { return bench.measure(by_second); });
 }
 
 }  // namespace ringkv::tools

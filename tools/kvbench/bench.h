@@ -11,12 +11,17 @@
 
 namespace ringkv::tools {
 
+// Like Client::connect, but an error also says how to start nodes or to name them.
+Result<std::unique_ptr<Client>> connect_for_bench(const ClientOptions& options);
+
 class Bench {
  public:
   explicit Bench(const BenchSettings& settings) : settings_(settings), keys_(settings.keys) {}
 
   // UNAVAILABLE says how to come to nodes.
   Status connect();
+  // Fails if the bucket doesn't exist, or if the workload reads ranges and the bucket is not ordered.
+  Status check_bucket();
   // Stores each key once.
   Status load();
   // With `by_second` it writes a line of each second to standard error.

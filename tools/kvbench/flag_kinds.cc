@@ -10,9 +10,10 @@ namespace {
 
 // In the order of --help.
 const std::vector<std::pair<std::string, Workload>> kWorkloads = {
-    {"put", Workload::kPut},      {"get", Workload::kGet},      {"mixed", Workload::kMixed},
-    {"ycsb-a", Workload::kYcsbA}, {"ycsb-b", Workload::kYcsbB}, {"ycsb-c", Workload::kYcsbC},
-    {"ycsb-d", Workload::kYcsbD}, {"ycsb-f", Workload::kYcsbF}};
+    {"put", Workload::kPut},       {"get", Workload::kGet},      {"mixed", Workload::kMixed},
+    {"ycsb-a", Workload::kYcsbA},  {"ycsb-b", Workload::kYcsbB}, {"ycsb-c", Workload::kYcsbC},
+    {"ycsb-d", Workload::kYcsbD},  {"ycsb-e", Workload::kYcsbE}, {"ycsb-f", Workload::kYcsbF},
+    {"append", Workload::kAppend}, {"tail", Workload::kTail},    {"watch", Workload::kWatch}};
 
 const std::map<std::string, Distribution::Kind, std::less<>> kDistributions = {
     {"uniform", Distribution::Kind::kUniform},
@@ -81,12 +82,16 @@ Distribution distribution_of(Workload workload) {
     case Workload::kPut:
     case Workload::kGet:
     case Workload::kMixed:
+    case Workload::kAppend:
+    case Workload::kTail:
+    case Workload::kWatch:
       return {.kind = Distribution::Kind::kUniform};
     case Workload::kYcsbD:
       return {.kind = Distribution::Kind::kLatest};
     case Workload::kYcsbA:
     case Workload::kYcsbB:
     case Workload::kYcsbC:
+    case Workload::kYcsbE:
     case Workload::kYcsbF:
       return {.kind = Distribution::Kind::kZipfian};
   }

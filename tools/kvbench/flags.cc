@@ -4,6 +4,7 @@
 #include "tools/common/typed_text.h"
 #include "tools/common/units.h"
 #include "tools/kvbench/flag_kinds.h"
+#include "tools/kvbench/operation_mix.h"
 #include "tools/kvbench/settings.h"
 
 namespace ringkv::tools {
@@ -24,6 +25,15 @@ constexpr PortFlag kRespFlag{"--resp", "Redis", "redis", kRespPortDefault, &Benc
 std::string plain_only(const PortFlag& flag) {
   return std::string("kvbench speaks ") + flag.protocol +
          " only without TLS and tokens; measure a secured cluster through its client ports";
+}
+
+// A number without a unit means seconds.
+std::chrono::milliseconds seconds_in(const char* flag, const std::string& text) {
+  const bool bare = text.find_first_not_of("0123456789.") == std::string::npos;
+  const Result<std::chrono::milliseconds> duration = parse_duration(bare ? text + "s" : text);
+  if (!duration.ok()) throw CLI::ValidationError(flag, duration.status().message());
+  if (*duration < std::chrono::milliseconds(100)) throw CLI::ValidationError(flag, "at least 100ms");
+  return *duration;
 }
 
 void add_load_flags(CLI::App& app, BenchSettings& settings) {
@@ -50,16 +60,73 @@ void add_load_flags(CLI::App& app, BenchSettings& settings) {
       ->type_name("K");
   app.add_option_function<std::string>(
          "--duration",
-         [&settings](const std::string& text) {
-           const bool bare = text.find_first_not_of("0123456789.") == std::string::npos;
-           const Result<std::chrono::milliseconds> duration = parse_duration(bare ? text + "s" : text);
-           if (!duration.ok()) throw CLI::ValidationError("--duration", duration.status().message());
-           if (*duration < std::chrono::milliseconds(100))
-             throw CLI::ValidationError("--duration", "at least 100ms");
-           settings.duration = *duration;
-         },
-         "Seconds to measure, after a warm-up of one second (default: 10)")
+         [&settings](const std::string& text) { settings.duration = seconds_in("--duration", text); },
+         "Seconds to measure, after the warm-up (default: 10)")
       ->type_name("S");
+  app.add_option_function<std::string>(
+         "--warm-up",
+         [&settings](const std::string& text) { settings.warm_up = seconds_in("--warm-up", text); },
+         "Seconds of load before the measurement begins (default: 1)")
+      ->type_name("S");
+}
+
+void add_range_and_watch_flags(CLI::App& app, BenchSettings& settings) {
+  app.add_option("--bucket", settings.bucket,
+                 "Use this bucket, which must exist. ycsb-e and tail need one that was created with "
+                 "--separator / (default: the default bucket)")
+      ->type_name("NAME");
+  app.add_option("--groups", settings.groups,
+                 "Spread the keys evenly over this many groups, with names like bench:3/0000000000042 "
+                 "(default: one group for every 1000 keys with ycsb-e and tail, and otherwise none)")
+      ->check(CLI::Range(uint64_t{1}, uint64_t{1} << 40).description(""))
+      ->type_name("G");
+  app.add_option("--scan-length", settings.scan_length,
+                 "Keys that tail reads, or the most that ycsb-e reads, up to 10000 (default: 20 for tail, "
+                 "100 for ycsb-e)")
+      ->check(CLI::Range(1, 10'000).description(""))
+      ->type_name("N");
+  app.add_option("--watches", settings.watches,
+                 "Keep this many watches waiting for other keys, up to 100000. The warm-up and --duration "
+                 "may then add up to 9 minutes (default: 0)")
+      ->check(CLI::Range(0, 100'000).description(""))
+      ->type_name("N");
+}
+
+// --compare, --http and --resp use drivers of their own, which lack these features.
+std::optional<std::string> unfit_for_sockets(const CLI::App& app, const std::string& mode) {
+  for (const char* flag : {"--bucket", "--groups", "--scan-length", "--watches", "--warm-up"}) {
+    if (app.count(flag) > 0) return mode + " can't be used with " + flag + "; leave out " + flag;
+  }
+  return std::nullopt;
+}
+
+std::optional<std::string> unfit_for_workload(const CLI::App& app, const BenchSettings& settings) {
+  const std::string workload = "--workload " + name_of(settings.workload);
+  if (reads_ranges(mix_of(settings.workload))) {
+    if (settings.bucket.empty())
+      return workload +
+             " needs an ordered bucket; create one with `kvctl bucket create NAME --separator /`, and give "
+             "--bucket NAME";
+    if (app.count("--r") > 0) return workload + " scans with the bucket's r; leave out --r";
+  } else if (app.count("--scan-length") > 0) {
+    return "--scan-length is only for the workloads ycsb-e and tail";
+  }
+  if (settings.workload == Workload::kWatch) {
+    for (const char* flag : {"--rate", "--connections", "--depth", "--r"}) {
+      if (app.count(flag) > 0) return workload + " sends one put at a time to one watcher; leave out " + flag;
+    }
+  }
+  if (settings.groups > settings.keys) return "--groups can't be more than --keys";
+  // A watch waits for 10 minutes at most, and kvbench doesn't renew it.
+  if (settings.watches > 0 && settings.warm_up + settings.duration > std::chrono::minutes(9))
+    return "with --watches, --warm-up and --duration may add up to 9 minutes at most";
+  return std::nullopt;
+}
+
+void set_range_defaults(const CLI::App& app, BenchSettings& settings) {
+  if (!reads_ranges(mix_of(settings.workload))) return;
+  if (settings.groups == 0) settings.groups = (settings.keys + 999) / 1000;
+  if (settings.workload == Workload::kYcsbE && app.count("--scan-length") == 0) settings.scan_length = 100;
 }
 
 // What has no meaning for the other systems, or means something else there.
@@ -70,7 +137,7 @@ std::optional<std::string> unfit_for_compare(const CLI::App& app) {
       return std::string("--compare measures puts, buffered and synced, and gets of ") +
              "uniform keys, in closed loops; leave out " + flag;
   }
-  return std::nullopt;
+  return unfit_for_sockets(app, "--compare");
 }
 
 void add_port_flag(CLI::App& app, const PortFlag& flag, const std::string& help, BenchSettings& settings) {
@@ -118,7 +185,7 @@ std::optional<std::string> unfit_for_port(const CLI::App& app, const PortFlag& p
   if (settings.distribution != Distribution())
     return name + " measures uniform keys; leave out --distribution";
   if (settings.read_first) return "with " + name + ", every put reads first; leave out --read-first";
-  return std::nullopt;
+  return unfit_for_sockets(app, name);
 }
 
 std::optional<std::string> unfit_for_http(const CLI::App& app, const BenchSettings& settings) {
@@ -148,6 +215,7 @@ std::variant<BenchSettings, int> parse_bench_flags(int argc, const char* const* 
   describe(app,
            "kvbench --workload ycsb-a --connections 48 --depth 1 --keys 100000 --duration 10\n"
            "kvbench --workload get --rate 5000\n"
+           "kvbench --workload tail --bucket chat --groups 100 --scan-length 20\n"
            "kvbench --workload get --http 127.0.0.1:7403 --connections 48 --depth 1\n"
            "kvbench --workload put --resp 127.0.0.1:7402 --connections 48 --depth 1\n"
            "kvbench --compare --connections 48 --depth 1 --duration 3");
@@ -161,16 +229,21 @@ std::variant<BenchSettings, int> parse_bench_flags(int argc, const char* const* 
   add_login_flags(app, login_flags);
   add_port_flags(app, settings);
   app.add_option("--workload", workload,
-                 "Mix of operations (default: put)\n"
+                 "Mix of operations: put, get or one of the following (default: put)\n"
                  "mixed: half gets, half puts\n"
                  "ycsb-a: half reads, half updates\n"
                  "ycsb-b: 95 % reads, 5 % updates\n"
                  "ycsb-c: only reads\n"
                  "ycsb-d: 95 % reads of the latest keys, 5 % new keys\n"
-                 "ycsb-f: half reads, half read-modify-writes")
+                 "ycsb-e: 95 % scans within a group, 5 % new keys\n"
+                 "ycsb-f: half reads, half read-modify-writes\n"
+                 "append: only new keys, from number K on\n"
+                 "tail: reads of the latest keys of a group\n"
+                 "watch: the time until a watcher hears of a put")
       ->transform(CLI::IsMember(workload_names(), CLI::ignore_case).description(""))
-      ->type_name("put|get|mixed|ycsb-a|ycsb-b|ycsb-c|ycsb-d|ycsb-f");
+      ->type_name("NAME");
   add_load_flags(app, settings);
+  add_range_and_watch_flags(app, settings);
   app.add_option("--rate", settings.rate_per_second,
                  "Send this many requests per second in total (0.1 to 10000000), whether or not they are "
                  "answered. Latency counts from the time a request was due (default: a closed loop)")
@@ -194,7 +267,7 @@ std::variant<BenchSettings, int> parse_bench_flags(int argc, const char* const* 
   app.add_flag("--read-first", settings.read_first,
                "Make each put read --r replicas first and replace what they hold, as a Redis SET does");
   app.add_flag("--no-load", no_load,
-               "Do not store the keys first, as every workload except put otherwise does");
+               "Do not store the keys first, as every workload that reads keys otherwise does");
   app.add_flag("--compare", settings.compare,
                "Also measure a minimal baseline program, redis-server, etcd and RocksDB, and print a table");
   app.add_flag("--json", settings.json, "Print the figures as JSON");
@@ -214,6 +287,8 @@ std::variant<BenchSettings, int> parse_bench_flags(int argc, const char* const* 
     if (const auto unfit = unfit_for_http(app, settings)) return refuse(app, *unfit);
     return settings;
   }
+  if (const auto unfit = unfit_for_workload(app, settings)) return refuse(app, *unfit);
+  set_range_defaults(app, settings);
   Result<Login> login = given_login(app, login_flags, settings.nodes);
   if (!login.ok()) return refuse(app, login.status().message());
   settings.login = *std::move(login);

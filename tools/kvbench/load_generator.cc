@@ -9,6 +9,8 @@ namespace {
 constexpr uint64_t kValueOffsets = 4096;
 constexpr std::chrono::microseconds kLookForRoomAfter{200};
 
+}  // namespace
+
 std::string random_bytes(std::mt19937_64& random, uint64_t size) {
   std::string bytes;
   bytes.reserve(size + 8);
@@ -16,6 +18,7 @@ std::string random_bytes(std::mt19937_64& random, uint64_t size) {
     const uint64_t word = random();
     bytes.append(reinterpret_cast<const char*>(&word), sizeof word);
   }
+  bytes.resize(size);
   return bytes;
 }
 
@@ -23,7 +26,14 @@ uint64_t microseconds(LoadGenerator::Clock::duration time) {
   return static_cast<uint64_t>(std::chrono::duration_cast<std::chrono::microseconds>(time).count());
 }
 
-}  // namespace
+PutOptions put_options_of(const BenchSettings& settings) {
+  PutOptions options;
+  options.bucket = settings.bucket;
+  options.w = settings.w;
+  options.durability = settings.durability;
+  options.read_first = settings.read_first;
+  return options;
+}
 
 LoadGenerator::LoadGenerator(Store& store, KeySpace& keys, const BenchSettings& settings, uint32_t requests,
                              uint64_t seed)
@@ -31,12 +41,12 @@ LoadGenerator::LoadGenerator(Store& store, KeySpace& keys, const BenchSettings& 
       keys_(keys),
       settings_(settings),
       mix_(mix_of(settings.workload)),
+      names_(settings.groups),
       requests_(requests),
+      put_options_(put_options_of(settings)),
       random_(seed),
       choice_(settings.distribution) {
-  put_options_.w = settings.w;
-  put_options_.durability = settings.durability;
-  put_options_.read_first = settings.read_first;
+  get_options_.bucket = settings.bucket;
   get_options_.r = settings.r;
   random_bytes_ = random_bytes(random_, settings.value_bytes + kValueOffsets);
 }
@@ -119,9 +129,18 @@ std::optional<LoadGenerator::Request> LoadGenerator::next() {
   if (request.start >= window_.until) return std::nullopt;
   ++started_;
   request.kind = mix_.kind_of(random_());
-  request.key =
-      request.kind == OperationKind::kInsert ? keys_.insert() : choice_.choose(keys_.readable(), random_);
+  const uint64_t readable = keys_.readable();
+  request.key = request.kind == OperationKind::kInsert ? keys_.insert() : choice_.choose(readable, random_);
+  if (request.kind == OperationKind::kScan || request.kind == OperationKind::kTail)
+    choose_range(request, readable);
   return request;
+}
+
+void LoadGenerator::choose_range(Request& request, uint64_t readable) {
+  const bool is_tail = request.kind == OperationKind::kTail;
+  if (is_tail) request.key = names_.first_in_group_of(request.key);
+  request.keys_to_read = is_tail ? settings_.scan_length : 1 + random_() % settings_.scan_length;
+  request.keys_owed = std::min(request.keys_to_read, names_.count_from(request.key, readable));
 }
 
 std::optional<LoadGenerator::Request> LoadGenerator::next_to_load() {
@@ -133,31 +152,52 @@ void LoadGenerator::send(const Request& request) {
   const bool gets = request.kind == OperationKind::kRead || request.kind == OperationKind::kReadModifyWrite;
   if (gets) {
     send_get(request);
+  } else if (request.keys_to_read > 0) {
+    send_scan(request, {});
   } else {
     send_put(request, put_options_, false);
   }
 }
 
 void LoadGenerator::send_get(const Request& request) {
-  store_.get("bench:" + std::to_string(request.key), get_options_,
-             [this, request](const Result<GetResult>& result) {
-               const bool missed = result.ok() && !result->found();
-               if (request.kind == OperationKind::kRead || !result.ok()) {
-                 on_end(request, result.status(), missed);
-                 return;
-               }
-               PutOptions options = put_options_;
-               options.context = result->context;
-               send_put(request, options, missed);
-             });
+  store_.get(names_.name_of(request.key), get_options_, [this, request](const Result<GetResult>& result) {
+    const bool missed = result.ok() && !result->found();
+    if (request.kind == OperationKind::kRead || !result.ok()) {
+      on_end(request, result.status(), missed);
+      return;
+    }
+    PutOptions options = put_options_;
+    options.context = result->context;
+    send_put(request, options, missed);
+  });
 }
 
 void LoadGenerator::send_put(const Request& request, const PutOptions& options, bool missed) {
   const auto value = std::string_view(random_bytes_).substr(request.value_offset, settings_.value_bytes);
-  store_.put("bench:" + std::to_string(request.key), value, options,
+  store_.put(names_.name_of(request.key), value, options,
              [this, request, missed](const Result<PutReceipt>& receipt) {
                on_end(request, receipt.status(), missed);
              });
+}
+
+// A page may be short, so the read follows the cursor until it has its keys. All pages are timed as one.
+void LoadGenerator::send_scan(const Request& request, std::string after) {
+  const bool is_tail = request.kind == OperationKind::kTail;
+  const ScanOptions options{.bucket = settings_.bucket,
+                            .prefix = names_.prefix_of(request.key),
+                            .after = std::move(after),
+                            .limit = static_cast<uint32_t>(request.keys_to_read),
+                            .values = true,
+                            .from = is_tail ? std::string() : names_.name_of(request.key),
+                            .reverse = is_tail};
+  store_.scan(options, [this, request](const Result<ScanPage>& page) {
+    if (!page.ok()) return on_end(request, page.status(), false);
+    Request rest = request;
+    rest.keys_to_read -= std::min<uint64_t>(rest.keys_to_read, page->entries.size());
+    rest.keys_owed -= std::min<uint64_t>(rest.keys_owed, page->entries.size());
+    if (rest.keys_to_read > 0 && !page->after.empty()) return send_scan(rest, page->after);
+    on_end(request, {}, rest.keys_owed > 0);
+  });
 }
 
 void LoadGenerator::on_end(const Request& request, const Status& status, bool missed) {

@@ -13,6 +13,7 @@
 
 #include "ringkv/store.h"
 #include "tools/kvbench/key_choice.h"
+#include "tools/kvbench/key_names.h"
 #include "tools/kvbench/key_space.h"
 #include "tools/kvbench/operation_mix.h"
 #include "tools/kvbench/pace.h"
@@ -25,6 +26,12 @@ struct KeyRange {
   uint64_t first = 0;
   uint64_t end = 0;
 };
+
+std::string random_bytes(std::mt19937_64& random, uint64_t size);
+uint64_t microseconds(std::chrono::steady_clock::duration time);
+
+// Returns the options of every put of a measurement.
+PutOptions put_options_of(const BenchSettings& settings);
 
 // Its calls come from one thread; answers arrive on the store's.
 class LoadGenerator {
@@ -65,17 +72,21 @@ class LoadGenerator {
     OperationKind kind = OperationKind::kUpdate;
     uint64_t key = 0;
     uint64_t value_offset = 0;
-    Clock::time_point start;  // or when it was to start
+    Clock::time_point start;    // or when it was to start
+    uint64_t keys_to_read = 0;  // A range read ends when it has this many more keys.
+    uint64_t keys_owed = 0;     // It is a miss unless it finds this many more.
   };
 
   void send_new();
   // With the lock. Nothing when no more are wanted now.
   std::optional<Request> next();
   std::optional<Request> next_to_load();
+  void choose_range(Request& request, uint64_t readable);
   // Without it.
   void send(const Request& request);
   void send_get(const Request& request);
   void send_put(const Request& request, const PutOptions& options, bool missed);
+  void send_scan(const Request& request, std::string after);
   void on_end(const Request& request, const Status& status, bool missed);
   // With the lock.
   void record(const Request& request, const Status& status, bool missed);
@@ -85,6 +96,7 @@ class LoadGenerator {
   KeySpace& keys_;
   const BenchSettings settings_;
   const OperationMix mix_;
+  const KeyNames names_;
   const uint32_t requests_;
   PutOptions put_options_;
   GetOptions get_options_;

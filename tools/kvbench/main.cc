@@ -10,6 +10,7 @@
 #include "tools/kvbench/report.h"
 #include "tools/kvbench/settings.h"
 #include "tools/kvbench/socket_bench.h"
+#include "tools/kvbench/watch_bench.h"
 
 namespace ringkv::tools {
 namespace {
@@ -34,6 +35,7 @@ Status resolve_replica_counts(BenchSettings& settings) {
 Result<Measurement> measure(BenchSettings& settings, bool by_second) {
   if (!settings.http.empty() || !settings.resp.empty()) return run_socket_bench(settings);
   if (const Status resolved = resolve_replica_counts(settings); !resolved.ok()) return resolved;
+  if (settings.workload == Workload::kWatch) return run_watch_bench(settings);
   return run_bench(settings, by_second);
 }
 

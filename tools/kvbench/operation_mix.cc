@@ -1,18 +1,27 @@
 #include "tools/kvbench/operation_mix.h"
 
+#include <initializer_list>
+#include <utility>
+
 namespace ringkv::tools {
 
 OperationKind OperationMix::kind_of(uint64_t roll) const {
   const auto percent = static_cast<uint32_t>(roll % 100);
-  if (percent < read_percent) return OperationKind::kRead;
-  if (percent < read_percent + update_percent) return OperationKind::kUpdate;
-  if (percent < read_percent + update_percent + insert_percent) return OperationKind::kInsert;
+  uint32_t below = 0;
+  for (const auto& [kind, share] :
+       {std::pair(OperationKind::kRead, read_percent), std::pair(OperationKind::kUpdate, update_percent),
+        std::pair(OperationKind::kInsert, insert_percent), std::pair(OperationKind::kScan, scan_percent),
+        std::pair(OperationKind::kTail, tail_percent)}) {
+    below += share;
+    if (percent < below) return kind;
+  }
   return OperationKind::kReadModifyWrite;
 }
 
 OperationMix mix_of(Workload workload) {
   switch (workload) {
     case Workload::kPut:
+    case Workload::kWatch:
       return {.update_percent = 100};
     case Workload::kGet:
       return {.read_percent = 100};
@@ -26,8 +35,14 @@ OperationMix mix_of(Workload workload) {
       return {.read_percent = 100};
     case Workload::kYcsbD:
       return {.read_percent = 95, .insert_percent = 5};
+    case Workload::kYcsbE:
+      return {.insert_percent = 5, .scan_percent = 95};
     case Workload::kYcsbF:
       return {.read_percent = 50, .read_modify_write_percent = 50};
+    case Workload::kAppend:
+      return {.insert_percent = 100};
+    case Workload::kTail:
+      return {.tail_percent = 100};
   }
   return {};
 }

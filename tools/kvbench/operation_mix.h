@@ -12,6 +12,8 @@ enum class OperationKind : uint8_t {
   kUpdate,           // a blind put of a key that is there
   kInsert,           // a put of a key that isn't
   kReadModifyWrite,  // a get, and a put that replaces just what it saw: one operation, timed as one
+  kScan,             // the keys of a group from a chosen one on; their number is random
+  kTail,             // the latest keys of a group, in reverse
 };
 
 struct OperationMix {
@@ -19,6 +21,8 @@ struct OperationMix {
   uint32_t update_percent = 0;
   uint32_t insert_percent = 0;
   uint32_t read_modify_write_percent = 0;
+  uint32_t scan_percent = 0;
+  uint32_t tail_percent = 0;
 
   // For a random number of any size.
   OperationKind kind_of(uint64_t roll) const;
@@ -26,7 +30,12 @@ struct OperationMix {
 
 OperationMix mix_of(Workload workload);
 
-// Keys must be there before.
-inline bool reads(const OperationMix& mix) { return mix.read_percent + mix.read_modify_write_percent > 0; }
+// Such a mix needs an ordered bucket.
+inline bool reads_ranges(const OperationMix& mix) { return mix.scan_percent + mix.tail_percent > 0; }
+
+// Such a mix needs its keys to be stored first.
+inline bool reads(const OperationMix& mix) {
+  return mix.read_percent + mix.read_modify_write_percent > 0 || reads_ranges(mix);
+}
 
 }  // namespace ringkv::tools

@@ -5,6 +5,7 @@
 #include <nlohmann/json.hpp>
 
 #include "ringkv/text.h"
+#include "tools/kvbench/operation_mix.h"
 
 namespace ringkv::tools {
 namespace {
@@ -32,9 +33,14 @@ ProtocolNames protocol_of(const BenchSettings& settings) {
 }
 
 std::string load_text(const BenchSettings& settings) {
-  std::string text = std::to_string(settings.connections) + protocol_of(settings).in_text + " connections, " +
-                     std::to_string(settings.depth) + " under way on each, values of " +
-                     human_bytes(settings.value_bytes) + ", keys " + name_of(settings.distribution);
+  std::string text = settings.workload == Workload::kWatch
+                         ? "one put at a time"
+                         : std::to_string(settings.connections) + protocol_of(settings).in_text +
+                               " connections, " + std::to_string(settings.depth) + " under way on each";
+  text += ", values of " + human_bytes(settings.value_bytes) + ", keys " + name_of(settings.distribution);
+  if (settings.groups > 0)
+    text += " in " + std::to_string(settings.groups) + (settings.groups == 1 ? " group" : " groups");
+  if (settings.watches > 0) text += ", " + std::to_string(settings.watches) + " waiting watches";
   if (settings.read_first) text += ", puts read first";
   if (settings.rate_per_second)
     text += ", " + std::to_string(std::llround(*settings.rate_per_second)) + " a second";
@@ -49,40 +55,52 @@ std::string milliseconds_text(uint64_t microseconds) {
   return text;
 }
 
-std::string second_text(uint32_t second, const Tally& tally) {
+std::string second_text(uint32_t second, const Tally& tally, std::chrono::milliseconds warm_up) {
   return std::to_string(second) + " s: " + std::to_string(tally.answered) + " ops, p99 " +
          milliseconds_text(tally.latency_us.quantile_us(0.99)) + ", errors " + std::to_string(tally.errors) +
-         ", unknown " + std::to_string(tally.unknown) + (second == 1 ? " (not counted)" : "");
+         ", unknown " + std::to_string(tally.unknown) +
+         (std::chrono::seconds(second) <= warm_up ? " (not counted)" : "");
 }
 
 std::string to_json(const BenchSettings& settings, const Measurement& measurement) {
   const Tally& tally = measurement.tally;
   const LatencyHistogram& latency = tally.latency_us;
-  const Json json = {{"ops_per_s", rounded(measurement.per_second())},
-                     {"p50_us", latency.quantile_us(0.5)},
-                     {"p95_us", latency.quantile_us(0.95)},
-                     {"p99_us", latency.quantile_us(0.99)},
-                     {"p999_us", latency.quantile_us(0.999)},
-                     {"max_us", latency.max_us()},
-                     {"errors", tally.errors},
-                     {"unknown", tally.unknown},
-                     {"misses", tally.misses},
-                     {"unsent", tally.unsent},
-                     {"ops", tally.answered},
-                     {"workload", name_of(settings.workload)},
-                     {"node", addresses_of(settings)},
-                     {"connections", settings.connections},
-                     {"depth", settings.depth},
-                     {"value_size", settings.value_bytes},
-                     {"keys", settings.keys},
-                     {"duration_s", static_cast<double>(settings.duration.count()) / 1000},
-                     {"rate", settings.rate_per_second ? Json(*settings.rate_per_second) : Json(nullptr)},
-                     {"distribution", name_of(settings.distribution)},
-                     {"w", count_or_null(settings.w)},
-                     {"r", count_or_null(settings.r)},
-                     {"durability", durability_or_null(settings.durability)},
-                     {"protocol", protocol_of(settings).in_json},
-                     {"read_first", settings.read_first}};
+  const auto of_puts = [&](double share) {
+    return settings.workload == Workload::kWatch ? Json(measurement.put_latency_us.quantile_us(share))
+                                                 : Json(nullptr);
+  };
+  const Json json = {
+      {"ops_per_s", rounded(measurement.per_second())},
+      {"p50_us", latency.quantile_us(0.5)},
+      {"p95_us", latency.quantile_us(0.95)},
+      {"p99_us", latency.quantile_us(0.99)},
+      {"p999_us", latency.quantile_us(0.999)},
+      {"max_us", latency.max_us()},
+      {"errors", tally.errors},
+      {"unknown", tally.unknown},
+      {"misses", tally.misses},
+      {"unsent", tally.unsent},
+      {"ops", tally.answered},
+      {"workload", name_of(settings.workload)},
+      {"node", addresses_of(settings)},
+      {"connections", settings.connections},
+      {"depth", settings.depth},
+      {"value_size", settings.value_bytes},
+      {"keys", settings.keys},
+      {"duration_s", static_cast<double>(settings.duration.count()) / 1000},
+      {"rate", settings.rate_per_second ? Json(*settings.rate_per_second) : Json(nullptr)},
+      {"distribution", name_of(settings.distribution)},
+      {"w", count_or_null(settings.w)},
+      {"r", count_or_null(settings.r)},
+      {"durability", durability_or_null(settings.durability)},
+      {"protocol", protocol_of(settings).in_json},
+      {"read_first", settings.read_first},
+      {"bucket", settings.bucket},
+      {"groups", settings.groups},
+      {"scan_length", reads_ranges(mix_of(settings.workload)) ? Json(settings.scan_length) : Json(nullptr)},
+      {"watches", settings.watches},
+      {"put_p50_us", of_puts(0.5)},
+      {"put_p99_us", of_puts(0.99)}};
   return json.dump() + '\n';
 }
 
@@ -96,6 +114,13 @@ std::string to_text(const BenchSettings& settings, const Measurement& measuremen
       percentile(0.95) + ", p99 " + percentile(0.99) + ", p99.9 " + percentile(0.999) + ", max " +
       std::to_string(latency.max_us()) + "\nerrors " + std::to_string(tally.errors) + ", unknown outcomes " +
       std::to_string(tally.unknown) + ", misses " + std::to_string(tally.misses) + '\n';
+  if (settings.workload == Workload::kWatch) {
+    text +=
+        "The latency is the time from the start of a put until its watcher is answered. The puts alone took, "
+        "in µs: p50 " +
+        std::to_string(measurement.put_latency_us.quantile_us(0.5)) + ", p99 " +
+        std::to_string(measurement.put_latency_us.quantile_us(0.99)) + '\n';
+  }
   if (tally.unsent > 0) {
     text += std::to_string(tally.unsent) +
             " requests were due and couldn't be sent: the cluster can't sustain this rate with these "

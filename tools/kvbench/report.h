@@ -11,6 +11,7 @@ namespace ringkv::tools {
 struct Measurement {
   Tally tally;
   double seconds = 0;
+  LatencyHistogram put_latency_us = {};  // only in the workload `watch`
 
   double per_second() const { return seconds > 0 ? static_cast<double>(tally.answered) / seconds : 0; }
 };
@@ -18,8 +19,9 @@ struct Measurement {
 std::string to_json(const BenchSettings& settings, const Measurement& measurement);
 std::string to_text(const BenchSettings& settings, const Measurement& measurement);
 
-// The line of one second; the first one is the warm-up.
-std::string second_text(uint32_t second, const Tally& tally);
+// Returns the line of one second. The seconds of the warm-up are marked.
+std::string second_text(uint32_t second, const Tally& tally,
+                        std::chrono::milliseconds warm_up = kWarmUpDefault);
 
 // "0.87 ms"
 std::string milliseconds_text(uint64_t microseconds);

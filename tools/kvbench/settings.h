@@ -13,9 +13,23 @@
 
 namespace ringkv::tools {
 
-// The letters are YCSB's core workloads (Cooper et al., 2010); E scans, which is no strength of a hashed
-// ring.
-enum class Workload : uint8_t { kPut, kGet, kMixed, kYcsbA, kYcsbB, kYcsbC, kYcsbD, kYcsbF };
+// The letters are YCSB's core workloads (Cooper et al., 2010).
+enum class Workload : uint8_t {
+  kPut,
+  kGet,
+  kMixed,
+  kYcsbA,
+  kYcsbB,
+  kYcsbC,
+  kYcsbD,
+  kYcsbE,
+  kYcsbF,
+  kAppend,  // puts of new keys
+  kTail,    // reads of the latest keys of a group
+  kWatch,   // the time until a watcher hears of a put
+};
+
+inline constexpr std::chrono::milliseconds kWarmUpDefault{1000};
 
 std::string name_of(Workload workload);
 
@@ -59,6 +73,11 @@ struct BenchSettings {
   bool compare = false;
   bool json = false;
   Login login;
+  std::string bucket;
+  uint64_t groups = 0;        // 0: the keys are not in groups.
+  uint32_t scan_length = 20;  // A tail reads this many keys, and a scan of YCSB E at most this many.
+  uint32_t watches = 0;       // These wait for other keys during the measurement.
+  std::chrono::milliseconds warm_up = kWarmUpDefault;
 };
 
 // Returns the addresses that get the load.

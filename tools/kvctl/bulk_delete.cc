@@ -85,7 +85,8 @@ int run(Session& session, const DeletePrefixVerb& verb) {
   RemoveProgress last{.after = verb.after};
   const auto on_progress = [&](const RemoveProgress& now) {
     last = now;
-    progress.update(counted(now.removed, "key"), now.share_done);
+    progress.update(counted(now.removed, "key"),
+                    now.share_done > 0 ? std::optional(now.share_done) : std::nullopt);
     return true;
   };
   const Status status =

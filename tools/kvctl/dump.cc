@@ -1,5 +1,6 @@
 #include <algorithm>
 #include <cmath>
+#include <optional>
 #include <utility>
 
 #include "ringkv/token.h"
@@ -45,8 +46,11 @@ class DumpPages {
 
   Result<ExportPage> page_after(const std::string& after) {
     if (!scans_) {
-      Result<ExportPage> page = WholeKeys(store_).export_page(
-          {.bucket = scan_.bucket, .prefix = scan_.prefix, .after = after, .timeout = scan_.timeout});
+      Result<ExportPage> page = WholeKeys(store_).export_page({.bucket = scan_.bucket,
+                                                               .prefix = scan_.prefix,
+                                                               .after = after,
+                                                               .timeout = scan_.timeout,
+                                                               .allow_ordered = true});
       // The scan repeats any other INVALID_ARGUMENT, such as that for a missing bucket.
       if (page.status().code() != StatusCode::kInvalidArgument || !after.empty()) return page;
       scans_ = true;
@@ -56,6 +60,7 @@ class DumpPages {
     if (!scanned.ok()) return scanned.status();
     ExportPage page;
     page.after = scanned->after;
+    // Such a node has no ordered buckets, so the tokens need no separator.
     for (ScanEntry& entry : scanned->entries) {
       const uint64_t token = token_of_key(entry.key, scan_.bucket);
       page.keys.push_back({token, "", whole_key_from(std::move(entry))});
@@ -98,13 +103,15 @@ void merge_equal_siblings(std::vector<Sibling>& siblings) {
 Status write_all_keys(DumpPages& pages, KeyWriter& writer, Progress& progress) {
   std::string after;
   std::optional<double> share_done;
+  std::optional<uint64_t> first_token;
   do {
     Result<ExportPage> page = pages.page_after(after);
     if (!page.ok()) return page.status();
     for (ExportedKey& key : page->keys) {
-      share_done =
-          std::ldexp(static_cast<double>(key.token), -64);  // Keys come in the order of their tokens.
-      if (key.whole.siblings.empty()) continue;             // deleted since its key was found
+      // Keys come in the order of their tokens. The dump of one group has only one token, and shows no share.
+      if (!first_token) first_token = key.token;
+      if (key.token != first_token) share_done = std::ldexp(static_cast<double>(key.token), -64);
+      if (key.whole.siblings.empty()) continue;  // deleted since its key was found
       merge_equal_siblings(key.whole.siblings);
       if (Status status = writer.add(key.whole); !status.ok()) return status;
     }

@@ -19,6 +19,7 @@ std::string bucket_flags(const BucketInfo& bucket) {
   if (bucket.r != 0) flags += " --r " + std::to_string(bucket.r);
   if (bucket.w != 0) flags += " --w " + std::to_string(bucket.w);
   if (bucket.ttl_ms != 0) flags += " --ttl " + duration_text(std::chrono::milliseconds(bucket.ttl_ms));
+  if (!bucket.separator.empty()) flags += " --separator " + display_key(bucket.separator);
   return flags;
 }
 

@@ -10,7 +10,7 @@ namespace ringkv::tools {
 namespace {
 
 Guidance kvctl_guidance() {
-  return {.groups = {{"Read and write keys", {"put", "get", "del", "incr", "exists", "scan"}},
+  return {.groups = {{"Read and write keys", {"put", "get", "del", "incr", "exists", "scan", "watch"}},
                      {"Manage buckets, export and import", {"bucket", "dump", "load"}},
                      {"Back up and restore", {"backup", "restore"}},
                      {"Check the cluster", {"status", "health", "ring", "stats", "hot", "wait"}},
@@ -28,6 +28,9 @@ Guidance kvctl_guidance() {
                        {"ls", "scan"},
                        {"list", "scan"},
                        {"keys", "scan"},
+                       {"range", "scan"},
+                       {"tail", "scan --follow"},
+                       {"subscribe", "watch"},
                        {"members", "status"},
                        {"nodes", "status"},
                        {"ping", "status"},
@@ -109,6 +112,7 @@ CommandLine::CommandLine() {
   add_increment();
   add_exists();
   add_scan();
+  add_watch();
   add_load();
   add_dump();
   add_backup();

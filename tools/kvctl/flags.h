@@ -83,6 +83,16 @@ struct ScanVerb {
   std::string after;   // decoded
   uint64_t limit = 0;  // 0: all
   bool raw = false;    // each key is printed unescaped, and ends with a zero byte
+  std::string from;
+  std::string until;
+  bool reverse = false;
+  bool follow = false;
+};
+
+struct WatchVerb {
+  std::string key;
+  std::string after;  // the cursor of a state that is not printed again
+  bool once = false;
 };
 
 struct LoadVerb {
@@ -316,7 +326,7 @@ using Verb =
                  ListTokensVerb, RevokeTokenVerb, WhoAmIVerb, CreateJoinTokenVerb, ListJoinTokensVerb,
                  RevokeJoinTokenVerb, TlsStatusVerb, TlsCaVerb, EnableTlsVerb, RequireTlsVerb, RotateCaVerb,
                  IncrementVerb, CreateBackupVerb, ListBackupsVerb, VerifyBackupVerb, PruneBackupsVerb,
-                 CompareBackupVerb, RestoreVerb, HotVerb>;
+                 CompareBackupVerb, RestoreVerb, HotVerb, WatchVerb>;
 
 struct Invocation {
   Target target;

@@ -27,6 +27,16 @@ std::chrono::milliseconds offset_of(const std::string& text) {
   return negative ? -*offset : *offset;
 }
 
+std::string separator_of_flag(const std::string& text) {
+  std::string separator = unescaped(as_typed(text));
+  if (separator.size() != 1) {
+    throw CLI::ValidationError("--separator", display_key(separator) + " has " +
+                                                  std::to_string(separator.size()) +
+                                                  " bytes; give exactly one, such as / or : or \\x00");
+  }
+  return separator;
+}
+
 }  // namespace
 
 void CommandLine::add_inspection() {
@@ -130,8 +140,9 @@ void CommandLine::add_buckets() {
       verb(app_, "bucket", "Create, change, drop and list buckets", "kvctl bucket create sessions --ttl 30m");
   bucket.require_subcommand(0, 1);
 
-  CLI::App& create =
-      verb(bucket, "create", "Create a bucket", "kvctl bucket create sessions --conflict lww --ttl 30m");
+  CLI::App& create = verb(bucket, "create", "Create a bucket",
+                          "kvctl bucket create sessions --conflict lww --ttl 30m\n"
+                          "kvctl bucket create mail --separator /");
   add_words(create, {{"NAME", "The bucket's name: 1 to 64 of A-Z a-z 0-9 . _ -"}});
   create
       .add_option(
@@ -145,6 +156,13 @@ void CommandLine::add_buckets() {
   add_replica_count(create, "--w", bucket_.w,
                     "Replicas that must acknowledge a put. \"all\" is stored as the current N");
   add_duration(create, "--ttl", bucket_ttl_, "Expire values after this time");
+  create
+      .add_option_function<std::string>(
+          "--separator", [this](const std::string& text) { bucket_.separator = separator_of_flag(text); },
+          "Make the bucket ordered: keys with the same part before this byte lie together, and scan reads "
+          "them in order. Give one character, or \\xHH. It can't be changed later. After the first ordered "
+          "bucket, the cluster can't be downgraded to release 0.2.0")
+      ->type_name("C");
   when_given(create, [this, &create]() -> Verb {
     bucket_.name = words(create)[0];
     if (bucket_ttl_) bucket_.ttl_ms = static_cast<uint64_t>(bucket_ttl_->count());

@@ -182,8 +182,14 @@ void CommandLine::add_scan() {
   CLI::App& scan =
       verb(app_, "scan",
            "List keys\n"
-           "Keys are printed one per line, in the order of their tokens (hashes), not alphabetically.",
-           "kvctl scan --prefix user: --limit 100");
+           "Keys are printed one per line, in the order of their tokens (hashes), not alphabetically. In an "
+           "ordered bucket (kvctl bucket create NAME --separator /), a prefix that contains the separator "
+           "reads only that group, in byte order. Only such a scan takes --from, --until, --reverse and "
+           "--follow.",
+           "kvctl scan --prefix user: --limit 100\n"
+           "kvctl --bucket mail scan --prefix ada/ --reverse --limit 20\n"
+           "kvctl --bucket mail scan --prefix ada/ --from ada/2027-01 --until ada/2027-02\n"
+           "kvctl --bucket chat scan --prefix lobby/ --from lobby/0042 --follow");
   scan.add_option("--prefix", scan_.prefix, "List only keys that begin with this prefix")->type_name("P");
   scan.add_option("--limit", scan_.limit,
                   "Stop after N keys, and print a cursor for --after on standard error")
@@ -196,11 +202,53 @@ void CommandLine::add_scan() {
                 "Print each key's raw bytes and a zero byte, for xargs -0 or kvctl del --stdin. Without it, "
                 "backslashes and bytes outside printable ASCII are printed as \\xHH, except that a terminal "
                 "shows visible UTF-8 characters as text");
+  add_range_flags(scan);
   when_given(scan, [this, &scan]() -> Verb {
     (void)words(scan);
     if (scan_.raw && target_.json) throw CLI::ValidationError("-0", "it can't be combined with --json");
-    scan_.prefix = as_typed(scan_.prefix);
+    if (scan_.follow && scan_.reverse) {
+      throw CLI::ValidationError("--follow",
+                                 "it can't be combined with --reverse; find the key to begin at with "
+                                 "--reverse --limit N, and give it to --from");
+    }
+    if (scan_.follow && !scan_.after.empty())
+      throw CLI::ValidationError("--follow",
+                                 "it can't be combined with --after; give the first key to --from");
+    for (std::string* text : {&scan_.prefix, &scan_.from, &scan_.until}) *text = as_typed(*text);
     return scan_;
+  });
+}
+
+void CommandLine::add_range_flags(CLI::App& scan) {
+  scan.add_option("--from", scan_.from, "List only this key and higher ones. Give the whole key")
+      ->type_name("KEY");
+  scan.add_option("--until", scan_.until, "List only keys that are lower than this one. Give the whole key")
+      ->type_name("KEY");
+  scan.add_flag("--reverse", scan_.reverse, "List the highest key first");
+  scan.add_flag("--follow", scan_.follow,
+                "After the last key, wait for higher ones and print them as they appear. A key that is "
+                "written below the last printed one is not shown");
+}
+
+void CommandLine::add_watch() {
+  CLI::App& watch =
+      verb(app_, "watch",
+           "Print a key's state, and again whenever it changes\n"
+           "Each state is one line of JSON: the document of get --json, and a cursor in \"after\". A key "
+           "that does not exist has no values. Quick writes may be merged into one line. The command "
+           "continues at another node if its node fails.",
+           "kvctl watch config\n"
+           "kvctl watch config --once --after \"$(kvctl watch config --once | jq -r .after)\"");
+  add_words(watch, {key_word()});
+  watch
+      .add_option("--after", watch_.after, "Print nothing while the key is in the state that had this cursor")
+      ->type_name("CURSOR");
+  watch.add_flag("--once", watch_.once,
+                 "End after one line. That is the present state, or with --after the next one");
+  when_given(watch, [this, &watch]() -> Verb {
+    watch_.key = words(watch)[0];
+    watch_.after = as_typed(watch_.after);
+    return watch_;
   });
 }
 

@@ -99,15 +99,15 @@ void CommandLine::add_load() {
 }
 
 void CommandLine::add_dump() {
-  CLI::App& dump =
-      verb(app_, "dump",
-           "Export one bucket as JSON, CSV or TSV\n"
-           "It exports the default bucket unless you give --bucket. The keys are unsorted (in "
-           "token order). Only jsonl and json hold every key, with its siblings, type and expiry. "
-           "This is not a full backup: other buckets and bucket settings are not included, and "
-           "dump warns about what it leaves out.",
-           "kvctl --bucket carts dump > carts.jsonl\n"
-           "kvctl dump --prefix user: --out users.csv");
+  CLI::App& dump = verb(app_, "dump",
+                        "Export one bucket as JSON, CSV or TSV\n"
+                        "It exports the default bucket unless you give --bucket. The keys are unsorted (in "
+                        "token order), except within a group of an ordered bucket. Only jsonl and json hold "
+                        "every key, with its siblings, type and expiry. "
+                        "This is not a full backup: other buckets and bucket settings are not included, and "
+                        "dump warns about what it leaves out.",
+                        "kvctl --bucket carts dump > carts.jsonl\n"
+                        "kvctl dump --prefix user: --out users.csv");
   add_file_text(dump, "--out", dump_.out,
                 "Write to this file, which appears only when it is complete. A name that ends with .gz "
                 "compresses it")

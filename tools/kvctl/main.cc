@@ -20,7 +20,10 @@ Status unconnected(const Verb& verb, const Status& why) {
 }
 
 Result<Session> connect_for(const Invocation& invocation) {
-  const bool routed = std::holds_alternative<CreateBackupVerb>(invocation.verb) ||
+  const auto* scan = std::get_if<ScanVerb>(&invocation.verb);
+  // A verb that waits must know the other members, so that it can continue there.
+  const bool waits = std::holds_alternative<WatchVerb>(invocation.verb) || (scan != nullptr && scan->follow);
+  const bool routed = waits || std::holds_alternative<CreateBackupVerb>(invocation.verb) ||
                       std::holds_alternative<CompareBackupVerb>(invocation.verb) ||
                       std::holds_alternative<RestoreVerb>(invocation.verb) ||
                       std::holds_alternative<LoadVerb>(invocation.verb) ||

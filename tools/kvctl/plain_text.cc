@@ -165,6 +165,12 @@ std::string warnings(const ClusterStatus& status) {
   return text;
 }
 
+// Shows the separator as --separator takes it. A blank would be invisible in a table.
+std::string separator_cell(const std::string& separator) {
+  if (separator.empty()) return "none";
+  return separator == " " ? "\\x20" : escaped(separator);
+}
+
 }  // namespace
 
 std::string to_text(const Explanation& explanation) {
@@ -223,10 +229,11 @@ std::string to_text(const std::vector<BucketInfo>& buckets) {
   const auto quorum_or = [](uint32_t count) {
     return count == 0 ? std::string("quorum") : std::to_string(count);
   };
-  std::vector<Row> rows = {{"NAME", "CONFLICT", "R", "W", "TTL"}};
+  std::vector<Row> rows = {{"NAME", "CONFLICT", "R", "W", "TTL", "SEPARATOR"}};
   for (const BucketInfo& bucket : buckets) {
     rows.push_back({bucket.name, bucket.conflict, quorum_or(bucket.r), quorum_or(bucket.w),
-                    bucket.ttl_ms == 0 ? "none" : duration_text(std::chrono::milliseconds(bucket.ttl_ms))});
+                    bucket.ttl_ms == 0 ? "none" : duration_text(std::chrono::milliseconds(bucket.ttl_ms)),
+                    separator_cell(bucket.separator)});
   }
   return table(rows);
 }

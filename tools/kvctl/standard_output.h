@@ -10,6 +10,10 @@ namespace ringkv::tools {
 void write_out(std::string_view bytes);
 void flush_out();
 
+// Ends the program with 0 as soon as the reader of a pipe has gone. This is for verbs that may print nothing
+// for hours, and so would not notice.
+void end_with_reader();
+
 inline void line_out(std::string_view text) {
   write_out(text);
   write_out("\n");

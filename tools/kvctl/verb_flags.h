@@ -49,6 +49,8 @@ class CommandLine {
   void add_increment();
   void add_exists();
   void add_scan();
+  void add_range_flags(CLI::App& scan);
+  void add_watch();
   static void add_context_flag(CLI::App& verb, WriteFlags& write);
   static void add_write_flags(CLI::App& verb, WriteFlags& write);
 
@@ -106,6 +108,7 @@ class CommandLine {
   IncrementVerb increment_;
   ExistsVerb exists_;
   ScanVerb scan_;
+  WatchVerb watch_;
   LoadVerb load_;
   DumpVerb dump_;
   std::optional<FileFormat> dump_format_;

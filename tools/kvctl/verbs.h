@@ -23,6 +23,9 @@ int run(Session& session, const DeleteListVerb& verb);
 // scan.cc
 int run(Session& session, const ScanVerb& verb);
 
+// watch.cc
+int run(Session& session, const WatchVerb& verb);
+
 // dump.cc
 int run(Session& session, const DumpVerb& verb);
 

@@ -11,9 +11,11 @@ three_nodes() {
 }
 
 # measure FIGURE FLAG…: prints one figure of a run of kvbench on keys that are there already. It fails if a request did.
+# The whole report is left in $scratch/report.
 measure() {
   local line name
   line=$("$bin/kvbench" --json --no-load "${@:2}") || return 1
+  echo "$line" >"$scratch/report"
   for name in errors unknown misses; do same 0 "$(figure $name <<<"$line")" >&2 || return 1; done
   figure "$1" <<<"$line"
 }
@@ -39,3 +41,6 @@ compare() {
 
 # ratio_is OPERATOR BOUND: for example `ratio_is '>=' 0.8`.
 ratio_is() { awk -v ratio="$ratio" "BEGIN { exit !(ratio $1 $2) }"; }
+
+# at_most BOUND UNIT TEXT: shows the last comparison as a target.
+at_most() { target "$3: $ratio, and at most $1 is wanted ($measured against $base $2; the median of $ratios)" ratio_is '<=' "$1"; }

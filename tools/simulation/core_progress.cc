@@ -56,6 +56,7 @@ void CoreProgress::demand() {
     ring_.nemesis().make_peace_in(core);
     demand_of(core);
   }
+  ring_.end_waits();
   if (!ring_.violation()) ring_.note(check_history(ring_.history(), ring_.facts()));
 }
 

@@ -41,12 +41,15 @@ const SimulatedNode& any_member(const SimulatedRing& ring) {
 void Peace::demand() {
   ring_.nemesis().make_peace();
   ring_.end_random_faults();
+  ring_.end_waits();
   converge();
   const Statistics converged = convergence_figures();
   ring_.pass(
       Duration(static_cast<int64_t>(kTwoRounds * static_cast<double>(ring_.round_interval().count()))));
   const size_t last_reads = ring_.history().operations().size();
   if (!ring_.violation()) ring_.workload().read_everything(ring_.absent());
+  if (!ring_.violation() && ring_.watch_load() != nullptr)
+    ring_.watch_load()->watch_once_more(ring_.absent());
   if (!ring_.violation() && ring_.user_load() != nullptr) ring_.user_load()->on_quiet();
   // A scan needs a quorum of every partition.
   const bool scans = !ring_.violation() && ring_.gone().empty();
@@ -263,8 +266,9 @@ void Peace::check_at_rest(const Statistics& converged) {
 size_t Peace::connections_max() const {
   const size_t users = ring_.user_load() == nullptr ? 0 : ring_.user_load()->clients();
   const size_t updaters = ring_.update_load() == nullptr ? 0 : ring_.update_load()->client_names().size();
+  const size_t watchers = ring_.watch_load() == nullptr ? 0 : ring_.watch_load()->client_names().size();
   constexpr size_t kOfColdKeys = 1;
-  return ring_.workload().client_names().size() + kOfColdKeys + users + updaters +
+  return ring_.workload().client_names().size() + kOfColdKeys + users + updaters + watchers +
          kConnectionsPerPeer * ring_.nodes().size();
 }
 

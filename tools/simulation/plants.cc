@@ -173,8 +173,20 @@ constexpr NamedPlant kPlants[] = {
     {"abandon-silent-owner", Plant::kAbandonSilentOwner, "a forwarded write is given up before its timeout",
      false},
     {"welcome-newer-copy", Plant::kWelcomeNewerCopy, "a directory with abandoned writes is accepted", false},
+    {"read-before-subscribe", Plant::kReadBeforeSubscribe, "a watch reads before it subscribes", false},
+    {"event-from-one-copy", Plant::kEventFromOneCopy, "a watch answers from one owner's copy", false},
     {"reorder-resp-commands", Plant::kReorderRespCommands,
      "a Redis command overtakes an earlier one on its key", false},
+    {"window-gap", Plant::kWindowGap, "a round skips keys between two windows", false},
+    {"drop-outside-window", Plant::kDropOutsideWindow, "a round erases unlisted keys outside its window",
+     false},
+    {"overrule-unaudited", Plant::kOverruleUnaudited, "a lost record of a group passes for a deleted one",
+     false},
+    {"limit-merges", Plant::kLimitMerges, "a full group refuses the copies of other owners", false},
+    {"context-of-group", Plant::kContextOfGroup, "a context is bound to its key's group", false},
+    {"range-past-horizon", Plant::kRangePastHorizon, "a page goes beyond the slowest owner", false},
+    {"range-without-floors", Plant::kRangeWithoutFloors, "an absence never overrules a version in a range",
+     false},
 };
 
 }  // namespace

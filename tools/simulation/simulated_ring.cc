@@ -40,6 +40,7 @@ constexpr Duration kRoundIntervals[] = {seconds(2), seconds(4), seconds(10)};
 constexpr uint64_t kHintBudgets[] = {0, 16 << 10, 64 << 10, 256 << 10, 16 << 20};
 constexpr Duration kScrubInterval = seconds(60);
 constexpr Duration kDropGraces[] = {Duration(), seconds(5), seconds(30)};
+constexpr uint32_t kOrderedWindowRecords = 4;
 constexpr uint64_t kCacheBytes[] = {0, 16 << 10, 1 << 20};
 
 // A range that is dropped takes its floor with it, and what was let go there just before is in the same
@@ -81,6 +82,7 @@ SimulatedRing::SimulatedRing(const SimulationSettings& settings)
   common_.hint_budget_bytes = kHintBudgets[random_.below(std::size(kHintBudgets))];
   common_.scrub_interval = kScrubInterval;
   common_.drop_grace = kDropGraces[random_.below(std::size(kDropGraces))];
+  if (settings.ordered) common_.window_records = kOrderedWindowRecords;
   if (settings.tls != TlsUse::kOff)
     tls_operator_ = std::make_unique<TlsOperator>(world_, settings.tls, hash_bytes(settings.seed, "tls"));
   const uint32_t spares = faults_.members > Duration::zero() ? kSpares : 0;
@@ -89,6 +91,7 @@ SimulatedRing::SimulatedRing(const SimulationSettings& settings)
   add_cold_keys();
   if (settings_.make_workload) add_user_load();
   if (settings_.updates) add_update_load();
+  if (settings_.ordered) add_watch_load();
   add_nemesis();
   if (settings.mode == Mode::kSafety && world_.happens(faults_.twin)) add_twin();
 }
@@ -123,6 +126,9 @@ void SimulatedRing::add_nemesis() {
   if (update_load_ != nullptr) {
     for (std::string& name : update_load_->client_names()) setting.clients.push_back(std::move(name));
   }
+  if (watch_load_ != nullptr) {
+    for (std::string& name : watch_load_->client_names()) setting.clients.push_back(std::move(name));
+  }
   if (settings_.long_links) spread_out(setting.clients);
   setting.requests_under_way = [this] { return workload_->under_way() > 0; };
   setting.on_other_disk = [this](const SimulatedNode& node) { watch_.forget(node.name(), node.node()); };
@@ -150,6 +156,8 @@ RingFacts SimulatedRing::facts() const {
   facts.stamps = &stamps_;
   facts.retired = &retired_;
   facts.files_damaged = files_damaged_;
+  facts.faultless = settings_.faults == Faults() && settings_.mode == Mode::kSafety && !settings_.ageing &&
+                    settings_.tls != TlsUse::kEnabledLater;
   for (const RingDescription& ring : watch_.descriptions()) {
     for (const BucketDescription& bucket : ring.buckets) facts.bucket_since.emplace(bucket.name, ring.epoch);
   }
@@ -196,7 +204,7 @@ void SimulatedRing::note_write(const std::string& machine, Family family, std::s
   const auto note_stamps = [this](std::string_view storage_key, std::string_view record) {
     const std::optional<StorageKeyParts> parts = parse_storage_key(storage_key);
     CHECK(parts.has_value());
-    stamps_.wrote(parts->token, record, {history_.mark(), now()});
+    stamps_.wrote(key_tag_of(parts->bucket, parts->key), record, {history_.mark(), now()});
   };
   if (family == Family::kData && settings_.ageing && has_folded_counter(value))
     sightings_.saw(sighting::kFoldStored);
@@ -249,6 +257,7 @@ void SimulatedRing::add_workload() {
   settings.only = settings_.only_operations;
   settings.user_bucket = settings_.make_workload != nullptr;
   settings.typed_bucket = settings_.updates;
+  settings.ordered = settings_.ordered;
   settings.credentials = credentials();
   workload_ = std::make_unique<Workload>(world_, network_, history_, std::move(settings));
 }
@@ -268,7 +277,8 @@ void SimulatedRing::add_cold_keys() {
                                                     .partitions = common_.partitions,
                                                     .may_write = [this] { return workload_->is_at_work(); },
                                                     .seed = hash_bytes(settings_.seed, "cold"),
-                                                    .credentials = credentials()});
+                                                    .credentials = credentials(),
+                                                    .ordered = settings_.ordered});
 }
 
 void SimulatedRing::add_user_load() {
@@ -287,6 +297,21 @@ void SimulatedRing::add_update_load() {
                                 .lasting_keys = settings_.ageing};
   for (uint32_t i = 0; i < settings_.nodes; ++i) settings.nodes.push_back(nodes_[i]->client_addresses());
   update_load_ = std::make_unique<UpdateLoad>(world_, network_, history_, std::move(settings));
+}
+
+void SimulatedRing::add_watch_load() {
+  WatchLoad::Settings settings{.may_watch = [this] { return workload_->is_at_work(); },
+                               .seed = hash_bytes(settings_.seed, "watches"),
+                               .credentials = credentials()};
+  for (uint32_t i = 0; i < settings_.nodes; ++i)
+    settings.nodes.push_back({nodes_[i]->name(), nodes_[i]->client_addresses()});
+  watch_load_ = std::make_unique<WatchLoad>(world_, network_, history_, std::move(settings));
+}
+
+void SimulatedRing::end_waits() {
+  if (watch_load_ == nullptr) return;
+  while (watch_load_->under_way() > 0 && now() < watch_load_->last_deadline() + kStep && !violation_)
+    pass(kStep);
 }
 
 const SimulatedCredentials* SimulatedRing::credentials() const {

@@ -25,6 +25,7 @@
 #include "tools/simulation/workload/cold_keys.h"
 #include "tools/simulation/workload/update_load.h"
 #include "tools/simulation/workload/user_load.h"
+#include "tools/simulation/workload/watch_load.h"
 #include "tools/simulation/workload/workload.h"
 #include "tools/simulation/world/strikes.h"
 
@@ -46,6 +47,8 @@ class SimulatedRing {
   // Nothing goes wrong by chance any more.
   void end_random_faults() { faults_ = Faults(); }
   void end_tls_changes();
+  // After the workload has stopped, lets time pass until the last waits have ended or are overdue.
+  void end_waits();
 
   // The first promise that was found broken; what is found later counts no more.
   const std::optional<Violation>& violation() const { return violation_; }
@@ -75,6 +78,7 @@ class SimulatedRing {
   ColdKeys& cold_keys() const { return *cold_keys_; }
   UserLoad* user_load() const { return user_load_.get(); }        // nullptr: none
   UpdateLoad* update_load() const { return update_load_.get(); }  // the same
+  WatchLoad* watch_load() const { return watch_load_.get(); }     // the same
   Twin* twin() const { return twin_.get(); }                      // the same
   Nemesis& nemesis() const { return *nemesis_; }
   Strikes& strikes() { return strikes_; }
@@ -92,6 +96,7 @@ class SimulatedRing {
   void add_cold_keys();
   void add_user_load();
   void add_update_load();
+  void add_watch_load();
   std::vector<Address> client_addresses() const;
   void spread_out(const std::vector<std::string>& clients);
   void add_nemesis();
@@ -144,6 +149,7 @@ class SimulatedRing {
   std::unique_ptr<ColdKeys> cold_keys_;
   std::unique_ptr<UserLoad> user_load_;
   std::unique_ptr<UpdateLoad> update_load_;
+  std::unique_ptr<WatchLoad> watch_load_;
   std::unique_ptr<Nemesis> nemesis_;
   std::unique_ptr<Twin> twin_;
   std::optional<Violation> violation_;

@@ -36,6 +36,7 @@ struct SimulationSettings {
   bool updates = false;     // Clients also update counters, hashes and sets.
   bool ageing = false;      // Many restarts take turns with calm times (ageing.h). Clients also update.
   bool long_links = false;  // The machines form groups that are far apart (long_links.h).
+  bool ordered = false;     // Clients also use an ordered bucket, read ranges and watch keys.
 };
 
 struct SimulationResult {

@@ -102,27 +102,68 @@ ClientGet body_from(const wire::Get& message) {
           !message.without_values(), /*joined=*/false, message.seen()};
 }
 
-void fill(const ClientScan& scan, wire::ClientRequest& request) {
-  wire::Scan& message = *request.mutable_scan();
+void fill_scan(const ClientScan& scan, wire::Scan& message) {
   message.set_bucket(scan.bucket);
   message.set_prefix(scan.prefix);
   message.set_after(scan.after);
   message.set_limit(scan.limit);
   message.set_values(scan.values);
+  message.set_from(scan.from);
+  message.set_until(scan.until);
+  message.set_reverse(scan.reverse);
   if (!scan.exported) return;
   wire::ExportRange& range = *message.mutable_exported();
   range.set_first_token(scan.exported->first_token);
   range.set_last_token(scan.exported->last_token);
   range.set_all_acknowledged(scan.exported->all_acknowledged);
+  range.set_allow_ordered(scan.exported->allow_ordered);
+  range.set_first_key(scan.exported->first_key);
+}
+
+void fill(const ClientScan& scan, wire::ClientRequest& request) {
+  if (scan.has_range_options()) request.mutable_routing();
+  fill_scan(scan, scan.has_range_options() ? *request.mutable_range() : *request.mutable_scan());
 }
 
 ClientScan body_from(const wire::Scan& message) {
   ClientScan scan{message.bucket(), message.prefix(), message.after(), message.limit(), message.values()};
   if (message.has_exported()) {
     const wire::ExportRange& range = message.exported();
-    scan.exported = {range.first_token(), range.last_token(), range.all_acknowledged()};
+    scan.exported = ExportRange{range.first_token(), range.last_token(), range.all_acknowledged(),
+                                range.allow_ordered(), range.first_key()};
   }
+  scan.from = message.from();
+  scan.until = message.until();
+  scan.reverse = message.reverse();
   return scan;
+}
+
+void fill(const ClientWatch& watch, wire::ClientRequest& request) {
+  request.mutable_routing();
+  wire::Watch& message = *request.mutable_watch();
+  message.set_bucket(watch.bucket);
+  message.set_key(watch.key);
+  message.set_after(watch.after);
+  message.set_wait_ms(watch.wait_ms);
+}
+
+ClientWatch body_from(const wire::Watch& message) {
+  return {message.bucket(), message.key(), message.after(), message.wait_ms()};
+}
+
+void fill(const ClientWaitingScan& waiting, wire::ClientRequest& request) {
+  request.mutable_routing();
+  fill_scan(waiting.scan, *request.mutable_waiting_scan()->mutable_scan());
+  request.mutable_waiting_scan()->set_wait_ms(waiting.wait_ms);
+}
+
+ClientWaitingScan body_from(const wire::WaitingScan& message) {
+  return {body_from(message.scan()), message.wait_ms()};
+}
+
+void fill(const ClientCancelWait& cancel, wire::ClientRequest& request) {
+  request.mutable_routing();
+  request.set_cancel_wait(cancel.number);
 }
 
 void fill(const ClientSurvey& survey, wire::ClientRequest& request) {
@@ -270,7 +311,9 @@ void fill(const ClientStatistics& statistics, wire::ClientRequest& request) {
 }
 
 void fill(const ClientCreateBucket& create, wire::ClientRequest& request) {
-  request.set_create_bucket(encode_bucket(create.bucket));
+  if (create.bucket.separator.empty()) return request.set_create_bucket(encode_bucket(create.bucket));
+  request.mutable_routing();
+  request.set_create_ordered_bucket(encode_bucket(create.bucket));
 }
 
 Result<ClientRequest::Body> create_bucket_from(std::string_view bytes) {
@@ -317,6 +360,10 @@ Result<ClientRequest::Body> body_from(const wire::ClientRequest& request, std::s
   if (!value.empty()) return invalid_argument("a request with values that isn't a put");
   if (request.has_get()) return Body(body_from(request.get()));
   if (request.has_scan()) return Body(body_from(request.scan()));
+  if (request.has_range()) return Body(body_from(request.range()));
+  if (request.has_watch()) return Body(body_from(request.watch()));
+  if (request.has_waiting_scan()) return Body(body_from(request.waiting_scan()));
+  if (request.has_cancel_wait()) return Body(ClientCancelWait{request.cancel_wait()});
   if (request.has_local_get()) return Body(body_from(request.local_get()));
   if (request.has_explain()) return Body(ClientExplain{request.explain().bucket(), request.explain().key()});
   if (request.has_status()) return Body(ClientStatus{request.status().check_health()});
@@ -325,6 +372,7 @@ Result<ClientRequest::Body> body_from(const wire::ClientRequest& request, std::s
     return Body(ClientStatistics{request.statistics().node(), request.statistics().reset_latencies()});
   if (request.has_buckets()) return Body(ClientBuckets{});
   if (request.has_create_bucket()) return create_bucket_from(request.create_bucket());
+  if (request.has_create_ordered_bucket()) return create_bucket_from(request.create_ordered_bucket());
   if (request.has_change_bucket()) return Body(body_from(request.change_bucket()));
   if (request.has_routing()) return Body(ClientRouting{});
   if (request.has_fault()) return body_from(request.fault());

@@ -149,6 +149,7 @@ void fill(const GetResult& result, wire::ClientReply& reply, ValueList& values) 
   message.set_epoch(result.epoch);
   message.set_unconfirmed(result.unconfirmed);
   message.set_expires_at_ms(result.expires_at_ms);
+  if (result.group_token) message.set_group_token(*result.group_token);
   fill_type(result, message);
   for (const std::string& value : result.values) {
     message.add_value_bytes(value.size());
@@ -157,9 +158,16 @@ void fill(const GetResult& result, wire::ClientReply& reply, ValueList& values) 
 }
 
 GetResult body_from(const wire::Values& message, ValueReader& values) {
-  return with_type(GetResult{values_from(message.value_bytes(), values), Context(message.context()),
-                             message.epoch(), message.unconfirmed(), message.expires_at_ms()},
-                   message, values);
+  GetResult result{values_from(message.value_bytes(), values), Context(message.context()), message.epoch(),
+                   message.unconfirmed(), message.expires_at_ms()};
+  if (message.has_group_token()) result.group_token = message.group_token();
+  return with_type(std::move(result), message, values);
+}
+
+void fill(const WatchResult& result, wire::ClientReply& reply, ValueList& values) {
+  fill(result.state, reply, values);
+  reply.mutable_watched()->set_changed(result.changed);
+  reply.mutable_watched()->set_after(result.after);
 }
 
 void fill(const ExistsAnswer& answer, wire::ClientReply& reply, ValueList&) {
@@ -173,6 +181,7 @@ void fill(const ScanPage& page, wire::ClientReply& reply, ValueList& values) {
     wire::Entry& item = *message.add_entries();
     item.set_key(entry.key);
     item.set_expires_at_ms(entry.expires_at_ms);
+    if (!entry.context.empty()) item.set_context(entry.context.bytes());
     fill_type(entry, item);
     for (const std::string& value : entry.values) {
       item.add_value_bytes(value.size());
@@ -190,9 +199,13 @@ ScanPage body_from(const wire::Page& message, ValueReader& values) {
   ScanPage page;
   page.after = message.after();
   page.entries.reserve(static_cast<size_t>(message.entries_size()));
-  for (const wire::Entry& item : message.entries())
-    page.entries.push_back(with_type(
-        ScanEntry{item.key(), values_from(item.value_bytes(), values), item.expires_at_ms()}, item, values));
+  for (const wire::Entry& item : message.entries()) {
+    ScanEntry entry{.key = item.key(),
+                    .values = values_from(item.value_bytes(), values),
+                    .expires_at_ms = item.expires_at_ms(),
+                    .context = Context(item.context())};
+    page.entries.push_back(with_type(std::move(entry), item, values));
+  }
   return page;
 }
 
@@ -292,18 +305,29 @@ void fill(const RoutingTable& table, wire::ClientReply& reply, ValueList&) {
     item.set_node(address.node.value);
     item.set_address(address.address);
   }
+  for (const auto& [name, separator] : table.separators) {
+    wire::OrderedBucket& item = *message.add_ordered_buckets();
+    item.set_name(name);
+    item.set_separator(std::string(1, separator));
+  }
 }
 
 RoutingTable body_from(const wire::RoutingTable& message) {
   RoutingTable table{message.description(), {}};
   for (const wire::ClientAddress& item : message.addresses())
     table.addresses.push_back({NodeId{item.node()}, item.address()});
+  for (const wire::OrderedBucket& item : message.ordered_buckets()) {
+    if (item.separator().size() == 1) table.separators.emplace(item.name(), item.separator().front());
+  }
   return table;
 }
 
 Result<ClientReply::Body> body_from(const wire::ClientReply& reply, ValueReader& values) {
   using Body = ClientReply::Body;
   if (reply.has_receipt()) return body_from(reply.receipt());
+  if (reply.has_watched())
+    return Body(
+        WatchResult{reply.watched().changed(), body_from(reply.values(), values), reply.watched().after()});
   if (reply.has_values()) return Body(body_from(reply.values(), values));
   if (reply.has_exists()) return Body(ExistsAnswer{reply.exists().found()});
   if (reply.has_page()) return Body(body_from(reply.page(), values));

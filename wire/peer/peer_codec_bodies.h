@@ -24,6 +24,7 @@ namespace peer_wire {
 class Accept;
 class Accepted;
 class BootsEnded;
+class Changed;
 class EpochAsked;
 class EpochHeld;
 class ForwardedReply;
@@ -60,6 +61,8 @@ class RoundWalk;
 class StateDeltas;
 class StateDigests;
 class Status;
+class Subscribe;
+class SubscribeAck;
 class Welcome;
 }  // namespace peer_wire
 
@@ -165,6 +168,9 @@ RINGKV_PEER_MESSAGE(RangesOffered);
 RINGKV_PEER_MESSAGE(RangesTaken);
 RINGKV_PEER_MESSAGE(BootsEnded);
 RINGKV_PEER_MESSAGE(RetiredBatches);
+RINGKV_PEER_MESSAGE(Subscribe);
+RINGKV_PEER_MESSAGE(SubscribeAck);
+RINGKV_PEER_MESSAGE(Changed);
 
 #undef RINGKV_PEER_MESSAGE
 

@@ -123,6 +123,7 @@ void fill(const ReplicaGet& get, peer_wire::ReplicaGet& body) {
   body.set_digest(get.digest);
   body.set_inspect(get.inspect);
   body.set_with_floor(get.with_floor);
+  body.set_may_skip_audit(get.may_skip_audit);
 }
 
 ReplicaGet from_body(const peer_wire::ReplicaGet& body, PeerIncoming& in) {
@@ -133,6 +134,7 @@ ReplicaGet from_body(const peer_wire::ReplicaGet& body, PeerIncoming& in) {
   get.digest = body.digest();
   get.inspect = body.inspect();
   get.with_floor = body.with_floor();
+  get.may_skip_audit = body.may_skip_audit();
   return get;
 }
 
@@ -146,6 +148,7 @@ void fill(const ReplicaGetReply& reply, peer_wire::ReplicaGetReply& body) {
   if (!reply.blocked_by.empty() || !reply.hints.empty()) body.set_inspection(packed_inspection(reply));
   body.set_incomplete(!reply.whole);
   body.set_typed(reply.typed);
+  body.set_unaudited(reply.unaudited);
   body.set_mark_number(reply.mark.number);
   body.set_mark_digest(reply.mark.digest);
 }
@@ -167,6 +170,7 @@ ReplicaGetReply from_body(const peer_wire::ReplicaGetReply& body, PeerIncoming& 
   unpack_inspection(body.inspection(), reply, in);
   reply.whole = !body.incomplete();
   reply.typed = body.typed();
+  reply.unaudited = body.unaudited();
   reply.mark = {body.mark_number(), body.mark_digest()};
   if (in.peek_values().empty()) return reply;
   Result<Record> record = decode_record(in.peek_values());
@@ -187,6 +191,10 @@ void fill(const ReplicaScan& scan, peer_wire::ReplicaScan& body) {
   body.set_records_max(scan.records_max);
   body.set_values(scan.values);
   body.set_with_floors(scan.with_floors);
+  body.set_may_skip_audit(scan.may_skip_audit);
+  body.set_lower(scan.bounds.lower);
+  body.set_upper(scan.bounds.upper);
+  body.set_reverse(scan.bounds.reverse);
 }
 
 ReplicaScan from_body(const peer_wire::ReplicaScan& body, PeerIncoming& in) {
@@ -199,6 +207,8 @@ ReplicaScan from_body(const peer_wire::ReplicaScan& body, PeerIncoming& in) {
   scan.records_max = body.records_max();
   scan.values = body.values();
   scan.with_floors = body.with_floors();
+  scan.may_skip_audit = body.may_skip_audit();
+  scan.bounds = {body.lower(), body.upper(), body.reverse()};
   return scan;
 }
 
@@ -211,6 +221,7 @@ void fill(const ReplicaScanReply& reply, peer_wire::ReplicaScanReply& body) {
   }
   body.set_last(reply.last);
   body.set_at_end(reply.at_end);
+  body.set_unaudited(reply.unaudited);
   if (reply.floors.empty()) return;
   ByteWriter writer(*body.mutable_floors());
   pack(reply.closed, writer);
@@ -234,6 +245,7 @@ ReplicaScanReply from_body(const peer_wire::ReplicaScanReply& body, PeerIncoming
   reply.status = status_from(body, in);
   reply.last = body.last();
   reply.at_end = body.at_end();
+  reply.unaudited = body.unaudited();
   ByteReader floors(body.floors());
   if (!floors.at_end()) reply.closed = unpack_actors(floors);
   while (!floors.at_end() && floors.ok()) {

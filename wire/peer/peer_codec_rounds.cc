@@ -282,6 +282,10 @@ void fill(const RoundWalk& walk, peer_wire::RoundWalk& body) {
   body.set_partition(walk.partition);
   body.set_after(walk.after);
   body.set_records(walk.records);
+  body.set_through(walk.through);
+  body.set_known_records(walk.known.records);
+  body.set_known_hash_low(walk.known.hash.low);
+  body.set_known_hash_high(walk.known.hash.high);
 }
 
 Status append_values(const RoundWalk& walk, WireCodec&, std::string& out) {
@@ -302,6 +306,9 @@ RoundWalk from_body(const peer_wire::RoundWalk& body, PeerIncoming& in) {
   walk.partition = partition_from(body.partition(), in);
   walk.after = in.text(body.after(), kStorageKeyBytesMax, "position");
   walk.records = body.records();
+  walk.through = in.text(body.through(), kStorageKeyBytesMax, "position");
+  walk.known = {{body.known_hash_low(), body.known_hash_high()}, body.known_records()};
+  if (walk.known.records > kKeysMax) in.fail("window");
   ByteReader reader(in.peek_values());
   const std::string_view leaves = reader.bytes(kLeafSetBytes);
   for (size_t leaf = 0; leaf < walk.leaves.size() && reader.ok(); ++leaf)
@@ -320,6 +327,7 @@ void fill(const RoundSlice& slice, peer_wire::RoundSlice& body) {
   body.set_partition(slice.partition);
   body.set_last(slice.last);
   body.set_at_end(slice.at_end);
+  body.set_equal(slice.equal);
 }
 
 Status append_values(const RoundSlice& slice, WireCodec&, std::string& out) {
@@ -345,6 +353,7 @@ RoundSlice from_body(const peer_wire::RoundSlice& body, PeerIncoming& in) {
   slice.partition = partition_from(body.partition(), in);
   slice.last = in.text(body.last(), kStorageKeyBytesMax, "position");
   slice.at_end = body.at_end();
+  slice.equal = body.equal();
   ByteReader reader(in.peek_values());
   slice.floor = unpack_context(reader);
   slice.closed = unpack_actors(reader);

@@ -71,7 +71,14 @@ Result<std::vector<BucketInfo>> Admin::buckets() {
   return result_from<std::vector<BucketInfo>>(ask({ClientBuckets{}, {}}));
 }
 
-Status Admin::create_bucket(const BucketInfo& bucket) { return ask({ClientCreateBucket{bucket}, {}}).status; }
+Status Admin::create_bucket(const BucketInfo& bucket) {
+  ClientReply reply = ask({ClientCreateBucket{bucket}, {}});
+  if (!lacks_ordered_buckets(reply)) return std::move(reply.status);
+  return forbidden(
+      "the node runs a release before 0.3.0, which has no ordered buckets, so nothing was created; upgrade "
+      "all "
+      "members first");
+}
 
 Status Admin::drop_bucket(std::string_view name) {
   return ask({ClientDropBucket{std::string(name)}, {}}).status;

@@ -36,7 +36,8 @@ std::function<void()> CallBacklog::task_for(ClientRequest&& request, Done&& done
   const size_t bytes = bytes_held_by(request);
   const size_t calls_before = calls_.fetch_add(1);
   const size_t bytes_before = bytes_.fetch_add(bytes);
-  if (is_full(calls_before, bytes_before)) {
+  // A wait is cancelled at most once, so cancellations need no bound of their own.
+  if (is_full(calls_before, bytes_before) && !std::holds_alternative<ClientCancelWait>(request.body)) {
     leave(bytes);
     return [refusal = refusal_of(request, calls_before, bytes_before), done = std::move(done)] {
       done({.status = refusal});

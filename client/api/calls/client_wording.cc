@@ -9,6 +9,7 @@ namespace {
 struct KeyOf {
   const std::string* operator()(const ClientPut& body) const { return &body.key; }
   const std::string* operator()(const ClientGet& body) const { return &body.key; }
+  const std::string* operator()(const ClientWatch& body) const { return &body.key; }
   const std::string* operator()(const ClientLocalGet& body) const { return &body.key; }
   const std::string* operator()(const ClientExplain& body) const { return &body.key; }
   template <class Other>

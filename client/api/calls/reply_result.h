@@ -29,6 +29,11 @@ inline Result<HotKeyReport> hot_keys_from(ClientReply reply) {
   return result_from<HotKeyReport>(std::move(reply));
 }
 
+// A release without ordered buckets takes a request that needs them for one about its routing table.
+inline bool lacks_ordered_buckets(const ClientReply& reply) {
+  return std::holds_alternative<RoutingTable>(reply.body);
+}
+
 // Adds the reply of `member` to the answers, or its error to the reasons of those that gave none.
 template <class Report>
 void add_reply(const std::string& member, ClientReply reply, Asked<Report>& asked) {

@@ -13,21 +13,21 @@ constexpr size_t kShortContextBytesMax = 640;  // about 32 entries
 
 uint32_t index_in(uint64_t slot) { return static_cast<uint32_t>(slot) - 1; }
 
-bool has_new_mark(const VersionVector& arrived, std::string_view known, Token token) {
+bool has_new_mark(const VersionVector& arrived, std::string_view known, KeyTag tag) {
   if (!arrived.has_marks()) return false;
-  const Result<CausalContext> earlier = decode_client_context(known, token);
+  const Result<CausalContext> earlier = decode_client_context(known, tag);
   return earlier.ok() && earlier->vector.counter_of(arrived.entries().front().actor) == 0;
 }
 
 // Both in one. Where the two are more than a context may hold, the newer: a put must not be refused for it.
-std::string joined(std::string_view known, std::string_view arrived, CausalContext context, Token token) {
-  const Result<CausalContext> earlier = decode_client_context(known, token);
+std::string joined(std::string_view known, std::string_view arrived, CausalContext context, KeyTag tag) {
+  const Result<CausalContext> earlier = decode_client_context(known, tag);
   if (!earlier.ok()) return std::string(arrived);
   if (context.vector.covers(earlier->vector) && context.highest_time >= earlier->highest_time)
     return std::string(arrived);
   context.join(*earlier);
   if (context.vector.entries().size() > kContextActorsMax) return std::string(arrived);
-  return encode_client_context(context, token);
+  return encode_client_context(context, tag);
 }
 
 }  // namespace
@@ -36,10 +36,11 @@ SeenContexts::SeenContexts(const Limits& limits) : limits_(limits), slots_(kSlot
 
 std::optional<SeenContexts::Key> SeenContexts::key_of(const ClientRequest& request) {
   const auto named = [](const auto& body) {
-    return Key{identity_of(body.bucket, body.key), token_of(digest_of(body.bucket, body.key))};
+    return Key{identity_of(body.bucket, body.key), key_tag_of(body.bucket, body.key)};
   };
   if (const auto* put = std::get_if<ClientPut>(&request.body)) return named(*put);
   if (const auto* get = std::get_if<ClientGet>(&request.body)) return named(*get);
+  if (const auto* watch = std::get_if<ClientWatch>(&request.body)) return named(*watch);
   return std::nullopt;
 }
 
@@ -60,39 +61,40 @@ std::string SeenContexts::offer(const KeyIdentity& key, ClientRequest& request) 
 void SeenContexts::exchange(const Key& key, std::string_view offered, std::string_view shortened) {
   const Index known = find(key.identity);
   if (known == kNone) return;
-  Result<CausalContext> context = decode_client_context(entries_[known].context, key.token);
-  const Result<CausalContext> sent = decode_client_context(offered, key.token);
-  const Result<CausalContext> got = decode_client_context(shortened, key.token);
+  Result<CausalContext> context = decode_client_context(entries_[known].context, key.tag);
+  const Result<CausalContext> sent = decode_client_context(offered, key.tag);
+  const Result<CausalContext> got = decode_client_context(shortened, key.tag);
   if (!context.ok() || !sent.ok() || !got.ok()) return;
   context->vector.erase_if([&](const auto& entry) { return sent->covers({entry.actor, entry.counter}); });
   context->join(*got);
   if (context->vector.entries().size() <= kContextActorsMax)
-    replace(entries_[known], encode_client_context(*context, key.token));
+    replace(entries_[known], encode_client_context(*context, key.tag));
 }
 
 void SeenContexts::note(const Key& key, const ClientReply& reply, std::string_view offered) {
   if (!reply.status.ok()) return;
   if (!offered.empty()) exchange(key, offered, reply.seen);
-  const auto* got = std::get_if<GetResult>(&reply.body);
-  note(key.identity, key.token, got != nullptr ? got->context.bytes() : reply.seen);
+  const auto* watched = std::get_if<WatchResult>(&reply.body);
+  const GetResult* got = watched != nullptr ? &watched->state : std::get_if<GetResult>(&reply.body);
+  note(key.identity, key.tag, got != nullptr ? got->context.bytes() : reply.seen);
 }
 
-void SeenContexts::note(const KeyIdentity& key, Token token, std::string_view context) {
+void SeenContexts::note(const KeyIdentity& key, KeyTag tag, std::string_view context) {
   if (context.empty()) return;
   const Index known = find(key);
   if (known != kNone) {
     make_newest(known);
     if (entries_[known].context == context) return;
   }
-  Result<CausalContext> decoded = decode_client_context(context, token);
+  Result<CausalContext> decoded = decode_client_context(context, tag);
   if (!decoded.ok() || decoded->vector.empty()) return;
   if (known == kNone) {
     replace(entries_[add(key)], context);
   } else {
     const std::string& earlier = entries_[known].context;
-    if (earlier.size() > kShortContextBytesMax && has_new_mark(decoded->vector, earlier, token))
+    if (earlier.size() > kShortContextBytesMax && has_new_mark(decoded->vector, earlier, tag))
       to_offer_.insert(key);
-    replace(entries_[known], joined(entries_[known].context, context, *std::move(decoded), token));
+    replace(entries_[known], joined(entries_[known].context, context, *std::move(decoded), tag));
   }
   while (keys() > 0 && bytes_ > limits_.bytes_max) entries_[drop_oldest()].context.shrink_to_fit();
 }

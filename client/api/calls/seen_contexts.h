@@ -35,9 +35,9 @@ class SeenContexts {
 
   struct Key {
     KeyIdentity identity;
-    Token token = 0;
+    KeyTag tag{};
   };
-  // Of a put or a get; nothing: the request shows no context of one key.
+  // Of a put, a get or a watch; nothing: the request shows no context of one key.
   static std::optional<Key> key_of(const ClientRequest& request);
 
   // Call before such a request is first sent. If the key's context is long and has got a new mark, this
@@ -49,7 +49,7 @@ class SeenContexts {
 
   // `context`: encoded, from an answer about the key. Joined with what is there, since a late answer of a
   // replica that was behind must not take anything back; what is empty or doesn't decode changes nothing.
-  void note(const KeyIdentity& key, Token token, std::string_view context);
+  void note(const KeyIdentity& key, KeyTag tag, std::string_view context);
 
   // Encoded; empty: nothing that is remembered.
   std::string seen(const KeyIdentity& key);

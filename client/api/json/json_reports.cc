@@ -46,11 +46,20 @@ Json value_json(const std::vector<T>& values, Form form = Form::kPlain, Shown do
   return list;
 }
 
+void add_bytes_field(const std::string& name, const std::string& bytes, Json& json) {
+  if (bytes.empty()) return;
+  if (is_utf8(bytes)) json[name] = bytes;
+  json[name + "_b64"] = base64(bytes);
+}
+
 template <class Report>
 Json report_json(const Report& report, Shown document) {
   Json json = Json::object();
   reports::Fields<Report>::each([&](auto member, const Field& field) {
     if (field.shown != Shown::kAlways && field.shown != document) return;
+    if constexpr (std::is_same_v<decltype(member), std::string Report::*>) {
+      if (field.form == Form::kBytes) return add_bytes_field(std::string(field.json), report.*member, json);
+    }
     Json value = value_json(report.*member, field.form, document);
     const bool is_empty = value.empty() || value == "";
     if (field.form != Form::kUnlessEmpty || !is_empty) json[std::string(field.json)] = std::move(value);

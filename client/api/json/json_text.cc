@@ -12,15 +12,6 @@
 namespace ringkv {
 namespace {
 
-bool is_utf8(std::string_view bytes) {
-  try {
-    (void)Json(bytes).dump();
-    return true;
-  } catch (const Json::type_error&) {
-    return false;
-  }
-}
-
 Json key_document(std::string_view key) {
   Json json;
   json["key_b64"] = base64(key);
@@ -111,7 +102,7 @@ std::string results_field(const std::string& name, const UpdateResult& update, c
 
 std::string to_json(const NamedKey& key, const GetResult& result) {
   Json json = key_document(key.key);
-  json["token"] = hex(token_of_key(key.key, key.bucket));
+  json["token"] = hex(result.group_token ? *result.group_token : token_of_key(key.key, key.bucket));
   json["values"] = Json::array();
   for (const std::string& value : result.values) json["values"].push_back(base64(value));
   json["context"] = base64(result.context.bytes());
@@ -119,6 +110,12 @@ std::string to_json(const NamedKey& key, const GetResult& result) {
   if (result.expires_at_ms != 0) json["expires_at"] = utc_text(result.expires_at_ms);
   if (result.unconfirmed) json["unconfirmed"] = true;
   return with_fields(one_line(json), type_fields_json(result.type, result.entries));
+}
+
+std::string to_json(const NamedKey& key, const WatchResult& result) {
+  const std::string fields =
+      R"(,"changed":)" + one_line(Json(result.changed)) + R"(,"after":)" + one_line(Json(result.after));
+  return with_fields(to_json(key, result.state), fields);
 }
 
 std::string to_json(const NamedKey& key, bool exists) {

@@ -8,6 +8,7 @@
 #include <thread>
 #include <utility>
 
+#include "base/ring/stored_bucket.h"
 #include "base/text.h"
 #include "client/api/calls/own_thread.h"
 
@@ -64,10 +65,14 @@ Status remove_together(Store& store, std::span<const std::string> keys, const Pu
   return is_unknown ? unknown_outcome(failure.message()) : failure;
 }
 
-// A cursor is a storage key in base64, and a storage key begins with its token.
-double share_before(const std::string& cursor) {
+// A cursor is a storage key in base64: the token, the bucket's stored name, a zero byte and the key. All keys
+// of a group have the same token, so it says nothing about the progress there.
+double share_before(const std::string& cursor, std::string_view prefix) {
   if (cursor.empty()) return 1;
   const std::string position = from_base64(cursor).value_or("");
+  const std::string_view named =
+      std::string_view(position).substr(std::min(position.size(), sizeof(uint64_t)));
+  if (names_group(prefix, bucket_separator(named.substr(0, named.find('\0'))))) return 0;
   double share = 0;
   for (size_t i = 0; i < std::min<size_t>(position.size(), 4); ++i)
     share += std::ldexp(static_cast<uint8_t>(position[i]), -8 * static_cast<int>(i + 1));
@@ -104,7 +109,7 @@ Result<RemoveProgress> remove_prefix(Store& store, std::string_view prefix,
     std::vector<std::string> keys;
     for (ScanEntry& entry : page->entries) keys.push_back(std::move(entry.key));
     if (Status status = remove_keys(store, keys, options.remove); !status.ok()) return status;
-    progress = {progress.removed + keys.size(), share_before(page->after), std::move(page->after)};
+    progress = {progress.removed + keys.size(), share_before(page->after, prefix), std::move(page->after)};
     if (options.on_progress && !options.on_progress(progress)) break;
   } while (!progress.after.empty());
   return progress;

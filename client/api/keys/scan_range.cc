@@ -23,6 +23,7 @@ void ScanRange::advance() {
     next_in_page_ = 0;
     last_page_ = page->after.empty();
     options_.after = std::move(page->after);
+    options_.wait = {};
   }
   current_.emplace(std::move(page_[next_in_page_++]));
 }

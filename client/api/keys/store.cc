@@ -63,6 +63,29 @@ ClientRequest get_request(std::string_view key, const GetOptions& options, bool 
   return {ClientGet{options.bucket, std::string(key), options.r, values}, timeout_from(options.timeout)};
 }
 
+// A negative wait becomes too long a one, which check_wait() refuses.
+ClientRequest scan_request(const ScanOptions& options) {
+  ClientScan scan{.bucket = options.bucket,
+                  .prefix = options.prefix,
+                  .after = options.after,
+                  .limit = options.limit,
+                  .values = options.values,
+                  .from = options.from,
+                  .until = options.until,
+                  .reverse = options.reverse};
+  const auto wait_ms = static_cast<uint64_t>(options.wait.count());
+  if (wait_ms == 0) return {std::move(scan), timeout_from(options.timeout)};
+  return {ClientWaitingScan{std::move(scan), wait_ms}, timeout_from(options.timeout)};
+}
+
+Result<ScanPage> scan_page_from(ClientReply reply) {
+  if (!lacks_ordered_buckets(reply)) return result_from<ScanPage>(std::move(reply));
+  return invalid_argument(
+      "a scan with from, until or reverse needs an ordered bucket, and the node runs a release before 0.3.0, "
+      "which has none; after an upgrade of all members, `kvctl bucket create NAME --separator /` creates "
+      "one");
+}
+
 ClientRequest awaited(ClientRequest request) {
   request.caller_waits = true;
   return request;
@@ -157,10 +180,15 @@ Result<bool> Store::exists(std::string_view key, const GetOptions& options) {
 }
 
 Result<ScanPage> Store::scan(const ScanOptions& options) {
-  ClientScan scan{options.bucket, options.prefix, options.after, options.limit, options.values};
-  return result_from<ScanPage>(await_reply(*this, [&](auto done) {
-    submit({std::move(scan), timeout_from(options.timeout)}, std::move(done));
-  }));
+  return scan_page_from(
+      await_reply(*this, [&](auto done) { submit(scan_request(options), std::move(done)); }));
+}
+
+WaitHandle Store::scan(const ScanOptions& options, Callback<ScanPage> done) {
+  auto on_reply = [done = std::move(done)](ClientReply reply) { done(scan_page_from(std::move(reply))); };
+  if (options.wait.count() != 0) return submit_wait(scan_request(options), std::move(on_reply));
+  submit(scan_request(options), std::move(on_reply));
+  return {};
 }
 
 std::vector<Result<GetResult>> Store::get_many(const std::vector<std::string>& keys,

@@ -99,10 +99,7 @@ void HttpBatchRun::start(size_t index) {
 // Counts a get's result as base64. The document has the key twice.
 Status HttpBatchRun::admit(size_t key_bytes, const GetResult& got) {
   if (!got.found()) return {};
-  size_t bytes = 2 * key_bytes + got.context.bytes().size();
-  for (const std::string& value : got.values) bytes += value.size();
-  // Each entry also has quotes, separators and padding.
-  for (const ValueEntry& entry : got.entries) bytes += entry.name.size() + entry.value.size() + 8;
+  size_t bytes = 2 * key_bytes + got.context.bytes().size() + answer_bytes_of(got.values, got.entries);
   bytes += bytes / 3;
   if (answer_bytes_ + bytes > kBatchAnswerBytesMax) {
     answer_bytes_ += bytes;  // The remaining gets are not even started.

@@ -2,6 +2,7 @@
 
 #include <cstdint>
 #include <limits>
+#include <optional>
 #include <string>
 #include <variant>
 #include <vector>
@@ -25,6 +26,14 @@ BucketChange bucket_settings_of(JsonFields& fields) {
   return change;
 }
 
+std::string separator_of_body(JsonFields& fields) {
+  const std::optional<std::string> separator = fields.bytes("separator");
+  if (separator && separator->size() != 1)
+    fields.refuse("separator",
+                  cat("must be exactly one byte, such as / or :, not ", display_key(*separator)));
+  return separator.value_or("");
+}
+
 void handle_list_buckets(const HttpCallPtr& call) {
   ask_node<std::vector<BucketInfo>>(
       call, {ClientBuckets{}, kRequestTimeoutDefault},
@@ -37,7 +46,8 @@ void handle_create_bucket(const HttpCallPtr& call, JsonFields& fields) {
   BucketInfo bucket{.name = fields.text("name").value_or(""),
                     .r = settings.r.value_or(0),
                     .w = settings.w.value_or(0),
-                    .ttl_ms = settings.ttl_ms.value_or(0)};
+                    .ttl_ms = settings.ttl_ms.value_or(0),
+                    .separator = separator_of_body(fields)};
   bucket.conflict = fields.text("conflict").value_or(bucket.conflict);
   if (bucket.conflict != "siblings" && bucket.conflict != "lww")
     fields.refuse("conflict", cat("must be siblings or lww, not ", display_key(bucket.conflict)));
@@ -60,6 +70,11 @@ void handle_change_bucket(const HttpCallPtr& call, JsonFields& fields) {
   const BucketChange change = bucket_settings_of(fields);
   if (fields.find("conflict") != nullptr)
     fields.refuse("conflict", "can't be changed once the bucket exists");
+  if (fields.bytes("separator")) {
+    fields.refuse("separator",
+                  "can't be changed once the bucket exists: create a new bucket with it, and copy the keys "
+                  "with kvctl dump and kvctl load");
+  }
   if (call->failed(fields.status())) return;
   if (!change.r && !change.w && !change.ttl_ms)
     return call->fail(invalid_argument("the body changes nothing: give r, w or ttl"));
@@ -74,8 +89,11 @@ void handle_change_bucket(const HttpCallPtr& call, JsonFields& fields) {
 
 void add_bucket_routes(HttpRoutes& routes) {
   routes.add({.method = "GET", .path = "/v1/buckets", .role = Role::kMonitor, .handle = handle_list_buckets});
-  routes.add(admin_route("POST", "/v1/buckets", {"name", "conflict", "r", "w", "ttl"}, handle_create_bucket));
-  routes.add(admin_route("PATCH", "/v1/buckets/{name}", {"conflict", "r", "w", "ttl"}, handle_change_bucket));
+  routes.add(admin_route("POST", "/v1/buckets",
+                         {"name", "conflict", "r", "w", "ttl", "separator", "separator_b64"},
+                         handle_create_bucket));
+  routes.add(admin_route("PATCH", "/v1/buckets/{name}",
+                         {"conflict", "r", "w", "ttl", "separator", "separator_b64"}, handle_change_bucket));
 }
 
 }  // namespace ringkv

@@ -5,11 +5,13 @@
 
 #include <algorithm>
 #include <chrono>
+#include <cstdint>
 #include <functional>
 #include <memory>
 #include <string>
 #include <utility>
 
+#include "base/environment/transport.h"
 #include "base/requests/client_message.h"
 #include "base/security/principal.h"
 #include "base/time.h"
@@ -35,6 +37,19 @@ struct HttpCall {
     service->submit(caller, std::move(asked), std::move(done));
   }
 
+  // The parameter `wait`. The node checks its limit.
+  uint64_t wait_ms(std::chrono::milliseconds otherwise) {
+    return static_cast<uint64_t>(parameters.duration_or_zero("wait").value_or(otherwise).count());
+  }
+
+  // Like submit(), for a request that waits for a change. The wait ends with the connection or the login.
+  void submit_wait(ClientRequest asked, RequestService::Done done) const {
+    const Result<ConnectionId> connection = begin_wait();
+    if (!connection.ok()) return done({.status = connection.status()});
+    asked.wait_name.connection = *connection;
+    submit(std::move(asked), std::move(done));
+  }
+
   // One of these two must be called exactly once. They do nothing if the client has gone.
   void respond(const HttpResponse& response) const { on_response(response); }
   void fail(const Status& status) const { respond(error_response(status)); }
@@ -52,6 +67,7 @@ struct HttpCall {
   RequestService* service = nullptr;
   std::function<void(const HttpResponse&)> on_response;
   Time arrived_at = {};
+  std::function<Result<ConnectionId>()> begin_wait = {};  // OVERLOADED if too many connections wait
 };
 
 using HttpCallPtr = std::shared_ptr<HttpCall>;

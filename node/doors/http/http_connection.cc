@@ -173,7 +173,21 @@ void HttpConnection::dispatch(size_t bytes_behind) {
       .service = &shared_.node.service,
       .on_response =
           [connection = shared_from_this()](const HttpResponse& response) { connection->respond(response); },
-      .arrived_at = shared_.node.transport.arrival_of(id_, bytes_behind, shared_.node.clock.now())}));
+      .arrived_at = shared_.node.transport.arrival_of(id_, bytes_behind, shared_.node.clock.now()),
+      .begin_wait = [this] { return begin_wait(); }}));  // `on_response` keeps this connection alive.
+}
+
+Result<ConnectionId> HttpConnection::begin_wait() {
+  if (shared_.waits >= shared_.waits_max) {
+    ++shared_.refused_requests;
+    framing_.keep_alive = false;
+    return overloaded(cat(shared_.waits,
+                          " HTTP requests are waiting, which is half of the connections that "
+                          "this node allows: try again later, or at another node"));
+  }
+  ++shared_.waits;
+  is_waiting_ = true;
+  return id_;
 }
 
 // The transport keeps pipelined requests until their turn comes. Returns how many bytes to drop instead.
@@ -202,7 +216,13 @@ bool HttpConnection::reserve(size_t bytes) {
 void HttpConnection::respond(const HttpResponse& response) {
   answered_body_bytes_ = 0;
   reserve(held_bytes_);
+  const bool has_waited = std::exchange(is_waiting_, false);
+  if (has_waited) --shared_.waits;
   if (state_ == State::kEnded) return;
+  if (has_waited && !login_.holds(*caller_, remote_.identity)) {
+    framing_.keep_alive = false;
+    return respond(login_refusal(remote_, login_.why_ended()));
+  }
   DoorSurroundings& node = shared_.node;
   // The response to a write must not be replaced, because it tells the outcome.
   if (is_read_ && framing_.with_body && !node.budget.has_room_for_answer(response.body.size()))
@@ -243,8 +263,9 @@ void HttpConnection::enter(State state, Duration patience) {
 }
 
 void HttpConnection::check_login(Time now) {
-  if (caller_ && !login_.holds(*caller_, remote_.identity) && login_.must_close(now, state_ != State::kIdle))
-    end();
+  if (!caller_ || login_.holds(*caller_, remote_.identity)) return;
+  if (is_waiting_) shared_.node.service.end_waits_of(id_, login_.why_ended());
+  if (state_ != State::kEnded && login_.must_close(now, state_ != State::kIdle)) end();
 }
 
 void HttpConnection::check_time(const DoorTick& tick) {
@@ -275,6 +296,7 @@ void HttpConnection::release() {
   state_ = State::kEnded;
   held_bytes_ = 0;
   reserve(answered_body_bytes_);
+  if (is_waiting_) shared_.node.service.end_waits_of(id_, unavailable("the connection has ended"));
   shared_.on_ended(id_);
 }
 

@@ -37,6 +37,9 @@ class HttpConnection : public std::enable_shared_from_this<HttpConnection> {
     HttpRoutes routes;
     std::function<void(ConnectionId)> on_ended;
     uint64_t refused_requests = 0;  // that ended their connection
+    // A wait holds its connection. Only so many may wait, so that other clients can still connect.
+    size_t waits_max = 0;
+    size_t waits = 0;
   };
 
   HttpConnection(Shared& shared, ConnectionId id, Remote remote);
@@ -67,6 +70,7 @@ class HttpConnection : public std::enable_shared_from_this<HttpConnection> {
   void on_body_grown();
   void end_slow_upload();
   void dispatch(size_t bytes_behind);
+  Result<ConnectionId> begin_wait();
   size_t hold_input(size_t bytes);
   bool reserve(size_t bytes);
   void respond(const HttpResponse& response);
@@ -84,6 +88,7 @@ class HttpConnection : public std::enable_shared_from_this<HttpConnection> {
   Time deadline_;
   HttpFraming framing_;
   bool is_read_ = false;                           // the present request is a GET or a HEAD
+  bool is_waiting_ = false;                        // the present request waits for a change
   std::variant<HttpMatch, HttpResponse> verdict_;  // on the present request's header
   size_t reserved_bytes_ = 0;                      // in the budget
   size_t answered_body_bytes_ = 0;

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "base/environment/listeners.h"
 #include "base/text.h"
 #include "node/doors/http/batch_route.h"
 #include "node/doors/http/bucket_routes.h"
@@ -14,17 +15,21 @@
 #include "node/doors/http/report_routes.h"
 #include "node/doors/http/shared_reports.h"
 #include "node/doors/http/update_route.h"
+#include "node/doors/http/watch_route.h"
 
 namespace ringkv {
 
 HttpDoor::HttpDoor(const DoorSurroundings& node, const std::vector<std::string>& hosts)
-    : shared_{.node = node, .guard = BrowserGuard(hosts)} {
+    : shared_{.node = node,
+              .guard = BrowserGuard(hosts),
+              .waits_max = node.transport.connections_max(kHttpListener) / 2} {
   shared_.on_ended = [this](ConnectionId connection) {
     shared_.node.budget.remove(connection);
     connections_.erase(connection);
   };
   const auto operations = std::make_shared<KeyOperations>(node.random);
-  add_key_routes(routes(), operations);
+  add_key_routes(routes(), operations, node.budget);
+  add_watch_route(routes(), node.budget);
   add_batch_route(routes(), operations, node.clock, node.budget);
   add_update_route(routes(), operations);
   const auto reports = std::make_shared<SharedReports>(node.clock);

@@ -165,6 +165,14 @@ HttpResponse key_error_response(const Status& status) {
   return error_response(status.code() == StatusCode::kNotFound ? invalid_argument(status.message()) : status);
 }
 
+size_t answer_bytes_of(const std::vector<std::string>& values, const std::vector<ValueEntry>& entries) {
+  size_t bytes = 0;
+  for (const std::string& value : values) bytes += value.size();
+  // Each entry also has quotes, separators and padding.
+  for (const ValueEntry& entry : entries) bytes += entry.name.size() + entry.value.size() + 8;
+  return bytes;
+}
+
 void KeyOperations::get(const HttpCall& call, ClientGet get, Duration timeout, Format format, Respond respond,
                         Admit admit) {
   auto done = [key = get.key, bucket = get.bucket, format, respond = std::move(respond),

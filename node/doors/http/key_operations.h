@@ -8,6 +8,7 @@
 #include <functional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "base/environment/random.h"
 #include "base/requests/client_message.h"
@@ -36,6 +37,9 @@ ClientGet read_settings_of(Parameters& parameters);
 
 // For the requests about keys, a bucket that doesn't exist is a 400, so that 404 always means "no such key".
 HttpResponse key_error_response(const Status& status);
+
+// Estimates what a key's values, and the entries of its hash or set, add to an answer before base64.
+size_t answer_bytes_of(const std::vector<std::string>& values, const std::vector<ValueEntry>& entries);
 
 class KeyOperations {
  public:

@@ -1,5 +1,6 @@
 #include "node/doors/http/key_routes.h"
 
+#include <chrono>
 #include <optional>
 #include <string>
 #include <utility>
@@ -77,6 +78,7 @@ void write_scan_entry(JsonWriter& out, const ScanEntry& entry, bool with_values)
     for (const std::string& value : entry.values) out.base64_text(value);
     out.end_array();
   }
+  if (!entry.context.empty()) out.field("context").base64_text(entry.context.bytes());
   if (entry.expires_at_ms != 0) out.field("expires_at").text(utc_text(entry.expires_at_ms));
   write_type_fields(out, entry.type, entry.entries);
   out.end_object();
@@ -97,27 +99,42 @@ std::string page_json(const ScanPage& page, bool with_values) {
   return out.take();
 }
 
-void handle_scan(const HttpCallPtr& call) {
+void respond_with_page(const HttpCall& call, const ClientReply& reply, bool with_values, DoorBudget& budget) {
+  const auto* page = std::get_if<ScanPage>(&reply.body);
+  if (page == nullptr) return call.respond(key_error_response(reply.status));
+  // One write can end thousands of waits, so no time is spent on encoding pages that can't be sent.
+  size_t bytes = 0;
+  for (const ScanEntry& entry : page->entries)
+    bytes += entry.key.size() + answer_bytes_of(entry.values, entry.entries);
+  if (!budget.has_room_for_answer(bytes)) return call.fail(budget.no_room_for_answer());
+  call.respond({.body = page_json(*page, with_values)});
+}
+
+void handle_scan(const HttpCallPtr& call, DoorBudget& budget) {
   Parameters& parameters = call->parameters;
   ClientScan scan{.bucket = parameters.text("bucket").value_or(""),
                   .prefix = parameters.bytes("prefix").value_or(""),
                   .after = parameters.base64("after").value_or(""),
                   .limit = static_cast<uint32_t>(
                       parameters.number("limit", 1, kScanLimitMax).value_or(kScanLimitDefault)),
-                  .values = parameters.flag("values")};
+                  .values = parameters.flag("values"),
+                  .from = parameters.bytes("from").value_or(""),
+                  .until = parameters.bytes("until").value_or(""),
+                  .reverse = parameters.flag("reverse")};
+  const uint64_t wait_ms = call->wait_ms(std::chrono::milliseconds(0));
   const Duration timeout = call->timeout();
   if (call->failed(parameters.status())) return;
-  const bool with_values = scan.values;
-  call->submit({std::move(scan), timeout}, [call, with_values](const ClientReply& reply) {
-    const auto* page = std::get_if<ScanPage>(&reply.body);
-    call->respond(page == nullptr ? key_error_response(reply.status)
-                                  : HttpResponse{.body = page_json(*page, with_values)});
-  });
+  const auto done = [call, with_values = scan.values, &budget](const ClientReply& reply) {
+    respond_with_page(*call, reply, with_values, budget);
+  };
+  if (wait_ms == 0) return call->submit({std::move(scan), timeout}, done);
+  call->submit_wait({ClientWaitingScan{.scan = std::move(scan), .wait_ms = wait_ms}, timeout}, done);
 }
 
 }  // namespace
 
-void add_key_routes(HttpRoutes& routes, const std::shared_ptr<KeyOperations>& operations) {
+void add_key_routes(HttpRoutes& routes, const std::shared_ptr<KeyOperations>& operations,
+                    DoorBudget& budget) {
   const auto write = [operations](const HttpCallPtr& call) { handle_write(*operations, call); };
   for (const std::string_view path : {"/v1/kv/{key}", "/v1/kv"}) {
     const auto with = [path](std::vector<std::string> own) {
@@ -146,8 +163,9 @@ void add_key_routes(HttpRoutes& routes, const std::shared_ptr<KeyOperations>& op
   routes.add({.method = "GET",
               .path = "/v1/keys",
               .role = Role::kRead,
-              .parameters = {"prefix", "prefix_b64", "limit", "after", "values", "bucket", "timeout"},
-              .handle = handle_scan});
+              .parameters = {"prefix", "prefix_b64", "from", "from_b64", "until", "until_b64", "reverse",
+                             "limit", "after", "values", "wait", "bucket", "timeout"},
+              .handle = [&budget](const HttpCallPtr& call) { handle_scan(call, budget); }});
 }
 
 }  // namespace ringkv

@@ -3,11 +3,12 @@
 
 #include <memory>
 
+#include "node/doors/door_budget.h"
 #include "node/doors/http/http_routes.h"
 #include "node/doors/http/key_operations.h"
 
 namespace ringkv {
 
-void add_key_routes(HttpRoutes& routes, const std::shared_ptr<KeyOperations>& operations);
+void add_key_routes(HttpRoutes& routes, const std::shared_ptr<KeyOperations>& operations, DoorBudget& budget);
 
 }  // namespace ringkv

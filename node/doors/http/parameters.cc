@@ -103,11 +103,16 @@ std::optional<uint64_t> Parameters::number(std::string_view name, uint64_t least
 }
 
 std::optional<std::chrono::milliseconds> Parameters::duration(std::string_view name) {
+  const std::optional<std::chrono::milliseconds> time = duration_or_zero(name);
+  if (time && time->count() == 0) return refuse(name, "it must be at least 1ms");
+  return time;
+}
+
+std::optional<std::chrono::milliseconds> Parameters::duration_or_zero(std::string_view name) {
   const std::optional<std::string> value = text(name);
   if (!value) return std::nullopt;
   const Result<std::chrono::milliseconds> parsed = parse_duration(*value);
   if (!parsed.ok()) return refuse(name, parsed.status().message());
-  if (parsed->count() == 0) return refuse(name, "it must be at least 1ms");
   return *parsed;
 }
 

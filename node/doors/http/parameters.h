@@ -34,6 +34,7 @@ class Parameters {
   std::optional<uint64_t> number(std::string_view name, uint64_t least, uint64_t most);
   // Longer than zero, and written as for kvctl.
   std::optional<std::chrono::milliseconds> duration(std::string_view name);
+  std::optional<std::chrono::milliseconds> duration_or_zero(std::string_view name);
   // "true", "1" and an empty value are true. "false" and "0" are false, and so is an absent parameter.
   bool flag(std::string_view name);
   // The position of the value in `words`.

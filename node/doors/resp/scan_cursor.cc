@@ -22,7 +22,7 @@ std::optional<uint64_t> end_scan_page(ScanPage& page, uint64_t cursor, std::stri
   const uint64_t next = token_at(from_base64(page.after).value_or("")) >> kDroppedTokenBits;
   if (next <= cursor) return std::nullopt;
   while (!page.entries.empty() &&
-         token(digest_of(bucket, page.entries.back().key)) >> kDroppedTokenBits >= next)
+         token(group_digest_of(bucket, page.entries.back().key, Separator())) >> kDroppedTokenBits >= next)
     page.entries.pop_back();
   return next;
 }

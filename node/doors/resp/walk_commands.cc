@@ -27,6 +27,23 @@ constexpr size_t kMatchedKeysMax = 100'000;
 constexpr int64_t kScanCountMax = 10'000;
 constexpr uint32_t kFlushPageKeys = 1000;
 
+bool has_ordered_bucket(const RespSession& session) {
+  const RingDescription* ring = session.port.settings.ring();
+  const BucketDescription* bucket = ring == nullptr ? nullptr : ring->find_bucket(session.selection.bucket());
+  return bucket != nullptr && bucket->separator.has_value();
+}
+
+// The cursor of SCAN is a token, and all keys of a group have the same one.
+Status check_scan_fits_bucket(const RespSession& session) {
+  const std::string& bucket = session.selection.bucket();
+  // A caller without the role gets the node's refusal instead, which is audited.
+  if (!has_ordered_bucket(session) || !session.caller->principal.has(Role::kRead, bucket)) return {};
+  return invalid_argument(
+      cat("SCAN doesn't work in the ordered bucket ", display_key(bucket),
+          ", because its numeric cursor can't point into a group: use KEYS or kvctl scan, "
+          "or make a bucket without a separator with `kvctl bucket create NAME`"));
+}
+
 // Asks for the pages of scans, all within one time limit.
 class WalkJob : public RespJob {
  public:
@@ -71,6 +88,7 @@ class ScanJob final : public WalkJob {
 
   // It asks for one more key, because the last one belongs to the next page.
   Status start(RespRun& run) override {
+    if (Status status = check_scan_fits_bucket(run.session()); !status.ok()) return status;
     return begin(run, {.bucket = run.session().selection.bucket(),
                        .prefix = options_.match.literal_prefix(),
                        .after = scan_position_of(cursor_),
@@ -114,8 +132,10 @@ class KeysJob final : public WalkJob {
     const size_t bytes_before = encoded_keys_.size();
     for (const ScanEntry& entry : page.entries) {
       if (!match_.matches(entry.key)) continue;
-      if (++keys_ > kMatchedKeysMax)
-        return too_large(cat("more than ", kMatchedKeysMax, " keys match: use SCAN"));
+      if (++keys_ > kMatchedKeysMax) {
+        return too_large(cat("more than ", kMatchedKeysMax, " keys match: use ",
+                             has_ordered_bucket(run.session()) ? "kvctl scan" : "SCAN"));
+      }
       RespWriter(encoded_keys_, run.session().version).bulk(entry.key);
     }
     if (Status status = run.hold(encoded_keys_.size() - bytes_before); !status.ok()) return status;

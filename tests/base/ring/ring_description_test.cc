@@ -239,12 +239,12 @@ TEST(RingDescription, RefusesWhatBreaksARule) {
 
 TEST(RingDescription, RefusesAnotherFormatWithBothNumbers) {
   std::string bytes = encode_ring_description(two_nodes());
-  bytes[0] = 7;
+  bytes[0] = 8;
 
   const Result<RingDescription> decoded = decode_ring_description(bytes);
 
   ASSERT_FALSE(decoded.ok());
-  EXPECT_EQ(decoded.status().message(), "ring description: format 7, this build reads 1 to 6");
+  EXPECT_EQ(decoded.status().message(), "ring description: format 8, this build reads 1 to 7");
 }
 
 TEST(RingDescription, TruncatedOrExtendedBytesAreCorrupt) {
@@ -369,6 +369,48 @@ TEST(RingDescription, TellsDroppedBucketsFromThoseOfALaterRing) {
   }
   for (const char* kept : {"", "b#8", "b#11", "later#10"}) EXPECT_FALSE(ring.has_dropped(kept)) << kept;
   EXPECT_FALSE(two_nodes().has_dropped("later"));
+}
+
+RingDescription with_ordered_bucket() {
+  RingDescription ring = after_drops();
+  ring.features.insert("ordered-buckets");
+  ring.buckets[1].separator = '/';
+  return ring;
+}
+
+TEST(RingDescription, WithAnOrderedBucketIsFormat7) {
+  const std::string bytes = *from_base64(
+      "BwEAAAAAAAAACQAAAAAAAADBAAAAAAAAAAAEc2hhMQADAQEAAAAAAAAAZQAAAAAAAAACbjEB"
+      "YQAAAAAAAPA/AAEBAAAAAAACC2J1Y2tldC1kcm9wD29yZGVyZWQtYnVja2V0cwIAAAAAAAFi"
+      "AAAAAAcBA29sZAAIAAEvACBzc3Nzc3Nzc3Nzc3Nzc3Nzc3Nzc3Nzc3Nzc3Nzc3Nzcw==");
+
+  EXPECT_EQ(encode_ring_description(with_ordered_bucket()), bytes);
+  EXPECT_EQ(*decode_ring_description(bytes), with_ordered_bucket());
+}
+
+TEST(RingDescription, KeepsAZeroByteAsASeparatorWithoutAnyDrop) {
+  RingDescription ring = with_ordered_bucket();
+  ring.last_drop_epoch = 0;
+  ring.dropped_names.clear();
+  ring.buckets[1] = {.name = "b", .separator = '\0'};
+  EXPECT_EQ(*decode_ring_description(encode_ring_description(ring)), ring);
+}
+
+TEST(RingDescription, HasNoSeparatorForClientsOrInTheDefaultBucket) {
+  RingDescription ring = with_ordered_bucket();
+  EXPECT_EQ(encode_ring_description(ring_for_clients(ring))[0], 1);
+  ring.buckets[0].separator = '/';
+  EXPECT_EQ(decode_ring_description(encode_ring_description(ring)).status().message(),
+            "ring description: the default bucket has a separator");
+}
+
+TEST(RingDescription, FindsAStoredBucketOnlyWithItsSeparator) {
+  const RingDescription ring = with_ordered_bucket();
+  EXPECT_EQ(ring.find_stored_bucket("b#8/2f"), &ring.buckets[1]);
+  for (const char* other : {"b#8", "b#8/3a", "b#0/2f"})
+    EXPECT_EQ(ring.find_stored_bucket(other), nullptr) << other;
+  EXPECT_TRUE(ring.has_dropped("b#0/2f"));
+  EXPECT_FALSE(ring.has_dropped("later#10/2f"));
 }
 
 TEST(RingDescription, AGenerationDoesNotMoveAKey) {

@@ -57,6 +57,14 @@ TEST(RingSecurity, IsStoredAsFormat6) {
   EXPECT_EQ(*decode_ring_description(bytes), secured_ring());
 }
 
+TEST(RingSecurity, IsKeptBesideAnOrderedBucketInFormat7) {
+  RingDescription ring = secured_ring();
+  ring.buckets.push_back({.name = "mail", .separator = '/'});
+  const std::string bytes = encode_ring_description(ring);
+  EXPECT_EQ(bytes[0], 7);
+  EXPECT_EQ(*decode_ring_description(bytes), ring);
+}
+
 TEST(RingSecurity, IsNotStoredWhileTheModeIsOff) {
   RingDescription ring = secured_ring();
   ring.security = {};

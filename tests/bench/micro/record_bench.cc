@@ -47,14 +47,14 @@ BENCHMARK(merge_two_siblings);
 void hash_of_a_record(benchmark::State& state) {
   const RecordHasher with = hasher();
   const Record record = usual_record();
-  const KeyDigest key = sha1_of("bench:17");
+  const KeyDigest key = digest_of("", "bench:17");
   for (auto _ : state) benchmark::DoNotOptimize(with.hash(key, record));
 }
 BENCHMARK(hash_of_a_record);
 
 void encode_a_record(benchmark::State& state) {
   const Record record = usual_record();
-  const Hash128 hash = hasher().hash(sha1_of("bench:17"), record);
+  const Hash128 hash = hasher().hash(digest_of("", "bench:17"), record);
   std::string bytes;
   for (auto _ : state) {
     bytes.clear();
@@ -67,7 +67,8 @@ BENCHMARK(encode_a_record);
 void decode_a_record(benchmark::State& state) {
   const Record record = usual_record();
   std::string bytes;
-  encode_record(record, hasher().hash(sha1_of("bench:17"), record), content_bytes("bench:17", record), bytes);
+  encode_record(record, hasher().hash(digest_of("", "bench:17"), record), content_bytes("bench:17", record),
+                bytes);
   for (auto _ : state) benchmark::DoNotOptimize(decode_record(bytes));
 }
 BENCHMARK(decode_a_record);

@@ -30,7 +30,7 @@ class ClientRingTranscript : public ClientTranscript {
     make({.nodes = {"n1:1"}});
   }
 
-  RoutingTable table() const { return {encode_ring_description(ring), addresses}; }
+  RoutingTable table() const { return {encode_ring_description(ring), addresses, separators}; }
 
   // From here on the test speaks for the node at that address: over the connection that was opened last to
   // it.
@@ -95,7 +95,7 @@ class ClientRingTranscript : public ClientTranscript {
   static std::string key_of(uint64_t first, int nth = 0) {
     for (int i = 0;; ++i) {
       const std::string key = "key" + std::to_string(i);
-      const Partition partition = partition_of(token_of(digest_of("", key)), kPartitions);
+      const Partition partition = partition_of(token_of(group_digest_of("", key, Separator())), kPartitions);
       // The last partition is n1's, and so is the first that follows it.
       if (partition != kPartitions - 1 && partition % 3 + 1 == first && nth-- == 0) return key;
     }
@@ -103,6 +103,7 @@ class ClientRingTranscript : public ClientTranscript {
 
   RingDescription ring;
   std::vector<RoutingTable::ClientAddress> addresses;
+  std::map<std::string, char> separators;
 };
 
 }  // namespace ringkv

@@ -127,7 +127,7 @@ class ClientTranscript : public testing::Test {
   static std::string context_of(const std::string& key, const Dot& dot) {
     CausalContext context;
     context.vector.raise(dot.actor, dot.counter);
-    return encode_client_context(context, token_of(digest_of("", key)));
+    return encode_client_context(context, key_tag_of("", key));
   }
 
   StatusCode code(size_t index) { return replies[index]->status.code(); }

@@ -51,6 +51,9 @@ std::vector<std::pair<ClientRequest::Body, RoleSet>> roles_by_request() {
           {ClientHotKeys{.all_buckets = false, .buckets = {"b"}}, kReadersOfB},
           {ClientHotKeys{},
            {"read", "read:b", "read:other", "read:*", "write", "write:b", "write:other", "write:*", "admin"}},
+          {ClientWatch{.bucket = "b"}, kReadersOfB},
+          {ClientWaitingScan{{.bucket = "b"}}, kReadersOfB},
+          {ClientCancelWait{}, kEveryRole},
           {ClientLocalGet{.bucket = "b"}, kReadersOfB},
           {ClientExplain{.bucket = "b"}, kReadersOfB},
           {ClientRouting{}, kEveryRole},
@@ -107,7 +110,8 @@ std::map<std::string, RoleSet> roles_by_route() {
   everybody.insert("no token");
   add(everybody, {"GET /", "GET /console/{file}", "GET /openapi.json", "GET /healthz", "GET /readyz"});
   add(readers, {"GET /v1/kv", "GET /v1/kv/{key}", "GET /v1/keys", "GET /v1/explain", "GET /v1/explain/{key}",
-                "GET /v1/hot", "GET /v1/local", "GET /v1/local/{key}", "POST /v1/batch"});
+                "GET /v1/hot", "GET /v1/local", "GET /v1/local/{key}", "GET /v1/watch", "GET /v1/watch/{key}",
+                "POST /v1/batch"});
   add({"write", "write:b", "write:other", "write:*", "admin"},
       {"PUT /v1/kv", "PUT /v1/kv/{key}", "DELETE /v1/kv", "DELETE /v1/kv/{key}", "POST /v1/update"});
   add(kMonitorRoles,

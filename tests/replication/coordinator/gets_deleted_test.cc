@@ -214,7 +214,9 @@ TEST(GetsDeleted, OfOneThatIsAGoneAndOneThatIsATombstoneWriteOnceAtMost) {
 
 // Row B44.
 TEST(GetsDeleted, KeysOfOneTokenAreNeverMixedUp) {
-  const TokenFunction cut = [](const KeyDigest& digest) { return token_of(digest) & 0xffff'0000'0000'0000U; };
+  const TokenFunction cut = [](const Sha1Digest& digest) {
+    return token_of(digest) & 0xffff'0000'0000'0000U;
+  };
   ClusterFixture cluster(3, 3, 0, cut);
   std::map<Token, std::string> seen;
   std::string one;

@@ -11,7 +11,9 @@ constexpr OperationId kThird{7, 3};
 constexpr Time kStart{};
 constexpr Time kDeadline = kStart + std::chrono::seconds(5);
 
-OperationTable::Entry entry(uint64_t request) { return {.request = request, .token = 5, .synced = true}; }
+OperationTable::Entry entry(uint64_t request) {
+  return {.request = request, .key = KeyTag{5}, .synced = true};
+}
 
 TEST(OperationTable, KnowsWhatIsUnderWayAndWhatWasDecided) {
   OperationTable table;

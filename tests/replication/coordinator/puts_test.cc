@@ -149,7 +149,7 @@ TEST(Puts, TheStampingOwnersRefusalIsThePutsAndNothingIsWritten) {
   const ClientReply reply =
       cluster.put(1, {.key = "k",
                       .change = PutValue{"v"},
-                      .context = encode_client_context(impossible, StoreFixture::place("k").token)});
+                      .context = encode_client_context(impossible, StoreFixture::place("k").tag)});
   EXPECT_EQ(reply.status.code(), StatusCode::kInvalidArgument);
   for (const uint64_t owner : {1, 2, 3}) EXPECT_TRUE(cluster.values(owner, "k").empty());
 }

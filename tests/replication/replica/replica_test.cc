@@ -321,9 +321,9 @@ TEST(Replica, AContextThatClaimsTheImpossibleIsRefused) {
   peer.put("k", "v");
   const Place place = StoreFixture::place("k");
   const auto refused = [&](const CausalContext& context) {
-    peer.ask(++peer.last_request, ClientPut{.key = "k",
-                                            .change = PutValue{"x"},
-                                            .context = encode_client_context(context, place.token)});
+    peer.ask(
+        ++peer.last_request,
+        ClientPut{.key = "k", .change = PutValue{"x"}, .context = encode_client_context(context, place.tag)});
     return peer.answer(peer.last_request) != nullptr &&
            peer.answer(peer.last_request)->status.code() == StatusCode::kInvalidArgument;
   };
@@ -342,10 +342,10 @@ TEST(Replica, AContextThatClaimsTheImpossibleIsRefused) {
 TEST(Replica, AContextFromTheEndOfTimeStopsNoTime) {
   PeerFixture peer;
   peer.put("k", "v");
-  const Token token = StoreFixture::place("k").token;
-  CausalContext context = *decode_client_context(peer.get("k").context.bytes(), token);
+  const KeyTag tag = StoreFixture::place("k").tag;
+  CausalContext context = *decode_client_context(peer.get("k").context.bytes(), tag);
   context.highest_time = ~uint64_t{0};
-  peer.put("k", "x", encode_client_context(context, token));
+  peer.put("k", "x", encode_client_context(context, tag));
   EXPECT_EQ(peer.get("k").values, Values{"x"});
   EXPECT_LT(peer.fixture.store->highest_time(), peer.wall_now + 1'000'000);
 }
@@ -357,7 +357,7 @@ TEST(Replica, AContextFromTheEndOfTimeIsRefusedWhereTimeDecides) {
   PeerFixture peer(description);
   const CausalContext context{.vector = {}, .highest_time = ~uint64_t{0}};
   const std::string bytes =
-      encode_client_context(context, place_of({.partitions = kTestPartitions}, "lww", "k").token);
+      encode_client_context(context, place_of({.partitions = kTestPartitions}, "lww", "k").tag);
   peer.ask(1, ClientPut{.bucket = "lww", .key = "k", .change = PutValue{"x"}, .context = bytes});
   ASSERT_NE(peer.answer(1), nullptr);
   EXPECT_EQ(peer.answer(1)->status.code(), StatusCode::kUnavailable);
@@ -368,10 +368,9 @@ TEST(Replica, AContextFromTheEndOfTimeIsRefusedWhereTimeDecides) {
 TEST(Replica, AnHonestContextIsTakenWhateverTheClocks) {
   PeerFixture peer;
   peer.put("k", "v");
-  CausalContext context =
-      *decode_client_context(peer.get("k").context.bytes(), StoreFixture::place("k").token);
+  CausalContext context = *decode_client_context(peer.get("k").context.bytes(), StoreFixture::place("k").tag);
   context.highest_time = peer.wall_now + 60'000'000;
-  peer.put("k", "x", encode_client_context(context, StoreFixture::place("k").token));
+  peer.put("k", "x", encode_client_context(context, StoreFixture::place("k").tag));
   EXPECT_EQ(peer.get("k").values, Values{"x"});
 }
 

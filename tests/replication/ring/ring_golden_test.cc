@@ -106,7 +106,7 @@ TEST(RingGolden, TokensAndListsOfKeys) {
     ASSERT_EQ(cluster["lists"].size(), 1000U);
     for (const Json& row : cluster["lists"]) {
       const std::string key = key_of(row[0]);
-      const KeyDigest digest = digest_of("", key);
+      const GroupDigest digest = group_digest_of("", key, Separator());
       const Partition partition = ring.partition(digest);
       EXPECT_EQ(hex(ring.token(digest)), row[1]) << row[0];
       EXPECT_EQ(*continuous.nodes_for(key, cluster["replicas"]), row[2].get<Names>())

@@ -129,7 +129,6 @@ class QuorumExploration {
     }
     return keys;
   }
-  Token token_of_key(const std::string& key) const { return StoreFixture::place(key).token; }
 
   // --- What may happen
 
@@ -234,7 +233,7 @@ class QuorumExploration {
         operation.kind = Kind::kContext;
         operation.context = CausalContext();
         if (!context.empty()) {
-          operation.context = *decode_client_context(context, token_of_key(operation.put.key));
+          operation.context = *decode_client_context(context, key_tag_of("", operation.put.key));
         }
     }
     operation.tries = 1;

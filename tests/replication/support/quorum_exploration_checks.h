@@ -68,7 +68,7 @@ inline void QuorumExploration::on_get_answer(const Get& get, const ClientReply& 
   }
   const auto& result = std::get<GetResult>(reply.body);
   contexts_[get.key].push_back(result.context.bytes());
-  Seen seen{clock_, {}, *decode_client_context(result.context.bytes(), token_of_key(get.key))};
+  Seen seen{clock_, {}, *decode_client_context(result.context.bytes(), key_tag_of("", get.key))};
   for (const std::string& value : result.values) {
     const Operation& operation = operations_.at(std::stoul(value.substr(1)) - 1);
     ASSERT_TRUE(operation.dot && operation.put.key == get.key) << "I6: " << value;

@@ -29,6 +29,15 @@ TEST(RingEdits, AWrongBucketIsRefusedByName) {
   EXPECT_EQ(code({.name = "c", .w = 4}), StatusCode::kInvalidArgument);
 }
 
+TEST(RingEdits, ASeparatorIsOneByteAndSurvivesAChange) {
+  EXPECT_EQ(new_bucket({.name = "b", .separator = "::"})(ring_of_one()).status(),
+            invalid_argument("the separator must be one byte, and '::' has 2"));
+  RingDescription ring = *new_bucket({.name = "b", .conflict = "lww", .separator = ":"})(ring_of_one());
+  ring = *changed_bucket("b", {.r = 1})(ring);
+  EXPECT_EQ(bucket_infos(ring)[1].separator, ":");
+  EXPECT_EQ(ring.buckets[1].stored_name(), "b#0/3a");
+}
+
 TEST(RingEdits, AChangeOfABucketLeavesTheRestAsItWas) {
   RingDescription ring = *new_bucket({.name = "b", .conflict = "lww", .r = 1, .w = 2})(ring_of_one());
   ring = *changed_bucket("b", {.ttl_ms = 5000})(ring);

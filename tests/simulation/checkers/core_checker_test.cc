@@ -41,7 +41,7 @@ class Core : public testing::Test {
   std::string key_with(size_t owners) {
     for (int i = 0;; ++i) {
       const std::string key = "k" + std::to_string(i);
-      const auto list = ring->preference_list(ring->partition(digest_of("", key)));
+      const auto list = ring->preference_list(ring->partition("", key));
       if (static_cast<size_t>(std::count_if(list.begin(), list.end(), [](uint16_t at) { return at < 3; })) ==
           owners)
         return key;
@@ -104,9 +104,9 @@ TEST_F(Core, LetsALeaverWaitForThoseWhoseHintsItKeeps) {
 TEST_F(Core, LetsALeaverWaitOnlyWhereTooFewOwnersCanTakeWhatItHas) {
   description.members[2].status = MemberStatus::kLeaving;
   std::vector<CoreMember> core = members();
-  core[2].former = {ring->partition(digest_of("", key_with(2)))};
+  core[2].former = {ring->partition("", key_with(2))};
   EXPECT_EQ(lacks(core), "L5");
-  core[2].former = {ring->partition(digest_of("", key_with(1)))};
+  core[2].former = {ring->partition("", key_with(1))};
   EXPECT_EQ(lacks(core), "");
 }
 
@@ -123,7 +123,7 @@ TEST_F(Core, ServesTheKeysOfWhichItHasAQuorumThatIsWhole) {
   EXPECT_TRUE(is_served_by(core, "", key_with(2)));
   EXPECT_FALSE(is_served_by(core, "", key_with(1)));
   const std::string key = key_with(2);
-  for (CoreMember& member : core) member.incomplete = {ring->partition(digest_of("", key))};
+  for (CoreMember& member : core) member.incomplete = {ring->partition("", key)};
   EXPECT_FALSE(is_served_by(core, "", key));
 }
 

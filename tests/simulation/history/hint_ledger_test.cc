@@ -17,7 +17,7 @@ class HintLedgerTest : public testing::Test {
     record.context.vector.raise(kActor, counter);
     std::string bytes;
     encode_record(record, {}, 0, bytes);
-    const std::string key = storage_key(token_of(digest_of("", "k")), "", "k");
+    const std::string key = storage_key(token_of(group_digest_of("", "k", Separator())), "", "k");
     ledger_.wrote(machine, {intended, key, bytes}, story_.now + later);
   }
   // n4 acknowledges for n3.

@@ -30,7 +30,7 @@ class UnknownWrite : public testing::Test {
     record.versions.push_back(version);
     std::string bytes;
     encode_record(record, {}, 0, bytes);
-    stamps_.wrote(token_of(digest_of("", "k")), bytes, {story_.history.mark(), story_.now});
+    stamps_.wrote(key_tag_of("", "k"), bytes, {story_.history.mark(), story_.now});
   }
   void put() { story_.put("a", {.left = {kA1}, .nodes = {"n1", "n3"}}); }
   std::string verdict_of_missing_it() {

@@ -103,7 +103,7 @@ class AgedKey : public testing::Test {
     return view.place(view.ring().description().find_bucket(bucket_)->stored_name(), key);
   }
   bool has_mark(const std::string& context) {
-    const Result<CausalContext> decoded = decode_client_context(context, place_of_key(key_).token);
+    const Result<CausalContext> decoded = decode_client_context(context, place_of_key(key_).tag);
     return decoded.ok() && decoded->vector.has_marks();
   }
 

@@ -22,7 +22,7 @@ using Dots = std::vector<Dot>;
 inline std::string context_of(const Dots& dots, const std::string& bucket = "") {
   CausalContext context;
   for (const Dot& dot : dots) context.vector.raise(dot.actor, dot.counter);
-  return encode_client_context(context, place_of({.partitions = 1}, bucket, "k").token);
+  return encode_client_context(context, place_of({.partitions = 1}, bucket, "k").tag);
 }
 inline std::string context_of(uint64_t counter) { return context_of(Dots{{kActor, counter}}); }
 

@@ -62,6 +62,13 @@ class EngineTest : public testing::Test {
     batch->erase(Family::kData, key);
     ASSERT_TRUE(engine_->write(*batch, false).ok());
   }
+  // Puts or erases keys of one letter.
+  void change_letters(SeededRandom& random, int changes) {
+    for (int i = 0; i < changes; ++i) {
+      const std::string key(1, static_cast<char>('a' + random.below(26)));
+      random.one_in(3) ? erase(key) : put(key, cat(random.below(1000)));
+    }
+  }
   // The value, or "absent".
   std::string get(std::string_view key, Family family = Family::kData) {
     std::string value;
@@ -216,12 +223,7 @@ TYPED_TEST(EngineTest, WalksASnapshot) {
   for (uint64_t seed = 1; seed <= 20; ++seed) {
     SCOPED_TRACE(cat("seed ", seed));
     SeededRandom random(seed);
-    const auto write_some = [&] {
-      for (int i = 0; i < 20; ++i) {
-        const std::string key(1, static_cast<char>('a' + random.below(26)));
-        random.one_in(3) ? this->erase(key) : this->put(key, cat(random.below(1000)));
-      }
-    };
+    const auto write_some = [&] { this->change_letters(random, 20); };
     write_some();
     const Entries expected = this->walk("c", "x");
     auto cursor = this->engine_->seek(Family::kData, "c", "x");
@@ -235,16 +237,46 @@ TYPED_TEST(EngineTest, WalksASnapshot) {
   }
 }
 
+TYPED_TEST(EngineTest, WalksASnapshotBackwards) {
+  for (uint64_t seed = 1; seed <= 24; ++seed) {
+    SCOPED_TRACE(cat("seed ", seed));
+    SeededRandom random(seed);
+    const auto write_some = [&] { this->change_letters(random, 20); };
+    if (seed % 8 == 0) {
+      ASSERT_TRUE(this->engine_->flush().ok());
+    }
+    write_some();
+    const std::string lower = seed % 2 == 0 ? "" : "c";
+    const std::string upper = seed % 3 == 0 ? "" : "x";
+    const Entries forward = this->walk(lower, upper);
+    auto cursor = this->engine_->seek_back(Family::kData, lower, upper, Caching::kOn);
+    Entries seen;
+    for (; cursor->valid(); cursor->next()) {
+      seen.emplace_back(cursor->key(), cursor->value());
+      if (random.one_in(2)) write_some();
+    }
+    EXPECT_TRUE(cursor->status().ok());
+    EXPECT_EQ(seen, Entries(forward.rbegin(), forward.rend()));
+  }
+}
+
+TYPED_TEST(EngineTest, ABackwardWalkTellsOfDamage) {
+  for (const char* key : {"a", "m", "z"}) {
+    this->put(key, "v");
+    ASSERT_TRUE(this->engine_->flush().ok());
+  }
+  this->reopen();
+  this->disk_.damage(Family::kData, "m", "m");
+  auto cursor = this->engine_->seek_back(Family::kData, "", "", Caching::kOff);
+  while (cursor->valid()) cursor->next();
+  EXPECT_EQ(cursor->status().code(), StatusCode::kCorruption);
+}
+
 TYPED_TEST(EngineTest, SkipsToTheFirstEntryThatIsNotBelow) {
   for (uint64_t seed = 1; seed <= 20; ++seed) {
     SCOPED_TRACE(cat("seed ", seed));
     SeededRandom random(seed);
-    const auto write_some = [&] {
-      for (int i = 0; i < 15; ++i) {
-        const std::string key(1, static_cast<char>('a' + random.below(26)));
-        random.one_in(3) ? this->erase(key) : this->put(key, cat(random.below(1000)));
-      }
-    };
+    const auto write_some = [&] { this->change_letters(random, 15); };
     write_some();
     Entries left = this->walk("b", "y");
     auto cursor = this->engine_->seek(Family::kData, "b", "y");

@@ -114,7 +114,7 @@ TEST_F(RetiredList, AnUnknownMarkCoversNothing) {
 TEST_F(RetiredList, AClientGetsTheMarkOnlyIfItShortensTheContextOfSomeVersion) {
   const Mark mark = add({}, {kFirstBoot, kSecondBoot, kThirdBoot});
   const auto shown = [&](const Record& record) {
-    return decode_client_context(encode_client_context(record, mark, 1), 1)->vector;
+    return decode_client_context(encode_client_context(record, mark, KeyTag{1}), KeyTag{1})->vector;
   };
   const VersionVector all = named({{kFirstBoot, 1}, {kSecondBoot, 2}, {kThirdBoot, 3}});
   const Version version{.dot = {kThirdBoot, 3}};

@@ -57,8 +57,9 @@ class RocksdbWithABadFile : public testing::Test {
   }
 
   void damage_first_block() const { flip_bits(file, 10, 1); }
-  Status walk() const {
-    const std::unique_ptr<Cursor> cursor = engine->seek(Family::kData, "", "");
+  Status walk() const { return status_at_end(engine->seek(Family::kData, "", "")); }
+  Status walk_back() const { return status_at_end(engine->seek_back(Family::kData, "", "", Caching::kOn)); }
+  static Status status_at_end(const std::unique_ptr<Cursor>& cursor) {
     while (cursor->valid()) cursor->next();
     return cursor->status();
   }
@@ -71,11 +72,13 @@ class RocksdbWithABadFile : public testing::Test {
 TEST_F(RocksdbWithABadFile, AWalkTellsOfADamagedFirstBlock) {
   damage_first_block();
   EXPECT_EQ(walk().code(), StatusCode::kCorruption);
+  EXPECT_EQ(walk_back().code(), StatusCode::kCorruption);
 }
 
 TEST_F(RocksdbWithABadFile, AWalkTellsThatItIsGone) {
   std::filesystem::remove(file);
   EXPECT_EQ(walk().code(), StatusCode::kCorruption);
+  EXPECT_EQ(walk_back().code(), StatusCode::kCorruption);
 }
 
 TEST_F(RocksdbWithABadFile, ACompactionDoesNotLeaveItOut) {
@@ -111,6 +114,11 @@ TEST(RocksdbOfManyFiles, AWalkShowsNothingOfErasedRangesWhereverTheirTombstonesL
     for (const auto cursor = engine->seek(Family::kData, lower, upper); cursor->valid(); cursor->next())
       shown.emplace(cursor->key(), cursor->value());
     ASSERT_EQ(shown, std::map(held.lower_bound(lower), held.lower_bound(upper))) << "step " << step;
+    std::map<std::string, std::string> shown_back;
+    for (const auto cursor = engine->seek_back(Family::kData, lower, upper, Caching::kOff); cursor->valid();
+         cursor->next())
+      shown_back.emplace(cursor->key(), cursor->value());
+    ASSERT_EQ(shown_back, shown) << "step " << step;
   }
 }
 

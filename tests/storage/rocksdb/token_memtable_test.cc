@@ -104,6 +104,26 @@ TEST_F(TokenMemtableTest, MatchesTheSkipListOnKeysThatAreShorterThanAToken) {
   });
 }
 
+// Groups are in the first, the last and some middle lists, with empty ones between them.
+TEST_F(TokenMemtableTest, WalksLargeGroupsBackwardsWhileTheyGrow) {
+  const auto put_one = [this] {
+    const std::string key =
+        storage_key(random_() % 4 * 0x5555'5555'5555'5555, "", std::to_string(random_() % 20'000));
+    for (const auto& store : stores_) EXPECT_TRUE(store->Put({}, key, "v").ok());
+  };
+  for (int i = 0; i < 8000; ++i) put_one();
+  const std::unique_ptr<rocksdb::Iterator> ours(stores_[0]->NewIterator({}));
+  const std::unique_ptr<rocksdb::Iterator> theirs(stores_[1]->NewIterator({}));
+  size_t steps = 0;
+  for (ours->SeekToLast(), theirs->SeekToLast(); theirs->Valid(); ours->Prev(), theirs->Prev(), ++steps) {
+    ASSERT_TRUE(ours->Valid()) << "step " << steps;
+    ASSERT_EQ(ours->key().ToString(), theirs->key().ToString()) << "step " << steps;
+    put_one();
+  }
+  EXPECT_FALSE(ours->Valid());
+  EXPECT_GT(steps, 7000U);
+}
+
 TEST_F(TokenMemtableTest, AReaderSeesEveryEarlierWriteWhileAnotherThreadInserts) {
   constexpr uint64_t kWrites = 20'000;
   const auto key_of = [](uint64_t number) { return storage_key(number * 0x9E37'79B9'7F4A'7C15, "", "k"); };

@@ -147,6 +147,14 @@ TEST(PeerCodecRounds, AWalkOfAllLeavesOrOfNoneIsWhatItWas) {
   }
 }
 
+TEST(PeerCodecRounds, AWindowKeepsItsEndItsDigestAndItsVerdict) {
+  const RoundWalk got = sent_through(RoundWalk{.through = "z", .known = {{1, ~0ULL}, 4096}});
+  EXPECT_EQ(got.through, "z");
+  EXPECT_EQ(got.known, (WindowDigest{{1, ~0ULL}, 4096}));
+  EXPECT_TRUE(sent_through(RoundSlice{.equal = true}).equal);
+  EXPECT_FALSE(sent_through(RoundSlice{}).equal);
+}
+
 TEST(PeerCodecRounds, ASliceSaysWhereOnlyDotsAreListed) {
   const RoundSlice got = sent_through(
       RoundSlice{4,

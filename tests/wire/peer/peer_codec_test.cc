@@ -135,6 +135,15 @@ TEST(PeerCodec, GossipComesBackFieldByField) {
   EXPECT_EQ(promise.value, "value");
 }
 
+TEST(PeerCodec, AScanKeepsItsBoundsAndTheLongestStoredName) {
+  const ReplicaScan sent{.bucket = stored_bucket(std::string(64, 'b'), ~uint64_t{0}, '/'),
+                         .deadline = kNow,
+                         .bounds = {"lower", "upper", true}};
+  const ReplicaScan got = sent_through(sent);
+  EXPECT_EQ(got.bucket, sent.bucket);
+  EXPECT_TRUE(got.bounds == sent.bounds);
+}
+
 TEST(PeerCodec, ScannedRecordsComeBackInOrderWithTheirKeys) {
   const auto record = [](std::string bytes) { return std::make_shared<const std::string>(std::move(bytes)); };
   const ReplicaScanReply got = sent_through(

@@ -1,11 +1,14 @@
 #include "tools/simulation/checkers/checkers.h"
 
+#include "base/requests/wait_rules.h"
 #include "base/text.h"
 #include "storage/record/record_codec.h"
 #include "storage/record/record_hash.h"
 #include "storage/record/storage_key.h"
 #include "tools/simulation/checkers/key_checker.h"
+#include "tools/simulation/checkers/range_checker.h"
 #include "tools/simulation/checkers/receipts_checker.h"
+#include "tools/simulation/checkers/watch_checker.h"
 #include "tools/simulation/history/ring_history.h"
 
 namespace ringkv::simulation {
@@ -18,6 +21,8 @@ struct BucketOf {
   const std::string* operator()(const ClientPut& body) const { return &body.bucket; }
   const std::string* operator()(const ClientGet& body) const { return &body.bucket; }
   const std::string* operator()(const ClientScan& body) const { return &body.bucket; }
+  const std::string* operator()(const ClientWatch& body) const { return &body.bucket; }
+  const std::string* operator()(const ClientWaitingScan& body) const { return &body.scan.bucket; }
   const std::string* operator()(const ClientLocalGet& body) const { return &body.bucket; }
   const std::string* operator()(const ClientChangeBucket& body) const { return &body.name; }
   template <class Other>
@@ -90,7 +95,8 @@ std::optional<Violation> check_answers(const History& history, const RingFacts& 
   for (OperationIndex index = 0; index < history.operations().size(); ++index) {
     const Operation& operation = history.operations()[index];
     const bool answered = operation.completed != kNever;
-    if (!answered || operation.completed_at > operation.invoked_at + operation.request.timeout + kTick) {
+    const Time deadline = operation.invoked_at + wait_of(operation.request) + operation.request.timeout;
+    if (!answered || operation.completed_at > deadline + kTick) {
       return Violation{"deadline",
                        cat(name_of(index), answered ? " was answered too late" : " was never answered")};
     }
@@ -103,7 +109,9 @@ std::optional<Violation> check_answers(const History& history, const RingFacts& 
 std::optional<Violation> check_history(const History& history, const RingFacts& ring) {
   if (auto violation = check_answers(history, ring)) return violation;
   if (auto violation = check_receipts(history, ring)) return violation;
+  if (auto violation = check_ranges(history)) return violation;
   const DiskLosses losses(history);
+  if (auto violation = check_watches(history, ring, losses)) return violation;
   for (const KeyHistory& key : key_histories(history, ring, losses)) {
     if (auto violation = KeyChecker(key, ring, losses, history.calendar()).check()) return violation;
   }

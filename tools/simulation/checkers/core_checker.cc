@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/text.h"
+#include "tools/simulation/history/range_page.h"
 
 namespace ringkv::simulation {
 namespace {
@@ -129,6 +130,8 @@ class AnswersOfCore {
     const auto* put = std::get_if<ClientPut>(&asked);
     if (get != nullptr && !is_served_by(core_, get->bucket, get->key)) return;
     if (put != nullptr && !is_served_by(core_, put->bucket, put->key)) return;
+    const ClientScan* range = range_of(operation.request);
+    if (range != nullptr && !is_served_by(core_, range->bucket, range->prefix)) return;
     if (!status.ok()) return broken("L6", cat(name_of(index), ": ", status.to_string()));
     if (get != nullptr) {
       look_at(index, *get, std::get<GetResult>(operation.reply.body));
@@ -188,7 +191,7 @@ std::optional<Violation> what_core_lacks(const std::vector<CoreMember>& core) {
 
 bool is_served_by(const std::vector<CoreMember>& core, std::string_view bucket, std::string_view key) {
   const Ring& ring = *core.front().ring;
-  const Partition partition = ring.partition(digest_of(bucket, key));
+  const Partition partition = ring.partition(bucket, key);
   const auto has_quorum = [&](List list) {
     const auto whole = std::count_if(list.begin(), list.end(), [&](uint16_t position) {
       const CoreMember* owner = find(core, ring.member(position).node);

@@ -9,6 +9,7 @@
 
 #include "base/ring/features.h"
 #include "base/text.h"
+#include "tools/simulation/history/range_page.h"
 #include "tools/simulation/history/ring_history.h"
 
 namespace ringkv::simulation {
@@ -23,7 +24,11 @@ class PeaceChecker {
     const ClientRequest::Body& asked = operation.request.body;
     const ClientReply::Body& answer = operation.reply.body;
     if (const auto* get = std::get_if<ClientGet>(&asked)) {
-      look_at(index, *get, std::get<GetResult>(answer));
+      look_at(index, {get->bucket, get->key}, std::get<GetResult>(answer));
+    } else if (const auto* watch = std::get_if<ClientWatch>(&asked)) {
+      look_at(index, {watch->bucket, watch->key}, std::get<WatchResult>(answer).state);
+    } else if (const ClientScan* range = range_of(operation.request)) {
+      look_at(index, *range, std::get<ScanPage>(answer));
     } else if (const auto* local = std::get_if<ClientLocalGet>(&asked)) {
       look_at(index, *local, std::get<LocalRecord>(answer));
     } else if (const auto* status = std::get_if<ClusterStatus>(&answer)) {
@@ -31,11 +36,17 @@ class PeaceChecker {
     }
   }
 
-  // Of a key of which a quorum of owners is gone for good no get can succeed.
+  // Of a key of which a quorum of owners is gone for good no read can succeed.
   bool may_fail(const Operation& operation) const {
-    const auto* get = std::get_if<ClientGet>(&operation.request.body);
-    return get != nullptr && operation.reply.status.code() == StatusCode::kUnavailable &&
-           ring_.rings != nullptr && !ring_.rings->quorum_without(get->bucket, get->key, ring_.gone);
+    if (operation.reply.status.code() != StatusCode::kUnavailable || ring_.rings == nullptr) return false;
+    const auto lacks_quorum = [this](const std::string& bucket, const std::string& key) {
+      return !ring_.rings->quorum_without(bucket, key, ring_.gone);
+    };
+    const ClientRequest::Body& asked = operation.request.body;
+    if (const auto* get = std::get_if<ClientGet>(&asked)) return lacks_quorum(get->bucket, get->key);
+    if (const auto* watch = std::get_if<ClientWatch>(&asked)) return lacks_quorum(watch->bucket, watch->key);
+    const ClientScan* range = range_of(operation.request);
+    return range != nullptr && lacks_quorum(range->bucket, range->prefix);
   }
 
   std::optional<Violation> verdict() {
@@ -60,12 +71,27 @@ class PeaceChecker {
     return ring_.rings->copies(key.first, key.second, kNever, kNever).most;
   }
 
-  void look_at(OperationIndex index, const ClientGet& get, const GetResult& result) {
-    const std::set<std::string> values(result.values.begin(), result.values.end());
-    const auto [first, is_first] = answers_.try_emplace({get.bucket, get.key}, std::pair(index, values));
+  void compare(OperationIndex index, const Key& key, const std::vector<std::string>& shown) {
+    const std::set<std::string> values(shown.begin(), shown.end());
+    const auto [first, is_first] = answers_.try_emplace(key, std::pair(index, values));
     if (!is_first && first->second.second != values)
-      broken("L3", cat(name_of(first->second.first), " and ", name_of(index), " differ about key ", get.key));
+      broken("L3",
+             cat(name_of(first->second.first), " and ", name_of(index), " differ about key ", key.second));
+  }
+
+  void look_at(OperationIndex index, const Key& key, const GetResult& result) {
+    compare(index, key, result.values);
     if (result.unconfirmed) broken("L6", cat(name_of(index), " is unconfirmed"));
+  }
+
+  // The last ranges ask for values, and come after the gets of all their keys.
+  void look_at(OperationIndex index, const ClientScan& range, const ScanPage& page) {
+    if (!page.after.empty()) return broken("L6", cat(name_of(index), " doesn't reach the end of its group"));
+    for (const auto& [key, answer] : answers_) {
+      if (key.first != range.bucket || !is_in_range(range, key.second)) continue;
+      const ScanEntry* entry = entry_of(page, key.second);
+      compare(index, key, entry == nullptr ? std::vector<std::string>() : entry->values);
+    }
   }
 
   void look_at(OperationIndex index, const ClientLocalGet& get, const LocalRecord& record) {

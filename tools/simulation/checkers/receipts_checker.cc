@@ -18,7 +18,7 @@ class ReceiptChecker {
       : index_(index), put_(put), receipt_(receipt), ring_(ring) {}
 
   std::optional<Violation> verdict() const {
-    const Partition partition = ring_.partition(digest_of(put_.bucket, put_.key));
+    const Partition partition = ring_.partition(put_.bucket, put_.key);
     for (const Acknowledgement& ack : receipt_.acks) {
       if (ring_.description().find_member(ack.node) == nullptr)
         return broken("I9", cat("was acknowledged by ", ack.node, ", which is no member"));
@@ -40,7 +40,7 @@ class ReceiptChecker {
                        [&](uint16_t position) { return ring_.member(position).name == node; });
   }
   bool is_owner(std::string_view node) const {
-    const Partition partition = ring_.partition(digest_of(put_.bucket, put_.key));
+    const Partition partition = ring_.partition(put_.bucket, put_.key);
     return is_on(ring_.preference_list(partition), node) ||
            is_on(ring_.next_preference_list(partition), node);
   }
@@ -49,7 +49,7 @@ class ReceiptChecker {
   // coordinator remembers: those owners alone that gets ask now, no hints, and no context.
   bool may_be_remembered() const {
     if (!receipt_.context.empty()) return false;
-    const List read = ring_.read_list(ring_.partition(digest_of(put_.bucket, put_.key)));
+    const List read = ring_.read_list(ring_.partition(put_.bucket, put_.key));
     return std::all_of(receipt_.acks.begin(), receipt_.acks.end(), [&](const Acknowledgement& ack) {
       return ack.kind != Acknowledgement::Kind::kHint && is_on(read, ack.node);
     });

@@ -6,6 +6,7 @@
 #include "base/text.h"
 #include "storage/record/record_codec.h"
 #include "storage/record/storage_key.h"
+#include "tools/simulation/history/ordered_buckets.h"
 
 namespace ringkv::simulation {
 
@@ -20,11 +21,11 @@ void HintLedger::wrote(const std::string& machine, const HintEntry& hint, Time n
 bool HintLedger::has_kept(const Operation& operation, const Acknowledgement& ack,
                           const RingFacts& ring) const {
   const auto& put = std::get<ClientPut>(operation.request.body);
-  const Token token = token_of(digest_of(put.bucket, put.key));
-  const auto written = written_.find({ack.node, storage_key(token, put.bucket, put.key)});
+  const Token token = token_of(group_in_run(put.bucket, put.key));
+  const auto written = written_.find({ack.node, storage_key(token, stored_name_in_run(put.bucket), put.key)});
   if (written == written_.end()) return false;
-  const Result<CausalContext> left =
-      decode_client_context(std::get<PutReceipt>(operation.reply.body).context.bytes(), token);
+  const Result<CausalContext> left = decode_client_context(
+      std::get<PutReceipt>(operation.reply.body).context.bytes(), key_tag_of(put.bucket, put.key));
   return std::any_of(written->second.begin(), written->second.end(), [&](const Written& hint) {
     VersionVector covered = hint.covered;
     covered.read_marks_by(ring.retired);

@@ -30,6 +30,7 @@ struct Operation {
   ClientRequest request;
   std::optional<OperationIndex> first_try;       // of this write; nothing: this is it
   std::optional<OperationIndex> context_source;  // the operation whose answer the write's context was
+  std::optional<OperationIndex> cursor_source;   // the page or watch whose cursor this one continues from
   Step invoked = 0;
   Time invoked_at{};
 
@@ -124,6 +125,7 @@ struct RingFacts {
   const RingHistory* rings = nullptr;     // nothing: owners never changed
   const StampLedger* stamps = nullptr;    // nothing: nobody has looked at the disks
   const RetiredBoots* retired = nullptr;  // every batch that any node has had
+  bool faultless = false;                 // The run has no faults at all.
 };
 
 // A broken promise: the invariant's name, and what happened.

@@ -6,6 +6,7 @@
 
 #include "base/text.h"
 #include "storage/record/record_codec.h"
+#include "tools/simulation/history/range_page.h"
 #include "tools/simulation/history/ring_history.h"
 #include "tools/simulation/history/stamp_ledger.h"
 
@@ -66,14 +67,14 @@ class Sorter {
     if (!is_new) return history;
     history.bucket = bucket;
     history.key = key;
-    history.token = token_of(digest_of(bucket, key));
+    history.tag = key_tag_of(bucket, key);
     history.last_writer_wins = bucket == ring_.lww_bucket;
     return history;
   }
 
   std::optional<CausalContext> context(const KeyHistory& history, const std::string& bytes) const {
     if (bytes.empty()) return CausalContext();
-    Result<CausalContext> decoded = decode_client_context(bytes, history.token);
+    Result<CausalContext> decoded = decode_client_context(bytes, history.tag);
     if (!decoded.ok()) return std::nullopt;
     decoded->vector.read_marks_by(ring_.retired);
     return std::move(*decoded);
@@ -115,6 +116,9 @@ class Sorter {
     const ClientReply& source = history_.operations()[*operation.context_source].reply;
     if (const auto* seen = std::get_if<GetResult>(&source.body)) {
       write.seen_values.insert(seen->values.begin(), seen->values.end());
+    } else if (const auto* page = std::get_if<ScanPage>(&source.body)) {
+      const ScanEntry& entry = *entry_of(*page, put.key);
+      write.seen_values.insert(entry.values.begin(), entry.values.end());
     }
   }
 
@@ -157,7 +161,7 @@ class Sorter {
   }
 
   void ask_disks(const KeyHistory& history, Write& write) const {
-    if (!write.is_delete) write.stamps = ring_.stamps->stamps_of(history.token, write.value);
+    if (!write.is_delete) write.stamps = ring_.stamps->stamps_of(history.tag, write.value);
     const std::optional<OperationName> name = operation_named_in(history_.operations()[write.index].reply);
     if (!name) return;
     if (write.is_delete) write.stamps = ring_.stamps->stamps_of(name->operation);
@@ -175,25 +179,33 @@ class Sorter {
 
   // ---- readings
 
+  Look look_between(const Operation& first, const Operation& last) const {
+    return {.invoked = first.invoked,
+            .completed = last.completed,
+            .healed = first.invoked > history_.healed(),
+            .invoked_at = first.invoked_at,
+            .completed_at = last.completed_at};
+  }
+
+  void take_result(const KeyHistory& history, const GetResult& result, Reading& reading) const {
+    reading.values.emplace(result.values.begin(), result.values.end());
+    reading.context = context(history, result.context.bytes());
+    reading.confirmed = !result.unconfirmed;
+    reading.look.epoch = result.epoch;
+  }
+
   void take_reading(OperationIndex index) {
     const Operation& operation = history_.operations()[index];
     const ClientRequest::Body& asked = operation.request.body;
     const ClientReply::Body& answer = operation.reply.body;
     Reading reading;
     reading.index = index;
-    reading.look = {.invoked = operation.invoked,
-                    .completed = operation.completed,
-                    .healed = operation.invoked > history_.healed(),
-                    .invoked_at = operation.invoked_at,
-                    .completed_at = operation.completed_at};
+    reading.look = look_between(operation, operation);
     if (const auto* get = std::get_if<ClientGet>(&asked)) {
       reading.look.read_quorum = get->r;
       KeyHistory& history = key(get->bucket, get->key);
       if (const auto* result = std::get_if<GetResult>(&answer)) {
-        reading.values.emplace(result->values.begin(), result->values.end());
-        reading.context = context(history, result->context.bytes());
-        reading.confirmed = !result->unconfirmed;
-        reading.look.epoch = result->epoch;
+        take_result(history, *result, reading);
       } else if (!std::get<ExistsAnswer>(answer).found) {
         reading.values.emplace();
       }
@@ -202,6 +214,12 @@ class Sorter {
       reading.look.node = look->node;
       KeyHistory& history = key(look->bucket, look->key);
       take_local_record(history, std::get<LocalRecord>(answer), std::move(reading));
+    } else if (const auto* watch = std::get_if<ClientWatch>(&asked)) {
+      KeyHistory& history = key(watch->bucket, watch->key);
+      take_result(history, std::get<WatchResult>(answer).state, reading);
+      add_reading(history, std::move(reading));
+    } else if (range_of(operation.request) != nullptr) {
+      take_range_page(index);
     } else if (const auto* scan = std::get_if<ClientScan>(&asked)) {
       take_page(scan->bucket, std::get<ScanPage>(answer), reading);
     }
@@ -235,6 +253,26 @@ class Sorter {
       if (entry != entries.end())
         shown.values->insert(entry->second->values.begin(), entry->second->values.end());
       add_reading(history, std::move(shown));
+    }
+  }
+
+  // A range repairs nothing, so its readings are never confirmed.
+  void take_range_page(OperationIndex index) {
+    const RangePage read(history_, index);
+    for (const ScanEntry& entry : read.page().entries) key(read.range().bucket, entry.key);
+    for (auto& [name, history] : keys_) {
+      const Operation* since = history.bucket == read.range().bucket ? read.read_since(history.key) : nullptr;
+      if (since == nullptr) continue;
+      Reading reading;
+      reading.index = index;
+      reading.look = look_between(*since, history_.operations()[index]);
+      if (const ScanEntry* entry = entry_of(read.page(), history.key); entry == nullptr) {
+        reading.values.emplace();
+      } else if (read.range().values) {
+        reading.values.emplace(entry->values.begin(), entry->values.end());
+        reading.context = context(history, entry->context.bytes());
+      }
+      add_reading(history, std::move(reading));
     }
   }
 

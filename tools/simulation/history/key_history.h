@@ -99,7 +99,7 @@ struct Reading {
 struct KeyHistory {
   std::string bucket;
   std::string key;
-  Token token = 0;
+  KeyTag tag{};
   bool last_writer_wins = false;
   std::deque<Write> writes;  // in order of invocation; never moved
   std::vector<Reading> readings;

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <span>
 
+#include "tools/simulation/history/ordered_buckets.h"
+
 namespace ringkv::simulation {
 namespace {
 
@@ -74,7 +76,7 @@ RingHistory::Key& RingHistory::key_of(std::string_view bucket, std::string_view 
     return last_asked_->second;
   const auto [at, is_new] = keys_.try_emplace({std::string(bucket), std::string(key)});
   if (is_new) {
-    at->second.digest = digest_of(bucket, key);
+    at->second.digest = group_in_run(bucket, key);
     at->second.rests_until = rests_until(at->second.digest);
   }
   last_asked_ = &*at;
@@ -82,7 +84,7 @@ RingHistory::Key& RingHistory::key_of(std::string_view bucket, std::string_view 
 }
 
 // What ends at one ring ends there for all before it that had the same.
-std::vector<size_t> RingHistory::rests_until(const KeyDigest& digest) const {
+std::vector<size_t> RingHistory::rests_until(const GroupDigest& digest) const {
   std::vector<size_t> until(rings_.size());
   std::vector<NodeId> owners_after;
   bool rests_after = false;
@@ -103,7 +105,7 @@ std::vector<size_t> RingHistory::rests_until(const KeyDigest& digest) const {
   return until;
 }
 
-std::vector<size_t> RingHistory::owns_until(const KeyDigest& digest, std::string_view node) const {
+std::vector<size_t> RingHistory::owns_until(const GroupDigest& digest, std::string_view node) const {
   std::vector<size_t> until(rings_.size());
   for (size_t i = rings_.size(); i-- > 0;) {
     const Ring& ring = *rings_[i].ring;
@@ -152,7 +154,7 @@ bool RingHistory::quorum_of_each_list(std::string_view bucket, std::string_view 
                                       const std::vector<std::string_view>& nodes, Step at) const {
   const auto first = in_force(at);
   const auto last = first + std::min<std::ptrdiff_t>(rings_.end() - first, 2);
-  const KeyDigest& digest = key_of(bucket, key).digest;
+  const GroupDigest& digest = key_of(bucket, key).digest;
   return std::all_of(first, last, [&](const Seen& seen) {
     const Ring& ring = *seen.ring;
     const Partition partition = ring.partition(digest);
@@ -189,7 +191,7 @@ bool RingHistory::rested(std::string_view bucket, std::string_view key, Step fro
 RingHistory::Copies RingHistory::copies(std::string_view bucket, std::string_view key, Step from,
                                         Step until) const {
   Copies copies;
-  const KeyDigest& digest = key_of(bucket, key).digest;
+  const GroupDigest& digest = key_of(bucket, key).digest;
   for (auto at = in_force(from); at != rings_.end(); ++at) {
     copies = with_lists(copies, *at->ring, at->ring->partition(digest));
     if (at->step > until) break;

@@ -83,7 +83,7 @@ class RingHistory {
 
   // What all rings say of one key. Checkers ask it for each write and each reading of the key.
   struct Key {
-    KeyDigest digest;
+    GroupDigest digest;
     // For each ring the first one, from it on, by which the owners aren't those of that ring alone.
     std::vector<size_t> rests_until;
     // Of each node that was asked for: the first one, from a ring on, by which it is no owner.
@@ -91,8 +91,8 @@ class RingHistory {
   };
 
   Key& key_of(std::string_view bucket, std::string_view key) const;
-  std::vector<size_t> rests_until(const KeyDigest& digest) const;
-  std::vector<size_t> owns_until(const KeyDigest& digest, std::string_view node) const;
+  std::vector<size_t> rests_until(const GroupDigest& digest) const;
+  std::vector<size_t> owns_until(const GroupDigest& digest, std::string_view node) const;
   bool holds_from(const std::vector<size_t>& holds_until, Step from, Time until) const;
   std::vector<Seen>::const_iterator in_force(Step step) const;
 

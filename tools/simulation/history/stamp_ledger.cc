@@ -15,7 +15,7 @@ OperationId without_api_token(const OperationId& operation) {
 
 }  // namespace
 
-void StampLedger::wrote(Token token, std::string_view record, Stamped now) {
+void StampLedger::wrote(KeyTag key, std::string_view record, Stamped now) {
   const Result<RecordOutline> outline = decode_record_outline(record);
   CHECK(outline.ok());
   for (const Version& version : outline->versions) {
@@ -24,15 +24,15 @@ void StampLedger::wrote(Token token, std::string_view record, Stamped now) {
     if (std::find(stamps.dots.begin(), stamps.dots.end(), version.dot) != stamps.dots.end()) continue;
     stamps.dots.push_back(version.dot);
     stamps.last = now;
-    if (version.kind == VersionKind::kValue) count_value(token, record, version.dot);
+    if (version.kind == VersionKind::kValue) count_value(key, record, version.dot);
   }
 }
 
-void StampLedger::count_value(Token token, std::string_view record, const Dot& dot) {
+void StampLedger::count_value(KeyTag key, std::string_view record, const Dot& dot) {
   const Result<Record> whole = decode_record(record);
   CHECK(whole.ok());
   for (const Version& version : whole->versions) {
-    if (version.dot == dot) ++stamps_of_values_[{token, std::hash<std::string_view>()(version.value)}];
+    if (version.dot == dot) ++stamps_of_values_[{key, std::hash<std::string_view>()(version.value)}];
   }
 }
 
@@ -46,8 +46,8 @@ size_t StampLedger::stamps_of(const OperationId& operation) const {
   return stamps == stamps_.end() ? 0 : stamps->second.dots.size();
 }
 
-size_t StampLedger::stamps_of(Token token, std::string_view value) const {
-  const auto stamps = stamps_of_values_.find({token, std::hash<std::string_view>()(value)});
+size_t StampLedger::stamps_of(KeyTag key, std::string_view value) const {
+  const auto stamps = stamps_of_values_.find({key, std::hash<std::string_view>()(value)});
   return stamps == stamps_of_values_.end() ? 0 : stamps->second;
 }
 

@@ -11,6 +11,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/ring/token.h"
 #include "storage/record/record.h"
 #include "tools/simulation/history/history.h"
 
@@ -23,8 +24,8 @@ class StampLedger {
     Time at{};
   };
 
-  // An encoded record of the key with that token has gone into the log of some disk, as data or as a hint.
-  void wrote(Token token, std::string_view record, Stamped now);
+  // An encoded record of the key with that tag has gone into the log of some disk, as data or as a hint.
+  void wrote(KeyTag key, std::string_view record, Stamped now);
 
   // No stamp of it was made later. Nothing: no disk has ever seen one.
   std::optional<Stamped> last_of(const OperationId& operation) const;
@@ -32,16 +33,16 @@ class StampLedger {
   size_t stamps_of(const OperationId& operation) const;
   // Under whatever operation ids: a client gives a new one to a put of which it is told that nothing was
   // written, and tells none of a put that failed.
-  size_t stamps_of(Token token, std::string_view value) const;
+  size_t stamps_of(KeyTag key, std::string_view value) const;
 
  private:
   struct Stamps {
     std::vector<Dot> dots;
     Stamped last;
   };
-  using ValueName = std::pair<Token, size_t>;  // the value's hash
+  using ValueName = std::pair<KeyTag, size_t>;  // the value's hash
 
-  void count_value(Token token, std::string_view record, const Dot& dot);
+  void count_value(KeyTag key, std::string_view record, const Dot& dot);
 
   std::unordered_map<OperationId, Stamps> stamps_;
   std::map<ValueName, size_t> stamps_of_values_;

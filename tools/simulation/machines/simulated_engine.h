@@ -54,6 +54,10 @@ class SimulatedEngine final : public Engine {
   std::unique_ptr<Cursor> seek(Family family, std::string_view lower, std::string_view upper) override {
     return engine_->seek(family, lower, upper);
   }
+  std::unique_ptr<Cursor> seek_back(Family family, std::string_view lower, std::string_view upper,
+                                    Caching caching) override {
+    return engine_->seek_back(family, lower, upper, caching);
+  }
   Status flush() override;
   Status reclaim(Family, std::string_view, std::string_view) override { return {}; }
   void stop_reclaiming() override {}

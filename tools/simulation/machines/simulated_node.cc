@@ -119,6 +119,8 @@ Node::Settings SimulatedNode::node_settings() {
                    .scrub_interval = settings_.scrub_interval,
                    .token = &token_of,
                    .bounds = drawn_bounds(world_.faults, random_)};
+  if (settings_.window_records != 0) settings.life.leaf_limits.window_records = settings_.window_records;
+  if (settings_.group_keys_max != 0) settings.life.leaf_limits.group_keys_max = settings_.group_keys_max;
   settings.join = settings_.others();
   settings.features = features_;
   settings.security.keyring = tls_ ? &keyring_ : nullptr;

@@ -42,6 +42,8 @@ class SimulatedNode {
     uint64_t hint_budget_bytes = 0;
     Duration scrub_interval{};
     Duration drop_grace{};
+    size_t window_records = 0;  // This and the next are as in LeafLimits. Zero is the product's default.
+    uint64_t group_keys_max = 0;
     uint64_t seed = 0;
     // Where the peer doors of the others are now.
     std::function<std::vector<Address>()> others;

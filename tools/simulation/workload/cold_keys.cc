@@ -5,6 +5,7 @@
 #include "base/text.h"
 #include "storage/record/record_codec.h"
 #include "storage/record/storage_key.h"
+#include "tools/simulation/history/ordered_buckets.h"
 #include "tools/simulation/workload/workload.h"
 
 namespace ringkv::simulation {
@@ -16,15 +17,14 @@ constexpr uint64_t kDoomedOneIn = 4;
 // Of each that is doomed, at each turn: it lives for some twenty seconds.
 constexpr uint64_t kDeletedOneIn = 20;
 constexpr size_t kKeysMax = 8000;
+// Anti-entropy compares a group in windows of a few records, so thousands of keys would take it too long.
+constexpr size_t kOrderedKeysMax = 400;
+constexpr uint64_t kColdGroups = 3;
 constexpr uint64_t kPageKeysMax = 200;
 
 uint64_t drawn_puts_at_once(Random& random) {
   if (random.one_in(100)) return 100;
   return random.one_in(10) ? 10 : 1;
-}
-
-ClientPut write_of(const std::string& key) {
-  return {.bucket = std::string(kColdBucket), .key = key, .primary = true};
 }
 
 }  // namespace
@@ -33,6 +33,7 @@ ColdKeys::ColdKeys(World& world, SimulatedNetwork& network, History& history, Se
     : world_(world),
       history_(history),
       settings_(std::move(settings)),
+      bucket_(settings_.ordered ? kOrderedColdBucket : kColdBucket),
       random_(settings_.seed),
       client_(world, network,
               {.name = "cold",
@@ -48,7 +49,8 @@ void ColdKeys::schedule_next() {
   world_.events.after(Duration(random_.below(static_cast<uint64_t>(kPauseMax.count()))), [this] {
     schedule_next();
     if (!settings_.may_write()) return;
-    for (uint64_t i = 0; i < puts_at_once_ && ledger_.keys() < kKeysMax; ++i) put();
+    const size_t keys_max = settings_.ordered ? kOrderedKeysMax : kKeysMax;
+    for (uint64_t i = 0; i < puts_at_once_ && ledger_.keys() < keys_max; ++i) put();
     for (size_t left = doomed_.size(); left > 0; --left) {
       if (random_.one_in(kDeletedOneIn)) delete_one();
     }
@@ -57,11 +59,17 @@ void ColdKeys::schedule_next() {
 }
 
 std::string ColdKeys::new_key() {
+  if (settings_.ordered)
+    return cat("g", random_.below(kColdGroups), separator_text(kGroupSeparator), ++last_number_);
   while (true) {
     std::string key = cat("c", ++last_number_);
-    const Partition partition = partition_of(token_of(digest_of(kColdBucket, key)), settings_.partitions);
+    const Partition partition = partition_of(token_of(group_in_run(bucket_, key)), settings_.partitions);
     if (puts_at_once_ == 1 || partition == crowded_) return key;
   }
+}
+
+ClientPut ColdKeys::write_of(const std::string& key) const {
+  return {.bucket = bucket_, .key = key, .primary = true};
 }
 
 void ColdKeys::put() {
@@ -82,8 +90,9 @@ void ColdKeys::put() {
 
 // Its stamp is the newest of the life that was asked first, if that one answers.
 void ColdKeys::keep(const std::string& key, const ClientReply& reply) {
-  const Token token = token_of(digest_of(kColdBucket, key));
-  const auto context = decode_client_context(std::get<PutReceipt>(reply.body).context.bytes(), token);
+  const Token token = token_of(group_in_run(bucket_, key));
+  const auto context =
+      decode_client_context(std::get<PutReceipt>(reply.body).context.bytes(), key_tag_of(bucket_, key));
   const std::optional<OperationName> name = operation_named_in(reply);
   if (!context.ok() || !name || name->boot != reply.boot) return;
   for (const VersionVector::Entry& entry : context->vector.entries()) {
@@ -107,7 +116,7 @@ void ColdKeys::delete_one() {
 
 std::optional<Violation> ColdKeys::check_erasure(std::string_view storage_key) const {
   const std::optional<StorageKeyParts> parts = parse_storage_key(storage_key);
-  if (!parts || parts->bucket != kColdBucket) return std::nullopt;
+  if (!parts || plain_bucket(parts->bucket) != bucket_) return std::nullopt;
   return ledger_.check_erasure(std::string(parts->key));
 }
 
@@ -120,7 +129,7 @@ std::optional<Violation> ColdKeys::check_claims(const RecordStore& store, const 
     if (!store.floor_covers(partition, kept.dot)) continue;
     std::string record;
     const Result<Lookup> found =
-        engine.get(Family::kData, storage_key(kept.token, kColdBucket, kept.key), record);
+        engine.get(Family::kData, storage_key(kept.token, stored_name_in_run(bucket_), kept.key), record);
     if (!found.ok() || *found != Lookup::kAbsent) continue;
     if (!losses) losses.emplace(history_);
     if (!ledger_.is_owed(kept.key, *losses)) continue;
@@ -131,7 +140,7 @@ std::optional<Violation> ColdKeys::check_claims(const RecordStore& store, const 
 }
 
 void ColdKeys::read_page(const std::string& after) {
-  const ClientScan scan{.bucket = std::string(kColdBucket),
+  const ClientScan scan{.bucket = bucket_,
                         .after = after,
                         .limit = static_cast<uint32_t>(1 + random_.below(kPageKeysMax)),
                         .values = true};

@@ -27,6 +27,7 @@ class ColdKeys {
     std::function<bool()> may_write;  // the bucket is there, and the run isn't ending
     uint64_t seed = 0;
     const SimulatedCredentials* credentials = nullptr;
+    bool ordered = false;  // The keys lie in a few groups of an ordered bucket, whose leaves become large.
   };
 
   ColdKeys(World& world, SimulatedNetwork& network, History& history, Settings settings);
@@ -56,6 +57,7 @@ class ColdKeys {
 
   void schedule_next();
   std::string new_key();
+  ClientPut write_of(const std::string& key) const;
   void put();
   void keep(const std::string& key, const ClientReply& reply);
   void delete_one();
@@ -64,6 +66,7 @@ class ColdKeys {
   World& world_;
   History& history_;
   const Settings settings_;
+  const std::string bucket_;
   SeededRandom random_;
   SimulatedClient client_;
   const uint64_t puts_at_once_;  // more than one: all in one partition

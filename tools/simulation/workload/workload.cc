@@ -4,6 +4,10 @@
 #include <cmath>
 
 #include "base/text.h"
+#include "tools/simulation/history/ordered_buckets.h"
+#include "tools/simulation/history/range_page.h"
+#include "tools/simulation/workload/operation_text.h"
+#include "tools/simulation/workload/ordered_keys.h"
 
 namespace ringkv::simulation {
 namespace {
@@ -24,67 +28,10 @@ constexpr uint64_t kPrimaryOneIn = 8;
 constexpr uint32_t kRestingKeys = 4;
 constexpr std::string_view kRestingPrefix = "r";
 constexpr uint64_t kNotWholeAskedOneIn = 4;  // of all operations, while there is such a node
+constexpr uint64_t kRangeOneIn = 7;          // of all operations, in a run with an ordered bucket
 constexpr uint64_t kBurstOneIn = 40;
 constexpr uint64_t kBurstMax = 12;
 constexpr double kOperationsPerEvent = 1 + (kBurstMax + 1) / 2.0 / kBurstOneIn;
-
-// For the trace.
-std::string short_form(const std::string& value) { return value.substr(0, value.find_last_of('.')); }
-
-std::string quorum_text(std::string_view name, uint32_t quorum) {
-  return quorum == 0 ? std::string() : cat(name, quorum);
-}
-
-std::string text_of(const Operation& operation) {
-  const ClientRequest::Body& body = operation.request.body;
-  if (const auto* get = std::get_if<ClientGet>(&body)) {
-    return cat(get->values ? "get " : "exists ", get->bucket, "/", get->key, quorum_text(", r ", get->r));
-  }
-  if (const auto* look = std::get_if<ClientLocalGet>(&body))
-    return cat("local get ", look->bucket, "/", look->key, " at ", look->node);
-  if (const auto* scan = std::get_if<ClientScan>(&body)) return cat("scan ", scan->bucket);
-  if (std::holds_alternative<ClientStatus>(body)) return "status";
-  if (std::holds_alternative<ClientChangeBucket>(body)) return "change the ring";
-  const auto& put = std::get<ClientPut>(body);
-  std::string text = put.is_delete() ? "delete " : "put ";
-  text += cat(put.bucket, "/", put.key, " ", short_form(std::string(payload_of(put.change))));
-  if (!put.context) text += put.read_first || put.is_delete() ? ", reading first" : ", blind";
-  if (put.context) text += put.context->empty() ? ", replacing nothing" : ", with a context";
-  if (operation.context_source) text += cat(" of operation ", *operation.context_source);
-  if (operation.first_try) text += cat(", again as operation ", *operation.first_try);
-  if (put.durability == Durability::kBuffered) text += ", buffered";
-  if (put.primary) text += ", primary";
-  if (put.ttl_ms) text += cat(", for ", *put.ttl_ms, " ms");
-  text += quorum_text(", w ", put.w);
-  return text;
-}
-
-std::string text_of(const Acknowledgement& ack) {
-  if (ack.kind == Acknowledgement::Kind::kHint) return cat(" hint for ", ack.hint_for);
-  return ack.kind == Acknowledgement::Kind::kSynced ? " synced" : " buffered";
-}
-
-std::string text_of(const ClientReply& reply) {
-  std::string text = reply.status.to_string();
-  if (const auto* result = std::get_if<GetResult>(&reply.body)) {
-    for (const std::string& value : result->values) text += " " + short_form(value);
-    if (result->unconfirmed) text += ", unconfirmed";
-  } else if (const auto* record = std::get_if<LocalRecord>(&reply.body)) {
-    for (const VersionInfo& version : record->versions)
-      text += cat(" ", version.tombstone ? "deleted" : short_form(version.value), " ", version.dot);
-  } else if (const auto* receipt = std::get_if<PutReceipt>(&reply.body)) {
-    for (const Acknowledgement& ack : receipt->acks) {
-      text += cat(" ", ack.node, text_of(ack));
-    }
-    text += cat(", as ", receipt->operation_id, ", by ", hex(reply.boot.value));
-  } else if (const auto* page = std::get_if<ScanPage>(&reply.body)) {
-    for (const ScanEntry& entry : page->entries) {
-      text += cat(" ", entry.key);
-      for (const std::string& value : entry.values) text += cat(" ", short_form(value));
-    }
-  }
-  return text;
-}
 
 }  // namespace
 
@@ -116,6 +63,10 @@ Workload::Workload(World& world, SimulatedNetwork& network, History& history, Se
   seen_.resize(clients_.size());
   for (uint32_t i = 0; i < settings_.keys; ++i) keys_.push_back({"", cat("k", i)});
   for (uint32_t i = 0; i < settings_.keys; ++i) keys_.push_back({std::string(kLwwBucket), cat("k", i)});
+  if (settings_.ordered) {
+    for (const std::string& key : ordered_keys()) ordered_keys_.push_back({std::string(kOrderedBucket), key});
+    keys_.insert(keys_.end(), ordered_keys_.begin(), ordered_keys_.end());
+  }
   for (uint32_t i = 0; i < kRestingKeys; ++i) keys_.push_back({"", cat(kRestingPrefix, i)});
 }
 
@@ -135,8 +86,11 @@ void Workload::start() {
   spare.name = kSpareBucket;
   create_bucket(static_cast<uint32_t>(settings_.nodes.size() - 1), spare);
   BucketInfo cold;
-  cold.name = kColdBucket;
+  cold.name = settings_.ordered ? kOrderedColdBucket : kColdBucket;
+  cold.separator = separator_text(separator_in_run(cold.name));
   create_bucket(0, cold);
+  if (settings_.ordered)
+    create_bucket(0, {.name = std::string(kOrderedBucket), .separator = separator_text(kGroupSeparator)});
   if (settings_.typed_bucket) create_bucket(0, {.name = std::string(kTypedBucket)});
   if (!settings_.user_bucket) return;
   BucketInfo user;
@@ -181,8 +135,10 @@ void Workload::act_now() {
   const uint64_t roll = random_.below(1000);
   if (not_whole || roll < 40) {
     visit_resting_key(client);
+  } else if (settings_.ordered && random_.one_in(kRangeOneIn)) {
+    read_range(client, any_range(random_), std::nullopt);
   } else if (roll < 550) {
-    put(client);
+    put(client, any_key());
   } else if (roll < 610) {
     repeat(client);
   } else if (roll < 840) {
@@ -230,8 +186,10 @@ uint32_t Workload::any_quorum() {
 }
 
 const Workload::Key& Workload::any_key() {
+  if (settings_.ordered && random_.one_in(2)) return ordered_keys_[random_.below(ordered_keys_.size())];
   const auto hot = static_cast<uint64_t>(kHotShare * settings_.keys);
-  return keys_[random_.one_in(2) ? random_.below(hot) : random_.below(keys_.size() - kRestingKeys)];
+  return keys_[random_.one_in(2) ? random_.below(hot)
+                                 : random_.below(keys_.size() - kRestingKeys - ordered_keys_.size())];
 }
 
 std::string Workload::new_value() {
@@ -248,8 +206,7 @@ Duration Workload::any_timeout() {
 
 // Puts and deletes: blind, with the context of the last answer, with one that covers nothing, or with what a
 // read before it finds.
-void Workload::put(uint32_t client) {
-  const Key& key = any_key();
+void Workload::put(uint32_t client, const Key& key) {
   ClientPut put;
   put.bucket = key.bucket;
   put.key = key.name;
@@ -322,10 +279,35 @@ void Workload::local_get(uint32_t client, const std::string& node, const Key& ke
 void Workload::scan(uint32_t client) {
   ClientScan scan;
   scan.bucket = random_.one_in(2) ? std::string() : std::string(kLwwBucket);
+  if (settings_.ordered && random_.one_in(3)) scan.bucket = kOrderedBucket;
   scan.values = true;
   Operation operation;
   operation.request = {scan, kTimeout};
   submit(client, std::move(operation));
+}
+
+void Workload::read_range(uint32_t client, ClientScan range, std::optional<OperationIndex> cursor_source) {
+  Operation operation;
+  operation.request = {std::move(range), kTimeout};
+  operation.cursor_source = cursor_source;
+  submit(client, std::move(operation));
+}
+
+// The client keeps the page's contexts for later writes. Any client may ask for the next page.
+void Workload::on_range_page(uint32_t client, OperationIndex index) {
+  const Operation& operation = history_.operations()[index];
+  const auto& page = std::get<ScanPage>(operation.reply.body);
+  ClientScan range = *range_of(operation.request);
+  for (const ScanEntry& entry : page.entries) {
+    if (range.values) seen_[client][{range.bucket, entry.key}] = {entry.context.bytes(), index};
+  }
+  if (page.after.empty() || quiet_) return;
+  world_.sightings.saw(sighting::kRangeContinued);
+  range.after = page.after;
+  random_ = SeededRandom(hash_bytes(settings_.seed, range.after));
+  const uint32_t next = random_.one_in(3) ? any_client() : client;
+  read_range(next, std::move(range), index);
+  clients_[next]->end_turn();
 }
 
 // Now and then two at once, through different nodes: they compete for one epoch.
@@ -362,6 +344,9 @@ void Workload::read_through(const std::vector<uint32_t>& nodes) {
       look.request = {ClientLocalGet{settings_.nodes[node].name, key.bucket, key.name}, kTimeout};
       submit(node, std::move(look));
     }
+    if (settings_.ordered) {
+      for (ClientScan& group : whole_groups()) read_range(node, std::move(group), std::nullopt);
+    }
     Operation status;
     status.request = {ClientStatus(), kTimeout};
     submit(node, std::move(status));
@@ -395,7 +380,7 @@ void Workload::submit(uint32_t client, Operation operation) {
   ClientRequest request = operation.request;
   const OperationIndex index = history_.invoke(std::move(operation), world_.events.now());
   ++under_way_;
-  if (settings_.only && !quiet_)
+  if (settings_.only && !quiet_ && !history_.operations()[index].cursor_source)
     asked_.back().what += cat(clients_[client]->name(), ": ", text_of(history_.operations()[index]), "; ");
   if (world_.trace.has_text())
     remark(client, cat("operation ", index, " is ", text_of(history_.operations()[index])));
@@ -437,6 +422,9 @@ void Workload::note_sightings(const Operation& operation) {
     const uint32_t asked_for = w == 0 ? settings_.copies / 2 + 1 : w;
     if (owners < asked_for) sightings.saw(sighting::kSloppy);
   }
+  if (operation.context_source && reply.status.ok() &&
+      range_of(history_.operations()[*operation.context_source].request) != nullptr)
+    sightings.saw(sighting::kRangeContextUsed);
   const bool changes_ring = std::holds_alternative<ClientChangeBucket>(operation.request.body);
   if (changes_ring && reply.status.ok() && under_way_ > 0) sightings.saw(sighting::kRingChangedUnderLoad);
 }
@@ -456,6 +444,8 @@ void Workload::learn(uint32_t client, OperationIndex index) {
   } else if (put != nullptr && receipt != nullptr) {
     seen_[client][{put->bucket, put->key}] = {receipt->context.bytes(), index};
     if (put->key.starts_with(kRestingPrefix)) at_rest_.insert(put->key);
+  } else if (operation.reply.status.ok() && range_of(operation.request) != nullptr) {
+    on_range_page(client, index);
   }
 }
 

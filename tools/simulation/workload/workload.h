@@ -45,6 +45,7 @@ class Workload {
     uint32_t keys = 8;          // of each bucket; half of all operations meet on some of them
     bool user_bucket = false;   // made too, for others
     bool typed_bucket = false;  // the same
+    bool ordered = false;       // Half of the operations go to an ordered bucket, and some read its ranges.
     uint64_t seed = 0;
     std::optional<Numbers> only;  // of the operations; nothing: all
     const SimulatedCredentials* credentials = nullptr;
@@ -55,7 +56,9 @@ class Workload {
   // Makes the buckets, then goes on until quiesce().
   void start();
   void quiesce() { quiet_ = true; }
-  bool ready() const { return buckets_made_ == 3U + settings_.user_bucket + settings_.typed_bucket; }
+  bool ready() const {
+    return buckets_made_ == 3U + settings_.user_bucket + settings_.typed_bucket + settings_.ordered;
+  }
   bool is_at_work() const { return ready() && !quiet_; }
 
   // The last word of the history, from all nodes but those named: every key by a read quorum through each
@@ -89,13 +92,15 @@ class Workload {
   void schedule_next();
   void act();
   void act_now();
-  void put(uint32_t client);
+  void put(uint32_t client, const Key& key);
   void repeat(uint32_t client);
   void visit_resting_key(uint32_t client);
   std::optional<uint32_t> any_node_not_whole();
   void get(uint32_t client, const Key& key, bool values);
   void local_get(uint32_t client, const std::string& node, const Key& key);
   void scan(uint32_t client);
+  void read_range(uint32_t client, ClientScan range, std::optional<OperationIndex> cursor_source);
+  void on_range_page(uint32_t client, OperationIndex index);
   void change_ring(uint32_t client);
   void submit_ring_change(uint32_t client);
   void submit(uint32_t client, Operation operation);
@@ -119,6 +124,7 @@ class Workload {
   SeededRandom random_;                                    // of the operation that is being made
   std::vector<std::unique_ptr<SimulatedClient>> clients_;  // first one for each node, that asks it alone
   std::vector<Key> keys_;                                  // the resting ones last
+  std::vector<Key> ordered_keys_;                          // They are also in `keys_`.
   std::set<std::string> at_rest_;                          // of those: all owners have acknowledged a value
   std::vector<std::map<std::pair<std::string, std::string>, Seen>> seen_;  // of each client
   std::vector<OperationIndex> writes_;                                     // answered with an operation id

@@ -74,6 +74,8 @@ struct Faults {
 
   // Of runs in safety mode: a directory is copied at some time, and at the end started beside its original.
   double twin = 0;
+
+  friend bool operator==(const Faults&, const Faults&) = default;
 };
 
 // The words of `--faults`, each with what it switches on.

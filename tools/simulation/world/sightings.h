@@ -49,6 +49,10 @@ inline constexpr std::string_view kStormAmidClosing =
     "ageing: faults began when only some had closed a batch";
 inline constexpr std::string_view kUpgradedWithClosed = "ageing: a ring with closed lives was upgraded";
 inline constexpr std::string_view kFoldStored = "ageing: a counter with a sum of retired boots was written";
+inline constexpr std::string_view kRangeContinued = "ordered: a range had another page";
+inline constexpr std::string_view kRangeContextUsed = "ordered: a write used a context from a range";
+inline constexpr std::string_view kWatchWoken = "ordered: a watch waited and then heard of a change";
+inline constexpr std::string_view kRangeWoken = "ordered: a scan waited and then found a key";
 inline constexpr std::string_view kMoved = "a node came back at other addresses";
 inline constexpr std::string_view kSwapped = "two nodes came back with each other's addresses";
 inline constexpr std::string_view kSlowDisk = "a disk was a hundred times slower";

@@ -2,6 +2,9 @@
 
 #include <gtest/gtest.h>
 
+#include "base/requests/whole_key_codec.h"
+#include "ringkv/admin.h"
+#include "ringkv/whole_keys.h"
 #include "tests/client/support/recording_store.h"
 
 namespace ringkv {
@@ -106,6 +109,42 @@ TEST(Store, GetsExistsAndScansAskForWhatTheySay) {
   EXPECT_EQ(store.last<ClientScan>().after, "a");
   EXPECT_EQ(store.last<ClientScan>().limit, 7U);
   EXPECT_TRUE(store.last<ClientScan>().values);
+}
+
+TEST(Store, AScanCarriesItsRange) {
+  RecordingStore store;
+  store.reply.body = ScanPage{{{"g/1", {}}}, ""};
+  size_t entries = 0;
+  store.scan({.prefix = "g/", .from = "g/1", .until = "g/2", .reverse = true},
+             [&entries](const Result<ScanPage>& page) { entries = page->entries.size(); });
+  EXPECT_EQ(entries, 1U);
+  EXPECT_EQ(store.last<ClientScan>().from, "g/1");
+  EXPECT_EQ(store.last<ClientScan>().until, "g/2");
+  EXPECT_TRUE(store.last<ClientScan>().reverse);
+}
+
+TEST(Store, ANodeWithoutOrderedBucketsIsKnownByItsAnswer) {
+  RecordingStore store;
+  store.reply.body = RoutingTable{};
+  const Status scanned = store.scan({.prefix = "g/", .reverse = true}).status();
+  EXPECT_EQ(scanned.code(), StatusCode::kInvalidArgument);
+  EXPECT_NE(scanned.message().find("before 0.3.0"), std::string::npos);
+  EXPECT_EQ(Admin(store).create_bucket({.name = "b", .separator = "/"}).code(), StatusCode::kForbidden);
+}
+
+TEST(Store, AnExportBeginsAtItsFirstKeyThoughTheNodeIgnoresIt) {
+  EncodedExport sent;
+  encode_export_start("", "", sent.bytes);
+  for (const ExportedKey& key :
+       {ExportedKey{5, "", {"a"}}, ExportedKey{5, "", {"b"}}, ExportedKey{6, "", {"a"}}})
+    encode_exported_key(key, sent.bytes);
+  RecordingStore store;
+  store.reply.body = sent;
+
+  const Result<ExportPage> page = WholeKeys(store).export_page({.first_token = 5, .first_key = "b"});
+
+  ASSERT_TRUE(page.ok()) << page.status().to_string();
+  EXPECT_TRUE(page->keys == (std::vector<ExportedKey>{{5, "", {"b"}}, {6, "", {"a"}}}));
 }
 
 TEST(Store, AFailureIsPassedOnAndAnotherAnswerIsNotMistaken) {

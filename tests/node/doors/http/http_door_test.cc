@@ -21,6 +21,8 @@ using std::chrono::seconds;
 class HttpDoorTest : public testing::Test, public RequestService {
  protected:
   static constexpr std::string_view kGet = "GET /v1/kv/k HTTP/1.1\r\nHost: localhost\r\n\r\n";
+  static constexpr std::string_view kWatch =
+      "GET /v1/watch/k?after=0&wait=10m HTTP/1.1\r\nHost: localhost\r\n\r\n";
 
   static std::string put_header(size_t bytes) {
     return cat("PUT /v1/kv/k HTTP/1.1\r\nHost: localhost\r\nContent-Length: ", bytes, "\r\n\r\n");
@@ -30,6 +32,9 @@ class HttpDoorTest : public testing::Test, public RequestService {
     asked_.emplace_back(std::move(request), std::move(done));
   }
   void submit_numbered(const Caller&, ClientRequest, const Requester&) override { FAIL(); }
+  void end_waits_of(ConnectionId connection, const Status& why) override {
+    if (!asked_.empty() && asked_.front().first.wait_name.connection == connection) answer({.status = why});
+  }
 
   ConnectionId accept() {
     const ConnectionId id = transport_.connect("", {});
@@ -189,6 +194,29 @@ TEST_F(HttpDoorTest, TheLastResponseMayTakeLongWhileTheClientReadsIt) {
   pass(seconds(1));
 
   EXPECT_FALSE(door_.owns(id));
+}
+
+TEST_F(HttpDoorTest, AWaitOutlastsTheIdleTimeout) {
+  const ConnectionId id = accept();
+  send(id, kWatch);
+
+  pass(seconds(600));
+  answer({.body = WatchResult{}});
+  pass(seconds(59));
+
+  EXPECT_EQ(status_of(id), "HTTP/1.1 200");
+  EXPECT_TRUE(door_.owns(id));
+}
+
+TEST_F(HttpDoorTest, AWaitEndsWithItsConnection) {
+  const ConnectionId id = accept();
+  send(id, kWatch);
+  ASSERT_EQ(asked_.size(), 1U);
+
+  door_.on_closed(id, unavailable("reset"));
+
+  EXPECT_TRUE(asked_.empty());
+  EXPECT_EQ(transport_.sent(id), "");
 }
 
 }  // namespace

@@ -19,7 +19,7 @@ namespace {
 using KeysByPosition = std::map<std::string, std::string>;
 
 // Many keys share each of the eight prefixes, among them the first and the last of all.
-Token token_with_few_prefixes(const KeyDigest& digest) {
+Token token_with_few_prefixes(const Sha1Digest& digest) {
   const Token token = token_of(digest);
   return token % 8 == 7 ? token | ~Token{0x7FF} : token % 8 << 11 | token >> 53;
 }
@@ -38,7 +38,7 @@ void expect_each_key_once(TokenFunction token, size_t limit) {
   KeysByPosition keys;
   for (int i = 0; i < 200; ++i) {
     const std::string key = std::to_string(i);
-    keys[storage_key(token(digest_of("b", key)), "b", key)] = key;
+    keys[storage_key(token(group_digest_of("b", key, Separator())), "b", key)] = key;
   }
 
   std::vector<std::string> walked;

@@ -1,0 +1,54 @@
+#include "node/doors/http/watch_route.h"
+
+#include <string>
+#include <utility>
+#include <variant>
+
+#include "node/doors/http/key_operations.h"
+#include "ringkv/json.h"
+
+namespace ringkv {
+namespace {
+
+void respond_with_state(const HttpCall& call, const NamedKey& key, const ClientReply& reply,
+                        DoorBudget& budget) {
+  const auto* result = std::get_if<WatchResult>(&reply.body);
+  if (result == nullptr) return call.respond(key_error_response(reply.status));
+  // One write can end thousands of waits, so no time is spent on encoding values that can't be sent.
+  if (!budget.has_room_for_answer(answer_bytes_of(result->state.values, result->state.entries)))
+    return call.fail(budget.no_room_for_answer());
+  call.respond({.body = to_json(key, *result)});
+}
+
+void handle_watch(const HttpCallPtr& call, DoorBudget& budget) {
+  Result<std::string> key = key_of_call(*call);
+  ClientWatch watch{.bucket = call->parameters.text("bucket").value_or(""),
+                    .after = call->parameters.text("after").value_or(""),
+                    .wait_ms = call->wait_ms(kWaitDefault)};
+  const Duration timeout = call->timeout();
+  if (call->failed(key.status()) || call->failed(call->parameters.status())) return;
+  watch.key = *key;
+  const auto done = [call, key = *std::move(key), bucket = watch.bucket, &budget](const ClientReply& reply) {
+    respond_with_state(*call, {key, bucket}, reply, budget);
+  };
+  if (watch.after.empty() || watch.wait_ms == 0) return call->submit({std::move(watch), timeout}, done);
+  call->submit_wait({std::move(watch), timeout}, done);
+}
+
+}  // namespace
+
+void add_watch_route(HttpRoutes& routes, DoorBudget& budget) {
+  const auto handle = [&budget](const HttpCallPtr& call) { handle_watch(call, budget); };
+  routes.add({.method = "GET",
+              .path = "/v1/watch/{key}",
+              .role = Role::kRead,
+              .parameters = {"after", "wait", "bucket", "timeout"},
+              .handle = handle});
+  routes.add({.method = "GET",
+              .path = "/v1/watch",
+              .role = Role::kRead,
+              .parameters = {"key_b64", "after", "wait", "bucket", "timeout"},
+              .handle = handle});
+}
+
+}  // namespace ringkv

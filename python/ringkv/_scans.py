@@ -1,0 +1,38 @@
+"""Begins a scan, and reads its entries."""
+from __future__ import annotations
+
+import ctypes
+import dataclasses
+
+from ._arguments import Duration, options_of
+from ._library import Handle, call, call_for, lib
+from ._results import ScanEntry, scan_entry_of
+
+
+@dataclasses.dataclass
+class ScanRequest:
+    """The arguments of Store.scan. An empty bound is no bound."""
+
+    prefix: bytes
+    start: bytes
+    until: bytes
+    reverse: bool
+    bucket: str | None
+    keys_only: bool
+    page_size: int | None
+    timeout: Duration | None
+
+    def options(self, wait: Duration | None = None) -> Handle:
+        options = options_of("request_options", bucket=self.bucket, keys_only=self.keys_only, page_size=self.page_size,
+                             timeout=self.timeout, reverse=self.reverse, wait=wait)
+        lib.ringkv_request_options_set_range(options, self.start, len(self.start), self.until, len(self.until))
+        return options
+
+    def begin(self, store: Handle, options: Handle) -> Handle:
+        return call_for("scan", lib.ringkv_scan, store, options, self.prefix, len(self.prefix))
+
+
+def next_entry_of(scan: Handle) -> ScanEntry | None:
+    entry = ctypes.c_void_p()
+    call(lib.ringkv_scan_next, scan, ctypes.byref(entry))
+    return None if entry.value is None else scan_entry_of(entry.value)

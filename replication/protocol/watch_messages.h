@@ -1,0 +1,70 @@
+// The messages of watches (docs/internals/watches.md). Those between nodes need the feature `watch`.
+#pragma once
+
+#include <chrono>
+#include <compare>
+#include <cstddef>
+#include <cstdint>
+#include <cstring>
+#include <vector>
+
+#include "base/requests/client_message.h"
+#include "base/ring/token.h"
+#include "base/time.h"
+
+namespace ringkv {
+
+// Names the key or the group that a subscription is for. Two keys with the same topic have the same owners,
+// so a collision only causes a needless read.
+struct WatchTopic {
+  Token token = 0;
+  uint64_t key = 0;  // zero: all keys that have the token
+
+  static WatchTopic of_group(Token token) { return {token, 0}; }
+  static WatchTopic of_key(Token token, const KeyIdentity& identity) {
+    uint64_t bits = 0;
+    std::memcpy(&bits, identity.bytes.data(), sizeof bits);
+    return {token, bits | 1};
+  }
+
+  struct Hash {
+    size_t operator()(const WatchTopic& topic) const noexcept { return topic.token ^ topic.key; }
+  };
+  friend auto operator<=>(const WatchTopic&, const WatchTopic&) = default;
+};
+
+// A coordinator asks an owner to send Changed after each commit that touches the topic.
+struct Subscribe {
+  // The owner forgets a subscription that has not been renewed for this long.
+  static constexpr Duration kLease = std::chrono::seconds(30);
+
+  uint64_t request = 0;
+  WatchTopic topic;
+  bool ends = false;  // The subscription is no longer needed. This is not acknowledged.
+};
+
+struct SubscribeAck {
+  uint64_t request = 0;
+  WatchTopic topic;
+  bool is_full = false;  // The owner has no room for the subscription.
+};
+
+struct Changed {
+  static constexpr size_t kTopicsMax = 1024;
+
+  std::vector<WatchTopic> topics;
+};
+
+// Asks the own node for a get or a scan. The reply must be given to Watches::on_read exactly once.
+struct WatchRead {
+  uint64_t query = 0;
+  ClientRequest read;
+};
+
+// Goes to the ports of the own node. All of these waits get the same reply, so its values are held once.
+struct WatchAnswer {
+  std::vector<Requester> requesters;
+  ClientReply reply;
+};
+
+}  // namespace ringkv

@@ -1,0 +1,61 @@
+#include "replication/watch/subscribers.h"
+
+#include <algorithm>
+#include <map>
+#include <utility>
+
+namespace ringkv {
+
+void Subscribers::on_subscribe(NodeId from, const Subscribe& subscribe, Time now, MessageOutbox& outbox) {
+  remove(subscribe.topic, from);
+  if (subscribe.ends) return;
+  const bool is_full = size() >= kSubscriptionsMax;
+  if (!is_full) {
+    topics_[subscribe.topic].push_back({from, now + Subscribe::kLease});
+    leases_.emplace(now + Subscribe::kLease, subscribe.topic, from);
+  }
+  outbox.send(from, SubscribeAck{subscribe.request, subscribe.topic, is_full});
+}
+
+void Subscribers::on_committed(const Commit& commit, MessageOutbox& outbox) const {
+  if (topics_.empty()) return;
+  std::map<NodeId, std::set<WatchTopic>> touched;
+  for (size_t i = 0; i < commit.keys.size(); ++i) {
+    const Token token = commit.tokens[i];
+    for (const WatchTopic& topic : {WatchTopic::of_key(token, commit.keys[i]), WatchTopic::of_group(token)}) {
+      const auto found = topics_.find(topic);
+      if (found == topics_.end()) continue;
+      for (const Subscriber& subscriber : found->second) touched[subscriber.node].insert(topic);
+    }
+  }
+  for (const auto& [node, topics] : touched) {
+    Changed changed;
+    for (const WatchTopic& topic : topics) {
+      if (changed.topics.size() == Changed::kTopicsMax) outbox.send(node, std::exchange(changed, {}));
+      changed.topics.push_back(topic);
+    }
+    outbox.send(node, std::move(changed));
+  }
+}
+
+void Subscribers::tick(Time now) {
+  for (size_t lapsed = 0; lapsed < kLapsesPerTickMax && !leases_.empty(); ++lapsed) {
+    const auto [until, topic, node] = *leases_.begin();
+    if (until > now) return;
+    remove(topic, node);
+  }
+}
+
+void Subscribers::remove(WatchTopic topic, NodeId node) {
+  const auto found = topics_.find(topic);
+  if (found == topics_.end()) return;
+  std::vector<Subscriber>& all = found->second;
+  const auto one = std::find_if(all.begin(), all.end(),
+                                [node](const Subscriber& subscriber) { return subscriber.node == node; });
+  if (one == all.end()) return;
+  leases_.erase(std::tuple(one->until, topic, node));
+  all.erase(one);
+  if (all.empty()) topics_.erase(found);
+}
+
+}  // namespace ringkv

@@ -1,0 +1,67 @@
+#include "replication/watch/watch_query.h"
+
+#include <utility>
+#include <variant>
+
+#include "base/bytes.h"
+#include "base/text.h"
+
+namespace ringkv {
+
+WatchQuery::WatchQuery(const ClientRequest& wait) {
+  if (const auto* watch = std::get_if<ClientWatch>(&wait.body)) {
+    scan_.bucket = watch->bucket;
+    key_ = watch->key;
+  } else {
+    scan_ = std::get<ClientWaitingScan>(wait.body).scan;
+  }
+}
+
+KeyIdentity WatchQuery::identity() const {
+  std::string fields;
+  ByteWriter writer(fields);
+  for (const std::string* text :
+       {&scan_.bucket, &key_, &scan_.prefix, &scan_.after, &scan_.from, &scan_.until})
+    writer.string(*text);
+  writer.u32(scan_.limit);
+  writer.u8(scan_.values ? 1 : 0);
+  writer.u8(scan_.reverse ? 1 : 0);
+  return identity_of("", fields);
+}
+
+size_t WatchQuery::bytes() const { return key_.size() + bytes_of(scan_); }
+
+ClientRequest::Body WatchQuery::read(const std::string& position) const {
+  if (!key_.empty()) return ClientGet{.bucket = scan_.bucket, .key = key_, .is_for_watch = true};
+  ClientScan scan = scan_;
+  if (!position.empty()) scan.after = position;
+  return scan;
+}
+
+std::optional<std::string> WatchQuery::stored_bucket_in(const RingView& view) const {
+  const BucketDescription* bucket = view.ring().description().find_bucket(scan_.bucket);
+  if (bucket == nullptr) return std::nullopt;
+  return bucket->stored_name();
+}
+
+Result<WatchTopic> WatchQuery::topic(const std::string& stored, const RingView& view) const {
+  if (!key_.empty()) {
+    const Place place = view.place(stored, key_);
+    return WatchTopic::of_key(place.token, place.identity);
+  }
+  const Separator separator = bucket_separator(stored);
+  if (names_group(scan_.prefix, separator))
+    return WatchTopic::of_group(view.place(stored, scan_.prefix).token);
+  if (separator) {
+    return invalid_argument(
+        cat("a scan can wait only for one group, so its prefix must contain the separator ",
+            display_key(separator_text(separator)), " of bucket ", display_key(scan_.bucket), ", as in ",
+            display_key(scan_.prefix + *separator)));
+  }
+  return invalid_argument(
+      cat("a scan can wait only in an ordered bucket, and ",
+          scan_.bucket.empty() ? "the default bucket" : "bucket " + display_key(scan_.bucket),
+          " has no separator; `kvctl bucket create NAME --separator /` creates one"));
+}
+
+}  // namespace ringkv

@@ -1,0 +1,35 @@
+// What a watch or a waiting scan reads, and where it subscribes. These functions are pure.
+#pragma once
+
+#include <cstddef>
+#include <optional>
+#include <string>
+
+#include "replication/protocol/ring_view.h"
+#include "replication/protocol/watch_messages.h"
+
+namespace ringkv {
+
+class WatchQuery {
+ public:
+  // The request must be a watch or a waiting scan.
+  explicit WatchQuery(const ClientRequest& wait);
+
+  // Waits with the same identity can share their reads.
+  KeyIdentity identity() const;
+  size_t bytes() const;
+
+  // Returns the get or the scan. A scan goes on behind `position`, unless that is empty.
+  ClientRequest::Body read(const std::string& position) const;
+
+  // Returns the stored name of the bucket, or nothing if the ring doesn't have the bucket.
+  std::optional<std::string> stored_bucket_in(const RingView& view) const;
+  // INVALID_ARGUMENT if the scan doesn't read one group.
+  Result<WatchTopic> topic(const std::string& stored, const RingView& view) const;
+
+ private:
+  ClientScan scan_;  // Of a watch, only the bucket is set.
+  std::string key_;  // empty: it is a scan
+};
+
+}  // namespace ringkv

@@ -1,0 +1,148 @@
+// The coordinator's side of watches and waiting scans (docs/internals/watches.md). It holds the waits of a
+// node's clients. Waits that read the same form a query, and share its reads.
+//
+// A wait is answered only by a read that began after the wait arrived. An earlier read could be older than
+// what the client has seen at another node.
+//
+// It is a core, so it does no I/O. All calls happen on the loop thread.
+#pragma once
+
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <deque>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <unordered_map>
+#include <utility>
+#include <vector>
+
+#include "base/statistics/metrics.h"
+#include "replication/watch/subscriptions.h"
+#include "replication/watch/watch_query.h"
+
+namespace ringkv {
+
+class Watches {
+ public:
+  static constexpr size_t kWaitsMax = 10'000;
+  static constexpr size_t kQueryBytesMax = size_t{64} << 20;  // of keys, prefixes and bounds
+  static constexpr size_t kReadsMax = 512;                    // under way; the others queue
+  // A failed read is repeated after the pause. The waits get the error if reads keep failing for longer.
+  static constexpr Duration kFailurePause = std::chrono::milliseconds(250);
+  static constexpr Duration kFailurePatience = std::chrono::seconds(1);
+  // A query reads this often as long as the ring lacks the feature `watch`.
+  static constexpr Duration kPollEvery = std::chrono::seconds(1);
+
+  explicit Watches(const RingView& view) : view_(view), subscriptions_(view) {}
+
+  // The request must be a watch or a waiting scan. It is answered exactly once, by a WatchAnswer.
+  void add(const Requester& requester, const ClientRequest& request, Time now, MessageOutbox& outbox);
+  // Takes the reply to a WatchRead. Returns true if waits remain that need the feature to subscribe.
+  bool on_read(uint64_t number, ClientReply reply, Moment moment, MessageOutbox& outbox);
+  void on_ack(NodeId from, const SubscribeAck& ack, Time now, MessageOutbox& outbox);
+  void on_changed(const Changed& changed, Time now, MessageOutbox& outbox);
+
+  // Answers the waits with `why`: those whose names lie in [first, last], those that need the feature, or
+  // all.
+  void end_named(const WaitName& first, const WaitName& last, const Status& why, Time now,
+                 MessageOutbox& outbox);
+  void end_polling(const Status& why, Time now, MessageOutbox& outbox);
+  void end_all(const Status& why, Time now, MessageOutbox& outbox);
+
+  // Call these three after the view has changed. The next ticks subscribe and read again.
+  void on_ring(Time now, MessageOutbox& outbox);
+  void on_view(Time now) { subscriptions_.on_view(now); }
+  // The node has restarted, or messages to or from it may have been lost.
+  void on_interrupted(NodeId node, Time now) { subscriptions_.renew_owned_by(node, now); }
+
+  // It looks only at the waits, queries and subscriptions that are due.
+  void tick(Time now, MessageOutbox& outbox);
+  Time tick_due_at() const;
+
+  void add_to(Metrics& metrics) const;
+
+ private:
+  using Number = uint64_t;  // of a wait or a query; later ones have higher numbers
+  using Numbers = std::vector<Number>;
+  using Alarms = std::set<std::pair<Time, Number>>;
+
+  struct Wait {
+    Requester requester;
+    WaitName name;
+    Number query = 0;
+    std::string after;
+    Time alarm;  // the end of its wait, and after that its deadline
+    Time deadline;
+  };
+
+  struct Query {
+    enum class State : uint8_t { kIdle, kQueued, kReading, kPausing };
+
+    WatchQuery asked;
+    KeyIdentity identity;
+    Duration read_timeout = kRequestTimeoutDefault;
+    std::map<std::string, std::set<Number>> waits = {};  // by cursor, so that a read without news walks none
+    size_t size = 0;                                     // of all those sets
+    std::set<Number> overdue = {};                       // The next read answers these in any case.
+
+    std::optional<WatchTopic> topic = {};  // once it has subscribed
+    std::string stored_bucket = {};        // of that topic
+    State state = State::kIdle;
+    bool is_stale = true;       // Something may have changed since its last read began.
+    bool has_read = false;      // One of its reads has succeeded.
+    Number last_covered = 0;    // the last wait that had arrived when its last read began
+    Time read_began = {};       // of that read
+    std::string position = {};  // the cursor of an empty page, behind which a scan goes on
+    Time alarm = Time::max();   // when it reads again without a notice
+    Time failing_since = {};    // while `failure` is set
+    Status failure = {};
+
+    bool is_polling() const { return has_read && !topic && size > overdue.size(); }
+  };
+
+  struct Counts {
+    uint64_t changed = 0;
+    uint64_t unchanged = 0;
+    uint64_t ended = 0;
+    uint64_t refused = 0;
+    uint64_t reads = 0;
+    uint64_t notices = 0;
+  };
+
+  Result<Number> query_for(const ClientRequest& request);
+  void advance(Number number, Time now, MessageOutbox& outbox);
+  Status subscribe(Number number, Query& query, Time now, MessageOutbox& outbox);
+  void unsubscribe(Number number, Query& query, Time now, MessageOutbox& outbox);
+  void forget(Number number, Time now, MessageOutbox& outbox);
+  void read_again(const Numbers& queries, Time now, MessageOutbox& outbox);
+  void start_reads(Time now, MessageOutbox& outbox);
+  void take_result(Number number, Query& query, ClientReply& reply, Moment moment, MessageOutbox& outbox);
+  void take_failure(Number number, Query& query, const Status& why, Time now, MessageOutbox& outbox);
+  void on_wait_due(Number number, Time now, MessageOutbox& outbox);
+  void set_alarm(Number number, Query& query, Time at);
+
+  static Numbers waits_up_to(const Query& query, Number last, const std::string* except_cursor = nullptr);
+  void answer(const Numbers& waits, const ClientReply& reply, uint64_t& count, MessageOutbox& outbox);
+  void end(const Numbers& waits, const Status& why, Time now, MessageOutbox& outbox);
+  Requester remove(Number number);
+  bool has_feature() const;
+
+  const RingView& view_;
+  Subscriptions subscriptions_;
+  std::map<Number, Wait> waits_;
+  std::set<std::pair<WaitName, Number>> names_;
+  Alarms wait_alarms_;
+  std::map<Number, Query> queries_;
+  std::unordered_map<KeyIdentity, Number> by_identity_;
+  Alarms query_alarms_;
+  std::deque<Number> queued_;
+  size_t reads_ = 0;  // under way, also of queries that are gone
+  size_t query_bytes_ = 0;
+  Number last_number_ = 0;
+  Counts counts_;
+};
+
+}  // namespace ringkv

@@ -1,0 +1,119 @@
+#include "replication/watch/watches.h"
+
+#include <gtest/gtest.h>
+
+#include <chrono>
+#include <string>
+#include <utility>
+#include <variant>
+#include <vector>
+
+#include "base/ring/features.h"
+#include "replication/watch/subscribers.h"
+
+namespace ringkv {
+namespace {
+
+// One node, which owns everything. The test gives the replies to its reads.
+class WatchesOfOneNode : public testing::Test {
+ protected:
+  static constexpr NodeId kSelf{1};
+
+  static RingDescription description() {
+    RingDescription ring;
+    ring.replicas = 1;
+    ring.secret = std::string(32, 's');
+    ring.members = {{.node = kSelf, .name = "n1"}};
+    ring.owners = {0};
+    ring.buckets = {{.name = ""}, {.name = "log", .separator = '/'}};
+    ring.features = {kWatchFeature};
+    return ring;
+  }
+
+  void add(uint64_t number, ClientRequest::Body body) {
+    watches_.add({.request = number}, {std::move(body), std::chrono::seconds(5)}, now_, outbox_);
+    deliver();
+  }
+  void reply(ClientReply::Body body) {
+    const WatchRead read = std::move(reads_.at(0));
+    reads_.erase(reads_.begin());
+    watches_.on_read(read.query, {.body = std::move(body)}, {now_, 0}, outbox_);
+    deliver();
+  }
+  void deliver() {
+    while (!outbox_.empty()) {
+      auto envelopes = std::exchange(outbox_.envelopes(), {});
+      for (auto& envelope : envelopes) take(envelope.message);
+    }
+  }
+  void take(const Message& message) {
+    if (const auto* subscribe = std::get_if<Subscribe>(&message))
+      subscribers_.on_subscribe(kSelf, *subscribe, now_, outbox_);
+    if (const auto* ack = std::get_if<SubscribeAck>(&message)) watches_.on_ack(kSelf, *ack, now_, outbox_);
+    if (const auto* read = std::get_if<WatchRead>(&message)) reads_.push_back(*read);
+    if (const auto* answer = std::get_if<WatchAnswer>(&message)) {
+      for (const Requester& requester : answer->requesters) answered_.push_back(requester.request);
+    }
+  }
+
+  const Time now_{std::chrono::seconds(100)};
+  const Ring ring_{description(), &token_of};
+  const RingView view_{kSelf, ring_, &token_of};
+  Watches watches_{view_};
+  Subscribers subscribers_;
+  MessageOutbox outbox_;
+  std::vector<WatchRead> reads_;
+  std::vector<uint64_t> answered_;
+};
+
+TEST_F(WatchesOfOneNode, AScanGoesOnBehindAnEmptyPageWithACursor) {
+  add(1, ClientWaitingScan{{.bucket = "log", .prefix = "a/"}, 1000});
+
+  reply(ScanPage{{}, "behind the tombstones"});
+  EXPECT_TRUE(answered_.empty());
+  EXPECT_EQ(std::get<ClientScan>(reads_.at(0).read.body).after, "behind the tombstones");
+
+  reply(ScanPage{{{"a/2"}}, ""});
+  EXPECT_EQ(answered_, std::vector<uint64_t>{1});
+}
+
+// The second client has seen state b at another node, which is newer than the result of the first read.
+TEST_F(WatchesOfOneNode, AWaitIsNotAnsweredByAReadThatBeganBeforeIt) {
+  const std::string a(kWatchCursorBytes, 'a');
+  const std::string b(kWatchCursorBytes, 'b');
+  add(1, ClientWatch{"", "k", a, 1000});
+  add(2, ClientWatch{"", "k", b, 1000});
+
+  reply(WatchResult{.after = a});
+  EXPECT_TRUE(answered_.empty());
+
+  reply(WatchResult{.after = b});
+  EXPECT_EQ(answered_, std::vector<uint64_t>{1});
+  EXPECT_TRUE(reads_.empty());
+}
+
+TEST_F(WatchesOfOneNode, ReadsQueueBeyondTheirLimit) {
+  for (uint64_t number = 0; number <= Watches::kReadsMax; ++number)
+    add(number, ClientWatch{.key = std::to_string(number)});
+  EXPECT_EQ(reads_.size(), Watches::kReadsMax);
+
+  reply(WatchResult{.after = std::string(kWatchCursorBytes, 'a')});
+
+  EXPECT_EQ(std::get<ClientGet>(reads_.back().read.body).key, std::to_string(Watches::kReadsMax));
+}
+
+TEST_F(WatchesOfOneNode, AnOwnerRefusesSubscriptionsBeyondItsLimitAndForgetsThemAfterTheirLease) {
+  for (Token token = 0; token <= Subscribers::kSubscriptionsMax; ++token) {
+    outbox_.clear();
+    subscribers_.on_subscribe(kSelf, {.topic = WatchTopic::of_group(token)}, now_, outbox_);
+  }
+  EXPECT_TRUE(std::get<SubscribeAck>(outbox_.envelopes().at(0).message).is_full);
+
+  subscribers_.tick(now_ + Subscribe::kLease - Duration(1));
+  EXPECT_EQ(subscribers_.size(), Subscribers::kSubscriptionsMax);
+  for (int tick = 0; tick < 100; ++tick) subscribers_.tick(now_ + Subscribe::kLease);
+  EXPECT_EQ(subscribers_.size(), 0U);
+}
+
+}  // namespace
+}  // namespace ringkv

@@ -1,0 +1,64 @@
+// The limit of a group's size.
+#include <gtest/gtest.h>
+
+#include "base/requests/whole_key_codec.h"
+#include "tests/simulation/large_groups/group_ring.h"
+
+namespace ringkv::simulation {
+namespace {
+
+class FullGroups : public GroupRing {
+ protected:
+  static constexpr int kLimit = 20;
+  static constexpr int kFull = kLimit + kLimit / 10;
+
+  FullGroups() : GroupRing(kLimit) {}
+
+  Status try_put(const ClientPut& put) { return ring_.ask(ring_.client(1), put).status; }
+  TransferReport report() {
+    return std::get<TransferReport>(ring_.ask_at(1, ClientTransfers{"n1"}).reply.body);
+  }
+};
+
+TEST_F(FullGroups, RefuseANewKeyUntilOneIsDeleted) {
+  fill(kFull);
+  EXPECT_EQ(
+      try_put(put_of(kFull, 3)),
+      too_large("key 'ada/1022': its group is full (the limit is 20 keys): add a month or a number to the "
+                "group's name, or delete some of its keys"));
+  expect_all_hold(kFull);
+  remove(0, 3);
+  EXPECT_EQ(try_put(put_of(kFull, 3)), Status());
+}
+
+TEST_F(FullGroups, TakeOverwritesAndImportsAndLeaveOtherGroupsAlone) {
+  fill(kFull);
+  EXPECT_EQ(try_put(put_of(0, 3, "a longer value")), Status());
+  EXPECT_EQ(try_put({.bucket = "mail", .key = "bob/1", .change = PutValue{"v"}}), Status());
+  const WholeKey whole{.key = key_of(kFull), .siblings = {{.value = "v"}}};
+  EXPECT_EQ(
+      try_put({.bucket = "mail", .key = whole.key, .change = EncodedImport{encode_import(whole)}, .w = 3}),
+      Status());
+  expect_all_hold(kFull + 1);
+}
+
+// n3 has missed the keys that fill the group, so it stamps further ones.
+TEST_F(FullGroups, StillTakeTheCopiesOfOtherOwners) {
+  stop(3);
+  fill(kFull, 2);
+  start(3);
+  for (int number = kFull; number < kFull + 5; ++number) ring_.ask_at(3, put_of(number, 3));
+  repair(3);
+  expect_all_hold(kFull + 5);
+}
+
+TEST_F(FullGroups, AreReportedFromHalfOfTheLimit) {
+  fill(kLimit / 2 - 1);
+  EXPECT_EQ(report().fullest_group_percent, 0U);
+  put(kLimit / 2);
+  EXPECT_EQ(report().fullest_group_percent, 50U);
+  EXPECT_EQ(report().fullest_group_partition, place(0).partition);
+}
+
+}  // namespace
+}  // namespace ringkv::simulation
