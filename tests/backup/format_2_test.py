@@ -11,7 +11,7 @@ from backups import BackupCase, FixtureChecks, b64
 class Format2(FixtureChecks, BackupCase):
     ARCHIVE = "format_2.tar.xz"
     COUNTS = [(9, 9, 0), (7, 2, 3)]
-    CONTENT_DIGEST = "DIGEST"
+    CONTENT_DIGEST = "85e028b827044d4cb416ba6515f925fe039888793a49b618ba295134200ba550"
     STATE = {("", b"plain/key"): {"value_b64": b64("plain")},
              ("binary", b"\xff\0\xfe"): {"value_b64": ""},
              ("mail", b"ada"): {"value_b64": b64("own group")},

@@ -12,7 +12,7 @@ SHORT = ("--warm-up", "0.1", "--duration", "0.3", "--durability", "buffered", "-
 class Workloads(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
-        cls.node = cls.enterClassContext(Node().start())
+        cls.node = cls.enterClassContext(Node())
 
     def bucket(self, name, *flags):
         self.assertEqual(self.node.kvctl("bucket", "create", name, *flags).returncode, DONE)

@@ -2,6 +2,7 @@
 import base64
 import json
 import select
+import signal
 import subprocess
 
 from processes import BIN, DONE, WAIT_S, clean_environment, wait_until
@@ -32,13 +33,18 @@ def wait_for_waits(count, *nodes):
     wait_until(lambda: sum(map(waits_at, nodes)) == count, f"{count} waiting requests")
 
 
+def obey_ctrl_c():
+    """A shell starts its background jobs with SIGINT ignored, and their children inherit that."""
+    signal.signal(signal.SIGINT, signal.SIG_DFL)
+
+
 class Follower:
     """A kvctl that runs in the background. It is a context manager."""
 
     def __init__(self, node, *words):
         self.process = subprocess.Popen([BIN / "kvctl", "--node", node.address, *words], stdin=subprocess.DEVNULL,
                                         stdout=subprocess.PIPE, stderr=subprocess.PIPE, bufsize=0,
-                                        env=clean_environment())
+                                        env=clean_environment(), preexec_fn=obey_ctrl_c)
 
     @staticmethod
     def read_line(stream):

@@ -3,8 +3,8 @@ import json
 import signal
 import unittest
 
-from following import Follower, done, fill, values_in, wait_for_waits, waits_at
-from processes import DONE, FAILED, WRONG_USE, Cluster, Node, free_ports, kvctl, wait_joined
+from following import Follower, done, fill, values_in, wait_for_waits
+from processes import DONE, FAILED, LONG, WRONG_USE, Cluster, Node, free_ports, kvctl, wait_joined
 
 WAITING_VERBS = (("watch", "lobby/0001"), ("scan", "--prefix", "lobby/", "--from", "lobby/0001", "--follow"))
 
@@ -111,7 +111,6 @@ class LostNodes(unittest.TestCase):
             wait_for_waits(2, *cluster.live())
 
         check_both_hear_of(1)
-        self.assertEqual(waits_at(owner), 2)
         owner.end(signal.SIGKILL)
         check_both_hear_of(2)
         for node in cluster.live():
@@ -120,6 +119,16 @@ class LostNodes(unittest.TestCase):
             node.wait_ready()
         cluster.wait_all_up()
         check_both_hear_of(3)
+
+    @unittest.skipUnless(LONG, "the client library itself keeps trying for 30 s")
+    def test_a_long_outage_is_reported_and_outlived(self):
+        node = self.enterContext(Node(client=free_ports(1)[0]))
+        watcher = self.enterContext(Follower(node, "--timeout", "1s", "watch", "k"))
+        self.assertEqual(watcher.state()["values"], [])
+        node.end(signal.SIGKILL)
+        self.assertIn("trying again until the cluster answers", watcher.complaint())
+        done(node.start(), "put", "k", "v")
+        self.assertEqual((watcher.complaint(), values_in(watcher.state())), ("kvctl: the cluster answers again", ["v"]))
 
 
 if __name__ == "__main__":

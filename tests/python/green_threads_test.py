@@ -41,6 +41,12 @@ class GreenThreads(TestCase):
             def soon(function):
                 threading.Timer(0.05, function).start()
             peer = ringkv.open(DIRECTORY, bootstrap=True, replicas=1, partitions=16, client_address="127.0.0.1:0")
+            client = ringkv.connect(peer.client_address)
+            try:
+                soon(lambda: print("meanwhile") or client.close())
+                client.wait_until_joined(members=2, timeout=600)
+            except ringkv.FailedError as error:
+                print(error.code.name)
             peer.create_bucket("log", separator="/")
             for name, db in (("a/", ringkv.connect(peer.client_address)), ("b/", peer)):
                 watch, scan = db.watch(name, bucket="log"), db.scan(name, bucket="log", follow=True)
@@ -54,7 +60,7 @@ class GreenThreads(TestCase):
                     next(watch)
                 except ringkv.FailedError as error:
                     print(error.code.name)
-            """, "[b'v'] [b'v']\n[]\nCLOSED\n" * 2)
+            """, "meanwhile\nCLOSED\n" + "[b'v'] [b'v']\n[]\nCLOSED\n" * 2)
 
     def test_ctrl_c_and_a_timeout_end_a_wait_and_leave_no_thread_or_descriptor(self):
         self.assert_prints_when_patched("""
@@ -69,6 +75,8 @@ class GreenThreads(TestCase):
                     next(watch)
             except Timeout:
                 print("timeout")
+            if DIRECTORY == "gevent":
+                gevent.get_hub().exception_stream = None  # The hub would print the KeyboardInterrupt that it passes on.
             signal.signal(signal.SIGALRM, signal.default_int_handler)
             try:
                 signal.setitimer(signal.ITIMER_REAL, 0.05)

@@ -67,7 +67,7 @@ class Feeds:
     def test_a_feed_goes_on_after_an_error(self):
         feeds = self.db.watch("a/1", bucket="later"), self.db.scan("a/", bucket="later", follow=True)
         for feed in feeds:
-            with self.assert_fails(Code.NOT_FOUND, "later"):
+            with self.assert_fails(Code.INVALID_ARGUMENT, "no bucket"):
                 next(feed)
         self.peer.create_bucket("later", separator="/")
         self.peer.put("a/1", b"v", bucket="later")

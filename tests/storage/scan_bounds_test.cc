@@ -100,11 +100,11 @@ TEST_F(GroupSteps, ShareATokenButNoTagHashOrIdentity) {
 }
 
 TEST(ScanBounds, OfAPrefixOfHighestBytesStayWithinItsToken) {
-  const std::string lower = storage_key(7, "b#0/ff", "\xff\xff");
+  const std::string lower = ringkv::storage_key(Token{7}, "b#0/ff", "\xff\xff");
   const ScanBounds bounds{lower, position_behind_prefix(lower)};
   EXPECT_TRUE(bounds.contains(lower + "\xff\xff"));
-  EXPECT_FALSE(bounds.contains(storage_key(7, "b#0/ff", "\xff\xfe")));
-  EXPECT_FALSE(bounds.contains(storage_key(7, "c", "k")));
+  EXPECT_FALSE(bounds.contains(ringkv::storage_key(Token{7}, "b#0/ff", "\xff\xfe")));
+  EXPECT_FALSE(bounds.contains(ringkv::storage_key(Token{7}, "c", "k")));
   EXPECT_EQ(bounds.only_token(), std::optional<Token>(7));
 }
 

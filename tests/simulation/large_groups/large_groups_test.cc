@@ -8,15 +8,16 @@ namespace {
 
 class LargeGroups : public GroupRing {};
 
-// n3 lacks the keys before its first, behind its last, and between any two of its own.
+// n3 lacks the keys before its first, behind its last, and between any two of its own. With 64 keys or fewer,
+// the hashes of the two leaves would tell what it lacks, and no window would be needed.
 TEST_F(LargeGroups, ARoundFetchesTheKeysBetweenItsWindows) {
-  for (int number = 1; number < 41; number += 2) put(number);
+  for (int number = 1; number < 81; number += 2) put(number);
   stop(3);
-  for (int number = 0; number < 41; number += 2) put(number, 2);
+  for (int number = 0; number < 81; number += 2) put(number, 2);
   start(3);
   repair(3);
-  expect_all_hold(41);
-  EXPECT_GE(counted(3).windows, 20 / kWindow);
+  expect_all_hold(81);
+  EXPECT_GE(counted(3).windows, 40 / kWindow);
 }
 
 TEST_F(LargeGroups, ARoundListsOnlyTheWindowThatDiffers) {
@@ -46,11 +47,11 @@ TEST_F(LargeGroups, ARoundErasesJustWhatWasDeleted) {
 TEST_F(LargeGroups, ARoundKeepsWhatOnlyThePullerHas) {
   fill(10);
   stop(3);
-  for (int number = 10; number < 30; ++number) put(number, 2);
+  for (int number = 10; number < 80; ++number) put(number, 2);
   start(3);
   stop(1);
   repair(2);
-  EXPECT_EQ(leaf_at_node(2).keys, 30U);
+  EXPECT_EQ(leaf_at_node(2).keys, 80U);
   EXPECT_GT(counted(2).windows, 0U);
 }
 
