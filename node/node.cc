@@ -469,13 +469,12 @@ void Node::admit(const Caller& caller, ClientRequest&& request, const Requester&
 Requester Node::with_login_check(const Caller& caller, const ClientRequest& wait,
                                  const Requester& requester) {
   if (caller.door == kNoListener || security_.access().gatekeeper().mode() == TlsMode::kOff) return requester;
-  return ports_.doors().add_call(wait, boot(), environment_.clock.now(),
-                                 [this, caller, requester](ClientReply reply) {
-                                   Status login = security_.access().gatekeeper().check(caller);
-                                   if (!login.ok())
-                                     reply = {.status = std::move(login), .epoch = reply.epoch};
-                                   ports_.doors().answer(requester, reply);
-                                 });
+  return ports_.doors().add_call(
+      wait, boot(), environment_.clock.now(), [this, caller, requester](const ClientReply& reply) {
+        Status login = security_.access().gatekeeper().check(caller);
+        if (login.ok()) return ports_.doors().answer(requester, reply);
+        ports_.doors().answer(requester, {.status = std::move(login), .epoch = reply.epoch});
+      });
 }
 
 void Node::end_waits_of(uint64_t connection, const Status& why) {

@@ -44,8 +44,11 @@ class Message:
 
     @classmethod
     def of(cls, entry: ringkv.ScanEntry, is_late: bool = False) -> Message:
-        fields = json.loads(entry.values[0])
-        return cls(fields["author"], fields["text"], is_late)
+        try:
+            fields = json.loads(entry.values[0])
+            return cls(fields["author"], fields["text"], is_late)
+        except (ValueError, KeyError, TypeError):
+            return cls("?", "(this entry is not a message)", is_late)
 
     def __str__(self) -> str:
         line = f"{self.author}: {self.text}{' (late)' if self.is_late else ''}"
@@ -130,7 +133,12 @@ def parse_arguments() -> argparse.Namespace:
 def main() -> None:
     arguments = parse_arguments()
     with ringkv.connect(arguments.nodes) as db:
-        retried(lambda: db.create_bucket(BUCKET, separator="/", exist_ok=True))
+        try:
+            retried(lambda: db.create_bucket(BUCKET, separator="/", exist_ok=True))
+        except ringkv.Error as error:
+            # A token that may only read or write the bucket can't create it, and an operator has to.
+            if error.code != ringkv.Code.FORBIDDEN:
+                raise
         room = Room(db, arguments.room)
         if arguments.command == "send":
             for text in sys.stdin if arguments.text is None else [arguments.text]:

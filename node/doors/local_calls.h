@@ -18,7 +18,8 @@ namespace ringkv {
 
 class LocalCalls {
  public:
-  using Done = std::function<void(ClientReply)>;
+  // Thousands of waits may share one reply, so it is not copied for them.
+  using Done = std::function<void(const ClientReply&)>;
 
   // Whoever serves a request answers by its deadline, and can say more.
   static constexpr Duration kGrace = std::chrono::seconds(1);

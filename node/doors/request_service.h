@@ -14,7 +14,7 @@ namespace ringkv {
 
 class RequestService {
  public:
-  using Done = std::function<void(ClientReply)>;
+  using Done = std::function<void(const ClientReply&)>;
 
   virtual ~RequestService() = default;
 

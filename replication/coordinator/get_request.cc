@@ -384,7 +384,7 @@ Status GetRequest::failure(const RingView& view, std::string_view what) const {
     for (const Owner& owner : owners_) {
       if (owner.may_be_asked && owner.state == State::kNotAsked) causes.add(owner.node, "can't be reached");
     }
-    const std::string advice = question_.purpose == GetPurpose::kGet
+    const std::string advice = question_.purpose == GetPurpose::kGet && !question_.is_for_watch
                                    ? cat(". --r ", readable.size(), " reads only from ",
                                          view.names_of(readable), ", which may be out of date")
                                    : "";

@@ -84,6 +84,8 @@ class LateMessages(TestCase):
         self.assertEqual(next(view), "bob: ?[2J")
         room.send("bob", "bye")
         self.assertEqual(next(view), "bob: bye")
+        db.put("lobby/999999999999-0", b"junk", bucket="chat")
+        self.assertEqual(next(view), "?: (this entry is not a message)")
 
 
 if __name__ == "__main__":

@@ -259,6 +259,10 @@ TEST(Gets, WithTooFewOwnersAreUnavailableAtOnceAndNameThem) {
                   "': a read needs 2 of its 3 replicas; n2: can't be reached; n3: can't be reached. --r 1 "
                   "reads only from n1, which may be out of date");
   }
+  const uint64_t watched = cluster.ask(1, ClientGet{.key = key, .is_for_watch = true});
+  EXPECT_EQ(
+      cluster.message(watched),
+      "key '" + key + "': a read needs 2 of its 3 replicas; n2: can't be reached; n3: can't be reached");
 }
 
 TEST(Gets, AskAnotherWhereAnOwnerIsLostUnderWay) {
