@@ -28,8 +28,13 @@ def entry_text(entry: Entry) -> list[str]:
     return [escape(line) if line else ".br" for line in lines]
 
 
+def entry_tag(entry: Entry) -> str:
+    """A long list of choices may be broken after any of its bars."""
+    return r"\fB" + escape(entry.name).replace("|", r"|\:") + r"\fR"
+
+
 def entry_list(entries: list[Entry]) -> list[str]:
-    return [line for entry in entries for line in (".TP", rf"\fB{escape(entry.name)}\fR", *entry_text(entry))]
+    return [line for entry in entries for line in (".TP", entry_tag(entry), *entry_text(entry))]
 
 
 def example(command: Command) -> list[str]:

@@ -154,7 +154,7 @@ class Restoring(OrderedCase):
         self.assertEqual(self.values(self.target, "ordered"), {"ada/short": "fits"})
 
     def interrupt(self, *words, **journal):
-        process = self.start(self.target, "restore", self.backups, "--rate", "100B", *words)
+        process = self.start(self.target, "restore", self.backups, "--rate", "1KiB", *words)
         wait_until(self.progress_files, "the journal")
         process.kill()
         process.wait()

@@ -14,7 +14,8 @@ RECORDED = pathlib.Path(__file__).with_name("ordered_buckets.json")  # what the 
 
 NODES = 3
 PORTS = list(range(30_130, 30_130 + 2 * NODES))
-MAIL_KEYS = ("ada", "ada/1", "ada/2", "ada/3", "ada/4", "bob/1")
+# The deleted key ada/2 is left out, because a node may erase its own tombstone as soon as it runs.
+MAIL_KEYS = ("ada", "ada/1", "ada/3", "ada/4", "bob/1")
 
 
 def report_of(node):

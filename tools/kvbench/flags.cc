@@ -241,7 +241,7 @@ std::variant<BenchSettings, int> parse_bench_flags(int argc, const char* const* 
                  "tail: reads of the latest keys of a group\n"
                  "watch: the time until a watcher hears of a put")
       ->transform(CLI::IsMember(workload_names(), CLI::ignore_case).description(""))
-      ->type_name("NAME");
+      ->type_name("put|get|mixed|ycsb-a|ycsb-b|ycsb-c|ycsb-d|ycsb-e|ycsb-f|append|tail|watch");
   add_load_flags(app, settings);
   add_range_and_watch_flags(app, settings);
   app.add_option("--rate", settings.rate_per_second,
