@@ -105,7 +105,7 @@ class ScriptedService final : public RequestService {
 
   void submit(const Caller&, ClientRequest request, Done done) override {
     ClientReply reply = reply_to(request.body);
-    if (random_.one_in(2)) return done(std::move(reply));
+    if (random_.one_in(2)) return done(reply);
     waiting_.emplace_back(std::move(done), std::move(reply));
   }
   void submit_numbered(const Caller&, ClientRequest, const Requester&) override { CHECK(false); }
@@ -116,7 +116,7 @@ class ScriptedService final : public RequestService {
     std::swap(waiting_.back(), waiting_[random_.below(waiting_.size())]);
     auto [done, reply] = std::move(waiting_.back());
     waiting_.pop_back();
-    done(std::move(reply));
+    done(reply);
     return true;
   }
 

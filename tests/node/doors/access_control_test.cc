@@ -147,10 +147,10 @@ class AccessControlTest : public testing::Test, public RequestService {
     submit(caller, std::move(request),
            [this, requester](const ClientReply& reply) { native.answer(requester, reply); });
   }
-  void answer_first(ClientReply reply) {
+  void answer_first(const ClientReply& reply) {
     const Done done = std::move(admitted.front().second);
     admitted.pop_front();
-    done(std::move(reply));
+    done(reply);
   }
 
   ConnectionId greet(const Remote& remote, const std::string& token, uint64_t client = 0) {

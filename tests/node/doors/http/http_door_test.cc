@@ -48,10 +48,10 @@ class HttpDoorTest : public testing::Test, public RequestService {
     input.erase(0, door_.on_bytes(id, input));
   }
 
-  void answer(ClientReply reply) {
+  void answer(const ClientReply& reply) {
     const Done done = std::move(asked_.front().second);
     asked_.pop_front();
-    done(std::move(reply));
+    done(reply);
   }
 
   void pass(seconds time) {
