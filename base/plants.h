@@ -159,6 +159,22 @@ enum class Plant : uint8_t {
   // Watches
   kReadBeforeSubscribe,
   kEventFromOneCopy,
+  // Consistent buckets. kStaleEpoch applies to them too.
+  kForgetPromises,
+  kKeepFenceLow,
+  kVoteIncomplete,
+  kCatchUpInOldEpoch,
+  kOneList,
+  kValueFromGainer,
+  kCountCopies,
+  kIgnoreOwnerMark,
+  kApplyAgain,
+  kMarkerRevisionZero,
+  kPlainTombstone,
+  kRetireByMajority,
+  kRetireBeforeHandover,
+  kRetireWithoutContexts,
+  kTombstoneNewTime,
   // Idle loops
   kRestWhileBusy,
 };

@@ -31,6 +31,8 @@ std::string_view name_of(StatusCode code) {
       return "CORRUPTION";
     case StatusCode::kOutOfSpace:
       return "OUT_OF_SPACE";
+    case StatusCode::kConditionFailed:
+      return "CONDITION_FAILED";
   }
   return "UNKNOWN_CODE";
 }
@@ -45,6 +47,9 @@ Status too_many_siblings(std::string message) { return {StatusCode::kTooManySibl
 Status forbidden(std::string message) { return {StatusCode::kForbidden, std::move(message)}; }
 Status corruption(std::string message) { return {StatusCode::kCorruption, std::move(message)}; }
 Status out_of_space(std::string message) { return {StatusCode::kOutOfSpace, std::move(message)}; }
+Status condition_failed(std::string message, uint64_t revision) {
+  return Status(StatusCode::kConditionFailed, std::move(message)).with_revision(revision);
+}
 
 void abort_on_failed_result(const Status& why) {
   std::fprintf(stderr, "ringkv: the value of a failed Result was read; check ok() first. Its status: %s\n",
@@ -56,6 +61,7 @@ struct Status::Details {
   std::string message;
   std::string operation_id = {};
   StatusReason reason = StatusReason::kNone;
+  uint64_t revision = 0;
 };
 
 Status::Status(StatusCode code, std::string message) : code_(code) {
@@ -69,7 +75,8 @@ const std::string& Status::message() const {
 
 Status Status::with_message(std::string message) const {
   Status reworded = *this;
-  reworded.details_ = std::make_shared<const Details>(Details{std::move(message), operation_id(), reason()});
+  reworded.details_ =
+      std::make_shared<const Details>(Details{std::move(message), operation_id(), reason(), revision()});
   return reworded;
 }
 
@@ -78,7 +85,8 @@ StatusReason Status::reason() const { return details_ == nullptr ? StatusReason:
 Status Status::with_reason(StatusReason reason) const {
   if (ok() || reason == this->reason()) return *this;
   Status explained = *this;
-  explained.details_ = std::make_shared<const Details>(Details{message(), operation_id(), reason});
+  explained.details_ =
+      std::make_shared<const Details>(Details{message(), operation_id(), reason, revision()});
   return explained;
 }
 
@@ -89,8 +97,18 @@ const std::string& Status::operation_id() const {
 
 Status Status::with_operation_id(std::string operation_id) const {
   Status named = *this;
-  named.details_ = std::make_shared<const Details>(Details{message(), std::move(operation_id), reason()});
+  named.details_ =
+      std::make_shared<const Details>(Details{message(), std::move(operation_id), reason(), revision()});
   return named;
+}
+
+uint64_t Status::revision() const { return details_ == nullptr ? 0 : details_->revision; }
+
+Status Status::with_revision(uint64_t revision) const {
+  if (revision == this->revision()) return *this;
+  Status revised = *this;
+  revised.details_ = std::make_shared<const Details>(Details{message(), operation_id(), reason(), revision});
+  return revised;
 }
 
 std::string Status::to_string() const {

@@ -18,9 +18,10 @@ void ClientLink::greet(WireCodec& codec, const std::string& token, Time now) {
   codec.encode(Hello{kProtocolVersion, place_, token}, output());
 }
 
-void ClientLink::serve(Boot boot) {
+void ClientLink::serve(Boot boot, bool takes_conditions) {
   phase_ = Phase::kServing;
   boot_ = boot;
+  takes_conditions_ = takes_conditions;
 }
 
 void ClientLink::close() {

@@ -53,12 +53,13 @@ class ClientLink {
   void dial(const Address& address, Time give_up_at, const VerifiedIdentity& expected = {});
   void greet(WireCodec& codec, const std::string& token, Time now);
   Time greeted_at() const { return greeted_at_; }
-  void serve(Boot boot);
+  void serve(Boot boot, bool takes_conditions = true);
   void close();  // by us
   void end();    // the connection is gone
 
   // Of the serving node, from its welcome: a life that ends closes its connections. Answers may be of others.
   Boot boot() const { return boot_; }
+  bool takes_conditions() const { return takes_conditions_; }  // as in Welcome
 
   std::string& output() { return transport_.output(connection_); }
   bool has_room() const { return transport_.unsent_bytes(connection_) <= kUnsentBytesMax; }
@@ -99,6 +100,7 @@ class ClientLink {
   std::optional<Time> quiet_since_;  // while an answer is due
   std::optional<Time> asked_at_;
   bool silent_ = false;
+  bool takes_conditions_ = false;
 };
 
 }  // namespace ringkv

@@ -26,6 +26,16 @@ const std::string* bucket_of(const ClientRequest& request) {
   return nullptr;
 }
 
+// A cluster with a member of an older release has no consistent bucket, so no other node would do better.
+Status check_takes_condition(const ClientLink& link, const ClientRequest& request) {
+  const auto* put = std::get_if<ClientPut>(&request.body);
+  if (put == nullptr || !put->if_revision || link.takes_conditions()) return {};
+  const std::string why = cat("a write with a condition needs a consistent bucket, and the node at ",
+                              link.node().address(), " runs a release before 0.3.0, which has none");
+  if (put->first_tried) return unknown_put(request, why);
+  return invalid_argument(cat(subject_of(request), why, "; nothing was written"));
+}
+
 }  // namespace
 
 ClientRequests::ClientRequests(ClientGround& ground, ClientRouter& router, Clock& clock, WireCodec& codec)
@@ -178,7 +188,8 @@ void ClientRequests::send(Number number, Request& request) {
   const Time now = clock_.now();
   const Duration left = request.deadline - now;
   if (left <= Duration::zero()) return expire(number);
-  const Status encoded = encode(number, request, left);
+  Status encoded = check_takes_condition(*request.link, request.request);
+  if (encoded.ok()) encoded = encode(number, request, left);
   if (!encoded.ok()) return finish(number, {encoded, {}, 0, {}, ""});
   request.at = At::kOnWire;
   request.sent_at = now;

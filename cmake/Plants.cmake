@@ -11,6 +11,14 @@ set(RINGKV_PLANTED_SOURCES
   storage/typed/apply_update.cc
   storage/typed/cell.cc
   storage/typed/typed_state.cc
+  replication/consistent/promises.cc
+  replication/consistent/register_acceptor.cc
+  replication/consistent/register_proposer.cc
+  replication/consistent/register_quorum.cc
+  replication/consistent/register_reads.cc
+  replication/consistent/register_round.cc
+  replication/consistent/register_write.cc
+  replication/convergence/convergence_environment.cc
   replication/coordinator/coordinator.cc
   replication/coordinator/forwards.cc
   replication/coordinator/gets.cc

@@ -170,7 +170,7 @@
  * @typedef {object} Snapshot
  * @property {Status} status
  * @property {Ring?} ring
- * @property {{name: string}[]?} buckets
+ * @property {{name: string, conflict?: string}[]?} buckets
  * @property {Lag?} lag
  * @property {Hints?} hints
  * @property {Transfers?} transfers

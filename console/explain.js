@@ -9,21 +9,24 @@ import { note, sign, swatch } from "./widgets.js";
 /** @import {Palette} from "./palette.js" */
 
 const VALUE_BYTES_SHOWN = 1024;
+// In a consistent bucket, an empty value with this expiry marks its key as absent.
+const MARKER_EXPIRY = "1970-01-01T00:00:00.001Z";
 
 /** @param {Version} version */
 function versionElement({ value_b64: encoded, tombstone, source, time, expires_at: expiry, dot }) {
   const value = atob(encoded);
+  const isMarker = value === "" && expiry === MARKER_EXPIRY;
   const facts = [
     `by ${source}`,
     time,
-    expiry && `expires ${expiry}`,
+    expiry && !isMarker && `expires ${expiry}`,
     value.length > VALUE_BYTES_SHOWN && `the first ${bytes(VALUE_BYTES_SHOWN)} of ${bytes(value.length)}`,
   ];
   return html(
     "div",
     "version",
     value === ""
-      ? note(tombstone ? "deleted" : "empty value")
+      ? note(tombstone ? "deleted" : isMarker ? "marked as absent" : "empty value")
       : html("p", "value mono", escaped(value.slice(0, VALUE_BYTES_SHOWN))),
     html("p", "muted", [...facts, dot].filter(Boolean).join(" · ")),
   );
@@ -63,11 +66,29 @@ function replicaElement(replica, palette) {
   );
 }
 
+/** @param {Explanation["would_answer"]} answers */
+function answersElement(answers) {
+  return html(
+    "ul",
+    { class: "answers", "aria-label": "What a read would answer" },
+    ...answers.map((answer, i) =>
+      html(
+        "li",
+        {},
+        sign(answer === "found" ? "good" : answer === "unavailable" ? "bad" : "unknown"),
+        `R = ${i + 1}: ${answer}`,
+      ),
+    ),
+  );
+}
+
 /**
  * @param {Explanation} explanation
+ * @param {boolean} isConsistent whether the key's bucket is
  * @param {Palette} palette
  */
-function explanationElements({ key_b64: key, token, partition, epoch, replicas, would_answer: answers }, palette) {
+function explanationElements(explanation, isConsistent, palette) {
+  const { key_b64: key, token, partition, epoch, replicas, would_answer: answers } = explanation;
   return [
     html(
       "div",
@@ -75,18 +96,9 @@ function explanationElements({ key_b64: key, token, partition, epoch, replicas, 
       html("p", "key mono", escaped(atob(key))),
       note(`Token ${token}, partition ${count(partition)}, epoch ${epoch}, at ${new Date().toLocaleTimeString()}`),
     ),
-    html(
-      "ul",
-      { class: "answers", "aria-label": "What a read would answer" },
-      ...answers.map((answer, i) =>
-        html(
-          "li",
-          {},
-          sign(answer === "found" ? "good" : answer === "unavailable" ? "bad" : "unknown"),
-          `R = ${i + 1}: ${answer}`,
-        ),
-      ),
-    ),
+    isConsistent
+      ? note("This bucket is consistent. Each request needs a majority of these owners, and has no R or W.")
+      : answersElement(answers),
     html("ol", "scroll", ...replicas.map((replica) => replicaElement(replica, palette))),
   ];
 }
@@ -130,14 +142,16 @@ export class ExplainPanel {
 
   async #ask() {
     const question = ++this.#questions;
+    const bucket = this.#bucket.value;
     /** @type {Explanation | Error} */
-    const answer = await fetchExplanation(unescaped(this.#key.value), this.#bucket.value).catch((error) => error);
+    const answer = await fetchExplanation(unescaped(this.#key.value), bucket).catch((error) => error);
     if (question !== this.#questions || this.#palette === null) return;
     if (answer instanceof Error) {
       update(byId("explanation"), html("p", {}, sign("bad"), readable(answer.message)));
       this.#onAnswer(null);
     } else {
-      update(byId("explanation"), ...explanationElements(answer, this.#palette));
+      const isConsistent = this.#buckets?.find(({ name }) => name === bucket)?.conflict === "consistent";
+      update(byId("explanation"), ...explanationElements(answer, isConsistent, this.#palette));
       this.#onAnswer(answer);
     }
   }

@@ -80,9 +80,11 @@ void AdminService::serve(const Requester& requester, const ClientBuckets&, Time)
 
 void AdminService::serve(const Requester& requester, const ClientCreateBucket& request, Time deadline) {
   RingEdit create = new_bucket(request.bucket);
-  if (request.bucket.separator.empty()) return change_buckets(requester, std::move(create), deadline);
-  if (refused_in_advance(requester, create)) return;
-  change_buckets_with(kOrderedBucketsFeature, requester, std::move(create), deadline);
+  std::vector<const char*> features;
+  if (!request.bucket.separator.empty()) features.push_back(kOrderedBucketsFeature);
+  if (request.bucket.conflict == "consistent") features.push_back(kConsistentBucketsFeature);
+  if (!features.empty() && refused_in_advance(requester, create)) return;
+  change_buckets_with(std::move(features), requester, std::move(create), deadline);
 }
 
 void AdminService::serve(const Requester& requester, const ClientChangeBucket& request, Time deadline) {
@@ -93,7 +95,7 @@ void AdminService::serve(const Requester& requester, const ClientDropBucket& req
   RingEdit drop = dropped_bucket(request.name);
   if (refused_in_advance(requester, drop)) return;
   environment_.log.info("node", cat("an operator drops bucket ", display_key(request.name)));
-  change_buckets_with(kBucketDropFeature, requester, std::move(drop), deadline);
+  change_buckets_with({kBucketDropFeature}, requester, std::move(drop), deadline);
 }
 
 void AdminService::serve(const Requester& requester, const ClientCompact&, Time deadline) {
@@ -184,12 +186,15 @@ bool AdminService::refused_in_advance(const Requester& requester, const RingEdit
   return true;
 }
 
-void AdminService::change_buckets_with(const char* feature, const Requester& requester, RingEdit edit,
-                                       Time deadline) {
+void AdminService::change_buckets_with(std::vector<const char*> features, const Requester& requester,
+                                       RingEdit edit, Time deadline) {
+  if (features.empty()) return change_buckets(requester, std::move(edit), deadline);
+  const char* feature = features.back();
+  features.pop_back();
   member_.use_feature(feature, deadline,
-                      [this, requester, edit = std::move(edit), deadline](Status recorded) {
+                      [this, features, requester, edit = std::move(edit), deadline](Status recorded) {
                         if (!recorded.ok()) return replies_.answer(requester, std::move(recorded));
-                        change_buckets(requester, edit, deadline);
+                        change_buckets_with(features, requester, edit, deadline);
                       });
 }
 

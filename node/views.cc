@@ -217,7 +217,7 @@ std::vector<BucketInfo> bucket_infos(const RingDescription& ring) {
   std::vector<BucketInfo> infos;
   for (const BucketDescription& bucket : ring.buckets) {
     infos.push_back({.name = bucket.name,
-                     .conflict = bucket.conflict == BucketConflict::kLastWriterWins ? "lww" : "siblings",
+                     .conflict = std::string(kConflictNames.at(static_cast<size_t>(bucket.conflict))),
                      .r = bucket.read_quorum,
                      .w = bucket.write_quorum,
                      .ttl_ms = bucket.ttl_ms,

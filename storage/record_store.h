@@ -10,6 +10,7 @@
 // Loop thread. What must wait for the disk is read from the engine by a worker.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <map>
 #include <memory>
@@ -160,6 +161,7 @@ class RecordStore {
 
   // No earlier than the hybrid time of all that was ever stamped or merged here.
   HybridTime highest_time() const { return highest_time_; }
+  void raise_time(HybridTime time) { highest_time_ = std::max(highest_time_, time); }
 
   // Puts back what stage() left out of a context. Not the whole floor: that covers what is staged and not
   // committed yet, and who got it with a committed record would replace siblings that nobody has seen.

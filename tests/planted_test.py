@@ -118,6 +118,26 @@ CAUGHT_BY = {
     "range-without-floors": ("simulation", "Ranges.DoNotShowAKeyWhoseTombstoneIsGone"),
 }
 
+# The rules of consistent buckets. Only the check of the key's history may fail in these scenarios of the simulator.
+BREAKS_HISTORY_IN = {
+    "forget-promises": "RegisterPromises.SurviveARestart",
+    "keep-fence-low": "RegisterPromises.ReturnToAnEmptiedOwnerAsAFence",
+    "vote-incomplete": "RegisterVotes.AreNotCastByAnOwnerThatIsCatchingUp",
+    "catch-up-in-old-epoch": "RegisterVotes.ThatTheirOwnerHasLostAreNotCounted",
+    "one-list": "MovingRegisters.NeedAMajorityOfTheNextOwnersToo",
+    "stale-epoch": "MovingRegisters.TakeNoWriteFromAProposerWithAnOldRing",
+    "value-from-gainer": "MovingRegisters.DoNotTakeTheStaleValueOfAFutureOwner",
+    "ignore-owner-mark": "MovingRegisters.DoNotCountVotesThatWereCastForOtherOwners",
+    "count-copies": "CompetingProposers.DoNotMakeACopyPassForAVote",
+    "apply-again": "CompetingProposers.DoNotApplyAWriteAgainThatWasReplaced",
+    "marker-revision-zero": "CompetingProposers.DoNotApplyAWriteAgainThatWasDeletedAndErased",
+    "plain-tombstone": "DeleteMarkers.AreNotErasedLikeTombstones",
+    "retire-by-majority": "DeleteMarkers.AreNotRetiredWhileAnOwnerIsSilent",
+    "retire-before-handover": "DeleteMarkers.AreNotRetiredWhileAFormerOwnerHasData",
+    "retire-without-contexts": "DeleteMarkers.CoverWhatEveryOwnerHasSeenWhenTheyAreRetired",
+    "tombstone-new-time": "DeleteMarkers.BecomeTombstonesThatDoNotReplaceALaterWrite",
+}
+
 
 def run(room, test, *plant):
     return subprocess.run([BIN / f"{room}_planted", *plant, f"--gtest_filter={test}"], capture_output=True, text=True,
@@ -126,20 +146,26 @@ def run(room, test, *plant):
 
 class Planted(unittest.TestCase):
     def test_each_is_caught(self):
-        chosen = {plant: (room, test) for plant, (room, test) in CAUGHT_BY.items() if test.startswith(PREFIX)}
+        cases = [(plant, room, test) for plant, (room, test) in CAUGHT_BY.items()]
+        cases += [(plant, "simulation", test) for plant, test in BREAKS_HISTORY_IN.items()]
+        chosen = [(plant, room, test) for plant, room, test in cases if test.startswith(PREFIX)]
         self.assertTrue(chosen)
-        for plant, (room, test) in chosen.items():
-            with self.subTest(plant=plant):
+        for plant, room, test in chosen:
+            with self.subTest(plant=plant, test=test):
                 clean = run(room, test)
                 self.assertEqual(clean.returncode, 0, clean.stdout)
                 self.assertIn("[  PASSED  ] 1 test.", clean.stdout)
-                self.assertIn("[  FAILED  ] 1 test", run(room, test, "--plant", plant).stdout)
+                planted = run(room, test, "--plant", plant).stdout
+                self.assertIn("[  FAILED  ] 1 test", planted)
+                if test in BREAKS_HISTORY_IN.values():
+                    self.assertEqual(planted.count(": Failure"), 1, planted)
+                    self.assertIn("ring.violation()", planted)
 
     def test_none_is_caught_by_nothing(self):
         """Who isn't in `kvsim --plant list` is here."""
         plants = (SOURCE / "tools/simulation/plants.cc").read_text()
         not_found_by_seeds = re.findall(r'\{"([a-z-]+)", Plant::[^}]*\bfalse\}', plants)
-        self.assertEqual(set(not_found_by_seeds), set(CAUGHT_BY))
+        self.assertEqual(set(not_found_by_seeds), {*CAUGHT_BY, *BREAKS_HISTORY_IN})
 
 
 if __name__ == "__main__":

@@ -81,6 +81,12 @@ enum class FrameType : uint8_t {
   kSubscribe = 84,
   kSubscribeAck = 85,
   kChanged = 86,
+  kRegisterPrepare = 87,
+  kRegisterPromise = 88,
+  kRegisterAccept = 89,
+  kRegisterVote = 90,
+  kRegisterRead = 91,
+  kRegisterReadReply = 92,
 };
 
 struct Frame {

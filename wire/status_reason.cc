@@ -7,9 +7,9 @@
 namespace ringkv {
 namespace {
 
-constexpr std::array kSentReasons = {StatusReason::kWrongType, StatusReason::kNoSuchBucket,
+constexpr std::array kSentReasons = {StatusReason::kWrongType,          StatusReason::kNoSuchBucket,
                                      StatusReason::kUpdatesUnsupported, StatusReason::kMemberNotProved,
-                                     StatusReason::kJoinToken};
+                                     StatusReason::kJoinToken,          StatusReason::kCannotPropose};
 
 StatusReason sent_reason_with_number(uint32_t number) {
   const auto found = std::find_if(kSentReasons.begin(), kSentReasons.end(), [number](StatusReason reason) {

@@ -1,7 +1,10 @@
-// Carries the reason of a failure in the Status messages of both protocols.
+// Carries the code and the reason of a failure in the Status messages of both protocols.
 //
-// A node always sets the field, even to zero. Releases 0.1.0 and 0.2.0 lack it, and they drop it when they
+// A node always sets the reason, even to zero. Releases 0.1.0 and 0.2.0 lack it, and they drop it when they
 // pass a failure on. Only then is the reason taken from the message, and no other code looks at their words.
+//
+// Those releases also refuse a code that they don't know. CONDITION_FAILED therefore travels as
+// INVALID_ARGUMENT, with the exact code in a field of its own.
 #pragma once
 
 #include <cstdint>
@@ -20,9 +23,23 @@ Status with_reason_from_number(const Status& received, uint32_t number);
 // Returns `received` with the reason that its message implies, if there is one.
 Status with_reason_from_message(const Status& received);
 
-// `body` is the Protobuf message that `received` was read from.
+// Fills all fields of a Protobuf Status but its message. `body` may have been used before.
 template <class Body>
-Status with_reason_from(const Body& body, const Status& received) {
+void fill_code_and_reason(const Status& status, Body& body) {
+  const bool is_newer = status.code() == StatusCode::kConditionFailed;
+  body.set_code(static_cast<uint32_t>(is_newer ? StatusCode::kInvalidArgument : status.code()));
+  body.set_exact_code(is_newer ? static_cast<uint32_t>(status.code()) : 0);
+  body.set_revision(status.revision());
+  body.set_reason(reason_to_send(status));
+}
+
+// `received` has the plain code and the message of the Protobuf Status `body`. Returns it with what the other
+// fields add. An exact code of a later release is ignored.
+template <class Body>
+Status with_details_from(const Body& body, Status received) {
+  if (received.code() == StatusCode::kInvalidArgument &&
+      body.exact_code() == static_cast<uint32_t>(StatusCode::kConditionFailed))
+    received = condition_failed(received.message(), body.revision());
   return body.has_reason() ? with_reason_from_number(received, body.reason())
                            : with_reason_from_message(received);
 }

@@ -32,6 +32,7 @@ struct ClientPut {
   // The id of the caller's API token, or zero. Operation ids count only within one token. The node that the
   // client asks sets it, whatever the client sent.
   uint64_t token = 0;
+  std::optional<uint64_t> if_revision = {};  // as in PutOptions
 
   const WriteTraits& traits() const { return traits_of(change); }
   bool is_delete() const { return std::holds_alternative<Delete>(change); }
@@ -66,6 +67,7 @@ struct ExportRange {
   bool allow_ordered = false;
   // Nodes use it only for an ordered bucket. The client drops the keys below it from the other pages.
   std::string first_key = {};
+  bool knows_consistent_buckets = true;  // It is false only in a request of a client before 0.3.0.
 };
 
 struct ClientScan {

@@ -42,10 +42,14 @@ inline constexpr const char* kOrderedBucketsFeature = "ordered-buckets";
 // Members send each other Subscribe and Changed (replication/protocol/watch_messages.h).
 inline constexpr const char* kWatchFeature = "watch";
 
+// A bucket may be consistent (ring format 8). Members then store records of format 3, and send each other the
+// messages of replication/protocol/register_messages.h.
+inline constexpr const char* kConsistentBucketsFeature = "consistent-buckets";
+
 // The features of this build. A name that has been released must stay in this list for good.
 inline Features supported_features() {
-  return {kBucketDropFeature,  kOrderedBucketsFeature, kRetiredBootsFeature, kTlsFeature,
-          kTypedValuesFeature, kVoteBatchesFeature,    kWatchFeature};
+  return {kBucketDropFeature, kConsistentBucketsFeature, kOrderedBucketsFeature, kRetiredBootsFeature,
+          kTlsFeature,        kTypedValuesFeature,       kVoteBatchesFeature,    kWatchFeature};
 }
 
 // Returns the needed features that are missing, separated by commas. It is empty if none is missing.

@@ -13,7 +13,7 @@
 //
 //   u8      format: 1; 2 with a change under way, a plan or nodes that wait; 3 with a member that is lost, or
 //           some that were removed automatically; 4 with features; 5 once a bucket has been dropped;
-//           6 with TLS; 7 with an ordered bucket
+//           6 with TLS; 7 with an ordered bucket; 8 with a consistent bucket
 //   u64     lineage, from 1          u64 epoch, from 1          u64 cluster
 //   u8      open, 0 or 1
 //   string  hash name
@@ -21,9 +21,9 @@
 //   varint  replicas, 1 to 1,000
 //   varint  members, 1 to 1,000, in order of name; each
 //             u64 node (not 0, no two alike), u64 disk, string name, string rack (may be empty),
-//             f64 weight, u8 status, u8 voter: 0 no, 1 yes; formats 3 to 7 also 2: no, it is lost
+//             f64 weight, u8 status, u8 voter: 0 no, 1 yes; formats 3 to 8 also 2: no, it is lost
 //   varint  partitions, a power of two up to 65,536; for each a varint: its owner's position
-//   (formats 2 to 7)
+//   (formats 2 to 8)
 //     u8      a change is under way, 0 or 1; then
 //       u8      switched, 0 or 1          u64 commit id
 //       varint  replicas
@@ -33,21 +33,23 @@
 //       varint  replicas
 //       varint  members as above; partitions and their owners as above
 //     varint  nodes that wait, up to 1,000, as members above
-//   (formats 3 to 7)
+//   (formats 3 to 8)
 //     varint  members removed automatically, up to 1,000
-//   (formats 4 to 7)
+//   (formats 4 to 8)
 //     varint  features, 1 to 64, in order; each a string of up to 32 bytes
 //   (format 1: varint 0)
 //   varint  buckets, in order of name, the first is ""; each
 //             string name, u8 conflict, varint read quorum, varint write quorum, varint ttl in ms
-//   (formats 5 to 7)
-//     varint  the last epoch that dropped a bucket; 0 only in formats 6 and 7
+//   (formats 5 to 8)
+//     varint  the last epoch that dropped a bucket; 0 only in formats 6 to 8
 //     varint  names of dropped buckets, up to 100; each a string
 //     for each bucket above a varint: its generation
-//   (format 7)
+//   (formats 7 and 8)
 //     for each bucket above a string: its separator, or nothing
 //     u8      TLS is on, 0 or 1
-//   (format 6, and format 7 with TLS) keys and tokens, as drawn in ring_security.cc
+//   (format 6, and formats 7 and 8 with TLS) keys and tokens, as drawn in ring_security.cc
+//   (format 8)
+//     u64     the last boot that asked for a new epoch, or 0
 //   string  secret, 32 bytes
 namespace ringkv {
 namespace {
@@ -59,6 +61,7 @@ constexpr uint8_t kFormatWithFeatures = 4;
 constexpr uint8_t kFormatWithDrops = 5;
 constexpr uint8_t kFormatWithTls = 6;
 constexpr uint8_t kFormatWithSeparators = 7;
+constexpr uint8_t kFormatWithRegisters = 8;
 constexpr uint8_t kLostVoter = 2;
 constexpr size_t kNameBytesMax = 64;
 constexpr size_t kSecretBytes = 32;
@@ -98,6 +101,7 @@ bool any_lost(const std::vector<Member>& members) {
 }
 
 uint8_t format_of(const RingDescription& ring) {
+  if (ring.has_consistent_bucket()) return kFormatWithRegisters;
   const auto is_ordered = [](const BucketDescription& bucket) { return bucket.separator.has_value(); };
   if (std::any_of(ring.buckets.begin(), ring.buckets.end(), is_ordered)) return kFormatWithSeparators;
   if (ring.security.is_on()) return kFormatWithTls;
@@ -215,7 +219,7 @@ void read_motion(ByteReader& in, RingDescription& ring) {
 BucketDescription read_bucket(ByteReader& in) {
   BucketDescription bucket;
   bucket.name = in.string(kNameBytesMax);
-  bucket.conflict = read_enum(in, BucketConflict::kLastWriterWins);
+  bucket.conflict = read_enum(in, BucketConflict::kConsistent);
   bucket.read_quorum = static_cast<uint32_t>(at_most(in, in.varint(), kMembersMax));
   bucket.write_quorum = static_cast<uint32_t>(at_most(in, in.varint(), kMembersMax));
   bucket.ttl_ms = in.varint();
@@ -260,6 +264,7 @@ RingDescription read_fields(ByteReader& in, uint8_t format) {
   }
   if (format >= kFormatWithSeparators ? read_flag(in) : format == kFormatWithTls)
     ring.security = read_ring_security(in);
+  if (format >= kFormatWithRegisters) ring.renewed_by = Boot{in.u64()};
   ring.secret = in.string(kSecretBytes);
   return ring;
 }
@@ -402,15 +407,22 @@ bool RingDescription::has_dropped(std::string_view stored) const {
          find_stored_bucket(stored) == nullptr;
 }
 
+bool RingDescription::has_consistent_bucket() const {
+  return std::any_of(buckets.begin(), buckets.end(),
+                     [](const BucketDescription& bucket) { return bucket.is_consistent(); });
+}
+
 RingDescription ring_for_clients(RingDescription ring) {
   ring.secret.assign(kSecretBytes, '\0');
   ring.security = {};
   ring.features.clear();
   ring.last_drop_epoch = 0;
   ring.dropped_names.clear();
+  ring.renewed_by = {};
   for (BucketDescription& bucket : ring.buckets) {
     bucket.generation = 0;
     bucket.separator.reset();
+    if (bucket.is_consistent()) bucket.conflict = BucketConflict::kLastWriterWins;
   }
   return ring;
 }
@@ -447,6 +459,7 @@ std::string encode_ring_description(const RingDescription& ring) {
     out.u8(ring.security.is_on() ? 1 : 0);
   }
   if (ring.security.is_on()) write_ring_security(out, ring.security);
+  if (format >= kFormatWithRegisters) out.u64(ring.renewed_by.value);
   out.string(ring.secret);
   return bytes;
 }
@@ -454,9 +467,9 @@ std::string encode_ring_description(const RingDescription& ring) {
 Result<RingDescription> decode_ring_description(std::string_view bytes) {
   ByteReader in(bytes);
   const uint8_t format = in.u8();
-  if (in.ok() && (format < kFormatAtRest || format > kFormatWithSeparators)) {
+  if (in.ok() && (format < kFormatAtRest || format > kFormatWithRegisters)) {
     return corruption(cat("ring description: format ", int{format}, ", this build reads ", int{kFormatAtRest},
-                          " to ", int{kFormatWithSeparators}));
+                          " to ", int{kFormatWithRegisters}));
   }
   RingDescription ring = read_fields(in, format);
   if (!in.finished()) return corruption(cat("ring description: malformed (", bytes.size(), " bytes)"));

@@ -5,6 +5,7 @@
 // (The format is drawn in ring_description.cc.)
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -30,7 +31,9 @@ inline constexpr uint32_t kVirtualNodesDefault = 150;  // per unit of weight, fo
 
 enum class PlacerKind : uint8_t { kBalanced = 0, kHashed = 1 };
 enum class MemberStatus : uint8_t { kNormal = 0, kJoining = 1, kLeaving = 2 };
-enum class BucketConflict : uint8_t { kSiblings = 0, kLastWriterWins = 1 };
+enum class BucketConflict : uint8_t { kSiblings = 0, kLastWriterWins = 1, kConsistent = 2 };
+// The names that users give and see, in the order of the numbers.
+inline constexpr std::array<std::string_view, 3> kConflictNames = {"siblings", "lww", "consistent"};
 
 struct Member {
   NodeId node;
@@ -55,6 +58,7 @@ struct BucketDescription {
   Separator separator = {};   // It makes the bucket ordered, and never changes.
 
   std::string stored_name() const { return stored_bucket(name, generation, separator); }
+  bool is_consistent() const { return conflict == BucketConflict::kConsistent; }
 
   friend bool operator==(const BucketDescription&, const BucketDescription&) = default;
 };
@@ -105,6 +109,9 @@ struct RingDescription {
   // The buckets that were dropped last and not made again, oldest first. A repeated drop of one succeeds.
   std::vector<std::string> dropped_names = {};
   RingSecurity security = {};
+  // The last boot that has proposed a ring only to begin a new epoch (docs/internals/registers.md). It is
+  // zero unless the ring has a consistent bucket.
+  Boot renewed_by = {};
 
   uint32_t partitions() const { return static_cast<uint32_t>(owners.size()); }
   const Member* find_member(std::string_view name) const;
@@ -115,6 +122,7 @@ struct RingDescription {
   // belongs to a later ring.
   const BucketDescription* find_stored_bucket(std::string_view stored) const;
   bool has_dropped(std::string_view stored) const;
+  bool has_consistent_bucket() const;
 
   friend bool operator==(const RingDescription&, const RingDescription&) = default;
 };
@@ -122,7 +130,8 @@ struct RingDescription {
 std::string encode_ring_description(const RingDescription& ring);
 
 // Returns the ring without features, drops, security and separators, and with zeros for its secret. Released
-// clients can't read the first four. Newer ones get the separators beside the ring, in the RoutingTable.
+// clients can't read the first four. Newer ones get the separators beside the ring, in the RoutingTable. A
+// consistent bucket is shown as last-writer-wins.
 RingDescription ring_for_clients(RingDescription ring);
 
 // Bytes from outside or from disk: CORRUPTION when malformed, or when it breaks a rule of this page (order,

@@ -121,7 +121,13 @@ SurveyedBucket bucket_from(const ParsedJson& json) {
                             .ttl_ms = number_field(json, "ttl_ms", kTtlMillisecondsMax),
                             .separator = separator_field(json)};
   require(is_bucket_name(settings.name), "name");
-  require(settings.conflict == "siblings" || settings.conflict == "lww", "conflict");
+  if (is_consistent(settings)) {
+    require(!settings.name.empty(), "conflict");
+    require(settings.r == 0, "r");
+    require(settings.w == 0, "w");
+  } else {
+    require(settings.conflict == "siblings" || settings.conflict == "lww", "conflict");
+  }
   return {settings, number_field(json, "generation")};
 }
 
@@ -177,9 +183,13 @@ Manifest manifest_from(const ParsedJson& json) {
 
 }  // namespace
 
+bool needs_second_format(const BucketInfo& bucket) {
+  return !bucket.separator.empty() || is_consistent(bucket);
+}
+
 uint32_t format_for(const std::vector<SurveyedBucket>& buckets) {
-  const auto is_ordered = [](const SurveyedBucket& bucket) { return !bucket.settings.separator.empty(); };
-  return std::any_of(buckets.begin(), buckets.end(), is_ordered) ? kFormatWithSeparators : kFirstFormat;
+  const auto is_newer = [](const SurveyedBucket& bucket) { return needs_second_format(bucket.settings); };
+  return std::any_of(buckets.begin(), buckets.end(), is_newer) ? kSecondFormat : kFirstFormat;
 }
 
 std::string file_name_of(uint32_t slice) { return hex(slice).substr(14) + ".jsonl.gz"; }

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <functional>
+#include <set>
 #include <utility>
 
 #include "base/ring/ring_description.h"
@@ -49,6 +50,15 @@ BucketGenerations target_generations(const Selection& selection, const Survey& s
   return generations;
 }
 
+// A bucket of the target must have the backup's conflict rule, so the manifest tells which are consistent.
+std::set<std::string> consistent_targets(const Manifest& manifest, const Selection& selection) {
+  std::set<std::string> names;
+  for (const SurveyedBucket& bucket : target_buckets(manifest, selection)) {
+    if (is_consistent(bucket.settings)) names.insert(bucket.settings.name);
+  }
+  return names;
+}
+
 // The part of a restore that follows the verification of the backup.
 class RestoreRun {
  public:
@@ -62,7 +72,7 @@ class RestoreRun {
         report_(report),
         selection_(std::move(selection)),
         journal_(options, chain.newest(), survey_.cluster_id, existing_, selection_.clock),
-        writer_(store, options, journal_, report) {
+        writer_(store, options, consistent_targets(chain.newest(), selection_), journal_, report) {
     selection_.expiry_shift_ms = journal_.expiry_shift_ms();
   }
 

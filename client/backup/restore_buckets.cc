@@ -65,9 +65,9 @@ Result<BucketPlan> plan_buckets(const Manifest& manifest, const Selection& selec
       return status;
     }
   }
-  // A cluster with an older member refuses an ordered bucket. Nothing must have changed by then.
-  std::stable_partition(plan.to_create.begin(), plan.to_create.end(),
-                        [](const BucketInfo& bucket) { return !bucket.separator.empty(); });
+  // A cluster with an older member refuses an ordered or consistent bucket. Nothing must have changed by
+  // then.
+  std::stable_partition(plan.to_create.begin(), plan.to_create.end(), needs_second_format);
   return plan;
 }
 

@@ -55,10 +55,12 @@ class RestoreWriter::Answers {
   std::vector<Answer> answers_;
 };
 
-RestoreWriter::RestoreWriter(Store& store, const RestoreOptions& options, RestoreJournal& journal,
+RestoreWriter::RestoreWriter(Store& store, const RestoreOptions& options,
+                             std::set<std::string> consistent_buckets, RestoreJournal& journal,
                              RestoreReport& report)
     : store_(store),
       options_(options),
+      consistent_buckets_(std::move(consistent_buckets)),
       journal_(journal),
       report_(report),
       answers_(std::make_shared<Answers>()) {}
@@ -129,7 +131,11 @@ void RestoreWriter::send_import(uint64_t id, const Job& job) {
   // Such a key takes several requests, and a crash can come between them.
   if (job.bytes > kValueBytesMax && job.key.whole.siblings.size() > 1)
     journal_.mark_partial(job.key.bucket, job.key.whole.key);
-  WholeKeys(store_).import_key(job.key.whole, {.bucket = job.key.bucket, .timeout = options_.timeout},
+  ImportOptions import{.bucket = job.key.bucket, .timeout = options_.timeout};
+  // These modes must not replace a client's key. The condition also protects one that has just been written.
+  if (is_consistent(job) && (options_.mode == RestoreMode::kEmpty || options_.mode == RestoreMode::kMissing))
+    import.if_revision = 0;
+  WholeKeys(store_).import_key(job.key.whole, import,
                                [answers = answers_, id](const Result<PutReceipt>& done) {
                                  answers->add({id, done.status()});
                                });
@@ -143,6 +149,11 @@ void RestoreWriter::take_answers(Clock::time_point wait_until) {
 }
 
 void RestoreWriter::on_answer(const Answer& answer) {
+  // The key is there. A client has written it, or an earlier try whose outcome was unknown.
+  if (answer.status.code() == StatusCode::kConditionFailed) {
+    ++report_.skipped;
+    return forget(answer.id);
+  }
   if (!answer.status.ok() && answer.status.code() != StatusCode::kNotFound)
     return on_failure(answer.id, answer.status);
   if (answer.page) return on_exported(answer.id, *answer.page);
@@ -195,8 +206,9 @@ void RestoreWriter::on_failure(uint64_t id, const Status& why) {
     return;
   }
   is_forbidden_ |= why.code() == StatusCode::kForbidden;
-  // The key may be on too few owners. A get could find it there, so the next run must not skip it.
-  if (job.may_be_applied && job.action == Action::kWrite)
+  // The key may be on too few owners. A get could find it there, so the next run must not skip it. In a
+  // consistent bucket, a get shows only what a majority holds.
+  if (job.may_be_applied && job.action == Action::kWrite && !is_consistent(job))
     journal_.mark_partial(job.key.bucket, job.key.whole.key);
   report_.failures.push_back(
       {job.key.bucket, job.key.whole.key, job.may_be_applied ? unknown_outcome(why.message()) : why});

@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 
 #include "client/backup/request_retry.h"
@@ -26,8 +27,9 @@ class RestoreWriter {
     kDelete,
   };
 
-  // The arguments must outlive the writer.
-  RestoreWriter(Store& store, const RestoreOptions& options, RestoreJournal& journal, RestoreReport& report);
+  // The references must outlive the writer. `consistent_buckets` has names of the target.
+  RestoreWriter(Store& store, const RestoreOptions& options, std::set<std::string> consistent_buckets,
+                RestoreJournal& journal, RestoreReport& report);
 
   // Waits until the limits on requests, memory and rate allow another key.
   void add(Action action, SelectedKey key);
@@ -50,6 +52,7 @@ class RestoreWriter {
     bool may_be_applied = false;  // by any try
   };
 
+  bool is_consistent(const Job& job) const { return consistent_buckets_.contains(job.key.bucket); }
   void send(uint64_t id);
   void send_export(uint64_t id, const Job& job);
   void send_import(uint64_t id, const Job& job);
@@ -62,6 +65,7 @@ class RestoreWriter {
 
   Store& store_;
   const RestoreOptions& options_;
+  const std::set<std::string> consistent_buckets_;
   RestoreJournal& journal_;
   RestoreReport& report_;
   const std::shared_ptr<Answers> answers_;  // The callbacks share it, because they may outlive the writer.

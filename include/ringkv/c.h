@@ -48,6 +48,7 @@ typedef struct ringkv_scan_t ringkv_scan_t;
 typedef struct ringkv_token_t ringkv_token_t;
 typedef struct ringkv_operations_t ringkv_operations_t;
 typedef struct ringkv_update_result_t ringkv_update_result_t;
+typedef struct ringkv_lock_t ringkv_lock_t;
 
 // The library's version, such as "0.3.0".
 const char* ringkv_version(void);
@@ -68,9 +69,10 @@ enum {
   RINGKV_FORBIDDEN = 9,
   RINGKV_CORRUPTION = 10,
   RINGKV_OUT_OF_SPACE = 11,
-  RINGKV_CLOSED = 100,     // ringkv_close was called
-  RINGKV_CANCELLED = 101,  // the caller gave up an open, a wait or a modify
-  RINGKV_INTERNAL = 102    // memory ran out, or another C++ exception was caught
+  RINGKV_CONDITION_FAILED = 12,  // see ringkv_error_revision
+  RINGKV_CLOSED = 100,           // ringkv_close was called
+  RINGKV_CANCELLED = 101,        // the caller gave up an open, a wait or a modify
+  RINGKV_INTERNAL = 102          // memory ran out, or another C++ exception was caught
 };
 
 enum { RINGKV_OUTCOME_OK = 0, RINGKV_OUTCOME_FAILED = 1, RINGKV_OUTCOME_UNKNOWN = 2 };
@@ -84,6 +86,9 @@ int ringkv_error_outcome(const ringkv_error_t* error);
 const char* ringkv_error_message(const ringkv_error_t* error);
 // The id for repeating a write whose outcome is unknown, or "".
 const char* ringkv_error_operation_id(const ringkv_error_t* error);
+// With RINGKV_CONDITION_FAILED, the revision that the key had. It is 0 for an absent key, and with other
+// codes.
+uint64_t ringkv_error_revision(const ringkv_error_t* error);
 void ringkv_error_free(ringkv_error_t* error);
 
 // ---- The log of a peer
@@ -211,6 +216,13 @@ ringkv_code_t ringkv_request_options_set_context(ringkv_request_options_t* optio
                                                  size_t size);
 ringkv_code_t ringkv_request_options_set_read_first(ringkv_request_options_t* options, int read_first);
 ringkv_code_t ringkv_request_options_set_operation_id(ringkv_request_options_t* options, const char* id);
+// For writes and updates in a consistent bucket (docs/consistent.md). The write is made only if the key has
+// this revision, and otherwise gets RINGKV_CONDITION_FAILED. 0 means that the key must be absent. Other
+// buckets refuse a condition, and so does ringkv_modify, which makes its own.
+ringkv_code_t ringkv_request_options_set_if_revision(ringkv_request_options_t* options, uint64_t revision);
+// For modify in a consistent bucket. If another write has come after the read, modify pauses and begins
+// again, up to this many times in all. The default is 1.
+ringkv_code_t ringkv_request_options_set_attempts(ringkv_request_options_t* options, uint32_t attempts);
 // For updates, which also take an operation id. By default an operation with a fault fails the whole update.
 // With this option that operation is skipped, and its result names the fault.
 ringkv_code_t ringkv_request_options_set_keep_going(ringkv_request_options_t* options, int keep_going);
@@ -236,7 +248,7 @@ void ringkv_bucket_options_free(ringkv_bucket_options_t* options);
 // A separator of one byte makes the bucket ordered.
 ringkv_code_t ringkv_bucket_options_set_separator(ringkv_bucket_options_t* options, const char* separator,
                                                   size_t size);
-// The rule is "siblings" or "lww".
+// The rule is "siblings", "lww" or "consistent". A consistent bucket takes no r or w.
 ringkv_code_t ringkv_bucket_options_set_conflict(ringkv_bucket_options_t* options, const char* rule);
 ringkv_code_t ringkv_bucket_options_set_r(ringkv_bucket_options_t* options, uint32_t answers);
 ringkv_code_t ringkv_bucket_options_set_w(ringkv_bucket_options_t* options, uint32_t acknowledgements);
@@ -294,6 +306,9 @@ const char* ringkv_entry_value(const ringkv_entry_t* entry, size_t index, size_t
 // The entry of a get or a watch has a context. So does the entry of a scan that reads one group with its
 // values. For others the result is empty.
 const char* ringkv_entry_context(const ringkv_entry_t* entry, size_t* size);
+// In a consistent bucket, each write gives its key a higher revision. The result is 0 for an absent key, in
+// other buckets, and for an entry without a context.
+uint64_t ringkv_entry_revision(const ringkv_entry_t* entry);
 // The cursor for the next ringkv_watch of this key. It is "" unless the entry comes from a watch.
 const char* ringkv_entry_cursor(const ringkv_entry_t* entry);
 // When the first of the values expires, in milliseconds since 1970, or 0 if none does.
@@ -318,6 +333,31 @@ ringkv_code_t ringkv_watch(ringkv_store_t* store, const ringkv_request_options_t
                            size_t key_size, const char* after, ringkv_entry_t** entry,
                            ringkv_error_t** error);
 
+// ---- Locks. See docs/locks.md and ringkv/lock.h. Any number of threads may use one lock.
+
+#define RINGKV_WAIT_FOR_EVER UINT64_MAX
+
+// Makes the handle for one acquisition, and sends nothing. The options give the bucket and the timeout. A
+// lease of 0 and an `owner` of NULL stand for the defaults. Closing the store releases its locks.
+ringkv_code_t ringkv_lock(ringkv_store_t* store, const ringkv_request_options_t* options, const char* name,
+                          size_t name_size, uint64_t lease_ms, const char* owner, ringkv_lock_t** lock,
+                          ringkv_error_t** error);
+// It can be called once. The result is RINGKV_CONDITION_FAILED if another holder has the lock after the wait,
+// and RINGKV_CANCELLED if the lock is released meanwhile.
+ringkv_code_t ringkv_lock_acquire(ringkv_lock_t* lock, uint64_t wait_ms, ringkv_error_t** error);
+// The fencing token, or 0 before the acquisition.
+uint64_t ringkv_lock_token(const ringkv_lock_t* lock);
+// The time for which the lock stays held without another renewal. It is 0 if the lock is not held.
+uint64_t ringkv_lock_remaining_ms(const ringkv_lock_t* lock);
+// RINGKV_OK while the lock is held. Otherwise it is RINGKV_CONDITION_FAILED, and the error says why.
+ringkv_code_t ringkv_lock_check(const ringkv_lock_t* lock, ringkv_error_t** error);
+// Returns 1 as soon as the lock is not held, and 0 if it still is after the wait.
+int ringkv_lock_wait_lost(const ringkv_lock_t* lock, uint64_t wait_ms);
+// After an error the lock is not held either, but others may have to wait until its lease expires.
+ringkv_code_t ringkv_lock_release(ringkv_lock_t* lock, ringkv_error_t** error);
+// Releases the lock first.
+void ringkv_lock_free(ringkv_lock_t* lock);
+
 // ---- Writing. `receipt` may be NULL.
 
 ringkv_code_t ringkv_put(ringkv_store_t* store, const ringkv_request_options_t* options, const char* key,
@@ -329,13 +369,15 @@ ringkv_code_t ringkv_delete(ringkv_store_t* store, const ringkv_request_options_
 // The context for the next write. It is empty if siblings remain, or if the write was a repeat.
 const char* ringkv_receipt_context(const ringkv_receipt_t* receipt, size_t* size);
 const char* ringkv_receipt_operation_id(const ringkv_receipt_t* receipt);
+// In a consistent bucket, the key's revision after the write. It is 0 after a delete, and in other buckets.
+uint64_t ringkv_receipt_revision(const ringkv_receipt_t* receipt);
 // The names of the nodes that acknowledged the write.
 size_t ringkv_receipt_ack_count(const ringkv_receipt_t* receipt);
 const char* ringkv_receipt_ack_node(const ringkv_receipt_t* receipt, size_t index);
 void ringkv_receipt_free(ringkv_receipt_t* receipt);
 
 // Reads the key, calls `function`, and writes what it decides in place of exactly the values that it saw. The
-// function runs at most once, on the caller's thread, and may use the store. It decides by calling
+// function runs at most once for each attempt, on the caller's thread, and may use the store. It decides with
 // ringkv_modification_put, _delete or _keep. If it calls none of them, nothing is written and the result is
 // RINGKV_CANCELLED. The modification is valid only during the call. A hash or set is refused.
 typedef void (*ringkv_modify_function_t)(ringkv_modification_t* modification);

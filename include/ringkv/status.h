@@ -28,6 +28,7 @@ enum class StatusCode : uint8_t {
   kForbidden,
   kCorruption,
   kOutOfSpace,
+  kConditionFailed,  // nothing was written; Status::revision() is the key's present revision
 };
 
 // "UNAVAILABLE" and so on: the names that people and JSON see.
@@ -50,6 +51,7 @@ enum class StatusReason : uint8_t {
   kRespListenFailed = 10,   // Db::open can't listen on Options::resp_address.
   kConnectionFailed = 11,   // A node got no answer from another, because its connection failed.
   kWaitCancelled = 12,      // WaitHandle::cancel() has ended a watch or a waiting scan.
+  kCannotPropose = 13,  // This owner can't reach or join a majority for a consistent key. Another owner may.
 };
 
 class [[nodiscard]] Status {
@@ -60,7 +62,7 @@ class [[nodiscard]] Status {
   bool ok() const { return code_ == StatusCode::kOk; }
   StatusCode code() const { return code_; }
   const std::string& message() const;
-  // Returns a copy that has this message, and the same code, reason and operation id.
+  // Returns a copy that has this message, and the same code, reason, operation id and revision.
   Status with_message(std::string message) const;
 
   StatusReason reason() const;
@@ -72,6 +74,11 @@ class [[nodiscard]] Status {
   const std::string& operation_id() const;
   // Returns a copy that has this operation id.
   Status with_operation_id(std::string operation_id) const;
+
+  // With CONDITION_FAILED, this is the revision that the key had. It is 0 for an absent key.
+  uint64_t revision() const;
+  // Returns a copy that has this revision.
+  Status with_revision(uint64_t revision) const;
 
   // "UNAVAILABLE: key 'a': …", or "OK".
   std::string to_string() const;
@@ -100,6 +107,7 @@ class [[nodiscard]] Status {
 [[gnu::cold]] Status forbidden(std::string message);
 [[gnu::cold]] Status corruption(std::string message);
 [[gnu::cold]] Status out_of_space(std::string message);
+[[gnu::cold]] Status condition_failed(std::string message, uint64_t revision);
 
 // For Result: prints `why` on standard error and aborts.
 [[noreturn, gnu::cold]] void abort_on_failed_result(const Status& why);

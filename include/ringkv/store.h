@@ -83,6 +83,10 @@ struct PutOptions {
   std::optional<std::chrono::milliseconds> ttl = {};
   std::string operation_id = {};  // of an earlier try, to learn or repeat its outcome
   std::chrono::milliseconds timeout = kRequestTimeoutDefault;
+  // Only in a consistent bucket (docs/consistent.md). The write is made only if the key has this revision,
+  // and otherwise gets CONDITION_FAILED. 0 means that the key must be absent. A context is such a condition
+  // too.
+  std::optional<uint64_t> if_revision = {};
 };
 
 // Returns Status::operation_id(). If the caller has made a new Status from the code and the message of a
@@ -113,6 +117,8 @@ struct PutReceipt {
   Context context;
   std::vector<Acknowledgement> acks;
   std::string operation_id;
+  // In a consistent bucket, this is the key's revision after the write. It is 0 after a delete.
+  uint64_t revision = 0;
 };
 
 struct GetResult {
@@ -130,6 +136,9 @@ struct GetResult {
   std::vector<ValueEntry> entries = {};
   // The key's token, if its bucket is ordered. In a plain bucket the token follows from the key alone.
   std::optional<uint64_t> group_token = {};
+  // In a consistent bucket, each write gives its key a higher revision. It is 0 for an absent key, and in
+  // other buckets.
+  uint64_t revision = 0;
 
   bool found() const { return !values.empty(); }
 };
@@ -296,8 +305,11 @@ struct ModifyOptions {
   std::optional<Durability> durability = {};
   bool primary = false;
   std::optional<std::chrono::milliseconds> ttl = {};
-  // For the read, the write and its repeats together. The time that the function takes doesn't count.
+  // For all reads, writes and pauses together. The time that the function takes doesn't count.
   std::chrono::milliseconds timeout = kRequestTimeoutDefault;
+  // In a consistent bucket, the write fails if another one has come after the read. The key is then read and
+  // the function is called again, up to this many times in all. It must be at least 1.
+  uint32_t attempts = 1;
 };
 
 struct UpdateOptions {
@@ -310,6 +322,7 @@ struct UpdateOptions {
   // and its result names the fault.
   bool keep_going = false;
   std::chrono::milliseconds timeout = kRequestTimeoutDefault;
+  std::optional<uint64_t> if_revision = {};  // as in PutOptions
 };
 
 struct UpdateResult {
@@ -339,20 +352,25 @@ class Store {
 
   // These two keep many requests in flight, and return one result for each key, in the order given. They are
   // not atomic: some keys can fail while others succeed. The timeout applies to each key. Writes of one key
-  // happen in the order given.
+  // happen in the order given. The `if_revision` of the options is checked for each entry by itself.
   std::vector<Result<GetResult>> get_many(const std::vector<std::string>& keys,
                                           const GetOptions& options = {});
   std::vector<Result<PutReceipt>> put_many(const std::vector<PutEntry>& entries,
                                            const PutOptions& options = {});
 
   // Reads the key, calls `function` with its siblings (none if the key doesn't exist), and writes what that
-  // returns in place of exactly those siblings. This is not a transaction: a concurrent write stays as a
-  // sibling, and the next modify receives both.
+  // returns in place of exactly those siblings. In most buckets this is not a transaction: a concurrent write
+  // stays as a sibling, and the next modify receives both.
   //
-  // The function runs at most once, on the caller's thread; an exception from it passes through, and nothing
-  // is written. While the outcome of the write is unknown, the write is repeated with its operation id, so it
-  // is applied at most once. UNKNOWN_OUTCOME means that it could not be settled within the timeout.
-  // After Modification::keep(), the receipt has the context that was read and no acknowledgements.
+  // In a consistent bucket it is a compare-and-set. If another write has come after the read, nothing is
+  // written, and modify begins again after a random pause. It returns CONDITION_FAILED when it has no attempt
+  // or no time left. At most one result of the function is ever written.
+  //
+  // The function runs at most once in each attempt, on the caller's thread; an exception from it passes
+  // through, and nothing is written. While the outcome of the write is unknown, the write is repeated with
+  // its operation id, so it is applied at most once. UNKNOWN_OUTCOME means that it could not be settled
+  // within the timeout. After Modification::keep(), the receipt has the context that was read and no
+  // acknowledgements.
   using Modifier = std::function<Modification(const std::vector<std::string>& siblings)>;
   Result<PutReceipt> modify(std::string_view key, const Modifier& function,
                             const ModifyOptions& options = {});

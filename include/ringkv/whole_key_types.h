@@ -6,6 +6,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <limits>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -86,6 +87,7 @@ struct ImportOptions {
   std::string bucket = {};
   uint32_t w = 0;                                              // 0: the bucket's default
   std::chrono::milliseconds timeout = kRequestTimeoutDefault;  // for each 16 MiB of the key
+  std::optional<uint64_t> if_revision = {};                    // as in PutOptions
 };
 
 }  // namespace ringkv

@@ -61,7 +61,7 @@ class WholeKeys {
   // don't count. The bucket's ttl is not applied. Repeating the call gives the same state, so it also settles
   // an unknown outcome. Siblings of more than 16 MiB in all are written in several steps, which readers can
   // see. The first import of a cluster needs release 0.2.0 or later on every member, and prevents a
-  // downgrade to 0.1.0.
+  // downgrade to 0.1.0. A consistent bucket keeps only the last sibling.
   Result<PutReceipt> import_key(WholeKey whole, const ImportOptions& options = {});
   void import_key(WholeKey whole, const ImportOptions& options, Store::Callback<PutReceipt> done);
 

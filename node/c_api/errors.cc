@@ -10,6 +10,7 @@ namespace {
 // The C codes below 100 are the numbers of StatusCode.
 static_assert(static_cast<int>(StatusCode::kUnknownOutcome) == RINGKV_UNKNOWN_OUTCOME);
 static_assert(static_cast<int>(StatusCode::kOutOfSpace) == RINGKV_OUT_OF_SPACE);
+static_assert(static_cast<int>(StatusCode::kConditionFailed) == RINGKV_CONDITION_FAILED);
 
 // These are handed out when there is no memory for a new error. The message is short enough to need none.
 ringkv_error_t* static_error(ringkv_code_t code) {
@@ -35,7 +36,8 @@ ringkv_error_t caught_error(ringkv_code_t unexpected) {
 ringkv_error_t error_from(const Status& status) {
   return {.code = static_cast<ringkv_code_t>(status.code()),
           .message = status.message(),
-          .operation_id = status.operation_id()};
+          .operation_id = status.operation_id(),
+          .revision = status.revision()};
 }
 
 void refuse(ringkv_code_t code, std::string message) {
@@ -71,7 +73,7 @@ const char* ringkv_code_name(ringkv_code_t code) {
   if (code == RINGKV_CLOSED) return "CLOSED";
   if (code == RINGKV_CANCELLED) return "CANCELLED";
   if (code == RINGKV_INTERNAL) return "INTERNAL";
-  if (code < RINGKV_OK || code > RINGKV_OUT_OF_SPACE) return "?";
+  if (code < RINGKV_OK || code > RINGKV_CONDITION_FAILED) return "?";
   return ringkv::name_of(static_cast<ringkv::StatusCode>(code)).data();  // a string literal
 }
 
@@ -89,6 +91,8 @@ const char* ringkv_error_message(const ringkv_error_t* error) {
 const char* ringkv_error_operation_id(const ringkv_error_t* error) {
   return error ? error->operation_id.c_str() : nullptr;
 }
+
+uint64_t ringkv_error_revision(const ringkv_error_t* error) { return error ? error->revision : 0; }
 
 void ringkv_error_free(ringkv_error_t* error) {
   if (error != nullptr && error != ringkv::c_api::static_error(error->code)) delete error;

@@ -7,6 +7,7 @@
 #include <cxxabi.h>
 
 #include <cstddef>
+#include <cstdint>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -18,6 +19,7 @@ struct ringkv_error_t {
   ringkv_code_t code = RINGKV_OK;
   std::string message;
   std::string operation_id;
+  uint64_t revision = 0;  // of a false condition
 };
 
 namespace ringkv::c_api {

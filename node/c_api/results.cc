@@ -31,6 +31,8 @@ const char* ringkv_entry_context(const ringkv_entry_t* entry, size_t* size) {
   return hand_out(entry ? &entry->read.context.bytes() : nullptr, size);
 }
 
+uint64_t ringkv_entry_revision(const ringkv_entry_t* entry) { return entry ? entry->read.revision : 0; }
+
 const char* ringkv_entry_cursor(const ringkv_entry_t* entry) {
   return entry ? entry->cursor.c_str() : nullptr;
 }
@@ -61,6 +63,10 @@ const char* ringkv_receipt_context(const ringkv_receipt_t* receipt, size_t* size
 
 const char* ringkv_receipt_operation_id(const ringkv_receipt_t* receipt) {
   return receipt ? receipt->written.operation_id.c_str() : nullptr;
+}
+
+uint64_t ringkv_receipt_revision(const ringkv_receipt_t* receipt) {
+  return receipt ? receipt->written.revision : 0;
 }
 
 size_t ringkv_receipt_ack_count(const ringkv_receipt_t* receipt) {

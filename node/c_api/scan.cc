@@ -1,11 +1,13 @@
 // A scan as a C iterator. Unlike ScanRange, it can go on after an error, and it does not keep its store open.
 #include <chrono>
 #include <cstddef>
+#include <cstdint>
 #include <memory>
 #include <string>
 #include <utility>
 #include <vector>
 
+#include "base/requests/revision_context.h"
 #include "node/c_api/cancellation.h"
 #include "node/c_api/errors.h"
 #include "node/c_api/results.h"
@@ -32,12 +34,14 @@ struct ringkv_scan_t {
       if (page_.empty() && options_.after.empty()) return nullptr;
     }
     ringkv::ScanEntry& entry = page_[next_in_page_++];
+    const uint64_t revision = ringkv::revision_in(entry.context.bytes()).value_or(0);
     current_ = {.key = std::move(entry.key),
                 .read = {.values = std::move(entry.values),
                          .context = std::move(entry.context),
                          .expires_at_ms = entry.expires_at_ms,
                          .type = entry.type,
-                         .entries = std::move(entry.entries)}};
+                         .entries = std::move(entry.entries),
+                         .revision = revision}};
     return &current_;
   }
 

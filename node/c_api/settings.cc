@@ -219,6 +219,14 @@ ringkv_code_t ringkv_request_options_set_operation_id(ringkv_request_options_t* 
   return set(options, __func__, [&](auto& to) { to.put.operation_id = text_from(id, "id"); });
 }
 
+ringkv_code_t ringkv_request_options_set_if_revision(ringkv_request_options_t* options, uint64_t revision) {
+  return set(options, __func__, [&](auto& to) { to.put.if_revision = revision; });
+}
+
+ringkv_code_t ringkv_request_options_set_attempts(ringkv_request_options_t* options, uint32_t attempts) {
+  return set(options, __func__, [&](auto& to) { to.attempts = attempts; });
+}
+
 ringkv_code_t ringkv_request_options_set_keep_going(ringkv_request_options_t* options, int keep_going) {
   return set(options, __func__, [&](auto& to) { to.keep_going = keep_going != 0; });
 }

@@ -108,13 +108,18 @@ struct RequestOptions {
   }
 
   ModifyOptions for_modify() const {
+    // To ignore a condition, as other options are ignored, could overwrite what the caller meant to protect.
+    if (put.if_revision)
+      refuse(RINGKV_INVALID_ARGUMENT,
+             "modify takes no if_revision; its condition is the revision that it reads");
     return {.bucket = put.bucket,
             .r = r,
             .w = put.w,
             .durability = put.durability,
             .primary = put.primary,
             .ttl = put.ttl,
-            .timeout = put.timeout};
+            .timeout = put.timeout,
+            .attempts = attempts};
   }
 
   UpdateOptions for_update() const {
@@ -124,12 +129,14 @@ struct RequestOptions {
             .primary = put.primary,
             .operation_id = put.operation_id,
             .keep_going = keep_going,
-            .timeout = put.timeout};
+            .timeout = put.timeout,
+            .if_revision = put.if_revision};
   }
 
   PutOptions put;
   uint32_t r = 0;
   uint32_t page_size = 0;
+  uint32_t attempts = 1;
   bool keys_only = false;
   bool keep_going = false;
   std::string from;

@@ -23,13 +23,27 @@ void ClosableStore::require_open() const {
   if (closing_.is_cancelled()) refuse(RINGKV_CLOSED, "the store is closed");
 }
 
+void ClosableStore::add_lock(const std::shared_ptr<StoreLock>& added) {
+  const std::lock_guard lock(mutex_);
+  require_open();
+  locks_.insert(added);
+}
+
+void ClosableStore::remove_lock(const std::shared_ptr<StoreLock>& removed) {
+  const std::lock_guard lock(mutex_);
+  locks_.erase(removed);
+}
+
 Status ClosableStore::close() {
   closing_.cancel();
   std::shared_ptr<Store> released;  // A client must be destroyed outside the mutex.
+  std::set<std::shared_ptr<StoreLock>> locks;
   {
     const std::lock_guard lock(mutex_);
     released = std::move(store_);
+    locks.swap(locks_);
   }
+  for (const std::shared_ptr<StoreLock>& lock : locks) (void)lock->release();
   return peer_ ? peer_->close() : Status();
 }
 

@@ -2,10 +2,12 @@
 #pragma once
 
 #include <memory>
+#include <set>
 #include <string>
 
 #include "base/environment/forks.h"
 #include "node/c_api/cancellation.h"
+#include "node/c_api/store_lock.h"
 #include "ringkv/c.h"
 #include "ringkv/db.h"
 #include "ringkv/status.h"
@@ -24,6 +26,10 @@ class ClosableStore {
   std::shared_ptr<Store> borrow() const;
   void require_open() const;
 
+  // close() releases the locks that have been added, so that none is renewed afterwards.
+  void add_lock(const std::shared_ptr<StoreLock>& added);  // Throws RINGKV_CLOSED after close().
+  void remove_lock(const std::shared_ptr<StoreLock>& removed);
+
   Status close();
   // close() cancels this. Otherwise a watch would keep a client connected until its wait has passed.
   Cancellation& closing() { return closing_; }
@@ -31,7 +37,8 @@ class ClosableStore {
  private:
   const std::shared_ptr<Db> peer_;  // null for a client
   mutable ForkSafeMutex mutex_;
-  std::shared_ptr<Store> store_;  // under the mutex; null after close()
+  std::shared_ptr<Store> store_;                // under the mutex; null after close()
+  std::set<std::shared_ptr<StoreLock>> locks_;  // under the mutex
   Cancellation closing_;
 };
 

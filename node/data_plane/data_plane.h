@@ -58,6 +58,9 @@ class DataPlane {
   // Returns this node's gossip state with only the figures about its data filled in.
   virtual PeerState summary() const = 0;
   virtual const BootRetirement& retirement() const = 0;
+  // The node may have lost votes of a consistent bucket, and catches up only after a ring that names its
+  // boot.
+  virtual bool awaits_new_epoch() const = 0;
 };
 
 }  // namespace ringkv

@@ -65,6 +65,7 @@ Life::Life(Environment& environment, NodeId self, const Settings& settings, Open
                     .spread_gets = settings.spread_gets,
                     .retired = &store_.retired()},
                    *ring_),
+      registers_(coordinator_, {replica_, store_, wholeness_, settings.leaf_limits}, opened.ballot_ceiling),
       convergence_({.self = self,
                     .boot = store_.actor().boot,
                     .round_interval = settings.round_interval,
@@ -72,7 +73,9 @@ Life::Life(Environment& environment, NodeId self, const Settings& settings, Open
                     .scrub_interval = settings.scrub_interval,
                     .drop_grace = settings.drop_grace,
                     .token = settings.token,
-                    .leaf_limits = settings.leaf_limits},
+                    .leaf_limits = settings.leaf_limits,
+                    .is_first_boot = opened.generation <= 1,
+                    .raise_fence = [this](Partition partition) { registers_.raise_fence(partition); }},
                    *ring_, store_, hints_, wholeness_, opened.buckets_erased_record),
       cluster_time_{environment.clock.now(), environment.clock.wall_now()},
       reads_(
@@ -243,6 +246,7 @@ void Life::on_message(NodeId from, ReplicaGet&& get, MessageOutbox& outbox) {
 
 void Life::on_message(NodeId, ReplicaGetReply&& reply, MessageOutbox& outbox) {
   const auto [now, wall_now] = moment();
+  if (registers_.take(reply, {now, wall_now}, outbox)) return;
   coordinator_.on(std::move(reply), now, wall_now, outbox);
 }
 
@@ -327,6 +331,8 @@ template <class Body>
 void Life::on_message(NodeId from, Body body, MessageOutbox& outbox) {
   if constexpr (requires { reads_.read(std::move(body)); }) {
     reads_.read(std::move(body));
+  } else if constexpr (requires { registers_.on(from, std::move(body), moment(), outbox); }) {
+    registers_.on(from, std::move(body), moment(), outbox);
   } else if (converging_) {
     convergence_.on(from, std::move(body), moment(), outbox);
   }
@@ -472,6 +478,7 @@ void Life::adopt_ring(RingDescription description, std::function<void()> on_disk
   const auto [now, wall_now] = moment();
   replica_.set_ring(*ring, outbox);
   coordinator_.set_ring(*ring, now, wall_now, outbox);
+  registers_.on_ring({now, wall_now}, outbox);
   watches_.on_ring(now, outbox);
   convergence_.set_ring(*ring, {now, wall_now}, outbox);
   const bool was_alone = votes_alone(*ring_, self_);
@@ -493,6 +500,7 @@ void Life::answer_all(const Status& why) {
   end_all_waits(why.message());
   MessageOutbox outbox;
   coordinator_.fail_all(why, environment_.clock.now(), outbox);
+  registers_.fail_all(why, environment_.clock.now(), outbox);
   convergence_.fail_all(why, outbox);
   perform(outbox);
 }
@@ -508,6 +516,7 @@ void Life::set_view(const ClusterView& view) {
   MessageOutbox outbox;
   const auto [now, wall_now] = moment();
   coordinator_.set_view(view, now, wall_now, outbox);
+  registers_.on_view({now, wall_now}, outbox);
   watches_.on_view(now);
   convergence_.set_view(view, {now, wall_now}, outbox);
   perform(outbox);
@@ -517,6 +526,7 @@ void Life::on_link_restored(NodeId node) {
   if (failed_) return;
   MessageOutbox outbox;
   coordinator_.on_link_restored(node, outbox);
+  registers_.on_link_restored(node, moment(), outbox);
   watches_.on_interrupted(node, environment_.clock.now());
   convergence_.on_link_restored(node, moment(), outbox);
   perform(outbox);
@@ -603,6 +613,7 @@ void Life::on_tick(Time now) {
   MessageOutbox outbox;
   const Moment moment = this->moment();
   coordinator_.tick(now, moment.wall_now, outbox);
+  registers_.tick(moment, outbox);
   watches_.tick(now, outbox);
   subscribers_.tick(now);
   if (converging_) convergence_.tick(moment, outbox);
@@ -654,6 +665,7 @@ void Life::fail_all(const Status& why) {
   MessageOutbox outbox;
   watches_.end_all(unavailable(why.message()), environment_.clock.now(), outbox);
   coordinator_.fail_all(why, environment_.clock.now(), outbox);
+  registers_.fail_all(why, environment_.clock.now(), outbox);
   convergence_.fail_all(why, outbox);
   for (MessageOutbox::Envelope& envelope : outbox.envelopes()) {
     if (const auto* answer = std::get_if<ClientAnswer>(&envelope.message)) {

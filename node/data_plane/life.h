@@ -22,6 +22,7 @@
 #include "node/data_plane/life_reads.h"
 #include "node/data_plane/local_reader.h"
 #include "node/data_plane/store_opener.h"
+#include "replication/consistent/registers.h"
 #include "replication/convergence/convergence.h"
 #include "replication/coordinator/coordinator.h"
 #include "replication/replica/replica.h"
@@ -120,6 +121,7 @@ class Life final : public DataPlane {
   void lose_all() override;
   PeerState summary() const override;
   const BootRetirement& retirement() const override { return convergence_.retirement(); }
+  bool awaits_new_epoch() const override { return convergence_.awaits_new_epoch(); }
 
   // Lets the local reader answer gets, if the node `serves` and the state of its ring and copies allows that.
   void update_local_reader(bool serves);
@@ -184,6 +186,7 @@ class Life final : public DataPlane {
   Coordinator& coordinator() { return coordinator_; }
   const Coordinator& coordinator() const { return coordinator_; }
   const Convergence& convergence() const { return convergence_; }
+  const Registers& registers() const { return registers_; }
   const Watches& watches() const { return watches_; }
   const Subscribers& subscribers() const { return subscribers_; }
   const HintStore& hints() const { return hints_; }
@@ -231,7 +234,7 @@ class Life final : public DataPlane {
   void on_message(NodeId from, WatchRead&& read, MessageOutbox& outbox);
   void on_message(NodeId from, const WatchAnswer& answer, MessageOutbox& outbox);
   template <class Body>
-  void on_message(NodeId from, Body body, MessageOutbox& outbox);  // of converging, and reads
+  void on_message(NodeId from, Body body, MessageOutbox& outbox);  // of registers, of converging, and reads
   template <class Answer>
   void on_read(Answer read);
   // `then` runs on the loop afterwards, unless this life is gone by then.
@@ -250,6 +253,7 @@ class Life final : public DataPlane {
   HintStore hints_;
   Replica replica_;
   Coordinator coordinator_;
+  Registers registers_;
   Convergence convergence_;
   Watches watches_{coordinator_.view()};
   Subscribers subscribers_;

@@ -31,6 +31,7 @@ void add_metrics(const Life& life, Metrics& metrics) {
                 "Partitions that are catching up and serve no reads.");
   coordinator.statistics().add_to(metrics);
   life.watches().add_to(metrics);
+  life.registers().add_to(metrics);
   metrics.gauge("watch.subscriptions", life.subscribers().size(),
                 "Subscriptions of coordinators that this node keeps as an owner.");
   const Moment moment = life.moment();

@@ -11,6 +11,7 @@
 #include "gossip/epoch_register.h"
 #include "gossip/older_copy.h"
 #include "gossip/peer_book.h"
+#include "replication/consistent/promises.h"
 #include "replication/convergence/bucket_eraser.h"
 #include "replication/ring/placer.h"
 #include "storage/loss_recovery.h"
@@ -237,6 +238,8 @@ Result<OpenedStore> recover(OpenedEngine opened, RingDescription ring, const Act
   if (!last_backup.ok()) return last_backup.status();
   Result<std::string> abandoned_writes = read_meta(engine, kAbandonedWritesKey);
   if (!abandoned_writes.ok()) return abandoned_writes.status();
+  const Result<std::string> ballot_ceiling = read_meta(engine, kBallotCeilingKey);
+  if (!ballot_ceiling.ok()) return ballot_ceiling.status();
   // The recovery from a damaged file forgets the counters.
   std::vector<PastBoot> past_boots = opened.lost.empty() ? latest_boots(*recovered) : std::vector<PastBoot>();
   if (wholeness->incomplete() == 0) damage->clear();
@@ -255,7 +258,8 @@ Result<OpenedStore> recover(OpenedEngine opened, RingDescription ring, const Act
                      .damage = *std::move(damage),
                      .last_backup_ms = number_from(*last_backup),
                      .abandoned_writes_record = *std::move(abandoned_writes),
-                     .past_boots = std::move(past_boots)};
+                     .past_boots = std::move(past_boots),
+                     .ballot_ceiling = number_from(*ballot_ceiling)};
 }
 
 // Whether a failure may be a damaged file's, and goes away with it.

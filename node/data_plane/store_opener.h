@@ -50,6 +50,7 @@ struct OpenedStore {
   uint64_t last_backup_ms = 0;
   std::string abandoned_writes_record = {};
   std::vector<PastBoot> past_boots = {};  // for its greetings
+  HybridTime ballot_ceiling = 0;
 };
 
 // With kPlain, where that finds damage, once more with kSetDamagedAside. INVALID_ARGUMENT when there is no

@@ -44,7 +44,8 @@ void RequestCounts::count(const RequestTicket& ticket, const Status& outcome) {
   if (ticket.series == 0) return;
   const size_t series = ticket.series - 1U;
   durations_[series % kOps].add(clock_.now() - ticket.arrived_at);
-  if (outcome.ok()) {
+  // A false condition is a correct answer, like a get that finds no value.
+  if (outcome.ok() || outcome.code() == StatusCode::kConditionFailed) {
     ++requests_[series][kCountedOk];
     return;
   }

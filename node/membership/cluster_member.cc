@@ -408,6 +408,7 @@ void ClusterMember::update_own_state(Time now) {
   absences_.look(ring_view(), now);
   gossip_->set_own(own_state());
   update_boots(now);
+  renew_ring(now);
 }
 
 void ClusterMember::update_boots(Time now) {
@@ -420,6 +421,18 @@ void ClusterMember::update_boots(Time now) {
   // A failure is not reported, because the next call tries again.
   change_ring(with_unasked_feature(kRetiredBootsFeature, features_of()), now + RingDriver::kTurn,
               [](const Status&) {});
+}
+
+// A failure is not reported, because the next call tries again.
+void ClusterMember::renew_ring(Time now) {
+  if (!data_plane_.awaits_new_epoch() || !changer_.idle() || greetings_.is_starting()) return;
+  if (!std::exchange(renewal_logged_, true)) {
+    environment_.log.info(
+        "node",
+        "this node may have lost votes of a consistent bucket, so it proposes a new epoch before it "
+        "catches up; that needs a majority of the voters");
+  }
+  change_ring(renewed(settings_.self.boot), now + RingDriver::kTurn, [](const Status&) {});
 }
 
 FeaturesOf ClusterMember::features_of() const {

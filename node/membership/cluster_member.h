@@ -155,6 +155,7 @@ class ClusterMember final : private ClusterGreetings::Observer {
   void apply_round_trips();
   void update_own_state(Time now);
   void update_boots(Time now);
+  void renew_ring(Time now);
   FeaturesOf features_of() const;
   void pace_transfers();
   void update_clock(Time now);
@@ -176,6 +177,7 @@ class ClusterMember final : private ClusterGreetings::Observer {
   EpochRegister register_;
   OlderCopy older_copy_;
   bool older_copy_logged_ = false;
+  bool renewal_logged_ = false;
   bool own_votes_void_ = false;  // those in the proposal under way
   TransferLimit transfer_limit_;
   uint64_t last_backup_ms_ = settings_.last_backup_ms;

@@ -38,6 +38,18 @@ template <>
 struct StaleAnswer<ForwardedRequest> {
   using Type = ForwardedReply;
 };
+template <>
+struct StaleAnswer<RegisterPrepare> {
+  using Type = RegisterPromise;
+};
+template <>
+struct StaleAnswer<RegisterAccept> {
+  using Type = RegisterVote;
+};
+template <>
+struct StaleAnswer<RegisterRead> {
+  using Type = RegisterReadReply;
+};
 template <class Body>
 constexpr bool kIsRequest = requires {
   typename StaleAnswer<Body>::Type;
@@ -47,6 +59,7 @@ size_t bytes_of(const PeerMessage& message) {
   constexpr size_t kAnyBytes = 256;
   if (const auto* put = std::get_if<ReplicaPut>(&message)) return kAnyBytes + put->record->size();
   if (const auto* hint = std::get_if<HintPut>(&message)) return kAnyBytes + hint->record->size();
+  if (const auto* accept = std::get_if<RegisterAccept>(&message)) return kAnyBytes + accept->record->size();
   const auto* forwarded = std::get_if<ForwardedRequest>(&message);
   const ClientPut* put = forwarded == nullptr ? nullptr : std::get_if<ClientPut>(&forwarded->body.body);
   return kAnyBytes + (put == nullptr ? 0 : payload_of(put->change).size());

@@ -33,6 +33,9 @@ struct SpeakerOf {
   std::optional<NodeId> operator()(const ReplicaPutAck& ack) const { return ack.replica; }
   std::optional<NodeId> operator()(const ReplicaGetReply& reply) const { return reply.replica; }
   std::optional<NodeId> operator()(const ReplicaScanReply& reply) const { return reply.replica; }
+  std::optional<NodeId> operator()(const RegisterPromise& promise) const { return promise.replica; }
+  std::optional<NodeId> operator()(const RegisterVote& vote) const { return vote.replica; }
+  std::optional<NodeId> operator()(const RegisterReadReply& reply) const { return reply.replica; }
   template <class Message>
   std::optional<NodeId> operator()(const Message&) const {
     return std::nullopt;

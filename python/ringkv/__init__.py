@@ -4,9 +4,10 @@
         db.put("greeting", b"hello")
         assert db.get("greeting").values == [b"hello"]
 """
-from ._errors import Code, Error, FailedError, UnknownOutcomeError
+from ._errors import Code, ConditionFailedError, Error, FailedError, UnknownOutcomeError
 from ._feeds import Feed
 from ._library import library_version
+from ._lock import Lock, LockLostError
 from ._modify import DELETE, KEEP, Action
 from ._opening import connect, open
 from ._operations import Operation
@@ -16,6 +17,6 @@ from ._tokens import NewToken
 
 __version__ = library_version()
 
-__all__ = ["DELETE", "KEEP", "Action", "Code", "Error", "FailedError", "Fault", "Feed", "GetResult", "NewToken",
-           "Operation", "OperationResult", "Receipt", "ScanEntry", "Store", "UnknownOutcomeError", "UpdateResult",
-           "Value", "WatchResult", "connect", "open"]
+__all__ = ["DELETE", "KEEP", "Action", "Code", "ConditionFailedError", "Error", "FailedError", "Fault", "Feed",
+           "GetResult", "Lock", "LockLostError", "NewToken", "Operation", "OperationResult", "Receipt", "ScanEntry",
+           "Store", "UnknownOutcomeError", "UpdateResult", "Value", "WatchResult", "connect", "open"]

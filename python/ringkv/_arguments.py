@@ -17,7 +17,7 @@ Duration = Union[float, timedelta]  # a number counts seconds
 # The names are in the order of their constants in ringkv/c.h.
 Durability = Literal["synced", "buffered"]
 Placer = Literal["balanced", "hashed"]
-Conflict = Literal["siblings", "lww"]  # The C API takes these names as strings.
+Conflict = Literal["siblings", "lww", "consistent"]  # The C API takes these names as strings.
 
 _CHOICES = {"durability": get_args(Durability), "placer": get_args(Placer)}
 _DURATIONS = {"timeout", "ttl", "connect_timeout", "join_timeout", "bootstrap_timeout", "bootstrap_wait",

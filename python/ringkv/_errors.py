@@ -18,6 +18,7 @@ class Code(enum.IntEnum):
     FORBIDDEN = 9
     CORRUPTION = 10
     OUT_OF_SPACE = 11
+    CONDITION_FAILED = 12
     CLOSED = 100
     CANCELLED = 101
     INTERNAL = 102
@@ -46,6 +47,16 @@ class FailedError(Error):
     """The call failed, and nothing was written."""
 
     __module__ = "ringkv"
+
+
+class ConditionFailedError(FailedError):
+    """The key did not have the revision that the write asked for. `revision` is the one it had, or 0 if absent."""
+
+    __module__ = "ringkv"
+
+    def __init__(self, code: Code, message: str, revision: int = 0) -> None:
+        super().__init__(code, message)
+        self.revision = revision
 
 
 class UnknownOutcomeError(Error):

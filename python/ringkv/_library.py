@@ -9,7 +9,7 @@ from ctypes import c_char_p, c_double, c_int, c_int64, c_size_t, c_uint32, c_uin
 from pathlib import Path
 from typing import Any
 
-from ._errors import Code, Error, FailedError, UnknownOutcomeError
+from ._errors import Code, ConditionFailedError, Error, FailedError, UnknownOutcomeError
 
 SONAME = "libringkv.so.0"
 OUTCOME_UNKNOWN = 2
@@ -42,8 +42,8 @@ _SETTERS: dict[str, dict[type, str]] = {
     },
     "request_options": {
         c_int: "set_durability set_primary set_read_first set_keys_only set_keep_going set_reverse",
-        c_uint32: "set_r set_w set_page_size",
-        c_uint64: "set_timeout set_ttl set_wait",
+        c_uint32: "set_r set_w set_page_size set_attempts",
+        c_uint64: "set_timeout set_ttl set_wait set_if_revision",
         c_char_p: "set_bucket set_operation_id",
     },
     "wait_options": {c_uint32: "set_members", c_uint64: "set_timeout", c_char_p: "set_member"},
@@ -58,12 +58,13 @@ SIGNATURES: dict[str, tuple[Any, ...]] = {
     **{f"{kind}_create": (c_void_p,) for kind in (*_SETTERS, "batch", "log_queue", "operations")},
     **{f"{kind}_free": (None, c_void_p)
        for kind in (*_SETTERS, "batch", "log_queue", "error", "store", "entry", "receipt", "results", "scan",
-                    "token", "operations", "update_result")},
+                    "token", "operations", "update_result", "lock")},
     "version": (c_char_p,),
     "error_code": (c_int, c_void_p),
     "error_outcome": (c_int, c_void_p),
     "error_message": (c_char_p, c_void_p),
     "error_operation_id": (c_char_p, c_void_p),
+    "error_revision": (c_uint64, c_void_p),
     "log_queue_next": (c_int, c_void_p, c_void_p, c_void_p, c_void_p),
     "log_queue_close": (None, c_void_p),
     "request_options_set_context": (c_int, c_void_p, *_BYTES),
@@ -87,6 +88,7 @@ SIGNATURES: dict[str, tuple[Any, ...]] = {
     "entry_value_count": (c_size_t, c_void_p),
     "entry_value": (c_void_p, c_void_p, c_size_t, c_void_p),
     "entry_context": (c_void_p, c_void_p, c_void_p),
+    "entry_revision": (c_uint64, c_void_p),
     "entry_cursor": (c_char_p, c_void_p),
     "entry_expires_at_ms": (c_uint64, c_void_p),
     "entry_unconfirmed": (c_int, c_void_p),
@@ -98,6 +100,7 @@ SIGNATURES: dict[str, tuple[Any, ...]] = {
     "delete": (c_int, *_REQUEST, *_BYTES, *_OUTPUTS),
     "receipt_context": (c_void_p, c_void_p, c_void_p),
     "receipt_operation_id": (c_char_p, c_void_p),
+    "receipt_revision": (c_uint64, c_void_p),
     "receipt_ack_count": (c_size_t, c_void_p),
     "receipt_ack_node": (c_char_p, c_void_p, c_size_t),
     "modify": (c_int, *_REQUEST, *_BYTES, MODIFY_FUNCTION, c_void_p, *_OUTPUTS),
@@ -129,6 +132,13 @@ SIGNATURES: dict[str, tuple[Any, ...]] = {
     "scan": (c_int, *_REQUEST, *_BYTES, *_OUTPUTS),
     "scan_next": (c_int, c_void_p, *_OUTPUTS),
     "scan_buffered_count": (c_size_t, c_void_p),
+    "lock": (c_int, *_REQUEST, *_BYTES, c_uint64, c_char_p, *_OUTPUTS),
+    "lock_acquire": (c_int, c_void_p, c_uint64, c_void_p),
+    "lock_token": (c_uint64, c_void_p),
+    "lock_remaining_ms": (c_uint64, c_void_p),
+    "lock_check": (c_int, c_void_p, c_void_p),
+    "lock_wait_lost": (c_int, c_void_p, c_uint64),
+    "lock_release": (c_int, c_void_p, c_void_p),
     "create_bucket": (c_int, c_void_p, c_char_p, c_void_p, c_void_p),
     "reload_tls": (c_int, c_void_p, c_void_p),
     "create_token": (c_int, c_void_p, c_char_p, c_size_t, c_void_p, c_uint64, *_OUTPUTS),
@@ -199,6 +209,8 @@ def exception_of(error: Handle | int) -> Error:
     code, message = Code(lib.ringkv_error_code(error)), text_of(lib.ringkv_error_message(error))
     if lib.ringkv_error_outcome(error) == OUTCOME_UNKNOWN:
         return UnknownOutcomeError(code, message, text_of(lib.ringkv_error_operation_id(error)))
+    if code is Code.CONDITION_FAILED:
+        return ConditionFailedError(code, message, lib.ringkv_error_revision(error))
     return FailedError(code, message)
 
 

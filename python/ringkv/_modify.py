@@ -35,13 +35,14 @@ def _decide(function: Modifier, modification: int) -> None:
 
 
 def _callback(function: Modifier, raised: list[BaseException]) -> Generator[None, int, None]:
-    """The library calls this generator's `send`.
+    """The library calls this generator's `send`, once for each attempt.
 
     ctypes discards an exception that leaves a callback. A Ctrl-C that arrived during the read is raised as soon as
     Python code runs again. In a plain function that would be before its `try`, but a generator resumes inside it.
     """
     try:
-        _decide(function, (yield))
+        while True:
+            _decide(function, (yield))
     except GeneratorExit:
         return
     except BaseException as exception:

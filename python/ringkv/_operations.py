@@ -66,8 +66,8 @@ class Operation:
     """One step of Store.update. Create it with a class method, each of which says what number it results in.
 
     Fields and members are like keys: bytes, or a str that is stored as UTF-8. A condition such as `if_absent` is exact
-    only while one node handles the key's updates, so it is never a lock. With `get`, the result also has the string
-    that the key held before.
+    in a consistent bucket. Elsewhere it is exact only while one node handles the key's updates, so it is no lock. With
+    `get`, the result also has the string that the key held before.
     """
 
     _kind: Kind

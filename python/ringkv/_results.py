@@ -28,6 +28,7 @@ class GetResult:
     type: ValueType = "string"  # A counter is a string. A hash or set has one value, which shows it as JSON.
     fields: dict[bytes, bytes] = dataclasses.field(default_factory=dict)  # of a hash
     members: frozenset[bytes] = frozenset()  # of a set
+    revision: int = 0  # In a consistent bucket, each write gives the key a higher one. An absent key has 0.
 
     @property
     def found(self) -> bool:
@@ -55,6 +56,7 @@ class ScanEntry:
     fields: dict[bytes, bytes] = dataclasses.field(default_factory=dict)
     members: frozenset[bytes] = frozenset()
     context: bytes = b""  # as in GetResult; empty unless the scan reads one group with its values
+    revision: int = 0  # as in GetResult; 0 if there is no context
 
 
 @dataclasses.dataclass(frozen=True)
@@ -64,6 +66,7 @@ class Receipt:
     context: bytes  # for the next write; empty if siblings remain or if the write was a repeat
     operation_id: str
     acks: list[str]  # the names of the nodes that acknowledged the write
+    revision: int = 0  # in a consistent bucket, the key's revision after the write; 0 after a delete
 
 
 class Fault(enum.Enum):
@@ -139,7 +142,7 @@ def _contents_of(entry: Handle | int) -> tuple[ValueType, dict[bytes, bytes], fr
 
 def get_result_of(entry: Handle | int) -> GetResult:
     return GetResult(values_of(entry), _copy(lib.ringkv_entry_context, entry), _expiry_of(entry),
-                     bool(lib.ringkv_entry_unconfirmed(entry)), *_contents_of(entry))
+                     bool(lib.ringkv_entry_unconfirmed(entry)), *_contents_of(entry), lib.ringkv_entry_revision(entry))
 
 
 def watch_result_of(entry: Handle) -> WatchResult:
@@ -148,13 +151,14 @@ def watch_result_of(entry: Handle) -> WatchResult:
 
 def scan_entry_of(entry: int) -> ScanEntry:
     return ScanEntry(_copy(lib.ringkv_entry_key, entry), values_of(entry), _expiry_of(entry), *_contents_of(entry),
-                     _copy(lib.ringkv_entry_context, entry))
+                     _copy(lib.ringkv_entry_context, entry), lib.ringkv_entry_revision(entry))
 
 
 def receipt_of(receipt: Handle | int) -> Receipt:
     acks = [text_of(lib.ringkv_receipt_ack_node(receipt, index))
             for index in range(lib.ringkv_receipt_ack_count(receipt))]
-    return Receipt(_copy(lib.ringkv_receipt_context, receipt), text_of(lib.ringkv_receipt_operation_id(receipt)), acks)
+    return Receipt(_copy(lib.ringkv_receipt_context, receipt), text_of(lib.ringkv_receipt_operation_id(receipt)), acks,
+                   lib.ringkv_receipt_revision(receipt))
 
 
 def update_result_of(result: Handle) -> UpdateResult:

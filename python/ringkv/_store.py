@@ -12,6 +12,7 @@ from ._feeds import Feed, KeyFeed, RangeFeed
 from ._interruptible import wait_for
 from ._library import Handle, call, call_for, lib, text_of
 from ._lifetime import Lifetime
+from ._lock import Lock
 from ._modify import Modifier, modify
 from ._operations import Operation, operations_of
 from ._results import (GetResult, Receipt, ScanEntry, UpdateResult, WatchResult, get_result_of, receipt_of, results_of,
@@ -49,6 +50,8 @@ class Store:
     durability: "synced" waits for the disk. "buffered" survives a crash of the process, but not a power cut.
     primary: only acknowledgements of the key's owners count, not those of fallback nodes.
     ttl: the value expires after this duration.
+    if_revision: in a consistent bucket, write only if the key has this revision, or else raise ConditionFailedError.
+        0 means that the key must be absent.
     timeout: the limit for one key, or for one page of a scan. The default is 5 seconds.
     """
 
@@ -103,41 +106,49 @@ class Store:
     def put(self, key: Key, value: Bytes, *, bucket: str | None = None, context: bytes | None = None,
             read_first: bool = False, w: int | None = None, durability: Durability | None = None,
             primary: bool = False, ttl: Duration | None = None, operation_id: str | None = None,
-            timeout: Duration | None = None) -> Receipt:
+            if_revision: int | None = None, timeout: Duration | None = None) -> Receipt:
         """Writes a value in place of the values that `context` covers. An empty context replaces nothing.
 
         Without a context, the put replaces what its coordinator holds, or with `read_first` what a get would return.
-        `operation_id` repeats the write of an UnknownOutcomeError.
+        `operation_id` repeats the write of an UnknownOutcomeError. In a consistent bucket, a context is a condition: it
+        stands for the revision that was read.
         """
         key, value = key_of(key), bytes_of("a value", value)
         options = _request(bucket=bucket, context=context, read_first=read_first, w=w, durability=durability,
-                           primary=primary, ttl=ttl, operation_id=operation_id, timeout=timeout)
+                           primary=primary, ttl=ttl, operation_id=operation_id, if_revision=if_revision,
+                           timeout=timeout)
         return receipt_of(call_for("receipt", lib.ringkv_put, self._handle, options, key, len(key), value, len(value)))
 
     def delete(self, key: Key, *, bucket: str | None = None, context: bytes | None = None, w: int | None = None,
                durability: Durability | None = None, primary: bool = False, operation_id: str | None = None,
-               timeout: Duration | None = None) -> Receipt:
+               if_revision: int | None = None, timeout: Duration | None = None) -> Receipt:
         """Deletes the values that `context` covers, or without one those that a get would return."""
         key = key_of(key)
         options = _request(bucket=bucket, context=context, w=w, durability=durability, primary=primary,
-                           operation_id=operation_id, timeout=timeout)
+                           operation_id=operation_id, if_revision=if_revision, timeout=timeout)
         return receipt_of(call_for("receipt", lib.ringkv_delete, self._handle, options, key, len(key)))
 
     def modify(self, key: Key, function: Modifier, *, bucket: str | None = None, r: int | None = None,
                w: int | None = None, durability: Durability | None = None, primary: bool = False,
-               ttl: Duration | None = None, timeout: Duration | None = None) -> Receipt:
+               ttl: Duration | None = None, attempts: int = 1, timeout: Duration | None = None) -> Receipt:
         """Reads a key, calls `function` with the list of its values, and writes the result in place of those values.
 
-        The function returns bytes, DELETE or KEEP. It runs at most once, on this thread. If it raises an exception,
-        nothing is written and the exception passes through. This is not a transaction: a concurrent write stays as a
-        sibling. A write whose outcome is unknown is repeated until the timeout, and is applied at most once.
+        The function returns bytes, DELETE or KEEP. It runs on this thread. If it raises an exception, nothing is
+        written and the exception passes through. A write whose outcome is unknown is repeated until the timeout, and
+        is applied at most once.
+
+        In a consistent bucket, the write fails if another one has come after the read. modify then makes a random pause
+        and begins again, up to `attempts` times in all, before it raises ConditionFailedError. In other buckets the
+        function runs at most once, and a concurrent write stays as a sibling.
         """
-        options = _request(bucket=bucket, r=r, w=w, durability=durability, primary=primary, ttl=ttl, timeout=timeout)
+        options = _request(bucket=bucket, r=r, w=w, durability=durability, primary=primary, ttl=ttl, attempts=attempts,
+                           timeout=timeout)
         return modify(self._handle, options, key_of(key), function)
 
     def update(self, key: Key, operations: Iterable[Operation], *, bucket: str | None = None, keep_going: bool = False,
                w: int | None = None, durability: Durability | None = None, primary: bool = False,
-               operation_id: str | None = None, timeout: Duration | None = None) -> UpdateResult:
+               operation_id: str | None = None, if_revision: int | None = None,
+               timeout: Duration | None = None) -> UpdateResult:
         """Applies operations to one counter, hash, set or string, in order and in one step.
 
         Concurrent updates merge by themselves. If an operation has a fault, the update fails and writes nothing. With
@@ -145,17 +156,17 @@ class Store:
         """
         key = key_of(key)
         options = _request(bucket=bucket, keep_going=keep_going, w=w, durability=durability, primary=primary,
-                           operation_id=operation_id, timeout=timeout)
+                           operation_id=operation_id, if_revision=if_revision, timeout=timeout)
         return update_result_of(call_for("update_result", lib.ringkv_update, self._handle, options, key, len(key),
                                          operations_of(operations)))
 
     def increment(self, key: Key, amount: int = 1, *, bucket: str | None = None, w: int | None = None,
                   durability: Durability | None = None, primary: bool = False, operation_id: str | None = None,
-                  timeout: Duration | None = None) -> int:
+                  if_revision: int | None = None, timeout: Duration | None = None) -> int:
         """Adds to a counter, and returns its new value. A key that does not exist counts as 0."""
         key = key_of(key)
         options = _request(bucket=bucket, w=w, durability=durability, primary=primary, operation_id=operation_id,
-                           timeout=timeout)
+                           if_revision=if_revision, timeout=timeout)
         value = ctypes.c_int64()
         call(lib.ringkv_increment, self._handle, options, key, len(key), signed_of("amount", amount),
              ctypes.byref(value))
@@ -233,10 +244,23 @@ class Store:
         return KeyFeed(self, self._handle, key_of(key), after=b"" if after is None else string_of("after", after),
                        wait=wait, bucket=bucket, timeout=timeout)
 
+    def lock(self, name: Key, *, bucket: str | None = None, lease: Duration | None = None,
+             wait: Duration | None = None, owner: str | None = None, timeout: Duration | None = None) -> Lock:
+        """Returns the lock of this name in a consistent bucket, not yet acquired. Closing the store releases it.
+
+        lease: how long the lock stays taken after its holder has died, from 1 second to 1 hour. The default is 20 s.
+        wait: how long an acquisition may wait, up to 365 days. The default is for ever.
+        owner: tells people who holds the lock, in at most 256 bytes. The default is the process id and the host.
+        """
+        return Lock(self, self._handle, key_of(name, "a name"), bucket=bucket, lease=lease, wait=wait, owner=owner,
+                    timeout=timeout)
+
     def create_bucket(self, name: str, *, separator: Key | None = None, conflict: Conflict | None = None,
                       r: int | None = None, w: int | None = None, ttl: Duration | None = None, exist_ok: bool = False,
                       timeout: Duration | None = None) -> None:
         """Creates a bucket. A separator of one byte, such as "/", makes it ordered. A client needs the role admin.
+
+        `conflict` is "siblings", "lww" or "consistent". Only a consistent bucket has revisions and conditions.
 
         With `exist_ok`, the call also succeeds if the bucket exists with this separator and this conflict rule. It
         then leaves the bucket's r, w and ttl as they are.

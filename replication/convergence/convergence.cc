@@ -23,6 +23,7 @@ Convergence::Convergence(const ConvergenceSettings& settings, const Ring& ring, 
       former_(environment_),
       eraser_(environment_, buckets_erased) {
   wholeness.forget_foreign(ring, settings.self);
+  if (wholeness.incomplete() == 0) environment_.may_have_lost_votes = false;
   environment_.takeover.set_ring(ring, settings.self);
   for (const Partition partition : environment_.takeover.orphaned(ring)) wholeness.make_whole(partition);
   former_.set_ring({});
@@ -50,6 +51,10 @@ void Convergence::set_ring(const Ring& ring, Moment moment, MessageOutbox& outbo
   for (const Partition partition : environment_.takeover.orphaned(ring))
     environment_.wholeness.make_whole(partition);
   environment_.view.set_ring(ring);
+  if (ring.description().renewed_by == environment_.settings.boot) environment_.has_renewed_ring = true;
+  // A source's promises count only for the epoch in which it was read.
+  if (ring.description().has_consistent_bucket()) environment_.wholeness.forget_rounds();
+  sweeper_.set_handed_over(false);
   environment_.unvouched.clear();
   environment_.missing.set_ring(ring, self);
   ready_ = {};
@@ -63,6 +68,7 @@ void Convergence::lose_all(MessageOutbox& outbox) {
   environment_.wholeness.lose_all();
   environment_.wholeness.forget_foreign(environment_.view.ring(), environment_.view.self());
   environment_.takeover.begin_again();
+  environment_.may_have_lost_votes = true;
   ready_ = {};
   rounds_.make_void(unavailable("this node has lost data"));
   record_wholeness(outbox);
@@ -111,6 +117,7 @@ void Convergence::on_boot(NodeId node, Moment moment, MessageOutbox& outbox) {
 }
 
 void Convergence::set_boots(BootClosing::Boots boots, Moment moment, MessageOutbox&) {
+  sweeper_.set_handed_over(boots.all_met && boots.epoch == environment_.view.ring().epoch());
   closing_.set_boots(std::move(boots), moment);
 }
 
@@ -240,6 +247,7 @@ void Convergence::tick(Moment moment, MessageOutbox& outbox) {
                             environment_.hints.counts(), moment.now);
   eraser_.tick(moment, outbox);
   record_wholeness(outbox);
+  if (environment_.wholeness.incomplete() == 0) environment_.may_have_lost_votes = false;
   look_ready(moment.now, outbox);
 }
 

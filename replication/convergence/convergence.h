@@ -90,6 +90,7 @@ class Convergence {
   // The epoch of a begun change for which all that this node is to own is here, and on disk; 0: none.
   uint64_t ready_epoch() const { return ready_.on_disk ? ready_.epoch : 0; }
   const BootRetirement& retirement() const { return retirement_; }
+  bool awaits_new_epoch() const { return environment_.awaits_new_epoch(); }
   const FormerRanges& former() const { return former_; }
   const Takeover& takeover() const { return environment_.takeover; }
   size_t taken_over() const { return environment_.takeover.ready(environment_.view, environment_.wholeness); }

@@ -2,11 +2,24 @@
 
 #include <utility>
 
+#include "base/plants.h"
+
 namespace ringkv {
+
+bool ConvergenceEnvironment::awaits_new_epoch() const {
+  return may_have_lost_votes && !has_renewed_ring && wholeness.incomplete() > 0 &&
+         view.ring().description().has_consistent_bucket() && !planted(Plant::kCatchUpInOldEpoch);
+}
 
 void ConvergenceEnvironment::on_round(const std::vector<Partition>& partitions, NodeId source,
                                       const std::set<Partition>& incomplete) {
   missing.on_pulled(source, partitions);
+  if (awaits_new_epoch()) return;
+  if (settings.raise_fence && (wholeness.incomplete() > 0 || takeover.partitions() > 0)) {
+    for (const Partition partition : partitions) {
+      if (!wholeness.is_whole(partition) || takeover.is_pending(partition)) settings.raise_fence(partition);
+    }
+  }
   if (takeover.partitions() == 0) {
     wholeness.on_round(partitions, source, view.ring(), incomplete);
     return;

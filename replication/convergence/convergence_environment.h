@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <set>
 #include <string>
@@ -30,6 +31,9 @@ struct ConvergenceSettings {
   Duration drop_grace = std::chrono::minutes(10);  // data of former partitions are kept so long at least
   TokenFunction token = &token_of;
   LeafLimits leaf_limits = {};
+  bool is_first_boot = true;  // of its data directory
+  // It is called after each round that helps to fill a partition (replication/consistent/promises.h).
+  std::function<void(Partition)> raise_fence = {};
 };
 
 // Counters since the start of this life; `stats` shows them by these names.
@@ -84,6 +88,10 @@ struct ConvergenceEnvironment {
            takeover.is_pending(partition);
   }
 
+  // This node may have forgotten votes that a proposer still counts. A new epoch ends that proposer's round,
+  // so no anti-entropy round counts until this boot has had one chosen.
+  bool awaits_new_epoch() const;
+
   // To the door that it came through, or to the node that has forwarded it.
   void answer(const Requester& requester, ClientReply reply, MessageOutbox& outbox) const;
 
@@ -102,6 +110,8 @@ struct ConvergenceEnvironment {
   std::map<NodeId, std::map<Partition, VersionVector>> unvouched;
   RequestNumbers numbers;
   ConvergenceStatistics statistics;
+  bool may_have_lost_votes = !settings.is_first_boot;  // It is cleared once no partition is incomplete.
+  bool has_renewed_ring = false;
   bool floors_raised = false;  // since the sweeper last looked
   std::string puts_refused;    // the disk is nearly full: no hints for others, no transfers into this node
 };

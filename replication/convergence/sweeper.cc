@@ -102,20 +102,48 @@ void Sweeper::look_at(const TransientSlice::Entry& entry, Moment moment, Message
   if (head.absent() || !head.transient) return environment_.store.forget_transient(place);
   if (environment_.view.ring().description().has_dropped(parts->bucket)) return;  // see BucketEraser
   ++found_.records;
+  const uint64_t expiry = expiry_of(entry.outline);
+  if (expiry != 0 && is_proposal(entry.outline.versions.front())) {
+    if (expiry == kMarkerExpiryMs || has_expired(expiry, moment))
+      ask_to_retire({std::string(parts->bucket), std::string(parts->key), std::move(place)}, head, moment.now,
+                    outbox);
+    return;
+  }
   if (is_blocked(place.partition, head)) {
     ++found_.blocked;
     return;
   }
-  const uint64_t expiry = expiry_of(entry.outline);
-  const uint64_t goes_at = expiry + kSkewBoundMs + 1;
-  if (expiry != 0 && (!time_trusted_ || milliseconds(moment.wall_now) < goes_at)) {
-    found_.next_expiry_ms = std::min(found_.next_expiry_ms.value_or(goes_at), goes_at);
-    ++found_.unexpired;
-    return;
-  }
+  if (expiry != 0 && !has_expired(expiry, moment)) return;
   erasures_.push_back(
       {place, head.dots, expiry != 0, moment.now, bucket_separator(parts->bucket).has_value()});
   outbox.send(environment_.settings.self, EraseRecord{std::move(place), entry.storage_key});
+}
+
+// If it has not, this notes when to look again.
+bool Sweeper::has_expired(uint64_t expiry, Moment moment) {
+  const uint64_t goes_at = expiry + kSkewBoundMs + 1;
+  if (time_trusted_ && milliseconds(moment.wall_now) >= goes_at) return true;
+  found_.next_expiry_ms = std::min(found_.next_expiry_ms.value_or(goes_at), goes_at);
+  ++found_.unexpired;
+  return false;
+}
+
+// Only the first owner asks, so that the owners don't compete. A former owner may hold a version with a lower
+// ballot that no present owner has seen, and the tombstone would not cover it.
+void Sweeper::ask_to_retire(RegisterName name, const RecordHead& head, Time now, MessageOutbox& outbox) {
+  const RingView& view = environment_.view;
+  const std::vector<NodeId> owners = view.owners_of(name.place.partition);
+  const auto is_reachable = [&view](NodeId owner) {
+    return view.is_reachable(owner) || planted(Plant::kRetireByMajority);
+  };
+  if (view.ring().description().change || !(is_handed_over_ || planted(Plant::kRetireBeforeHandover)) ||
+      !std::all_of(owners.begin(), owners.end(), is_reachable)) {
+    ++found_.blocked;
+    return;
+  }
+  if (owners.front() != view.self()) return;
+  erasures_.push_back({.place = name.place, .dots = head.dots, .asked_at = now, .is_retirement = true});
+  outbox.send(view.self(), RegisterRetire{std::move(name)});
 }
 
 // By every life that has written something of it that isn't known to be merged here.
@@ -147,6 +175,7 @@ void Sweeper::settle_erasures(Time now) {
     if (!head.ok()) return true;
     if (!*head) return false;
     if (!(*head)->absent()) return (*head)->dots != erasure.dots;
+    if (erasure.is_retirement) return true;
     if (store.pending(erasure.place) != 0) return false;
     ++found_.erased;
     if (erasure.is_in_group) erased_in_groups_.on_erased(erasure.place.leaf);

@@ -1,5 +1,6 @@
 // Lets go of what needn't be remembered any more: a tombstone, an expired value or a bare context whose whole
-// context lies under this node's own floor (docs/internals/versions.md). It asks nobody.
+// context lies under this node's own floor (docs/internals/versions.md). It asks nobody. A delete marker or
+// an expired value of a consistent bucket must first be retired by its proposer.
 //
 // Walks the index of transient records, a step at a time, a whole turn again whenever floors have been raised
 // or values have expired; each record goes through its key's latch at the replica, and the next step waits
@@ -24,6 +25,8 @@ class Sweeper {
 
   // A majority of the members' clocks confirms the time: what has expired may go (after the skew bound).
   void set_time_trusted(bool trusted) { time_trusted_ = trusted; }
+  // Every member has said in this epoch that it holds no former partition. Markers may be retired only then.
+  void set_handed_over(bool handed_over) { is_handed_over_ = handed_over; }
 
   void tick(Moment moment, MessageOutbox& outbox);
   bool is_idle() const { return !under_way_ && purges_.empty(); }
@@ -54,12 +57,15 @@ class Sweeper {
     bool expired = false;
     Time asked_at;
     bool is_in_group = false;
+    bool is_retirement = false;
   };
 
   bool is_settled() const;
   void begin_turn(MessageOutbox& outbox);
   void read_on(MessageOutbox& outbox);
   void look_at(const TransientSlice::Entry& entry, Moment moment, MessageOutbox& outbox);
+  bool has_expired(uint64_t expiry, Moment moment);
+  void ask_to_retire(RegisterName name, const RecordHead& head, Time now, MessageOutbox& outbox);
   bool is_blocked(Partition partition, const RecordHead& head);
   void settle_erasures(Time now);
   void end_turn(Time now);
@@ -69,6 +75,7 @@ class Sweeper {
 
   ConvergenceEnvironment& environment_;
   bool time_trusted_ = false;
+  bool is_handed_over_ = false;
   bool due_ = true;
   Time next_turn_at_{};
   bool under_way_ = false;

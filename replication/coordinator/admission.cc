@@ -35,11 +35,28 @@ Result<const BucketDescription*> check_target(const RingDescription& ring, std::
   return found;
 }
 
+Status not_for_consistent_bucket(std::string_view bucket, std::string_view option) {
+  return invalid_argument(
+      cat("bucket ", display_key(bucket),
+          " is consistent, so it always uses a majority of a key's owners and syncs its writes: leave out ",
+          option));
+}
+
 Result<const BucketDescription*> check_put(const RingDescription& ring, const ClientPut& put) {
   Result<const BucketDescription*> bucket = check_target(ring, put.bucket, put.key);
   if (!bucket.ok()) return bucket;
   if (Status status = check_payload(put.key, put.change); !status.ok()) return status;
   if (Status status = check_ttl(put.ttl_ms.value_or(0)); !status.ok()) return status;
+  if ((*bucket)->is_consistent()) {
+    if (put.w != 0) return not_for_consistent_bucket(put.bucket, "--w");
+    if (put.durability == Durability::kBuffered)
+      return not_for_consistent_bucket(put.bucket, "the durability buffered");
+  } else if (put.if_revision) {
+    return invalid_argument(
+        cat("a write with a condition needs a consistent bucket, and ",
+            put.bucket.empty() ? "the default bucket" : "bucket " + display_key(put.bucket),
+            " is not consistent; `kvctl bucket create NAME --conflict consistent` creates one"));
+  }
   return bucket;
 }
 

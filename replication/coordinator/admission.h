@@ -46,4 +46,7 @@ Result<WriteTargets> write_targets(const RingView& view, Partition partition, ui
 Status check_reachable(const RingView& view, std::string_view key, const WriteTargets& targets,
                        bool stand_ins);
 
+// The error for an option that a consistent bucket refuses.
+Status not_for_consistent_bucket(std::string_view bucket, std::string_view option);
+
 }  // namespace ringkv

@@ -56,9 +56,9 @@ Context context_of(const GetRequest& get) {
   return Context(encode_client_context(get.record(), get.mark(), get.question().place.tag));
 }
 
-std::optional<Token> group_token_of(const GetRequest& get) {
-  if (!bucket_separator(get.question().bucket)) return std::nullopt;
-  return get.question().place.token;
+std::optional<Token> group_token_of(const GetRequest::Question& question) {
+  if (!bucket_separator(question.bucket)) return std::nullopt;
+  return question.place.token;
 }
 
 // What a get with R = `read_quorum` would answer from these replies, taken in preference order.
@@ -148,28 +148,32 @@ ClientReply retried_put(const GetRequest& get, const RingView& view, bool confir
   return reply;
 }
 
-// The answer to a get or an exists that shows the join of the siblings.
 ClientReply joined_reply(const GetRequest& get, const RingView& view, bool confirmed, uint64_t now_ms) {
+  return ringkv::joined_reply(
+      get.question(), get.record(),
+      {.context = context_of(get), .epoch = view.ring().epoch(), .unconfirmed = !confirmed}, now_ms);
+}
+
+}  // namespace
+
+ClientReply joined_reply(const GetRequest::Question& question, const Record& record, GetResult result,
+                         uint64_t now_ms) {
   ClientReply reply;
-  Result<std::optional<Value>> joined = joined_value(get.record(), now_ms);
+  Result<std::optional<Value>> joined = joined_value(record, now_ms);
   if (!joined.ok()) {
-    reply.status = corruption(cat("key ", display_key(get.question().key), ": ", joined.status().message()));
+    reply.status = corruption(cat("key ", display_key(question.key), ": ", joined.status().message()));
     return reply;
   }
   std::optional<Value>& value = *joined;
-  const GetPurpose purpose = get.question().purpose;
-  if (purpose != GetPurpose::kGet) {
+  if (question.purpose != GetPurpose::kGet) {
     reply.body = ExistsAnswer{value.has_value()};
     UpdateOutcome outcome{.now_ms = now_ms};
     outcome.results.push_back({.number = value ? 1 : 0, .value = std::move(value)});
-    if (purpose == GetPurpose::kJoined) reply.outcome = encode_outcome(outcome);
+    if (question.purpose == GetPurpose::kJoined) reply.outcome = encode_outcome(outcome);
     return reply;
   }
-  reply.seen = get.question().seen;
-  GetResult result{.context = context_of(get),
-                   .epoch = view.ring().epoch(),
-                   .unconfirmed = !confirmed,
-                   .group_token = group_token_of(get)};
+  reply.seen = question.seen;
+  result.group_token = group_token_of(question);
   if (value) {
     result.values = {shown_value(*value)};
     result.expires_at_ms = value->expires_at_ms;
@@ -179,8 +183,6 @@ ClientReply joined_reply(const GetRequest& get, const RingView& view, bool confi
   reply.body = std::move(result);
   return reply;
 }
-
-}  // namespace
 
 PutReceipt receipt(const RingView& view, const std::vector<NodeId>& acknowledged_by, bool synced,
                    const std::vector<PutCopies::Hint>& hints) {
@@ -211,16 +213,19 @@ uint64_t first_expiry_of(const Record& record, uint64_t now_ms) {
   return first;
 }
 
-namespace {
-
-// The cursor is a hash of the key and the dots of its live versions. Clients keep cursors, so this must give
+// The cursor is a hash of the key and the dots of its live versions. A proposal counts by its revision
+// instead, because it gets a new dot whenever it is proposed again. Clients keep cursors, so this must give
 // the same text in every release.
-std::string watch_cursor(const GetRequest& get, uint64_t now_ms) {
+std::string watch_cursor(const Place& place, const Record& record, uint64_t now_ms) {
   std::string state;
   ByteWriter writer(state);
-  for (const uint8_t byte : get.question().place.identity.bytes) writer.u8(byte);
-  for (const Version& version : get.record().versions) {
+  for (const uint8_t byte : place.identity.bytes) writer.u8(byte);
+  for (const Version& version : record.versions) {
     if (!is_live(version, now_ms)) continue;
+    if (is_proposal(version)) {
+      writer.u64(version.revision);
+      continue;
+    }
     writer.u64(version.dot.actor.node.value);
     writer.u64(version.dot.actor.boot.value);
     writer.u64(version.dot.counter);
@@ -230,6 +235,8 @@ std::string watch_cursor(const GetRequest& get, uint64_t now_ms) {
   for (const uint8_t byte : identity_of("", state).bytes) cursor += {kDigits[byte >> 4], kDigits[byte & 0xF]};
   return cursor;
 }
+
+namespace {
 
 ClientReply reply_for_purpose(const GetRequest& get, const RingView& view, bool confirmed, uint64_t now_ms) {
   const bool is_joined = has_live_typed_version(get.record(), now_ms);
@@ -246,7 +253,7 @@ ClientReply reply_for_purpose(const GetRequest& get, const RingView& view, bool 
                              .epoch = view.ring().epoch(),
                              .unconfirmed = !confirmed,
                              .expires_at_ms = first_expiry_of(get.record(), now_ms),
-                             .group_token = group_token_of(get)};
+                             .group_token = group_token_of(get.question())};
       break;
     case GetPurpose::kExists:
       if (is_joined) return joined_reply(get, view, confirmed, now_ms);
@@ -271,7 +278,8 @@ ClientReply get_reply(const GetRequest& get, const RingView& view, bool confirme
   ClientReply reply = reply_for_purpose(get, view, confirmed, now_ms);
   auto* result = std::get_if<GetResult>(&reply.body);
   if (result != nullptr && get.question().is_for_watch)
-    reply.body = WatchResult{.state = std::move(*result), .after = watch_cursor(get, now_ms)};
+    reply.body = WatchResult{.state = std::move(*result),
+                             .after = watch_cursor(get.question().place, get.record(), now_ms)};
   return reply;
 }
 

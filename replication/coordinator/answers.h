@@ -22,6 +22,13 @@ uint64_t first_expiry_of(const Record& record, uint64_t now_ms);
 // What the ring says of it (epoch) is filled in.
 ClientReply get_reply(const GetRequest& get, const RingView& view, bool confirmed, uint64_t now_ms);
 
+// The answer to a get or an exists that shows the join of the record's siblings. `result` has the fields that
+// don't follow from the value.
+ClientReply joined_reply(const GetRequest::Question& question, const Record& record, GetResult result,
+                         uint64_t now_ms);
+
+std::string watch_cursor(const Place& place, const Record& record, uint64_t now_ms);
+
 // A read that fails has read nothing; but to say so of a put that was tried before would be a lie.
 ClientReply get_failure(const GetRequest::Question& question, Status status);
 

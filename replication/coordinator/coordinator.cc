@@ -5,6 +5,7 @@
 
 #include "base/limits.h"
 #include "base/plants.h"
+#include "base/requests/revision_context.h"
 #include "base/text.h"
 #include "replication/coordinator/answers.h"
 #include "replication/coordinator/scan_question.h"
@@ -84,18 +85,34 @@ void Coordinator::route(const Arrival& arrival, ClientPut&& put, const BucketDes
                                   [this](NodeId owner) { return environment_.view.is_reachable(owner); });
   const bool stamps_updates =
       arrival.requester.forwarded_by || first == owners.end() || *first == environment_.settings.self;
-  const bool needs_first_owner =
-      put.traits().stamped_by == StampedBy::kFirstOwner || arrival.is_for_typed_value;
+  const bool needs_first_owner = put.traits().stamped_by == StampedBy::kFirstOwner ||
+                                 arrival.is_for_typed_value || bucket.is_consistent();
   const bool stamps = is_owner && (stamps_updates || !needs_first_owner);
   if (stamps && !puts_refused_.empty() && !only_removes(put)) {
     room = out_of_space(cat("key ", display_key(put.key), " is not stored: ", puts_refused_));
   }
   if (!room.ok()) return environment_.refuse(arrival, put, place.tag, std::move(room), outbox);
   if (!stamps) return hand_on(arrival, std::move(put), place.tag, owners, outbox);
+  if (bucket.is_consistent()) return propose(arrival, std::move(put), bucket, std::move(place), {}, outbox);
   if (planted(Plant::kImportWithoutRead) && std::holds_alternative<EncodedImport>(put.change))
     put.read_first = false;
   puts_.start(arrival, std::move(put), bucket, std::move(place),
               stamps_updates || planted(Plant::kStampTypedAnywhere), outbox);
+}
+
+// If this owner can't propose, the node that the client has asked tries the next one.
+void Coordinator::propose(const Arrival& arrival, ClientPut&& put, const BucketDescription& bucket,
+                          Place&& place, std::vector<NodeId> declined, MessageOutbox& outbox) {
+  Status status = registers_->check_may_propose(place, put.key);
+  if (status.ok()) return registers_->write(arrival, std::move(put), bucket, std::move(place), outbox);
+  status = status.with_message(status.message() + "; nothing was written");
+  if (arrival.requester.forwarded_by)
+    return environment_.refuse(arrival, put, place.tag, std::move(status), outbox);
+  declined.push_back(environment_.settings.self);
+  hand_on_again(
+      arrival,
+      {{arrival.requester}, std::move(put), arrival.deadline, std::move(declined), std::move(status)},
+      outbox);
 }
 
 void Coordinator::hand_on(const Arrival& arrival, ClientPut put, KeyTag tag,
@@ -132,8 +149,8 @@ void Coordinator::on(ForwardedReply reply, Time now, WallMicros wall_now, Messag
 }
 
 // Nothing was stamped. The put begins anew if its target had a newer ring, or if its key holds a typed value.
-// If its target had no room, the next owner may have some.
-void Coordinator::take_back(const Forwards::Returned& returned, Moment moment, MessageOutbox& outbox) {
+// If its target had no room or could not propose, the next owner may do better.
+void Coordinator::take_back(const ReturnedPut& returned, Moment moment, MessageOutbox& outbox) {
   for (const Requester& requester : returned.requesters) {
     const Arrival arrival{.requester = requester,
                           .deadline = returned.deadline,
@@ -167,8 +184,10 @@ void Coordinator::hand_on_again(const Arrival& arrival, const Forwards::Returned
     if (!bucket.ok() || !puts_refused_.empty())
       return environment_.refuse(arrival, returned.put, tag,
                                  bucket.ok() ? returned.why_full : bucket.status(), outbox);
-    return puts_.start(arrival, ClientPut(returned.put), **bucket,
-                       view.place((*bucket)->stored_name(), returned.put.key), /*stamps_updates=*/true,
+    Place place = view.place((*bucket)->stored_name(), returned.put.key);
+    if ((*bucket)->is_consistent())
+      return propose(arrival, ClientPut(returned.put), **bucket, std::move(place), returned.full, outbox);
+    return puts_.start(arrival, ClientPut(returned.put), **bucket, std::move(place), /*stamps_updates=*/true,
                        outbox);
   }
   forwards_.start(arrival, {.body = returned.put}, *next, returned.full, outbox);
@@ -216,6 +235,8 @@ bool Coordinator::answered_from_table(const Arrival& arrival, const ClientPut& p
   }
   switch (known.outcome) {
     case OperationTable::Outcome::kUnderWay:
+      if (bucket.is_consistent() && registers_->add_requester(place, known.request, arrival.requester))
+        return true;
       if (!puts_.add_requester(known.request, arrival.requester)) {
         forwards_.add_requester(known.request, arrival.requester);
       }
@@ -223,8 +244,13 @@ bool Coordinator::answered_from_table(const Arrival& arrival, const ClientPut& p
     case OperationTable::Outcome::kApplied: {
       const RingView& view = environment_.view;
       ClientReply reply;
-      reply.body =
+      PutReceipt repeated =
           receipt(view, chosen_by(known.acknowledged, view.owners_of(place.partition)), known.synced);
+      if (const std::optional<uint64_t> revision = revision_in(known.seen)) {
+        repeated.context = Context(known.seen);
+        repeated.revision = *revision;
+      }
+      reply.body = std::move(repeated);
       reply.seen = known.seen;
       if (put.traits().has_results())
         reply.outcome = environment_.operations.outcome_of(scoped_operation(put));
@@ -275,7 +301,8 @@ void Coordinator::read_for_retry(const Arrival& arrival, const ClientPut& put,
              .first_tried = put.first_tried ? put.first_tried : environment_.settings.boot,
              .w = put.w,
              .api_token = put.token,
-             .outcome = std::move(outcome)},
+             .outcome = std::move(outcome),
+             .is_consistent = bucket.is_consistent()},
             outbox);
 }
 
@@ -283,6 +310,9 @@ void Coordinator::on(const Arrival& arrival, const ClientGet& get, MessageOutbox
   const Result<const BucketDescription*> bucket =
       check_target(environment_.view.ring().description(), get.bucket, get.key);
   if (!bucket.ok()) return environment_.answer(arrival.requester, refusal(bucket.status()), outbox);
+  if ((*bucket)->is_consistent() && get.r != 0)
+    return environment_.answer(arrival.requester, refusal(not_for_consistent_bucket(get.bucket, "--r")),
+                               outbox);
   Place place = environment_.view.place((*bucket)->stored_name(), get.key);
   // The answer to a get with `seen` or `wants_confirmation` is only for its own client, so it shares no read.
   const bool is_hot = !get.is_for_watch && hot_keys_.count({get.bucket, get.key}, place, arrival.wall_now) &&
@@ -302,7 +332,8 @@ void Coordinator::on(const Arrival& arrival, const ClientGet& get, MessageOutbox
              .is_hot = is_hot,
              .seen = std::move(seen),
              .wants_confirmation = get.wants_confirmation,
-             .is_for_watch = get.is_for_watch},
+             .is_for_watch = get.is_for_watch,
+             .is_consistent = (*bucket)->is_consistent()},
             outbox);
 }
 
@@ -345,6 +376,7 @@ void Coordinator::start_get(const Arrival& arrival, GetRequest::Question&& quest
   if (Status status = check_room(load(arrival), question.key.size()); !status.ok()) {
     return environment_.answer(arrival.requester, get_failure(question, std::move(status)), outbox);
   }
+  if (question.is_consistent) return registers_->read(arrival, std::move(question), outbox);
   if (question.is_hot && environment_.settings.coalesce_gets)
     return shared_gets_.start(arrival.requester, std::move(question), moment_of(arrival), outbox);
   gets_.start(arrival.requester, std::move(question), moment_of(arrival), outbox);

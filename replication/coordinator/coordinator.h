@@ -3,8 +3,9 @@
 // request is answered once, by its deadline.
 //
 // Any node takes any request. A put that this node may not stamp, since it is no owner of the key, goes to
-// the first owner that can be reached. So does an update, even from another owner, and a put without a
-// context whose key turns out to hold a counter, hash or set. Everything else is coordinated here.
+// the first owner that can be reached. So does an update or a write of a consistent bucket, even from another
+// owner, and a put without a context whose key turns out to hold a counter, hash or set. Everything else is
+// coordinated here.
 //
 // A core: no I/O, no clock of its own. Loop thread.
 #pragma once
@@ -18,6 +19,7 @@
 #include "replication/coordinator/gets.h"
 #include "replication/coordinator/hot_keys.h"
 #include "replication/coordinator/puts.h"
+#include "replication/coordinator/register_service.h"
 #include "replication/coordinator/request_environment.h"
 #include "replication/coordinator/scans.h"
 #include "replication/coordinator/shared_gets.h"
@@ -38,6 +40,12 @@ class Coordinator {
         puts_(environment_, gets_, std::bind_front(&Coordinator::take_back, this)),
         scans_(environment_),
         forwards_(environment_) {}
+
+  // Call this before the first request for a consistent bucket. The service shares the environment.
+  void set_registers(RegisterService& registers) { registers_ = &registers; }
+  RequestEnvironment& environment() { return environment_; }
+  // Routes a put again that has certainly not been stamped.
+  void take_back(const ReturnedPut& returned, Moment moment, MessageOutbox& outbox);
 
   // Whatever is under way goes on by the new ring's lists; answers to what was asked by the old one don't
   // count.
@@ -93,7 +101,8 @@ class Coordinator {
   const RequestStatistics& statistics() const { return environment_.statistics; }
   const HotKeys& hot_keys() const { return hot_keys_; }
   size_t under_way() const {
-    return puts_.size() + gets_.size() + shared_gets_.size() + scans_.size() + forwards_.size();
+    return puts_.size() + gets_.size() + shared_gets_.size() + scans_.size() + forwards_.size() +
+           (registers_ == nullptr ? 0 : registers_->under_way());
   }
 
  private:
@@ -111,7 +120,8 @@ class Coordinator {
              MessageOutbox& outbox);
   void hand_on(const Arrival& arrival, ClientPut put, KeyTag tag, const std::vector<NodeId>& owners,
                MessageOutbox& outbox);
-  void take_back(const Forwards::Returned& returned, Moment moment, MessageOutbox& outbox);
+  void propose(const Arrival& arrival, ClientPut&& put, const BucketDescription& bucket, Place&& place,
+               std::vector<NodeId> declined, MessageOutbox& outbox);
   void hand_on_again(const Arrival& arrival, const Forwards::Returned& returned, MessageOutbox& outbox);
   void start_get(const Arrival& arrival, GetRequest::Question&& question, MessageOutbox& outbox);
   void wake(RequestNumber request, Moment moment, MessageOutbox& outbox);
@@ -124,6 +134,7 @@ class Coordinator {
   Puts puts_;
   Scans scans_;
   Forwards forwards_;
+  RegisterService* registers_ = nullptr;
 };
 
 }  // namespace ringkv

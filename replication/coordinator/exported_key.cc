@@ -11,16 +11,21 @@ namespace ringkv {
 namespace {
 
 // A dot is never used twice, so the dots stand for the values. The record's own hash would not do: it is not
-// known for a merge of copies whose values were left out.
-std::string hash_of_dots(const std::vector<Version>& versions) {
-  std::string dots;
-  ByteWriter out(dots);
+// known for a merge of copies whose values were left out. In a consistent bucket the revision takes the dot's
+// place, because a round that changes nothing gives the same value a new dot.
+std::string hash_of_versions(const std::vector<Version>& versions) {
+  std::string names;
+  ByteWriter out(names);
   for (const Version& version : versions) {
+    if (is_proposal(version)) {
+      out.u64(version.revision);
+      continue;
+    }
     out.u64(version.dot.actor.node.value);
     out.u64(version.dot.actor.boot.value);
     out.u64(version.dot.counter);
   }
-  const Sha1Digest digest = sha1_of(dots);
+  const Sha1Digest digest = sha1_of(names);
   ByteReader in({reinterpret_cast<const char*>(digest.sha1.data()), digest.sha1.size()});
   std::string hash = hex(in.u64());
   return hash + hex(in.u64());
@@ -51,7 +56,7 @@ Result<std::optional<ExportedKey>> exported_key(const StorageKeyParts& parts, Re
                                                 uint64_t now_ms) {
   std::erase_if(record.versions, [now_ms](const Version& version) { return !is_live(version, now_ms); });
   if (record.versions.empty()) return std::optional<ExportedKey>();
-  ExportedKey exported{parts.token, hash_of_dots(record.versions), {.key = std::string(parts.key)}};
+  ExportedKey exported{parts.token, hash_of_versions(record.versions), {.key = std::string(parts.key)}};
   if (values && has_live_typed_version(record, now_ms)) {
     Result<std::optional<Value>> joined = joined_value(record, now_ms);
     if (!joined.ok()) return corruption(cat("key ", display_key(parts.key), ": ", joined.status().message()));

@@ -65,7 +65,10 @@ std::optional<Forwards::Returned> Forwards::on(ForwardedReply reply, MessageOutb
     send(reply.request, forward, outbox);
     return std::nullopt;
   }
-  if (reply.reply.status.code() == StatusCode::kOutOfSpace && forward.put() != nullptr) {
+  const Status& status = reply.reply.status;
+  const bool has_declined =
+      status.code() == StatusCode::kOutOfSpace || status.reason() == StatusReason::kCannotPropose;
+  if (has_declined && forward.put() != nullptr) {
     forward.full.push_back(forward.to);
     if (environment_.view.ring().epoch() != forward.epoch) forward.full.clear();
     Returned returned = take_back(reply.request);

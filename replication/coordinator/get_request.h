@@ -63,6 +63,7 @@ class GetRequest {
     std::string seen = {};            // ClientGet::seen, shortened
     bool wants_confirmation = false;  // as in ClientGet
     bool is_for_watch = false;        // as in ClientGet
+    bool is_consistent = false;       // The RegisterService reads the key.
   };
   // What the question comes to by one ring.
   struct Plan {

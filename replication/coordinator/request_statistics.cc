@@ -26,7 +26,7 @@ void RequestStatistics::count(RequestKind kind, const Status& outcome, Duration 
   ++counted.count;
   if (outcome.code() == StatusCode::kUnknownOutcome) {
     ++counted.unknown;
-  } else if (!outcome.ok()) {
+  } else if (!outcome.ok() && outcome.code() != StatusCode::kConditionFailed) {
     ++counted.failed;
   }
   counted.latencies.add(static_cast<uint64_t>(latency.count()));

@@ -14,8 +14,9 @@ struct ReturnedPut {
   std::vector<Requester> requesters;
   ClientPut put;
   Time deadline;
-  std::vector<NodeId> full = {};  // owners of the present ring that had no room, the last one now
-  Status why_full = {};           // as that owner said; OK if the put has returned for another reason
+  std::vector<NodeId> full =
+      {};                // owners of the present ring that had no room or could not propose, the last one now
+  Status why_full = {};  // as that owner said; OK if the put has returned for another reason
   bool is_for_typed_value = false;
 };
 

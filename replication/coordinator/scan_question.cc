@@ -32,6 +32,13 @@ Status check_export(const ClientScan& scan, const ExportRange& range, const Buck
                          " is ordered, and this client can't export it: upgrade kvctl to 0.3.0 or later (a "
                          "program must set ExportOptions::allow_ordered)"));
   }
+  // Release 0.2.0 would write a backup that no release can restore as it was. Its dumps are correct, and
+  // don't ask for all acknowledged writes.
+  if (bucket.is_consistent() && range.all_acknowledged && !range.knows_consistent_buckets) {
+    return forbidden(
+        cat("bucket ", display_key(bucket.name),
+            " is consistent, and this client can't back it up: upgrade kvctl to 0.3.0 or later"));
+  }
   if (scan.has_range_options()) return invalid_argument("an export takes no from, until or reverse");
   if (std::max(range.first_token, token_at(after)) > range.last_token)
     return invalid_argument("the first token or the cursor of the export lies behind its last token");

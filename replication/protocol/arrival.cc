@@ -11,7 +11,7 @@ ClientReply refusal(Status status) {
 }
 
 Conflict conflict_of(const BucketDescription& bucket) {
-  return bucket.conflict == BucketConflict::kLastWriterWins ? Conflict::kLastWriterWins : Conflict::kSiblings;
+  return bucket.conflict == BucketConflict::kSiblings ? Conflict::kSiblings : Conflict::kLastWriterWins;
 }
 
 }  // namespace ringkv

@@ -22,6 +22,7 @@ struct Arrival {
 };
 
 ClientReply refusal(Status status);
+// The copies of a consistent bucket merge like those of a last-writer-wins bucket.
 Conflict conflict_of(const BucketDescription& bucket);
 constexpr uint64_t milliseconds(WallMicros wall) { return wall / 1000; }
 

@@ -16,6 +16,7 @@
 #include "base/requests/client_message.h"
 #include "base/requests/update_codec.h"
 #include "base/time.h"
+#include "replication/protocol/register_messages.h"
 #include "replication/protocol/watch_messages.h"
 #include "storage/floor_tail.h"
 #include "storage/hint_store.h"
@@ -182,6 +183,7 @@ struct ReplicaGetReply {
   bool typed = false;      // Only in a digest: one of the versions is typed. Older releases never say so.
   Mark mark = {};          // of the partition's floor, from before the record was read
   bool unaudited = false;  // The replica has not checked the key's leaf, so an absence may be a loss.
+  bool voted = false;      // Only in a digest: this is RecordHead::voted.
 };
 
 // Of so many partitions an answer carries floors: each names all lives that were ever met.
@@ -452,7 +454,9 @@ struct MessageKinds {
                    ClientAnswer, HintPut, HintCovered, RoundCompare, RoundDigests, RoundOpen, RoundLeaves,
                    RoundWalk, RoundSlice, RangesOffered, RangesTaken, ReadRange, ReadHint, ReadHints,
                    ReadTransient, ReclaimDisk, EraseRecord, BootsEnded, RetiredBatches, Subscribe,
-                   SubscribeAck, Changed, WatchRead, WatchAnswer>;
+                   SubscribeAck, Changed, WatchRead, WatchAnswer, RegisterPrepare, RegisterPromise,
+                   RegisterAccept, RegisterVote, RegisterRead, RegisterReadReply, RegisterStamp,
+                   RegisterStamped, RegisterRetire, RegisterBury>;
 };
 using Message = OneOf<MessageKinds>;
 extern template struct OneOf<MessageKinds>;

@@ -43,6 +43,12 @@ ArrivalEffect effect_of(const RecordOutline& arriving, const RecordHead& held, C
       covers(held.context, their_context)) {
     return ArrivalEffect::kNothingNew;
   }
+  // Only our own copy of a proposal knows whether this node has voted for it.
+  const auto is_held_proposal = [&](const Version& version) {
+    return is_proposal(version) && holds(held.dots, version.dot);
+  };
+  if (std::any_of(arriving.versions.begin(), arriving.versions.end(), is_held_proposal))
+    return ArrivalEffect::kNeedsOurs;
   const bool only_theirs = std::all_of(held.dots.begin(), held.dots.end(), [&](const Dot& dot) {
     return holds(theirs, dot) || their_context.covers(dot);
   });

@@ -9,7 +9,6 @@
 #include "storage/typed/state_codec.h"
 
 namespace ringkv {
-namespace {
 
 std::string fresh_state(const WholeKey& whole, const Version& version) {
   TypedState state{.type = whole.type, .expires_at_ms = version.expires_at_ms, .expiry_time = version.time};
@@ -21,8 +20,6 @@ std::string fresh_state(const WholeKey& whole, const Version& version) {
   }
   return encode_state(state);
 }
-
-}  // namespace
 
 Record imported_record(const StampPut& put, Record current, RecordStore& store, WallMicros wall_now) {
   const WholeKey& whole = *put.imported;

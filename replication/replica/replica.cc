@@ -61,12 +61,14 @@ void shed_closed(const RecordStore& store, Partition partition, const std::vecto
 const Place& Replica::place_of_change(const Change& change) {
   if (const auto* put = std::get_if<StampPut>(&change)) return put->place;
   if (const auto* merge = std::get_if<Merge>(&change)) return merge->put.place;
+  if (const auto* step = std::get_if<KeyStep>(&change)) return step->place;
   return std::get<EraseRecord>(change).place;
 }
 
 Time Replica::deadline_of(const Change& change) {
   if (const auto* put = std::get_if<StampPut>(&change)) return put->deadline;
   if (const auto* merge = std::get_if<Merge>(&change)) return merge->put.deadline;
+  if (const auto* step = std::get_if<KeyStep>(&change)) return step->deadline;
   return Time::max();
 }
 
@@ -75,6 +77,8 @@ size_t Replica::bytes_of(const Change& change) {
   if (const auto* put = std::get_if<StampPut>(&change)) {
     return put->key.size() + place.storage_key.size() + payload_bytes(*put);
   }
+  if (const auto* step = std::get_if<KeyStep>(&change))
+    return step->key.size() + place.storage_key.size() + step->bytes;
   const auto* merge = std::get_if<Merge>(&change);
   if (merge == nullptr) return place.storage_key.size();
   return merge->put.key.size() + place.storage_key.size() + merge->put.record->size();
@@ -106,10 +110,7 @@ void Replica::on(NodeId from, ReplicaPut put, Time now, WallMicros wall_now, Mes
       status = outline.ok() ? corruption("another node sent an incomplete record") : outline.status();
     }
   }
-  const size_t held = store_.staged_bytes() + latched_bytes_;
-  if (status.ok() && !has_room_for_record(merge.put.record->size(), held, settings_.held_bytes_max)) {
-    status = overloaded(cat(human_bytes(held), " of writes wait for the disk"));
-  }
+  if (status.ok()) status = check_room_for(merge.put.record->size());
   if (!status.ok()) return refuse(merge, std::move(status), outbox);
   take(std::move(change), now, wall_now, outbox);
 }
@@ -120,6 +121,21 @@ void Replica::on(EraseRecord erase, Time now, WallMicros wall_now, MessageOutbox
       return refuse(erase, std::move(status), outbox);
   }
   take(std::move(erase), now, wall_now, outbox);
+}
+
+void Replica::on(KeyStep step, Moment moment, MessageOutbox& outbox) {
+  store_.prefetch(step.place);
+  Status status = check_key(step.key);
+  if (status.ok()) status = check_owned(step.place, step.key);
+  if (status.ok()) status = check_room_for(step.bytes);
+  if (!status.ok()) return refuse(step, std::move(status), outbox);
+  take(std::move(step), moment.now, moment.wall_now, outbox);
+}
+
+Status Replica::check_room_for(size_t record_bytes) const {
+  const size_t held = store_.staged_bytes() + latched_bytes_;
+  if (has_room_for_record(record_bytes, held, settings_.held_bytes_max)) return {};
+  return overloaded(cat(human_bytes(held), " of writes wait for the disk"));
 }
 
 Status Replica::check_owned(const Place& place, std::string_view key) const {
@@ -256,6 +272,25 @@ Result<Replica::Step> Replica::try_to_apply(const EraseRecord& erase, const Atte
     if (!held.ok() || !held->has_value()) return waits_or_fails(held);
   }
   apply(erase, newest, held->has_value() ? &**held : nullptr, attempt.moment.wall_now, attempt.outbox);
+  return Step::kDone;
+}
+
+Result<Replica::Step> Replica::try_to_apply(const KeyStep& step, const Attempt& attempt) {
+  if (attempt.moment.now >= step.deadline) return timed_out(step.key, "read");
+  if (is_of_dropped_bucket(step.place)) return unavailable("its bucket was dropped");
+  Result<std::optional<RecordHead>> found = find_head(attempt);
+  if (!found.ok() || !found->has_value()) return waits_or_fails(found);
+  RecordHead& newest = **found;
+  if (ring_->description().members.size() > 1 && is_absence_unchecked(step.place, newest))
+    return wait_for_leaf_check(attempt);
+  const bool needs_versions = !newest.dots.empty() && newest.context.highest_time >= step.needs_versions_from;
+  fill_context(step.place, newest);
+  newest.context.join(open_floor(store_, step.place.partition));
+  for (const Dot& dot : newest.dots) newest.context.vector.raise(dot.actor, dot.counter);
+  Result<std::optional<Record>> held = needs_versions ? find_values(attempt, newest, /*takes_staged=*/true)
+                                                      : std::optional(Record{newest.context, {}});
+  if (!held.ok() || !held->has_value()) return waits_or_fails(held);
+  step.run(newest, **std::move(held), attempt.outbox);
   return Step::kDone;
 }
 
@@ -517,6 +552,8 @@ void Replica::apply(const EraseRecord& erase, const RecordHead& newest, const Re
   if (!is_under_floor(erase.place.partition, newest) && !planted(Plant::kPurgeAboveFloor)) return;
   const uint64_t expired_before_ms = (wall_now - std::min(wall_now, kSkewBoundMicros)) / 1000;
   if (held != nullptr && held->has_live_value(expired_before_ms)) return;
+  // The proposer retires these, because an erased one would let a lower ballot return.
+  if (held != nullptr && std::any_of(held->versions.begin(), held->versions.end(), is_proposal)) return;
   this->erase(erase.place, newest, newest.context);
   outbox.staged();
 }
@@ -590,6 +627,10 @@ void Replica::refuse(const Merge& merge, Status status, MessageOutbox& outbox) {
 void Replica::refuse(const EraseRecord& erase, Status status, MessageOutbox& outbox) {
   if (erase.request == 0) return;
   outbox.send(settings_.self, ReplicaPutAck{erase.request, settings_.self, std::move(status), {}});
+}
+
+void Replica::refuse(const KeyStep& step, Status status, MessageOutbox& outbox) {
+  step.refuse(named(step.key, std::move(status)), outbox);
 }
 
 void Replica::refuse_change(const Change& change, const Status& status, MessageOutbox& outbox) {

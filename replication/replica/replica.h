@@ -1,4 +1,4 @@
-// Serves one node's copies: the only user of its RecordStore.
+// Serves one node's copies. Every change of a record passes through here, also one that a KeyStep makes.
 //
 // A key changes in two ways, a stamp and a merge, and both are serial per key: a latch covers read, decision
 // and hand-over to the commit thread, so that each sees the record with all changes before it, committed or
@@ -26,6 +26,7 @@
 
 #include "replication/protocol/messages.h"
 #include "replication/replica/arrival_decision.h"
+#include "replication/replica/key_step.h"
 #include "replication/replica/stamp_rules.h"
 #include "replication/replica/wholeness.h"
 #include "replication/ring/ring.h"
@@ -65,6 +66,7 @@ class Replica {
   void on(NodeId from, ReplicaGet get, Time now, MessageOutbox& outbox);
   void on(NodeId from, ReplicaScan scan, Time now, MessageOutbox& outbox);
   void on(EraseRecord erase, Time now, WallMicros wall_now, MessageOutbox& outbox);
+  void on(KeyStep step, Moment moment, MessageOutbox& outbox);
   void on(RecordRead read, Time now, WallMicros wall_now, MessageOutbox& outbox);
   void on(SliceRead read, MessageOutbox& outbox);
 
@@ -92,7 +94,7 @@ class Replica {
     bool onto_bare = false;    // of the key nothing is held here but a context
     bool under_floor = false;  // some of it is known here by the floor alone
   };
-  using Change = std::variant<StampPut, Merge, EraseRecord>;
+  using Change = std::variant<StampPut, Merge, EraseRecord, KeyStep>;
   // Changes that wait for the first of them, which waits for the disk or for a commit.
   struct Latch {
     std::deque<Change> changes;
@@ -174,6 +176,7 @@ class Replica {
   Result<Step> try_to_apply(StampPut& put, const Attempt& attempt);
   Result<Step> try_to_apply(Merge& merge, const Attempt& attempt);
   Result<Step> try_to_apply(const EraseRecord& erase, const Attempt& attempt);
+  Result<Step> try_to_apply(const KeyStep& step, const Attempt& attempt);
   // These two return nothing if the change has to wait. They have then arranged its next attempt.
   Result<std::optional<RecordHead>> find_head(const Attempt& attempt);
   Result<std::optional<Record>> find_values(const Attempt& attempt, const RecordHead& newest,
@@ -211,6 +214,7 @@ class Replica {
   void refuse(const StampPut& put, Status status, MessageOutbox& outbox);
   void refuse(const Merge& merge, Status status, MessageOutbox& outbox);
   void refuse(const EraseRecord& erase, Status status, MessageOutbox& outbox);
+  static void refuse(const KeyStep& step, Status status, MessageOutbox& outbox);
   void refuse_change(const Change& change, const Status& status, MessageOutbox& outbox);
   Status check_space(const Merge& merge, const RecordHead& newest) const;
 
@@ -231,6 +235,7 @@ class Replica {
   void let_readers_go(BatchNumber batch, MessageOutbox& outbox);
 
   Status check_owned(const Place& place, std::string_view key) const;
+  Status check_room_for(size_t record_bytes) const;
   Status check_still_routed(const Change& change) const;
   void inspect(const Get& get, ReplicaGetReply& reply) const;
   void note_floors(Scan& scan) const;

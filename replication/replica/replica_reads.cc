@@ -30,6 +30,7 @@ ReplicaGetReply digest_reply(RecordHead head) {
   reply.digest = true;
   if (!head.dots.empty()) reply.hash = head.hash;
   reply.typed = head.typed;
+  reply.voted = head.voted;
   reply.record.context = std::move(head.context);
   return reply;
 }

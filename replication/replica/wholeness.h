@@ -45,6 +45,7 @@ class Wholeness {
   // Rounds from it, or into this node, that were counted don't count any more: it has another life, or lost
   // data.
   void forget_rounds_from(NodeId source);
+  void forget_rounds() { rounds_.clear(); }
 
   // To be put on disk: what changed since the last call.
   std::optional<MetaRecord> take_record();

@@ -16,7 +16,10 @@ namespace {
 
 constexpr size_t kBucketsMax = 1000;
 
-Status check_quorums(const RingDescription& ring, uint32_t r, uint32_t w) {
+Status check_quorums(const RingDescription& ring, BucketConflict conflict, uint32_t r, uint32_t w) {
+  if (conflict == BucketConflict::kConsistent && (r != 0 || w != 0))
+    return invalid_argument(
+        "a consistent bucket always uses a majority of a key's owners: leave out --r and --w");
   const uint32_t replicas = ring.change ? std::min(ring.replicas, ring.change->replicas) : ring.replicas;
   for (const auto& [letter, quorum] : {std::pair{"r", r}, std::pair{"w", w}}) {
     if (quorum > replicas) {
@@ -34,18 +37,21 @@ Result<RingDescription> with_new_bucket(RingDescription ring, const BucketInfo& 
   }
   if (ring.buckets.size() >= kBucketsMax)
     return invalid_argument(cat("there are ", kBucketsMax, " buckets, which is the limit"));
-  if (bucket.conflict != "siblings" && bucket.conflict != "lww") {
-    return invalid_argument(cat("--conflict is siblings or lww, not ", display_key(bucket.conflict)));
+  const auto* named = std::find(kConflictNames.begin(), kConflictNames.end(), bucket.conflict);
+  if (named == kConflictNames.end()) {
+    return invalid_argument(
+        cat("--conflict is siblings, lww or consistent, not ", display_key(bucket.conflict)));
   }
+  const auto conflict = static_cast<BucketConflict>(named - kConflictNames.begin());
   if (bucket.separator.size() > 1) {
     return invalid_argument(cat("the separator must be one byte, and ", display_key(bucket.separator),
                                 " has ", bucket.separator.size()));
   }
-  if (Status status = check_quorums(ring, bucket.r, bucket.w); !status.ok()) return status;
+  if (Status status = check_quorums(ring, conflict, bucket.r, bucket.w); !status.ok()) return status;
   if (Status status = check_ttl(bucket.ttl_ms); !status.ok()) return status;
   const BucketDescription made{
       .name = bucket.name,
-      .conflict = bucket.conflict == "lww" ? BucketConflict::kLastWriterWins : BucketConflict::kSiblings,
+      .conflict = conflict,
       .read_quorum = bucket.r,
       .write_quorum = bucket.w,
       .ttl_ms = bucket.ttl_ms,
@@ -70,7 +76,8 @@ Result<RingDescription> with_changed_bucket(RingDescription ring, std::string_vi
   bucket->read_quorum = change.r.value_or(bucket->read_quorum);
   bucket->write_quorum = change.w.value_or(bucket->write_quorum);
   bucket->ttl_ms = change.ttl_ms.value_or(bucket->ttl_ms);
-  if (Status status = check_quorums(ring, bucket->read_quorum, bucket->write_quorum); !status.ok())
+  if (Status status = check_quorums(ring, bucket->conflict, bucket->read_quorum, bucket->write_quorum);
+      !status.ok())
     return status;
   if (Status status = check_ttl(bucket->ttl_ms); !status.ok()) return status;
   return ring;
@@ -86,6 +93,7 @@ Result<RingDescription> without_bucket(RingDescription ring, const std::string& 
   if (dropped.size() == kDroppedNamesMax) dropped.erase(dropped.begin());
   dropped.push_back(name);
   ring.last_drop_epoch = ring.epoch + 1;
+  if (!ring.has_consistent_bucket()) ring.renewed_by = {};
   return ring;
 }
 
@@ -164,6 +172,14 @@ RingEdit changed_bucket(std::string_view name, const BucketChange& change) {
 
 RingEdit dropped_bucket(std::string_view name) {
   return [name = std::string(name)](const RingDescription& ring) { return without_bucket(ring, name); };
+}
+
+RingEdit renewed(Boot boot) {
+  return [boot](const RingDescription& ring) -> Result<RingDescription> {
+    RingDescription next = ring;
+    if (ring.has_consistent_bucket()) next.renewed_by = boot;
+    return next;
+  };
 }
 
 RingEdit opened() {

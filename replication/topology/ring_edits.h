@@ -15,11 +15,16 @@ namespace ringkv {
 using RingEdit = std::function<Result<RingDescription>(const RingDescription&)>;
 
 // INVALID_ARGUMENT says what is wrong with the bucket. If it has a separator, the ring must use
-// kOrderedBucketsFeature before the result is proposed.
+// kOrderedBucketsFeature before the result is proposed. If it is consistent, the ring must use
+// kConsistentBucketsFeature.
 RingEdit new_bucket(const BucketInfo& bucket);
 RingEdit changed_bucket(std::string_view name, const BucketChange& change);
 // The ring must use kBucketDropFeature before the result is proposed.
 RingEdit dropped_bucket(std::string_view name);
+
+// Changes nothing but the epoch, and names the boot that needs this. A ring without a consistent bucket stays
+// as it is.
+RingEdit renewed(Boot boot);
 
 // From now on there are data: joining is no longer done by this alone.
 RingEdit opened();

@@ -16,6 +16,9 @@ constexpr uint64_t kExpiryHorizonMs = 60'000;
 
 Time time_of_expiry(uint64_t expires_at_ms, Moment moment) {
   if (expires_at_ms == 0) return Time::max();
+  // The proposer of a consistent key decides when it has expired, and its clock may be behind.
+  constexpr std::chrono::milliseconds kLateExpiryPause{100};
+  if (expires_at_ms + kLateExpiryPause.count() < moment.wall_now / 1000) return moment.now + kLateExpiryPause;
   const uint64_t left_ms = expires_at_ms - std::min(expires_at_ms, moment.wall_now / 1000);
   return moment.now + std::chrono::milliseconds(std::clamp<uint64_t>(left_ms, 1, kExpiryHorizonMs));
 }

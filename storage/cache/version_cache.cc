@@ -60,6 +60,7 @@ std::optional<VersionCache::Entry> VersionCache::packed(const RecordHead& head) 
   entry.stripped = head.context.stripped;
   entry.transient = head.transient;
   entry.typed = head.typed;
+  entry.voted = head.voted;
   return entry;
 }
 
@@ -77,6 +78,7 @@ std::optional<RecordHead> VersionCache::find(const KeyIdentity& key) {
   head.content_bytes = entry->content_bytes;
   head.transient = entry->transient;
   head.typed = entry->typed;
+  head.voted = entry->voted;
   return head;
 }
 

@@ -1,5 +1,6 @@
 #include "base/bytes.h"
 #include "base/crc32c.h"
+#include "base/requests/revision_context.h"
 #include "storage/record/record_codec.h"
 
 // A client's context, format 1:
@@ -83,6 +84,10 @@ Result<CausalContext> decode_client_context(std::string_view bytes, KeyTag key) 
 
 // A record without versions gets no mark. Its absence may be a loss that nobody has noticed yet.
 std::string encode_client_context(const Record& record, const Mark& mark, KeyTag key) {
+  if (record.versions.size() == 1 && is_proposal(record.versions.front())) {
+    const Version& version = record.versions.front();
+    return encode_revision_context(is_marker(version) ? 0 : version.revision, key);
+  }
   const VersionVector& vector = record.context.vector;
   if (!mark && !vector.has_marks()) return encode_client_context(record.context, key);
   CausalContext plain = record.context;

@@ -39,9 +39,23 @@ struct Version {
   std::string value;           // empty for a tombstone
   OperationId operation;       // outside the hash
   Source source = Source::kPut;
+  // These two are set only in a consistent bucket, and there in every version but a tombstone.
+  uint64_t revision = 0;
+  uint64_t owner_mark = 0;  // a hash of the owner lists for which the version was proposed
 
   friend bool operator==(const Version&, const Version&) = default;
 };
+
+// A delete in a consistent bucket writes a marker, which is an empty value that has always been expired.
+inline constexpr uint64_t kMarkerExpiryMs = 1;
+
+// Whether the version is a proposal of a register (docs/internals/registers.md). Its time is then its ballot.
+inline bool is_proposal(const Version& version) { return version.owner_mark != 0; }
+inline bool is_marker(const Version& version) {
+  return is_proposal(version) && version.expires_at_ms == kMarkerExpiryMs;
+}
+// A copy from anti-entropy is no vote.
+inline bool is_vote(const Version& version) { return is_proposal(version) && version.source == Source::kPut; }
 
 // Everything that somebody has seen, and the highest hybrid time among it: a bound, so that raising it is
 // always safe. Floors have the same shape.

@@ -11,10 +11,10 @@
 #include "base/requests/update_codec.h"
 #include "base/text.h"
 
-// A record has format 2 if one of its versions is typed, and otherwise format 1. Numbers without a size are
-// varints:
+// A record has format 3 if one of its versions is a proposal of a consistent bucket. Otherwise it has format
+// 2 if one is typed, and format 1 if none is. Numbers without a size are varints:
 //
-//   u8   format (1 or 2)
+//   u8   format (1, 2 or 3)
 //   u64  u64   hash, low and high
 //        content bytes
 //   u64  highest time of the context
@@ -25,10 +25,11 @@
 //   ---------------------------------------------------------- the head ends here
 //   of each version:
 //     u8   bit 0 kind, bits 1-3 source, bit 4 has an expiry, bit 5 has an operation,
-//          bits 6-7 (only in format 2) 1 a cell, 2 a hash, 3 a set
+//          bits 6-7 (not in format 1) 1 a cell, 2 a hash, 3 a set
 //          highest time - time, modulo 2^64 (0 where there is one version)
 //          expiry in ms                        with bit 4
 //     u64  operation's client, its sequence    with bit 5
+//     u64  owner mark, then the revision       in format 3
 //          bytes of the value                  not for a tombstone
 //   ---------------------------------------------------------- the values begin here
 //   the values, one after another, to the end
@@ -41,6 +42,7 @@ namespace {
 
 constexpr uint8_t kFormat = 1;
 constexpr uint8_t kFormatTyped = 2;
+constexpr uint8_t kFormatProposed = 3;
 constexpr uint8_t kKindBit = 0x01;
 constexpr int kSourceShift = 1;
 constexpr uint8_t kSourceBits = 0x07 << kSourceShift;
@@ -75,10 +77,17 @@ uint64_t index_of(const std::vector<Actor>& actors, const Actor& actor) {
   return static_cast<uint64_t>(std::lower_bound(actors.begin(), actors.end(), actor) - actors.begin());
 }
 
+uint8_t format_of(const Record& record) {
+  uint8_t format = kFormat;
+  for (const Version& version : record.versions) {
+    if (is_proposal(version)) return kFormatProposed;
+    if (is_typed(version.kind)) format = kFormatTyped;
+  }
+  return format;
+}
+
 void write_head(const Record& record, const Hash128& hash, uint64_t content_bytes, ByteWriter& writer) {
   const std::vector<Actor> actors = actors_of(record);
-  const auto has_state = [](const Version& version) { return is_typed(version.kind); };
-  writer.u8(std::any_of(record.versions.begin(), record.versions.end(), has_state) ? kFormatTyped : kFormat);
   writer.u64(hash.low);
   writer.u64(hash.high);
   writer.varint(content_bytes);
@@ -104,7 +113,7 @@ void write_head(const Record& record, const Hash128& hash, uint64_t content_byte
   }
 }
 
-void write_attributes(const Version& version, HybridTime highest_time, ByteWriter& writer) {
+void write_attributes(uint8_t format, const Version& version, HybridTime highest_time, ByteWriter& writer) {
   const bool tombstone = version.kind == VersionKind::kTombstone;
   CHECK(!tombstone || version.value.empty());
   auto bits = static_cast<uint8_t>(static_cast<uint8_t>(version.source) << kSourceShift);
@@ -118,6 +127,10 @@ void write_attributes(const Version& version, HybridTime highest_time, ByteWrite
   if (version.operation) {
     writer.u64(version.operation.client);
     writer.varint(version.operation.sequence);
+  }
+  if (format == kFormatProposed) {
+    writer.u64(version.owner_mark);
+    writer.varint(version.revision);
   }
   if (!tombstone) writer.varint(version.value.size());
 }
@@ -210,12 +223,12 @@ RecordHead read_head(ByteReader& reader) {
 }
 
 // All of a version but its value; returns the bytes of that.
-size_t read_attributes(bool may_be_typed, const Dot& dot, HybridTime highest_time, ByteReader& reader,
+size_t read_attributes(uint8_t format, const Dot& dot, HybridTime highest_time, ByteReader& reader,
                        Version& version) {
   const uint8_t bits = reader.u8();
   const uint8_t source = (bits & kSourceBits) >> kSourceShift;
   const uint8_t type = bits >> kTypeShift;
-  if (type != 0 && (!may_be_typed || (bits & kKindBit) != 0)) reader.fail();
+  if (type != 0 && (format == kFormat || (bits & kKindBit) != 0)) reader.fail();
   if (source > static_cast<uint8_t>(Source::kTransfer)) reader.fail();
   version.dot = dot;
   version.kind = (bits & kKindBit) != 0 ? VersionKind::kTombstone : VersionKind::kValue;
@@ -231,6 +244,10 @@ size_t read_attributes(bool may_be_typed, const Dot& dot, HybridTime highest_tim
     version.operation.sequence = reader.varint();
     if (!version.operation) reader.fail();
   }
+  if (format == kFormatProposed) {
+    version.owner_mark = reader.u64();
+    version.revision = reader.varint();
+  }
   const size_t value_bytes = version.kind == VersionKind::kTombstone ? 0 : reader.varint();
   if (value_bytes > value_bytes_max(version.kind)) reader.fail();
   return value_bytes;
@@ -242,13 +259,23 @@ bool is_value_that_stays(ByteReader next) {
   return next.ok() && (bits & (kKindBit | kExpiryBit)) == 0;
 }
 
+// The reader stands before the versions. A record of format 3 has only one.
+void note_kind(uint8_t format, ByteReader next, RecordHead& head) {
+  head.typed = format == kFormatTyped;
+  if (format != kFormatProposed) return;
+  const uint8_t bits = next.u8();
+  head.typed = bits >> kTypeShift != 0;
+  head.voted =
+      head.dots.size() == 1 && (bits & kSourceBits) >> kSourceShift == static_cast<uint8_t>(Source::kPut);
+}
+
 // Nothing, or why the bytes can't be read at all.
 Status read_format(ByteReader& reader) {
   const uint8_t format = reader.u8();
   if (!reader.ok()) return empty_record();
-  if (format == kFormat || format == kFormatTyped) return {};
+  if (format >= kFormat && format <= kFormatProposed) return {};
   return corruption(cat("a record has format ", int{format}, "; this version reads formats ", int{kFormat},
-                        " and ", int{kFormatTyped}));
+                        " to ", int{kFormatProposed}));
 }
 
 Status malformed(std::string_view bytes) {
@@ -273,6 +300,7 @@ RecordHead head_of(const Record& record, const Hash128& hash, uint64_t content_b
   for (const Version& version : record.versions) {
     head.dots.push_back(version.dot);
     head.typed = head.typed || is_typed(version.kind);
+    head.voted = record.versions.size() == 1 && is_vote(version);
   }
   return head;
 }
@@ -282,9 +310,11 @@ void encode_record(const Record& record, const Hash128& hash, uint64_t content_b
   for (const Version& version : record.versions) bytes += kVersionBytesUsual + version.value.size();
   out.reserve(out.size() + bytes);
   ByteWriter writer(out);
+  const uint8_t format = format_of(record);
+  writer.u8(format);
   write_head(record, hash, content_bytes, writer);
   for (const Version& version : record.versions) {
-    write_attributes(version, record.context.highest_time, writer);
+    write_attributes(format, version, record.context.highest_time, writer);
   }
   for (const Version& version : record.versions) writer.bytes(version.value);
 }
@@ -301,8 +331,8 @@ Result<Record> decode_record(std::string_view bytes, Hash128& stored_hash) {
   Record record{std::move(head.context), std::vector<Version>(head.dots.size())};
   std::array<size_t, kRecordVersionsMax> value_bytes;
   for (size_t i = 0; i < head.dots.size(); ++i)
-    value_bytes[i] = read_attributes(bytes[0] == kFormatTyped, head.dots[i], record.context.highest_time,
-                                     reader, record.versions[i]);
+    value_bytes[i] =
+        read_attributes(bytes[0], head.dots[i], record.context.highest_time, reader, record.versions[i]);
   for (size_t i = 0; i < head.dots.size(); ++i) record.versions[i].value = reader.bytes(value_bytes[i]);
   if (!reader.finished()) return malformed(bytes);
   stored_hash = head.hash;
@@ -314,16 +344,16 @@ Result<RecordOutline> decode_record_outline(std::string_view bytes) {
   if (Status format = read_format(reader); !format.ok()) return format;
   RecordOutline outline;
   outline.head = read_head(reader);
+  note_kind(bytes[0], reader, outline.head);
   size_t value_bytes = 0;
   outline.versions.reserve(outline.head.dots.size());
   for (const Dot& dot : outline.head.dots) {
-    value_bytes += read_attributes(bytes[0] == kFormatTyped, dot, outline.head.context.highest_time, reader,
+    value_bytes += read_attributes(bytes[0], dot, outline.head.context.highest_time, reader,
                                    outline.versions.emplace_back());
   }
   reader.bytes(value_bytes);
   if (!reader.finished()) return malformed(bytes);
   outline.head.transient = is_transient(outline.versions);
-  outline.head.typed = bytes[0] == kFormatTyped;
   return outline;
 }
 
@@ -331,12 +361,12 @@ Result<RecordHead> decode_record_head(std::string_view bytes) {
   ByteReader reader(bytes);
   if (Status format = read_format(reader); !format.ok()) return format;
   RecordHead head = read_head(reader);
-  head.typed = bytes[0] == kFormatTyped;
+  note_kind(bytes[0], reader, head);
   head.transient = true;
   for (size_t i = 0; i < head.dots.size() && head.transient; ++i) {
     head.transient = !is_value_that_stays(reader);
     if (Version passed; head.transient)
-      read_attributes(bytes[0] == kFormatTyped, head.dots[i], head.context.highest_time, reader, passed);
+      read_attributes(bytes[0], head.dots[i], head.context.highest_time, reader, passed);
   }
   if (!reader.ok()) return malformed(bytes);
   return head;

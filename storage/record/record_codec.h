@@ -35,6 +35,7 @@ struct RecordHead {
   // follows from the rest of the record, and takes no part in comparisons: a head may be made without it.
   bool transient = false;
   bool typed = false;  // One of its versions is typed. This takes no part in comparisons either.
+  bool voted = false;  // Its version is this node's vote. Nor does this take part in comparisons.
 
   bool absent() const { return dots.empty() && context.vector.empty(); }
 
@@ -77,7 +78,7 @@ std::string encode_client_context(const CausalContext& context, KeyTag key);
 Result<CausalContext> decode_client_context(std::string_view bytes, KeyTag key);
 
 // The context for a client that is shown this record. `mark` is that of an owner which holds the same
-// versions, and is added if it makes the context shorter.
+// versions, and is added if it makes the context shorter. The context of a proposal holds only its revision.
 std::string encode_client_context(const Record& record, const Mark& mark, KeyTag key);
 // Returns the same context without the entries that its marks cover, or an empty text if it is damaged.
 std::string shortened_client_context(std::string_view bytes, const RetiredBoots* retired, KeyTag key);

@@ -36,8 +36,9 @@ Hash128 keyed_hash(std::string_view bytes, const std::string& secret) {
 RecordHasher::RecordHasher(std::string_view secret) : expanded_secret_(expand(secret)) {}
 
 // Hashed are, little-endian and without gaps: the key's SHA-1, then for each version in order of dot node,
-// boot, counter (u64 each), kind (u8), time, expiry (u64 each), and the hash of the value (low, high). Of a
-// bare context: the key's SHA-1, then in order each entry's node, boot and counter.
+// boot, counter (u64 each), kind (u8), time, expiry (u64 each), and the hash of the value (low, high). A
+// proposal adds its revision and its owner mark. Of a bare context: the key's SHA-1, then in order each
+// entry's node, boot and counter.
 Hash128 RecordHasher::hash(const KeyDigest& key, const Record& record) const {
   const std::vector<VersionVector::Entry>& context = record.context.vector.entries();
   const bool is_bare = record.versions.empty();
@@ -61,6 +62,9 @@ Hash128 RecordHasher::hash(const KeyDigest& key, const Record& record) const {
     writer.u64(version.expires_at_ms);
     writer.u64(value.low);
     writer.u64(value.high);
+    if (!is_proposal(version)) continue;
+    writer.u64(version.revision);
+    writer.u64(version.owner_mark);
   }
   return keyed_hash(canonical, expanded_secret_);
 }

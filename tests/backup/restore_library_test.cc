@@ -69,6 +69,31 @@ TEST_F(EmbeddedRestore, DoesNotContinueInABucketThatWasMadeAgain) {
   EXPECT_EQ(restore_backup(*db_, backups_, resumable_).status.code(), StatusCode::kInvalidArgument);
 }
 
+// The restore has found the bucket empty, and the client's keys come before the restore's writes.
+TEST_F(EmbeddedRestore, KeepsWhatAClientWritesToAConsistentBucketMeanwhile) {
+  ASSERT_EQ(Admin(*db_).create_bucket({.name = "names", .conflict = "consistent"}).code(), StatusCode::kOk);
+  const auto put_all = [this](const std::string& value) {
+    for (const char* key : {"ada", "bob", "eve"})
+      (void)db_->put(key, value, {.bucket = "names", .if_revision = 0});
+  };
+  put_all("backed up");
+  const std::string backups = folder_ + "/names";
+  ASSERT_EQ(create_backup(*db_, backups).status(), Status());
+  ASSERT_TRUE(Admin(*db_).drop_bucket("names").ok());
+  RestoreOptions options;
+  options.on_progress = [&](const BackupProgress& now) {
+    if (now.phase == "restoring" && now.keys == 1) put_all("client's");
+    return true;
+  };
+
+  const RestoreReport report = restore_backup(*db_, backups, options);
+
+  EXPECT_EQ(report.status, Status());
+  EXPECT_GE(report.skipped, 2U);
+  EXPECT_EQ(report.written + report.skipped, 3U);
+  EXPECT_EQ(compare_backup(*db_, backups)->different, report.skipped);
+}
+
 TEST(KeyIndex, SpansCoverEveryTokenOnce) {
   for (const auto& [keys, count] : {std::pair<uint64_t, size_t>{0, 1}, {2'500'000, 4}, {200'000'000, 256}}) {
     backup::Chain chain{.directory = "", .manifests = {{.id = "20270115T031500Z"}}};

@@ -428,6 +428,121 @@ static void count_line(void* lines, int severity, const char* module, const char
     __atomic_add_fetch((int*)lines, 1, __ATOMIC_RELAXED);
 }
 
+static ringkv_request_options_t* options_of_new_consistent_bucket(ringkv_store_t* store, const char* name) {
+  ringkv_bucket_options_t* bucket = ringkv_bucket_options_create();
+  OK(ringkv_bucket_options_set_conflict(bucket, "consistent"));
+  OK(ringkv_create_bucket(store, name, bucket, &error));
+  ringkv_bucket_options_free(bucket);
+  ringkv_request_options_t* options = ringkv_request_options_create();
+  OK(ringkv_request_options_set_bucket(options, name));
+  return options;
+}
+
+static uint64_t revision_of(ringkv_store_t* store, const ringkv_request_options_t* options, const char* key) {
+  ringkv_entry_t* entry = NULL;
+  OK(ringkv_get(store, options, key, strlen(key), &entry, &error));
+  const uint64_t revision = ringkv_entry_revision(entry);
+  ringkv_entry_free(entry);
+  return revision;
+}
+
+static int condition_failed_at(ringkv_code_t returned, uint64_t revision) {
+  return ringkv_error_revision(error) == revision && failed_with(returned, RINGKV_CONDITION_FAILED, "");
+}
+
+static void test_conditions(ringkv_store_t* store, const char* bucket) {
+  ringkv_request_options_t* options = options_of_new_consistent_bucket(store, bucket);
+  ringkv_receipt_t* receipt = NULL;
+  OK(ringkv_request_options_set_if_revision(options, 0));
+  OK(ringkv_put(store, options, BYTES("stock"), BYTES("5"), &receipt, &error));
+  const uint64_t first = ringkv_receipt_revision(receipt);
+  ringkv_receipt_free(receipt);
+  REQUIRE(first > 0 && revision_of(store, options, "stock") == first);
+
+  int64_t stock = 0;
+  REQUIRE(condition_failed_at(ringkv_put(store, options, BYTES("stock"), BYTES("9"), NULL, &error), first));
+  REQUIRE(condition_failed_at(ringkv_increment(store, options, BYTES("stock"), -1, &stock, &error), first));
+  OK(ringkv_request_options_set_if_revision(options, first));
+  OK(ringkv_increment(store, options, BYTES("stock"), -1, &stock, &error));
+  const uint64_t second = revision_of(store, options, "stock");
+  REQUIRE(stock == 4 && second > first);
+
+  REQUIRE(condition_failed_at(ringkv_delete(store, options, BYTES("stock"), NULL, &error), second));
+  OK(ringkv_request_options_set_if_revision(options, second));
+  OK(ringkv_delete(store, options, BYTES("stock"), &receipt, &error));
+  REQUIRE(ringkv_receipt_revision(receipt) == 0 && revision_of(store, options, "stock") == 0);
+  ringkv_receipt_free(receipt);
+  REQUIRE(condition_failed_at(ringkv_delete(store, options, BYTES("stock"), NULL, &error), 0));
+
+  OK(ringkv_request_options_set_bucket(options, ""));
+  FAILS(ringkv_put(store, options, BYTES("stock"), BYTES("9"), NULL, &error), RINGKV_INVALID_ARGUMENT,
+        "consistent");
+  REQUIRE(!exists(store, BYTES("stock")));
+  REQUIRE(ringkv_entry_revision(NULL) == 0 && ringkv_receipt_revision(NULL) == 0 &&
+          ringkv_error_revision(NULL) == 0);
+  ringkv_request_options_free(options);
+}
+
+struct rival {
+  ringkv_store_t* store;
+  const ringkv_request_options_t* options;
+  int writes_left;
+  int calls;
+};
+
+static void decide_after_rival(ringkv_modification_t* modification) {
+  struct rival* rival = ringkv_modification_argument(modification);
+  ++rival->calls;
+  if (rival->writes_left-- > 0)
+    OK(ringkv_put(rival->store, rival->options, BYTES("m"), BYTES("rival"), NULL, NULL));
+  OK(ringkv_modification_put(modification, BYTES("mine")));
+}
+
+static void test_attempts_of_modify(ringkv_store_t* store, const char* bucket) {
+  ringkv_request_options_t* options = options_of_new_consistent_bucket(store, bucket);
+  struct rival rival = {store, options, 3, 0};
+  FAILS(ringkv_modify(store, options, BYTES("m"), decide_after_rival, &rival, NULL, &error),
+        RINGKV_CONDITION_FAILED, "");
+  REQUIRE(rival.calls == 1);
+
+  ringkv_receipt_t* receipt = NULL;
+  OK(ringkv_request_options_set_attempts(options, 3));
+  OK(ringkv_modify(store, options, BYTES("m"), decide_after_rival, &rival, &receipt, &error));
+  REQUIRE(rival.calls == 4 && ringkv_receipt_revision(receipt) == revision_of(store, options, "m"));
+  ringkv_receipt_free(receipt);
+
+  OK(ringkv_request_options_set_if_revision(options, 0));
+  FAILS(ringkv_modify(store, options, BYTES("m"), decide_after_rival, &rival, NULL, &error),
+        RINGKV_INVALID_ARGUMENT, "if_revision");
+  REQUIRE(rival.calls == 4);
+  ringkv_request_options_free(options);
+}
+
+static void test_locks(ringkv_store_t* store, const char* bucket) {
+  ringkv_bucket_options_t* consistent = ringkv_bucket_options_create();
+  ringkv_bucket_options_set_conflict(consistent, "consistent");
+  OK(ringkv_create_bucket(store, bucket, consistent, &error));
+  ringkv_bucket_options_free(consistent);
+  ringkv_request_options_t* options = ringkv_request_options_create();
+  ringkv_request_options_set_bucket(options, bucket);
+  ringkv_lock_t* locks[3] = {NULL};
+  for (int i = 0; i < 3; ++i) OK(ringkv_lock(store, options, BYTES("job"), 600000, "ada", &locks[i], &error));
+  ringkv_request_options_free(options);
+
+  OK(ringkv_lock_acquire(locks[0], RINGKV_WAIT_FOR_EVER, &error));
+  OK(ringkv_lock_check(locks[0], &error));
+  REQUIRE(ringkv_lock_remaining_ms(locks[0]) > 0 && !ringkv_lock_wait_lost(locks[0], 0));
+  FAILS(ringkv_lock_acquire(locks[1], 0, &error), RINGKV_CONDITION_FAILED, "ada");
+  OK(ringkv_lock_release(locks[0], &error));
+  FAILS(ringkv_lock_check(locks[0], &error), RINGKV_CONDITION_FAILED, "released");
+  OK(ringkv_lock_acquire(locks[2], 0, &error));
+  REQUIRE(ringkv_lock_token(locks[2]) > ringkv_lock_token(locks[0]) && ringkv_lock_token(locks[1]) == 0);
+  for (int i = 0; i < 3; ++i) ringkv_lock_free(locks[i]);
+
+  FAILS(ringkv_lock_acquire(NULL, 0, &error), RINGKV_INVALID_ARGUMENT, "lock must not be NULL");
+  REQUIRE(ringkv_lock_token(NULL) == 0 && ringkv_lock_wait_lost(NULL, RINGKV_WAIT_FOR_EVER));
+}
+
 static void test_a_peer_and_its_client(const char* directory) {
   int log_lines = 0;
   ringkv_store_t* peer = NULL;
@@ -460,6 +575,12 @@ static void test_a_peer_and_its_client(const char* directory) {
   test_calls(peer);
   test_ranges_and_watches(client, "of-client");
   test_ranges_and_watches(peer, "of-peer");
+  test_conditions(client, "conditions-of-client");
+  test_conditions(peer, "conditions-of-peer");
+  test_attempts_of_modify(client, "attempts-of-client");
+  test_attempts_of_modify(peer, "attempts-of-peer");
+  test_locks(client, "locks-of-client");
+  test_locks(peer, "locks-of-peer");
   test_calls_after_close_fail(client);
   test_calls_after_close_fail(peer);
   REQUIRE(log_lines > 0);
@@ -495,6 +616,7 @@ static int remove_entry(const char* path, const struct stat* status, int kind, s
 
 int main(void) {
   REQUIRE(strcmp(ringkv_code_name(RINGKV_UNKNOWN_OUTCOME), "UNKNOWN_OUTCOME") == 0);
+  REQUIRE(strcmp(ringkv_code_name(RINGKV_CONDITION_FAILED), "CONDITION_FAILED") == 0);
   REQUIRE(strcmp(ringkv_code_name(RINGKV_CLOSED), "CLOSED") == 0 && strcmp(ringkv_code_name(-1), "?") == 0);
 
   char directory[] = "/tmp/ringkv-c-api-XXXXXX";

@@ -2,7 +2,7 @@
 import json
 import unittest
 
-from processes import Node, run
+from processes import DONE, FAILED, Node, run
 
 QUICK = ("--connections", "3", "--depth", "4", "--keys", "500", "--duration", "0.3", "--json")
 
@@ -11,6 +11,7 @@ class Bench(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
         cls.node = Node().start()
+        assert cls.node.kvctl("bucket", "create", "exact", "--conflict", "consistent").returncode == DONE
 
     @classmethod
     def tearDownClass(cls):
@@ -43,12 +44,36 @@ class Bench(unittest.TestCase):
         self.assertGreater(too_much["unsent"], 0)
         self.assertGreater(too_much["p50_us"], 300_000)
 
+    def test_workloads_run_in_a_consistent_bucket(self):
+        for workload in ("put", "mixed", "ycsb-d", "ycsb-f", "cas", "watch"):
+            figures = self.bench("--workload", workload, "--bucket", "exact", "--warm-up", "0.1",
+                                 *QUICK[4 if workload == "watch" else 0:])
+            self.assertGreater(figures["ops"], 0, workload)
+            self.assertEqual([figures[name] for name in ("errors", "unknown", "misses")], [0, 0, 0], workload)
+
+    def test_the_clients_of_one_key_share_its_successes(self):
+        figures = self.bench("--workload", "contended", "--bucket", "exact", "--warm-up", "0.1", "--connections", "2",
+                             "--depth", "1", *QUICK[6:])
+        self.assertGreater(figures["conflicts"], 0)
+        self.assertEqual(figures["fewest_successes"] + figures["most_successes"], figures["ops"])
+        self.assertEqual((figures["keys"], figures["errors"], figures["unknown"]), (1, 0, 0))
+
+    def test_conditions_need_a_consistent_bucket(self):
+        self.assertEqual(self.node.kvctl("bucket", "create", "latest", "--conflict", "lww").returncode, DONE)
+        for words in (("--workload", "cas"), ("--workload", "contended"), ("--compare",)):
+            answer = run("kvbench", "--node", self.node.address, "--bucket", "latest", *words)
+            self.assertEqual(answer.returncode, FAILED, words)
+            self.assertIn(b"conditional writes need a consistent bucket", answer.stderr)
+
     def test_a_comparison_measures_what_is_installed_and_names_what_is_not(self):
-        table = self.bench("--compare", *QUICK)
+        table = self.bench("--compare", "--bucket", "exact", *QUICK)
         rows = {row["system"]: row for row in table["rows"]}
-        self.assertEqual(len(rows), 7)
+        self.assertEqual(len(rows), 9)
+        self.assertAlmostEqual(table["consistent"]["gets_to_plain"], rows["ringkv, consistent"]["get"]["ops_per_s"]
+                               / rows["ringkv, buffered"]["get"]["ops_per_s"], delta=0.01)
+        self.assertGreater(table["consistent"]["most_successes"], 0)
         self.assertEqual(rows["ringkv, buffered"]["acknowledged_means"], "in the log on 1 of 1")
-        for system in ("bare limit, buffered", "RocksDB in one process", "ringkv, buffered"):
+        for system in ("bare limit, buffered", "RocksDB in one process", "ringkv, buffered", "ringkv, consistent"):
             for operation in ("put", "get"):
                 self.assertGreater(rows[system][operation]["ops_per_s"], 0)
                 self.assertEqual(rows[system][operation]["failed"], 0)

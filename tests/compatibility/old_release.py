@@ -8,8 +8,10 @@ import os
 import pathlib
 import shutil
 import subprocess
+import sys
+import tempfile
 
-from processes import BIN, DONE, ROOT, Cluster, run
+from processes import BIN, DONE, ROOT, WAIT_S, Cluster, run
 
 V0_1, V0_2, NEW = "0.1.0", "0.2.0", "new"
 # The programs of 0.2.0 call themselves 0.1.0, so only the commit tells the releases apart.
@@ -18,19 +20,22 @@ PROGRAMS = ("kvnode", "kvctl")
 
 
 def build(release, folder):
-    """Leaves the programs in folder/bin, which appears only when it is complete."""
+    """Leaves the programs in folder/bin, which appears only when it is complete. Any library goes to folder/lib."""
     if subprocess.run(["git", "-C", ROOT, "cat-file", "-e", COMMITS[release]], capture_output=True).returncode != 0:
         raise RuntimeError(f"The git history of {ROOT} does not contain the release {release}. In a shallow "
                            "clone, run `git fetch --unshallow`. Alternatively, add a folder with kvnode and kvctl of "
                            "that release to RINGKV_OLD_BIN.")
     source = folder / "source"
     shutil.rmtree(source, ignore_errors=True)
+    targets = (*PROGRAMS, "ringkv_shared") if release == V0_2 else PROGRAMS
     # The build takes the commit for --version from git, so it needs a checkout and not only the files.
     for command in (["git", "clone", "--quiet", "--shared", "--no-checkout", ROOT, source],
                     ["git", "-C", source, "checkout", "--quiet", "--detach", COMMITS[release]],
                     ["cmake", "-S", source, "--preset", "release", "-DRINGKV_BUILD_TESTS=OFF"],
-                    ["cmake", "--build", source / "build/release", "--target", *PROGRAMS]):
+                    ["cmake", "--build", source / "build/release", "--target", *targets]):
         subprocess.run(command, check=True)
+    if release == V0_2:
+        shutil.copytree(source / "build/release/lib", folder / "lib", dirs_exist_ok=True)
     (source / "build/release/bin").rename(folder / "bin")
     shutil.rmtree(source)
 
@@ -59,6 +64,25 @@ def programs_of(release):
 def program(name, version):
     """Returns the path of kvnode or kvctl. `version` is a release, or NEW for today's program."""
     return (BIN.resolve() if version == NEW else programs_of(version)) / name
+
+
+def old_kvctl(node, *words, code=DONE):
+    """Runs the kvctl of release 0.2.0, and checks its exit code."""
+    answer = run(program("kvctl", V0_2), "--node", node.address, *words)
+    assert answer.returncode == code, (words, answer.returncode, answer.stderr)
+    return answer
+
+
+def old_python(script, *arguments):
+    """Runs a script with the Python module and the shared library of release 0.2.0, and returns its output."""
+    library = programs_of(V0_2).parent / "lib/libringkv.so.0"
+    assert library.exists(), f"{library} is missing; delete build/release-{V0_2}, or complete RINGKV_OLD_BIN"
+    with tempfile.TemporaryDirectory() as folder:
+        module = pathlib.Path(folder) / "module.zip"
+        subprocess.run(["git", "-C", ROOT, "archive", "--output", module, f"{COMMITS[V0_2]}:python"], check=True)
+        environment = {**os.environ, "PYTHONPATH": str(module), "RINGKV_LIBRARY": str(library)}
+        return subprocess.run([sys.executable, "-c", script, *arguments], env=environment, check=True, text=True,
+                              stdout=subprocess.PIPE, timeout=5 * WAIT_S).stdout
 
 
 class VersionedCluster(Cluster):

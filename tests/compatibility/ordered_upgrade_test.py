@@ -5,20 +5,14 @@ Run by hand: RINGKV_LONG=1 PYTHONPATH=tests/cluster:tests/backup python3 tests/c
 import json
 import unittest
 
-from backups import BackupCase, create, ctl, fill, numbered
-from old_release import NEW, V0_2, VersionedCluster, program
-from processes import DONE, FORBIDDEN, LONG, NOT_FOUND, WRONG_USE, Node, run, wait_joined, wait_until
+from backups import BackupCase, b64, create, ctl, fill, numbered
+from old_release import NEW, V0_2, VersionedCluster, old_kvctl, program
+from processes import DONE, FORBIDDEN, LONG, NOT_FOUND, WRONG_USE, Node, wait_joined, wait_until
 
 KEYS = [f"{name}/{i}" for name in ("ada", "bob") for i in range(6)]
 CREATE_MAIL = ("bucket", "create", "mail", "--separator", "/")
 NEW_SCANS = (("--reverse",), ("--from", "ada/3"), ("--until", "ada/3"), ("--follow", "--limit", "1"))
-NAMES_THE_OLD_NODE = rb"release 0\.3\.0|newer release"
-
-
-def old_kvctl(node, *words, code=DONE):
-    answer = run(program("kvctl", V0_2), "--node", node.address, *words)
-    assert answer.returncode == code, (words, answer.returncode, answer.stderr)
-    return answer
+NAMES_THE_OLD_NODE = rb"release (before )?0\.3\.0|newer release"
 
 
 @unittest.skipUnless(LONG, "for --long")
@@ -90,10 +84,12 @@ class OldMember(BackupCase):
             n1, n2 = cluster["n1"], cluster["n2"]
             wait_joined(n2)
             fill(n2, dict.fromkeys(KEYS, "value"))
+            # A new node answers a watch that need not wait, because that uses nothing new between members.
+            cursor = json.loads(ctl(n2, "watch", KEYS[0], "--once").stdout)["after"]
             for node in (n1, n2):
                 self.assert_refused(node, *CREATE_MAIL)
                 self.assert_refused(node, "restore", self.backups, "--mode", "missing")
-                self.assert_refused(node, "watch", KEYS[0], "--once")
+                self.assert_refused(node, "watch", KEYS[0], "--once", "--after", cursor)
                 self.assertNotRegex(ctl(node, "bucket", "list").stdout, b"mail|carts")
                 for flags in NEW_SCANS:
                     answer = node.kvctl("scan", "--prefix", "ada/", *flags)
@@ -104,7 +100,7 @@ class OldMember(BackupCase):
             for node in (n1, n2):
                 cluster.restart(node, NEW)
             wait_until(lambda: n1.kvctl(*CREATE_MAIL).returncode == DONE, "the first ordered bucket")
-            self.assertEqual(json.loads(ctl(n2, "watch", KEYS[0], "--once").stdout)["values"][0]["value"], "value")
+            self.assertEqual(json.loads(ctl(n1, "watch", KEYS[0], "--once").stdout)["values"], [b64("value")])
 
             self.assertEqual(n2.end(), DONE)
             n2.program = program("kvnode", V0_2)

@@ -134,7 +134,7 @@ class WholeCluster(AdminCase):
                 ("POST", "buckets", {}, "name is missing"),
                 ("POST", "buckets", [], "must be a JSON object"),
                 ("POST", "buckets", {"name": "a b"}, "bucket name"),
-                ("POST", "buckets", {"name": "b", "conflict": "x"}, "siblings or lww"),
+                ("POST", "buckets", {"name": "b", "conflict": "x"}, "siblings, lww or consistent"),
                 ("POST", "buckets", {"name": "b", "w": 4}, "4"),
                 ("POST", "buckets", {"name": "b", "tll": "1s"}, "ttl"),
                 ("POST", "buckets?timeout=soon", {"name": "b"}, "timeout"),

@@ -108,6 +108,19 @@ class RealCluster(unittest.TestCase):
         self.assertEqual(len(browser.texts("#ring .holder")), 3)
         self.assertEqual(browser.each("#ring-picture", "e.ariaValueNow"), [str(expected["partition"])])
 
+    def test_explain_shows_a_consistent_key_without_read_quorums(self):
+        bucket = {"name": "locks", "conflict": "consistent"}
+        self.assertEqual(request(self.node, "POST", "/v1/buckets", json=bucket).status, 201)
+        for method in "PUT", "DELETE":
+            self.assertEqual(request(self.node, method, "/v1/kv/leader?bucket=locks").status, 200)
+        self.open()
+        browser.page("selectOption", "#explain-bucket", "locks")
+        explain("leader")
+        shown = browser.wait_for_text("#explanation", "This bucket is consistent")
+        self.assertRegex(shown, "marked as absent|deleted")
+        self.assertNotIn("expires", shown)
+        self.assertEqual(browser.texts(".answers li"), [])
+
     def test_everything_works_by_keyboard(self):
         def tab_to(selector):
             for _ in range(40):

@@ -50,7 +50,7 @@ def connect_to(address):
 class EveryMetric(unittest.TestCase):
     def test_it_moves(self):
         stories = (self.members_that_fail, self.a_cut_link, self.a_slow_join, self.a_damaged_disk, self.a_node_with_tls,
-                   self.many_restarts, self.watches)
+                   self.many_restarts, self.watches, self.registers)
         self.read_initial_values()
         with concurrent.futures.ThreadPoolExecutor(len(stories)) as pool:
             for story in [pool.submit(story) for story in stories]:
@@ -221,6 +221,30 @@ class EveryMetric(unittest.TestCase):
             outcomes = ("changed", "unchanged", "ended", "refused")
             self.see([node], "watch_reads_total", "watch_notices_total",
                      *(f"wait_answers_total{{{outcome}}}" for outcome in outcomes))
+
+    def registers(self):
+        with Cluster(3, flags=("--partitions", "16", "--drop-grace", "1s"), http=True) as cluster:
+            n1, n2, _ = nodes = cluster.live()
+            wait_joined(n1)
+            done(n1.kvctl("bucket", "create", "c", "--conflict", "consistent"))
+
+            def ask(node, method, key, headers=None):
+                return request(node, method, f"/v1/kv/{key}?bucket=c", headers=headers)
+
+            ask(n1, "PUT", "absent", {"If-Match": '"1"'})
+            self.see(nodes, "register_rounds_total", "register_conditions_failed_total", "register_gets_total{quick}",
+                     "register_markers_retired_total", meanwhile=lambda: (ask(n1, "GET", "never"), n1.kvctl("purge")))
+
+            # With a cut link, two nodes propose for one key, and each misses the other's votes.
+            done(n1.kvctl("fault", "drop", "n1", "n2"))
+            self.see(nodes, "member_cut_off")
+            numbers = itertools.count()
+            with concurrent.futures.ThreadPoolExecutor(2) as pool:
+                def compete():
+                    key = f"k{next(numbers)}"
+                    list(pool.map(lambda node: [ask(node, method, key) for method in ("PUT", "GET") * 5], (n1, n2)))
+
+                self.see(nodes, "register_refused_ballots_total", "register_gets_total{round}", meanwhile=compete)
 
     def many_restarts(self):
         with Node("--partitions", "16", http=True) as node:

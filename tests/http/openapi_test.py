@@ -92,9 +92,9 @@ class Answers(unittest.TestCase):
             if json is not None:
                 validate(json, operation["requestBody"]["content"][JSON]["schema"])
         response = operation["responses"]["default" if "Origin" in (headers or {}) else str(status)]
-        content_type = answer.headers["Content-Type"].partition(";")[0]
-        self.assertIn(content_type, response["content"])
-        own_headers = {name for name in answer.headers if name.startswith(("Ringkv-", "Retry-"))}
+        content_type = answer.headers.get("Content-Type", "").partition(";")[0]
+        self.assertIn(content_type, response.get("content", [""]))
+        own_headers = {name for name in answer.headers if name.startswith(("Ringkv-", "Retry-", "ETag"))}
         self.assertLessEqual(own_headers, set(response.get("headers", ())), target)
         if content_type == JSON:
             validate(answer.json, response["content"][JSON]["schema"])
@@ -149,6 +149,24 @@ class Answers(unittest.TestCase):
                        json={"key": key, "keep_going": True, "ops": [{"op": "incr"}, {"op": "read"}]})
             self.check(200, "GET", f"/v1/kv/{key}")
         self.check(409, "POST", "/v1/update", json={"key": "set", "ops": [{"op": "incr"}]})
+
+    def check_conditions(self):
+        self.check(201, "POST", "/v1/buckets", json={"name": "locks", "conflict": "consistent", "separator": "/"})
+        for target in ("/v1/kv/a/1?bucket=locks", "/v1/kv?key_b64=YS8x&bucket=locks"):
+            self.check(404, "GET", target)
+            tag = self.check(200, "PUT", target, "v", {"If-None-Match": "*"}).headers["ETag"]
+            self.check(200, "GET", target + "&format=json")
+            self.check(304, "GET", target, headers={"If-None-Match": tag})
+            for method in ("GET", "PUT", "DELETE"):
+                self.check(412, method, target, headers={"If-Match": '"1"'})
+            self.check(200, "DELETE", target, headers={"If-Match": tag})
+        for status in (200, 412):
+            self.check(status, "POST", "/v1/update?bucket=locks",
+                       json={"key": "a/2", "if_revision": 0, "ops": [{"op": "incr"}]})
+        get, put = {"op": "get", "key": "a/3"}, {"op": "put", "key": "a/3", "value": "v", "if_revision": 0}
+        self.check(200, "POST", "/v1/batch?bucket=locks", json={"ops": [get, put, put, get]})
+        for target in ("watch/a/1?", "keys?prefix=a/&values=true&", "explain/a/1?", "local/a/2?node=n1&"):
+            self.check(200, "GET", f"/v1/{target}bucket=locks")
 
     def check_refusals(self):
         for (method, path), operation in OPERATIONS.items():
@@ -212,6 +230,7 @@ class Answers(unittest.TestCase):
             self.check_keys()
             self.check_updates()
             self.check_ranges_and_waits()
+            self.check_conditions()
             self.check_reports()
             self.check_refusals()
             self.check_changes(cluster)

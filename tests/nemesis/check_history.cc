@@ -2,6 +2,7 @@
 // history.py describes from standard input. If a promise is broken, it prints which one and exits with 1.
 #include <exception>
 #include <iostream>
+#include <map>
 #include <nlohmann/json.hpp>
 #include <optional>
 #include <string>
@@ -9,6 +10,7 @@
 
 #include "ringkv/text.h"
 #include "tools/simulation/checkers/key_checker.h"
+#include "tools/simulation/checkers/register_checker.h"
 #include "tools/simulation/history/update_ledger.h"
 
 namespace ringkv::simulation {
@@ -20,8 +22,10 @@ std::string context_in(const Event& event) {
   return from_base64(event.at("context").get<std::string>()).value();
 }
 
-// ranges_checker.py and watches_checker.py judge the other calls.
-bool is_judged_here(const Event& call) { return call.at("type") != "ranged" && call.at("type") != "watched"; }
+// RegisterReplay and the checkers in Python judge the other calls.
+bool is_judged_here(const Event& call) {
+  return call.at("type") == "plain" || call.at("type") == "counter" || call.at("type") == "set";
+}
 
 // A write with `primary` is on a quorum of owners. Any other may count a hint, and is owed only in the end.
 PutReceipt receipt_for(const Event& call) {
@@ -118,14 +122,76 @@ class Replay {
   std::vector<Call> calls_;  // by id
 };
 
+// Collects the calls of the type "register". Their times are the numbers of their events.
+class RegisterReplay {
+ public:
+  void take(const Event& event) {
+    ++events_;
+    if (event.at("event") == "call" && event.at("type") == "register") take_call(event);
+    if (event.at("event") == "answer") take_answer(event);
+  }
+
+  std::optional<Violation> check() const {
+    std::map<std::string, std::vector<RegisterCall>> by_key;
+    for (const auto& [id, call] : calls_) by_key[call.key].push_back(call.call);
+    for (const auto& [key, calls] : by_key) {
+      if (const auto wrong = check_register(calls)) return Violation{"I15", key + ": " + *wrong};
+    }
+    return std::nullopt;
+  }
+
+ private:
+  using Kind = RegisterCall::Kind;
+  using Outcome = RegisterCall::Outcome;
+
+  struct CallOfKey {
+    std::string key;
+    RegisterCall call;
+  };
+
+  void take_call(const Event& event) {
+    static const std::map<std::string, Kind> kKinds = {
+        {"get", Kind::kGet}, {"put", Kind::kPut}, {"delete", Kind::kDelete}, {"add", Kind::kIncrement}};
+    RegisterCall call{.id = event.at("id").get<uint64_t>(),
+                      .kind = kKinds.at(event.at("verb").get<std::string>()),
+                      .value = event.value("value", ""),
+                      .invoked = events_};
+    if (event.contains("if_revision")) call.if_revision = event.at("if_revision").get<uint64_t>();
+    if (event.contains("ttl_ms")) call.may_expire = events_;  // Clocks jump, so it may expire at once.
+    calls_[call.id] = {event.at("key").get<std::string>(), call};
+  }
+
+  void take_answer(const Event& answer) {
+    const auto found = calls_.find(answer.at("id").get<uint64_t>());
+    if (found == calls_.end()) return;
+    RegisterCall& call = found->second.call;
+    call.completed = events_;
+    if (answer.at("outcome") == "refused") call.outcome = Outcome::kFailed;
+    if (answer.at("outcome") != "ok") return;
+    call.outcome = answer.value("condition_failed", false) ? Outcome::kConditionFailed : Outcome::kOk;
+    call.revision = answer.at("revision").get<uint64_t>();
+    if (answer.contains("values") && !answer.at("values").empty())
+      call.value = answer.at("values").front().get<std::string>();
+  }
+
+  uint64_t events_ = 0;
+  std::map<uint64_t, CallOfKey> calls_;  // by id
+};
+
 }  // namespace
 }  // namespace ringkv::simulation
 
 int main() {
   try {
     ringkv::simulation::Replay replay;
-    for (std::string line; std::getline(std::cin, line);) replay.take(nlohmann::json::parse(line));
-    const auto violation = replay.check();
+    ringkv::simulation::RegisterReplay registers;
+    for (std::string line; std::getline(std::cin, line);) {
+      const nlohmann::json event = nlohmann::json::parse(line);
+      replay.take(event);
+      registers.take(event);
+    }
+    auto violation = replay.check();
+    if (!violation) violation = registers.check();
     if (violation) std::cout << violation->invariant << ": " << violation->what << '\n';
     return violation ? 1 : 0;
   } catch (const std::exception& error) {

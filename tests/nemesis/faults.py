@@ -70,6 +70,13 @@ def bridge(cluster: FaultyCluster, chance: random.Random) -> Iterator[str]:
 
 
 @contextlib.contextmanager
+def link(cluster: FaultyCluster, chance: random.Random) -> Iterator[str]:
+    one, other, *_ = shuffled(cluster, chance)
+    with between(cluster, [one], [other], "drop"):
+        yield f"{one.name} | {other.name}"
+
+
+@contextlib.contextmanager
 def one_way(cluster: FaultyCluster, chance: random.Random) -> Iterator[str]:
     nodes = shuffled(cluster, chance)
     count = chance.randrange(1, len(nodes))
@@ -135,7 +142,7 @@ def leave(cluster: FaultyCluster, chance: random.Random) -> Iterator[str]:
 # answer.
 GROUPS: list[dict[str, Fault]] = [
     {"join": join, "leave": leave},
-    {"halves": halves, "bridge": bridge, "one-way": one_way, "delay": delay, "clock": clock},
+    {"halves": halves, "bridge": bridge, "link": link, "one-way": one_way, "delay": delay, "clock": clock},
     {"kill": kill, "pause": pause, "disk-full": disk_full, "fsync": fsync},
 ]
 FAULTS = {name: fault for group in GROUPS for name, fault in group.items()}

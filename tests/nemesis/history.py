@@ -9,6 +9,12 @@
 
 ranges_checker.py judges the calls of the type "ranged", and watches_checker.py those of the type "watched". They
 describe the further fields of those calls. A call may name a "bucket".
+
+A call of the type "register" goes to a consistent bucket. A conditional write has "if_revision" and the values that
+its client "saw". With "context", it sends that in place of the revision. A put may have "ttl_ms". A write that
+"repeats" is sent once more after an unknown outcome. An answer that is ok has the "revision", and may have
+"condition_failed". That of an add has the new count in "values". The type "valued" is the same without revisions.
+values_checker.py judges both types too, and locks_checker.py describes and judges the type "lock".
 """
 import dataclasses
 import json
@@ -16,7 +22,7 @@ import math
 import pathlib
 import threading
 import time
-from typing import Any, Callable, Iterable
+from typing import Any, Callable, Collection, Iterable
 
 Fields = dict[str, Any]
 
@@ -68,14 +74,14 @@ class Violation(Exception):
     """A promise is broken. The text begins with the promise's name."""
 
 
-def calls_of(kind: str, events: Iterable[Fields]) -> list[Call]:
-    """Returns the calls of one type, in the order in which they began."""
+def calls_of(kinds: Collection[str], events: Iterable[Fields]) -> list[Call]:
+    """Returns the calls of these types, in the order in which they began."""
     calls: dict[int, Call] = {}
     is_healed = False
     for number, event in enumerate(events):
         if event["event"] == "healed":
             is_healed = True
-        elif event["event"] == "call" and event["type"] == kind:
+        elif event["event"] == "call" and event["type"] in kinds:
             calls[event["id"]] = Call(event, number, is_healed)
         elif event["event"] == "answer" and event["id"] in calls:
             calls[event["id"]].answer, calls[event["id"]].ended = event, number
@@ -107,7 +113,8 @@ class History:
             fields = {"outcome": type(error).__name__.lower(), "message": str(error)}
         with self.lock:
             answer = self._write(event="answer", id=call["id"], **fields)
-            if call["verb"] != "watch" and not call.get("waits"):  # The time of a wait is no latency.
+            # The time of a wait is no latency.
+            if call["verb"] != "watch" and call["type"] != "lock" and not call.get("waits"):
                 self.samples.append(Sample(call["time"], answer["time"] - call["time"], call["port"],
                                            call["verb"] not in ("get", "scan"), answer["outcome"]))
         return answer
@@ -124,10 +131,10 @@ class History:
     def close(self) -> None:
         self._file.close()
 
-    def read_calls(self, kind: str) -> list[Call]:
+    def read_calls(self, *kinds: str) -> list[Call]:
         """The history must be closed."""
         with self.path.open() as lines:
-            return calls_of(kind, map(json.loads, lines))
+            return calls_of(kinds, map(json.loads, lines))
 
     def _write(self, **event: Any) -> Fields:
         event["time"] = round(self.now(), 6)

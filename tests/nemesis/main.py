@@ -14,31 +14,38 @@ from typing import TYPE_CHECKING
 from faults import FAULTS
 from faulty_cluster import NODES_MAX, NODES_MIN
 from processes import BIN, ROOT
+from settings import WORKLOADS, Settings
 from timeline import Timeline
 
 if TYPE_CHECKING:
     from experiment import Experiment
 
 MINUTES_MAX = 240
+SLOWDOWN_MAX = 100
 KEPT, BROKEN, COULD_NOT_RUN = 0, 1, 3
 
 
-def minutes_of(text: str) -> float:
+def number_up_to(highest: int, text: str) -> float:
     try:
-        if 0 < float(text) <= MINUTES_MAX:
+        if 0 < float(text) <= highest:
             return float(text)
     except ValueError:
         pass
-    raise argparse.ArgumentTypeError(f"{text!r} is not a number above 0 and up to {MINUTES_MAX}")
+    raise argparse.ArgumentTypeError(f"{text!r} is not a number above 0 and up to {highest}")
+
+
+def names_of(what: str, groups: dict[str, list[str]], text: str) -> list[str]:
+    names = [name for word in text.split(",") for name in groups.get(word, [word])]
+    for name in names:
+        if name not in groups["all"]:
+            raise argparse.ArgumentTypeError(
+                f"there is no {what} {name!r}; there are {', '.join([*groups['all'], *groups])}")
+    return list(dict.fromkeys(names))
 
 
 def faults_of(text: str) -> list[str]:
-    groups = {"all": list(FAULTS), "none": [], "partition": ["halves", "bridge", "one-way"]}
-    names = [name for word in text.split(",") for name in groups.get(word, [word])]
-    for name in names:
-        if name not in FAULTS:
-            raise argparse.ArgumentTypeError(f"there is no fault {name!r}; there are {', '.join([*FAULTS, *groups])}")
-    return list(dict.fromkeys(names))
+    groups = {"all": list(FAULTS), "none": [], "partition": ["halves", "bridge", "link", "one-way"]}
+    return names_of("fault", groups, text)
 
 
 def parse_arguments() -> argparse.Namespace:
@@ -46,14 +53,22 @@ def parse_arguments() -> argparse.Namespace:
         prog="tools/nemesis", allow_abbrev=False,
         description="Runs real nodes on loopback under faults, with clients on the native, HTTP and Redis ports. It "
         "then checks that no acknowledged write is lost, no deleted value is back, no refused write is visible, "
-        "every counter is within its bounds, ranges are ordered and complete, and watches never go back. "
+        "every counter is within its bounds, ranges are ordered and complete, watches never go back, the keys of a "
+        "consistent bucket are linearizable, and locks exclude each other. "
         "The exit code is 0 if all of that holds, 1 if not, 2 for a wrong use, and "
         "3 if it could not run.", epilog="Example: tools/nemesis --minutes 1 --plot timeline.svg")
-    parser.add_argument("--minutes", type=minutes_of, default=1, metavar="M",
+    parser.add_argument("--minutes", type=lambda text: number_up_to(MINUTES_MAX, text), default=1, metavar="M",
                         help=f"How long faults go on, up to {MINUTES_MAX} (default: 1)")
     parser.add_argument("--faults", type=faults_of, default="all", metavar="LIST",
-                        help=f"Comma-separated, of {', '.join(FAULTS)}. partition stands for halves, bridge and "
-                        "one-way; all and none are allowed too (default: all)")
+                        help=f"Comma-separated, of {', '.join(FAULTS)}. partition stands for halves, bridge, link "
+                        "and one-way; all and none are allowed too (default: all)")
+    parser.add_argument("--workloads", type=lambda text: names_of("workload", {"all": list(WORKLOADS)}, text),
+                        default="all", metavar="LIST",
+                        help=f"Comma-separated, of {', '.join(WORKLOADS)} (default: all)")
+    parser.add_argument("--slowdown", type=lambda text: number_up_to(SLOWDOWN_MAX, text), default=1, metavar="F",
+                        help=f"Multiplies the clients' pauses, up to {SLOWDOWN_MAX} (default: 1)")
+    parser.add_argument("--conflict", choices=("consistent", "lww"), default="consistent",
+                        help="The kind of the registers' bucket. Use lww to see the check fail (default: consistent)")
     parser.add_argument("--seed", type=int, default=random.randrange(10 ** 6), metavar="S",
                         help="Chooses the faults and the requests, but not their timing (default: random)")
     parser.add_argument("--plot", type=pathlib.Path, metavar="FILE.svg",
@@ -68,6 +83,8 @@ def parse_arguments() -> argparse.Namespace:
     arguments = parser.parse_args()
     if arguments.plot and (arguments.plot.is_dir() or not os.access(arguments.plot.parent, os.W_OK)):
         parser.error(f"cannot write {arguments.plot}")
+    if arguments.conflict == "lww" and "locks" in arguments.workloads:
+        parser.error("locks need a consistent bucket; give --workloads registers")
     arguments.nodes = arguments.nodes or NODES_MIN + ("leave" in arguments.faults)
     return arguments
 
@@ -87,7 +104,8 @@ def report(experiment: "Experiment", seed: int) -> str:
     for port in sorted({sample.port for sample in experiment.history.samples}):
         outcomes = collections.Counter(sample.outcome for sample in experiment.history.samples if sample.port == port)
         print(f"{port}: {outcomes['ok']} ok, {outcomes['refused']} refused, {outcomes['unknown']} unknown")
-    print(f"checked: {experiment.scans} scans with keys, {experiment.changes} changes seen by watchers")
+    for checked in experiment.checked:
+        print(f"checked: {checked}")
     for problem in experiment.problems:
         print(problem)
     return f"FAILED: seed {seed}" if experiment.problems else f"ok: seed {seed} kept every promise"
@@ -101,8 +119,11 @@ def main() -> int:
     try:
         prepare(bool(arguments.plant))
         from experiment import Experiment  # It loads the library, which must be built first.
-        experiment = Experiment(folder, arguments.seed)
-        experiment.run(arguments.nodes, arguments.faults, 60 * arguments.minutes, arguments.plant, not arguments.no_tls)
+        experiment = Experiment(folder, Settings(
+            nodes=arguments.nodes, faults=arguments.faults, workloads=arguments.workloads,
+            seconds=60 * arguments.minutes, seed=arguments.seed, slowdown=arguments.slowdown,
+            conflict=arguments.conflict, plant=arguments.plant, tls=not arguments.no_tls))
+        experiment.run()
         keeps_folder = bool(experiment.problems)
     except (AssertionError, ImportError, OSError, subprocess.SubprocessError) as error:
         print(f"tools/nemesis: could not run: {error}", file=sys.stderr)

@@ -9,8 +9,10 @@ import unittest
 from xml.etree import ElementTree
 
 from history import Violation, calls_of
+from locks_checker import check_locks
 from processes import BIN, ROOT
 from ranges_checker import check_ranges
+from values_checker import check_values
 from watches_checker import check_watches
 
 # What `kvctl --json get k` shows after one put. The checkers rely on a context covering the values beside it.
@@ -32,6 +34,14 @@ class Runs(unittest.TestCase):
         texts = {element.text for element in ElementTree.parse(self.folder / "timeline.svg").iter()}
         self.assertLessEqual({run.stderr.split()[2], "refused", "p99"}, texts)
         self.assertEqual(os.listdir(self.folder), ["timeline.svg"])
+        self.assertRegex(run.stdout, r"checked: \d+ registers with .*\nchecked: \d+ acquisitions of locks")
+
+    def test_registers_in_an_lww_bucket_are_rejected(self):
+        """It needs no fault, because some clients write twice after one get, and such a bucket takes both writes."""
+        run = self.nemesis("--minutes", "0.08", "--faults", "none", "--no-tls", "--seed", "1", "--workloads",
+                           "registers", "--conflict", "lww", "--slowdown", "0.2")
+        self.assertEqual(run.returncode, 1, run.stdout + run.stderr)
+        self.assertRegex(run.stdout, r"(?m)^double winner: .* have both ")
 
     def test_nodes_that_forget_what_a_delete_has_seen_are_caught(self):
         run = self.nemesis("--minutes", "0.1", "--faults", "kill", "--no-tls", "--plant", "forget-tombstone-context")
@@ -40,7 +50,9 @@ class Runs(unittest.TestCase):
 
     def test_a_wrong_use_is_named(self):
         for words, cause in ((("--faults", "kil"), "no fault 'kil'"), (("--minutes", "nan"), "'nan' is not a number"),
-                             (("--plot", self.folder / "missing/a.svg"), "cannot write")):
+                             (("--plot", self.folder / "missing/a.svg"), "cannot write"),
+                             (("--workloads", "lock"), "no workload 'lock'"),
+                             (("--conflict", "lww"), "locks need a consistent bucket")):
             run = self.nemesis(*words)
             self.assertEqual(run.returncode, 2)
             self.assertIn(cause, run.stderr)
@@ -59,10 +71,16 @@ def put(outcome):
     return write("plain", outcome, verb="put", value="v", context="", after=0)
 
 
+def register(verb, revision, *values, outcome="ok", false=False, **fields):
+    return ({"type": "register", "verb": verb, **fields},
+            {"outcome": outcome, "revision": revision, "values": values, "condition_failed": false})
+
+
 class Checker(unittest.TestCase):
     def verdict(self, *calls):
         events = [event for number, (call, answer) in enumerate(calls)
-                  for event in ({"event": "call", "key": "k", **call}, {"event": "answer", "id": number, **answer})]
+                  for event in ({"event": "call", "id": number, "key": "k", **call},
+                                {"event": "answer", "id": number, **answer})]
         return subprocess.run([BIN / "check_history"], input="\n".join(map(json.dumps, events)), capture_output=True,
                               text=True, timeout=60)
 
@@ -81,6 +99,24 @@ class Checker(unittest.TestCase):
     def test_a_write_of_unknown_outcome_may_be_there_or_not(self):
         for calls in ([get("plain"), put("unknown"), get("plain"), get("plain", "v")],
                       [write("counter"), write("counter", "unknown"), get("counter", "1"), get("counter", "5")]):
+            run = self.verdict(*calls)
+            self.assertEqual(run.returncode, 0, (calls, run))
+
+    def test_registers_are_linearizable_and_their_revisions_rise(self):
+        a, b = register("put", 5, value="a"), register("put", 7, value="b")
+        for calls in ([a, b, register("get", 5, "a")],
+                      [a, register("get", 0)],
+                      [b, register("delete", 0), a],
+                      [a, b, register("put", 9, value="c", if_revision=5)],
+                      [a, register("put", 5, value="b", if_revision=5, false=True)],
+                      [register("put", 0, value="a", outcome="refused"), register("get", 5, "a")],
+                      [register("add", 5, "1"), register("add", 7, "1")]):
+            run = self.verdict(*calls)
+            self.assertEqual((run.returncode, run.stdout[:7]), (1, "I15: k:"), (calls, run))
+        for calls in ([a, register("put", 5, value="c", if_revision=0, false=True), b, register("get", 7, "b")],
+                      [register("put", 0, value="a", outcome="unknown"), register("get", 0), register("get", 5, "a")],
+                      [register("put", 5, value="a", ttl_ms=5), register("get", 0)],
+                      [register("add", 5, "1"), register("add", 7, "2"), register("get", 7, "2")]):
             run = self.verdict(*calls)
             self.assertEqual(run.returncode, 0, (calls, run))
 
@@ -104,10 +140,10 @@ class PythonChecker(unittest.TestCase):
     def assert_verdicts(self, kind, check, wrong=(), right=()):
         for promise, steps in wrong:
             with self.subTest(steps=steps), self.assertRaisesRegex(Violation, f"^{promise}:"):
-                check(calls_of(kind, events_of(kind, steps)))
+                check(calls_of([kind], events_of(kind, steps)))
         for steps in right:
             with self.subTest(steps=steps):
-                check(calls_of(kind, events_of(kind, steps)))
+                check(calls_of([kind], events_of(kind, steps)))
 
 
 def stored(name, outcome="ok", primary=True):
@@ -203,6 +239,68 @@ class WatchesChecker(PythonChecker):
             [changed("a"), heard("a"), [heard(), changed(None, "a", outcome="unknown")], HEALED, final()],
             [changed("a"), changed("b", "a", outcome="unknown"), changed("c", "a"), heard("c"), heard("b", "c")],
             [changed("a"), heard("a"), changed("b"), heard("b")]])
+
+
+def swapped(value, *saw, outcome="ok", false=False):
+    """A compare-and-set, or a conditional delete if the value is None."""
+    call, answer = changed(value, *saw, outcome=outcome)
+    return call, {"condition_failed": false, **answer}
+
+
+def counted(count, outcome="ok"):
+    return {"verb": "add", "key": "k"}, {"outcome": outcome, "values": [str(count)]}
+
+
+class ValuesChecker(PythonChecker):
+    def test_each_kind_of_wrong_history_is_rejected(self):
+        self.assert_verdicts("valued", check_values, wrong=[
+            ("double winner", [[swapped("a"), swapped("b")]]),
+            ("double winner", [swapped("a"), [swapped("b", "a"), swapped(None, "a")]]),
+            ("double winner", [[counted(1), counted(1)]]),
+            ("stale get", [swapped("a"), final()]),
+            ("stale get", [swapped("a"), swapped("b", "a"), final("a")]),
+            ("stale count", [counted(1), counted(2), final("1")]),
+            ("stale count", [counted(0, "unknown"), final("1"), counted(1)]),
+            ("false value", [final("a"), swapped("a")]),
+            ("false value", [swapped("a", false=True), final("a")]),
+            ("false value", [swapped("a", outcome="refused"), final("a")]),
+            ("false value", [counted(0, "refused"), counted(2)])])
+
+    def test_linearizable_histories_pass(self):
+        self.assert_verdicts("valued", check_values, right=[
+            [[swapped("a"), swapped("b", false=True), swapped("c", outcome="unknown"), final()], final("a")],
+            [swapped("a"), swapped(None, "a"), final(), swapped("b"), final("b")],
+            [swapped("a", outcome="unknown"), final(), final("a")],
+            [final(), [counted(2), counted(1), final("1")], counted(0, "unknown"), counted(4)]])
+
+
+def acquired(token, time=0):
+    return {"verb": "acquire", "key": "k", "time": time}, {"outcome": "ok", "token": token}
+
+
+def used(acquisition, time=0, held=True):
+    return {"verb": "use", "key": "k", "acquisition": acquisition, "time": time}, {"outcome": "ok", "held": held}
+
+
+class LocksChecker(PythonChecker):
+    def test_tokens_rise_and_holders_exclude_each_other(self):
+        self.assert_verdicts("lock", check_locks, wrong=[
+            ("lock token", [[acquired(5), acquired(5)]]),
+            ("lock token", [acquired(7), acquired(5)]),
+            ("lock exclusion", [acquired(5), acquired(7), used(0)]),
+            ("lock exclusion", [[acquired(7), acquired(5)], used(1)]),
+        ], right=[
+            [acquired(5), used(0), acquired(7), used(2), used(0, held=False)],
+            [[acquired(7), acquired(5)], used(0), used(1, held=False)]])
+
+    def test_a_wrong_clock_excuses_only_the_overlaps_of_its_time(self):
+        self.assert_verdicts("lock", lambda calls: self.assertEqual(check_locks(calls, [(10, 20)]), 1), wrong=[
+            ("lock token", [acquired(7, 11), acquired(5, 12)]),
+            ("lock exclusion", [acquired(5, 1), acquired(7, 2), used(0, 9)]),
+            ("lock exclusion", [acquired(5, 21), acquired(7, 22), used(0, 23)]),
+        ], right=[
+            [acquired(5, 9), acquired(7, 11), used(0, 12), used(0, 13)],
+            [acquired(5, 19), acquired(7, 21), used(0, 22)]])
 
 
 if __name__ == "__main__":

@@ -25,6 +25,13 @@ def texts_of(encoded: list[str]) -> list[str]:
     return [base64.b64decode(value).decode() for value in encoded]
 
 
+def checked(reply: Any) -> Any:
+    """Returns a reply of the Redis port, unless it is an error."""
+    if isinstance(reply, Error):
+        raise (Unknown if reply.startswith("UNKNOWN") else Refused)(reply)
+    return reply
+
+
 class NativePort:
     """The client library, which goes to a key's owners and repeats what is safe to repeat."""
 
@@ -168,7 +175,7 @@ class HttpPort(SocketPort):
         with self._connected() as connection:
             connection.request(method, f"{target}&timeout={TIMEOUT_S}s", body, login | (headers or {}))
             answer = Response(connection.getresponse())
-        if answer.status == 200 or ((method, answer.status) == ("GET", 404) and target.startswith("/v1/kv/")):
+        if answer.status in (200, 412) or ((method, answer.status) == ("GET", 404) and target.startswith("/v1/kv/")):
             return answer
         raise (Unknown if answer.status == 504 else Refused)(answer)
 
@@ -199,10 +206,7 @@ class RedisPort(SocketPort):
 
     def _send(self, *commands: tuple[Any, ...]) -> Any:
         with self._connected() as connection:
-            reply = connection.pipeline(commands)[-1]
-        if isinstance(reply, Error):
-            raise (Unknown if reply.startswith("UNKNOWN") else Refused)(reply)
-        return reply
+            return checked(connection.pipeline(commands)[-1])
 
 
 Port = NativePort | HttpPort | RedisPort

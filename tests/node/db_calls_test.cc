@@ -118,6 +118,39 @@ TEST_P(StoreCalls, ScanAllSeesEachKeyOnce) {
   EXPECT_EQ(seen, std::multiset<std::string>(keys.begin(), keys.end()));
 }
 
+TEST_P(StoreCalls, ModifyIsACompareAndSetInAConsistentBucket) {
+  ASSERT_TRUE(Admin(store_).create_bucket({.name = "exact", .conflict = "consistent"}).ok());
+  uint64_t theirs = 0;
+  const auto interrupted = [&](const Values&) {
+    theirs = store_.put("k", "theirs", {.bucket = "exact", .timeout = kSlowMachine})->revision;
+    return "ours";
+  };
+
+  const Status lost = store_.modify("k", interrupted, {.bucket = "exact", .timeout = kSlowMachine}).status();
+
+  EXPECT_EQ(lost.code(), StatusCode::kConditionFailed);
+  EXPECT_GT(theirs, 0U);
+  EXPECT_EQ(lost.revision(), theirs);
+  EXPECT_EQ(store_.get("k", {.bucket = "exact", .timeout = kSlowMachine})->values, Values{"theirs"});
+}
+
+TEST_P(StoreCalls, EachOfManyContendersModifiesAConsistentKeyOnce) {
+  constexpr size_t kContenders = 48;
+  ASSERT_TRUE(Admin(store_).create_bucket({.name = "exact", .conflict = "consistent"}).ok());
+  const auto lengthen = [](const Values& values) { return (values.empty() ? "" : values.front()) + 'x'; };
+  const auto contend = [&] {
+    return store_.modify("k", lengthen, {.bucket = "exact", .timeout = kSlowMachine, .attempts = 10'000})
+        .status();
+  };
+
+  std::vector<std::future<Status>> outcomes(kContenders);
+  for (auto& outcome : outcomes) outcome = std::async(std::launch::async, contend);
+
+  for (auto& outcome : outcomes) EXPECT_EQ(outcome.get().to_string(), "OK");
+  EXPECT_EQ(store_.get("k", {.bucket = "exact", .timeout = kSlowMachine})->values,
+            Values{std::string(kContenders, 'x')});
+}
+
 TEST_P(StoreCalls, ModifyKeepsAConcurrentWriteForTheNextModify) {
   const auto interrupted = [&](const Values& siblings) {
     EXPECT_TRUE(siblings.empty());

@@ -24,7 +24,7 @@ def ordered(name, reply):
 class Comparison:
     """A connection to each server; a context manager. With `split`, ringkv gets its input byte by byte."""
 
-    def __init__(self, node, redis, protocol=2, split=False):
+    def __init__(self, node, redis, protocol=2, split=False, database=0):
         self.stack = contextlib.ExitStack()
         self.ours, self.theirs = (self.stack.enter_context(Connection(one.resp_port)) for one in (node, redis))
         self.pacer = self.stack.enter_context(Connection(node.resp_port)) if split else None
@@ -32,6 +32,7 @@ class Comparison:
         self.slowest_s = 0
         for connection in self.ours, self.theirs:
             assert connection.call("FLUSHALL") == "OK"
+            assert connection.call("SELECT", database) == "OK"
             if protocol == 3:
                 assert connection.call("HELLO", 3)[b"proto"] == 3
 

@@ -10,11 +10,12 @@ import unittest
 
 from comparison import Comparison
 from connections import Connection, RedisServer, encode, plain
-from processes import LONG, Node
+from processes import DONE, LONG, Node
 from random_commands import RandomCommands
 
 servers = contextlib.ExitStack()
 node = redis = None
+CONSISTENT = 3  # This database is a consistent bucket.
 
 
 def setUpModule():
@@ -22,6 +23,7 @@ def setUpModule():
     unittest.addModuleCleanup(servers.close)
     node = servers.enter_context(Node("--resp-cross-key", "--durability", "buffered", resp=True))
     redis = servers.enter_context(RedisServer())
+    assert node.kvctl("bucket", "create", f"db{CONSISTENT}", "--conflict", "consistent").returncode == DONE
 
 
 def parse(line):
@@ -30,6 +32,11 @@ def parse(line):
         return re.sub(rb"\\x(..)", lambda match: bytes([int(match[1], 16)]), word.encode())
 
     return [[unescape(word) for word in shlex.split(command.replace("\\", "\\\\"))] for command in line.split(";")]
+
+
+def lines_of(name):
+    return [line for line in pathlib.Path(__file__).with_name(name).read_text().splitlines()
+            if line and not line.startswith("#")]
 
 
 class Comparing(unittest.TestCase):
@@ -53,6 +60,11 @@ class Random(Comparing):
     def test_resp3(self):
         self.compare(2, 100_000 if LONG else 3000, protocol=3)
 
+    def test_a_consistent_bucket(self):
+        with Comparison(node, redis, database=CONSISTENT) as comparison:
+            for batch in RandomCommands(5).batches(30_000 if LONG else 2000):
+                self.expect_same(comparison, [["SELECT", CONSISTENT] if one == ["SELECT", 0] else one for one in batch])
+
     def test_resp2_split_at_every_byte(self):
         self.compare(3, self.SPLIT, protocol=2, split=True)
 
@@ -61,8 +73,8 @@ class Random(Comparing):
 
 
 class EdgeCases(Comparing):
-    LINES = [line for line in pathlib.Path(__file__).with_name("edge_cases.txt").read_text().splitlines()
-             if line and not line.startswith("#")]
+    LINES = lines_of("edge_cases.txt")
+    WATCH_LINES = lines_of("watch_cases.txt")
     BEFORE = parse("SET s hello; INCRBY n 41; HSET h f v; HINCRBY h i 5; SADD t a b")
     AFTER = [[name, key] for key in "snhtx" for name in ("TYPE", "GET", "HGETALL", "SMEMBERS", "PTTL")]
 
@@ -72,13 +84,21 @@ class EdgeCases(Comparing):
                 with self.subTest(line, protocol=protocol), Comparison(node, redis, protocol) as comparison:
                     self.expect_same(comparison, self.BEFORE + parse(line) + self.AFTER)
 
+    def test_the_tables_in_a_consistent_bucket(self):
+        for protocol, lines in (2, self.LINES + self.WATCH_LINES), (3, self.WATCH_LINES):
+            for line in lines:
+                with self.subTest(line, protocol=protocol):
+                    with Comparison(node, redis, protocol, database=CONSISTENT) as comparison:
+                        self.expect_same(comparison, self.BEFORE + parse(line) + self.AFTER)
+
     def test_the_table_and_the_random_commands_leave_out_no_command(self):
         with Connection(node.resp_port) as connection:
             offered = {entry[0].upper() for entry in connection.call("COMMAND")}
-        in_table = {command[0] for line in self.LINES for command in parse(line)}
+        in_table = {command[0] for line in self.LINES + self.WATCH_LINES for command in parse(line)}
         at_random = {command[0].upper().encode() for batch in RandomCommands(1).batches(3000) for command in batch}
         self.assertEqual(offered - in_table, {b"QUIT", b"TIME"})
-        self.assertEqual(offered - at_random, {b"QUIT", b"TIME", b"RESET", b"HELLO", b"AUTH", b"COMMAND", b"INFO"})
+        self.assertEqual(offered - at_random,
+                         {b"QUIT", b"TIME", b"RESET", b"HELLO", b"AUTH", b"COMMAND", b"INFO", b"WATCH", b"UNWATCH"})
 
     def test_every_command_has_the_arity_and_the_key_positions_of_redis(self):
         with Comparison(node, redis) as comparison:

@@ -301,6 +301,18 @@ class AuditLog(unittest.TestCase):
                          [("put", "ok"), ("get", "ok"), ("delete", "ok"), ("update", "ok")])
         self.assertNotIn("private-value", text)
 
+    def test_a_false_condition_is_logged_as_the_outcome_of_its_write(self):
+        with Cluster(1, flags=("--replicas", "1", "--audit-data"), tls=True) as other:
+            node = other["n1"]
+            self.assertEqual(node.kvctl("bucket", "create", "c", "--conflict", "consistent").returncode, DONE)
+            for _ in range(3):
+                node.kvctl("put", "k", "v", "--bucket", "c", "--if-absent")
+            node.end()
+            entries = map(json.loads, (node.data / "audit.log").read_text().splitlines())
+        # Refusals would be merged into one line with a count.
+        self.assertEqual([(entry["outcome"].partition(":")[0], "count" in entry) for entry in entries
+                          if entry["target"] == "c/k"], [("ok", False)] + [("CONDITION_FAILED", False)] * 2)
+
     def test_it_begins_with_tls_enable(self):
         with Node() as node:
             node.end()

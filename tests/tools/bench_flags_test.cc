@@ -107,6 +107,13 @@ TEST(BenchFlags, FlagsThatDontFitRangesOrWatchesAreNamed) {
       {{"--keys", "5", "--groups", "6"}, "more than --keys"},
       {{"--workload", "watch", "--rate", "5"}, "leave out --rate"},
       {{"--watches", "1", "--duration", "540"}, "9 minutes"},
+      {{"--workload", "cas"}, "needs a consistent bucket"},
+      {{"--workload", "cas", "--bucket", "b", "--w", "3"}, "leave out --w"},
+      {{"--workload", "cas", "--bucket", "b", "--durability", "buffered"}, "leave out --durability"},
+      {{"--workload", "cas", "--bucket", "b", "--keys", "100000001"}, "lower --keys"},
+      {{"--compare", "--bucket", "b", "--keys", "100000001"}, "lower --keys"},
+      {{"--workload", "contended", "--bucket", "b", "--keys", "5"}, "leave out --keys"},
+      {{"--workload", "contended", "--bucket", "b", "--rate", "5"}, "leave out --rate"},
       {{"--compare", "--groups", "2"}, "leave out --groups"},
       {{"--http", "127.0.0.1", "--bucket", "b"}, "leave out --bucket"}};
   for (const auto& [words, cause] : cases) {

@@ -80,6 +80,29 @@ TEST(Flags, AKeyInBase64TakesThePlaceOfTheKey) {
   EXPECT_EQ(parse({"local-get", "--key-b64", "/w=="}).exit_code(), 2);
 }
 
+TEST(Flags, EachWriteTakesACondition) {
+  EXPECT_EQ(parse({"put", "k", "v"}).verb<PutVerb>().write.if_revision, std::nullopt);
+  EXPECT_EQ(parse({"put", "--if-absent", "k", "v"}).verb<PutVerb>().write.if_revision, 0U);
+  EXPECT_EQ(parse({"del", "k", "--if-revision", "17"}).verb<DeleteVerb>().write.if_revision, 17U);
+  EXPECT_EQ(parse({"incr", "k", "--if-revision=010", "-5"}).verb<IncrementVerb>().write.if_revision, 10U);
+}
+
+TEST(Flags, AConditionThatIsNoRevisionIsRefused) {
+  for (const std::string typed : {"", "null", "-1", "1.5", "1e15", "0x10", "18446744073709551616"}) {
+    const Outcome outcome = parse({"put", "k", "v", "--if-revision", typed});
+
+    EXPECT_EQ(outcome.exit_code(), 2) << typed;
+    EXPECT_NE(outcome.err.find("'" + typed + "' isn't a revision"), std::string::npos) << outcome.err;
+  }
+}
+
+TEST(Flags, AConditionIsNeverDropped) {
+  EXPECT_EQ(parse({"put", "k", "v", "--if-absent", "--if-revision", "3"}).exit_code(), 2);
+  EXPECT_EQ(parse({"put", "k", "v", "--if-absent=false"}).exit_code(), 2);
+  EXPECT_EQ(parse({"del", "--prefix", "p", "--yes", "--if-revision", "3"}).exit_code(), 2);
+  EXPECT_EQ(parse({"del", "--stdin", "--if-absent"}).exit_code(), 2);
+}
+
 TEST(Flags, AnEmptyValueOfAFlagIsAValue) {
   for (const auto& words : std::vector<std::vector<std::string>>{{"put", "--context=", "k", "v"},
                                                                  {"put", "k", "v", "--context", ""}}) {
@@ -370,7 +393,8 @@ TEST(Flags, HelpGroupsAllVerbsByTaskAndLeavesTheDetailToTheVerb) {
   EXPECT_EQ(help.find("\nVerbs:\n"), std::string::npos) << "a verb is in no group:\n" << help;
   EXPECT_EQ(help.find("unsorted"), std::string::npos) << help;
   EXPECT_NE(parse({"dump", "--help"}).out.find("unsorted"), std::string::npos);
-  EXPECT_NE(parse({"bucket", "create", "--help"}).out.find("--conflict siblings|lww "), std::string::npos);
+  EXPECT_NE(parse({"bucket", "create", "--help"}).out.find("--conflict siblings|lww|consistent"),
+            std::string::npos);
 }
 
 TEST(Flags, HelpAndVersionAreVerbsToo) {

@@ -22,7 +22,9 @@ class HeldStore final : public Store {
     reply.status = status;
     if (auto* put = std::get_if<ClientPut>(&request.body)) {
       if (status.ok()) values[put->key] = std::get<PutValue>(put->change).bytes;
-      reply.body = PutReceipt();
+      PutReceipt receipt;
+      if (status.ok()) receipt.revision = ++revision;
+      reply.body = receipt;
     } else {
       const std::string& key = std::get<ClientGet>(request.body).key;
       GetResult result;
@@ -35,6 +37,7 @@ class HeldStore final : public Store {
 
   std::deque<std::pair<ClientRequest, std::function<void(ClientReply)>>> waiting;
   std::map<std::string, std::string> values;
+  uint64_t revision = 0;  // of the last put
 
  private:
   void submit(ClientRequest request, std::function<void(ClientReply)> done) override {
@@ -58,6 +61,7 @@ struct LoadGeneratorTest : testing::Test {
 
   HeldStore store;
   KeySpace keys{10};
+  KeySpace one_key{1, true};
   std::optional<LoadGenerator> generator;
 };
 
@@ -118,6 +122,35 @@ TEST_F(LoadGeneratorTest, ReadModifyWriteReplacesWhatItSawAndCountsOnce) {
 
   EXPECT_GT(puts, 10U);
   EXPECT_EQ(loop.tally().answered, gets);
+}
+
+TEST_F(LoadGeneratorTest, AConditionalPutHasTheLastRevisionThatWasHeardOf) {
+  LoadGenerator& loop = generator.emplace(store, one_key, BenchSettings{.workload = Workload::kCas}, 1, 1);
+  const auto condition = [this] { return std::get<ClientPut>(store.waiting.front().first.body).if_revision; };
+  loop.start(always(), std::nullopt, false);
+  EXPECT_EQ(condition(), std::optional<uint64_t>(0));
+
+  store.answer_one();
+  EXPECT_EQ(condition(), std::optional<uint64_t>(1));
+  store.answer_one(condition_failed("changed", 7));
+  EXPECT_EQ(condition(), std::optional<uint64_t>(7));
+
+  EXPECT_EQ(loop.tally().answered, 1U);
+  EXPECT_EQ(loop.tally().conflicts, 1U);
+  EXPECT_EQ(loop.tally().errors, 0U);
+}
+
+TEST_F(LoadGeneratorTest, AClientThatAlwaysLosesHasNoSuccess) {
+  LoadGenerator& loop = make({.workload = Workload::kContended}, 2);
+  loop.start(always(), std::nullopt, false);
+
+  for (int round = 0; round < 3; ++round) {
+    for (int answer = 0; answer < 3; ++answer) store.answer_one();  // two gets and the first put
+    store.answer_one(condition_failed("changed", store.revision));
+  }
+
+  EXPECT_EQ(loop.successes_by_client(), (std::vector<uint64_t>{3, 0}));
+  EXPECT_EQ(loop.tally().conflicts, 3U);
 }
 
 // What follows a stall is sent at once, and has waited since it was to start.

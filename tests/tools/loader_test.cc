@@ -17,6 +17,7 @@ class FakeStore final : public Store {
  public:
   std::function<Status(const ClientPut&)> answer = [](const ClientPut&) { return Status(); };
   std::atomic<bool> hold = false;
+  uint64_t revision = 0;  // of every receipt
   std::atomic<size_t> arrived = 0;
   bool overlapped = false;  // two puts of one key were under way
   std::vector<ClientPut> puts;
@@ -42,7 +43,7 @@ class FakeStore final : public Store {
     puts.push_back(std::get<ClientPut>(request.body));
     ClientReply reply;
     reply.status = answer(puts.back());
-    if (reply.status.ok()) reply.body = PutReceipt{};
+    if (reply.status.ok()) reply.body = PutReceipt{.revision = revision};
     for (const Held& put : held_) overlapped = overlapped || put.key == puts.back().key;
     ++arrived;
     if (hold) {
@@ -98,6 +99,16 @@ TEST_F(LoaderTest, SiblingsComeBackAsSiblings) {
   EXPECT_EQ(store_.puts[2].context, std::string());
   EXPECT_EQ(std::get<PutValue>(store_.puts[2].change).bytes, "z");
   EXPECT_EQ(loader_.stored(), 1U);
+}
+
+TEST_F(LoaderTest, SiblingsReplaceEachOtherInAConsistentBucket) {
+  store_.revision = 7;
+  ASSERT_TRUE(add(1, "a", {"x", "y"}).ok());
+  ASSERT_TRUE(loader_.finish().ok());
+
+  ASSERT_EQ(store_.puts.size(), 2U);
+  EXPECT_FALSE(store_.puts[1].context.has_value());
+  EXPECT_EQ(std::get<PutValue>(store_.puts[1].change).bytes, "y");
 }
 
 TEST_F(LoaderTest, ALineCountsOnlyWhenAllBeforeItDo) {

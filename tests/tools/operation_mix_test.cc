@@ -30,6 +30,8 @@ TEST(OperationMix, WorkloadsDoWhatYcsbSays) {
   EXPECT_EQ(hundred(Workload::kYcsbE), (Counts{{OperationKind::kScan, 95}, {OperationKind::kInsert, 5}}));
   EXPECT_EQ(hundred(Workload::kAppend), (Counts{{OperationKind::kInsert, 100}}));
   EXPECT_EQ(hundred(Workload::kTail), (Counts{{OperationKind::kTail, 100}}));
+  EXPECT_EQ(hundred(Workload::kCas), (Counts{{OperationKind::kConditionalPut, 100}}));
+  EXPECT_EQ(hundred(Workload::kContended), (Counts{{OperationKind::kReadModifyWrite, 100}}));
 }
 
 TEST(OperationMix, OnlyPutsWantNoKeysBefore) {

@@ -50,8 +50,8 @@ Reasons reasons_of_refusals(const Status& why, std::string_view more) {
 }
 
 TEST(StatusReason, TravelsWhateverTheMessageSays) {
-  for (const StatusReason reason :
-       {StatusReason::kNone, StatusReason::kWrongType, StatusReason::kJoinToken}) {
+  for (const StatusReason reason : {StatusReason::kNone, StatusReason::kWrongType, StatusReason::kJoinToken,
+                                    StatusReason::kCannotPropose}) {
     EXPECT_EQ(reasons_received(invalid_argument("there is no bucket 'b'").with_reason(reason)),
               Reasons(4, reason));
   }

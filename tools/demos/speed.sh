@@ -148,7 +148,8 @@ show() {
 
 up three 3 "$base_port"
 idle
-"$bin/kvbench" --compare --connections 48 --depth 1 --value-size 100 --keys 100000 --duration "$seconds"
+"$bin/kvctl" bucket create exact --conflict consistent >/dev/null
+"$bin/kvbench" --compare --bucket exact --connections 48 --depth 1 --value-size 100 --keys 100000 --duration "$seconds"
 echo
 
 redis=$(command -v redis-server || true)

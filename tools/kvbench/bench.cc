@@ -16,6 +16,16 @@ using Clock = LoadGenerator::Clock;
 constexpr uint32_t kClientsMax = 2;
 constexpr std::chrono::milliseconds kTick{50};
 
+// Sends a put with a false condition. Revisions are times, so no key has the revision 1.
+Status check_conditions(Client& client, const BenchSettings& settings) {
+  const Status status =
+      client.put(KeyNames(settings.groups).name_of(0), "", {.bucket = settings.bucket, .if_revision = 1})
+          .status();
+  if (status.code() == StatusCode::kConditionFailed) return {};
+  if (status.code() != StatusCode::kInvalidArgument) return status;
+  return invalid_argument("conditional writes need a consistent bucket: " + status.message());
+}
+
 }  // namespace
 
 Result<std::unique_ptr<Client>> connect_for_bench(const ClientOptions& options) {
@@ -47,6 +57,7 @@ Status Bench::connect() {
 Status Bench::check_bucket() {
   if (settings_.bucket.empty()) return {};
   Client& client = *clients_.front();
+  if (has_conditions(settings_.workload)) return check_conditions(client, settings_);
   const KeyNames names(settings_.groups);
   if (!reads_ranges(mix_of(settings_.workload))) {
     const Status status = client.get(names.name_of(0), {.bucket = settings_.bucket}).status();
@@ -84,9 +95,15 @@ Measurement Bench::measure(bool by_second) {
   run_until(window.until, by_second);
   Measurement measurement;
   measurement.seconds = std::chrono::duration<double>(settings_.duration).count();
+  std::vector<uint64_t> successes;
   for (auto& generator : generators_) {
     generator->stop();
     measurement.tally.add(generator->tally());
+    for (const uint64_t count : generator->successes_by_client()) successes.push_back(count);
+  }
+  if (settings_.workload == Workload::kContended && !successes.empty()) {
+    const auto [fewest, most] = std::minmax_element(successes.begin(), successes.end());
+    measurement.successes = Successes{.clients = successes.size(), .fewest = *fewest, .most = *most};
   }
   return measurement;
 }

@@ -16,11 +16,12 @@ Result<std::unique_ptr<Client>> connect_for_bench(const ClientOptions& options);
 
 class Bench {
  public:
-  explicit Bench(const BenchSettings& settings) : settings_(settings), keys_(settings.keys) {}
+  explicit Bench(const BenchSettings& settings)
+      : settings_(settings), keys_(settings.keys, settings.workload == Workload::kCas) {}
 
   // UNAVAILABLE says how to come to nodes.
   Status connect();
-  // Fails if the bucket doesn't exist, or if the workload reads ranges and the bucket is not ordered.
+  // Fails if the bucket doesn't exist, or if the workload needs an ordered or a consistent one and it is not.
   Status check_bucket();
   // Stores each key once.
   Status load();

@@ -10,10 +10,13 @@ namespace {
 
 // In the order of --help.
 const std::vector<std::pair<std::string, Workload>> kWorkloads = {
-    {"put", Workload::kPut},       {"get", Workload::kGet},      {"mixed", Workload::kMixed},
-    {"ycsb-a", Workload::kYcsbA},  {"ycsb-b", Workload::kYcsbB}, {"ycsb-c", Workload::kYcsbC},
-    {"ycsb-d", Workload::kYcsbD},  {"ycsb-e", Workload::kYcsbE}, {"ycsb-f", Workload::kYcsbF},
-    {"append", Workload::kAppend}, {"tail", Workload::kTail},    {"watch", Workload::kWatch}};
+    {"put", Workload::kPut},      {"get", Workload::kGet},
+    {"mixed", Workload::kMixed},  {"ycsb-a", Workload::kYcsbA},
+    {"ycsb-b", Workload::kYcsbB}, {"ycsb-c", Workload::kYcsbC},
+    {"ycsb-d", Workload::kYcsbD}, {"ycsb-e", Workload::kYcsbE},
+    {"ycsb-f", Workload::kYcsbF}, {"append", Workload::kAppend},
+    {"tail", Workload::kTail},    {"watch", Workload::kWatch},
+    {"cas", Workload::kCas},      {"contended", Workload::kContended}};
 
 const std::map<std::string, Distribution::Kind, std::less<>> kDistributions = {
     {"uniform", Distribution::Kind::kUniform},
@@ -85,6 +88,8 @@ Distribution distribution_of(Workload workload) {
     case Workload::kAppend:
     case Workload::kTail:
     case Workload::kWatch:
+    case Workload::kCas:
+    case Workload::kContended:
       return {.kind = Distribution::Kind::kUniform};
     case Workload::kYcsbD:
       return {.kind = Distribution::Kind::kLatest};

@@ -71,9 +71,11 @@ void add_load_flags(CLI::App& app, BenchSettings& settings) {
 }
 
 void add_range_and_watch_flags(CLI::App& app, BenchSettings& settings) {
-  app.add_option("--bucket", settings.bucket,
-                 "Use this bucket, which must exist. ycsb-e and tail need one that was created with "
-                 "--separator / (default: the default bucket)")
+  app.add_option(
+         "--bucket", settings.bucket,
+         "Use this bucket, which must exist. ycsb-e and tail need one that was created with "
+         "--separator /. cas, contended and --compare need one that was created with --conflict consistent "
+         "(default: the default bucket)")
       ->type_name("NAME");
   app.add_option("--groups", settings.groups,
                  "Spread the keys evenly over this many groups, with names like bench:3/0000000000042 "
@@ -94,8 +96,25 @@ void add_range_and_watch_flags(CLI::App& app, BenchSettings& settings) {
 
 // --compare, --http and --resp use drivers of their own, which lack these features.
 std::optional<std::string> unfit_for_sockets(const CLI::App& app, const std::string& mode) {
-  for (const char* flag : {"--bucket", "--groups", "--scan-length", "--watches", "--warm-up"}) {
+  for (const char* flag : {"--groups", "--scan-length", "--watches", "--warm-up"}) {
     if (app.count(flag) > 0) return mode + " can't be used with " + flag + "; leave out " + flag;
+  }
+  return std::nullopt;
+}
+
+std::optional<std::string> unfit_for_conditions(const CLI::App& app, const BenchSettings& settings) {
+  const std::string workload = "--workload " + name_of(settings.workload);
+  if (settings.bucket.empty())
+    return workload +
+           " needs a consistent bucket; create one with `kvctl bucket create NAME --conflict consistent`, "
+           "and give --bucket NAME";
+  for (const char* flag : {"--r", "--w", "--read-first"}) {
+    if (app.count(flag) > 0) return workload + " always uses a majority of a key's owners; leave out " + flag;
+  }
+  if (settings.durability == Durability::kBuffered) return workload + " always syncs; leave out --durability";
+  if (settings.workload != Workload::kContended) return std::nullopt;
+  for (const char* flag : {"--keys", "--groups", "--distribution", "--rate"}) {
+    if (app.count(flag) > 0) return workload + " measures one key in a closed loop; leave out " + flag;
   }
   return std::nullopt;
 }
@@ -116,6 +135,14 @@ std::optional<std::string> unfit_for_workload(const CLI::App& app, const BenchSe
       if (app.count(flag) > 0) return workload + " sends one put at a time to one watcher; leave out " + flag;
     }
   }
+  if (has_conditions(settings.workload)) {
+    if (auto unfit = unfit_for_conditions(app, settings)) return unfit;
+  }
+  const bool measures_cas =
+      settings.workload == Workload::kCas || (settings.compare && !settings.bucket.empty());
+  if (measures_cas && settings.keys > kCasKeysMax)
+    return "conditional writes are measured with up to " + std::to_string(kCasKeysMax) +
+           " keys; lower --keys";
   if (settings.groups > settings.keys) return "--groups can't be more than --keys";
   // A watch waits for 10 minutes at most, and kvbench doesn't renew it.
   if (settings.watches > 0 && settings.warm_up + settings.duration > std::chrono::minutes(9))
@@ -185,6 +212,7 @@ std::optional<std::string> unfit_for_port(const CLI::App& app, const PortFlag& p
   if (settings.distribution != Distribution())
     return name + " measures uniform keys; leave out --distribution";
   if (settings.read_first) return "with " + name + ", every put reads first; leave out --read-first";
+  if (app.count("--bucket") > 0) return name + " can't be used with --bucket; leave out --bucket";
   return unfit_for_sockets(app, name);
 }
 
@@ -216,6 +244,7 @@ std::variant<BenchSettings, int> parse_bench_flags(int argc, const char* const* 
            "kvbench --workload ycsb-a --connections 48 --depth 1 --keys 100000 --duration 10\n"
            "kvbench --workload get --rate 5000\n"
            "kvbench --workload tail --bucket chat --groups 100 --scan-length 20\n"
+           "kvbench --workload contended --bucket locks --connections 48 --depth 1\n"
            "kvbench --workload get --http 127.0.0.1:7403 --connections 48 --depth 1\n"
            "kvbench --workload put --resp 127.0.0.1:7402 --connections 48 --depth 1\n"
            "kvbench --compare --connections 48 --depth 1 --duration 3");
@@ -239,9 +268,11 @@ std::variant<BenchSettings, int> parse_bench_flags(int argc, const char* const* 
                  "ycsb-f: half reads, half read-modify-writes\n"
                  "append: only new keys, from number K on\n"
                  "tail: reads of the latest keys of a group\n"
-                 "watch: the time until a watcher hears of a put")
+                 "watch: the time until a watcher hears of a put\n"
+                 "cas: conditional puts of different keys\n"
+                 "contended: every client reads one key and writes it if it has not changed")
       ->transform(CLI::IsMember(workload_names(), CLI::ignore_case).description(""))
-      ->type_name("put|get|mixed|ycsb-a|ycsb-b|ycsb-c|ycsb-d|ycsb-e|ycsb-f|append|tail|watch");
+      ->type_name("put|get|mixed|ycsb-a|ycsb-b|ycsb-c|ycsb-d|ycsb-e|ycsb-f|append|tail|watch|cas|contended");
   add_load_flags(app, settings);
   add_range_and_watch_flags(app, settings);
   app.add_option("--rate", settings.rate_per_second,
@@ -269,7 +300,8 @@ std::variant<BenchSettings, int> parse_bench_flags(int argc, const char* const* 
   app.add_flag("--no-load", no_load,
                "Do not store the keys first, as every workload that reads keys otherwise does");
   app.add_flag("--compare", settings.compare,
-               "Also measure a minimal baseline program, redis-server, etcd and RocksDB, and print a table");
+               "Also measure a minimal baseline program, redis-server, etcd and RocksDB, and print a table. "
+               "With --bucket, the table also has rows for that consistent bucket");
   app.add_flag("--json", settings.json, "Print the figures as JSON");
   if (const auto exit_code = parse(app, argc, argv)) return *exit_code;
   if (settings.compare) {
@@ -289,6 +321,7 @@ std::variant<BenchSettings, int> parse_bench_flags(int argc, const char* const* 
   }
   if (const auto unfit = unfit_for_workload(app, settings)) return refuse(app, *unfit);
   set_range_defaults(app, settings);
+  if (settings.workload == Workload::kContended) settings.keys = 1;
   Result<Login> login = given_login(app, login_flags, settings.nodes);
   if (!login.ok()) return refuse(app, login.status().message());
   settings.login = *std::move(login);

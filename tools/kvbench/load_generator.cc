@@ -103,6 +103,11 @@ Tally LoadGenerator::tally() const {
   return tally_;
 }
 
+std::vector<uint64_t> LoadGenerator::successes_by_client() const {
+  const std::lock_guard lock(mutex_);
+  return successes_by_client_;
+}
+
 void LoadGenerator::send_new() {
   for (;;) {
     std::optional<Request> request;
@@ -112,6 +117,7 @@ void LoadGenerator::send_new() {
       request = next();
       if (!request) return;
       ++under_way_;
+      request->client = take_idle_client();
     }
     send(*request);
   }
@@ -143,6 +149,16 @@ void LoadGenerator::choose_range(Request& request, uint64_t readable) {
   request.keys_owed = std::min(request.keys_to_read, names_.count_from(request.key, readable));
 }
 
+uint32_t LoadGenerator::take_idle_client() {
+  if (idle_clients_.empty()) {
+    successes_by_client_.push_back(0);
+    return static_cast<uint32_t>(successes_by_client_.size() - 1);
+  }
+  const uint32_t client = idle_clients_.back();
+  idle_clients_.pop_back();
+  return client;
+}
+
 std::optional<LoadGenerator::Request> LoadGenerator::next_to_load() {
   if (to_load_->first == to_load_->end || !load_failure_.ok()) return std::nullopt;
   return Request{.key = to_load_->first++, .value_offset = random_() % kValueOffsets, .start = {}};
@@ -154,6 +170,10 @@ void LoadGenerator::send(const Request& request) {
     send_get(request);
   } else if (request.keys_to_read > 0) {
     send_scan(request, {});
+  } else if (request.kind == OperationKind::kConditionalPut) {
+    PutOptions options = put_options_;
+    options.if_revision = keys_.revision_of(request.key);
+    send_put(request, options, false);
   } else {
     send_put(request, put_options_, false);
   }
@@ -176,6 +196,11 @@ void LoadGenerator::send_put(const Request& request, const PutOptions& options, 
   const auto value = std::string_view(random_bytes_).substr(request.value_offset, settings_.value_bytes);
   store_.put(names_.name_of(request.key), value, options,
              [this, request, missed](const Result<PutReceipt>& receipt) {
+               if (receipt.ok()) {
+                 keys_.note_revision(request.key, receipt->revision);
+               } else if (receipt.status().code() == StatusCode::kConditionFailed) {
+                 return on_false_condition(request, receipt.status().revision());
+               }
                on_end(request, receipt.status(), missed);
              });
 }
@@ -200,6 +225,21 @@ void LoadGenerator::send_scan(const Request& request, std::string after) {
   });
 }
 
+// The operation starts again, and all of its attempts are timed as one. After the window it is given up. It
+// then counts only in the latencies, like every operation that ends so late.
+void LoadGenerator::on_false_condition(const Request& request, uint64_t revision) {
+  keys_.note_revision(request.key, revision);
+  bool is_late = false;
+  {
+    const std::lock_guard lock(mutex_);
+    const Clock::time_point now = Clock::now();
+    is_late = now >= window_.until;
+    if (now >= window_.from && !is_late) ++tally_.conflicts;
+  }
+  if (is_late) return on_end(request, {}, false);
+  send(request);
+}
+
 void LoadGenerator::on_end(const Request& request, const Status& status, bool missed) {
   if (request.kind == OperationKind::kInsert) keys_.inserted(request.key);
   std::optional<Request> following;
@@ -207,7 +247,10 @@ void LoadGenerator::on_end(const Request& request, const Status& status, bool mi
     const std::lock_guard lock(mutex_);
     record(request, status, missed);
     if (status.ok()) following = next();
-    if (!following) {
+    if (following) {
+      following->client = request.client;
+    } else {
+      idle_clients_.push_back(request.client);
       --under_way_;
       changed_.notify_all();
     }
@@ -223,6 +266,7 @@ void LoadGenerator::record(const Request& request, const Status& status, bool mi
   const Clock::time_point end = Clock::now();
   const uint64_t took_us = microseconds(end - request.start);
   if (end >= window_.from) tally_.count(status, took_us, missed, end < window_.until);
+  if (status.ok() && end >= window_.from && end < window_.until) ++successes_by_client_[request.client];
   if (second_) second_->count(status, took_us, missed, true);
 }
 

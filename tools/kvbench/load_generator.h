@@ -10,6 +10,7 @@
 #include <random>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "ringkv/store.h"
 #include "tools/kvbench/key_choice.h"
@@ -66,6 +67,8 @@ class LoadGenerator {
   // What ended since the last call; empty unless started `by_second`.
   Tally take_second();
   Tally tally() const;
+  // A client is one of the places for a request under way. This returns the answered operations of each.
+  std::vector<uint64_t> successes_by_client() const;
 
  private:
   struct Request {
@@ -75,6 +78,7 @@ class LoadGenerator {
     Clock::time_point start;    // or when it was to start
     uint64_t keys_to_read = 0;  // A range read ends when it has this many more keys.
     uint64_t keys_owed = 0;     // It is a miss unless it finds this many more.
+    uint32_t client = 0;
   };
 
   void send_new();
@@ -82,11 +86,13 @@ class LoadGenerator {
   std::optional<Request> next();
   std::optional<Request> next_to_load();
   void choose_range(Request& request, uint64_t readable);
+  uint32_t take_idle_client();
   // Without it.
   void send(const Request& request);
   void send_get(const Request& request);
   void send_put(const Request& request, const PutOptions& options, bool missed);
   void send_scan(const Request& request, std::string after);
+  void on_false_condition(const Request& request, uint64_t revision);
   void on_end(const Request& request, const Status& status, bool missed);
   // With the lock.
   void record(const Request& request, const Status& status, bool missed);
@@ -111,6 +117,8 @@ class LoadGenerator {
   std::optional<Pace> pace_;
   uint64_t started_ = 0;
   uint32_t under_way_ = 0;
+  std::vector<uint32_t> idle_clients_;
+  std::vector<uint64_t> successes_by_client_;
   std::optional<KeyRange> to_load_;
   Status load_failure_;
   Tally tally_;

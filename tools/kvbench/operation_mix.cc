@@ -11,7 +11,8 @@ OperationKind OperationMix::kind_of(uint64_t roll) const {
   for (const auto& [kind, share] :
        {std::pair(OperationKind::kRead, read_percent), std::pair(OperationKind::kUpdate, update_percent),
         std::pair(OperationKind::kInsert, insert_percent), std::pair(OperationKind::kScan, scan_percent),
-        std::pair(OperationKind::kTail, tail_percent)}) {
+        std::pair(OperationKind::kTail, tail_percent),
+        std::pair(OperationKind::kConditionalPut, conditional_put_percent)}) {
     below += share;
     if (percent < below) return kind;
   }
@@ -43,6 +44,10 @@ OperationMix mix_of(Workload workload) {
       return {.insert_percent = 100};
     case Workload::kTail:
       return {.tail_percent = 100};
+    case Workload::kCas:
+      return {.conditional_put_percent = 100};
+    case Workload::kContended:
+      return {.read_modify_write_percent = 100};
   }
   return {};
 }

@@ -14,6 +14,7 @@ enum class OperationKind : uint8_t {
   kReadModifyWrite,  // a get, and a put that replaces just what it saw: one operation, timed as one
   kScan,             // the keys of a group from a chosen one on; their number is random
   kTail,             // the latest keys of a group, in reverse
+  kConditionalPut,   // a put with the revision that the key had when we last wrote it
 };
 
 struct OperationMix {
@@ -23,6 +24,7 @@ struct OperationMix {
   uint32_t read_modify_write_percent = 0;
   uint32_t scan_percent = 0;
   uint32_t tail_percent = 0;
+  uint32_t conditional_put_percent = 0;
 
   // For a random number of any size.
   OperationKind kind_of(uint64_t roll) const;
@@ -35,7 +37,8 @@ inline bool reads_ranges(const OperationMix& mix) { return mix.scan_percent + mi
 
 // Such a mix needs its keys to be stored first.
 inline bool reads(const OperationMix& mix) {
-  return mix.read_percent + mix.read_modify_write_percent > 0 || reads_ranges(mix);
+  return mix.read_percent + mix.read_modify_write_percent + mix.conditional_put_percent > 0 ||
+         reads_ranges(mix);
 }
 
 }  // namespace ringkv::tools

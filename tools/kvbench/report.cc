@@ -37,7 +37,9 @@ std::string load_text(const BenchSettings& settings) {
                          ? "one put at a time"
                          : std::to_string(settings.connections) + protocol_of(settings).in_text +
                                " connections, " + std::to_string(settings.depth) + " under way on each";
-  text += ", values of " + human_bytes(settings.value_bytes) + ", keys " + name_of(settings.distribution);
+  text += ", values of " + human_bytes(settings.value_bytes);
+  text +=
+      settings.workload == Workload::kContended ? ", one key" : ", keys " + name_of(settings.distribution);
   if (settings.groups > 0)
     text += " in " + std::to_string(settings.groups) + (settings.groups == 1 ? " group" : " groups");
   if (settings.watches > 0) text += ", " + std::to_string(settings.watches) + " waiting watches";
@@ -48,6 +50,11 @@ std::string load_text(const BenchSettings& settings) {
 }
 
 }  // namespace
+
+std::string successes_text(const Successes& successes) {
+  return "each of " + std::to_string(successes.clients) + " clients succeeded " +
+         std::to_string(successes.fewest) + " to " + std::to_string(successes.most) + " times";
+}
 
 std::string milliseconds_text(uint64_t microseconds) {
   char text[32];
@@ -100,7 +107,10 @@ std::string to_json(const BenchSettings& settings, const Measurement& measuremen
       {"scan_length", reads_ranges(mix_of(settings.workload)) ? Json(settings.scan_length) : Json(nullptr)},
       {"watches", settings.watches},
       {"put_p50_us", of_puts(0.5)},
-      {"put_p99_us", of_puts(0.99)}};
+      {"put_p99_us", of_puts(0.99)},
+      {"conflicts", tally.conflicts},
+      {"fewest_successes", measurement.successes ? Json(measurement.successes->fewest) : Json(nullptr)},
+      {"most_successes", measurement.successes ? Json(measurement.successes->most) : Json(nullptr)}};
   return json.dump() + '\n';
 }
 
@@ -120,6 +130,10 @@ std::string to_text(const BenchSettings& settings, const Measurement& measuremen
         "in µs: p50 " +
         std::to_string(measurement.put_latency_us.quantile_us(0.5)) + ", p99 " +
         std::to_string(measurement.put_latency_us.quantile_us(0.99)) + '\n';
+  }
+  if (has_conditions(settings.workload) || tally.conflicts > 0) {
+    text += "false conditions " + std::to_string(tally.conflicts);
+    text += measurement.successes ? "; " + successes_text(*measurement.successes) + '\n' : "\n";
   }
   if (tally.unsent > 0) {
     text += std::to_string(tally.unsent) +

@@ -1,6 +1,8 @@
 // What a measurement came to, as JSON and for people.
 #pragma once
 
+#include <cstdint>
+#include <optional>
 #include <string>
 
 #include "tools/kvbench/settings.h"
@@ -8,10 +10,21 @@
 
 namespace ringkv::tools {
 
+// How evenly the clients of one key were served.
+struct Successes {
+  uint64_t clients = 0;
+  uint64_t fewest = 0;  // of any one client
+  uint64_t most = 0;
+};
+
+// "each of 48 clients succeeded 12 to 40 times"
+std::string successes_text(const Successes& successes);
+
 struct Measurement {
   Tally tally;
   double seconds = 0;
-  LatencyHistogram put_latency_us = {};  // only in the workload `watch`
+  LatencyHistogram put_latency_us = {};     // only in the workload `watch`
+  std::optional<Successes> successes = {};  // only in the workload `contended`
 
   double per_second() const { return seconds > 0 ? static_cast<double>(tally.answered) / seconds : 0; }
 };

@@ -24,10 +24,20 @@ enum class Workload : uint8_t {
   kYcsbD,
   kYcsbE,
   kYcsbF,
-  kAppend,  // puts of new keys
-  kTail,    // reads of the latest keys of a group
-  kWatch,   // the time until a watcher hears of a put
+  kAppend,     // puts of new keys
+  kTail,       // reads of the latest keys of a group
+  kWatch,      // the time until a watcher hears of a put
+  kCas,        // conditional puts of different keys
+  kContended,  // compare-and-set on one key by all clients
 };
+
+// Such a workload needs a consistent bucket.
+inline bool has_conditions(Workload workload) {
+  return workload == Workload::kCas || workload == Workload::kContended;
+}
+
+// The workload `cas` keeps the revision of every key in memory.
+inline constexpr uint64_t kCasKeysMax = 100'000'000;
 
 inline constexpr std::chrono::milliseconds kWarmUpDefault{1000};
 

@@ -13,9 +13,10 @@ struct Tally {
   LatencyHistogram latency_us;  // of what was answered, and of what wasn't sent as long as it waited
   uint64_t answered = 0;        // in time: what still was under way at the end has its latency alone
   uint64_t errors = 0;
-  uint64_t unknown = 0;  // neither answered nor an error
-  uint64_t misses = 0;   // of the answered
-  uint64_t unsent = 0;   // at a fixed rate: due, but as many as may be were under way until the end
+  uint64_t unknown = 0;    // neither answered nor an error
+  uint64_t misses = 0;     // of the answered
+  uint64_t unsent = 0;     // at a fixed rate: due, but as many as may be were under way until the end
+  uint64_t conflicts = 0;  // false conditions; the operation was then tried again
   std::string last_error;
 
   void add(const Tally& other) {
@@ -25,6 +26,7 @@ struct Tally {
     unknown += other.unknown;
     misses += other.misses;
     unsent += other.unsent;
+    conflicts += other.conflicts;
     if (!other.last_error.empty()) last_error = other.last_error;
   }
 

@@ -37,8 +37,16 @@ Result<std::string> value_of(const PutVerb& verb) {
   return verb.value;
 }
 
+// With --json, a script gets the present revision of a false condition without a second request. It is
+// nested as in an HTTP error, so that no script mistakes it for the revision of its own write.
+int fail_write(const Session& session, const Status& status) {
+  if (status.code() == StatusCode::kConditionFailed && session.target().json)
+    line_out(R"({"error":{"code":"CONDITION_FAILED","revision":)" + std::to_string(status.revision()) + "}}");
+  return fail(status);
+}
+
 int finish_write(const Session& session, const WriteFlags& flags, const Result<PutReceipt>& receipt) {
-  if (!receipt.ok()) return fail(receipt.status());
+  if (!receipt.ok()) return fail_write(session, receipt.status());
   if (flags.receipt || session.target().json) line_out(to_json(*receipt));
   return kDone;
 }
@@ -80,7 +88,7 @@ int run(Session& session, const IncrementVerb& verb) {
   if (!options.ok()) return fail(options.status());
   const Result<UpdateResult> result =
       session.store().update(verb.key, {Operation::increment(verb.amount)}, update_options_like(*options));
-  if (!result.ok()) return fail(result.status());
+  if (!result.ok()) return fail_write(session, result.status());
   const bool as_json = verb.write.receipt || session.target().json;
   line_out(as_json ? to_json(*result) : std::to_string(result->results.front().number));
   return kDone;

@@ -10,60 +10,62 @@ namespace ringkv::tools {
 namespace {
 
 Guidance kvctl_guidance() {
-  return {.groups = {{"Read and write keys", {"put", "get", "del", "incr", "exists", "scan", "watch"}},
-                     {"Manage buckets, export and import", {"bucket", "dump", "load"}},
-                     {"Back up and restore", {"backup", "restore"}},
-                     {"Check the cluster", {"status", "health", "ring", "stats", "hot", "wait"}},
-                     {"Inspect replication", {"explain", "local-get", "lag", "hints", "transfers"}},
-                     {"Add, remove and replace nodes", {"plan", "throttle"}},
-                     {"Repair and clean up", {"repair", "scrub", "purge", "compact"}},
-                     {"Secure the cluster", {"token", "join-token", "tls", "whoami"}},
-                     {"Test failures", {"fault"}}},
-          .synonyms = {{"set", "put"},
-                       {"rm", "del"},
-                       {"delete", "del"},
-                       {"increment", "incr"},
-                       {"incrby", "incr"},
-                       {"decr", "incr"},
-                       {"ls", "scan"},
-                       {"list", "scan"},
-                       {"keys", "scan"},
-                       {"range", "scan"},
-                       {"tail", "scan --follow"},
-                       {"subscribe", "watch"},
-                       {"members", "status"},
-                       {"nodes", "status"},
-                       {"ping", "status"},
-                       {"info", "status"},
-                       {"snapshot", "backup create"},
-                       {"backup ls", "list"},
-                       {"backup check", "verify"},
-                       {"export", "dump"},
-                       {"recover", "restore"},
-                       {"import", "load"},
-                       {"add", "plan join"},
-                       {"join", "plan join"},
-                       {"replace", "plan replace"},
-                       {"leave", "plan leave"},
-                       {"remove", "plan leave"},
-                       {"decommission", "plan leave"},
-                       {"commit", "plan commit"},
-                       {"cancel", "plan cancel"},
-                       {"version", "--version"},
-                       {"plan add", "join"},
-                       {"plan remove", "leave"},
-                       {"plan decommission", "leave"},
-                       {"plan apply", "commit"},
-                       {"bucket ls", "list"},
-                       {"bucket rm", "drop"},
-                       {"bucket delete", "drop"},
-                       {"user", "token"},
-                       {"token add", "create"},
-                       {"token ls", "list"},
-                       {"token rm", "revoke"},
-                       {"token delete", "revoke"}},
-          .destructive = {"del", "purge", "bucket drop", "plan leave", "ring force", "token revoke",
-                          "join-token revoke", "backup prune"}};
+  return {
+      .groups = {{"Read and write keys", {"put", "get", "del", "incr", "exists", "scan", "watch", "lock"}},
+                 {"Manage buckets, export and import", {"bucket", "dump", "load"}},
+                 {"Back up and restore", {"backup", "restore"}},
+                 {"Check the cluster", {"status", "health", "ring", "stats", "hot", "wait"}},
+                 {"Inspect replication", {"explain", "local-get", "lag", "hints", "transfers"}},
+                 {"Add, remove and replace nodes", {"plan", "throttle"}},
+                 {"Repair and clean up", {"repair", "scrub", "purge", "compact"}},
+                 {"Secure the cluster", {"token", "join-token", "tls", "whoami"}},
+                 {"Test failures", {"fault"}}},
+      .synonyms = {{"set", "put"},
+                   {"rm", "del"},
+                   {"delete", "del"},
+                   {"increment", "incr"},
+                   {"incrby", "incr"},
+                   {"decr", "incr"},
+                   {"ls", "scan"},
+                   {"list", "scan"},
+                   {"keys", "scan"},
+                   {"range", "scan"},
+                   {"tail", "scan --follow"},
+                   {"subscribe", "watch"},
+                   {"flock", "lock"},
+                   {"members", "status"},
+                   {"nodes", "status"},
+                   {"ping", "status"},
+                   {"info", "status"},
+                   {"snapshot", "backup create"},
+                   {"backup ls", "list"},
+                   {"backup check", "verify"},
+                   {"export", "dump"},
+                   {"recover", "restore"},
+                   {"import", "load"},
+                   {"add", "plan join"},
+                   {"join", "plan join"},
+                   {"replace", "plan replace"},
+                   {"leave", "plan leave"},
+                   {"remove", "plan leave"},
+                   {"decommission", "plan leave"},
+                   {"commit", "plan commit"},
+                   {"cancel", "plan cancel"},
+                   {"version", "--version"},
+                   {"plan add", "join"},
+                   {"plan remove", "leave"},
+                   {"plan decommission", "leave"},
+                   {"plan apply", "commit"},
+                   {"bucket ls", "list"},
+                   {"bucket rm", "drop"},
+                   {"bucket delete", "drop"},
+                   {"user", "token"},
+                   {"token add", "create"},
+                   {"token ls", "list"},
+                   {"token rm", "revoke"},
+                   {"token delete", "revoke"}},
+      .destructive = {"del", "purge", "bucket drop", "plan leave", "ring force", "token revoke",
+                      "join-token revoke", "backup prune"}};
 }
 
 std::string kvctl_exit_codes() {
@@ -73,7 +75,8 @@ std::string kvctl_exit_codes() {
          help_entry("3", "The request failed, and nothing was written") +
          help_entry("4", "UNKNOWN_OUTCOME: the write may have been applied; retry with --op-id") +
          help_entry("5", "FORBIDDEN, such as a refused login, certificate or request") +
-         help_entry("6", "The key has several values (siblings); get --json prints them all");
+         help_entry("6", "The key has several values (siblings); get --json prints them all") +
+         help_entry("125", "kvctl lock has lost its lease, and has ended its command");
 }
 
 }  // namespace
@@ -113,6 +116,7 @@ CommandLine::CommandLine() {
   add_exists();
   add_scan();
   add_watch();
+  add_lock();
   add_load();
   add_dump();
   add_backup();
@@ -178,7 +182,8 @@ std::vector<std::string> CommandLine::words(const CLI::App& verb) const {
 }
 
 std::variant<Invocation, int> CommandLine::parse(int argc, const char* const* argv) {
-  if (const auto exit_code = tools::parse(app_, argc, argv, kvctl_guidance())) return *exit_code;
+  if (const auto exit_code = tools::parse(app_, take_lock_command(argc, argv), argv, kvctl_guidance()))
+    return *exit_code;
   target_.timeout = timeout_.value_or(kRequestTimeoutDefault);
   try {
     for (const Maker& maker : makers_) {

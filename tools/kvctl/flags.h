@@ -10,6 +10,7 @@
 
 #include "ringkv/admin.h"
 #include "ringkv/backup.h"
+#include "ringkv/lock.h"
 #include "ringkv/store.h"
 #include "tools/common/login.h"
 #include "tools/formats/options.h"
@@ -35,6 +36,7 @@ struct WriteFlags {
   std::optional<std::chrono::milliseconds> ttl;
   std::string operation_id;
   bool receipt = false;
+  std::optional<uint64_t> if_revision;  // 0 stands for --if-absent
 };
 
 struct PutVerb {
@@ -93,6 +95,13 @@ struct WatchVerb {
   std::string key;
   std::string after;  // the cursor of a state that is not printed again
   bool once = false;
+};
+
+struct LockVerb {
+  std::string name;
+  std::vector<std::string> command;
+  std::chrono::milliseconds lease = kLeaseDefault;
+  std::optional<std::chrono::milliseconds> wait;  // nothing: for ever
 };
 
 struct LoadVerb {
@@ -326,7 +335,7 @@ using Verb =
                  ListTokensVerb, RevokeTokenVerb, WhoAmIVerb, CreateJoinTokenVerb, ListJoinTokensVerb,
                  RevokeJoinTokenVerb, TlsStatusVerb, TlsCaVerb, EnableTlsVerb, RequireTlsVerb, RotateCaVerb,
                  IncrementVerb, CreateBackupVerb, ListBackupsVerb, VerifyBackupVerb, PruneBackupsVerb,
-                 CompareBackupVerb, RestoreVerb, HotVerb, WatchVerb>;
+                 CompareBackupVerb, RestoreVerb, HotVerb, LockVerb, WatchVerb>;
 
 struct Invocation {
   Target target;

@@ -142,15 +142,19 @@ void CommandLine::add_buckets() {
 
   CLI::App& create = verb(bucket, "create", "Create a bucket",
                           "kvctl bucket create sessions --conflict lww --ttl 30m\n"
+                          "kvctl bucket create names --conflict consistent\n"
                           "kvctl bucket create mail --separator /");
   add_words(create, {{"NAME", "The bucket's name: 1 to 64 of A-Z a-z 0-9 . _ -"}});
   create
       .add_option(
           "--conflict", bucket_.conflict,
           "How concurrent puts are resolved. siblings keeps all their values until a later put replaces "
-          "them. lww (last write wins) keeps only the value with the latest timestamp (default: siblings)")
-      ->transform(CLI::IsMember({"siblings", "lww"}, CLI::ignore_case).description(""))
-      ->type_name("siblings|lww");
+          "them. lww (last write wins) keeps only the value with the latest timestamp. consistent puts the "
+          "reads and writes of each key into one order, and allows conditions such as --if-absent. It needs "
+          "a majority of the key's owners, and takes no --r or --w. After the first consistent bucket, the "
+          "cluster can't be downgraded to release 0.2.0 (default: siblings)")
+      ->transform(CLI::IsMember({"siblings", "lww", "consistent"}, CLI::ignore_case).description(""))
+      ->type_name("siblings|lww|consistent");
   add_replica_count(create, "--r", bucket_.r,
                     "Replicas that must answer a get. \"all\" is stored as the current N");
   add_replica_count(create, "--w", bucket_.w,

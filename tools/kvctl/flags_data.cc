@@ -1,4 +1,5 @@
 #include <charconv>
+#include <optional>
 
 #include "ringkv/text.h"
 #include "tools/common/home_path.h"
@@ -13,12 +14,25 @@ std::string expanded_path(const std::string& argument, const std::string& path) 
   return *std::move(expanded);
 }
 
+template <class Integer>
+std::optional<Integer> integer_in(const std::string& text) {
+  Integer number = 0;
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
+  if (error != std::errc() || end != text.data() + text.size()) return std::nullopt;
+  return number;
+}
+
 int64_t amount_from(const std::string& text) {
-  int64_t amount = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), amount);
-  if (error != std::errc() || end != text.data() + text.size())
-    throw CLI::ValidationError("N", display_key(text) + " isn't a whole number that fits into 64 bits");
-  return amount;
+  if (const std::optional<int64_t> amount = integer_in<int64_t>(text)) return *amount;
+  throw CLI::ValidationError("N", display_key(text) + " isn't a whole number that fits into 64 bits");
+}
+
+uint64_t revision_of_flag(const std::string& text) {
+  if (const std::optional<uint64_t> revision = integer_in<uint64_t>(text)) return *revision;
+  throw CLI::ValidationError(
+      "--if-revision",
+      display_key(text) +
+          " isn't a revision; give the number that kvctl get --json prints for a key of a consistent bucket");
 }
 
 }  // namespace
@@ -28,11 +42,29 @@ void CommandLine::add_context_flag(CLI::App& verb, WriteFlags& write) {
           "--context",
           [&write](const std::string& text) { write.context = Context(decoded_base64("--context", text)); },
           "Replace the versions that a get returned with this context. An empty context replaces nothing. "
-          "Without this flag, kvctl reads the key first")
+          "Without this flag, kvctl reads the key first. In a consistent bucket, a context is a condition, "
+          "like --if-revision")
       ->type_name("CONTEXT");
 }
 
+void CommandLine::add_condition_flags(CLI::App& verb, WriteFlags& write) {
+  CLI::Option* if_absent = verb.add_flag_callback(
+      "--if-absent", [&write] { write.if_revision = 0; },
+      "Write only if the key does not exist, and otherwise exit with 1. It needs a consistent bucket");
+  verb.add_option_function<std::string>(
+          "--if-revision",
+          [&write](const std::string& text) { write.if_revision = revision_of_flag(as_typed(text)); },
+          "Write only if the key has this revision, and otherwise exit with 1. get --json prints the "
+          "revision, "
+          "which is 0 for an absent key. It needs a consistent bucket")
+      ->type_name("N")
+      ->excludes(if_absent);
+  // Otherwise --if-absent=false would be accepted, and would make the write unconditional.
+  if_absent->disable_flag_override();
+}
+
 void CommandLine::add_write_flags(CLI::App& verb, WriteFlags& write) {
+  add_condition_flags(verb, write);
   add_replica_count(
       verb, "--w", write.w,
       "Replicas that must acknowledge the write (default: the bucket's setting, normally a quorum)");
@@ -51,7 +83,8 @@ void CommandLine::add_write_flags(CLI::App& verb, WriteFlags& write) {
 void CommandLine::add_put() {
   CLI::App& put = verb(app_, "put", "Store a value",
                        "kvctl put greeting hello\n"
-                       "date | kvctl put now -");
+                       "date | kvctl put now -\n"
+                       "kvctl --bucket names put ada 17 --if-absent");
   add_words(put, {key_word(),
                   {"VALUE", "The value's bytes, or - to read them from standard input. Omit it with --file",
                    true}});
@@ -77,7 +110,7 @@ void CommandLine::add_get() {
            "Print a key's value\n"
            "Only the value's bytes are printed, with no newline added. If the key has several concurrent "
            "values (siblings), the exit code is 6; --json prints them all, with the context. A hash or set "
-           "is printed as JSON.",
+           "is printed as JSON. In a consistent bucket, --json also prints the key's revision.",
            "kvctl get greeting --json");
   add_words(get, {key_word()});
   add_replica_count(get, "--r", get_.r,
@@ -132,7 +165,7 @@ Verb CommandLine::given_delete(const CLI::App& del) {
   if (delete_from_input_ && std::erase(typed, "-0") > 0) delete_list_.raw = true;
   const std::string flag = delete_from_input_ ? "--stdin" : "--prefix";
   if (!typed.empty()) throw CLI::ValidationError(flag, "it takes the place of KEY; give one of them");
-  for (const char* of_one_key : {"--context", "--op-id", "-v"}) {
+  for (const char* of_one_key : {"--context", "--if-absent", "--if-revision", "--op-id", "-v"}) {
     if (del.count(of_one_key) > 0)
       throw CLI::ValidationError(of_one_key, "it is for one key, not for " + flag);
   }

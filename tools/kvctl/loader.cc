@@ -128,6 +128,7 @@ void Loader::skip(const Position& position) {
 }
 
 // The first value of a key is a blind put, which replaces what is there; further ones are put beside it.
+// In a consistent bucket each value replaces the one before, and an empty context would demand an absent key.
 void Loader::submit(const JobPointer& job) {
   if (job->is_import) {
     return whole_keys_.import_key(
@@ -136,11 +137,14 @@ void Loader::submit(const JobPointer& job) {
         [this, job](const Result<PutReceipt>& receipt) { on_answer(job, receipt.status()); });
   }
   PutOptions options = options_;
-  if (job->next_value > 0) options.context = Context();
+  if (job->next_value > 0 && !job->is_consistent) options.context = Context();
   options.operation_id = job->operation_id;
   options.ttl = ttl_of(job->entry, job->next_value, clock_.now_ms());
   store_.put(job->entry.key, job->entry.values[job->next_value], options,
-             [this, job](const Result<PutReceipt>& receipt) { on_answer(job, receipt.status()); });
+             [this, job](const Result<PutReceipt>& receipt) {
+               if (receipt.ok()) job->is_consistent = receipt->revision != 0;
+               on_answer(job, receipt.status());
+             });
 }
 
 // The first import of a cluster is FORBIDDEN if a member runs release 0.1.0, and UNAVAILABLE if one is

@@ -77,6 +77,7 @@ class Loader {
     bool is_import = false;
     bool tries_imports = false;  // It is the first import, and nothing else is under way.
     size_t next_value = 0;
+    bool is_consistent = false;  // The receipt of the first value tells it.
     uint32_t tries = 0;
     std::string operation_id = {};  // the next put repeats that one
     uint32_t repetitions = 0;

@@ -29,9 +29,16 @@ std::string value_text(const VersionInfo& version) {
          human_bytes(version.value.size()) + ")";
 }
 
+// A delete in a consistent bucket writes an empty value that expired in the first millisecond of 1970.
+bool is_delete_marker(const VersionInfo& version) {
+  return version.expires_at_ms == uint64_t{1} && version.value.empty();
+}
+
 Row version_row(const VersionInfo& version) {
+  const bool is_marker = is_delete_marker(version);
   return {"  " + version.dot, utc_text(version.time_us / 1000), version.source,
-          version.expires_at_ms ? "expires " + utc_text(*version.expires_at_ms) : "", value_text(version)};
+          version.expires_at_ms && !is_marker ? "expires " + utc_text(*version.expires_at_ms) : "",
+          is_marker ? "deleted (marker)" : value_text(version)};
 }
 
 std::string versions_text(const std::vector<VersionInfo>& versions) {

@@ -21,6 +21,8 @@ ExitCode exit_code_of(const Status& status) {
       return kDone;
     case StatusCode::kNotFound:
       return kNotFound;
+    case StatusCode::kConditionFailed:
+      return kConditionNotMet;
     case StatusCode::kInvalidArgument:
     case StatusCode::kTooLarge:
       return kWrongUse;
@@ -123,7 +125,8 @@ Result<PutOptions> Session::write_options(const WriteFlags& flags) {
   }
   PutOptions options = put_options();
   options.context = flags.context;
-  options.read_first = !flags.context;
+  options.if_revision = flags.if_revision;
+  options.read_first = !flags.context && !flags.if_revision;
   options.w = *w;
   options.durability = flags.durability;
   options.primary = flags.primary;

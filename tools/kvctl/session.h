@@ -20,6 +20,7 @@ enum ExitCode : int {
   kUnknown = 4,
   kForbidden = 5,
   kSeveralValues = 6,
+  kLeaseLost = 125,  // far from the others, because kvctl lock also passes on its command's codes
 };
 
 ExitCode exit_code_of(const Status& status);

@@ -11,7 +11,8 @@ inline UpdateOptions update_options_like(const PutOptions& put) {
           .durability = put.durability,
           .primary = put.primary,
           .operation_id = put.operation_id,
-          .timeout = put.timeout};
+          .timeout = put.timeout,
+          .if_revision = put.if_revision};
 }
 
 }  // namespace ringkv::tools

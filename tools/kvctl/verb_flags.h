@@ -52,7 +52,13 @@ class CommandLine {
   void add_range_flags(CLI::App& scan);
   void add_watch();
   static void add_context_flag(CLI::App& verb, WriteFlags& write);
+  static void add_condition_flags(CLI::App& verb, WriteFlags& write);
   static void add_write_flags(CLI::App& verb, WriteFlags& write);
+
+  // flags_lock.cc
+  void add_lock();
+  // If the verb is lock, this takes the words after "--" as they are. Returns how many words CLI11 may read.
+  int take_lock_command(int argc, const char* const* argv);
 
   // flags_files.cc
   void add_load();
@@ -109,6 +115,7 @@ class CommandLine {
   ExistsVerb exists_;
   ScanVerb scan_;
   WatchVerb watch_;
+  LockVerb lock_;
   LoadVerb load_;
   DumpVerb dump_;
   std::optional<FileFormat> dump_format_;

@@ -26,6 +26,9 @@ int run(Session& session, const ScanVerb& verb);
 // watch.cc
 int run(Session& session, const WatchVerb& verb);
 
+// lock/lock.cc. It connects by itself, after it has started a process.
+int run(const Target& target, const LockVerb& verb);
+
 // dump.cc
 int run(Session& session, const DumpVerb& verb);
 

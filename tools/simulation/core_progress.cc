@@ -101,6 +101,9 @@ bool CoreProgress::ask_and_judge(const Machines& core, bool is_last) {
     const bool served = is_served_by(members, bucket, key);
     ring_.sightings().saw(served ? sighting::kCoreServesKey : sighting::kCoreLacksKey);
   }
+  // The nodes may replace their rings while time passes, so all keys are chosen before that.
+  ring_.demand_registers(
+      [&](const std::string& key) { return is_served_by(members, ring_.registers()->bucket(), key); }, asked);
   return true;
 }
 

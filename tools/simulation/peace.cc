@@ -63,7 +63,22 @@ void Peace::demand() {
   if (!ring_.violation() && ring_.user_load() != nullptr) ring_.note(ring_.user_load()->verdict());
   if (!ring_.violation()) ring_.note(check_history(ring_.history(), ring_.facts()));
   if (!ring_.violation()) ring_.note(check_peace(ring_.history(), last_reads, ring_.facts()));
+  demand_registers();
   if (!ring_.violation() && ring_.twin() != nullptr) refuse_twin(*ring_.twin());
+}
+
+// It writes, so it comes after the checks of rest.
+void Peace::demand_registers() {
+  std::vector<uint32_t> members;
+  for (uint32_t node = 0; node < ring_.nodes().size(); ++node) {
+    if (ring_.is_there(*ring_.nodes()[node])) members.push_back(node);
+  }
+  const RingFacts facts = ring_.facts();
+  ring_.demand_registers(
+      [&](const std::string& key) {
+        return facts.rings->quorum_without(ring_.registers()->bucket(), key, facts.gone);
+      },
+      std::move(members));
 }
 
 // And all must be as well afterwards as before.
@@ -115,6 +130,7 @@ void Peace::accept_losses() {
   if (ring_.gone().empty() && (ring == nullptr || ring->preference_list(0).size() > 1)) return;
   for (const auto& node : ring_.nodes()) {
     if (!node->serving() || node->life()->wholeness().incomplete() == 0) continue;
+    if (ring_.registers() != nullptr) ring_.registers()->on_loss_accepted(*node);
     node->accept_loss();
     ring_.sightings().saw(sighting::kLossAccepted);
   }
@@ -267,8 +283,10 @@ size_t Peace::connections_max() const {
   const size_t users = ring_.user_load() == nullptr ? 0 : ring_.user_load()->clients();
   const size_t updaters = ring_.update_load() == nullptr ? 0 : ring_.update_load()->client_names().size();
   const size_t watchers = ring_.watch_load() == nullptr ? 0 : ring_.watch_load()->client_names().size();
+  const size_t of_registers =
+      ring_.registers() == nullptr ? 0 : ring_.registers()->load().client_names().size();
   constexpr size_t kOfColdKeys = 1;
-  return ring_.workload().client_names().size() + kOfColdKeys + users + updaters + watchers +
+  return ring_.workload().client_names().size() + kOfColdKeys + users + updaters + watchers + of_registers +
          kConnectionsPerPeer * ring_.nodes().size();
 }
 

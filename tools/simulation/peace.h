@@ -32,6 +32,7 @@ class Peace {
   Statistics convergence_figures() const;
   void check_at_rest(const Statistics& converged);
   void refuse_twin(Twin& twin);
+  void demand_registers();
   size_t connections_max() const;
 
   SimulatedRing& ring_;

@@ -52,6 +52,8 @@ void add_what_runs(CLI::App& app, SeedFlags& flags) {
                "The racks form two or three groups, with round trips of 150 to 300 ms between them");
   app.add_flag("--ordered", flags.ordered,
                "Clients also use an ordered bucket, read and follow ranges, and watch keys");
+  app.add_flag("--consistent", flags.consistent,
+               "Clients also use registers, counters and leases in a consistent bucket");
 }
 
 void add_how(CLI::App& app, SeedFlags& flags) {
@@ -145,7 +147,8 @@ SimulationSettings settings_of(const SeedFlags& flags) {
                               .updates = flags.updates || flags.ageing,
                               .ageing = flags.ageing,
                               .long_links = flags.long_links,
-                              .ordered = flags.ordered};
+                              .ordered = flags.ordered,
+                              .consistent = flags.consistent};
   if (!flags.only_faults.empty()) settings.only_faults = chosen_strikes(flags);
   if (!flags.only_operations.empty()) settings.only_operations = *chosen_operations(flags);
   return settings;
@@ -160,6 +163,7 @@ std::string command_of(const SeedFlags& flags, uint64_t seed) {
   if (flags.ageing) command += " --ageing";
   if (flags.long_links) command += " --long-links";
   if (flags.ordered) command += " --ordered";
+  if (flags.consistent) command += " --consistent";
   if (!flags.only_faults.empty()) command += cat(" --only-faults ", flags.only_faults);
   if (!flags.only_operations.empty()) command += cat(" --only-operations ", flags.only_operations);
   if (!flags.plant.empty()) command += cat(" --plant ", flags.plant);

@@ -23,6 +23,7 @@ struct SeedFlags {
   bool ageing = false;
   bool long_links = false;
   bool ordered = false;
+  bool consistent = false;
   uint32_t jobs = 1;
   std::string only_faults;      // empty: all; "none"; or names of strikes with commas between them
   std::string only_operations;  // empty: all; "none"; or numbers and ranges

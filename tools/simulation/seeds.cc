@@ -179,6 +179,8 @@ bool Seeds::met_everything() const {
 // A loss is accepted for what is healed; a core may always be found; none is overloaded, or meets a twin.
 bool Seeds::is_of_mode(std::string_view what) const {
   if (what.starts_with("ordered: ")) return settings_.ordered;
+  if (what.starts_with("consistent: "))
+    return settings_.consistent && !what.starts_with("consistent: an answer was excused");
   if (settings_.ageing || what.starts_with("ageing: "))
     return settings_.ageing && what.starts_with("ageing: ");
   if (settings_.mode == Mode::kSafety) return !what.starts_with("liveness: ");

@@ -9,6 +9,7 @@
 #include "gossip/cluster_clock.h"
 #include "storage/record/storage_key.h"
 #include "storage/typed/typed_state.h"
+#include "tools/simulation/history/ordered_buckets.h"
 #include "tools/simulation/long_links.h"
 #include "tools/simulation/machines/state_text.h"
 
@@ -54,6 +55,10 @@ bool is_dropped(const Life& life, std::string_view storage_key) {
          !life.convergence().former().held().contains(partition);
 }
 
+std::string consistent_bucket_of(const SimulationSettings& settings) {
+  return std::string(settings.ordered ? kOrderedConsistentBucket : kConsistentBucket);
+}
+
 bool has_folded_counter(std::string_view bytes) {
   const Result<Record> record = decode_record(bytes);
   if (!record.ok()) return false;
@@ -92,6 +97,7 @@ SimulatedRing::SimulatedRing(const SimulationSettings& settings)
   if (settings_.make_workload) add_user_load();
   if (settings_.updates) add_update_load();
   if (settings_.ordered) add_watch_load();
+  if (settings_.consistent) add_registers();
   add_nemesis();
   if (settings.mode == Mode::kSafety && world_.happens(faults_.twin)) add_twin();
 }
@@ -128,6 +134,9 @@ void SimulatedRing::add_nemesis() {
   }
   if (watch_load_ != nullptr) {
     for (std::string& name : watch_load_->client_names()) setting.clients.push_back(std::move(name));
+  }
+  if (registers_ != nullptr) {
+    for (std::string& name : registers_->load().client_names()) setting.clients.push_back(std::move(name));
   }
   if (settings_.long_links) spread_out(setting.clients);
   setting.requests_under_way = [this] { return workload_->under_way() > 0; };
@@ -182,6 +191,10 @@ void SimulatedRing::add_node(uint32_t number) {
                                                    std::string_view value) {
     note_write(name, family, key, value);
   };
+  settings.on_synced = [this, name = settings.name](Family family, std::string_view key,
+                                                    std::string_view value) {
+    if (registers_ != nullptr && family == Family::kData) registers_->on_synced(name, key, value);
+  };
   settings.on_directory_broken = [this, number](const Status& why) {
     note(*nodes_[number], Violation{"directory", why.message()});
   };
@@ -208,10 +221,14 @@ void SimulatedRing::note_write(const std::string& machine, Family family, std::s
   };
   if (family == Family::kData && settings_.ageing && has_folded_counter(value))
     sightings_.saw(sighting::kFoldStored);
+  if (family == Family::kData && registers_ != nullptr) registers_->on_write(key, value);
   if (family == Family::kData) return note_stamps(key, value);
   const std::optional<HintEntry> hint = parse_hint(key, value);
   CHECK(hint.has_value());
   note_stamps(hint->storage_key, hint->record);
+  if (registers_ != nullptr &&
+      parse_storage_key(hint->storage_key)->bucket == stored_name_in_run(registers_->bucket()))
+    note(Violation{"I15", cat(machine, " keeps a hint for the consistent bucket")});
   hints_.wrote(machine, *hint, now());
 }
 
@@ -257,6 +274,7 @@ void SimulatedRing::add_workload() {
   settings.only = settings_.only_operations;
   settings.user_bucket = settings_.make_workload != nullptr;
   settings.typed_bucket = settings_.updates;
+  if (settings_.consistent) settings.consistent_bucket = consistent_bucket_of(settings_);
   settings.ordered = settings_.ordered;
   settings.credentials = credentials();
   workload_ = std::make_unique<Workload>(world_, network_, history_, std::move(settings));
@@ -306,6 +324,26 @@ void SimulatedRing::add_watch_load() {
   for (uint32_t i = 0; i < settings_.nodes; ++i)
     settings.nodes.push_back({nodes_[i]->name(), nodes_[i]->client_addresses()});
   watch_load_ = std::make_unique<WatchLoad>(world_, network_, history_, std::move(settings));
+}
+
+void SimulatedRing::add_registers() {
+  RegisterLoad::Settings settings{.bucket = consistent_bucket_of(settings_),
+                                  .may_write = [this] { return workload_->is_at_work(); },
+                                  .calls_per_second = settings_.operations_per_second,
+                                  .seed = hash_bytes(settings_.seed, "registers"),
+                                  .credentials = credentials()};
+  for (const auto& node : nodes_) settings.nodes.push_back(node->client_addresses());
+  registers_ = std::make_unique<RegisterRun>(
+      RegisterRun::Cluster{world_, network_, history_, ring_history_, nodes_}, std::move(settings));
+}
+
+void SimulatedRing::demand_registers(const std::function<bool(const std::string& key)>& is_owed,
+                                     std::vector<uint32_t> nodes) {
+  if (registers_ == nullptr || violation_) return;
+  note(registers_->demand_service(is_owed, std::move(nodes), [this](Duration duration) {
+    pass(duration);
+    return !violation_;
+  }));
 }
 
 void SimulatedRing::end_waits() {
@@ -374,6 +412,7 @@ void SimulatedRing::pass(Duration duration) {
     for (const Time step_end = std::min(end, events_.now() + kStep); events_.now() < step_end;) {
       events_.run_until(std::min(step_end, events_.now() + kTimeStep));
       look_at_lives();
+      if (registers_ != nullptr) registers_->look();
     }
     look_at_nodes();
   }

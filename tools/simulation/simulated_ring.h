@@ -3,6 +3,7 @@
 #pragma once
 
 #include <algorithm>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -14,6 +15,7 @@
 #include "tools/simulation/checkers/checkers.h"
 #include "tools/simulation/checkers/cluster_watch.h"
 #include "tools/simulation/checkers/copies_checker.h"
+#include "tools/simulation/consistent/register_run.h"
 #include "tools/simulation/history/hint_ledger.h"
 #include "tools/simulation/history/ring_history.h"
 #include "tools/simulation/history/stamp_ledger.h"
@@ -49,6 +51,9 @@ class SimulatedRing {
   void end_tls_changes();
   // After the workload has stopped, lets time pass until the last waits have ended or are overdue.
   void end_waits();
+  // L6 for the keys of the consistent bucket that are owed, through the nodes with these numbers.
+  void demand_registers(const std::function<bool(const std::string& key)>& is_owed,
+                        std::vector<uint32_t> nodes);
 
   // The first promise that was found broken; what is found later counts no more.
   const std::optional<Violation>& violation() const { return violation_; }
@@ -79,6 +84,7 @@ class SimulatedRing {
   UserLoad* user_load() const { return user_load_.get(); }        // nullptr: none
   UpdateLoad* update_load() const { return update_load_.get(); }  // the same
   WatchLoad* watch_load() const { return watch_load_.get(); }     // the same
+  RegisterRun* registers() const { return registers_.get(); }     // the same
   Twin* twin() const { return twin_.get(); }                      // the same
   Nemesis& nemesis() const { return *nemesis_; }
   Strikes& strikes() { return strikes_; }
@@ -97,6 +103,7 @@ class SimulatedRing {
   void add_user_load();
   void add_update_load();
   void add_watch_load();
+  void add_registers();
   std::vector<Address> client_addresses() const;
   void spread_out(const std::vector<std::string>& clients);
   void add_nemesis();
@@ -150,6 +157,7 @@ class SimulatedRing {
   std::unique_ptr<UserLoad> user_load_;
   std::unique_ptr<UpdateLoad> update_load_;
   std::unique_ptr<WatchLoad> watch_load_;
+  std::unique_ptr<RegisterRun> registers_;
   std::unique_ptr<Nemesis> nemesis_;
   std::unique_ptr<Twin> twin_;
   std::optional<Violation> violation_;

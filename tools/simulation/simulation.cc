@@ -67,6 +67,7 @@ SimulationResult simulate(const SimulationSettings& settings) {
   if (ageing) ageing->demand_short_floors();
   if (!ring.violation() && ring.update_load() != nullptr)
     ring.note(ring.update_load()->verdict(*ring.facts().stamps));
+  if (!ring.violation() && ring.registers() != nullptr) ring.note(ring.registers()->verdict());
   if (!ring.violation()) check_ring_changes(ring);
   if (!ring.violation()) ring.note(ring.hints().check(ring.history(), ring.facts()));
   return ring.result();

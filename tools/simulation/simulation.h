@@ -37,6 +37,7 @@ struct SimulationSettings {
   bool ageing = false;      // Many restarts take turns with calm times (ageing.h). Clients also update.
   bool long_links = false;  // The machines form groups that are far apart (long_links.h).
   bool ordered = false;     // Clients also use an ordered bucket, read ranges and watch keys.
+  bool consistent = false;  // Clients also use a consistent bucket (consistent/register_run.h).
 };
 
 struct SimulationResult {

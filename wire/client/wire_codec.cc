@@ -39,8 +39,9 @@ void write_frame(const Message& message, FrameType type, uint64_t epoch, std::st
 // ---- request bodies, one pair of functions each
 
 // Each kind of write needs a case, so that none travels as a plain put by mistake.
+template <class Request>
 struct FieldOfWrite {
-  wire::ClientRequest& request;
+  Request& request;
 
   wire::Put* operator()(const PutValue&) const { return request.mutable_put(); }
   wire::Put* operator()(const Delete&) const { return request.mutable_put(); }
@@ -48,8 +49,17 @@ struct FieldOfWrite {
   wire::Put* operator()(const EncodedImport&) const { return request.mutable_import_put(); }
 };
 
+// A release without conditions would skip a new field of Put, and then write unconditionally.
+wire::Put& message_for(const ClientPut& put, wire::ClientRequest& request) {
+  if (!put.if_revision) return *std::visit(FieldOfWrite<wire::ClientRequest>{request}, put.change);
+  request.mutable_routing();
+  wire::ConditionalWrite& conditional = *request.mutable_conditional_write();
+  conditional.set_if_revision(*put.if_revision);
+  return *std::visit(FieldOfWrite<wire::ConditionalWrite>{conditional}, put.change);
+}
+
 void fill(const ClientPut& put, wire::ClientRequest& request) {
-  wire::Put& message = *std::visit(FieldOfWrite{request}, put.change);
+  wire::Put& message = message_for(put, request);
   message.set_bucket(put.bucket);
   message.set_key(put.key);
   message.set_tombstone(put.is_delete());
@@ -66,7 +76,8 @@ void fill(const ClientPut& put, wire::ClientRequest& request) {
   message.set_token(put.token);
 }
 
-Result<ClientRequest::Body> body_from(const wire::Put& message, WriteChange change) {
+Result<ClientRequest::Body> body_from(const wire::Put& message, WriteChange change,
+                                      std::optional<uint64_t> if_revision) {
   ClientPut put;
   put.bucket = message.bucket();
   put.key = message.key();
@@ -85,7 +96,25 @@ Result<ClientRequest::Body> body_from(const wire::Put& message, WriteChange chan
   put.read_first = message.read_first();
   put.seen = message.seen();
   put.token = message.token();
+  put.if_revision = if_revision;
   return ClientRequest::Body(std::move(put));
+}
+
+template <class Request>
+bool has_write(const Request& request) {
+  return request.has_put() || request.has_update() || request.has_import_put();
+}
+
+template <class Request>
+Result<ClientRequest::Body> write_from(const Request& request, std::string_view value,
+                                       std::optional<uint64_t> if_revision) {
+  if (request.has_put() && request.put().tombstone()) return body_from(request.put(), Delete(), if_revision);
+  if (request.has_put()) return body_from(request.put(), PutValue{std::string(value)}, if_revision);
+  if (request.has_update())
+    return body_from(request.update(), EncodedUpdate{std::string(value)}, if_revision);
+  if (request.has_import_put())
+    return body_from(request.import_put(), EncodedImport{std::string(value)}, if_revision);
+  return invalid_argument("a conditional write of a kind that this version doesn't know");
 }
 
 void fill(const ClientGet& get, wire::ClientRequest& request) {
@@ -118,6 +147,7 @@ void fill_scan(const ClientScan& scan, wire::Scan& message) {
   range.set_all_acknowledged(scan.exported->all_acknowledged);
   range.set_allow_ordered(scan.exported->allow_ordered);
   range.set_first_key(scan.exported->first_key);
+  range.set_knows_consistent_buckets(scan.exported->knows_consistent_buckets);
 }
 
 void fill(const ClientScan& scan, wire::ClientRequest& request) {
@@ -129,8 +159,8 @@ ClientScan body_from(const wire::Scan& message) {
   ClientScan scan{message.bucket(), message.prefix(), message.after(), message.limit(), message.values()};
   if (message.has_exported()) {
     const wire::ExportRange& range = message.exported();
-    scan.exported = ExportRange{range.first_token(), range.last_token(), range.all_acknowledged(),
-                                range.allow_ordered(), range.first_key()};
+    scan.exported = ExportRange{range.first_token(),   range.last_token(), range.all_acknowledged(),
+                                range.allow_ordered(), range.first_key(),  range.knows_consistent_buckets()};
   }
   scan.from = message.from();
   scan.until = message.until();
@@ -311,9 +341,10 @@ void fill(const ClientStatistics& statistics, wire::ClientRequest& request) {
 }
 
 void fill(const ClientCreateBucket& create, wire::ClientRequest& request) {
-  if (create.bucket.separator.empty()) return request.set_create_bucket(encode_bucket(create.bucket));
+  if (create.bucket.separator.empty() && create.bucket.conflict != "consistent")
+    return request.set_create_bucket(encode_bucket(create.bucket));
   request.mutable_routing();
-  request.set_create_ordered_bucket(encode_bucket(create.bucket));
+  request.set_create_special_bucket(encode_bucket(create.bucket));
 }
 
 Result<ClientRequest::Body> create_bucket_from(std::string_view bytes) {
@@ -353,10 +384,9 @@ Result<ClientRequest::Body> body_from(const wire::Security& message) {
 
 Result<ClientRequest::Body> body_from(const wire::ClientRequest& request, std::string_view value) {
   using Body = ClientRequest::Body;
-  if (request.has_put() && request.put().tombstone()) return body_from(request.put(), Delete());
-  if (request.has_put()) return body_from(request.put(), PutValue{std::string(value)});
-  if (request.has_update()) return body_from(request.update(), EncodedUpdate{std::string(value)});
-  if (request.has_import_put()) return body_from(request.import_put(), EncodedImport{std::string(value)});
+  if (request.has_conditional_write())
+    return write_from(request.conditional_write(), value, request.conditional_write().if_revision());
+  if (has_write(request)) return write_from(request, value, std::nullopt);
   if (!value.empty()) return invalid_argument("a request with values that isn't a put");
   if (request.has_get()) return Body(body_from(request.get()));
   if (request.has_scan()) return Body(body_from(request.scan()));
@@ -372,7 +402,7 @@ Result<ClientRequest::Body> body_from(const wire::ClientRequest& request, std::s
     return Body(ClientStatistics{request.statistics().node(), request.statistics().reset_latencies()});
   if (request.has_buckets()) return Body(ClientBuckets{});
   if (request.has_create_bucket()) return create_bucket_from(request.create_bucket());
-  if (request.has_create_ordered_bucket()) return create_bucket_from(request.create_ordered_bucket());
+  if (request.has_create_special_bucket()) return create_bucket_from(request.create_special_bucket());
   if (request.has_change_bucket()) return Body(body_from(request.change_bucket()));
   if (request.has_routing()) return Body(ClientRouting{});
   if (request.has_fault()) return body_from(request.fault());
@@ -426,13 +456,13 @@ void WireCodec::encode(const Welcome& welcome, uint64_t epoch, std::string& out)
   message.set_node(welcome.node.value);
   message.set_name(welcome.name);
   message.set_boot(welcome.boot.value);
+  message.set_takes_conditions(welcome.takes_conditions);
   write_frame(message, FrameType::kWelcome, epoch, out);
 }
 
 void WireCodec::encode_refusal(const Status& why, std::string& out) {
-  messages_->refusal.set_code(static_cast<uint32_t>(why.code()));
+  fill_code_and_reason(why, messages_->refusal);
   messages_->refusal.set_message(why.message());
-  messages_->refusal.set_reason(reason_to_send(why));
   write_frame(messages_->refusal, FrameType::kRefused, 0, out);
 }
 
@@ -484,14 +514,15 @@ Result<Welcome> WireCodec::decode_welcome(const Frame& frame) {
     if (!parsed.ok()) return parsed.status();
     const wire::Status& refusal = **parsed;
     const bool known = refusal.code() > 0 && refusal.code() <= static_cast<uint32_t>(StatusCode::kOutOfSpace);
-    return with_reason_from(
+    return with_details_from(
         refusal,
         {known ? static_cast<StatusCode>(refusal.code()) : StatusCode::kForbidden, refusal.message()});
   }
   const auto parsed = parse(frame, FrameType::kWelcome, "welcome", parser, messages_->welcome);
   if (!parsed.ok()) return parsed.status();
   const wire::Welcome& message = **parsed;
-  return Welcome{message.protocol(), {message.cluster()}, {message.node()}, message.name(), {message.boot()}};
+  return Welcome{message.protocol(), {message.cluster()}, {message.node()},
+                 message.name(),     {message.boot()},    message.takes_conditions()};
 }
 
 Result<ClientRequest> WireCodec::decode_client_request(const Frame& frame) {

@@ -32,6 +32,7 @@ struct Welcome {
   NodeId node;
   std::string name;
   Boot boot;
+  bool takes_conditions = true;  // Releases before 0.3.0 must not be sent a write with `if_revision`.
 };
 
 // Keeps one message object of each type for reuse, so one a loop.

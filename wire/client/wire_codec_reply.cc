@@ -124,6 +124,7 @@ void fill(const PutReceipt& receipt, wire::ClientReply& reply, ValueList&) {
   message.set_epoch(receipt.epoch);
   message.set_context(receipt.context.bytes());
   message.set_operation_id(receipt.operation_id);
+  message.set_revision(receipt.revision);
   for (const Acknowledgement& ack : receipt.acks) {
     wire::Acknowledgement& item = *message.add_acks();
     item.set_node(ack.node);
@@ -133,7 +134,8 @@ void fill(const PutReceipt& receipt, wire::ClientReply& reply, ValueList&) {
 }
 
 Result<ClientReply::Body> body_from(const wire::Receipt& message) {
-  PutReceipt receipt{message.epoch(), Context(message.context()), {}, message.operation_id()};
+  PutReceipt receipt{
+      message.epoch(), Context(message.context()), {}, message.operation_id(), message.revision()};
   receipt.acks.reserve(static_cast<size_t>(message.acks_size()));
   for (const wire::Acknowledgement& item : message.acks()) {
     if (item.kind() > static_cast<uint32_t>(Acknowledgement::Kind::kHint))
@@ -149,6 +151,7 @@ void fill(const GetResult& result, wire::ClientReply& reply, ValueList& values) 
   message.set_epoch(result.epoch);
   message.set_unconfirmed(result.unconfirmed);
   message.set_expires_at_ms(result.expires_at_ms);
+  message.set_revision(result.revision);
   if (result.group_token) message.set_group_token(*result.group_token);
   fill_type(result, message);
   for (const std::string& value : result.values) {
@@ -161,6 +164,7 @@ GetResult body_from(const wire::Values& message, ValueReader& values) {
   GetResult result{values_from(message.value_bytes(), values), Context(message.context()), message.epoch(),
                    message.unconfirmed(), message.expires_at_ms()};
   if (message.has_group_token()) result.group_token = message.group_token();
+  result.revision = message.revision();
   return with_type(std::move(result), message, values);
 }
 
@@ -370,9 +374,8 @@ void WireReplyCodec::encode(const ClientReply& reply, uint64_t request_number, s
   message.set_seen(reply.seen);
   if (!reply.outcome.empty()) message.set_outcome(reply.outcome);
   if (!reply.status.ok()) {
-    message.mutable_status()->set_code(static_cast<uint32_t>(reply.status.code()));
+    fill_code_and_reason(reply.status, *message.mutable_status());
     message.mutable_status()->set_message(reply.status.message());
-    message.mutable_status()->set_reason(reason_to_send(reply.status));
   }
   ValueList values;
   std::visit(
@@ -419,7 +422,7 @@ Result<ClientReply> WireReplyCodec::decode(const Frame& frame, std::string_view 
   if (message.status().code() > static_cast<uint32_t>(StatusCode::kOutOfSpace))
     return invalid_argument(cat("a reply with unknown status ", message.status().code()));
   if (const wire::Status& status = message.status(); status.code() != 0)
-    reply.status = with_reason_from(status, {static_cast<StatusCode>(status.code()), status.message()});
+    reply.status = with_details_from(status, {static_cast<StatusCode>(status.code()), status.message()});
   ValueReader values(earlier_values, frame.values);
   Result<ClientReply::Body> body = body_from(message, values);
   if (!body.ok()) return body.status();

@@ -150,8 +150,11 @@ void write_http_response(const HttpResponse& response, const HttpFraming& framin
   const auto view = [](std::string_view text) { return boost::beast::string_view(text.data(), text.size()); };
   http::response<http::empty_body> message;
   message.result(response.status);
-  message.insert(http::field::content_type, view(response.content_type));
-  message.insert(http::field::content_length, std::to_string(response.body.size()));
+  // In a 304, these two would describe the value that the client has kept.
+  if (response.status != kHttpNotModified) {
+    message.insert(http::field::content_type, view(response.content_type));
+    message.insert(http::field::content_length, std::to_string(response.body.size()));
+  }
   message.insert(http::field::cache_control, "no-store");
   message.insert("X-Content-Type-Options", "nosniff");
   if (!framing.keep_alive || framing.is_http_1_0)

@@ -32,6 +32,9 @@ struct HttpRequest {
   std::string body;
 };
 
+// A response with this status has no body.
+inline constexpr unsigned kHttpNotModified = 304;
+
 struct HttpResponse {
   unsigned status = 200;
   std::string_view content_type = "application/json";  // a string literal

@@ -13,8 +13,8 @@
 namespace ringkv {
 namespace {
 
-uint64_t remaining_us(Time deadline, Time now) {
-  return static_cast<uint64_t>(std::clamp(deadline - now, Duration::zero(), kPeerTimeoutMax).count());
+uint64_t timeout_us_of(Duration left) {
+  return static_cast<uint64_t>(std::clamp(left, Duration::zero(), kPeerTimeoutMax).count());
 }
 
 Duration timeout_from(uint64_t timeout_us) {
@@ -29,9 +29,11 @@ uint64_t request_number_of(const Message& message) {
 }
 
 template <class Message>
-constexpr bool kFrequent = std::is_same_v<Message, Probe> || std::is_same_v<Message, ProbeAck> ||
-                           std::is_same_v<Message, HintPut> || std::is_same_v<Message, ReplicaPut> ||
-                           std::is_same_v<Message, ReplicaPutAck> || std::is_same_v<Message, ReplicaGet>;
+constexpr bool kFrequent =
+    std::is_same_v<Message, Probe> || std::is_same_v<Message, ProbeAck> || std::is_same_v<Message, HintPut> ||
+    std::is_same_v<Message, ReplicaPut> || std::is_same_v<Message, ReplicaPutAck> ||
+    std::is_same_v<Message, ReplicaGet> || std::is_same_v<Message, RegisterPrepare> ||
+    std::is_same_v<Message, RegisterAccept>;
 
 // Calls `use` with an empty body. One of each frequent kind is kept, since making it costs more than
 // filling it; others may be large.
@@ -59,6 +61,7 @@ Status read_as(const Frame& frame, PeerIncoming& in, Time now, ReceivedPeerMessa
     if constexpr (requires { message.request; }) message.request = frame.request;
     if constexpr (requires { message.round; }) message.round = frame.request;
     if constexpr (requires { message.deadline; }) message.deadline = now + timeout_from(body.timeout_us());
+    if constexpr (requires { message.timeout; }) message.timeout = timeout_from(body.timeout_us());
     if constexpr (std::is_same_v<Message, ForwardedRequest>)
       message.body.timeout = timeout_from(body.timeout_us());
     received.ring = {body.lineage(), frame.epoch};
@@ -85,7 +88,8 @@ Status PeerCodec::encode(const PeerMessage& message, const SenderRing& ring, Tim
       [&]<class Message>(const Message& sent) {
         return with_body<Message>([&](auto& body) -> Status {
           fill(sent, body);
-          if constexpr (requires { sent.deadline; }) body.set_timeout_us(remaining_us(sent.deadline, now));
+          if constexpr (requires { sent.deadline; }) body.set_timeout_us(timeout_us_of(sent.deadline - now));
+          if constexpr (requires { sent.timeout; }) body.set_timeout_us(timeout_us_of(sent.timeout));
           body.set_lineage(ring.lineage);
           PeerFrameWriter frame(out, PeerBody<Message>::kFrameType, request_number_of(sent), ring.epoch);
           append_message(body, out);

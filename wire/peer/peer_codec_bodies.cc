@@ -29,7 +29,7 @@ std::string PeerIncoming::text(const std::string& bytes, size_t bytes_max, std::
 Status PeerIncoming::status(const peer_wire::Status& body) {
   const StatusCode code = choice(body.code(), StatusCode::kOutOfSpace, "status");
   if (code == StatusCode::kOk) return {};
-  return with_reason_from(body, {code, text(body.message(), kStatusMessageBytesMax, "status")});
+  return with_details_from(body, {code, text(body.message(), kStatusMessageBytesMax, "status")});
 }
 
 bool PeerIncoming::count(int items, size_t items_max, std::string_view what) {
@@ -49,9 +49,8 @@ Status PeerIncoming::result() const {
 }
 
 void fill_status(const Status& status, peer_wire::Status& body) {
-  body.set_code(static_cast<uint32_t>(status.code()));
+  fill_code_and_reason(status, body);
   body.set_message(status.message().substr(0, kStatusMessageBytesMax));
-  body.set_reason(reason_to_send(status));
 }
 
 }  // namespace ringkv

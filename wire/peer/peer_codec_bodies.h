@@ -43,6 +43,12 @@ class ProbeRequest;
 class Promise;
 class RangesOffered;
 class RangesTaken;
+class RegisterAccept;
+class RegisterPrepare;
+class RegisterPromise;
+class RegisterRead;
+class RegisterReadReply;
+class RegisterVote;
 class ReplicaGet;
 class ReplicaGetReply;
 class ReplicaPut;
@@ -171,6 +177,12 @@ RINGKV_PEER_MESSAGE(RetiredBatches);
 RINGKV_PEER_MESSAGE(Subscribe);
 RINGKV_PEER_MESSAGE(SubscribeAck);
 RINGKV_PEER_MESSAGE(Changed);
+RINGKV_PEER_MESSAGE(RegisterPrepare);
+RINGKV_PEER_MESSAGE(RegisterPromise);
+RINGKV_PEER_MESSAGE(RegisterAccept);
+RINGKV_PEER_MESSAGE(RegisterVote);
+RINGKV_PEER_MESSAGE(RegisterRead);
+RINGKV_PEER_MESSAGE(RegisterReadReply);
 
 #undef RINGKV_PEER_MESSAGE
 
@@ -195,5 +207,8 @@ Status append_values(const RoundWalk& walk, WireCodec&, std::string& out);
 Status append_values(const RoundSlice& slice, WireCodec&, std::string& out);
 Status append_values(const BootsEnded& ended, WireCodec&, std::string& out);
 Status append_values(const RetiredBatches& retired, WireCodec&, std::string& out);
+Status append_values(const RegisterPromise& promise, WireCodec&, std::string& out);
+Status append_values(const RegisterAccept& accept, WireCodec&, std::string& out);
+Status append_values(const RegisterReadReply& reply, WireCodec&, std::string& out);
 
 }  // namespace ringkv

@@ -26,8 +26,8 @@ Status refusal_from(const Frame& frame) {
   Status parsed = parse_peer_body(frame, FrameType::kPeerRefused, body);
   if (!parsed.ok()) return parsed;
   const bool known = body.code() > 0 && body.code() <= static_cast<uint32_t>(StatusCode::kOutOfSpace);
-  return with_reason_from(body, {known ? static_cast<StatusCode>(body.code()) : StatusCode::kForbidden,
-                                 body.message().substr(0, kStatusMessageBytesMax)});
+  return with_details_from(body, {known ? static_cast<StatusCode>(body.code()) : StatusCode::kForbidden,
+                                  body.message().substr(0, kStatusMessageBytesMax)});
 }
 
 template <class Body>

@@ -148,6 +148,7 @@ void fill(const ReplicaGetReply& reply, peer_wire::ReplicaGetReply& body) {
   if (!reply.blocked_by.empty() || !reply.hints.empty()) body.set_inspection(packed_inspection(reply));
   body.set_incomplete(!reply.whole);
   body.set_typed(reply.typed);
+  body.set_voted(reply.voted);
   body.set_unaudited(reply.unaudited);
   body.set_mark_number(reply.mark.number);
   body.set_mark_digest(reply.mark.digest);
@@ -170,6 +171,7 @@ ReplicaGetReply from_body(const peer_wire::ReplicaGetReply& body, PeerIncoming& 
   unpack_inspection(body.inspection(), reply, in);
   reply.whole = !body.incomplete();
   reply.typed = body.typed();
+  reply.voted = body.voted();
   reply.unaudited = body.unaudited();
   reply.mark = {body.mark_number(), body.mark_digest()};
   if (in.peek_values().empty()) return reply;

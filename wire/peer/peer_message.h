@@ -19,7 +19,9 @@ struct PeerMessageKinds {
                    Promise, Accept, Accepted, EpochAsked, EpochHeld, ReplicaPut, ReplicaPutAck, ReplicaGet,
                    ReplicaGetReply, ReplicaScan, ReplicaScanReply, ForwardedRequest, ForwardedReply, HintPut,
                    HintCovered, RoundCompare, RoundDigests, RoundOpen, RoundLeaves, RoundWalk, RoundSlice,
-                   RangesOffered, RangesTaken, BootsEnded, RetiredBatches, Subscribe, SubscribeAck, Changed>;
+                   RangesOffered, RangesTaken, BootsEnded, RetiredBatches, Subscribe, SubscribeAck, Changed,
+                   RegisterPrepare, RegisterPromise, RegisterAccept, RegisterVote, RegisterRead,
+                   RegisterReadReply>;
 };
 using PeerMessage = OneOf<PeerMessageKinds>;
 extern template struct OneOf<PeerMessageKinds>;

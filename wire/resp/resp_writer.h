@@ -30,6 +30,7 @@ class RespWriter {
   // Text for people: a verbatim string in RESP3.
   void text(std::string_view text);
   void null() { out_ += version_ == RespVersion::k3 ? "_\r\n" : "$-1\r\n"; }
+  void null_array() { out_ += version_ == RespVersion::k3 ? "_\r\n" : "*-1\r\n"; }
 
   // The elements must follow. RESP2 has arrays for all three.
   void array(size_t elements) { number_line('*', static_cast<int64_t>(elements)); }

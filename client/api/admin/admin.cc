@@ -4,6 +4,7 @@
 #include <random>
 
 #include "base/requests/client_message.h"
+#include "base/text.h"
 #include "client/api/admin/drop_progress.h"
 #include "client/api/admin/plan_sizes.h"
 #include "client/api/calls/reply_result.h"
@@ -74,10 +75,9 @@ Result<std::vector<BucketInfo>> Admin::buckets() {
 Status Admin::create_bucket(const BucketInfo& bucket) {
   ClientReply reply = ask({ClientCreateBucket{bucket}, {}});
   if (!lacks_ordered_buckets(reply)) return std::move(reply.status);
-  return forbidden(
-      "the node runs a release before 0.3.0, which has no ordered buckets, so nothing was created; upgrade "
-      "all "
-      "members first");
+  return forbidden(cat("the node runs a release before 0.3.0, which has no ",
+                       bucket.separator.empty() ? "consistent" : "ordered",
+                       " buckets, so nothing was created; upgrade all members first"));
 }
 
 Status Admin::drop_bucket(std::string_view name) {

@@ -3,6 +3,7 @@
 #include <cstring>
 #include <utility>
 
+#include "base/requests/revision_context.h"
 #include "storage/record/record_codec.h"
 
 namespace ringkv {
@@ -82,6 +83,11 @@ void SeenContexts::note(const Key& key, const ClientReply& reply, std::string_vi
 void SeenContexts::note(const KeyIdentity& key, KeyTag tag, std::string_view context) {
   if (context.empty()) return;
   const Index known = find(key);
+  if (revision_in(context)) {
+    // What is known of the key comes from a dropped bucket of the same name.
+    if (known != kNone) replace(entries_[known], "");
+    return;
+  }
   if (known != kNone) {
     make_newest(known);
     if (entries_[known].context == context) return;

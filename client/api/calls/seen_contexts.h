@@ -49,6 +49,7 @@ class SeenContexts {
 
   // `context`: encoded, from an answer about the key. Joined with what is there, since a late answer of a
   // replica that was behind must not take anything back; what is empty or doesn't decode changes nothing.
+  // Nothing is remembered of a key in a consistent bucket, whose writes follow each other anyway.
   void note(const KeyIdentity& key, KeyTag tag, std::string_view context);
 
   // Encoded; empty: nothing that is remembered.

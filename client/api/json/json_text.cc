@@ -3,6 +3,7 @@
 #include <array>
 #include <ctime>
 
+#include "base/requests/revision_context.h"
 #include "client/api/json/json_document.h"
 #include "client/api/json/json_entries.h"
 #include "ringkv/text.h"
@@ -17,6 +18,11 @@ Json key_document(std::string_view key) {
   json["key_b64"] = base64(key);
   if (is_utf8(key)) json["key"] = key;
   return json;
+}
+
+// Revision 0 is shown too, so the context must tell whether the bucket is consistent.
+void add_revision(uint64_t revision, const Context& context, Json& json) {
+  if (revision != 0 || revision_in(context.bytes())) json["revision"] = revision;
 }
 
 std::string bytes_field_json(const std::string& name, const std::string& bytes, bool plain) {
@@ -107,6 +113,7 @@ std::string to_json(const NamedKey& key, const GetResult& result) {
   for (const std::string& value : result.values) json["values"].push_back(base64(value));
   json["context"] = base64(result.context.bytes());
   json["epoch"] = result.epoch;
+  add_revision(result.revision, result.context, json);
   if (result.expires_at_ms != 0) json["expires_at"] = utc_text(result.expires_at_ms);
   if (result.unconfirmed) json["unconfirmed"] = true;
   return with_fields(one_line(json), type_fields_json(result.type, result.entries));
@@ -161,6 +168,7 @@ std::string to_json(const PutReceipt& receipt) {
     json["acks"].push_back(std::move(entry));
   }
   json["operation_id"] = receipt.operation_id;
+  add_revision(receipt.revision, receipt.context, json);
   return one_line(json);
 }
 

@@ -2,10 +2,12 @@
 
 #include <algorithm>
 #include <chrono>
+#include <random>
 #include <string>
 #include <thread>
 #include <utility>
 
+#include "base/environment/random.h"
 #include "base/text.h"
 #include "client/api/calls/client_wording.h"
 
@@ -14,6 +16,8 @@ namespace {
 
 constexpr std::chrono::milliseconds kRepeatPause{50};
 constexpr std::chrono::milliseconds kWriteTryMin{100};
+constexpr std::chrono::milliseconds kContentionPauseMax{200};
+constexpr uint32_t kContentionDoublingsMax = 6;
 
 std::chrono::milliseconds time_until(std::chrono::steady_clock::time_point deadline) {
   return std::chrono::ceil<std::chrono::milliseconds>(deadline - std::chrono::steady_clock::now());
@@ -64,16 +68,14 @@ Result<PutReceipt> write_until_settled(Store& store, std::string_view key, const
   return still_unknown(key, receipt.status(), options.operation_id);
 }
 
-}  // namespace
-
-Result<PutReceipt> read_and_modify(Store& store, std::string_view key, const Store::Modifier& function,
-                                   const ModifyOptions& options) {
-  if (!function) return invalid_argument("modify needs a function, and this one is empty");
-  if (options.timeout.count() <= 0) return invalid_argument("the timeout must be longer than 0");
-  const auto timeout = std::min<std::chrono::milliseconds>(options.timeout, std::chrono::hours(24));
-  const auto deadline = std::chrono::steady_clock::now() + timeout;
-
-  Result<GetResult> read = store.get(key, {.bucket = options.bucket, .r = options.r, .timeout = timeout});
+// Reads, calls the function and writes, once. The deadline is moved by the time that the function takes.
+Result<PutReceipt> attempt_modification(Store& store, std::string_view key, const Store::Modifier& function,
+                                        const ModifyOptions& options,
+                                        std::chrono::steady_clock::time_point& deadline) {
+  Result<GetResult> read =
+      store.get(key, {.bucket = options.bucket,
+                      .r = options.r,
+                      .timeout = std::max(time_until(deadline), std::chrono::milliseconds(1))});
   if (!read.ok()) return read.status();
   if (read->type != ValueType::kString) {
     return invalid_argument(cat("key ", display_key(key), " holds a ", name_of(read->type),
@@ -82,14 +84,15 @@ Result<PutReceipt> read_and_modify(Store& store, std::string_view key, const Sto
   const std::chrono::milliseconds left = time_until(deadline);
   if (left.count() <= 0) {
     return unavailable(cat("key ", display_key(key), ": the read took the whole timeout of ",
-                           text_of(timeout), "; nothing was written"));
+                           text_of(options.timeout), "; nothing was written"));
   }
 
+  const auto called_at = std::chrono::steady_clock::now();
   const Modification change = function(read->values);
+  deadline += std::chrono::steady_clock::now() - called_at;
   const bool removes_nothing = change.kind() == Modification::Kind::kRemove && !read->found();
   if (change.kind() == Modification::Kind::kKeep || removes_nothing)
-    return PutReceipt{
-        .epoch = read->epoch, .context = std::move(read->context), .acks = {}, .operation_id = {}};
+    return PutReceipt{.epoch = read->epoch, .context = std::move(read->context), .revision = read->revision};
   return write_until_settled(store, key, change,
                              {.bucket = options.bucket,
                               .context = std::move(read->context),
@@ -98,6 +101,50 @@ Result<PutReceipt> read_and_modify(Store& store, std::string_view key, const Sto
                               .primary = options.primary,
                               .ttl = options.ttl,
                               .timeout = left});
+}
+
+// Returns a random pause after so many lost attempts. Its unit is the time that the last one took, which
+// grows with the number of contenders. Its bound shrinks as the deadline nears, so that a caller who has
+// waited long tries more often than the others.
+Duration contention_pause(uint32_t lost, Duration took, Duration left) {
+  thread_local SeededRandom random(std::random_device{}());
+  const Duration grown =
+      std::max<Duration>(took, std::chrono::milliseconds(1)) * (1 << std::min(lost, kContentionDoublingsMax));
+  const Duration longest = std::min<Duration>({grown, kContentionPauseMax, left / 16});
+  return Duration(random.below(static_cast<uint64_t>(longest.count()) + 1));
+}
+
+}  // namespace
+
+// Only CONDITION_FAILED leads to another attempt. write_until_settled() never returns it after an unknown
+// outcome.
+Result<PutReceipt> read_and_modify(Store& store, std::string_view key, const Store::Modifier& function,
+                                   const ModifyOptions& options) {
+  if (!function) return invalid_argument("modify needs a function, and this one is empty");
+  if (options.timeout.count() <= 0) return invalid_argument("the timeout must be longer than 0");
+  if (options.attempts == 0) return invalid_argument("modify needs at least 1 attempt");
+  ModifyOptions bounded = options;
+  bounded.timeout = std::min<std::chrono::milliseconds>(options.timeout, std::chrono::hours(24));
+  auto deadline = std::chrono::steady_clock::now() + bounded.timeout;
+  const auto time_left = [&deadline] {
+    return std::chrono::duration_cast<Duration>(deadline - std::chrono::steady_clock::now());
+  };
+
+  for (uint32_t attempts = 1;; ++attempts) {
+    const Duration left_before = time_left();
+    Result<PutReceipt> receipt = attempt_modification(store, key, function, bounded, deadline);
+    if (receipt.status().code() != StatusCode::kConditionFailed || attempts == options.attempts)
+      return receipt;
+    const Duration left = time_left();
+    const Duration took = left_before - left;
+    // An attempt that runs out of time would end with an unknown outcome instead of this definite one.
+    if (left <= std::max<Duration>(2 * took, std::min(kWriteTryMin, bounded.timeout / 2))) {
+      return receipt.status().with_message(cat(receipt.status().message(), "; the timeout of ",
+                                               text_of(bounded.timeout), " leaves no time for attempt ",
+                                               attempts + 1));
+    }
+    std::this_thread::sleep_for(contention_pause(attempts, took, left));
+  }
 }
 
 }  // namespace ringkv

@@ -22,6 +22,7 @@ Result<ClientRequest> write_request(std::string_view key, WriteChange change, co
   put.durability = options.durability;
   put.primary = options.primary;
   put.read_first = options.read_first;
+  put.if_revision = options.if_revision;
   if (options.ttl) {
     if (options.ttl->count() <= 0)
       return invalid_argument(cat("key ", display_key(key), ": the ttl must be longer than 0"));
@@ -56,7 +57,8 @@ Result<ClientRequest> update_request(std::string_view key, const std::vector<Ope
                         .durability = options.durability,
                         .primary = options.primary,
                         .operation_id = options.operation_id,
-                        .timeout = options.timeout});
+                        .timeout = options.timeout,
+                        .if_revision = options.if_revision});
 }
 
 ClientRequest get_request(std::string_view key, const GetOptions& options, bool values) {

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/requests/client_message.h"
+#include "base/requests/revision_context.h"
 #include "base/requests/whole_key_codec.h"
 #include "base/text.h"
 #include "client/api/calls/reply_result.h"
@@ -55,6 +56,7 @@ struct WholeKeys::ImportRun {
   ImportOptions options;
   Store::Callback<PutReceipt> done;
   size_t siblings_sent = 0;
+  bool is_consistent = false;  // The receipt of the first step tells it.
 };
 
 Result<ExportPage> WholeKeys::export_page(const ExportOptions& options) {
@@ -83,6 +85,7 @@ void WholeKeys::import_key(WholeKey whole, const ImportOptions& options, Store::
 }
 
 // One step carries as many siblings as fit into a frame. The first step replaces, and the others add.
+// In a consistent bucket every step replaces, and an empty context would demand an absent key.
 void WholeKeys::import_next(const std::shared_ptr<ImportRun>& run) {
   const bool is_first = run->siblings_sent == 0;
   std::vector<Sibling>& siblings = run->whole.siblings;
@@ -99,8 +102,11 @@ void WholeKeys::import_next(const std::shared_ptr<ImportRun>& run) {
                 .durability = Durability::kSynced,
                 .primary = true,
                 .read_first = is_first};
-  if (!is_first) put.context = "";
+  if (is_first) put.if_revision = run->options.if_revision;
+  if (!is_first && !run->is_consistent) put.context = "";
   run->store.submit({std::move(put), timeout_from(run->options.timeout)}, [run, is_first](ClientReply reply) {
+    if (const auto* receipt = std::get_if<PutReceipt>(&reply.body))
+      run->is_consistent = revision_in(receipt->context.bytes()).has_value();
     if (reply.status.ok() && run->siblings_sent < run->whole.siblings.size()) return import_next(run);
     if (reply.status.ok() || is_first) return run->done(result_from<PutReceipt>(std::move(reply)));
     run->done(unknown_outcome(cat("key ", display_key(run->whole.key),

@@ -30,6 +30,7 @@ void read_batch_write(JsonFields& fields, ClientPut& put) {
     if (ttl->count() == 0) fields.refuse("ttl", "must be at least 1ms");
     put.ttl_ms = ttl->count();
   }
+  put.if_revision = fields.revision("if_revision");
   if (const std::optional<std::string> text = fields.text("context")) {
     const Result<std::string> context = context_from_text(*text);
     if (!context.ok()) fields.refuse("context", cat("is wrong: ", context.status().message()));
@@ -41,7 +42,7 @@ void read_batch_write(JsonFields& fields, ClientPut& put) {
 Result<HttpBatchRun::Operation> batch_operation_from(const nlohmann::json& object, size_t index,
                                                      ClientGet get, ClientPut put) {
   static const std::vector<std::string> kKnown = {"op",        "key",     "key_b64", "value",
-                                                  "value_b64", "context", "ttl"};
+                                                  "value_b64", "context", "ttl",     "if_revision"};
   JsonFields fields(object, "ops[" + std::to_string(index) + "]", kKnown);
   fields.require("op");
   const std::string op = fields.text("op").value_or("");
@@ -49,7 +50,7 @@ Result<HttpBatchRun::Operation> batch_operation_from(const nlohmann::json& objec
   if (!key) fields.require("key");
   if (op == "delete") put.change = Delete();
   if (op == "get") {
-    refuse_batch_fields(fields, op, {"value", "value_b64", "context", "ttl"});
+    refuse_batch_fields(fields, op, {"value", "value_b64", "context", "ttl", "if_revision"});
   } else if (op == "put" || op == "delete") {
     read_batch_write(fields, put);
   } else {
@@ -66,6 +67,10 @@ Status check_batch_headers(const HttpRequest& request) {
   if (request.header("ringkv-operation-id") != nullptr)
     return invalid_argument(
         "a batch takes no Ringkv-Operation-Id: repeat each write by itself, with PUT or DELETE");
+  for (const char* name : {"If-Match", "If-None-Match"}) {
+    if (request.header(lower_case(name)) != nullptr)
+      return invalid_argument(cat("a batch takes no ", name, ": give each write its own field if_revision"));
+  }
   return check_unsupported_headers(request);
 }
 

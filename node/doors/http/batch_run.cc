@@ -30,6 +30,7 @@ std::string batch_result_json(const HttpResponse& response) {
   out.field("status").number(response.status);
   for (const HttpHeader& header : response.headers) {
     if (response.status == 404 && header.name == "Ringkv-Context") out.field("context").text(header.value);
+    if (response.status == 404 && header.name == "ETag") out.field("revision").number(0);
   }
   out.fields_of(response.body);
   out.end_object();
@@ -86,8 +87,8 @@ void HttpBatchRun::start(size_t index) {
     const auto admit_result = [this, key_bytes = get->key.size()](const GetResult& got) {
       return admit(key_bytes, got);
     };
-    return KeyOperations::get(*call_, std::move(*get), left, KeyOperations::Format::kJson, done,
-                              admit_result);
+    return KeyOperations::get(*call_, std::move(*get), left, KeyOperations::Format::kJson, Preconditions(),
+                              done, admit_result);
   }
   // The earlier write may still be applied, and would then replace this one.
   if (step.follows_unknown_write)

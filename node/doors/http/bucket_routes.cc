@@ -49,8 +49,8 @@ void handle_create_bucket(const HttpCallPtr& call, JsonFields& fields) {
                     .ttl_ms = settings.ttl_ms.value_or(0),
                     .separator = separator_of_body(fields)};
   bucket.conflict = fields.text("conflict").value_or(bucket.conflict);
-  if (bucket.conflict != "siblings" && bucket.conflict != "lww")
-    fields.refuse("conflict", cat("must be siblings or lww, not ", display_key(bucket.conflict)));
+  if (bucket.conflict != "siblings" && bucket.conflict != "lww" && bucket.conflict != "consistent")
+    fields.refuse("conflict", cat("must be siblings, lww or consistent, not ", display_key(bucket.conflict)));
   if (call->failed(fields.status())) return;
   make_change(call, ClientCreateBucket{bucket},
               [call, bucket] { call->respond({.status = 201, .body = bucket_json(bucket)}); });

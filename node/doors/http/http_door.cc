@@ -19,7 +19,7 @@
 
 namespace ringkv {
 
-HttpDoor::HttpDoor(const DoorSurroundings& node, const std::vector<std::string>& hosts)
+HttpDoor::HttpDoor(const DoorSurroundings& node, const std::vector<std::string>& hosts, PresentRing ring)
     : shared_{.node = node,
               .guard = BrowserGuard(hosts),
               .waits_max = node.transport.connections_max(kHttpListener) / 2} {
@@ -27,7 +27,7 @@ HttpDoor::HttpDoor(const DoorSurroundings& node, const std::vector<std::string>&
     shared_.node.budget.remove(connection);
     connections_.erase(connection);
   };
-  const auto operations = std::make_shared<KeyOperations>(node.random);
+  const auto operations = std::make_shared<KeyOperations>(node.random, std::move(ring));
   add_key_routes(routes(), operations, node.budget);
   add_watch_route(routes(), node.budget);
   add_batch_route(routes(), operations, node.clock, node.budget);

@@ -14,6 +14,7 @@
 #include "base/statistics/metrics.h"
 #include "node/doors/http/http_connection.h"
 #include "node/doors/http/http_routes.h"
+#include "node/doors/present_ring.h"
 #include "node/doors/request_door.h"
 
 namespace ringkv {
@@ -21,7 +22,8 @@ namespace ringkv {
 class HttpDoor final : public RequestDoor {
  public:
   // `hosts` are the names that it answers to; see BrowserGuard.
-  HttpDoor(const DoorSurroundings& node, const std::vector<std::string>& hosts);
+  HttpDoor(const DoorSurroundings& node, const std::vector<std::string>& hosts,
+           PresentRing ring = &no_present_ring);
 
   // The node adds the routes that look into it.
   HttpRoutes& routes() { return shared_.routes; }

@@ -1,6 +1,7 @@
 #include "node/doors/http/http_errors.h"
 
 #include "client/api/json/json_document.h"
+#include "node/doors/http/preconditions.h"
 
 namespace ringkv {
 namespace {
@@ -18,6 +19,8 @@ unsigned http_status_of(StatusCode code) {
     case StatusCode::kTooManySiblings:
     case StatusCode::kStaleEpoch:
       return 409;
+    case StatusCode::kConditionFailed:
+      return 412;
     case StatusCode::kTooLarge:
       return 413;
     case StatusCode::kOverloaded:
@@ -48,7 +51,11 @@ HttpResponse error_response(const Status& status) {
                 {"message", status.message()},
                 {"outcome", is_unknown ? "unknown" : "failed"}};
   if (!status.operation_id().empty()) error["operation_id"] = status.operation_id();
-  return response_with_error(http_status_of(status.code()), error);
+  const bool has_revision = status.code() == StatusCode::kConditionFailed;
+  if (has_revision) error["revision"] = status.revision();
+  HttpResponse response = response_with_error(http_status_of(status.code()), error);
+  if (has_revision) response.headers.push_back(entity_tag_header(status.revision()));
+  return response;
 }
 
 HttpResponse error_response(unsigned http_status, std::string_view code, std::string_view message) {

@@ -9,7 +9,8 @@
 
 namespace ringkv {
 
-// The HTTP status follows from the code. NOT_FOUND becomes 404.
+// The HTTP status follows from the code. NOT_FOUND becomes 404. CONDITION_FAILED becomes 412, with the
+// key's revision as the error's field "revision" and as the ETag.
 HttpResponse error_response(const Status& status);
 
 // For errors that have no Status code, or another HTTP status than their code has. Nothing was written.

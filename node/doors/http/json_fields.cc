@@ -1,6 +1,7 @@
 #include "node/doors/http/json_fields.h"
 
 #include <algorithm>
+#include <limits>
 #include <utility>
 
 #include "base/text.h"
@@ -112,6 +113,12 @@ std::optional<uint64_t> JsonFields::number(const std::string& name, uint64_t lea
   if (!value->is_number_unsigned() || value->get<uint64_t>() < least || value->get<uint64_t>() > most)
     return refuse(name, cat("must be a whole number from ", least, " to ", most));
   return value->get<uint64_t>();
+}
+
+std::optional<uint64_t> JsonFields::revision(const std::string& name) {
+  if (object_.contains(name) && find(name) == nullptr)
+    return refuse(name, "is null: give a revision, or 0 if the key must be absent");
+  return number(name, 0, std::numeric_limits<uint64_t>::max());
 }
 
 bool JsonFields::flag(const std::string& name) {

@@ -39,6 +39,8 @@ class JsonFields {
   // The field NAME as text, or its twin NAME_b64.
   std::optional<std::string> bytes(const std::string& name);
   std::optional<uint64_t> number(const std::string& name, uint64_t least, uint64_t most);
+  // The condition of a write. Null is an error here, because the write would lose its condition.
+  std::optional<uint64_t> revision(const std::string& name);
   // False if the field is absent.
   bool flag(const std::string& name);
   // A string that is written as for kvctl. It may be zero.

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/plants.h"
+#include "base/requests/revision_context.h"
 #include "base/requests/update_codec.h"
 #include "base/text.h"
 #include "client/api/calls/client_wording.h"
@@ -19,7 +20,9 @@ namespace {
 // A longer context could not be sent back within the limit of the request's header.
 constexpr size_t kContextInHeaderBytesMax = size_t{16} << 10;
 
-void add_context_header(const Context& context, HttpResponse& response) {
+void add_context_headers(const Context& context, HttpResponse& response) {
+  if (const std::optional<uint64_t> revision = revision_in(context.bytes()))
+    response.headers.push_back(entity_tag_header(*revision));
   if (!context.empty() && context.bytes().size() <= kContextInHeaderBytesMax)
     response.headers.push_back({"Ringkv-Context", base64(context.bytes())});
 }
@@ -56,7 +59,7 @@ HttpResponse get_response(const NamedKey& key, KeyOperations::Format format, Get
         got.values.size() > 1 ? siblings_response(key.key, got) : raw_response(std::move(got.values[0]));
     if (got.type != ValueType::kString) response.content_type = "application/json";
   }
-  add_context_header(got.context, response);
+  add_context_headers(got.context, response);
   response.headers.push_back({"Ringkv-Epoch", std::to_string(got.epoch)});
   if (got.found()) response.headers.push_back({"Ringkv-Type", std::string(name_of(got.type))});
   if (got.expires_at_ms != 0)
@@ -65,9 +68,20 @@ HttpResponse get_response(const NamedKey& key, KeyOperations::Format format, Get
   return response;
 }
 
+// Returns nothing if the get is to be answered as usual. A request that would get 404 ignores its conditions
+// (RFC 9110, section 13.2.1).
+std::optional<HttpResponse> precondition_response(const Preconditions& preconditions, const GetResult& got) {
+  const std::optional<uint64_t> revision = revision_in(got.context.bytes());
+  if (!revision || !got.found()) return std::nullopt;
+  const Result<Preconditions::ReadVerdict> verdict = preconditions.judge_read(*revision);
+  if (!verdict.ok()) return error_response(verdict.status());
+  if (*verdict == Preconditions::ReadVerdict::kProceed) return std::nullopt;
+  return HttpResponse{.status = kHttpNotModified, .headers = {entity_tag_header(*revision)}};
+}
+
 HttpResponse receipt_response(const PutReceipt& receipt, std::string body) {
   HttpResponse response{.body = std::move(body)};
-  add_context_header(receipt.context, response);
+  add_context_headers(receipt.context, response);
   response.headers.push_back({"Ringkv-Epoch", std::to_string(receipt.epoch)});
   response.headers.push_back({"Ringkv-Operation-Id", receipt.operation_id});
   return response;
@@ -98,6 +112,18 @@ HttpResponse write_response(const ClientPut& named, size_t operations, ClientRep
   return receipt_response(result->receipt, to_json(*result));
 }
 
+Status read_operation_id(const HttpRequest& request, ClientPut& put) {
+  const std::string* text = request.header("ringkv-operation-id");
+  if (text == nullptr) return {};
+  const std::optional<OperationName> name = operation_name_from(*text);
+  if (!name)
+    return invalid_argument(
+        cat("Ringkv-Operation-Id: ", display_key(*text), " isn't an id from an earlier answer"));
+  put.operation = name->operation;
+  put.first_tried = name->boot;
+  return {};
+}
+
 uint32_t replica_count(Parameters& parameters, std::string_view name) {
   return static_cast<uint32_t>(parameters.number(name, 1, std::numeric_limits<uint8_t>::max()).value_or(0));
 }
@@ -123,25 +149,20 @@ Result<std::string> context_from_text(std::string_view text) {
   return *std::move(context);
 }
 
-Status read_operation_id(const HttpRequest& request, ClientPut& put) {
-  const std::string* text = request.header("ringkv-operation-id");
-  if (text == nullptr) return {};
-  const std::optional<OperationName> name = operation_name_from(*text);
-  if (!name)
-    return invalid_argument(
-        cat("Ringkv-Operation-Id: ", display_key(*text), " isn't an id from an earlier answer"));
-  put.operation = name->operation;
-  put.first_tried = name->boot;
-  return {};
+Status read_shared_write_headers(const HttpRequest& request, ClientPut& put) {
+  if (Status status = read_operation_id(request, put); !status.ok()) return status;
+  const Result<std::optional<uint64_t>> revision = Preconditions(request).revision_for_write();
+  if (!revision.ok()) return revision.status();
+  put.if_revision = *revision;
+  return check_unsupported_headers(request);
 }
 
 // To ignore one of these headers would do something else than the client has asked for.
 Status check_unsupported_headers(const HttpRequest& request) {
-  for (const char* name : {"If-Match", "If-None-Match", "If-Unmodified-Since"}) {
-    if (request.header(lower_case(name)) == nullptr) continue;
-    return invalid_argument(cat(name,
-                                " promises compare-and-set, which ringkv doesn't have: send the "
-                                "Ringkv-Context of a get to replace exactly what you have seen"));
+  if (request.header("if-unmodified-since") != nullptr) {
+    return invalid_argument(
+        "If-Unmodified-Since isn't supported, because a key has no date: send If-Match in a consistent "
+        "bucket, or the Ringkv-Context of a get");
   }
   if (request.header("content-range") != nullptr)
     return invalid_argument("Content-Range isn't supported: a value is written whole");
@@ -173,12 +194,14 @@ size_t answer_bytes_of(const std::vector<std::string>& values, const std::vector
   return bytes;
 }
 
-void KeyOperations::get(const HttpCall& call, ClientGet get, Duration timeout, Format format, Respond respond,
-                        Admit admit) {
-  auto done = [key = get.key, bucket = get.bucket, format, respond = std::move(respond),
-               admit = std::move(admit)](ClientReply reply) {
+void KeyOperations::get(const HttpCall& call, ClientGet get, Duration timeout, Format format,
+                        Preconditions preconditions, Respond respond, Admit admit) {
+  auto done = [key = get.key, bucket = get.bucket, format, preconditions = std::move(preconditions),
+               respond = std::move(respond), admit = std::move(admit)](ClientReply reply) {
     auto* got = std::get_if<GetResult>(&reply.body);
     if (got == nullptr) return respond(key_error_response(reply.status));
+    if (std::optional<HttpResponse> response = precondition_response(preconditions, *got))
+      return respond(*std::move(response));
     if (const Status status = admit ? admit(*got) : Status(); !status.ok())
       return respond(error_response(status));
     respond(get_response({key, bucket}, format, std::move(*got)));
@@ -199,6 +222,12 @@ void KeyOperations::update(const HttpCall& call, ClientPut put, const Update& up
 
 void KeyOperations::submit_write(const HttpCall& call, ClientPut put, size_t operations, Duration timeout,
                                  Respond respond) {
+  // The node would refuse it too, but not in the terms of HTTP.
+  if (put.if_revision && is_known_to_refuse_conditions(ring_, put.bucket)) {
+    return respond(error_response(
+        invalid_argument("If-Match, If-None-Match and if_revision need a consistent bucket. In this bucket, "
+                         "send the Ringkv-Context of a get to replace exactly what you have seen")));
+  }
   if (!put.operation) put.operation = operation_ids_.next();
   auto done = [named = name_of_write(put), operations, respond = std::move(respond)](ClientReply reply) {
     respond(write_response(named, operations, std::move(reply)));

@@ -8,6 +8,7 @@
 #include <functional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "base/environment/random.h"
@@ -15,6 +16,8 @@
 #include "base/requests/update_codec.h"
 #include "client/api/calls/operation_ids.h"
 #include "node/doors/http/http_call.h"
+#include "node/doors/http/preconditions.h"
+#include "node/doors/present_ring.h"
 
 namespace ringkv {
 
@@ -24,8 +27,9 @@ Result<std::string> key_of_call(HttpCall& call);
 // A context in kvctl's spelling, or "none", which replaces nothing.
 Result<std::string> context_from_text(std::string_view text);
 
-// If the request has a Ringkv-Operation-Id, makes `put` a repetition of that write.
-Status read_operation_id(const HttpRequest& request, ClientPut& put);
+// Reads the headers that a put, a delete and an update share. A Ringkv-Operation-Id makes `put` a repetition
+// of that write. If-Match or If-None-Match gives it a condition.
+Status read_shared_write_headers(const HttpRequest& request, ClientPut& put);
 
 // Refuses the headers of a write that promise what ringkv can't do.
 Status check_unsupported_headers(const HttpRequest& request);
@@ -48,10 +52,11 @@ class KeyOperations {
   // May refuse a result before the time is spent to encode it.
   using Admit = std::function<Status(const GetResult&)>;
 
-  explicit KeyOperations(Random& random) : operation_ids_(random) {}
+  KeyOperations(Random& random, PresentRing ring) : operation_ids_(random), ring_(std::move(ring)) {}
 
-  static void get(const HttpCall& call, ClientGet get, Duration timeout, Format format, Respond respond,
-                  Admit admit = {});
+  // `preconditions` count only in a consistent bucket.
+  static void get(const HttpCall& call, ClientGet get, Duration timeout, Format format,
+                  Preconditions preconditions, Respond respond, Admit admit = {});
   // Gives the write an operation id, unless it repeats one.
   void write(const HttpCall& call, ClientPut put, Duration timeout, Respond respond);
   // The same for an update. `put` holds its key and its settings.
@@ -62,6 +67,7 @@ class KeyOperations {
                     Respond respond);
 
   OperationIds operation_ids_;
+  const PresentRing ring_;
 };
 
 }  // namespace ringkv

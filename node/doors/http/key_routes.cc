@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/requests/revision_context.h"
 #include "base/text.h"
 #include "client/api/json/json_entries.h"
 #include "client/api/json/json_writer.h"
@@ -31,7 +32,7 @@ void handle_get(const HttpCallPtr& call) {
   get.key = *std::move(key);
   KeyOperations::get(*call, std::move(get), timeout,
                      as_json ? KeyOperations::Format::kJson : KeyOperations::Format::kRaw,
-                     responder_of(call));
+                     Preconditions(call->request), responder_of(call));
 }
 
 Status read_write_headers(const HttpRequest& request, ClientPut& put) {
@@ -40,8 +41,7 @@ Status read_write_headers(const HttpRequest& request, ClientPut& put) {
     if (!context.ok()) return invalid_argument(cat("Ringkv-Context: ", context.status().message()));
     put.context = *std::move(context);
   }
-  if (Status status = read_operation_id(request, put); !status.ok()) return status;
-  return check_unsupported_headers(request);
+  return read_shared_write_headers(request, put);
 }
 
 void handle_write(KeyOperations& operations, const HttpCallPtr& call) {
@@ -79,6 +79,7 @@ void write_scan_entry(JsonWriter& out, const ScanEntry& entry, bool with_values)
     out.end_array();
   }
   if (!entry.context.empty()) out.field("context").base64_text(entry.context.bytes());
+  if (const auto revision = revision_in(entry.context.bytes())) out.field("revision").number(*revision);
   if (entry.expires_at_ms != 0) out.field("expires_at").text(utc_text(entry.expires_at_ms));
   write_type_fields(out, entry.type, entry.entries);
   out.end_object();

@@ -147,14 +147,16 @@ Result<Operation> update_operation_from(const nlohmann::json& object, size_t ind
 struct HttpUpdateBody {
   std::string key;
   Update update;
+  std::optional<uint64_t> if_revision = {};
 };
 
 Result<HttpUpdateBody> update_body_from(std::string_view text) {
   const Result<nlohmann::json> json = parse_json_body(text);
   if (!json.ok()) return json.status();
-  JsonFields fields(*json, "the body", {"key", "key_b64", "ops", "keep_going"});
+  JsonFields fields(*json, "the body", {"key", "key_b64", "ops", "keep_going", "if_revision"});
   HttpUpdateBody body{.key = required_bytes(fields, "key"), .update = {}};
   body.update.keep_going = fields.flag("keep_going");
+  body.if_revision = fields.revision("if_revision");
   fields.require("ops");
   const nlohmann::json* list = fields.list("ops");
   if (list != nullptr && list->empty()) fields.refuse("ops", "is empty");
@@ -172,9 +174,10 @@ Result<HttpUpdateBody> update_body_from(std::string_view text) {
 
 Status read_update_headers(const HttpRequest& request, ClientPut& put) {
   if (request.header("ringkv-context") != nullptr)
-    return invalid_argument("an update takes no Ringkv-Context, because it merges with concurrent updates");
-  if (Status status = read_operation_id(request, put); !status.ok()) return status;
-  return check_unsupported_headers(request);
+    return invalid_argument(
+        "an update takes no Ringkv-Context, because it merges with concurrent updates; in a consistent "
+        "bucket, send If-Match");
+  return read_shared_write_headers(request, put);
 }
 
 void handle_update(KeyOperations& operations, const HttpCallPtr& call) {
@@ -184,6 +187,9 @@ void handle_update(KeyOperations& operations, const HttpCallPtr& call) {
     return;
   Result<HttpUpdateBody> body = update_body_from(std::exchange(call->request.body, {}));
   if (call->failed(body.status())) return;
+  if (put.if_revision && body->if_revision && put.if_revision != body->if_revision)
+    return call->fail(invalid_argument("the body's if_revision differs from the condition in the headers"));
+  if (body->if_revision) put.if_revision = body->if_revision;
   put.key = std::move(body->key);
   operations.update(*call, std::move(put), body->update, timeout,
                     [call](const HttpResponse& response) { call->respond(response); });

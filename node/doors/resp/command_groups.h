@@ -27,6 +27,7 @@ RespCommands resp_walk_commands();
 RespCommands resp_connection_commands();
 RespCommands resp_server_commands();
 RespCommands resp_transaction_commands();
+RespCommands resp_watch_commands();
 RespCommands resp_refused_commands();
 
 // Answers the subcommand HELP of any command.

@@ -24,6 +24,7 @@ struct CommandTable {
     add("connection", resp_connection_commands());
     add("server", resp_server_commands());
     add("transactions", resp_transaction_commands());
+    add("transactions", resp_watch_commands());
     add("", resp_refused_commands());
     for (const RespCommand& row : rows) by_name.emplace(row.name, &row);
     CHECK(by_name.size() == rows.size());

@@ -121,6 +121,7 @@ void on_reset(const RespArguments&, RespSession& session, RespWriter& out) {
   session.caller.reset();
   session.version = RespVersion::k2;
   session.selection = {};
+  session.watch = {};
   session.client_name.clear();
   out.simple("RESET");
 }

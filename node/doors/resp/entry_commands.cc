@@ -117,7 +117,7 @@ RespCommands resp_hash_commands() {
       {"hset", -4, kOne, kRespWrites, On{on_hset, resp_reply_number}, "Set fields of a hash"},
       {"hmset", -4, kOne, kRespWrites, On{on_hset, resp_reply_ok}, "Set fields of a hash"},
       {"hsetnx", 4, kOne, kRespWrites, On{on_hsetnx, resp_reply_number},
-       "Set a new field; this is not a lock"},
+       "Set a new field; exact only in a consistent bucket"},
       {"hincrby", 4, kOne, kRespWrites, On{on_hincrby, resp_reply_number}, "Add to a counter in a hash"},
       {"hdel", -3, kOne, kRespWrites, On{on_names<Operation::Kind::kHashDelete>, resp_reply_number},
        "Delete fields of a hash"},

@@ -6,6 +6,7 @@
 #include <variant>
 
 #include "base/limits.h"
+#include "base/requests/revision_context.h"
 #include "node/doors/resp/resp_errors.h"
 
 namespace ringkv {
@@ -36,6 +37,7 @@ Status KeyBatch::start(RespRun& run) {
     if (const auto* action = std::get_if<RespOnKeys>(&command.call.command->action))
       command.mistake = selected.ok() ? plan(command, *action) : selected;
   }
+  must_get_revision_ = watched_ && (keys_.empty() || !keys_[0].writes);
   return advance(run);
 }
 
@@ -73,6 +75,12 @@ size_t KeyBatch::find_or_add_key(std::string_view name) {
 Status KeyBatch::advance(RespRun& run) {
   while (submitted_ < keys_.size() && run.unanswered() < kRespRequestsAtOnceMax) submit(run, submitted_++);
   if (run.unanswered() > 0) return {};
+  if (std::exchange(must_get_revision_, false)) {
+    run.submit(keys_.size(),
+               {ClientGet{.bucket = watched_->bucket, .key = watched_->key}, kRequestTimeoutDefault});
+    return {};
+  }
+  if (watched_) run.out().array(commands_.size());
   for (const Command& command : commands_) {
     reply(command, run);
     if (Status status = run.check_reply_bytes(); !status.ok()) return status;
@@ -83,14 +91,29 @@ Status KeyBatch::advance(RespRun& run) {
 void KeyBatch::submit(RespRun& run, size_t tag) {
   const Key& key = keys_[tag];
   const std::string& bucket = run.session().selection.bucket();
-  if (key.writes) return run.update(tag, bucket, key.name, key.operations, true);
+  if (key.writes)
+    return run.update(tag, bucket, key.name, key.operations, true,
+                      watched_ ? std::optional(watched_->revision) : std::nullopt);
   if (key.needs_value) return run.read(tag, key.name);
   run.submit(tag, {ClientGet{.bucket = bucket, .key = std::string(key.name), .values = false},
                    kRequestTimeoutDefault});
 }
 
+// Only the revision 0 can come back. The key may then have existed while the commands read it.
+bool KeyBatch::has_changed(const GetResult& got) const {
+  if (revision_in(got.context.bytes()) != watched_->revision) return true;
+  return watched_->revision == 0 && !keys_.empty() && keys_[0].outcome.results[0].number != 0;
+}
+
 Status KeyBatch::on_reply(RespRun& run, size_t tag, const ClientReply& reply) {
+  const bool is_revision = tag == keys_.size() && reply.status.ok();
+  if (is_revision ? has_changed(std::get<GetResult>(reply.body))
+                  : reply.status.code() == StatusCode::kConditionFailed) {
+    run.out().null_array();
+    return {};
+  }
   if (!reply.status.ok()) return reply.status;
+  if (is_revision) return advance(run);
   Key& key = keys_[tag];
   if (!key.writes && !key.needs_value) {
     key.outcome.results.push_back({.number = std::get<ExistsAnswer>(reply.body).found ? 1 : 0});
@@ -102,7 +125,7 @@ Status KeyBatch::on_reply(RespRun& run, size_t tag, const ClientReply& reply) {
     return corruption("the node sent a wrong number of results");
   key.outcome = *std::move(outcome);
   // The last result is used at once, and need not be counted.
-  if (run.unanswered() > 0 || submitted_ < keys_.size()) {
+  if (run.unanswered() > 0 || submitted_ < keys_.size() || must_get_revision_) {
     if (Status status = run.hold(reply.outcome.size() + memory_of_entries(key.outcome)); !status.ok())
       return status;
   }

@@ -1,11 +1,15 @@
 // Runs one command of the Redis port, or several commands of a transaction, with one request for each key.
 //
 // The operations on a key form one update, so they are atomic. If they only read, one get serves them all.
+//
+// After WATCH, the update has the watched revision as its condition. A batch that only reads gets the
+// revision after its read. Revisions never repeat, so if that is the watched one, the read has seen it too.
 #pragma once
 
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string_view>
 #include <utility>
 #include <vector>
@@ -14,6 +18,7 @@
 #include "base/requests/update_codec.h"
 #include "node/doors/resp/resp_command.h"
 #include "node/doors/resp/resp_run.h"
+#include "node/doors/resp/resp_watch.h"
 #include "ringkv/status.h"
 #include "ringkv/update.h"
 
@@ -21,6 +26,11 @@ namespace ringkv {
 
 class KeyBatch final : public RespJob {
  public:
+  KeyBatch() = default;
+  // The batch is a whole transaction, whose commands name no key but the watched one. It writes the reply of
+  // EXEC, which is null if the key has changed.
+  explicit KeyBatch(RespWatchedKey watched) : watched_(std::move(watched)) {}
+
   // The command's action must be RespOnKeys or RespLocal. A local one runs after all requests have ended.
   void add(RespCall call) { commands_.push_back({.call = std::move(call)}); }
 
@@ -48,6 +58,7 @@ class KeyBatch final : public RespJob {
   Status plan(Command& command, const RespOnKeys& action);
   size_t find_or_add_key(std::string_view name);
   Status advance(RespRun& run);
+  bool has_changed(const GetResult& got) const;
   void submit(RespRun& run, size_t tag);
   void reply(const Command& command, RespRun& run) const;
 
@@ -56,6 +67,8 @@ class KeyBatch final : public RespJob {
   std::map<std::string_view, size_t> key_numbers_;  // of all keys but the first
   size_t submitted_ = 0;
   int64_t arrived_at_ms_ = 0;
+  std::optional<RespWatchedKey> watched_;
+  bool must_get_revision_ = false;
 };
 
 }  // namespace ringkv

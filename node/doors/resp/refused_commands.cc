@@ -15,9 +15,6 @@ struct RefusedGroup {
 };
 
 constexpr std::array kRefusedGroups = {
-    RefusedGroup{"watch unwatch",
-                 "ringkv has no compare-and-set, because any node takes writes; use counters, hashes and "
-                 "sets, which merge by themselves"},
     RefusedGroup{"msetnx renamenx smove copy move swapdb", "ringkv can't change several keys atomically"},
     RefusedGroup{"eval eval_ro evalsha evalsha_ro script fcall fcall_ro function|load function|delete "
                  "function|list function|dump function|restore function|kill function|stats",

@@ -73,7 +73,8 @@ enum RespFlag : uint8_t {
   kRespBeforeLogin = 4,  // It needs no login, and is never queued in a transaction.
   kRespHasSubcommands = 8,
   kRespNeedsCrossKey = 16,
-  kRespSelects = 32,  // However it fails, its connection is left without a bucket.
+  kRespSelects = 32,       // However it fails, its connection is left without a bucket.
+  kRespChangesWatch = 64,  // It needs a consistent bucket, and holds back all later commands.
 };
 
 struct RespCommand {

@@ -27,8 +27,11 @@ bool is_from_browser(std::string_view name) {
 RespTask task_of(RespCall call, const RespSelection& selection) {
   RespTask task{.argument_bytes = resp_memory_of(call.arguments),
                 .may_write = (call.command->flags & kRespWrites) != 0};
-  call.for_each_key(
-      [&](size_t place) { task.keys.push_back(std::hash<std::string>()(call.arguments[place])); });
+  // A task without keys holds back the later commands.
+  if ((call.command->flags & kRespChangesWatch) == 0) {
+    call.for_each_key(
+        [&](size_t place) { task.keys.push_back(std::hash<std::string>()(call.arguments[place])); });
+  }
   task.job = resp_job_of(std::move(call), selection);
   return task;
 }
@@ -53,10 +56,18 @@ RespTask RespDispatcher::dispatch(RespArguments arguments) {
                                                         "it can't be atomic; a node with --resp-cross-key "
                                                         "carries it out key by key")));
   }
+  if ((command.flags & kRespChangesWatch) != 0) {
+    if (std::optional<RespTask> refusal = refuse_watch(command)) return *std::move(refusal);
+  }
   if (const auto* action = std::get_if<RespControl>(&command.action)) return control(*action);
   if (transaction_ && command.name == "reset") transaction_.reset();
   RespCall call{&command, std::move(arguments)};
   return transaction_ ? queue(std::move(call)) : task_of(std::move(call), session_.selection);
+}
+
+size_t RespDispatcher::held_bytes() const {
+  const std::optional<RespWatchedKey>& watched = session_.watch.watched;
+  return (transaction_ ? transaction_->held_bytes() : 0) + (watched ? watched->key.size() : 0);
 }
 
 // A connection that sends no AUTH logs in without a token at its first command, if the cluster allows that.
@@ -79,28 +90,48 @@ std::optional<RespTask> RespDispatcher::refuse_without_login(const RespCommand& 
   return refuse(&command, cat("NOAUTH ", caller.status().message()));
 }
 
+// A connection that has brought a watch into another bucket can still end it. As in Redis, a WATCH inside a
+// transaction doesn't abort it.
+std::optional<RespTask> RespDispatcher::refuse_watch(const RespCommand& command) {
+  if (session_.watch.is_empty() &&
+      is_known_to_refuse_conditions(session_.port.settings.ring, session_.selection.bucket()))
+    return refuse(&command, resp_error(resp_needs_consistent_bucket(command.name)));
+  if (transaction_ && command.name == "watch") return error_task("ERR WATCH inside MULTI is not allowed");
+  return std::nullopt;
+}
+
 RespTask RespDispatcher::control(RespControl control) {
   switch (control) {
     case RespControl::kMulti:
       if (transaction_) return error_task("ERR MULTI calls can not be nested");
-      transaction_.emplace(session_.port.settings.cross_key);
+      transaction_.emplace(session_);
       break;
     case RespControl::kDiscard:
       if (!transaction_) return error_task("ERR DISCARD without MULTI");
-      transaction_.reset();
+      end_transaction();
       break;
-    case RespControl::kExec: {
-      if (!transaction_) return error_task("ERR EXEC without MULTI");
-      if (transaction_->is_aborted())
-        return fail_exec("EXECABORT Transaction discarded because of previous errors.");
-      RespTask task{.job = transaction_->take_job(), .argument_bytes = held_bytes(), .may_write = true};
-      transaction_.reset();
-      return task;
-    }
+    case RespControl::kExec:
+      return exec();
     case RespControl::kQuit:
       return {.reply = "+OK\r\n", .then = RespTask::Then::kClose};
   }
   return {.reply = "+OK\r\n"};
+}
+
+RespTask RespDispatcher::exec() {
+  if (!transaction_) return error_task("ERR EXEC without MULTI");
+  if (transaction_->is_aborted())
+    return fail_exec("EXECABORT Transaction discarded because of previous errors.");
+  if (session_.watch.has_failed)
+    return fail_exec("EXECABORT Transaction discarded because a WATCH has failed.");
+  RespTask task{.job = transaction_->take_job(), .argument_bytes = held_bytes(), .may_write = true};
+  end_transaction();
+  return task;
+}
+
+void RespDispatcher::end_transaction() {
+  transaction_.reset();
+  session_.watch = {};
 }
 
 RespTask RespDispatcher::queue(RespCall call) {
@@ -125,7 +156,7 @@ RespTask RespDispatcher::refuse(const RespCommand* command, std::string_view err
 
 RespTask RespDispatcher::fail_exec(std::string_view error) {
   const bool fails_select = transaction_ && transaction_->has_select();
-  transaction_.reset();
+  end_transaction();
   return error_task(error, fails_select);
 }
 

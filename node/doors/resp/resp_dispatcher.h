@@ -36,12 +36,15 @@ class RespDispatcher {
   // Every earlier command without a key must have ended, because such a command may change the session.
   RespTask dispatch(RespArguments arguments);
 
-  // The memory that the open transaction takes.
-  size_t held_bytes() const { return transaction_ ? transaction_->held_bytes() : 0; }
+  // The memory that the open transaction and the watched key take.
+  size_t held_bytes() const;
 
  private:
   std::optional<RespTask> refuse_without_login(const RespCommand& command);
+  std::optional<RespTask> refuse_watch(const RespCommand& command);
   RespTask control(RespControl control);
+  RespTask exec();
+  void end_transaction();
   RespTask queue(RespCall call);
   RespTask refuse(const RespCommand* command, std::string_view error);
   RespTask fail_exec(std::string_view error);

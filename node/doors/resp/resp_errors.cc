@@ -88,6 +88,12 @@ Status resp_unsupported(std::string_view command, std::string_view reason) {
   return invalid_argument(cat("unsupported command '", name, "': ", reason));
 }
 
+Status resp_needs_consistent_bucket(std::string_view command) {
+  return resp_unsupported(command,
+                          "this bucket has no compare-and-set; SELECT one that was made with: kvctl bucket "
+                          "create NAME --conflict consistent");
+}
+
 std::string_view resp_shown(std::string_view argument) {
   return argument.substr(0, std::min(argument.find('\0'), kShownBytesMax));
 }

@@ -22,6 +22,7 @@ Status resp_invalid_expiry(std::string_view command);
 Status resp_unknown_command(const RespArguments& arguments);
 Status resp_unknown_subcommand(const RespArguments& arguments);
 Status resp_unsupported(std::string_view command, std::string_view reason);
+Status resp_needs_consistent_bucket(std::string_view command);
 
 // An argument as Redis shows it in an error: at most 128 bytes, and nothing from a zero byte on.
 std::string_view resp_shown(std::string_view argument);

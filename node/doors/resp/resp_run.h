@@ -87,7 +87,8 @@ class RespRun {
   // The reply has the outcome of one Operation::read().
   void read(size_t tag, std::string_view key);
   void update(size_t tag, std::string_view bucket, std::string_view key,
-              const std::vector<Operation>& operations, bool keep_going);
+              const std::vector<Operation>& operations, bool keep_going,
+              std::optional<uint64_t> if_revision = std::nullopt);
   size_t unanswered() const { return unanswered_; }
   // Counts bytes that the job keeps for its reply, and fails if they are too many.
   Status hold(size_t bytes);

@@ -12,6 +12,7 @@
 #include "node/doors/request_door.h"
 #include "node/doors/resp/resp_selection.h"
 #include "node/doors/resp/resp_settings.h"
+#include "node/doors/resp/resp_watch.h"
 #include "wire/resp/resp_writer.h"
 
 namespace ringkv {
@@ -33,6 +34,7 @@ struct RespSession {
   RespVersion version = RespVersion::k2;
   RespSelection selection = {};
   std::string client_name = {};
+  RespWatch watch = {};
 };
 
 }  // namespace ringkv

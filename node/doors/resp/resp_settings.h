@@ -4,14 +4,13 @@
 #include <functional>
 #include <string>
 
-#include "base/ring/ring_description.h"
 #include "base/ring/token.h"
+#include "node/doors/present_ring.h"
 
 namespace ringkv {
 
 struct RespSettings {
-  // Returns nullptr while the store is closed.
-  std::function<const RingDescription*()> ring = [] { return nullptr; };
+  PresentRing ring = &no_present_ring;
   TokenFunction token = &token_of;
   std::string node_name = {};
   bool cross_key = false;  // as Options::resp_cross_key

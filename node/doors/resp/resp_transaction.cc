@@ -95,7 +95,8 @@ Status RespTransaction::queue(RespCall call) {
 }
 
 Status RespTransaction::check_keys(const RespCall& call) {
-  if (cross_key_) return {};
+  if (session_.watch.watched) return check_watched_key(call);
+  if (session_.port.settings.cross_key) return {};
   bool is_on_one_key = !has_own_job(call);
   call.for_each_key([&](size_t place) {
     if (!key_) key_ = call.arguments[place];
@@ -107,13 +108,33 @@ Status RespTransaction::check_keys(const RespCall& call) {
                           "others key by key, and not atomically");
 }
 
+// Even --resp-cross-key allows no other key, because only the write of the watched one can have the
+// condition.
+Status RespTransaction::check_watched_key(const RespCall& call) const {
+  const RespWatchedKey& watched = *session_.watch.watched;
+  bool is_on_watched_key = !has_own_job(call);
+  call.for_each_key([&](size_t place) {
+    is_on_watched_key = is_on_watched_key && call.arguments[place] == watched.key &&
+                        session_.selection.bucket() == watched.bucket;
+  });
+  if (is_on_watched_key) return {};
+  return resp_unsupported(call.command->name,
+                          cat("after WATCH, a transaction may use only the watched key ",
+                              display_key(watched.key), " of the bucket ", display_key(watched.bucket)));
+}
+
 void RespTransaction::abort() {
   is_aborted_ = true;
   calls_ = std::vector<RespCall>();
   held_bytes_ = key_ ? key_->size() : 0;
 }
 
-std::unique_ptr<RespJob> RespTransaction::take_job() { return std::make_unique<ExecJob>(std::move(calls_)); }
+std::unique_ptr<RespJob> RespTransaction::take_job() {
+  if (!session_.watch.watched) return std::make_unique<ExecJob>(std::move(calls_));
+  auto batch = std::make_unique<KeyBatch>(*session_.watch.watched);
+  for (RespCall& call : calls_) batch->add(std::move(call));
+  return batch;
+}
 
 std::unique_ptr<RespJob> resp_error_job(std::string error, bool fails_select) {
   return std::make_unique<ErrorJob>(std::move(error), fails_select);

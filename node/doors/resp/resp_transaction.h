@@ -10,13 +10,15 @@
 #include "node/doors/resp/resp_command.h"
 #include "node/doors/resp/resp_run.h"
 #include "node/doors/resp/resp_selection.h"
+#include "node/doors/resp/resp_session.h"
 #include "ringkv/status.h"
 
 namespace ringkv {
 
 class RespTransaction {
  public:
-  explicit RespTransaction(bool cross_key) : cross_key_(cross_key) {}
+  // Neither the session's bucket nor its watch can change while a transaction is open.
+  explicit RespTransaction(const RespSession& session) : session_(session) {}
 
   // If this fails, the caller must abort the transaction.
   Status queue(RespCall call);
@@ -31,8 +33,9 @@ class RespTransaction {
 
  private:
   Status check_keys(const RespCall& call);
+  Status check_watched_key(const RespCall& call) const;
 
-  const bool cross_key_;
+  const RespSession& session_;
   std::vector<RespCall> calls_;
   std::optional<std::string> key_;
   size_t arguments_ = 0;

@@ -239,12 +239,12 @@ TEST(RingDescription, RefusesWhatBreaksARule) {
 
 TEST(RingDescription, RefusesAnotherFormatWithBothNumbers) {
   std::string bytes = encode_ring_description(two_nodes());
-  bytes[0] = 8;
+  bytes[0] = 9;
 
   const Result<RingDescription> decoded = decode_ring_description(bytes);
 
   ASSERT_FALSE(decoded.ok());
-  EXPECT_EQ(decoded.status().message(), "ring description: format 8, this build reads 1 to 7");
+  EXPECT_EQ(decoded.status().message(), "ring description: format 9, this build reads 1 to 8");
 }
 
 TEST(RingDescription, TruncatedOrExtendedBytesAreCorrupt) {
@@ -386,6 +386,18 @@ TEST(RingDescription, WithAnOrderedBucketIsFormat7) {
 
   EXPECT_EQ(encode_ring_description(with_ordered_bucket()), bytes);
   EXPECT_EQ(*decode_ring_description(bytes), with_ordered_bucket());
+}
+
+TEST(RingDescription, WithAConsistentBucketIsFormat8AndLastWriterWinsForClients) {
+  RingDescription ring = with_ordered_bucket();
+  ring.buckets[1].conflict = BucketConflict::kConsistent;
+  ring.renewed_by = Boot{7};
+  const std::string bytes = encode_ring_description(ring);
+
+  EXPECT_EQ(bytes[0], 8);
+  EXPECT_EQ(*decode_ring_description(bytes), ring);
+  EXPECT_EQ(encode_ring_description(ring_for_clients(ring))[0], 1);
+  EXPECT_EQ(ring_for_clients(ring).buckets[1].conflict, BucketConflict::kLastWriterWins);
 }
 
 TEST(RingDescription, KeepsAZeroByteAsASeparatorWithoutAnyDrop) {

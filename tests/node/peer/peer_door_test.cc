@@ -254,6 +254,9 @@ TEST_F(PeerDoorTranscript, WhoGreetedAsOneNodeSpeaksForNoOther) {
                                                Accept{1, "", ballot, ""},
                                                Accepted{1, {}, voter, {}},
                                                ReplicaPutAck{1, kB, {}, {}},
+                                               RegisterPromise{.replica = kB},
+                                               RegisterVote{.replica = kB},
+                                               RegisterReadReply{.replica = kB},
                                                ReplicaGetReply{1, kB, {}, false, {}, {}},
                                                ReplicaScanReply{1, kB, {}, {}, "", true}};
   for (const PeerMessage& forged : as_another) {

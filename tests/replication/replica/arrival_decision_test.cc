@@ -36,6 +36,18 @@ TEST(ArrivalDecision, WhatIsHeldAlreadyIsNothingNew) {
             ArrivalEffect::kNothingNew);
 }
 
+TEST(ArrivalDecision, AnotherNodesVoteDoesNotTurnACopyIntoAVote) {
+  Record voted = record_of(value({kA, 1}, "a"), {{kB, 5}});
+  voted.versions.front().revision = voted.versions.front().owner_mark = 1;
+  Record held = record_of(voted.versions.front());
+  held.versions.front().source = Source::kAntiEntropy;
+
+  EXPECT_EQ(effect_of(outline(voted), head(held), Conflict::kLastWriterWins, Source::kAntiEntropy),
+            ArrivalEffect::kNeedsOurs);
+  EXPECT_FALSE(
+      is_vote(merge_with(held, voted, Conflict::kLastWriterWins, Source::kAntiEntropy).versions.at(0)));
+}
+
 // The way of nearly every put: bytes go to the disk as they came, and nothing is read.
 TEST(ArrivalDecision, ARecordThatCoversAllThatIsHeldTakesItsPlaceAsItCame) {
   const Record held = record_of(value({kA, 1}, "a"));

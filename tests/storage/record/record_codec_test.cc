@@ -270,7 +270,7 @@ TEST_F(Refused, AreCountersOfZeroAndUnknownActors) {
 
 TEST_F(Refused, IsAnotherFormatByItsNumber) {
   expect_refused({.format = 3});
-  EXPECT_NE(decode_record(HandWritten{.format = 3}.bytes()).status().message().find("format 3"),
+  EXPECT_NE(decode_record(HandWritten{.format = 4}.bytes()).status().message().find("format 4"),
             std::string::npos);
 }
 

@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include <set>
+#include <tuple>
 
 #include "base/environment/random.h"
 #include "base/ring/ring_description.h"
@@ -206,6 +207,9 @@ TEST(PeerCodec, ARecordLargerThanAFrameTravelsInParts) {
   for (const PeerMessage& message :
        {PeerMessage(ReplicaPut{5, {}, "b", "k", bytes_of_record, {}, {}, true, kNow}),
         PeerMessage(ReplicaGetReply{5, {1}, {}, false, record, {}}),
+        PeerMessage(RegisterPromise{.record = bytes_of_record}),
+        PeerMessage(RegisterAccept{.name = {"b", std::string(kKeyBytesMax, 'k')}, .record = bytes_of_record}),
+        PeerMessage(RegisterReadReply{.record = bytes_of_record}),
         PeerMessage(ReplicaScanReply{5, {1}, {}, {{"a", bytes_of_record}, {"b", small}}, "", false})}) {
     size_t frames = 0;
     const std::string bytes = encoded(message);
@@ -294,7 +298,61 @@ TEST(PeerCodec, ADescriptionOfTheLargestRingFits) {
   EXPECT_EQ(sent_through(scan).partitions, scan.partitions);
 }
 
+// ---- consistent buckets
+
+TEST(PeerCodec, TheRequestsOfARegisterKeepTheirFields) {
+  const RegisterPrepare prepare = sent_through(RegisterPrepare{4, {"b", "k"}, 16, 99});
+  EXPECT_EQ(std::tie(prepare.request, prepare.name.bucket, prepare.name.key, prepare.epoch, prepare.ballot),
+            std::tuple(4U, "b", "k", 16U, 99U));
+  const RegisterAccept accept =
+      sent_through(RegisterAccept{5, {"b", "k"}, 16, std::make_shared<const std::string>("r")});
+  EXPECT_EQ(std::tie(accept.request, accept.name.key, accept.epoch, *accept.record),
+            std::tuple(5U, "k", 16U, "r"));
+  EXPECT_EQ(sent_through(RegisterRead{6, {"b", "k"}, kSampleTimeout}).timeout, kSampleTimeout);
+  EXPECT_EQ(sent_through(RegisterRead{6, {"b", "k"}, Duration(-1)}).timeout, Duration::zero());
+  EXPECT_EQ(sent_through(RegisterRead{6, {"b", "k"}, Duration::max()}).timeout, kPeerTimeoutMax);
+}
+
+TEST(PeerCodec, TheAnswersOfARegisterKeepTheirFields) {
+  const Status why = unavailable("no majority").with_reason(StatusReason::kCannotPropose);
+  const RegisterPromise promise = sent_through(RegisterPromise{4, {7}, why, 99});
+  EXPECT_EQ(std::tie(promise.replica, promise.status, promise.promised), std::tuple(NodeId{7}, why, 99U));
+  EXPECT_EQ(promise.record, nullptr);
+  const RegisterVote vote = sent_through(RegisterVote{4, {7}, why, 99});
+  EXPECT_EQ(std::tie(vote.replica, vote.status, vote.promised), std::tuple(NodeId{7}, why, 99U));
+  const RegisterReadReply reply = sent_through(RegisterReadReply{4, {7}, why});
+  EXPECT_EQ(reply.status.reason(), StatusReason::kCannotPropose);
+  EXPECT_EQ(reply.record, nullptr);
+  EXPECT_TRUE(sent_through(ReplicaGetReply{.digest = true, .voted = true}).voted);
+  EXPECT_FALSE(sent_through(ReplicaGetReply{.digest = true}).voted);
+}
+
+TEST(PeerCodec, AConditionAndItsFailureAreForwarded) {
+  const ClientPut put{.key = "k", .change = PutValue{"v"}, .if_revision = 0};
+  EXPECT_EQ(std::get<ClientPut>(sent_through(ForwardedRequest{8, {put, {}}, kNow}).body.body).if_revision,
+            0U);
+  const Status failed = sent_through(ForwardedReply{8, {.status = condition_failed("no", 12)}}).reply.status;
+  EXPECT_EQ(failed.code(), StatusCode::kConditionFailed);
+  EXPECT_EQ(failed.revision(), 12U);
+}
+
 // ---- what nobody should send
+
+TEST(PeerCodec, ARegisterNeedsAValidNameAndAVoteNeedsARecord) {
+  peer_wire::RegisterAccept accept;
+  accept.set_key("k");
+  EXPECT_TRUE(decoded_body(FrameType::kRegisterAccept, accept, "record").ok());
+  EXPECT_FALSE(decoded_body(FrameType::kRegisterAccept, accept).ok());
+  for (const size_t bytes : {size_t{0}, kKeyBytesMax + 1}) {
+    accept.set_key(std::string(bytes, 'k'));
+    EXPECT_FALSE(decoded_body(FrameType::kRegisterAccept, accept, "record").ok()) << bytes;
+  }
+  peer_wire::RegisterPrepare prepare;
+  prepare.set_key("k");
+  EXPECT_FALSE(decoded_body(FrameType::kRegisterPrepare, prepare, "record").ok());
+  prepare.set_bucket(std::string(kStoredBucketBytesMax + 1, 'b'));
+  EXPECT_FALSE(decoded_body(FrameType::kRegisterPrepare, prepare).ok());
+}
 
 TEST(PeerCodec, NumbersThatNameNothingAreRefused) {
   peer_wire::ReplicaPut put;

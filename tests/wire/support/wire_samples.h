@@ -43,6 +43,8 @@ inline std::vector<ClientRequest> sample_requests() {
       {ClientScan{"bucket", "prefix", "after", 100, true}, timeout},
       {ClientScan{"bucket", "", "", 0, false, ExportRange{1, ~0ULL, true}}, timeout},
       {ClientPut{.key = "k", .change = EncodedImport{"encoded"}}, timeout},
+      {ClientPut{.key = "k", .change = PutValue{"v"}, .if_revision = ~0ULL}, timeout},
+      {ClientPut{.key = "k", .change = Delete(), .if_revision = 0}, timeout},
       {ClientSurvey{.node = "n1", .all_buckets = false, .digests = true}, timeout},
       {ClientHotKeys{"n1", false, {"", "b"}}, timeout},
       {ClientWatch{"bucket", binary, "cursor", 30'000}, timeout},

@@ -1,5 +1,7 @@
 #include "tools/kvbench/compare/comparison.h"
 
+#include <algorithm>
+#include <cstddef>
 #include <functional>
 #include <iostream>
 #include <vector>
@@ -8,16 +10,28 @@
 #include "tools/kvbench/compare/comparison_table.h"
 
 namespace ringkv::tools {
+namespace {
 
-bool compare(const BenchSettings& settings, bool by_second) {
+Status check_nodes_and_bucket(BenchSettings settings) {
+  settings.workload = Workload::kContended;
+  Bench bench(settings);
+  const Status connected = bench.connect();
+  return connected.ok() ? bench.check_bucket() : connected;
+}
+
+}  // namespace
+
+bool compare(const BenchSettings& given, bool by_second) {
   // Rather now than after minutes of the others.
-  if (const Status there = Bench(settings).connect(); !there.ok()) {
+  if (const Status there = check_nodes_and_bucket(given); !there.ok()) {
     std::cerr << "kvbench: " << there.to_string() << '\n';
     return false;
   }
   constexpr auto kBuffered = Durability::kBuffered;
   constexpr auto kSynced = Durability::kSynced;
-  const std::vector<std::function<Row()>> measurements = {
+  BenchSettings settings = given;  // The bucket is only for the rows of the consistent bucket.
+  settings.bucket.clear();
+  std::vector<std::function<Row()>> measurements = {
       [&] { return measure_bare_limit(settings, kBuffered, true); },
       [&] { return measure_bare_limit(settings, kSynced, false); },
       [&] { return measure_redis(settings); },
@@ -26,6 +40,12 @@ bool compare(const BenchSettings& settings, bool by_second) {
       [&] { return measure_ringkv(settings, kBuffered, true, by_second); },
       [&] { return measure_ringkv(settings, kSynced, false, by_second); },
   };
+  const size_t synced_row = measurements.size() - 1;
+  // kvbench creates no such bucket itself, because a cluster's first one prevents a downgrade.
+  if (!given.bucket.empty()) {
+    measurements.emplace_back([&] { return measure_consistent(given, by_second); });
+    measurements.emplace_back([&] { return measure_contended(given, by_second); });
+  }
   std::vector<Row> rows;
   for (const auto& measure : measurements) {
     rows.push_back(measure());
@@ -34,7 +54,8 @@ bool compare(const BenchSettings& settings, bool by_second) {
   }
   std::cout << (settings.json ? comparison_json(settings, rows) : comparison_text(settings, rows))
             << std::flush;
-  return rows.front().put && rows.back().put;
+  return rows.front().put && std::all_of(rows.begin() + static_cast<std::ptrdiff_t>(synced_row), rows.end(),
+                                         [](const Row& row) { return row.put.has_value(); });
 }
 
 }  // namespace ringkv::tools

@@ -35,14 +35,59 @@ std::string cells(const std::optional<Figures>& figures, const std::optional<Fig
          cell(share ? fixed(*share, 2) : "–");
 }
 
+Json json_of_ratio(const std::optional<double>& share) {
+  return share ? Json(std::round(*share * 1000) / 1000) : Json(nullptr);
+}
+
 Json json_of(const std::optional<Figures>& figures, const std::optional<Figures>& base) {
   if (!figures) return nullptr;
-  const std::optional<double> share = ratio(figures, base);
   return {{"ops_per_s", std::round(figures->ops_per_s * 10) / 10},
           {"p50_us", figures->p50_us},
           {"p99_us", figures->p99_us},
           {"failed", figures->failed},
-          {"ratio", share ? Json(std::round(*share * 1000) / 1000) : Json(nullptr)}};
+          {"ratio", json_of_ratio(ratio(figures, base))}};
+}
+
+// Returns an empty row if there is none of that name.
+Row row_named(const std::vector<Row>& rows, const std::string& system) {
+  for (const Row& row : rows) {
+    if (row.system == system) return row;
+  }
+  return {};
+}
+
+struct ConsistentFigures {
+  std::optional<double> writes_to_etcd;
+  std::optional<double> gets_to_plain;
+  std::optional<Successes> successes;
+};
+
+std::optional<ConsistentFigures> consistent_figures(const std::vector<Row>& rows) {
+  const Row consistent = row_named(rows, kConsistentRow);
+  if (consistent.system.empty()) return std::nullopt;
+  return ConsistentFigures{
+      .writes_to_etcd = ratio(consistent.put, row_named(rows, kEtcdRow).put),
+      .gets_to_plain = ratio(consistent.get, row_named(rows, named("ringkv", Durability::kBuffered)).get),
+      .successes = row_named(rows, kContendedRow).put.value_or(Figures()).successes};
+}
+
+std::string consistent_text(const std::optional<ConsistentFigures>& figures) {
+  if (!figures)
+    return "To measure a consistent bucket too, create one with `kvctl bucket create NAME --conflict "
+           "consistent`, and give --bucket NAME.\n";
+  const auto shown = [](const std::optional<double>& share) { return share ? fixed(*share, 2) : "–"; };
+  return "In the consistent bucket, every put has a condition.\nconditional puts / etcd's puts: " +
+         shown(figures->writes_to_etcd) + "\ngets / a plain bucket's gets: " + shown(figures->gets_to_plain) +
+         "\none key: " + (figures->successes ? successes_text(*figures->successes) : "–") + "\n";
+}
+
+Json consistent_json(const std::optional<ConsistentFigures>& figures) {
+  if (!figures) return nullptr;
+  const std::optional<Successes>& successes = figures->successes;
+  return {{"puts_to_etcd", json_of_ratio(figures->writes_to_etcd)},
+          {"gets_to_plain", json_of_ratio(figures->gets_to_plain)},
+          {"fewest_successes", successes ? Json(successes->fewest) : Json(nullptr)},
+          {"most_successes", successes ? Json(successes->most) : Json(nullptr)}};
 }
 
 }  // namespace
@@ -61,7 +106,7 @@ std::string comparison_text(const BenchSettings& settings, const std::vector<Row
   for (const Row& row : rows) {
     if (!row.note.empty()) text += "\n" + row.system + ": " + row.note + "\n";
   }
-  return text;
+  return text + "\n" + consistent_text(consistent_figures(rows));
 }
 
 std::string comparison_json(const BenchSettings& settings, const std::vector<Row>& rows) {
@@ -78,7 +123,8 @@ std::string comparison_json(const BenchSettings& settings, const std::vector<Row
                      {"value_size", settings.value_bytes},
                      {"keys", settings.keys},
                      {"duration_s", static_cast<double>(settings.duration.count()) / 1000},
-                     {"rows", list}};
+                     {"rows", list},
+                     {"consistent", consistent_json(consistent_figures(rows))}};
   return json.dump() + '\n';
 }
 

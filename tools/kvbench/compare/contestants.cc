@@ -26,9 +26,18 @@ std::string acknowledged_by_ringkv(const BenchSettings& settings, Durability dur
   const uint32_t copies = std::min(ring->replicas, static_cast<uint32_t>(ring->members.size()));
   uint32_t w = copies / 2 + 1;
   for (const BucketInfo& bucket : *buckets) {
-    if (bucket.name.empty() && bucket.w != 0) w = std::min(bucket.w, copies);
+    if (bucket.name == settings.bucket && bucket.w != 0) w = std::min(bucket.w, copies);
   }
   return acknowledged_on(durability, w, copies);
+}
+
+// If the workload can't be measured, the row's note says why.
+std::optional<Figures> measure_workload(BenchSettings settings, Workload workload, bool by_second, Row& row) {
+  settings.workload = workload;
+  const Result<Measurement> measurement = run_bench(settings, by_second);
+  if (measurement.ok()) return figures_of(*measurement);
+  row.note = measurement.status().message();
+  return std::nullopt;
 }
 
 }  // namespace
@@ -38,7 +47,8 @@ Figures figures_of(const Measurement& measurement) {
   return {.ops_per_s = measurement.per_second(),
           .p50_us = tally.latency_us.quantile_us(0.5),
           .p99_us = tally.latency_us.quantile_us(0.99),
-          .failed = tally.errors + tally.unknown};
+          .failed = tally.errors + tally.unknown,
+          .successes = measurement.successes};
 }
 
 std::string on_two_of_three(Durability durability) { return acknowledged_on(durability, 2, 3); }
@@ -68,15 +78,27 @@ Row measure_ringkv(const BenchSettings& settings, Durability durability, bool ge
           .acknowledged_means = acknowledged_by_ringkv(settings, durability)};
   BenchSettings with = settings;
   with.durability = durability;
-  const auto run = [&](Workload workload) -> std::optional<Figures> {
-    with.workload = workload;
-    const Result<Measurement> measurement = run_bench(with, by_second);
-    if (measurement.ok()) return figures_of(*measurement);
-    row.note = measurement.status().message();
-    return std::nullopt;
-  };
-  row.put = run(Workload::kPut);
-  if (gets && row.put) row.get = run(Workload::kGet);
+  row.put = measure_workload(with, Workload::kPut, by_second, row);
+  if (gets && row.put) row.get = measure_workload(with, Workload::kGet, by_second, row);
+  return row;
+}
+
+Row measure_consistent(const BenchSettings& settings, bool by_second) {
+  Row row{.system = kConsistentRow,
+          .acknowledged_means = acknowledged_by_ringkv(settings, Durability::kSynced)};
+  row.put = measure_workload(settings, Workload::kCas, by_second, row);
+  BenchSettings loaded = settings;
+  loaded.load = false;
+  if (row.put) row.get = measure_workload(loaded, Workload::kGet, by_second, row);
+  return row;
+}
+
+Row measure_contended(const BenchSettings& settings, bool by_second) {
+  Row row{.system = kContendedRow,
+          .acknowledged_means = acknowledged_by_ringkv(settings, Durability::kSynced)};
+  BenchSettings one_key = settings;
+  one_key.keys = 1;
+  row.put = measure_workload(one_key, Workload::kContended, by_second, row);
   return row;
 }
 

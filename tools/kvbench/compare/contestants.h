@@ -17,6 +17,7 @@ struct Figures {
   uint64_t p50_us = 0;
   uint64_t p99_us = 0;
   uint64_t failed = 0;  // errors and unknown outcomes
+  std::optional<Successes> successes = {};
 };
 
 Figures figures_of(const Measurement& measurement);
@@ -30,6 +31,11 @@ struct Row {
   std::string note;  // why figures are missing, and what to do
 };
 
+// The table looks these rows up for its ratios.
+inline constexpr const char* kEtcdRow = "etcd, 3 nodes";
+inline constexpr const char* kConsistentRow = "ringkv, consistent";
+inline constexpr const char* kContendedRow = "ringkv, consistent, one key";
+
 // "in the log on 2 of 3"; "bare limit, buffered".
 std::string on_two_of_three(Durability durability);
 std::string named(const std::string& system, Durability durability);
@@ -42,5 +48,9 @@ Row measure_etcd(const BenchSettings& settings);
 Row measure_rocksdb(const BenchSettings& settings);
 // The given nodes.
 Row measure_ringkv(const BenchSettings& settings, Durability durability, bool gets, bool by_second);
+// Measures conditional puts of different keys, and gets, in the consistent bucket of the settings.
+Row measure_consistent(const BenchSettings& settings, bool by_second);
+// Measures compare-and-set on one key of that bucket by all clients.
+Row measure_contended(const BenchSettings& settings, bool by_second);
 
 }  // namespace ringkv::tools

@@ -91,7 +91,7 @@ Status measure(const BenchSettings& settings, Row& row) {
 }  // namespace
 
 Row measure_etcd(const BenchSettings& settings) {
-  Row row{.system = "etcd, 3 nodes", .acknowledged_means = on_two_of_three(Durability::kSynced)};
+  Row row{.system = kEtcdRow, .acknowledged_means = on_two_of_three(Durability::kSynced)};
   row.note = measure(settings, row).message();
   return row;
 }

@@ -50,21 +50,23 @@ bool contains(const std::vector<NodeId>& nodes, NodeId node) {
 }
 
 // What must be equal.
-using Versions = std::vector<std::tuple<Dot, VersionKind, HybridTime, uint64_t, std::string>>;
+using Versions = std::vector<std::tuple<Dot, VersionKind, HybridTime, uint64_t, std::string, uint64_t>>;
 
 Versions versions_of(const Record& record) {
   Versions versions;
   for (const Version& version : record.versions) {
-    versions.emplace_back(version.dot, version.kind, version.time, version.expires_at_ms, version.value);
+    versions.emplace_back(version.dot, version.kind, version.time, version.expires_at_ms, version.value,
+                          version.revision);
   }
   return versions;
 }
 
 std::string text_of(const Versions& versions) {
   std::string text;
-  for (const auto& [dot, kind, time, expires_at, value] : versions) {
+  for (const auto& [dot, kind, time, expires_at, value, revision] : versions) {
     text += cat(text.empty() ? "" : ", ", hex(dot.actor.boot.value), ":", dot.counter,
-                kind == VersionKind::kTombstone ? " deleted" : "", expires_at > 0 ? " expires" : "");
+                kind == VersionKind::kTombstone ? " deleted" : "", expires_at > 0 ? " expires" : "",
+                revision > 0 ? cat(" revision ", revision) : "");
   }
   return text.empty() ? "nothing" : text;
 }

@@ -10,11 +10,14 @@
 namespace ringkv::simulation {
 
 inline constexpr std::string_view kOrderedBucket = "ordered";
-inline constexpr std::string_view kOrderedColdBucket = "ordered-cold";  // cold_keys.h
+inline constexpr std::string_view kOrderedColdBucket = "ordered-cold";              // cold_keys.h
+inline constexpr std::string_view kOrderedConsistentBucket = "ordered-consistent";  // register_load.h
 inline constexpr char kGroupSeparator = '/';
 
 inline Separator separator_in_run(std::string_view bucket) {
-  return bucket == kOrderedBucket || bucket == kOrderedColdBucket ? Separator(kGroupSeparator) : Separator();
+  const bool is_ordered =
+      bucket == kOrderedBucket || bucket == kOrderedColdBucket || bucket == kOrderedConsistentBucket;
+  return is_ordered ? Separator(kGroupSeparator) : Separator();
 }
 
 inline GroupDigest group_in_run(std::string_view bucket, std::string_view key) {

@@ -61,7 +61,14 @@ Status SimulatedEngine::write(Batch& batch, bool sync) {
   tell_erased(hashed.take_erased());
   Status status = sync ? write_and_sync(hashed.inner()) : engine_->write(hashed.inner(), false);
   // Also where it failed: the next life may find it in the log all the same (seed 108).
-  for (const Entry& entry : hashed.take_records()) machine_.on_write(entry.family, entry.key, entry.value);
+  std::vector<Entry> records = hashed.take_records();
+  for (const Entry& entry : records) machine_.on_write(entry.family, entry.key, entry.value);
+  if (sync && status.ok() && !records.empty()) {
+    machine_.executor.at_end_of_work([this, alive = alive_, records = std::move(records)] {
+      if (!*alive) return;
+      for (const Entry& entry : records) machine_.on_synced(entry.family, entry.key, entry.value);
+    });
+  }
   world_.trace.add(world_.events.now(), machine_.node,
                    !status.ok() ? "fails to write" : (sync ? "writes and syncs" : "writes"), hash, bytes);
   return status;

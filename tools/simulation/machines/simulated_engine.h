@@ -36,6 +36,7 @@ class SimulatedEngine final : public Engine {
     // A record is being erased: its storage key and its bytes up to now.
     std::function<void(std::string_view, std::string_view)> on_erase;
     OnWrite on_write;
+    OnWrite on_synced;  // It is called once more for a synced write, when that is safe from a power cut.
   };
 
   // `engine`: on that disk.

@@ -101,6 +101,7 @@ void SimulatedHost::flush() {
     end->dirty = false;
     if (end->state != State::kOpen) continue;
     bytes_sent_ += end->output.size() - std::min(end->output.size(), end->output_before_turn);
+    network_.intercept(end);
     network_.duplicate(*end);
     network_.pump(end);
   }
@@ -285,6 +286,25 @@ void SimulatedNetwork::accept(const EndPointer& from, const Port& port) {
 // None any more where faults have ended.
 bool SimulatedNetwork::is_dripping(const End& from) const {
   return world_.faults.dripping > 0 && world_.events.now() < from.drips_until;
+}
+
+void SimulatedNetwork::intercept(const EndPointer& from) {
+  if (!interceptor_ || from->peer == nullptr || from->output_before_turn >= from->output.size()) return;
+  const Way way{from->host->name(), from->peer->host->name()};
+  const std::string written = from->output.substr(from->output_before_turn);
+  from->output.resize(from->output_before_turn);
+  for (std::string_view rest = written; !rest.empty();) {
+    const auto frame = read_frame(rest, kFrameBytesMax);
+    CHECK(frame.ok() && frame->has_value());
+    const std::string_view bytes = rest.substr(0, (*frame)->bytes);
+    rest.remove_prefix(bytes.size());
+    const auto release = [this, from, bytes = std::string(bytes)] {
+      if (from->state != State::kOpen) return;
+      from->output += bytes;
+      pump(from);
+    };
+    if (!interceptor_(way, **frame, release)) from->output += bytes;
+  }
 }
 
 // What a turn has written are whole frames.

@@ -23,6 +23,7 @@
 #include "tools/simulation/machines/simulated_tls.h"
 #include "tools/simulation/world/gate.h"
 #include "tools/simulation/world/world.h"
+#include "wire/frame.h"
 
 namespace ringkv::simulation {
 
@@ -152,6 +153,12 @@ class SimulatedNetwork {
   // Puts two machines this round trip apart for good. Delays come on top of it.
   void set_round_trip(const std::string& one, const std::string& other, Duration round_trip);
 
+  // A scenario's interceptor is shown each frame before it leaves. If it returns true, the frame is taken out
+  // of its connection. The scenario may send it later with `release`, unless the connection has ended by
+  // then. All connections must carry frames, so the HTTP and Redis ports can't be used meanwhile.
+  using Interceptor = std::function<bool(const Way&, const Frame&, const std::function<void()>& release)>;
+  void set_interceptor(Interceptor interceptor) { interceptor_ = std::move(interceptor); }
+
  private:
   friend class SimulatedHost;
   using End = SimulatedHost::End;
@@ -188,6 +195,7 @@ class SimulatedNetwork {
   void on_connect(const EndPointer& from, const Address& to, Time give_up_at);
   void accept(const EndPointer& from, const Port& port);
   void duplicate(End& from);
+  void intercept(const EndPointer& from);
   void pump(const EndPointer& from);  // hands output to the wire, as much as the window takes
   void send(const EndPointer& from, Segment&& segment);
   void pass_on(const EndPointer& from, const EndPointer& to, Segment&& segment);
@@ -210,6 +218,7 @@ class SimulatedNetwork {
   void end(const EndPointer& end, const std::string& why);
 
   World& world_;
+  Interceptor interceptor_;
   std::map<Address, Port> doors_;
   std::map<Address, SimulatedHost*> machines_;  // by addresses at which they ever listened
   std::map<Way, Condition> conditions_;         // none is erased: ends point at them

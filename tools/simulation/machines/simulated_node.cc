@@ -346,7 +346,8 @@ Result<OpenedEngine> SimulatedNode::open_engine(OpenMode mode, SimulatedExecutor
       sync_fault_,
       executor,
       [this](std::string_view key, std::string_view before) { tell_erased(key, before); },
-      settings_.on_write};
+      settings_.on_write,
+      settings_.on_synced};
   opened->engine = std::make_unique<SimulatedEngine>(world_, std::move(machine), std::move(opened->engine));
   return opened;
 }
@@ -413,6 +414,11 @@ void SimulatedNode::submit(const ClientRequest::Body& body, std::string_view wha
 void SimulatedNode::use_feature(const std::string& feature, std::function<void(Status)> done) {
   world_.trace.add(world_.events.now(), name(), "wants to use the feature", feature);
   process_->node.member()->use_feature(feature, clock_.now() + kAnsweredWithin, std::move(done));
+}
+
+void SimulatedNode::change_ring(RingEdit edit, std::function<void(Status)> done) {
+  world_.trace.add(world_.events.now(), name(), "proposes a ring");
+  process_->node.member()->change_ring(std::move(edit), clock_.now() + kAnsweredWithin, std::move(done));
 }
 
 void SimulatedNode::count_figures() { settings_.on_figures(figures()); }

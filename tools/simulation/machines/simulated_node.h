@@ -57,6 +57,7 @@ class SimulatedNode {
     std::function<void()> on_power_cut = [] {};
     std::function<void(const Life&)> on_death = [](const Life&) {};  // by kill or power cut, while it serves
     OnWrite on_write = [](Family, std::string_view, std::string_view) {};
+    OnWrite on_synced = [](Family, std::string_view, std::string_view) {};
     // Its directory isn't what its last life has left.
     std::function<void(const Status&)> on_directory_broken = [](const Status&) {};
     // The node has found that a Merkle leaf doesn't match its records, and is about to rebuild its leaves.
@@ -158,6 +159,8 @@ class SimulatedNode {
   void install(Features features) { features_ = std::move(features); }
   // While it serves. See ClusterMember::use_feature.
   void use_feature(const std::string& feature, std::function<void(Status)> done);
+  // While it serves. A scenario can choose the owners of a key this way. See ClusterMember::change_ring.
+  void change_ring(RingEdit edit, std::function<void(Status)> done);
   // It has a proposal for the next ring under way.
   bool proposing() const { return serving() && process_->node.member()->changing_ring(); }
   // What it says of itself; while it serves.

@@ -92,6 +92,13 @@ void Workload::start() {
   if (settings_.ordered)
     create_bucket(0, {.name = std::string(kOrderedBucket), .separator = separator_text(kGroupSeparator)});
   if (settings_.typed_bucket) create_bucket(0, {.name = std::string(kTypedBucket)});
+  if (!settings_.consistent_bucket.empty()) {
+    BucketInfo consistent;
+    consistent.name = settings_.consistent_bucket;
+    consistent.conflict = "consistent";
+    consistent.separator = separator_text(separator_in_run(consistent.name));
+    create_bucket(0, consistent);
+  }
   if (!settings_.user_bucket) return;
   BucketInfo user;
   user.name = kUserBucket;

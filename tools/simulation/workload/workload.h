@@ -25,8 +25,9 @@ namespace ringkv::simulation {
 // user's is that of his own workload.
 inline constexpr std::string_view kLwwBucket = "lww";
 inline constexpr std::string_view kSpareBucket = "spare";
-inline constexpr std::string_view kColdBucket = "cold";    // cold_keys.h
-inline constexpr std::string_view kTypedBucket = "typed";  // update_load.h
+inline constexpr std::string_view kColdBucket = "cold";              // cold_keys.h
+inline constexpr std::string_view kTypedBucket = "typed";            // update_load.h
+inline constexpr std::string_view kConsistentBucket = "consistent";  // register_load.h
 inline constexpr std::string_view kUserBucket = "user";
 
 class Workload {
@@ -42,10 +43,11 @@ class Workload {
     std::function<bool(uint32_t node)> is_whole;   // now, or it doesn't serve
     uint32_t copies = 3;
     double operations_per_second = 50;
-    uint32_t keys = 8;          // of each bucket; half of all operations meet on some of them
-    bool user_bucket = false;   // made too, for others
-    bool typed_bucket = false;  // the same
-    bool ordered = false;       // Half of the operations go to an ordered bucket, and some read its ranges.
+    uint32_t keys = 8;              // of each bucket; half of all operations meet on some of them
+    bool user_bucket = false;       // made too, for others
+    bool typed_bucket = false;      // the same
+    std::string consistent_bucket;  // It is made too, unless it is empty.
+    bool ordered = false;  // Half of the operations go to an ordered bucket, and some read its ranges.
     uint64_t seed = 0;
     std::optional<Numbers> only;  // of the operations; nothing: all
     const SimulatedCredentials* credentials = nullptr;
@@ -57,7 +59,8 @@ class Workload {
   void start();
   void quiesce() { quiet_ = true; }
   bool ready() const {
-    return buckets_made_ == 3U + settings_.user_bucket + settings_.typed_bucket + settings_.ordered;
+    return buckets_made_ == 3U + settings_.user_bucket + settings_.typed_bucket + settings_.ordered +
+                                !settings_.consistent_bucket.empty();
   }
   bool is_at_work() const { return ready() && !quiet_; }
 

@@ -53,6 +53,20 @@ inline constexpr std::string_view kRangeContinued = "ordered: a range had anothe
 inline constexpr std::string_view kRangeContextUsed = "ordered: a write used a context from a range";
 inline constexpr std::string_view kWatchWoken = "ordered: a watch waited and then heard of a change";
 inline constexpr std::string_view kRangeWoken = "ordered: a scan waited and then found a key";
+inline constexpr std::string_view kCallJudged = "consistent: an answer was judged";
+inline constexpr std::string_view kCallFailed = "consistent: a call failed";
+inline constexpr std::string_view kCallUnknown = "consistent: the outcome of a call stayed unknown";
+inline constexpr std::string_view kExcusedByLosses =
+    "consistent: an answer was excused, because half of the owners had lost data";
+inline constexpr std::string_view kExcusedByOlderCopy =
+    "consistent: an answer was excused, because an older copy had taken part";
+inline constexpr std::string_view kExcusedByAcceptedLoss =
+    "consistent: an answer was excused, because a loss had been accepted";
+inline constexpr std::string_view kProposalChosen = "consistent: a proposal was chosen";
+inline constexpr std::string_view kProposalLost = "consistent: a proposal was not chosen";
+inline constexpr std::string_view kConsistentOutcomeLearnt =
+    "consistent: an operation id told an unknown outcome";
+inline constexpr std::string_view kRestedKeyUsed = "consistent: a key was used again after a rest";
 inline constexpr std::string_view kMoved = "a node came back at other addresses";
 inline constexpr std::string_view kSwapped = "two nodes came back with each other's addresses";
 inline constexpr std::string_view kSlowDisk = "a disk was a hundred times slower";

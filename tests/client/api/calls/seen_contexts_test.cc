@@ -6,6 +6,7 @@
 #include <list>
 
 #include "base/environment/random.h"
+#include "base/requests/revision_context.h"
 #include "storage/record/record_codec.h"
 
 namespace ringkv {
@@ -31,6 +32,17 @@ TEST(SeenContexts, RemembersWhatWasSeenOfEachKey) {
   seen.note(key("b"), tag("b"), context("b", 2, 3));
   EXPECT_EQ(seen.seen(key("a")), context("a", 1, 7));
   EXPECT_EQ(seen.seen(key("b")), context("b", 2, 3));
+}
+
+TEST(SeenContexts, RemembersNothingOfAConsistentKey) {
+  SeenContexts seen;
+  seen.note(key("a"), tag("a"), encode_revision_context(7, tag("a")));
+  EXPECT_EQ(seen.keys(), 0U);
+
+  seen.note(key("a"), tag("a"), context("a", 1, 7));  // of a bucket that is then dropped and created anew
+  seen.note(key("a"), tag("a"), encode_revision_context(8, tag("a")));
+  EXPECT_EQ(seen.seen(key("a")), "");
+  EXPECT_EQ(seen.bytes(), 0U);
 }
 
 TEST(SeenContexts, AnOlderContextTakesNothingBack) {

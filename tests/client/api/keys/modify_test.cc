@@ -76,13 +76,17 @@ TEST_F(Modify, RepeatsAnUnknownWriteWithItsIdAndRunsTheFunctionOnce) {
 TEST_F(Modify, NoLaterFailureTurnsAnUnknownOutcomeIntoAFailedOne) {
   for (const Status& later :
        {unavailable("nothing was written"), overloaded("busy"), invalid_argument("no bucket"),
-        out_of_space("full"), unknown_outcome("has no id"), unknown_.status}) {
+        out_of_space("full"), condition_failed("changed", 8), unknown_outcome("has no id"),
+        unknown_.status}) {
     ScriptedStore store(Replies{read_, unknown_, {.status = later}});
+    calls_ = 0;
 
-    const Status status = store.modify("k", join_, {.timeout = std::chrono::milliseconds(200)}).status();
+    const Status status =
+        store.modify("k", join_, {.timeout = std::chrono::milliseconds(200), .attempts = 5}).status();
 
     EXPECT_EQ(status.code(), StatusCode::kUnknownOutcome) << later.to_string();
     EXPECT_EQ(status.operation_id(), id_) << later.to_string();
+    EXPECT_EQ(calls_, 1) << later.to_string();
   }
 }
 
@@ -148,11 +152,61 @@ TEST_F(Modify, DoesNotCountTheTimeOfTheFunction) {
   EXPECT_GT(store.asked.at(1).timeout, kTimeout / 10);
 }
 
+TEST_F(Modify, ReadsAgainAfterAFalseCondition) {
+  const ClientReply newer{.body = GetResult{.values = {"c", "d"}, .context = Context("newer")}};
+  ScriptedStore store(Replies{read_, {.status = condition_failed("changed", 8)}, newer, written_});
+
+  EXPECT_TRUE(store.modify("k", join_, {.attempts = 5}).ok());
+
+  EXPECT_EQ(calls_, 2);
+  EXPECT_EQ(payload_of(store.request<ClientPut>(3).change), "cd");
+  EXPECT_EQ(store.request<ClientPut>(3).context, "newer");
+  EXPECT_FALSE(store.request<ClientPut>(3).first_tried);
+}
+
+TEST_F(Modify, ReturnsTheFalseConditionOfItsLastAttempt) {
+  for (const uint32_t attempts : {1, 3}) {
+    uint64_t revision = 0;
+    ScriptedStore store([&](const ClientRequest& request) -> ClientReply {
+      if (std::holds_alternative<ClientGet>(request.body)) return read_;
+      return {.status = condition_failed("changed", ++revision)};
+    });
+
+    const Status status =
+        store.modify("k", join_, {.timeout = std::chrono::minutes(1), .attempts = attempts}).status();
+
+    EXPECT_EQ(status.code(), StatusCode::kConditionFailed);
+    EXPECT_EQ(status.revision(), attempts);
+  }
+}
+
+TEST_F(Modify, BeginsNoAttemptForWhichTheTimeIsTooShort) {
+  constexpr std::chrono::milliseconds kTimeout{600};
+  ScriptedStore store([&](const ClientRequest& request) -> ClientReply {
+    if (std::holds_alternative<ClientGet>(request.body)) return read_;
+    std::this_thread::sleep_for(kTimeout / 2);
+    return {.status = condition_failed("changed", 8)};
+  });
+
+  const Status status = store.modify("k", join_, {.timeout = kTimeout, .attempts = 100}).status();
+
+  EXPECT_EQ(status.code(), StatusCode::kConditionFailed);
+  EXPECT_EQ(status.revision(), 8U);
+  EXPECT_EQ(calls_, 1);
+}
+
+TEST_F(Modify, ReturnsTheRevisionThatItReadAfterKeep) {
+  ScriptedStore store(Replies{{.body = GetResult{.values = {"a"}, .revision = 7}}});
+
+  EXPECT_EQ(store.modify("k", [](const Siblings&) { return Modification::keep(); })->revision, 7U);
+}
+
 TEST_F(Modify, RefusesWrongArgumentsBeforeItReads) {
   ScriptedStore store(Replies{read_});
 
   EXPECT_EQ(store.modify("k", nullptr).status().code(), StatusCode::kInvalidArgument);
   EXPECT_EQ(store.modify("k", join_, {.timeout = {}}).status().code(), StatusCode::kInvalidArgument);
+  EXPECT_EQ(store.modify("k", join_, {.attempts = 0}).status().code(), StatusCode::kInvalidArgument);
   EXPECT_TRUE(store.asked.empty());
 }
 

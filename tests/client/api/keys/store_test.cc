@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include "base/requests/revision_context.h"
 #include "base/requests/whole_key_codec.h"
 #include "ringkv/admin.h"
 #include "ringkv/whole_keys.h"
@@ -145,6 +146,19 @@ TEST(Store, AnExportBeginsAtItsFirstKeyThoughTheNodeIgnoresIt) {
 
   ASSERT_TRUE(page.ok()) << page.status().to_string();
   EXPECT_TRUE(page->keys == (std::vector<ExportedKey>{{5, "", {"b"}}, {6, "", {"a"}}}));
+}
+
+TEST(Store, OnlyTheFirstStepOfAnImportIntoAConsistentBucketHasACondition) {
+  RecordingStore store;
+  store.reply.body = PutReceipt{.context = Context(encode_revision_context(7, KeyTag()))};
+  const WholeKey whole{"k", {{std::string(kValueBytesMax, 'a')}, {"b"}}};
+
+  ASSERT_EQ(WholeKeys(store).import_key(whole, {.if_revision = 5}).status(), Status());
+
+  ASSERT_EQ(store.asked.size(), 2U);
+  EXPECT_EQ(std::get<ClientPut>(store.asked.front().body).if_revision, std::optional<uint64_t>(5));
+  EXPECT_FALSE(store.last<ClientPut>().if_revision.has_value());
+  EXPECT_FALSE(store.last<ClientPut>().context.has_value());
 }
 
 TEST(Store, AFailureIsPassedOnAndAnotherAnswerIsNotMistaken) {

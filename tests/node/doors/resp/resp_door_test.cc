@@ -6,6 +6,7 @@
 
 #include <chrono>
 #include <cstddef>
+#include <cstdint>
 #include <deque>
 #include <map>
 #include <string>
@@ -13,6 +14,7 @@
 #include <utility>
 
 #include "base/environment/listeners.h"
+#include "base/requests/revision_context.h"
 #include "base/requests/update_codec.h"
 #include "tests/base/support/fake_transport.h"
 
@@ -46,6 +48,11 @@ class RespDoorTest : public testing::Test, public RequestService {
 
   static ClientReply result(OperationResult result) {
     return {.outcome = encode_outcome({.results = {std::move(result)}})};
+  }
+
+  static ClientReply revision(uint64_t number) {
+    return {.body = GetResult{.context = Context(encode_revision_context(number, KeyTag{1})),
+                              .revision = number}};
   }
 
   void pass(int seconds) {
@@ -143,6 +150,40 @@ TEST_F(RespDoorTest, AFullBudgetRefusesOnlyLargeCommands) {
   EXPECT_TRUE(transport_.sent(id).starts_with("+PONG\r\n-OVERLOADED "));
   EXPECT_FALSE(door_.owns(id));
   EXPECT_EQ(budget_.upload_bytes(), DoorBudget::kAllUploadBytesMax);
+}
+
+TEST_F(RespDoorTest, APipelinedTransactionDoesNotRunAfterItsWatchHasFailed) {
+  const ConnectionId id = accept();
+  send(id, "WATCH a\r\nMULTI\r\nINCR a\r\nEXEC\r\n");
+  answer(0, {.status = unavailable("down")});
+  send(id, "");
+
+  EXPECT_TRUE(asked_.empty());
+  EXPECT_EQ(transport_.sent(id),
+            "-UNAVAILABLE down\r\n+OK\r\n+QUEUED\r\n"
+            "-EXECABORT Transaction discarded because a WATCH has failed.\r\n");
+}
+
+TEST_F(RespDoorTest, AWatchedReadThatSawAKeyBetweenTwoAbsencesFails) {
+  const ConnectionId id = accept();
+  send(id, "WATCH a\r\n");
+  answer(0, revision(0));
+  send(id, "MULTI\r\nGET a\r\nEXEC\r\n");
+  answer(0, result({.number = 1, .value = Value{.bytes = "brief"}}));
+  answer(0, revision(0));
+
+  EXPECT_EQ(transport_.sent(id), "+OK\r\n+OK\r\n+QUEUED\r\n*-1\r\n");
+}
+
+// A null reply would make the client repeat a transaction that may have been applied.
+TEST_F(RespDoorTest, AWatchedWriteOfUnknownOutcomeIsAnError) {
+  const ConnectionId id = accept();
+  send(id, "WATCH a\r\n");
+  answer(0, revision(7));
+  send(id, "MULTI\r\nINCR a\r\nEXEC\r\n");
+  answer(0, {.status = unknown_outcome("lost")});
+
+  EXPECT_EQ(transport_.sent(id), "+OK\r\n+OK\r\n+QUEUED\r\n-UNKNOWN lost\r\n");
 }
 
 TEST_F(RespDoorTest, AReplyHasALimit) {

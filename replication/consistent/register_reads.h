@@ -1,0 +1,84 @@
+// The gets of consistent keys. Any node coordinates them (docs/internals/registers.md).
+//
+// A get first asks just a quorum. If their answers don't prove a chosen state, it asks all owners, because a
+// write may have been on its way. After that it asks the proposer for a round. It is a core, and does no I/O.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <unordered_map>
+#include <vector>
+
+#include "replication/consistent/register_quorum.h"
+#include "replication/consistent/register_statistics.h"
+#include "replication/coordinator/get_request.h"
+#include "replication/coordinator/request_environment.h"
+
+namespace ringkv {
+
+class RegisterReads {
+ public:
+  RegisterReads(RequestEnvironment& environment, RegisterStatistics& statistics)
+      : environment_(environment), statistics_(statistics), alarms_(environment.settings.boot) {}
+
+  void start(const Arrival& arrival, GetRequest::Question&& question, MessageOutbox& outbox);
+  // Returns false, and leaves the reply alone, if it is not for one of these gets.
+  bool take(ReplicaGetReply& reply, Moment moment, MessageOutbox& outbox);
+  void on(const RegisterReadReply& reply, Moment moment, MessageOutbox& outbox);
+
+  void on_ring(Time now, MessageOutbox& outbox);
+  void on_view(Time now, MessageOutbox& outbox);
+  void on_link_restored(NodeId node, Time now, MessageOutbox& outbox);
+  void tick(Moment moment, MessageOutbox& outbox);
+  void fail_all(const Status& why, Time now, MessageOutbox& outbox);
+
+  size_t size() const { return reads_.size(); }
+
+ private:
+  enum class Stage : uint8_t { kQuorum, kAllOwners, kProposer, kAwaitingRing };
+  struct Answer {
+    NodeId owner;
+    Hash128 hash;  // It is zero if the owner has no version.
+    bool voted = false;
+    std::optional<Version> version;  // unless the answer is a digest
+  };
+  struct Read {
+    Requester requester;
+    GetRequest::Question question;
+    Time started;
+    RegisterQuorum quorum;
+    Stage stage = Stage::kQuorum;
+    std::vector<NodeId> asked = {};    // for a record in this stage, or for a round
+    std::vector<NodeId> awaited = {};  // once for each unanswered question
+    std::vector<Answer> answers = {};
+  };
+  using Reads = std::unordered_map<RequestNumber, Read>;
+
+  void begin(const Requester& requester, GetRequest::Question&& question, Time started, Time now,
+             MessageOutbox& outbox);
+  template <class Predicate>
+  void begin_again_if(Predicate is_void, Time now, MessageOutbox& outbox);
+  void begin_again(Reads::iterator at, Time now, MessageOutbox& outbox);
+  void ask(Reads::iterator at, NodeId owner, bool digest, MessageOutbox& outbox);
+  void ask_the_others(Reads::iterator at, MessageOutbox& outbox);
+  void go_on(Reads::iterator at, Time now, MessageOutbox& outbox);
+  void ask_proposer(Reads::iterator at, const Status& last_refusal, Time now, MessageOutbox& outbox);
+  void wake(Reads::iterator at, Time now, MessageOutbox& outbox);
+  void set_alarm(Reads::iterator at, Time now);
+
+  static bool proves_absence(const Read& read);
+  static Version* chosen_in(Read& read);
+  void answer(Reads::iterator at, std::optional<Version> state, Moment moment, MessageOutbox& outbox);
+  void fail(Reads::iterator at, Status why, Time now, MessageOutbox& outbox);
+  void finish(Reads::iterator at, ClientReply reply, Time now, MessageOutbox& outbox);
+
+  RequestEnvironment& environment_;
+  RegisterStatistics& statistics_;
+  RequestNumbers alarms_;  // Only its alarms are used.
+  Reads reads_;
+  NodeId slow_owner_;  // It is asked last until the following time.
+  Time slow_until_{};
+};
+
+}  // namespace ringkv

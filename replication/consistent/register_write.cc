@@ -1,0 +1,154 @@
+#include "replication/consistent/register_write.h"
+
+#include <utility>
+
+#include "base/plants.h"
+#include "base/requests/revision_context.h"
+#include "base/requests/whole_key_codec.h"
+#include "base/text.h"
+#include "replication/coordinator/scoped_operation.h"
+#include "replication/replica/import_stamp.h"
+#include "storage/typed/apply_update.h"
+#include "storage/typed/typed_state.h"
+
+namespace ringkv {
+namespace {
+
+// The state of a register's hash or set is never joined with another one. All its entries therefore get dots
+// of this one actor, and the state doesn't grow with the boots that have written it.
+constexpr Actor kRegisterActor{NodeId{1}, Boot{1}};
+
+Status about_key(std::string_view key, const Status& status) {
+  return status.with_message(cat("key ", display_key(key), ": ", status.message()));
+}
+
+Version marker_version() {
+  if (planted(Plant::kPlainTombstone)) return {.kind = VersionKind::kTombstone};
+  return {.expires_at_ms = kMarkerExpiryMs};
+}
+
+Result<std::optional<uint64_t>> condition_of(const ClientPut& put, KeyTag tag) {
+  if (!put.context) return put.if_revision;
+  const Result<uint64_t> revision = decode_revision_context(*put.context, tag);
+  if (!revision.ok()) return revision.status();
+  if (put.if_revision.value_or(*revision) != *revision) {
+    return invalid_argument(cat("the context stands for revision ", *revision,
+                                ", and the condition names revision ", *put.if_revision,
+                                ": give only one of them"));
+  }
+  return std::optional(*revision);
+}
+
+Status false_condition(std::string_view key, uint64_t wanted, uint64_t present) {
+  const std::string found = present == 0 ? " does not exist" : cat(" has revision ", present);
+  const std::string asked = wanted == 0 ? "that it does not exist" : cat("revision ", wanted);
+  return condition_failed(
+      cat("key ", display_key(key), found, ", and the condition was ", asked, "; nothing was written"),
+      present);
+}
+
+// A counter is stored as a plain string, because it needs no shares here.
+WriteEffect updated(const RegisterWrite& write, const Update& update, const Version& state,
+                    RegisterBallot ballot, uint64_t now_ms) {
+  Result<AppliedUpdate> applied = apply_update(update, Record{{}, {state}},
+                                               {.dot = {kRegisterActor, ballot},
+                                                .time = ballot,
+                                                .now_ms = now_ms,
+                                                .doubt_ms = write.doubt_ms,
+                                                .bucket_ttl_ms = write.bucket_ttl_ms});
+  if (!applied.ok()) {
+    const Status why = about_key(write.put.key, applied.status());
+    return {{why.with_message(why.message() + "; nothing was written")}};
+  }
+  WriteEffect effect{{.outcome = encode_outcome(applied->outcome)}};
+  if (!applied->outcome.written) return effect;
+  if (applied->kind == VersionKind::kTombstone) {
+    effect.next = marker_version();
+    return effect;
+  }
+  Version next{
+      .kind = applied->kind, .expires_at_ms = applied->expires_at_ms, .value = std::move(applied->value)};
+  if (next.kind == VersionKind::kCell) {
+    const Result<TypedState> cell = state_of(next);
+    if (!cell.ok()) return {{about_key(write.put.key, cell.status())}};
+    next.kind = VersionKind::kValue;
+    next.value = text_of(cell->cell);
+  }
+  effect.next = std::move(next);
+  return effect;
+}
+
+// Of several siblings, the latest one wins.
+Version imported(const WholeKey& whole, RegisterBallot ballot) {
+  const Sibling& latest = whole.siblings.back();
+  if (latest.expires_at_ms == kMarkerExpiryMs) return marker_version();
+  Version next{.dot = {kRegisterActor, ballot},
+               .time = ballot,
+               .expires_at_ms = latest.expires_at_ms,
+               .value = latest.value};
+  if (whole.type == ValueType::kString) return next;
+  next.kind = typed_kind(whole.type);
+  next.value = fresh_state(whole, next);
+  return next;
+}
+
+WriteEffect changed_by(const RegisterWrite& write, const Version& state, RegisterBallot ballot,
+                       uint64_t now_ms) {
+  if (const auto* update = std::get_if<Update>(&write.decoded))
+    return updated(write, *update, state, ballot, now_ms);
+  if (const auto* whole = std::get_if<WholeKey>(&write.decoded)) return {{}, imported(*whole, ballot)};
+  if (write.put.is_delete()) return {{}, marker_version()};
+  return {{},
+          Version{.expires_at_ms = write.expires_at_ms, .value = std::get<PutValue>(write.put.change).bytes}};
+}
+
+}  // namespace
+
+Result<RegisterWrite> decode_register_write(ClientPut& put, const BucketDescription& bucket, KeyTag tag,
+                                            WallMicros wall_now, Duration clock_doubt) {
+  const Result<std::optional<uint64_t>> condition = condition_of(put, tag);
+  if (!condition.ok()) return about_key(put.key, condition.status());
+  const auto doubt = static_cast<WallMicros>(clock_doubt.count());
+  const uint64_t ttl_ms = put.ttl_ms.value_or(bucket.ttl_ms);
+  RegisterWrite write{.if_revision = *condition,
+                      .expires_at_ms = ttl_ms == 0 ? 0 : milliseconds(wall_now + doubt) + ttl_ms,
+                      .doubt_ms = milliseconds(doubt),
+                      .bucket_ttl_ms = bucket.ttl_ms};
+  if (const auto* encoded = std::get_if<EncodedUpdate>(&put.change)) {
+    Result<Update> update = decode_update(encoded->bytes);
+    if (!update.ok()) return about_key(put.key, update.status());
+    write.decoded = *std::move(update);
+  } else if (const auto* whole_key = std::get_if<EncodedImport>(&put.change)) {
+    Result<WholeKey> whole = decode_import(put.key, whole_key->bytes);
+    if (!whole.ok()) return whole.status();
+    write.decoded = *std::move(whole);
+  }
+  write.put = std::move(put);
+  return write;
+}
+
+// A marker for an absent key gets the ballot as its revision. A proposer that has lost a round would
+// otherwise conclude that nothing was written since its own stamp.
+Version unchanged_state(std::optional<Version> found, RegisterBallot ballot, uint64_t now_ms) {
+  if (found && is_live(*found, now_ms)) return *std::move(found);
+  Version marker = marker_version();
+  marker.revision = found ? found->revision : planted(Plant::kMarkerRevisionZero) ? 0 : ballot;
+  if (found) marker.operation = found->operation;
+  return marker;
+}
+
+WriteEffect apply_write(const RegisterWrite& write, const Version& state, RegisterBallot ballot,
+                        uint64_t now_ms) {
+  const uint64_t present = visible_revision(state);
+  if (write.if_revision.value_or(present) != present)
+    return {{false_condition(write.put.key, *write.if_revision, present)}};
+  WriteEffect effect = changed_by(write, state, ballot, now_ms);
+  if (effect.next) {
+    effect.next->revision = ballot;
+    effect.next->operation = scoped_operation(write.put).stored();
+  }
+  effect.verdict.revision = effect.next ? visible_revision(*effect.next) : present;
+  return effect;
+}
+
+}  // namespace ringkv

@@ -1,0 +1,186 @@
+"""The part that each workload plays in a run: its buckets, its clients, its last reads and its checker."""
+import contextlib
+import random
+from typing import Any, Iterable, Sequence, TypeVar
+
+from clients import Load
+from faulty_cluster import FaultyCluster
+from history import Call, History, Violation
+from locks import LockWorkload
+from locks_checker import check_locks
+from ports import HttpPort, NativePort, Port, RedisPort
+from processes import wait_until
+from ranges import ORDERED_BUCKET, RangeWorkload
+from ranges_checker import check_ranges
+from register_ports import REGISTER_BUCKET, HttpRegisterPort, NativeRegisterPort, RedisRegisterPort
+from registers import RegisterWorkload
+from schedule import Episode
+from settings import Settings
+from values_checker import check_values, has_written
+from watches import WatchedWriters, Watchers
+from watches_checker import check_watches
+from workload import Workload
+
+AnyLoad = TypeVar("AnyLoad", bound=Load)
+
+
+def opened_in(stack: contextlib.ExitStack, ports: Iterable[Port]) -> list[Any]:
+    return [stack.enter_context(contextlib.closing(port)) for port in ports]
+
+
+def require(evidence: object, lack: str) -> None:
+    if not evidence:
+        raise Violation(f"{lack}, so the run shows nothing about that")
+
+
+def require_writes_on_every_port(calls: list[Call], what: str) -> None:
+    served = {call.asked["port"] for call in calls if has_written(call)}
+    for port in (NativePort.name, HttpPort.name, RedisPort.name):
+        require(port in served, f"no write of {what} through the {port} port was acknowledged")
+
+
+class Part:
+    def __init__(self, history: History, settings: Settings) -> None:
+        self._history = history
+        self._settings = settings
+
+    def buckets(self) -> dict[str, Sequence[str]]:
+        """Returns the buckets that it needs, with their flags for kvctl."""
+        return {}
+
+    def start(self, cluster: FaultyCluster, busy: contextlib.ExitStack, opened: contextlib.ExitStack) -> None:
+        """What it enters into `busy` ends with the faults, and what it enters into `opened` after the last reads."""
+        raise NotImplementedError
+
+    def finish(self, cluster: FaultyCluster, opened: contextlib.ExitStack) -> None:
+        """Makes the last reads, on the healed cluster."""
+
+    def judge(self, episodes: list[Episode]) -> str:
+        """Returns what was checked, or raises a Violation."""
+        raise NotImplementedError
+
+    def _chance(self, role: str, number: int) -> random.Random:
+        return random.Random(f"{self._settings.seed} {role} {number}")
+
+    def _pairs(self, cluster: FaultyCluster, stack: contextlib.ExitStack, role: str, count: int) -> list[Port]:
+        """Returns `count` native clients, and then as many HTTP clients."""
+        return (opened_in(stack, (NativePort(cluster, route=number == 0) for number in range(count)))
+                + opened_in(stack, (HttpPort(cluster, self._chance(role, number)) for number in range(count))))
+
+    def _run(self, stack: contextlib.ExitStack, load: AnyLoad) -> AnyLoad:
+        load.pause *= self._settings.slowdown
+        stack.enter_context(load)
+        return load
+
+
+class ValuesPart(Part):
+    """check_history.cc judges these calls."""
+
+    def start(self, cluster: FaultyCluster, busy: contextlib.ExitStack, opened: contextlib.ExitStack) -> None:
+        ports = [port for number in range(4) for port in opened_in(busy, (
+            NativePort(cluster, route=number > 0), HttpPort(cluster, self._chance("http", number)),
+            RedisPort(cluster, self._chance("redis", number))))]
+        self._work = self._run(busy, Workload(ports, self._history, self._settings.seed))
+
+    def finish(self, cluster: FaultyCluster, opened: contextlib.ExitStack) -> None:
+        port, = opened_in(opened, [NativePort(cluster)])
+        for key in self._work.keys():
+            wait_until(lambda: self._work.get(port, key)["outcome"] == "ok", f"the last get of {key}")
+
+    def judge(self, episodes: list[Episode]) -> str:
+        calls = self._history.read_calls("plain", "counter", "set")
+        require_writes_on_every_port(calls, "a value")
+        return f"{sum(map(has_written, calls))} writes of values, counters and sets"
+
+
+class RangesPart(Part):
+    def buckets(self) -> dict[str, Sequence[str]]:
+        return {ORDERED_BUCKET: ("--separator", "/")}
+
+    def start(self, cluster: FaultyCluster, busy: contextlib.ExitStack, opened: contextlib.ExitStack) -> None:
+        ports = self._pairs(cluster, busy, "range", 1)
+        self._work = self._run(busy, RangeWorkload(ports, self._history, self._settings.seed))
+
+    def finish(self, cluster: FaultyCluster, opened: contextlib.ExitStack) -> None:
+        port, = opened_in(opened, [NativePort(cluster)])
+        for group in self._work.groups():
+            wait_until(lambda: self._work.scan(port, group, {})["outcome"] == "ok", f"the last scan of group {group}")
+
+    def judge(self, episodes: list[Episode]) -> str:
+        calls = self._history.read_calls("ranged")
+        check_ranges(calls)
+        scans = sum(bool(call.answer.get("entries")) for call in calls if not call.is_after_healing)
+        require(scans, "no scan found a key")
+        return f"{scans} scans with keys"
+
+
+class WatchesPart(Part):
+    def buckets(self) -> dict[str, Sequence[str]]:
+        return {ORDERED_BUCKET: ("--separator", "/")}
+
+    def start(self, cluster: FaultyCluster, busy: contextlib.ExitStack, opened: contextlib.ExitStack) -> None:
+        self._watchers = self._run(opened, Watchers(self._pairs(cluster, opened, "watch", 2), self._history))
+        self._run(busy, WatchedWriters(self._pairs(cluster, busy, "write", 1), self._history, self._settings.seed))
+
+    def finish(self, cluster: FaultyCluster, opened: contextlib.ExitStack) -> None:
+        self._watchers.wait_for_final_states(*opened_in(opened, [NativePort(cluster)]))
+
+    def judge(self, episodes: list[Episode]) -> str:
+        calls = self._history.read_calls("watched")
+        check_watches(calls)
+        changes = sum(bool(call.answer.get("changed") and call.asked["after"]) for call in calls)
+        require(changes, "no watcher saw a change")
+        return f"{changes} changes seen by watchers"
+
+
+class RegistersPart(Part):
+    """check_history.cc also judges the calls that have revisions."""
+
+    def buckets(self) -> dict[str, Sequence[str]]:
+        return {REGISTER_BUCKET: ("--conflict", self._settings.conflict)}
+
+    def start(self, cluster: FaultyCluster, busy: contextlib.ExitStack, opened: contextlib.ExitStack) -> None:
+        ports = [port for number in range(2) for port in opened_in(busy, (
+            NativeRegisterPort(cluster, route=number > 0), HttpRegisterPort(cluster, self._chance("register", number)),
+            RedisRegisterPort(cluster, self._chance("claim", number))))]
+        self._work = self._run(busy, RegisterWorkload(ports, self._history, self._settings.seed,
+                                                      self._settings.conflict == "consistent"))
+
+    def finish(self, cluster: FaultyCluster, opened: contextlib.ExitStack) -> None:
+        port, = opened_in(opened, [NativeRegisterPort(cluster)])
+        for key in self._work.keys():
+            wait_until(lambda: self._work.get(port, key)["outcome"] == "ok", f"the last get of {key}")
+
+    def judge(self, episodes: list[Episode]) -> str:
+        calls = self._history.read_calls("register", "valued")
+        check_values(calls)
+        require_writes_on_every_port(calls, "a register")
+        gets = sum(call.is_ok and call.asked["verb"] == "get" for call in calls)
+        false = sum(bool(call.answer.get("condition_failed")) for call in calls)
+        unknown = sum(call.answer["outcome"] == "unknown" and call.asked["verb"] != "get" for call in calls)
+        return (f"{len({call.asked['key'] for call in calls})} registers with {gets} gets, "
+                f"{sum(map(has_written, calls))} writes, {false} false conditions and {unknown} unknown outcomes")
+
+
+class LocksPart(Part):
+    def buckets(self) -> dict[str, Sequence[str]]:
+        return {REGISTER_BUCKET: ("--conflict", self._settings.conflict)}
+
+    def start(self, cluster: FaultyCluster, busy: contextlib.ExitStack, opened: contextlib.ExitStack) -> None:
+        ports = opened_in(busy, (NativeRegisterPort(cluster, route=number > 0) for number in range(3)))
+        self._run(busy, LockWorkload(ports, self._history, self._settings.seed))
+
+    def judge(self, episodes: list[Episode]) -> str:
+        calls = self._history.read_calls("lock")
+        overtaken = check_locks(calls, [(each.begun, each.ended) for each in episodes if each.fault == "clock"])
+        acquired = sum(call.is_ok and call.asked["verb"] == "acquire" for call in calls)
+        require(acquired, "no lock was acquired")
+        uses = [call for call in calls if call.asked["verb"] == "use"]
+        lost = {use.asked["acquisition"] for use in uses if not use.answer["held"]}
+        fenced = {use.asked["acquisition"] for use in uses if not use.answer["accepted"]}
+        return (f"{acquired} acquisitions of locks; {len(lost)} holders lost their lease, {overtaken} were overtaken "
+                f"under a wrong clock, and the resource refused {len(fenced)}")
+
+
+PARTS = {"values": ValuesPart, "ranges": RangesPart, "watches": WatchesPart, "registers": RegistersPart,
+         "locks": LocksPart}

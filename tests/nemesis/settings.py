@@ -1,0 +1,18 @@
+"""What one run does."""
+import dataclasses
+from typing import Optional
+
+WORKLOADS = ("values", "ranges", "watches", "registers", "locks")
+
+
+@dataclasses.dataclass(frozen=True)
+class Settings:
+    nodes: int
+    faults: list[str]
+    workloads: list[str]
+    seconds: float
+    seed: int
+    slowdown: float  # The clients' pauses are multiplied by it.
+    conflict: str  # of the bucket of the registers
+    plant: Optional[str]
+    tls: bool

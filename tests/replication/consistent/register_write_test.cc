@@ -1,0 +1,78 @@
+#include "replication/consistent/register_write.h"
+
+#include <gtest/gtest.h>
+
+#include <optional>
+#include <string>
+#include <utility>
+
+#include "base/requests/revision_context.h"
+
+namespace ringkv {
+namespace {
+
+constexpr KeyTag kRegisterTag{9};
+constexpr uint64_t kRegisterNowMs = 1000;
+
+Result<RegisterWrite> register_write(ClientPut put) {
+  put.key = "k";
+  return decode_register_write(put, {.name = "b", .conflict = BucketConflict::kConsistent}, kRegisterTag,
+                               kRegisterNowMs * 1000, {});
+}
+
+Version state_at(uint64_t revision, std::string value, uint64_t expires_at_ms = 0) {
+  return {.time = revision,
+          .expires_at_ms = expires_at_ms,
+          .value = std::move(value),
+          .revision = revision,
+          .owner_mark = 1};
+}
+
+WriteEffect effect_of_write(ClientPut put, const std::optional<Version>& found) {
+  return apply_write(*register_write(std::move(put)), unchanged_state(found, 50, kRegisterNowMs), 50,
+                     kRegisterNowMs);
+}
+
+TEST(RegisterWrite, GetsTheBallotAsItsRevisionIfItsConditionHolds) {
+  const WriteEffect effect =
+      effect_of_write({.change = PutValue{"new"}, .if_revision = 7}, state_at(7, "old"));
+  EXPECT_EQ(effect.verdict.revision, 50U);
+  EXPECT_EQ(effect.next.value().value, "new");
+  EXPECT_EQ(effect.next.value().revision, 50U);
+}
+
+TEST(RegisterWrite, AFalseConditionNamesThePresentRevisionAndChangesNothing) {
+  const WriteEffect effect = effect_of_write({.change = PutValue{"new"}, .context = ""}, state_at(7, "old"));
+  EXPECT_EQ(effect.verdict.status.code(), StatusCode::kConditionFailed);
+  EXPECT_EQ(effect.verdict.status.revision(), 7U);
+  EXPECT_FALSE(effect.next);
+}
+
+TEST(RegisterWrite, AnExpiredValueIsAbsentAndBecomesAMarkerWithItsRevision) {
+  const Version expired = state_at(7, "old", kRegisterNowMs);
+  EXPECT_TRUE(effect_of_write({.change = PutValue{"new"}, .if_revision = 0}, expired).next);
+  EXPECT_EQ(unchanged_state(expired, 50, kRegisterNowMs),
+            (Version{.expires_at_ms = kMarkerExpiryMs, .revision = 7}));
+}
+
+TEST(RegisterWrite, ADeleteWritesAMarkerAndShowsRevisionZero) {
+  const WriteEffect effect = effect_of_write({.change = Delete()}, state_at(7, "old"));
+  EXPECT_EQ(effect.verdict.revision, 0U);
+  EXPECT_EQ(effect.next, (Version{.expires_at_ms = kMarkerExpiryMs, .revision = 50}));
+}
+
+TEST(RegisterWrite, ACounterStaysAPlainStringWithItsExpiry) {
+  const WriteEffect effect = effect_of_write(
+      {.change = EncodedUpdate{encode_update({Operation::increment(2)}, false)}}, state_at(7, "40", 5000));
+  EXPECT_EQ(effect.next, (Version{.expires_at_ms = 5000, .value = "42", .revision = 50}));
+}
+
+TEST(RegisterWrite, RefusesAContextThatContradictsTheCondition) {
+  const std::string context = encode_revision_context(7, kRegisterTag);
+  EXPECT_EQ(register_write({.context = context, .if_revision = 7})->if_revision, 7U);
+  EXPECT_EQ(register_write({.context = context, .if_revision = 8}).status().code(),
+            StatusCode::kInvalidArgument);
+}
+
+}  // namespace
+}  // namespace ringkv

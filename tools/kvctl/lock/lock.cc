@@ -1,0 +1,113 @@
+#include "ringkv/lock.h"
+
+#include <poll.h>
+#include <signal.h>
+#include <sys/signalfd.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <array>
+#include <chrono>
+#include <optional>
+
+#include "tools/kvctl/lock/guard_process.h"
+#include "tools/kvctl/verbs.h"
+
+namespace ringkv::tools {
+namespace {
+
+// From its construction on, the signals that are meant for the command no longer end kvctl.
+class CommandSignals {
+ public:
+  CommandSignals() {
+    sigset_t signals;
+    ::sigemptyset(&signals);
+    for (const int signal : {SIGHUP, SIGINT, SIGQUIT, SIGTERM, SIGUSR1, SIGUSR2})
+      ::sigaddset(&signals, signal);
+    descriptor_ = ::signalfd(-1, &signals, SFD_NONBLOCK | SFD_CLOEXEC);
+    if (descriptor_ >= 0) ::pthread_sigmask(SIG_BLOCK, &signals, nullptr);
+  }
+  ~CommandSignals() { ::close(descriptor_); }
+  CommandSignals(const CommandSignals&) = delete;
+  CommandSignals& operator=(const CommandSignals&) = delete;
+
+  int descriptor() const { return descriptor_; }
+
+  void pass_to(const GuardProcess& guard) {
+    signalfd_siginfo signal;
+    while (::read(descriptor_, &signal, sizeof signal) > 0) {
+      // The terminal sends Ctrl-C and Ctrl-\ to the whole process group, so the command has them already.
+      const bool is_typed = signal.ssi_code == SI_KERNEL && signal.ssi_signo != SIGHUP;
+      if (!is_typed) guard.send({.kind = GuardOrder::Kind::kSignal, .number = signal.ssi_signo});
+      if (is_typed && signal.ssi_signo == SIGINT) has_seen_ctrl_c_ = true;
+    }
+  }
+
+  // A shell goes on with its script after Ctrl-C, unless the signal has ended the program that it waits for.
+  void end_if_interrupted(int wait_status) const {
+    if (!has_seen_ctrl_c_ || !WIFSIGNALED(wait_status) || WTERMSIG(wait_status) != SIGINT) return;
+    sigset_t interrupt;
+    ::sigemptyset(&interrupt);
+    ::sigaddset(&interrupt, SIGINT);
+    ::pthread_sigmask(SIG_UNBLOCK, &interrupt, nullptr);
+    ::raise(SIGINT);
+  }
+
+ private:
+  int descriptor_ = -1;
+  bool has_seen_ctrl_c_ = false;
+};
+
+// The clock is read first, so that a pause between the two readings can only make the deadline earlier.
+GuardOrder order_for(const Lock& lock, GuardOrder::Kind kind) {
+  const BootTime now = BootClock::now();
+  const std::chrono::milliseconds remaining = lock.remaining();
+  if (remaining.count() == 0 && kind == GuardOrder::Kind::kExtend) kind = GuardOrder::Kind::kLost;
+  return {.kind = kind, .number = lock.token(), .held_until = now + remaining};
+}
+
+std::optional<GuardReport> run_under(const Lock& lock, std::chrono::milliseconds lease, GuardProcess& guard,
+                                     CommandSignals& signals) {
+  const auto interval = std::min(lease / 40, std::chrono::milliseconds(250));
+  guard.send(order_for(lock, GuardOrder::Kind::kStart));
+  while (true) {
+    std::array<pollfd, 2> inputs = {{{guard.socket(), POLLIN, 0}, {signals.descriptor(), POLLIN, 0}}};
+    ::poll(inputs.data(), inputs.size(), static_cast<int>(interval.count()));
+    signals.pass_to(guard);
+    if (inputs[0].revents != 0) return guard.take_report();
+    guard.send(order_for(lock, GuardOrder::Kind::kExtend));
+  }
+}
+
+}  // namespace
+
+int run(const Target& target, const LockVerb& verb) {
+  GuardProcess guard;
+  if (const Status started = guard.start(target, verb); !started.ok()) return fail(started);
+  Result<Session> session = Session::open(target, /*routed=*/true);
+  if (!session.ok()) return fail(session.status());
+  Lock lock(session->store(), verb.name,
+            {.bucket = target.bucket, .lease = verb.lease, .timeout = target.timeout});
+  if (const Result<uint64_t> token = lock.acquire(verb.wait); !token.ok()) return fail(token.status());
+
+  CommandSignals signals;
+  const std::optional<GuardReport> report = run_under(lock, verb.lease, guard, signals);
+  const Status held = lock.check();
+  const Status released = lock.release();
+  if (!report) {
+    complain("the process that guards the command was killed, so the command was killed too");
+    return kLeaseLost;
+  }
+  if (report->was_lost != 0) {
+    complain("the lease was lost, and the command was ended: " +
+             (held.ok() ? "it was renewed too late" : held.message()));
+    return kLeaseLost;
+  }
+  if (!released.ok()) complain("warning: " + released.message());
+  const int status = report->wait_status;
+  signals.end_if_interrupted(status);
+  return WIFSIGNALED(status) ? 128 + WTERMSIG(status) : WEXITSTATUS(status);
+}
+
+}  // namespace ringkv::tools
