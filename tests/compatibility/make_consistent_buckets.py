@@ -7,13 +7,13 @@ Both files are committed. Run this only to add cases, and never to make a failin
 import json
 
 import consistent_buckets
-from backups import ctl
+from backups import b64, ctl
 from consistent_buckets import DELETED_KEY, IN_BUCKET, report_of, states_at
 from fixtures import AnonymousCluster, pack, reserve_fixed_ports
 from old_release import NEW
 from processes import DONE, ROUNDS_OFF, wait_converged, wait_joined
 
-HASH_LINE = b'{"key":"hash","type":"hash","fields":{"city":"London","born":"1815"}}\n'
+HASH = {"key": "hash", "type": "hash", "fields_b64": {b64("city"): b64("London"), b64("born"): b64("1815")}}
 
 
 def main():
@@ -26,7 +26,7 @@ def main():
         ctl(n1, "bucket", "create", "exact", "--conflict", "consistent")
         for key in ("name", "missed", DELETED_KEY):
             ctl(n1, *IN_BUCKET, "put", key, "first", "--if-absent")
-        ctl(n1, *IN_BUCKET, "load", "-", stdin=HASH_LINE)
+        ctl(n1, *IN_BUCKET, "load", "-", stdin=json.dumps(HASH).encode())
         wait_converged(n1)
         nodes = {n3.name: report_of(n3)}
         assert n3.end() == DONE, n3.err()
