@@ -9,8 +9,13 @@ from connections import Connection, Error
 from history import Fields, Refused, Unknown
 from ports import TIMEOUT_S, HttpPort, NativePort, RedisPort, checked, texts_of
 from processes import Node
+from support import Response
 
 REGISTER_BUCKET = "registers"
+
+
+def revision_of(answer: Response) -> int:
+    return int((answer.headers["ETag"] or "0").strip('"'))
 
 
 class NativeRegisterPort(NativePort):
@@ -34,7 +39,7 @@ class NativeRegisterPort(NativePort):
             raise
 
     def _try_write(self, call: Fields, operation_id: str | None) -> Fields:
-        options = {"bucket": REGISTER_BUCKET, "timeout": TIMEOUT_S, "operation_id": operation_id}
+        options: Fields = {"bucket": REGISTER_BUCKET, "timeout": TIMEOUT_S, "operation_id": operation_id}
         if "context" in call:
             options["context"] = base64.b64decode(call["context"])
         else:
@@ -54,8 +59,7 @@ class HttpRegisterPort(HttpPort):
         if call["verb"] == "get":
             answer = self._send("GET", f"/v1/kv/{key}{query}&format=json")
             return {"values": texts_of(answer.json["values"]) if answer.status == 200 else [],
-                    "revision": int((answer.headers["ETag"] or "0").strip('"')),
-                    "context": answer.headers["Ringkv-Context"] or ""}
+                    "revision": revision_of(answer), "context": answer.headers["Ringkv-Context"] or ""}
         headers = self._condition_of(call)
         if call["verb"] == "add":
             answer = self._send("POST", f"/v1/update{query}", json.dumps({"key": key, "ops": [{"op": "incr"}]}),
@@ -63,7 +67,7 @@ class HttpRegisterPort(HttpPort):
         else:
             ttl = f"&ttl={call['ttl_ms']}ms" if "ttl_ms" in call else ""
             answer = self._send(call["verb"].upper(), f"/v1/kv/{key}{query}{ttl}", call.get("value"), headers)
-        return {"condition_failed": answer.status == 412, "revision": answer.json.get("revision", 0),
+        return {"condition_failed": answer.status == 412, "revision": revision_of(answer),
                 "values": answer.json.get("results", [])}
 
     @staticmethod
