@@ -111,13 +111,17 @@ class RealCluster(unittest.TestCase):
     def test_explain_shows_a_consistent_key_without_read_quorums(self):
         bucket = {"name": "locks", "conflict": "consistent"}
         self.assertEqual(request(self.node, "POST", "/v1/buckets", json=bucket).status, 201)
-        for method in "PUT", "DELETE":
-            self.assertEqual(request(self.node, method, "/v1/kv/leader?bucket=locks").status, 200)
         self.open()
+        # The marker of a delete stays while an owner is down.
+        self.cluster["n3"].end()
+        self.addCleanup(self.cluster.wait_all_up)
+        self.addCleanup(self.cluster["n3"].start)
+        for method in "PUT", "DELETE":
+            wait_until(lambda: request(self.node, method, "/v1/kv/leader?bucket=locks").status == 200, method)
         browser.page("selectOption", "#explain-bucket", "locks")
         explain("leader")
         shown = browser.wait_for_text("#explanation", "This bucket is consistent")
-        self.assertRegex(shown, "marked as absent|deleted")
+        self.assertEqual(shown.count("marked as absent"), 2, shown)
         self.assertNotIn("expires", shown)
         self.assertEqual(browser.texts(".answers li"), [])
 

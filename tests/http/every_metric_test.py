@@ -228,23 +228,26 @@ class EveryMetric(unittest.TestCase):
             wait_joined(n1)
             done(n1.kvctl("bucket", "create", "c", "--conflict", "consistent"))
 
-            def ask(node, method, key, headers=None):
-                return request(node, method, f"/v1/kv/{key}?bucket=c", headers=headers)
+            def ask(node, method, key, query="", headers=None):
+                return request(node, method, f"/v1/kv/{key}?bucket=c{query}", headers=headers)
 
-            ask(n1, "PUT", "absent", {"If-Match": '"1"'})
+            ask(n1, "PUT", "absent", headers={"If-Match": '"1"'})
+            # Only a round can declare that a value has expired.
+            self.see([n1], "register_gets_total{round}",
+                     meanwhile=lambda: (ask(n1, "PUT", "brief", "&ttl=1ms"), ask(n1, "GET", "brief")))
             self.see(nodes, "register_rounds_total", "register_conditions_failed_total", "register_gets_total{quick}",
                      "register_markers_retired_total", meanwhile=lambda: (ask(n1, "GET", "never"), n1.kvctl("purge")))
 
-            # With a cut link, two nodes propose for one key, and each misses the other's votes.
+            # With a cut link, two nodes propose for one key.
             done(n1.kvctl("fault", "drop", "n1", "n2"))
             self.see(nodes, "member_cut_off")
             numbers = itertools.count()
             with concurrent.futures.ThreadPoolExecutor(2) as pool:
                 def compete():
                     key = f"k{next(numbers)}"
-                    list(pool.map(lambda node: [ask(node, method, key) for method in ("PUT", "GET") * 5], (n1, n2)))
+                    list(pool.map(lambda node: [ask(node, "PUT", key) for _ in range(10)], (n1, n2)))
 
-                self.see(nodes, "register_refused_ballots_total", "register_gets_total{round}", meanwhile=compete)
+                self.see(nodes, "register_refused_ballots_total", meanwhile=compete)
 
     def many_restarts(self):
         with Node("--partitions", "16", http=True) as node:

@@ -44,7 +44,7 @@ class Comparison:
         return [self.ours.read() for _ in commands]
 
     def same(self, name, ours, theirs):
-        if name == b"EXEC" and ours.kind == theirs.kind == "*":
+        if name == b"EXEC" and ours.kind == theirs.kind == "*" and None not in (ours.value, theirs.value):
             return len(ours.value) == len(theirs.value) and all(map(self.same, self.queued, ours.value, theirs.value))
         if name in UNITS_PER_SECOND and ours.kind == theirs.kind == ":" and min(ours.value, theirs.value) > 0:
             # The servers set the expiry at most one exchange apart, and the same holds for reading it.

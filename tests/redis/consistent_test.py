@@ -8,7 +8,7 @@ import unittest
 import redis
 
 from connections import Connection, Error, encode, plain
-from processes import DONE, LONG, Cluster, heal, wait_joined, wait_until
+from processes import DONE, LONG, Cluster, cut_off, heal, wait_joined, wait_until
 
 NOTHING_WRITTEN = ("UNAVAILABLE ", "OVERLOADED ")
 
@@ -41,6 +41,9 @@ class Watch(ClusterTest):
         self.assertEqual(other.call("SET", "shared", "theirs"), "OK")
         self.assertEqual(watcher.pipeline([["MULTI"], ["SET", "shared", "mine"], ["EXEC"], ["GET", "shared"]]),
                          ["OK", "QUEUED", None, b"theirs"])
+
+    def test_adding_a_present_member_counts_as_a_write(self):
+        self.assertIsNone(self.run_all("SADD tags a; WATCH tags; SADD tags a; MULTI; SCARD tags; EXEC")[-1])
 
     def test_a_key_that_has_expired_has_changed(self):
         connection = self.connect()
@@ -98,6 +101,19 @@ class Watch(ClusterTest):
             written = [value for values in pool.map(run, self.cluster.live() * 2) for value in values]
         self.assertEqual(sorted(written), list(range(1, 121)))
         self.assertEqual(self.connect().call("GET", "stock"), b"120")
+
+
+class Minority(ClusterTest):
+    def test_a_node_without_a_majority_neither_reads_nor_writes(self):
+        alone, watcher = self.connect("n1"), self.connect("n1")
+        self.assertEqual(watcher.pipeline([["SET", "k", "old"], ["WATCH", "k"]]), ["OK", "OK"])
+        cut_off(self.cluster, "n1")
+        wait_until(lambda: list(self.cluster.states(self.cluster["n1"]).values()).count("up") == 1, "n1 to be alone")
+        replies = alone.pipeline([["GET", "k"], ["EXISTS", "k"], ["SET", "k", "new", "NX"], ["INCR", "n"],
+                                  ["WATCH", "k"], ["MULTI"], ["DEL", "k"], ["EXEC"]])
+        replies += watcher.pipeline([["MULTI"], ["DEL", "k"], ["EXEC"]])
+        self.assertEqual([str(reply).split()[0] for reply in replies],
+                         ["UNAVAILABLE"] * 5 + ["OK", "QUEUED", "EXECABORT", "OK", "QUEUED", "UNAVAILABLE"], replies)
 
 
 class CutLink(ClusterTest):
