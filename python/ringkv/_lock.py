@@ -97,7 +97,7 @@ class Lock:
     def wait_lost(self, wait: Duration | None = None) -> bool:
         """Returns True as soon as the lock is not held, and False if it still is after `wait`."""
         handle, wait_ms = self._handle, _wait_of(wait)
-        return bool(wait_for(lambda: lib.ringkv_lock_wait_lost(handle, wait_ms)))
+        return wait_for(lambda: bool(lib.ringkv_lock_wait_lost(handle, wait_ms)))
 
     def __enter__(self) -> Lock:
         self.acquire()

@@ -14,6 +14,7 @@ endfunction()
 manual_examples(README.md 1)
 manual_examples(docs/embedding.md 4)
 manual_examples(docs/hot-keys.md 1)
+manual_examples(docs/locks.md 1)
 
 add_test(NAME manual COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/manual_test.py)
 set_tests_properties(manual PROPERTIES TIMEOUT 600

@@ -95,7 +95,7 @@ class Examples(unittest.TestCase):
         outputs = {"README.md": ["hello\n"],
                    "docs/embedding.md": ["hello\n", "bread\neggs\nmilk\n", "Ada expires\nGrace expires\n2 sessions\n",
                                          "hello\n"],
-                   "docs/hot-keys.md": ["100 likes\n"]}
+                   "docs/hot-keys.md": ["100 likes\n"], "docs/locks.md": ["page 0\npage 1\n"]}
         self.assertEqual({str(page.relative_to(ROOT)): len(blocks) for page in PAGES
                           if (blocks := code_blocks(page, "cpp"))},
                          {page: len(printed) for page, printed in outputs.items()})

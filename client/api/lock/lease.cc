@@ -196,9 +196,11 @@ Status Lease::not_consistent() const {
       "consistent`, and give its name as the lock's bucket"));
 }
 
-// A renewal has half of the lease, and a node that hangs must leave time for a second try.
+// A renewal has half of the lease. Its tries are short, so that one soon follows when a node that hangs is
+// found to be down.
 milliseconds Lease::request_timeout() const {
-  return std::min(options_.timeout, std::max(options_.lease / 5, kLeaseRequestTimeoutMin));
+  const milliseconds share = options_.lease / (token_ == 0 ? 4 : 10);
+  return std::min(options_.timeout, std::max(share, kLeaseRequestTimeoutMin));
 }
 
 void Lease::pause() { key_.sleep_until(key_.now() + std::min(options_.lease / 40, kLeasePauseMax)); }
