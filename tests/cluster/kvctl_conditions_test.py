@@ -3,7 +3,7 @@ import concurrent.futures
 import json
 import unittest
 
-from processes import DONE, NOT_FOUND, WRONG_USE, Cluster, wait_until
+from processes import DONE, NOT_FOUND, WRONG_USE, Cluster
 
 CONDITION_NOT_MET = 1
 
@@ -31,7 +31,8 @@ class Conditions(unittest.TestCase):
     def assert_not_met(self, revision, *words):
         plain = self.ask(CONDITION_NOT_MET, *words)
         self.assertEqual(plain.stdout, b"")
-        self.assertRegex(plain.stderr.decode(), rf"^kvctl: CONDITION_FAILED: .*revision {revision}\b")
+        state = f"has revision {revision}" if revision else "does not exist"
+        self.assertRegex(plain.stderr.decode(), rf"^kvctl: CONDITION_FAILED: key '\w+' {state}\b")
         self.assertEqual(json.loads(self.ask(CONDITION_NOT_MET, "--json", *words).stdout),
                          {"error": {"code": "CONDITION_FAILED", "revision": revision}})
 
@@ -96,14 +97,6 @@ class Conditions(unittest.TestCase):
         self.assertEqual(self.ok("scan", **seats), "b/1\n")
         self.ask(NOT_FOUND, "exists", "a/1", **seats)
 
-    def test_a_delete_marker_is_shown_as_a_delete(self):
-        self.ok("put", "gone", "v")
-        self.ok("del", "gone")
-        wait_until(lambda: self.ok("explain", "gone").count("deleted (marker)") == 3, "the marker at all owners")
-        self.assertRegex(self.ask(NOT_FOUND, "local-get", "n2", "gone").stdout.decode(),
-                         r"^not found\n.* deleted \(marker\)\n$")
-        self.assertNotIn("1970", self.ok("explain", "gone"))
-
     def test_only_a_consistent_bucket_has_revisions_and_conditions(self):
         self.assertRegex(self.ok("bucket", "list"), r"locks +consistent ")
         self.assertNotIn("revision", self.ok("--json", "put", "plain", "1", bucket=""))
@@ -117,6 +110,26 @@ class Conditions(unittest.TestCase):
                       ("del", "k", "--durability", "buffered"), ("bucket", "set", "locks", "--w", "1"),
                       ("bucket", "create", "other", "--conflict", "consistent", "--r", "1")):
             self.assertIn(b"consistent", self.ask(WRONG_USE, *words).stderr, words)
+
+
+class Markers(unittest.TestCase):
+    def test_a_delete_marker_is_shown_as_a_delete(self):
+        with Cluster(3, flags=("--partitions", "16")) as cluster:
+            def ask(code, *words):
+                answer = cluster["n1"].kvctl("--bucket", "locks", *words)
+                self.assertEqual(answer.returncode, code, (words, answer.stderr))
+                return answer.stdout.decode()
+
+            ask(DONE, "bucket", "create", "locks", "--conflict", "consistent")
+            cluster["n3"].end()  # Markers stay while an owner is down.
+            cluster.wait_for({"n1": "up", "n2": "up", "n3": "down"})
+            ask(DONE, "put", "gone", "v")
+            ask(DONE, "del", "gone")
+
+            self.assertRegex(ask(NOT_FOUND, "local-get", "n2", "gone"), r"^not found\n.* deleted \(marker\)\n$")
+            explanation = ask(DONE, "explain", "gone")
+            self.assertEqual(explanation.count("deleted (marker)"), 2, explanation)
+            self.assertNotRegex(explanation, "expires|tombstone|R = ")
 
 
 if __name__ == "__main__":

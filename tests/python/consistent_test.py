@@ -174,7 +174,7 @@ class Peer(Conditions, TestCase):
             with self.subTest(wrong):
                 self.assertRaisesRegex(exception, "if_revision", self.db.put, "k", b"v", if_revision=wrong, **IN)
                 self.assertRaisesRegex(exception, "attempts", self.db.modify, "k", bytes, attempts=wrong, **IN)
-        with self.assert_fails(Code.INVALID_ARGUMENT, "attempts"):
+        with self.assert_fails(Code.INVALID_ARGUMENT, "at least 1 attempt"):
             self.db.modify("k", bytes, attempts=0, **IN)
         self.assertEqual(self.state("k"), ([], 0))
 

@@ -1,11 +1,28 @@
+#include <algorithm>
+#include <vector>
+
 #include "ringkv/json.h"
 #include "tools/kvctl/plain_text.h"
+#include "tools/kvctl/preflight.h"
 #include "tools/kvctl/standard_output.h"
 #include "tools/kvctl/summary_text.h"
 #include "tools/kvctl/terminal_text.h"
 #include "tools/kvctl/verbs.h"
 
 namespace ringkv::tools {
+namespace {
+
+// Returns false also if the list of buckets is not available.
+bool targets_consistent_bucket(Session& session) {
+  const std::string& name = session.target().bucket;
+  if (name.empty()) return false;
+  const Result<std::vector<BucketInfo>> buckets = visible_buckets(session);
+  return buckets.ok() && std::any_of(buckets->begin(), buckets->end(), [&](const BucketInfo& bucket) {
+           return bucket.name == name && bucket.conflict == "consistent";
+         });
+}
+
+}  // namespace
 
 int run(Session& session, const LocalGetVerb& verb) {
   const Target& target = session.target();
@@ -21,11 +38,12 @@ int run(Session& session, const LocalGetVerb& verb) {
 
 int run(Session& session, const ExplainVerb& verb) {
   const Target& target = session.target();
-  const Result<Explanation> explanation = session.admin().explain(verb.key, target.bucket);
+  Result<Explanation> explanation = session.admin().explain(verb.key, target.bucket);
   if (!explanation.ok()) return fail(explanation.status());
   if (target.json) {
     line_out(to_json({.key = verb.key, .bucket = target.bucket}, *explanation));
   } else {
+    if (targets_consistent_bucket(session)) explanation->would_answer.clear();  // Such a bucket has no R.
     write_out(for_standard_output(to_text(*explanation)));
   }
   return kDone;

@@ -70,6 +70,8 @@ std::string replica_text(const ReplicaInfo& replica) {
   }
   if (!replica.whole) text += "; it is catching up on this partition and serves no reads for it yet";
   text += '\n' + versions_text(replica.versions);
+  // A marker is not yet a tombstone, so these reasons are not what keeps it.
+  if (std::any_of(replica.versions.begin(), replica.versions.end(), is_delete_marker)) return text;
   for (const std::string& why : replica.blocked_by) text += "  the tombstone stays: " + why + '\n';
   return text;
 }
