@@ -212,9 +212,12 @@ class HealthJudge {
                                 [quorum](const auto& a, const auto& b) { return a.*quorum < b.*quorum; });
     };
     // In the order of the ring's buckets, so the default bucket comes first.
-    for (const BucketDescription* bucket :
-         std::set{&buckets.front(), strictest(&BucketDescription::read_quorum),
-                  strictest(&BucketDescription::write_quorum)}) {
+    std::set judged{&buckets.front(), strictest(&BucketDescription::read_quorum),
+                    strictest(&BucketDescription::write_quorum)};
+    const auto consistent =
+        std::find_if(buckets.begin(), buckets.end(), std::mem_fn(&BucketDescription::is_consistent));
+    if (consistent != buckets.end()) judged.insert(&*consistent);
+    for (const BucketDescription* bucket : judged) {
       outage = outage_of(*bucket);
       if (outage.exists()) break;
     }
@@ -231,12 +234,16 @@ class HealthJudge {
       holders.assign(ring_.preference_list(partition).begin(), ring_.preference_list(partition).end());
       for (const uint16_t owner : ring_.next_preference_list(partition)) holders.push_back(owner);
       const auto [known, is_new] = writable.try_emplace(holders);
-      if (is_new) known->second = is_writable(partition, bucket);
+      if (is_new || bucket.is_consistent()) known->second = is_writable(partition, bucket);
       if (!is_readable || !known->second) outage.partitions.push_back(partition);
       if (known->second) continue;
       ++outage.unwritable;
       for (const uint16_t owner : holders) {
-        if (!takes_puts(owner)) (answers(owner) ? outage.full : outage.absent).insert(owner);
+        if (!takes_puts(owner)) {
+          (answers(owner) ? outage.full : outage.absent).insert(owner);
+        } else if (bucket.is_consistent() && !votes(owner, partition)) {
+          outage.refilling.insert(owner);
+        }
       }
     }
     return outage;
@@ -255,7 +262,24 @@ class HealthJudge {
     return false;
   }
 
+  // An owner that only the next ring has votes before it is complete.
+  bool votes(uint16_t owner, Partition partition) const {
+    const std::span<const uint16_t> readers = ring_.read_list(partition);
+    const bool is_read = std::find(readers.begin(), readers.end(), owner) != readers.end();
+    return takes_puts(owner) && (!is_read || serves_reads(owner, partition));
+  }
+
+  bool has_voting_majority(std::span<const uint16_t> owners, Partition partition) const {
+    const auto voting =
+        std::count_if(owners.begin(), owners.end(), [&](uint16_t owner) { return votes(owner, partition); });
+    return 2 * static_cast<size_t>(voting) > owners.size();
+  }
+
   bool is_writable(Partition partition, const BucketDescription& bucket) const {
+    if (bucket.is_consistent()) {
+      return has_voting_majority(ring_.preference_list(partition), partition) &&
+             has_voting_majority(ring_.next_preference_list(partition), partition);
+    }
     bool has_coordinator = false;
     for (const uint16_t owner : ring_.read_list(partition)) {
       // A node coordinates the puts of its own keys itself, and refuses them if its disk is full.
@@ -395,6 +419,11 @@ class HealthJudge {
     const RingDescription& ring = ring_.description();
     if (!has_voter_majority())
       lines.emplace_back("the ring and the buckets cannot be changed until a majority of the voters is back");
+    if (!has_voter_majority() && ring.has_consistent_bucket()) {
+      say(members_where([this](uint16_t one) { return is_refilling(one); }),
+          "may be waiting for a new epoch before it catches up; start the voters that are down",
+          "may be waiting for a new epoch before they catch up; start the voters that are down", lines);
+    }
     if (ring.change || !members_where(is_leaving).empty())
       lines.emplace_back("the ring is being changed; follow it with `kvctl plan show`");
     const auto lacks_vote = [this](uint16_t one) {

@@ -187,6 +187,17 @@ TEST_F(JudgeHealth, LostVotesMatterOnlyBeforeTheFirstPut) {
   EXPECT_EQ(health().unreadable_partitions, 16U);
 }
 
+TEST_F(JudgeHealth, AConsistentBucketCountsNeitherHintsNorIncompleteOwners) {
+  make_members(5);
+  fill_disk(4);
+  lose(3, {2});  // Its owners are n3, n4 and n5.
+  EXPECT_TRUE(health().healthy);
+  ring_.buckets.push_back({.name = "names", .conflict = BucketConflict::kConsistent});
+  EXPECT_EQ(health().unavailable_partitions, std::vector<uint32_t>{2});
+  EXPECT_EQ(health().reasons.size(), 2U) << "n4 is full, and n3 catches up";
+  EXPECT_NE(health().summary.find("writes for about 6% of the keys in bucket names"), std::string::npos);
+}
+
 TEST_F(JudgeHealth, TheFirstPutWaitsForTheExpectedMembers) {
   make_members(2);
   EXPECT_TRUE(health({.members_expected = 3}).healthy);
