@@ -4,7 +4,7 @@ import unittest
 
 from backups import as_state, lines_in, manifest_of, state_of
 from restoring import RestoreCase, content_digest, redis
-from processes import WRONG_USE, Cluster, Node, wait_until
+from processes import LONG, WRONG_USE, Cluster, Node, wait_until
 
 NOT_MET = 1
 NAMES = {f"{group}/{i}": f"value {i}" for group in ("ada", "bob") for i in range(40)}
@@ -15,7 +15,7 @@ class ConsistentCase(RestoreCase):
 
     def setUp(self):
         super().setUp()
-        self.source = self.enterContext(Node(resp=True))
+        self.source = self.enterContext(Node("--partitions", "16", resp=True))
         self.ctl(self.source, "bucket", "create", "names", *self.SETTINGS)
         self.fill(self.source, NAMES, "names")
 
@@ -136,6 +136,7 @@ class OrderedBackups(Backups):
     SETTINGS = (*ConsistentCase.SETTINGS, "--separator", "/")
 
 
+@unittest.skipUnless(LONG, "for --long")
 class OrderedFiles(Files):
     SETTINGS = OrderedBackups.SETTINGS
 

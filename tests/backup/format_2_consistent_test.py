@@ -12,7 +12,7 @@ from processes import Node
 class Format2Consistent(FixtureChecks, BackupCase):
     ARCHIVE = "format_2_consistent.tar.xz"
     COUNTS = [(7, 7, 0), (6, 1, 1)]
-    CONTENT_DIGEST = "DIGEST"
+    CONTENT_DIGEST = "01d5bc0d62cdfe165d00f0fa95b1fcc173d5d3602ec9056b87f0efc92308b232"
     STATE = {("", b"plain"): {"value_b64": b64("plain")},
              ("names", b"ada"): {"value_b64": b64("new")},
              ("names", b"counter"): {"value_b64": b64("7")},

@@ -56,7 +56,7 @@ struct WholeKeys::ImportRun {
   ImportOptions options;
   Store::Callback<PutReceipt> done;
   size_t siblings_sent = 0;
-  bool is_consistent = false;  // The receipt of the first step tells it.
+  std::optional<uint64_t> revision = {};  // that the last step has left; only in a consistent bucket
 };
 
 Result<ExportPage> WholeKeys::export_page(const ExportOptions& options) {
@@ -103,10 +103,11 @@ void WholeKeys::import_next(const std::shared_ptr<ImportRun>& run) {
                 .primary = true,
                 .read_first = is_first};
   if (is_first) put.if_revision = run->options.if_revision;
-  if (!is_first && !run->is_consistent) put.context = "";
+  if (!is_first && run->options.if_revision) put.if_revision = run->revision;
+  if (!is_first && !run->revision) put.context = "";
   run->store.submit({std::move(put), timeout_from(run->options.timeout)}, [run, is_first](ClientReply reply) {
     if (const auto* receipt = std::get_if<PutReceipt>(&reply.body))
-      run->is_consistent = revision_in(receipt->context.bytes()).has_value();
+      run->revision = revision_in(receipt->context.bytes());
     if (reply.status.ok() && run->siblings_sent < run->whole.siblings.size()) return import_next(run);
     if (reply.status.ok() || is_first) return run->done(result_from<PutReceipt>(std::move(reply)));
     run->done(unknown_outcome(cat("key ", display_key(run->whole.key),

@@ -148,7 +148,7 @@ TEST(Store, AnExportBeginsAtItsFirstKeyThoughTheNodeIgnoresIt) {
   EXPECT_TRUE(page->keys == (std::vector<ExportedKey>{{5, "", {"b"}}, {6, "", {"a"}}}));
 }
 
-TEST(Store, OnlyTheFirstStepOfAnImportIntoAConsistentBucketHasACondition) {
+TEST(Store, EachStepOfAConditionalImportDependsOnTheOneBefore) {
   RecordingStore store;
   store.reply.body = PutReceipt{.context = Context(encode_revision_context(7, KeyTag()))};
   const WholeKey whole{"k", {{std::string(kValueBytesMax, 'a')}, {"b"}}};
@@ -157,7 +157,7 @@ TEST(Store, OnlyTheFirstStepOfAnImportIntoAConsistentBucketHasACondition) {
 
   ASSERT_EQ(store.asked.size(), 2U);
   EXPECT_EQ(std::get<ClientPut>(store.asked.front().body).if_revision, std::optional<uint64_t>(5));
-  EXPECT_FALSE(store.last<ClientPut>().if_revision.has_value());
+  EXPECT_EQ(store.last<ClientPut>().if_revision, std::optional<uint64_t>(7));
   EXPECT_FALSE(store.last<ClientPut>().context.has_value());
 }
 
