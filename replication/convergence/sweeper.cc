@@ -170,7 +170,12 @@ bool Sweeper::is_blocked(Partition partition, const RecordHead& head) {
 void Sweeper::settle_erasures(Time now) {
   RecordStore& store = environment_.store;
   std::erase_if(erasures_, [&](const Erasure& erasure) {
-    if (now >= erasure.asked_at + kErasurePatience) return true;
+    if (now >= erasure.asked_at + kErasurePatience) {
+      // An owner refuses to vote. The markers are left alone until the members next report, so that they
+      // don't hold up the turn.
+      if (erasure.is_retirement) is_handed_over_ = false;
+      return true;
+    }
     const Result<std::optional<RecordHead>> head = store.newest_head(erasure.place);
     if (!head.ok()) return true;
     if (!*head) return false;
@@ -222,6 +227,13 @@ void Sweeper::answer_purges(const Status& status, MessageOutbox& outbox) {
     std::sort(blocked.begin(), blocked.end(),
               [](const auto& a, const auto& b) { return a.second.oldest < b.second.oldest; });
     for (const auto& [actor, by] : blocked) report.blocked_by.push_back(blocked_text(actor, by));
+    // Only a marker is blocked without a boot to wait for.
+    if (last_.blocked > 0 && blocked.empty()) {
+      report.blocked_by.emplace_back(
+          "deleted keys of a consistent bucket are kept until all members are up, and --drop-grace has "
+          "passed "
+          "since the last change of the ring");
+    }
     ClientReply reply;
     reply.body = std::move(report);
     environment_.answer(purge.requester, std::move(reply), outbox);

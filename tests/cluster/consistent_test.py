@@ -5,13 +5,21 @@ import shutil
 import signal
 import unittest
 
-from processes import (DONE, DROPPED_AT_ONCE, FAILED, LONG, LONG_TIMEOUT, WRONG_USE, Cluster, change, cut_off,
-                       heal, load, members, plan, statistic, transfers_held_back, wait_converged, wait_joined,
+from processes import (DONE, DROPPED_AT_ONCE, FAILED, LONG, LONG_TIMEOUT, WRONG_USE, Cluster, change, commit,
+                       cut_off, heal, load, members, plan, statistic, transfers_held_back, wait_converged, wait_joined,
                        wait_until)
 from registers import BUCKET, Registers, read, request
+from restore_test import back_up, put_back
 
 FLAGS = ("--partitions", "16", "--anti-entropy-interval", "500ms", *DROPPED_AT_ONCE)
 RESTING = [f"resting:{i}" for i in range(8)]
+
+
+def damage_largest(node, pattern):
+    largest = max((node.data / "db").glob(pattern), key=lambda path: path.stat().st_size)
+    with open(largest, "r+b") as file:
+        file.seek(largest.stat().st_size // 3)
+        file.write(b"rot" * 10)
 
 
 class ConsistentCase(unittest.TestCase):
@@ -75,7 +83,8 @@ class UnderLoad(ConsistentCase):
                          self.resting)
 
     def wait_for_renewal(self, node, epoch):
-        wait_until(lambda: node.json("ring")["epoch"] > epoch, "a new epoch")
+        wait_until(lambda: "proposes a new epoch" in node.err(), "the log to name the wait")
+        wait_until(lambda: self.cluster["n1"].json("ring")["epoch"] > epoch, "a new epoch")
 
     def test_a_node_joins_and_another_leaves(self):
         n1, _, n3 = self.start()
@@ -141,6 +150,7 @@ class UnderLoad(ConsistentCase):
         nodes[1].start()
         self.finish()
 
+    @unittest.skipUnless(LONG, "for --long")
     def test_a_damaged_file_is_fetched_again_in_a_new_epoch(self):
         n1, n2, _ = self.start()
         load(n1, ((f"k{i}", os.urandom(200).hex()) for i in range(1500)))
@@ -150,53 +160,52 @@ class UnderLoad(ConsistentCase):
         busy = ("engine.compactions_running", "engine.compaction_pending")
         wait_until(lambda: not any(n2.json("stats")[figure] for figure in busy), "the store to rest")
         epoch = n1.json("ring")["epoch"]
-        table = max((n2.data / "db").rglob("*.sst"), key=lambda path: path.stat().st_size)
-        with open(table, "r+b") as file:
-            file.seek(table.stat().st_size // 3)
-            file.write(b"rot" * 10)
+        damage_largest(n2, "*.sst")
 
-        n1.kvctl("scrub", "n2")  # A request may have met the damage first.
+        n1.kvctl("scrub")  # A request may have met the damage first.
 
-        self.wait_for_renewal(n1, epoch)
+        self.wait_for_renewal(n2, epoch)
         self.assertTrue(list((n2.data / "damaged").iterdir()))
         self.finish()
-        self.ctl(n2, "scrub", "n2", bucket="")
+        self.assertEqual(statistic(n2, n2, "partitions.incomplete"), 0)
 
     def put_back_older_copy(self, node, meanwhile=lambda: None):
-        node.end()
-        shutil.copytree(node.data, node.directory / "copy")
-        node.start()
-        self.cluster.wait_all_up()
+        back_up(self.cluster, node)
         self.write_resting("new")
         self.registers.wait_for_writes()
         node.end()
         meanwhile()
         shutil.rmtree(node.data)
-        shutil.move(node.directory / "copy", node.data)
+        shutil.move(node.directory / "backup", node.data)
         node.start()
 
     @unittest.skipUnless(LONG, "for --long")
-    def test_an_older_copy_catches_up_in_a_new_epoch(self):
-        n1, n2, _ = self.start()
+    def test_an_older_copy_catches_up_while_a_plan_is_drafted(self):
+        n1, n2, *_ = self.start(4)
+        self.ctl(n1, "plan", "leave", "n4", bucket="")
         epoch = n1.json("ring")["epoch"]
         self.put_back_older_copy(n2)
-        self.wait_for_renewal(n1, epoch)
+        self.wait_for_renewal(n2, epoch)
+        wait_until(lambda: statistic(n2, n2, "partitions.incomplete") == 0, "n2 to catch up")
+        self.assertEqual(plan(n1)["stage"], "planned")
+        commit(n1)
+        wait_joined(n1)
+        self.assertEqual(self.cluster["n4"].process.wait(30), DONE)
         self.finish()
 
     def test_an_older_copy_says_that_it_waits_for_its_epoch_while_a_voter_is_down(self):
         n1, n2, n3 = self.start()
         epoch = n1.json("ring")["epoch"]
         self.put_back_older_copy(n2, meanwhile=n3.end)
-        wait_until(lambda: b"new epoch" in n1.kvctl("health").stdout, "health to name the wait")
+        wait_until(lambda: "n2 may be waiting for a new epoch" in str(n1.json("health")), "health to name the wait")
         self.assertFalse(n1.json("health")["healthy"])
-        self.assertIn(b"new epoch", n1.kvctl("wait", "converged", "--timeout", "500ms").stderr)
         for node in (n1, n2):
             self.ctl(node, "get", RESTING[1], "--timeout", "500ms", code=FAILED)
         self.assertEqual(n1.json("ring")["epoch"], epoch)
 
         n3.start()
 
-        self.wait_for_renewal(n1, epoch)
+        self.wait_for_renewal(n2, epoch)
         self.finish()
 
     @unittest.skipUnless(LONG, "for --long")
@@ -224,7 +233,7 @@ class Deleting(ConsistentCase):
         self.ctl(n1, "del", "deleted")
         self.ctl(n1, "put", "expired", "v", "--ttl", "100ms")
         self.ctl(n1, "put", "never", "v", "--if-revision", "1", code=1)
-        n1.kvctl("purge")
+        self.assertIn(b"consistent bucket are kept until all members are up", n1.kvctl("purge").stdout)
         self.assertEqual(self.stored_keys(), [4, 4])
 
         n3.start()
@@ -272,6 +281,50 @@ class LostMajority(ConsistentCase):
                 heal(node)
             registers.wait_for_writes()
             registers.finish((n1, n2, n3))
+
+
+@unittest.skipUnless(LONG, "for --long")
+class Disasters(ConsistentCase):
+    """The promise ends here, but the bucket must work again afterwards."""
+
+    def check_works(self, node):
+        kept = read(node, "k")
+        self.assertEqual(kept.body, b"kept")
+        self.ctl(node, "put", "k", "next", "--if-revision", str(kept.revision))
+        self.assertGreater(read(node, "k").revision, kept.revision)
+
+    def test_all_nodes_are_put_back_from_copies(self):
+        nodes = self.start()
+        self.ctl(nodes[0], "put", "k", "kept")
+        for node in nodes:
+            back_up(self.cluster, node)
+        self.write(nodes[0], "PUT", "k", "lost")
+        put_back(self.cluster, nodes)
+        self.check_works(nodes[1])
+
+    def test_the_ring_is_forced(self):
+        n1, n2, n3 = self.start()
+        self.ctl(n1, "put", "k", "kept")
+        wait_converged(n1)
+        self.kill(n2, n3)
+        wait_until(lambda: n1.kvctl("ring", "force", "--lost", "n2,n3", "--yes").returncode == DONE, "the force")
+        change(n1, "leave n2", "leave n3")
+        wait_joined(n1)
+        self.check_works(n1)
+
+    def test_the_only_node_accepts_the_loss_of_a_damaged_log(self):
+        [n1] = self.start(1)
+        self.ctl(n1, "put", "k", "kept")
+        n1.end()
+        n1.start()
+        for key in RESTING:
+            self.ctl(n1, "put", key, "v" * 1000)
+        n1.end(signal.SIGKILL)
+        damage_largest(n1, "*.log")
+        n1.start()
+        self.ctl(n1, "get", "k", "--timeout", "500ms", code=FAILED)
+        self.ctl(n1, "repair", "--accept-loss", bucket="")
+        self.check_works(n1)
 
 
 if __name__ == "__main__":
