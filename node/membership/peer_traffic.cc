@@ -8,8 +8,20 @@
 namespace ringkv {
 namespace {
 
+// Until the members have answered its greeting, a node can't know whether its directory is an older copy.
 bool is_read(const PeerMessage& message) {
   return std::holds_alternative<ReplicaGet>(message) || std::holds_alternative<ReplicaScan>(message);
+}
+
+// Such a copy must not promise, vote or propose either.
+bool is_for_register(const PeerMessage& message, const RingDescription& ring) {
+  const auto* forwarded = std::get_if<ForwardedRequest>(&message);
+  if (const auto* put = forwarded == nullptr ? nullptr : std::get_if<ClientPut>(&forwarded->body.body)) {
+    const BucketDescription* bucket = ring.find_bucket(put->bucket);
+    return bucket != nullptr && bucket->is_consistent();
+  }
+  return std::holds_alternative<RegisterPrepare>(message) ||
+         std::holds_alternative<RegisterAccept>(message) || std::holds_alternative<RegisterRead>(message);
 }
 
 }  // namespace
@@ -40,6 +52,11 @@ void PeerTraffic::on_message(NodeId from, EpochGate::RingOrder theirs, PeerMessa
   if (!serves_reads_ && is_read(message))
     return gate_.refuse(from, life_.ring(), message,
                         unavailable("is starting and has not heard from all members yet"));
+  if (!serves_reads_ && is_for_register(message, life_.ring().description())) {
+    return gate_.refuse(from, life_.ring(), message,
+                        unavailable("an owner is starting and has not heard from all members yet")
+                            .with_reason(StatusReason::kCannotPropose));
+  }
   gate_.on_message(from, theirs, life_.ring(), std::move(message), now);
 }
 

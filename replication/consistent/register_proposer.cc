@@ -19,6 +19,14 @@ constexpr Duration kRetirementPatience = std::chrono::seconds(2);
 constexpr Duration kOthersPatience = std::chrono::milliseconds(20);
 constexpr Duration kRetryPauseUnit = std::chrono::milliseconds(2);
 constexpr uint32_t kRetryDoublingsMax = 5;
+constexpr Duration kPhasePatience = std::chrono::seconds(1);
+
+// A busy link may drop a message without any notice, so a phase that takes longer than this ends its round.
+// The time grows with each lost round, for slow disks and large values.
+Duration phase_patience(const RingView& view, const RegisterRound& round, uint32_t lost_rounds) {
+  const Duration round_trip = view.longest_round_trip(round.quorum().holders());
+  return (kPhasePatience + 2 * round_trip) * (1 << std::min(lost_rounds, kRetryDoublingsMax));
+}
 
 }  // namespace
 
@@ -133,7 +141,6 @@ void RegisterProposer::begin_round(Queue& queue, Moment moment, MessageOutbox& o
   by_round_.erase(queue.number);
   queue.number = environment_.numbers.next();
   by_round_.emplace(queue.number, &queue);
-  queue.retry_at = Time::max();
   Time alarm = moment.now + kQueueLookPause;
   for (Job& job : queue.jobs) {
     job.verdict.reset();
@@ -144,6 +151,7 @@ void RegisterProposer::begin_round(Queue& queue, Moment moment, MessageOutbox& o
                           queue.retires_until.has_value());
   if (!round.quorum().is_in_read_list(view.self())) return hand_back(queue, moment, outbox);
   ++statistics_.rounds;
+  queue.retry_at = moment.now + phase_patience(view, round, queue.lost_rounds);
   alarms_.wake(queue.number, alarm);
   round.prepare(outbox);
   if (!round.is_possible()) fail(queue, round.failure(), moment.now, outbox);
@@ -237,7 +245,7 @@ void RegisterProposer::propose(Queue& queue, Moment moment, MessageOutbox& outbo
   const RegisterBallot ballot = round.ballot();
   const uint64_t now_ms = milliseconds(moment.wall_now);
   std::optional<Version> found = round.take_found();
-  queue.retry_at = Time::max();
+  queue.retry_at = moment.now + phase_patience(environment_.view, round, queue.lost_rounds);
   if (queue.retires_until && (!found || is_live(*found, now_ms))) return end(queue);
   // While one write is in doubt no other one is made, because that would hide what became of the first.
   const bool is_in_doubt = !queue.jobs.empty() && !queue.jobs.front().attempts.empty() &&
@@ -251,13 +259,18 @@ void RegisterProposer::propose(Queue& queue, Moment moment, MessageOutbox& outbo
     if (!job->write) job->verdict.emplace();
     if (job->verdict || is_full) continue;
     WriteEffect effect = apply_write(*job->write, state, ballot, now_ms);
-    is_full = effect.next && (writer != queue.jobs.end() || (is_in_doubt && job != queue.jobs.begin()));
+    // A value can expire while its write waits. No other job may find it, so it gets a round of its own.
+    const bool has_expired =
+        effect.next && visible_revision(*effect.next) != 0 && !is_live(*effect.next, now_ms);
+    const bool must_be_first = is_in_doubt || has_expired;
+    is_full = effect.next && (writer != queue.jobs.end() || (must_be_first && job != queue.jobs.begin()));
     if (is_full) continue;
     job->verdict = std::move(effect.verdict);
     if (!effect.next) continue;
     state = *std::move(effect.next);
     job->attempts.push_back({ballot, *job->verdict});
     writer = job;
+    if (has_expired) break;
   }
   if (writer == queue.jobs.end())
     return round.propose(std::move(state), /*may_exceed_group=*/true, Time::max(), outbox);
@@ -303,7 +316,7 @@ void RegisterProposer::wake(Queue& queue, Moment moment, MessageOutbox& outbox) 
   if (queue.jobs.empty() && !queue.retires_until) return end(queue);
   if (moment.now < queue.retry_at) return alarms_.wake(queue.number, alarm);
   ++queue.lost_rounds;
-  ++statistics_.refused_ballots;
+  if (queue.round->was_outbid()) ++statistics_.refused_ballots;
   begin_round(queue, moment, outbox);
 }
 

@@ -161,9 +161,12 @@ RespTask RespDispatcher::fail_exec(std::string_view error) {
 }
 
 RespTask RespDispatcher::error_task(std::string_view error, bool fails_select) const {
-  if (fails_select) return {.job = resp_error_job(std::string(error), /*fails_select=*/true)};
   RespTask task;
-  RespWriter(task.reply, session_.version).error(error);
+  if (fails_select) {
+    task.job = resp_error_job(std::string(error), /*fails_select=*/true);
+  } else {
+    RespWriter(task.reply, session_.version).error(error);
+  }
   return task;
 }
 
