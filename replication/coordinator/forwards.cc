@@ -69,9 +69,11 @@ std::optional<Forwards::Returned> Forwards::on(ForwardedReply reply, MessageOutb
   const bool has_declined =
       status.code() == StatusCode::kOutOfSpace || status.reason() == StatusReason::kCannotPropose;
   if (has_declined && forward.put() != nullptr) {
-    forward.full.push_back(forward.to);
-    if (environment_.view.ring().epoch() != forward.epoch) forward.full.clear();
+    std::vector<NodeId> full = std::move(forward.full);
+    full.push_back(forward.to);
+    if (environment_.view.ring().epoch() != forward.epoch) full.clear();
     Returned returned = take_back(reply.request);
+    returned.full = std::move(full);
     returned.why_full = std::move(reply.reply.status);
     return returned;
   }
@@ -96,15 +98,13 @@ std::vector<Forwards::Returned> Forwards::on_ring(MessageOutbox& outbox) {
   return returned;
 }
 
+// The result names no owners that have declined the put. Under a newer ring, all of them are asked again.
 Forwards::Returned Forwards::take_back(RequestNumber number) {
   auto taken = forwards_.extract(number);
   Forward& forward = taken.mapped();
   environment_.held_bytes -= forward.held_bytes;
-  Returned returned{std::move(forward.requesters),
-                    std::move(std::get<ClientPut>(forward.request.body)),
-                    forward.deadline,
-                    std::move(forward.full),
-                    {}};
+  Returned returned{std::move(forward.requesters), std::move(std::get<ClientPut>(forward.request.body)),
+                    forward.deadline};
   environment_.let_begin_anew(returned.put, returned.deadline);
   return returned;
 }

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "base/check.h"
 #include "base/text.h"
 
 namespace ringkv {
@@ -19,6 +20,7 @@ void RequestEnvironment::answer(const Requester& requester, ClientReply reply, M
 
 void RequestEnvironment::refuse(const Arrival& arrival, const ClientPut& put, KeyTag tag, Status why,
                                 MessageOutbox& outbox) {
+  CHECK(!why.ok());
   if (put.operation && put.first_tried) {
     operations.begin(
         scoped_operation(put),

@@ -246,6 +246,19 @@ TEST(Forwards, ANodeThatIsNoOwnerSendsAForwardedPutBack) {
   EXPECT_EQ(reply.reply.status.code(), StatusCode::kStaleEpoch);
 }
 
+// The only owner of the new ring has declined the put before. That must not end in an empty success.
+TEST(Forwards, APutThatMetAFullOwnerAndThenANewerRingIsRefusedWithItsCause) {
+  ClusterFixture cluster(5);
+  const Ring& next = cluster.next_ring([](RingDescription& ring) { ring.replicas = 1; });
+  cluster.node(1).coordinator->refuse_puts("the disk of n1 is nearly full");
+  cluster.adopt(2, next);
+  const uint64_t request = cluster.ask(5, ClientPut{.key = cluster.key_of(1), .change = PutValue{"v"}});
+  cluster.run();
+  for (const uint64_t node : {1, 5}) cluster.adopt(node, next);
+  cluster.run();
+  EXPECT_EQ(cluster.code(request), StatusCode::kOutOfSpace);
+}
+
 TEST(Forwards, APutThatMetANewerRingIsRoutedByItOnceItIsHere) {
   ClusterFixture cluster(5);
   const std::string key = cluster.key_of(1);
