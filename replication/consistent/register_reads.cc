@@ -23,8 +23,8 @@ constexpr Duration kSlowOwnerMemory = std::chrono::seconds(1);
 ClientReply retried_write_reply(const GetRequest::Question& question, const std::optional<Version>& state,
                                 uint64_t epoch) {
   if (!state || state->operation != ScopedOperation(question.operation, question.api_token).stored())
-    return get_failure(question,
-                       unavailable("it was never written, or the key has been written again since"));
+    return get_failure(
+        question, unavailable("it was never written, or the key has expired or been written again since"));
   const uint64_t revision = visible_revision(*state);
   ClientReply reply{.seen = encode_revision_context(revision, question.place.tag),
                     .outcome = question.outcome};

@@ -133,7 +133,8 @@ Version unchanged_state(std::optional<Version> found, RegisterBallot ballot, uin
   if (found && is_live(*found, now_ms)) return *std::move(found);
   Version marker = marker_version();
   marker.revision = found ? found->revision : planted(Plant::kMarkerRevisionZero) ? 0 : ballot;
-  if (found) marker.operation = found->operation;
+  // A retry takes a marker with its own operation id for its delete, so an expired value loses its id.
+  if (found && is_marker(*found)) marker.operation = found->operation;
   return marker;
 }
 

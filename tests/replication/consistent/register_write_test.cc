@@ -55,6 +55,15 @@ TEST(RegisterWrite, AnExpiredValueIsAbsentAndBecomesAMarkerWithItsRevision) {
             (Version{.expires_at_ms = kMarkerExpiryMs, .revision = 7}));
 }
 
+// Otherwise the retry of an expired put would get the receipt of a delete, with revision 0.
+TEST(RegisterWrite, OnlyTheMarkerOfADeleteKeepsItsOperationId) {
+  Version found = state_at(7, "old", kRegisterNowMs);
+  found.operation = {3, 4};
+  EXPECT_EQ(unchanged_state(found, 50, kRegisterNowMs).operation, OperationId());
+  found.expires_at_ms = kMarkerExpiryMs;
+  EXPECT_EQ(unchanged_state(found, 50, kRegisterNowMs).operation, found.operation);
+}
+
 TEST(RegisterWrite, ADeleteWritesAMarkerAndShowsRevisionZero) {
   const WriteEffect effect = effect_of_write({.change = Delete()}, state_at(7, "old"));
   EXPECT_EQ(effect.verdict.revision, 0U);
