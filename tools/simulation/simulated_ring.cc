@@ -329,12 +329,19 @@ void SimulatedRing::add_watch_load() {
 void SimulatedRing::add_registers() {
   RegisterLoad::Settings settings{.bucket = consistent_bucket_of(settings_),
                                   .may_write = [this] { return workload_->is_at_work(); },
+                                  .serves = [this](size_t node) { return nodes_[node]->serving(); },
                                   .calls_per_second = settings_.operations_per_second,
                                   .seed = hash_bytes(settings_.seed, "registers"),
                                   .credentials = credentials()};
   for (const auto& node : nodes_) settings.nodes.push_back(node->client_addresses());
   registers_ = std::make_unique<RegisterRun>(
       RegisterRun::Cluster{world_, network_, history_, ring_history_, nodes_}, std::move(settings));
+  network_.set_interceptor(
+      [this](const SimulatedNetwork::Way& way, const Frame& frame, const std::function<void()>&) {
+        registers_->on_frame(way.from, frame);
+        nemesis_->on_sending(way.from, frame.type);
+        return false;
+      });
 }
 
 void SimulatedRing::demand_registers(const std::function<bool(const std::string& key)>& is_owed,

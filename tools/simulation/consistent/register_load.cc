@@ -24,6 +24,7 @@ constexpr uint64_t kCallsAtOnceMax = 5;
 constexpr uint64_t kLeaseMsMax = 4000;
 constexpr size_t kRecentStates = 3;
 constexpr size_t kRecentCalls = 8;
+constexpr int kNodeDrawsMax = 4;
 constexpr Duration kLastTryPause = std::chrono::milliseconds(200);
 
 std::string request_text(const RegisterLoad::Call& call) {
@@ -67,8 +68,13 @@ std::vector<std::string> RegisterLoad::client_names() const {
   return names;
 }
 
+// A call to a node that doesn't serve tests little, so that node's client is mostly passed over.
 SimulatedClient& RegisterLoad::any_client() {
-  return *clients_[random_.one_in(4) ? 0 : random_.below(clients_.size())];
+  if (random_.one_in(4)) return *clients_[0];
+  size_t node = random_.below(settings_.nodes.size());
+  for (int draws = 1; draws < kNodeDrawsMax && !settings_.serves(node); ++draws)
+    node = random_.below(settings_.nodes.size());
+  return *clients_[1 + node];
 }
 
 Duration RegisterLoad::any_timeout() {
@@ -233,6 +239,7 @@ void RegisterLoad::take_result(Call& call, const ClientReply& reply) {
     known = {receipt->revision, receipt->context.bytes()};
     if (call.put.operation) world_.sightings.saw(sighting::kConsistentOutcomeLearnt);
   } else {
+    if (reply.status.ok()) broken(call, "it has succeeded, and has no result");
     return;
   }
   if (facts.kind == Kind::kIncrement && reply.status.ok()) {
@@ -289,7 +296,8 @@ void RegisterLoad::use_last_key() {
   };
   submit(new_call(key, Kind::kGet), client, kCallTimeout, [this, key, go_on, &client](const Status& status) {
     if (!status.ok()) return go_on(status);
-    const size_t id = new_call(key, keys_[key].use == Use::kCounter ? Kind::kIncrement : Kind::kPut);
+    // A counter is deleted, because a cluster's first update needs all members, and one may be gone.
+    const size_t id = new_call(key, keys_[key].use == Use::kCounter ? Kind::kDelete : Kind::kPut);
     add_condition(calls_[id], keys_[key].known.back());
     world_.events.after(Duration(), [this, id, go_on, &client] { submit(id, client, kCallTimeout, go_on); });
   });

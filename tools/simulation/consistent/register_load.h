@@ -25,6 +25,7 @@ class RegisterLoad {
     std::string bucket;
     std::vector<std::vector<Address>> nodes;
     std::function<bool()> may_write;  // The bucket exists, and the run isn't ending.
+    std::function<bool(size_t node)> serves;
     double calls_per_second = 0;
     uint64_t seed = 0;
     const SimulatedCredentials* credentials = nullptr;

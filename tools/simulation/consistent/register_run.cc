@@ -44,13 +44,7 @@ RegisterRun::RegisterRun(Cluster cluster, RegisterLoad::Settings settings)
     : cluster_(cluster),
       bucket_(settings.bucket),
       stored_bucket_(stored_name_in_run(bucket_)),
-      load_(cluster.world, cluster.network, cluster.history, std::move(settings)) {
-  cluster_.network.set_interceptor(
-      [this](const SimulatedNetwork::Way& way, const Frame& frame, const std::function<void()>&) {
-        on_frame(way.from, frame);
-        return false;
-      });
-}
+      load_(cluster.world, cluster.network, cluster.history, std::move(settings)) {}
 
 // ---- Watching
 

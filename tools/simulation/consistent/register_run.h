@@ -38,6 +38,8 @@ class RegisterRun {
 
   // Call it after each tick of the nodes.
   void look();
+  // The machine is about to send this frame.
+  void on_frame(const std::string& machine, const Frame& frame);
   // A record has been written to some disk, and may not be safe there yet.
   void on_write(std::string_view storage_key, std::string_view record);
   void on_synced(const std::string& machine, std::string_view storage_key, std::string_view record);
@@ -61,7 +63,6 @@ class RegisterRun {
   };
 
   void read_clocks(Step now);
-  void on_frame(const std::string& machine, const Frame& frame);
   void on_accept(const std::string& machine, const Frame& frame);
   void on_part_taken(const std::string& machine);
   std::optional<Stored> proposal_in(std::string_view bucket, std::string_view key,

@@ -4,6 +4,7 @@
 
 #include <functional>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -37,6 +38,10 @@ class Nemesis {
   void keep_nodes_up();
   void let_loose();
   void strike_members();
+  // From now on, the fault `aim` also strikes nodes just as they take part in a round of a consistent key.
+  // The nemesis must then be told of each frame before it leaves.
+  void aim_at_rounds();
+  void on_sending(const std::string& machine, FrameType type);
   // No more faults; what is down is started, disks have room, everybody hears everybody, clocks are right.
   void make_peace();
 
@@ -100,6 +105,7 @@ class Nemesis {
   void cut_off(const SimulatedNode& node, const Machines& core);
   void aim();
   void hit(SimulatedNode& node);
+  void hit_in_round(SimulatedNode& node);
   void watch_transfer();
   void isolate(const SimulatedNode& node);
   RingOperator::Setting operator_setting();
@@ -130,6 +136,7 @@ class Nemesis {
   std::set<const SimulatedNode*> dead_;            // in the end
   std::map<const SimulatedNode*, Time> joins_at_;  // of those that have left
   RingOperator operator_;
+  std::optional<FrameType> aimed_frame_;  // Its next sender is hit.
   bool partitioned_ = false;
   bool members_change_ = false;
   bool peace_ = false;

@@ -35,6 +35,7 @@ constexpr std::string_view kSeenBySimulator[] = {
     sighting::kProposalChosen,
     sighting::kProposalLost,
     sighting::kConsistentOutcomeLearnt,
+    sighting::kHitInRound,
     sighting::kRestedKeyUsed,
     sighting::kSwapped,
     sighting::kSlowDisk,

@@ -66,6 +66,7 @@ inline constexpr std::string_view kProposalChosen = "consistent: a proposal was 
 inline constexpr std::string_view kProposalLost = "consistent: a proposal was not chosen";
 inline constexpr std::string_view kConsistentOutcomeLearnt =
     "consistent: an operation id told an unknown outcome";
+inline constexpr std::string_view kHitInRound = "consistent: a node was hit in a round";
 inline constexpr std::string_view kRestedKeyUsed = "consistent: a key was used again after a rest";
 inline constexpr std::string_view kMoved = "a node came back at other addresses";
 inline constexpr std::string_view kSwapped = "two nodes came back with each other's addresses";
