@@ -445,6 +445,8 @@ TEST(PeerCodecRounds, EveryCutMessageIsRefused) {
   PeerCodec codec;
   for (const PeerMessage& message : sample_peer_messages(kNow)) {
     if (message.index() < PeerMessage(HintCovered()).index()) continue;  // behind it: what is packed
+    // These carry one record as it is, like a ReplicaPut. Its own decoder refuses a cut one.
+    if (message.index() >= PeerMessage(RegisterPrepare()).index()) continue;
     std::string bytes;
     ASSERT_TRUE(codec.encode(message, {3, 17}, kNow, bytes).ok());
     Frame frame = only_frame(bytes);
