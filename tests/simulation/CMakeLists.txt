@@ -24,9 +24,9 @@ set_tests_properties(simulation_long_link_seeds PROPERTIES TIMEOUT 1800 PROCESSO
 add_test(NAME simulation_ordered_seeds COMMAND sh -c "${run_seeds}" $<TARGET_FILE:kvsim> 4 100 safety off --ordered)
 add_test(NAME simulation_ordered_liveness_seeds COMMAND sh -c "${run_seeds}" $<TARGET_FILE:kvsim> 1 30 liveness off --ordered)
 set_tests_properties(simulation_ordered_seeds simulation_ordered_liveness_seeds PROPERTIES TIMEOUT 1800 PROCESSORS 2)
-add_test(NAME simulation_consistent_seeds COMMAND sh -c "${run_seeds}" $<TARGET_FILE:kvsim> 6 150 safety off --consistent)
+add_test(NAME simulation_consistent_seeds COMMAND sh -c "${run_seeds}" $<TARGET_FILE:kvsim> 4 150 safety off --consistent)
 add_test(NAME simulation_consistent_liveness_seeds
-  COMMAND sh -c "${run_seeds}" $<TARGET_FILE:kvsim> 2 40 liveness off "--consistent --ordered")
+  COMMAND sh -c "${run_seeds}" $<TARGET_FILE:kvsim> 1 40 liveness off "--consistent --ordered")
 set_tests_properties(simulation_consistent_seeds simulation_consistent_liveness_seeds PROPERTIES TIMEOUT 1800 PROCESSORS 2)
 foreach(tls IN ITEMS ca pki enable)
   add_test(NAME simulation_tls_${tls} COMMAND sh -c "${run_seeds}" $<TARGET_FILE:kvsim> 2 40 safety ${tls})

@@ -63,11 +63,11 @@ void Peace::demand() {
   if (!ring_.violation() && ring_.user_load() != nullptr) ring_.note(ring_.user_load()->verdict());
   if (!ring_.violation()) ring_.note(check_history(ring_.history(), ring_.facts()));
   if (!ring_.violation()) ring_.note(check_peace(ring_.history(), last_reads, ring_.facts()));
-  demand_registers();
   if (!ring_.violation() && ring_.twin() != nullptr) refuse_twin(*ring_.twin());
+  demand_registers();
 }
 
-// It writes, so it comes after the checks of rest.
+// It writes and deletes, so it comes after all checks that the cluster is at rest.
 void Peace::demand_registers() {
   std::vector<uint32_t> members;
   for (uint32_t node = 0; node < ring_.nodes().size(); ++node) {

@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "tools/simulation/consistent/clock_readings.h"
+#include "tools/simulation/consistent/lapses.h"
 #include "tools/simulation/consistent/proposal_ledger.h"
 
 namespace ringkv::simulation {
@@ -89,6 +90,72 @@ TEST_F(ProposalLedgerTest, RejectsTheProposalOfAPutThatHasFailed) {
   put(10, "x", {}, {"a"});
   calls_.back().outcome = RegisterCall::Outcome::kFailed;
   EXPECT_TRUE(verdict().ends_with("which had failed")) << verdict();
+}
+
+// Three members own all eight partitions.
+class LapsesTest : public testing::Test {
+ protected:
+  static Ring ring_of_three() {
+    RingDescription ring;
+    for (uint64_t i = 1; i <= 3; ++i)
+      ring.members.push_back({.node = NodeId{i}, .disk = DiskId{i}, .name = "n" + std::to_string(i)});
+    ring.replicas = 3;
+    ring.owners = {0, 1, 2, 0, 1, 2, 0, 1};
+    ring.buckets = {BucketDescription()};
+    ring.secret = std::string(32, 's');
+    return Ring(ring);
+  }
+
+  Step look() {
+    std::vector<Lapses::Machine> machines;
+    for (size_t i = 0; i < 3; ++i)
+      machines.push_back({ring_.member(i).name, boots_[i], &wholeness_[i], wholeness_[i].incomplete() == 8});
+    const Step now = history_.mark();
+    lapses_.look(history_, ring_, machines, now);
+    return now;
+  }
+  void wipe(size_t node) {
+    history_.lose_disk(ring_.member(node).name);
+    ++boots_[node].value;
+    wholeness_[node].lose_all();
+  }
+  void catch_up(size_t node) { wholeness_[node] = Wholeness(8); }
+
+  const Ring ring_ = ring_of_three();
+  History history_;
+  std::vector<Boot> boots_ = {Boot{10}, Boot{20}, Boot{30}};
+  std::vector<Wholeness> wholeness_ = std::vector<Wholeness>(3, Wholeness(8));
+  Lapses lapses_;
+};
+
+TEST_F(LapsesTest, OnlyLossesThatOverlapEndTheGuarantee) {
+  look();
+  wipe(0);
+  look();
+  wholeness_[0].make_whole(1);
+  const Step before = look();
+  wipe(1);
+  look();
+  catch_up(0);
+  const Step after = look();
+
+  EXPECT_EQ(lapses_.first_after(0, 0).value().from, before);
+  EXPECT_FALSE(lapses_.first_after(0, after).has_value());
+  EXPECT_FALSE(lapses_.first_after(1, 0).has_value());
+}
+
+TEST_F(LapsesTest, AnOlderCopyCountsUntilItHasNoticedAndCaughtUp) {
+  history_.lose_disk("n1", look());
+  ++boots_[0].value;
+  look();
+  EXPECT_TRUE(lapses_.is_unnoticed_copy("n1"));
+  wholeness_[0].lose_all();
+  look();
+  EXPECT_FALSE(lapses_.is_unnoticed_copy("n1"));
+  catch_up(0);
+  wipe(1);
+  look();
+  EXPECT_FALSE(lapses_.first_after(0, 0).has_value());
 }
 
 TEST(ClockReadings, TheFastestClockAllowsAnExpiryAndTheSlowestDemandsIt) {

@@ -6,19 +6,20 @@
 
 namespace ringkv::simulation {
 
-bool is_unnoticed_copy(const History& history, std::string_view machine) {
-  const std::vector<DiskLoss>& losses = history.disk_losses();
-  return std::any_of(losses.begin(), losses.end(),
-                     [&](const DiskLoss& loss) { return loss.noticed == kNever && loss.node == machine; });
+bool Lapses::is_unnoticed_copy(std::string_view machine) const {
+  const auto found = losses_.find(machine);
+  return found != losses_.end() && std::any_of(found->second.begin(), found->second.end(),
+                                               [](const Loss& loss) { return !loss.is_noticed; });
 }
 
 void Lapses::look(const History& history, const Ring& ring, const std::vector<Machine>& machines, Step now) {
   for (; losses_seen_ < history.disk_losses().size(); ++losses_seen_) {
-    const std::string& name = history.disk_losses()[losses_seen_].node;
-    Loss& loss = losses_[name].emplace_back(Loss{.boot = boots_[name]});
+    const DiskLoss& lost = history.disk_losses()[losses_seen_];
+    Loss& loss = losses_[lost.node].emplace_back(
+        Loss{.boot = boots_[lost.node], .is_noticed = lost.noticed != kNever});
     for (Partition partition = 0; partition < ring.partitions(); ++partition) loss.lacking.insert(partition);
   }
-  for (const Machine& machine : machines) follow(machine, !is_unnoticed_copy(history, machine.name));
+  for (const Machine& machine : machines) follow(machine);
   // One machine is half of a list only if that has at most two owners.
   const size_t fewest = std::min(ring.preference_list(0).size(), ring.read_list(0).size());
   if (2 * losses_.size() >= fewest) {
@@ -31,14 +32,15 @@ void Lapses::look(const History& history, const Ring& ring, const std::vector<Ma
   last_look_ = now;
 }
 
-void Lapses::follow(const Machine& machine, bool has_noticed) {
+void Lapses::follow(const Machine& machine) {
   const bool serves = machine.wholeness != nullptr;
   if (serves) boots_[std::string(machine.name)] = machine.boot;
   const auto found = losses_.find(machine.name);
   if (found == losses_.end()) return;
   for (Loss& loss : found->second) {
     loss.is_discovered = !serves || machine.boot != loss.boot;
-    if (!serves || !loss.is_discovered || !has_noticed) continue;
+    loss.is_noticed = loss.is_noticed || machine.lacks_all;
+    if (!serves || !loss.is_discovered || !loss.is_noticed) continue;
     std::erase_if(loss.lacking, [&](Partition partition) { return machine.wholeness->is_whole(partition); });
   }
   std::erase_if(found->second, [](const Loss& loss) { return loss.lacking.empty(); });

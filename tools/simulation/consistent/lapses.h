@@ -30,12 +30,16 @@ class Lapses {
     std::string_view name;
     Boot boot = {};
     const Wholeness* wholeness = nullptr;  // It is nullptr unless the node serves.
+    bool lacks_all = false;  // Every partition that it owns is incomplete. That is how an older copy ends.
   };
 
   // Call it at short intervals. `now` is the present step of the history.
   void look(const History& history, const Ring& ring, const std::vector<Machine>& machines, Step now);
   // The lapse has begun since the last look.
   void add(Partition partition, std::string_view cause, Step now);
+
+  // Whether the machine has been put back to an older copy, and hasn't noticed it.
+  bool is_unnoticed_copy(std::string_view machine) const;
 
   // Returns the first lapse that has ended after this step. The keys that were in use by then may have forked
   // for good.
@@ -45,10 +49,11 @@ class Lapses {
   struct Loss {
     Boot boot;                    // the last one that has served before the loss
     std::set<Partition> lacking;  // what the machine has not fetched again since
+    bool is_noticed = true;       // An older copy takes itself for complete at first.
     bool is_discovered = false;   // A damaged file loses nothing while the boot goes on that has written it.
   };
 
-  void follow(const Machine& machine, bool has_noticed);
+  void follow(const Machine& machine);
   bool lacks_half(const Ring& ring, std::span<const uint16_t> list, Partition partition) const;
 
   size_t losses_seen_ = 0;
@@ -57,8 +62,5 @@ class Lapses {
   std::map<Partition, std::vector<Lapse>> lapses_;
   Step last_look_ = 0;
 };
-
-// Whether the machine has been put back to an older copy, and hasn't noticed it.
-bool is_unnoticed_copy(const History& history, std::string_view machine);
 
 }  // namespace ringkv::simulation

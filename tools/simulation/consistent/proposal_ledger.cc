@@ -19,8 +19,13 @@ void note_if_chosen(ProposalLedger::Proposal& proposal, Step now) {
     proposal.chosen = std::min(proposal.chosen, now);
 }
 
+// Only a planted fault proposes a tombstone.
+bool is_deletion(const Version& version) {
+  return is_marker(version) || version.kind == VersionKind::kTombstone;
+}
+
 std::string proposal_text(const Version& version) {
-  return cat("ballot ", version.time, " (", is_marker(version) ? "a marker" : version.value, ", revision ",
+  return cat("ballot ", version.time, " (", is_deletion(version) ? "a marker" : version.value, ", revision ",
              version.revision, ")");
 }
 
@@ -34,7 +39,7 @@ class Ancestors {
       may_be_absent_ = false;
       values_.clear();
     }
-    may_be_absent_ = may_be_absent_ || version.expires_at_ms != 0;
+    may_be_absent_ = may_be_absent_ || version.expires_at_ms != 0 || is_deletion(version);
     values_.insert(version.value);
   }
 
@@ -56,7 +61,7 @@ class Ancestors {
 // that has written its value; a counter has none.
 bool may_descend(const Version& version, const RegisterCall* put, const Ancestors& ancestors) {
   if (version.revision != version.time) return ancestors.has_revision(version.revision);
-  if (is_marker(version)) return static_cast<bool>(version.operation) || ancestors.may_be_absent();
+  if (is_deletion(version)) return static_cast<bool>(version.operation) || ancestors.may_be_absent();
   if (put == nullptr) {
     const int64_t before = std::strtoll(version.value.c_str(), nullptr, 10) - 1;
     return before == 0 ? ancestors.may_be_absent() : ancestors.has_value(cat(before));

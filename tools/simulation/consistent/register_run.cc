@@ -33,6 +33,16 @@ ProposalLedger::OwnerLists owner_lists(const Ring& ring, Partition partition) {
   return lists;
 }
 
+bool lacks_all(const Life& life) {
+  if (life.wholeness().incomplete() == 0) return false;
+  for (Partition partition = 0; partition < life.ring().partitions(); ++partition) {
+    if (life.wholeness().is_whole(partition) &&
+        life.ring().is_present_owner(life.store().actor().node, partition))
+      return false;
+  }
+  return true;
+}
+
 bool has_answer(const RegisterCall& call) {
   return call.outcome == RegisterCall::Outcome::kOk ||
          call.outcome == RegisterCall::Outcome::kConditionFailed;
@@ -56,6 +66,7 @@ void RegisterRun::look() {
   for (const auto& node : cluster_.nodes) {
     machines.push_back({node->name()});
     if (node->serving()) machines.back() = {node->name(), node->life()->boot(), &node->life()->wholeness()};
+    machines.back().lacks_all = node->life() != nullptr && lacks_all(*node->life());
   }
   lapses_.look(cluster_.history, *cluster_.rings.newest(), machines, now);
 }
@@ -76,7 +87,7 @@ void RegisterRun::read_clocks(Step now) {
 void RegisterRun::on_frame(const std::string& machine, const Frame& frame) {
   if (frame.type == FrameType::kRegisterAccept) on_accept(machine, frame);
   if (std::count(std::begin(kFramesOfOwner), std::end(kFramesOfOwner), frame.type) > 0 &&
-      is_unnoticed_copy(cluster_.history, machine))
+      lapses_.is_unnoticed_copy(machine))
     on_part_taken(machine);
 }
 
