@@ -1,5 +1,5 @@
-// Checks that the history of one key in a consistent bucket is linearizable, and that its revisions rise (I15).
-// It knows nothing of the simulator, so scenario tests and tools/nemesis use it too.
+// Checks that the history of one key in a consistent bucket is linearizable, and that its revisions rise
+// (I15). It knows nothing of the simulator, so scenario tests and tools/nemesis use it too.
 #pragma once
 
 #include <cstdint>
@@ -35,7 +35,8 @@ struct RegisterCall {
   uint64_t invoked = 0;
   uint64_t completed = kNever;
   Outcome outcome = Outcome::kUnknown;
-  uint64_t revision = 0;  // It comes from the result or from the failed condition, and is 0 for an absent key.
+  uint64_t revision =
+      0;  // It comes from the result or from the failed condition, and is 0 for an absent key.
 
   // These two bound the expiry of a put with a time to live. The value can't expire before the first, and no
   // call that begins after the second may find it.
