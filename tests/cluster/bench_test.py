@@ -2,7 +2,7 @@
 import json
 import unittest
 
-from processes import DONE, FAILED, Node, run
+from processes import DONE, FAILED, Node, run, statistic
 
 QUICK = ("--connections", "3", "--depth", "4", "--keys", "500", "--duration", "0.3", "--json")
 
@@ -57,6 +57,17 @@ class Bench(unittest.TestCase):
         self.assertGreater(figures["conflicts"], 0)
         self.assertEqual(figures["fewest_successes"] + figures["most_successes"], figures["ops"])
         self.assertEqual((figures["keys"], figures["errors"], figures["unknown"]), (1, 0, 0))
+
+    def test_the_writes_of_many_contenders_are_under_way_together(self):
+        """Contenders that shared two instances of the client library would bring at most two writes to a round."""
+        def counters():
+            return [statistic(self.node, self.node, f"registers.{name}") for name in ("conditions_failed", "rounds")]
+
+        before = counters()
+        self.bench("--workload", "contended", "--bucket", "exact", "--warm-up", "0.1", "--connections", "32",
+                   *QUICK[6:])
+        false_conditions, rounds = (after - earlier for after, earlier in zip(counters(), before))
+        self.assertGreater(false_conditions, 2 * rounds)
 
     def test_conditions_need_a_consistent_bucket(self):
         self.assertEqual(self.node.kvctl("bucket", "create", "latest", "--conflict", "lww").returncode, DONE)

@@ -114,6 +114,8 @@ TEST(BenchFlags, FlagsThatDontFitRangesOrWatchesAreNamed) {
       {{"--compare", "--bucket", "b", "--keys", "100000001"}, "lower --keys"},
       {{"--workload", "contended", "--bucket", "b", "--keys", "5"}, "leave out --keys"},
       {{"--workload", "contended", "--bucket", "b", "--rate", "5"}, "leave out --rate"},
+      {{"--workload", "contended", "--bucket", "b", "--depth", "2"}, "leave out --depth"},
+      {{"--workload", "contended", "--bucket", "b", "--connections", "257"}, "lower --connections"},
       {{"--compare", "--groups", "2"}, "leave out --groups"},
       {{"--http", "127.0.0.1", "--bucket", "b"}, "leave out --bucket"}};
   for (const auto& [words, cause] : cases) {

@@ -37,7 +37,9 @@ Result<std::unique_ptr<Client>> connect_for_bench(const ClientOptions& options) 
 }
 
 Status Bench::connect() {
-  const uint32_t clients = std::min(settings_.connections, kClientsMax);
+  // A Client sends its writes of one key one at a time, so contenders can't share one.
+  const uint32_t clients = std::min(
+      settings_.connections, settings_.workload == Workload::kContended ? kContendersMax : kClientsMax);
   for (uint32_t i = 0; i < clients; ++i) {
     ClientOptions options = settings_.login.options_for(settings_.nodes);
     options.connections = settings_.connections / clients + (i < settings_.connections % clients ? 1 : 0);
@@ -144,7 +146,8 @@ Result<Measurement> run_bench(const BenchSettings& settings, bool by_second) {
   if (const Status status = bench.connect(); !status.ok()) return status;
   if (const Status status = bench.check_bucket(); !status.ok()) return status;
   if (settings.load && reads(mix_of(settings.workload))) {
-    std::cerr << "kvbench: storing " << settings.keys << " keys first\n";
+    std::cerr << "kvbench: storing " << settings.keys << (settings.keys == 1 ? " key" : " keys")
+              << " first\n";
     if (const Status status = bench.load(); !status.ok()) return status;
   }
   return beside_waiting_watches(settings, [&] { return bench.measure(by_second); });

@@ -116,6 +116,10 @@ std::optional<std::string> unfit_for_conditions(const CLI::App& app, const Bench
   for (const char* flag : {"--keys", "--groups", "--distribution", "--rate"}) {
     if (app.count(flag) > 0) return workload + " measures one key in a closed loop; leave out " + flag;
   }
+  if (app.count("--depth") > 0 && settings.depth > 1)
+    return workload + " sends one request at a time from each client; leave out --depth";
+  if (settings.connections > kContendersMax)
+    return workload + " runs up to " + std::to_string(kContendersMax) + " clients; lower --connections";
   return std::nullopt;
 }
 
@@ -244,7 +248,7 @@ std::variant<BenchSettings, int> parse_bench_flags(int argc, const char* const* 
            "kvbench --workload ycsb-a --connections 48 --depth 1 --keys 100000 --duration 10\n"
            "kvbench --workload get --rate 5000\n"
            "kvbench --workload tail --bucket chat --groups 100 --scan-length 20\n"
-           "kvbench --workload contended --bucket locks --connections 48 --depth 1\n"
+           "kvbench --workload contended --bucket locks --connections 48\n"
            "kvbench --workload get --http 127.0.0.1:7403 --connections 48 --depth 1\n"
            "kvbench --workload put --resp 127.0.0.1:7402 --connections 48 --depth 1\n"
            "kvbench --compare --connections 48 --depth 1 --duration 3");
@@ -270,7 +274,7 @@ std::variant<BenchSettings, int> parse_bench_flags(int argc, const char* const* 
                  "tail: reads of the latest keys of a group\n"
                  "watch: the time until a watcher hears of a put\n"
                  "cas: conditional puts of different keys\n"
-                 "contended: every client reads one key and writes it if it has not changed")
+                 "contended: compare-and-set on one key, by one client for each connection")
       ->transform(CLI::IsMember(workload_names(), CLI::ignore_case).description(""))
       ->type_name("put|get|mixed|ycsb-a|ycsb-b|ycsb-c|ycsb-d|ycsb-e|ycsb-f|append|tail|watch|cas|contended");
   add_load_flags(app, settings);
@@ -321,7 +325,10 @@ std::variant<BenchSettings, int> parse_bench_flags(int argc, const char* const* 
   }
   if (const auto unfit = unfit_for_workload(app, settings)) return refuse(app, *unfit);
   set_range_defaults(app, settings);
-  if (settings.workload == Workload::kContended) settings.keys = 1;
+  if (settings.workload == Workload::kContended) {
+    settings.keys = 1;
+    settings.depth = 1;
+  }
   Result<Login> login = given_login(app, login_flags, settings.nodes);
   if (!login.ok()) return refuse(app, login.status().message());
   settings.login = *std::move(login);

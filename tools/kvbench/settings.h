@@ -38,6 +38,8 @@ inline bool has_conditions(Workload workload) {
 
 // The workload `cas` keeps the revision of every key in memory.
 inline constexpr uint64_t kCasKeysMax = 100'000'000;
+// Each client of the workload `contended` has a thread.
+inline constexpr uint32_t kContendersMax = 256;
 
 inline constexpr std::chrono::milliseconds kWarmUpDefault{1000};
 

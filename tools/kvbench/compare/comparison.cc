@@ -13,7 +13,8 @@ namespace ringkv::tools {
 namespace {
 
 Status check_nodes_and_bucket(BenchSettings settings) {
-  settings.workload = Workload::kContended;
+  settings.workload = Workload::kCas;
+  settings.keys = 1;
   Bench bench(settings);
   const Status connected = bench.connect();
   return connected.ok() ? bench.check_bucket() : connected;

@@ -98,6 +98,8 @@ Row measure_contended(const BenchSettings& settings, bool by_second) {
           .acknowledged_means = acknowledged_by_ringkv(settings, Durability::kSynced)};
   BenchSettings one_key = settings;
   one_key.keys = 1;
+  one_key.depth = 1;
+  one_key.connections = std::min(settings.connections, kContendersMax);
   row.put = measure_workload(one_key, Workload::kContended, by_second, row);
   return row;
 }
