@@ -1,5 +1,6 @@
 #include "base/requests/data_requests.h"
 
+#include <array>
 #include <charconv>
 
 #include "base/text.h"
@@ -15,9 +16,21 @@ size_t bytes_of(const ClientScan& scan) {
          (scan.exported ? scan.exported->first_key.size() : 0);
 }
 
+// Every receipt has this text, so it is built with one allocation.
 std::string to_text(const OperationName& name) {
-  return hex(name.operation.client) + '.' + std::to_string(name.operation.sequence) + '@' +
-         hex(name.boot.value);
+  constexpr size_t kHexDigits = 16;
+  constexpr size_t kDecimalDigitsMax = 20;
+  std::array<char, 2 * kHexDigits + kDecimalDigitsMax + 2> text{};
+  char* end = text.data();
+  const auto append_hex = [&end](uint64_t value) {
+    for (int shift = 60; shift >= 0; shift -= 4) *end++ = "0123456789abcdef"[value >> shift & 15];
+  };
+  append_hex(name.operation.client);
+  *end++ = '.';
+  end = std::to_chars(end, end + kDecimalDigitsMax, name.operation.sequence).ptr;
+  *end++ = '@';
+  append_hex(name.boot.value);
+  return {text.data(), end};
 }
 
 std::optional<OperationName> operation_name_from(std::string_view text) {

@@ -10,6 +10,7 @@ from ._interruptible import wait_for
 from ._library import Handle, call, call_for, lib
 
 _FOR_EVER = 2**64 - 1
+_acquired: set[Lock] = set()  # Garbage collection must not release a lock whose token is in use.
 
 
 def _wait_of(wait: Duration | None) -> int:
@@ -62,10 +63,13 @@ class Lock:
             raise
         finally:
             self._acquiring.release()
+        _acquired.difference_update([lock for lock in _acquired.copy() if not lock.held])
+        _acquired.add(self)
         return self.token
 
     def release(self) -> None:
         """Gives the lock up. After an UnknownOutcomeError, others may have to wait until the lease expires."""
+        _acquired.discard(self)
         call(lib.ringkv_lock_release, self._handle)
 
     def _release_quietly(self) -> None:

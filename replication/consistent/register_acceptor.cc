@@ -61,7 +61,9 @@ KeyStep RegisterAcceptor::step_for(NodeId from, RequestNumber request, RegisterN
           .key = name.key,
           .deadline = now + kStepPatience,
           .refuse = [self = view_.self(), from, request](Status status, MessageOutbox& outbox) {
-            send_answer(self, from, request, Answer{.status = std::move(status)}, outbox);
+            Answer answer;
+            answer.status = std::move(status);
+            send_answer(self, from, request, std::move(answer), outbox);
           }};
 }
 

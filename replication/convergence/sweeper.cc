@@ -230,9 +230,8 @@ void Sweeper::answer_purges(const Status& status, MessageOutbox& outbox) {
     // Only a marker is blocked without a boot to wait for.
     if (last_.blocked > 0 && blocked.empty()) {
       report.blocked_by.emplace_back(
-          "deleted keys of a consistent bucket are kept until all members are up, and --drop-grace has "
-          "passed "
-          "since the last change of the ring");
+          "deleted keys of a consistent bucket are kept until all members are up, and --drop-grace "
+          "has passed since the last change of the ring");
     }
     ClientReply reply;
     reply.body = std::move(report);

@@ -75,7 +75,7 @@ class CompletionCases:
         self.assertEqual(self.send(f"\x15{typed}\t\x14").rstrip(" ="), typed + added)
 
     def test_verbs_and_inner_verbs(self):
-        self.assert_completes("kvctl loc", "al-get")
+        self.assert_completes("kvctl loca", "l-get")
         self.assert_completes("kvctl plan com", "mit")
         self.assert_completes("kvctl wait hi", "nts-drained")
         self.assert_completes("ringlab spr", "ead")
@@ -87,8 +87,8 @@ class CompletionCases:
         self.assert_completes("kvctl get key --op", "")
 
     def test_the_value_of_a_flag_is_not_taken_for_a_verb(self):
-        self.assert_completes("kvctl --bucket plan loc", "al-get")
-        self.assert_completes("kvctl --bucket=plan loc", "al-get")
+        self.assert_completes("kvctl --bucket plan loca", "l-get")
+        self.assert_completes("kvctl --bucket=plan loca", "l-get")
         self.assert_completes("kvctl --node 127.0.0.1:7401 --json plan com", "mit")
         self.assert_completes("kvctl --bucket loc", "")
 

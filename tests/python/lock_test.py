@@ -1,4 +1,5 @@
 """Store.lock, through a peer and through a client."""
+import gc
 import os
 import signal
 import sys
@@ -40,6 +41,11 @@ class Locks:
             lock.check()
         self.assertEqual((self.stored().found, lock.held), (False, False))
         self.assertGreater(lock.acquire(wait=0), first)
+
+    def test_a_lock_stays_held_although_nothing_refers_to_it(self):
+        token = self.lock().acquire()
+        gc.collect()
+        self.assertEqual(self.stored().revision, token)
 
     def test_contenders_take_turns(self):
         events = []

@@ -70,6 +70,10 @@ class Watch(ClusterTest):
         self.assertEqual(self.run_all("WATCH c d; UNWATCH; MULTI; INCR c; EXEC")[-1], [1])
         self.assertEqual(self.run_all("WATCH c d; WATCH c; MULTI; INCR c; EXEC")[-1], [2])
 
+    def test_a_watch_of_another_key_does_not_undo_a_failed_one(self):
+        *_, aborted = self.run_all("WATCH h i; WATCH j; MULTI; SET j 1; EXEC")
+        self.assertEqual(aborted, "EXECABORT Transaction discarded because a WATCH has failed.")
+
     def test_a_transaction_on_another_key_is_refused_even_with_cross_key(self):
         for commands in ("MULTI; SET f 1", "MULTI; SET e 1; MSET e 1 f 1", "SELECT 4; MULTI; SET e 1",
                          "SELECT 0; MULTI; SET e 1", "MULTI; SET e 1; SELECT 4", "MULTI; SET e 1; FLUSHDB"):

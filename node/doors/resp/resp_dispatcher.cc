@@ -93,7 +93,7 @@ std::optional<RespTask> RespDispatcher::refuse_without_login(const RespCommand& 
 // A connection that has brought a watch into another bucket can still end it. As in Redis, a WATCH inside a
 // transaction doesn't abort it.
 std::optional<RespTask> RespDispatcher::refuse_watch(const RespCommand& command) {
-  if (session_.watch.is_empty() &&
+  if (session_.watch.is_empty() && session_.selection.status().ok() &&
       is_known_to_refuse_conditions(session_.port.settings.ring, session_.selection.bucket()))
     return refuse(&command, resp_error(resp_needs_consistent_bucket(command.name)));
   if (transaction_ && command.name == "watch") return error_task("ERR WATCH inside MULTI is not allowed");
@@ -124,7 +124,10 @@ RespTask RespDispatcher::exec() {
     return fail_exec("EXECABORT Transaction discarded because of previous errors.");
   if (session_.watch.has_failed)
     return fail_exec("EXECABORT Transaction discarded because a WATCH has failed.");
-  RespTask task{.job = transaction_->take_job(), .argument_bytes = held_bytes(), .may_write = true};
+  RespTask task;
+  task.job = transaction_->take_job();
+  task.argument_bytes = held_bytes();
+  task.may_write = true;
   end_transaction();
   return task;
 }

@@ -45,15 +45,22 @@ class WatchJob final : public RespJob {
     const std::optional<uint64_t> revision = revision_in(std::get<GetResult>(reply.body).context.bytes());
     if (!revision) return resp_needs_consistent_bucket("watch");
     RespSession& session = run.session();
-    session.watch = {.watched = RespWatchedKey{session.selection.bucket(), key(), *revision}};
+    session.watch = {.watched = RespWatchedKey{session.selection.bucket(), key(), *revision},
+                     .has_failed = session.watch.has_failed && session.watch.failed_key != key_hash()};
     run.out().ok();
     return {};
   }
 
-  void on_failed(RespSession& session) override { session.watch.has_failed = true; }
+  void on_failed(RespSession& session) override {
+    RespWatch& watch = session.watch;
+    const bool is_only_key = !watch.has_failed || watch.failed_key == key_hash();
+    watch.failed_key = is_only_key ? std::optional(key_hash()) : std::nullopt;
+    watch.has_failed = true;
+  }
 
  private:
   const std::string& key() const { return arguments_[1]; }
+  size_t key_hash() const { return std::hash<std::string>()(key()); }
 
   const RespArguments arguments_;
 };

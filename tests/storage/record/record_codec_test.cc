@@ -269,7 +269,7 @@ TEST_F(Refused, AreCountersOfZeroAndUnknownActors) {
 }
 
 TEST_F(Refused, IsAnotherFormatByItsNumber) {
-  expect_refused({.format = 3});
+  expect_refused({.format = 4});
   EXPECT_NE(decode_record(HandWritten{.format = 4}.bytes()).status().message().find("format 4"),
             std::string::npos);
 }
