@@ -42,6 +42,10 @@ size_t bytes_held_by(const Request& request) {
   return bytes;
 }
 
+bool has_feature_for(const ClientPut& put, const RingDescription& ring) {
+  return put.traits().feature == nullptr || ring.features.contains(put.traits().feature);
+}
+
 }  // namespace
 
 NodeRequests::NodeRequests(Environment& environment, Life& life, ClusterMember& member, Doors& doors,
@@ -58,6 +62,11 @@ NodeRequests::NodeRequests(Environment& environment, Life& life, ClusterMember& 
 void NodeRequests::route(const Requester& requester, ClientRequest&& request) {
   const bool has_waited = request.arrived_at && !planted(Plant::kIgnoreSocketWait);
   const Time deadline = (has_waited ? *request.arrived_at : environment_.clock.now()) + request.timeout;
+  // Nearly every write has nothing to wait for. It skips the steps below, each of which would move it.
+  const RingDescription& ring = life_.ring().description();
+  auto* put = std::get_if<ClientPut>(&request.body);
+  if (put != nullptr && ring.open && has_feature_for(*put, ring) && ring.find_bucket(put->bucket) != nullptr)
+    return life_.on_request(life_.arrival(requester, deadline), std::move(*put));
   // AdminService forwards a fault itself, after checking that this node takes faults at all. It never
   // forwards a client's request about security.
   const bool stays = std::holds_alternative<ClientFault>(request.body) ||
@@ -137,9 +146,7 @@ void NodeRequests::hand_over(const Requester& requester, ClientRequest&& request
 }
 
 void NodeRequests::take_put(const Requester& requester, ClientPut put, Time deadline) {
-  const char* feature = put.traits().feature;
-  if (feature != nullptr && !life_.ring().description().features.contains(feature) &&
-      !planted(Plant::kUpdateWithoutFeature))
+  if (!has_feature_for(put, life_.ring().description()) && !planted(Plant::kUpdateWithoutFeature))
     return take_first_update(requester, std::move(put), deadline);
   if (life_.ring().description().open)
     return life_.on_request(life_.arrival(requester, deadline), std::move(put));

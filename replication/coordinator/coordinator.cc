@@ -1,6 +1,7 @@
 #include "replication/coordinator/coordinator.h"
 
 #include <algorithm>
+#include <span>
 #include <utility>
 
 #include "base/limits.h"
@@ -63,8 +64,10 @@ void Coordinator::on(const Arrival& arrival, ClientPut put, MessageOutbox& outbo
 
 void Coordinator::route(const Arrival& arrival, ClientPut&& put, const BucketDescription& bucket,
                         Place&& place, MessageOutbox& outbox) {
-  const std::vector<NodeId> owners = environment_.view.owners_of(place.partition);
-  const bool is_owner = std::find(owners.begin(), owners.end(), environment_.settings.self) != owners.end();
+  const Ring& ring = environment_.view.ring();
+  const std::span<const uint16_t> owners = ring.read_list(place.partition);
+  const auto is_self = [&](uint16_t owner) { return ring.member(owner).node == environment_.settings.self; };
+  const bool is_owner = std::any_of(owners.begin(), owners.end(), is_self);
   if (!is_owner && arrival.requester.forwarded_by) {
     return environment_.answer(
         arrival.requester,
@@ -81,10 +84,10 @@ void Coordinator::route(const Arrival& arrival, ClientPut&& put, const BucketDes
   }
   Status room = check_room(load(arrival), bytes_of(put));
   // Conditions are exact, and counters have no siblings, as long as one owner stamps all updates of a key.
-  const auto first = std::find_if(owners.begin(), owners.end(),
-                                  [this](NodeId owner) { return environment_.view.is_reachable(owner); });
-  const bool stamps_updates =
-      arrival.requester.forwarded_by || first == owners.end() || *first == environment_.settings.self;
+  const auto first = std::find_if(owners.begin(), owners.end(), [&](uint16_t owner) {
+    return environment_.view.is_reachable(ring.member(owner).node);
+  });
+  const bool stamps_updates = arrival.requester.forwarded_by || first == owners.end() || is_self(*first);
   const bool needs_first_owner = put.traits().stamped_by == StampedBy::kFirstOwner ||
                                  arrival.is_for_typed_value || bucket.is_consistent();
   const bool stamps = is_owner && (stamps_updates || !needs_first_owner);
@@ -92,7 +95,8 @@ void Coordinator::route(const Arrival& arrival, ClientPut&& put, const BucketDes
     room = out_of_space(cat("key ", display_key(put.key), " is not stored: ", puts_refused_));
   }
   if (!room.ok()) return environment_.refuse(arrival, put, place.tag, std::move(room), outbox);
-  if (!stamps) return hand_on(arrival, std::move(put), place.tag, owners, outbox);
+  if (!stamps)
+    return hand_on(arrival, std::move(put), place.tag, environment_.view.owners_of(place.partition), outbox);
   if (bucket.is_consistent()) return propose(arrival, std::move(put), bucket, std::move(place), {}, outbox);
   if (planted(Plant::kImportWithoutRead) && std::holds_alternative<EncodedImport>(put.change))
     put.read_first = false;
