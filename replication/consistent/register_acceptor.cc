@@ -60,10 +60,8 @@ KeyStep RegisterAcceptor::step_for(NodeId from, RequestNumber request, RegisterN
   return {.place = name.place,
           .key = name.key,
           .deadline = now + kStepPatience,
-          .refuse = [self = view_.self(), from, request](Status status, MessageOutbox& outbox) {
-            Answer answer;
-            answer.status = std::move(status);
-            send_answer(self, from, request, std::move(answer), outbox);
+          .refuse = [self = view_.self(), from, request](const Status& status, MessageOutbox& outbox) {
+            send_answer(self, from, request, Answer{.status = status}, outbox);
           }};
 }
 

@@ -322,6 +322,9 @@ void SimulatedNetwork::duplicate(End& from) {
 }
 
 void SimulatedNetwork::pump(const EndPointer& from) {
+  // Bytes can leave before their turn has been flushed. The interceptor must see their frames first.
+  const bool is_unflushed = interceptor_ && from->dirty;
+  if (is_unflushed) intercept(from);
   if (world_.happens(world_.faults.dripping)) {
     from->drips_until = world_.events.now() + world_.up_to(kDripMax);
     world_.sightings.saw(sighting::kDripped);
@@ -335,6 +338,7 @@ void SimulatedNetwork::pump(const EndPointer& from) {
     from->output.erase(0, bytes);
     send(from, {std::move(segment), {}});
   }
+  if (is_unflushed) from->output_before_turn = from->output.size();
 }
 
 void SimulatedNetwork::send(const EndPointer& from, Segment&& segment) {
