@@ -574,7 +574,7 @@ void ClusterMember::advance_spread(GossipOutbox& outbox) {
 
 void ClusterMember::fail_all(const Status& why) {
   changer_.fail_all(why);
-  spread_.fail_all(why);
+  spread_.fail_all(unknown_outcome(why.message()));  // These rings have been chosen.
 }
 
 void ClusterMember::use_feature(const std::string& feature, Time deadline, RingChanger::Done done) {

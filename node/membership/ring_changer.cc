@@ -86,8 +86,9 @@ Status RingChanger::undecided(const EpochRegister::Outcome& outcome) const {
           "; see `kvctl ring` and try again"));
 }
 
+// The others may still choose a change that has been proposed.
 void RingChanger::fail_all(const Status& why) {
-  while (!changes_.empty()) finish(why);
+  while (!changes_.empty()) finish(changes_.front().tried ? unknown_outcome(why.message()) : why);
 }
 
 }  // namespace ringkv

@@ -49,5 +49,21 @@ TEST_F(RingChangerTest, ProposesNoRingInWhichItIsNoMember) {
   EXPECT_TRUE(register_.proposing());
 }
 
+TEST_F(RingChangerTest, CallsTheOutcomeOfAProposedChangeUnknownWhenItsNodeEnds) {
+  RingChanger changer(NodeId{1}, register_, [](NodeId) { return "n2"; });
+  Status proposed;
+  Status queued;
+  changer.change(withdrawn(ring_.epoch()), kNow + seconds(5),
+                 [&](const Status& status) { proposed = status; });
+  changer.change(withdrawn(ring_.epoch()), kNow + seconds(5), [&](const Status& status) { queued = status; });
+  GossipOutbox outbox;
+  changer.start(ring_, kNow, outbox);
+
+  changer.fail_all(forbidden("the join was cancelled"));
+
+  EXPECT_EQ(proposed.code(), StatusCode::kUnknownOutcome);
+  EXPECT_EQ(queued.code(), StatusCode::kForbidden);
+}
+
 }  // namespace
 }  // namespace ringkv
