@@ -108,8 +108,9 @@ struct Operation {
   int64_t amount = 0;
   Expiry expiry = {};
 
-  // A condition is exact only while one node stamps the key's updates, so it is never a lock. For kSet the
-  // first two are about the key, for kHashSet about each field, and for kExpire about the key's expiry.
+  // A condition is exact in a consistent bucket. Elsewhere it is exact only while one node stamps the key's
+  // updates, so it is no lock. For kSet the first two are about the key, for kHashSet about each field, and
+  // for kExpire about the key's expiry.
   bool if_absent = false;
   bool if_present = false;
   bool if_later = false;  // than the present expiry; no expiry counts as the latest
