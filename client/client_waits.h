@@ -43,7 +43,7 @@ class ClientWaits {
 
   // Whether the frame answers something that this class has sent.
   static bool owns(const Frame& frame) { return (frame.request & kFrameMark) != 0; }
-  // Not OK: the connection can't be used any more.
+  // If this returns an error, the connection can't be used any more.
   Status on_frame(ClientLink& link, const Frame& frame);
   void on_lost(ClientLink& link, const std::string& why);
   void on_silent(ClientLink& link);

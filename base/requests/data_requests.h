@@ -85,7 +85,7 @@ struct ClientScan {
   bool has_range_options() const { return !from.empty() || !until.empty() || reverse; }
 };
 
-// What a scan holds while it waits.
+// Returns the bytes of memory that a scan holds while it waits.
 size_t bytes_of(const ClientScan& scan);
 
 struct EncodedExport {

@@ -84,7 +84,7 @@ void SeenContexts::note(const KeyIdentity& key, KeyTag tag, std::string_view con
   if (context.empty()) return;
   const Index known = find(key);
   if (revision_in(context)) {
-    // What is known of the key comes from a dropped bucket of the same name.
+    // A consistent key needs no remembered context. An earlier one is from a dropped bucket of the same name.
     if (known != kNone) replace(entries_[known], "");
     return;
   }

@@ -37,7 +37,7 @@ class SeenContexts {
     KeyIdentity identity;
     KeyTag tag{};
   };
-  // Of a put, a get or a watch; nothing: the request shows no context of one key.
+  // Returns the key of a put, a get or a watch, and nothing for any other request.
   static std::optional<Key> key_of(const ClientRequest& request);
 
   // Call before such a request is first sent. If the key's context is long and has got a new mark, this

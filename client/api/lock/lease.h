@@ -37,7 +37,7 @@ class LeaseKey {
 
 // "lock 'NAME': ", which begins each message about a lock.
 std::string lock_subject(const std::string& name);
-// What acquire() returns after release().
+// Returns the error that acquire() gives when release() has been called.
 Status lock_wait_cancelled(const std::string& name);
 
 class Lease {

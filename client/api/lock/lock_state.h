@@ -1,4 +1,5 @@
-// What a lock's thread, its callers and the store's callbacks share. Any thread may use this class.
+// This class holds the state that a lock's thread, its callers and the store's callbacks share. Any thread
+// may use it.
 #pragma once
 
 #include <algorithm>
