@@ -21,6 +21,11 @@ using DiskId = Id<struct DiskTag>;        // made with the data directory: a wip
 using ClusterId = Id<struct ClusterTag>;  // drawn by the founder
 using Boot = Id<struct BootTag>;          // drawn at every start of the store
 
+// Requests name a site by its number, which survives a rename and is never given to another site.
+using SiteNumber = uint32_t;
+inline constexpr SiteNumber kNoSite = 0;
+inline constexpr SiteNumber kFirstSite = 1;
+
 // Who stamps versions: one life of one node's store. Only the life that stamped
 // {A: 12} can vouch that it covers every earlier dot of A, so a counter never survives a start.
 struct Actor {

@@ -175,6 +175,22 @@ enum class Plant : uint8_t {
   kRetireBeforeHandover,
   kRetireWithoutContexts,
   kTombstoneNewTime,
+  // Sites
+  kIgnoreHost,
+  kCountFarAck,
+  kLocalOneList,
+  kRetryOtherScope,
+  kFarFallback,
+  kServeJoiningSite,
+  kConfirmInOtherSite,
+  kShareAcrossScopes,
+  kWholeFromFar,
+  kTakeOverGlobally,
+  kFinishGlobally,
+  kAutoRemoveSite,
+  kBackUpOneSite,
+  kSkipFarRounds,
+  kPullFromFarAtOnce,
   // Idle loops
   kRestWhileBusy,
 };

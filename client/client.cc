@@ -10,6 +10,7 @@
 
 #include "base/check.h"
 #include "base/environment/forks.h"
+#include "base/text.h"
 #include "client/api/calls/call_backlog.h"
 #include "client/api/calls/inherited_store.h"
 #include "client/api/calls/own_thread.h"
@@ -25,6 +26,8 @@
 
 namespace ringkv {
 namespace {
+
+constexpr size_t kGivenSiteBytesMax = 64;
 
 class AsioClient final : public Client, private LoopHandler {
  public:
@@ -89,8 +92,9 @@ class AsioClient final : public Client, private LoopHandler {
   }
 
   Result<RoutingTable> ask_for_routes(Duration timeout) {
+    const std::shared_ptr<const ClientRoutes> known = shown_routes();
     return result_from<RoutingTable>(await_reply(*this, [&](auto done) {
-      submit({ClientRouting{}, timeout}, std::move(done));
+      submit({ClientRouting{known ? known->site() : kNoSite}, timeout}, std::move(done));
     }));
   }
 
@@ -146,6 +150,9 @@ Result<std::unique_ptr<Client>> Client::connect(const ClientOptions& options) {
     const Result<HostPort> address = host_port_from(node);
     if (!address.ok()) return address.status();
   }
+  if (options.site.size() > kGivenSiteBytesMax)
+    return invalid_argument(
+        cat("a site's name has at most ", kGivenSiteBytesMax, " bytes, not ", options.site.size()));
   auto client = std::make_unique<AsioClient>(login->options, login->opener);
   const Status served = client->wait_until_served(login->options);
   if (!served.ok()) return served;
@@ -162,8 +169,11 @@ Result<RingOutline> ring_outline(Client& client, std::chrono::milliseconds timeo
   if (!routes.ok()) return routes.status();
   const RingDescription& ring = (*routes)->ring().description();
   const std::set<uint16_t> owners(ring.owners.begin(), ring.owners.end());
-  RingOutline outline{.copies = std::min<uint32_t>(ring.replicas, static_cast<uint32_t>(owners.size()))};
-  for (const Member& member : ring.members) outline.member_ids.push_back(member.node.value);
+  RingOutline outline{.copies = (*routes)->copies(),
+                      .site_copies = std::min<uint32_t>(ring.replicas, static_cast<uint32_t>(owners.size())),
+                      .local_buckets = table->local_buckets};
+  for (const RoutingTable::ClientAddress& member : table->addresses)
+    outline.member_ids.push_back(member.node.value);
   return outline;
 }
 

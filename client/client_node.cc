@@ -92,6 +92,8 @@ Status ClientNode::welcome(ClientLink& link, const Welcome& welcome) {
   if (Status wrong = check(welcome, ground_.cluster); !wrong.ok()) return wrong;
   ground_.cluster = welcome.cluster;
   id_ = welcome.node;
+  site_ = welcome.site;
+  if (ground_.site == kNoSite && ground_.options.site.empty()) ground_.site = welcome.site;
   rest_ = kRestFirst;
   disk_full_ = false;
   denied_ = false;

@@ -24,6 +24,11 @@ struct ClientGround {
   ClusterId cluster = {};  // of the first node that served: what one cluster acknowledged isn't in another
   LatencyEstimate usual_put_silence = {};
   LatencyEstimate usual_get_silence = {};
+  // The client's site, which never changes once it is known. It is the one that the options name, or else
+  // that of the first node that served.
+  SiteNumber site = kNoSite;
+
+  bool must_resolve_site() const { return site == kNoSite && !options.site.empty(); }
 };
 
 class ClientNode {
@@ -34,6 +39,12 @@ class ClientNode {
   const Address& address() const { return address_; }
   bool given() const { return given_; }
   NodeId id() const { return id_; }  // of who served here last; zero: nobody yet
+  // True if the node's last welcome has named the client's site. Requests to it then need not name that site.
+  bool is_in_own_site() const { return site_ == ground_.site; }
+  // True if it has named another site. A node that has named none is in neither.
+  bool is_in_other_site() const {
+    return site_ != ground_.site && site_ != kNoSite && ground_.site != kNoSite;
+  }
   std::deque<ClientLink>& links() { return links_; }
   // Over all of its connections. Puts wait for disks, and gets mostly don't.
   StallWatch& stalls(bool of_puts) { return of_puts ? put_stalls_ : get_stalls_; }
@@ -75,6 +86,7 @@ class ClientNode {
   StallWatch get_stalls_{ground_.usual_get_silence};
   RecentLoad load_;
   NodeId id_;
+  SiteNumber site_ = kNoSite;
   ClientLink* filling_ = nullptr;
   Time rests_until_{};
   Duration rest_;  // after the next failure

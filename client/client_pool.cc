@@ -54,7 +54,7 @@ void ClientPool::tell_connected() {
   if (home.round_failed()) {
     std::exchange(on_connected_, nullptr)(
         Status(home.failure_code(), home.failure_text()).with_reason(home.failure_reason()));
-  } else if (home.serving() && (fetched_ || !ground_.options.route)) {
+  } else if (home.serving() && (fetched_ || !ground_.options.route) && !ground_.must_resolve_site()) {
     std::exchange(on_connected_, nullptr)({});
   }
 }
@@ -204,7 +204,7 @@ void ClientPool::watch(Time now) {
 
 // `link` knows of something newer.
 void ClientPool::want_routes(ClientLink& link) {
-  if (!ground_.options.route || fetching_) return;
+  if (fetching_ || (!ground_.options.route && !ground_.must_resolve_site())) return;
   const Time now = clock_.now();
   if (now >= fetch_not_before_) return fetch_routes(&link);
   fetch_later(fetch_not_before_ - now);
@@ -216,18 +216,47 @@ void ClientPool::fetch_routes(ClientLink* link) {
   if (fetching_) return;
   fetching_ = true;
   fetch_at_ = Time::max();
-  requests_.ask(link, ClientRouting{}, ground_.options.connect_timeout,
+  const ClientRouting routing{ground_.site, ground_.must_resolve_site() ? ground_.options.site : ""};
+  requests_.ask(link, routing, ground_.options.connect_timeout,
                 [this](const ClientReply& reply) { on_routes(reply); });
+}
+
+// Learns the number of the site that the options name. A release before 0.3.0 ignores the name, and names no
+// site in its answer.
+Status ClientPool::resolve_site(const ClientReply& reply) {
+  if (!reply.status.ok()) return reply.status;
+  const auto* table = std::get_if<RoutingTable>(&reply.body);
+  if (table == nullptr) return corruption("the node's reply does not match the type of the request");
+  if (table->site == kNoSite && ground_.options.site != kFirstSiteName) {
+    return invalid_argument(cat("there is no site ", display_key(ground_.options.site),
+                                ": the node runs a release before 0.3.0, so its cluster has only the site ",
+                                kFirstSiteName));
+  }
+  ground_.site = table->site == kNoSite ? kFirstSite : table->site;
+  return {};
+}
+
+void ClientPool::adopt(const RoutingTable& table) {
+  const auto fetched = ClientRoutes::from(table, routes().get());
+  if (!fetched.ok() || (*fetched)->ring().description().cluster != ground_.cluster) return;
+  if (ground_.site == kNoSite) ground_.site = (*fetched)->site();  // No welcome has named one.
+  router_.adopt(*fetched);
 }
 
 void ClientPool::on_routes(const ClientReply& reply) {
   fetching_ = false;
+  if (ground_.must_resolve_site()) {
+    if (const Status unresolved = resolve_site(reply); !unresolved.ok()) {
+      fetch_not_before_ = clock_.now() + kFetchAgainAfter;
+      fetch_later(kFetchAgainAfter);
+      if (on_connected_) std::exchange(on_connected_, nullptr)(unresolved);
+      return;
+    }
+    if (!ground_.options.route) return tell_connected();
+  }
   fetched_ = true;
   const uint64_t before = routes() ? routes()->epoch() : 0;
-  if (const auto* table = std::get_if<RoutingTable>(&reply.body)) {
-    const auto fetched = ClientRoutes::from(*table, routes().get());
-    if (fetched.ok() && (*fetched)->ring().description().cluster == ground_.cluster) router_.adopt(*fetched);
-  }
+  if (const auto* table = std::get_if<RoutingTable>(&reply.body)) adopt(*table);
   const bool changed = routes() && routes()->epoch() != before;
   if (!changed) fetch_not_before_ = clock_.now() + kFetchPauseMin;
   refresh_pause_ = changed ? kRefreshPauseFirst : std::min(refresh_pause_ * 2, kRefreshPauseMax);

@@ -32,6 +32,7 @@ class ClientPool final : public TransportHandler {
 
   // Once: OK when a node serves and has told the ring or failed to; UNAVAILABLE when a round of all given
   // nodes found none, naming each with its reason. It is FORBIDDEN instead if ClientHome::denied().
+  // A site that the options name must have been found too. INVALID_ARGUMENT if the cluster has no such site.
   void connect(std::function<void(const Status&)> done);
 
   // See ClientRequests and ClientWaits.
@@ -63,6 +64,8 @@ class ClientPool final : public TransportHandler {
   void want_routes(ClientLink& link);
   void fetch_routes(ClientLink* link);
   void on_routes(const ClientReply& reply);
+  Status resolve_site(const ClientReply& reply);
+  void adopt(const RoutingTable& table);
   void fetch_later(Duration pause);
 
   ClientGround ground_;

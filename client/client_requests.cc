@@ -156,6 +156,15 @@ std::optional<GroupDigest> ClientRequests::group_of(const Request& request) cons
   return group_digest_of(scan->bucket, scan->prefix, separator);
 }
 
+ClientRouter::Sites ClientRequests::sites_for(const Request& request) const {
+  return request.is_known_local ? ClientRouter::Sites::kOwnOnly : router_.sites_for(request.request);
+}
+
+// For a request whose node is silent or stalls.
+ClientLink* ClientRequests::other_link_for(const Request& request, Time now) {
+  return router_.choose({.group = group_of(request), .sites = sites_for(request)}, now).link;
+}
+
 void ClientRequests::dispatch(Number number, Request& request) {
   const Time now = clock_.now();
   ClientRouter::Choice choice{std::exchange(request.link, nullptr), 0};
@@ -168,13 +177,14 @@ void ClientRequests::dispatch(Number number, Request& request) {
          .is_put = request.is_put(),
          .needs_first_owner = request.needs_first_owner(),
          .read = request.is_get() && request.hedging == Hedging::kNone && request.key ? &request.key->identity
-                                                                                      : nullptr},
+                                                                                      : nullptr,
+         .sites = sites_for(request)},
         now);
     request.passed_over += choice.spread_by;  // After a refusal, the get goes to the owner behind this one.
   }
   if (choice.link == nullptr) {
-    request.at = At::kUnserved;
-    unserved_.insert(number);
+    request.at = choice.awaits_own_site ? At::kAwaitingSite : At::kUnserved;
+    (choice.awaits_own_site ? awaiting_site_ : unserved_).insert(number);
     return;
   }
   request.link = choice.link;
@@ -203,6 +213,7 @@ Status ClientRequests::encode(Number number, Request& request, Duration left) {
   const bool blind = put != nullptr && put->wants_seen();
   if (request.key && !request.offered) request.offered = seen_.offer(request.key->identity, request.request);
   if (blind) put->seen = seen_.seen(request.key->identity);
+  if (!request.link->node().is_in_own_site()) name_site(ground_.site, request.request);
   const Duration timeout = std::exchange(request.request.timeout, timeout_for_node(left));
   Status encoded = codec_.encode(request.request, number, request.epoch, request.link->output());
   request.request.timeout = timeout;
@@ -232,6 +243,10 @@ bool ClientRequests::does_anybody_serve() {
 }
 
 void ClientRequests::send_waiting() {
+  if (!awaiting_site_.empty() &&
+      !router_.choose({.sites = ClientRouter::Sites::kOwnOnly}, clock_.now()).awaits_own_site) {
+    for (const Number number : std::exchange(awaiting_site_, {})) make_ready(number);
+  }
   if (!unserved_.empty() && does_anybody_serve()) {
     for (const Number number : std::exchange(unserved_, {})) make_ready(number);
   }
@@ -260,6 +275,9 @@ void ClientRequests::withdraw(Number number, Request& request) {
       break;
     case At::kUnserved:
       unserved_.erase(number);
+      break;
+    case At::kAwaitingSite:
+      awaiting_site_.erase(number);
       break;
     case At::kStale:
       stale_.erase(number);
@@ -367,8 +385,7 @@ void ClientRequests::move_reads_off(ClientLink& link) {
   for (const Number number : numbers_at(link)) {
     Request& request = requests_.at(number);
     if (request.at == At::kOnWire && !is_read(request.request)) continue;
-    const ClientRouter::Choice other = router_.choose({.group = group_of(request)}, clock_.now());
-    if (other.link != nullptr) make_ready(renumber(number));
+    if (other_link_for(request, clock_.now()) != nullptr) make_ready(renumber(number));
   }
 }
 
@@ -451,6 +468,10 @@ bool ClientRequests::retry_refused(Number number, Request& request, const Status
   if (request.named) return false;  // under another id it could be applied beside a repetition of this one
   // A change pinned to an epoch that has passed isn't possible any more.
   if (refusal.code() == StatusCode::kStaleEpoch && is_nameless_change(request.request)) return false;
+  if (refusal.reason() == StatusReason::kOtherSite) {
+    if (!router_.knows_node_of_own_site()) return false;
+    request.is_known_local = true;
+  }
   ++request.refusals;
   if (refusal.code() == StatusCode::kUnavailable && request.refusals > kUnavailableRetriesMax) return false;
   const Time at = clock_.now() + retry_pause(request.refusals, ground_.random);
@@ -518,12 +539,15 @@ Status ClientRequests::given_up(const Request& request, const std::string& why) 
   }
   if (sent && is_nameless_change(asked)) return unknown_change(asked, why);
   if (!sent && !request.refusal.ok() && !shut_down_) return request.refusal;
+  if (request.at == At::kAwaitingSite && !shut_down_)
+    return unavailable(cat(subject_of(asked), why)).with_reason(StatusReason::kOtherSite);
   const bool unserved = !sent && !shut_down_ && !router_.any_serving();
   return {unserved ? router_.home().failure_code() : StatusCode::kUnavailable, cat(subject_of(asked), why)};
 }
 
 std::string ClientRequests::what_was_missing(const Request& request) const {
   if (request.at == At::kOnWire) return cat(request.link->node().address(), " didn't answer");
+  if (request.at == At::kAwaitingSite) return kOwnSiteIsMissing;
   if (request.at == At::kBehindAnother)
     return "an earlier write of the key by this client is still under way";
   const std::string failures = router_.home().failures();

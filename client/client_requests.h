@@ -86,6 +86,7 @@ class ClientRequests {
     kReady,          // in this call
     kBehindAnother,  // write of its key
     kUnserved,       // nobody serves
+    kAwaitingSite,   // only other sites serve
     kQueued,         // at a connection
     kOnWire,
     kPausing,
@@ -108,6 +109,7 @@ class ClientRequests {
     bool own = false;        // the client's, not its user's
     bool named = false;      // its operation id is the user's, who may repeat it: it is never given another
     bool repetition_lost = false;  // with its connection: it may still arrive
+    bool is_known_local = false;   // Another site has refused it.
     Hedging hedging = Hedging::kNone;
     Number twin = 0;  // a get and its hedge name each other while both are under way
     size_t bytes = 0;
@@ -140,6 +142,8 @@ class ClientRequests {
   void fail_locked_out();
   void send_ready();
   std::optional<GroupDigest> group_of(const Request& request) const;
+  ClientRouter::Sites sites_for(const Request& request) const;
+  ClientLink* other_link_for(const Request& request, Time now);
   void dispatch(Number number, Request& request);
   void send(Number number, Request& request);
   Status encode(Number number, Request& request, Duration left);
@@ -177,6 +181,7 @@ class ClientRequests {
   Requests requests_;
   std::deque<Number> ready_;
   std::set<Number> unserved_;
+  std::set<Number> awaiting_site_;
   Number last_unserved_ = 0;                   // for which a node was looked for
   std::set<std::pair<Time, Number>> pausing_;  // may name requests that are gone
   std::set<Number> stale_;

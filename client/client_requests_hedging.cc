@@ -32,7 +32,7 @@ void ClientRequests::hedge_stalled_gets(Time now) {
     if (hedges_ == kHedgesMax) return;
     const auto found = requests_.find(number);
     if (found == requests_.end()) continue;
-    const ClientLink* other = router_.choose({.group = group_of(found->second)}, now).link;
+    const ClientLink* other = other_link_for(found->second, now);
     if (other != nullptr && !stalls(*other, now)) hedge(number, found->second);
   }
 }
@@ -43,6 +43,7 @@ void ClientRequests::hedge(Number number, Request& request) {
   second.done = [this](const ClientReply&) { --hedges_; };
   second.key = request.key;
   second.own = true;
+  second.is_known_local = request.is_known_local;
   second.hedging = Hedging::kIsHedge;
   second.twin = number;
   request.hedging = Hedging::kWasHedged;
@@ -55,10 +56,7 @@ void ClientRequests::hedge(Number number, Request& request) {
 bool ClientRequests::reads_below_majority(const Request& request) const {
   const std::shared_ptr<const ClientRoutes>& routes = router_.routes();
   if (routes == nullptr || planted(Plant::kDropUnconfirmedHedge)) return false;
-  const auto& get = std::get<ClientGet>(request.request.body);
-  const BucketDescription* bucket = routes->ring().description().find_bucket(get.bucket);
-  const uint32_t r = get.r == 0 && bucket != nullptr ? bucket->read_quorum : get.r;
-  return r != 0 && r <= routes->ring().read_list(0).size() / 2;
+  return routes->reads_below_majority(std::get<ClientGet>(request.request.body));
 }
 
 // Anything less than the first node may yet say is dropped, and nothing is learnt from it: the next blind put

@@ -27,10 +27,12 @@ std::vector<ClientNode*> ClientRouter::given_in_order() const {
 // ---- choosing
 
 ClientRouter::Choice ClientRouter::choose(const Wanted& wanted, Time now) {
+  if (ground_.must_resolve_site() && wanted.sites != Sites::kAny) return {.awaits_own_site = any_serving()};
   if (wanted.first_tried) {
     if (ClientLink* first = link_of(wanted.first_tried)) return {first, 0};
   }
-  if (wanted.group && routes_) {
+  // The routes are another site's if the client's own has left the ring.
+  if (wanted.group && routes_ && (wanted.sites != Sites::kOwnOnly || routes_->site() == ground_.site)) {
     const std::span<const uint16_t> owners = routes_->owners(*wanted.group);
     const bool spreads = wanted.read != nullptr && wanted.passed_over == 0 && ground_.options.spread_gets &&
                          count_get(*wanted.read, now);
@@ -40,6 +42,17 @@ ClientRouter::Choice ClientRouter::choose(const Wanted& wanted, Time now) {
       return {owner, routes_->epoch(), spread_by};
     }
   }
+  const Choice other = choose_without_owner(wanted, now);
+  if (other.link == nullptr || wanted.sites == Sites::kAny || !other.link->node().is_in_other_site())
+    return other;
+  if (ClientLink* link = usable_in_own_site()) return {link, 0};
+  dial_own_site(now);
+  // If no node of the site is known, the other site's refusal tells the caller at once.
+  if (wanted.sites == Sites::kOwnOnly && knows_node_of_own_site()) return {.awaits_own_site = true};
+  return other;
+}
+
+ClientRouter::Choice ClientRouter::choose_without_owner(const Wanted& wanted, Time now) {
   if (ClientLink* link = home_.node().usable()) return {link, 0};
   home_.want(now);
   ClientLink* const any = any_usable();
@@ -123,6 +136,52 @@ const std::vector<ClientLink*>& ClientRouter::links() {
     for (ClientLink& link : node->links()) links_.push_back(&link);
   }
   return links_;
+}
+
+// ---- sites
+
+ClientRouter::Sites ClientRouter::sites_for(const ClientRequest& request) const {
+  const auto sites_of = [this](const std::string& bucket, std::optional<Scope> scope) {
+    const bool is_local = routes_ ? routes_->is_local(bucket, scope) : scope == Scope::kLocal;
+    return is_local ? Sites::kOwnOnly : Sites::kOwnFirst;
+  };
+  if (const auto* get = std::get_if<ClientGet>(&request.body)) return sites_of(get->bucket, get->scope.scope);
+  if (const auto* put = std::get_if<ClientPut>(&request.body)) return sites_of(put->bucket, put->scope.scope);
+  if (const auto* scan = std::get_if<ClientScan>(&request.body))
+    return sites_of(scan->bucket, scan->scope.scope);
+  if (const auto* watch = std::get_if<ClientWatch>(&request.body))
+    return sites_of(watch->bucket, std::nullopt);
+  if (const auto* waiting = std::get_if<ClientWaitingScan>(&request.body))
+    return sites_of(waiting->scan.bucket, waiting->scan.scope.scope);
+  return Sites::kAny;
+}
+
+// A node says its site only when it is dialed.
+bool ClientRouter::may_be_in_own_site(const ClientNode& node) const {
+  return !node.is_in_other_site() && (node.given() || (routes_ && routes_->site() == ground_.site));
+}
+
+bool ClientRouter::knows_node_of_own_site() const {
+  return std::any_of(nodes_.begin(), nodes_.end(),
+                     [this](const auto& item) { return may_be_in_own_site(*item.second); });
+}
+
+ClientLink* ClientRouter::usable_in_own_site() {
+  for (const auto& [address, node] : nodes_) {
+    if (ClientLink* link = node->is_in_other_site() ? nullptr : node->usable()) return link;
+  }
+  return nullptr;
+}
+
+// One node is enough, so the others are left alone while a key's owners are being dialed.
+void ClientRouter::dial_own_site(Time now) {
+  const auto is_dialed = [this](const auto& item) {
+    return may_be_in_own_site(*item.second) && item.second->trying();
+  };
+  if (std::any_of(nodes_.begin(), nodes_.end(), is_dialed)) return;
+  for (const auto& [address, node] : nodes_) {
+    if (may_be_in_own_site(*node)) node->want(now);
+  }
 }
 
 // ---- the members' nodes

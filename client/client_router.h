@@ -3,6 +3,9 @@
 // silent is passed over and tried beside; one that stalls comes last, except for an update. Everything else,
 // and all while no routes are known or no owner is reachable, goes to the given node that serves, or to any:
 // a node takes any request. A get of a hot key passes over the owners that this client has loaded most.
+//
+// The routes list only the owners in the client's site. A request for keys prefers any node of that site to a
+// node of another. A local request waits for such a node, as long as the client knows of one.
 #pragma once
 
 #include <cstdint>
@@ -25,6 +28,8 @@ namespace ringkv {
 
 class ClientRouter {
  public:
+  enum class Sites : uint8_t { kAny, kOwnFirst, kOwnOnly };
+
   struct Wanted {
     std::optional<GroupDigest> group = {};  // Its owners are preferred.
     Boot first_tried;                       // of a repeated put: whoever is this boot, if that is known
@@ -32,16 +37,21 @@ class ClientRouter {
     bool is_put = false;
     bool needs_first_owner = false;     // Another owner would only forward it to the one that stalls.
     const KeyIdentity* read = nullptr;  // The key of a get that may be spread.
+    Sites sites = Sites::kAny;
   };
   struct Choice {
-    ClientLink* link = nullptr;  // nullptr: nobody serves now
-    uint64_t epoch = 0;          // of the routes by which it was chosen; zero: by none
-    uint32_t spread_by = 0;      // the number of owners that were passed over for their load
+    ClientLink* link = nullptr;    // nullptr: nobody serves now
+    uint64_t epoch = 0;            // of the routes by which it was chosen; zero: by none
+    uint32_t spread_by = 0;        // the number of owners that were passed over for their load
+    bool awaits_own_site = false;  // There is no link, because only other sites are known to serve.
   };
 
   explicit ClientRouter(ClientGround& ground);
 
   Choice choose(const Wanted& wanted, Time now);
+  Sites sites_for(const ClientRequest& request) const;
+  // False if all nodes that the client may dial are in other sites.
+  bool knows_node_of_own_site() const;
 
   // Ignored when older than what is known.
   void adopt(std::shared_ptr<const ClientRoutes> routes);
@@ -74,6 +84,10 @@ class ClientRouter {
   bool count_get(const KeyIdentity& key, Time now);  // Returns whether the key is hot.
   uint32_t first_below_bound(std::span<const uint16_t> owners, Time now);
   ClientLink* any_usable();
+  Choice choose_without_owner(const Wanted& wanted, Time now);
+  ClientLink* usable_in_own_site();
+  void dial_own_site(Time now);
+  bool may_be_in_own_site(const ClientNode& node) const;
   void resolve();
 
   ClientGround& ground_;

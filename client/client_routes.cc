@@ -10,19 +10,46 @@
 namespace ringkv {
 namespace {
 
-Result<std::shared_ptr<const Ring>> ring_from(const std::string& encoded) {
-  Result<RingDescription> description = decode_ring_description(encoded);
+std::unordered_map<NodeId, std::string> hosts_in(const RoutingTable& table) {
+  std::unordered_map<NodeId, std::string> hosts;
+  for (const RoutingTable::ClientAddress& item : table.addresses) hosts[item.node] = item.host;
+  return hosts;
+}
+
+Result<std::shared_ptr<const Ring>> ring_from(const RoutingTable& table) {
+  Result<RingDescription> description = decode_ring_description(table.description);
   if (!description.ok()) return description.status();
+  std::unordered_map<NodeId, std::string> hosts = hosts_in(table);
+  for (Member& member : description->members) member.host = hosts[member.node];
   return std::make_shared<const Ring>(*std::move(description));
 }
 
 }  // namespace
 
+// A release before 0.3.0 names no site and no copies. Its cluster has only the first site.
+ClientRoutes::ClientRoutes(std::shared_ptr<const Ring> ring, std::vector<Address> addresses,
+                           const RoutingTable& table)
+    : ring_(std::move(ring)),
+      addresses_(std::move(addresses)),
+      separators_(table.separators.begin(), table.separators.end()),
+      local_buckets_(table.local_buckets.begin(), table.local_buckets.end()),
+      description_(table.description),
+      site_(table.site == kNoSite ? kFirstSite : table.site),
+      copies_(std::max(table.copies, static_cast<uint32_t>(ring_->read_list(0).size()))) {}
+
+bool ClientRoutes::has_ring_of(const RoutingTable& table) const {
+  if (description_ != table.description) return false;
+  std::unordered_map<NodeId, std::string> hosts = hosts_in(table);
+  const std::vector<Member>& members = ring_->description().members;
+  return std::all_of(members.begin(), members.end(),
+                     [&hosts](const Member& member) { return member.host == hosts[member.node]; });
+}
+
 Result<std::shared_ptr<const ClientRoutes>> ClientRoutes::from(const RoutingTable& table,
                                                                const ClientRoutes* earlier) {
-  const bool same = earlier != nullptr && earlier->ring().encoded() == table.description;
+  const bool same = earlier != nullptr && earlier->has_ring_of(table);
   Result<std::shared_ptr<const Ring>> ring =
-      same ? Result<std::shared_ptr<const Ring>>(earlier->ring_) : ring_from(table.description);
+      same ? Result<std::shared_ptr<const Ring>>(earlier->ring_) : ring_from(table);
   if (!ring.ok()) return ring.status();
 
   std::unordered_map<NodeId, Address> known;
@@ -37,6 +64,16 @@ Result<std::shared_ptr<const ClientRoutes>> ClientRoutes::from(const RoutingTabl
 Separator ClientRoutes::separator_of(std::string_view bucket) const {
   const auto found = separators_.find(bucket);
   return found == separators_.end() ? Separator() : Separator(found->second);
+}
+
+// A bucket's r doesn't apply in the other scope, unless there is only one site.
+bool ClientRoutes::reads_below_majority(const ClientGet& get) const {
+  const size_t in_site = ring_->read_list(0).size();
+  const bool local = is_local(get.bucket, get.scope.scope);
+  const bool has_buckets_r = in_site == copies_ || local == is_local(get.bucket, std::nullopt);
+  const BucketDescription* bucket = ring_->description().find_bucket(get.bucket);
+  const uint32_t r = get.r == 0 && bucket != nullptr && has_buckets_r ? bucket->read_quorum : get.r;
+  return r != 0 && r <= (local ? in_site : copies_) / 2;
 }
 
 std::vector<std::string> ClientRoutes::names_of_owners(std::string_view bucket, std::string_view key) const {

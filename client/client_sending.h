@@ -25,6 +25,19 @@ inline Duration retry_pause(uint32_t refusals, Random& random) {
   return longest / 2 + Duration(random.below(static_cast<uint64_t>(longest.count()) / 2 + 1));
 }
 
+// Names the client's site in a request for keys. A node would otherwise assume its own site.
+inline void name_site(SiteNumber site, ClientRequest& request) {
+  if (auto* put = std::get_if<ClientPut>(&request.body)) put->scope.site = site;
+  if (auto* get = std::get_if<ClientGet>(&request.body)) get->scope.site = site;
+  if (auto* scan = std::get_if<ClientScan>(&request.body)) scan->scope.site = site;
+  if (auto* watch = std::get_if<ClientWatch>(&request.body)) watch->site = site;
+  if (auto* waiting = std::get_if<ClientWaitingScan>(&request.body)) waiting->scan.scope.site = site;
+}
+
+// Ends the message of a local request that has timed out while only other sites served.
+inline constexpr const char* kOwnSiteIsMissing =
+    "no node of the client's site answers, and other sites don't serve its local requests";
+
 // Keeps the values of a frame that comes ahead of a large reply.
 inline Status collect_reply_values(const Frame& frame, std::string& values) {
   if (values.size() + frame.values.size() > kReplyBytesMax)

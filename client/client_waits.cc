@@ -56,6 +56,7 @@ void ClientWaits::shut_down() {
 // An owner hears of its own commits without a message, so it answers soonest.
 ClientRouter::Choice ClientWaits::choose_for(const Wait& wait) {
   ClientRouter::Wanted wanted{.passed_over = wait.passed_over};
+  wanted.sites = wait.is_known_local ? ClientRouter::Sites::kOwnOnly : router_.sites_for(wait.request);
   if (const ClientRoutes* routes = router_.routes().get()) {
     const auto group_in = [routes](const std::string& bucket, const std::string& key) {
       return group_digest_of(bucket, key, routes->separator_of(bucket));
@@ -75,6 +76,7 @@ bool ClientWaits::send(Number number) {
   Wait& wait = waits_.at(number);
   const Time now = clock_.now();
   const ClientRouter::Choice choice = choose_for(wait);
+  wait.awaits_own_site = choice.awaits_own_site;
   if (now >= wait.deadline) {
     finish(number, {.status = timed_out(wait)});
     return true;
@@ -107,6 +109,7 @@ Status ClientWaits::encode(const Wait& wait, const ClientRouter::Choice& choice)
   } else {
     std::get<ClientWaitingScan>(request.body).wait_ms = static_cast<uint64_t>(left.count());
   }
+  if (!choice.link->node().is_in_own_site()) name_site(ground_.site, request);
   return codec_.encode(request, wait.frame, choice.epoch, choice.link->output());
 }
 
@@ -190,6 +193,10 @@ void ClientWaits::settle(Number number, ClientReply&& reply) {
 
 // A wait outlasts nodes that are unavailable. If all are full, the caller hears that within its timeout.
 bool ClientWaits::retry_refused(Number number, Wait& wait, const Status& refusal) {
+  if (refusal.reason() == StatusReason::kOtherSite) {
+    if (!router_.knows_node_of_own_site()) return false;
+    wait.is_known_local = true;
+  }
   const Time now = clock_.now();
   if (now - wait.send_at >= kWaitWasHeldAfter) wait.refusals = 0;
   if (++wait.refusals == 1) wait.refused_since = now;
@@ -210,6 +217,8 @@ Status ClientWaits::timed_out(const Wait& wait) const {
     return unavailable(cat(after, ", ", wait.link->node().address(), " didn't answer"));
   if (!router_.any_serving() && !router_.home().failures().empty())
     return {router_.home().failure_code(), cat(after, ", ", router_.home().failure_text())};
+  if (wait.awaits_own_site)
+    return unavailable(cat(after, ", ", kOwnSiteIsMissing)).with_reason(StatusReason::kOtherSite);
   return wait.failure.ok() ? unavailable(cat(after, ", it couldn't be sent in time")) : wait.failure;
 }
 

@@ -70,6 +70,8 @@ class ClientWaits {
     Time refused_since = {};     // the first of those
     Status failure = {};         // the last reason for sending it again
     std::string earlier_values = {};
+    bool is_known_local = false;   // Another site has refused it.
+    bool awaits_own_site = false;  // At the last try, only other sites served.
   };
 
   ClientRouter::Choice choose_for(const Wait& wait);

@@ -23,6 +23,11 @@ set(RINGKV_PLANTED_SOURCES
   replication/coordinator/forwards.cc
   replication/coordinator/gets.cc
   replication/coordinator/scan_request.cc
+  replication/coordinator/admission.cc
+  replication/coordinator/scan_owners.cc
+  replication/protocol/request_scope.cc
+  replication/protocol/ring_view.cc
+  replication/replica/wholeness.cc
   replication/coordinator/shared_gets.cc
   replication/replica/import_stamp.cc
   replication/replica/update_stamp.cc

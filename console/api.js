@@ -2,6 +2,7 @@
 
 import { storedToken } from "./login.js";
 import { isLarge } from "./racks.js";
+import { withSiteRacks } from "./sites.js";
 
 /** @import {Explanation, Snapshot, Status} from "./documents.js" */
 
@@ -92,7 +93,7 @@ async function fetchDetails(status, previous) {
  */
 export async function fetchSnapshot(previous) {
   // The first request goes alone, so that a missing token is refused and audited only once.
-  const status = await get("status");
+  const status = withSiteRacks(await get("status"));
   const isSameRing =
     previous?.ring?.epoch === status.epoch &&
     previous?.status.lineage === status.lineage &&

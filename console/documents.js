@@ -6,6 +6,8 @@
  * @property {string} name
  * @property {string} state up, down, joining or leaving
  * @property {string} rack
+ * @property {string?} [site]
+ * @property {string?} [host]
  * @property {number} share of all copies, from 0 to 1
  * @property {number?} keys
  * @property {number?} bytes
@@ -31,6 +33,18 @@
  */
 
 /**
+ * @typedef {object} Site
+ * @property {string} name
+ * @property {string} state serving, joining, leaving, unreachable or lost
+ * @property {boolean} own The page's node is in it.
+ * @property {number} replicas
+ * @property {number} nodes
+ * @property {number} nodes_up
+ * @property {number?} round_trip_s
+ * @property {number?} lag_s
+ */
+
+/**
  * @typedef {object} Status
  * @property {number} epoch
  * @property {number} lineage
@@ -40,6 +54,7 @@
  * @property {string[]} steps
  * @property {string[]} waiting
  * @property {Health?} health
+ * @property {Site[]} [sites]
  */
 
 /**
@@ -47,7 +62,8 @@
  * @property {number} epoch
  * @property {number} replicas
  * @property {number} partitions a power of two
- * @property {string[]} owners the first owner of each partition
+ * @property {string[]} owners the first owner of each partition in the oldest site
+ * @property {{name: string, replicas: number, owners?: string[]}[]} [sites]
  * @property {number[]} [moving_partitions]
  */
 
@@ -134,6 +150,7 @@
  * @typedef {object} Replica
  * @property {string} node
  * @property {string} rack
+ * @property {string} [site]
  * @property {boolean} alive
  * @property {Version[]} versions
  * @property {string} [hint_for]

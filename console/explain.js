@@ -57,7 +57,7 @@ function replicaElement(replica, palette) {
         {},
         swatch(palette.of(replica.node)),
         html("strong", {}, replica.node),
-        html("span", "muted", ` rack ${replica.rack}`),
+        html("span", "muted", ` rack ${replica.site ? `${replica.site}/` : ""}${replica.rack}`),
       ),
       html("span", "muted", !replica.alive && sign("bad"), conditionOf(replica)),
     ),

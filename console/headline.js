@@ -2,6 +2,7 @@
 
 import { byId, html, update } from "./dom.js";
 import { UNKNOWN, bytes, count, duration } from "./format.js";
+import { ownerTables } from "./sites.js";
 import { judge } from "./verdict.js";
 import { sign, withCode } from "./widgets.js";
 
@@ -28,7 +29,9 @@ function showVerdict({ tone, sentence, details }) {
 function totalsOf({ status: { members, epoch }, ring }) {
   /** @param {"keys" | "bytes"} field */
   const sum = (field) => members.reduce((total, member) => total + (member[field] ?? 0), 0);
-  const copies = ring && Math.min(ring.replicas, members.filter((member) => member.share > 0).length);
+  /** @param {string} site empty if there is only one */
+  const holders = (site) => members.filter((member) => member.share > 0 && (!site || member.site === site)).length;
+  const copies = ring && ownerTables(ring).reduce((all, site) => all + Math.min(site.replicas, holders(site.name)), 0);
   const areKeysKnown = members.every((member) => member.keys !== null || member.share === 0);
   const running = members.filter((member) => member.cut_off || (member.state !== "down" && !member.stale));
   return [

@@ -47,7 +47,7 @@ export class Login {
       byId("login-problem").textContent = `The node refused the token: ${reason}`;
       sessionStorage.removeItem(STORAGE_KEY);
     }
-    for (const id of ["summary", "panels", "source", "freshness", "logout"]) byId(id).hidden = true;
+    for (const id of ["summary", "sites", "panels", "source", "freshness", "logout"]) byId(id).hidden = true;
     byId("login").hidden = false;
     this.#field.focus();
   }

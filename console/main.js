@@ -12,6 +12,7 @@ import { MembersPanel } from "./members.js";
 import { COLOURS, Palette } from "./palette.js";
 import { RatesPanel } from "./rates.js";
 import { RingPanel } from "./ring.js";
+import { showSites } from "./sites.js";
 
 /** @import {Snapshot} from "./documents.js" */
 
@@ -41,6 +42,7 @@ function showPanels(snapshot) {
   for (const button of byId("colouring").querySelectorAll("button"))
     button.setAttribute("aria-pressed", String(button.value === chosen));
   const palette = new Palette(all, chosen === "rack");
+  showSites(snapshot.status);
   ring.show(snapshot, palette);
   members.show(snapshot, palette);
   rates.show(snapshot.history);

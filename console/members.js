@@ -59,7 +59,15 @@ function stateOf({ state, stale, cut_off: isCutOff, incomplete_partitions: incom
 
 /** @type {Column[]} */
 const COLUMNS = [
-  { title: "Member", value: (row) => row.name, content: (row) => [swatch(row.colour), row.name] },
+  {
+    title: "Member",
+    value: (row) => row.name,
+    content: (row) => [
+      swatch(row.colour),
+      row.name,
+      row.host && row.host !== row.name && html("span", "muted", ` on ${row.host}`),
+    ],
+  },
   { title: "State", value: (row) => stateOf(row)[1], content: (row) => [sign(stateOf(row)[0]), stateOf(row)[1]] },
   {
     ...figure("Share", (row) => row.share, format.percent),

@@ -4,6 +4,7 @@ import { attributeAt, byId, svg, update } from "./dom.js";
 import { compareNames, count, percent } from "./format.js";
 import { STRIP_PARTITIONS, describePartition, ringDetail } from "./ring_detail.js";
 import * as shapes from "./ring_shapes.js";
+import { ownerTables } from "./sites.js";
 import { note } from "./widgets.js";
 
 /** @import {Explanation, Member, Ring, Snapshot} from "./documents.js" */
@@ -49,7 +50,7 @@ function rackLabels(members) {
 function tracksOf(ring, names) {
   /** @type {Map<string, number[]>} */
   const owned = new Map(names.map((name) => [name, []]));
-  ring.owners.forEach((owner, partition) => owned.get(owner)?.push(partition));
+  for (const { owners } of ownerTables(ring)) owners.forEach((owner, partition) => owned.get(owner)?.push(partition));
   const counts = [...owned.values()].map((partitions) => shapes.countBySector(partitions, ring.partitions));
   const countMax = Math.max(...counts.map((ofMember) => Math.max(...ofMember)));
   return shapes.lanesOf(names.length).map((lane, i) => ({
@@ -122,7 +123,8 @@ export class RingPanel {
     const unavailable = status.health?.unavailable_partitions ?? [];
     const down = new Set(this.#members.filter((member) => member.state === "down").map((member) => member.name));
     this.#scene = {
-      owners: ring.owners,
+      partitions: ring.partitions,
+      tables: ownerTables(ring),
       moving: new Set(moving),
       movingWord: status.stage === "planned" ? "to be moved" : "moving",
       unavailable: new Set(unavailable),
@@ -202,7 +204,7 @@ export class RingPanel {
         .join(" ");
       if (element.getAttribute("class") !== classes) element.setAttribute("class", classes);
     }
-    const partitions = scene.owners.length;
+    const { partitions } = scene;
     update(
       byId("ring-overlay"),
       ...this.#rim.map((element) => element.cloneNode(true)),
@@ -251,11 +253,11 @@ export class RingPanel {
    * @param {RingScene} scene
    * @returns {[string, string][]}
    */
-  #linesOfRing({ owners, moving, movingWord, unavailable }) {
+  #linesOfRing({ partitions, moving, movingWord, unavailable }) {
     /** @type {[string, string][]} */
     const lines = [
-      ["large", count(owners.length)],
-      ["medium", owners.length === 1 ? "partition" : "partitions"],
+      ["large", count(partitions)],
+      ["medium", partitions === 1 ? "partition" : "partitions"],
     ];
     if (unavailable.size > 0) lines.push(["medium toned bad", `${count(unavailable.size)} unavailable`]);
     if (moving.size > 0) lines.push(["medium toned busy", `${count(moving.size)} ${movingWord}`]);

@@ -8,7 +8,8 @@ import { count } from "./format.js";
 /**
  * What the ring and the strip both show.
  * @typedef {object} RingScene
- * @property {string[]} owners
+ * @property {number} partitions
+ * @property {{name: string, owners: string[]}[]} tables one for each site
  * @property {Set<number>} moving
  * @property {string} movingWord A plan that is only drafted moves nothing yet.
  * @property {Set<number>} unavailable
@@ -22,11 +23,13 @@ export const STRIP_PARTITIONS = 32;
  * @param {RingScene} scene
  * @param {number} partition
  */
-export function describePartition({ owners, moving, movingWord, unavailable, down }, partition) {
-  const owner = owners[partition];
+export function describePartition({ tables, moving, movingWord, unavailable, down }, partition) {
+  const owners = tables.map(({ name, owners: { [partition]: owner } }) =>
+    [owner, name && `in ${name}`, down.has(owner) && "(down)"].filter(Boolean).join(" "),
+  );
   return [
     `Partition ${count(partition)}`,
-    `first owner ${owner}${down.has(owner) ? " (down)" : ""}`,
+    `first owner ${owners.join(" and ")}`,
     moving.has(partition) && movingWord,
     unavailable.has(partition) && "unavailable",
   ]
@@ -41,14 +44,17 @@ export function describePartition({ owners, moving, movingWord, unavailable, dow
  * @param {string?} marked
  */
 function cell(scene, partition, x, marked) {
-  const owner = scene.owners[partition];
-  const states = [scene.down.has(owner) && "down", marked && marked !== owner && "dimmed"];
-  const classes = ["cell", scene.palette.of(owner), ...states].filter(Boolean).join(" ");
+  const height = 16 / scene.tables.length;
+  const boxes = scene.tables.map(({ owners: { [partition]: owner } }, i) => {
+    const states = [scene.down.has(owner) && "down", marked && marked !== owner && "dimmed"];
+    const classes = ["cell", scene.palette.of(owner), ...states].filter(Boolean).join(" ");
+    return svg("rect", { class: classes, x: x + 1, y: 8 + i * height, width: 12, height, rx: 2 });
+  });
   return svg(
     "g",
     { "data-partition": partition },
     svg("title", {}, describePartition(scene, partition)),
-    svg("rect", { class: classes, x: x + 1, y: 8, width: 12, height: 16, rx: 2 }),
+    ...boxes,
     scene.unavailable.has(partition) && svg("rect", { class: "unavailable", x: x + 1, y: 1, width: 12, height: 4 }),
     scene.moving.has(partition) && svg("path", { class: "moving", d: `M${x + 5} 0l5 3l-5 3z` }),
   );
@@ -60,7 +66,7 @@ function cell(scene, partition, x, marked) {
  * @param {string?} marked a member
  */
 export function ringDetail(scene, cursor, marked) {
-  const shown = Math.min(STRIP_PARTITIONS, scene.owners.length);
+  const shown = Math.min(STRIP_PARTITIONS, scene.partitions);
   const first = cursor - (cursor % shown);
   return [
     html(
@@ -83,7 +89,7 @@ export function ringDetail(scene, cursor, marked) {
     html(
       "p",
       "muted",
-      "Each track shows where one member is the first owner.",
+      `Each track shows where one member is the first owner${scene.tables.length > 1 ? " in its site" : ""}.`,
       scene.down.size > 0 && " A hollow or red track is down or cut off.",
       scene.moving.size > 0 && " Arrowheads mark the partitions of the plan.",
       scene.unavailable.size > 0 && " Red blocks on the rim mark unavailable partitions.",

@@ -16,14 +16,16 @@ export const SKEW_WARNING_S = 2;
  * @param {string} message
  */
 const asSentence = (message) =>
-  `${message.replace(/^(the|each|only) /, (word) => word[0].toUpperCase() + word.slice(1))}.`;
+  `${message.replace(/^(the|each|only|sites?) /, (word) => word[0].toUpperCase() + word.slice(1))}.`;
 
 /**
- * Names the rack if that is exactly what is down in a large cluster.
+ * Names the site if that is exactly what is down. In a large cluster, it does the same for a rack.
  * @type {(down: Member[], members: Member[]) => string}
  */
 function namesOfDown(down, members) {
-  const { rack } = down[0];
+  const { rack, site } = down[0];
+  const isSite = members.every((member) => (member.site === site) === down.includes(member));
+  if (site && isSite && down.length > 1) return `${down.length} nodes, all of site ${site},`;
   const isRack = members.every((member) => (member.rack === rack) === down.includes(member));
   if (isLarge(members) && isRack && down.length > 1) return `${down.length} nodes, all of rack ${rack},`;
   return listed(down.map((member) => member.name));
@@ -54,7 +56,8 @@ function cutClause({ cut_links: links = [] }) {
 function outageSentence(health, down, members) {
   const outage = health.summary.replace(/ because .*/s, "");
   const cause = down.length > 0 ? downClause(down, members) : cutClause(health).replace(/^Several /, "several ");
-  return cause ? `${outage}: ${cause}` : outage;
+  const local = health.summary.match(/\. (?:Site \S+ still serves|It also cannot serve) .*(?=\.$)/s)?.[0] ?? "";
+  return (cause ? `${outage}: ${cause}` : outage) + local;
 }
 
 /** @param {Status} status */

@@ -78,6 +78,8 @@ class FailureDetector {
   // Returns zero if the member is near or has not been measured yet. No member is judged by it.
   Duration round_trip(NodeId node) const { return round_trips_.of(node); }
   const std::map<NodeId, Duration>& round_trips() const { return round_trips_.far(); }  // of the far members
+  bool has_round_trip(NodeId node) const { return round_trips_.is_measured(node); }
+  std::optional<Duration> measured_round_trip(NodeId node) const { return round_trips_.measured(node); }
 
   // True if every member is alive and the way to it is open.
   bool is_calm() const;

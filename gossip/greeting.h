@@ -112,7 +112,15 @@ struct JoinRequest {
   TokenSecret token = {};        // of its join token; only sent to a member that has proved its cluster
   VerifiedIdentity proved = {};  // not sent: the receiver takes it from the connection
   Address from = {};             // likewise
+  // Each of these two is empty if it was not given. Older members would skip them (kLabelledJoinOffset).
+  std::string site = {};
+  std::string host = {};
 };
+
+// A joiner with a site or a host label adds this to its protocol version, so that a member without
+// kSitesFeature refuses the request. The joiner can't ask for the features first, because a cluster with TLS
+// tells them only to its members.
+inline constexpr uint32_t kLabelledJoinOffset = 1000;
 
 struct JoinAnswer {
   Status status;

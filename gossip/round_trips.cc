@@ -11,14 +11,20 @@ void RoundTrips::add(NodeId node, Duration took) {
   Probes& probes = probes_[node];
   probes.took[probes.count++ % kProbes] = took;
   if (probes.count < kProbesMin || planted(Plant::kMeasureNoRoundTrips)) return;
-  const auto known = static_cast<std::ptrdiff_t>(std::min<uint64_t>(probes.count, kProbes));
-  const Duration round_trip =
-      rounded_round_trip(*std::min_element(probes.took.begin(), probes.took.begin() + known));
+  const Duration round_trip = rounded_round_trip(measured(node).value_or(took));
   if (round_trip == Duration::zero()) {
     far_.erase(node);
   } else {
     far_[node] = round_trip;
   }
+}
+
+std::optional<Duration> RoundTrips::measured(NodeId node) const {
+  const auto found = probes_.find(node);
+  if (found == probes_.end()) return std::nullopt;
+  const Probes& probes = found->second;
+  const auto known = static_cast<std::ptrdiff_t>(std::min<uint64_t>(probes.count, kProbes));
+  return *std::min_element(probes.took.begin(), probes.took.begin() + known);
 }
 
 void RoundTrips::keep(std::vector<NodeId> members) {
@@ -33,6 +39,11 @@ void RoundTrips::keep(std::vector<NodeId> members) {
 Duration RoundTrips::of(NodeId node) const {
   const auto far = far_.find(node);
   return far == far_.end() ? Duration::zero() : far->second;
+}
+
+bool RoundTrips::is_measured(NodeId node) const {
+  const auto probes = probes_.find(node);
+  return probes != probes_.end() && probes->second.count >= kProbesMin;
 }
 
 }  // namespace ringkv

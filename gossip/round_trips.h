@@ -6,6 +6,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <vector>
 
 #include "base/ids.h"
@@ -25,6 +26,9 @@ class RoundTrips {
 
   // Returns zero if the member is near. See base/statistics/round_trip.h.
   Duration of(NodeId node) const;
+  bool is_measured(NodeId node) const;
+  // Returns the round trip as it was measured, for reports. It is empty before the first answer.
+  std::optional<Duration> measured(NodeId node) const;
   const std::map<NodeId, Duration>& far() const { return far_; }
 
  private:

@@ -1,13 +1,16 @@
 #include "node/admin_service.h"
 
+#include <algorithm>
 #include <utility>
 
+#include "base/ring/sites.h"
 #include "base/text.h"
 #include "node/membership/cluster_forcing.h"
 #include "node/security/security_requests.h"
 #include "node/views.h"
 #include "replication/topology/plan_outline.h"
 #include "replication/topology/ring_plans.h"
+#include "replication/topology/site_edits.h"
 
 namespace ringkv {
 
@@ -51,8 +54,17 @@ void AdminService::serve(const Requester& requester, const ClientRing& request, 
   replies_.answer(requester, {}, ring_info(life_.ring(), request.owners));
 }
 
-void AdminService::serve(const Requester& requester, const ClientRouting&, Time) {
-  replies_.answer(requester, {}, routing_table(life_.ring(), member_.states()));
+void AdminService::serve(const Requester& requester, const ClientRouting& request, Time) {
+  const Ring& ring = life_.ring();
+  SiteNumber site = ring.find_site(request.site) != nullptr ? request.site : life_.ring_view().own_site();
+  if (request.site == kNoSite && !request.site_name.empty()) {
+    const auto named = std::find_if(ring.sites().begin(), ring.sites().end(),
+                                    [&](const Ring::Site& one) { return one.name == request.site_name; });
+    if (named == ring.sites().end())
+      return replies_.answer(requester, no_such_site(ring.description(), request.site_name));
+    site = named->number;
+  }
+  replies_.answer(requester, {}, routing_table(ring, member_.states(), site));
 }
 
 void AdminService::serve(const Requester& requester, const ClientHistory&, Time) {
@@ -83,12 +95,23 @@ void AdminService::serve(const Requester& requester, const ClientCreateBucket& r
   std::vector<const char*> features;
   if (!request.bucket.separator.empty()) features.push_back(kOrderedBucketsFeature);
   if (request.bucket.conflict == "consistent") features.push_back(kConsistentBucketsFeature);
+  if (request.bucket.scope == Scope::kLocal) features.push_back(kSitesFeature);
   if (!features.empty() && refused_in_advance(requester, create)) return;
   change_buckets_with(std::move(features), requester, std::move(create), deadline);
 }
 
 void AdminService::serve(const Requester& requester, const ClientChangeBucket& request, Time deadline) {
-  change_buckets(requester, changed_bucket(request.name, request.change), deadline);
+  RingEdit change = changed_bucket(request.name, request.change);
+  if (request.change.scope != Scope::kLocal) return change_buckets(requester, std::move(change), deadline);
+  if (refused_in_advance(requester, change)) return;
+  change_buckets_with({kSitesFeature}, requester, std::move(change), deadline);
+}
+
+// The call returns when the other members have the name too, because clients may ask any of them for it.
+void AdminService::serve(const Requester& requester, const ClientRenameSite& request, Time deadline) {
+  RingEdit rename = renamed_site(request.name, request.new_name);
+  if (refused_in_advance(requester, rename)) return;
+  change_buckets_with({kSitesFeature}, requester, std::move(rename), deadline);
 }
 
 void AdminService::serve(const Requester& requester, const ClientDropBucket& request, Time deadline) {
@@ -119,7 +142,12 @@ void AdminService::serve(const Requester& requester, const ClientPlanShow&, Time
 }
 
 void AdminService::serve(const Requester& requester, const ClientPlan& request, Time deadline) {
-  change_ring(requester, planned(request.steps), deadline);
+  RingEdit plan = planned(request.steps);
+  if (life_.ring().description().features.contains(kSitesFeature) ||
+      std::none_of(request.steps.begin(), request.steps.end(), &step_uses_sites))
+    return change_ring(requester, std::move(plan), deadline);
+  if (refused_in_advance(requester, plan)) return;
+  change_buckets_with({kSitesFeature}, requester, std::move(plan), deadline);
 }
 
 // Who is up is asked at each try, of the ring that the commit is then tried on.

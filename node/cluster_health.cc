@@ -11,10 +11,13 @@
 #include <string_view>
 #include <utility>
 
+#include "base/ring/sites.h"
 #include "base/text.h"
+#include "node/site_health.h"
 #include "replication/coordinator/admission.h"
 #include "replication/protocol/quorum.h"
 #include "replication/protocol/ring_view.h"
+#include "replication/topology/site_warnings.h"
 
 namespace ringkv {
 namespace {
@@ -23,12 +26,12 @@ constexpr size_t kNamesShownMax = 5;
 constexpr size_t kCutLinksListedMax = 100;
 constexpr size_t kCutLinkLinesMax = 3;
 
-using Positions = std::set<uint16_t>;                      // of members in the ring
-using CutLinks = std::set<std::pair<uint16_t, uint16_t>>;  // of two members each, the lower position first
+using Positions = MemberPositions;
+using CutLinks = MemberLinks;
 
 // The partitions that one bucket can't serve, and the members at fault.
 struct Outage {
-  std::string bucket;
+  std::string buckets;  // such as " in bucket carts"; empty if it holds for all
   uint32_t unreadable = 0;
   uint32_t unwritable = 0;
   std::vector<Partition> partitions;  // unreadable or unwritable, in order
@@ -53,7 +56,7 @@ std::string keys_text(uint32_t partitions, uint32_t of_all) {
 std::string outage_text(const Outage& outage, uint32_t partitions) {
   const std::string reads = keys_text(outage.unreadable, partitions);
   const std::string writes = keys_text(outage.unwritable, partitions);
-  const std::string where = outage.bucket.empty() ? "" : cat(" in bucket ", outage.bucket);
+  const std::string& where = outage.buckets;
   if (outage.unwritable == 0) return cat("reads for ", reads, where);
   if (outage.unreadable == 0) return cat("writes for ", writes, where);
   if (reads == writes) return cat("reads or writes for ", reads, where);
@@ -74,7 +77,10 @@ class HealthJudge {
   }
 
   ClusterHealth judge(const std::vector<std::string>& tls_warnings) const {
-    Outage outage = find_outage();
+    Outage outage = find_outage(kNoSite);
+    const Outage local = serves_locally(writers_.own_site()) ? find_outage(writers_.own_site()) : Outage();
+    const std::string local_verdict = outage.exists() ? verdict_on_local_buckets(local) : "";
+    if (!outage.exists()) outage = local;
     const bool awaits_members = !ring_.description().open && conditions_.size() < settings_.members_expected;
     if (awaits_members) outage.unwritable = ring_.partitions();
     ClusterHealth health;
@@ -93,11 +99,7 @@ class HealthJudge {
       if (health.cut_links.size() == kCutLinksListedMax) break;
       health.cut_links.push_back({ring_.member(one).name, ring_.member(other).name});
     }
-    CutLinks links_at_fault;
-    for (const uint16_t member : outage.absent) {
-      if (cut_off_.contains(member))
-        links_at_fault.insert(links.extract(link_of(position_of(writers_.self()).value_or(0), member)));
-    }
+    const CutLinks links_at_fault = take_links_at_fault(outage, links);
     health.reasons = problems_of(outage, links_at_fault);
     if (awaits_members) {
       health.reasons.push_back(cat("only ", conditions_.size(), " of the ", settings_.members_expected,
@@ -107,7 +109,7 @@ class HealthJudge {
     health.warnings.insert(health.warnings.end(), tls_warnings.begin(), tls_warnings.end());
     if (outage.exists()) {
       health.summary = cat("The cluster cannot serve ", outage_text(outage, ring_.partitions()), " because ",
-                           health.reasons.front(), ".");
+                           health.reasons.front(), ".", local_verdict);
     } else if (!health.warnings.empty()) {
       health.summary =
           cat("The cluster serves reads and writes for all keys, but ", health.warnings.front(), ".");
@@ -192,9 +194,65 @@ class HealthJudge {
     return links;
   }
 
+  // Takes this node's links to the absent owners out of `links`. If such a link is one of all those between
+  // two sites, it takes them all.
+  CutLinks take_links_at_fault(const Outage& outage, CutLinks& links) const {
+    CutLinks at_fault;
+    for (const uint16_t member : outage.absent) {
+      if (cut_off_.contains(member))
+        at_fault.insert(link_of(position_of(writers_.self()).value_or(0), member));
+    }
+    CutLinks all = links;
+    for (const auto& pair : take_site_links(ring_, all)) {
+      const CutLinks& between = pair.second;
+      if (std::any_of(between.begin(), between.end(),
+                      [&](const auto& link) { return at_fault.contains(link); }))
+        at_fault.insert(between.begin(), between.end());
+    }
+    for (const auto& link : at_fault) links.erase(link);
+    return at_fault;
+  }
+
+  // ---- Sites
+
+  bool has_local_scope() const { return ring_.sites().size() > 1 && has_local_bucket(ring_.description()); }
+  bool serves_locally(SiteNumber site) const {
+    const Ring::Site* found = ring_.find_site(site);
+    return has_local_scope() && found != nullptr && found->serves();
+  }
+  // With kNoSite, every member is in scope.
+  bool is_in_scope(uint16_t member, SiteNumber site) const {
+    return site == kNoSite || ring_.site_of(member) == site;
+  }
+
+  // Returns the sentence that follows an outage of the global buckets.
+  std::string verdict_on_local_buckets(const Outage& local) const {
+    if (!serves_locally(writers_.own_site())) return "";
+    if (local.exists()) return cat(" It also cannot serve ", outage_text(local, ring_.partitions()), ".");
+    return cat(" Site ", ring_.find_site(writers_.own_site())->name, " still serves its local buckets.");
+  }
+
+  // A site that doesn't answer at all may well be serving its own clients, so it is not judged.
+  void say_local_outages_elsewhere(std::vector<std::string>& lines) const {
+    if (!has_local_scope()) return;
+    for (const Ring::Site& site : ring_.sites()) {
+      const auto answers_there = [&](uint16_t one) { return is_in_scope(one, site.number) && answers(one); };
+      if (members_where(answers_there).empty()) continue;
+      if (!site.serves()) {
+        lines.push_back(cat("site ", site.name, " serves no local requests while it ",
+                            site.present_copies == 0 ? "joins" : "leaves"));
+      } else if (site.number != writers_.own_site()) {
+        const Outage outage = find_outage(site.number);
+        if (outage.exists())
+          lines.push_back(cat("the cluster cannot serve ", outage_text(outage, ring_.partitions())));
+      }
+    }
+  }
+
   // ---- Partitions
 
-  Outage find_outage() const {
+  // Judges the local buckets in this site, or with kNoSite the global ones.
+  Outage find_outage(SiteNumber site) const {
     const auto has_problem = [this](uint16_t one) {
       return !takes_puts(one) || conditions_[one].report->to_refill > 0;
     };
@@ -206,39 +264,53 @@ class HealthJudge {
       outage.absent = members_where([this](uint16_t one) { return !answers(one); });
       return outage;
     }
-    const std::vector<BucketDescription>& buckets = ring_.description().buckets;
+    std::vector<const BucketDescription*> buckets;
+    for (const BucketDescription& bucket : ring_.description().buckets) {
+      if ((bucket.is_local && ring_.sites().size() > 1) == (site != kNoSite)) buckets.push_back(&bucket);
+    }
+    if (buckets.empty()) return {};
     const auto strictest = [&](uint32_t BucketDescription::*quorum) {
-      return &*std::max_element(buckets.begin(), buckets.end(),
-                                [quorum](const auto& a, const auto& b) { return a.*quorum < b.*quorum; });
+      return *std::max_element(buckets.begin(), buckets.end(),
+                               [quorum](const auto* a, const auto* b) { return a->*quorum < b->*quorum; });
     };
     // In the order of the ring's buckets, so the default bucket comes first.
-    std::set judged{&buckets.front(), strictest(&BucketDescription::read_quorum),
+    std::set judged{buckets.front(), strictest(&BucketDescription::read_quorum),
                     strictest(&BucketDescription::write_quorum)};
     const auto consistent =
         std::find_if(buckets.begin(), buckets.end(), std::mem_fn(&BucketDescription::is_consistent));
-    if (consistent != buckets.end()) judged.insert(&*consistent);
+    if (consistent != buckets.end()) judged.insert(*consistent);
     for (const BucketDescription* bucket : judged) {
-      outage = outage_of(*bucket);
+      outage = outage_of(*bucket, site);
       if (outage.exists()) break;
     }
     return outage;
   }
 
-  Outage outage_of(const BucketDescription& bucket) const {
+  // What a bucket with the default quorums can't serve, no bucket of its scope can.
+  std::string buckets_like(const BucketDescription& bucket, SiteNumber site) const {
+    const std::string named = bucket.name.empty() ? " in the default bucket" : " in bucket " + bucket.name;
+    if (!has_local_scope()) return bucket.name.empty() ? "" : named;
+    const std::string of_site = site == kNoSite ? "" : " of site " + ring_.find_site(site)->name;
+    if (bucket.read_quorum != 0 || bucket.write_quorum != 0 || bucket.is_consistent()) return named + of_site;
+    return cat(" in the ", site == kNoSite ? "global" : "local", " buckets", of_site);
+  }
+
+  Outage outage_of(const BucketDescription& bucket, SiteNumber site) const {
     Outage outage;
-    outage.bucket = bucket.name;
+    outage.buckets = buckets_like(bucket, site);
     std::map<std::vector<uint16_t>, bool> writable;  // by both lists, which many partitions share
     std::vector<uint16_t> holders;
     for (Partition partition = 0; partition < ring_.partitions(); ++partition) {
-      const bool is_readable = check_reads(partition, bucket, outage);
+      const bool is_readable = check_reads(partition, bucket, site, outage);
       holders.assign(ring_.preference_list(partition).begin(), ring_.preference_list(partition).end());
       for (const uint16_t owner : ring_.next_preference_list(partition)) holders.push_back(owner);
       const auto [known, is_new] = writable.try_emplace(holders);
-      if (is_new || bucket.is_consistent()) known->second = is_writable(partition, bucket);
+      if (is_new || bucket.is_consistent()) known->second = is_writable(partition, bucket, site);
       if (!is_readable || !known->second) outage.partitions.push_back(partition);
       if (known->second) continue;
       ++outage.unwritable;
       for (const uint16_t owner : holders) {
+        if (!is_in_scope(owner, site)) continue;
         if (!takes_puts(owner)) {
           (answers(owner) ? outage.full : outage.absent).insert(owner);
         } else if (bucket.is_consistent() && !votes(owner, partition)) {
@@ -250,14 +322,17 @@ class HealthJudge {
   }
 
   // Returns whether the partition is readable.
-  bool check_reads(Partition partition, const BucketDescription& bucket, Outage& outage) const {
+  bool check_reads(Partition partition, const BucketDescription& bucket, SiteNumber site,
+                   Outage& outage) const {
     const std::span<const uint16_t> owners = ring_.read_list(partition);
-    const auto serves = [&](uint16_t owner) { return serves_reads(owner, partition); };
+    const auto counts = [&](uint16_t owner) { return is_in_scope(owner, site); };
+    const auto serves = [&](uint16_t owner) { return counts(owner) && serves_reads(owner, partition); };
+    const auto copies = static_cast<size_t>(std::count_if(owners.begin(), owners.end(), counts));
     const auto serving = static_cast<uint32_t>(std::count_if(owners.begin(), owners.end(), serves));
-    if (serving >= at_least_a_majority(bucket.read_quorum, owners.size())) return true;
+    if (serving >= at_least_a_majority(bucket.read_quorum, copies)) return true;
     ++outage.unreadable;
     for (const uint16_t owner : owners) {
-      if (!serves(owner)) (answers(owner) ? outage.refilling : outage.absent).insert(owner);
+      if (counts(owner) && !serves(owner)) (answers(owner) ? outage.refilling : outage.absent).insert(owner);
     }
     return false;
   }
@@ -275,18 +350,19 @@ class HealthJudge {
     return 2 * static_cast<size_t>(voting) > owners.size();
   }
 
-  bool is_writable(Partition partition, const BucketDescription& bucket) const {
+  bool is_writable(Partition partition, const BucketDescription& bucket, SiteNumber site) const {
     if (bucket.is_consistent()) {
       return has_voting_majority(ring_.preference_list(partition), partition) &&
              has_voting_majority(ring_.next_preference_list(partition), partition);
     }
     bool has_coordinator = false;
     for (const uint16_t owner : ring_.read_list(partition)) {
+      if (!is_in_scope(owner, site)) continue;
       // A node coordinates the puts of its own keys itself, and refuses them if its disk is full.
       if (ring_.member(owner).node == writers_.self() && !takes_puts(owner)) return false;
       has_coordinator = has_coordinator || takes_puts(owner);
     }
-    WriteTargets targets{.partition = partition, .lists = writers_.write_lists(partition)};
+    WriteTargets targets{.partition = partition, .lists = writers_.write_lists(partition, site)};
     targets.needed = at_least_a_majority(bucket.write_quorum, targets.lists.present.size());
     targets.needed_next = at_least_a_majority(bucket.write_quorum, targets.lists.next.size());
     return has_coordinator && check_reachable(writers_, "", targets, settings_.hints_enabled).ok();
@@ -315,6 +391,10 @@ class HealthJudge {
 
   // Each line takes the member with the most links that are left, since the fault is most likely there.
   void say_links(CutLinks links, std::vector<std::string>& lines) const {
+    for (const auto& pair : take_site_links(ring_, links)) {
+      lines.push_back(cat("sites ", pair.first.first, " and ", pair.first.second,
+                          " can't reach each other, although both are running; check the link between them"));
+    }
     for (size_t line = 0; line < kCutLinkLinesMax && !links.empty(); ++line) {
       std::map<uint16_t, Positions> partners;
       for (const auto& [one, other] : links) {
@@ -368,11 +448,21 @@ class HealthJudge {
     std::vector<std::string> lines;
     const auto is_new = [&](uint16_t one) { return conditions_[one].never_started && !is_lost(one); };
     say_never_started(absent(is_new), outage, lines);
-    say(absent([&](uint16_t one) { return conditions_[one].is_down && !is_lost(one) && !is_new(one); }),
+    Positions silent = absent([&](uint16_t one) { return !is_lost(one) && !is_new(one); });
+    const std::map<std::string, Positions> silent_sites = take_whole_sites(ring_, silent);
+    for (const auto& site : silent_sites) {
+      lines.push_back(
+          cat("site ", site.first, " (", names_of(site.second),
+              ") can't be reached; check the link to it, or see `kvctl ring force --help` if it is "
+              "gone for good"));
+    }
+    say(absent([&](uint16_t one) { return conditions_[one].is_down && silent.contains(one); }),
         cat("is down; start it or check the network, or see `", if_gone, "` if it is gone for good"),
         cat("are down; start them or check the network, or see `", if_gone, "` if they are gone for good"),
         lines);
-    say(absent([&](uint16_t one) { return !conditions_[one].is_down && !is_lost(one); }),
+    say(absent([&](uint16_t one) {
+          return !conditions_[one].is_down && !is_lost(one) && !silent_sites.contains(ring_.member(one).site);
+        }),
         "does not respond; check its machine and its log",
         "do not respond; check their machines and their logs", lines);
     say_links(links, lines);
@@ -403,6 +493,17 @@ class HealthJudge {
                         "% of its size limit; add a month or a number to the group's name"));
   }
 
+  void say_layout(std::vector<std::string>& lines) const {
+    const RingDescription& ring = ring_.description();
+    const std::vector<SiteCopies> sites = site_copies(site_tables(ring), ring.members);
+    for (const SiteCopies& site : sites) {
+      if (site.copies == site.replicas) continue;
+      lines.push_back(cat("each key has only ", site.copies, " of its ", site.replicas, " copies",
+                          in_site(sites, site), "; add more nodes"));
+    }
+    for (std::string& line : layout_warnings(sites, ring.members, "has")) lines.push_back(std::move(line));
+  }
+
   std::vector<std::string> warnings_besides(const Outage& outage, const CutLinks& links) const {
     const auto is_leaving = [this](uint16_t one) {
       return ring_.member(one).status == MemberStatus::kLeaving;
@@ -416,6 +517,7 @@ class HealthJudge {
     harmless.refilling =
         members_where([&](uint16_t one) { return is_refilling(one) && !outage.refilling.contains(one); });
     std::vector<std::string> lines = problems_of(harmless, links);
+    say_local_outages_elsewhere(lines);
     const RingDescription& ring = ring_.description();
     if (!has_voter_majority())
       lines.emplace_back("the ring and the buckets cannot be changed until a majority of the voters is back");
@@ -433,11 +535,7 @@ class HealthJudge {
     };
     say(members_where(lacks_vote), "has no vote yet; run `kvctl wait joined` before you stop another node",
         "have no vote yet; run `kvctl wait joined` before you stop another node", lines);
-    const size_t copies = ring_.read_list(0).size();
-    if (copies < ring.replicas && !ring.change) {
-      lines.push_back(
-          cat("each key has only ", copies, " of its ", ring.replicas, " copies; add more nodes"));
-    }
+    if (!ring.change) say_layout(lines);
     say_fullest_group(lines);
     return lines;
   }

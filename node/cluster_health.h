@@ -3,6 +3,7 @@
 //
 // A read needs r owners that answer and have all of the partition. A write needs one owner that takes puts,
 // and w owners or fallback nodes that do; during a ring change it needs them on both preference lists.
+// For a local bucket, only the owners in the site of the node asked count.
 #pragma once
 
 #include <cstdint>

@@ -104,7 +104,9 @@ Founding founding_of(const Options& options) {
           .placer = placer_kind(options.placer).value_or(defaults.placer),
           .rack = options.rack.value_or(defaults.rack),
           .weight = options.weight.value_or(defaults.weight),
-          .secret = secret_random_bytes(kRingSecretBytes)};
+          .secret = secret_random_bytes(kRingSecretBytes),
+          .site = options.site.value_or(""),
+          .host = options.host.value_or("")};
 }
 
 Identity drawn_identity(const Options& options, Random& random) {
@@ -141,6 +143,10 @@ Status check_first_start(const std::string& directory, const Options& options) {
   if (options.bootstrap && !options.join.empty())
     return invalid_argument("--bootstrap creates a cluster and --join joins one: give only one of them");
   if (Status status = check_security_of_first_start(options); !status.ok()) return status;
+  if (Status status = options.site ? check_name("site", *options.site) : Status(); !status.ok())
+    return status;
+  if (Status status = options.host ? check_name("host", *options.host) : Status(); !status.ok())
+    return status;
   if (options.bootstrap || (options.bootstrap_expect && options.join.empty())) return {};
   if (options.join.empty()) {
     return invalid_argument(
@@ -453,7 +459,10 @@ class Peer final : public Db, private LoopHandler {
             .replicas_expected = options.replicas,
             .partitions_expected = options.partitions,
             .placer_expected = placer_kind(options.placer),
-            .labels = {.rack = options.rack, .weight = options.weight},
+            .labels = {.rack = options.rack,
+                       .weight = options.weight,
+                       .site = options.site,
+                       .host = options.host},
             .auto_remove_after = options.auto_remove_after,
             .enable_faults = options.enable_faults,
             .release = cat(version(), "+", commit()),

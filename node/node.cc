@@ -137,7 +137,9 @@ void Node::join(const Address& first_seed) {
                                                                   .placer = settings_.placer_expected,
                                                                   .plan_only = settings_.plan_only,
                                                                   .features = settings_.features,
-                                                                  .token = security_.join_secret().token},
+                                                                  .token = security_.join_secret().token,
+                                                                  .site = settings_.founding.site,
+                                                                  .host = settings_.founding.host},
                                                       .seeds = std::move(seeds),
                                                       .patience = settings_.join_timeout},
                                      [this](JoinAnswer answer) { on_joined(std::move(answer)); });
@@ -649,7 +651,8 @@ Result<Welcome> Node::welcome() const {
                  .cluster = identity_.cluster,
                  .node = identity_.node,
                  .name = identity_.name,
-                 .boot = life_->boot()};
+                 .boot = life_->boot(),
+                 .site = life_->ring_view().own_site()};
 }
 
 PeerHello Node::hello() const {

@@ -4,7 +4,9 @@
 
 #include "base/bytes.h"
 #include "base/limits.h"
+#include "base/ring/sites.h"
 #include "base/text.h"
+#include "node/site_report.h"
 #include "replication/topology/plan_outline.h"
 
 namespace ringkv {
@@ -28,6 +30,8 @@ MemberInfo member_info(const Ring& ring, uint16_t position) {
   info.name = member.name;
   info.id = member.node.value;
   info.rack = member.rack;
+  info.site = member.site;
+  info.host = member.host_name();
   info.weight = member.weight;
   info.status = name_of(member.status);
   info.state = member.status == MemberStatus::kNormal ? "up" : info.status;
@@ -133,6 +137,12 @@ ClusterStatus cluster_status(const Life& life, const ClusterMember& member, Node
       info.down_seconds = static_cast<double>(*down / std::chrono::milliseconds(1)) / 1e3;
   }
   for (const PeerState* holder : hint_holders) add_hint_waits(ring, *holder, status.members);
+  status.sites = site_infos(
+      life.ring(),
+      {.self = self,
+       .members = status.members,
+       .round_trip = [&member](NodeId node) { return member.detector().measured_round_trip(node); },
+       .keeps_hints = life.coordinator().keeps_hints()});
   return status;
 }
 
@@ -142,7 +152,7 @@ RingInfo ring_info(const Ring& ring, bool owners) {
   info.epoch = description.epoch;
   info.lineage = description.lineage;
   info.digest = ring.digest();
-  info.replicas = description.replicas;
+  info.replicas = total_replicas(description);
   info.partitions = description.partitions();
   info.placer = description.placer == PlacerKind::kHashed ? "hashed" : "balanced";
   for (size_t position = 0; position < description.members.size(); ++position) {
@@ -152,20 +162,34 @@ RingInfo ring_info(const Ring& ring, bool owners) {
   info.steps = plan_steps(description);
   for (const Member& one : description.waiting) info.waiting.push_back(one.name);
   info.features.assign(description.features.begin(), description.features.end());
-  if (!owners) return info;
-  for (const uint16_t owner : description.owners) info.owners.push_back(description.members[owner].name);
+  for (const SiteTable& table : site_tables(description)) {
+    RingSite& site = info.sites.emplace_back(RingSite{site_name(table, description.members), table.replicas});
+    if (!owners) continue;
+    for (const uint16_t owner : table.owners) site.owners.push_back(description.members[owner].name);
+  }
+  info.owners = info.sites.front().owners;
   return info;
 }
 
-RoutingTable routing_table(const Ring& ring, const StateGossip& states) {
+RoutingTable routing_table(const Ring& ring, const StateGossip& states, SiteNumber site) {
+  const RingDescription& all = ring.description();
+  const RingDescription shown = uses_sites(all) ? one_site_of(all, site) : all;
   RoutingTable table;
-  table.description = encode_ring_description(ring_for_clients(ring.description()));
-  for (const BucketDescription& bucket : ring.description().buckets) {
+  table.description = encode_ring_description(ring_for_clients(shown));
+  table.site = shown.first_site;
+  table.copies = static_cast<uint32_t>(ring.read_list(0).size());
+  for (const BucketDescription& bucket : all.buckets) {
     if (bucket.separator) table.separators.emplace(bucket.name, *bucket.separator);
+    if (bucket.is_local) table.local_buckets.push_back(bucket.name);
   }
-  for (const Member& member : ring.description().members) {
+  for (const Member& member : shown.members) {
     const PeerState* state = states.find(member.node);
-    table.addresses.push_back({member.node, state == nullptr ? std::string() : state->client_address});
+    table.addresses.push_back(
+        {member.node, state == nullptr ? std::string() : state->client_address, member.host});
+  }
+  // ring_outline() needs the ids of the other sites' members too.
+  for (const Member& member : all.members) {
+    if (shown.find_member(member.name) == nullptr) table.addresses.push_back({member.node, ""});
   }
   return table;
 }
@@ -221,7 +245,8 @@ std::vector<BucketInfo> bucket_infos(const RingDescription& ring) {
                      .r = bucket.read_quorum,
                      .w = bucket.write_quorum,
                      .ttl_ms = bucket.ttl_ms,
-                     .separator = separator_text(bucket.separator)});
+                     .separator = separator_text(bucket.separator),
+                     .scope = bucket.is_local ? Scope::kLocal : Scope::kGlobal});
   }
   return infos;
 }

@@ -16,7 +16,7 @@ void add_state(MemberInfo& info, const PeerState& state);
 void show_down(MemberInfo& info);
 ClusterStatus cluster_status(const Life& life, const ClusterMember& member, NodeId self);
 RingInfo ring_info(const Ring& ring, bool owners);
-RoutingTable routing_table(const Ring& ring, const StateGossip& states);
+RoutingTable routing_table(const Ring& ring, const StateGossip& states, SiteNumber site = kNoSite);
 std::vector<BucketInfo> bucket_infos(const RingDescription& ring);
 std::vector<PartitionSize> partition_sizes(const LeafTable& leaves);
 Survey survey_of(const Life& life, const ClusterMember& member, const ClientSurvey& request);

@@ -7,6 +7,8 @@ from tools.lib.program_help import Entry
 
 NODE_FILES = [
     Entry("/etc/ringkv/kvnode.toml", ["The settings of kvnode.service."]),
+    Entry("/etc/ringkv/kvnode-NAME.toml", ["The settings of kvnode@NAME.service, one of several nodes on a machine. "
+                                           "Its data is in /var/lib/ringkv/node-NAME."]),
     Entry("/var/lib/ringkv", ["The data of kvnode.service. Removing or purging the package leaves it in place."]),
 ]
 

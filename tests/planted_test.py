@@ -116,9 +116,14 @@ CAUGHT_BY = {
     "context-of-group": ("simulation", "Ranges.AContextOfANeighbourReplacesNothing"),
     "range-past-horizon": ("simulation", "Ranges.EndAPageWhereTheSlowestOwnerHasStopped"),
     "range-without-floors": ("simulation", "Ranges.DoNotShowAKeyWhoseTombstoneIsGone"),
+    "ignore-host": ("simulation", "SharedHosts.TakeOnlyOneCopyOfAKeyWithThemWhenTheyFail"),
+    "retry-other-scope": ("simulation", "LocalPuts.ReadInTheirOwnScope"),
+    "far-fallback": ("simulation", "LocalPuts.CountOnlyTheFallbackNodesOfTheirSite"),
+    "skip-far-rounds": ("simulation", "CrossingOnce.AWipedNodeStillGetsWhatOnlyTheOtherSiteHas"),
+    "pull-from-far-at-once": ("simulation", "CrossingOnceToANewSite.ThreeOwnersGetOneCopy"),
 }
 
-# The rules of consistent buckets. Only the check of the key's history may fail in these scenarios of the simulator.
+# Rules of consistent buckets and of sites. Only the check of the key's history may fail in these scripted scenarios.
 BREAKS_HISTORY_IN = {
     "forget-promises": "RegisterPromises.SurviveARestart",
     "keep-fence-low": "RegisterPromises.ReturnToAnEmptiedOwnerAsAFence",
@@ -136,6 +141,16 @@ BREAKS_HISTORY_IN = {
     "retire-before-handover": "DeleteMarkers.AreNotRetiredWhileAFormerOwnerHasData",
     "retire-without-contexts": "DeleteMarkers.CoverWhatEveryOwnerHasSeenWhenTheyAreRetired",
     "tombstone-new-time": "DeleteMarkers.BecomeTombstonesThatDoNotReplaceALaterWrite",
+    "whole-from-far": "CatchingUpInSites.NeedsTheOwnersOfTheOwnSite",
+    "take-over-globally": "TakeoversInSites.WaitForTheOwnersOfEachSite",
+    "finish-globally": "FinishingInSites.WaitsUntilNoLocalQuorumReadsByTheOldRing",
+    "auto-remove-site": "AutoRemovalInSites.SparesASiteThatIsCutOff",
+    "back-up-one-site": "BackupsOfSites.ReadEnoughOwnersOfEachSite",
+    "count-far-ack": "LocalPuts.DoNotCountTheOwnersOfAnotherSite",
+    "local-one-list": "LocalPuts.NeedAQuorumOfTheSitesNextOwnersToo",
+    "serve-joining-site": "ChangingSites.TakeNoLocalWriteWhileTheyLeave",
+    "confirm-in-other-site": "LocalGets.AreNotConfirmedByCopiesInAnotherSite",
+    "share-across-scopes": "LocalGets.ShareNoReadWithGlobalOnes",
 }
 
 

@@ -42,7 +42,12 @@ struct ClientStatistics {
 struct ClientBuckets {};
 
 // What a client needs to go to the right node at once.
-struct ClientRouting {};
+struct ClientRouting {
+  // The client's site, by number if it knows that, and else by name. Without either, or if no site has the
+  // number any more, the answer is for the site of the node asked. An unknown name is INVALID_ARGUMENT.
+  SiteNumber site = kNoSite;
+  std::string site_name = {};
+};
 
 // Only on nodes that were started for it.
 struct ClientFault {
@@ -134,6 +139,11 @@ struct ClientCancelPlan {
   uint64_t epoch = 0;
 };
 
+struct ClientRenameSite {
+  std::string name;
+  std::string new_name;
+};
+
 struct ClientForceRing {
   std::vector<std::string> lost;
   bool apply = false;
@@ -142,12 +152,17 @@ struct ClientForceRing {
 struct RoutingTable {
   struct ClientAddress {
     NodeId node;
-    std::string address;  // empty: it serves no clients of other processes, or isn't known
+    std::string address;  // It is empty if the member serves no clients, is in another site, or isn't known.
+    std::string host = {};  // as in Member; the description has no hosts
   };
 
   std::string description;  // the ring description, encoded
   std::vector<ClientAddress> addresses;
   std::map<std::string, char> separators = {};  // of the ordered buckets, by name
+  // The description has only this site's members and table. Releases before 0.3.0 leave these three empty.
+  SiteNumber site = kNoSite;
+  uint32_t copies = 0;  // of each key, in all sites together
+  std::vector<std::string> local_buckets = {};
 };
 
 // What a plan, or a change under way, moves: all but the sizes, which only those that hold the data know.
@@ -157,6 +172,7 @@ struct PlanOutline {
     std::string to;
     std::string counted_at;  // a live owner; empty: there is none
     std::vector<Partition> partitions;
+    bool crosses_sites = false;
   };
 
   PlanReport report;  // without moves and seconds

@@ -29,7 +29,7 @@ struct ClientRequestKinds {
                    ClientPartitionSizes, ClientPlanShow, ClientPlan, ClientCommitPlan, ClientCancelPlan,
                    ClientTransfers, ClientThrottle, ClientForceRing, ClientDropBucket, ClientCompact,
                    ClientHistory, ClientSecurity, ClientSurvey, ClientHotKeys, ClientWatch, ClientWaitingScan,
-                   ClientCancelWait>;
+                   ClientCancelWait, ClientRenameSite>;
 };
 extern template struct OneOf<ClientRequestKinds>;
 

@@ -13,6 +13,14 @@
 
 namespace ringkv {
 
+// The scope that a client has asked for. A ring without the feature `sites` ignores it, as older releases do.
+struct AskedScope {
+  std::optional<Scope> scope = {};  // nothing: the bucket's
+  SiteNumber site = kNoSite;        // The client's site. kNoSite means that of the node which it asks.
+
+  friend bool operator==(const AskedScope&, const AskedScope&) = default;
+};
+
 // A write of any kind. All kinds travel, are counted and are repeated alike.
 struct ClientPut {
   std::string bucket;
@@ -33,6 +41,7 @@ struct ClientPut {
   // client asks sets it, whatever the client sent.
   uint64_t token = 0;
   std::optional<uint64_t> if_revision = {};  // as in PutOptions
+  AskedScope scope = {};
 
   const WriteTraits& traits() const { return traits_of(change); }
   bool is_delete() const { return std::holds_alternative<Delete>(change); }
@@ -57,6 +66,7 @@ struct ClientGet {
   bool wants_confirmation = false;
   // Only within a node. The get reads at least a majority, and its reply is a WatchResult.
   bool is_for_watch = false;
+  AskedScope scope = {};
 };
 
 // The part of ExportOptions that a scan doesn't have.
@@ -80,6 +90,7 @@ struct ClientScan {
   std::string from = {};                     // This and the next two are as in ScanOptions.
   std::string until = {};
   bool reverse = false;
+  AskedScope scope = {};
 
   // Only the scan of one group of an ordered bucket may have them.
   bool has_range_options() const { return !from.empty() || !until.empty() || reverse; }

@@ -73,6 +73,8 @@ struct Fields<MemberInfo> {
     field(&MemberInfo::down_seconds, {24, "down_seconds", Form::kPlain, Shown::kInStatus});
     field(&MemberInfo::cut_off, {25, "cut_off", Form::kPlain, Shown::kInStatus});
     field(&MemberInfo::never_started, {26, "never_started", Form::kPlain, Shown::kInStatus});
+    field(&MemberInfo::site, {27, "site", Form::kNullIfEmpty});
+    field(&MemberInfo::host, {28, "host", Form::kNullIfEmpty});
   }
 };
 
@@ -113,6 +115,22 @@ struct Fields<RetirementStatus> {
 };
 
 template <>
+struct Fields<SiteInfo> {
+  template <class Visit>
+  static void each(Visit field) {
+    field(&SiteInfo::name, {1, "name"});
+    field(&SiteInfo::state, {2, "state"});
+    field(&SiteInfo::is_own, {3, "own"});
+    field(&SiteInfo::replicas, {4, "replicas"});
+    field(&SiteInfo::nodes, {5, "nodes"});
+    field(&SiteInfo::nodes_up, {6, "nodes_up"});
+    field(&SiteInfo::voters, {7, "voters"});
+    field(&SiteInfo::round_trip_seconds, {8, "round_trip_s"});
+    field(&SiteInfo::lag_seconds, {9, "lag_s"});
+  }
+};
+
+template <>
 struct Fields<ClusterStatus> {
   template <class Visit>
   static void each(Visit field) {
@@ -128,6 +146,17 @@ struct Fields<ClusterStatus> {
     field(&ClusterStatus::health, {9, "health"});
     field(&ClusterStatus::last_backup_ms, {10, "last_backup_ms"});
     field(&ClusterStatus::retirement, {11, "retirement"});
+    field(&ClusterStatus::sites, {12, "sites"});
+  }
+};
+
+template <>
+struct Fields<RingSite> {
+  template <class Visit>
+  static void each(Visit field) {
+    field(&RingSite::name, {1, "name"});
+    field(&RingSite::replicas, {2, "replicas"});
+    field(&RingSite::owners, {3, "owners", Form::kUnlessEmpty});
   }
 };
 
@@ -147,6 +176,7 @@ struct Fields<RingInfo> {
     field(&RingInfo::waiting, {10, "waiting"});
     field(&RingInfo::features, {11, "features", Form::kUnlessEmpty});
     field(&RingInfo::owners, {7, "owners", Form::kUnlessEmpty});
+    field(&RingInfo::sites, {12, "sites"});
   }
 };
 
@@ -160,6 +190,7 @@ struct Fields<BucketInfo> {
     field(&BucketInfo::w, {4, "w"});
     field(&BucketInfo::ttl_ms, {5, "ttl_ms"});
     field(&BucketInfo::separator, {6, "separator", Form::kBytes});
+    field(&BucketInfo::scope, {7, "scope"});
   }
 };
 
@@ -308,6 +339,7 @@ struct Fields<PlanReport> {
     field(&PlanReport::waiting, {8, "waiting"});
     field(&PlanReport::not_ready, {9, "not_ready"});
     field(&PlanReport::bytes_per_second, {10, "bytes_per_second"});
+    field(&PlanReport::bytes_between_sites, {kNotSent, "bytes_between_sites"});
   }
 };
 
@@ -319,6 +351,7 @@ struct Fields<PlanOutline::Share> {
     field(&PlanOutline::Share::to, {2, "to"});
     field(&PlanOutline::Share::counted_at, {3, "counted_at"});
     field(&PlanOutline::Share::partitions, {4, "partitions"});
+    field(&PlanOutline::Share::crosses_sites, {5, "crosses_sites"});
   }
 };
 
@@ -335,6 +368,8 @@ struct Fields<ForceReport> {
     field(&ForceReport::without_copy, {7, "without_copy"});
     field(&ForceReport::fewer_than_needed, {8, "fewer_than_needed"});
     field(&ForceReport::ends, {9, "ends"});
+    field(&ForceReport::lost_sites, {10, "lost_sites"});
+    field(&ForceReport::warnings, {11, "warnings"});
   }
 };
 
@@ -361,6 +396,7 @@ struct Fields<HotKey> {
     field(&HotKey::gets, {5, "gets"});
     field(&HotKey::writes, {6, "writes"});
     field(&HotKey::owners, {7, "owners"});
+    field(&HotKey::consistent, {8, "consistent"});
   }
 };
 

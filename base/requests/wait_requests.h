@@ -20,6 +20,7 @@ struct ClientWatch {
   std::string key;
   std::string after;  // Without a cursor, the watch doesn't wait.
   uint64_t wait_ms = 0;
+  SiteNumber site = kNoSite;  // as in AskedScope. A watch always has its bucket's scope.
 };
 
 // The reply is a ScanPage.

@@ -46,10 +46,17 @@ inline constexpr const char* kWatchFeature = "watch";
 // messages of replication/protocol/register_messages.h.
 inline constexpr const char* kConsistentBucketsFeature = "consistent-buckets";
 
+// The ring may have sites, hosts and local buckets (format 9), and puts between members may have a scope. It
+// is recorded together with typed-values and watch, because a site that is cut off could not record those.
+inline constexpr const char* kSitesFeature = "sites";
+
 // The features of this build. A name that has been released must stay in this list for good.
 inline Features supported_features() {
-  return {kBucketDropFeature, kConsistentBucketsFeature, kOrderedBucketsFeature, kRetiredBootsFeature,
-          kTlsFeature,        kTypedValuesFeature,       kVoteBatchesFeature,    kWatchFeature};
+  return {kBucketDropFeature,     kConsistentBucketsFeature,
+          kOrderedBucketsFeature, kRetiredBootsFeature,
+          kSitesFeature,          kTlsFeature,
+          kTypedValuesFeature,    kVoteBatchesFeature,
+          kWatchFeature};
 }
 
 // Returns the needed features that are missing, separated by commas. It is empty if none is missing.

@@ -10,10 +10,14 @@
 //   4   string name, string rack                  rack
 //   5   varint replicas                           replicas
 //   6   varint partition, string name             move
+//   7   string name, string host                  host
+// and one more kind:
+//   8   varint replicas, string site              replicas of a named site
 namespace ringkv {
 namespace {
 
 constexpr size_t kNameBytesMax = 64;
+constexpr uint8_t kReplicasOfSite = 8;
 
 struct Text {
   std::string operator()(const PlanJoin& step) const { return cat("join ", step.name); }
@@ -25,8 +29,11 @@ struct Text {
   }
   std::string operator()(const PlanWeight& step) const { return cat("weight ", step.name, " ", step.weight); }
   std::string operator()(const PlanRack& step) const { return cat("rack ", step.name, " ", step.rack); }
-  std::string operator()(const PlanReplicas& step) const { return cat("replicas ", step.replicas); }
+  std::string operator()(const PlanReplicas& step) const {
+    return cat("replicas ", step.replicas, step.site.empty() ? "" : " --site ", step.site);
+  }
   std::string operator()(const PlanMove& step) const { return cat("move ", step.partition, " ", step.name); }
+  std::string operator()(const PlanHost& step) const { return cat("host ", step.name, " ", step.host); }
 };
 
 struct Writer {
@@ -50,7 +57,14 @@ struct Writer {
     out.string(step.name);
     out.string(step.rack);
   }
-  void operator()(const PlanReplicas& step) const { out.varint(step.replicas); }
+  void operator()(const PlanReplicas& step) const {
+    out.varint(step.replicas);
+    if (!step.site.empty()) out.string(step.site);
+  }
+  void operator()(const PlanHost& step) const {
+    out.string(step.name);
+    out.string(step.host);
+  }
   void operator()(const PlanMove& step) const {
     out.varint(step.partition);
     out.string(step.name);
@@ -88,7 +102,9 @@ PlanReplace read_replace(ByteReader& in) {
 std::string to_text(const PlanStep& step) { return std::visit(Text(), step); }
 
 void write_plan_step(ByteWriter& out, const PlanStep& step) {
-  out.u8(static_cast<uint8_t>(step.index()));
+  const auto* replicas = std::get_if<PlanReplicas>(&step);
+  out.u8(replicas != nullptr && !replicas->site.empty() ? kReplicasOfSite
+                                                        : static_cast<uint8_t>(step.index()));
   std::visit(Writer{out}, step);
 }
 
@@ -108,6 +124,10 @@ PlanStep read_plan_step(ByteReader& in) {
       return PlanReplicas{read_u32(in)};
     case 6:
       return PlanMove{read_u32(in), read_name(in)};
+    case 7:
+      return PlanHost{read_name(in), read_name(in)};
+    case kReplicasOfSite:
+      return PlanReplicas{read_u32(in), read_name(in)};
     default:
       in.fail();
       return {};

@@ -7,13 +7,16 @@
 
 #include "base/bytes.h"
 #include "base/ring/plan_step.h"
+#include "base/ring/site_codec.h"
+#include "base/ring/sites.h"
 #include "base/text.h"
 
 // One description has one encoding; the digest relies on it. (varint: LEB128; string: varint length, bytes.)
 //
 //   u8      format: 1; 2 with a change under way, a plan or nodes that wait; 3 with a member that is lost, or
 //           some that were removed automatically; 4 with features; 5 once a bucket has been dropped;
-//           6 with TLS; 7 with an ordered bucket; 8 with a consistent bucket
+//           6 with TLS; 7 with an ordered bucket; 8 with a consistent bucket;
+//           9 with sites, hosts or a local bucket
 //   u64     lineage, from 1          u64 epoch, from 1          u64 cluster
 //   u8      open, 0 or 1
 //   string  hash name
@@ -21,9 +24,9 @@
 //   varint  replicas, 1 to 1,000
 //   varint  members, 1 to 1,000, in order of name; each
 //             u64 node (not 0, no two alike), u64 disk, string name, string rack (may be empty),
-//             f64 weight, u8 status, u8 voter: 0 no, 1 yes; formats 3 to 8 also 2: no, it is lost
+//             f64 weight, u8 status, u8 voter: 0 no, 1 yes; formats 3 to 9 also 2: no, it is lost
 //   varint  partitions, a power of two up to 65,536; for each a varint: its owner's position
-//   (formats 2 to 8)
+//   (formats 2 to 9)
 //     u8      a change is under way, 0 or 1; then
 //       u8      switched, 0 or 1          u64 commit id
 //       varint  replicas
@@ -33,23 +36,24 @@
 //       varint  replicas
 //       varint  members as above; partitions and their owners as above
 //     varint  nodes that wait, up to 1,000, as members above
-//   (formats 3 to 8)
+//   (formats 3 to 9)
 //     varint  members removed automatically, up to 1,000
-//   (formats 4 to 8)
+//   (formats 4 to 9)
 //     varint  features, 1 to 64, in order; each a string of up to 32 bytes
 //   (format 1: varint 0)
 //   varint  buckets, in order of name, the first is ""; each
 //             string name, u8 conflict, varint read quorum, varint write quorum, varint ttl in ms
-//   (formats 5 to 8)
-//     varint  the last epoch that dropped a bucket; 0 only in formats 6 to 8
+//   (formats 5 to 9)
+//     varint  the last epoch that dropped a bucket; 0 only in formats 6 to 9
 //     varint  names of dropped buckets, up to 100; each a string
 //     for each bucket above a varint: its generation
-//   (formats 7 and 8)
+//   (formats 7 to 9)
 //     for each bucket above a string: its separator, or nothing
 //     u8      TLS is on, 0 or 1
-//   (format 6, and formats 7 and 8 with TLS) keys and tokens, as drawn in ring_security.cc
-//   (format 8)
+//   (format 6, and formats 7 to 9 with TLS) keys and tokens, as drawn in ring_security.cc
+//   (formats 8 and 9)
 //     u64     the last boot that asked for a new epoch, or 0
+//   (format 9) sites, hosts and scopes, as drawn in site_codec.cc. The tables above are the oldest site's.
 //   string  secret, 32 bytes
 namespace ringkv {
 namespace {
@@ -62,16 +66,12 @@ constexpr uint8_t kFormatWithDrops = 5;
 constexpr uint8_t kFormatWithTls = 6;
 constexpr uint8_t kFormatWithSeparators = 7;
 constexpr uint8_t kFormatWithRegisters = 8;
+constexpr uint8_t kFormatWithSites = 9;
 constexpr uint8_t kLostVoter = 2;
 constexpr size_t kNameBytesMax = 64;
 constexpr size_t kSecretBytes = 32;
 constexpr size_t kMemberBytesMin = 28;
 constexpr size_t kBucketBytesMin = 5;
-
-void write_owners(ByteWriter& out, const OwnerTable& owners) {
-  out.varint(owners.size());
-  for (const uint16_t owner : owners) out.varint(owner);
-}
 
 void write_member(ByteWriter& out, const Member& member) {
   out.u64(member.node.value);
@@ -101,6 +101,7 @@ bool any_lost(const std::vector<Member>& members) {
 }
 
 uint8_t format_of(const RingDescription& ring) {
+  if (uses_sites(ring)) return kFormatWithSites;
   if (ring.has_consistent_bucket()) return kFormatWithRegisters;
   const auto is_ordered = [](const BucketDescription& bucket) { return bucket.separator.has_value(); };
   if (std::any_of(ring.buckets.begin(), ring.buckets.end(), is_ordered)) return kFormatWithSeparators;
@@ -156,12 +157,6 @@ bool read_flag(ByteReader& in) { return at_most(in, in.u8(), 1) == 1; }
 template <class Enum>
 Enum read_enum(ByteReader& in, Enum last) {
   return static_cast<Enum>(at_most(in, in.u8(), static_cast<uint8_t>(last)));
-}
-
-OwnerTable read_owners(ByteReader& in, size_t members) {
-  OwnerTable owners(at_most(in, in.count(1), kPartitionsMax));
-  for (uint16_t& owner : owners) owner = static_cast<uint16_t>(at_most(in, in.varint(), members - 1));
-  return owners;
 }
 
 Member read_member(ByteReader& in) {
@@ -265,6 +260,7 @@ RingDescription read_fields(ByteReader& in, uint8_t format) {
   if (format >= kFormatWithSeparators ? read_flag(in) : format == kFormatWithTls)
     ring.security = read_ring_security(in);
   if (format >= kFormatWithRegisters) ring.renewed_by = Boot{in.u64()};
+  if (format >= kFormatWithSites) read_sites(in, ring);
   ring.secret = in.string(kSecretBytes);
   return ring;
 }
@@ -358,7 +354,8 @@ std::optional<std::string> fault_of(const RingDescription& ring) {
   }
   if (!ring.buckets.empty() && ring.buckets.front().generation != 0)
     return "the default bucket has a generation";
-  return fault_of(ring.buckets);
+  if (auto fault = fault_of(ring.buckets)) return fault;
+  return fault_of_sites(ring);
 }
 
 template <class Named>
@@ -412,7 +409,10 @@ bool RingDescription::has_consistent_bucket() const {
                      [](const BucketDescription& bucket) { return bucket.is_consistent(); });
 }
 
-RingDescription ring_for_clients(RingDescription ring) {
+RingDescription ring_for_clients(RingDescription ring, SiteNumber site) {
+  if (uses_sites(ring)) ring = one_site_of(std::move(ring), site);
+  ring.first_site = kFirstSite;
+  for (Member& member : ring.members) member.host.clear();
   ring.secret.assign(kSecretBytes, '\0');
   ring.security = {};
   ring.features.clear();
@@ -422,6 +422,7 @@ RingDescription ring_for_clients(RingDescription ring) {
   for (BucketDescription& bucket : ring.buckets) {
     bucket.generation = 0;
     bucket.separator.reset();
+    bucket.is_local = false;
     if (bucket.is_consistent()) bucket.conflict = BucketConflict::kLastWriterWins;
   }
   return ring;
@@ -460,6 +461,7 @@ std::string encode_ring_description(const RingDescription& ring) {
   }
   if (ring.security.is_on()) write_ring_security(out, ring.security);
   if (format >= kFormatWithRegisters) out.u64(ring.renewed_by.value);
+  if (format >= kFormatWithSites) write_sites(out, ring);
   out.string(ring.secret);
   return bytes;
 }
@@ -467,9 +469,9 @@ std::string encode_ring_description(const RingDescription& ring) {
 Result<RingDescription> decode_ring_description(std::string_view bytes) {
   ByteReader in(bytes);
   const uint8_t format = in.u8();
-  if (in.ok() && (format < kFormatAtRest || format > kFormatWithRegisters)) {
+  if (in.ok() && (format < kFormatAtRest || format > kFormatWithSites)) {
     return corruption(cat("ring description: format ", int{format}, ", this build reads ", int{kFormatAtRest},
-                          " to ", int{kFormatWithRegisters}));
+                          " to ", int{kFormatWithSites}));
   }
   RingDescription ring = read_fields(in, format);
   if (!in.finished()) return corruption(cat("ring description: malformed (", bytes.size(), " bytes)"));

@@ -28,6 +28,8 @@ inline constexpr uint32_t kMembersMax = 1000;
 inline constexpr uint32_t kPlanStepsMax = 1000;
 inline constexpr uint32_t kDroppedNamesMax = 100;
 inline constexpr uint32_t kVirtualNodesDefault = 150;  // per unit of weight, for the hashed placer
+inline constexpr uint32_t kSitesMax = 8;
+inline constexpr std::string_view kFirstSiteName = "default";
 
 enum class PlacerKind : uint8_t { kBalanced = 0, kHashed = 1 };
 enum class MemberStatus : uint8_t { kNormal = 0, kJoining = 1, kLeaving = 2 };
@@ -44,6 +46,10 @@ struct Member {
   MemberStatus status = MemberStatus::kNormal;
   bool voter = true;
   bool lost = false;  // declared so by a forced ring: its disk doesn't come back, and it has no vote
+  std::string site = std::string(kFirstSiteName);
+  std::string host = {};  // It is empty if the host has the member's own name.
+
+  const std::string& host_name() const { return host.empty() ? name : host; }
 
   friend bool operator==(const Member&, const Member&) = default;
 };
@@ -56,6 +62,7 @@ struct BucketDescription {
   uint64_t ttl_ms = 0;        // 0: values don't expire by themselves
   uint64_t generation = 0;    // the epoch that made it, or 0 if no bucket had been dropped before
   Separator separator = {};   // It makes the bucket ordered, and never changes.
+  bool is_local = false;      // This is its scope, in which the two quorums count.
 
   std::string stored_name() const { return stored_bucket(name, generation, separator); }
   bool is_consistent() const { return conflict == BucketConflict::kConsistent; }
@@ -66,6 +73,15 @@ struct BucketDescription {
 // For each partition the position of its owner in `members` (which are in order of name).
 using OwnerTable = std::vector<uint16_t>;
 
+// Places the copies of one site. All its owners are in that site, and so give it its name.
+struct SiteTable {
+  SiteNumber number = kFirstSite;
+  uint32_t replicas = 0;
+  OwnerTable owners;
+
+  friend bool operator==(const SiteTable&, const SiteTable&) = default;
+};
+
 // A change under way: what it leads to, and how far it has come. Begun: puts reach the owners of both tables,
 // gets ask those of the present one. Switched: the same puts, and gets ask those of the next one. The epoch
 // that ends it makes what is here the present.
@@ -75,6 +91,8 @@ struct RingChange {
   uint32_t replicas = 0;
   bool switched = false;
   uint64_t commit_id = 0;  // drawn for the commit that began it: two commits of one plan are told apart
+  SiteNumber first_site = kFirstSite;  // This and the next are as in RingDescription.
+  std::vector<SiteTable> other_sites = {};
 
   friend bool operator==(const RingChange&, const RingChange&) = default;
 };
@@ -112,6 +130,10 @@ struct RingDescription {
   // The last boot that has proposed a ring only to begin a new epoch (docs/internals/registers.md). It is
   // zero unless the ring has a consistent bucket.
   Boot renewed_by = {};
+  // `replicas` and `owners` above belong to the oldest site, which has this number. The other sites follow in
+  // order of their numbers. site_tables() in base/ring/sites.h lists them all.
+  SiteNumber first_site = kFirstSite;
+  std::vector<SiteTable> other_sites = {};
 
   uint32_t partitions() const { return static_cast<uint32_t>(owners.size()); }
   const Member* find_member(std::string_view name) const;
@@ -131,8 +153,9 @@ std::string encode_ring_description(const RingDescription& ring);
 
 // Returns the ring without features, drops, security and separators, and with zeros for its secret. Released
 // clients can't read the first four. Newer ones get the separators beside the ring, in the RoutingTable. A
-// consistent bucket is shown as last-writer-wins.
-RingDescription ring_for_clients(RingDescription ring);
+// consistent bucket is shown as last-writer-wins. A ring that uses sites is first reduced to the
+// site that has this number (one_site_of in base/ring/sites.h).
+RingDescription ring_for_clients(RingDescription ring, SiteNumber site = kNoSite);
 
 // Bytes from outside or from disk: CORRUPTION when malformed, or when it breaks a rule of this page (order,
 // bounds, owners that aren't members, weights outside (0, 100]).

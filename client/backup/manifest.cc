@@ -102,6 +102,7 @@ Json bucket_document(const SurveyedBucket& bucket) {
   Json json = {{"name", settings.name}, {"conflict", settings.conflict}, {"r", settings.r},
                {"w", settings.w},       {"ttl_ms", settings.ttl_ms},     {"generation", bucket.generation}};
   if (!settings.separator.empty()) json["separator_b64"] = base64(settings.separator);
+  if (settings.scope == Scope::kLocal) json["scope"] = "local";
   return json;
 }
 
@@ -112,6 +113,12 @@ std::string separator_field(const ParsedJson& bucket) {
   return separator;
 }
 
+Scope scope_field(const ParsedJson& bucket) {
+  if (!bucket.contains("scope")) return Scope::kGlobal;
+  require(text_field(bucket, "scope") == "local", "scope");
+  return Scope::kLocal;
+}
+
 SurveyedBucket bucket_from(const ParsedJson& json) {
   constexpr uint64_t kQuorumMax = std::numeric_limits<uint32_t>::max();
   const BucketInfo settings{.name = text_field(json, "name"),
@@ -119,12 +126,14 @@ SurveyedBucket bucket_from(const ParsedJson& json) {
                             .r = static_cast<uint32_t>(number_field(json, "r", kQuorumMax)),
                             .w = static_cast<uint32_t>(number_field(json, "w", kQuorumMax)),
                             .ttl_ms = number_field(json, "ttl_ms", kTtlMillisecondsMax),
-                            .separator = separator_field(json)};
+                            .separator = separator_field(json),
+                            .scope = scope_field(json)};
   require(is_bucket_name(settings.name), "name");
   if (is_consistent(settings)) {
     require(!settings.name.empty(), "conflict");
     require(settings.r == 0, "r");
     require(settings.w == 0, "w");
+    require(settings.scope == Scope::kGlobal, "scope");
   } else {
     require(settings.conflict == "siblings" || settings.conflict == "lww", "conflict");
   }
@@ -184,7 +193,7 @@ Manifest manifest_from(const ParsedJson& json) {
 }  // namespace
 
 bool needs_second_format(const BucketInfo& bucket) {
-  return !bucket.separator.empty() || is_consistent(bucket);
+  return !bucket.separator.empty() || is_consistent(bucket) || bucket.scope == Scope::kLocal;
 }
 
 uint32_t format_for(const std::vector<SurveyedBucket>& buckets) {

@@ -18,7 +18,7 @@ inline bool is_consistent(const BucketInfo& bucket) { return bucket.conflict == 
 
 // A backup gets the lowest format that can describe it, so that older releases read as many as possible.
 inline constexpr uint32_t kFirstFormat = 1;
-inline constexpr uint32_t kSecondFormat = 2;  // It adds ordered and consistent buckets.
+inline constexpr uint32_t kSecondFormat = 2;  // It adds ordered, consistent and local buckets.
 inline constexpr uint32_t kNewestFormat = kSecondFormat;
 bool needs_second_format(const BucketInfo& bucket);
 uint32_t format_for(const std::vector<SurveyedBucket>& buckets);

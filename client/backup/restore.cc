@@ -97,7 +97,7 @@ class RestoreRun {
     Admin admin(store_, options_.timeout);
     const Result<RingInfo> ring = admin.ring();
     if (!ring.ok()) return ring.status();
-    const Result<BucketPlan> plan = plan_buckets(chain_.newest(), selection_, survey_, ring->replicas);
+    const Result<BucketPlan> plan = plan_buckets(chain_.newest(), selection_, survey_, *ring);
     if (!plan.ok()) return plan.status();
     if (options_.mode == RestoreMode::kEmpty) {
       Status status = journal_.resumes() ? check_has_only_restored_keys() : check_is_empty();

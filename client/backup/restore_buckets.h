@@ -14,8 +14,8 @@ struct BucketPlan {
   std::vector<std::string> warnings;
 };
 
-// `replicas` is the target's N. INVALID_ARGUMENT if a bucket exists there with another conflict rule.
+// `ring` is the target's. INVALID_ARGUMENT if a bucket exists there with another conflict rule.
 Result<BucketPlan> plan_buckets(const Manifest& manifest, const Selection& selection, const Survey& target,
-                                uint32_t replicas);
+                                const RingInfo& ring);
 
 }  // namespace ringkv::backup

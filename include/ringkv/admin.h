@@ -90,6 +90,10 @@ class Admin {
   // Where there is neither, nodes that wait to join are forgotten; who still asks is soon back.
   Status cancel_plan(uint64_t from_epoch);
 
+  // Moves no data. A node that is started with --site needs the new name from then on. A cluster's first site
+  // name, host or local bucket needs release 0.3.0 or later on every member, and prevents a downgrade.
+  Status rename_site(std::string_view name, std::string_view new_name);
+
   // For disasters, when no majority of the voters, or too few of some keys' owners, will ever answer again:
   // the members that the node asked reaches go on without these, which are gone for good, in a ring of
   // another lineage. Who decides changes and nothing else; afterwards plans move the copies. Unless `apply`,

@@ -49,6 +49,8 @@ struct MemberInfo {
   bool cut_off = false;
   // The member was admitted and is down, and no member has ever heard from it since. It holds no data.
   bool never_started = false;
+  std::string site = {};  // Releases before 0.3.0 leave this and the next one empty.
+  std::string host = {};
 };
 
 // Two running members that can't reach each other. It is enough that one direction loses its messages.
@@ -80,6 +82,23 @@ struct RetirementStatus {
   std::vector<std::string> held_up_by;  // the members that can't be reached, if boots are due to be retired
 };
 
+// One site, as the node asked sees it.
+struct SiteInfo {
+  std::string name;
+  // "serving", "joining", "leaving", "unreachable" (none of its members answers) or "lost"
+  std::string state;
+  bool is_own = false;    // The node asked is in it.
+  uint32_t replicas = 0;  // the copies of each key that it is to keep
+  uint32_t nodes = 0;
+  uint32_t nodes_up = 0;
+  uint32_t voters = 0;
+  // To its nearest member. The node's own site has none, nor has one that has not answered.
+  std::optional<double> round_trip_seconds = {};
+  // How long the site has lacked a write that the node asked knows of. It keeps growing while the site is cut
+  // off.
+  std::optional<double> lag_seconds = {};
+};
+
 struct ClusterStatus {
   uint64_t epoch = 0;
   bool change_under_way = false;  // of the ring
@@ -95,12 +114,20 @@ struct ClusterStatus {
   // When the latest finished backup of all buckets began, in ms since 1970.
   std::optional<uint64_t> last_backup_ms = {};
   std::optional<RetirementStatus> retirement = {};  // Releases before 0.3.0 leave it empty.
+  std::vector<SiteInfo> sites = {};                 // in order of name; likewise
+};
+
+// The part of the ring that places one site's copies.
+struct RingSite {
+  std::string name;
+  uint32_t replicas = 0;
+  std::vector<std::string> owners = {};  // as in RingInfo
 };
 
 struct RingInfo {
   uint64_t epoch = 0;
   std::string digest;
-  uint32_t replicas = 0;
+  uint32_t replicas = 0;  // of all sites together
   uint32_t partitions = 0;
   std::string placer;
   std::vector<MemberInfo> members;
@@ -110,6 +137,8 @@ struct RingInfo {
   std::vector<std::string> waiting;        // nodes that ask to join
   uint64_t lineage = 1;                    // another one after the ring was forced
   std::vector<std::string> features = {};  // in use; a release without one of them is refused
+  // The oldest site comes first, and `owners` above are its owners. Releases before 0.3.0 leave this empty.
+  std::vector<RingSite> sites = {};
 };
 
 // What forcing the ring comes to.
@@ -123,6 +152,8 @@ struct ForceReport {
   std::vector<uint32_t> without_copy;  // partitions none of whose owners survives
   uint32_t fewer_than_needed = 0;      // others, of which too few survive to have all that was acknowledged
   std::string ends;                    // the change under way or the draft that is dropped; empty: none
+  std::vector<std::string> lost_sites = {};  // None of their members survives.
+  std::vector<std::string> warnings = {};    // Each says in one sentence which writes may be lost.
 };
 
 struct VersionInfo {
@@ -153,6 +184,7 @@ struct ReplicaInfo {
   std::string hint_for;                 // this is no copy but a hint, kept for that owner
   bool whole = true;                    // false: it is still fetching what it may have missed
   std::vector<std::string> blocked_by;  // why a tombstone stays: "n3's life 4a1b…: 17 up to 12 here"
+  std::string site = {};                // It is empty if the cluster has only one.
 };
 
 struct Explanation {
@@ -172,6 +204,7 @@ struct BucketInfo {
   // One byte of any value makes the bucket ordered: keys with the same part before their first separator lie
   // together, in byte order. It is empty for a plain bucket, and is fixed when the bucket is created.
   std::string separator = {};
+  Scope scope = Scope::kGlobal;  // A consistent bucket is always global.
 };
 
 // New settings for a bucket. Absent fields stay as they are.
@@ -179,6 +212,7 @@ struct BucketChange {
   std::optional<uint32_t> r = {};
   std::optional<uint32_t> w = {};
   std::optional<uint64_t> ttl_ms = {};
+  std::optional<Scope> scope = {};
 };
 
 // What one node keeps for another.
@@ -286,6 +320,7 @@ struct HotKey {
   uint64_t gets = 0;
   uint64_t writes = 0;
   std::vector<std::string> owners = {};
+  bool consistent = false;  // Its bucket is consistent.
 };
 
 // The keys that clients have asked one node for most often (docs/hot-keys.md).

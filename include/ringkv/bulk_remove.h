@@ -26,6 +26,7 @@ struct RemoveOptions {
   std::optional<Durability> durability = {};
   bool primary = false;
   std::chrono::milliseconds timeout = kRequestTimeoutDefault;  // of one request
+  std::optional<Scope> scope = {};
 };
 
 // A key that is absent is no error. UNKNOWN_OUTCOME: at least one delete may or may not have been applied.

@@ -49,6 +49,7 @@ typedef struct ringkv_token_t ringkv_token_t;
 typedef struct ringkv_operations_t ringkv_operations_t;
 typedef struct ringkv_update_result_t ringkv_update_result_t;
 typedef struct ringkv_lock_t ringkv_lock_t;
+typedef struct ringkv_sites_t ringkv_sites_t;
 
 // The library's version, such as "0.3.0".
 const char* ringkv_version(void);
@@ -120,6 +121,8 @@ void ringkv_log_queue_free(ringkv_log_queue_t* queue);
 
 enum { RINGKV_DURABILITY_SYNCED = 0, RINGKV_DURABILITY_BUFFERED = 1 };
 enum { RINGKV_PLACER_BALANCED = 0, RINGKV_PLACER_HASHED = 1 };
+// A scope says whether r and w count the owners in all sites, or only those in the caller's (docs/sites.md).
+enum { RINGKV_SCOPE_GLOBAL = 0, RINGKV_SCOPE_LOCAL = 1 };
 
 // For ringkv_open. Each setter sets the field of that name in ringkv::Options (ringkv/options.h).
 ringkv_options_t* ringkv_options_create(void);
@@ -136,6 +139,8 @@ ringkv_code_t ringkv_options_set_partitions(ringkv_options_t* options, uint32_t 
 ringkv_code_t ringkv_options_set_placer(ringkv_options_t* options, int placer);
 ringkv_code_t ringkv_options_set_name(ringkv_options_t* options, const char* name);
 ringkv_code_t ringkv_options_set_rack(ringkv_options_t* options, const char* rack);
+ringkv_code_t ringkv_options_set_site(ringkv_options_t* options, const char* site);
+ringkv_code_t ringkv_options_set_host(ringkv_options_t* options, const char* host);
 ringkv_code_t ringkv_options_set_weight(ringkv_options_t* options, double weight);
 ringkv_code_t ringkv_options_set_peer_address(ringkv_options_t* options, const char* address);
 ringkv_code_t ringkv_options_set_client_address(ringkv_options_t* options, const char* address);
@@ -191,6 +196,8 @@ ringkv_code_t ringkv_client_options_set_requests_max(ringkv_client_options_t* op
 ringkv_code_t ringkv_client_options_set_connections(ringkv_client_options_t* options, uint32_t connections);
 ringkv_code_t ringkv_client_options_set_route(ringkv_client_options_t* options, int route);
 ringkv_code_t ringkv_client_options_set_pipeline_depth(ringkv_client_options_t* options, uint32_t requests);
+// By default, the client is in the site of the first node that answers.
+ringkv_code_t ringkv_client_options_set_site(ringkv_client_options_t* options, const char* site);
 // For a cluster with TLS. Give a credentials file, or a CA and a token, or a data directory.
 ringkv_code_t ringkv_client_options_set_credentials_file(ringkv_client_options_t* options, const char* path);
 ringkv_code_t ringkv_client_options_set_ca_pem(ringkv_client_options_t* options, const char* pem);
@@ -203,6 +210,8 @@ ringkv_request_options_t* ringkv_request_options_create(void);
 void ringkv_request_options_free(ringkv_request_options_t* options);
 ringkv_code_t ringkv_request_options_set_bucket(ringkv_request_options_t* options, const char* bucket);
 ringkv_code_t ringkv_request_options_set_timeout(ringkv_request_options_t* options, uint64_t ms);
+// For reads, writes, updates, scans and modify. The default is the bucket's scope, which a watch always has.
+ringkv_code_t ringkv_request_options_set_scope(ringkv_request_options_t* options, int scope);
 // For reads and modify.
 ringkv_code_t ringkv_request_options_set_r(ringkv_request_options_t* options, uint32_t answers);
 // For writes, updates and modify. An update takes no ttl, because its operations set the expiry.
@@ -253,8 +262,10 @@ ringkv_code_t ringkv_bucket_options_set_conflict(ringkv_bucket_options_t* option
 ringkv_code_t ringkv_bucket_options_set_r(ringkv_bucket_options_t* options, uint32_t answers);
 ringkv_code_t ringkv_bucket_options_set_w(ringkv_bucket_options_t* options, uint32_t acknowledgements);
 ringkv_code_t ringkv_bucket_options_set_ttl(ringkv_bucket_options_t* options, uint64_t ms);
+// The default is RINGKV_SCOPE_GLOBAL. A consistent bucket can't be local.
+ringkv_code_t ringkv_bucket_options_set_scope(ringkv_bucket_options_t* options, int scope);
 // The call also succeeds if the bucket exists with this separator and this conflict rule. It then leaves the
-// bucket's r, w and ttl as they are.
+// bucket's r, w, ttl and scope as they are.
 ringkv_code_t ringkv_bucket_options_set_exist_ok(ringkv_bucket_options_t* options, int exist_ok);
 ringkv_code_t ringkv_bucket_options_set_timeout(ringkv_bucket_options_t* options, uint64_t ms);
 
@@ -518,6 +529,31 @@ void ringkv_scan_free(ringkv_scan_t* scan);
 // Once this call has succeeded, every member serves the bucket. A client needs the role admin.
 ringkv_code_t ringkv_create_bucket(ringkv_store_t* store, const char* name,
                                    const ringkv_bucket_options_t* options, ringkv_error_t** error);
+
+// ---- Sites. See docs/sites.md, and ringkv::SiteInfo in ringkv/admin_reports.h.
+
+// Lists the sites in order of name, as one node sees them. A client needs the role monitor. The list is empty
+// if that node runs a release before 0.3.0.
+ringkv_code_t ringkv_list_sites(ringkv_store_t* store, ringkv_sites_t** sites, ringkv_error_t** error);
+// A client needs the role admin. A peer that is opened with a site needs the new name from then on.
+ringkv_code_t ringkv_rename_site(ringkv_store_t* store, const char* name, const char* new_name,
+                                 ringkv_error_t** error);
+
+size_t ringkv_sites_count(const ringkv_sites_t* sites);
+const char* ringkv_sites_name(const ringkv_sites_t* sites, size_t index);
+// "serving", "joining", "leaving", "unreachable" or "lost".
+const char* ringkv_sites_state(const ringkv_sites_t* sites, size_t index);
+// Nonzero for the site of the node that answered.
+int ringkv_sites_is_own(const ringkv_sites_t* sites, size_t index);
+uint32_t ringkv_sites_replicas(const ringkv_sites_t* sites, size_t index);
+uint32_t ringkv_sites_nodes(const ringkv_sites_t* sites, size_t index);
+uint32_t ringkv_sites_nodes_up(const ringkv_sites_t* sites, size_t index);
+uint32_t ringkv_sites_voters(const ringkv_sites_t* sites, size_t index);
+// These two return 1 and set *seconds if the figure is known. Otherwise they return 0 and set it to 0.
+// `seconds` may be NULL.
+int ringkv_sites_round_trip(const ringkv_sites_t* sites, size_t index, double* seconds);
+int ringkv_sites_lag(const ringkv_sites_t* sites, size_t index, double* seconds);
+void ringkv_sites_free(ringkv_sites_t* sites);
 
 // ---- TLS and tokens. See ringkv/admin.h and docs/security.md.
 

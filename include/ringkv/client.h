@@ -65,6 +65,11 @@ struct ClientOptions {
 
   // The gets of a hot key go to its less loaded owners (docs/hot-keys.md). False: always to its first owner.
   bool spread_gets = true;
+
+  // The client's site (docs/sites.md). It sends its requests to that site's nodes, and no other site serves
+  // its local requests. Empty: the site of the first node that answers. A later rename doesn't disturb the
+  // client.
+  std::string site = {};
 };
 
 class Client : public Store {

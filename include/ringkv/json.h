@@ -33,6 +33,8 @@ std::string to_json(const ClusterHealth& health);
 std::string to_json(const RingInfo& ring);
 std::string to_json(const Statistics& statistics);
 std::string to_json(const std::vector<BucketInfo>& buckets);
+// {"sites": […]}
+std::string to_json(const std::vector<SiteInfo>& sites);
 
 // Of all members.
 std::string to_json(const HintsOfAll& hints);

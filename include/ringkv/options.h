@@ -147,6 +147,14 @@ struct Options {
 
   bool coalesce_gets = true;  // Concurrent gets of a hot key share one quorum read.
   bool spread_gets = true;    // The gets of a hot key ask its less loaded owners.
+
+  // ---- Sites and hosts (docs/sites.md). Like `rack`, both are read at the first start. Afterwards, one that
+  // is given and differs from the ring's is refused.
+
+  // The node's data centre. It may be left out while the cluster has only one site, which is first "default".
+  std::optional<std::string> site = {};
+  // The node's machine, by default its name. Nodes of one host don't share a key if that can be avoided.
+  std::optional<std::string> host = {};
 };
 
 }  // namespace ringkv

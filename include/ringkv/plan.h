@@ -42,9 +42,10 @@ struct PlanRack {
   friend bool operator==(const PlanRack&, const PlanRack&) = default;
 };
 
-// Copies of each key.
+// Sets the number of copies of each key in one site.
 struct PlanReplicas {
   uint32_t replicas = 0;
+  std::string site = {};  // It may be empty while there is only one site.
   friend bool operator==(const PlanReplicas&, const PlanReplicas&) = default;
 };
 
@@ -55,7 +56,15 @@ struct PlanMove {
   friend bool operator==(const PlanMove&, const PlanMove&) = default;
 };
 
-using PlanStep = std::variant<PlanJoin, PlanLeave, PlanReplace, PlanWeight, PlanRack, PlanReplicas, PlanMove>;
+// Says on which machine a member runs.
+struct PlanHost {
+  std::string name;
+  std::string host;
+  friend bool operator==(const PlanHost&, const PlanHost&) = default;
+};
+
+using PlanStep =
+    std::variant<PlanJoin, PlanLeave, PlanReplace, PlanWeight, PlanRack, PlanReplicas, PlanMove, PlanHost>;
 
 // Copies that one member gains in the place of another one.
 struct PlanMoves {
@@ -79,6 +88,8 @@ struct PlanReport {
   std::vector<std::string> warnings;   // what else one should know before
   std::vector<std::string> waiting;    // nodes that ask to join
   std::vector<std::string> not_ready;  // members that the next step of a change under way waits for
+  // The part of the moves' bytes that must travel between sites. A new site fetches each key once.
+  uint64_t bytes_between_sites = 0;
 };
 
 }  // namespace ringkv

@@ -4,6 +4,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <string>
 #include <vector>
 
 #include "ringkv/client.h"
@@ -16,6 +17,8 @@ namespace ringkv {
 struct RingOutline {
   uint32_t copies = 0;                    // of each key; fewer than N in a small cluster
   std::vector<uint64_t> member_ids = {};  // as in MemberInfo::id
+  uint32_t site_copies = 0;               // the part of `copies` that is in the client's site
+  std::vector<std::string> local_buckets = {};
 };
 
 // Asks a node and waits for its answer. The client must come from Client::connect.

@@ -31,6 +31,7 @@ struct SplitOptions {
   uint32_t w = 0;  // this and the next one are as in PutOptions
   std::optional<Durability> durability = {};
   std::chrono::milliseconds timeout = kRequestTimeoutDefault;  // for each part
+  std::optional<Scope> scope = {};
 };
 
 class SplitKey {

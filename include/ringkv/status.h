@@ -52,6 +52,7 @@ enum class StatusReason : uint8_t {
   kConnectionFailed = 11,   // A node got no answer from another, because its connection failed.
   kWaitCancelled = 12,      // WaitHandle::cancel() has ended a watch or a waiting scan.
   kCannotPropose = 13,  // This owner can't reach or join a majority for a consistent key. Another owner may.
+  kOtherSite = 14,      // The request is local, and this node is not in the client's site.
 };
 
 class [[nodiscard]] Status {

@@ -71,6 +71,14 @@ enum class Durability : uint8_t {
   kBuffered,  // acknowledged when it is in the log: survives kill -9, not a power cut
 };
 
+// Says which owners of a key count for r and w in a cluster with several sites (docs/sites.md). Every write
+// is sent to all sites, whatever its scope. A request without a scope has that of its bucket. A request with
+// the other scope ignores the bucket's r and w, and uses a majority by default.
+enum class Scope : uint8_t {
+  kGlobal,  // the owners in all sites
+  kLocal,   // only the owners in the client's site
+};
+
 struct PutOptions {
   std::string bucket = {};  // empty: the default bucket
   // Nothing: a blind put takes what its coordinator holds. Empty: replaces nothing.
@@ -87,6 +95,7 @@ struct PutOptions {
   // and otherwise gets CONDITION_FAILED. 0 means that the key must be absent. A context is such a condition
   // too.
   std::optional<uint64_t> if_revision = {};
+  std::optional<Scope> scope = {};
 };
 
 // Returns Status::operation_id(). If the caller has made a new Status from the code and the message of a
@@ -97,6 +106,7 @@ struct GetOptions {
   std::string bucket = {};
   uint32_t r = 0;  // answers; 0: the bucket's default
   std::chrono::milliseconds timeout = kRequestTimeoutDefault;
+  std::optional<Scope> scope = {};
 };
 
 // One acknowledgement of a put: which node, how safe, and for whom where it only holds a hint.
@@ -160,6 +170,7 @@ struct ScanOptions {
   // Only for the scan of one group. If the range has no key, the scan answers when one appears, or with an
   // empty page after this time. `timeout` then counts from the end of the wait.
   std::chrono::milliseconds wait{0};
+  std::optional<Scope> scope = {};
 };
 
 struct ScanEntry {
@@ -310,6 +321,7 @@ struct ModifyOptions {
   // In a consistent bucket, the write fails if another one has come after the read. The key is then read and
   // the function is called again, up to this many times in all. It must be at least 1.
   uint32_t attempts = 1;
+  std::optional<Scope> scope = {};  // of both the read and the write
 };
 
 struct UpdateOptions {
@@ -323,6 +335,7 @@ struct UpdateOptions {
   bool keep_going = false;
   std::chrono::milliseconds timeout = kRequestTimeoutDefault;
   std::optional<uint64_t> if_revision = {};  // as in PutOptions
+  std::optional<Scope> scope = {};
 };
 
 struct UpdateResult {

@@ -60,6 +60,7 @@ struct ringkv_bucket_options_t : ringkv::c_api::Settings<ringkv::c_api::BucketOp
 
 using ringkv::c_api::bytes_from;
 using ringkv::c_api::duration_from;
+using ringkv::c_api::enum_from;
 using ringkv::c_api::set;
 using ringkv::c_api::text_from;
 
@@ -90,6 +91,10 @@ ringkv_code_t ringkv_bucket_options_set_w(ringkv_bucket_options_t* options, uint
 ringkv_code_t ringkv_bucket_options_set_ttl(ringkv_bucket_options_t* options, uint64_t ms) {
   return set(options, __func__,
              [&](auto& to) { to.bucket.ttl_ms = static_cast<uint64_t>(duration_from(ms).count()); });
+}
+
+ringkv_code_t ringkv_bucket_options_set_scope(ringkv_bucket_options_t* options, int scope) {
+  return set(options, __func__, [&](auto& to) { to.bucket.scope = enum_from(scope, ringkv::Scope::kLocal); });
 }
 
 ringkv_code_t ringkv_bucket_options_set_exist_ok(ringkv_bucket_options_t* options, int exist_ok) {

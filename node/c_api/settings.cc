@@ -62,6 +62,14 @@ ringkv_code_t ringkv_options_set_rack(ringkv_options_t* options, const char* rac
   return set(options, __func__, [&](auto& to) { to.rack = text_from(rack, "rack"); });
 }
 
+ringkv_code_t ringkv_options_set_site(ringkv_options_t* options, const char* site) {
+  return set(options, __func__, [&](auto& to) { to.site = text_from(site, "site"); });
+}
+
+ringkv_code_t ringkv_options_set_host(ringkv_options_t* options, const char* host) {
+  return set(options, __func__, [&](auto& to) { to.host = text_from(host, "host"); });
+}
+
 ringkv_code_t ringkv_options_set_weight(ringkv_options_t* options, double weight) {
   return set(options, __func__, [&](auto& to) { to.weight = weight; });
 }
@@ -171,6 +179,10 @@ ringkv_code_t ringkv_client_options_set_pipeline_depth(ringkv_client_options_t* 
   return set(options, __func__, [&](auto& to) { to.pipeline_depth = requests; });
 }
 
+ringkv_code_t ringkv_client_options_set_site(ringkv_client_options_t* options, const char* site) {
+  return set(options, __func__, [&](auto& to) { to.site = text_from(site, "site"); });
+}
+
 // ---- The options of a request
 
 ringkv_request_options_t* ringkv_request_options_create() { return create<ringkv_request_options_t>(); }
@@ -182,6 +194,10 @@ ringkv_code_t ringkv_request_options_set_bucket(ringkv_request_options_t* option
 
 ringkv_code_t ringkv_request_options_set_timeout(ringkv_request_options_t* options, uint64_t ms) {
   return set(options, __func__, [&](auto& to) { to.put.timeout = duration_from(ms); });
+}
+
+ringkv_code_t ringkv_request_options_set_scope(ringkv_request_options_t* options, int scope) {
+  return set(options, __func__, [&](auto& to) { to.put.scope = enum_from(scope, ringkv::Scope::kLocal); });
 }
 
 ringkv_code_t ringkv_request_options_set_r(ringkv_request_options_t* options, uint32_t answers) {

@@ -87,7 +87,9 @@ inline std::optional<Context> context_from(const char* data, size_t size) {
 
 // The options of all kinds of request together.
 struct RequestOptions {
-  GetOptions for_get() const { return {.bucket = put.bucket, .r = r, .timeout = put.timeout}; }
+  GetOptions for_get() const {
+    return {.bucket = put.bucket, .r = r, .timeout = put.timeout, .scope = put.scope};
+  }
 
   ScanOptions for_scan(std::string_view prefix) const {
     return {.bucket = put.bucket,
@@ -98,7 +100,8 @@ struct RequestOptions {
             .from = from,
             .until = until,
             .reverse = reverse,
-            .wait = wait.value_or(std::chrono::milliseconds(0))};
+            .wait = wait.value_or(std::chrono::milliseconds(0)),
+            .scope = put.scope};
   }
 
   WatchOptions for_watch(std::string_view after) const {
@@ -119,7 +122,8 @@ struct RequestOptions {
             .primary = put.primary,
             .ttl = put.ttl,
             .timeout = put.timeout,
-            .attempts = attempts};
+            .attempts = attempts,
+            .scope = put.scope};
   }
 
   UpdateOptions for_update() const {
@@ -130,7 +134,8 @@ struct RequestOptions {
             .operation_id = put.operation_id,
             .keep_going = keep_going,
             .timeout = put.timeout,
-            .if_revision = put.if_revision};
+            .if_revision = put.if_revision,
+            .scope = put.scope};
   }
 
   PutOptions put;

@@ -74,12 +74,13 @@ class Life final : public DataPlane {
 
   // Requests that need the cores of this life.
   template <class Request>
-  void on_request(const Arrival& arrival, Request request) {
+  requires std::is_object_v<Request>  // Only rvalues are taken.
+  void on_request(const Arrival& arrival, Request&& request) {
     MessageOutbox outbox;
     if constexpr (kTraitsOf<Request>.served_by == ServedBy::kConvergence) {
       convergence_.on(arrival, request, outbox);
     } else {
-      coordinator_.on(arrival, std::move(request), outbox);
+      coordinator_.on(arrival, std::forward<Request>(request), outbox);
     }
     perform(outbox);
   }

@@ -39,7 +39,7 @@ std::optional<ClientReply> LocalReader::get(const ClientGet& get) {
   if (snapshot_ == nullptr) return std::nullopt;
   const BucketDescription* bucket = bucket_named(snapshot_->buckets, get.bucket);
   if (bucket == nullptr || bucket->is_consistent() ||
-      (get.r == 0 && bucket->read_quorum != 1 && snapshot_->owners > 1))
+      (get.r == 0 && (bucket->read_quorum != 1 || get.scope.scope) && snapshot_->owners > 1))
     return std::nullopt;
   if (bucket->separator && !check_ordered_key(get.key).ok()) return std::nullopt;
   const Place place = place_of(snapshot_->placement, bucket->stored_name(), get.key);

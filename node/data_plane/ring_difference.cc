@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <vector>
 
+#include "base/ring/sites.h"
 #include "base/text.h"
 
 namespace ringkv {
@@ -24,6 +25,8 @@ void describe_member(const Member& before, const Member& after, RingDifferences&
   if (!before.lost && after.lost) found.push_back(name + " declared lost");
   if (before.voter != after.voter) found.push_back(name + (after.voter ? " is a voter" : " has no vote"));
   if (before.rack != after.rack) found.push_back(cat(name, " moved to rack ", after.rack));
+  if (before.host_name() != after.host_name())
+    found.push_back(cat(name, " moved to host ", after.host_name()));
   if (before.weight != after.weight) found.push_back(cat(name, " has weight ", after.weight));
 }
 
@@ -44,6 +47,29 @@ void describe_members(const RingDescription& before, const RingDescription& afte
   for (const Member& member : before.waiting) {
     if (after.find_waiting(member.name) == nullptr && after.find_member(member.name) == nullptr)
       found.push_back(member.name + " no longer waits to join");
+  }
+}
+
+void describe_sites(const RingDescription& before, const RingDescription& after, RingDifferences& found) {
+  const std::vector<SiteLabel> earlier = site_labels(before);
+  const std::vector<SiteLabel> later = site_labels(after);
+  const auto find = [](const std::vector<SiteLabel>& sites, SiteNumber number) {
+    return std::find_if(sites.begin(), sites.end(),
+                        [number](const SiteLabel& one) { return one.number == number; });
+  };
+  for (const SiteLabel& site : earlier) {
+    if (find(later, site.number) == later.end()) found.push_back(cat("site ", site.name, " removed"));
+  }
+  for (const SiteLabel& site : later) {
+    const auto known = find(earlier, site.number);
+    if (known == earlier.end()) {
+      found.push_back(cat("site ", site.name, " added"));
+      continue;
+    }
+    if (known->name != site.name) found.push_back(cat("site ", known->name, " renamed to ", site.name));
+    if (known->replicas != site.replicas)
+      found.push_back(
+          cat("replicas set to ", site.replicas, later.size() > 1 ? " in site " + site.name : ""));
   }
 }
 
@@ -82,11 +108,11 @@ std::string ring_difference(const RingDescription& before, const RingDescription
   describe_members(before, after, found);
   describe_buckets(before, after, found);
   describe_change(before, after, found);
-  if (before.replicas != after.replicas) found.push_back(cat("replicas set to ", after.replicas));
+  describe_sites(before, after, found);
   if (before.features != after.features) found.emplace_back("new features enabled");
   if (found.empty())
-    return before.owners == after.owners ? "no change to members, owners or buckets"
-                                         : "partitions reassigned";
+    return site_tables(before) == site_tables(after) ? "no change to members, owners or buckets"
+                                                     : "partitions reassigned";
 
   const size_t named = std::min(found.size(), kDifferencesNamedMax);
   std::string text;

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/plants.h"
+#include "base/ring/sites.h"
 #include "base/text.h"
 #include "gossip/abandoned_writes.h"
 #include "gossip/epoch_register.h"
@@ -14,6 +15,7 @@
 #include "replication/consistent/promises.h"
 #include "replication/convergence/bucket_eraser.h"
 #include "replication/ring/placer.h"
+#include "replication/topology/labels.h"
 #include "storage/loss_recovery.h"
 
 namespace ringkv {
@@ -27,6 +29,7 @@ constexpr std::string_view kDamageKey = "damage";
 Status check_founding(const Identity& identity, const Founding& founding) {
   if (Status status = check_name("node name", identity.name); !status.ok()) return status;
   if (Status status = check_name("rack", founding.rack); !status.ok()) return status;
+  if (Status status = check_site_and_host(founding.site, founding.host); !status.ok()) return status;
   if (founding.replicas < 1 || founding.replicas > kReplicasMax) {
     return invalid_argument(cat("replicas must be 1 to ", kReplicasMax, ", not ", founding.replicas));
   }
@@ -300,6 +303,8 @@ Result<RingDescription> found_ring(const Identity& identity, const Founding& fou
                    .name = identity.name,
                    .rack = founding.rack,
                    .weight = founding.weight}};
+  set_site_and_host(ring.members.front(), founding.site, founding.host);
+  if (is_labelled(ring.members.front())) add_sites_feature(ring.features);
   ring.owners = founding.placer == PlacerKind::kHashed
                     ? place_hashed(ring.members, founding.partitions)
                     : place_balanced({}, {}, ring.members, founding.partitions, founding.replicas);

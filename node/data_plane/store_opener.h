@@ -28,6 +28,8 @@ struct Founding {
   double weight = 1;
   std::string secret;  // 32 random bytes
   RingSecurity security = {};
+  std::string site = {};  // This and the next are empty if they were not given.
+  std::string host = {};
 };
 
 struct OpenedStore {

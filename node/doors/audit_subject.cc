@@ -23,7 +23,8 @@ AuditSubject subject_for(const ClientCreateBucket& create) {
   return {.target = bucket.name,
           .detail = cat("conflict ", bucket.conflict, ", r ", bucket.r, ", w ", bucket.w, ", ttl_ms ",
                         bucket.ttl_ms,
-                        bucket.separator.empty() ? "" : ", separator " + display_key(bucket.separator))};
+                        bucket.separator.empty() ? "" : ", separator " + display_key(bucket.separator),
+                        bucket.scope == Scope::kLocal ? ", scope local" : "")};
 }
 
 AuditSubject subject_for(const ClientChangeBucket& request) {
@@ -31,6 +32,8 @@ AuditSubject subject_for(const ClientChangeBucket& request) {
   if (request.change.r) add_audit_item(cat("r ", *request.change.r), subject.detail);
   if (request.change.w) add_audit_item(cat("w ", *request.change.w), subject.detail);
   if (request.change.ttl_ms) add_audit_item(cat("ttl_ms ", *request.change.ttl_ms), subject.detail);
+  if (request.change.scope)
+    add_audit_item(*request.change.scope == Scope::kLocal ? "scope local" : "scope global", subject.detail);
   return subject;
 }
 
@@ -46,6 +49,10 @@ AuditSubject subject_for(const ClientPlan& plan) {
 
 AuditSubject subject_for(const ClientCommitPlan& commit) { return {.target = cat("epoch ", commit.epoch)}; }
 AuditSubject subject_for(const ClientCancelPlan& cancel) { return {.target = cat("epoch ", cancel.epoch)}; }
+
+AuditSubject subject_for(const ClientRenameSite& rename) {
+  return {.target = rename.name, .detail = cat("new name ", rename.new_name)};
+}
 
 AuditSubject subject_for(const ClientThrottle& throttle) {
   return {.detail = cat("bytes_per_second ", throttle.bytes_per_second)};

@@ -40,7 +40,8 @@ void force_ring(ClusterMember& member, Environment& environment, const ClientFor
                              }};
   const RingDescription& present = member.ring().description();
   if (Status status = check_force(present, request.lost, sight); !status.ok()) return done(status);
-  ForceReport report = force_report(present, request.lost);
+  ForceReport report =
+      force_report(present, request.lost, [&member](NodeId node) { return member.down_for(node); });
   if (!request.apply) return done(std::move(report));
   RingDescription next =
       without_departed_keys(present, forced_ring(present, request.lost, environment.clock.wall_now(),

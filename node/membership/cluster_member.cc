@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/plants.h"
+#include "base/statistics/round_trip.h"
 #include "base/text.h"
 #include "node/membership/cluster_forcing.h"
 #include "replication/topology/member_tables.h"
@@ -105,7 +106,9 @@ ClusterMember::ClusterMember(Environment& environment, Settings settings, DataPl
                  learn_addresses();
                },
            .wall_now = [this] { return cluster_time().now; },
-           .now = [this] { return environment_.clock.now(); }},
+           .now = [this] { return environment_.clock.now(); },
+           .knows_sites = settings_.self.features.contains(kSitesFeature),
+           .features_of = features_of()},
           links) {
   epoch_on_disk_ = ring().epoch();
   driver_.set_ring(ring_view(), environment_.clock.now());
@@ -521,6 +524,7 @@ void ClusterMember::update_view() {
   }
   std::sort(view.cut_off.begin(), view.cut_off.end());
   view.round_trips = detector_->round_trips();
+  assume_other_sites_are_far(view);
   is_view_calm_ = view.unreachable.empty() && detector_->is_calm();
   if (view == view_) return;
   std::erase_if(down_since_, [&view](const auto& entry) { return view.is_reachable(entry.first); });
@@ -533,6 +537,17 @@ void ClusterMember::update_view() {
   look_at_clock();
   apply_round_trips();
   data_plane_.set_view(view_);
+}
+
+// A member of another site counts as far away until its round trip has been measured.
+void ClusterMember::assume_other_sites_are_far(ClusterView& view) const {
+  const RingDescription& description = ring().description();
+  const Member* self = description.find_member(settings_.self.node);
+  if (self == nullptr) return;
+  for (const Member& member : description.members) {
+    if (member.site != self->site && !detector_->has_round_trip(member.node))
+      view.round_trips[member.node] = kRoundTripMax;
+  }
 }
 
 void ClusterMember::apply_round_trips() {

@@ -152,6 +152,7 @@ class ClusterMember final : private ClusterGreetings::Observer {
   void update_view();
   void update_view_unless_calm();
   bool is_busy() const;
+  void assume_other_sites_are_far(ClusterView& view) const;
   void apply_round_trips();
   void update_own_state(Time now);
   void update_boots(Time now);

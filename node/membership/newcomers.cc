@@ -2,12 +2,15 @@
 
 #include <utility>
 
+#include "base/ring/sites.h"
 #include "base/text.h"
 #include "replication/topology/join_batch.h"
+#include "replication/topology/labels.h"
 #include "replication/topology/member_tables.h"
 #include "replication/topology/ring_changes.h"
 #include "replication/topology/ring_keys.h"
 #include "replication/topology/ring_plans.h"
+#include "replication/topology/site_edits.h"
 #include "storage/engine/data_directory.h"
 #include "wire/client/wire_codec.h"
 
@@ -30,26 +33,48 @@ Status check_setting(std::string_view flag, const std::optional<Given>& given, c
                               text(of_ring), ": leave the flag out, or join another cluster"));
 }
 
+std::string setting_text(uint32_t value) { return std::to_string(value); }
+
+// --replicas counts the copies in the joiner's site.
+Status check_joiners_replicas(const JoinRequest& request, const std::string& site,
+                              const RingDescription& ring) {
+  if (!request.replicas) return {};
+  uint32_t copies = site_named(ring, site).replicas;
+  if (copies == 0 && ring.change) copies = site_named(*ring.change, site).replicas;
+  if (copies == *request.replicas) return {};
+  if (copies == 0) {
+    // The plan that creates the site decides, and the node is checked when it asks again after that.
+    if (ring.open || request.plan_only || *request.replicas == ring.replicas) return {};
+    return invalid_argument(cat("--replicas ", *request.replicas, " does not match the ", ring.replicas,
+                                " copies with which the new site ", site,
+                                " begins: leave the flag out, and then use `kvctl plan replicas ",
+                                *request.replicas, " --site ", site, "`"));
+  }
+  if (all_sites(ring).size() == 1) return check_setting("replicas", request.replicas, copies, &setting_text);
+  return invalid_argument(cat("--replicas ", *request.replicas, " does not match site ", site, ", which has ",
+                              copies, ": leave the flag out"));
+}
+
 // What was given to the joiner must be the ring's: nobody should find out later that he got something else.
-Status check_settings(const JoinRequest& request, const RingDescription& ring) {
-  const auto number = [](uint32_t value) { return std::to_string(value); };
-  if (Status status = check_setting("replicas", request.replicas, ring.replicas, number); !status.ok())
-    return status;
-  if (Status status = check_setting("partitions", request.partitions, ring.partitions(), number);
+Status check_settings(const JoinRequest& request, const std::string& site, const RingDescription& ring) {
+  if (Status status = check_joiners_replicas(request, site, ring); !status.ok()) return status;
+  if (Status status = check_setting("partitions", request.partitions, ring.partitions(), &setting_text);
       !status.ok())
     return status;
   return check_setting("placer", request.placer, ring.placer,
                        [](PlacerKind placer) { return std::string(name_of(placer)); });
 }
 
-Status check_versions(const JoinRequest& request) {
-  if (request.protocol != kProtocolVersion || request.format != kFormatVersion) {
-    return invalid_argument(cat("the joining node has protocol ", request.protocol, " and data format ",
+Status check_versions(const JoinRequest& request, bool knows_sites) {
+  const uint32_t protocol = knows_sites ? request.protocol % kLabelledJoinOffset : request.protocol;
+  if (protocol != kProtocolVersion || request.format != kFormatVersion) {
+    return invalid_argument(cat("the joining node has protocol ", protocol, " and data format ",
                                 request.format, ", but this cluster has protocol ", kProtocolVersion,
                                 " and data format ", kFormatVersion, ": use the same release"));
   }
   if (Status status = check_name("node name", request.name); !status.ok()) return status;
   if (Status status = check_name("rack", request.rack); !status.ok()) return status;
+  if (Status status = check_site_and_host(request.site, request.host); !status.ok()) return status;
   if (!(request.weight > 0 && request.weight <= 100))
     return invalid_argument(cat("weight must be above 0 and at most 100, not ", request.weight));
   return {};
@@ -68,7 +93,15 @@ JoinAnswer refusal_by_ring(Status why) {
   return answer;
 }
 
-JoinAnswer told_to_wait(const std::string& name) {
+JoinAnswer told_to_wait(const JoinRequest& request, const RingDescription& ring) {
+  const std::string& name = request.name;
+  if (const Member* waiting = ring.find_waiting(name); waiting != nullptr && founds_site(ring, *waiting)) {
+    return refusal_by_ring(
+        unavailable(cat("a plan must create its site ", waiting->site, ": run `kvctl plan join ", name,
+                        "` and the same for the site's other nodes, `kvctl plan replicas ",
+                        request.replicas.value_or(ring.replicas), " --site ", waiting->site,
+                        "`, and then `kvctl plan commit`")));
+  }
   return refusal_by_ring(
       unavailable(cat("a plan must add it: run `kvctl plan join ", name, "` or `kvctl plan replace OLD ",
                       name, "`, and then `kvctl plan commit`")));
@@ -83,12 +116,35 @@ RingEdit if_it_has_the_features(const JoinRequest& request, RingEdit edit) {
   };
 }
 
-ringkv::Member member_of(const JoinRequest& request) {
-  return {.node = request.node,
-          .disk = request.disk,
-          .name = request.name,
-          .rack = request.rack,
-          .weight = request.weight};
+// A node that gives no site gets the ring's only one, so the result holds only for this ring.
+Result<JoinCandidate> candidate_of(const JoinRequest& request, const RingDescription& ring) {
+  const Member* admitted = ring.find_member(request.name);
+  const Result<std::string> site =
+      site_of_joiner(ring, request.site.empty() && admitted != nullptr ? admitted->site : request.site);
+  if (!site.ok()) return site.status();
+  Member member{.node = request.node,
+                .disk = request.disk,
+                .name = request.name,
+                .rack = request.rack,
+                .weight = request.weight};
+  set_site_and_host(member, *site, request.host);
+  const bool plan_only = request.plan_only || (ring.open && founds_site(ring, member));
+  return JoinCandidate{std::move(member), plan_only, nullptr};
+}
+
+// Admits only this node, or lists it as waiting.
+RingEdit admitted_alone(const JoinRequest& request) {
+  return [request](const RingDescription& ring) -> Result<RingDescription> {
+    const Result<JoinCandidate> joiner = candidate_of(request, ring);
+    if (!joiner.ok()) return joiner.status();
+    const Member& member = joiner->member;
+    return (joiner->plan_only ? waits(member) : ring.open ? begun_join(member) : joined(member))(ring);
+  };
+}
+
+Status check_joiners_host(const Member& joiner, std::vector<Member> members) {
+  members.push_back(joiner);
+  return check_hosts(members);
 }
 
 Applicant applicant_of(const JoinRequest& request) {
@@ -131,30 +187,42 @@ JoinAnswer Newcomers::accepted(const JoinRequest& request) const {
 
 void Newcomers::on_join(const JoinRequest& request, Answer answer) {
   const RingDescription& ring = member_.ring().description();
-  if (Status status = check_versions(request); !status.ok()) return answer(refusal(std::move(status)));
+  if (Status status = check_versions(request, member_.knows_sites); !status.ok())
+    return answer(refusal(std::move(status)));
   if (Status status = check_features(ring, request.name, request.features); !status.ok())
     return answer(refusal(std::move(status)));
   if (Status status = check_proof(request); !status.ok()) return answer(refusal(std::move(status)));
-  if (Status status = check_settings(request, ring); !status.ok()) return answer(refusal(std::move(status)));
   const ringkv::Member* same_name = ring.find_member(request.name);
-  if (same_name == nullptr) {
-    // Asked before anything is waited for; the edit asks again.
-    const ringkv::Member joiner = member_of(request);
-    if (request.plan_only) {
-      const Result<RingDescription> next = waits(joiner)(ring);
-      if (!next.ok()) return answer(refusal_by_ring(next.status()));
-      if (*next == ring) return answer(told_to_wait(request.name));
-    } else if (Status status = check_may_join(ring, joiner); !status.ok()) {
-      return answer(refusal_by_ring(std::move(status)));
-    }
-    return queue_.has(request) ? enqueue(request, answer) : reach_back(request, answer);
-  }
+  if (same_name == nullptr) return on_new_name(request, answer);
+  if (Status status = check_settings(request, same_name->site, ring); !status.ok())
+    return answer(refusal(std::move(status)));
   // A plan has taken it in, or it has joined and the answer got lost.
   if (same_name->disk == request.disk) {
     learn_address(request);
     return answer(accepted(request));
   }
   take_place(request, *same_name, answer);
+}
+
+// These checks come before anything is waited for. The edit repeats them.
+void Newcomers::on_new_name(const JoinRequest& request, const Answer& answer) {
+  const RingDescription& ring = member_.ring().description();
+  const Result<JoinCandidate> joiner = candidate_of(request, ring);
+  if (!joiner.ok()) return answer(refusal(joiner.status()));
+  if (Status status = check_settings(request, joiner->member.site, ring); !status.ok())
+    return answer(refusal(std::move(status)));
+  // With --plan-only, the plan may remove the member whose host is in conflict.
+  if (Status status = request.plan_only ? Status() : check_joiners_host(joiner->member, ring.members);
+      !status.ok())
+    return answer(refusal(std::move(status)));
+  if (joiner->plan_only) {
+    const Result<RingDescription> next = waits(joiner->member)(ring);
+    if (!next.ok()) return answer(refusal_by_ring(next.status()));
+    if (*next == ring) return answer(told_to_wait(request, ring));
+  } else if (Status status = check_may_join(ring, joiner->member); !status.ok()) {
+    return answer(refusal_by_ring(std::move(status)));
+  }
+  queue_.has(request) ? enqueue(request, answer) : reach_back(request, answer);
 }
 
 // Whoever can't be reached would only ever be DOWN; and another node at that address isn't he.
@@ -173,16 +241,37 @@ void Newcomers::reach_back(const JoinRequest& request, const Answer& answer) {
 }
 
 void Newcomers::enqueue(const JoinRequest& request, const Answer& answer) {
-  const ringkv::Member joiner = member_of(request);
-  const bool is_open = member_.ring().description().open;
-  const RingEdit alone = request.plan_only ? waits(joiner) : is_open ? begun_join(joiner) : joined(joiner);
-  if (Status status = check_voters(alone); !status.ok()) return answer(refusal(std::move(status)));
+  const RingDescription& ring = member_.ring().description();
+  const Result<JoinCandidate> joiner = candidate_of(request, ring);
+  if (!joiner.ok()) return answer(refusal(joiner.status()));
+  if (Status status = check_voters(admitted_alone(request)); !status.ok())
+    return answer(refusal(std::move(status)));
+  if (is_labelled(joiner->member) && !ring.features.contains(kSitesFeature))
+    return record_sites_first(request, answer);
   // A node that is told to wait doesn't give up. That is wrong while the members fail to agree.
   const auto answer_honestly = [this, answer](JoinAnswer given) {
     answer(given.not_yet && !undecided_.ok() ? refusal(undecided_) : std::move(given));
   };
   queue_.add(request, answer_honestly, member_.now());
   propose_if_due(member_.now());
+}
+
+// The feature shuts older releases out for good, so it is recorded only if the node would then be admitted.
+void Newcomers::record_sites_first(const JoinRequest& request, const Answer& answer) {
+  const auto edit = [record = with_feature(kSitesFeature, member_.features_of),
+                     admit = guarded(request, admitted_alone(request))](
+                        const RingDescription& ring) -> Result<RingDescription> {
+    Result<RingDescription> next = record(ring);
+    if (!next.ok()) return next;
+    if (const Result<RingDescription> trial = admit(*next); !trial.ok()) return trial.status();
+    return next;
+  };
+  member_.change_ring(edit, [this, alive = alive_, request, answer](Status status) {
+    if (!*alive) return;
+    if (!status.ok()) return answer(refusal_by_ring(std::move(status)));
+    // The ring changer is still in its own call, so the next tick proposes the join.
+    queue_.add(request, answer, member_.now());
+  });
 }
 
 void Newcomers::on_tick(Time now) {
@@ -207,14 +296,22 @@ void Newcomers::propose_if_due(Time now) {
 
 // This runs again whenever another ring comes first, and then takes those that have come since.
 RingDescription Newcomers::with_queue_admitted(const RingDescription& ring) {
-  const std::vector<JoinQueue::Asker> askers = queue_.undecided();
+  std::vector<JoinQueue::Asker> askers;
   std::vector<JoinCandidate> candidates;
-  for (const JoinQueue::Asker& asker : askers) {
-    candidates.push_back({member_of(asker.request), asker.request.plan_only,
-                          [this, &asker](RingEdit edit) { return guarded(asker.request, std::move(edit)); }});
+  judged_.clear();
+  for (const JoinQueue::Asker& asker : queue_.undecided()) {
+    Result<JoinCandidate> candidate = candidate_of(asker.request, ring);
+    if (!candidate.ok()) {
+      judged_.emplace_back(asker, candidate.status());
+      continue;
+    }
+    askers.push_back(asker);
+    candidates.push_back(*std::move(candidate));
+    candidates.back().guard = [this, request = asker.request](RingEdit edit) {
+      return guarded(request, std::move(edit));
+    };
   }
   JoinBatch batch = join_batch(ring, candidates);
-  judged_.clear();
   for (size_t i = 0; i < askers.size(); ++i) {
     if (const std::optional<Status>& outcome = batch.outcomes[i]) judged_.emplace_back(askers[i], *outcome);
   }
@@ -233,7 +330,9 @@ void Newcomers::on_decided(const Status& status) {
       queue_.decide(asker.ticket, refusal_by_ring(outcome.ok() ? status : outcome));
     } else {
       const JoinRequest& request = asker.request;
-      queue_.decide(asker.ticket, request.plan_only ? told_to_wait(request.name) : accepted(request));
+      const RingDescription& ring = member_.ring().description();
+      const bool must_wait = request.plan_only || ring.find_member(request.name) == nullptr;
+      queue_.decide(asker.ticket, must_wait ? told_to_wait(request, ring) : accepted(request));
     }
   }
 }
@@ -273,6 +372,8 @@ void Newcomers::take_place(const JoinRequest& request, const ringkv::Member& mem
   const auto ask = [this, alive = alive_, request, answer, in_use, member](const Result<PeerWelcome>& found) {
     if (!*alive) return;
     if (found.ok() && found->node == member.node) return answer(refusal(in_use));
+    if (Status status = check_same_site_and_host(member, request.site, request.host); !status.ok())
+      return answer(refusal(std::move(status)));
     if (member.rack != request.rack || member.weight != request.weight) {
       return answer(refusal(invalid_argument(cat(
           "member ", member.name, " is in rack ", member.rack, " with weight ", member.weight,

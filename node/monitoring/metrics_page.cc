@@ -11,6 +11,7 @@
 
 #include "base/text.h"
 #include "node/data_plane/life_metrics.h"
+#include "node/views.h"
 #include "ringkv/version.h"
 
 namespace ringkv {
@@ -198,6 +199,28 @@ void add_members(const NodeSight& node, Metrics& metrics) {
       "How long this node has lacked writes that anti-entropy found on the member.");
 }
 
+// A cluster with one site has none of these metrics. Their label is not `site`, because many targets have
+// a label of that name, and Prometheus would rename this one.
+void add_sites(const NodeSight& node, Metrics& metrics) {
+  if (node.life == nullptr || node.member == nullptr || node.life->ring().sites().size() == 1) return;
+  const std::vector<SiteInfo> sites = cluster_status(*node.life, *node.member, node.identity.node).sites;
+  const auto add = [&](const std::string& name, auto figure, std::string_view help) {
+    for (const SiteInfo& site : sites) {
+      const std::optional<double> value = site.*figure;
+      if (!value) continue;
+      Metric& metric = metrics.gauge(name, 0, help);
+      metric.value = *value;
+      metric.labels = {{"site_name", site.name}};
+    }
+  };
+  add("ringkv_site_members", &SiteInfo::nodes, "Members of the site.");
+  add("ringkv_site_members_up", &SiteInfo::nodes_up, "Members of the site that this node can reach.");
+  add("ringkv_site_round_trip_seconds", &SiteInfo::round_trip_seconds,
+      "The round trip from this node to the nearest member of another site.");
+  add("ringkv_site_lag_seconds", &SiteInfo::lag_seconds,
+      "How long a member of the site has lacked writes, as far as this node knows.");
+}
+
 // Measures against the median, so that one wrong clock shows on its own node alone. Of two clocks in the
 // middle, the one that is further away counts.
 double clock_skew_seconds(const ClusterMember& self) {
@@ -236,6 +259,7 @@ void MetricsPage::add_to(Metrics& metrics, const NodeSight& node, Statistics las
   add_identity(node, metrics);
   add_ring(metrics, node);
   add_members(node, metrics);
+  add_sites(node, metrics);
   add_renamed(std::move(figures), metrics);
   metrics.histogram("ringkv_commit_duration_seconds", {}, commit_durations_,
                     "Time to write one batch to the disk, with its sync.");

@@ -16,7 +16,7 @@ namespace ringkv {
 class PartitionCensus {
  public:
   struct Counts {
-    uint32_t unavailable = 0;       // some bucket can't be read or written there with its quorum
+    uint32_t unavailable = 0;       // some bucket can't be read or written there in its scope
     uint32_t under_replicated = 0;  // fewer than N complete owners are in reach
   };
 

@@ -12,6 +12,7 @@ from ._modify import DELETE, KEEP, Action
 from ._opening import connect, open
 from ._operations import Operation
 from ._results import Fault, GetResult, OperationResult, Receipt, ScanEntry, UpdateResult, Value, WatchResult
+from ._sites import Site
 from ._store import Store
 from ._tokens import NewToken
 
@@ -19,4 +20,4 @@ __version__ = library_version()
 
 __all__ = ["DELETE", "KEEP", "Action", "Code", "ConditionFailedError", "Error", "FailedError", "Fault", "Feed",
            "GetResult", "Lock", "LockLostError", "NewToken", "Operation", "OperationResult", "Receipt", "ScanEntry",
-           "Store", "UnknownOutcomeError", "UpdateResult", "Value", "WatchResult", "connect", "open"]
+           "Site", "Store", "UnknownOutcomeError", "UpdateResult", "Value", "WatchResult", "connect", "open"]

@@ -17,9 +17,10 @@ Duration = Union[float, timedelta]  # a number counts seconds
 # The names are in the order of their constants in ringkv/c.h.
 Durability = Literal["synced", "buffered"]
 Placer = Literal["balanced", "hashed"]
+Scope = Literal["global", "local"]
 Conflict = Literal["siblings", "lww", "consistent"]  # The C API takes these names as strings.
 
-_CHOICES = {"durability": get_args(Durability), "placer": get_args(Placer)}
+_CHOICES = {"durability": get_args(Durability), "placer": get_args(Placer), "scope": get_args(Scope)}
 _DURATIONS = {"timeout", "ttl", "connect_timeout", "join_timeout", "bootstrap_timeout", "bootstrap_wait",
               "round_interval", "scrub_interval", "drop_grace", "auto_remove_after", "tls_lifetime", "wait"}
 _PATHS = {"tls_cert", "tls_key", "tls_ca", "audit_file", "credentials_file", "data_directory"}

@@ -31,23 +31,24 @@ _SETTERS: dict[str, dict[type, str]] = {
         c_double: "set_weight",
         c_char_p: "add_join set_name set_rack set_peer_address set_client_address set_advertised_peer_address "
                   "set_advertised_client_address set_http_address add_http_host set_join_token add_tls_san "
-                  "set_tls_cert set_tls_key set_tls_ca set_tls_domain set_audit_file set_resp_address",
+                  "set_tls_cert set_tls_key set_tls_ca set_tls_domain set_audit_file set_resp_address set_site "
+                  "set_host",
         c_void_p: "set_log_queue set_audit_queue",
     },
     "client_options": {
         c_int: "set_route",
         c_uint32: "set_requests_max set_connections set_pipeline_depth",
         c_uint64: "set_connect_timeout",
-        c_char_p: "add_node set_credentials_file set_ca_pem set_token set_data_directory",
+        c_char_p: "add_node set_credentials_file set_ca_pem set_token set_data_directory set_site",
     },
     "request_options": {
-        c_int: "set_durability set_primary set_read_first set_keys_only set_keep_going set_reverse",
+        c_int: "set_durability set_primary set_read_first set_keys_only set_keep_going set_reverse set_scope",
         c_uint32: "set_r set_w set_page_size set_attempts",
         c_uint64: "set_timeout set_ttl set_wait set_if_revision",
         c_char_p: "set_bucket set_operation_id",
     },
     "wait_options": {c_uint32: "set_members", c_uint64: "set_timeout", c_char_p: "set_member"},
-    "bucket_options": {c_int: "set_exist_ok", c_uint32: "set_r set_w", c_uint64: "set_ttl set_timeout",
+    "bucket_options": {c_int: "set_exist_ok set_scope", c_uint32: "set_r set_w", c_uint64: "set_ttl set_timeout",
                        c_char_p: "set_conflict"},
 }
 
@@ -58,7 +59,7 @@ SIGNATURES: dict[str, tuple[Any, ...]] = {
     **{f"{kind}_create": (c_void_p,) for kind in (*_SETTERS, "batch", "log_queue", "operations")},
     **{f"{kind}_free": (None, c_void_p)
        for kind in (*_SETTERS, "batch", "log_queue", "error", "store", "entry", "receipt", "results", "scan",
-                    "token", "operations", "update_result", "lock")},
+                    "token", "operations", "update_result", "lock", "sites")},
     "version": (c_char_p,),
     "error_code": (c_int, c_void_p),
     "error_outcome": (c_int, c_void_p),
@@ -140,6 +141,18 @@ SIGNATURES: dict[str, tuple[Any, ...]] = {
     "lock_wait_lost": (c_int, c_void_p, c_uint64),
     "lock_release": (c_int, c_void_p, c_void_p),
     "create_bucket": (c_int, c_void_p, c_char_p, c_void_p, c_void_p),
+    "list_sites": (c_int, c_void_p, *_OUTPUTS),
+    "rename_site": (c_int, c_void_p, c_char_p, c_char_p, c_void_p),
+    "sites_count": (c_size_t, c_void_p),
+    "sites_name": (c_char_p, c_void_p, c_size_t),
+    "sites_state": (c_char_p, c_void_p, c_size_t),
+    "sites_is_own": (c_int, c_void_p, c_size_t),
+    "sites_replicas": (c_uint32, c_void_p, c_size_t),
+    "sites_nodes": (c_uint32, c_void_p, c_size_t),
+    "sites_nodes_up": (c_uint32, c_void_p, c_size_t),
+    "sites_voters": (c_uint32, c_void_p, c_size_t),
+    "sites_round_trip": (c_int, c_void_p, c_size_t, c_void_p),
+    "sites_lag": (c_int, c_void_p, c_size_t, c_void_p),
     "reload_tls": (c_int, c_void_p, c_void_p),
     "create_token": (c_int, c_void_p, c_char_p, c_size_t, c_void_p, c_uint64, *_OUTPUTS),
     "revoke_token": (c_int, c_void_p, c_char_p, *_OUTPUTS),

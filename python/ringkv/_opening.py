@@ -30,6 +30,8 @@ def open(directory: str | bytes | os.PathLike[str] | os.PathLike[bytes], *,
          join: str | Iterable[str] = (),
          name: str | None = None,
          rack: str | None = None,
+         site: str | None = None,
+         host: str | None = None,
          weight: float | None = None,
          replicas: int | None = None,
          partitions: int | None = None,
@@ -76,6 +78,8 @@ def open(directory: str | bytes | os.PathLike[str] | os.PathLike[bytes], *,
     a free one. With `http_address`, it also serves the REST API, metrics and the console. With `resp_address`, it
     serves Redis clients. With `log`, its messages go to the logger "ringkv".
 
+    `site` names the peer's data centre, and `host` the machine that it shares with other peers (docs/sites.md).
+
     With `tls` and `bootstrap`, the new cluster requires TLS and tokens. Other peers then need a `join_token`. `audit`
     is called with each line of the audit log, on a thread of its own.
 
@@ -95,13 +99,13 @@ def open(directory: str | bytes | os.PathLike[str] | os.PathLike[bytes], *,
         drop_grace=drop_grace, auto_remove_after=auto_remove_after, http_address=http_address, tls=tls,
         join_token=join_token, tls_lifetime=tls_lifetime, tls_cert=tls_cert, tls_key=tls_key, tls_ca=tls_ca,
         tls_domain=tls_domain, require_tls=require_tls, audit_file=audit_file, audit_data=audit_data,
-        resp_address=resp_address, resp_cross_key=resp_cross_key)
+        resp_address=resp_address, resp_cross_key=resp_cross_key, site=site, host=host)
     for address in addresses_of("join", join):
         lib.ringkv_options_add_join(options, address)
-    for host in addresses_of("http_hosts", http_hosts):
-        lib.ringkv_options_add_http_host(options, host)
-    for host in addresses_of("tls_san", tls_san):
-        lib.ringkv_options_add_tls_san(options, host)
+    for address in addresses_of("http_hosts", http_hosts):
+        lib.ringkv_options_add_http_host(options, address)
+    for address in addresses_of("tls_san", tls_san):
+        lib.ringkv_options_add_tls_san(options, address)
     try:
         return interruptible(lambda: _open_peer(path, options, name or os.fsdecode(path), log, audit))
     finally:
@@ -111,17 +115,20 @@ def open(directory: str | bytes | os.PathLike[str] | os.PathLike[bytes], *,
 def connect(nodes: str | Iterable[str] = (), *, connect_timeout: Duration | None = None, connections: int | None = None,
             requests_max: int | None = None, pipeline_depth: int | None = None, route: bool = True,
             credentials_file: Path | None = None, ca_pem: str | None = None, token: str | None = None,
-            data_directory: Path | None = None) -> Store:
+            data_directory: Path | None = None, site: str | None = None) -> Store:
     """Connects to a cluster through the first of `nodes` that answers. Each is the HOST:PORT of a client port.
 
     For a cluster with TLS, give a `credentials_file`, or `ca_pem` and `token`, or the `data_directory` of a node on
     this machine. The file and the directory name nodes themselves.
 
+    `site` names the client's site, which serves its local requests. The default is the site of the first node that
+    answers.
+
     The client sends each request to an owner of its key. With route=False it talks only to `nodes`. The other options
     are the fields of the same names in ringkv/client.h, and None keeps their defaults.
     """
     options = options_of("client_options", connect_timeout=connect_timeout, connections=connections,
-                         requests_max=requests_max, pipeline_depth=pipeline_depth, route=route,
+                         requests_max=requests_max, pipeline_depth=pipeline_depth, route=route, site=site,
                          credentials_file=credentials_file, ca_pem=ca_pem, token=token, data_directory=data_directory)
     for address in addresses_of("nodes", nodes):
         lib.ringkv_client_options_add_node(options, address)

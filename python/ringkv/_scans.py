@@ -4,7 +4,7 @@ from __future__ import annotations
 import ctypes
 import dataclasses
 
-from ._arguments import Duration, options_of
+from ._arguments import Duration, Scope, options_of
 from ._library import Handle, call, call_for, lib
 from ._results import ScanEntry, scan_entry_of
 
@@ -18,13 +18,14 @@ class ScanRequest:
     until: bytes
     reverse: bool
     bucket: str | None
+    scope: Scope | None
     keys_only: bool
     page_size: int | None
     timeout: Duration | None
 
     def options(self, wait: Duration | None = None) -> Handle:
         options = options_of("request_options", bucket=self.bucket, keys_only=self.keys_only, page_size=self.page_size,
-                             timeout=self.timeout, reverse=self.reverse, wait=wait)
+                             timeout=self.timeout, reverse=self.reverse, wait=wait, scope=self.scope)
         lib.ringkv_request_options_set_range(options, self.start, len(self.start), self.until, len(self.until))
         return options
 

@@ -6,7 +6,8 @@ import sys
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from typing import Any, Literal, NoReturn, Optional, Union, overload
 
-from ._arguments import Bytes, Conflict, Durability, Duration, Key, bytes_of, key_of, options_of, signed_of, string_of
+from ._arguments import (Bytes, Conflict, Durability, Duration, Key, Scope, bytes_of, key_of, options_of, signed_of,
+                         string_of)
 from ._errors import Error
 from ._feeds import Feed, KeyFeed, RangeFeed
 from ._interruptible import wait_for
@@ -18,6 +19,7 @@ from ._operations import Operation, operations_of
 from ._results import (GetResult, Receipt, ScanEntry, UpdateResult, WatchResult, get_result_of, receipt_of, results_of,
                        update_result_of)
 from ._scans import ScanRequest, next_entry_of
+from ._sites import Site, list_sites
 from ._tokens import NewToken, create_join_token, create_token, revoke_token
 
 PutItem = Union[tuple[Key, Bytes], tuple[Key, Bytes, Optional[bytes]]]  # a key, a value and perhaps a context
@@ -47,6 +49,8 @@ class Store:
 
     bucket: the name of the bucket.
     r, w: how many replicas must answer a read, or acknowledge a write. The default is the bucket's.
+    scope: with "local", r and w count only the owners in the caller's site. With "global" they count all owners. The
+        default is the bucket's scope, which a watch always has.
     durability: "synced" waits for the disk. "buffered" survives a crash of the process, but not a power cut.
     primary: only acknowledgements of the key's owners count, not those of fallback nodes.
     ttl: the value expires after this duration.
@@ -87,26 +91,26 @@ class Store:
         """The HOST:PORT to which Redis clients can connect. It is empty for a client, or without that listener."""
         return text_of(lib.ringkv_store_resp_address(self._handle))
 
-    def get(self, key: Key, *, bucket: str | None = None, r: int | None = None,
+    def get(self, key: Key, *, bucket: str | None = None, r: int | None = None, scope: Scope | None = None,
             timeout: Duration | None = None) -> GetResult:
         """Reads a key. If it does not exist, the result has no values."""
         key = key_of(key)
-        options = _request(bucket=bucket, r=r, timeout=timeout)
+        options = _request(bucket=bucket, r=r, scope=scope, timeout=timeout)
         return get_result_of(call_for("entry", lib.ringkv_get, self._handle, options, key, len(key)))
 
-    def exists(self, key: Key, *, bucket: str | None = None, r: int | None = None,
+    def exists(self, key: Key, *, bucket: str | None = None, r: int | None = None, scope: Scope | None = None,
                timeout: Duration | None = None) -> bool:
         """Tells whether a key exists, without fetching its values."""
         key = key_of(key)
-        options = _request(bucket=bucket, r=r, timeout=timeout)
+        options = _request(bucket=bucket, r=r, scope=scope, timeout=timeout)
         found = ctypes.c_int()
         call(lib.ringkv_exists, self._handle, options, key, len(key), ctypes.byref(found))
         return bool(found.value)
 
     def put(self, key: Key, value: Bytes, *, bucket: str | None = None, context: bytes | None = None,
-            read_first: bool = False, w: int | None = None, durability: Durability | None = None,
-            primary: bool = False, ttl: Duration | None = None, operation_id: str | None = None,
-            if_revision: int | None = None, timeout: Duration | None = None) -> Receipt:
+            read_first: bool = False, w: int | None = None, durability: Durability | None = None, primary: bool = False,
+            ttl: Duration | None = None, operation_id: str | None = None, if_revision: int | None = None,
+            scope: Scope | None = None, timeout: Duration | None = None) -> Receipt:
         """Writes a value in place of the values that `context` covers. An empty context replaces nothing.
 
         Without a context, the put replaces what its coordinator holds, or with `read_first` what a get would return.
@@ -115,22 +119,23 @@ class Store:
         """
         key, value = key_of(key), bytes_of("a value", value)
         options = _request(bucket=bucket, context=context, read_first=read_first, w=w, durability=durability,
-                           primary=primary, ttl=ttl, operation_id=operation_id, if_revision=if_revision,
+                           primary=primary, ttl=ttl, operation_id=operation_id, if_revision=if_revision, scope=scope,
                            timeout=timeout)
         return receipt_of(call_for("receipt", lib.ringkv_put, self._handle, options, key, len(key), value, len(value)))
 
     def delete(self, key: Key, *, bucket: str | None = None, context: bytes | None = None, w: int | None = None,
                durability: Durability | None = None, primary: bool = False, operation_id: str | None = None,
-               if_revision: int | None = None, timeout: Duration | None = None) -> Receipt:
+               if_revision: int | None = None, scope: Scope | None = None, timeout: Duration | None = None) -> Receipt:
         """Deletes the values that `context` covers, or without one those that a get would return."""
         key = key_of(key)
         options = _request(bucket=bucket, context=context, w=w, durability=durability, primary=primary,
-                           operation_id=operation_id, if_revision=if_revision, timeout=timeout)
+                           operation_id=operation_id, if_revision=if_revision, scope=scope, timeout=timeout)
         return receipt_of(call_for("receipt", lib.ringkv_delete, self._handle, options, key, len(key)))
 
     def modify(self, key: Key, function: Modifier, *, bucket: str | None = None, r: int | None = None,
                w: int | None = None, durability: Durability | None = None, primary: bool = False,
-               ttl: Duration | None = None, attempts: int = 1, timeout: Duration | None = None) -> Receipt:
+               ttl: Duration | None = None, attempts: int = 1, scope: Scope | None = None,
+               timeout: Duration | None = None) -> Receipt:
         """Reads a key, calls `function` with the list of its values, and writes the result in place of those values.
 
         The function returns bytes, DELETE or KEEP. It runs on this thread. If it raises an exception, nothing is
@@ -142,12 +147,12 @@ class Store:
         function runs at most once, and a concurrent write stays as a sibling.
         """
         options = _request(bucket=bucket, r=r, w=w, durability=durability, primary=primary, ttl=ttl, attempts=attempts,
-                           timeout=timeout)
+                           scope=scope, timeout=timeout)
         return modify(self._handle, options, key_of(key), function)
 
     def update(self, key: Key, operations: Iterable[Operation], *, bucket: str | None = None, keep_going: bool = False,
                w: int | None = None, durability: Durability | None = None, primary: bool = False,
-               operation_id: str | None = None, if_revision: int | None = None,
+               operation_id: str | None = None, if_revision: int | None = None, scope: Scope | None = None,
                timeout: Duration | None = None) -> UpdateResult:
         """Applies operations to one counter, hash, set or string, in order and in one step.
 
@@ -156,60 +161,62 @@ class Store:
         """
         key = key_of(key)
         options = _request(bucket=bucket, keep_going=keep_going, w=w, durability=durability, primary=primary,
-                           operation_id=operation_id, if_revision=if_revision, timeout=timeout)
+                           operation_id=operation_id, if_revision=if_revision, scope=scope, timeout=timeout)
         return update_result_of(call_for("update_result", lib.ringkv_update, self._handle, options, key, len(key),
                                          operations_of(operations)))
 
     def increment(self, key: Key, amount: int = 1, *, bucket: str | None = None, w: int | None = None,
                   durability: Durability | None = None, primary: bool = False, operation_id: str | None = None,
-                  if_revision: int | None = None, timeout: Duration | None = None) -> int:
+                  if_revision: int | None = None, scope: Scope | None = None, timeout: Duration | None = None) -> int:
         """Adds to a counter, and returns its new value. A key that does not exist counts as 0."""
         key = key_of(key)
         options = _request(bucket=bucket, w=w, durability=durability, primary=primary, operation_id=operation_id,
-                           if_revision=if_revision, timeout=timeout)
+                           if_revision=if_revision, scope=scope, timeout=timeout)
         value = ctypes.c_int64()
         call(lib.ringkv_increment, self._handle, options, key, len(key), signed_of("amount", amount),
              ctypes.byref(value))
         return value.value
 
     def get_many(self, keys: Iterable[Key], *, bucket: str | None = None, r: int | None = None,
-                 timeout: Duration | None = None) -> list[GetResult | Error]:
+                 scope: Scope | None = None, timeout: Duration | None = None) -> list[GetResult | Error]:
         """Reads many keys with many requests in flight. Returns a result or an exception for each key, in order."""
         if isinstance(keys, (str, bytes, bytearray, memoryview)):
             raise TypeError("get_many takes several keys; use get for a single one")
         wanted = [key_of(key) for key in keys]
         pointers = (ctypes.c_char_p * len(wanted))(*wanted)
         sizes = (ctypes.c_size_t * len(wanted))(*map(len, wanted))
-        options = _request(bucket=bucket, r=r, timeout=timeout)
+        options = _request(bucket=bucket, r=r, scope=scope, timeout=timeout)
         results = call_for("results", lib.ringkv_get_many, self._handle, options, len(wanted), pointers, sizes)
         return results_of(results, lib.ringkv_results_entry, get_result_of)
 
     def put_many(self, items: Mapping[str, Bytes] | Mapping[bytes, Bytes] | Iterable[PutItem], *,
                  bucket: str | None = None, read_first: bool = False, w: int | None = None,
                  durability: Durability | None = None, primary: bool = False, ttl: Duration | None = None,
-                 timeout: Duration | None = None) -> list[Receipt | Error]:
+                 scope: Scope | None = None, timeout: Duration | None = None) -> list[Receipt | Error]:
         """Writes a mapping, or tuples (key, value) or (key, value, context), with many requests in flight.
 
         This is not atomic. It returns a receipt or an exception for each item, in order, so check the result.
         """
         options = _request(bucket=bucket, read_first=read_first, w=w, durability=durability, primary=primary, ttl=ttl,
-                           timeout=timeout)
+                           scope=scope, timeout=timeout)
         results = call_for("results", lib.ringkv_put_many, self._handle, options, _batch_of(items))
         return results_of(results, lib.ringkv_results_receipt, receipt_of)
 
     @overload
     def scan(self, prefix: Key, *, follow: Literal[True], wait: Duration | None = None, bucket: str | None = None,
-             start: Key | None = None, until: Key | None = None, keys_only: bool = False,
-             page_size: int | None = None, timeout: Duration | None = None) -> Feed[ScanEntry]: ...
+             start: Key | None = None, until: Key | None = None, keys_only: bool = False, page_size: int | None = None,
+             scope: Scope | None = None, timeout: Duration | None = None) -> Feed[ScanEntry]: ...
 
     @overload
     def scan(self, prefix: Key = b"", *, bucket: str | None = None, start: Key | None = None, until: Key | None = None,
              reverse: bool = False, follow: bool = False, wait: Duration | None = None, keys_only: bool = False,
-             page_size: int | None = None, timeout: Duration | None = None) -> Iterator[ScanEntry]: ...
+             page_size: int | None = None, scope: Scope | None = None,
+             timeout: Duration | None = None) -> Iterator[ScanEntry]: ...
 
     def scan(self, prefix: Key = b"", *, bucket: str | None = None, start: Key | None = None, until: Key | None = None,
              reverse: bool = False, follow: bool = False, wait: Duration | None = None, keys_only: bool = False,
-             page_size: int | None = None, timeout: Duration | None = None) -> Iterator[ScanEntry]:
+             page_size: int | None = None, scope: Scope | None = None,
+             timeout: Duration | None = None) -> Iterator[ScanEntry]:
         """Iterates over the keys that have this prefix. The timeout applies to each page.
 
         If the bucket is ordered and the prefix contains its separator, the keys come in byte order. Otherwise they
@@ -223,7 +230,7 @@ class Store:
         """
         request = ScanRequest(key_of(prefix, "the prefix"), b"" if start is None else key_of(start, "start"),
                               b"" if until is None else key_of(until, "until"), reverse=reverse, bucket=bucket,
-                              keys_only=keys_only, page_size=page_size, timeout=timeout)
+                              keys_only=keys_only, page_size=page_size, scope=scope, timeout=timeout)
         if follow and reverse:
             raise ValueError("follow waits for higher keys, so it can't be combined with reverse")
         if follow:
@@ -257,17 +264,26 @@ class Store:
 
     def create_bucket(self, name: str, *, separator: Key | None = None, conflict: Conflict | None = None,
                       r: int | None = None, w: int | None = None, ttl: Duration | None = None, exist_ok: bool = False,
-                      timeout: Duration | None = None) -> None:
+                      scope: Scope | None = None, timeout: Duration | None = None) -> None:
         """Creates a bucket. A separator of one byte, such as "/", makes it ordered. A client needs the role admin.
 
-        `conflict` is "siblings", "lww" or "consistent". Only a consistent bucket has revisions and conditions.
+        `conflict` is "siblings", "lww" or "consistent". Only a consistent bucket has revisions and conditions. It
+        can't have the scope "local".
 
         With `exist_ok`, the call also succeeds if the bucket exists with this separator and this conflict rule. It
-        then leaves the bucket's r, w and ttl as they are.
+        then leaves the bucket's r, w, ttl and scope as they are.
         """
         options = options_of("bucket_options", separator=separator, conflict=conflict, r=r, w=w, ttl=ttl,
-                             exist_ok=exist_ok, timeout=timeout)
+                             exist_ok=exist_ok, scope=scope, timeout=timeout)
         call(lib.ringkv_create_bucket, self._handle, string_of("name", name), options)
+
+    def sites(self) -> list[Site]:
+        """Lists the sites in order of name, as one node sees them. A client needs the role monitor."""
+        return list_sites(self._handle)
+
+    def rename_site(self, name: str, new_name: str) -> None:
+        """Renames a site. Peers that are opened with `site` need the new name. A client needs the role admin."""
+        call(lib.ringkv_rename_site, self._handle, string_of("name", name), string_of("new_name", new_name))
 
     def wait_until_joined(self, *, members: int | None = None, member: str | None = None,
                           timeout: Duration | None = None) -> None:

@@ -56,6 +56,7 @@ void Convergence::set_ring(const Ring& ring, Moment moment, MessageOutbox& outbo
   if (ring.description().has_consistent_bucket()) environment_.wholeness.forget_rounds();
   sweeper_.set_handed_over(false);
   environment_.unvouched.clear();
+  environment_.refill.begin_again();
   environment_.missing.set_ring(ring, self);
   ready_ = {};
   rounds_.set_ring(moment, outbox);
@@ -68,6 +69,7 @@ void Convergence::lose_all(MessageOutbox& outbox) {
   environment_.wholeness.lose_all();
   environment_.wholeness.forget_foreign(environment_.view.ring(), environment_.view.self());
   environment_.takeover.begin_again();
+  environment_.refill.begin_again();
   environment_.may_have_lost_votes = true;
   ready_ = {};
   rounds_.make_void(unavailable("this node has lost data"));
@@ -110,6 +112,7 @@ void Convergence::on_link_restored(NodeId node, Moment moment, MessageOutbox& ou
 void Convergence::on_boot(NodeId node, Moment moment, MessageOutbox& outbox) {
   environment_.wholeness.forget_rounds_from(node);
   environment_.takeover.forget_rounds_from(node);
+  environment_.refill.on_boot(node);
   former_.on_boot(node);
   rounds_.on_boot(node, moment, outbox);
   closing_.on_boot(moment);

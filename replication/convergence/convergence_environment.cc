@@ -21,14 +21,14 @@ void ConvergenceEnvironment::on_round(const std::vector<Partition>& partitions, 
     }
   }
   if (takeover.partitions() == 0) {
-    wholeness.on_round(partitions, source, view.ring(), incomplete);
+    wholeness.on_round(partitions, source, view.ring(), incomplete, view.own_site());
     return;
   }
   for (const Partition partition : partitions) {
     const bool is_whole = !incomplete.contains(partition);
     // An owner that stays becomes whole as always; one that has no copy yet, by what it takes over.
     if (!takeover.is_pending(partition) || !takeover.is_gained(partition)) {
-      wholeness.on_round({partition}, source, view.ring(), incomplete);
+      wholeness.on_round({partition}, source, view.ring(), incomplete, view.own_site());
       takeover.on_round(partition, source, is_whole);
       continue;
     }

@@ -9,6 +9,7 @@
 #include <string>
 
 #include "replication/convergence/missing_writes.h"
+#include "replication/convergence/site_refill.h"
 #include "replication/convergence/takeover.h"
 #include "replication/convergence/transfer_pace.h"
 #include "replication/protocol/arrival.h"
@@ -101,6 +102,7 @@ struct ConvergenceEnvironment {
   HintStore& hints;
   Wholeness& wholeness;
   Takeover takeover;
+  SiteRefill refill{view, wholeness};
   MissingWrites missing;
   TransferPace pace;
   std::set<Partition> former;  // not owned any more, and some of it lies here still (former_ranges.h)

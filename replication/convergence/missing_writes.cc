@@ -33,7 +33,8 @@ void MissingWrites::tick(const RingView& view, bool is_refilling, const HintCoun
   if (!is_refilling)
     std::erase_if(backlogs_, [&](const auto& entry) { return !view.is_reachable(entry.first); });
   std::erase_if(hints_since_, [&](const auto& entry) { return !hints.contains(entry.first); });
-  for (const auto& [intended, held] : hints) hints_since_.try_emplace(intended, now);
+  for (const auto& [intended, held] : hints)
+    hints_since_.try_emplace(intended, HeldHints{now}).first->second.site = view.site_of(intended);
 }
 
 Duration MissingWrites::lag_behind(NodeId source, Time now) const {
@@ -49,17 +50,24 @@ Duration MissingWrites::lag(Time now) const {
 
 Duration MissingWrites::hint_wait(NodeId intended, Time now) const {
   const auto since = hints_since_.find(intended);
-  return since == hints_since_.end() ? Duration() : now - since->second;
+  return since == hints_since_.end() ? Duration() : now - since->second.since;
 }
 
 std::vector<HintWait> MissingWrites::longest_hint_waits(Time now) const {
   std::vector<HintWait> waits;
-  for (const auto& [intended, since] : hints_since_)
-    waits.push_back({intended, static_cast<uint64_t>((now - since) / std::chrono::milliseconds(1))});
+  for (const auto& [intended, held] : hints_since_)
+    waits.push_back({intended, static_cast<uint64_t>((now - held.since) / std::chrono::milliseconds(1))});
   std::stable_sort(waits.begin(), waits.end(),
                    [](const HintWait& a, const HintWait& b) { return a.waiting_ms > b.waiting_ms; });
-  waits.resize(std::min(waits.size(), kHintWaitsMax));
-  return waits;
+  if (waits.size() <= kHintWaitsMax) return waits;
+  std::set<SiteNumber> sites;
+  std::vector<HintWait> chosen;
+  std::vector<HintWait> others;
+  for (const HintWait& wait : waits)
+    (sites.insert(hints_since_.at(wait.intended).site).second ? chosen : others).push_back(wait);
+  chosen.insert(chosen.end(), others.begin(), others.end());
+  chosen.resize(kHintWaitsMax);
+  return chosen;
 }
 
 }  // namespace ringkv

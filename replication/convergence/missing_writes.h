@@ -39,7 +39,8 @@ class MissingWrites {
   Duration lag(Time now) const;  // the longest behind any source
 
   Duration hint_wait(NodeId intended, Time now) const;
-  std::vector<HintWait> longest_hint_waits(Time now) const;  // at most kHintWaitsMax
+  // Returns at most kHintWaitsMax, among which is the longest of each site.
+  std::vector<HintWait> longest_hint_waits(Time now) const;
 
  private:
   struct Backlog {
@@ -47,8 +48,13 @@ class MissingWrites {
     std::set<Partition> partitions;
   };
 
-  std::map<NodeId, Backlog> backlogs_;  // by source
-  std::map<NodeId, Time> hints_since_;  // by intended node
+  struct HeldHints {
+    Time since;
+    SiteNumber site = kNoSite;
+  };
+
+  std::map<NodeId, Backlog> backlogs_;       // by source
+  std::map<NodeId, HeldHints> hints_since_;  // by intended node
 };
 
 }  // namespace ringkv

@@ -68,6 +68,9 @@ bool Pull::on(RoundDigests& digests, Moment moment, MessageOutbox& outbox) {
     source_life_ = entry.actor;
   }
   source_incomplete_.insert(digests.incomplete.begin(), digests.incomplete.end());
+  if (environment_.view.ring().sites().size() > 1) {
+    for (const Partition partition : partitions_without_data(digests)) source_without_data_.insert(partition);
+  }
   compare(digests, moment, outbox);
   return true;
 }
@@ -153,6 +156,7 @@ void Pull::ask_next_partitions(Moment moment, MessageOutbox& outbox) {
 void Pull::found_equal(std::vector<Partition> partitions, const Floor& lives) {
   std::erase_if(partitions, [this](Partition partition) {
     if (!environment_.needs_claims(partition)) return false;
+    if (source_has_data(partition)) environment_.refill.on_round(partition);
     to_pull_.push_back(partition);
     return true;
   });
@@ -167,6 +171,7 @@ void Pull::found_equal(std::vector<Partition> partitions, const Floor& lives) {
 // Those that have paused first: they are nearer to their end.
 void Pull::pull_on(Moment moment, MessageOutbox& outbox) {
   look_at_distance();
+  look_at_postponed(moment.now);
   while (!ended()) {
     if (!paused_.empty() && moment.now >= paused_.front().pauses_until() && may_resume(paused_.front())) {
       PartitionRound& round = rounds_.emplace_back(std::move(paused_.front()));
@@ -232,12 +237,42 @@ void Pull::release(const PartitionRound& round) {
 
 // One that no other pull has open comes to the front; those that are open wait at the end.
 bool Pull::take_next() {
-  for (size_t tries = std::min(to_pull_.size(), kTriedAtOnce); tries > 0; --tries) {
-    if (open_.taken.insert(to_pull_.front()).second) return true;
-    to_pull_.push_back(to_pull_.front());
+  for (size_t tries = std::min(to_pull_.size(), kTriedAtOnce); tries > 0 && !to_pull_.empty();) {
+    const Partition partition = to_pull_.front();
+    if (must_postpone(partition)) {
+      postponed_.push_back(partition);
+    } else if (planted(Plant::kSkipFarRounds) && !environment_.view.is_in_own_site(source_) &&
+               !environment_.wholeness.is_whole(partition) && !environment_.refill.lacks_data(partition)) {
+      environment_.on_round({partition}, source_, source_incomplete_);
+    } else if (open_.taken.insert(partition).second) {
+      return true;
+    } else {
+      to_pull_.push_back(partition);
+      --tries;
+    }
     to_pull_.pop_front();
   }
   return false;
+}
+
+bool Pull::source_has_data(Partition partition) const {
+  return !is_for_vouching() && !source_without_data_.contains(partition);
+}
+
+// There is nothing to save with a source that lacks the data too.
+bool Pull::must_postpone(Partition partition) {
+  return !environment_.view.is_in_own_site(source_) && source_has_data(partition) &&
+         !planted(Plant::kPullFromFarAtOnce) && environment_.refill.must_wait(partition, waits_for_first_);
+}
+
+void Pull::look_at_postponed(Time now) {
+  if (postponed_.empty() || now < looks_at_postponed_at_) return;
+  looks_at_postponed_at_ = now + kPostponedPause;
+  for (size_t left = std::min(postponed_.size(), kPostponedAtOnce); left > 0; --left) {
+    const Partition partition = postponed_.front();
+    postponed_.pop_front();
+    (must_postpone(partition) ? postponed_ : to_pull_).push_back(partition);
+  }
 }
 
 void Pull::close_all() {
@@ -275,7 +310,7 @@ void Pull::settle(Moment moment, MessageOutbox& outbox) {
       some = true;
     }
   }
-  if (rounds_.empty() && paused_.empty() && to_pull_.empty()) stage_ = Stage::kEnded;
+  if (to_do() == 0) stage_ = Stage::kEnded;
 }
 
 void Pull::take(const PartitionRound& round) {
@@ -286,6 +321,7 @@ void Pull::take(const PartitionRound& round) {
   counts_.keys_in_windows += round.counts().keys_in_windows;
   if (round.status().ok()) {
     if (!round.source_is_whole()) source_incomplete_.insert(round.partition());
+    if (source_has_data(round.partition())) environment_.refill.on_round(round.partition());
     environment_.on_round({round.partition()}, source_, source_incomplete_);
     pulled_.push_back(round.partition());
     return;
@@ -347,7 +383,12 @@ bool Pull::on(RangeRead& read, Moment moment, MessageOutbox& outbox) {
 }
 
 bool Pull::on(const ReplicaPutAck& ack, Moment moment, MessageOutbox& outbox) {
-  return offer(moment, outbox, [&](PartitionRound& round) { return round.on(ack, moment, outbox); });
+  return offer(moment, outbox, [&](PartitionRound& round) {
+    if (!round.on(ack, moment, outbox)) return false;
+    if (ack.status.ok() && source_has_data(round.partition()))
+      environment_.refill.on_record_stored(round.partition());
+    return true;
+  });
 }
 
 void Pull::on_committed(BatchNumber batch, MessageOutbox& outbox) {
@@ -361,6 +402,7 @@ void Pull::fail(Status why) {
   status_ = std::move(why);
   close_all();
   to_pull_.clear();
+  postponed_.clear();
 }
 
 void Pull::make_void(Status why) {

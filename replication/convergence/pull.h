@@ -7,6 +7,9 @@
 //
 // Every partition costs a round trip or two, so a pull from a far source keeps many more of them open. An
 // open partition costs little until its keys and records are walked, and the walks have limits of their own.
+//
+// A pull from another site postpones the partitions that this node can get within its own site
+// (site_refill.h). It doesn't end before it has pulled them too.
 #pragma once
 
 #include <cstdint>
@@ -45,6 +48,9 @@ class Pull {
   // Where the source has another ring: it takes a moment until all have the same.
   static constexpr Duration kEpochPause = std::chrono::milliseconds(200);
   static constexpr uint32_t kEpochTries = 25;
+  // So many postponed partitions are looked at again after each such pause.
+  static constexpr Duration kPostponedPause = std::chrono::milliseconds(200);
+  static constexpr size_t kPostponedAtOnce = 1024;
 
   // Environment and counter are borrowed. `named` (in order): these partitions alone; none: all that both
   // own. `vouched`: of each named one what a source that doesn't own it is to vouch for (PartitionRound).
@@ -56,6 +62,8 @@ class Pull {
   Pull& operator=(const Pull&) = delete;
 
   void start(Moment moment, MessageOutbox& outbox);
+  // Only the pulls that all owners start by themselves may rely on another owner to pull from afar.
+  void wait_for_first_owners() { waits_for_first_ = true; }
   void tick(Moment moment, MessageOutbox& outbox);
   // Each false: another's.
   bool on(RoundDigests& digests, Moment moment, MessageOutbox& outbox);
@@ -79,7 +87,8 @@ class Pull {
   const PartitionRound::Counts& counts() const { return counts_; }
   uint64_t partitions() const { return shared_.size(); }
   uint64_t differing() const { return differing_; }  // partitions, at the first look
-  uint64_t to_do() const { return to_pull_.size() + rounds_.size() + paused_.size(); }  // of those
+  // Returns how many of those are left.
+  uint64_t to_do() const { return to_pull_.size() + postponed_.size() + rounds_.size() + paused_.size(); }
   bool was_equal() const { return was_equal_; }  // at the first message
   // Those that are through, when it has ended; in any order.
   const std::vector<Partition>& pulled() const { return pulled_; }
@@ -98,6 +107,9 @@ class Pull {
   void found_equal(std::vector<Partition> partitions, const Floor& lives);
   void pull_on(Moment moment, MessageOutbox& outbox);
   bool take_next();
+  bool source_has_data(Partition partition) const;
+  bool must_postpone(Partition partition);
+  void look_at_postponed(Time now);
   void look_at_distance();
   bool may_resume(const PartitionRound& round) const;
   bool may_open() const;
@@ -121,7 +133,9 @@ class Pull {
   const Time began_;
   const uint64_t epoch_;
   std::vector<Partition> shared_;
-  std::set<Partition> source_incomplete_;  // of those the source isn't whole, or wasn't at some moment
+  std::set<Partition> source_incomplete_;    // of those the source isn't whole, or wasn't at some moment
+  std::set<Partition> source_without_data_;  // likewise
+  bool waits_for_first_ = false;
 
   Stage stage_ = Stage::kComparing;
   RequestNumber question_ = 0;  // under way; 0: none
@@ -133,6 +147,8 @@ class Pull {
   std::vector<Partition> equal_;
   std::optional<Floor> lives_;  // of the source, of the earliest moment at which one was found equal
   std::deque<Partition> to_pull_;
+  std::deque<Partition> postponed_;
+  Time looks_at_postponed_at_{};
   std::list<PartitionRound> rounds_;
   Time answered_at_{};                 // any of them, by the source
   std::deque<PartitionRound> paused_;  // in the order in which they go on

@@ -21,6 +21,7 @@ void RoundSource::on(NodeId from, const RoundCompare& compare, MessageOutbox& ou
     std::copy_if(shared.begin(), shared.end(), std::back_inserter(reply.incomplete),
                  [&](Partition partition) { return !environment_.wholeness.is_whole(partition); });
   }
+  environment_.refill.report(reply);
   if (compare.level == DigestLevel::kPartitions) {
     std::vector<Partition> asked;
     std::copy_if(compare.ids.begin(), compare.ids.end(), std::back_inserter(asked), [&](Partition partition) {

@@ -74,6 +74,7 @@ void Rounds::tick(Moment moment, MessageOutbox& outbox) {
   const bool is_wanted =
       environment_.settings.round_interval > Duration() || environment_.takeover.partitions() > 0;
   if (is_wanted && moment.now >= starts_at_) start_due(moment, outbox);
+  poll_neighbours(moment, outbox);
   answer_repairs(moment, outbox);
 }
 
@@ -85,11 +86,28 @@ void Rounds::start_due(Moment moment, MessageOutbox& outbox) {
     if (moment.now >= source.next_at && environment_.view.is_reachable(node)) {
       const bool rests = moment.now < source.rests_until && !is_in_need;
       source.next_at = moment.now + (is_periodic ? jittered(node) : kRetryAfter);
-      if (!rests && !pulls_all_of(node)) start(node, {}, moment, outbox);
+      if (!rests && !pulls_all_of(node)) pulls_.at(start(node, {}, moment, outbox)).wait_for_first_owners();
       ask_to_vouch(node, moment, outbox);
     }
     starts_at_ = std::min(starts_at_, source.next_at);
   }
+}
+
+// A question about no partition is answered with what the neighbour lacks (site_refill.h).
+void Rounds::poll_neighbours(Moment moment, MessageOutbox& outbox) {
+  if (moment.now < polls_at_) return;
+  for (const NodeId neighbour : environment_.refill.poll()) {
+    polls_at_ = moment.now + SiteRefill::kPollPause;
+    if (poll_number_ == 0) poll_number_ = environment_.next_number();
+    outbox.send(neighbour, RoundCompare{.round = poll_number_, .level = DigestLevel::kPartitions, .ids = {}});
+  }
+}
+
+void Rounds::pull_from_neighbour(NodeId neighbour, Moment moment, MessageOutbox& outbox) {
+  const auto is_from_there = [neighbour](const auto& pull) { return pull.second.source() == neighbour; };
+  if (!environment_.puts_refused.empty() || std::any_of(pulls_.begin(), pulls_.end(), is_from_there)) return;
+  std::vector<Partition> partitions = environment_.refill.to_pull_from(neighbour);
+  if (!partitions.empty()) start(neighbour, std::move(partitions), moment, outbox);
 }
 
 // A periodic comparison goes on by its answers, and waits seconds for each.
@@ -165,6 +183,8 @@ void Rounds::on_boot(NodeId node, Moment moment, MessageOutbox&) {
 }
 
 void Rounds::on(NodeId from, RoundDigests digests, Moment moment, MessageOutbox& outbox) {
+  environment_.refill.on_report(from, digests);
+  if (digests.round == poll_number_) return pull_from_neighbour(from, moment, outbox);
   for (auto& [id, pull] : pulls_) {
     if (pull.source() == from && pull.on(digests, moment, outbox)) return;
   }

@@ -81,6 +81,8 @@ class Rounds {
   void accept_loss(Repair& repair);
   void learn_sources(Moment moment);
   void start_due(Moment moment, MessageOutbox& outbox);
+  void poll_neighbours(Moment moment, MessageOutbox& outbox);
+  void pull_from_neighbour(NodeId neighbour, Moment moment, MessageOutbox& outbox);
   Duration jittered(NodeId source);
   bool pulls_all_of(NodeId source) const;
   void forget_periodic_pull_of(NodeId source);
@@ -103,6 +105,8 @@ class Rounds {
   uint64_t sources_epoch_ = 0;  // the ring that they were found by
   Time starts_at_{};            // no source is due sooner
   OpenPartitions open_;
+  Time polls_at_{};
+  RequestNumber poll_number_ = 0;   // All polls have this number. It is zero before the first.
   std::map<uint64_t, Pull> pulls_;  // by a running number
   uint64_t last_pull_ = 0;
   std::vector<Repair> repairs_;

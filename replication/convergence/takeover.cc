@@ -4,6 +4,7 @@
 #include <span>
 
 #include "base/plants.h"
+#include "replication/protocol/site_counts.h"
 #include "replication/ring/preference_list.h"
 
 namespace ringkv {
@@ -15,9 +16,7 @@ void Takeover::set_ring(const Ring& ring, NodeId self) {
   for (Partition partition = 0; partition < ring.partitions(); ++partition) {
     if (!ring.is_next_owner(self, partition)) continue;
     const bool is_gained = !ring.is_present_owner(self, partition);
-    if (takes_over(is_gained, ring.preference_list(partition).size(),
-                   ring.next_preference_list(partition).size()))
-      pending_.emplace(partition, Pending{is_gained, {}});
+    if (takes_over(is_gained, ring.lists_shrink())) pending_.emplace(partition, Pending{is_gained, {}});
   }
 }
 
@@ -57,12 +56,16 @@ void Takeover::forget_rounds_from(NodeId source) {
 bool Takeover::has_heard_enough(Partition partition, const Pending& pending, const RingView& view,
                                 const Wholeness& wholeness) {
   const std::vector<NodeId> present = view.owners_of(partition);
-  const auto whole = std::count_if(present.begin(), present.end(), [&](NodeId owner) {
+  const auto is_whole = [&](NodeId owner) {
     if (owner == view.self()) return wholeness.is_whole(partition);
     const auto source = pending.sources.find(owner);
     return source != pending.sources.end() && source->second;
-  });
-  return static_cast<uint32_t>(whole) >= view.holders_to_hear(present);
+  };
+  const auto whole = static_cast<uint32_t>(std::count_if(present.begin(), present.end(), is_whole));
+  if (whole < view.holders_to_hear(present)) return false;
+  return planted(Plant::kTakeOverGlobally) ||
+         each_site_has_its_count(view.ring(), view.ring().read_list(partition), LocalQuorums::kWrites,
+                                 std::cref(is_whole));
 }
 
 bool Takeover::is_ready(Partition partition, const Pending& pending, const RingView& view,

@@ -2,8 +2,9 @@
 // the present one, and those whose list grows shorter, since what only such owners hold as leave it must be
 // held by those that stay. They are taken over by rounds, each of which began when its source and this node
 // had adopted the begun change: from every present owner that can be reached, and from so many whole ones
-// that whatever was acknowledged, or answered to a confirmed get, is held by one of them. When that is so for
-// all of them this node is ready, and the ring may be switched as far as it is concerned.
+// that whatever was acknowledged, or answered to a confirmed get, is held by one of them. That includes the
+// site count of every present site. When that is so for all of them this node is ready, and the ring may be
+// switched as far as it is concerned.
 //
 // Nothing is kept over a restart: rounds between equal nodes cost next to nothing. Loop thread.
 #pragma once

@@ -1,8 +1,10 @@
 #include "replication/coordinator/admission.h"
 
 #include <algorithm>
+#include <map>
 
 #include "base/limits.h"
+#include "base/plants.h"
 #include "base/text.h"
 #include "replication/protocol/quorum.h"
 
@@ -71,8 +73,13 @@ Result<uint32_t> quorum_for(std::string_view name, uint32_t asked, uint32_t buck
 }
 
 Result<WriteTargets> write_targets(const RingView& view, Partition partition, uint32_t asked,
-                                   uint32_t bucket_default) {
-  WriteTargets targets{.partition = partition, .lists = view.write_lists(partition)};
+                                   const BucketDescription& bucket, RequestScope scope) {
+  if (scope.is_local()) {
+    if (Status status = check_site_serves(view, scope); !status.ok()) return status;
+  }
+  const uint32_t bucket_default = scope.default_w(bucket);
+  WriteTargets targets{.partition = partition, .lists = view.write_lists(partition, scope.site)};
+  if (scope.is_local() && planted(Plant::kLocalOneList)) targets.lists.next.clear();
   const Result<uint32_t> needed = quorum_for("w", asked, bucket_default, targets.lists.present.size());
   if (!needed.ok()) return needed.status();
   targets.needed = *needed;
@@ -85,13 +92,11 @@ Result<WriteTargets> write_targets(const RingView& view, Partition partition, ui
 
 namespace {
 
-// Of the owners that can't be reached: those on the present list, on the next one, on both; and how many more
-// of each list must acknowledge.
+// Counts owners that can't be reached, or the hints that can be kept for them.
 struct Missing {
-  std::vector<NodeId> nodes;
-  size_t on_both = 0;
-  size_t present = 0;
-  size_t next = 0;
+  size_t on_both = 0;  // lists
+  size_t only_present = 0;
+  size_t only_next = 0;
 };
 
 size_t lacking(const RingView& view, const std::vector<NodeId>& owners, uint32_t needed) {
@@ -100,50 +105,71 @@ size_t lacking(const RingView& view, const std::vector<NodeId>& owners, uint32_t
   return needed - std::min<size_t>(needed, reachable);
 }
 
-Missing missing_of(const RingView& view, const WriteTargets& targets) {
-  const WriteLists& lists = targets.lists;
-  Missing missing{.present = lacking(view, lists.present, targets.needed),
-                  .next = lists.next.empty() ? 0 : lacking(view, lists.next, targets.needed_next)};
+std::map<SiteNumber, Missing> missing_by_site(const RingView& view, const WriteLists& lists,
+                                              std::vector<NodeId>& unreachable) {
+  std::map<SiteNumber, Missing> sites;
   for (const NodeId node : lists.all()) {
     if (view.is_reachable(node)) continue;
-    missing.nodes.push_back(node);
+    unreachable.push_back(node);
     const auto is_on = [node](const std::vector<NodeId>& list) {
       return std::find(list.begin(), list.end(), node) != list.end();
     };
-    if (is_on(lists.present) && is_on(lists.next)) ++missing.on_both;
+    Missing& missing = sites[view.site_of(node)];
+    ++(!is_on(lists.next)     ? missing.only_present
+       : is_on(lists.present) ? missing.on_both
+                              : missing.only_next);
   }
-  return missing;
+  return sites;
 }
 
-// A hint for an owner on both lists counts in both.
-size_t hints_needed(const Missing& missing) {
-  const size_t for_both = std::min(missing.on_both, std::max(missing.present, missing.next));
-  return for_both + missing.present - std::min(missing.present, for_both) + missing.next -
-         std::min(missing.next, for_both);
-}
+// The most acknowledgements that fallback nodes can add to the present list, to the next one, and to both
+// together. A hint for an owner on both lists counts in both, so those owners are served first.
+struct HintsPossible {
+  size_t present = 0;
+  size_t next = 0;
+  size_t together = 0;
+
+  void add_site(const Missing& missing, size_t fallback_nodes) {
+    const size_t for_both = std::min(missing.on_both, fallback_nodes);
+    const size_t left = fallback_nodes - for_both;
+    present += for_both + std::min(left, missing.only_present);
+    next += for_both + std::min(left, missing.only_next);
+    together += 2 * for_both + std::min(left, missing.only_present + missing.only_next);
+  }
+};
 
 }  // namespace
 
 Status check_reachable(const RingView& view, std::string_view key, const WriteTargets& targets,
                        bool stand_ins) {
-  Missing missing = missing_of(view, targets);
-  if (missing.present == 0 && missing.next == 0) return {};
-  const std::vector<NodeId> others = stand_ins ? view.stand_ins(targets.partition) : std::vector<NodeId>();
-  size_t reachable = 0;
-  for (const NodeId node : others) {
-    if (view.is_reachable(node)) {
-      ++reachable;
-    } else {
-      missing.nodes.push_back(node);
+  const size_t lacking_present = lacking(view, targets.lists.present, targets.needed);
+  const size_t lacking_next =
+      targets.lists.next.empty() ? 0 : lacking(view, targets.lists.next, targets.needed_next);
+  if (lacking_present == 0 && lacking_next == 0) return {};
+  std::vector<NodeId> unreachable;
+  HintsPossible hints;
+  bool has_fallback_nodes = false;
+  for (const auto& [site, missing] : missing_by_site(view, targets.lists, unreachable)) {
+    size_t reachable = 0;
+    for (const NodeId node : stand_ins ? view.stand_ins(targets.partition, site) : std::vector<NodeId>()) {
+      has_fallback_nodes = true;
+      if (view.is_reachable(node)) {
+        ++reachable;
+      } else {
+        unreachable.push_back(node);
+      }
     }
+    hints.add_site(missing, reachable);
   }
-  if (hints_needed(missing) <= reachable) return {};
-  const bool of_next = missing.present == 0;
-  return unavailable(cat("key ", display_key(key), ": ", view.names_of(missing.nodes),
+  if (lacking_present <= hints.present && lacking_next <= hints.next &&
+      lacking_present + lacking_next <= hints.together)
+    return {};
+  const bool of_next = lacking_present == 0;
+  return unavailable(cat("key ", display_key(key), ": ", view.names_of(unreachable),
                          " can't be reached, and a put needs ",
                          of_next ? targets.needed_next : targets.needed, " of its owners ",
                          view.names_of(of_next ? targets.lists.next : targets.lists.present),
-                         others.empty() ? "" : " or of their fallback nodes", "; nothing was written"));
+                         has_fallback_nodes ? " or of their fallback nodes" : "", "; nothing was written"));
 }
 
 }  // namespace ringkv

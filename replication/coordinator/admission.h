@@ -7,6 +7,7 @@
 
 #include "base/requests/data_requests.h"
 #include "base/ring/ring_description.h"
+#include "replication/protocol/request_scope.h"
 #include "replication/protocol/ring_view.h"
 #include "ringkv/status.h"
 
@@ -31,7 +32,8 @@ Result<const BucketDescription*> check_put(const RingDescription& ring, const Cl
 // How many of `owners` must answer: what the request asks for, or the bucket's default. `name` is "w" or "r".
 Result<uint32_t> quorum_for(std::string_view name, uint32_t asked, uint32_t bucket_default, size_t owners);
 
-// Whom a put must reach, and how many of each list. INVALID_ARGUMENT when more are asked for than there are.
+// The owners that count for a put in its scope, and how many of each list it needs. INVALID_ARGUMENT when
+// more are asked for than there are.
 struct WriteTargets {
   Partition partition = 0;
   WriteLists lists;
@@ -39,10 +41,10 @@ struct WriteTargets {
   uint32_t needed_next = 0;  // 0 where there is no next list
 };
 Result<WriteTargets> write_targets(const RingView& view, Partition partition, uint32_t asked,
-                                   uint32_t bucket_default);
+                                   const BucketDescription& bucket, RequestScope scope);
 
 // UNAVAILABLE when fewer nodes can be reached than must acknowledge a put of the key: owners of a list, and
-// with `stand_ins` so many others as owners are missing. Names those that can't be reached.
+// with `stand_ins` so many others of their sites as owners are missing. Names those that can't be reached.
 Status check_reachable(const RingView& view, std::string_view key, const WriteTargets& targets,
                        bool stand_ins);
 

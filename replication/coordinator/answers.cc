@@ -77,7 +77,10 @@ std::string would_answer(const GetRequest& get, size_t read_quorum, uint64_t now
 ReplicaInfo replica_info(NodeId node, const RingView& view) {
   ReplicaInfo replica;
   replica.node = view.name_of(node);
-  if (const Member* member = view.ring().description().find_member(node)) replica.rack = member->rack;
+  const Member* member = view.ring().description().find_member(node);
+  if (member == nullptr) return replica;
+  replica.rack = member->rack;
+  if (view.ring().sites().size() > 1) replica.site = member->site;
   return replica;
 }
 

@@ -50,7 +50,7 @@ Load Coordinator::load(const Arrival& arrival) const {
           .held_bytes_max = environment_.settings.bounds.held_bytes_max};
 }
 
-void Coordinator::on(const Arrival& arrival, ClientPut put, MessageOutbox& outbox) {
+void Coordinator::on(const Arrival& arrival, ClientPut&& put, MessageOutbox& outbox) {
   const Result<const BucketDescription*> bucket = check_put(environment_.view.ring().description(), put);
   if (!bucket.ok())
     return environment_.answer(arrival.requester, refusal(unchecked(arrival, put, bucket.status())), outbox);
@@ -59,11 +59,13 @@ void Coordinator::on(const Arrival& arrival, ClientPut put, MessageOutbox& outbo
     hot_keys_.count({put.bucket, put.key, true}, place, arrival.wall_now);
   // First of all: a retry must not be refused as if nothing had been written.
   if (answered_as_retry(arrival, put, **bucket, place, outbox)) return;
-  route(arrival, std::move(put), **bucket, std::move(place), outbox);
+  const Result<RequestScope> scope = scope_of(environment_.view, **bucket, put.scope);
+  if (!scope.ok()) return environment_.refuse(arrival, put, place.tag, scope.status(), outbox);
+  route(arrival, std::move(put), **bucket, std::move(place), *scope, outbox);
 }
 
 void Coordinator::route(const Arrival& arrival, ClientPut&& put, const BucketDescription& bucket,
-                        Place&& place, MessageOutbox& outbox) {
+                        Place&& place, RequestScope scope, MessageOutbox& outbox) {
   const Ring& ring = environment_.view.ring();
   const std::span<const uint16_t> owners = ring.read_list(place.partition);
   const auto is_self = [&](uint16_t owner) { return ring.member(owner).node == environment_.settings.self; };
@@ -85,7 +87,8 @@ void Coordinator::route(const Arrival& arrival, ClientPut&& put, const BucketDes
   Status room = check_room(load(arrival), bytes_of(put));
   // Conditions are exact, and counters have no siblings, as long as one owner stamps all updates of a key.
   const auto first = std::find_if(owners.begin(), owners.end(), [&](uint16_t owner) {
-    return environment_.view.is_reachable(ring.member(owner).node);
+    return (!scope.is_local() || ring.site_of(owner) == scope.site) &&
+           environment_.view.is_reachable(ring.member(owner).node);
   });
   const bool stamps_updates = arrival.requester.forwarded_by || first == owners.end() || is_self(*first);
   const bool needs_first_owner = put.traits().stamped_by == StampedBy::kFirstOwner ||
@@ -96,11 +99,12 @@ void Coordinator::route(const Arrival& arrival, ClientPut&& put, const BucketDes
   }
   if (!room.ok()) return environment_.refuse(arrival, put, place.tag, std::move(room), outbox);
   if (!stamps)
-    return hand_on(arrival, std::move(put), place.tag, environment_.view.owners_of(place.partition), outbox);
+    return hand_on(arrival, std::move(put), place.tag,
+                   environment_.view.owners_of(place.partition, scope.site), outbox);
   if (bucket.is_consistent()) return propose(arrival, std::move(put), bucket, std::move(place), {}, outbox);
   if (planted(Plant::kImportWithoutRead) && std::holds_alternative<EncodedImport>(put.change))
     put.read_first = false;
-  puts_.start(arrival, std::move(put), bucket, std::move(place),
+  puts_.start(arrival, std::move(put), bucket, std::move(place), scope,
               stamps_updates || planted(Plant::kStampTypedAnywhere), outbox);
 }
 
@@ -119,7 +123,7 @@ void Coordinator::propose(const Arrival& arrival, ClientPut&& put, const BucketD
       outbox);
 }
 
-void Coordinator::hand_on(const Arrival& arrival, ClientPut put, KeyTag tag,
+void Coordinator::hand_on(const Arrival& arrival, ClientPut&& put, KeyTag tag,
                           const std::vector<NodeId>& owners, MessageOutbox& outbox) {
   const RingView& view = environment_.view;
   const auto best =
@@ -164,7 +168,7 @@ void Coordinator::take_back(const ReturnedPut& returned, Moment moment, MessageO
     const OperationTable::Entry* known = environment_.operations.find(scoped_operation(returned.put));
     const bool under_way = known != nullptr && known->outcome == OperationTable::Outcome::kUnderWay;
     if (returned.full.empty() || under_way) {
-      on(arrival, returned.put, outbox);
+      on(arrival, ClientPut(returned.put), outbox);
     } else {
       hand_on_again(arrival, returned, outbox);
     }
@@ -175,8 +179,12 @@ void Coordinator::hand_on_again(const Arrival& arrival, const Forwards::Returned
                                 MessageOutbox& outbox) {
   const RingView& view = environment_.view;
   const KeyTag tag = key_tag_of(returned.put.bucket, returned.put.key);
+  const Result<const BucketDescription*> bucket = check_put(view.ring().description(), returned.put);
+  const Result<RequestScope> scope =
+      bucket.ok() ? scope_of(view, **bucket, returned.put.scope) : Result<RequestScope>(bucket.status());
+  if (!scope.ok()) return environment_.refuse(arrival, returned.put, tag, scope.status(), outbox);
   const std::vector<NodeId> owners =
-      view.owners_of(view.ring().partition(returned.put.bucket, returned.put.key));
+      view.owners_of(view.ring().partition(returned.put.bucket, returned.put.key), scope->site);
   const auto next = std::find_if(owners.begin(), owners.end(), [&](NodeId owner) {
     return view.is_reachable(owner) &&
            std::find(returned.full.begin(), returned.full.end(), owner) == returned.full.end();
@@ -184,15 +192,13 @@ void Coordinator::hand_on_again(const Arrival& arrival, const Forwards::Returned
   if (next == owners.end()) return environment_.refuse(arrival, returned.put, tag, returned.why_full, outbox);
   // An update comes back to this owner if those before it are full.
   if (*next == environment_.settings.self) {
-    const Result<const BucketDescription*> bucket = check_put(view.ring().description(), returned.put);
-    if (!bucket.ok() || !puts_refused_.empty())
-      return environment_.refuse(arrival, returned.put, tag,
-                                 bucket.ok() ? returned.why_full : bucket.status(), outbox);
+    if (!puts_refused_.empty())
+      return environment_.refuse(arrival, returned.put, tag, returned.why_full, outbox);
     Place place = view.place((*bucket)->stored_name(), returned.put.key);
     if ((*bucket)->is_consistent())
       return propose(arrival, ClientPut(returned.put), **bucket, std::move(place), returned.full, outbox);
-    return puts_.start(arrival, ClientPut(returned.put), **bucket, std::move(place), /*stamps_updates=*/true,
-                       outbox);
+    return puts_.start(arrival, ClientPut(returned.put), **bucket, std::move(place), *scope,
+                       /*stamps_updates=*/true, outbox);
   }
   forwards_.start(arrival, {.body = returned.put}, *next, returned.full, outbox);
 }
@@ -294,6 +300,12 @@ void Coordinator::read_for_retry(const Arrival& arrival, const ClientPut& put,
                     .with_operation_id(to_text(name))),
         outbox);
   }
+  const Result<RequestScope> scope = scope_of(environment_.view, bucket, put.scope);
+  if (!scope.ok()) {
+    const OperationName name{put.operation, put.first_tried ? put.first_tried : environment_.settings.boot};
+    return environment_.answer(arrival.requester,
+                               refusal(unknown_outcome_of(put.key, name, scope.status().message())), outbox);
+  }
   start_get(arrival,
             {.purpose = GetPurpose::kRetriedPut,
              .bucket = bucket.stored_name(),
@@ -306,7 +318,8 @@ void Coordinator::read_for_retry(const Arrival& arrival, const ClientPut& put,
              .w = put.w,
              .api_token = put.token,
              .outcome = std::move(outcome),
-             .is_consistent = bucket.is_consistent()},
+             .is_consistent = bucket.is_consistent(),
+             .scope = *scope},
             outbox);
 }
 
@@ -317,6 +330,8 @@ void Coordinator::on(const Arrival& arrival, const ClientGet& get, MessageOutbox
   if ((*bucket)->is_consistent() && get.r != 0)
     return environment_.answer(arrival.requester, refusal(not_for_consistent_bucket(get.bucket, "--r")),
                                outbox);
+  const Result<RequestScope> scope = scope_of(environment_.view, **bucket, get.scope);
+  if (!scope.ok()) return environment_.answer(arrival.requester, refusal(scope.status()), outbox);
   Place place = environment_.view.place((*bucket)->stored_name(), get.key);
   // The answer to a get with `seen` or `wants_confirmation` is only for its own client, so it shares no read.
   const bool is_hot = !get.is_for_watch && hot_keys_.count({get.bucket, get.key}, place, arrival.wall_now) &&
@@ -337,7 +352,8 @@ void Coordinator::on(const Arrival& arrival, const ClientGet& get, MessageOutbox
              .seen = std::move(seen),
              .wants_confirmation = get.wants_confirmation,
              .is_for_watch = get.is_for_watch,
-             .is_consistent = (*bucket)->is_consistent()},
+             .is_consistent = (*bucket)->is_consistent(),
+             .scope = *scope},
             outbox);
 }
 
@@ -407,7 +423,7 @@ void Coordinator::on(const ReplicaPutAck& ack, Time now, WallMicros wall_now, Me
   shared_gets_.advance({now, wall_now}, outbox);
 }
 
-void Coordinator::on(ReplicaGetReply reply, Time now, WallMicros wall_now, MessageOutbox& outbox) {
+void Coordinator::on(ReplicaGetReply&& reply, Time now, WallMicros wall_now, MessageOutbox& outbox) {
   if (reply.status.code() == StatusCode::kStaleEpoch) environment_.statistics.count_stale_epoch();
   const RetiredBoots* retired = environment_.settings.retired;
   reply.record.context.vector.read_marks_by(retired);

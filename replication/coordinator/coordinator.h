@@ -3,9 +3,9 @@
 // request is answered once, by its deadline.
 //
 // Any node takes any request. A put that this node may not stamp, since it is no owner of the key, goes to
-// the first owner that can be reached. So does an update or a write of a consistent bucket, even from another
-// owner, and a put without a context whose key turns out to hold a counter, hash or set. Everything else is
-// coordinated here.
+// the first owner in its scope that can be reached. So does an update or a write of a consistent bucket, even
+// from another owner, and a put without a context whose key turns out to hold a counter, hash or set.
+// Everything else is coordinated here.
 //
 // A core: no I/O, no clock of its own. Loop thread.
 #pragma once
@@ -68,7 +68,7 @@ class Coordinator {
   void take_puts() { puts_refused_.clear(); }
   const std::string& puts_refused() const { return puts_refused_; }
 
-  void on(const Arrival& arrival, ClientPut put, MessageOutbox& outbox);
+  void on(const Arrival& arrival, ClientPut&& put, MessageOutbox& outbox);
   void on(const Arrival& arrival, const ClientGet& get, MessageOutbox& outbox);
   void on(const Arrival& arrival, const ClientScan& scan, MessageOutbox& outbox);
   void on(const Arrival& arrival, const ClientLocalGet& get, MessageOutbox& outbox);
@@ -86,7 +86,7 @@ class Coordinator {
   void on(PutStamped stamped, Time now, MessageOutbox& outbox);
   void on(const StampPutAck& ack, Time now, MessageOutbox& outbox);
   void on(const ReplicaPutAck& ack, Time now, WallMicros wall_now, MessageOutbox& outbox);
-  void on(ReplicaGetReply reply, Time now, WallMicros wall_now, MessageOutbox& outbox);
+  void on(ReplicaGetReply&& reply, Time now, WallMicros wall_now, MessageOutbox& outbox);
   void on(ReplicaScanReply reply, Time now, WallMicros wall_now, MessageOutbox& outbox);
 
   // Answers what is past its deadline, asks others beside owners that are slow.
@@ -117,8 +117,8 @@ class Coordinator {
   void read_for_retry(const Arrival& arrival, const ClientPut& put, const BucketDescription& bucket,
                       const Place& place, MessageOutbox& outbox);
   void route(const Arrival& arrival, ClientPut&& put, const BucketDescription& bucket, Place&& place,
-             MessageOutbox& outbox);
-  void hand_on(const Arrival& arrival, ClientPut put, KeyTag tag, const std::vector<NodeId>& owners,
+             RequestScope scope, MessageOutbox& outbox);
+  void hand_on(const Arrival& arrival, ClientPut&& put, KeyTag tag, const std::vector<NodeId>& owners,
                MessageOutbox& outbox);
   void propose(const Arrival& arrival, ClientPut&& put, const BucketDescription& bucket, Place&& place,
                std::vector<NodeId> declined, MessageOutbox& outbox);

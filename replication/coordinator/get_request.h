@@ -25,6 +25,7 @@
 
 #include "replication/coordinator/owner_failures.h"
 #include "replication/protocol/messages.h"
+#include "replication/protocol/request_scope.h"
 #include "replication/protocol/ring_view.h"
 
 namespace ringkv {
@@ -64,6 +65,7 @@ class GetRequest {
     bool wants_confirmation = false;  // as in ClientGet
     bool is_for_watch = false;        // as in ClientGet
     bool is_consistent = false;       // The RegisterService reads the key.
+    RequestScope scope = {};
   };
   // What the question comes to by one ring.
   struct Plan {

@@ -29,27 +29,40 @@ uint32_t owners_to_meet(uint32_t quorum, uint32_t owners) {
 // A get is confirmed when no later quorum read can miss its answer. The other reads also count the readers
 // that use the bucket's default r, so an update in a bucket with r = 1 hears every owner that answers in
 // time.
-uint32_t holders_to_confirm(const GetRequest::Question& question, const BucketDescription& bucket,
-                            uint32_t owners) {
-  return owners_to_meet(is_plain_get(question) ? 0 : bucket.read_quorum, owners);
+// A local get needs a majority also where the site has an even number of copies. The site counts rely on
+// that.
+uint32_t holders_to_confirm(const GetRequest::Question& question, RequestScope scope,
+                            const BucketDescription& bucket, uint32_t owners) {
+  const uint32_t holders = owners_to_meet(is_plain_get(question) ? 0 : scope.default_r(bucket), owners);
+  return scope.is_local() ? std::max(holders, majority_of(owners)) : holders;
 }
 
 // So many owners show every write that was acknowledged with the bucket's default w. If the bucket's default
 // r is small, the comparison also reaches the copies that such reads rely on.
-uint32_t owners_to_compare(const BucketDescription& bucket, uint32_t owners) {
-  return std::max({majority_of(owners), owners_to_meet(bucket.write_quorum, owners),
-                   owners_to_meet(bucket.read_quorum, owners)});
+uint32_t owners_to_compare(RequestScope scope, const BucketDescription& bucket, uint32_t owners) {
+  return std::max({majority_of(owners), owners_to_meet(scope.default_w(bucket), owners),
+                   owners_to_meet(scope.default_r(bucket), owners)});
+}
+
+RequestScope scope_of_read(const GetRequest::Question& question, const RingView& view) {
+  const bool is_for_write =
+      question.purpose == GetPurpose::kRetriedPut || question.purpose == GetPurpose::kBeforeUpdate;
+  return is_for_write ? scope_of_read_for_write(view, question.scope) : question.scope;
 }
 
 }  // namespace
 
-// The own copy comes first, because it costs no message. The nearest owners follow.
+// The own copy comes first, because it costs no message. The own site and the nearest owners follow.
 Result<GetRequest::Plan> Gets::plan(const GetRequest::Question& question, Time now) const {
   const RingView& view = environment_.view;
   if (question.purpose == GetPurpose::kLocalGet)
     return GetRequest::Plan{.owners = {question.node}, .read_quorum = 1};
   GetRequest::Plan plan;
-  plan.owners = view.owners_of(question.place.partition);
+  const RequestScope scope = scope_of_read(question, view);
+  if (scope.is_local()) {
+    if (Status status = check_site_serves(view, scope); !status.ok()) return status;
+  }
+  plan.owners = view.owners_of(question.place.partition, scope.site);
   const auto owners = static_cast<uint32_t>(plan.owners.size());
   if (question.purpose == GetPurpose::kExplain) {
     plan.read_quorum = 0;
@@ -63,26 +76,28 @@ Result<GetRequest::Plan> Gets::plan(const GetRequest::Question& question, Time n
   }
   const BucketDescription* bucket = view.ring().description().find_stored_bucket(question.bucket);
   if (bucket == nullptr) return invalid_argument("there is no such bucket any more");
-  const Result<uint32_t> read_quorum = quorum_for("r", question.r, bucket->read_quorum, owners);
+  const Result<uint32_t> read_quorum = quorum_for("r", question.r, scope.default_r(*bucket), owners);
   if (!read_quorum.ok()) return read_quorum.status();
   plan.read_quorum = *read_quorum;
   if (question.is_for_watch) plan.read_quorum = std::max(plan.read_quorum, majority_of(owners));
   const bool is_below_majority =
       plan.read_quorum < majority_of(owners) || (planted(Plant::kEarlyByBucket) && bucket->read_quorum == 1);
   if (is_below_majority && is_plain_get(question)) {
-    plan.compared_afterwards = owners_to_compare(*bucket, owners);
+    plan.compared_afterwards = owners_to_compare(scope, *bucket, owners);
   } else {
-    plan.holders = planted(Plant::kConfirmByEveryBucket) ? view.holders_for_confirmation(owners)
-                                                         : holders_to_confirm(question, *bucket, owners);
+    plan.holders = planted(Plant::kConfirmByEveryBucket)
+                       ? view.holders_for_confirmation(owners)
+                       : holders_to_confirm(question, scope, *bucket, owners);
   }
   if (question.purpose == GetPurpose::kRetriedPut) {
-    const Result<uint32_t> write_quorum = quorum_for("w", question.w, bucket->write_quorum, owners);
+    const Result<uint32_t> write_quorum = quorum_for("w", question.w, scope.default_w(*bucket), owners);
     plan.read_quorum = std::max(plan.read_quorum, majority_of(owners));
     plan.holders = std::max(plan.holders, write_quorum.ok() ? *write_quorum : owners);
   }
   if (question.is_for_watch && planted(Plant::kEventFromOneCopy)) plan.read_quorum = plan.holders = 1;
+  if (planted(Plant::kConfirmInOtherSite)) plan.owners = view.owners_of(question.place.partition);
   if (question.is_hot && environment_.settings.spread_gets) put_loaded_last(plan.owners, now);
-  if (plan.compared_afterwards == 0) plan_other_list(question, *bucket, plan);
+  if (plan.compared_afterwards == 0) plan_other_list(question, scope, *bucket, plan);
   put_stalled_last(plan.owners, now);
   put_nearest_first(plan.owners);
   plan.patience +=
@@ -124,7 +139,7 @@ void Gets::put_stalled_last(std::vector<NodeId>& owners, Time now) const {
 // and the hedge asks the far owner soon enough.
 void Gets::put_nearest_first(std::vector<NodeId>& owners) const {
   const RingView& view = environment_.view;
-  const auto is_nearer = [&view](NodeId a, NodeId b) { return view.round_trip(a) < view.round_trip(b); };
+  const auto is_nearer = [&view](NodeId a, NodeId b) { return view.distance(a) < view.distance(b); };
   // The check saves the sort's allocation.
   if (!std::is_sorted(owners.begin(), owners.end(), is_nearer))
     std::stable_sort(owners.begin(), owners.end(), is_nearer);
@@ -132,18 +147,18 @@ void Gets::put_nearest_first(std::vector<NodeId>& owners) const {
 
 // What was read must not go back in time when the ring is switched, or the change is called off: so many of
 // the other list hold it too. Owners on both lists come first.
-void Gets::plan_other_list(const GetRequest::Question& question, const BucketDescription& bucket,
-                           GetRequest::Plan& plan) const {
+void Gets::plan_other_list(const GetRequest::Question& question, RequestScope scope,
+                           const BucketDescription& bucket, GetRequest::Plan& plan) const {
   const RingView& view = environment_.view;
   const std::optional<RingChange>& change = view.ring().description().change;
   if (!change) return;
-  const WriteLists lists = view.write_lists(question.place.partition);
+  const WriteLists lists = view.write_lists(question.place.partition, scope.site);
   if (lists.next.empty()) return;
   plan.other_list = change->switched ? lists.present : lists.next;
   const auto others = static_cast<uint32_t>(plan.other_list.size());
-  plan.other_holders = holders_to_confirm(question, bucket, others);
+  plan.other_holders = holders_to_confirm(question, scope, bucket, others);
   if (question.purpose == GetPurpose::kRetriedPut) {
-    const Result<uint32_t> write_quorum = quorum_for("w", question.w, bucket.write_quorum, others);
+    const Result<uint32_t> write_quorum = quorum_for("w", question.w, scope.default_w(bucket), others);
     plan.other_holders = std::max(plan.other_holders, write_quorum.ok() ? *write_quorum : others);
   }
   std::stable_partition(plan.owners.begin(), plan.owners.end(), [&](NodeId owner) {

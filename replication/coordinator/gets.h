@@ -85,8 +85,8 @@ class Gets {
   void put_loaded_last(std::vector<NodeId>& owners, Time now) const;
   void put_stalled_last(std::vector<NodeId>& owners, Time now) const;
   void put_nearest_first(std::vector<NodeId>& owners) const;
-  void plan_other_list(const GetRequest::Question& question, const BucketDescription& bucket,
-                       GetRequest::Plan& plan) const;
+  void plan_other_list(const GetRequest::Question& question, RequestScope scope,
+                       const BucketDescription& bucket, GetRequest::Plan& plan) const;
   void insert(RequestNumber request, GetRequest&& get);
   void advance(RequestNumber request, Moment moment, MessageOutbox& outbox);
   bool advance_repair(RequestNumber request, GetRequest& get, Moment moment, MessageOutbox& outbox);

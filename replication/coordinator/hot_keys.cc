@@ -57,6 +57,8 @@ HotKeyReport HotKeys::report(const ClientHotKeys& question, const RingView& view
 
   const RingDescription& ring = view.ring().description();
   for (HotKey& key : report.keys) {
+    const BucketDescription* bucket = ring.find_bucket(key.bucket);
+    key.consistent = bucket != nullptr && bucket->is_consistent();
     for (const NodeId owner : view.owners_of(partition_of(key.token, view.ring().partitions())))
       key.owners.push_back(ring.find_member(owner)->name);
   }

@@ -32,6 +32,13 @@ PutCopies::PutCopies(const WriteLists& lists, NodeId self, const Rules& rules, T
   if (lists.next.empty() || planted(Plant::kSkipDualWrite)) rules_.needed_next = 0;
 }
 
+void PutCopies::count_only(SiteNumber site, const RingView& view) {
+  for (Slot& slot : slots_) {
+    if (view.site_of(slot.owner) != site && !planted(Plant::kCountFarAck))
+      slot.on_present = slot.on_next = false;
+  }
+}
+
 void PutCopies::set_hint_delay(NodeId owner, Duration delay) {
   if (Slot* slot = slot_of(owner)) slot->hint_delay = delay;
 }
@@ -111,11 +118,10 @@ std::vector<PutCopies::Hint> PutCopies::ask_keepers(const RingView& view, Partit
                                                     bool at_once) {
   std::vector<Hint> asks;
   if (!rules_.hints) return asks;
-  std::optional<std::vector<NodeId>> stand_ins;
   for (Slot& slot : slots_) {
     if (!needs_keeper(slot, now, at_once)) continue;
-    if (!stand_ins) stand_ins = view.stand_ins(partition);
-    const std::optional<NodeId> keeper = next_keeper(slot, *stand_ins, view);
+    const std::optional<NodeId> keeper =
+        next_keeper(slot, view.stand_ins(partition, view.site_of(slot.owner)), view);
     if (!keeper) continue;
     slot.keepers.push_back({.node = *keeper, .silent_at = now + keeper_delay(*keeper, view)});
     asks.push_back({slot.owner, *keeper});

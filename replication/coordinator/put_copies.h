@@ -8,6 +8,9 @@
 // the coordinator does; that fills no slot, since its own copy is one already. Nobody stands in for the
 // coordinator itself: its copy is on its way to its disk.
 //
+// A stand-in is always in its owner's site. A local put has a slot for every owner too, but only those of its
+// site count.
+//
 // Decides and sends nothing.
 #pragma once
 
@@ -37,6 +40,9 @@ class PutCopies {
   // All owners are sent the record at `sent`.
   PutCopies(const WriteLists& lists, NodeId self, const Rules& rules, Time sent);
   Time sent() const { return sent_; }
+
+  // Call this at once for a local put.
+  void count_only(SiteNumber site, const RingView& view);
 
   // Replaces Rules::hint_delay for this owner.
   void set_hint_delay(NodeId owner, Duration delay);

@@ -15,6 +15,7 @@
 #include "replication/coordinator/request_statistics.h"
 #include "replication/protocol/messages.h"
 #include "replication/protocol/quorum.h"
+#include "replication/protocol/request_scope.h"
 
 namespace ringkv {
 
@@ -33,6 +34,7 @@ class PutRequest {
     size_t held_bytes = 0;
     RequestKind counted_as = RequestKind::kPut;
     uint64_t api_token = 0;  // the operation's
+    RequestScope scope = {};
   };
 
   // It asks owners what there is to replace; nothing has been stamped.

@@ -25,9 +25,9 @@ bool reads_versions(const ClientPut& put) {
 }  // namespace
 
 void Puts::start(const Arrival& arrival, ClientPut&& put, const BucketDescription& bucket, Place&& place,
-                 bool stamps_updates, MessageOutbox& outbox) {
+                 RequestScope scope, bool stamps_updates, MessageOutbox& outbox) {
   const RingView& view = environment_.view;
-  const Result<WriteTargets> targets = write_targets(view, place.partition, put.w, bucket.write_quorum);
+  const Result<WriteTargets> targets = write_targets(view, place.partition, put.w, bucket, scope);
   const bool stand_ins = environment_.settings.hints && !put.primary;
   if (Status status = targets.ok() ? check_reachable(view, put.key, *targets, stand_ins) : targets.status();
       !status.ok())
@@ -57,7 +57,8 @@ void Puts::start(const Arrival& arrival, ClientPut&& put, const BucketDescriptio
                     .operation = put.operation,
                     .held_bytes = bytes,
                     .counted_as = put.is_delete() ? RequestKind::kDelete : RequestKind::kPut,
-                    .api_token = put.token},
+                    .api_token = put.token,
+                    .scope = scope},
                    arrival.now);
   begun.original() = std::move(original);
   const RequestNumber request = insert(std::move(begun));
@@ -111,7 +112,8 @@ void Puts::read_for_update(RequestNumber request, Updating updating, Moment mome
                .place = asked.place,
                .conflict = asked.conflict,
                .deadline = asked.deadline,
-               .update = request},
+               .update = request,
+               .scope = asked.scope},
               moment, outbox);
 }
 
@@ -143,10 +145,11 @@ void Puts::on_read(RequestNumber update, Result<Record> read, bool confirmed, Ti
 void Puts::read_first(RequestNumber request, StampPut stamp, Time now, MessageOutbox& outbox) {
   const RingView& view = environment_.view;
   PutRequest& put = puts_.at(request);
-  const std::vector<NodeId> owners = view.owners_of(put.asked().place.partition);
+  const RequestScope scope = scope_of_read_for_write(view, put.asked().scope);
+  const std::vector<NodeId> owners = view.owners_of(put.asked().place.partition, scope.site);
   const BucketDescription* bucket = view.ring().description().find_stored_bucket(put.asked().bucket);
   CHECK(bucket != nullptr);  // or the put has failed for it
-  const Result<uint32_t> read_quorum = quorum_for("r", 0, bucket->read_quorum, owners.size());
+  const Result<uint32_t> read_quorum = quorum_for("r", 0, scope.default_r(*bucket), owners.size());
   put.stage() = Reading{std::move(stamp), Quorum(owners, *read_quorum), {}};
   for (const NodeId owner : owners) {
     if (view.is_reachable(owner)) {

@@ -39,7 +39,7 @@ class Puts {
   // another owner stamps the updates of the key. A put without a context is then returned if the key turns
   // out to hold a typed value.
   void start(const Arrival& arrival, ClientPut&& put, const BucketDescription& bucket, Place&& place,
-             bool stamps_updates, MessageOutbox& outbox);
+             RequestScope scope, bool stamps_updates, MessageOutbox& outbox);
 
   // False: not one of these.
   bool add_requester(RequestNumber request, const Requester& requester);

@@ -1,5 +1,6 @@
 // How a stamped put goes out: to its owners, and to those that keep hints for them.
 
+#include <limits>
 #include <utility>
 
 #include "base/check.h"
@@ -41,16 +42,20 @@ PutCopies Puts::copies_of(const PutRequest& put, Time now) const {
   const PutRequest::Asked& asked = put.asked();
   const BucketDescription* bucket = view.ring().description().find_stored_bucket(asked.bucket);
   CHECK(bucket != nullptr);  // or the put has failed for it
-  Result<WriteTargets> targets = write_targets(view, asked.place.partition, asked.w, bucket->write_quorum);
-  // More than a ring that came meanwhile has: no number of owners is enough.
-  const uint32_t never = asked.w;
-  return {targets.ok() ? std::move(targets->lists) : view.write_lists(asked.place.partition), view.self(),
-          PutCopies::Rules{.needed = targets.ok() ? targets->needed : never,
-                           .needed_next = targets.ok() ? targets->needed_next : never,
-                           .primary = asked.primary,
-                           .hints = environment_.settings.hints,
-                           .hint_delay = environment_.settings.hint_delay},
-          now};
+  Result<WriteTargets> targets = write_targets(view, asked.place.partition, asked.w, *bucket, asked.scope);
+  // A ring that came meanwhile may have too few owners, or the site may be leaving. No number is enough then.
+  constexpr uint32_t kNever = std::numeric_limits<uint32_t>::max();
+  const bool has_all_owners = targets.ok() && !asked.scope.is_local();
+  PutCopies copies(has_all_owners ? std::move(targets->lists) : view.write_lists(asked.place.partition),
+                   view.self(),
+                   {.needed = targets.ok() ? targets->needed : kNever,
+                    .needed_next = targets.ok() ? targets->needed_next : kNever,
+                    .primary = asked.primary,
+                    .hints = environment_.settings.hints,
+                    .hint_delay = environment_.settings.hint_delay},
+                   now);
+  if (asked.scope.is_local()) copies.count_only(asked.scope.site, view);
+  return copies;
 }
 
 // One that can't be reached now is sent the record all the same, and counts if it acknowledges it. The own

@@ -99,6 +99,8 @@ Result<ScanRequest::Question> scan_question(const ClientScan& scan, const RingVi
   if (status.ok() && scan.has_range_options())
     status = check_reads_one_group(*bucket, scan.prefix, "from, until or reverse");
   if (!status.ok()) return status;
+  const Result<RequestScope> scope = scope_of(view, *bucket, scan.scope);
+  if (!scope.ok()) return scope.status();
 
   const size_t limit = scan.limit == 0 ? ScanRequest::kEntriesMax : scan.limit;
   ScanRequest::Question question{.bucket = bucket->stored_name(),
@@ -107,7 +109,8 @@ Result<ScanRequest::Question> scan_question(const ClientScan& scan, const RingVi
                                  .limit = std::min(limit, ScanRequest::kEntriesMax),
                                  .values = scan.values,
                                  .conflict = conflict_of(*bucket),
-                                 .exported = scan.exported};
+                                 .exported = scan.exported,
+                                 .scope = *scope};
   if (names_group(scan.prefix, bucket->separator)) {
     const Token group = view.place(question.bucket, scan.prefix).token;
     question.group = group;

@@ -9,7 +9,6 @@
 #include "replication/coordinator/answers.h"
 #include "replication/coordinator/exported_key.h"
 #include "replication/coordinator/reply_merge.h"
-#include "replication/protocol/quorum.h"
 #include "storage/record/record_codec.h"
 #include "storage/record/storage_key.h"
 #include "storage/scan.h"
@@ -69,7 +68,7 @@ Partition ScanRequest::last_partition(const RingView& view) const {
 
 // This node comes first, and then the nearest owners. Among equally near ones, those that are asked already
 // come first, because one message to a node serves all its partitions.
-std::vector<NodeId> ScanRequest::usable_owners(const RingView& view, Partition partition) const {
+ScanOwners ScanRequest::choose_owners(const RingView& view, Partition partition) const {
   std::vector<NodeId> usable;
   for (const NodeId owner : view.owners_of(partition)) {
     const bool failed = std::any_of(failed_.begin(), failed_.end(),
@@ -78,30 +77,15 @@ std::vector<NodeId> ScanRequest::usable_owners(const RingView& view, Partition p
   }
   std::stable_sort(usable.begin(), usable.end(), [&](NodeId a, NodeId b) {
     const auto rank = [&](NodeId node) {
-      return std::tuple(node != view.self(), view.round_trip(node), find(node) == nullptr);
+      return std::tuple(node != view.self(), view.distance(node), find(node) == nullptr);
     };
     return rank(a) < rank(b);
   });
-  return usable;
-}
-
-uint32_t ScanRequest::owners_needed(const RingView& view, Partition partition) const {
-  const auto owners = static_cast<uint32_t>(view.ring().read_list(partition).size());
-  const BucketDescription* bucket = view.ring().description().find_stored_bucket(question_.bucket);
-  if (bucket == nullptr || bucket->read_quorum == 0) return majority_of(owners);
-  return std::min(bucket->read_quorum, owners);
-}
-
-// Any N - w + 1 owners include one of the w that have acknowledged a write.
-uint32_t ScanRequest::owners_wanted(const RingView& view, Partition partition) const {
-  const uint32_t needed = owners_needed(view, partition);
-  if (!question_.exported || !question_.exported->all_acknowledged || planted(Plant::kExportFromTooFew))
-    return needed;
-  const auto owners = static_cast<uint32_t>(view.ring().read_list(partition).size());
-  const BucketDescription* bucket = view.ring().description().find_stored_bucket(question_.bucket);
-  const uint32_t w = bucket == nullptr || bucket->write_quorum == 0 ? majority_of(owners)
-                                                                    : std::min(bucket->write_quorum, owners);
-  return std::max(needed, owners - w + 1);
+  return scan_owners(view, partition,
+                     {.bucket = view.ring().description().find_stored_bucket(question_.bucket),
+                      .scope = question_.scope,
+                      .all_acknowledged = question_.exported && question_.exported->all_acknowledged},
+                     usable);
 }
 
 size_t ScanRequest::owners_asked(Partition partition) const {
@@ -128,26 +112,21 @@ bool ScanRequest::is_past_range(std::string_view position) const {
 Status ScanRequest::plan(const RingView& view, Partition partition) {
   if (view.ring().description().has_dropped(question_.bucket))
     return invalid_argument(cat("bucket ", display_key(plain_bucket(question_.bucket)), " was dropped"));
-  const std::vector<NodeId> owners = view.owners_of(partition);
-  const uint32_t needed = owners_needed(view, partition);
-  std::vector<NodeId> usable = usable_owners(view, partition);
-  if (usable.size() >= needed) {
-    const uint32_t wanted = owners_wanted(view, partition);
-    if (usable.size() < wanted && degraded_.empty()) {
-      degraded_ = cat("partition ", partition, " was read from ", usable.size(), " owners, and ", wanted,
-                      " are needed to see every acknowledged write");
-    }
-    usable.resize(std::min<size_t>(usable.size(), wanted));
-    for (const NodeId node : usable) part_of(node).asked.partitions.push_back(partition);
+  if (Status status = check_site_serves(view, question_.scope); !status.ok()) return status;
+  ScanOwners found = choose_owners(view, partition);
+  if (found.suffice()) {
+    if (degraded_.empty()) degraded_ = std::move(found.shortfall);
+    for (const NodeId node : found.chosen) part_of(node).asked.partitions.push_back(partition);
     return {};
   }
+  const std::vector<NodeId> owners = view.owners_of(partition, question_.scope.site);
   OwnerFailures failures;
   failures.add(view, owners);
   for (const Failure& failure : failed_) {
     const bool is_owner = std::find(owners.begin(), owners.end(), failure.node) != owners.end();
     if (is_owner && view.is_reachable(failure.node)) failures.add(failure.node, failure.why);
   }
-  return unavailable(cat("partition ", partition, ": ", usable.size(), " of the ", needed,
+  return unavailable(cat("partition ", partition, ": ", found.chosen.size(), " of the ", found.needed,
                          " owners that a scan needs can be read", failures.text(view)));
 }
 
@@ -243,8 +222,8 @@ bool ScanRequest::give_up_silent(const RingView& view, Time now) {
   // An export is only degraded for a silent owner when half of its time has gone.
   const bool is_late = now - started_ >= question_.deadline - now;
   const bool others_suffice = std::all_of(affected.begin(), affected.end(), [&](Partition partition) {
-    return usable_owners(view, partition).size() >=
-           (is_late ? owners_needed(view, partition) : owners_wanted(view, partition));
+    const ScanOwners others = choose_owners(view, partition);
+    return others.suffice() && (is_late || others.shortfall.empty());
   });
   if (!affected.empty() && others_suffice) return true;
   failed_.resize(failed_before);

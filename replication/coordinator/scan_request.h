@@ -25,7 +25,9 @@
 #include <vector>
 
 #include "replication/coordinator/owner_failures.h"
+#include "replication/coordinator/scan_owners.h"
 #include "replication/protocol/messages.h"
+#include "replication/protocol/request_scope.h"
 #include "replication/protocol/ring_view.h"
 
 namespace ringkv {
@@ -55,6 +57,7 @@ class ScanRequest {
     const RetiredBoots* retired = nullptr;
     std::optional<Token> group = {};  // The scan reads only this group, and `bounds` lie within it.
     ScanBounds bounds = {};
+    RequestScope scope = {};
   };
 
   ScanRequest(Requester requester, Question question, Time started)
@@ -102,9 +105,7 @@ class ScanRequest {
   Partition present_partition(const RingView& view) const;
   Partition last_partition(const RingView& view) const;
   static Partition partition_at(std::string_view storage_key, const RingView& view);
-  std::vector<NodeId> usable_owners(const RingView& view, Partition partition) const;
-  uint32_t owners_needed(const RingView& view, Partition partition) const;
-  uint32_t owners_wanted(const RingView& view, Partition partition) const;
+  ScanOwners choose_owners(const RingView& view, Partition partition) const;
   size_t owners_asked(Partition partition) const;
   size_t records_wanted() const;
   bool is_in_order(const ReplicaScanReply& reply) const;

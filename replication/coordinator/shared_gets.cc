@@ -25,7 +25,8 @@ size_t answered_bytes(const ClientReply& reply) {
 }  // namespace
 
 SharedGets::Topic SharedGets::topic_of(const GetRequest::Question& question) {
-  return {question.place.identity.bytes, question.purpose, question.r};
+  return {question.place.identity.bytes, question.purpose, question.r,
+          planted(Plant::kShareAcrossScopes) ? RequestScope() : question.scope};
 }
 
 void SharedGets::start(const Requester& requester, GetRequest::Question&& question, Moment moment,

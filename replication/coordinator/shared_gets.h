@@ -42,8 +42,8 @@ class SharedGets {
   size_t size() const { return waiters_ - (reads_.size() - ended_.size()); }
 
  private:
-  // Gets can share a read if they have the same key, purpose and r.
-  using Topic = std::tuple<decltype(KeyIdentity::bytes), GetPurpose, uint32_t>;
+  // Gets can share a read if they have the same key, purpose, r and scope.
+  using Topic = std::tuple<decltype(KeyIdentity::bytes), GetPurpose, uint32_t, RequestScope>;
   struct Waiter {
     Requester requester;
     Time arrived;

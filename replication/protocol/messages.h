@@ -296,6 +296,9 @@ struct RoundDigests {
   Floor lives;                        // the source's own: this one at its present counter, earlier ones
   uint64_t epoch = 0;                 // by which it knows what both own
   std::vector<Partition> incomplete;  // of what both own, what the source isn't whole for; in order
+  // These two are set only in a ring with several sites (replication/convergence/site_refill.h).
+  std::vector<Partition> filled = {};  // the incomplete partitions whose data the source has, in order
+  uint64_t fill_progress = 0;          // It grows while the source gets the data that it lacks.
 };
 
 struct RoundOpen {

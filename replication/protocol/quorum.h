@@ -12,7 +12,8 @@ namespace ringkv {
 // Half of the list, rounded down, plus one.
 constexpr uint32_t majority_of(uint32_t nodes) { return nodes / 2 + 1; }
 
-// The smallest w that any bucket has by default, for a list of so many owners.
+// Returns the smallest default w of global requests, for a list of so many owners. The w of a local bucket is
+// left to the site counts (site_counts.h).
 uint32_t smallest_write_quorum(const RingDescription& ring, uint32_t owners);
 
 class Quorum {

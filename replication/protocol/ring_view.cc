@@ -2,19 +2,13 @@
 
 #include <algorithm>
 
+#include "base/plants.h"
 #include "base/text.h"
 #include "replication/protocol/quorum.h"
+#include "replication/protocol/site_counts.h"
 
 namespace ringkv {
 namespace {
-
-size_t count_nodes_on(const Ring& ring) {
-  size_t nodes = 0;
-  for (size_t member = 0; member < ring.description().members.size(); ++member) {
-    nodes += ring.share(static_cast<uint16_t>(member)) > 0 ? 1 : 0;
-  }
-  return nodes;
-}
 
 bool has_lost_members(const Ring& ring) {
   const std::vector<Member>& members = ring.description().members;
@@ -35,17 +29,31 @@ RingView::RingView(NodeId self, const Ring& ring, TokenFunction token)
     : self_(self),
       token_(token),
       ring_(&ring),
-      nodes_on_ring_(count_nodes_on(ring)),
       has_lost_members_(has_lost_members(ring)),
       held_(partitions_held_by(self, ring)),
-      hasher_(ring.description().secret) {}
+      hasher_(ring.description().secret) {
+  learn_sites();
+}
 
 void RingView::set_ring(const Ring& ring) {
   ring_ = &ring;
-  nodes_on_ring_ = count_nodes_on(ring);
+  learn_sites();
   has_lost_members_ = has_lost_members(ring);
   held_ = partitions_held_by(self_, ring);
   hasher_ = RecordHasher(ring.description().secret);
+}
+
+void RingView::learn_sites() {
+  sites_.clear();
+  own_site_ = ring_->sites().front().number;
+  const auto members = static_cast<uint16_t>(ring_->description().members.size());
+  bool all_in_one = true;
+  for (uint16_t position = 0; position < members; ++position)
+    all_in_one = all_in_one && ring_->site_of(position) == own_site_;
+  if (all_in_one) return;
+  for (uint16_t position = 0; position < members; ++position)
+    sites_.emplace(ring_->member(position).node, ring_->site_of(position));
+  own_site_ = site_of(self_);
 }
 
 Place RingView::place(std::string_view bucket, std::string_view key) const {
@@ -60,25 +68,27 @@ std::vector<NodeId> WriteLists::all() const {
   return nodes;
 }
 
-std::vector<NodeId> RingView::nodes_of(std::span<const uint16_t> list) const {
+std::vector<NodeId> RingView::nodes_of(std::span<const uint16_t> list, SiteNumber site) const {
   std::vector<NodeId> nodes;
   nodes.reserve(list.size());
-  for (const uint16_t position : list) nodes.push_back(ring_->member(position).node);
+  for (const uint16_t position : list) {
+    if (site == kNoSite || ring_->site_of(position) == site) nodes.push_back(ring_->member(position).node);
+  }
   return nodes;
 }
 
-std::vector<NodeId> RingView::owners_of(Partition partition) const {
-  return nodes_of(ring_->read_list(partition));
+std::vector<NodeId> RingView::owners_of(Partition partition, SiteNumber site) const {
+  return nodes_of(ring_->read_list(partition), site);
 }
 
 // Where only the order differs nothing moves.
-WriteLists RingView::write_lists(Partition partition) const {
-  const std::span<const uint16_t> present = ring_->preference_list(partition);
-  const std::span<const uint16_t> next = ring_->next_preference_list(partition);
-  if (!ring_->description().change ||
-      std::is_permutation(present.begin(), present.end(), next.begin(), next.end()))
-    return {nodes_of(present), {}};
-  return {nodes_of(present), nodes_of(next)};
+WriteLists RingView::write_lists(Partition partition, SiteNumber site) const {
+  WriteLists lists{nodes_of(ring_->preference_list(partition), site), {}};
+  if (!ring_->description().change) return lists;
+  std::vector<NodeId> next = nodes_of(ring_->next_preference_list(partition), site);
+  if (!std::is_permutation(lists.present.begin(), lists.present.end(), next.begin(), next.end()))
+    lists.next = std::move(next);
+  return lists;
 }
 
 std::vector<NodeId> RingView::holders_of(Partition partition) const { return write_lists(partition).all(); }
@@ -99,26 +109,34 @@ std::vector<Partition> RingView::shared_with(NodeId other) const {
   return shared;
 }
 
-// The walk ends with the last node met, soon where partitions are mixed well.
-std::vector<NodeId> RingView::stand_ins(Partition partition) const {
-  const OwnerTable& table = ring_->description().owners;
+std::vector<NodeId> RingView::stand_ins(Partition partition, SiteNumber site) const {
+  const RingDescription& ring = ring_->description();
   std::vector<NodeId> found;
-  std::vector<bool> met(ring_->description().members.size(), false);
-  size_t missing = nodes_on_ring_;
-  for (const auto& list : {ring_->preference_list(partition), ring_->next_preference_list(partition)}) {
-    for (const uint16_t owner : list) {
-      if (!met[owner] && ring_->share(owner) > 0) --missing;
-      met[owner] = true;
-    }
-  }
-  if (missing == 0) return found;
-  for (size_t step = 0; step < table.size() && found.size() < missing; ++step) {
-    const uint16_t owner = table[(partition + step) % table.size()];
-    if (met[owner]) continue;
-    met[owner] = true;
-    found.push_back(ring_->member(owner).node);
+  if (ring.first_site == site || planted(Plant::kFarFallback)) add_stand_ins(ring.owners, partition, found);
+  for (const SiteTable& table : ring.other_sites) {
+    if (table.number == site || planted(Plant::kFarFallback)) add_stand_ins(table.owners, partition, found);
   }
   return found;
+}
+
+// The walk ends with the last node met, soon where partitions are mixed well.
+void RingView::add_stand_ins(const OwnerTable& table, Partition partition, std::vector<NodeId>& found) const {
+  const SiteNumber site = ring_->site_of(table.front());
+  const auto members = static_cast<uint16_t>(ring_->description().members.size());
+  std::vector<bool> wanted(members);
+  for (uint16_t position = 0; position < members; ++position)
+    wanted[position] = ring_->site_of(position) == site && ring_->share(position) > 0;
+  for (const auto& list : {ring_->preference_list(partition), ring_->next_preference_list(partition)}) {
+    for (const uint16_t owner : list) wanted[owner] = false;
+  }
+  auto missing = std::count(wanted.begin(), wanted.end(), true);
+  for (size_t step = 0; step < table.size() && missing > 0; ++step) {
+    const uint16_t owner = table[(partition + step) % table.size()];
+    if (!wanted[owner]) continue;
+    wanted[owner] = false;
+    --missing;
+    found.push_back(ring_->member(owner).node);
+  }
 }
 
 Duration RingView::longest_round_trip(std::span<const NodeId> nodes) const {
@@ -147,7 +165,7 @@ Status RingView::unreachable(NodeId node) const {
 uint32_t RingView::holders_for_confirmation(uint32_t owners) const {
   uint32_t read_quorum = majority_of(owners);
   for (const BucketDescription& bucket : ring_->description().buckets) {
-    if (bucket.read_quorum != 0) read_quorum = std::min(read_quorum, bucket.read_quorum);
+    if (bucket.read_quorum != 0 && !bucket.is_local) read_quorum = std::min(read_quorum, bucket.read_quorum);
   }
   return owners - read_quorum + 1;
 }
@@ -156,6 +174,7 @@ uint32_t RingView::holders_to_hear(uint32_t owners) const {
   uint32_t write_quorum = majority_of(owners);
   uint32_t read_quorum = majority_of(owners);
   for (const BucketDescription& bucket : ring_->description().buckets) {
+    if (bucket.is_local) continue;
     if (bucket.write_quorum != 0) write_quorum = std::min(write_quorum, bucket.write_quorum);
     if (bucket.read_quorum != 0) read_quorum = std::max(read_quorum, std::min(bucket.read_quorum, owners));
   }
@@ -182,13 +201,20 @@ uint32_t RingView::partitions_short_of_owners() const {
   const auto reachable = [this](const std::vector<NodeId>& nodes) {
     return std::count_if(nodes.begin(), nodes.end(), [this](NodeId node) { return is_reachable(node); });
   };
+  const auto sites_suffice = [this](std::span<const uint16_t> list, LocalQuorums quorums) {
+    return planted(Plant::kAutoRemoveSite) ||
+           each_site_has_its_count(*ring_, list, quorums, [this](NodeId node) { return is_reachable(node); });
+  };
   uint32_t count = 0;
   for (Partition partition = 0; partition < ring_->partitions(); ++partition) {
     const std::vector<NodeId> owners = owners_of(partition);
     const WriteLists lists = write_lists(partition);
     const bool can_end =
-        lists.next.empty() || reachable(lists.present) >= holders_for_confirmation(lists.present);
-    if (reachable(owners) < holders_to_hear(owners) || !can_end) ++count;
+        lists.next.empty() || (reachable(lists.present) >= holders_for_confirmation(lists.present) &&
+                               sites_suffice(ring_->preference_list(partition), LocalQuorums::kReads));
+    const bool can_move = reachable(owners) >= holders_to_hear(owners) &&
+                          sites_suffice(ring_->read_list(partition), LocalQuorums::kWrites);
+    if (!can_move || !can_end) ++count;
   }
   return count;
 }

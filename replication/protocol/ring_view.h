@@ -7,6 +7,8 @@
 #include <cstdint>
 #include <span>
 #include <string>
+#include <unordered_map>
+#include <utility>
 #include <vector>
 
 #include "base/ring/cluster_view.h"
@@ -39,16 +41,29 @@ class RingView {
 
   // `bucket` must be a stored name.
   Place place(std::string_view bucket, std::string_view key) const;
-  // Whom gets ask, and who stamps puts; in preference order.
-  std::vector<NodeId> owners_of(Partition partition) const;
-  // Whom puts must reach.
-  WriteLists write_lists(Partition partition) const;
+  // Returns the owners that gets ask and that stamp puts, in preference order. With a site, it returns only
+  // that site's.
+  std::vector<NodeId> owners_of(Partition partition, SiteNumber site = kNoSite) const;
+  // Returns the owners that puts must reach, or those of one site.
+  WriteLists write_lists(Partition partition, SiteNumber site = kNoSite) const;
   // All that hold copies: of both lists while the ring changes.
   std::vector<NodeId> holders_of(Partition partition) const;
   // The partitions of which both this node and the other hold copies, in order.
   std::vector<Partition> shared_with(NodeId other) const;
-  // Who stands in for owners: all nodes outside the lists, in the order in which a walk clockwise meets them.
-  std::vector<NodeId> stand_ins(Partition partition) const;
+  // Returns the nodes that stand in for this site's owners. They are the site's nodes outside the lists, in
+  // the order in which a walk clockwise meets them.
+  std::vector<NodeId> stand_ins(Partition partition, SiteNumber site) const;
+
+  SiteNumber own_site() const { return own_site_; }
+  // Returns kNoSite for a member whose site has left. If there is only one site, every node counts as in it.
+  SiteNumber site_of(NodeId node) const {
+    if (sites_.empty()) return own_site_;
+    const auto found = sites_.find(node);
+    return found == sites_.end() ? kNoSite : found->second;
+  }
+  // Orders nodes by their distance from this one. The own site comes first, whatever the round trips are.
+  std::pair<bool, Duration> distance(NodeId node) const { return {!is_in_own_site(node), round_trip(node)}; }
+  bool is_in_own_site(NodeId node) const { return site_of(node) == own_site_; }
 
   bool is_reachable(NodeId node) const { return node == self_ || view_.is_reachable(node); }
   bool is_silent(NodeId node) const { return view_.is_silent(node); }
@@ -63,12 +78,12 @@ class RingView {
   Status unreachable(NodeId node) const;
 
   // How many owners a read with the default r of any bucket is sure to meet one of: N - r + 1, where r is the
-  // smallest default. Ring changes use this count. A get is confirmed by fewer
+  // smallest default of a global bucket. Ring changes use this count. A get is confirmed by fewer
   // (replication/coordinator/gets.cc).
   uint32_t holders_for_confirmation(uint32_t owners) const;
   // From how many whole owners one must have heard so as to have all that was acknowledged, and all that was
-  // confirmed to a get: max(N - w + 1, r), with the smallest w and the largest r that any bucket has by
-  // default.
+  // confirmed to a get: max(N - w + 1, r), with the smallest w and the largest r that any global bucket has
+  // by default. See site_counts.h for local writes.
   uint32_t holders_to_hear(uint32_t owners) const;
   // The same two of such a list, as far as it has owners that haven't been declared lost: the others will
   // never say anything.
@@ -80,12 +95,15 @@ class RingView {
   uint32_t partitions_short_of_owners() const;
 
  private:
-  std::vector<NodeId> nodes_of(std::span<const uint16_t> list) const;
+  std::vector<NodeId> nodes_of(std::span<const uint16_t> list, SiteNumber site) const;
+  void learn_sites();
+  void add_stand_ins(const OwnerTable& table, Partition partition, std::vector<NodeId>& found) const;
 
   const NodeId self_;
   const TokenFunction token_;
   const Ring* ring_;
-  size_t nodes_on_ring_ = 0;  // members with partitions in the present table
+  std::unordered_map<NodeId, SiteNumber> sites_;  // It is empty if all members are in one site.
+  SiteNumber own_site_ = kNoSite;
   bool has_lost_members_ = false;
   std::vector<Partition> held_;  // of which this node holds copies, in order
   RecordHasher hasher_;

@@ -84,7 +84,7 @@ size_t Replica::bytes_of(const Change& change) {
   return merge->put.key.size() + place.storage_key.size() + merge->put.record->size();
 }
 
-void Replica::on(StampPut put, Time now, WallMicros wall_now, MessageOutbox& outbox) {
+void Replica::on(StampPut&& put, Time now, WallMicros wall_now, MessageOutbox& outbox) {
   store_.prefetch(put.place);
   if (Status status = check_owned(put.place, put.key); !status.ok())
     return refuse(put, std::move(status), outbox);
@@ -92,7 +92,7 @@ void Replica::on(StampPut put, Time now, WallMicros wall_now, MessageOutbox& out
   take(std::move(put), now, wall_now, outbox);
 }
 
-void Replica::on(NodeId from, ReplicaPut put, Time now, WallMicros wall_now, MessageOutbox& outbox) {
+void Replica::on(NodeId from, ReplicaPut&& put, Time now, WallMicros wall_now, MessageOutbox& outbox) {
   if (from != settings_.self) put.place = place_of(settings_.placement, put.bucket, put.key);
   store_.prefetch(put.place);
   Change change = Merge{from, std::move(put), {}};

@@ -61,9 +61,9 @@ class Replica {
   void refuse_puts(std::string reason) { puts_refused_ = std::move(reason); }
   void take_puts() { puts_refused_.clear(); }
 
-  void on(StampPut put, Time now, WallMicros wall_now, MessageOutbox& outbox);
-  void on(NodeId from, ReplicaPut put, Time now, WallMicros wall_now, MessageOutbox& outbox);
-  void on(NodeId from, ReplicaGet get, Time now, MessageOutbox& outbox);
+  void on(StampPut&& put, Time now, WallMicros wall_now, MessageOutbox& outbox);
+  void on(NodeId from, ReplicaPut&& put, Time now, WallMicros wall_now, MessageOutbox& outbox);
+  void on(NodeId from, ReplicaGet&& get, Time now, MessageOutbox& outbox);
   void on(NodeId from, ReplicaScan scan, Time now, MessageOutbox& outbox);
   void on(EraseRecord erase, Time now, WallMicros wall_now, MessageOutbox& outbox);
   void on(KeyStep step, Moment moment, MessageOutbox& outbox);

@@ -77,7 +77,7 @@ Status Replica::not_whole() const {
                          "--accept-loss` serves what is left"));
 }
 
-void Replica::on(NodeId from, ReplicaGet get, Time now, MessageOutbox& outbox) {
+void Replica::on(NodeId from, ReplicaGet&& get, Time now, MessageOutbox& outbox) {
   if (from != settings_.self) get.place = place_of(settings_.placement, get.bucket, get.key);
   Get waiting{from, std::move(get), {}};
   const ReplicaGet& asked = waiting.get;

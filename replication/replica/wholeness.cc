@@ -5,8 +5,10 @@
 #include <span>
 #include <utility>
 
+#include "base/plants.h"
 #include "base/text.h"
 #include "replication/protocol/quorum.h"
+#include "replication/protocol/site_counts.h"
 #include "storage/recovery.h"
 
 namespace ringkv {
@@ -26,6 +28,19 @@ bool suffice(const std::map<NodeId, bool>& sources, const Ring& ring, std::span<
   const auto whole = static_cast<size_t>(
       std::count_if(sources.begin(), sources.end(), [](const auto& source) { return source.second; }));
   return whole >= needed || sources.size() >= std::max(needed, others);
+}
+
+// A local write may not have left the site yet.
+bool suffice_in_site(const std::map<NodeId, bool>& sources, const Ring& ring, std::span<const uint16_t> list,
+                     SiteNumber site) {
+  if (!ring.has_scopes() || planted(Plant::kWholeFromFar)) return true;
+  const auto unheard = std::count_if(list.begin(), list.end(), [&](uint16_t position) {
+    const Member& owner = ring.member(position);
+    return ring.site_of(position) == site && !owner.lost && !sources.contains(owner.node);
+  });
+  const auto is_whole = [&sources](NodeId owner) { return sources.contains(owner) && sources.at(owner); };
+  // This node is never its own source.
+  return unheard <= 1 || lacking_in_site(ring, list, site, LocalQuorums::kWrites, is_whole) == 0;
 }
 
 }  // namespace
@@ -91,7 +106,7 @@ void Wholeness::forget_foreign(const Ring& ring, NodeId self) {
 }
 
 bool Wholeness::on_round(const std::vector<Partition>& partitions, NodeId source, const Ring& ring,
-                         const std::set<Partition>& incomplete_there) {
+                         const std::set<Partition>& incomplete_there, SiteNumber own_site) {
   if (incomplete_count_ == 0) return false;
   bool some = false;
   for (const Partition partition : partitions) {
@@ -101,7 +116,7 @@ bool Wholeness::on_round(const std::vector<Partition>& partitions, NodeId source
     if (!incomplete_[partition] || !is_read) continue;
     std::map<NodeId, bool>& sources = rounds_[partition];
     sources[source] |= !incomplete_there.contains(partition);
-    if (!suffice(sources, ring, list)) continue;
+    if (!suffice(sources, ring, list) || !suffice_in_site(sources, ring, list, own_site)) continue;
     make_whole(partition);
     some = true;
   }

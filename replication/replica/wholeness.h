@@ -2,6 +2,7 @@
 // from at least N - w + 1 other owners since its data there was new, wiped, damaged or restored from an old
 // copy: so many that every acknowledged write is held by one of them (w: the smallest default of any bucket).
 // They must be whole themselves, unless they are all others that there are (as with three copies).
+// They must also include the site count of the node's own site, or all its other owners (site_counts.h).
 // Until then it takes writes and doesn't count for reads. A plain restart changes nothing.
 //
 // Decides; what it decides is put on disk by its caller. Loop thread.
@@ -41,7 +42,7 @@ class Wholeness {
   // A round from `source` has ended and covers these partitions; it counts for those that gets ask the source
   // for. True when one became whole by it.
   bool on_round(const std::vector<Partition>& partitions, NodeId source, const Ring& ring,
-                const std::set<Partition>& incomplete_there = {});
+                const std::set<Partition>& incomplete_there = {}, SiteNumber own_site = kNoSite);
   // Rounds from it, or into this node, that were counted don't count any more: it has another life, or lost
   // data.
   void forget_rounds_from(NodeId source);

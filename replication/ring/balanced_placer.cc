@@ -21,16 +21,27 @@ struct Nodes {
   WeightedNodes weighted;
 };
 
+WeightedNodes weighted_nodes(const std::vector<const Member*>& members) {
+  WeightedNodes nodes;
+  std::vector<std::string_view> racks;
+  for (const Member* member : members) {
+    nodes.weights.push_back(member->weight);
+    racks.push_back(member->rack);
+  }
+  nodes.rack_of = number_racks(racks);
+  nodes.host_of = number_hosts(members);
+  return nodes;
+}
+
 Nodes nodes_of(const std::vector<Member>& members) {
   Nodes nodes;
-  std::vector<std::string_view> racks;
+  std::vector<const Member*> placed;
   for (size_t i = 0; i < members.size(); ++i) {
     if (members[i].status == MemberStatus::kLeaving) continue;
     nodes.position.push_back(static_cast<uint16_t>(i));
-    nodes.weighted.weights.push_back(members[i].weight);
-    racks.push_back(members[i].rack);
+    placed.push_back(&members[i]);
   }
-  nodes.weighted.rack_of = number_racks(racks);
+  nodes.weighted = weighted_nodes(placed);
   return nodes;
 }
 
@@ -63,17 +74,15 @@ std::vector<int64_t> rises(const TargetLoads& targets, const std::vector<Member>
                            uint32_t replicas) {
   std::vector<bool> owned(previous_members.size(), false);
   for (const uint16_t owner : previous) owned[owner] = true;
-  WeightedNodes before;
-  std::vector<std::string_view> racks;
+  std::vector<const Member*> before;
   std::vector<uint32_t> node_now;
   for (size_t i = 0; i < previous_members.size(); ++i) {
     if (!owned[i]) continue;
-    before.weights.push_back(previous_members[i].weight);
-    racks.push_back(previous_members[i].rack);
+    before.push_back(&previous_members[i]);
     node_now.push_back(node_of[i]);
   }
-  before.rack_of = number_racks(racks);
-  const TargetLoads targets_before = target_loads(before, static_cast<uint32_t>(previous.size()), replicas);
+  const TargetLoads targets_before =
+      target_loads(weighted_nodes(before), static_cast<uint32_t>(previous.size()), replicas);
 
   std::vector<int64_t> rise = targets.load;
   for (size_t i = 0; i < node_now.size(); ++i) {
@@ -88,8 +97,8 @@ std::vector<int64_t> rises(const TargetLoads& targets, const std::vector<Member>
 // and the evaluation of changes, would go on for half the ring.
 class Seeding {
  public:
-  Seeding(const TargetLoads& targets, const std::vector<uint32_t>& rack_of, std::vector<uint32_t>& owners)
-      : targets_(targets), rack_of_(rack_of), owners_(owners), owned_(rack_of.size(), 0) {
+  Seeding(const TargetLoads& targets, const WeightedNodes& nodes, std::vector<uint32_t>& owners)
+      : targets_(targets), nodes_(nodes), owners_(owners), owned_(nodes.rack_of.size(), 0) {
     for (const uint32_t owner : owners_) {
       if (owner != kNobody) ++owned_[owner];
     }
@@ -111,23 +120,10 @@ class Seeding {
 
   // Whether each round of a list can be filled by nodes that own enough to be met often.
   bool walks_end_soon() const {
-    std::vector<size_t> nodes_in_rack(owned_.size(), 0);  // there are no more racks than nodes
-    std::vector<size_t> often_met(owned_.size(), 0);
-    for (uint32_t node = 0; node < owned_.size(); ++node) {
-      ++nodes_in_rack[rack_of_[node]];
-      often_met[rack_of_[node]] += is_short(node) ? 0 : 1;
-    }
-    const auto racks_above = [](const std::vector<size_t>& sizes, size_t round) {
-      return static_cast<size_t>(
-          std::count_if(sizes.begin(), sizes.end(), [&](size_t size) { return size > round; }));
-    };
-    size_t missing = targets_.copies;
-    for (size_t round = 0; missing > 0; ++round) {
-      const size_t needed = std::min(missing, racks_above(nodes_in_rack, round));
-      if (racks_above(often_met, round) < needed) return false;
-      missing -= needed;
-    }
-    return true;
+    RackRounds::Nodes on_trial{nodes_.rack_of, std::vector<bool>(owned_.size(), true), nodes_.host_of};
+    const RackRounds of_all(on_trial, targets_.copies);
+    for (uint32_t node = 0; node < owned_.size(); ++node) on_trial.on_ring[node] = !is_short(node);
+    return RackRounds(on_trial, targets_.copies).has_rounds_of(of_all);
   }
 
   // Gives the node a partition in each of `count` equal parts of the ring, of whoever has most to spare
@@ -155,7 +151,7 @@ class Seeding {
   }
 
   const TargetLoads& targets_;
-  const std::vector<uint32_t>& rack_of_;
+  const WeightedNodes& nodes_;
   std::vector<uint32_t>& owners_;
   std::vector<int64_t> owned_;
 };
@@ -183,12 +179,13 @@ OwnerTable place_balanced(const std::vector<Member>& previous_members, const Own
     owners = founding_table(rack_of, targets, partitions);
     lists_before.clear();
   }
-  Seeding(targets, rack_of, owners).seed_all();
+  Seeding(targets, nodes.weighted, owners).seed_all();
 
   TrialTable table({.rack_of = rack_of,
                     .targets = targets,
                     .allowances = rises(targets, previous_members, previous, node_of, replicas),
-                    .lists_before = std::move(lists_before)},
+                    .lists_before = std::move(lists_before),
+                    .host_of = nodes.weighted.host_of},
                    std::move(owners));
   Rebalancer rebalancer(table, founding ? 0 : kMoveCost);
   rebalancer.fill();

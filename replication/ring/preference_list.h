@@ -17,10 +17,16 @@ namespace ringkv {
 std::vector<uint16_t> preference_lists(const OwnerTable& owners, const std::vector<Member>& members,
                                        uint32_t copies);
 
-// Of an owner by the next list: whether a change waits until it has taken the partition over. So it does for
-// who gains a copy, and where the list grows shorter for all that stay in it (takeover.h).
-constexpr bool takes_over(bool is_gained, size_t present_copies, size_t next_copies) {
-  return is_gained || next_copies < present_copies;
-}
+// Returns RackRounds::Nodes::host_of for these members. Equal host names in two racks count as two hosts.
+std::vector<uint32_t> number_hosts(const std::vector<const Member*>& members);
+
+// Joins the lists of all sites. The site that comes first rotates with the partition, so that each site has
+// the first owner of an equal share of the keys.
+std::vector<uint16_t> preference_lists(const std::vector<SiteTable>& tables,
+                                       const std::vector<Member>& members);
+
+// Whether a change waits until an owner of the next list has taken the partition over. It does if the owner
+// gains the copy. It also does for the owners that stay, if some site's list grows shorter (takeover.h).
+constexpr bool takes_over(bool is_gained, bool lists_shrink) { return is_gained || lists_shrink; }
 
 }  // namespace ringkv

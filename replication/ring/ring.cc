@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/ring/sites.h"
 #include "replication/ring/preference_list.h"
 
 namespace ringkv {
@@ -11,19 +12,47 @@ Ring::Ring(RingDescription description, TokenFunction token)
       encoded_(encode_ring_description(description_)),
       digest_(ring_digest(encoded_)),
       token_(token),
-      present_(lists_of(description_.owners, description_.members, description_.replicas)),
-      copies_held_(description_.members.size(), 0) {
+      present_(lists_of(preference_lists(site_tables(description_), description_.members))),
+      copies_held_(description_.members.size(), 0),
+      has_scopes_(description_.features.contains(kSitesFeature) || uses_sites(description_)) {
   if (const std::optional<RingChange>& change = description_.change) {
-    next_ = lists_of(change->owners, change->members, change->replicas);
+    next_ = lists_of(preference_lists(site_tables(*change), change->members));
     for (uint16_t& position : next_.positions) position = present_position(change->members[position].name);
   }
   for (const uint16_t position : present_.positions) ++copies_held_[position];
+  find_sites();
 }
 
-Ring::Lists Ring::lists_of(const OwnerTable& owners, const std::vector<Member>& members, uint32_t replicas) {
-  Lists lists{preference_lists(owners, members, replicas), 0};
-  lists.copies = static_cast<uint32_t>(lists.positions.size() / owners.size());
-  return lists;
+Ring::Lists Ring::lists_of(std::vector<uint16_t> positions) const {
+  const auto copies = static_cast<uint32_t>(positions.size() / partitions());
+  return {std::move(positions), copies};
+}
+
+// A site has equally many owners in every list, so the first list shows its copies.
+void Ring::find_sites() {
+  site_of_.assign(description_.members.size(), kNoSite);
+  for (SiteLabel& label : all_sites(description_)) {
+    for (size_t position = 0; position < site_of_.size(); ++position) {
+      if (description_.members[position].site == label.name) site_of_[position] = label.number;
+    }
+    const auto copies_in = [&](std::span<const uint16_t> list) {
+      const auto is_in_site = [&](uint16_t position) { return site_of_[position] == label.number; };
+      return static_cast<uint32_t>(std::count_if(list.begin(), list.end(), is_in_site));
+    };
+    sites_.push_back({label.number, std::move(label.name), copies_in(preference_list(0)),
+                      copies_in(next_preference_list(0))});
+  }
+}
+
+const Ring::Site* Ring::find_site(SiteNumber number) const {
+  const auto found = std::find_if(sites_.begin(), sites_.end(),
+                                  [number](const Site& site) { return site.number == number; });
+  return found == sites_.end() ? nullptr : &*found;
+}
+
+bool Ring::lists_shrink() const {
+  return std::any_of(sites_.begin(), sites_.end(),
+                     [](const Site& site) { return site.next_copies < site.present_copies; });
 }
 
 uint16_t Ring::present_position(std::string_view name) const {

@@ -30,8 +30,9 @@ class Ring {
     return partition(group_digest_of(bucket, key, known == nullptr ? Separator() : known->separator));
   }
 
-  // min(N, members with partitions) owners in order of acceptance, as positions in description().members. By
-  // the present table, and by the one that a change under way leads to (without a change: the same).
+  // Returns the owners as positions in description().members. Each site has min(its copies, its members with
+  // partitions) of them, in order of acceptance. The sites follow each other in an order that rotates with
+  // the partition. The next list is the one that a change under way leads to, and else the present one.
   std::span<const uint16_t> preference_list(Partition partition) const { return present_.of(partition); }
   std::span<const uint16_t> next_preference_list(Partition partition) const {
     return description_.change ? next_.of(partition) : present_.of(partition);
@@ -52,6 +53,25 @@ class Ring {
 
   const Member& member(uint16_t position) const { return description_.members[position]; }
 
+  struct Site {
+    SiteNumber number = kNoSite;
+    std::string name;
+    uint32_t present_copies = 0;  // in each present list; 0 while the site joins
+    uint32_t next_copies = 0;     // in each next list; 0 while it leaves
+
+    // A site serves local requests only while it is in every write list.
+    bool serves() const { return present_copies > 0 && next_copies > 0; }
+  };
+  // In order of their numbers.
+  const std::vector<Site>& sites() const { return sites_; }
+  const Site* find_site(SiteNumber number) const;
+  // Returns kNoSite for a member whose site has left.
+  SiteNumber site_of(uint16_t position) const { return site_of_[position]; }
+  // Whether the ring has recorded kSitesFeature.
+  bool has_scopes() const { return has_scopes_; }
+  // True while a change lowers the number of copies in some site.
+  bool lists_shrink() const;
+
   // Share of all replica copies that a member holds, 0 to 1.
   double share(uint16_t position) const;
 
@@ -67,7 +87,8 @@ class Ring {
   };
   uint16_t present_position(std::string_view name) const;
   bool is_on(std::span<const uint16_t> list, NodeId node) const;
-  static Lists lists_of(const OwnerTable& owners, const std::vector<Member>& members, uint32_t replicas);
+  Lists lists_of(std::vector<uint16_t> positions) const;
+  void find_sites();
 
   RingDescription description_;
   std::string encoded_;
@@ -76,6 +97,9 @@ class Ring {
   Lists present_;
   Lists next_;                         // while a change is under way
   std::vector<uint32_t> copies_held_;  // by member, in the present lists
+  std::vector<Site> sites_;
+  std::vector<SiteNumber> site_of_;  // by member
+  bool has_scopes_ = false;
 };
 
 }  // namespace ringkv

@@ -56,9 +56,8 @@ void bound_racks(std::vector<Rack>& racks, uint32_t copies, int64_t load_max) {
   }
 }
 
-}  // namespace
-
-TargetLoads target_loads(const WeightedNodes& nodes, uint32_t partitions, uint32_t replicas) {
+// Takes each node for a host of its own.
+TargetLoads loads_by_rack(const WeightedNodes& nodes, uint32_t partitions, uint32_t replicas) {
   const size_t count = nodes.weights.size();
   const int64_t load_max = int64_t{partitions} * kLoadUnitsPerCopy;  // of one node: each partition once
   const int64_t level_max = load_max << kLevelBits;
@@ -91,6 +90,54 @@ TargetLoads target_loads(const WeightedNodes& nodes, uint32_t partitions, uint32
     const int64_t rack_level =
         lowest_level(level_max, bounded(rack, level), [&](int64_t at) { return unbounded(rack, at); });
     for (const size_t node : rack.nodes) targets.load[node] = load_at(rack_level, weights[node], load_max);
+  }
+  return targets;
+}
+
+using Hosts = std::vector<std::vector<size_t>>;  // the nodes of each
+
+// The copies are placed tier by tier, as in RackRounds.
+std::vector<int64_t> loads_of_hosts(const Hosts& hosts, const WeightedNodes& nodes, uint32_t partitions,
+                                    uint32_t copies) {
+  std::vector<int64_t> loads(hosts.size(), 0);
+  for (size_t tier = 0; copies > 0; ++tier) {
+    WeightedNodes in_tier;
+    std::vector<size_t> numbers;
+    for (size_t host = 0; host < hosts.size(); ++host) {
+      if (hosts[host].size() <= tier) continue;
+      numbers.push_back(host);
+      in_tier.rack_of.push_back(nodes.rack_of[hosts[host].front()]);
+      double& weight = in_tier.weights.emplace_back(0);
+      for (const size_t node : hosts[host]) weight += nodes.weights[node];
+    }
+    const TargetLoads placed = loads_by_rack(in_tier, partitions, copies);
+    for (size_t i = 0; i < numbers.size(); ++i) loads[numbers[i]] += placed.load[i];
+    copies -= placed.copies;
+  }
+  return loads;
+}
+
+}  // namespace
+
+TargetLoads target_loads(const WeightedNodes& nodes, uint32_t partitions, uint32_t replicas) {
+  if (nodes.host_of.empty()) return loads_by_rack(nodes, partitions, replicas);
+  const size_t count = nodes.weights.size();
+  const int64_t load_max = int64_t{partitions} * kLoadUnitsPerCopy;
+  TargetLoads targets{.copies = static_cast<uint32_t>(std::min<size_t>(replicas, count)),
+                      .load = std::vector<int64_t>(count, 0)};
+  Hosts hosts(count);
+  for (size_t node = 0; node < count; ++node) hosts[nodes.host_of[node]].push_back(node);
+  const std::vector<int64_t> host_loads = loads_of_hosts(hosts, nodes, partitions, targets.copies);
+  const auto load_of = [&](size_t node, int64_t level) {
+    return load_at(level, fixed_weight(nodes.weights[node]), load_max);
+  };
+  for (size_t host = 0; host < hosts.size(); ++host) {
+    const int64_t level = lowest_level(load_max << kLevelBits, host_loads[host], [&](int64_t at) {
+      int64_t load = 0;
+      for (const size_t node : hosts[host]) load += load_of(node, at);
+      return load;
+    });
+    for (const size_t node : hosts[host]) targets.load[node] = load_of(node, level);
   }
   return targets;
 }

@@ -2,6 +2,7 @@
 //
 // A node holds a partition at most once, and the rounds of the rack rule fix how many copies a rack holds at
 // least and at most. Within those bounds the largest load by weight is as small as it can be.
+// Where nodes share hosts, these bounds apply to the hosts, and each host divides its load by weight.
 #pragma once
 
 #include <cstdint>
@@ -15,6 +16,7 @@ inline constexpr int64_t kLoadUnitsPerCopy = 16;
 struct WeightedNodes {
   std::vector<uint32_t> rack_of;  // small numbers, equal for equal racks
   std::vector<double> weights;
+  std::vector<uint32_t> host_of = {};  // as in RackRounds::Nodes
 };
 
 struct TargetLoads {

@@ -21,6 +21,7 @@ class TrialTable {
     TargetLoads targets;
     std::vector<int64_t> allowances;     // copies that each node may newly hold at no cost
     std::vector<uint32_t> lists_before;  // one after another, of equal size; kNobody for a node that left
+    std::vector<uint32_t> host_of = {};  // as in RackRounds::Nodes
   };
 
   struct Change {

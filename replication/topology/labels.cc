@@ -1,5 +1,7 @@
 #include "replication/topology/labels.h"
 
+#include <functional>
+
 #include "base/text.h"
 #include "replication/topology/member_tables.h"
 
@@ -9,14 +11,15 @@ namespace {
 std::string text_of(const std::string& rack) { return rack; }
 std::string text_of(double weight) { return cat(weight); }
 
-template <class Label>
-Status check_label(std::string_view flag, const std::optional<Label>& given, Label Member::*label,
+// `label` is a field or a getter of Member.
+template <class Label, class Getter>
+Status check_label(std::string_view flag, const std::optional<Label>& given, Getter label,
                    const RingDescription& ring, const Member& self) {
-  if (!given || *given == self.*label) return {};
+  if (!given || *given == std::invoke(label, self)) return {};
   const Member* after = ring.change ? find_in(ring.change->members, self.name) : nullptr;
-  if (after != nullptr && after->*label == *given) return {};
+  if (after != nullptr && std::invoke(label, *after) == *given) return {};
   const std::string wanted = text_of(*given);
-  const std::string holds = text_of(self.*label);
+  const std::string holds = text_of(std::invoke(label, self));
   return invalid_argument(cat(self.name, " has ", flag, " ", holds, " in the ring (epoch ", ring.epoch,
                               "), and was started with --", flag, " ", wanted, ": start it with --", flag,
                               " ", holds, " or without the flag. To change it: `kvctl plan ", flag, " ",
@@ -24,14 +27,49 @@ Status check_label(std::string_view flag, const std::optional<Label>& given, Lab
                               " ", wanted));
 }
 
+Status check_own_site(const std::optional<std::string>& given, const RingDescription& ring,
+                      const Member& self) {
+  if (!given || *given == self.site) return {};
+  return invalid_argument(cat(
+      self.name, " is in site ", self.site, " in the ring (epoch ", ring.epoch,
+      "), and was started with --site ", escaped(*given), ". If the site was renamed, start it with --site ",
+      self.site, " or without the flag. To move to another site, the node must leave (`kvctl plan leave ",
+      self.name, "`), and then join with an empty data directory"));
+}
+
 }  // namespace
 
 Status check_labels(const LabelsGiven& given, const RingDescription& ring, NodeId self) {
   const Member* member = ring.find_member(self);
   if (member == nullptr) return {};
+  if (Status status = check_own_site(given.site, ring, *member); !status.ok()) return status;
+  if (Status status = check_label("host", given.host, &Member::host_name, ring, *member); !status.ok())
+    return status;
   if (Status status = check_label("rack", given.rack, &Member::rack, ring, *member); !status.ok())
     return status;
   return check_label("weight", given.weight, &Member::weight, ring, *member);
 }
+
+Status check_site_and_host(const std::string& site, const std::string& host) {
+  if (Status status = site.empty() ? Status() : check_name("site", site); !status.ok()) return status;
+  return host.empty() ? Status() : check_name("host", host);
+}
+
+void set_site_and_host(Member& member, const std::string& site, const std::string& host) {
+  if (!site.empty()) member.site = site;
+  member.host = host == member.name ? "" : host;
+}
+
+Status check_same_site_and_host(const Member& member, const std::string& site, const std::string& host) {
+  const bool has_other_site = !site.empty() && site != member.site;
+  if (!has_other_site && (host.empty() || host == member.host_name())) return {};
+  return invalid_argument(cat(
+      "member ", member.name, " is in site ", member.site, " on host ", member.host_name(),
+      ", but the joining node has the same name with ", has_other_site ? "--site " + site : "--host " + host,
+      ". To replace that member, use its --site and --host, or leave both out. To add a "
+      "node, choose another name with --name (Options::name)"));
+}
+
+bool is_labelled(const Member& member) { return member.site != kFirstSiteName || !member.host.empty(); }
 
 }  // namespace ringkv

@@ -13,10 +13,22 @@ namespace ringkv {
 struct LabelsGiven {
   std::optional<std::string> rack;
   std::optional<double> weight;
+  std::optional<std::string> site = {};
+  std::optional<std::string> host = {};
 };
 
 // INVALID_ARGUMENT names both labels and what to do. While a change is under way both what holds and what it
 // leads to are right; who is no member is judged elsewhere.
 Status check_labels(const LabelsGiven& given, const RingDescription& ring, NodeId self);
+
+// In these three, an empty site or host is one that was not given.
+Status check_site_and_host(const std::string& site, const std::string& host);
+// A host with the member's own name is stored as none.
+void set_site_and_host(Member& member, const std::string& site, const std::string& host);
+// INVALID_ARGUMENT if an empty directory with these labels can't take the member's place.
+Status check_same_site_and_host(const Member& member, const std::string& site, const std::string& host);
+
+// True if a ring needs kSitesFeature to list this member.
+bool is_labelled(const Member& member);
 
 }  // namespace ringkv

@@ -40,6 +40,20 @@ OwnerTable renumbered(const OwnerTable& owners, const std::vector<Member>& befor
   return table;
 }
 
+void renumber_tables(RingDescription& ring, const std::vector<Member>& before) {
+  ring.owners = renumbered(ring.owners, before, ring.members);
+  for (SiteTable& table : ring.other_sites) table.owners = renumbered(table.owners, before, ring.members);
+}
+
+std::vector<bool> owning_members(const RingDescription& ring) {
+  std::vector<bool> owns(ring.members.size());
+  for (const uint16_t owner : ring.owners) owns[owner] = true;
+  for (const SiteTable& table : ring.other_sites) {
+    for (const uint16_t owner : table.owners) owns[owner] = true;
+  }
+  return owns;
+}
+
 std::string names_of(const std::vector<Member>& members) {
   std::vector<std::string> names;
   for (const Member& member : members) names.push_back(member.name);

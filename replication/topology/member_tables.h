@@ -18,6 +18,12 @@ void insert_in_order(std::vector<Member>& members, const Member& member);
 OwnerTable renumbered(const OwnerTable& owners, const std::vector<Member>& before,
                       const std::vector<Member>& after);
 
+// The same for all sites' tables, after the ring's members have changed from `before`.
+void renumber_tables(RingDescription& ring, const std::vector<Member>& before);
+
+// Says for each member whether it owns a partition in its site's present table.
+std::vector<bool> owning_members(const RingDescription& ring);
+
 // "n1, n2, n3"; "none".
 std::string names_of(const std::vector<Member>& members);
 

@@ -7,10 +7,12 @@
 #include <tuple>
 
 #include "base/ring/plan_step.h"
+#include "base/ring/sites.h"
 #include "base/text.h"
 #include "replication/protocol/ring_view.h"
 #include "replication/ring/preference_list.h"
 #include "replication/topology/member_tables.h"
+#include "replication/topology/site_warnings.h"
 
 namespace ringkv {
 namespace {
@@ -20,30 +22,43 @@ const RingChange* ahead_of(const RingDescription& ring) {
   return ring.plan ? &ring.plan->leads_to : nullptr;
 }
 
-// The owners of every partition by one table, in order of preference.
+// The owners of every partition in all sites, in order of preference.
 class Lists {
  public:
-  Lists(const OwnerTable& owners, const std::vector<Member>& members, uint32_t replicas)
-      : members_(members),
-        positions_(preference_lists(owners, members, replicas)),
-        copies_(positions_.size() / owners.size()) {}
+  template <class Layout>
+  explicit Lists(const Layout& layout)
+      : members_(layout.members),
+        positions_(preference_lists(site_tables(layout), layout.members)),
+        copies_(positions_.size() / layout.owners.size()),
+        sites_(site_copies(site_tables(layout), layout.members)) {}
 
   std::vector<const Member*> of(Partition partition) const {
     std::vector<const Member*> list;
     for (size_t i = 0; i < copies_; ++i) list.push_back(&members_[positions_[partition * copies_ + i]]);
     return list;
   }
-  size_t copies() const { return copies_; }
-  std::set<std::string> racks() const {
-    std::set<std::string> racks;
-    for (const uint16_t position : positions_) racks.insert(members_[position].rack);
+  const std::vector<SiteCopies>& sites() const { return sites_; }
+  // By site.
+  std::map<std::string, std::set<std::string>> racks() const {
+    std::map<std::string, std::set<std::string>> racks;
+    for (const uint16_t position : std::set<uint16_t>(positions_.begin(), positions_.end()))
+      racks[members_[position].site].insert(members_[position].rack);
     return racks;
+  }
+  // As Ring::lists_shrink.
+  bool shrink_to(const Lists& next) const {
+    return std::any_of(sites_.begin(), sites_.end(), [&next](const SiteCopies& site) {
+      return std::none_of(next.sites_.begin(), next.sites_.end(), [&site](const SiteCopies& after) {
+        return after.name == site.name && after.copies >= site.copies;
+      });
+    });
   }
 
  private:
   const std::vector<Member>& members_;
   const std::vector<uint16_t> positions_;
   const size_t copies_;
+  const std::vector<SiteCopies> sites_;
 };
 
 bool is_in(const std::vector<const Member*>& list, const Member* one) {
@@ -53,6 +68,11 @@ bool is_in(const std::vector<const Member*>& list, const Member* one) {
 // In `list` and not in `other`.
 std::vector<const Member*> without(std::vector<const Member*> list, const std::vector<const Member*>& other) {
   std::erase_if(list, [&](const Member* one) { return is_in(other, one); });
+  return list;
+}
+
+std::vector<const Member*> only_in(const std::string& site, std::vector<const Member*> list) {
+  std::erase_if(list, [&](const Member* one) { return one->site != site; });
   return list;
 }
 
@@ -69,19 +89,18 @@ Status check_gone(const PlanReplace& replace, const Member& old, const CommitSig
 }
 
 std::vector<const Member*> taking_over(const std::vector<const Member*>& present,
-                                       const std::vector<const Member*>& next) {
+                                       const std::vector<const Member*>& next, bool lists_shrink) {
   std::vector<const Member*> all = next;
-  std::erase_if(
-      all, [&](const Member* one) { return !takes_over(!is_in(present, one), present.size(), next.size()); });
+  std::erase_if(all, [&](const Member* one) { return !takes_over(!is_in(present, one), lists_shrink); });
   return all;
 }
 
 Status check_no_gain_of_lost(const RingDescription& ring) {
-  const RingChange& ahead = ring.plan->leads_to;
-  const Lists present(ring.owners, ring.members, ring.replicas);
-  const Lists next(ahead.owners, ahead.members, ahead.replicas);
+  const Lists present(ring);
+  const Lists next(ring.plan->leads_to);
+  const bool lists_shrink = present.shrink_to(next);
   for (Partition partition = 0; partition < ring.partitions(); ++partition) {
-    for (const Member* gaining : taking_over(present.of(partition), next.of(partition))) {
+    for (const Member* gaining : taking_over(present.of(partition), next.of(partition), lists_shrink)) {
       if (!gaining->lost) continue;
       const char* would =
           is_in(present.of(partition), gaining) ? "keep copies while their number shrinks" : "get copies";
@@ -95,17 +114,13 @@ Status check_no_gain_of_lost(const RingDescription& ring) {
 class Outline {
  public:
   Outline(const RingDescription& ring, const RingChange& ahead, const PlanSight& sight)
-      : ring_(ring),
-        ahead_(ahead),
-        sight_(sight),
-        present_(ring.owners, ring.members, ring.replicas),
-        next_(ahead.owners, ahead.members, ahead.replicas) {}
+      : ring_(ring), ahead_(ahead), sight_(sight), present_(ring), next_(ahead) {}
 
   void fill(PlanOutline& outline) {
     for (Partition partition = 0; partition < ring_.partitions(); ++partition) look_at(partition);
     for (auto& [who, partitions] : shares_) {
-      const auto& [from, to, counted_at] = who;
-      outline.shares.push_back({from, to, counted_at, std::move(partitions)});
+      const auto& [from, to, counted_at, crosses_sites] = who;
+      outline.shares.push_back({from, to, counted_at, std::move(partitions), crosses_sites});
     }
     PlanReport& report = outline.report;
     report.below_n = below_n_;
@@ -121,30 +136,50 @@ class Outline {
     std::vector<const Member*> live;
     std::copy_if(present.begin(), present.end(), std::back_inserter(live),
                  [this](const Member* owner) { return sight_.is_reachable(owner->node); });
-    if (live.size() < ring_.replicas) ++below_n_;
-    look_at_racks(partition, next);
+    if (live.size() < total_replicas(ring_)) ++below_n_;
 
-    const std::vector<const Member*> gaining = without(next, present);
-    const std::vector<const Member*> losing = without(present, next);
     const bool all_lost =
         std::all_of(present.begin(), present.end(), [](const Member* owner) { return owner->lost; });
-    if (!gaining.empty() && live.empty()) ++(all_lost ? without_any_copy_ : without_live_copy_);
-    for (size_t i = 0; i < gaining.size(); ++i) {
-      const Member* from = i < losing.size() ? losing[i] : present.front();
-      const bool from_is_live = std::find(live.begin(), live.end(), from) != live.end();
-      const std::string counted_at = from_is_live ? from->name : live.empty() ? "" : live.front()->name;
-      shares_[{from->name, gaining[i]->name, counted_at}].push_back(partition);
+    if (!without(next, present).empty() && live.empty())
+      ++(all_lost ? without_any_copy_ : without_live_copy_);
+    for (const SiteCopies& site : next_.sites()) {
+      const std::vector<const Member*> next_here = only_in(site.name, next);
+      look_at_racks(partition, site, next_here);
+      add_shares(partition, present, live, next_here);
     }
-    for (const Member* member : taking_over(present, next)) gaining_.insert(member->node);
+    for (const Member* member : taking_over(present, next, lists_shrink_)) gaining_.insert(member->node);
   }
 
-  void look_at_racks(Partition partition, const std::vector<const Member*>& next) {
+  // `next` has the owners in one site. If that site has no live copy, its first new owner fetches the
+  // partition from another site, and passes it on to the others.
+  void add_shares(Partition partition, const std::vector<const Member*>& present,
+                  const std::vector<const Member*>& live, const std::vector<const Member*>& next) {
+    const std::vector<const Member*> gaining = without(next, present);
+    if (gaining.empty()) return;
+    const std::vector<const Member*> here = only_in(next.front()->site, present);
+    const std::vector<const Member*> losing = without(here, next);
+    const bool needs_other_site =
+        here.empty() || (!live.empty() && only_in(next.front()->site, live).empty());
+    for (size_t i = 0; i < gaining.size(); ++i) {
+      const Member* from = gaining.front();
+      if (!here.empty()) {
+        from = i < losing.size() ? losing[i] : here.front();
+      } else if (i == 0) {
+        from = live.empty() ? present.front() : live.front();
+      }
+      const std::string counted_at = is_in(live, from) ? from->name : live.empty() ? "" : live.front()->name;
+      shares_[{from->name, gaining[i]->name, counted_at, needs_other_site && i == 0}].push_back(partition);
+    }
+  }
+
+  void look_at_racks(Partition partition, const SiteCopies& site, const std::vector<const Member*>& next) {
     std::set<std::string> racks;
     for (const Member* owner : next) racks.insert(owner->rack);
-    const size_t possible = std::min(next_.copies(), racks_ahead_.size());
+    const size_t possible = std::min<size_t>(site.copies, racks_ahead_.at(site.name).size());
     if (racks.size() >= possible) return;
-    rack_violations_.push_back(cat("partition ", partition, " would have its copies in ", racks.size(),
-                                   " racks, where ", possible, " are possible"));
+    rack_violations_.push_back(cat("partition ", partition, " would have its copies",
+                                   in_site(next_.sites(), site), " in ", racks.size(), " racks, where ",
+                                   possible, " are possible"));
   }
 
   // Nobody's unit file knows of a plan, and a start with another label is refused (labels.h).
@@ -156,6 +191,9 @@ class Outline {
       if (now->rack != after.rack)
         all.push_back(cat(after.name, " must be started with --rack ", after.rack,
                           " from then on, or without that flag"));
+      if (now->host_name() != after.host_name())
+        all.push_back(cat(after.name, " must be started with --host ", after.host_name(),
+                          " from then on, or without that flag"));
       if (now->weight != after.weight)
         all.push_back(cat(after.name, " must be started with --weight ", after.weight,
                           " from then on, or without that flag"));
@@ -163,17 +201,30 @@ class Outline {
     return all;
   }
 
+  void warn_of_copies(std::vector<std::string>& all) const {
+    std::map<std::string, std::set<std::string>> racks_now = present_.racks();
+    for (const SiteCopies& site : next_.sites()) {
+      const std::string where = in_site(next_.sites(), site);
+      const std::set<std::string>& racks = racks_ahead_.at(site.name);
+      for (const std::string& rack : racks_now[site.name]) {
+        if (!racks.contains(rack))
+          all.push_back(cat("rack ", rack, where, " would have no copies any more: ", racks.size(),
+                            " racks are left for ", site.copies, " copies"));
+      }
+      if (site.copies < site.replicas) {
+        all.push_back(cat("each key would have ", site.copies, site.copies == 1 ? " copy" : " copies", where,
+                          " instead of ", site.replicas, ", because only that many nodes would hold data"));
+      }
+    }
+    for (std::string& line : copy_change_warnings(ring_.buckets, present_.sites(), next_.sites()))
+      all.push_back(std::move(line));
+    for (std::string& line : layout_warnings(next_.sites(), ahead_.members, "would have"))
+      all.push_back(std::move(line));
+  }
+
   std::vector<std::string> warnings() const {
     std::vector<std::string> all = changed_labels();
-    for (const std::string& rack : present_.racks()) {
-      if (!racks_ahead_.contains(rack))
-        all.push_back(cat("rack ", rack, " would have no copies any more: ", racks_ahead_.size(),
-                          " racks are left for ", next_.copies(), " copies"));
-    }
-    if (next_.copies() < ahead_.replicas) {
-      all.push_back(cat("each key would have ", next_.copies(), next_.copies() == 1 ? " copy" : " copies",
-                        " instead of ", ahead_.replicas, ", because only that many nodes would hold data"));
-    }
+    warn_of_copies(all);
     if (std::count_if(ahead_.members.begin(), ahead_.members.end(),
                       [](const Member& member) { return member.voter; }) == 2)
       all.emplace_back("with only two voters, both must be up for every later change of the cluster");
@@ -212,14 +263,32 @@ class Outline {
   const PlanSight& sight_;
   const Lists present_;
   const Lists next_;
-  const std::set<std::string> racks_ahead_ = next_.racks();
-  std::map<std::tuple<std::string, std::string, std::string>, std::vector<Partition>> shares_;
+  const bool lists_shrink_ = present_.shrink_to(next_);
+  const std::map<std::string, std::set<std::string>> racks_ahead_ = next_.racks();
+  std::map<std::tuple<std::string, std::string, std::string, bool>, std::vector<Partition>> shares_;
   std::set<NodeId> gaining_;
   uint32_t below_n_ = 0;
   uint32_t without_live_copy_ = 0;
   uint32_t without_any_copy_ = 0;
   std::vector<std::string> rack_violations_;
 };
+
+void add_site_differences(const RingDescription& ring, const RingChange& change,
+                          std::vector<std::string>& words) {
+  const std::vector<SiteLabel> sites = all_sites(ring);
+  for (const SiteLabel& site : sites) {
+    const uint32_t before = site_named(ring, site.name).replicas;
+    const uint32_t after = site_named(change, site.name).replicas;
+    if (before == 0) {
+      words.push_back(cat("site ", site.name, " is added with ", after, after == 1 ? " copy" : " copies"));
+    } else if (after == 0) {
+      words.push_back(cat("site ", site.name, " is removed"));
+    } else if (before != after) {
+      words.push_back(cat("each key has ", after, " copies", sites.size() > 1 ? " in site " + site.name : "",
+                          " instead of ", before));
+    }
+  }
+}
 
 // What a change that is begun comes to; the steps that it was drafted from are no longer there.
 std::vector<std::string> differences(const RingDescription& ring, const RingChange& change) {
@@ -235,9 +304,10 @@ std::vector<std::string> differences(const RingDescription& ring, const RingChan
       words.push_back(cat("the weight of ", member.name, " becomes ", after->weight));
     if (after != nullptr && after->rack != member.rack)
       words.push_back(cat("the rack of ", member.name, " becomes ", after->rack));
+    if (after != nullptr && after->host_name() != member.host_name())
+      words.push_back(cat("the host of ", member.name, " becomes ", after->host_name()));
   }
-  if (change.replicas != ring.replicas)
-    words.push_back(cat("each key has ", change.replicas, " copies instead of ", ring.replicas));
+  add_site_differences(ring, change, words);
   if (words.empty()) words.emplace_back("single partitions move");
   return words;
 }

@@ -1,32 +1,23 @@
 #include "replication/topology/plan_target.h"
 
 #include <algorithm>
-#include <functional>
 #include <set>
 #include <utility>
 
+#include "base/ring/sites.h"
 #include "base/text.h"
-#include "replication/ring/placer.h"
 #include "replication/topology/member_tables.h"
+#include "replication/topology/site_placement.h"
 
 namespace ringkv {
 namespace {
 
 bool is_leaving(const Member& member) { return member.status == MemberStatus::kLeaving; }
 
-// What the placer goes by.
-bool is_same_to_placer(const Member& a, const Member& b) {
-  return a.name == b.name && a.rack == b.rack && a.weight == b.weight && is_leaving(a) == is_leaving(b);
-}
-
 class Target {
  public:
   explicit Target(const RingDescription& ring)
-      : ring_(ring),
-        before_(ring.members),
-        owners_before_(ring.owners),
-        after_(ring.members),
-        replicas_(ring.replicas) {}
+      : ring_(ring), placement_{ring.members, site_tables(ring)}, after_(ring.members) {}
 
   Status operator()(const PlanJoin& step) {
     const Result<Member> joiner = find_joiner(step.name);
@@ -54,15 +45,18 @@ class Target {
       return invalid_argument(cat(step.name, " is not a member yet: there is nothing to replace"));
     const Result<Member> joiner = find_joiner(step.by);
     if (!joiner.ok()) return joiner.status();
+    if (joiner->site != (*old)->site) {
+      return invalid_argument(cat(step.by, " is in site ", joiner->site, ", so it can't replace ", step.name,
+                                  " in site ", (*old)->site));
+    }
     after_.erase(after_.begin() + (*old - after_.data()));
     insert_in_order(after_, *joiner);
 
-    std::vector<Member> renamed = before_;
-    find_in(renamed, step.name)->name = step.by;
-    before_ = renamed;
-    std::sort(before_.begin(), before_.end(),
-              [](const Member& a, const Member& b) { return a.name < b.name; });
-    owners_before_ = renumbered(owners_before_, renamed, before_);
+    std::vector<Member>& before = placement_.before;
+    find_in(before, step.name)->name = step.by;
+    const std::vector<Member> renamed = before;
+    std::sort(before.begin(), before.end(), [](const Member& a, const Member& b) { return a.name < b.name; });
+    for (SiteTable& table : placement_.tables) table.owners = renumbered(table.owners, renamed, before);
     return {};
   }
 
@@ -83,11 +77,22 @@ class Target {
     return {};
   }
 
+  Status operator()(const PlanHost& step) {
+    const Result<Member*> member = find_staying(step.name);
+    if (!member.ok()) return member.status();
+    if (Status named = check_name("host", step.host); !named.ok()) return named;
+    (*member)->host = step.host == step.name ? "" : step.host;
+    return {};
+  }
+
   Status operator()(const PlanReplicas& step) {
     if (step.replicas == 0 || step.replicas > kMembersMax)
       return invalid_argument(cat("from 1 to ", kMembersMax, " copies are possible, not ", step.replicas));
-    if (Status status = check_bucket_quorums(ring_, step.replicas); !status.ok()) return status;
-    replicas_ = step.replicas;
+    if (step.site.empty() && !ring_.other_sites.empty()) {
+      return invalid_argument(
+          cat("each of the sites ", names_of_sites(ring_), " has its own copies: name one with --site"));
+    }
+    placement_.replicas[step.site.empty() ? site_labels(ring_).front().name : step.site] = step.replicas;
     return {};
   }
 
@@ -113,16 +118,22 @@ class Target {
                                            : " can't all leave: one node must keep the data"));
     }
     if (after_.size() > kMembersMax) return invalid_argument(cat(kMembersMax, " members are the limit"));
-    RingChange change{.members = std::move(after_), .owners = {}, .replicas = replicas_};
-    change.owners = placed(change.members);
+    Result<std::vector<SiteTable>> tables = placed_sites(ring_, placement_, after_);
+    if (!tables.ok()) return tables.status();
+    RingChange change{.members = std::move(after_), .owners = {}};
     for (const PlanMove& move : moves_) {
       const Member* owner = find_in(std::as_const(change.members), move.name);
       if (owner == nullptr || is_leaving(*owner))
         return invalid_argument(cat(move.name, " can't take partition ", move.partition, ": it leaves"));
-      change.owners[move.partition] = static_cast<uint16_t>(owner - change.members.data());
+      for (SiteTable& table : *tables) {
+        if (site_name(table, change.members) == owner->site)
+          table.owners[move.partition] = static_cast<uint16_t>(owner - change.members.data());
+      }
     }
-    if (change.members == ring_.members && change.owners == ring_.owners && change.replicas == ring_.replicas)
+    if (change.members == ring_.members && *tables == site_tables(ring_))
       return invalid_argument("nothing would move: the plan changes nothing");
+    set_site_tables(change, *std::move(tables));
+    if (Status status = check_bucket_quorums(ring_, change); !status.ok()) return status;
     return change;
   }
 
@@ -152,31 +163,24 @@ class Target {
         " waits to join (start it with `kvnode --join … --plan-only`); waiting: ", names_of(ring_.waiting)));
   }
 
-  OwnerTable placed(const std::vector<Member>& after) const {
-    if (ring_.placer == PlacerKind::kHashed) return place_hashed(after, ring_.partitions());
-    const bool as_before =
-        replicas_ == ring_.replicas &&
-        std::equal(before_.begin(), before_.end(), after.begin(), after.end(), is_same_to_placer);
-    if (as_before) return owners_before_;
-    return place_balanced(before_, owners_before_, after, ring_.partitions(), replicas_);
-  }
-
   const RingDescription& ring_;
-  std::vector<Member> before_;  // the present members; a replacement already stands for whom it replaces
-  OwnerTable owners_before_;    // by position in these
+  SitePlacement placement_;  // Among its members, a replacement already stands for the one that it replaces.
   std::vector<Member> after_;
-  uint32_t replicas_;
   std::vector<PlanMove> moves_;
 };
 
 // Only a member that owns a partition holds copies. Moves can take a member's last one, and under the hashed
 // placer so can weights and a heavy joiner.
-Status check_copies_stay(const RingDescription& ring, const RingChange& change) {
+Status check_copies_stay(const RingDescription& ring, const RingChange& change, const SiteTable& table) {
   const auto owning = [](const OwnerTable& owners) { return std::set(owners.begin(), owners.end()).size(); };
-  const auto staying = std::count_if(change.members.begin(), change.members.end(), std::not_fn(is_leaving));
-  const size_t wanted =
-      std::min({size_t{change.replicas}, static_cast<size_t>(staying), owning(ring.owners)});
-  const size_t left = owning(change.owners);
+  const auto staying = std::count_if(change.members.begin(), change.members.end(), [&](const Member& member) {
+    return member.site == site_name(table, change.members) && !is_leaving(member);
+  });
+  size_t wanted = std::min(size_t{table.replicas}, static_cast<size_t>(staying));
+  for (const SiteTable& present : site_tables(ring)) {
+    if (present.number == table.number) wanted = std::min(wanted, owning(present.owners));
+  }
+  const size_t left = owning(table.owners);
   if (left >= wanted) return {};
   return forbidden(cat(
       "only ", left, " of the members would hold data, so each key would have that many copies instead of ",
@@ -194,16 +198,20 @@ Result<RingChange> plan_target(const RingDescription& ring, std::span<const Plan
   // Who leaves may have to, whatever is left.
   const auto is_leave = [](const PlanStep& step) { return std::holds_alternative<PlanLeave>(step); };
   if (!change.ok() || std::all_of(steps.begin(), steps.end(), is_leave)) return change;
-  if (Status status = check_copies_stay(ring, *change); !status.ok()) return status;
+  for (const SiteTable& table : site_tables(*change)) {
+    if (Status status = check_copies_stay(ring, *change, table); !status.ok()) return status;
+  }
   return change;
 }
 
-Status check_bucket_quorums(const RingDescription& ring, uint32_t replicas) {
+Status check_bucket_quorums(const RingDescription& ring, const RingChange& change) {
   for (const BucketDescription& bucket : ring.buckets) {
+    const uint32_t replicas = replicas_in_scope(change, bucket.is_local);
     if (std::max(bucket.read_quorum, bucket.write_quorum) <= replicas) continue;
     return invalid_argument(cat("bucket '", bucket.name, "' waits for r = ", bucket.read_quorum,
                                 " and w = ", bucket.write_quorum, " answers (0: quorum), and there would be ",
-                                replicas, " copies: first `kvctl bucket set`"));
+                                replicas, bucket.is_local ? " copies in a site" : " copies",
+                                ": first `kvctl bucket set`"));
   }
   return {};
 }

@@ -13,7 +13,7 @@ namespace ringkv {
 // after which everything is as it was.
 Result<RingChange> plan_target(const RingDescription& ring, std::span<const PlanStep> steps);
 
-// INVALID_ARGUMENT when some bucket waits for more answers than there are copies then.
-Status check_bucket_quorums(const RingDescription& ring, uint32_t replicas);
+// INVALID_ARGUMENT if some bucket waits for more answers than there are copies in its scope after the change.
+Status check_bucket_quorums(const RingDescription& ring, const RingChange& change);
 
 }  // namespace ringkv

@@ -8,9 +8,11 @@
 #include <utility>
 
 #include "base/plants.h"
+#include "base/ring/sites.h"
 #include "base/text.h"
 #include "replication/topology/member_tables.h"
 #include "replication/topology/plan_target.h"
+#include "replication/topology/site_edits.h"
 
 namespace ringkv {
 namespace {
@@ -27,13 +29,36 @@ Status check_may_begin(const RingDescription& ring) {
   return check_no_plan(ring);
 }
 
+// A new site changes every quorum, so an operator must see the forecast first.
+Status check_site_has_copies(const RingDescription& ring, const Member& joiner) {
+  if (!ring.open || !founds_site(ring, joiner)) return {};
+  return unavailable(cat("site ", joiner.site, " is new, so a plan must add its nodes: run `kvctl plan join ",
+                         joiner.name, "`, and then `kvctl plan commit`"));
+}
+
+// A member that owns no partition holds no copy.
+Status check_enough_stay(const RingDescription& ring, const std::vector<std::string>& leaving) {
+  for (const SiteTable& table : site_tables(ring)) {
+    std::set<uint16_t> left(table.owners.begin(), table.owners.end());
+    std::erase_if(left, [&](uint16_t owner) {
+      return std::find(leaving.begin(), leaving.end(), ring.members[owner].name) != leaving.end();
+    });
+    if (left.size() >= table.replicas || (planted(Plant::kAutoRemoveSite) && !ring.other_sites.empty()))
+      continue;
+    return forbidden(cat("no node is removed automatically: only ", left.size(),
+                         " members would be left for ", table.replicas, " copies of a key",
+                         ring.other_sites.empty() ? "" : " in site " + site_name(table, ring.members)));
+  }
+  return {};
+}
+
 // Whoever joins is a member from now on, without partitions and without a vote until the end.
 void add_joiner(RingDescription& ring, Member joiner) {
   const std::vector<Member> before = ring.members;
   joiner.status = MemberStatus::kJoining;
   joiner.voter = false;
   insert_in_order(ring.members, joiner);
-  ring.owners = renumbered(ring.owners, before, ring.members);
+  renumber_tables(ring, before);
 }
 
 // Votes stay where they are: they come and go one an epoch (voting(), removed()), so that the majorities of
@@ -50,8 +75,7 @@ RingDescription with_change_ended(RingDescription ring) {
   RingChange change = std::move(*ring.change);
   keep_votes(ring.members, change.members);
   ring.members = std::move(change.members);
-  ring.owners = std::move(change.owners);
-  ring.replicas = change.replicas;
+  set_site_tables(ring, site_tables(change));
   ring.change.reset();
   return ring;
 }
@@ -59,14 +83,13 @@ RingDescription with_change_ended(RingDescription ring) {
 RingDescription with_change_cancelled(RingDescription ring) {
   const std::vector<Member> before = ring.members;
   std::erase_if(ring.members, [](const Member& member) { return member.status == MemberStatus::kJoining; });
-  ring.owners = renumbered(ring.owners, before, ring.members);
+  renumber_tables(ring, before);
   // Beside one that was leaving before, and owns nothing any more, only a replacement can have begun.
   const auto is_replaced = [&](const Member& member) {
     return find_in(std::as_const(ring.change->members), member.name) == nullptr;
   };
   const bool replaces = std::any_of(ring.members.begin(), ring.members.end(), is_replaced);
-  std::vector<bool> owns(ring.members.size());
-  for (const uint16_t owner : ring.owners) owns[owner] = true;
+  const std::vector<bool> owns = owning_members(ring);
   for (size_t i = 0; i < ring.members.size(); ++i) {
     if (owns[i] || !replaces || is_replaced(ring.members[i])) ring.members[i].status = MemberStatus::kNormal;
   }
@@ -100,6 +123,7 @@ Result<RingDescription> with_begun_joins(RingDescription ring, const std::vector
   std::vector<PlanStep> steps;
   for (const Member& joiner : joiners) {
     if (is_same_directory(ring.find_member(joiner.name), joiner)) continue;
+    if (Status status = check_site_has_copies(ring, joiner); !status.ok()) return status;
     Result<RingDescription> waiting = with_waiting(std::move(ring), joiner);
     if (!waiting.ok()) return waiting.status();
     ring = *std::move(waiting);
@@ -148,7 +172,7 @@ Result<RingDescription> with_removed(RingDescription ring, std::string_view name
     return forbidden(cat(name, " owns partitions: `kvctl plan leave ", name, "` moves them first"));
   const std::vector<Member> before = ring.members;
   std::erase_if(ring.members, [&](const Member& one) { return one.name == name; });
-  ring.owners = renumbered(ring.owners, before, ring.members);
+  renumber_tables(ring, before);
   return ring;
 }
 
@@ -187,6 +211,7 @@ Status check_no_plan(const RingDescription& ring) {
 Status check_may_join(const RingDescription& ring, const Member& joiner) {
   if (is_same_directory(ring.find_member(joiner.name), joiner)) return {};
   if (Status status = check_joiner(ring, joiner); !status.ok()) return status;
+  if (Status status = check_site_has_copies(ring, joiner); !status.ok()) return status;
   if (ring.open) return check_may_begin(ring);
   if (Status status = check_no_change(ring); !status.ok()) return status;
   return check_no_plan(ring);
@@ -228,7 +253,6 @@ Status check_auto_removal(const RingDescription& ring, const std::vector<std::st
   if (Status status = check_may_begin(ring); !status.ok()) return status;
   size_t voters = 0;
   size_t found = 0;
-  std::set<uint16_t> owners_left(ring.owners.begin(), ring.owners.end());  // who owns nothing holds no copy
   for (const Member& member : ring.members) {
     if (member.lost)
       return forbidden(cat(
@@ -236,15 +260,11 @@ Status check_auto_removal(const RingDescription& ring, const std::vector<std::st
     const bool goes = std::find(names.begin(), names.end(), member.name) != names.end();
     found += goes && member.status == MemberStatus::kNormal ? 1 : 0;
     voters += member.voter && !goes ? 1 : 0;
-    if (goes) owners_left.erase(static_cast<uint16_t>(&member - ring.members.data()));
   }
   if (names.empty() || found != names.size())
     return forbidden("not all of them are members that could leave");
   if (voters == 0) return forbidden("no voter would be left");
-  if (owners_left.size() < ring.replicas) {
-    return forbidden(cat("no node is removed automatically: only ", owners_left.size(),
-                         " members would be left for ", ring.replicas, " copies of a key"));
-  }
+  if (Status status = check_enough_stay(ring, names); !status.ok()) return status;
   const size_t there_were = ring.members.size() + ring.auto_removed;
   if (2 * (ring.auto_removed + found) >= there_were) {
     return forbidden(cat("no node is removed automatically: with ", found, " more, ",

@@ -4,6 +4,7 @@
 
 #include "base/plants.h"
 #include "base/text.h"
+#include "replication/protocol/site_counts.h"
 #include "replication/ring/preference_list.h"
 #include "replication/topology/join_batch.h"
 #include "replication/topology/ring_changes.h"
@@ -24,10 +25,10 @@ void RingDriver::set_ring(const RingView& view, Time now) {
   for (Partition partition = 0; partition < view.ring().partitions(); ++partition) {
     const WriteLists lists = view.write_lists(partition);
     if (lists.next.empty()) continue;
-    moving_lists_.insert(lists.present);
+    moving_lists_.emplace(lists.present, partition);
     for (const NodeId node : lists.next) {
       const bool is_gained = !view.ring().is_present_owner(node, partition);
-      if (takes_over(is_gained, lists.present.size(), lists.next.size())) gaining_.insert(node);
+      if (takes_over(is_gained, view.ring().lists_shrink())) gaining_.insert(node);
     }
   }
 }
@@ -60,10 +61,15 @@ bool RingDriver::all_ready(const RingView& view, const StateOf& state_of) const 
 bool RingDriver::misses_a_gainer(const RingView& view) const {
   const auto is_reachable = [&](NodeId node) { return view.is_reachable(node); };
   const auto is_missed = [&](NodeId node) { return gaining_.contains(node) && !is_reachable(node); };
+  if (std::all_of(gaining_.begin(), gaining_.end(), is_reachable)) return false;
+  std::vector<SiteNumber> scopes = {kNoSite};
+  for (const Ring::Site& site : view.ring().sites()) scopes.push_back(site.number);
   for (Partition partition = 0; partition < view.ring().partitions(); ++partition) {
-    const std::vector<NodeId> next = view.write_lists(partition).next;
-    const auto reachable = static_cast<size_t>(std::count_if(next.begin(), next.end(), is_reachable));
-    if (2 * reachable <= next.size() && std::any_of(next.begin(), next.end(), is_missed)) return true;
+    for (const SiteNumber site : scopes) {
+      const std::vector<NodeId> next = view.write_lists(partition, site).next;
+      const auto reachable = static_cast<size_t>(std::count_if(next.begin(), next.end(), is_reachable));
+      if (2 * reachable <= next.size() && std::any_of(next.begin(), next.end(), is_missed)) return true;
+    }
   }
   return false;
 }
@@ -77,9 +83,13 @@ bool RingDriver::all_have_switched(const RingView& view, const StateOf& state_of
   const bool all_up = std::all_of(members.begin(), members.end(), [&](const Member& member) {
     return !view.is_reachable(member.node) || has_switched(member.node);
   });
-  return all_up && std::all_of(moving_lists_.begin(), moving_lists_.end(), [&](const auto& owners) {
+  return all_up && std::all_of(moving_lists_.begin(), moving_lists_.end(), [&](const auto& moving) {
+           const std::vector<NodeId>& owners = moving.first;
            const auto switched = std::count_if(owners.begin(), owners.end(), has_switched);
-           return static_cast<uint32_t>(switched) >= view.holders_for_confirmation(owners);
+           if (static_cast<uint32_t>(switched) < view.holders_for_confirmation(owners)) return false;
+           return planted(Plant::kFinishGlobally) ||
+                  each_site_has_its_count(view.ring(), view.ring().preference_list(moving.second),
+                                          LocalQuorums::kReads, has_switched);
          });
 }
 

@@ -6,7 +6,8 @@
 //   lacks its
 //           majority for one of them that has gone out of reach since
 //   finish: every member that is up has adopted the switched ring, and so many of the present owners of each
-//           partition that moves (N - r + 1) that no read quorum by the begun ring is possible any more
+//           partition that moves (N - r + 1) that no read quorum by the begun ring is possible any more.
+//           The same holds in each site for its local reads
 //   cancel: a node that gains partitions has been unreachable for too long, before the switch
 //   vote:   a member that has none, since it joined or lost its disk, has all its copies. In a large
 //           cluster, all such members get their votes in one epoch
@@ -87,8 +88,9 @@ class RingDriver {
   BatchesVotes batches_votes_;
   Time since_{};
   std::set<NodeId> gaining_;
-  std::map<NodeId, Time> unreachable_since_;    // of those, and of leavers
-  std::set<std::vector<NodeId>> moving_lists_;  // the present lists of partitions that move
+  std::map<NodeId, Time> unreachable_since_;  // of those, and of leavers
+  // The present lists of the partitions that move, each with one partition that has it.
+  std::map<std::vector<NodeId>, Partition> moving_lists_;
   std::string why_absent_stay_;
 };
 

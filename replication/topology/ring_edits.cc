@@ -6,25 +6,30 @@
 
 #include "base/limits.h"
 #include "base/plants.h"
+#include "base/ring/sites.h"
 #include "base/text.h"
-#include "replication/ring/placer.h"
 #include "replication/topology/member_tables.h"
 #include "replication/topology/ring_changes.h"
+#include "replication/topology/site_placement.h"
 
 namespace ringkv {
 namespace {
 
 constexpr size_t kBucketsMax = 1000;
 
-Status check_quorums(const RingDescription& ring, BucketConflict conflict, uint32_t r, uint32_t w) {
+Status check_quorums(const RingDescription& ring, BucketConflict conflict, bool is_local, uint32_t r,
+                     uint32_t w) {
+  if (conflict == BucketConflict::kConsistent && is_local)
+    return invalid_argument("a consistent bucket is always global: leave out --scope local");
   if (conflict == BucketConflict::kConsistent && (r != 0 || w != 0))
     return invalid_argument(
         "a consistent bucket always uses a majority of a key's owners: leave out --r and --w");
-  const uint32_t replicas = ring.change ? std::min(ring.replicas, ring.change->replicas) : ring.replicas;
+  uint32_t replicas = replicas_in_scope(ring, is_local);
+  if (ring.change) replicas = std::min(replicas, replicas_in_scope(*ring.change, is_local));
   for (const auto& [letter, quorum] : {std::pair{"r", r}, std::pair{"w", w}}) {
     if (quorum > replicas) {
-      return invalid_argument(
-          cat("--", letter, " ", quorum, " can't be reached: the ring keeps ", replicas, " copies of a key"));
+      return invalid_argument(cat("--", letter, " ", quorum, " can't be reached: the ring keeps ", replicas,
+                                  " copies of a key", is_local ? " in a site" : ""));
     }
   }
   return {};
@@ -47,7 +52,9 @@ Result<RingDescription> with_new_bucket(RingDescription ring, const BucketInfo& 
     return invalid_argument(cat("the separator must be one byte, and ", display_key(bucket.separator),
                                 " has ", bucket.separator.size()));
   }
-  if (Status status = check_quorums(ring, conflict, bucket.r, bucket.w); !status.ok()) return status;
+  const bool is_local = bucket.scope == Scope::kLocal;
+  if (Status status = check_quorums(ring, conflict, is_local, bucket.r, bucket.w); !status.ok())
+    return status;
   if (Status status = check_ttl(bucket.ttl_ms); !status.ok()) return status;
   const BucketDescription made{
       .name = bucket.name,
@@ -56,7 +63,8 @@ Result<RingDescription> with_new_bucket(RingDescription ring, const BucketInfo& 
       .write_quorum = bucket.w,
       .ttl_ms = bucket.ttl_ms,
       .generation = ring.last_drop_epoch == 0 || planted(Plant::kReuseDroppedBucket) ? 0 : ring.epoch + 1,
-      .separator = separator_from(bucket.separator)};
+      .separator = separator_from(bucket.separator),
+      .is_local = is_local};
   std::erase(ring.dropped_names, made.name);
   const auto behind = std::find_if(ring.buckets.begin(), ring.buckets.end(),
                                    [&](const BucketDescription& other) { return made.name < other.name; });
@@ -76,7 +84,9 @@ Result<RingDescription> with_changed_bucket(RingDescription ring, std::string_vi
   bucket->read_quorum = change.r.value_or(bucket->read_quorum);
   bucket->write_quorum = change.w.value_or(bucket->write_quorum);
   bucket->ttl_ms = change.ttl_ms.value_or(bucket->ttl_ms);
-  if (Status status = check_quorums(ring, bucket->conflict, bucket->read_quorum, bucket->write_quorum);
+  if (change.scope) bucket->is_local = *change.scope == Scope::kLocal;
+  if (Status status =
+          check_quorums(ring, bucket->conflict, bucket->is_local, bucket->read_quorum, bucket->write_quorum);
       !status.ok())
     return status;
   if (Status status = check_ttl(bucket->ttl_ms); !status.ok()) return status;
@@ -119,9 +129,11 @@ Result<RingDescription> with_replaced_disk(RingDescription ring, std::string_vie
   return ring;
 }
 
-OwnerTable placed(const RingDescription& ring, const std::vector<Member>& members) {
-  if (ring.placer == PlacerKind::kHashed) return place_hashed(members, ring.partitions());
-  return place_balanced(ring.members, ring.owners, members, ring.partitions(), ring.replicas);
+Result<RingDescription> with_members_placed(RingDescription ring, const SitePlacement& placement) {
+  Result<std::vector<SiteTable>> tables = placed_sites(ring, placement, ring.members);
+  if (!tables.ok()) return tables.status();
+  set_site_tables(ring, *std::move(tables));
+  return ring;
 }
 
 Result<RingDescription> with_joiner(RingDescription ring, const Member& joiner) {
@@ -134,17 +146,16 @@ Result<RingDescription> with_joiner(RingDescription ring, const Member& joiner) 
   }
   if (Status status = check_may_join(ring, joiner); !status.ok()) return status;
   std::erase_if(ring.waiting, [&](const Member& one) { return one.name == joiner.name; });
-  std::vector<Member> members = ring.members;
-  insert_in_order(members, joiner);
-  ring.owners = placed(ring, members);
-  ring.members = std::move(members);
-  return ring;
+  const SitePlacement placement{ring.members, site_tables(ring)};
+  insert_in_order(ring.members, joiner);
+  return with_members_placed(std::move(ring), placement);
 }
 
 // No data has to move, so the table is made anew. That is more even than the present table with many changes.
 Result<RingDescription> with_joiners(RingDescription ring, const std::vector<Member>& joiners) {
   if (joiners.size() == 1) return with_joiner(std::move(ring), joiners.front());
   if (ring.open) return forbidden("the cluster has taken its first put meanwhile");
+  const SitePlacement placement{.before = ring.members, .tables = site_tables(ring), .anew = true};
   for (Member joiner : joiners) {
     if (Status status = check_may_join(ring, joiner); !status.ok()) return status;
     if (ring.find_member(joiner.name) != nullptr) continue;
@@ -152,10 +163,7 @@ Result<RingDescription> with_joiners(RingDescription ring, const std::vector<Mem
     joiner.voter = planted(Plant::kVotesForAllJoiners);
     insert_in_order(ring.members, joiner);
   }
-  ring.owners = ring.placer == PlacerKind::kHashed
-                    ? place_hashed(ring.members, ring.partitions())
-                    : place_balanced({}, {}, ring.members, ring.partitions(), ring.replicas);
-  return ring;
+  return with_members_placed(std::move(ring), placement);
 }
 
 }  // namespace

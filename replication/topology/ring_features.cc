@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "base/plants.h"
+#include "base/ring/sites.h"
 #include "base/text.h"
 #include "replication/topology/member_tables.h"
 
@@ -45,6 +46,7 @@ RingEdit with_feature(std::string feature, FeaturesOf features_of) {
     }
     RingDescription next = ring;
     next.features.insert(feature);
+    if (feature == kSitesFeature) add_sites_feature(next.features);
     next.waiting.clear();
     return next;
   };

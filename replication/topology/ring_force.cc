@@ -5,12 +5,15 @@
 #include <span>
 #include <utility>
 
+#include "base/ring/sites.h"
 #include "base/text.h"
 #include "replication/protocol/quorum.h"
+#include "replication/protocol/site_counts.h"
 #include "replication/ring/ring.h"
 #include "replication/topology/member_tables.h"
 #include "replication/topology/plan_outline.h"
 #include "replication/topology/ring_changes.h"
+#include "replication/topology/site_warnings.h"
 
 namespace ringkv {
 namespace {
@@ -110,6 +113,45 @@ std::vector<Member> voters_reached(const RingDescription& ring, const ForceSight
   return those(ring, [&](const Member& member) { return member.voter && sight.is_reachable(member.node); });
 }
 
+// `survives` is in the order of the ring's members.
+bool a_site_lacks_survivors(const Ring& ring, std::span<const uint16_t> owners,
+                            const std::vector<bool>& survives) {
+  return std::any_of(ring.sites().begin(), ring.sites().end(), [&](const Ring::Site& site) {
+    uint32_t copies = 0;
+    uint32_t left = 0;
+    for (const uint16_t owner : owners) {
+      if (ring.site_of(owner) != site.number) continue;
+      ++copies;
+      if (survives[owner]) ++left;
+    }
+    return copies > 0 && left < site_count(ring, copies, LocalQuorums::kWrites);
+  });
+}
+
+// A change that isn't switched is taken back, so a site that was joining loses nothing.
+void add_lost_sites(const RingDescription& ring, const std::vector<bool>& survives, const DownFor& down_for,
+                    ForceReport& report) {
+  std::vector<SiteCopies> sites = site_copies(site_tables(ring), ring.members);
+  if (is_switched(ring)) sites = site_copies(site_tables(*ring.change), ring.change->members);
+  uint32_t copies = 0;
+  std::vector<LostSite> lost;
+  for (const SiteCopies& site : sites) {
+    copies += site.copies;
+    LostSite one{site};
+    bool has_survivor = false;
+    for (size_t position = 0; position < ring.members.size(); ++position) {
+      if (ring.members[position].site != site.name) continue;
+      has_survivor = has_survivor || survives[position];
+      const std::optional<Duration> down = down_for ? down_for(ring.members[position].node) : std::nullopt;
+      if (down) one.unreachable_for = std::min(one.unreachable_for.value_or(*down), *down);
+    }
+    if (has_survivor) continue;
+    report.lost_sites.push_back(site.name);
+    lost.push_back(std::move(one));
+  }
+  report.warnings = site_loss_warnings(ring.buckets, copies, lost);
+}
+
 }  // namespace
 
 bool can_decide(const RingDescription& ring, const ForceSight& sight) {
@@ -151,7 +193,8 @@ Status check_force(const RingDescription& ring, const std::vector<std::string>& 
   return check_known_down(ring, lost, sight);
 }
 
-ForceReport force_report(const RingDescription& ring, const std::vector<std::string>& lost) {
+ForceReport force_report(const RingDescription& ring, const std::vector<std::string>& lost,
+                         const DownFor& down_for) {
   ForceReport report;
   report.epoch = ring.epoch;
   report.partitions = ring.partitions();
@@ -171,10 +214,12 @@ ForceReport force_report(const RingDescription& ring, const std::vector<std::str
     const auto all = static_cast<uint32_t>(owners.size());
     if (left == 0) {
       report.without_copy.push_back(partition);
-    } else if (left < all - smallest_write_quorum(ring, all) + 1) {
+    } else if (left < all - smallest_write_quorum(ring, all) + 1 ||
+               a_site_lacks_survivors(table, owners, survives)) {
       ++report.fewer_than_needed;
     }
   }
+  add_lost_sites(ring, survives, down_for, report);
   if (ring.plan || (ring.change && !ring.change->switched)) {
     for (const std::string& step : plan_steps(ring)) report.ends += (report.ends.empty() ? "" : ", ") + step;
   }

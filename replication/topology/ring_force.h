@@ -5,6 +5,7 @@
 #pragma once
 
 #include <functional>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -30,8 +31,10 @@ struct ForceSight {
 Status check_force(const RingDescription& ring, const std::vector<std::string>& lost,
                    const ForceSight& sight);
 
-// What it would come to. All of `lost` are members.
-ForceReport force_report(const RingDescription& ring, const std::vector<std::string>& lost);
+// What it would come to. All of `lost` are members. `down_for` says how long a member has been unreachable.
+using DownFor = std::function<std::optional<Duration>(NodeId)>;
+ForceReport force_report(const RingDescription& ring, const std::vector<std::string>& lost,
+                         const DownFor& down_for = {});
 
 // The next ring. Of two that are forced on two sides of a split the later one has the higher lineage;
 // `random` tells them apart within a second. A change that isn't switched yet is taken back, a draft dropped.

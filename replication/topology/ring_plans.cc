@@ -33,6 +33,8 @@ bool is_about_the_same(const PlanStep& one, const PlanStep& other) {
   if (one.index() != other.index()) return false;
   if (const auto* move = std::get_if<PlanMove>(&one))
     return move->partition == std::get<PlanMove>(other).partition;
+  if (const auto* replicas = std::get_if<PlanReplicas>(&one))
+    return replicas->site == std::get<PlanReplicas>(other).site;
   return std::visit(
       [&](const auto& step) {
         if constexpr (requires { step.name; })
@@ -53,11 +55,12 @@ bool replaces_only(const std::vector<PlanStep>& steps) {
 // (with_change_cancelled).
 Status check_leavers_own(const RingDescription& ring, const std::vector<PlanStep>& steps) {
   if (!ring.open || std::none_of(steps.begin(), steps.end(), &is_replace)) return {};
+  const std::vector<bool> owns = owning_members(ring);
   for (const PlanStep& step : steps) {
     const auto* leave = std::get_if<PlanLeave>(&step);
     if (leave == nullptr) continue;
-    const auto is_leaver = [&](uint16_t owner) { return ring.members[owner].name == leave->name; };
-    if (std::any_of(ring.owners.begin(), ring.owners.end(), is_leaver)) continue;
+    const Member* leaver = ring.find_member(leave->name);
+    if (leaver != nullptr && owns[static_cast<size_t>(leaver - ring.members.data())]) continue;
     return invalid_argument(cat(leave->name,
                                 " has no partition, so it can't leave in a plan that replaces a node: use "
                                 "two plans, one after the other"));
@@ -106,7 +109,7 @@ Result<RingDescription> with_committed(const RingDescription& ring, uint64_t epo
   if (Status status = check_no_change(ring); !status.ok()) return status;
   if (!ring.plan) return unavailable("nothing is planned; see `kvctl plan --help`");
   RingChange change = ring.plan->leads_to;
-  if (Status status = check_bucket_quorums(ring, change.replicas); !status.ok()) return status;
+  if (Status status = check_bucket_quorums(ring, change); !status.ok()) return status;
   change.commit_id = commit_id;
   RingDescription next = with_begun(ring, std::move(change));
   next.auto_removed = 0;

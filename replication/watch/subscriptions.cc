@@ -6,11 +6,13 @@
 
 namespace ringkv {
 
-void Subscriptions::add(const WatchTopic& topic, Reader reader, Time now, MessageOutbox& outbox) {
+void Subscriptions::add(const WatchTopic& topic, const std::string& stored_bucket, Reader reader, Time now,
+                        MessageOutbox& outbox) {
   const auto [found, is_new] = topics_.try_emplace(topic);
   Subscription& subscription = found->second;
   if (!is_new && subscription.readers.empty()) --lingering_;
   subscription.readers.insert(reader);
+  subscription.bucket = stored_bucket;
   if (is_new) return renew(topic, subscription, now, outbox);
   set_alarm(topic, subscription, subscription.due_at);
 }
@@ -92,7 +94,9 @@ void Subscriptions::on_view(Time now) {
 // same connection, so every owner that it asks has the subscription by then.
 void Subscriptions::renew(const WatchTopic& topic, Subscription& subscription, Time now,
                           MessageOutbox& outbox) {
-  const std::vector<NodeId> owners = view_.owners_of(partition(topic));
+  const BucketDescription* bucket = view_.ring().description().find_stored_bucket(subscription.bucket);
+  const SiteNumber site = bucket != nullptr && bucket->is_local ? view_.own_site() : kNoSite;
+  const std::vector<NodeId> owners = view_.owners_of(partition(topic), site);
   Quorum& acks = subscription.acks.emplace(owners, majority_of(static_cast<uint32_t>(owners.size())));
   for (const NodeId owner : owners) {
     if (!view_.is_reachable(owner)) acks.on_failure(owner);

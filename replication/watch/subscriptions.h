@@ -10,6 +10,7 @@
 #include <map>
 #include <optional>
 #include <set>
+#include <string>
 #include <utility>
 #include <vector>
 
@@ -34,9 +35,11 @@ class Subscriptions {
 
   explicit Subscriptions(const RingView& view) : view_(view) {}
 
-  void add(const WatchTopic& topic, Reader reader, Time now, MessageOutbox& outbox);
+  void add(const WatchTopic& topic, const std::string& stored_bucket, Reader reader, Time now,
+           MessageOutbox& outbox);
   void remove(const WatchTopic& topic, Reader reader, Time now, MessageOutbox& outbox);
-  // True once a majority of the owners has acknowledged the first Subscribe, or has failed to.
+  // True once a majority of the owners in the bucket's scope has acknowledged the first Subscribe, or has
+  // failed to.
   bool is_settled(const WatchTopic& topic) const { return topics_.at(topic).is_settled; }
 
   // These three return the readers that must read again.
@@ -53,6 +56,7 @@ class Subscriptions {
  private:
   struct Subscription {
     std::set<Reader> readers;
+    std::string bucket;  // its stored name
     uint64_t request = 0;
     std::optional<Quorum> acks;  // while that request is under way
     Time due_at;                 // the end of the patience for `acks`, or else the next renewal

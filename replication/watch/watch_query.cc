@@ -11,6 +11,7 @@ namespace ringkv {
 WatchQuery::WatchQuery(const ClientRequest& wait) {
   if (const auto* watch = std::get_if<ClientWatch>(&wait.body)) {
     scan_.bucket = watch->bucket;
+    scan_.scope.site = watch->site;
     key_ = watch->key;
   } else {
     scan_ = std::get<ClientWaitingScan>(wait.body).scan;
@@ -26,13 +27,16 @@ KeyIdentity WatchQuery::identity() const {
   writer.u32(scan_.limit);
   writer.u8(scan_.values ? 1 : 0);
   writer.u8(scan_.reverse ? 1 : 0);
+  writer.u8(scan_.scope.scope ? 1 + static_cast<uint8_t>(*scan_.scope.scope) : 0);
+  writer.u32(scan_.scope.site);
   return identity_of("", fields);
 }
 
 size_t WatchQuery::bytes() const { return key_.size() + bytes_of(scan_); }
 
 ClientRequest::Body WatchQuery::read(const std::string& position) const {
-  if (!key_.empty()) return ClientGet{.bucket = scan_.bucket, .key = key_, .is_for_watch = true};
+  if (!key_.empty())
+    return ClientGet{.bucket = scan_.bucket, .key = key_, .is_for_watch = true, .scope = scan_.scope};
   ClientScan scan = scan_;
   if (!position.empty()) scan.after = position;
   return scan;

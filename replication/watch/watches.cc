@@ -190,7 +190,7 @@ Status Watches::subscribe(Number number, Query& query, Time now, MessageOutbox& 
   query.topic = *topic;
   query.stored_bucket = *std::move(stored);
   query.is_stale = !planted(Plant::kReadBeforeSubscribe);
-  subscriptions_.add(*topic, number, now, outbox);
+  subscriptions_.add(*topic, query.stored_bucket, number, now, outbox);
   return {};
 }
 

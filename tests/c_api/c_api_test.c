@@ -543,6 +543,43 @@ static void test_locks(ringkv_store_t* store, const char* bucket) {
   REQUIRE(ringkv_lock_token(NULL) == 0 && ringkv_lock_wait_lost(NULL, RINGKV_WAIT_FOR_EVER));
 }
 
+static void test_a_site_is_listed_and_renamed(ringkv_store_t* store) {
+  OK(ringkv_rename_site(store, "default", "eu", &error));
+  FAILS(ringkv_rename_site(store, "eu", NULL, &error), RINGKV_INVALID_ARGUMENT, "new_name");
+  FAILS(ringkv_list_sites(store, NULL, &error), RINGKV_INVALID_ARGUMENT, "sites");
+
+  ringkv_sites_t* sites = NULL;
+  OK(ringkv_list_sites(store, &sites, &error));
+  REQUIRE(ringkv_sites_count(sites) == 1 && ringkv_sites_is_own(sites, 0));
+  REQUIRE(strcmp(ringkv_sites_name(sites, 0), "eu") == 0 &&
+          strcmp(ringkv_sites_state(sites, 0), "serving") == 0);
+  REQUIRE(ringkv_sites_replicas(sites, 0) == 1 && ringkv_sites_voters(sites, 0) == 1);
+  REQUIRE(ringkv_sites_nodes(sites, 0) == 1 && ringkv_sites_nodes_up(sites, 0) == 1);
+  double seconds = 1;
+  REQUIRE(!ringkv_sites_round_trip(sites, 0, &seconds) && seconds == 0);
+  REQUIRE(ringkv_sites_name(sites, 1) == NULL && ringkv_sites_nodes(NULL, 0) == 0);
+  REQUIRE(!ringkv_sites_lag(sites, 1, NULL));
+  ringkv_sites_free(sites);
+}
+
+// A consistent bucket refuses the local scope, which shows that the option arrives.
+static void test_scopes(ringkv_store_t* store, const char* bucket) {
+  ringkv_request_options_t* options = options_of_new_consistent_bucket(store, bucket);
+  OK(ringkv_request_options_set_scope(options, RINGKV_SCOPE_GLOBAL));
+  OK(ringkv_put(store, options, BYTES("k"), BYTES("v"), NULL, &error));
+  OK(ringkv_request_options_set_scope(options, RINGKV_SCOPE_LOCAL));
+  FAILS(ringkv_put(store, options, BYTES("k"), BYTES("v"), NULL, &error), RINGKV_INVALID_ARGUMENT,
+        "consistent");
+  REQUIRE(ringkv_request_options_set_scope(options, 2) == RINGKV_INVALID_ARGUMENT);
+  ringkv_request_options_free(options);
+
+  ringkv_bucket_options_t* settings = ringkv_bucket_options_create();
+  OK(ringkv_bucket_options_set_conflict(settings, "consistent"));
+  OK(ringkv_bucket_options_set_scope(settings, RINGKV_SCOPE_LOCAL));
+  FAILS(ringkv_create_bucket(store, "never", settings, &error), RINGKV_INVALID_ARGUMENT, "consistent");
+  ringkv_bucket_options_free(settings);
+}
+
 static void test_a_peer_and_its_client(const char* directory) {
   int log_lines = 0;
   ringkv_store_t* peer = NULL;
@@ -581,6 +618,9 @@ static void test_a_peer_and_its_client(const char* directory) {
   test_attempts_of_modify(peer, "attempts-of-peer");
   test_locks(client, "locks-of-client");
   test_locks(peer, "locks-of-peer");
+  test_a_site_is_listed_and_renamed(client);
+  test_scopes(client, "scopes-of-client");
+  test_scopes(peer, "scopes-of-peer");
   test_calls_after_close_fail(client);
   test_calls_after_close_fail(peer);
   REQUIRE(log_lines > 0);

@@ -119,6 +119,30 @@ class Tool(ClusterTool):
         self.tool("start", "n3")
         self.assertEqual(delays_in_log("n3"), ["n1", "n2"] * 2)
 
+    def test_sites_keep_their_delay_and_their_cut_across_restarts(self):
+        for words, problem in ((("--sites", "9"), "from 1 to 8"), (("--sites", "3", "--nodes", "2"), "at least 3")):
+            self.assertIn(problem, self.tool("up", *words, code=2).stderr)
+        self.up("--sites", "2", "--nodes", "3", "--site-delay", "100", "--", "--partitions", "16")
+        self.assertIn("there are: s1 s2", self.tool("add", code=2).stderr)
+        self.assertIn("there are: s1 s2", self.tool("env", "--site", "s3", code=2).stderr)
+        self.tool("add", "--host", "n3")
+        self.ctl("site", "rename", "s2", "us")
+        self.assertEqual([(m["site"], m["rack"]) for m in json.loads(self.ctl("ring", "--json"))["members"]],
+                         [("s1", "a"), ("s1", "b"), ("us", "c"), ("us", "c")])
+        self.assertIn(f"RINGKV_NODE=127.0.0.1:{self.base + 31},127.0.0.1:{self.base + 41}\n",
+                      self.tool("env", "--site", "us").stdout)
+
+        self.tool("partition", "s1/us")
+        self.tool("down")
+        self.tool("start", "n1", "n2", "n3", "n4")
+        self.assertNotEqual(kvctl("--node", self.nodes(), "put", "cut", "v", "--timeout", "1s").returncode, DONE)
+
+        self.tool("heal")
+        self.ctl("wait", "converged")
+        begun = time.monotonic()
+        self.ctl("put", "healed", "v", "--w", "all")
+        self.assertGreaterEqual(time.monotonic() - begun, 0.2)
+
     def test_a_wiped_node_takes_its_own_place(self):
         self.up("--nodes", "3")
         self.tool("wipe", "n1", code=1)  # it runs

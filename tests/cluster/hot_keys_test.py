@@ -39,6 +39,18 @@ class Hot(unittest.TestCase):
 
                 wait_until(is_advised, f"the advice to {remedy}")
 
+    def test_a_busy_key_of_a_consistent_bucket_is_neither_cached_nor_split(self):
+        with Node("--partitions", "16") as node:
+            self.assertEqual(node.kvctl("bucket", "create", "exact", "--conflict", "consistent").returncode, DONE)
+
+            def is_explained():
+                run("kvbench", "--node", node.address, "--bucket", "exact", "--workload", "get", "--keys", "1",
+                    "--connections", "1", "--duration", "0.5", "--rate", "3000")
+                return any("bucket is consistent" in key["advice"] for key in node.json("hot")["keys"])
+
+            wait_until(is_explained, "the key to be busy")
+            self.assertEqual([key["remedy"] for key in node.json("hot")["keys"]], ["none"])
+
     def test_a_token_sees_only_the_keys_that_it_may_read(self):
         with Cluster(2, tls=True) as cluster:
             n1, n2 = cluster.live()

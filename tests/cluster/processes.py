@@ -4,6 +4,7 @@ import base64
 import collections
 import contextlib
 import hashlib
+import itertools
 import json
 import os
 import pathlib
@@ -189,9 +190,14 @@ class Cluster:
 
     With `tls`, the cluster requires TLS and tokens. Once it has started, `credentials` is an admin's credentials file,
     `token` is that admin's token, `ca_file` holds the CA bundle, and `join_token_file` holds the founder's join token.
+
+    With `sites`, the nodes are divided evenly over the sites s1, s2, …, as in tools/cluster. `site_of` maps a node's
+    name to its site. The links between sites have no delay until delay_sites() gives them one.
     """
 
-    def __init__(self, nodes=5, flags=(), spare=2, http=False, tls=False, resp=False):
+    def __init__(self, nodes=5, flags=(), spare=2, http=False, tls=False, resp=False, sites=0):
+        in_order = sorted(number % sites + 1 for number in range(nodes)) if sites else []
+        self.site_of = {f"n{number}": f"s{site}" for number, site in enumerate(in_order, 1)}
         self.ports = free_ports(2 * (nodes + spare))
         self.http_ports = free_ports(nodes + spare) if http else None
         self.resp_ports = free_ports(nodes + spare) if resp else None
@@ -214,15 +220,18 @@ class Cluster:
                     "client": self.ports[2 * number - 1], "http": self.http_ports and self.http_ports[number - 1],
                     "resp": self.resp_ports and self.resp_ports[number - 1], "credentials": self.credentials,
                     **settings}
-        return Node("--rack", "abc"[(number - 1) % 3], "--enable-faults", *self.flags, **settings)
+        site = ("--site", self.site_of[f"n{number}"]) if f"n{number}" in self.site_of else ()
+        return Node("--rack", "abc"[(number - 1) % 3], *site, "--enable-faults", *self.flags, **settings)
 
-    def add(self, number):
+    def add(self, number, site=None):
+        if site:
+            self.site_of[f"n{number}"] = site
         node = self.nodes[f"n{number}"] = self.node(number)
         return node
 
-    def launch_waiting(self, number):
+    def launch_waiting(self, number, site=None):
         """One more node, which waits for a plan."""
-        node = self.add(number)
+        node = self.add(number, site)
         node.flags += ("--plan-only",)
         node.launch()
         wait_until(lambda: node.name in plan(self.live()[0])["waiting"], f"{node.name} to wait")
@@ -240,6 +249,15 @@ class Cluster:
 
     def live(self):
         return [node for node in self.nodes.values() if node.process and node.process.poll() is None]
+
+    def site(self, name):
+        """Returns the nodes of one site."""
+        return [node for node in self.nodes.values() if self.site_of.get(node.name) == name]
+
+    def links_between_sites(self):
+        """Returns the pairs of running nodes that are in different sites."""
+        return [(one, other) for one, other in itertools.combinations(self.live(), 2)
+                if self.site_of.get(one.name) != self.site_of.get(other.name)]
 
     def states(self, node):
         """name -> state, in the eyes of one node; nothing while it doesn't answer."""
@@ -394,6 +412,20 @@ def cut_off(cluster, name):
         if other.name != name:
             answer = other.kvctl("fault", "drop", other.name, name)
             assert answer.returncode == DONE, answer.stderr
+
+
+def cut_sites(cluster):
+    """Drops all traffic between different sites, until heal() or delay_sites()."""
+    for one, other in cluster.links_between_sites():
+        answer = one.kvctl("fault", "drop", one.name, other.name)
+        assert answer.returncode == DONE, answer.stderr
+
+
+def delay_sites(cluster, milliseconds):
+    """Delays the traffic between different sites in each direction. This also ends a cut."""
+    for one, other in cluster.links_between_sites():
+        answer = one.kvctl("fault", "delay", one.name, other.name, str(milliseconds))
+        assert answer.returncode == DONE, answer.stderr
 
 
 def heal(node):

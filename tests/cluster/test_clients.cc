@@ -1,6 +1,6 @@
 // Many clients of the library in one process, for tests in other languages: each argument is one client,
 // "routed" or "through" (ClientOptions::route) and its nodes, as in `test_clients
-// routed=127.0.0.1:7401,127.0.0.1:7403`.
+// routed=127.0.0.1:7401,127.0.0.1:7403`. "routed@us" names the client's site.
 //
 // It says "ready" when all are connected. A request a line on standard input, and its answer a line on
 // standard output as soon as it is there, whatever came before: words with blanks between, bytes in base64,
@@ -43,7 +43,9 @@ std::string operator*(std::istringstream& words) {
 
 std::unique_ptr<Client> client_of(const std::string& argument) {
   const size_t equals = argument.find('=');
-  ClientOptions options{.nodes = {}, .route = argument.substr(0, equals) == "routed"};
+  ClientOptions options{.nodes = {}, .route = argument.starts_with("routed")};
+  if (const size_t at = argument.find('@'); at < equals)
+    options.site = argument.substr(at + 1, equals - at - 1);
   std::istringstream nodes(argument.substr(equals + 1));
   for (std::string node; std::getline(nodes, node, ',');) options.nodes.push_back(node);
   Result<std::unique_ptr<Client>> client = Client::connect(options);

@@ -27,7 +27,7 @@ def build(release, folder):
                            "that release to RINGKV_OLD_BIN.")
     source = folder / "source"
     shutil.rmtree(source, ignore_errors=True)
-    targets = (*PROGRAMS, "ringkv_shared") if release == V0_2 else PROGRAMS
+    targets = (*PROGRAMS, "kvbench", "ringkv_shared") if release == V0_2 else PROGRAMS
     # The build takes the commit for --version from git, so it needs a checkout and not only the files.
     for command in (["git", "clone", "--quiet", "--shared", "--no-checkout", ROOT, source],
                     ["git", "-C", source, "checkout", "--quiet", "--detach", COMMITS[release]],
@@ -62,8 +62,10 @@ def programs_of(release):
 
 
 def program(name, version):
-    """Returns the path of kvnode or kvctl. `version` is a release, or NEW for today's program."""
-    return (BIN.resolve() if version == NEW else programs_of(version)) / name
+    """Returns the path of kvnode, kvctl or kvbench. `version` is a release, or NEW for today's program."""
+    path = (BIN.resolve() if version == NEW else programs_of(version)) / name
+    assert path.exists(), f"{path} is missing; delete build/release-{version}, or complete RINGKV_OLD_BIN"
+    return path
 
 
 def old_kvctl(node, *words, code=DONE):

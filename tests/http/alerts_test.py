@@ -9,7 +9,7 @@ import unittest
 import urllib.parse
 
 import yaml
-from processes import LONG, ROOT, WAIT_S, Cluster, free_ports, heal, wait_until
+from processes import LONG, ROOT, WAIT_S, Cluster, cut_sites, free_ports, heal, wait_until
 from prometheus import MONITORING, program, promtool
 from support import request
 
@@ -82,7 +82,7 @@ class RealPrometheus(unittest.TestCase):
         return [series["metric"] for series in answer.json["data"]["result"] if series["value"][1] != "NaN"]
 
     def firing(self):
-        return {(alert["alertname"], alert.get("member") or alert.get("instance"))
+        return {(alert["alertname"], alert.get("member") or alert.get("site_name") or alert.get("instance"))
                 for alert in self.query('ALERTS{alertstate="firing", alertname!="RingkvDiskLow"}')}
 
     def dashboard_queries(self):
@@ -105,13 +105,13 @@ class RealPrometheus(unittest.TestCase):
         wait_until(lambda: len(self.query("count_over_time(ringkv_ready[1m]) >= 2")) == 3, "two scrapes of each node")
         self.assertEqual(request(cluster["n1"], "PUT", "/v1/kv/k", "v").status, 200)
 
-        queries = self.dashboard_queries()
+        queries = [expression for expression in self.dashboard_queries() if "ringkv_site_" not in expression]
         self.assertGreater(len(queries), 30)
         self.assertEqual(self.shown_cluster, cluster["n1"].identity()["cluster"])
         for expression in queries:
             wait_until(lambda: self.query(expression), f"data for {expression}")
         for name in {name for rule in RULES for name in re.findall(r"\b(?:ringkv|process)_\w+", rule["expr"])}:
-            self.assertTrue(self.query(name), f"an alert uses {name}, which no node has")
+            self.assertEqual(bool(self.query(name)), not name.startswith("ringkv_site_"), f"an alert uses {name}")
         self.assertEqual(self.firing(), set())
 
         cluster["n1"].kvctl("fault", "drop", "n1", "n2")
@@ -122,6 +122,19 @@ class RealPrometheus(unittest.TestCase):
         cluster["n3"].end(signal.SIGKILL)
         expected = {("RingkvMemberDown", "n3"), ("RingkvNodeDown", cluster["n3"].http)}
         wait_until(lambda: self.firing() == expected, f"{expected} to fire", 60 + WAIT_S)
+
+    def test_it_fills_the_row_of_sites_and_alerts_when_they_are_cut_apart(self):
+        cluster = self.enterContext(Cluster(2, flags=("--partitions", "16"), http=True, sites=2))
+        self.start_prometheus(cluster)
+        wait_until(lambda: len(self.query("ringkv_ready")) == 2, "a scrape of each node")
+        queries = [expression for expression in self.dashboard_queries() if "ringkv_site_" in expression]
+        self.assertEqual(len(queries), 3)
+        for expression in queries + ["ringkv_site_members"]:
+            wait_until(lambda: self.query(expression), f"data for {expression}")
+        self.assertEqual(self.firing(), set())
+        cut_sites(cluster)
+        expected = {("RingkvSiteUnreachable", "s1"), ("RingkvSiteUnreachable", "s2")}
+        wait_until(lambda: self.firing() >= expected, f"{expected} to fire", 60 + WAIT_S)
 
     def test_it_scrapes_over_tls_with_a_monitor_token(self):
         cluster = self.enterContext(Cluster(1, flags=("--replicas", "1", "--tls-lifetime", "10d"), http=True, tls=True))

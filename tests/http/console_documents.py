@@ -39,3 +39,19 @@ def lose_rack(documents, rack):
     peers = [{"for": name, "held_by": member["name"], "hints": 2, "bytes": 1024, "waiting_s": 40}
              for name in down for member in members if member["name"] not in down]
     documents["hints"] = {"hints": 2 * len(peers), "bytes": 1024 * len(peers), "peers": peers, "unreachable": down}
+
+
+def split_into_sites(documents, names):
+    """Deals the members out to sites in turn. The first site is the oldest, and the page's node is in it."""
+    members, ring = documents["status"]["members"], documents["ring"]
+    documents["status"]["sites"], ring["sites"] = [], []
+    for i, name in enumerate(names):
+        own = members[i::len(names)]
+        for member in own:
+            member.update(site=name, host=member["name"])
+        documents["status"]["sites"].append({"name": name, "state": "serving", "own": i == 0, "replicas": 3,
+                                             "nodes": len(own), "nodes_up": len(own), "lag_s": 0,
+                                             "round_trip_s": 0.15 if i else None})
+        owners = [own[partition % len(own)]["name"] for partition in range(ring["partitions"])]
+        ring["sites"].append({"name": name, "replicas": 3, "owners": owners})
+    ring.update(replicas=3 * len(names), owners=ring["sites"][0]["owners"])

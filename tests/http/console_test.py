@@ -8,8 +8,8 @@ import sys
 import unittest
 
 from browser import Browser
-from console_documents import healthy_cluster, lose_rack
-from processes import ROOT, Cluster, Node, change, heal, load, transfers_held_back, wait_joined, wait_until
+from console_documents import healthy_cluster, lose_rack, split_into_sites
+from processes import ROOT, Cluster, Node, change, cut_sites, heal, load, transfers_held_back, wait_joined, wait_until
 from shown_text import SHOWN
 from support import request
 
@@ -233,6 +233,24 @@ class RealCluster(unittest.TestCase):
         self.assertEqual(browser.errors(), [])
 
 
+class RealSites(unittest.TestCase):
+    def test_a_site_that_is_cut_off_says_what_it_still_serves(self):
+        cluster = self.enterContext(Cluster(2, flags=("--partitions", "16", "--replicas", "1"), http=True, sites=2))
+        node = cluster["n1"]
+        self.assertEqual(request(node, "POST", "/v1/buckets", json={"name": "carts", "scope": "local"}).status, 201)
+        self.assertEqual(request(node, "PUT", "/v1/kv/k", "v").status, 200)
+        browser.open(node.url)
+        browser.wait_for_text("h1", "All 2 nodes are up")
+        self.assertEqual(browser.texts("#sites [scope=row]"), ["s1", "s2"])
+        self.assertEqual(browser.each("#ring-picture", "e.ariaValueText"),
+                         ["Partition 0, first owner n1 in s1 and n2 in s2"])
+        cut_sites(cluster)
+        browser.wait_for_text("#sites td", "unreachable")
+        self.assertRegex(browser.wait_for_text("h1", "global buckets"), r"\. Site s1 still serves its local buckets$")
+        self.assertEqual(browser.errors(), [])
+        screenshot("site-cut-off")
+
+
 class OneNode(unittest.TestCase):
     """A real node serves the files, and most tests replace its documents."""
 
@@ -261,8 +279,28 @@ class OneNode(unittest.TestCase):
     def test_the_smallest_cluster_is_shown(self):
         self.assertEqual(self.show(None), "The only node is up")
         self.assertEqual(browser.texts("#ring-overlay text"), ["1", "partition"])
+        self.assertEqual(browser.each("#sites", "e.checkVisibility()"), [False])
         self.assertEqual(browser.errors(), [])
         screenshot("one-node")
+
+    def test_each_site_has_its_own_racks_and_first_owners(self):
+        documents = healthy_cluster(6, 64)
+        split_into_sites(documents, ["eu", MARKUP])
+        documents["status"]["members"][0]["host"] = "big"
+        documents["status"]["sites"][1]["lag_s"] = 12
+        self.show(documents)
+        self.assertEqual(browser.texts("#sites tbody tr > *"), ["eu", "serving", "3 of 3", "3", "own site", "0 s",
+                                                                MARKUP, "serving", "3 of 3", "3", "150 ms", "12 s"])
+        self.assertEqual(member_names(), ["n4", "n2", "n6", "n1 on big", "n5", "n3"])
+        self.assertEqual(browser.texts("#members [scope=rowgroup]")[3:], ["eu/r0", "eu/r1", "eu/r2"])
+        self.assertEqual(browser.each("#ring-picture", "e.ariaValueText"),
+                         [f"Partition 0, first owner n1 in eu and n2 in {MARKUP}"])
+        self.assertEqual(browser.each("#ring .arcs", "e.getBBox().width > 150"), [True] * 6)
+        self.assertEqual(browser.texts("main img"), [])
+        screenshot("sites")
+        browser.page("setViewportSize", {"width": 360, "height": 700})
+        self.assertEqual(page_overflow(), 0)
+        self.assertEqual(browser.errors(), [])
 
     def test_the_largest_ring_takes_one_path_for_each_member(self):
         documents = healthy_cluster(100, 65536, racks=5)

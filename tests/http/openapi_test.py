@@ -104,7 +104,7 @@ class Answers(unittest.TestCase):
         for target in ("status", "ring", "ring?owners=true&changes=true", "hints", "lag", "transfers", "stats",
                        "history", "plan", "buckets", "explain/k", "explain/gone", "explain?key_b64=_w",
                        "whoami", "hot", "hot?bucket=", "local/k?node=n1", "local?key_b64=_w&node=n1",
-                       "lag?lagging=true"):
+                       "lag?lagging=true", "sites"):
             self.check(200, "GET", f"/v1/{target}")
         for target in ("/healthz", "/readyz", "/metrics"):
             self.check(200, "GET", target)
@@ -188,7 +188,8 @@ class Answers(unittest.TestCase):
 
     def check_changes(self, cluster):
         self.check(201, "POST", "/v1/buckets", json={"name": "b", "conflict": "lww", "r": 1, "w": 2, "ttl": "1h"})
-        self.check(200, "PATCH", "/v1/buckets/b", json={"r": 0})
+        self.check(200, "PATCH", "/v1/buckets/b", json={"r": 0, "scope": "local"})
+        self.check(200, "PATCH", "/v1/sites/default", json={"name": "eu"})
         for work in ("repair", "scrub", "purge"):
             self.check(200, "POST", f"/v1/{work}", json={"node": "n2"})
         self.check(200, "PUT", "/v1/throttle", json={"rate": "auto"})

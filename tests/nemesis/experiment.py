@@ -1,5 +1,6 @@
 """One run: starts a cluster, works on it under faults, heals it, and judges the history."""
 import contextlib
+import json
 import pathlib
 import shutil
 import subprocess
@@ -11,6 +12,7 @@ from parts import PARTS, Part
 from processes import BIN, DONE, dump, load, wait_converged
 from schedule import Episode, Schedule
 from settings import Settings
+from sites_checker import as_seen_in
 
 RESTING = {f"resting:{number}": f"value {number} " * 20 for number in range(5000)}  # Joins and leaves move these.
 
@@ -28,7 +30,10 @@ class Experiment:
     def run(self) -> None:
         """Raises AssertionError if the cluster does not start. The nodes' logs are left in the folder."""
         settings = self._settings
-        with FaultyCluster(settings.nodes, build_shim(self._folder), settings.plant, settings.tls) as cluster:
+        shim = build_shim(self._folder)
+        with FaultyCluster(settings.nodes, settings.sites, shim, settings.plant, settings.tls) as cluster:
+            if cluster.sites:
+                cluster.tell("bucket", "set", "default", "--scope", "local")
             for name, flags in {name: flags for part in self._parts for name, flags in part.buckets().items()}.items():
                 created = cluster["n1"].kvctl("bucket", "create", name, *flags)
                 assert created.returncode == DONE, created.stderr
@@ -40,7 +45,7 @@ class Experiment:
             for node in cluster.nodes.values():
                 shutil.copy(node.directory / "err", self._folder / f"{node.name}.log")
         self.history.close()
-        self._judge()
+        self._judge(cluster.sites)
 
     def _work(self, cluster: FaultyCluster) -> None:
         schedule = Schedule(cluster, self.history, self._settings.faults, self._settings.seed)
@@ -61,11 +66,21 @@ class Experiment:
         if lost:
             self.problems.append(f"I1: {len(lost)} resting keys have changed or are gone, such as {lost[0]}")
 
-    def _judge(self) -> None:
-        with self.history.path.open() as events:
+    def _check_history(self, path: pathlib.Path, remark: str = "") -> None:
+        with path.open() as events:
             checked = subprocess.run([BIN / "check_history"], stdin=events, capture_output=True, text=True, check=False)
         if checked.returncode != 0:
-            self.problems.insert(0, (checked.stdout + checked.stderr).strip() or "check_history has crashed")
+            said = (checked.stdout + checked.stderr).strip() or "check_history has crashed"
+            self.problems.insert(0, said + remark)
+
+    def _judge(self, sites: list[str]) -> None:
+        if not sites:
+            self._check_history(self.history.path)
+        for site in sites:
+            path = self._folder / f"history-{site}.jsonl"
+            with self.history.path.open() as lines, path.open("w") as seen:
+                seen.writelines(json.dumps(event) + "\n" for event in as_seen_in(site, map(json.loads, lines)))
+            self._check_history(path, f" (in {path.name})")
         for part in self._parts:
             try:
                 self.checked.append(part.judge(self.episodes))

@@ -94,6 +94,22 @@ def delay(cluster: FaultyCluster, chance: random.Random) -> Iterator[str]:
 
 
 @contextlib.contextmanager
+def cut_sites(cluster: FaultyCluster, chance: random.Random) -> Iterator[str]:
+    """A member that is leaving is not cut off, because it may have exited by now."""
+    one, other = map(cluster.staying, cluster.sites)
+    with between(cluster, one, other, "drop"):
+        yield f"{names(one)} | {names(other)}"
+
+
+@contextlib.contextmanager
+def far_sites(cluster: FaultyCluster, chance: random.Random) -> Iterator[str]:
+    milliseconds = chance.choice((75, 150))
+    one, other = map(cluster.staying, cluster.sites)
+    with between(cluster, one, other, "delay", str(milliseconds)):
+        yield f"by {milliseconds} ms"
+
+
+@contextlib.contextmanager
 def clock(cluster: FaultyCluster, chance: random.Random) -> Iterator[str]:
     name = chance.choice(cluster.staying()).name
     seconds = f"{chance.choice((-1, 1)) * chance.choice((3, 60, 3600, 864000)):+}"
@@ -131,18 +147,19 @@ def join(cluster: FaultyCluster, chance: random.Random) -> Iterator[str]:
 
 @contextlib.contextmanager
 def leave(cluster: FaultyCluster, chance: random.Random) -> Iterator[str]:
-    """n1 stays, because joiners and kvctl go to it."""
     cluster.finish_change()
-    cluster.leaving = chance.choice(cluster.staying()[1:])
+    cluster.leaving = chance.choice(cluster.dispensable())
     change(cluster["n1"], f"leave {cluster.leaving.name}")
     yield cluster.leaving.name
 
 
+SITE_FAULTS: dict[str, Fault] = {"cut-sites": cut_sites, "far-sites": far_sites}  # They need two sites.
 # Two faults at once are of different groups, and begin in this order. Those of the first two groups need nodes that
 # answer.
 GROUPS: list[dict[str, Fault]] = [
     {"join": join, "leave": leave},
-    {"halves": halves, "bridge": bridge, "link": link, "one-way": one_way, "delay": delay, "clock": clock},
+    {"halves": halves, "bridge": bridge, "link": link, "one-way": one_way, "delay": delay, "clock": clock,
+     **SITE_FAULTS},
     {"kill": kill, "pause": pause, "disk-full": disk_full, "fsync": fsync},
 ]
 FAULTS = {name: fault for group in GROUPS for name, fault in group.items()}

@@ -8,7 +8,7 @@
 {"event": "healed"}: all faults have ended and all copies are equal.
 
 ranges_checker.py judges the calls of the type "ranged", and watches_checker.py those of the type "watched". They
-describe the further fields of those calls. A call may name a "bucket".
+describe the further fields of those calls. A call may name a "bucket". Its "site" is that of its client, or null.
 
 A call of the type "register" goes to a consistent bucket. A conditional write has "if_revision" and the values that
 its client "saw". With "context", it sends that in place of the revision. A put may have "ttl_ms". A write that
@@ -121,7 +121,7 @@ class History:
 
     def call(self, port: Any, **fields: Any) -> Fields:
         """Makes a call through one of the clients of ports.py, and returns the answer."""
-        call = self.begin(port=port.name, **fields)
+        call = self.begin(port=port.name, site=port.site, **fields)
         return self.perform(call, lambda: port.request(call))
 
     def mark_healed(self) -> None:

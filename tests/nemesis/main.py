@@ -11,8 +11,8 @@ import sys
 import tempfile
 from typing import TYPE_CHECKING
 
-from faults import FAULTS
-from faulty_cluster import NODES_MAX, NODES_MIN
+from faults import FAULTS, SITE_FAULTS
+from faulty_cluster import NODES_MAX, NODES_MIN, SITE_NODES_MIN
 from processes import BIN, ROOT
 from settings import WORKLOADS, Settings
 from timeline import Timeline
@@ -48,6 +48,13 @@ def faults_of(text: str) -> list[str]:
     return names_of("fault", groups, text)
 
 
+def faults_for(sites: int, text: str) -> list[str]:
+    """With one site, "all" leaves out the faults between sites."""
+    if sites == 1 and (named := [word for word in text.split(",") if word in SITE_FAULTS]):
+        raise argparse.ArgumentTypeError(f"the fault {named[0]!r} needs --sites 2")
+    return [fault for fault in faults_of(text) if sites > 1 or fault not in SITE_FAULTS]
+
+
 def parse_arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(
         prog="tools/nemesis", allow_abbrev=False,
@@ -59,7 +66,7 @@ def parse_arguments() -> argparse.Namespace:
         "3 if it could not run.", epilog="Example: tools/nemesis --minutes 1 --plot timeline.svg")
     parser.add_argument("--minutes", type=lambda text: number_up_to(MINUTES_MAX, text), default=1, metavar="M",
                         help=f"How long faults go on, up to {MINUTES_MAX} (default: 1)")
-    parser.add_argument("--faults", type=faults_of, default="all", metavar="LIST",
+    parser.add_argument("--faults", default="all", metavar="LIST",
                         help=f"Comma-separated, of {', '.join(FAULTS)}. partition stands for halves, bridge, link "
                         "and one-way; all and none are allowed too (default: all)")
     parser.add_argument("--workloads", type=lambda text: names_of("workload", {"all": list(WORKLOADS)}, text),
@@ -76,6 +83,9 @@ def parse_arguments() -> argparse.Namespace:
     parser.add_argument("--nodes", type=int, choices=range(NODES_MIN, NODES_MAX + 1), metavar="N",
                         help=f"Nodes at the start, {NODES_MIN} to {NODES_MAX} (default: {NODES_MIN}, and one more if "
                         "nodes leave)")
+    parser.add_argument("--sites", type=int, choices=(1, 2), default=1, metavar="N",
+                        help=f"With 2, each site has at least {SITE_NODES_MIN} nodes and its own clients, and the "
+                        "default bucket is local (default: 1)")
     parser.add_argument("--no-tls", action="store_true", help="Run the cluster without TLS and tokens")
     parser.add_argument("--plant", metavar="NAME",
                         help="Run nodes with a deliberate bug, to see the check fail; kvsim --plant list names them")
@@ -85,7 +95,14 @@ def parse_arguments() -> argparse.Namespace:
         parser.error(f"cannot write {arguments.plot}")
     if arguments.conflict == "lww" and "locks" in arguments.workloads:
         parser.error("locks need a consistent bucket; give --workloads registers")
-    arguments.nodes = arguments.nodes or NODES_MIN + ("leave" in arguments.faults)
+    try:
+        arguments.faults = faults_for(arguments.sites, arguments.faults)
+    except argparse.ArgumentTypeError as error:
+        parser.error(f"argument --faults: {error}")
+    fewest = max(NODES_MIN, arguments.sites * SITE_NODES_MIN)
+    arguments.nodes = arguments.nodes or fewest + ("leave" in arguments.faults)
+    if arguments.nodes < fewest:
+        parser.error(f"{arguments.sites} sites need at least {fewest} nodes")
     return arguments
 
 
@@ -120,7 +137,7 @@ def main() -> int:
         prepare(bool(arguments.plant))
         from experiment import Experiment  # It loads the library, which must be built first.
         experiment = Experiment(folder, Settings(
-            nodes=arguments.nodes, faults=arguments.faults, workloads=arguments.workloads,
+            nodes=arguments.nodes, sites=arguments.sites, faults=arguments.faults, workloads=arguments.workloads,
             seconds=60 * arguments.minutes, seed=arguments.seed, slowdown=arguments.slowdown,
             conflict=arguments.conflict, plant=arguments.plant, tls=not arguments.no_tls))
         experiment.run()

@@ -10,8 +10,9 @@ from xml.etree import ElementTree
 
 from history import Violation, calls_of
 from locks_checker import check_locks
-from processes import BIN, ROOT
+from processes import BIN, LONG, ROOT
 from ranges_checker import check_ranges
+from sites_checker import as_seen_in, check_sites_agree
 from values_checker import check_values
 from watches_checker import check_watches
 
@@ -36,6 +37,12 @@ class Runs(unittest.TestCase):
         self.assertEqual(os.listdir(self.folder), ["timeline.svg"])
         self.assertRegex(run.stdout, r"checked: \d+ registers with .*\nchecked: \d+ acquisitions of locks")
 
+    @unittest.skipUnless(LONG, "for --long")
+    def test_two_sites_keep_their_promises_and_serve_while_they_are_cut_apart(self):
+        run = self.nemesis("--minutes", "1.5", "--sites", "2", "--seed", "1")
+        self.assertEqual(run.returncode, 0, run.stdout + run.stderr)
+        self.assertRegex(run.stdout, r"\d+ in s1 while cut off, \d+ in s2 while cut off")
+
     def test_registers_in_an_lww_bucket_are_rejected(self):
         """It needs no fault, because some clients write twice after one get, and such a bucket takes both writes."""
         run = self.nemesis("--minutes", "0.08", "--faults", "none", "--no-tls", "--seed", "1", "--workloads",
@@ -52,6 +59,8 @@ class Runs(unittest.TestCase):
         for words, cause in ((("--faults", "kil"), "no fault 'kil'"), (("--minutes", "nan"), "'nan' is not a number"),
                              (("--plot", self.folder / "missing/a.svg"), "cannot write"),
                              (("--workloads", "lock"), "no workload 'lock'"),
+                             (("--faults", "kill,cut-sites"), "'cut-sites' needs --sites 2"),
+                             (("--sites", "2", "--nodes", "5"), "at least 6 nodes"),
                              (("--conflict", "lww"), "locks need a consistent bucket")):
             run = self.nemesis(*words)
             self.assertEqual(run.returncode, 2)
@@ -144,6 +153,41 @@ class PythonChecker(unittest.TestCase):
         for steps in right:
             with self.subTest(steps=steps):
                 check(calls_of([kind], events_of(kind, steps)))
+
+
+def at(site, step):
+    call, answer = step
+    return {"key": "k", "site": site, **call}, answer
+
+
+class SitesChecker(PythonChecker):
+    def verdicts(self, *steps):
+        """Returns the promise that check_history finds broken in each site."""
+        events = list(events_of("plain", steps))
+        runs = [subprocess.run([BIN / "check_history"], input="\n".join(map(json.dumps, as_seen_in(site, events))),
+                               capture_output=True, text=True, timeout=60) for site in ("eu", "us")]
+        return [(run.stdout + run.stderr).partition(":")[0] for run in runs]
+
+    def test_a_write_is_owed_at_once_in_its_own_site_and_in_the_end_everywhere(self):
+        for kind, written in (("plain", [at("eu", get("plain")), at("eu", put("ok"))]),
+                              ("counter", [at("eu", write("counter"))])):
+            with self.subTest(kind=kind):
+                self.assertEqual(self.verdicts(*written, at("us", get(kind))), ["", ""])
+                self.assertEqual(self.verdicts(*written, at("us", get(kind)), at("eu", get(kind))), ["I1", ""])
+                self.assertEqual(self.verdicts(*written, HEALED, at("us", get(kind))), ["I1", "I1"])
+
+    def test_a_deleted_value_may_be_shown_only_in_the_other_site_and_only_until_the_end(self):
+        deleted = [at("eu", step) for step in (get("plain"), put("ok"), get("plain", "v"),
+                                               write("plain", verb="delete", context=CONTEXT_OF_ONE_PUT, after=2))]
+        self.assertEqual(self.verdicts(*deleted, at("us", get("plain", "v"))), ["", ""])
+        self.assertEqual(self.verdicts(*deleted, at("eu", get("plain", "v"))), ["I2", ""])
+        self.assertEqual(self.verdicts(*deleted, HEALED, at("us", get("plain", "v"))), ["I2", "I2"])
+
+    def test_the_sites_must_end_with_the_same_values(self):
+        self.assert_verdicts("plain", check_sites_agree, wrong=[
+            ("sites differ", [HEALED, at("eu", get("plain", "a")), at("us", get("plain", "a", "b"))]),
+        ], right=[
+            [at("eu", get("plain")), HEALED, at("eu", get("plain", "b", "a")), at("us", get("plain", "a", "b"))]])
 
 
 def stored(name, outcome="ok", primary=True):

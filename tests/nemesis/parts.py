@@ -16,6 +16,7 @@ from register_ports import REGISTER_BUCKET, HttpRegisterPort, NativeRegisterPort
 from registers import RegisterWorkload
 from schedule import Episode
 from settings import Settings
+from sites_checker import check_sites_agree, writes_during
 from values_checker import check_values, has_written
 from watches import WatchedWriters, Watchers
 from watches_checker import check_watches
@@ -83,14 +84,21 @@ class ValuesPart(Part):
         self._work = self._run(busy, Workload(ports, self._history, self._settings.seed))
 
     def finish(self, cluster: FaultyCluster, opened: contextlib.ExitStack) -> None:
-        port, = opened_in(opened, [NativePort(cluster)])
-        for key in self._work.keys():
-            wait_until(lambda: self._work.get(port, key)["outcome"] == "ok", f"the last get of {key}")
+        for port in opened_in(opened, (NativePort(cluster) for _ in range(self._settings.sites))):
+            for key in self._work.keys():
+                wait_until(lambda: self._work.get(port, key)["outcome"] == "ok", f"the last get of {key}")
 
     def judge(self, episodes: list[Episode]) -> str:
         calls = self._history.read_calls("plain", "counter", "set")
         require_writes_on_every_port(calls, "a value")
-        return f"{sum(map(has_written, calls))} writes of values, counters and sets"
+        checked = f"{sum(map(has_written, calls))} writes of values, counters and sets"
+        if self._settings.sites == 1:
+            return checked
+        check_sites_agree(calls)
+        cuts = [(each.ready, each.undone) for each in episodes if each.fault == "cut-sites"]
+        written = writes_during(cuts, calls)
+        require(len(written) == self._settings.sites or not cuts, "not every site acknowledged a write while cut off")
+        return checked + "".join(f", {count} in {site} while cut off" for site, count in sorted(written.items()))
 
 
 class RangesPart(Part):

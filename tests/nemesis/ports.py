@@ -39,8 +39,10 @@ class NativePort:
     types = ("plain", "plain", "counter")
 
     def __init__(self, cluster: FaultyCluster, route: bool = True) -> None:
-        self._store = ringkv.connect([node.client for node in cluster.staying()], route=route, connect_timeout=10,
-                                     ca_pem=cluster.ca_file and cluster.ca_file.read_text(), token=cluster.token)
+        self.site = cluster.next_site()  # The library takes the site of the first node that answers.
+        self._store = ringkv.connect([node.client for node in cluster.staying(self.site)], route=route,
+                                     connect_timeout=10, token=cluster.token,
+                                     ca_pem=cluster.ca_file and cluster.ca_file.read_text())
         self._states: Optional[Iterator[Any]] = None
 
     def close(self) -> None:
@@ -89,10 +91,11 @@ class NativePort:
 
 
 class SocketPort:
-    """Keeps one connection, and goes to a random node when that breaks, and now and then without a reason."""
+    """Keeps one connection. It goes to a random node of its site when that breaks, and now and then anyway."""
 
     def __init__(self, cluster: FaultyCluster, chance: random.Random) -> None:
-        self._nodes = cluster.staying
+        self.site = cluster.next_site()
+        self._nodes = lambda: cluster.staying(self.site)
         self._tls = cluster.ca_file and ssl.create_default_context(cafile=cluster.ca_file)
         self._token = cluster.token
         self._chance = chance

@@ -20,6 +20,8 @@ class Episode:
     details: str
     begun: float
     ended: float = 0
+    ready: float = 0  # The fault was in full effect from this time until the next one.
+    undone: float = 0
 
 
 class Schedule:
@@ -66,9 +68,14 @@ class Schedule:
                 episode = Episode(fault, "", self._history.now())
                 injected.callback(self._end, episode)
                 episode.details = injected.enter_context(FAULTS[fault](self._cluster, self._chance))
+                episode.ready = self._history.now()
+                injected.callback(self._undo, episode)
                 self.episodes.append(episode)
                 print(f"{episode.begun:7.1f} s  {fault} {episode.details}", file=sys.stderr)
             time.sleep(seconds)
+
+    def _undo(self, episode: Episode) -> None:
+        episode.undone = self._history.now()
 
     def _end(self, episode: Episode) -> None:
         episode.ended = self._history.now()

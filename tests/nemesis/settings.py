@@ -8,6 +8,7 @@ WORKLOADS = ("values", "ranges", "watches", "registers", "locks")
 @dataclasses.dataclass(frozen=True)
 class Settings:
     nodes: int
+    sites: int  # With more than one, the default bucket is local.
     faults: list[str]
     workloads: list[str]
     seconds: float

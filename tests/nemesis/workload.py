@@ -69,5 +69,6 @@ class Workload(Load):
             write = {"member": number} if kind == "set" else {"amount": 4 ** number}
             if kind == "set" and number > 0 and chance.random() < 0.3:
                 write["removes"] = chance.randrange(number)
-            call = self._history.begin(port=port.name, type=kind, verb="add", key=key, primary=primary, **write)
+            call = self._history.begin(port=port.name, site=port.site, type=kind, verb="add", key=key,
+                                       primary=primary, **write)
         self._history.perform(call, lambda: port.request(call))

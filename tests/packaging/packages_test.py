@@ -99,12 +99,13 @@ class FreshSystem(unittest.TestCase):
         requests = self.root.path / "requests"
         self.assertEqual(set(requests.read_text().splitlines()), {"--system daemon-reload"})
         self.assertEqual(list(self.root.path.glob("etc/systemd/system/*/kvnode.service")), [])
-        self.assertEqual(self.root.run("sh", "-c", "systemd-analyze verify --man=no kvnode.service 2>&1"), "")
+        for unit in ("kvnode.service", "kvnode@1.service"):
+            self.assertEqual(self.root.run("sh", "-c", f"systemd-analyze verify --man=no {unit} 2>&1"), "")
         for path in ("man/man1/kvnode.1.gz", "bash-completion/completions/kvctl", "zsh/vendor-completions/_kvctl",
                      "ringkv/monitoring/alerts.yml", "ringkv/monitoring/grafana.json"):
             self.assertTrue((self.root.path / "usr/share" / path).is_file(), path)
         self.root.apt("remove", "ringkv")
-        self.assertIn("stop kvnode.service", requests.read_text().splitlines())
+        self.assertLessEqual({"stop kvnode.service", "stop kvnode@*.service"}, set(requests.read_text().splitlines()))
 
     def test_the_examples_run_against_the_installed_libraries(self):
         shutil.copytree(ROOT / "examples", self.root.path / "examples")

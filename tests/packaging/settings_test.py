@@ -1,4 +1,5 @@
-"""The configuration file that the package installs, and the package version."""
+"""The configuration file and the template unit that the package installs, and the package version."""
+import configparser
 import pathlib
 import re
 import subprocess
@@ -39,6 +40,33 @@ class ShippedFile(unittest.TestCase):
         self.assertEqual([settings[key] for key in ("data", "name", "bootstrap-expect", "tls", "http")],
                          ["/var/lib/ringkv/data", "n1", 3, True, "10.0.0.1:7403"])
         self.assertEqual(settings["resp"], "10.0.0.1:7402")
+
+
+def settings_of(unit_file):
+    unit = configparser.ConfigParser(strict=False, interpolation=None)
+    unit.optionxform = str
+    unit.read(ROOT / "packaging" / unit_file)
+    return {key: value for section in unit.values() for key, value in section.items()}
+
+
+class TemplateUnit(unittest.TestCase):
+    def test_it_differs_from_the_plain_unit_only_in_what_belongs_to_an_instance(self):
+        differing = settings_of("kvnode@.service").items() ^ settings_of("kvnode.service").items()
+        self.assertEqual({key for key, _ in differing}, {"Description", "ExecStart", "StateDirectory", "LogsDirectory"})
+
+    def test_an_instance_has_its_own_name_file_and_directory_and_the_host_of_the_machine(self):
+        folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        (folder / "kvnode-2.toml").write_text('peer = "127.0.0.1:7420"\n')
+        unit = {key: value.replace("%i", "2").replace("%H", "big.example.com")
+                for key, value in settings_of("kvnode@.service").items()}
+
+        done = kvnode(*unit["ExecStart"].replace("/etc/ringkv", str(folder)).split()[1:], "--print-config")
+
+        self.assertEqual(done.returncode, 0, done.stderr)
+        settings = tomllib.loads(done.stdout)
+        self.assertEqual([settings[key] for key in ("name", "host", "peer", "data")],
+                         ["big.example.com-2", "big.example.com", "127.0.0.1:7420",
+                          f"/var/lib/{unit['StateDirectory']}/data"])
 
 
 class Version(unittest.TestCase):

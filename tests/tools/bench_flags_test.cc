@@ -25,6 +25,20 @@ Outcome parse(std::vector<std::string> words) {
   return {std::move(parsed), testing::internal::GetCapturedStdout(), testing::internal::GetCapturedStderr()};
 }
 
+TEST(BenchFlags, ScopeAndSiteAreRefusedWhereTheyWouldBeIgnored) {
+  const Outcome native = parse({"--scope", "local", "--site", "us"});
+  EXPECT_EQ(native.settings().scope, Scope::kLocal);
+  EXPECT_EQ(client_options_of(native.settings()).site, "us");
+  EXPECT_EQ(parse({"--http", "h", "--scope", "global"}).settings().scope, Scope::kGlobal);
+
+  EXPECT_NE(parse({"--http", "h", "--site", "us"}).err.find("leave out --site"), std::string::npos);
+  for (std::vector<std::string> words : std::vector<std::vector<std::string>>{
+           {"--resp", "h"}, {"--compare"}, {"--workload", "watch"}, {"--workload", "cas", "--bucket", "b"}}) {
+    words.insert(words.end(), {"--scope", "local"});
+    EXPECT_NE(parse(words).err.find("leave out --scope"), std::string::npos) << words.front();
+  }
+}
+
 TEST(BenchFlags, AllOfThem) {
   const Outcome outcome = parse({"--node",     "h:1", "--workload",   "ycsb-d", "--connections", "48",
                                  "--depth",    "16",  "--value-size", "1KiB",   "--keys",        "1000",

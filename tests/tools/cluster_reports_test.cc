@@ -29,6 +29,15 @@ TEST(HotKeysTogether, AKeyNeedsTenRequestsToBeListedAndFiftyASecondForARemedy) {
   EXPECT_EQ(remedy_after(600), "split");
 }
 
+TEST(HotKeysTogether, AKeyOfAConsistentBucketIsNeitherCachedNorSplit) {
+  for (const HotKey& key :
+       {HotKey{.gets = 6000, .consistent = true}, HotKey{.writes = 6000, .consistent = true}}) {
+    Asked<HotKeyReport> asked;
+    asked.answers.push_back({"n1", {.seconds = 12, .requests = 6000, .keys = {key}}});
+    EXPECT_EQ(together(asked).keys.at(0).remedy, "none");
+  }
+}
+
 TEST(AskEach, AsksEveryMemberAndKeepsWhoDidNotAnswer) {
   std::vector<MemberInfo> members(3);
   for (size_t i = 0; i < 3; ++i) members[i].name = "n" + std::to_string(i + 1);

@@ -32,6 +32,59 @@ Outcome parse(std::vector<std::string> words) {
   return {std::move(parsed), testing::internal::GetCapturedStdout(), testing::internal::GetCapturedStderr()};
 }
 
+TEST(Flags, VerbsOnKeysTakeAScope) {
+  for (std::vector<std::string> words : std::vector<std::vector<std::string>>{{"get", "k"},
+                                                                              {"exists", "k"},
+                                                                              {"put", "k", "v"},
+                                                                              {"del", "k"},
+                                                                              {"del", "--stdin"},
+                                                                              {"incr", "k"},
+                                                                              {"scan"}}) {
+    EXPECT_EQ(parse(words).target().scope, std::nullopt);
+    words.insert(words.end(), {"--scope", "Local"});
+    EXPECT_EQ(parse(words).target().scope, Scope::kLocal);
+    words.back() = "global";
+    EXPECT_EQ(parse(words).target().scope, Scope::kGlobal);
+    words.back() = "eu";
+    EXPECT_NE(parse(words).err.find("is neither global nor local"), std::string::npos);
+  }
+  EXPECT_EQ(parse({"watch", "k", "--scope", "local"}).exit_code(), 2);
+}
+
+TEST(Flags, BucketsTakeAScope) {
+  EXPECT_EQ(parse({"bucket", "create", "b"}).verb<CreateBucketVerb>().bucket.scope, Scope::kGlobal);
+  EXPECT_EQ(parse({"bucket", "create", "b", "--scope", "local"}).verb<CreateBucketVerb>().bucket.scope,
+            Scope::kLocal);
+  EXPECT_EQ(parse({"bucket", "set", "b", "--w", "1"}).verb<ChangeBucketVerb>().change.scope, std::nullopt);
+  EXPECT_EQ(parse({"bucket", "set", "b", "--scope", "global"}).verb<ChangeBucketVerb>().change.scope,
+            Scope::kGlobal);
+}
+
+TEST(Flags, OnlyVerbsOnKeysConnectAsAClientOfASite) {
+  ::setenv("RINGKV_SITE", "eu", 1);
+  EXPECT_EQ(parse({"get", "k"}).target().site, "eu");
+  EXPECT_EQ(parse({"--site", "us", "get", "k"}).target().site, "us");
+  EXPECT_EQ(parse({"--site", "us", "status"}).target().site, "");
+  EXPECT_EQ(parse({"site", "list"}).target().site, "");
+  EXPECT_EQ(parse({"plan", "replicas", "2"}).verb<PlanVerb>().steps, std::vector<PlanStep>{PlanReplicas{2}});
+  ::unsetenv("RINGKV_SITE");
+  EXPECT_EQ(parse({"get", "k"}).target().site, "");
+  EXPECT_EQ(parse({"get", "k", "--site="}).exit_code(), 2);
+}
+
+TEST(Flags, PlanReplicasTakesTheSiteBeforeOrAfterTheVerb) {
+  const std::vector<PlanStep> steps = {PlanReplicas{2, "us"}};
+  for (const Outcome& outcome :
+       {parse({"plan", "replicas", "2", "--site", "us"}), parse({"--site", "us", "plan", "replicas", "2"})}) {
+    EXPECT_EQ(outcome.verb<PlanVerb>().steps, steps);
+    EXPECT_EQ(outcome.target().site, "");
+  }
+}
+
+TEST(Flags, TheUsageOfLockShowsTheDashes) {
+  EXPECT_NE(parse({"lock", "--help"}).out.find(" NAME -- COMMAND\n"), std::string::npos);
+}
+
 TEST(Flags, GlobalOnesMayComeBeforeOrAfterTheVerb) {
   for (const auto& words : std::vector<std::vector<std::string>>{
            {"--node", "h:1,[::1]:2", "--timeout", "500ms", "--bucket", "b", "--json", "get", "k"},
@@ -490,6 +543,7 @@ TEST(Flags, APlanIsMadeOfSteps) {
   EXPECT_EQ(steps({"replace", "n3", "n6", "--force"}), (Steps{PlanReplace{"n3", "n6", true}}));
   EXPECT_EQ(steps({"weight", "n2", "0.5"}), (Steps{PlanWeight{"n2", 0.5}}));
   EXPECT_EQ(steps({"rack", "n2", "b"}), (Steps{PlanRack{"n2", "b"}}));
+  EXPECT_EQ(steps({"host", "n2", "m1"}), (Steps{PlanHost{"n2", "m1"}}));
   EXPECT_EQ(steps({"replicas", "5"}), Steps{PlanReplicas{5}});
   EXPECT_EQ(steps({"move", "17", "n2"}), (Steps{PlanMove{17, "n2"}}));
   EXPECT_EQ(parse({"plan", "commit"}).verb<CommitPlanVerb>().epoch, std::nullopt);

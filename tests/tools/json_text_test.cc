@@ -52,10 +52,15 @@ TEST(JsonText, AGetInAnOrderedBucketHasTheTokenOfItsGroup) {
 
 TEST(JsonText, ASeparatorIsTextOnlyWhenItIsUtf8) {
   const std::string settings = R"({"name":"b","conflict":"siblings","r":0,"w":0,"ttl_ms":0)";
-  EXPECT_EQ(bucket_json({.name = "b"}), settings + "}");
+  EXPECT_EQ(bucket_json({.name = "b"}), settings + R"(,"scope":"global"})");
   EXPECT_EQ(bucket_json({.name = "b", .separator = "/"}),
-            settings + R"(,"separator":"/","separator_b64":"Lw=="})");
-  EXPECT_EQ(bucket_json({.name = "b", .separator = "\xff"}), settings + R"(,"separator_b64":"/w=="})");
+            settings + R"(,"separator":"/","separator_b64":"Lw==","scope":"global"})");
+  EXPECT_EQ(bucket_json({.name = "b", .separator = "\xff"}),
+            settings + R"(,"separator_b64":"/w==","scope":"global"})");
+}
+
+TEST(JsonText, ABucketNamesItsScope) {
+  EXPECT_EQ(Json::parse(bucket_json({.name = "b", .scope = Scope::kLocal}))["scope"], "local");
 }
 
 TEST(JsonText, AMissingKeyIsADocumentToo) {

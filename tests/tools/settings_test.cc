@@ -36,6 +36,8 @@ TEST_F(SettingsTest, AFileSetsEverySettingThatPrintConfigPrints) {
   for (const auto& [name, text] : std::map<std::string, std::string>{{"data", "d \"x\""},
                                                                      {"name", "n1"},
                                                                      {"rack", "r"},
+                                                                     {"site", "eu"},
+                                                                     {"host", "m1"},
                                                                      {"weight", "2.5"},
                                                                      {"peer", "127.0.0.1:1"},
                                                                      {"client", "127.0.0.1:0"},

@@ -1,6 +1,7 @@
 #include "tools/common/command_line.h"
 
 #include <algorithm>
+#include <cstdlib>
 #include <iostream>
 
 #include "ringkv/text.h"
@@ -296,6 +297,30 @@ CLI::Option* add_replica_count(CLI::App& app, const std::string& name, uint32_t&
 CLI::Option* add_replica_count(CLI::App& app, const std::string& name, std::optional<uint32_t>& target,
                                const std::string& help) {
   return add_parsed_replica_count(app, name, target, help);
+}
+
+CLI::Option* add_scope(CLI::App& app, std::optional<Scope>& target, const std::string& help) {
+  const auto take = [&target](const std::string& text) {
+    const std::string word = keyword_of(text);
+    if (word != "global" && word != "local")
+      throw CLI::ValidationError("--scope", display_key(as_typed(text)) + " is neither global nor local");
+    target = word == "local" ? Scope::kLocal : Scope::kGlobal;
+  };
+  return app.add_option_function<std::string>("--scope", take, help)->type_name("global|local");
+}
+
+CLI::Option* add_site(CLI::App& app, std::string& target, const std::string& help) {
+  // An unset shell variable must not silently select another site.
+  const auto take = [&target](const std::string& text) {
+    if (text.empty()) throw CLI::ValidationError("--site", "the name is empty");
+    target = as_typed(text);
+  };
+  return app.add_option_function<std::string>("--site", take, help)->type_name("SITE");
+}
+
+std::string client_site(const std::string& flag) {
+  const char* variable = std::getenv("RINGKV_SITE");
+  return flag.empty() && variable != nullptr ? variable : flag;
 }
 
 CLI::Option* add_nodes(CLI::App& app, std::vector<std::string>& target) {

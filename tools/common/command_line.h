@@ -54,6 +54,14 @@ CLI::Option* add_duration(CLI::App& app, const std::string& name,
 CLI::Option* add_durability(CLI::App& app, const std::string& name, std::optional<Durability>& target,
                             const std::string& help);
 
+// Adds --scope.
+CLI::Option* add_scope(CLI::App& app, std::optional<Scope>& target, const std::string& help);
+
+// Adds --site, which must not be empty.
+CLI::Option* add_site(CLI::App& app, std::string& target, const std::string& help);
+// Returns `flag` if that is not empty, and otherwise RINGKV_SITE.
+std::string client_site(const std::string& flag);
+
 // For --r and --w. The words "all" and "quorum" become the constants of replica_count.h.
 CLI::Option* add_replica_count(CLI::App& app, const std::string& name, uint32_t& target,
                                const std::string& help);

@@ -76,7 +76,7 @@ std::vector<std::string> unknown_variable_warnings(const Variables& variables,
 std::vector<std::string> misspelled_node_warnings(const Variables& variables) {
   std::vector<std::string> warnings;
   for (const auto& [name, value] : variables) {
-    if (name == "RINGKV_NAME" || belongs_to_others(name, value)) continue;
+    if (name == "RINGKV_NAME" || name == "RINGKV_SITE" || belongs_to_others(name, value)) continue;
     if (const auto meant = variable_meant(name, {"RINGKV_NODE"}))
       warnings.push_back(ignored_variable_text(name, meant));
   }

@@ -108,6 +108,7 @@ class HelpText : public CLI::Formatter {
 
   std::string make_option_usage(const CLI::Option* option) const override {
     const std::string name = make_option_name(option, true);
+    if (option->get_group() == kAfterDashes) return "-- " + name;
     return option->get_group() == kMayBeMissing ? '[' + name + ']' : name;
   }
 

@@ -14,6 +14,8 @@ namespace ringkv::tools {
 
 // Group of a positional argument that may be missing.
 inline constexpr const char* kMayBeMissing = "May be missing";
+// Group of a positional argument that must follow "--".
+inline constexpr const char* kAfterDashes = "After dashes";
 
 // A heading of a program's help, and the verbs or flags ("--data") under it. Those that are in no group are
 // listed under "Verbs" and "Flags".

@@ -41,7 +41,7 @@ Status Bench::connect() {
   const uint32_t clients = std::min(
       settings_.connections, settings_.workload == Workload::kContended ? kContendersMax : kClientsMax);
   for (uint32_t i = 0; i < clients; ++i) {
-    ClientOptions options = settings_.login.options_for(settings_.nodes);
+    ClientOptions options = client_options_of(settings_);
     options.connections = settings_.connections / clients + (i < settings_.connections % clients ? 1 : 0);
     options.pipeline_depth = settings_.depth;
     const uint32_t requests = options.connections * settings_.depth;
@@ -57,18 +57,23 @@ Status Bench::connect() {
 }
 
 Status Bench::check_bucket() {
-  if (settings_.bucket.empty()) return {};
+  if (settings_.bucket.empty() && !settings_.scope) return {};
   Client& client = *clients_.front();
   if (has_conditions(settings_.workload)) return check_conditions(client, settings_);
   const KeyNames names(settings_.groups);
   if (!reads_ranges(mix_of(settings_.workload))) {
-    const Status status = client.get(names.name_of(0), {.bucket = settings_.bucket}).status();
+    const Status status =
+        client.get(names.name_of(0), {.bucket = settings_.bucket, .scope = settings_.scope}).status();
     // A token may be allowed to write and not to read.
     return status.code() == StatusCode::kForbidden ? Status() : status;
   }
-  const Status status =
-      client.scan({.bucket = settings_.bucket, .prefix = names.prefix_of(0), .limit = 1, .reverse = true})
-          .status();
+  const Status status = client
+                            .scan({.bucket = settings_.bucket,
+                                   .prefix = names.prefix_of(0),
+                                   .limit = 1,
+                                   .reverse = true,
+                                   .scope = settings_.scope})
+                            .status();
   if (status.code() != StatusCode::kInvalidArgument) return status;
   return invalid_argument("the workload " + name_of(settings_.workload) +
                           " needs an ordered bucket with the separator '/': " + status.message());

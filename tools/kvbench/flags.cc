@@ -111,6 +111,7 @@ std::optional<std::string> unfit_for_conditions(const CLI::App& app, const Bench
   for (const char* flag : {"--r", "--w", "--read-first"}) {
     if (app.count(flag) > 0) return workload + " always uses a majority of a key's owners; leave out " + flag;
   }
+  if (settings.scope == Scope::kLocal) return workload + " is always global; leave out --scope";
   if (settings.durability == Durability::kBuffered) return workload + " always syncs; leave out --durability";
   if (settings.workload != Workload::kContended) return std::nullopt;
   for (const char* flag : {"--keys", "--groups", "--distribution", "--rate"}) {
@@ -138,6 +139,7 @@ std::optional<std::string> unfit_for_workload(const CLI::App& app, const BenchSe
     for (const char* flag : {"--rate", "--connections", "--depth", "--r"}) {
       if (app.count(flag) > 0) return workload + " sends one put at a time to one watcher; leave out " + flag;
     }
+    if (settings.scope) return workload + " uses the bucket's scope; leave out --scope";
   }
   if (has_conditions(settings.workload)) {
     if (auto unfit = unfit_for_conditions(app, settings)) return unfit;
@@ -163,7 +165,7 @@ void set_range_defaults(const CLI::App& app, BenchSettings& settings) {
 // What has no meaning for the other systems, or means something else there.
 std::optional<std::string> unfit_for_compare(const CLI::App& app) {
   for (const char* flag : {"--workload", "--rate", "--distribution", "--durability", "--no-load", "--w",
-                           "--r", "--http", "--resp", "--read-first"}) {
+                           "--r", "--http", "--resp", "--read-first", "--scope", "--site"}) {
     if (app.count(flag) > 0)
       return std::string("--compare measures puts, buffered and synced, and gets of ") +
              "uniform keys, in closed loops; leave out " + flag;
@@ -217,6 +219,7 @@ std::optional<std::string> unfit_for_port(const CLI::App& app, const PortFlag& p
     return name + " measures uniform keys; leave out --distribution";
   if (settings.read_first) return "with " + name + ", every put reads first; leave out --read-first";
   if (app.count("--bucket") > 0) return name + " can't be used with --bucket; leave out --bucket";
+  if (app.count("--site") > 0) return "with " + name + ", each node serves its own site; leave out --site";
   return unfit_for_sockets(app, name);
 }
 
@@ -229,7 +232,7 @@ std::optional<std::string> unfit_for_http(const CLI::App& app, const BenchSettin
 
 std::optional<std::string> unfit_for_resp(const CLI::App& app, const BenchSettings& settings) {
   if (!settings.http.empty()) return "give only one of --http and --resp";
-  for (const char* flag : {"--r", "--w", "--durability"}) {
+  for (const char* flag : {"--r", "--w", "--durability", "--scope"}) {
     if (app.count(flag) > 0)
       return std::string("--resp uses the default quorums and durability; leave out ") + flag;
   }
@@ -296,6 +299,14 @@ std::variant<BenchSettings, int> parse_bench_flags(int argc, const char* const* 
       ->type_name("uniform|zipfian|latest|hotspot:F");
   add_replica_count(app, "--w", settings.w, "Replicas that must acknowledge a put");
   add_replica_count(app, "--r", settings.r, "Replicas that must answer a get");
+  add_scope(
+      app, settings.scope,
+      "Which replicas count in a cluster with several sites: those of all sites (global), or only those "
+      "of the client's site (local) (default: the bucket's setting)");
+  add_site(
+      app, settings.site,
+      "Send the load to the nodes of this site (default: $RINGKV_SITE, or the site of the first node that "
+      "answers)");
   add_durability(
       app, "--durability", settings.durability,
       "When a replica acknowledges: after syncing the write to disk (synced), or before (buffered)");
@@ -329,6 +340,7 @@ std::variant<BenchSettings, int> parse_bench_flags(int argc, const char* const* 
     settings.keys = 1;
     settings.depth = 1;
   }
+  settings.site = client_site(settings.site);
   Result<Login> login = given_login(app, login_flags, settings.nodes);
   if (!login.ok()) return refuse(app, login.status().message());
   settings.login = *std::move(login);

@@ -28,6 +28,10 @@ std::optional<size_t> number_after(std::string_view label, std::string_view head
 }  // namespace
 
 HttpProtocol::HttpProtocol(const BenchSettings& settings) {
+  if (settings.scope) {
+    for (std::string* query : {&after_get_key_, &after_put_key_})
+      add_parameter(*query, *settings.scope == Scope::kLocal ? "scope=local" : "scope=global");
+  }
   if (settings.r != 0) add_parameter(after_get_key_, "r=" + std::to_string(settings.r));
   after_get_key_.append(kVersionAndHost).append("\r\n");
 

@@ -14,7 +14,7 @@ namespace ringkv::tools {
 
 class HttpProtocol final : public Protocol {
  public:
-  // Takes r, w and the durability from the settings.
+  // Takes r, w, the scope and the durability from the settings.
   explicit HttpProtocol(const BenchSettings& settings);
 
   void put(uint32_t slot, std::string_view key, std::string_view value, std::string& out) override;

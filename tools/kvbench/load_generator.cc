@@ -32,6 +32,7 @@ PutOptions put_options_of(const BenchSettings& settings) {
   options.w = settings.w;
   options.durability = settings.durability;
   options.read_first = settings.read_first;
+  options.scope = settings.scope;
   return options;
 }
 
@@ -48,6 +49,7 @@ LoadGenerator::LoadGenerator(Store& store, KeySpace& keys, const BenchSettings& 
       choice_(settings.distribution) {
   get_options_.bucket = settings.bucket;
   get_options_.r = settings.r;
+  get_options_.scope = settings.scope;
   random_bytes_ = random_bytes(random_, settings.value_bytes + kValueOffsets);
 }
 
@@ -214,7 +216,8 @@ void LoadGenerator::send_scan(const Request& request, std::string after) {
                             .limit = static_cast<uint32_t>(request.keys_to_read),
                             .values = true,
                             .from = is_tail ? std::string() : names_.name_of(request.key),
-                            .reverse = is_tail};
+                            .reverse = is_tail,
+                            .scope = settings_.scope};
   store_.scan(options, [this, request](const Result<ScanPage>& page) {
     if (!page.ok()) return on_end(request, page.status(), false);
     Request rest = request;

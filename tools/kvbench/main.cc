@@ -20,12 +20,12 @@ constexpr int kFailed = 3;
 // Replaces "all" and "quorum" in --r and --w with this cluster's numbers.
 Status resolve_replica_counts(BenchSettings& settings) {
   if (settings.r <= kReplicaCountMax && settings.w <= kReplicaCountMax) return {};
-  ClientOptions options = settings.login.options_for(settings.nodes);
-  options.route = false;
+  ClientOptions options = client_options_of(settings);
+  options.route = !settings.site.empty();  // The given nodes may be in another site.
   const Result<std::unique_ptr<Client>> client = Client::connect(options);
   if (!client.ok()) return client.status();
   for (uint32_t* count : {&settings.r, &settings.w}) {
-    const Result<uint32_t> number = replicas_for_request(**client, *count);
+    const Result<uint32_t> number = replicas_for_request(**client, *count, settings.bucket, settings.scope);
     if (!number.ok()) return number.status();
     *count = *number;
   }

@@ -19,6 +19,11 @@ Json durability_or_null(const std::optional<Durability>& durability) {
   return *durability == Durability::kSynced ? "synced" : "buffered";
 }
 
+Json scope_or_null(const std::optional<Scope>& scope) {
+  if (!scope) return nullptr;
+  return *scope == Scope::kLocal ? "local" : "global";
+}
+
 double rounded(double value) { return std::round(value * 10) / 10; }
 
 struct ProtocolNames {
@@ -44,6 +49,8 @@ std::string load_text(const BenchSettings& settings) {
     text += " in " + std::to_string(settings.groups) + (settings.groups == 1 ? " group" : " groups");
   if (settings.watches > 0) text += ", " + std::to_string(settings.watches) + " waiting watches";
   if (settings.read_first) text += ", puts read first";
+  if (settings.scope) text += *settings.scope == Scope::kLocal ? ", local scope" : ", global scope";
+  if (!settings.site.empty()) text += ", site " + escaped(settings.site);
   if (settings.rate_per_second)
     text += ", " + std::to_string(std::llround(*settings.rate_per_second)) + " a second";
   return text;
@@ -110,7 +117,9 @@ std::string to_json(const BenchSettings& settings, const Measurement& measuremen
       {"put_p99_us", of_puts(0.99)},
       {"conflicts", tally.conflicts},
       {"fewest_successes", measurement.successes ? Json(measurement.successes->fewest) : Json(nullptr)},
-      {"most_successes", measurement.successes ? Json(measurement.successes->most) : Json(nullptr)}};
+      {"most_successes", measurement.successes ? Json(measurement.successes->most) : Json(nullptr)},
+      {"scope", scope_or_null(settings.scope)},
+      {"site", settings.site.empty() ? Json(nullptr) : Json(escaped(settings.site))}};
   return json.dump() + '\n';
 }
 

@@ -90,7 +90,15 @@ struct BenchSettings {
   uint32_t scan_length = 20;  // A tail reads this many keys, and a scan of YCSB E at most this many.
   uint32_t watches = 0;       // These wait for other keys during the measurement.
   std::chrono::milliseconds warm_up = kWarmUpDefault;
+  std::string site = {};            // empty: that of the first node that answers
+  std::optional<Scope> scope = {};  // nothing: the bucket's
 };
+
+inline ClientOptions client_options_of(const BenchSettings& settings) {
+  ClientOptions options = settings.login.options_for(settings.nodes);
+  options.site = settings.site;
+  return options;
+}
 
 // Returns the addresses that get the load.
 inline const std::vector<std::string>& addresses_of(const BenchSettings& settings) {

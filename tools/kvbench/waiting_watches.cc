@@ -85,8 +85,7 @@ class WaitingWatches {
 Result<Measurement> beside_waiting_watches(const BenchSettings& settings,
                                            const std::function<Result<Measurement>()>& measure) {
   if (settings.watches == 0) return measure();
-  const Result<std::unique_ptr<Client>> client =
-      connect_for_bench(settings.login.options_for(settings.nodes));
+  const Result<std::unique_ptr<Client>> client = connect_for_bench(client_options_of(settings));
   if (!client.ok()) return client.status();
   WaitingWatches watches(**client, settings.bucket);
   if (const Status status = watches.start(settings.watches); !status.ok()) return status;

@@ -100,7 +100,7 @@ class WatchBench {
 }  // namespace
 
 Result<Measurement> run_watch_bench(const BenchSettings& settings) {
-  const ClientOptions options = settings.login.options_for(settings.nodes);
+  const ClientOptions options = client_options_of(settings);
   const Result<std::unique_ptr<Client>> writer = connect_for_bench(options);
   if (!writer.ok()) return writer.status();
   const Result<std::unique_ptr<Client>> watcher = connect_for_bench(options);

@@ -45,7 +45,7 @@ Result<DropProgress> wait_for_erasure(Session& session, std::chrono::millisecond
 int run(Session& session, const CreateBucketVerb& verb) {
   BucketInfo bucket = verb.bucket;
   for (uint32_t* count : {&bucket.r, &bucket.w}) {
-    const Result<uint32_t> number = replicas_for_bucket(session.admin(), *count);
+    const Result<uint32_t> number = replicas_for_bucket(session.admin(), *count, bucket.name, bucket.scope);
     if (!number.ok()) return fail(number.status());
     *count = *number;
   }
@@ -57,7 +57,7 @@ int run(Session& session, const ChangeBucketVerb& verb) {
   Admin::BucketChange change = verb.change;
   for (std::optional<uint32_t>* count : {&change.r, &change.w}) {
     if (!*count) continue;
-    const Result<uint32_t> number = replicas_for_bucket(session.admin(), **count);
+    const Result<uint32_t> number = replicas_for_bucket(session.admin(), **count, verb.name, change.scope);
     if (!number.ok()) return fail(number.status());
     *count = *number;
   }

@@ -27,7 +27,8 @@ Result<RemoveOptions> remove_options(Session& session, const WriteFlags& flags) 
   const Result<PutOptions> options = session.write_options(flags);
   if (!options.ok()) return options.status();
   if (Status status = check_bucket(session); !status.ok()) return status;
-  return RemoveOptions{options->bucket, options->w, options->durability, options->primary, options->timeout};
+  return RemoveOptions{options->bucket,  options->w,       options->durability,
+                       options->primary, options->timeout, options->scope};
 }
 
 int count_matches(Session& session, const DeletePrefixVerb& verb) {

@@ -4,7 +4,6 @@
 
 #include "ringkv/json.h"
 #include "ringkv/text.h"
-#include "tools/common/replica_count.h"
 #include "tools/common/standard_descriptors.h"
 #include "tools/kvctl/standard_output.h"
 #include "tools/kvctl/update_options.h"
@@ -95,7 +94,7 @@ int run(Session& session, const IncrementVerb& verb) {
 }
 
 int run(Session& session, const GetVerb& verb) {
-  const Result<uint32_t> r = replicas_for_request(session.store(), verb.r, session.target().timeout);
+  const Result<uint32_t> r = session.replica_count(verb.r);
   if (!r.ok()) return fail(r.status());
   GetOptions options = session.get_options();
   options.r = *r;
@@ -116,7 +115,7 @@ int run(Session& session, const GetVerb& verb) {
 }
 
 int run(Session& session, const ExistsVerb& verb) {
-  const Result<uint32_t> r = replicas_for_request(session.store(), verb.r, session.target().timeout);
+  const Result<uint32_t> r = session.replica_count(verb.r);
   if (!r.ok()) return fail(r.status());
   GetOptions options = session.get_options();
   options.r = *r;

@@ -1,5 +1,6 @@
 #include "tools/kvctl/verb_flags.h"
 
+#include <type_traits>
 #include <utility>
 
 #include "ringkv/text.h"
@@ -16,7 +17,7 @@ Guidance kvctl_guidance() {
                  {"Back up and restore", {"backup", "restore"}},
                  {"Check the cluster", {"status", "health", "ring", "stats", "hot", "wait"}},
                  {"Inspect replication", {"explain", "local-get", "lag", "hints", "transfers"}},
-                 {"Add, remove and replace nodes", {"plan", "throttle"}},
+                 {"Add, remove and replace nodes and sites", {"plan", "site", "throttle"}},
                  {"Repair and clean up", {"repair", "scrub", "purge", "compact"}},
                  {"Secure the cluster", {"token", "join-token", "tls", "whoami"}},
                  {"Test failures", {"fault"}}},
@@ -57,6 +58,9 @@ Guidance kvctl_guidance() {
                    {"plan decommission", "leave"},
                    {"plan apply", "commit"},
                    {"bucket ls", "list"},
+                   {"site ls", "list"},
+                   {"site mv", "rename"},
+                   {"sites", "site list"},
                    {"bucket rm", "drop"},
                    {"bucket delete", "drop"},
                    {"user", "token"},
@@ -66,6 +70,20 @@ Guidance kvctl_guidance() {
                    {"token delete", "revoke"}},
       .destructive = {"del", "purge", "bucket drop", "plan leave", "ring force", "token revoke",
                       "join-token revoke", "backup prune"}};
+}
+
+// Only these verbs connect as a client of one site. The others must work while that site is unreachable.
+bool works_on_keys(const Verb& verb) {
+  return std::visit(
+      []<class Given>(const Given&) {
+        return std::is_same_v<Given, PutVerb> || std::is_same_v<Given, GetVerb> ||
+               std::is_same_v<Given, DeleteVerb> || std::is_same_v<Given, DeletePrefixVerb> ||
+               std::is_same_v<Given, DeleteListVerb> || std::is_same_v<Given, IncrementVerb> ||
+               std::is_same_v<Given, ExistsVerb> || std::is_same_v<Given, ScanVerb> ||
+               std::is_same_v<Given, WatchVerb> || std::is_same_v<Given, LockVerb> ||
+               std::is_same_v<Given, LoadVerb> || std::is_same_v<Given, DumpVerb>;
+      },
+      verb);
 }
 
 std::string kvctl_exit_codes() {
@@ -100,6 +118,10 @@ CommandLine::CommandLine() {
                "purge, compact and bucket drop)");
   app_.add_option("--bucket", target_.bucket, "Bucket to use (default: the default bucket)")
       ->type_name("NAME");
+  add_site(
+      app_, site_,
+      "Read and write keys at the nodes of this site. Verbs that manage the cluster ignore it, except plan "
+      "replicas (default: $RINGKV_SITE, or the site of the first node that answers)");
   app_.add_flag("--json", target_.json, "Print data as JSON");
   app_.add_option_function<std::string>(
           "--key-b64",
@@ -126,6 +148,7 @@ CommandLine::CommandLine() {
   add_wait();
   add_convergence();
   add_plan();
+  add_sites();
   add_tokens();
   add_join_tokens();
   add_tls();
@@ -137,8 +160,9 @@ CLI::App& CommandLine::verb(CLI::App& parent, const std::string& name, const std
   CLI::App& added = *parent.add_subcommand(name, help);
   added.fallthrough();
   describe(added, example);
-  added.footer(added.get_footer() +
-               "\nEvery verb also takes --node, --timeout, --bucket, --json, --key-b64: see kvctl --help");
+  added.footer(
+      added.get_footer() +
+      "\nEvery verb also takes --node, --timeout, --bucket, --site, --json, --key-b64: see kvctl --help");
   return added;
 }
 
@@ -192,6 +216,7 @@ std::variant<Invocation, int> CommandLine::parse(int argc, const char* const* ar
       Result<Login> login = given_login(app_, login_, target_.nodes);
       if (!login.ok()) return refuse(app_, login.status().message());
       target_.login = *std::move(login);
+      if (works_on_keys(verb)) target_.site = client_site(site_);
       return Invocation{target_, std::move(verb)};
     }
   } catch (const CLI::ParseError& error) {

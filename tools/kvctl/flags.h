@@ -25,6 +25,8 @@ struct Target {
   std::string bucket;
   bool json = false;
   Login login;
+  std::string site = {};            // It is empty for administrative verbs, which any node serves.
+  std::optional<Scope> scope = {};  // nothing: the bucket's
 };
 
 // What put and del share. Without a context they read first and replace what they read.
@@ -175,6 +177,13 @@ struct RingVerb {
 struct ForceRingVerb {
   std::vector<std::string> lost;
   bool yes = false;
+};
+
+struct ListSitesVerb {};
+
+struct RenameSiteVerb {
+  std::string name;
+  std::string new_name;
 };
 
 struct StatsVerb {
@@ -335,7 +344,7 @@ using Verb =
                  ListTokensVerb, RevokeTokenVerb, WhoAmIVerb, CreateJoinTokenVerb, ListJoinTokensVerb,
                  RevokeJoinTokenVerb, TlsStatusVerb, TlsCaVerb, EnableTlsVerb, RequireTlsVerb, RotateCaVerb,
                  IncrementVerb, CreateBackupVerb, ListBackupsVerb, VerifyBackupVerb, PruneBackupsVerb,
-                 CompareBackupVerb, RestoreVerb, HotVerb, LockVerb, WatchVerb>;
+                 CompareBackupVerb, RestoreVerb, HotVerb, LockVerb, WatchVerb, ListSitesVerb, RenameSiteVerb>;
 
 struct Invocation {
   Target target;

@@ -8,6 +8,11 @@
 namespace ringkv::tools {
 namespace {
 
+constexpr const char* kBucketScopeHelp =
+    "Which replicas count for --r and --w: those of all sites (global), or only those of the client's site "
+    "(local). A consistent bucket is always global. After the first local bucket, the cluster can't be "
+    "downgraded to release 0.2.0";
+
 // "100" milliseconds, or a duration with its unit.
 std::chrono::milliseconds delay_of(const std::string& text) {
   const bool bare = !text.empty() && text.find_first_not_of("0123456789") == std::string::npos;
@@ -104,7 +109,7 @@ void CommandLine::add_ring() {
   CLI::App& ring =
       verb(app_, "ring", "Show the ring: its epoch, settings and members", "kvctl ring --owners --json");
   ring.require_subcommand(0);  // it stands alone too
-  ring.add_flag("--owners", ring_.owners, "Also list the owner of each partition");
+  ring.add_flag("--owners", ring_.owners, "Also list the owner of each partition, in each site");
 
   CLI::App& force = verb(
       ring, "force",
@@ -135,6 +140,36 @@ void CommandLine::add_ring() {
   });
 }
 
+void CommandLine::add_sites() {
+  CLI::App& site = verb(app_, "site",
+                        "List and rename sites\n"
+                        "A site is a data centre with its own copies of every key. To add one, start nodes "
+                        "with kvnode --site NAME, and run kvctl plan join for them.",
+                        "kvctl site list");
+  site.require_subcommand(0, 1);
+
+  stands_for(verb(site, "list",
+                  "Show each site's state, nodes, copies, round trip and lag\n"
+                  "The figures are those of the node that is asked. The lag says how long a site has lacked "
+                  "a write that this node knows of.",
+                  "kvctl site list --json"),
+             ListSitesVerb{});
+
+  CLI::App& rename =
+      verb(site, "rename",
+           "Give a site another name\n"
+           "No data moves, and running clients continue. A node that is started with --site needs the new "
+           "name from then on. After the first rename, the cluster can't be downgraded to release 0.2.0.",
+           "kvctl site rename default eu");
+  add_words(rename,
+            {{"OLD", "The site's name. A cluster's first site is called default, unless it was named"},
+             {"NEW", "The new name: 1 to 64 of A-Z a-z 0-9 . _ -"}});
+  when_given(rename, [this, &rename]() -> Verb {
+    const auto typed = words(rename);
+    return RenameSiteVerb{typed[0], typed[1]};
+  });
+}
+
 void CommandLine::add_buckets() {
   CLI::App& bucket =
       verb(app_, "bucket", "Create, change, drop and list buckets", "kvctl bucket create sessions --ttl 30m");
@@ -143,7 +178,8 @@ void CommandLine::add_buckets() {
   CLI::App& create = verb(bucket, "create", "Create a bucket",
                           "kvctl bucket create sessions --conflict lww --ttl 30m\n"
                           "kvctl bucket create names --conflict consistent\n"
-                          "kvctl bucket create mail --separator /");
+                          "kvctl bucket create mail --separator /\n"
+                          "kvctl bucket create carts --scope local");
   add_words(create, {{"NAME", "The bucket's name: 1 to 64 of A-Z a-z 0-9 . _ -"}});
   create
       .add_option(
@@ -167,19 +203,24 @@ void CommandLine::add_buckets() {
           "them in order. Give one character, or \\xHH. It can't be changed later. After the first ordered "
           "bucket, the cluster can't be downgraded to release 0.2.0")
       ->type_name("C");
+  add_scope(create, bucket_scope_, std::string(kBucketScopeHelp) + " (default: global)");
   when_given(create, [this, &create]() -> Verb {
     bucket_.name = words(create)[0];
     if (bucket_ttl_) bucket_.ttl_ms = static_cast<uint64_t>(bucket_ttl_->count());
+    bucket_.scope = bucket_scope_.value_or(Scope::kGlobal);
     return CreateBucketVerb{bucket_};
   });
 
-  CLI::App& set = verb(bucket, "set", "Change a bucket's settings", "kvctl bucket set sessions --w 3");
+  CLI::App& set = verb(bucket, "set", "Change a bucket's settings",
+                       "kvctl bucket set sessions --w 3\n"
+                       "kvctl bucket set carts --scope local");
   add_words(set, {{"NAME", "The bucket's name"}});
   add_replica_count(set, "--r", change_.change.r,
                     "Replicas that must answer a get. \"all\" is stored as the current N");
   add_replica_count(set, "--w", change_.change.w,
                     "Replicas that must acknowledge a put. \"all\" is stored as the current N");
   add_duration(set, "--ttl", bucket_ttl_, "Expire values after this time. It applies only to future puts");
+  add_scope(set, change_.change.scope, kBucketScopeHelp);
   when_given(set, [this, &set]() -> Verb {
     change_.name = words(set)[0];
     if (bucket_ttl_) change_.change.ttl_ms = static_cast<uint64_t>(bucket_ttl_->count());

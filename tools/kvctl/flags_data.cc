@@ -37,6 +37,13 @@ uint64_t revision_of_flag(const std::string& text) {
 
 }  // namespace
 
+void CommandLine::add_scope_flag(CLI::App& verb) {
+  add_scope(
+      verb, target_.scope,
+      "Which replicas count in a cluster with several sites: those of all sites (global), or only those "
+      "of the client's site (local). Writes reach all sites in either case (default: the bucket's setting)");
+}
+
 void CommandLine::add_context_flag(CLI::App& verb, WriteFlags& write) {
   verb.add_option_function<std::string>(
           "--context",
@@ -91,6 +98,7 @@ void CommandLine::add_put() {
   put.add_option("--file", put_.file, "Read the value from this file")->type_name("FILE");
   add_context_flag(put, put_.write);
   add_write_flags(put, put_.write);
+  add_scope_flag(put);
   add_duration(put, "--ttl", put_.write.ttl, "Expire the value after this time");
   when_given(put, [this, &put]() -> Verb {
     const auto typed = words(put);
@@ -115,6 +123,7 @@ void CommandLine::add_get() {
   add_words(get, {key_word()});
   add_replica_count(get, "--r", get_.r,
                     "Replicas that must answer (default: the bucket's setting, normally a quorum)");
+  add_scope_flag(get);
   when_given(get, [this, &get]() -> Verb {
     get_.key = words(get)[0];
     return get_;
@@ -151,6 +160,7 @@ void CommandLine::add_delete() {
       ->needs(input);
   add_context_flag(del, delete_.write);
   add_write_flags(del, delete_.write);
+  add_scope_flag(del);
   when_given(del, [this, &del] { return given_delete(del); });
 }
 
@@ -189,6 +199,7 @@ void CommandLine::add_increment() {
            "kvctl incr stock:apples -5");
   add_words(incr, {key_word(), {"N", "The whole number to add, which may be negative (default: 1)", true}});
   add_write_flags(incr, increment_.write);
+  add_scope_flag(incr);
   when_given(incr, [this, &incr]() -> Verb {
     const auto typed = words(incr);
     increment_.key = typed[0];
@@ -205,6 +216,7 @@ void CommandLine::add_exists() {
   add_words(exists, {key_word()});
   add_replica_count(exists, "--r", exists_.r,
                     "Replicas that must answer (default: the bucket's setting, normally a quorum)");
+  add_scope_flag(exists);
   when_given(exists, [this, &exists]() -> Verb {
     exists_.key = words(exists)[0];
     return exists_;
@@ -236,6 +248,7 @@ void CommandLine::add_scan() {
                 "backslashes and bytes outside printable ASCII are printed as \\xHH, except that a terminal "
                 "shows visible UTF-8 characters as text");
   add_range_flags(scan);
+  add_scope_flag(scan);
   when_given(scan, [this, &scan]() -> Verb {
     (void)words(scan);
     if (scan_.raw && target_.json) throw CLI::ValidationError("-0", "it can't be combined with --json");

@@ -21,6 +21,7 @@ void CommandLine::add_lock() {
       "kvctl --bucket locks lock nightly-report -- ./report.sh --full\n"
       "kvctl --bucket locks lock migration --wait 0 --lease 1m -- ./migrate");
   add_words(lock, {{"NAME", "The lock's name"}, {"COMMAND", "The program and its arguments, after --"}});
+  lock.get_option("COMMAND")->group(kAfterDashes);
   add_duration(lock, "--lease", lock_.lease,
                "How long the lock stays taken after its holder has died, from " + duration_text(kLeaseMin) +
                    " to " + duration_text(kLeaseMax) + " (default: " + duration_text(kLeaseDefault) + ")");

@@ -119,12 +119,28 @@ void CommandLine::add_planning(CLI::App& plan) {
   add_words(rack, {name, {"R", "The new rack"}});
   when_given(rack, [this, &rack]() -> Verb { return plan_verb(rack, words(rack)); });
 
+  CLI::App& host = verb(plan, "host",
+                        "Say on which machine a member runs\n"
+                        "Members of one host don't hold copies of the same key, unless their site has fewer "
+                        "hosts than copies. This only adds a step to the draft; kvctl plan commit starts it.",
+                        "kvctl plan host n2 big1");
+  add_words(host, {name, {"HOST", "The machine's label, as for kvnode --host"}});
+  when_given(host, [this, &host]() -> Verb { return plan_verb(host, words(host)); });
+
   CLI::App& replicas = verb(plan, "replicas",
                             "Change the number of copies of each key\n"
                             "This only adds a step to the draft; kvctl plan commit starts it.",
-                            "kvctl plan replicas 5");
-  add_words(replicas, {{"N", "The new number of copies"}});
-  when_given(replicas, [this, &replicas]() -> Verb { return plan_verb(replicas, words(replicas)); });
+                            "kvctl plan replicas 5\n"
+                            "kvctl plan replicas 2 --site us");
+  add_words(replicas, {{"N", "The new number of copies in the site"}});
+  add_site(replicas, site_,
+           "The site whose copies change. It may be one that the draft adds. It is required if there are "
+           "several sites, and RINGKV_SITE does not replace it");
+  when_given(replicas, [this, &replicas]() -> Verb {
+    std::vector<std::string> typed = words(replicas);
+    if (!site_.empty()) typed.insert(typed.end(), {"--site", site_});
+    return plan_verb(replicas, std::move(typed));
+  });
 
   CLI::App& move =
       verb(plan, "move",

@@ -62,7 +62,8 @@ std::string not_asked(const std::vector<std::string>& names) {
 }
 
 std::string replica_text(const ReplicaInfo& replica) {
-  std::string text = replica.node + " (rack " + replica.rack + "): ";
+  std::string text = replica.node + " (" + (replica.site.empty() ? "" : "site " + replica.site + ", ") +
+                     "rack " + replica.rack + "): ";
   if (!replica.hint_for.empty()) {
     text += "keeps a hint for " + replica.hint_for;
   } else {
@@ -87,6 +88,54 @@ std::string further_problems(const ClusterHealth& health) {
   add("problem: ", health.reasons);
   add("warning: ", health.warnings);
   return text;
+}
+
+// Adds the columns SITE and HOST around RACK, as far as the members have such labels. There must be a
+// heading, followed by one row for each member.
+void add_site_and_host(const std::vector<MemberInfo>& members, std::vector<Row>& rows) {
+  const std::ptrdiff_t rack = std::find(rows[0].begin(), rows[0].end(), "RACK") - rows[0].begin();
+  const auto add = [&](std::ptrdiff_t column, const char* heading, std::string MemberInfo::*label) {
+    for (size_t i = 0; i < rows.size(); ++i)
+      rows[i].insert(rows[i].begin() + column, i == 0 ? heading : text_or_dash(members[i - 1].*label));
+  };
+  const auto has_host = [](const MemberInfo& member) {
+    return !member.host.empty() && member.host != member.name;
+  };
+  if (std::any_of(members.begin(), members.end(), has_host)) add(rack + 1, "HOST", &MemberInfo::host);
+  if (has_named_site(members)) add(rack, "SITE", &MemberInfo::site);
+}
+
+std::string round_trip_cell(const SiteInfo& site) {
+  if (site.is_own) return "own site";
+  return site.round_trip_seconds ? decimal(*site.round_trip_seconds * 1000, 1) + "ms" : "-";
+}
+
+std::string several_sites_text(const ClusterStatus& status) {
+  return status.sites.size() > 1 ? '\n' + to_text(status.sites) : "";
+}
+
+std::string ring_sites_text(const RingInfo& ring) {
+  if (ring.sites.size() < 2) return "";
+  std::vector<std::string> counts;
+  for (const RingSite& site : ring.sites)
+    counts.push_back(std::to_string(site.replicas) + " in " + site.name);
+  return "replicas by site: " + listed(counts) + '\n';
+}
+
+std::string owners_text(const RingInfo& ring) {
+  if (ring.sites.size() < 2 || ring.owners.empty()) {
+    std::string text;
+    for (size_t i = 0; i < ring.owners.size(); ++i) text += std::to_string(i) + ' ' + ring.owners[i] + '\n';
+    return text;
+  }
+  std::vector<Row> rows = {{"PARTITION"}};
+  for (const RingSite& site : ring.sites) rows.front().push_back(site.name);
+  for (size_t i = 0; i < ring.owners.size(); ++i) {
+    Row row = {std::to_string(i)};
+    for (const RingSite& site : ring.sites) row.push_back(i < site.owners.size() ? site.owners[i] : "-");
+    rows.push_back(std::move(row));
+  }
+  return table(rows);
 }
 
 Row member_row(const MemberInfo& member, bool verbose) {
@@ -196,24 +245,43 @@ std::string to_text(const LocalRecord& record) {
   return (record.found ? "found\n" : "not found\n") + versions_text(record.versions);
 }
 
+bool has_named_site(const std::vector<MemberInfo>& members) {
+  return std::any_of(members.begin(), members.end(), [](const MemberInfo& member) {
+    return !member.site.empty() && member.site != "default";
+  });
+}
+
+std::string to_text(const std::vector<SiteInfo>& sites) {
+  std::vector<Row> rows = {{"SITE", "STATE", "NODES UP", "VOTERS", "COPIES", "ROUND TRIP", "LAG"}};
+  for (const SiteInfo& site : sites) {
+    rows.push_back({site.name, site.state,
+                    std::to_string(site.nodes_up) + " of " + std::to_string(site.nodes),
+                    std::to_string(site.voters), std::to_string(site.replicas), round_trip_cell(site),
+                    lag_text(site.lag_seconds)});
+  }
+  return table(rows);
+}
+
 std::vector<Row> member_rows(const std::vector<MemberInfo>& members, bool verbose) {
   std::vector<Row> rows = {{"NAME", "STATE", "RACK", "WEIGHT", "SHARE", "KEYS", "BYTES", "HINTS", "LAG"}};
   if (verbose)
     rows.front().insert(rows.front().end(), {"HINT BYTES", "SKEW", "TO REFILL", "EPOCH", "PEER", "CLIENT"});
   rows.front().emplace_back("VERSION");
   for (const MemberInfo& member : members) rows.push_back(member_row(member, verbose));
+  add_site_and_host(members, rows);
   return rows;
 }
 
 std::string status_around(const ClusterStatus& status, const std::string& tables) {
   const std::string notes = status_notes(status);
-  return status_heading(status, false) + tables + (notes.empty() ? "" : '\n' + notes);
+  return status_heading(status, false) + tables + several_sites_text(status) +
+         (notes.empty() ? "" : '\n' + notes);
 }
 
 std::string to_text(const ClusterStatus& status, bool verbose) {
   const std::string notes = status_notes(status) + warnings(status);
   return status_heading(status, verbose) + table(member_rows(status.members, verbose)) +
-         (notes.empty() ? "" : '\n' + notes);
+         several_sites_text(status) + (notes.empty() ? "" : '\n' + notes);
 }
 
 std::string to_text(const ClusterHealth& health) { return health.summary + '\n' + further_problems(health); }
@@ -226,12 +294,12 @@ std::string to_text(const RingInfo& ring) {
   std::vector<Row> rows = {{"NAME", "ID", "RACK", "WEIGHT", "STATUS"}};
   for (const MemberInfo& member : ring.members)
     rows.push_back({member.name, hex(member.id), member.rack, decimal(member.weight, 2), member.status});
-  text += table(rows);
+  add_site_and_host(ring.members, rows);
+  text += table(rows) + ring_sites_text(ring);
   if (ring.stage != "none") text += ring.stage + ": " + listed(ring.steps) + "; see `kvctl plan show`\n";
   if (!ring.features.empty()) text += "features in use: " + listed(ring.features) + '\n';
   if (!ring.waiting.empty()) text += "waiting to join: " + listed(ring.waiting) + '\n';
-  for (size_t i = 0; i < ring.owners.size(); ++i) text += std::to_string(i) + ' ' + ring.owners[i] + '\n';
-  return text;
+  return text + owners_text(ring);
 }
 
 std::string to_text(const std::vector<BucketInfo>& buckets) {
@@ -239,10 +307,14 @@ std::string to_text(const std::vector<BucketInfo>& buckets) {
     return count == 0 ? std::string("quorum") : std::to_string(count);
   };
   std::vector<Row> rows = {{"NAME", "CONFLICT", "R", "W", "TTL", "SEPARATOR"}};
+  const bool has_local = std::any_of(buckets.begin(), buckets.end(),
+                                     [](const BucketInfo& bucket) { return bucket.scope == Scope::kLocal; });
+  if (has_local) rows.front().emplace_back("SCOPE");
   for (const BucketInfo& bucket : buckets) {
     rows.push_back({bucket.name, bucket.conflict, quorum_or(bucket.r), quorum_or(bucket.w),
                     bucket.ttl_ms == 0 ? "none" : duration_text(std::chrono::milliseconds(bucket.ttl_ms)),
                     separator_cell(bucket.separator)});
+    if (has_local) rows.back().emplace_back(bucket.scope == Scope::kLocal ? "local" : "global");
   }
   return table(rows);
 }

@@ -18,6 +18,10 @@ std::string to_text(const ClusterStatus& status, bool verbose);
 std::string to_text(const ClusterHealth& health);
 std::string to_text(const RingInfo& ring);
 std::string to_text(const std::vector<BucketInfo>& buckets);
+std::string to_text(const std::vector<SiteInfo>& sites);
+
+// Returns true if one of the members is in a site that has been given a name.
+bool has_named_site(const std::vector<MemberInfo>& members);
 
 // The table of `kvctl status`, with its headings.
 std::vector<std::vector<std::string>> member_rows(const std::vector<MemberInfo>& members, bool verbose);

@@ -57,6 +57,8 @@ std::string to_text(const PlanReport& report) {
       text += moves_text(report.moves) + "takes about " + seconds_text(report.seconds) + " at the current " +
               human_bytes(report.bytes_per_second) + "/s per member (see `kvctl throttle`)\n";
     }
+    if (report.bytes_between_sites > 0)
+      text += human_bytes(report.bytes_between_sites) + " will travel between sites\n";
     if (report.below_n > 0)
       text += counted(report.below_n, "partition") + " with fewer than N live copies during the change\n";
   }
@@ -73,6 +75,8 @@ std::string to_text(const ForceReport& report) {
                     : "would follow epoch " + std::to_string(report.epoch) + " and start a new lineage\n";
   text += "remaining members: " + listed(report.survivors) + '\n';
   text += "lost for good: " + listed(report.lost) + "; they can rejoin only with an empty data directory\n";
+  if (!report.lost_sites.empty())
+    text += "sites without a remaining member: " + listed(report.lost_sites) + '\n';
   const std::string of = " of " + counted(report.partitions, "partition");
   text += report.without_copy.empty() ? "every partition still has a copy\n"
                                       : std::to_string(report.without_copy.size()) + of +
@@ -82,6 +86,7 @@ std::string to_text(const ForceReport& report) {
         std::to_string(report.fewer_than_needed) + of +
         " have too few owners left to be sure of every acknowledged write: some of their keys may be lost\n";
   }
+  for (const std::string& warning : report.warnings) text += "warning: " + warning + '\n';
   if (!report.ends.empty()) text += "also cancelled: " + report.ends + '\n';
   if (!report.forced) return text;
   text +=

@@ -56,7 +56,8 @@ bool may_serve_later(const Status& not_connected) {
 
 Result<Session> Session::open(const Target& target, bool routed) {
   ClientOptions options = target.login.options_for(target.nodes);
-  options.route = routed;
+  options.site = target.site;
+  options.route = routed || !target.site.empty();  // The given nodes may be in another site.
   const bool is_local = !options.data_directory.empty();
   const auto may_change = [is_local](const Status& failure) {
     // A node that is starting may not have written its address into its directory yet.
@@ -105,17 +106,22 @@ std::chrono::milliseconds Session::patience_left() const {
   return std::max(target_.patience - spent, std::chrono::milliseconds(0));
 }
 
+Result<uint32_t> Session::replica_count(uint32_t typed) {
+  return replicas_for_request(*store_, typed, target_.bucket, target_.scope, target_.timeout);
+}
+
 PutOptions Session::put_options() const {
   PutOptions options;
   options.bucket = target_.bucket;
   options.timeout = target_.timeout;
+  options.scope = target_.scope;
   return options;
 }
 
 // Without a given context r replicas are read first, so that the write replaces what is there, siblings
 // included.
 Result<PutOptions> Session::write_options(const WriteFlags& flags) {
-  const Result<uint32_t> w = replicas_for_request(*store_, flags.w, target_.timeout);
+  const Result<uint32_t> w = replica_count(flags.w);
   if (!w.ok()) {
     if (flags.operation_id.empty()) return w.status();
     // The earlier try may have been written, so this failure must not claim that nothing was.
@@ -139,6 +145,7 @@ GetOptions Session::get_options() const {
   GetOptions options;
   options.bucket = target_.bucket;
   options.timeout = target_.timeout;
+  options.scope = target_.scope;
   return options;
 }
 
@@ -146,6 +153,7 @@ ScanOptions Session::scan_options() const {
   ScanOptions options;
   options.bucket = target_.bucket;
   options.timeout = target_.timeout;
+  options.scope = target_.scope;
   return options;
 }
 

@@ -51,6 +51,9 @@ class Session {
   // Of Target::patience.
   std::chrono::milliseconds patience_left() const;
 
+  // Returns the number that a value of --r or --w stands for.
+  Result<uint32_t> replica_count(uint32_t typed);
+
   PutOptions put_options() const;
   // Adds the flags of put and del. This asks the node if --w is a word.
   Result<PutOptions> write_options(const WriteFlags& flags);

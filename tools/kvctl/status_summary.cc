@@ -98,11 +98,12 @@ struct RackSum {
 };
 
 std::string racks_text(const ClusterStatus& status) {
+  const bool has_sites = has_named_site(status.members);
   std::map<std::string, RackSum> by_name;
   RackSum all;
   for (const MemberInfo& member : status.members) {
     const bool needs_attention = concern_of(status, member).has_value();
-    by_name[member.rack].add(member, needs_attention);
+    by_name[has_sites ? member.site + '/' + member.rack : member.rack].add(member, needs_attention);
     all.add(member, needs_attention);
   }
   std::vector<std::pair<std::string, RackSum>> racks(by_name.begin(), by_name.end());
@@ -111,7 +112,8 @@ std::string racks_text(const ClusterStatus& status) {
                           [](const auto& rack) { return rack.second.concerns > 0; });
     racks.resize(kSummaryRowsMax);
   }
-  std::vector<Row> rows = {{"RACK", "UP", "SHARE", "KEYS", "BYTES", "HINTS", "LAG", "VERSION"}};
+  std::vector<Row> rows = {
+      {has_sites ? "SITE/RACK" : "RACK", "UP", "SHARE", "KEYS", "BYTES", "HINTS", "LAG", "VERSION"}};
   for (const auto& [name, sum] : racks) rows.push_back(sum.row(name));
   if (racks.size() < by_name.size())
     rows.push_back({"(" + std::to_string(by_name.size() - racks.size()) + " more)"});

@@ -12,7 +12,8 @@ inline UpdateOptions update_options_like(const PutOptions& put) {
           .primary = put.primary,
           .operation_id = put.operation_id,
           .timeout = put.timeout,
-          .if_revision = put.if_revision};
+          .if_revision = put.if_revision,
+          .scope = put.scope};
 }
 
 }  // namespace ringkv::tools

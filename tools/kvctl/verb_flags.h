@@ -51,6 +51,7 @@ class CommandLine {
   void add_scan();
   void add_range_flags(CLI::App& scan);
   void add_watch();
+  void add_scope_flag(CLI::App& verb);
   static void add_context_flag(CLI::App& verb, WriteFlags& write);
   static void add_condition_flags(CLI::App& verb, WriteFlags& write);
   static void add_write_flags(CLI::App& verb, WriteFlags& write);
@@ -75,6 +76,7 @@ class CommandLine {
   // flags_cluster.cc
   void add_inspection();
   void add_ring();
+  void add_sites();
   void add_buckets();
   void add_faults();
 
@@ -95,6 +97,7 @@ class CommandLine {
   CLI::App app_{"Read and write the keys of a ringkv cluster, and manage its nodes.", "kvctl"};
   Target target_;
   LoginFlags login_;
+  std::string site_;  // from --site, and never from the environment
   std::optional<std::chrono::milliseconds> timeout_;
   std::string key_base64_;
   bool key_base64_given_ = false;
@@ -125,6 +128,7 @@ class CommandLine {
   bool force_yes_ = false;
   StatsVerb stats_;
   BucketInfo bucket_;
+  std::optional<Scope> bucket_scope_;
   std::optional<std::chrono::milliseconds> bucket_ttl_;
   ChangeBucketVerb change_;
   DropBucketVerb drop_;

@@ -54,6 +54,10 @@ int run(Session& session, const HealthVerb& verb);
 int run(Session& session, const RingVerb& verb);
 int run(Session& session, const StatsVerb& verb);
 
+// site.cc
+int run(Session& session, const ListSitesVerb& verb);
+int run(Session& session, const RenameSiteVerb& verb);
+
 // hot.cc
 int run(Session& session, const HotVerb& verb);
 

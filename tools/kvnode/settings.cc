@@ -136,6 +136,21 @@ const std::vector<Setting>& all_settings() {
            "The replicas of a key are spread over racks. After the first start, change it with `kvctl plan "
            "rack`; the node refuses to start with a rack that differs from the one in the ring."},
           &Options::rack),
+      optional_text_setting(
+          {"site", "SITE",
+           "Data centre of this node (default: the cluster's only site)\n"
+           "Each site keeps its own copies of every key. It is required for a new node once the cluster has "
+           "several sites. The node refuses to start with a site that differs from the one in the ring. To "
+           "move it to another site, remove it from the cluster and add it again."},
+          &Options::site),
+      optional_text_setting(
+          {"host", "HOST",
+           "Label of this node's machine (default: the node's name)\n"
+           "Give the same label to all nodes of one machine, so that they don't hold copies of the same key. "
+           "It is no address; see --peer and --client for those. After the first start, change it with "
+           "`kvctl "
+           "plan host`; the node refuses to start with a host that differs from the one in the ring."},
+          &Options::host),
       optional_number_setting({"weight", "W",
                                "Share of the data, relative to other nodes (default: 1)\n"
                                "After the first start, change it with `kvctl plan weight`; the node refuses "
@@ -219,7 +234,7 @@ const std::vector<Setting>& all_settings() {
                      [](Settings& settings) -> bool& { return settings.options.plan_only; }),
       optional_count_setting(
           {"replicas", "N",
-           "Number of copies of each key (default: 3)\n"
+           "Number of copies of each key in a site (default: 3)\n"
            "It is used when the cluster is created. A joining node takes the value from the cluster, and is "
            "refused if it was given a different one. Change it later with `kvctl plan replicas`."},
           &Options::replicas),

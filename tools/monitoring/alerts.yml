@@ -30,6 +30,22 @@ groups:
         annotations:
           summary: "{{ $labels.name }} and {{ $labels.member }} can't reach each other, although both are running."
 
+      - alert: RingkvSiteUnreachable
+        expr: min by (job, site_name) (ringkv_site_members_up) == 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "Site {{ $labels.site_name }} is down, or some nodes can't reach it."
+
+      # A member that is down makes its site lag too, but RingkvMemberDown reports that.
+      - alert: RingkvSiteLags
+        expr: |
+          max by (job, site_name) (ringkv_site_lag_seconds and ringkv_site_members_up == ringkv_site_members) > 60
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "Site {{ $labels.site_name }} has lacked writes for minutes, although all its members are up."
+
       - alert: RingkvPartitionsUnavailable
         expr: max by (job) (ringkv_partitions_unavailable) > 0
         for: 1m

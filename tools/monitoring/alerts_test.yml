@@ -66,6 +66,30 @@ tests:
       - {eval_time: 3m, alertname: RingkvMemberDown, exp_alerts: []}
       - {eval_time: 5m, alertname: RingkvLinkCut, exp_alerts: []}
 
+  - name: RingkvSiteUnreachable and RingkvSiteLags
+    interval: 1m
+    input_series:
+      - series: 'ringkv_site_members{job="ringkv", instance="a", site_name="us"}'
+        values: 3x9
+      - series: 'ringkv_site_members_up{job="ringkv", instance="a", site_name="us"}'
+        values: 3 2 0 0 0 3 3 3 3
+      - series: 'ringkv_site_lag_seconds{job="ringkv", instance="a", site_name="us"}'
+        values: 0 30 90 150 210 270 330 0 0
+    alert_rule_test:
+      - {eval_time: 2m, alertname: RingkvSiteUnreachable, exp_alerts: []}
+      - eval_time: 4m
+        alertname: RingkvSiteUnreachable
+        exp_alerts:
+          - exp_labels: {severity: warning, job: ringkv, site_name: us}
+            exp_annotations: {summary: "Site us is down, or some nodes can't reach it."}
+      - {eval_time: 4m, alertname: RingkvSiteLags, exp_alerts: []}
+      - eval_time: 6m
+        alertname: RingkvSiteLags
+        exp_alerts:
+          - exp_labels: {severity: warning, job: ringkv, site_name: us}
+            exp_annotations: {summary: "Site us has lacked writes for minutes, although all its members are up."}
+      - {eval_time: 7m, alertname: RingkvSiteLags, exp_alerts: []}
+
   - name: RingkvPartitionsUnavailable
     interval: 1m
     input_series:

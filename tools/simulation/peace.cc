@@ -3,10 +3,12 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/ring/sites.h"
 #include "base/text.h"
 #include "tools/simulation/checkers/checkers.h"
 #include "tools/simulation/checkers/copies_checker.h"
 #include "tools/simulation/checkers/peace_checker.h"
+#include "tools/simulation/cut_off_sites.h"
 
 namespace ringkv::simulation {
 namespace {
@@ -39,8 +41,10 @@ const SimulatedNode& any_member(const SimulatedRing& ring) {
 }  // namespace
 
 void Peace::demand() {
+  if (ring_.sites() != nullptr) ring_.sites()->links().heal_all();
   ring_.nemesis().make_peace();
   ring_.end_random_faults();
+  if (ring_.sites() != nullptr) remove_site();
   ring_.end_waits();
   converge();
   const Statistics converged = convergence_figures();
@@ -57,6 +61,7 @@ void Peace::demand() {
   UpdateLoad* const updates = ring_.violation() ? nullptr : ring_.update_load();
   if (updates != nullptr) updates->read_all(any_member(ring_).client_addresses());
   ring_.pass(kLastReads);
+  if (ring_.sites() != nullptr) end_far_reads(scans, updates);
   if (scans && updates != nullptr) ring_.note(updates->check_all_read());
   if (scans) ring_.note(ring_.cold_keys().verdict());
   if (!ring_.violation()) check_at_rest(converged);
@@ -65,6 +70,41 @@ void Peace::demand() {
   if (!ring_.violation()) ring_.note(check_peace(ring_.history(), last_reads, ring_.facts()));
   if (!ring_.violation() && ring_.twin() != nullptr) refuse_twin(*ring_.twin());
   demand_registers();
+  if (ring_.sites() != nullptr && ring_.gone().empty() && !ring_.violation()) cut_sites_apart();
+}
+
+void Peace::remove_site() {
+  const SiteOperator& site_operator = ring_.sites()->site_operator();
+  const Time give_up_at = ring_.now() + kPeaceMax;
+  while (site_operator.is_removing_site() && ring_.now() < give_up_at && !ring_.violation())
+    ring_.pass(kLookAtPeace);
+  if (site_operator.is_removing_site())
+    ring_.note(Violation{
+        "L5", cat("site ", ring_.sites()->layout().fated_site, " can't be removed: ", readiness())});
+}
+
+// These reads follow each other, and each takes a round trip between the sites.
+void Peace::end_far_reads(bool scans, const UpdateLoad* updates) {
+  const auto have_ended = [&] {
+    return (!scans || ring_.cold_keys().has_read_all()) && (updates == nullptr || updates->has_read_all());
+  };
+  const Time give_up_at = ring_.now() + kPeaceMax;
+  while (!have_ended() && ring_.now() < give_up_at && !ring_.violation()) ring_.pass(kLookAtPeace);
+}
+
+void Peace::cut_sites_apart() {
+  CutOffSites cut(ring_);
+  cut.demand_service();
+  converge();
+  cut.demand_all_writes();
+}
+
+// A node of a site without copies waits for a plan, even if it has asked to join.
+bool Peace::is_owed_a_place(const SimulatedNode& node) const {
+  if (!node.asks_to_join()) return false;
+  const Ring* ring = ring_.newest_ring();
+  return node.site().empty() || ring == nullptr ||
+         site_named(ring->description(), node.site()).number != kNoSite;
 }
 
 // It writes and deletes, so it comes after all checks that the cluster is at rest.
@@ -118,8 +158,10 @@ void Peace::converge() {
 // just given up is started again, and asks anew (seed 500).
 bool Peace::is_anybody_asking() const {
   return std::any_of(ring_.nodes().begin(), ring_.nodes().end(), [&](const auto& node) {
-    const bool stays_away = node->has_left() || node->was_refused() || ring_.gone().contains(node->name());
-    return node->asks_to_join() || (!node->running() && !stays_away);
+    const bool is_gone =
+        ring_.sites() != nullptr ? ring_.nemesis().is_gone(*node) : ring_.gone().contains(node->name());
+    const bool stays_away = node->has_left() || node->was_refused() || is_gone;
+    return is_owed_a_place(*node) || (!node->running() && !stays_away);
   });
 }
 
@@ -139,7 +181,10 @@ void Peace::accept_losses() {
 // A change that waits for a member which is gone for good, or has ended since it alone was told that the
 // change is cancelled, ends by itself after ten minutes; an operator cancels it.
 void Peace::cancel_hopeless_change() {
-  if (ring_.gone().empty() && ring_.absent().empty()) return;
+  const auto has_left = [](const auto& node) { return node->has_left(); };
+  if (ring_.gone().empty() && ring_.absent().empty() &&
+      std::none_of(ring_.nodes().begin(), ring_.nodes().end(), has_left))
+    return;
   const Ring* ring = ring_.newest_ring();
   if (ring != nullptr && ring->description().change && !ring->description().change->switched)
     ring_.cancel_plan();
@@ -165,7 +210,7 @@ std::optional<Violation> Peace::what_is_lacking(uint64_t expires_within_ms) cons
 std::optional<Violation> Peace::what_is_wrong_outside(const SimulatedNode& node) const {
   if (node.serving() && ring_.can_be_told(node))
     return Violation{"I9", cat(node.name(), " serves, and is no member any more")};
-  if (node.asks_to_join() && ring_.gone().empty())
+  if (is_owed_a_place(node) && ring_.gone().empty())
     return Violation{"L5", cat(node.name(), " asks to join, and isn't taken in")};
   return std::nullopt;
 }

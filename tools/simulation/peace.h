@@ -19,6 +19,10 @@ class Peace {
 
  private:
   void converge();
+  void remove_site();
+  void end_far_reads(bool scans, const UpdateLoad* updates);
+  void cut_sites_apart();
+  bool is_owed_a_place(const SimulatedNode& node) const;
   bool is_anybody_asking() const;
   void accept_losses();
   void cancel_hopeless_change();

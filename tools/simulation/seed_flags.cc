@@ -7,6 +7,7 @@
 #include "base/text.h"
 #include "tools/common/command_line.h"
 #include "tools/simulation/plants.h"
+#include "tools/simulation/sites/site_layout.h"
 
 namespace ringkv::simulation {
 namespace {
@@ -54,6 +55,13 @@ void add_what_runs(CLI::App& app, SeedFlags& flags) {
                "Clients also use an ordered bucket, read and follow ranges, and watch keys");
   app.add_flag("--consistent", flags.consistent,
                "Clients also use registers, counters and leases in a consistent bucket");
+  CLI::Option* sites = app.add_flag(
+      "--sites", flags.sites,
+      "The ring has several sites, which are cut off, join, leave and die. Requests are local or global. "
+      "It includes --updates, and ignores --nodes");
+  app.add_option("--layout", flags.layout, "The copies in each site; by default each seed chooses")
+      ->check(CLI::IsMember(std::vector<std::string>(std::begin(kSiteLayouts), std::end(kSiteLayouts))))
+      ->needs(sites);
 }
 
 void add_how(CLI::App& app, SeedFlags& flags) {
@@ -131,6 +139,8 @@ std::optional<int> read_flags(int argc, const char* const* argv, SeedFlags& flag
   const Result<Numbers> numbers = chosen_operations(flags);
   if (!numbers.ok()) return tools::refuse(app, "--only-operations: " + numbers.status().message());
   if (flags.ageing && flags.mode != "safety") return tools::refuse(app, "--ageing needs --mode safety");
+  if (flags.sites && (flags.mode != "safety" || flags.ageing || flags.long_links))
+    return tools::refuse(app, "--sites needs --mode safety, and doesn't go with --ageing or --long-links");
   if (!flags.trace.empty() && flags.seeds > 1)
     return tools::refuse(app, "--trace is for one seed: leave --seeds out");
   return std::nullopt;
@@ -148,7 +158,9 @@ SimulationSettings settings_of(const SeedFlags& flags) {
                               .ageing = flags.ageing,
                               .long_links = flags.long_links,
                               .ordered = flags.ordered,
-                              .consistent = flags.consistent};
+                              .consistent = flags.consistent,
+                              .sites = flags.sites,
+                              .layout = flags.layout};
   if (!flags.only_faults.empty()) settings.only_faults = chosen_strikes(flags);
   if (!flags.only_operations.empty()) settings.only_operations = *chosen_operations(flags);
   return settings;
@@ -164,6 +176,8 @@ std::string command_of(const SeedFlags& flags, uint64_t seed) {
   if (flags.long_links) command += " --long-links";
   if (flags.ordered) command += " --ordered";
   if (flags.consistent) command += " --consistent";
+  if (flags.sites) command += " --sites";
+  if (!flags.layout.empty()) command += cat(" --layout ", flags.layout);
   if (!flags.only_faults.empty()) command += cat(" --only-faults ", flags.only_faults);
   if (!flags.only_operations.empty()) command += cat(" --only-operations ", flags.only_operations);
   if (!flags.plant.empty()) command += cat(" --plant ", flags.plant);

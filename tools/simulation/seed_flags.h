@@ -24,6 +24,8 @@ struct SeedFlags {
   bool long_links = false;
   bool ordered = false;
   bool consistent = false;
+  bool sites = false;
+  std::string layout;
   uint32_t jobs = 1;
   std::string only_faults;      // empty: all; "none"; or names of strikes with commas between them
   std::string only_operations;  // empty: all; "none"; or numbers and ranges

@@ -178,6 +178,7 @@ bool Seeds::met_everything() const {
 
 // A loss is accepted for what is healed; a core may always be found; none is overloaded, or meets a twin.
 bool Seeds::is_of_mode(std::string_view what) const {
+  if (settings_.sites || what.starts_with("sites: ")) return settings_.sites && what.starts_with("sites: ");
   if (what.starts_with("ordered: ")) return settings_.ordered;
   if (what.starts_with("consistent: "))
     return settings_.consistent && !what.starts_with("consistent: an answer was excused");

@@ -59,6 +59,19 @@ std::string consistent_bucket_of(const SimulationSettings& settings) {
   return std::string(settings.ordered ? kOrderedConsistentBucket : kConsistentBucket);
 }
 
+std::optional<SiteLayout> layout_of(const SimulationSettings& settings) {
+  if (!settings.sites) return std::nullopt;
+  return drawn_layout(settings.layout, settings.faults, hash_bytes(settings.seed, "sites"));
+}
+
+SimulationSettings with_layout(SimulationSettings settings, const std::optional<SiteLayout>& layout) {
+  if (!layout) return settings;
+  settings.nodes = layout->first_members;
+  settings.faults = layout->faults;
+  settings.updates = true;
+  return settings;
+}
+
 bool has_folded_counter(std::string_view bytes) {
   const Result<Record> record = decode_record(bytes);
   if (!record.ok()) return false;
@@ -72,10 +85,11 @@ bool has_folded_counter(std::string_view bytes) {
 }  // namespace
 
 SimulatedRing::SimulatedRing(const SimulationSettings& settings)
-    : settings_(settings),
+    : layout_(layout_of(settings)),
+      settings_(with_layout(settings, layout_)),
       random_(settings.seed),
       trace_(settings.trace),
-      faults_(drawn(settings.faults, random_)),
+      faults_(drawn(settings_.faults, random_)),
       strikes_(events_, hash_bytes(settings.seed, "strikes"), settings.only_faults) {
   // It lasts as long as its process, into the healed core; where a put that can't succeed there takes up the
   // room of those that must (liveness seed 8639).
@@ -91,7 +105,8 @@ SimulatedRing::SimulatedRing(const SimulationSettings& settings)
   if (settings.tls != TlsUse::kOff)
     tls_operator_ = std::make_unique<TlsOperator>(world_, settings.tls, hash_bytes(settings.seed, "tls"));
   const uint32_t spares = faults_.members > Duration::zero() ? kSpares : 0;
-  for (uint32_t i = 0; i < settings_.nodes + spares; ++i) add_node(i);
+  const size_t machines = layout_ ? layout_->machines.size() : settings_.nodes + spares;
+  for (uint32_t i = 0; i < machines; ++i) add_node(i);
   add_workload();
   add_cold_keys();
   if (settings_.make_workload) add_user_load();
@@ -99,6 +114,7 @@ SimulatedRing::SimulatedRing(const SimulationSettings& settings)
   if (settings_.ordered) add_watch_load();
   if (settings_.consistent) add_registers();
   add_nemesis();
+  if (layout_) add_sites();
   if (settings.mode == Mode::kSafety && world_.happens(faults_.twin)) add_twin();
 }
 
@@ -111,6 +127,7 @@ void SimulatedRing::add_twin() {
   settings.on_figures = [](const Statistics&) {};
   if (tls_operator_ != nullptr) tls_operator_->equip(settings);
   const SimulatedNode& original = *nodes_[random_.below(settings_.nodes)];
+  settings.site = original.site();
   const Duration pause = world_.up_to(settings_.duration);
   twin_ = std::make_unique<Twin>(world_, network_, std::move(settings), original, pause);
 }
@@ -140,8 +157,23 @@ void SimulatedRing::add_nemesis() {
   }
   if (settings_.long_links) spread_out(setting.clients);
   setting.requests_under_way = [this] { return workload_->under_way() > 0; };
+  setting.needs_all_members = [this] {
+    return (settings_.consistent || settings_.ordered) && !workload_->ready();
+  };
   setting.on_other_disk = [this](const SimulatedNode& node) { watch_.forget(node.name(), node.node()); };
   nemesis_ = std::make_unique<Nemesis>(strikes_world_, network_, std::move(setting), history_);
+}
+
+// The clients that are not placed here are close to all sites, and are never cut off.
+void SimulatedRing::add_sites() {
+  Machines machines;
+  for (const auto& node : nodes_) machines.push_back(node.get());
+  sites_ = std::make_unique<SiteRun>(
+      SiteRun::Cluster{strikes_world_, network_, machines, ring_history_, *nemesis_}, *layout_);
+  const std::vector<std::string> clients = workload_->client_names();
+  for (size_t i = 0; i < clients.size(); ++i) sites_->links().add(clients[i], workload_->site_of_client(i));
+  const std::vector<std::string> updaters = update_load_->client_names();
+  for (size_t i = 0; i < nodes_.size(); ++i) sites_->links().add(updaters[1 + i], nodes_[i]->site());
 }
 
 std::set<std::string> SimulatedRing::gone() const {
@@ -154,7 +186,7 @@ std::set<std::string> SimulatedRing::gone() const {
 
 RingFacts SimulatedRing::facts() const {
   RingFacts facts;
-  facts.copies = std::min(kReplicas, settings_.nodes);
+  facts.copies = layout_ ? layout_->copies() : std::min(kReplicas, settings_.nodes);
   facts.lww_bucket = kLwwBucket;
   for (const auto& node : nodes_) {
     for (const NodeId known : node->nodes()) facts.names[known] = node->name();
@@ -177,6 +209,13 @@ void SimulatedRing::add_node(uint32_t number) {
   SimulatedNode::Settings settings = common_;
   settings.name = cat("n", number + 1);
   settings.rack = kRacks[number % std::size(kRacks)];
+  if (layout_) {
+    const SiteLayout::Machine& machine = layout_->machines[number];
+    settings.site = machine.site.name;
+    settings.replicas = machine.site.copies;
+    settings.rack = machine.rack;
+    settings.host = machine.host;
+  }
   settings.bootstrap = number == 0;
   settings.spare = number >= settings_.nodes;
   settings.cache_bytes = kCacheBytes[random_.below(std::size(kCacheBytes))];
@@ -258,7 +297,8 @@ std::vector<Address> SimulatedRing::others_of(uint32_t number) const {
 void SimulatedRing::add_workload() {
   Workload::Settings settings;
   for (uint32_t i = 0; i < nodes_.size(); ++i)
-    settings.nodes.push_back({nodes_[i]->name(), nodes_[i]->client_addresses(), i >= settings_.nodes});
+    settings.nodes.push_back({nodes_[i]->name(), nodes_[i]->client_addresses(), i >= settings_.nodes,
+                              nodes_[i]->site(), layout_ ? layout_->machines[i].site.copies : 0});
   settings.is_member = [this](uint32_t node) {
     const Ring* newest = ring_history_.newest();
     return newest == nullptr || newest->description().find_member(nodes_[node]->name()) != nullptr;
@@ -296,7 +336,8 @@ void SimulatedRing::add_cold_keys() {
                                                     .may_write = [this] { return workload_->is_at_work(); },
                                                     .seed = hash_bytes(settings_.seed, "cold"),
                                                     .credentials = credentials(),
-                                                    .ordered = settings_.ordered});
+                                                    .ordered = settings_.ordered,
+                                                    .local = layout_ && settings_.seed % 2 == 0});
 }
 
 void SimulatedRing::add_user_load() {
@@ -313,7 +354,10 @@ void SimulatedRing::add_update_load() {
                                 .seed = hash_bytes(settings_.seed, "updates"),
                                 .credentials = credentials(),
                                 .lasting_keys = settings_.ageing};
-  for (uint32_t i = 0; i < settings_.nodes; ++i) settings.nodes.push_back(nodes_[i]->client_addresses());
+  for (size_t i = 0; i < (layout_ ? nodes_.size() : settings_.nodes); ++i) {
+    settings.nodes.push_back(nodes_[i]->client_addresses());
+    if (layout_) settings.sites.push_back(nodes_[i]->site());
+  }
   update_load_ = std::make_unique<UpdateLoad>(world_, network_, history_, std::move(settings));
 }
 
@@ -408,6 +452,7 @@ void SimulatedRing::age() {
 }
 
 bool SimulatedRing::is_founded() const {
+  if (sites_ != nullptr) return sites_->site_operator().has_set_copies();
   return std::any_of(nodes_.begin(), nodes_.end(), [this](const auto& node) {
     return node->serving() && node->life()->ring().description().members.size() == settings_.nodes;
   });

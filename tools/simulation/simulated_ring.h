@@ -24,6 +24,7 @@
 #include "tools/simulation/nemesis/tls_operator.h"
 #include "tools/simulation/nemesis/twin.h"
 #include "tools/simulation/simulation.h"
+#include "tools/simulation/sites/site_run.h"
 #include "tools/simulation/workload/cold_keys.h"
 #include "tools/simulation/workload/update_load.h"
 #include "tools/simulation/workload/user_load.h"
@@ -85,6 +86,7 @@ class SimulatedRing {
   UpdateLoad* update_load() const { return update_load_.get(); }  // the same
   WatchLoad* watch_load() const { return watch_load_.get(); }     // the same
   RegisterRun* registers() const { return registers_.get(); }     // the same
+  SiteRun* sites() const { return sites_.get(); }                 // the same
   Twin* twin() const { return twin_.get(); }                      // the same
   Nemesis& nemesis() const { return *nemesis_; }
   Strikes& strikes() { return strikes_; }
@@ -107,6 +109,7 @@ class SimulatedRing {
   std::vector<Address> client_addresses() const;
   void spread_out(const std::vector<std::string>& clients);
   void add_nemesis();
+  void add_sites();
   void add_twin();
   std::optional<Member> known_member(const std::string& name) const;
   std::vector<Address> others_of(uint32_t number) const;
@@ -126,6 +129,7 @@ class SimulatedRing {
   void tell_last_state();
   void note(const SimulatedNode& node, std::optional<Violation> violation);
 
+  const std::optional<SiteLayout> layout_;
   const SimulationSettings settings_;
   SeededRandom random_;
   EventQueue events_;
@@ -159,6 +163,7 @@ class SimulatedRing {
   std::unique_ptr<WatchLoad> watch_load_;
   std::unique_ptr<RegisterRun> registers_;
   std::unique_ptr<Nemesis> nemesis_;
+  std::unique_ptr<SiteRun> sites_;
   std::unique_ptr<Twin> twin_;
   std::optional<Violation> violation_;
 };

@@ -50,6 +50,7 @@ SimulationResult simulate(const SimulationSettings& settings) {
   if (settings.ageing) ageing.emplace(ring, settings.seed);
   ring.found();
   ring.nemesis().strike_members();
+  if (settings.sites) ring.sites()->begin(ring.strikes(), settings.duration);
   if (settings.consistent) ring.nemesis().aim_at_rounds();
   if (ageing) {
     ageing->run(settings.duration);

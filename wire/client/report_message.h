@@ -23,7 +23,7 @@ enum class WireType : uint8_t { kVarint = 0, kFixed64 = 1, kBytes = 2, kFixed32 
 template <class T>
 WireType wire_type_of(const Field& field) {
   if (std::is_floating_point_v<T> || field.form == Form::kHex) return WireType::kFixed64;
-  return std::is_integral_v<T> ? WireType::kVarint : WireType::kBytes;
+  return std::is_integral_v<T> || std::is_enum_v<T> ? WireType::kVarint : WireType::kBytes;
 }
 
 class MessageWriter {
@@ -37,7 +37,7 @@ class MessageWriter {
 
   template <class T>
   void add(const Field& field, const T& value) {
-    if constexpr (std::is_arithmetic_v<T> || std::is_same_v<T, std::string>) {
+    if constexpr (std::is_scalar_v<T> || std::is_same_v<T, std::string>) {
       if (value == T()) return;
     }
     add_value(field, value);
@@ -73,6 +73,8 @@ class MessageWriter {
       out.f64(value);
     } else if constexpr (std::is_integral_v<T>) {
       type == WireType::kFixed64 ? out.u64(value) : out.varint(value);
+    } else if constexpr (std::is_same_v<T, Scope>) {
+      out.varint(value == Scope::kLocal ? 1 : 0);
     } else if constexpr (std::is_same_v<T, std::string>) {
       out.string(value);
     } else {
@@ -160,6 +162,8 @@ class MessageReader {
       value = std::bit_cast<T>(entry.bits);
     } else if constexpr (std::is_integral_v<T>) {
       value = static_cast<T>(entry.bits);
+    } else if constexpr (std::is_same_v<T, Scope>) {
+      value = entry.bits == 1 ? Scope::kLocal : Scope::kGlobal;
     } else if constexpr (std::is_same_v<T, std::string>) {
       value = entry.bytes;
     } else {

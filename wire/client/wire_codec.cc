@@ -38,6 +38,23 @@ void write_frame(const Message& message, FrameType type, uint64_t epoch, std::st
 
 // ---- request bodies, one pair of functions each
 
+bool names_site_or_host(const PlanStep& step) {
+  const auto* replicas = std::get_if<PlanReplicas>(&step);
+  return replicas != nullptr ? !replicas->site.empty() : std::holds_alternative<PlanHost>(step);
+}
+
+template <class Message>
+void fill_scope(const AskedScope& asked, Message& message) {
+  if (asked.scope) message.set_is_local(*asked.scope == Scope::kLocal);
+  message.set_site(asked.site);
+}
+
+template <class Message>
+std::optional<Scope> scope_from(const Message& message) {
+  if (!message.has_is_local()) return std::nullopt;
+  return message.is_local() ? Scope::kLocal : Scope::kGlobal;
+}
+
 // Each kind of write needs a case, so that none travels as a plain put by mistake.
 template <class Request>
 struct FieldOfWrite {
@@ -60,7 +77,7 @@ wire::Put& message_for(const ClientPut& put, wire::ClientRequest& request) {
 
 void fill(const ClientPut& put, wire::ClientRequest& request) {
   wire::Put& message = message_for(put, request);
-  message.set_bucket(put.bucket);
+  if (!put.bucket.empty()) message.set_bucket(put.bucket);
   message.set_key(put.key);
   message.set_tombstone(put.is_delete());
   if (put.context) message.set_context(*put.context);
@@ -72,8 +89,9 @@ void fill(const ClientPut& put, wire::ClientRequest& request) {
   message.set_sequence(put.operation.sequence);
   message.set_first_tried(put.first_tried.value);
   message.set_read_first(put.read_first);
-  message.set_seen(put.seen);
+  if (!put.seen.empty()) message.set_seen(put.seen);
   message.set_token(put.token);
+  fill_scope(put.scope, message);
 }
 
 Result<ClientRequest::Body> body_from(const wire::Put& message, WriteChange change,
@@ -97,6 +115,7 @@ Result<ClientRequest::Body> body_from(const wire::Put& message, WriteChange chan
   put.seen = message.seen();
   put.token = message.token();
   put.if_revision = if_revision;
+  put.scope = {scope_from(message), message.site()};
   return ClientRequest::Body(std::move(put));
 }
 
@@ -119,16 +138,21 @@ Result<ClientRequest::Body> write_from(const Request& request, std::string_view 
 
 void fill(const ClientGet& get, wire::ClientRequest& request) {
   wire::Get& message = *request.mutable_get();
-  message.set_bucket(get.bucket);
+  if (!get.bucket.empty()) message.set_bucket(get.bucket);
   message.set_key(get.key);
   message.set_r(get.r);
   message.set_without_values(!get.values);
   if (!get.seen.empty()) message.set_seen(get.seen);
+  fill_scope(get.scope, message);
 }
 
 ClientGet body_from(const wire::Get& message) {
-  return {message.bucket(),          message.key(),    message.r(),
-          !message.without_values(), /*joined=*/false, message.seen()};
+  return {.bucket = message.bucket(),
+          .key = message.key(),
+          .r = message.r(),
+          .values = !message.without_values(),
+          .seen = message.seen(),
+          .scope = {scope_from(message), message.site()}};
 }
 
 void fill_scan(const ClientScan& scan, wire::Scan& message) {
@@ -140,6 +164,7 @@ void fill_scan(const ClientScan& scan, wire::Scan& message) {
   message.set_from(scan.from);
   message.set_until(scan.until);
   message.set_reverse(scan.reverse);
+  fill_scope(scan.scope, message);
   if (!scan.exported) return;
   wire::ExportRange& range = *message.mutable_exported();
   range.set_first_token(scan.exported->first_token);
@@ -165,6 +190,7 @@ ClientScan body_from(const wire::Scan& message) {
   scan.from = message.from();
   scan.until = message.until();
   scan.reverse = message.reverse();
+  scan.scope = {scope_from(message), message.site()};
   return scan;
 }
 
@@ -175,10 +201,11 @@ void fill(const ClientWatch& watch, wire::ClientRequest& request) {
   message.set_key(watch.key);
   message.set_after(watch.after);
   message.set_wait_ms(watch.wait_ms);
+  message.set_site(watch.site);
 }
 
 ClientWatch body_from(const wire::Watch& message) {
-  return {message.bucket(), message.key(), message.after(), message.wait_ms()};
+  return {message.bucket(), message.key(), message.after(), message.wait_ms(), message.site()};
 }
 
 void fill(const ClientWaitingScan& waiting, wire::ClientRequest& request) {
@@ -290,7 +317,15 @@ void fill(const ClientPartitionSizes& sizes, wire::ClientRequest& request) {
 }
 void fill(const ClientPlanShow&, wire::ClientRequest& request) { request.mutable_plan_show(); }
 void fill(const ClientPlan& plan, wire::ClientRequest& request) {
-  fill_plan(plan.steps, *request.mutable_plan());
+  if (std::none_of(plan.steps.begin(), plan.steps.end(), names_site_or_host))
+    return fill_plan(plan.steps, *request.mutable_plan());
+  request.mutable_routing();
+  fill_plan(plan.steps, *request.mutable_plan_with_sites());
+}
+void fill(const ClientRenameSite& rename, wire::ClientRequest& request) {
+  request.mutable_routing();
+  request.mutable_rename_site()->set_name(rename.name);
+  request.mutable_rename_site()->set_new_name(rename.new_name);
 }
 void fill(const ClientCommitPlan& commit, wire::ClientRequest& request) {
   request.mutable_commit_plan()->set_epoch(commit.epoch);
@@ -330,7 +365,10 @@ ClientRepair body_from(const wire::Repair& message) {
 void fill(const ClientStatus& status, wire::ClientRequest& request) {
   request.mutable_status()->set_check_health(status.check_health);
 }
-void fill(const ClientRouting&, wire::ClientRequest& request) { request.mutable_routing(); }
+void fill(const ClientRouting& routing, wire::ClientRequest& request) {
+  request.mutable_routing()->set_site(routing.site);
+  request.mutable_routing()->set_site_name(routing.site_name);
+}
 void fill(const ClientBuckets&, wire::ClientRequest& request) { request.mutable_buckets(); }
 void fill(const ClientRing& ring, wire::ClientRequest& request) {
   request.mutable_ring()->set_owners(ring.owners);
@@ -341,10 +379,11 @@ void fill(const ClientStatistics& statistics, wire::ClientRequest& request) {
 }
 
 void fill(const ClientCreateBucket& create, wire::ClientRequest& request) {
-  if (create.bucket.separator.empty() && create.bucket.conflict != "consistent")
-    return request.set_create_bucket(encode_bucket(create.bucket));
+  const BucketInfo& bucket = create.bucket;
+  if (bucket.separator.empty() && bucket.conflict != "consistent" && bucket.scope != Scope::kLocal)
+    return request.set_create_bucket(encode_bucket(bucket));
   request.mutable_routing();
-  request.set_create_special_bucket(encode_bucket(create.bucket));
+  request.set_create_special_bucket(encode_bucket(bucket));
 }
 
 Result<ClientRequest::Body> create_bucket_from(std::string_view bytes) {
@@ -354,7 +393,11 @@ Result<ClientRequest::Body> create_bucket_from(std::string_view bytes) {
 }
 
 void fill(const ClientChangeBucket& change, wire::ClientRequest& request) {
-  wire::ChangeBucket& message = *request.mutable_change_bucket();
+  const bool makes_local = change.change.scope == Scope::kLocal;
+  if (makes_local) request.mutable_routing();
+  wire::ChangeBucket& message =
+      makes_local ? *request.mutable_make_bucket_local() : *request.mutable_change_bucket();
+  if (change.change.scope) message.set_is_local(makes_local);
   message.set_name(change.name);
   if (change.change.r) message.set_r(*change.change.r);
   if (change.change.w) message.set_w(*change.change.w);
@@ -366,6 +409,7 @@ ClientChangeBucket body_from(const wire::ChangeBucket& message) {
   if (message.has_r()) change.change.r = message.r();
   if (message.has_w()) change.change.w = message.w();
   if (message.has_ttl_ms()) change.change.ttl_ms = message.ttl_ms();
+  change.change.scope = scope_from(message);
   return change;
 }
 
@@ -404,7 +448,12 @@ Result<ClientRequest::Body> body_from(const wire::ClientRequest& request, std::s
   if (request.has_create_bucket()) return create_bucket_from(request.create_bucket());
   if (request.has_create_special_bucket()) return create_bucket_from(request.create_special_bucket());
   if (request.has_change_bucket()) return Body(body_from(request.change_bucket()));
-  if (request.has_routing()) return Body(ClientRouting{});
+  if (request.has_make_bucket_local()) return Body(body_from(request.make_bucket_local()));
+  if (request.has_plan_with_sites()) return body_from(request.plan_with_sites());
+  if (request.has_rename_site())
+    return Body(ClientRenameSite{request.rename_site().name(), request.rename_site().new_name()});
+  if (request.has_routing())
+    return Body(ClientRouting{request.routing().site(), request.routing().site_name()});
   if (request.has_fault()) return body_from(request.fault());
   if (request.has_survey()) return Body(body_from(request.survey(), request.hints().node()));
   if (request.has_hot_keys()) return Body(body_from(request.hot_keys(), request.hints().node()));
@@ -457,6 +506,7 @@ void WireCodec::encode(const Welcome& welcome, uint64_t epoch, std::string& out)
   message.set_name(welcome.name);
   message.set_boot(welcome.boot.value);
   message.set_takes_conditions(welcome.takes_conditions);
+  message.set_site(welcome.site);
   write_frame(message, FrameType::kWelcome, epoch, out);
 }
 
@@ -521,8 +571,13 @@ Result<Welcome> WireCodec::decode_welcome(const Frame& frame) {
   const auto parsed = parse(frame, FrameType::kWelcome, "welcome", parser, messages_->welcome);
   if (!parsed.ok()) return parsed.status();
   const wire::Welcome& message = **parsed;
-  return Welcome{message.protocol(), {message.cluster()}, {message.node()},
-                 message.name(),     {message.boot()},    message.takes_conditions()};
+  return Welcome{message.protocol(),
+                 {message.cluster()},
+                 {message.node()},
+                 message.name(),
+                 {message.boot()},
+                 message.takes_conditions(),
+                 message.has_site() ? message.site() : kFirstSite};
 }
 
 Result<ClientRequest> WireCodec::decode_client_request(const Frame& frame) {

@@ -28,7 +28,14 @@ struct Filler {
     message.set_name(step.name);
     message.set_other(step.rack);
   }
-  void operator()(const PlanReplicas& step) const { message.set_number(step.replicas); }
+  void operator()(const PlanReplicas& step) const {
+    message.set_number(step.replicas);
+    message.set_other(step.site);
+  }
+  void operator()(const PlanHost& step) const {
+    message.set_name(step.name);
+    message.set_other(step.host);
+  }
   void operator()(const PlanMove& step) const {
     message.set_number(step.partition);
     message.set_name(step.name);
@@ -48,9 +55,11 @@ Result<PlanStep> step_from(const wire::PlanStep& message) {
     case 4:
       return PlanStep(PlanRack{message.name(), message.other()});
     case 5:
-      return PlanStep(PlanReplicas{message.number()});
+      return PlanStep(PlanReplicas{message.number(), message.other()});
     case 6:
       return PlanStep(PlanMove{message.number(), message.name()});
+    case 7:
+      return PlanStep(PlanHost{message.name(), message.other()});
     default:
       return invalid_argument(cat("a plan step of unknown kind ", message.kind()));
   }

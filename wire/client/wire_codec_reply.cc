@@ -123,13 +123,13 @@ void fill(const PutReceipt& receipt, wire::ClientReply& reply, ValueList&) {
   wire::Receipt& message = *reply.mutable_receipt();
   message.set_epoch(receipt.epoch);
   message.set_context(receipt.context.bytes());
-  message.set_operation_id(receipt.operation_id);
+  if (!receipt.operation_id.empty()) message.set_operation_id(receipt.operation_id);
   message.set_revision(receipt.revision);
   for (const Acknowledgement& ack : receipt.acks) {
     wire::Acknowledgement& item = *message.add_acks();
     item.set_node(ack.node);
     item.set_kind(static_cast<uint32_t>(ack.kind));
-    item.set_hint_for(ack.hint_for);
+    if (!ack.hint_for.empty()) item.set_hint_for(ack.hint_for);
   }
 }
 
@@ -268,6 +268,7 @@ void fill(const Explanation& explanation, wire::ClientReply& reply, ValueList& v
     wire::Replica& item = *message.add_replicas();
     item.set_node(replica.node);
     item.set_rack(replica.rack);
+    item.set_site(replica.site);
     item.set_alive(replica.alive);
     item.set_hint_for(replica.hint_for);
     item.set_incomplete(!replica.whole);
@@ -281,7 +282,8 @@ Explanation body_from(const wire::Explanation& message, ValueReader& values) {
       message.token(), message.partition(), message.epoch(), {}, strings_from(message.would_answer())};
   for (const wire::Replica& item : message.replicas()) {
     explanation.replicas.push_back({item.node(), item.rack(), item.alive(), versions_from(item, values),
-                                    item.hint_for(), !item.incomplete(), strings_from(item.blocked_by())});
+                                    item.hint_for(), !item.incomplete(), strings_from(item.blocked_by()),
+                                    item.site()});
   }
   return explanation;
 }
@@ -304,10 +306,14 @@ Statistics body_from(const wire::Statistics& message) {
 void fill(const RoutingTable& table, wire::ClientReply& reply, ValueList&) {
   wire::RoutingTable& message = *reply.mutable_routing();
   message.set_description(table.description);
+  message.set_site(table.site);
+  message.set_copies(table.copies);
+  for (const std::string& name : table.local_buckets) message.add_local_buckets(name);
   for (const RoutingTable::ClientAddress& address : table.addresses) {
     wire::ClientAddress& item = *message.add_addresses();
     item.set_node(address.node.value);
     item.set_address(address.address);
+    item.set_host(address.host);
   }
   for (const auto& [name, separator] : table.separators) {
     wire::OrderedBucket& item = *message.add_ordered_buckets();
@@ -317,9 +323,13 @@ void fill(const RoutingTable& table, wire::ClientReply& reply, ValueList&) {
 }
 
 RoutingTable body_from(const wire::RoutingTable& message) {
-  RoutingTable table{message.description(), {}};
+  RoutingTable table{.description = message.description(),
+                     .addresses = {},
+                     .site = message.site(),
+                     .copies = message.copies(),
+                     .local_buckets = strings_from(message.local_buckets())};
   for (const wire::ClientAddress& item : message.addresses())
-    table.addresses.push_back({NodeId{item.node()}, item.address()});
+    table.addresses.push_back({NodeId{item.node()}, item.address(), item.host()});
   for (const wire::OrderedBucket& item : message.ordered_buckets()) {
     if (item.separator().size() == 1) table.separators.emplace(item.name(), item.separator().front());
   }
@@ -371,7 +381,7 @@ void WireReplyCodec::encode(const ClientReply& reply, uint64_t request_number, s
   wire::ClientReply& message = message_->reply;
   message.Clear();
   message.set_boot(reply.boot.value);
-  message.set_seen(reply.seen);
+  if (!reply.seen.empty()) message.set_seen(reply.seen);
   if (!reply.outcome.empty()) message.set_outcome(reply.outcome);
   if (!reply.status.ok()) {
     fill_code_and_reason(reply.status, *message.mutable_status());

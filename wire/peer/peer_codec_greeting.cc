@@ -160,6 +160,8 @@ void PeerCodec::encode(const JoinRequest& request, std::string& out) {
   body.set_boot(request.boot.value);
   body.set_name(request.name);
   body.set_rack(request.rack);
+  body.set_site(request.site);
+  body.set_host(request.host);
   body.set_weight(request.weight);
   body.set_peer_address(request.peer_address);
   body.set_client_address(request.client_address);
@@ -186,6 +188,8 @@ Result<JoinRequest> PeerCodec::decode_join(const Frame& frame) {
   request.boot.value = body.boot();
   request.name = in.text(body.name(), kNameBytesMax, "name");
   request.rack = in.text(body.rack(), kNameBytesMax, "rack");
+  request.site = in.text(body.site(), kNameBytesMax, "site");
+  request.host = in.text(body.host(), kNameBytesMax, "host");
   request.weight = body.weight();
   request.peer_address = in.text(body.peer_address(), kAddressBytesMax, "peer address");
   request.client_address = in.text(body.client_address(), kAddressBytesMax, "client address");

@@ -186,6 +186,8 @@ void fill(const RoundDigests& digests, peer_wire::RoundDigests& body) {
   body.mutable_ids()->Add(digests.ids.begin(), digests.ids.end());
   body.set_epoch(digests.epoch);
   body.mutable_incomplete()->Add(digests.incomplete.begin(), digests.incomplete.end());
+  body.mutable_filled()->Add(digests.filled.begin(), digests.filled.end());
+  body.set_fill_progress(digests.fill_progress);
 }
 
 Status append_values(const RoundDigests& digests, WireCodec&, std::string& out) {
@@ -207,6 +209,8 @@ RoundDigests from_body(const peer_wire::RoundDigests& body, PeerIncoming& in) {
   digests.ids = ids_from(body.ids(), in);
   digests.epoch = body.epoch();
   digests.incomplete = partitions_from(body.incomplete(), in);
+  digests.filled = partitions_from(body.filled(), in);
+  digests.fill_progress = body.fill_progress();
   ByteReader reader(in.peek_values());
   digests.lives = unpack_context(reader);
   const size_t count = bounded_count(reader, 16, kPartitionsMax);

@@ -28,6 +28,31 @@ Result<Part> part_of(const Result<SecurityReport>& report, std::optional<Part> S
 // The node refuses zero with the allowed range.
 uint64_t ttl_ms_of(std::chrono::milliseconds ttl) { return ttl.count() < 0 ? 0 : ttl.count(); }
 
+// Returns the status of a change that needs `feature`, which releases before 0.3.0 lack.
+Status status_of_change(ClientReply reply, std::string_view feature, std::string_view verb = "changed") {
+  if (!is_from_older_release(reply)) return std::move(reply.status);
+  return forbidden(cat("the node runs a release before 0.3.0, which has no ", feature, ", so nothing was ",
+                       verb, "; upgrade all members first"));
+}
+
+std::string_view feature_of_bucket(const BucketInfo& bucket) {
+  if (!bucket.separator.empty()) return "ordered buckets";
+  return bucket.conflict == "consistent" ? "consistent buckets" : "local buckets";
+}
+
+// A site with fewer members than replicas keeps one copy on each member.
+size_t copies_in_ring(const RingInfo& ring) {
+  if (ring.sites.empty()) return std::min<size_t>(ring.replicas, ring.members.size());
+  size_t copies = 0;
+  for (const RingSite& site : ring.sites) {
+    const auto members =
+        std::count_if(ring.members.begin(), ring.members.end(),
+                      [&site](const MemberInfo& member) { return member.site == site.name; });
+    copies += std::min<size_t>(site.replicas, members);
+  }
+  return copies;
+}
+
 }  // namespace
 
 ClientReply Admin::ask(ClientRequest request) {
@@ -73,11 +98,7 @@ Result<std::vector<BucketInfo>> Admin::buckets() {
 }
 
 Status Admin::create_bucket(const BucketInfo& bucket) {
-  ClientReply reply = ask({ClientCreateBucket{bucket}, {}});
-  if (!lacks_ordered_buckets(reply)) return std::move(reply.status);
-  return forbidden(cat("the node runs a release before 0.3.0, which has no ",
-                       bucket.separator.empty() ? "consistent" : "ordered",
-                       " buckets, so nothing was created; upgrade all members first"));
+  return status_of_change(ask({ClientCreateBucket{bucket}, {}}), feature_of_bucket(bucket), "created");
 }
 
 Status Admin::drop_bucket(std::string_view name) {
@@ -89,12 +110,12 @@ Result<DropProgress> Admin::drop_progress() {
   if (!cluster.ok()) return cluster.status();
   const Result<RingInfo> info = ring();
   if (!info.ok()) return info.status();
+  const auto copies = static_cast<double>(copies_in_ring(*info));
   std::vector<MemberFigures> members;
   for (const MemberInfo& member : cluster->members) {
     members.push_back(
         {.name = member.name,
-         .partitions =
-             member.share * info->partitions * std::min<double>(info->replicas, info->members.size()),
+         .partitions = member.share * info->partitions * copies,
          .figures = member.state == "down" ? unavailable("it is down") : statistics(member.name)});
   }
   return drop_progress_of(members);
@@ -169,7 +190,9 @@ Result<std::vector<PartitionSize>> Admin::partition_sizes(std::string_view node)
   return result_from<std::vector<PartitionSize>>(ask({ClientPartitionSizes{std::string(node)}, {}}));
 }
 
-Status Admin::plan(std::vector<PlanStep> steps) { return ask({ClientPlan{std::move(steps)}, {}}).status; }
+Status Admin::plan(std::vector<PlanStep> steps) {
+  return status_of_change(ask({ClientPlan{std::move(steps)}, {}}), "sites or hosts");
+}
 
 Result<PlanReport> Admin::show_plan() {
   Result<PlanOutline> outline = result_from<PlanOutline>(ask({ClientPlanShow{}, {}}));
@@ -194,6 +217,10 @@ Result<uint64_t> Admin::commit_plan(uint64_t from_epoch) {
 
 Status Admin::cancel_plan(uint64_t from_epoch) { return ask({ClientCancelPlan{from_epoch}, {}}).status; }
 
+Status Admin::rename_site(std::string_view name, std::string_view new_name) {
+  return status_of_change(ask({ClientRenameSite{std::string(name), std::string(new_name)}, {}}), "sites");
+}
+
 Result<ForceReport> Admin::force_ring(std::vector<std::string> lost, bool apply) {
   return result_from<ForceReport>(ask({ClientForceRing{std::move(lost), apply}, {}}));
 }
@@ -205,7 +232,7 @@ Status Admin::skew_clock(std::string_view node, std::chrono::milliseconds offset
 }
 
 Status Admin::change_bucket(std::string_view name, const BucketChange& change) {
-  return ask({ClientChangeBucket{std::string(name), change}, {}}).status;
+  return status_of_change(ask({ClientChangeBucket{std::string(name), change}, {}}), "local buckets");
 }
 
 Result<NewToken> Admin::create_token(std::string_view name, std::vector<std::string> roles,

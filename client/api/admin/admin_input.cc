@@ -20,12 +20,13 @@ struct StepSyntax {
   std::string_view usage;
 };
 
-constexpr std::array<StepSyntax, 7> kStepSyntax = {{{"join", 1, "NAME..."},
+constexpr std::array<StepSyntax, 8> kStepSyntax = {{{"join", 1, "NAME..."},
                                                     {"leave", 1, "NAME [--force]"},
                                                     {"replace", 2, "OLD NEW [--force]"},
                                                     {"weight", 2, "NAME W"},
                                                     {"rack", 2, "NAME R"},
-                                                    {"replicas", 1, "N"},
+                                                    {"host", 2, "NAME HOST"},
+                                                    {"replicas", 1, "N [--site SITE]"},
                                                     {"move", 2, "PARTITION NODE"}}};
 
 Status check_step_syntax(const std::vector<std::string>& words) {
@@ -33,8 +34,9 @@ Status check_step_syntax(const std::vector<std::string>& words) {
   const auto* syntax = std::find_if(kStepSyntax.begin(), kStepSyntax.end(),
                                     [verb](const StepSyntax& one) { return one.verb == verb; });
   if (syntax == kStepSyntax.end())
-    return invalid_argument(cat(
-        "a step begins with join, leave, replace, weight, rack, replicas or move, not ", display_key(verb)));
+    return invalid_argument(
+        cat("a step begins with join, leave, replace, weight, rack, host, replicas or move, not ",
+            display_key(verb)));
   const size_t given = words.size() - 1;
   if (given == syntax->arguments || (verb == "join" && given > 0)) return {};
   return invalid_argument(cat("the words of this step are: ", verb, " ", syntax->usage));
@@ -51,13 +53,16 @@ Result<PlanStep> step_with_number(Step step, Number Step::*number, std::string_v
   return PlanStep(std::move(step));
 }
 
-Result<PlanStep> single_step_from(const std::vector<std::string>& words, bool force) {
+Result<PlanStep> single_step_from(const std::vector<std::string>& words, bool force,
+                                  const std::string& site) {
   const std::string& verb = words[0];
   if (verb == "leave") return PlanStep(PlanLeave{words[1], force});
   if (verb == "replace") return PlanStep(PlanReplace{words[1], words[2], force});
   if (verb == "rack") return PlanStep(PlanRack{words[1], words[2]});
+  if (verb == "host") return PlanStep(PlanHost{words[1], words[2]});
   if (verb == "weight") return step_with_number(PlanWeight{words[1]}, &PlanWeight::weight, "W", words[2]);
-  if (verb == "replicas") return step_with_number(PlanReplicas{}, &PlanReplicas::replicas, "N", words[1]);
+  if (verb == "replicas")
+    return step_with_number(PlanReplicas{.site = site}, &PlanReplicas::replicas, "N", words[1]);
   return step_with_number(PlanMove{.name = words[2]}, &PlanMove::partition, "PARTITION", words[1]);
 }
 
@@ -67,13 +72,18 @@ Result<std::vector<PlanStep>> parse_plan_steps(std::vector<std::string> words) {
   const bool force =
       words.size() > 2 && (words[0] == "leave" || words[0] == "replace") && words.back() == "--force";
   if (force) words.pop_back();
+  std::string site;
+  if (words.size() == 4 && words[0] == "replicas" && words[2] == "--site" && !words[3].empty()) {
+    site = std::move(words[3]);
+    words.resize(2);
+  }
   if (Status status = check_step_syntax(words); !status.ok()) return status;
   std::vector<PlanStep> steps;
   if (words[0] == "join") {
     for (size_t i = 1; i < words.size(); ++i) steps.emplace_back(PlanJoin{words[i]});
     return steps;
   }
-  Result<PlanStep> step = single_step_from(words, force);
+  Result<PlanStep> step = single_step_from(words, force, site);
   if (!step.ok()) return step.status();
   steps.push_back(*std::move(step));
   return steps;

@@ -21,6 +21,9 @@ HotKeysOfAll::Entry with_remedy(HotKey key, double share, double seconds) {
   if (share < kShareWithRemedyMin) return {std::move(key), share, "none", "Its share is small."};
   if (static_cast<double>(key.gets + key.writes) < kRateWithRemedyMin * seconds)
     return {std::move(key), share, "none", "It gets too few requests to burden its owners."};
+  if (key.consistent)
+    return {std::move(key), share, "none",
+            "Its bucket is consistent. Caching or splitting the key would give up that guarantee."};
   if (key.writes * 4 >= key.gets)
     return {std::move(key), share, "split", "It is written often. Split it into KEY#0, KEY#1 and so on."};
   return {std::move(key), share, "cache",

@@ -43,6 +43,7 @@ PlanReport PlanSizes::counted(PlanOutline outline) const {
     sum.keys += size.keys;
     sum.bytes += size.bytes;
     costs[share.to] += size.bytes + size.keys * kTransferCostOfRecord;
+    if (share.crosses_sites) outline.report.bytes_between_sites += size.bytes;
   }
   PlanReport report = std::move(outline.report);
   for (auto& [pair, sum] : moves) {

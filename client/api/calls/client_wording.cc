@@ -109,6 +109,8 @@ Status unknown_change(const ClientRequest& request, std::string_view why) {
   }
   if (forces_ring(request))
     return unknown_outcome(cat("the ring may have been forced: ", why, "; check with `kvctl ring`"));
+  if (std::holds_alternative<ClientRenameSite>(request.body))
+    return unknown_outcome(cat("the site may have been renamed: ", why, "; check with `kvctl site list`"));
   if (is_of_plan(request))
     return unknown_outcome(cat("the plan may have been changed: ", why, "; check with `kvctl plan show`"));
   return unknown_outcome(

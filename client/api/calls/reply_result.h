@@ -29,8 +29,8 @@ inline Result<HotKeyReport> hot_keys_from(ClientReply reply) {
   return result_from<HotKeyReport>(std::move(reply));
 }
 
-// A release without ordered buckets takes a request that needs them for one about its routing table.
-inline bool lacks_ordered_buckets(const ClientReply& reply) {
+// A release before 0.3.0 takes a request that needs a later feature for one about its routing table.
+inline bool is_from_older_release(const ClientReply& reply) {
   return std::holds_alternative<RoutingTable>(reply.body);
 }
 

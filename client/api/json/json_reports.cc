@@ -27,6 +27,8 @@ Json value_json(const T& value, Form form, Shown document) {
   } else if constexpr (std::is_same_v<T, uint64_t>) {
     if (form == Form::kHex) return hex(value);
     return form == Form::kAutoIfZero && value == 0 ? Json("auto") : Json(value);
+  } else if constexpr (std::is_same_v<T, Scope>) {
+    return value == Scope::kLocal ? "local" : "global";
   } else if constexpr (std::is_arithmetic_v<T>) {
     return value;
   } else {
@@ -88,6 +90,7 @@ std::string to_json(const ClusterStatus& status) { return one_line(report_json(s
 std::string to_json(const ClusterHealth& health) { return one_line(report_json(health)); }
 std::string to_json(const RingInfo& ring) { return one_line(report_json(ring, Shown::kInRing)); }
 std::string to_json(const std::vector<BucketInfo>& buckets) { return one_line(value_json(buckets)); }
+std::string to_json(const std::vector<SiteInfo>& sites) { return one_line({{"sites", value_json(sites)}}); }
 std::string to_json(const PlanReport& report) { return one_line(report_json(report)); }
 std::string to_json(const ForceReport& report) { return one_line(report_json(report)); }
 std::string to_json(const RepairOfAll& repair) { return sum_json(repair); }

@@ -142,6 +142,7 @@ std::string to_json(const NamedKey& key, const Explanation& explanation) {
                   {"rack", replica.rack},
                   {"alive", replica.alive},
                   {"versions", versions_json(replica.versions)}};
+    if (!replica.site.empty()) entry["site"] = replica.site;
     if (!replica.hint_for.empty()) entry["hint_for"] = replica.hint_for;
     if (!replica.whole) entry["whole"] = false;
     if (!replica.blocked_by.empty()) entry["blocked_by"] = replica.blocked_by;

@@ -87,7 +87,8 @@ Status remove_keys(Store& store, const std::vector<std::string>& keys, const Rem
                                .w = options.w,
                                .durability = options.durability,
                                .primary = options.primary,
-                               .timeout = options.timeout};
+                               .timeout = options.timeout,
+                               .scope = options.scope};
   for (size_t first = 0; first < keys.size(); first += kRemovesAtOnce) {
     const auto some = std::span(keys).subspan(first, std::min(kRemovesAtOnce, keys.size() - first));
     if (Status status = remove_together(store, some, put_options); !status.ok()) return status;
@@ -104,7 +105,8 @@ Result<RemoveProgress> remove_prefix(Store& store, std::string_view prefix,
     Result<ScanPage> page = store.scan({.bucket = options.remove.bucket,
                                         .prefix = std::string(prefix),
                                         .after = progress.after,
-                                        .timeout = options.remove.timeout});
+                                        .timeout = options.remove.timeout,
+                                        .scope = options.remove.scope});
     if (!page.ok()) return page.status();
     std::vector<std::string> keys;
     for (ScanEntry& entry : page->entries) keys.push_back(std::move(entry.key));

@@ -75,7 +75,8 @@ Result<PutReceipt> attempt_modification(Store& store, std::string_view key, cons
   Result<GetResult> read =
       store.get(key, {.bucket = options.bucket,
                       .r = options.r,
-                      .timeout = std::max(time_until(deadline), std::chrono::milliseconds(1))});
+                      .timeout = std::max(time_until(deadline), std::chrono::milliseconds(1)),
+                      .scope = options.scope});
   if (!read.ok()) return read.status();
   if (read->type != ValueType::kString) {
     return invalid_argument(cat("key ", display_key(key), " holds a ", name_of(read->type),
@@ -100,7 +101,8 @@ Result<PutReceipt> attempt_modification(Store& store, std::string_view key, cons
                               .durability = options.durability,
                               .primary = options.primary,
                               .ttl = options.ttl,
-                              .timeout = left});
+                              .timeout = left,
+                              .scope = options.scope});
 }
 
 // Returns a random pause after so many lost attempts. Its unit is the time that the last one took, which

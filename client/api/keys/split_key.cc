@@ -53,7 +53,8 @@ PutOptions SplitKey::put_options() const {
   return {.bucket = options_.bucket,
           .w = options_.w,
           .durability = options_.durability,
-          .timeout = options_.timeout};
+          .timeout = options_.timeout,
+          .scope = options_.scope};
 }
 
 Status SplitKey::update(const std::string& part, const Operation& operation) {
@@ -61,14 +62,16 @@ Status SplitKey::update(const std::string& part, const Operation& operation) {
   const UpdateOptions options{.bucket = options_.bucket,
                               .w = options_.w,
                               .durability = options_.durability,
-                              .timeout = options_.timeout};
+                              .timeout = options_.timeout,
+                              .scope = options_.scope};
   return store_.update(part, {operation}, options).status();
 }
 
 Result<std::vector<GetResult>> SplitKey::read_all(ValueType type) {
   if (Status status = check_parts(); !status.ok()) return status;
   std::vector<GetResult> parts;
-  const GetOptions options{.bucket = options_.bucket, .r = options_.r, .timeout = options_.timeout};
+  const GetOptions options{
+      .bucket = options_.bucket, .r = options_.r, .timeout = options_.timeout, .scope = options_.scope};
   for (Result<GetResult>& read : store_.get_many(all_parts(), options)) {
     if (!read.ok()) return read.status();
     if (read->found() && read->type != type) {

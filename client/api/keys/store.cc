@@ -23,6 +23,7 @@ Result<ClientRequest> write_request(std::string_view key, WriteChange change, co
   put.primary = options.primary;
   put.read_first = options.read_first;
   put.if_revision = options.if_revision;
+  put.scope.scope = options.scope;
   if (options.ttl) {
     if (options.ttl->count() <= 0)
       return invalid_argument(cat("key ", display_key(key), ": the ttl must be longer than 0"));
@@ -58,11 +59,17 @@ Result<ClientRequest> update_request(std::string_view key, const std::vector<Ope
                         .primary = options.primary,
                         .operation_id = options.operation_id,
                         .timeout = options.timeout,
-                        .if_revision = options.if_revision});
+                        .if_revision = options.if_revision,
+                        .scope = options.scope});
 }
 
 ClientRequest get_request(std::string_view key, const GetOptions& options, bool values) {
-  return {ClientGet{options.bucket, std::string(key), options.r, values}, timeout_from(options.timeout)};
+  return {ClientGet{.bucket = options.bucket,
+                    .key = std::string(key),
+                    .r = options.r,
+                    .values = values,
+                    .scope = {options.scope}},
+          timeout_from(options.timeout)};
 }
 
 // A negative wait becomes too long a one, which check_wait() refuses.
@@ -74,14 +81,15 @@ ClientRequest scan_request(const ScanOptions& options) {
                   .values = options.values,
                   .from = options.from,
                   .until = options.until,
-                  .reverse = options.reverse};
+                  .reverse = options.reverse,
+                  .scope = {options.scope}};
   const auto wait_ms = static_cast<uint64_t>(options.wait.count());
   if (wait_ms == 0) return {std::move(scan), timeout_from(options.timeout)};
   return {ClientWaitingScan{std::move(scan), wait_ms}, timeout_from(options.timeout)};
 }
 
 Result<ScanPage> scan_page_from(ClientReply reply) {
-  if (!lacks_ordered_buckets(reply)) return result_from<ScanPage>(std::move(reply));
+  if (!is_from_older_release(reply)) return result_from<ScanPage>(std::move(reply));
   return invalid_argument(
       "a scan with from, until or reverse needs an ordered bucket, and the node runs a release before 0.3.0, "
       "which has none; after an upgrade of all members, `kvctl bucket create NAME --separator /` creates "

@@ -112,7 +112,7 @@ void add_batch_route(HttpRoutes& routes, const std::shared_ptr<KeyOperations>& o
   routes.add({.method = "POST",
               .path = "/v1/batch",
               .role = Role::kRead,
-              .parameters = {"r", "w", "durability", "primary", "bucket", "timeout"},
+              .parameters = {"r", "w", "durability", "primary", "bucket", "scope", "timeout"},
               .body = HttpRoute::Body::kJson,
               .body_bytes_max = kBatchBytesMax,
               .handle = handle});

@@ -16,6 +16,14 @@
 namespace ringkv {
 namespace {
 
+std::optional<Scope> scope_of_body(JsonFields& fields) {
+  const std::optional<std::string> scope = fields.text("scope");
+  if (!scope) return std::nullopt;
+  if (*scope == "global") return Scope::kGlobal;
+  if (*scope == "local") return Scope::kLocal;
+  return fields.refuse("scope", cat("must be global or local, not ", display_key(*scope)));
+}
+
 // The node checks r and w against the number of copies.
 BucketChange bucket_settings_of(JsonFields& fields) {
   constexpr uint64_t kCountMax = std::numeric_limits<uint8_t>::max();
@@ -23,6 +31,7 @@ BucketChange bucket_settings_of(JsonFields& fields) {
   if (const auto r = fields.number("r", 0, kCountMax)) change.r = static_cast<uint32_t>(*r);
   if (const auto w = fields.number("w", 0, kCountMax)) change.w = static_cast<uint32_t>(*w);
   if (const auto ttl = fields.duration("ttl")) change.ttl_ms = ttl->count();
+  change.scope = scope_of_body(fields);
   return change;
 }
 
@@ -47,7 +56,8 @@ void handle_create_bucket(const HttpCallPtr& call, JsonFields& fields) {
                     .r = settings.r.value_or(0),
                     .w = settings.w.value_or(0),
                     .ttl_ms = settings.ttl_ms.value_or(0),
-                    .separator = separator_of_body(fields)};
+                    .separator = separator_of_body(fields),
+                    .scope = settings.scope.value_or(Scope::kGlobal)};
   bucket.conflict = fields.text("conflict").value_or(bucket.conflict);
   if (bucket.conflict != "siblings" && bucket.conflict != "lww" && bucket.conflict != "consistent")
     fields.refuse("conflict", cat("must be siblings, lww or consistent, not ", display_key(bucket.conflict)));
@@ -76,8 +86,8 @@ void handle_change_bucket(const HttpCallPtr& call, JsonFields& fields) {
                   "with kvctl dump and kvctl load");
   }
   if (call->failed(fields.status())) return;
-  if (!change.r && !change.w && !change.ttl_ms)
-    return call->fail(invalid_argument("the body changes nothing: give r, w or ttl"));
+  if (!change.r && !change.w && !change.ttl_ms && !change.scope)
+    return call->fail(invalid_argument("the body changes nothing: give r, w, ttl or scope"));
   make_change(call, ClientChangeBucket{call->tail, change}, [call] {
     call->submit({ClientBuckets{}, kRequestTimeoutDefault}, [call](const ClientReply& reply) {
       call->respond({.body = changed_bucket_json(call->tail, reply)});
@@ -90,10 +100,11 @@ void handle_change_bucket(const HttpCallPtr& call, JsonFields& fields) {
 void add_bucket_routes(HttpRoutes& routes) {
   routes.add({.method = "GET", .path = "/v1/buckets", .role = Role::kMonitor, .handle = handle_list_buckets});
   routes.add(admin_route("POST", "/v1/buckets",
-                         {"name", "conflict", "r", "w", "ttl", "separator", "separator_b64"},
+                         {"name", "conflict", "r", "w", "ttl", "scope", "separator", "separator_b64"},
                          handle_create_bucket));
   routes.add(admin_route("PATCH", "/v1/buckets/{name}",
-                         {"conflict", "r", "w", "ttl", "separator", "separator_b64"}, handle_change_bucket));
+                         {"conflict", "r", "w", "ttl", "scope", "separator", "separator_b64"},
+                         handle_change_bucket));
 }
 
 }  // namespace ringkv

@@ -14,6 +14,7 @@
 #include "node/doors/http/plan_routes.h"
 #include "node/doors/http/report_routes.h"
 #include "node/doors/http/shared_reports.h"
+#include "node/doors/http/site_routes.h"
 #include "node/doors/http/update_route.h"
 #include "node/doors/http/watch_route.h"
 
@@ -35,6 +36,7 @@ HttpDoor::HttpDoor(const DoorSurroundings& node, const std::vector<std::string>&
   const auto reports = std::make_shared<SharedReports>(node.clock);
   add_report_routes(routes(), reports);
   add_bucket_routes(routes());
+  add_site_routes(routes());
   add_plan_routes(routes(), reports, node.random);
   add_maintenance_routes(routes(), reports, node.clock);
   add_openapi_route(routes());

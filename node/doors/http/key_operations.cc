@@ -169,17 +169,26 @@ Status check_unsupported_headers(const HttpRequest& request) {
   return {};
 }
 
+AskedScope asked_scope_of(Parameters& parameters) {
+  const std::optional<size_t> scope = parameters.choice("scope", {"global", "local"});
+  if (!scope) return {};
+  return {.scope = *scope == 0 ? Scope::kGlobal : Scope::kLocal};
+}
+
 ClientPut write_settings_of(Parameters& parameters) {
   ClientPut put{.bucket = parameters.text("bucket").value_or(""),
                 .w = replica_count(parameters, "w"),
-                .primary = parameters.flag("primary")};
+                .primary = parameters.flag("primary"),
+                .scope = asked_scope_of(parameters)};
   if (const std::optional<size_t> durability = parameters.choice("durability", {"synced", "buffered"}))
     put.durability = *durability == 0 ? Durability::kSynced : Durability::kBuffered;
   return put;
 }
 
 ClientGet read_settings_of(Parameters& parameters) {
-  return {.bucket = parameters.text("bucket").value_or(""), .r = replica_count(parameters, "r")};
+  return {.bucket = parameters.text("bucket").value_or(""),
+          .r = replica_count(parameters, "r"),
+          .scope = asked_scope_of(parameters)};
 }
 
 HttpResponse key_error_response(const Status& status) {

@@ -34,10 +34,12 @@ Status read_shared_write_headers(const HttpRequest& request, ClientPut& put);
 // Refuses the headers of a write that promise what ringkv can't do.
 Status check_unsupported_headers(const HttpRequest& request);
 
-// Reads the parameters that all writes of a call share: bucket, w, durability and primary.
+// Reads the parameters that all writes of a call share: bucket, w, durability, primary and scope.
 ClientPut write_settings_of(Parameters& parameters);
-// Reads bucket and r.
+// Reads bucket, r and scope.
 ClientGet read_settings_of(Parameters& parameters);
+// Reads the parameter scope. An HTTP client is always in the site of the node that it asks.
+AskedScope asked_scope_of(Parameters& parameters);
 
 // For the requests about keys, a bucket that doesn't exist is a 400, so that 404 always means "no such key".
 HttpResponse key_error_response(const Status& status);

@@ -121,7 +121,8 @@ void handle_scan(const HttpCallPtr& call, DoorBudget& budget) {
                   .values = parameters.flag("values"),
                   .from = parameters.bytes("from").value_or(""),
                   .until = parameters.bytes("until").value_or(""),
-                  .reverse = parameters.flag("reverse")};
+                  .reverse = parameters.flag("reverse"),
+                  .scope = asked_scope_of(parameters)};
   const uint64_t wait_ms = call->wait_ms(std::chrono::milliseconds(0));
   const Duration timeout = call->timeout();
   if (call->failed(parameters.status())) return;
@@ -139,7 +140,7 @@ void add_key_routes(HttpRoutes& routes, const std::shared_ptr<KeyOperations>& op
   const auto write = [operations](const HttpCallPtr& call) { handle_write(*operations, call); };
   for (const std::string_view path : {"/v1/kv/{key}", "/v1/kv"}) {
     const auto with = [path](std::vector<std::string> own) {
-      own.insert(own.end(), {"bucket", "timeout"});
+      own.insert(own.end(), {"bucket", "scope", "timeout"});
       if (path == "/v1/kv") own.emplace_back("key_b64");
       return own;
     };
@@ -165,7 +166,7 @@ void add_key_routes(HttpRoutes& routes, const std::shared_ptr<KeyOperations>& op
               .path = "/v1/keys",
               .role = Role::kRead,
               .parameters = {"prefix", "prefix_b64", "from", "from_b64", "until", "until_b64", "reverse",
-                             "limit", "after", "values", "wait", "bucket", "timeout"},
+                             "limit", "after", "values", "wait", "bucket", "scope", "timeout"},
               .handle = [&budget](const HttpCallPtr& call) { handle_scan(call, budget); }});
 }
 

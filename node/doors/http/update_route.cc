@@ -201,7 +201,7 @@ void add_update_route(HttpRoutes& routes, const std::shared_ptr<KeyOperations>& 
   routes.add({.method = "POST",
               .path = "/v1/update",
               .role = Role::kWrite,
-              .parameters = {"w", "durability", "primary", "bucket", "timeout"},
+              .parameters = {"w", "durability", "primary", "bucket", "scope", "timeout"},
               .body = HttpRoute::Body::kJson,
               .body_bytes_max = kHttpUpdateBytesMax,
               .handle = [operations](const HttpCallPtr& call) { handle_update(*operations, call); }});

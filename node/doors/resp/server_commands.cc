@@ -136,13 +136,14 @@ void on_config_get(const RespArguments& arguments, RespSession&, RespWriter& out
 void on_info(const RespArguments& arguments, RespSession& session, RespWriter& out) {
   const RespPort& port = session.port;
   const RingDescription* ring = port.settings.ring();
+  const Member* self = ring == nullptr ? nullptr : ring->find_member(port.settings.node_name);
   const auto uptime =
       std::chrono::duration_cast<std::chrono::seconds>(port.node.clock.now() - port.opened_at);
   const std::array<std::pair<std::string_view, std::string>, 5> sections = {{
-      {"Server",
-       cat("redis_version:", kRespRedisVersion, "\r\nredis_mode:standalone\r\nserver_name:ringkv",
-           "\r\nringkv_version:", version(), "\r\nringkv_node:", port.settings.node_name,
-           "\r\nringkv_epoch:", ring == nullptr ? 0 : ring->epoch, "\r\nuptime_in_seconds:", uptime.count())},
+      {"Server", cat("redis_version:", kRespRedisVersion, "\r\nredis_mode:standalone\r\nserver_name:ringkv",
+                     "\r\nringkv_version:", version(), "\r\nringkv_node:", port.settings.node_name,
+                     "\r\nringkv_site:", self == nullptr ? "" : self->site, "\r\nringkv_epoch:",
+                     ring == nullptr ? 0 : ring->epoch, "\r\nuptime_in_seconds:", uptime.count())},
       {"Clients", cat("connected_clients:", port.connections)},
       {"Persistence", port.settings.why_not_ready().empty() ? "loading:0" : "loading:1"},
       {"Replication", "role:master\r\nconnected_slaves:0"},

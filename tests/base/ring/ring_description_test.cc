@@ -239,12 +239,12 @@ TEST(RingDescription, RefusesWhatBreaksARule) {
 
 TEST(RingDescription, RefusesAnotherFormatWithBothNumbers) {
   std::string bytes = encode_ring_description(two_nodes());
-  bytes[0] = 9;
+  bytes[0] = 10;
 
   const Result<RingDescription> decoded = decode_ring_description(bytes);
 
   ASSERT_FALSE(decoded.ok());
-  EXPECT_EQ(decoded.status().message(), "ring description: format 9, this build reads 1 to 8");
+  EXPECT_EQ(decoded.status().message(), "ring description: format 10, this build reads 1 to 9");
 }
 
 TEST(RingDescription, TruncatedOrExtendedBytesAreCorrupt) {

@@ -52,7 +52,7 @@ class ClientTranscript : public testing::Test {
     EXPECT_FALSE(transport.output(connection()).empty()) << "no greeting";
     transport.output(connection()).clear();
     std::string bytes;
-    codec.encode(Welcome{protocol, cluster, node, "n", boot}, 1, bytes);
+    codec.encode(Welcome{protocol, cluster, node, "n", boot, true, welcomed_site}, 1, bytes);
     receive(bytes);
   }
 
@@ -140,8 +140,9 @@ class ClientTranscript : public testing::Test {
   std::optional<ClientPool> pool;
   std::vector<std::optional<ClientReply>> replies;
   ConnectionId talking_to = 0;
-  uint64_t epoch = 1;  // of the nodes
-  std::string seen;    // that they answer with
+  uint64_t epoch = 1;                     // of the nodes
+  std::string seen;                       // that they answer with
+  SiteNumber welcomed_site = kFirstSite;  // The next welcome names it.
   std::vector<uint64_t> asked_when_quiet;
 };
 

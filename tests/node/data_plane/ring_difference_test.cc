@@ -4,6 +4,8 @@
 
 #include <string>
 
+#include "tests/replication/support/report_sites.h"
+
 namespace ringkv {
 namespace {
 
@@ -12,6 +14,7 @@ class RingDifferenceTest : public testing::Test {
   RingDifferenceTest() {
     ring_.buckets = {BucketDescription()};
     add_member(1);
+    ring_.owners = {0};
     logged_ = ring_;
   }
 
@@ -32,6 +35,18 @@ class RingDifferenceTest : public testing::Test {
   RingDescription ring_;
   RingDescription logged_;
 };
+
+TEST_F(RingDifferenceTest, NamesSitesAndHosts) {
+  logged_ = ring_with_site_sizes({{"eu", 1}});
+  ring_ = ring_with_site_sizes({{"eu", 1}, {"us", 1}});
+  EXPECT_EQ(difference(), "n2 is a full member, site us added");
+  ring_.members[1].site = "west";
+  ring_.members[1].host = "h";
+  ring_.other_sites[0].replicas = 2;
+  EXPECT_EQ(difference(), "n2 moved to host h, site us renamed to west, replicas set to 2 in site west");
+  ring_ = ring_with_site_sizes({{"eu", 1}});
+  EXPECT_EQ(difference(), "n2 removed, site west removed");
+}
 
 TEST_F(RingDifferenceTest, NamesBuckets) {
   ring_.buckets.push_back({.name = "carts"});

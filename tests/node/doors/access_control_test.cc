@@ -79,6 +79,7 @@ std::vector<std::pair<ClientRequest::Body, RoleSet>> roles_by_request() {
           {ClientPlan{}, kAdminRole},
           {ClientCommitPlan{}, kAdminRole},
           {ClientCancelPlan{}, kAdminRole},
+          {ClientRenameSite{}, kAdminRole},
           {ClientThrottle{}, kAdminRole},
           {ClientForceRing{}, kAdminRole},
           {security(SecurityAction::kWhoAmI), kEveryRole},
@@ -116,11 +117,11 @@ std::map<std::string, RoleSet> roles_by_route() {
       {"PUT /v1/kv", "PUT /v1/kv/{key}", "DELETE /v1/kv", "DELETE /v1/kv/{key}", "POST /v1/update"});
   add(kMonitorRoles,
       {"GET /metrics", "GET /v1/status", "GET /v1/ring", "GET /v1/hints", "GET /v1/lag", "GET /v1/transfers",
-       "GET /v1/stats", "GET /v1/history", "GET /v1/plan", "GET /v1/buckets"});
+       "GET /v1/stats", "GET /v1/history", "GET /v1/plan", "GET /v1/buckets", "GET /v1/sites"});
   add(kEveryRole, {"GET /v1/whoami"});
-  add(kAdminRole,
-      {"POST /v1/buckets", "PATCH /v1/buckets/{name}", "POST /v1/plan", "POST /v1/plan/commit",
-       "POST /v1/plan/cancel", "PUT /v1/throttle", "POST /v1/repair", "POST /v1/scrub", "POST /v1/purge"});
+  add(kAdminRole, {"POST /v1/buckets", "PATCH /v1/buckets/{name}", "POST /v1/plan", "POST /v1/plan/commit",
+                   "POST /v1/plan/cancel", "PUT /v1/throttle", "POST /v1/repair", "POST /v1/scrub",
+                   "POST /v1/purge", "PATCH /v1/sites/{name}"});
   return table;
 }
 

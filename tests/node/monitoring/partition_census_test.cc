@@ -6,6 +6,8 @@
 #include <string>
 #include <utility>
 
+#include "tests/replication/support/report_sites.h"
+
 namespace ringkv {
 namespace {
 
@@ -48,6 +50,18 @@ TEST_F(PartitionCensusTest, JudgesByTheStrictestBucketOfThePresentRing) {
   EXPECT_EQ(unavailable_and_under_replicated(), Pair(0, 12));
   ring_.buckets.front().read_quorum = 3;
   EXPECT_EQ(unavailable_and_under_replicated(), Pair(12, 12));
+}
+
+TEST_F(PartitionCensusTest, JudgesEachBucketInItsScope) {
+  ring_ = ring_with_site_sizes({{"eu", 3}, {"us", 3}});
+  view_.unreachable = {NodeId{6}};
+  EXPECT_EQ(unavailable_and_under_replicated(), Pair(0, 16));
+  view_.unreachable = {NodeId{2}, NodeId{3}};
+  EXPECT_EQ(unavailable_and_under_replicated(), Pair(16, 16));
+  view_.unreachable = {NodeId{4}, NodeId{5}, NodeId{6}};
+  EXPECT_EQ(unavailable_and_under_replicated(), Pair(16, 16));
+  ring_.buckets.front().is_local = true;
+  EXPECT_EQ(unavailable_and_under_replicated(), Pair(0, 16));
 }
 
 TEST_F(PartitionCensusTest, ACopyCountsOnlyOnceItIsRefilled) {

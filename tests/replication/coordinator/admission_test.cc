@@ -65,7 +65,7 @@ TEST(Admission, APutHoldsItsKeyItsValueAndItsContext) {
 
 // Of a key in partition 0.
 Status check_put(const RingView& view, uint32_t w, bool stand_ins = false) {
-  const Result<WriteTargets> targets = write_targets(view, 0, w, 0);
+  const Result<WriteTargets> targets = write_targets(view, 0, w, {}, {});
   return targets.ok() ? check_reachable(view, "k", *targets, stand_ins) : targets.status();
 }
 
@@ -110,12 +110,12 @@ RingDescription moving() {
 TEST(Admission, WhileTheRingChangesAPutNeedsEnoughOfBothLists) {
   const Ring ring(moving());
   RingView view(NodeId{1}, ring, &token_of);
-  const Result<WriteTargets> targets = write_targets(view, 0, 0, 3);
+  const Result<WriteTargets> targets = write_targets(view, 0, 0, {.write_quorum = 3}, {});
   ASSERT_TRUE(targets.ok());
   EXPECT_EQ(targets->needed, 3U);
   EXPECT_EQ(targets->needed_next, 3U);
-  EXPECT_EQ(write_targets(view, 3, 0, 0)->needed_next, 0U) << "it doesn't move";
-  EXPECT_EQ(write_targets(view, 0, 4, 0).status().code(), StatusCode::kInvalidArgument);
+  EXPECT_EQ(write_targets(view, 3, 0, {}, {})->needed_next, 0U) << "it doesn't move";
+  EXPECT_EQ(write_targets(view, 0, 4, {}, {}).status().code(), StatusCode::kInvalidArgument);
 
   view.set_view({.unreachable = {NodeId{2}, NodeId{4}}});
   const Status refused = check_put(view, 2);
@@ -129,7 +129,7 @@ TEST(Admission, WhileTheRingChangesANodeStandsInOnce) {
   const Ring ring(moving());
   RingView view(NodeId{1}, ring, &token_of);
   const auto check = [&](uint32_t w) {
-    return check_reachable(view, "k", *write_targets(view, 0, w, 0), /*stand_ins=*/true);
+    return check_reachable(view, "k", *write_targets(view, 0, w, {}, {}), /*stand_ins=*/true);
   };
   view.set_view({.unreachable = {NodeId{2}}});
   EXPECT_TRUE(check(3).ok());

@@ -387,11 +387,11 @@ class RoundFixture {
   template <class Body>
   void on(Node& to, NodeId from, Body& body, MessageOutbox& outbox) {
     if constexpr (std::is_same_v<Body, ReplicaPut>) {
-      to.replica->on(from, body, now, wall_now, outbox);
+      to.replica->on(from, Body(body), now, wall_now, outbox);
     } else if constexpr (std::is_same_v<Body, ReplicaGet>) {
-      to.replica->on(from, body, now, outbox);
+      to.replica->on(from, Body(body), now, outbox);
     } else if constexpr (std::is_same_v<Body, EraseRecord>) {
-      to.replica->on(body, now, wall_now, outbox);
+      to.replica->on(Body(body), now, wall_now, outbox);
     } else if constexpr (std::is_same_v<Body, ReplicaPutAck>) {
       if ((body.request & kBackground) != 0) to.convergence->on(body, moment(), outbox);
       if ((body.request & kBackground) == 0 && on_client) on_client(to, {from, to.id, body});

@@ -43,6 +43,36 @@ TEST(Labels, WhileAChangeIsUnderWayBothAreRight) {
   EXPECT_FALSE(check_labels({.rack = "y", .weight = {}}, changing, kNode).ok());
 }
 
+TEST(Labels, AnotherSiteNeedsALeaveAndAnotherHostAPlan) {
+  EXPECT_TRUE(check_labels({.site = "default", .host = "n1"}, ring(), kNode).ok());
+  const Status site = check_labels({.site = "us"}, ring(), kNode);
+  EXPECT_EQ(site.code(), StatusCode::kInvalidArgument);
+  for (const char* said : {"n1 is in site default", "--site us", "renamed", "`kvctl plan leave n1`"})
+    EXPECT_NE(site.message().find(said), std::string::npos) << site.message();
+  const Status host = check_labels({.host = "big"}, ring(), kNode);
+  EXPECT_EQ(host.code(), StatusCode::kInvalidArgument);
+  for (const char* said : {"n1 has host n1", "`kvctl plan host n1 big`"})
+    EXPECT_NE(host.message().find(said), std::string::npos) << host.message();
+}
+
+TEST(Labels, TheFirstSiteAndTheOwnNameAreNoLabels) {
+  Member member{.name = "n1"};
+  set_site_and_host(member, "default", "n1");
+  EXPECT_FALSE(is_labelled(member));
+  set_site_and_host(member, "", "big");
+  EXPECT_TRUE(is_labelled(member));
+  set_site_and_host(member, "eu", "");
+  EXPECT_TRUE(is_labelled(member));
+}
+
+TEST(Labels, AReplacementHasTheMembersSiteAndHostOrGivesNone) {
+  const Member member{.name = "n1", .site = "eu", .host = "big"};
+  EXPECT_TRUE(check_same_site_and_host(member, "", "").ok());
+  EXPECT_TRUE(check_same_site_and_host(member, "eu", "big").ok());
+  EXPECT_EQ(check_same_site_and_host(member, "us", "").code(), StatusCode::kInvalidArgument);
+  EXPECT_EQ(check_same_site_and_host(member, "", "n1").code(), StatusCode::kInvalidArgument);
+}
+
 TEST(Labels, WhoIsNoMemberIsJudgedElsewhere) {
   EXPECT_TRUE(check_labels({.rack = "z", .weight = {}}, ring(), NodeId{99}).ok());
 }

@@ -10,15 +10,10 @@ namespace {
 TEST(MovingRegisters, NeedAMajorityOfTheNextOwnersToo) {
   ScriptedRing ring(5, "123");
   ring.begin_move("345");
-  ring.mail.also_lost = of_type(FrameType::kPrepare);
-  ring.mail.open({.anti_entropy = ring.all()});
-  ring.await("the takeover", [&ring] {
-    return ring.at('4').life()->convergence().ready_epoch() != 0 &&
-           ring.at('5').life()->convergence().ready_epoch() != 0;
-  });
+  ring.take_over("45");
 
   ring.write("12", put_of("a"));
-  ring.mail.also_lost = nullptr;
+  ring.allow_switch();
   ring.await_end_of_move();
   EXPECT_TRUE(ring.get("45").is_ok());
 

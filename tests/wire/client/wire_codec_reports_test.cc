@@ -60,19 +60,21 @@ TEST(ReleasedReports, OfTheClusterKeepTheirNumbersAndNames) {
             R"("hint_bytes":11,"lag_s":12.5,"skew_s":16.5,"incomplete_partitions":17,)"
             R"("takeover_partitions":18,"takeover_ready":19,"handover_partitions":20,"epoch":15,)"
             R"("peer":"peer_address","client":"client_address","version":null,"voter":null,)"
-            R"("stale":false,"down_seconds":null,"cut_off":false,"never_started":false}],)"
+            R"("stale":false,"down_seconds":null,"cut_off":false,"never_started":false,)"
+            R"("site":null,"host":null}],)"
             R"("cluster_id":null,"stage":null,"steps":[],"waiting":[],"health":null,"last_backup_ms":null,)"
-            R"("retirement":null})");
+            R"("retirement":null,"sites":[]})");
   EXPECT_EQ(to_json(released<RingInfo>(kRing)),
             R"({"epoch":1,"digest":"digest","replicas":3,"partitions":4,"placer":"placer",)"
             R"("members":[{"name":"name","id":"0000000000000002","rack":"rack","weight":4.5,)"
-            R"("status":"status"}],"lineage":20,"stage":"stage","steps":["steps"],"waiting":["waiting"],)"
-            R"("owners":["owners"]})");
+            R"("status":"status","site":null,"host":null}],"lineage":20,"stage":"stage",)"
+            R"("steps":["steps"],"waiting":["waiting"],"owners":["owners"],"sites":[]})");
   EXPECT_EQ(to_json(released<std::vector<BucketInfo>>(kBuckets)),
-            R"([{"name":"name","conflict":"conflict","r":3,"w":4,"ttl_ms":5}])");
+            R"([{"name":"name","conflict":"conflict","r":3,"w":4,"ttl_ms":5,"scope":"global"}])");
   EXPECT_EQ(to_json(released<ForceReport>(kForce)),
             R"({"forced":true,"lineage":2,"epoch":3,"survivors":["survivors"],"lost":["lost"],)"
-            R"("partitions":6,"without_copy":[7],"fewer_than_needed":8,"ends":"ends"})");
+            R"("partitions":6,"without_copy":[7],"fewer_than_needed":8,"ends":"ends",)"
+            R"("lost_sites":[],"warnings":[]})");
 }
 
 TEST(ReleasedReports, OfOneMemberKeepTheirNumbersAndNames) {
@@ -102,7 +104,7 @@ TEST(ReleasedReports, OfAPlanKeepTheirNumbersAndNames) {
   EXPECT_EQ(to_json(outline.report),
             R"({"from_epoch":2,"stage":"stage","steps":["steps"],"moves":[],"seconds":0.0,"below_n":5,)"
             R"("rack_violations":["rack_violations"],"warnings":["warnings"],"waiting":["waiting"],)"
-            R"("not_ready":["not_ready"],"bytes_per_second":10})");
+            R"("not_ready":["not_ready"],"bytes_per_second":10,"bytes_between_sites":0})");
   const PlanOutline::Share& share = outline.shares.at(0);
   EXPECT_EQ(share.from + " " + share.to + " " + share.counted_at, "from to counted_at");
   EXPECT_EQ(share.partitions, std::vector<Partition>{4});

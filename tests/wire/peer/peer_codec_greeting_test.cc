@@ -66,6 +66,22 @@ TEST(PeerGreetingCodec, AJoinComesBackWithAndWithoutSettings) {
   }
 }
 
+TEST(PeerGreetingCodec, AJoinBringsItsSiteAndHostUnlessOneIsTooLong) {
+  const auto decoded = [](const std::string& site, const std::string& host) {
+    PeerCodec codec;
+    JoinRequest request = sample_join();
+    request.site = site;
+    request.host = host;
+    std::string bytes;
+    codec.encode(request, bytes);
+    return codec.decode_join(only_frame(bytes));
+  };
+  EXPECT_EQ(decoded("us", "big")->site, "us");
+  EXPECT_EQ(decoded("us", "big")->host, "big");
+  EXPECT_FALSE(decoded(std::string(65, 's'), "big").ok());
+  EXPECT_FALSE(decoded("us", std::string(65, 'h')).ok());
+}
+
 TEST(PeerGreetingCodec, AJoinBringsItsTokenButNoClaimOfWhatItHasProved) {
   PeerCodec codec;
   JoinRequest request = sample_join();

@@ -107,6 +107,13 @@ TEST(PeerCodecRounds, DigestsComeBackInOrder) {
             overloaded("later"));
 }
 
+TEST(PeerCodecRounds, DigestsSayHowFarTheSourceIsFilled) {
+  const RoundDigests digests =
+      sent_through(RoundDigests{.round = 4, .incomplete = {3, 9}, .filled = {9}, .fill_progress = 77});
+  EXPECT_EQ(digests.filled, (std::vector<Partition>{9}));
+  EXPECT_EQ(digests.fill_progress, 77U);
+}
+
 TEST(PeerCodecRounds, LeavesComeBackWithTheirFloor) {
   CausalContext erased;
   erased.vector.raise(kA, 5);

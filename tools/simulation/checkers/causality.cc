@@ -48,18 +48,18 @@ Causality::Keeps Causality::keeps(const Held& held, const Look& look) const {
 
 bool Causality::stayed_owner(std::string_view node, Step from, const Look& look) const {
   return ring_.rings == nullptr ||
-         ring_.rings->stayed(history_.bucket, history_.key, node, from, look.completed_at);
+         rings_of(look).stayed(history_.bucket, history_.key, node, from, look.completed_at);
 }
 
 bool Causality::owners_rested(Step from, const Look& look) const {
   return ring_.rings == nullptr ||
-         ring_.rings->rested(history_.bucket, history_.key, from, look.completed_at);
+         rings_of(look).rested(history_.bucket, history_.key, from, look.completed_at);
 }
 
 // Where the owners have rested. The list that came next counts too: of the longer one less is owed.
 uint32_t Causality::copies_at(const Look& look) const {
   if (ring_.rings == nullptr) return ring_.copies;
-  return ring_.rings->copies(history_.bucket, history_.key, look.invoked, look.invoked).most;
+  return rings_of(look).copies(history_.bucket, history_.key, look.invoked, look.invoked).most;
 }
 
 // A default quorum is one of the list that the get went by. Another number may have been asked for by a list
@@ -68,7 +68,7 @@ uint32_t Causality::copies_at(const Look& look) const {
 bool Causality::asks_quorum_of_any_list(const Look& look) const {
   if (look.read_quorum == 0) return true;
   const uint32_t most =
-      ring_.rings == nullptr ? ring_.copies : ring_.rings->most_copies_until(look.completed);
+      ring_.rings == nullptr ? ring_.copies : rings_of(look).most_copies_until(look.completed);
   return look.read_quorum >= quorum_of(most);
 }
 
@@ -80,9 +80,9 @@ bool Causality::went_by_its_owners(const Look& look) const {
 // Of an even number of owners N - r + 1 are fewer than a quorum.
 bool Causality::was_confirmed_by_quorum(const Held& held) const {
   const RingHistory::Copies copies =
-      ring_.rings == nullptr
-          ? RingHistory::Copies{ring_.copies, ring_.copies}
-          : ring_.rings->copies(history_.bucket, history_.key, held.written.since, held.written.known);
+      ring_.rings == nullptr ? RingHistory::Copies{ring_.copies, ring_.copies}
+                             : ring_.rings->in_site(held.site).copies(history_.bucket, history_.key,
+                                                                      held.written.since, held.written.known);
   return copies.fewest == copies.most && held.owners >= quorum_of(copies.most);
 }
 
@@ -107,14 +107,21 @@ std::vector<std::string_view> Causality::that_keep(const Holders& holders, Keeps
   return nodes;
 }
 
+// In a small site, one lost disk can take the only copy that a former holder has handed over.
+bool Causality::site_may_have_lost(Step since, const Look& look) const {
+  if (look.site.empty()) return false;
+  const uint32_t copies = rings_of(look).copies(history_.bucket, history_.key, since, look.completed).fewest;
+  return losses_.disks_lost({since, kNever}, /*synced=*/true, look.completed) >= quorum_of(copies);
+}
+
 // Who fetches again hears N - w + 1 whole owners, or all: one that has the write, if a quorum had it and any
 // has kept it.
 bool Causality::holders_suffice(const Holders& holders, const Look& look) const {
   std::vector<std::string_view> keepers = that_keep(holders, Keeps::kYes);
   if (keepers.empty()) return false;
   if (!owners_rested(holders.first_known, look)) {
-    return asks_quorum_of_any_list(look) &&
-           ring_.rings->quorum_of_each_list(history_.bucket, history_.key, keepers, holders.last_known);
+    return asks_quorum_of_any_list(look) && !site_may_have_lost(holders.first_known, look) &&
+           rings_of(look).quorum_of_each_list(history_.bucket, history_.key, keepers, holders.last_known);
   }
   std::vector<std::string_view> refilled = that_keep(holders, Keeps::kFetchesAgain);
   const auto is_no_owner = [&](std::string_view node) {
@@ -156,7 +163,7 @@ uint32_t Causality::situation_of(const Look& look) const {
                                : ring_.rings->situation(look.invoked, look.completed, look.completed_at);
     at->second = situations_
                      .try_emplace({losses_.situation(look.invoked, look.completed), rings, look.read_quorum,
-                                   look.healed, went_by_its_owners(look)},
+                                   look.healed, went_by_its_owners(look), look.site},
                                   situations_.size() + 1)
                      .first->second;
   }
@@ -168,7 +175,7 @@ bool Causality::must_include_now(const Write& write, const Look& look) const {
   if (holders_suffice(holders_of(write, look), look)) return true;
   return std::any_of(write.held.begin(), write.held.end(), [&](const Held& held) {
     return held.written.known < look.invoked && !held.is_hint() && held.node.empty() &&
-           must_include_by_count(held, look);
+           held.site == look.site && must_include_by_count(held, look);
   });
 }
 
@@ -202,7 +209,9 @@ bool Causality::may_be_lost_with_successors(const Held& held, const Look& look) 
   return losses_.disks_lost(held.written, true, look.completed) >= quorum_of(copies.fewest);
 }
 
-bool Causality::must_include_once_healed(const Write& write, const Look& look) const {
+// Once all sites hold the same, the scope makes no difference.
+bool Causality::must_include_once_healed(const Write& write, Look look) const {
+  look.site.clear();
   return std::any_of(write.held.begin(), write.held.end(), [&](const Held& held) {
     if (held.written.known >= look.invoked) return false;
     if (held.is_hint() && may_be_lost_with_receiver(held, look)) return false;
@@ -256,7 +265,8 @@ bool Causality::has_replaced(const Write& later, const Write& write) const {
          must_include(write, {.invoked = later.invoked,
                               .completed = later.known,
                               .invoked_at = later.invoked_at,
-                              .completed_at = *later.stamped_until});
+                              .completed_at = *later.stamped_until,
+                              .site = later.site});
 }
 
 // By its time. What a wrong clock has stamped pulls all later times with it, for ever; and a clock that is

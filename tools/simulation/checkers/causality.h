@@ -33,6 +33,8 @@ class Causality {
   // a get was confirmed by. So those of a list that don't hold such a write don't grow more by a change; they
   // are fewer than a read quorum of any later list. Of a write that fewer hold nothing is owed after a
   // change.
+  //
+  // A local look asks only its site's owners, so the same rules apply to that site's part of each list.
   bool must_include(const Write& write, const Look& look) const;
 
   // By expiry, as this look may, or must have, taken it.
@@ -73,6 +75,8 @@ class Causality {
   std::vector<std::string_view> that_keep(const Holders& holders, Keeps how) const;
   bool holders_suffice(const Holders& holders, const Look& look) const;
   bool holds_by_itself(const Write& write, const Look& look) const;
+  const RingHistory& rings_of(const Look& look) const { return ring_.rings->in_site(look.site); }
+  bool site_may_have_lost(Step since, const Look& look) const;
   bool stayed_owner(std::string_view node, Step from, const Look& look) const;
   bool owners_rested(Step from, const Look& look) const;
   uint32_t copies_at(const Look& look) const;
@@ -81,7 +85,7 @@ class Causality {
   bool was_confirmed_by_quorum(const Held& held) const;
   bool may_be_lost_with_receiver(const Held& hint, const Look& look) const;
   bool may_be_lost_with_successors(const Held& held, const Look& look) const;
-  bool must_include_once_healed(const Write& write, const Look& look) const;
+  bool must_include_once_healed(const Write& write, Look look) const;
   bool must_include_by_count(const Held& held, const Look& look) const;
 
   const KeyHistory& history_;
@@ -93,7 +97,8 @@ class Causality {
   // Checkers ask for each write and each look; most looks differ in nothing that matters. Numbers of what
   // does matter, by it and by the look's first step; and of each write when all was known of who holds it,
   // and the last answer.
-  using Situation = std::tuple<DiskLosses::Situation, RingHistory::Situation, uint32_t, bool, bool>;
+  using Situation =
+      std::tuple<DiskLosses::Situation, RingHistory::Situation, uint32_t, bool, bool, std::string>;
   struct Answer {
     Step holders_known = 0;
     struct Last {

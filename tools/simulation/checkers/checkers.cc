@@ -60,11 +60,20 @@ bool asks_too_many(const Operation& operation, const RingFacts& ring) {
   if (ring.rings == nullptr) return false;
   const auto exceeds = [&](const auto& body, uint32_t asked) {
     const Step since = refused_since(operation, *ring.rings);
-    return asked > ring.rings->copies(body.bucket, body.key, since, operation.completed).fewest;
+    return asked > ring.rings->in_site(operation.scope())
+                       .copies(body.bucket, body.key, since, operation.completed)
+                       .fewest;
   };
   if (const auto* put = std::get_if<ClientPut>(&operation.request.body)) return exceeds(*put, put->w);
   const auto* get = std::get_if<ClientGet>(&operation.request.body);
   return get != nullptr && exceeds(*get, get->r);
+}
+
+// A client may name a site that has not joined yet, or has left.
+bool names_no_site(const Operation& operation, const RingFacts& ring) {
+  const std::string& site = operation.client_site;
+  return !site.empty() && operation.reply.status.message().find(cat("'", site, "'")) != std::string::npos &&
+         !ring.rings->has_served(site, refused_since(operation, *ring.rings));
 }
 
 bool is_expected(const Operation& operation, const RingFacts& ring) {
@@ -83,7 +92,7 @@ bool is_expected(const Operation& operation, const RingFacts& ring) {
       return asked_former_member(operation, ring);
     case StatusCode::kInvalidArgument:
       return asks_for_unknown_bucket(operation, ring) || names_no_member(operation, ring) ||
-             asks_too_many(operation, ring);
+             asks_too_many(operation, ring) || names_no_site(operation, ring);
     default:
       return false;
   }

@@ -1,9 +1,9 @@
 #include "tools/simulation/checkers/cluster_watch.h"
 
 #include <algorithm>
-#include <span>
 
 #include "base/text.h"
+#include "tools/simulation/checkers/placement_checker.h"
 #include "tools/simulation/world/trace.h"
 
 namespace ringkv::simulation {
@@ -91,43 +91,9 @@ void ClusterWatch::check_ring(const Sight& sight, Epoch epoch) {
   }
 }
 
-// I8: min(N, members with partitions) distinct nodes, on as many racks as these have, spread evenly.
 void ClusterWatch::check_lists(const Ring& ring) {
-  const RingDescription& description = ring.description();
-  const auto check = [&](std::span<const uint16_t> list, const std::vector<Member>& members,
-                         const OwnerTable& owners, uint32_t replicas, Partition partition) {
-    std::map<std::string, uint32_t> left;  // nodes of each rack that has partitions
-    const std::set<uint16_t> with_partitions(owners.begin(), owners.end());
-    for (const uint16_t owner : with_partitions) ++left[members[owner].rack];
-    std::set<NodeId> nodes;
-    std::map<std::string, uint32_t> taken;
-    const auto rack_of = [&](const Member& member) {
-      const auto as_it_will_be = std::find_if(members.begin(), members.end(),
-                                              [&](const Member& one) { return one.name == member.name; });
-      return as_it_will_be == members.end() ? member.rack : as_it_will_be->rack;
-    };
-    for (const uint16_t position : list) {
-      nodes.insert(ring.member(position).node);
-      ++taken[rack_of(ring.member(position))];
-    }
-    uint32_t most = 0;
-    for (const auto& [rack, count] : taken) most = std::max(most, count);
-    const bool even = std::all_of(left.begin(), left.end(), [&](const auto& rack) {
-      return taken[rack.first] + 1 >= most || taken[rack.first] == rack.second;
-    });
-    if (nodes.size() == std::min<size_t>(replicas, with_partitions.size()) && nodes.size() == list.size() &&
-        even)
-      return;
-    broken("I8", cat("partition ", partition, " has copies on ", nodes.size(), " nodes and ", taken.size(),
-                     " racks in ", text_of({description.lineage, description.epoch})));
-  };
-  for (Partition partition = 0; partition < ring.partitions(); ++partition) {
-    check(ring.preference_list(partition), description.members, description.owners, description.replicas,
-          partition);
-    if (description.change)
-      check(ring.next_preference_list(partition), description.change->members, description.change->owners,
-            description.change->replicas, partition);
-  }
+  if (const std::optional<std::string> fault = fault_of_placement(ring))
+    broken("I8", cat(*fault, " in ", text_of({ring.description().lineage, ring.epoch()})));
 }
 
 }  // namespace ringkv::simulation

@@ -39,8 +39,10 @@ class PeaceChecker {
   // Of a key of which a quorum of owners is gone for good no read can succeed.
   bool may_fail(const Operation& operation) const {
     if (operation.reply.status.code() != StatusCode::kUnavailable || ring_.rings == nullptr) return false;
-    const auto lacks_quorum = [this](const std::string& bucket, const std::string& key) {
-      return !ring_.rings->quorum_without(bucket, key, ring_.gone);
+    // A leaver may outlast its site.
+    if (operation.is_local && !ring_.rings->has_served(operation.client_site, operation.invoked)) return true;
+    const auto lacks_quorum = [&](const std::string& bucket, const std::string& key) {
+      return !ring_.rings->in_site(operation.scope()).quorum_without(bucket, key, ring_.gone);
     };
     const ClientRequest::Body& asked = operation.request.body;
     if (const auto* get = std::get_if<ClientGet>(&asked)) return lacks_quorum(get->bucket, get->key);

@@ -4,6 +4,7 @@
 #include <set>
 #include <span>
 #include <string>
+#include <utility>
 
 #include "base/text.h"
 #include "tools/simulation/history/ring_history.h"
@@ -14,8 +15,9 @@ namespace {
 // Of one put that was answered with a receipt, by the ring whose epoch that names.
 class ReceiptChecker {
  public:
-  ReceiptChecker(OperationIndex index, const ClientPut& put, const PutReceipt& receipt, const Ring& ring)
-      : index_(index), put_(put), receipt_(receipt), ring_(ring) {}
+  ReceiptChecker(OperationIndex index, const ClientPut& put, const PutReceipt& receipt, const Ring& ring,
+                 std::string site)
+      : index_(index), put_(put), receipt_(receipt), ring_(ring), site_(std::move(site)) {}
 
   std::optional<Violation> verdict() const {
     const Partition partition = ring_.partition(put_.bucket, put_.key);
@@ -39,6 +41,9 @@ class ReceiptChecker {
     return std::any_of(list.begin(), list.end(),
                        [&](uint16_t position) { return ring_.member(position).name == node; });
   }
+  const std::string& site_of(std::string_view node) const {
+    return ring_.description().find_member(node)->site;
+  }
   bool is_owner(std::string_view node) const {
     const Partition partition = ring_.partition(put_.bucket, put_.key);
     return is_on(ring_.preference_list(partition), node) ||
@@ -56,27 +61,30 @@ class ReceiptChecker {
   }
 
   // A stand-in counts on the lists of the owner whose hint it keeps; an owner that keeps one counts for
-  // itself alone.
+  // itself alone. A stand-in counts only in its owner's site, and a local put counts only its own site.
   std::optional<Violation> check_list(List list, std::string_view which) const {
+    if (!site_.empty()) list = owners_in_site(ring_, list, site_);
     std::set<std::string_view> slots, nodes;
     for (const Acknowledgement& ack : receipt_.acks) {
       const bool hint = ack.kind == Acknowledgement::Kind::kHint;
       if (hint && (put_.primary || is_owner(ack.node))) continue;
       const std::string_view owner = hint ? ack.hint_for : ack.node;
-      if (!is_on(list, owner)) continue;
+      if (!is_on(list, owner) || site_of(owner) != site_of(ack.node)) continue;
       slots.insert(owner);
       nodes.insert(ack.node);
     }
     const uint32_t needed = put_.w == 0 ? quorum_of(static_cast<uint32_t>(list.size())) : put_.w;
     if (std::min(slots.size(), nodes.size()) >= needed) return std::nullopt;
-    return broken("I11", cat("was acknowledged for ", slots.size(), " owners by ", nodes.size(),
-                             " nodes of the ", which, " list, not ", needed, ","));
+    return broken("I11",
+                  cat("was acknowledged for ", slots.size(), " owners by ", nodes.size(), " nodes of the ",
+                      which, " list", site_.empty() ? "" : " in site ", site_, ", not ", needed, ","));
   }
 
   const OperationIndex index_;
   const ClientPut& put_;
   const PutReceipt& receipt_;
   const Ring& ring_;
+  const std::string site_;  // of a local put
 };
 
 }  // namespace
@@ -92,7 +100,8 @@ std::optional<Violation> check_receipts(const History& history, const RingFacts&
     if (operation.completed == kNever || !operation.reply.status.ok()) continue;
     const Ring* of_epoch = ring.rings->find(receipt->epoch);
     if (of_epoch == nullptr || receipt->acks.empty()) continue;
-    if (auto violation = ReceiptChecker(index, *put, *receipt, *of_epoch).verdict()) return violation;
+    if (auto violation = ReceiptChecker(index, *put, *receipt, *of_epoch, operation.scope()).verdict())
+      return violation;
   }
   return std::nullopt;
 }

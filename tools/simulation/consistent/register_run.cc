@@ -99,6 +99,8 @@ void RegisterRun::on_accept(const std::string& machine, const Frame& frame) {
   if (!stored) return;
   ProposalLedger& ledger = ledgers_[stored->key];
   const Step now = cluster_.history.mark();
+  // A node's time can step back when its turn begins, so the readings between turns may miss this one.
+  read_clocks(now);
   ledger.saw(stored->version, now);
   // The history learns of a ring only after the tick in which the first node has adopted it.
   const Ring* ring = cluster_.rings.find(accept.epoch);

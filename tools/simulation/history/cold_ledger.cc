@@ -13,7 +13,8 @@ constexpr size_t kCopiesMin = 2;
 }  // namespace
 
 bool ColdLedger::Last::holds(const DiskLosses& losses) const {
-  return losses.disks_lost({invoked, kNever}, /*synced=*/true, kNever) < std::min(owners, kCopiesMin);
+  return losses.disks_lost({invoked, kNever}, /*synced=*/true, kNever) < std::min(owners, kCopiesMin) ||
+         losses.outlives_site(names, invoked, kCopiesMin);
 }
 
 bool ColdLedger::is_owed(const std::string& key, const DiskLosses& losses) const {

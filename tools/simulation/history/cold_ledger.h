@@ -5,6 +5,8 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <utility>
+#include <vector>
 
 #include "tools/simulation/history/disk_losses.h"
 
@@ -17,7 +19,10 @@ class ColdLedger {
 
   void asked(const std::string& key, Write write, Step step) { last_[key] = {write, step}; }
   // What was asked last, by so many owners.
-  void acknowledged(const std::string& key, size_t owners) { last_.at(key).owners = owners; }
+  void acknowledged(const std::string& key, size_t owners, std::vector<std::string> names = {}) {
+    last_.at(key).owners = owners;
+    last_.at(key).names = std::move(names);
+  }
   size_t keys() const { return last_.size(); }
 
   // It must be somewhere: acknowledged, not deleted, and no quorum of disks was lost since.
@@ -34,6 +39,7 @@ class ColdLedger {
     Write write = Write::kPut;
     Step invoked = 0;
     size_t owners = 0;  // 0: not acknowledged
+    std::vector<std::string> names = {};
 
     bool holds(const DiskLosses& losses) const;
   };

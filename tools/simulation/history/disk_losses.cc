@@ -19,6 +19,7 @@ DiskLosses::DiskLosses(const History& history) {
   }
   for (const DiskLoss& loss : history.disk_losses()) {
     nodes_[loss.node].disk_losses.push_back(loss);
+    if (loss.with_site) nodes_[loss.node].is_given_up = true;
     disks_lost_.push_back(loss.at);
     noticed_.push_back(loss.noticed);
   }
@@ -95,6 +96,22 @@ uint32_t DiskLosses::disks_lost(const Written& written, bool synced, Step until)
     count += lost_with_disk(node, written, until) ? 1 : 0;
   }
   return count;
+}
+
+bool DiskLosses::outlives_site(const std::vector<std::string>& holders, Step since,
+                               size_t counted_max) const {
+  bool has_lost_site = false;
+  size_t outside = holders.size();
+  size_t lost_outside = 0;
+  for (const auto& [name, node] : nodes_) {
+    if (node.is_given_up) {
+      has_lost_site = true;
+      outside -= static_cast<size_t>(std::count(holders.begin(), holders.end(), name));
+    } else if (lost_with_disk(node, {since, kNever}, kNever)) {
+      ++lost_outside;
+    }
+  }
+  return has_lost_site && lost_outside < std::min(outside, counted_max);
 }
 
 DiskLosses::Situation DiskLosses::situation(Step noticed_by, Step lost_by) const {

@@ -33,6 +33,9 @@ class DiskLosses {
   // Of how many nodes, beside those that may have lost it by a power cut where `synced` is false.
   uint32_t disks_lost(const Written& written, bool synced, Step until) const;
   uint32_t disks_lost_unnoticed(const Written& written, Step when, Step until) const;
+  // True if a site was given up, and enough of these holders are outside it that one has surely kept what
+  // they had synced since that step. At most `counted_max` of them are counted.
+  bool outlives_site(const std::vector<std::string>& holders, Step since, size_t counted_max) const;
   // What had been lost by a moment, and noticed by another, as numbers: where they are the same for two pairs
   // of moments, so is every answer about what was written before.
   struct Situation {
@@ -56,6 +59,7 @@ class DiskLosses {
     std::vector<Step> cuts;
     std::multimap<Step, Step> syncs;  // that a put waited for: invoked, acknowledged
     std::vector<DiskLoss> disk_losses;
+    bool is_given_up = false;
   };
 
   static bool may_have_lost(const Node& node, const Written& written, Step until);

@@ -12,4 +12,12 @@ std::optional<OperationName> operation_named_in(const ClientReply& reply) {
   return operation_name_from(reply.status.operation_id());
 }
 
+std::vector<std::string> owners_in(const PutReceipt& receipt) {
+  std::vector<std::string> owners;
+  for (const Acknowledgement& ack : receipt.acks) {
+    if (ack.kind != Acknowledgement::Kind::kHint) owners.push_back(ack.node);
+  }
+  return owners;
+}
+
 }  // namespace ringkv::simulation

@@ -37,6 +37,12 @@ struct Operation {
   Step completed = kNever;
   Time completed_at{};
   ClientReply reply;
+
+  std::string client_site = {};  // It is empty in a run without sites.
+  bool is_local = false;
+
+  // Returns the site whose owners count. It is empty if all do.
+  std::string scope() const { return is_local ? client_site : std::string(); }
 };
 
 struct PowerCut {
@@ -49,7 +55,8 @@ struct DiskLoss {
   std::string node;
   Step kept = 0;  // what it held then is still there
   Step at = 0;
-  Step noticed = kNever;  // by the node; an older copy must first meet who has met a later life of it
+  Step noticed = kNever;   // by the node; an older copy must first meet who has met a later life of it
+  bool with_site = false;  // Its whole site was given up.
 };
 
 class History {
@@ -70,6 +77,10 @@ class History {
   void lose_disk(const std::string& node, Step kept = 0) {
     const Step at = ++last_step_;
     disk_losses_.push_back({node, kept, at, kept == 0 ? at : kNever});
+  }
+  void lose_with_site(const std::string& node) {
+    lose_disk(node);
+    disk_losses_.back().with_site = true;
   }
   void notice_loss(const std::string& node) {
     for (DiskLoss& loss : disk_losses_) {
@@ -102,6 +113,9 @@ std::string name_of(OperationIndex index);
 
 // The operation id that an answer names: in a receipt, or in the status of an unknown outcome.
 std::optional<OperationName> operation_named_in(const ClientReply& reply);
+
+// Returns the nodes that have acknowledged a write as its owners.
+std::vector<std::string> owners_in(const PutReceipt& receipt);
 
 // Of so many owners, a default r and w of every bucket.
 constexpr uint32_t quorum_of(uint32_t owners) { return owners / 2 + 1; }

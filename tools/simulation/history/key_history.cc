@@ -103,6 +103,7 @@ class Sorter {
     writes_[index] = &write;
     write.index = index;
     write.client = operation.client;
+    write.site = operation.scope();
     write.value = payload_of(put.change);
     if (!put.is_delete()) by_value_[{&history, write.value}].push_back(&write);
     write.is_delete = put.is_delete();
@@ -184,7 +185,8 @@ class Sorter {
             .completed = last.completed,
             .healed = first.invoked > history_.healed(),
             .invoked_at = first.invoked_at,
-            .completed_at = last.completed_at};
+            .completed_at = last.completed_at,
+            .site = last.scope()};
   }
 
   void take_result(const KeyHistory& history, const GetResult& result, Reading& reading) const {
@@ -321,6 +323,7 @@ class Sorter {
     const bool by_context = reading.context && (local || !history.last_writer_wins);
     Held held{.node = reading.look.node, .owners = local ? 1 : confirming(history, reading.look)};
     held.written = {reading.look.invoked, reading.look.completed};
+    held.site = reading.look.site;
     for (Write& write : history.writes) {
       const bool covered = by_context && write.is_within(*reading.context);
       if (covered) learn(write, reading.look.completed, reading.look.completed_at);
@@ -333,8 +336,9 @@ class Sorter {
   // By whatever list it went.
   uint32_t confirming(const KeyHistory& history, const Look& look) const {
     if (ring_.rings == nullptr) return confirming_of(ring_.copies);
-    return confirming_of(
-        ring_.rings->copies(history.bucket, history.key, look.invoked, look.completed).fewest);
+    return confirming_of(ring_.rings->in_site(look.site)
+                             .copies(history.bucket, history.key, look.invoked, look.completed)
+                             .fewest);
   }
 
   // The node that stamped a write shows it as safe as it was asked to be; another may have it from a record
@@ -348,7 +352,8 @@ class Sorter {
     return std::none_of(write.held.begin(), write.held.end(), [&](const Held& before) {
       if (before.node != held.node || before.owners < held.owners || before.synced < held.synced)
         return false;
-      if (before.written.known > held.written.known || before.is_hint()) return false;
+      if (before.written.known > held.written.known || before.is_hint() || before.site != held.site)
+        return false;
       const bool disk_lost =
           held.node.empty()
               ? losses_.any_disk_lost_between(before.written.since, held.written.known)

@@ -25,6 +25,7 @@ struct Held {
   bool synced = false;
   // Not empty: as a hint for that owner; seen once everything has converged, not before.
   std::string hint_for = {};
+  std::string site = {};  // If it is set, the owners were counted in this site only.
 
   bool is_hint() const { return !hint_for.empty(); }
 };
@@ -33,6 +34,7 @@ struct Held {
 struct Write {
   OperationIndex index = 0;  // of the first try
   uint32_t client = 0;
+  std::string site;  // of a local write
   std::string value;
   bool is_delete = false;
   std::optional<CausalContext> context;  // that it was given
@@ -83,7 +85,8 @@ struct Look {
   bool healed = false;       // everything had converged before
   Time invoked_at{};
   Time completed_at{};
-  uint64_t epoch = 0;  // of the ring that it went by; 0: it doesn't say
+  uint64_t epoch = 0;     // of the ring that it went by; 0: it doesn't say
+  std::string site = {};  // If it is set, only the owners in this site were asked.
 };
 
 // What one answer said about one key.

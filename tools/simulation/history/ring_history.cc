@@ -22,10 +22,6 @@ RingHistory::Copies joint(RingHistory::Copies copies, List list) {
   return {copies.fewest == 0 ? owners : std::min(copies.fewest, owners), std::max(copies.most, owners)};
 }
 
-RingHistory::Copies with_lists(RingHistory::Copies copies, const Ring& ring, Partition partition) {
-  return joint(joint(copies, ring.preference_list(partition)), ring.next_preference_list(partition));
-}
-
 bool has_quorum(const Ring& ring, List list, const std::vector<std::string_view>& nodes) {
   const auto found = std::count_if(list.begin(), list.end(), [&](uint16_t position) {
     return std::find(nodes.begin(), nodes.end(), ring.member(position).name) != nodes.end();
@@ -35,7 +31,51 @@ bool has_quorum(const Ring& ring, List list, const std::vector<std::string_view>
 
 }  // namespace
 
+std::span<const uint16_t> owners_in_site(const Ring& ring, std::span<const uint16_t> list,
+                                         std::string_view site) {
+  const auto is_in_site = [&](uint16_t position) { return ring.member(position).site == site; };
+  const auto first = std::find_if(list.begin(), list.end(), is_in_site);
+  return {first, std::find_if_not(first, list.end(), is_in_site)};
+}
+
+RingHistory::List RingHistory::in_scope(const Ring& ring, List list) const {
+  const List in_site = site_.empty() ? List() : owners_in_site(ring, list, site_);
+  return in_site.empty() ? list : in_site;
+}
+
+bool RingHistory::is_owner(const Ring& ring, std::string_view node, Partition partition) const {
+  const auto has_node = [&](List list) {
+    return std::any_of(list.begin(), list.end(),
+                       [&](uint16_t position) { return ring.member(position).name == node; });
+  };
+  return has_node(present(ring, partition)) || has_node(next(ring, partition));
+}
+
+RingHistory::Copies RingHistory::with_lists(Copies copies, const Ring& ring, Partition partition) const {
+  return joint(joint(copies, present(ring, partition)), next(ring, partition));
+}
+
+const RingHistory& RingHistory::in_site(const std::string& site) const {
+  if (site.empty()) return *this;
+  std::unique_ptr<RingHistory>& history = in_sites_[site];
+  if (history != nullptr) return *history;
+  history = std::make_unique<RingHistory>();
+  history->site_ = site;
+  history->rings_ = rings_;
+  for (Seen& seen : history->rings_) seen.copies = history->with_lists({}, *seen.ring, 0);
+  return *history;
+}
+
+bool RingHistory::has_served(std::string_view site, Step from) const {
+  return std::all_of(in_force(from), rings_.end(), [&](const Seen& seen) {
+    const Ring& ring = *seen.ring;
+    return !owners_in_site(ring, ring.preference_list(0), site).empty() &&
+           !owners_in_site(ring, ring.next_preference_list(0), site).empty();
+  });
+}
+
 void RingHistory::note(const Ring& ring, Step step, Time now) {
+  in_sites_.clear();
   keys_.clear();
   last_asked_ = nullptr;
   rings_.push_back({step, now, std::make_shared<const Ring>(ring.description()), with_lists({}, ring, 0)});
@@ -91,8 +131,8 @@ std::vector<size_t> RingHistory::rests_until(const GroupDigest& digest) const {
   for (size_t i = rings_.size(); i-- > 0;) {
     const Ring& ring = *rings_[i].ring;
     const Partition partition = ring.partition(digest);
-    std::vector<NodeId> owners = sorted(ring, ring.preference_list(partition));
-    const bool rests = sorted(ring, ring.next_preference_list(partition)) == owners;
+    std::vector<NodeId> owners = sorted(ring, present(ring, partition));
+    const bool rests = sorted(ring, next(ring, partition)) == owners;
     if (!rests) {
       until[i] = i;
     } else {
@@ -109,8 +149,7 @@ std::vector<size_t> RingHistory::owns_until(const GroupDigest& digest, std::stri
   std::vector<size_t> until(rings_.size());
   for (size_t i = rings_.size(); i-- > 0;) {
     const Ring& ring = *rings_[i].ring;
-    const Member* member = ring.description().find_member(node);
-    const bool owns = member != nullptr && ring.is_owner(member->node, ring.partition(digest));
+    const bool owns = is_owner(ring, node, ring.partition(digest));
     until[i] = !owns ? i : (i + 1 < rings_.size() ? until[i + 1] : i + 1);
   }
   return until;
@@ -158,16 +197,15 @@ bool RingHistory::quorum_of_each_list(std::string_view bucket, std::string_view 
   return std::all_of(first, last, [&](const Seen& seen) {
     const Ring& ring = *seen.ring;
     const Partition partition = ring.partition(digest);
-    return has_quorum(ring, ring.preference_list(partition), nodes) &&
-           has_quorum(ring, ring.next_preference_list(partition), nodes);
+    return has_quorum(ring, present(ring, partition), nodes) &&
+           has_quorum(ring, next(ring, partition), nodes);
   });
 }
 
 bool RingHistory::owns_at_last(std::string_view bucket, std::string_view key, std::string_view node) const {
   if (rings_.empty()) return true;
   const Ring& ring = *rings_.back().ring;
-  const Member* member = ring.description().find_member(node);
-  return member != nullptr && ring.is_owner(member->node, ring.partition(key_of(bucket, key).digest));
+  return is_owner(ring, node, ring.partition(key_of(bucket, key).digest));
 }
 
 bool RingHistory::quorum_without(std::string_view bucket, std::string_view key,
@@ -181,7 +219,7 @@ bool RingHistory::quorum_without(std::string_view bucket, std::string_view key,
     });
     return static_cast<uint32_t>(left) >= quorum_of(static_cast<uint32_t>(list.size()));
   };
-  return is_left(ring.preference_list(partition)) && is_left(ring.next_preference_list(partition));
+  return is_left(present(ring, partition)) && is_left(next(ring, partition));
 }
 
 bool RingHistory::rested(std::string_view bucket, std::string_view key, Step from, Time until) const {

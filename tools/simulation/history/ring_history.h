@@ -5,6 +5,7 @@
 #include <map>
 #include <memory>
 #include <set>
+#include <span>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -14,6 +15,10 @@
 #include "tools/simulation/history/history.h"
 
 namespace ringkv::simulation {
+
+// Returns the part of a preference list that lies in the site. It may be empty.
+std::span<const uint16_t> owners_in_site(const Ring& ring, std::span<const uint16_t> list,
+                                         std::string_view site);
 
 class RingHistory {
  public:
@@ -34,6 +39,13 @@ class RingHistory {
 
   // In order of epochs.
   void note(const Ring& ring, Step step, Time now);
+
+  // Returns the same rings as local requests see them, with only that site's owners in each list. A list from
+  // before the site's joining or after its leaving stays whole, because the site has its data from those
+  // owners. An empty name returns this history. The result is valid until the next note().
+  const RingHistory& in_site(const std::string& site) const;
+  // True if the site has owners in both lists of every ring from that step on.
+  bool has_served(std::string_view site, Step from) const;
 
   // nullptr: nobody has been seen in that epoch.
   const Ring* find(uint64_t epoch) const;
@@ -90,12 +102,25 @@ class RingHistory {
     std::map<std::string, std::vector<size_t>, std::less<>> owns_until;
   };
 
+  using List = std::span<const uint16_t>;
+  List in_scope(const Ring& ring, List list) const;
+  List present(const Ring& ring, Partition partition) const {
+    return in_scope(ring, ring.preference_list(partition));
+  }
+  List next(const Ring& ring, Partition partition) const {
+    return in_scope(ring, ring.next_preference_list(partition));
+  }
+  bool is_owner(const Ring& ring, std::string_view node, Partition partition) const;
+  Copies with_lists(Copies copies, const Ring& ring, Partition partition) const;
+
   Key& key_of(std::string_view bucket, std::string_view key) const;
   std::vector<size_t> rests_until(const GroupDigest& digest) const;
   std::vector<size_t> owns_until(const GroupDigest& digest, std::string_view node) const;
   bool holds_from(const std::vector<size_t>& holds_until, Step from, Time until) const;
   std::vector<Seen>::const_iterator in_force(Step step) const;
 
+  std::string site_;  // It is empty unless in_site() has made this history.
+  mutable std::map<std::string, std::unique_ptr<RingHistory>> in_sites_;
   std::vector<Seen> rings_;
   using Keys = std::map<std::pair<std::string, std::string>, Key>;
   mutable Keys keys_;                               // of these rings

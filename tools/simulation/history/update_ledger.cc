@@ -72,9 +72,10 @@ bool UpdateLedger::is_owed(const Key& key, size_t number, const Sight& sight, co
   if (sight.converged) {
     // The answer to a repetition may name no owner.
     const size_t owners = std::clamp<size_t>(entry.acknowledged->owners, 1, kOwnersCountedMax);
-    return losses.disks_lost({entry.asked.invoked, kNever}, /*synced=*/true, kNever) < owners;
+    return losses.disks_lost({entry.asked.invoked, kNever}, /*synced=*/true, kNever) < owners ||
+           losses.outlives_site(entry.acknowledged->names, entry.asked.invoked, kOwnersCountedMax);
   }
-  return entry.asked.primary && entry.acknowledged->at < sight.invoked &&
+  return entry.asked.primary && entry.asked.site == sight.site && entry.acknowledged->at < sight.invoked &&
          entry.acknowledged->epoch <= sight.epoch &&
          !losses.any_disk_lost_between(entry.asked.invoked, sight.completed);
 }

@@ -31,12 +31,14 @@ class UpdateLedger {
     std::optional<size_t> removes = {};  // the member of that earlier update, in the same step
     bool primary = false;                // No hint counts for its quorum, so every later read must see it.
     Step invoked = 0;
+    std::string site = {};  // of a local update
   };
   struct Acknowledged {
     Step at = 0;
     size_t owners = 0;
     uint64_t epoch = 0;
-    bool has_removed = false;  // The member that it was to remove was there.
+    bool has_removed = false;             // The member that it was to remove was there.
+    std::vector<std::string> names = {};  // of those owners
   };
   // The answer to a get, or to a read at the end of an update.
   struct Sight {
@@ -46,6 +48,7 @@ class UpdateLedger {
     uint64_t epoch = 0;
     std::optional<size_t> after_update = {};
     bool converged = false;  // All owners held the same by then.
+    std::string site = {};   // of a local read
   };
 
   // Returns the number of the update.

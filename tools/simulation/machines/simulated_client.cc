@@ -12,6 +12,7 @@ ClientOptions options_of(const SimulatedClient::Settings& settings) {
   ClientOptions options;
   options.nodes = settings.nodes;
   options.route = settings.route;
+  options.site = settings.site;
   options.connections = settings.connections;
   if (settings.connections > 1) options.pipeline_depth = 1;  // or the load would never fill the first
   return options;

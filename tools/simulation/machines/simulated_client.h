@@ -31,6 +31,7 @@ class SimulatedClient : private SimulatedTls {
     // If set, the client connects at its first request, with the token that is there by then. It reads the
     // CAs at each handshake.
     const SimulatedCredentials* credentials = nullptr;
+    std::string site = {};  // as in ClientOptions
   };
 
   SimulatedClient(World& world, SimulatedNetwork& network, const Settings& settings);

@@ -11,7 +11,6 @@ namespace ringkv::simulation {
 namespace {
 
 constexpr Duration kStopPatience = std::chrono::seconds(20);
-constexpr uint32_t kReplicas = 3;
 constexpr uint64_t kBackdatedMs = uint64_t{3600} * 1000;
 constexpr uint64_t kDamagedAtMostOneIn = 2;
 constexpr uint32_t kPeerPort = 7400;
@@ -105,12 +104,14 @@ Node::Settings SimulatedNode::node_settings() {
   settings.identity = identity_;
   settings.resp_cross_key = true;
   settings.founding = {.bootstrap = founds_,
-                       .replicas = kReplicas,
+                       .replicas = settings_.replicas,
                        .partitions = settings_.partitions,
                        .placer = settings_.placer,
                        .rack = known ? known->rack : settings_.rack,
                        .weight = known ? known->weight : 1,
                        .secret = secret_};
+  settings.founding.site = known && !settings_.site.empty() ? known->site : settings_.site;
+  settings.founding.host = known ? known->host : settings_.host;
   settings.life = {.durability = Durability::kSynced,
                    .cache_bytes = settings_.cache_bytes,
                    .record_cache_bytes = settings_.cache_bytes / 4,
@@ -129,6 +130,7 @@ Node::Settings SimulatedNode::node_settings() {
       secret.ok() && !identity_.cluster)
     settings.security.join_secret = *secret;
   settings.plan_only = plan_only_;
+  settings.auto_remove_after = settings_.auto_remove_after;
   settings.peer_address = peer_address();
   settings.client_address = client_address();
   settings.life.drop_grace = settings_.drop_grace;

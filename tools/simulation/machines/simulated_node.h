@@ -30,6 +30,9 @@ class SimulatedNode {
   struct Settings {
     std::string name;
     std::string rack;
+    std::string site;  // This and the next are as kvnode's flags. They may be empty.
+    std::string host;
+    uint32_t replicas = 3;   // of the first site, if this machine founds the cluster
     bool bootstrap = false;  // founds the cluster; the others join it
     // If set, the machine starts as kvnode does, with the same flags also after a wipe. They are --bootstrap
     // without --join, or --bootstrap-expect.
@@ -42,6 +45,7 @@ class SimulatedNode {
     uint64_t hint_budget_bytes = 0;
     Duration scrub_interval{};
     Duration drop_grace{};
+    Duration auto_remove_after{};
     size_t window_records = 0;  // This and the next are as in LeafLimits. Zero is the product's default.
     uint64_t group_keys_max = 0;
     uint64_t seed = 0;
@@ -130,6 +134,7 @@ class SimulatedNode {
   void set_on_erase(OnErase on_erase) { on_erase_ = std::move(on_erase); }
 
   const std::string& name() const { return settings_.name; }
+  const std::string& site() const { return settings_.site; }
   const Identity& identity() const { return identity_; }
   NodeId node() const { return identity_.cluster ? identity_.node : member_; }
   // The client doors that it may have at home: the one of today, or the other.

@@ -1,15 +1,17 @@
 #include "tools/simulation/machines/state_text.h"
 
+#include "base/ring/sites.h"
 #include "base/text.h"
 
 namespace ringkv::simulation {
 
 std::string state_text(const Ring& ring) {
   const RingDescription& description = ring.description();
-  std::string text = cat("epoch ", ring.epoch(), ", ", description.replicas, " copies");
+  std::string text = cat("epoch ", ring.epoch(), ", ", total_replicas(description), " copies");
   if (description.plan) text += ", a draft";
   if (const auto& change = description.change)
-    text += cat(change->switched ? ", a switched" : ", a begun", " change to ", change->replicas, " copies");
+    text += cat(change->switched ? ", a switched" : ", a begun", " change to ", total_replicas(*change),
+                " copies");
   text += ":";
   for (const Member& member : description.members) {
     text += cat(" ", member.name);
@@ -18,8 +20,11 @@ std::string state_text(const Ring& ring) {
     if (!member.voter) text += " (no vote)";
     if (member.lost) text += " (lost)";
   }
-  text += "; partitions of";
-  for (const uint16_t owner : description.owners) text += cat(" ", description.members[owner].name);
+  for (const SiteTable& table : site_tables(description)) {
+    text += cat("; ", table.replicas, " copies in site ", site_name(table, description.members),
+                ", partitions of");
+    for (const uint16_t owner : table.owners) text += cat(" ", description.members[owner].name);
+  }
   return text;
 }
 

@@ -174,7 +174,7 @@ void Nemesis::move(SimulatedNode& node) {
 
 void Nemesis::swap(SimulatedNode& node) {
   SimulatedNode& other = *setting_.nodes[world_.random.below(setting_.nodes.size())];
-  if (&node == &other) return;
+  if (&node == &other || node.site() != other.site()) return;
   for (SimulatedNode* one : {&node, &other}) kill(*one);
   node.swap_doors(other);
   world_.sightings.saw(sighting::kSwapped);

@@ -27,6 +27,7 @@ class Nemesis {
     std::vector<SimulatedNode*> nodes;
     std::vector<std::string> clients;  // names of their machines
     std::function<bool()> requests_under_way;
+    std::function<bool()> needs_all_members;                  // A feature is still to be recorded.
     std::function<void(const SimulatedNode&)> on_other_disk;  // that node's isn't the one it had
   };
 
@@ -50,6 +51,9 @@ class Nemesis {
   void make_peace_in(const Machines& core);
   // As few as suffice, or some more; none: too much was lost.
   Machines chosen_core() const;
+
+  // All machines of the site die for good.
+  void kill_site(const std::string& site);
 
   bool at_peace() const { return peace_; }
   bool is_gone(const SimulatedNode& node) const { return &node == gone_ || dead_.contains(&node); }
@@ -133,7 +137,7 @@ class Nemesis {
   std::set<const SimulatedNode*> copied_;  // to be put back to that
   SimulatedNode* damaged_ = nullptr;
   const SimulatedNode* gone_ = nullptr;
-  std::set<const SimulatedNode*> dead_;            // in the end
+  std::set<const SimulatedNode*> dead_;            // in the end, or with their site
   std::map<const SimulatedNode*, Time> joins_at_;  // of those that have left
   RingOperator operator_;
   std::optional<FrameType> aimed_frame_;  // Its next sender is hit.

@@ -169,6 +169,7 @@ void Nemesis::damage(void (SimulatedNode::*how)(Family)) {
 void Nemesis::leave_for_good() {
   SimulatedNode& node = *setting_.nodes[world_.random.below(setting_.nodes.size())];
   const RingDescription* ring = newest_ring();
+  if (setting_.needs_all_members()) return;
   if (gone_ != nullptr || ring == nullptr || ring->find_member(node.node()) == nullptr) return;
   const auto leaves = [](const Member& member) { return member.status == MemberStatus::kLeaving; };
   if (std::any_of(ring->members.begin(), ring->members.end(), leaves) || !may_take_vote(node)) return;
@@ -178,6 +179,17 @@ void Nemesis::leave_for_good() {
   world_.trace.add(world_.events.now(), node.name(), "is gone for good");
   history_.lose_disk(node.name());
   saw_under_load(sighting::kGone);
+}
+
+void Nemesis::kill_site(const std::string& site) {
+  for (SimulatedNode* node : setting_.nodes) {
+    if (node->site() != site) continue;
+    votes_taken_.insert(node);
+    dead_.insert(node);
+    if (node->running()) node->cut_power();
+    world_.trace.add(world_.events.now(), node->name(), "dies with its site");
+    history_.lose_with_site(node->name());
+  }
 }
 
 // ---- changes of the ring

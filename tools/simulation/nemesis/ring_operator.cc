@@ -4,6 +4,8 @@
 #include <iterator>
 #include <utility>
 
+#include "base/ring/sites.h"
+#include "base/text.h"
 #include "tools/simulation/nemesis/ring_roles.h"
 
 namespace ringkv::simulation {
@@ -23,8 +25,17 @@ constexpr Duration kHesitation = seconds(2);
 constexpr Duration kTryPause = seconds(3);
 constexpr uint64_t kThrottledBytesPerSecond = 1 << 20;
 constexpr uint32_t kTries = 8;
+constexpr uint32_t kSiteReplicasMax = 3;
+
+size_t members_staying_in(const RingDescription& ring, const std::string& site) {
+  return static_cast<size_t>(std::count_if(
+      ring.members.begin(), ring.members.end(),
+      [&](const Member& member) { return member.site == site && member.status == MemberStatus::kNormal; }));
+}
 
 }  // namespace
+
+std::string shared_host(const std::string& site, const std::string& rack) { return cat(site, "-", rack); }
 
 SimulatedNode* RingOperator::anybody() const {
   std::vector<SimulatedNode*> able;
@@ -96,6 +107,9 @@ void RingOperator::add_step(const RingDescription& ring, Steps& steps) {
   const uint64_t roll = world_.random.below(10);
   if (roll < 2) {
     steps.emplace_back(PlanWeight{member.name, kWeights[world_.random.below(std::size(kWeights))]});
+  } else if (roll < 6 && has_sites()) {
+    if (roll < 4) return add_site_labels(member, steps);
+    add_site_replicas(ring, member, steps);
   } else if (roll < 4) {
     steps.emplace_back(PlanRack{member.name, kRacks[world_.random.below(std::size(kRacks))]});
   } else if (roll < 6) {
@@ -113,9 +127,28 @@ void RingOperator::add_step(const RingDescription& ring, Steps& steps) {
     const bool other_leaves = std::any_of(steps.begin(), steps.end(), [](const PlanStep& step) {
       return std::holds_alternative<PlanLeave>(step);
     });
+    if (has_sites() && members_staying_in(ring, member.site) <= site_named(ring, member.site).replicas)
+      return;
     if (!other_leaves && leaver != nullptr && setting_.may_leave(*leaver))
       steps.emplace_back(PlanLeave{member.name});
   }
+}
+
+void RingOperator::add_site_labels(const Member& member, Steps& steps) {
+  if (!steps.empty()) return;  // They may name the same member.
+  const std::string rack = kRacks[world_.random.below(std::size(kRacks))];
+  const std::string host = world_.random.one_in(2) ? shared_host(member.site, rack) : member.name;
+  if (rack != member.rack) steps.emplace_back(PlanRack{member.name, rack});
+  if (host != member.host_name()) steps.emplace_back(PlanHost{member.name, host});
+}
+
+// The sites together keep at least two copies.
+void RingOperator::add_site_replicas(const RingDescription& ring, const Member& member, Steps& steps) {
+  const auto replicas = static_cast<uint32_t>(1 + world_.random.below(kSiteReplicasMax));
+  const uint32_t present = site_named(ring, member.site).replicas;
+  const bool is_enough = total_replicas(ring) - present + replicas >= kReplicasMin;
+  if (steps.empty() && is_enough && replicas != present && replicas <= members_staying_in(ring, member.site))
+    steps.emplace_back(PlanReplicas{replicas, member.site});
 }
 
 // One that is gone for good, or dies now; or one that is up, by force.
@@ -124,7 +157,8 @@ void RingOperator::replace(const RingDescription& ring) {
   if (const SimulatedNode* dead = setting_.dead_member())
     return keep_replacing(dead->name(), by, /*force=*/false, kTries);
   SimulatedNode* old = machine(any_member(ring).name);
-  if (old == nullptr || old->name() == by || !setting_.may_die(*old)) return;
+  if (old == nullptr || old->name() == by || old->site() != machine(by)->site() || !setting_.may_die(*old))
+    return;
   const bool is_up = world_.random.one_in(3);
   setting_.let_die(*old);
   if (is_up && !old->running()) old->start();

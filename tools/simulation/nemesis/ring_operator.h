@@ -11,6 +11,10 @@
 
 namespace ringkv::simulation {
 
+// In a run with sites, the nodes that share a host have this label. So a host always lies in one rack and
+// site.
+std::string shared_host(const std::string& site, const std::string& rack);
+
 class RingOperator {
  public:
   // What the nemesis knows of its machines.
@@ -42,6 +46,9 @@ class RingOperator {
   void commit(SimulatedNode& at, uint64_t epoch);
 
   void add_step(const RingDescription& ring, Steps& steps);
+  bool has_sites() const { return !setting_.nodes.front()->site().empty(); }
+  void add_site_labels(const Member& member, Steps& steps);
+  void add_site_replicas(const RingDescription& ring, const Member& member, Steps& steps);
   SimulatedNode* anybody() const;
   SimulatedNode* machine(const std::string& name) const;
   const Member& any_member(const RingDescription& ring) const;

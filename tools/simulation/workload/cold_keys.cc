@@ -69,7 +69,9 @@ std::string ColdKeys::new_key() {
 }
 
 ClientPut ColdKeys::write_of(const std::string& key) const {
-  return {.bucket = bucket_, .key = key, .primary = true};
+  ClientPut put{.bucket = bucket_, .key = key, .primary = true};
+  if (settings_.local) put.scope.scope = Scope::kLocal;
+  return put;
 }
 
 void ColdKeys::put() {
@@ -82,7 +84,7 @@ void ColdKeys::put() {
     world_.trace.remark(world_.events.now(), client_.name(), "put " + key, reply.status.to_string());
     if (!reply.status.ok()) return;
     const auto& receipt = std::get<PutReceipt>(reply.body);
-    ledger_.acknowledged(key, receipt.acks.size());
+    ledger_.acknowledged(key, receipt.acks.size(), owners_in(receipt));
     if (!is_doomed) return keep(key, reply);
     if (!receipt.context.empty()) doomed_.push_back({key, receipt.context.bytes()});
   });
@@ -110,7 +112,9 @@ void ColdKeys::delete_one() {
   ledger_.asked(key, ColdLedger::Write::kDelete, history_.mark());
   client_.submit({std::move(put), kTimeout}, [this, key](const ClientReply& reply) {
     world_.trace.remark(world_.events.now(), client_.name(), "delete " + key, reply.status.to_string());
-    if (reply.status.ok()) ledger_.acknowledged(key, std::get<PutReceipt>(reply.body).acks.size());
+    if (!reply.status.ok()) return;
+    const auto& receipt = std::get<PutReceipt>(reply.body);
+    ledger_.acknowledged(key, receipt.acks.size(), owners_in(receipt));
   });
 }
 
@@ -152,6 +156,7 @@ void ColdKeys::read_page(const std::string& after) {
       if (!page->after.empty()) return read_page(page->after);
     }
     scan_ = reply.status;
+    has_read_all_ = true;
   });
   client_.end_turn();
 }

@@ -28,6 +28,7 @@ class ColdKeys {
     uint64_t seed = 0;
     const SimulatedCredentials* credentials = nullptr;
     bool ordered = false;  // The keys lie in a few groups of an ordered bucket, whose leaves become large.
+    bool local = false;    // The writes have the scope local.
   };
 
   ColdKeys(World& world, SimulatedNetwork& network, History& history, Settings settings);
@@ -41,6 +42,7 @@ class ColdKeys {
 
   // Once all has converged: scans the bucket, page by page. The verdict is due some seconds later.
   void read_all() { read_page({}); }
+  bool has_read_all() const { return has_read_all_; }
   std::optional<Violation> verdict() const;
 
  private:
@@ -76,6 +78,7 @@ class ColdKeys {
   std::vector<Kept> kept_;
   ColdLedger ledger_;
   ColdLedger::Shown shown_;
+  bool has_read_all_ = false;
   Status scan_ = unavailable("it hasn't ended");
 };
 

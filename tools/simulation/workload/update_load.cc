@@ -28,6 +28,10 @@ std::optional<Value> value_in(const GetResult& result) {
   return Value{result.type, result.type == ValueType::kString ? result.values.front() : "", result.entries};
 }
 
+AskedScope scope_in(const std::string& site) {
+  return site.empty() ? AskedScope() : AskedScope{.scope = Scope::kLocal};
+}
+
 std::string value_text(const std::optional<Value>& value) {
   if (!value) return "nothing";
   std::string text = value->bytes;
@@ -78,7 +82,10 @@ void UpdateLoad::act() {
   const uint64_t roll = random_.below(100);
   const size_t slot = random_.below(in_use_.size());
   if (roll < 20) return repeat();
-  if (roll < 45) return get(any_client(), in_use_[slot].name, false, [](const Status&) {});
+  if (roll < 45) {
+    const std::string site = any_scope();
+    return get(any_client(site), in_use_[slot].name, site, false, [](const Status&) {});
+  }
   for (uint64_t left = roll < 55 ? 1 + random_.below(kUpdatesAtOnceMax) : 1; left > 0; --left) update(slot);
 }
 
@@ -88,8 +95,17 @@ UpdateLoad::Key UpdateLoad::new_key() {
   return {names_.back(), type, random_.one_in(3)};
 }
 
-SimulatedClient& UpdateLoad::any_client() {
-  return *clients_[random_.one_in(3) ? 0 : random_.below(clients_.size())];
+std::string UpdateLoad::any_scope() {
+  if (settings_.sites.empty() || random_.one_in(3)) return {};
+  return settings_.sites[random_.below(settings_.sites.size())];
+}
+
+SimulatedClient& UpdateLoad::any_client(const std::string& site) {
+  if (site.empty()) return *clients_[random_.one_in(3) ? 0 : random_.below(clients_.size())];
+  while (true) {
+    const size_t node = random_.below(settings_.sites.size());
+    if (settings_.sites[node] == site) return *clients_[1 + node];
+  }
 }
 
 void UpdateLoad::update(size_t slot) {
@@ -98,13 +114,14 @@ void UpdateLoad::update(size_t slot) {
     in_use_[slot] = new_key();
   }
   const Key& key = in_use_[slot];
-  UpdateLedger::Asked asked{.primary = random_.one_in(2), .invoked = history_.mark()};
+  UpdateLedger::Asked asked{.primary = random_.one_in(2), .invoked = history_.mark(), .site = any_scope()};
   std::vector<ringkv::Operation> operations = drawn_operations(key, asked);
   operations.push_back(ringkv::Operation::read());
   tries_.push_back({{.bucket = std::string(kTypedBucket),
                      .key = key.name,
                      .change = EncodedUpdate{encode_update(operations, false)},
-                     .primary = asked.primary},
+                     .primary = asked.primary,
+                     .scope = scope_in(asked.site)},
                     ledger_.asked(key.name, asked),
                     asked});
   submit(tries_.size() - 1);
@@ -147,10 +164,11 @@ void UpdateLoad::repeat() {
 
 void UpdateLoad::submit(size_t index) {
   const Try& attempt = tries_[index];
-  SimulatedClient& client = any_client();
+  SimulatedClient& client = any_client(attempt.asked.site);
   remark(attempt.put.key,
          cat("update ", attempt.number, attempt.put.operation ? " is repeated by " : " is asked by ",
-             client.name(), attempt.asked.effect == UpdateLedger::Effect::kAdds ? "" : ", and removes"));
+             client.name(), attempt.asked.site.empty() ? "" : ", local in ", attempt.asked.site,
+             attempt.asked.effect == UpdateLedger::Effect::kAdds ? "" : ", and removes"));
   const Duration timeout =
       random_.one_in(8) ? Duration(1 + random_.below(kShortUpdateTimeoutMicrosMax)) : kUpdateTimeout;
   client.submit({attempt.put, timeout}, [this, index](const ClientReply& reply) { on_reply(index, reply); });
@@ -180,32 +198,31 @@ void UpdateLoad::on_acknowledged(Try& attempt, const ClientReply& reply) {
     wrong_answer_ = Violation{"honest answers", cat("typed key ", key, ": an update has no results")};
     return;
   }
-  const std::vector<Acknowledgement>& acks = std::get<PutReceipt>(reply.body).acks;
-  const auto owners = std::count_if(acks.begin(), acks.end(), [](const Acknowledgement& ack) {
-    return ack.kind != Acknowledgement::Kind::kHint;
-  });
+  const std::vector<std::string> owners = owners_in(std::get<PutReceipt>(reply.body));
   const Step now = history_.mark();
   ledger_.acknowledged(key, attempt.number,
                        {.at = now,
-                        .owners = static_cast<size_t>(owners),
+                        .owners = owners.size(),
                         .epoch = reply.epoch,
-                        .has_removed = attempt.asked.removes && outcome->results.front().number == 1});
+                        .has_removed = attempt.asked.removes && outcome->results.front().number == 1,
+                        .names = owners});
   // The results of a repetition may stem from any earlier ring.
   ledger_.saw(key, {.value = outcome->results.back().value,
                     .invoked = attempt.asked.invoked,
                     .completed = now,
                     .epoch = attempt.put.operation ? 0 : reply.epoch,
-                    .after_update = attempt.number});
-  remark(key, cat("update ", attempt.number, " has ", owners, " owners, and saw ",
+                    .after_update = attempt.number,
+                    .site = attempt.asked.site});
+  remark(key, cat("update ", attempt.number, " has ", owners.size(), " owners, and saw ",
                   value_text(outcome->results.back().value)));
   if (!std::exchange(attempt.acknowledged, true)) ++acknowledged_;
 }
 
-void UpdateLoad::get(SimulatedClient& client, const std::string& key, bool converged,
+void UpdateLoad::get(SimulatedClient& client, const std::string& key, const std::string& site, bool converged,
                      const std::function<void(const Status&)>& done) {
-  const ClientGet request{.bucket = std::string(kTypedBucket), .key = key};
+  const ClientGet request{.bucket = std::string(kTypedBucket), .key = key, .scope = scope_in(site)};
   client.submit({request, kUpdateTimeout},
-                [this, key, converged, done, invoked = history_.mark()](const ClientReply& reply) {
+                [this, key, site, converged, done, invoked = history_.mark()](const ClientReply& reply) {
                   check_status(key, reply.status);
                   if (const auto* result = std::get_if<GetResult>(&reply.body)) {
                     remark(key, cat("the get of step ", invoked, " saw ", value_text(value_in(*result))));
@@ -213,7 +230,8 @@ void UpdateLoad::get(SimulatedClient& client, const std::string& key, bool conve
                                       .invoked = invoked,
                                       .completed = history_.mark(),
                                       .epoch = reply.epoch,
-                                      .converged = converged});
+                                      .converged = converged,
+                                      .site = site});
                   }
                   done(reply.status);
                 });
@@ -227,8 +245,9 @@ void UpdateLoad::read_all(const std::vector<Address>& node) {
 
 // The node may be overloaded by the other workloads' last reads.
 void UpdateLoad::read_last(size_t key, int attempt) {
-  if (key == names_.size()) return;
-  get(*clients_.back(), names_[key], true, [this, key, attempt](const Status& status) {
+  has_read_all_ = key == names_.size();
+  if (has_read_all_) return;
+  get(*clients_.back(), names_[key], /*site=*/{}, true, [this, key, attempt](const Status& status) {
     if (status.code() == StatusCode::kOverloaded && attempt < kLastReadAttempts)
       return world_.events.after(kLastReadPause, [this, key, attempt] { read_last(key, attempt + 1); });
     if (status.ok()) ++keys_read_;

@@ -26,6 +26,9 @@ class UpdateLoad {
     uint64_t seed = 0;
     const SimulatedCredentials* credentials = nullptr;
     bool lasting_keys = false;  // The updates go to many keys, so that each is in use for minutes.
+    // The site of each node, in a run with sites. The clients that ask one node then mostly use the scope
+    // local.
+    std::vector<std::string> sites = {};
   };
 
   UpdateLoad(World& world, SimulatedNetwork& network, History& history, Settings settings);
@@ -36,6 +39,7 @@ class UpdateLoad {
 
   // Call once all has converged. It asks that node for one key after the other, within a few seconds.
   void read_all(const std::vector<Address>& node);
+  bool has_read_all() const { return has_read_all_; }
   // L6: each of those gets has succeeded.
   std::optional<Violation> check_all_read() const;
   std::optional<Violation> verdict(const StampLedger& stamps) const;
@@ -64,11 +68,13 @@ class UpdateLoad {
   void submit(size_t index);
   void on_reply(size_t index, const ClientReply& reply);
   void on_acknowledged(Try& attempt, const ClientReply& reply);
-  void get(SimulatedClient& client, const std::string& key, bool converged,
+  void get(SimulatedClient& client, const std::string& key, const std::string& site, bool converged,
            const std::function<void(const Status&)>& done);
   void read_last(size_t key, int attempt);
   void check_status(const std::string& key, const Status& status);
-  SimulatedClient& any_client();
+  // A local request has a site, and needs a client there.
+  std::string any_scope();
+  SimulatedClient& any_client(const std::string& site);
   void remark(const std::string& key, const std::string& what) const;
 
   World& world_;
@@ -84,6 +90,7 @@ class UpdateLoad {
   size_t acknowledged_ = 0;
   UpdateLedger ledger_;
   size_t keys_read_ = 0;  // by read_all()
+  bool has_read_all_ = false;
   Status last_reads_ = unavailable("they haven't ended");
   std::optional<Violation> wrong_answer_;
 };

@@ -32,42 +32,66 @@ constexpr uint64_t kRangeOneIn = 7;          // of all operations, in a run with
 constexpr uint64_t kBurstOneIn = 40;
 constexpr uint64_t kBurstMax = 12;
 constexpr double kOperationsPerEvent = 1 + (kBurstMax + 1) / 2.0 / kBurstOneIn;
+constexpr uint64_t kOwnScopeOneIn = 3;
+
+bool is_local_in_run(std::string_view bucket, const AskedScope& asked) {
+  return asked.scope ? *asked.scope == Scope::kLocal : bucket == kLocalBucket;
+}
 
 }  // namespace
 
 Workload::Workload(World& world, SimulatedNetwork& network, History& history, Settings settings)
     : world_(world),
+      network_(network),
       history_(history),
       settings_(std::move(settings)),
       moments_(settings_.seed),
       random_(moments_.next()) {
-  std::vector<Address> all;
-  for (const Node& node : settings_.nodes) {
-    if (!node.is_spare) all.insert(all.end(), node.addresses.begin(), node.addresses.end());
-  }
-  const auto clients = [&](uint32_t count, const std::vector<Address>& nodes, bool route) {
-    for (uint32_t i = 0; i < count; ++i) {
-      clients_.push_back(
-          std::make_unique<SimulatedClient>(world_, network,
-                                            SimulatedClient::Settings{.name = cat("c", clients_.size() + 1),
-                                                                      .nodes = nodes,
-                                                                      .route = route,
-                                                                      .connections = 1 + i % 2,
-                                                                      .seed = random_.next(),
-                                                                      .credentials = settings_.credentials}));
-    }
-  };
-  for (const Node& node : settings_.nodes) clients(1, node.addresses, false);
-  clients(kClientsThatRoute, all, true);
-  clients(kClientsThatDoNot, all, false);
+  for (const Node& node : settings_.nodes) add_client(node.addresses, /*route=*/false, 1, node);
+  add_clients_of_many(kClientsThatRoute, /*route=*/true);
+  add_clients_of_many(kClientsThatDoNot, /*route=*/false);
   seen_.resize(clients_.size());
   for (uint32_t i = 0; i < settings_.keys; ++i) keys_.push_back({"", cat("k", i)});
   for (uint32_t i = 0; i < settings_.keys; ++i) keys_.push_back({std::string(kLwwBucket), cat("k", i)});
+  for (uint32_t i = 0; has_sites() && i < settings_.keys; ++i)
+    keys_.push_back({std::string(kLocalBucket), cat("k", i)});
   if (settings_.ordered) {
     for (const std::string& key : ordered_keys()) ordered_keys_.push_back({std::string(kOrderedBucket), key});
     keys_.insert(keys_.end(), ordered_keys_.begin(), ordered_keys_.end());
   }
   for (uint32_t i = 0; i < kRestingKeys; ++i) keys_.push_back({"", cat(kRestingPrefix, i)});
+}
+
+// Only the clients that route name their site. The others get that of the node which they ask.
+void Workload::add_client(const std::vector<Address>& nodes, bool route, uint32_t connections,
+                          const Node& home) {
+  const SimulatedClient::Settings client{.name = cat("c", clients_.size() + 1),
+                                         .nodes = nodes,
+                                         .route = route,
+                                         .connections = connections,
+                                         .seed = random_.next(),
+                                         .credentials = settings_.credentials,
+                                         .site = route ? home.site : std::string()};
+  clients_.push_back(std::make_unique<SimulatedClient>(world_, network_, client));
+  homes_.push_back(&home);
+}
+
+// The sites get these clients in turn.
+void Workload::add_clients_of_many(uint32_t count, bool route) {
+  std::vector<const Node*> sites;
+  for (const Node& node : settings_.nodes) {
+    const auto is_its_site = [&](const Node* other) { return other->site == node.site; };
+    if (std::none_of(sites.begin(), sites.end(), is_its_site)) sites.push_back(&node);
+  }
+  for (uint32_t i = 0; i < count; ++i) {
+    const Node& home = *sites[i % sites.size()];
+    std::vector<Address> addresses;
+    for (const Node& node : settings_.nodes) {
+      if (node.site == home.site && (!node.is_spare || has_sites()))
+        addresses.insert(addresses.end(), node.addresses.begin(), node.addresses.end());
+    }
+    add_client(addresses, route, static_cast<uint32_t>(1 + i / sites.size() % 2), home);
+  }
 }
 
 std::vector<std::string> Workload::client_names() const {
@@ -91,6 +115,7 @@ void Workload::start() {
   create_bucket(0, cold);
   if (settings_.ordered)
     create_bucket(0, {.name = std::string(kOrderedBucket), .separator = separator_text(kGroupSeparator)});
+  if (has_sites()) create_bucket(0, {.name = std::string(kLocalBucket), .scope = Scope::kLocal});
   if (settings_.typed_bucket) create_bucket(0, {.name = std::string(kTypedBucket)});
   if (!settings_.consistent_bucket.empty()) {
     BucketInfo consistent;
@@ -112,7 +137,9 @@ void Workload::create_bucket(uint32_t client, const BucketInfo& bucket) {
       if (++buckets_made_; ready()) schedule_next();
       return;
     }
-    world_.events.after(kBucketPause, [=, this] { create_bucket((client + 1) % clients_.size(), bucket); });
+    // A client that names a site which is not there yet would get INVALID_ARGUMENT too.
+    const size_t clients = has_sites() ? settings_.nodes.size() : clients_.size();
+    world_.events.after(kBucketPause, [=, this] { create_bucket((client + 1) % clients, bucket); });
   });
   clients_[client]->end_turn();
 }
@@ -187,13 +214,22 @@ const std::string& Workload::any_node() {
 }
 
 // The default mostly; one owner, whose answers may be stale; all.
-uint32_t Workload::any_quorum() {
+uint32_t Workload::any_quorum(uint32_t client, const std::string& bucket, const AskedScope& scope) {
   const uint64_t roll = random_.below(20);
-  return roll < 16 ? 0 : (roll < 18 ? 1 : settings_.copies);
+  const uint32_t all = is_local_in_run(bucket, scope) ? homes_[client]->site_copies : settings_.copies;
+  return roll < 16 ? 0 : (roll < 18 ? 1 : all);
+}
+
+AskedScope Workload::any_scope() {
+  if (!has_sites() || !random_.one_in(kOwnScopeOneIn)) return {};
+  return {.scope = random_.one_in(kOwnScopeOneIn) ? Scope::kGlobal : Scope::kLocal};
 }
 
 const Workload::Key& Workload::any_key() {
   if (settings_.ordered && random_.one_in(2)) return ordered_keys_[random_.below(ordered_keys_.size())];
+  // The local bucket's keys come after those of the other two.
+  if (has_sites() && random_.one_in(3))
+    return keys_[size_t{2} * settings_.keys + random_.below(settings_.keys)];
   const auto hot = static_cast<uint64_t>(kHotShare * settings_.keys);
   return keys_[random_.one_in(2) ? random_.below(hot)
                                  : random_.below(keys_.size() - kRestingKeys - ordered_keys_.size())];
@@ -221,7 +257,8 @@ void Workload::put(uint32_t client, const Key& key) {
   if (!put.is_delete() && random_.one_in(kExpiresOneIn)) put.ttl_ms = 1000 + random_.below(kTtlMsMax);
   if (random_.one_in(4)) put.durability = Durability::kBuffered;
   put.primary = random_.one_in(kPrimaryOneIn);
-  put.w = any_quorum();
+  put.scope = any_scope();
+  put.w = any_quorum(client, key.bucket, put.scope);
 
   Operation operation;
   const uint64_t roll = random_.below(10);
@@ -253,15 +290,21 @@ void Workload::repeat(uint32_t client) {
   auto& put = std::get<ClientPut>(operation.request.body);
   put.operation = name.operation;
   put.first_tried = name.boot;
+  // A local write is repeated in its own site.
+  const bool is_elsewhere = earlier.is_local && earlier.client_site != site_of_client(client);
+  if (is_elsewhere) client = earlier.client;
   if (random_.one_in(3)) submit(client, operation);
   submit(client, std::move(operation));
+  if (is_elsewhere) clients_[client]->end_turn();
 }
 
 void Workload::visit_resting_key(uint32_t client) {
   const Key& key = keys_[keys_.size() - 1 - random_.below(kRestingKeys)];
   Operation operation;
   if (at_rest_.contains(key.name)) {
-    operation.request = {ClientGet{key.bucket, key.name, random_.one_in(4) ? 0U : 1U, true}, kTimeout};
+    ClientGet get{key.bucket, key.name, random_.one_in(4) ? 0U : 1U, true};
+    get.scope = any_scope();
+    operation.request = {std::move(get), kTimeout};
   } else {
     ClientPut put{.bucket = key.bucket, .key = key.name, .change = PutValue{new_value()}, .primary = true};
     put.w = settings_.copies;
@@ -272,7 +315,10 @@ void Workload::visit_resting_key(uint32_t client) {
 
 void Workload::get(uint32_t client, const Key& key, bool values) {
   Operation operation;
-  operation.request = {ClientGet{key.bucket, key.name, any_quorum(), values}, any_timeout()};
+  const AskedScope scope = any_scope();
+  ClientGet get{key.bucket, key.name, any_quorum(client, key.bucket, scope), values};
+  get.scope = scope;
+  operation.request = {std::move(get), any_timeout()};
   submit(client, std::move(operation));
 }
 
@@ -287,6 +333,8 @@ void Workload::scan(uint32_t client) {
   ClientScan scan;
   scan.bucket = random_.one_in(2) ? std::string() : std::string(kLwwBucket);
   if (settings_.ordered && random_.one_in(3)) scan.bucket = kOrderedBucket;
+  if (has_sites() && random_.one_in(2)) scan.bucket = kLocalBucket;
+  scan.scope = any_scope();
   scan.values = true;
   Operation operation;
   operation.request = {scan, kTimeout};
@@ -382,15 +430,29 @@ std::vector<std::pair<std::string, std::string>> Workload::keys() const {
   return keys;
 }
 
+void Workload::note_scope(uint32_t client, Operation& operation) const {
+  operation.client_site = site_of_client(client);
+  const ClientRequest::Body& body = operation.request.body;
+  if (const auto* put = std::get_if<ClientPut>(&body))
+    operation.is_local = is_local_in_run(put->bucket, put->scope);
+  if (const auto* get = std::get_if<ClientGet>(&body))
+    operation.is_local = is_local_in_run(get->bucket, get->scope);
+  if (const auto* scan = std::get_if<ClientScan>(&body))
+    operation.is_local = is_local_in_run(scan->bucket, scan->scope);
+}
+
 void Workload::submit(uint32_t client, Operation operation) {
   operation.client = client;
+  note_scope(client, operation);
   ClientRequest request = operation.request;
   const OperationIndex index = history_.invoke(std::move(operation), world_.events.now());
   ++under_way_;
   if (settings_.only && !quiet_ && !history_.operations()[index].cursor_source)
     asked_.back().what += cat(clients_[client]->name(), ": ", text_of(history_.operations()[index]), "; ");
   if (world_.trace.has_text())
-    remark(client, cat("operation ", index, " is ", text_of(history_.operations()[index])));
+    remark(client,
+           cat("operation ", index, " is ", text_of(history_.operations()[index]),
+               history_.operations()[index].is_local ? cat(", local in ", site_of_client(client)) : ""));
   clients_[client]->submit(std::move(request), [this, client, index](ClientReply reply) {
     on_reply(client, index, std::move(reply));
   });
@@ -428,6 +490,8 @@ void Workload::note_sightings(const Operation& operation) {
     const uint32_t w = std::get<ClientPut>(operation.request.body).w;
     const uint32_t asked_for = w == 0 ? settings_.copies / 2 + 1 : w;
     if (owners < asked_for) sightings.saw(sighting::kSloppy);
+    if (operation.is_local && owners <= homes_[operation.client]->site_copies)
+      sightings.saw(sighting::kLocalAcknowledged);
   }
   if (operation.context_source && reply.status.ok() &&
       range_of(history_.operations()[*operation.context_source].request) != nullptr)

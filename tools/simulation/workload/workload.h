@@ -28,6 +28,7 @@ inline constexpr std::string_view kSpareBucket = "spare";
 inline constexpr std::string_view kColdBucket = "cold";              // cold_keys.h
 inline constexpr std::string_view kTypedBucket = "typed";            // update_load.h
 inline constexpr std::string_view kConsistentBucket = "consistent";  // register_load.h
+inline constexpr std::string_view kLocalBucket = "local";            // only in a run with sites
 inline constexpr std::string_view kUserBucket = "user";
 
 class Workload {
@@ -36,6 +37,8 @@ class Workload {
     std::string name;
     std::vector<Address> addresses;
     bool is_spare = false;  // in the beginning no member
+    std::string site = {};  // In a run with sites, requests have scopes, and each client stays in one site.
+    uint32_t site_copies = 0;
   };
   struct Settings {
     std::vector<Node> nodes;
@@ -60,7 +63,7 @@ class Workload {
   void quiesce() { quiet_ = true; }
   bool ready() const {
     return buckets_made_ == 3U + settings_.user_bucket + settings_.typed_bucket + settings_.ordered +
-                                !settings_.consistent_bucket.empty();
+                                !settings_.consistent_bucket.empty() + has_sites();
   }
   bool is_at_work() const { return ready() && !quiet_; }
 
@@ -75,6 +78,7 @@ class Workload {
 
   uint64_t under_way() const { return under_way_; }
   std::vector<std::string> client_names() const;
+  const std::string& site_of_client(size_t client) const { return homes_[client]->site; }
 
   // By number, in order. What each does comes from a random source of its number: what is left out changes
   // nothing of what the others draw.
@@ -91,6 +95,10 @@ class Workload {
     OperationIndex source = 0;
   };
 
+  bool has_sites() const { return !settings_.nodes.front().site.empty(); }
+  void add_client(const std::vector<Address>& nodes, bool route, uint32_t connections, const Node& home);
+  void add_clients_of_many(uint32_t count, bool route);
+  void note_scope(uint32_t client, Operation& operation) const;
   void create_bucket(uint32_t client, const BucketInfo& bucket);
   void schedule_next();
   void act();
@@ -115,17 +123,20 @@ class Workload {
 
   uint32_t any_client();
   const std::string& any_node();
-  uint32_t any_quorum();
+  AskedScope any_scope();
+  uint32_t any_quorum(uint32_t client, const std::string& bucket, const AskedScope& scope);
   const Key& any_key();
   std::string new_value();
   Duration any_timeout();
 
   World& world_;
+  SimulatedNetwork& network_;
   History& history_;
   const Settings settings_;
   SeededRandom moments_;
   SeededRandom random_;                                    // of the operation that is being made
   std::vector<std::unique_ptr<SimulatedClient>> clients_;  // first one for each node, that asks it alone
+  std::vector<const Node*> homes_;                         // For each client, a node of its site.
   std::vector<Key> keys_;                                  // the resting ones last
   std::vector<Key> ordered_keys_;                          // They are also in `keys_`.
   std::set<std::string> at_rest_;                          // of those: all owners have acknowledged a value

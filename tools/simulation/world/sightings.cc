@@ -16,6 +16,13 @@ constexpr std::string_view kSeenBySimulator[] = {
     sighting::kDripped,
     sighting::kDuplicated,
     sighting::kFrozenUnderLoad,
+    sighting::kSiteCutOff,
+    sighting::kLocalWhileCutOff,
+    sighting::kLocalAcknowledged,
+    sighting::kSiteJoined,
+    sighting::kSiteLeft,
+    sighting::kSiteDied,
+    sighting::kSiteGivenUp,
     sighting::kMoved,
     sighting::kAged,
     sighting::kBatchClosed,
@@ -138,7 +145,7 @@ std::string_view kind_of(const PlanStep& step) {
   if (std::holds_alternative<PlanLeave>(step)) return "leave";
   if (std::holds_alternative<PlanReplace>(step)) return "replace";
   if (std::holds_alternative<PlanWeight>(step)) return "weight";
-  if (std::holds_alternative<PlanRack>(step)) return "rack";
+  if (std::holds_alternative<PlanRack>(step) || std::holds_alternative<PlanHost>(step)) return "rack";
   if (std::holds_alternative<PlanReplicas>(step)) return "replicas";
   return "move";
 }

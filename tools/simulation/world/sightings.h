@@ -68,6 +68,14 @@ inline constexpr std::string_view kConsistentOutcomeLearnt =
     "consistent: an operation id told an unknown outcome";
 inline constexpr std::string_view kHitInRound = "consistent: a node was hit in a round";
 inline constexpr std::string_view kRestedKeyUsed = "consistent: a key was used again after a rest";
+inline constexpr std::string_view kSiteCutOff = "sites: a site was cut off";
+inline constexpr std::string_view kLocalWhileCutOff = "sites: a site that was cut off served a local request";
+inline constexpr std::string_view kLocalAcknowledged =
+    "sites: a local write was acknowledged before another site had it";
+inline constexpr std::string_view kSiteJoined = "sites: a site joined";
+inline constexpr std::string_view kSiteLeft = "sites: a site left";
+inline constexpr std::string_view kSiteDied = "sites: a site died";
+inline constexpr std::string_view kSiteGivenUp = "sites: a dead site was removed";
 inline constexpr std::string_view kMoved = "a node came back at other addresses";
 inline constexpr std::string_view kSwapped = "two nodes came back with each other's addresses";
 inline constexpr std::string_view kSlowDisk = "a disk was a hundred times slower";

@@ -26,5 +26,13 @@ TEST(PlanSizes, SumUpBetweenTwoMembersWhoeverCounted) {
   EXPECT_EQ(report.warnings, (std::vector<std::string>{"kept"}));
 }
 
+TEST(PlanSizes, OnlySharesThatCrossCountBetweenSites) {
+  PlanSizes sizes;
+  sizes.add("n1", {{0, 10, 1000}, {1, 1, 30}});
+  const PlanReport report = sizes.counted(
+      {{}, {{"n1", "n4", "n1", {0, 1}, /*crosses_sites=*/true}, {"n4", "n5", "n1", {0, 1}, false}}});
+  EXPECT_EQ(report.bytes_between_sites, 1030U);
+}
+
 }  // namespace
 }  // namespace ringkv

@@ -2,8 +2,8 @@
 // "13" is the group of n1 and n3.
 //
 // Gossip and forwarded requests pass by themselves, so the nodes take each other for reachable. The messages
-// of gets and register rounds are held, and those of anti-entropy are lost, unless the scenario lets them
-// pass.
+// of puts, gets and register rounds are held, and those of anti-entropy are lost, unless the scenario lets
+// them pass.
 #pragma once
 
 #include <functional>
@@ -37,7 +37,7 @@ class ScriptedMail {
  public:
   // What passes at present.
   struct Openings {
-    std::string rounds = {};        // the group within which gets and register rounds pass
+    std::string rounds = {};        // the group within which puts, gets and register rounds pass
     std::string anti_entropy = {};  // the same for anti-entropy
     LetterFilter hold = nullptr;    // These letters are held even within their group.
   };
@@ -69,8 +69,10 @@ class ScriptedMail {
     for (const Letter& letter : letters) letter.send();
   }
 
+  bool separates(char one, char other) const { return is_in(isolated, one) != is_in(isolated, other); }
+
   // Each of these three can lose any letter but a greeting.
-  std::string isolated;              // Nothing arrives from these nodes or at them.
+  std::string isolated;              // Nothing passes between this group and the other nodes.
   LetterFilter unprobed = nullptr;   // ScriptedRing sets it to mislead its forwarder.
   LetterFilter also_lost = nullptr;  // The scenario sets it.
 
@@ -84,7 +86,7 @@ class ScriptedMail {
   }
 
   bool is_lost(const Letter& letter) const {
-    return is_in(isolated, letter.from) || is_in(isolated, letter.to) || (unprobed && unprobed(letter)) ||
+    return separates(letter.from, letter.to) || (unprobed && unprobed(letter)) ||
            (also_lost && also_lost(letter));
   }
   bool is_open_for(const Letter& letter) const {

@@ -1,0 +1,28 @@
+// The edits and checks of a ring that concern sites and hosts. They are pure, like all edits (ring_edits.h).
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "replication/topology/ring_edits.h"
+
+namespace ringkv {
+
+// The ring must use kSitesFeature before the result is proposed.
+RingEdit renamed_site(std::string_view name, std::string_view new_name);
+
+// INVALID_ARGUMENT that lists the sites.
+Status no_such_site(const RingDescription& ring, std::string_view name);
+
+// Returns the site of a joiner that has given this name, or none. INVALID_ARGUMENT if it has given none, and
+// the ring has several sites.
+Result<std::string> site_of_joiner(const RingDescription& ring, const std::string& given);
+
+// True if the joiner's site has no copies yet. Once the cluster has data, such a node waits for a plan.
+bool founds_site(const RingDescription& ring, const Member& joiner);
+
+// INVALID_ARGUMENT if two of the members that stay share a host, but not its rack and site.
+Status check_hosts(const std::vector<Member>& members);
+
+}  // namespace ringkv

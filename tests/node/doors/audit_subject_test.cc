@@ -1,0 +1,35 @@
+#include "node/doors/audit_subject.h"
+
+#include <gtest/gtest.h>
+
+#include <string>
+#include <utility>
+
+#include "base/text.h"
+
+namespace ringkv {
+namespace {
+
+std::string audited_as(ClientRequest::Body body) {
+  const AuditSubject subject = audit_subject({std::move(body), kRequestTimeoutDefault}, /*with_keys=*/false);
+  return cat(subject.action, " | ", subject.target, " | ", subject.detail);
+}
+
+TEST(AuditSubject, ARenameHasBothNamesOfTheSite) {
+  EXPECT_EQ(audited_as(ClientRenameSite{"default", "eu"}), "site-rename | default | new name eu");
+}
+
+TEST(AuditSubject, AChangeOfABucketHasItsScope) {
+  EXPECT_EQ(audited_as(ClientCreateBucket{{.name = "b", .scope = Scope::kLocal}}),
+            "bucket-create | b | conflict siblings, r 0, w 0, ttl_ms 0, scope local");
+  EXPECT_EQ(audited_as(ClientChangeBucket{"b", {.w = 2, .scope = Scope::kGlobal}}),
+            "bucket-set | b | w 2, scope global");
+}
+
+TEST(AuditSubject, APlanHasItsHostsAndSites) {
+  EXPECT_EQ(audited_as(ClientPlan{{PlanHost{"n1", "big"}, PlanReplicas{2, "us"}}}),
+            "plan | host n1 big, replicas 2 --site us | ");
+}
+
+}  // namespace
+}  // namespace ringkv
