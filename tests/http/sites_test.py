@@ -80,6 +80,7 @@ class Sites(unittest.TestCase):
         with Cluster(6, ("--partitions", "64"), http=True, sites=2) as cluster:
             one, other = cluster["n1"], cluster["n4"]
             wait_joined(one)
+            self.ask(200, one, "PUT", "/v1/kv/first", "v")  # A cluster's first put needs a majority of the voters.
             self.check_buckets(one)
             self.check_bad_input(one)
             self.check_plan_steps(one)

@@ -41,6 +41,7 @@ class Sites(TestCase):
         return self.resources.enter_context(ringkv.connect(peer.client_address, **options))
 
     def test_every_call_takes_a_scope_and_has_that_of_its_bucket_by_default(self):
+        self.eu.put("first", b"v")  # A cluster's first put needs a majority of the voters.
         self.eu.create_bucket("near", separator="/", scope="local")
         self.eu.create_bucket("far", separator="/")
         client = self.connect(self.us, site="eu")

@@ -2,7 +2,7 @@
 import unittest
 
 from connections import Connection, Error
-from processes import DONE, Cluster, cut_sites, heal, wait_converged, wait_joined
+from processes import DONE, Cluster, cut_sites, heal, load, wait_converged, wait_joined
 
 # Each command with its reply. They leave the database empty.
 COMMANDS = (
@@ -31,6 +31,7 @@ class Sites(unittest.TestCase):
         with Cluster(6, ("--partitions", "64", "--resp-cross-key"), resp=True, sites=2) as cluster:
             first = cluster["n1"]
             wait_joined(first)
+            load(first, [("first", "v")])  # A cluster's first put needs a majority of the voters.
             for bucket in ("db1", "carts"):
                 self.assertEqual(first.kvctl("bucket", "create", bucket, "--scope", "local").returncode, DONE)
             with Connection(first.resp_port) as one, Connection(cluster["n4"].resp_port) as other:
@@ -44,7 +45,8 @@ class Sites(unittest.TestCase):
                     self.assertIn(f"ringkv_site:{site}\r\n".encode(), connection.call("INFO"))
                     self.assertEqual(connection.call("SELECT", 0), "OK")
                     self.assert_error(connection.call("SET", "global", 1), "UNAVAILABLE")
-                    self.assert_error(connection.call("SELECT", "missing"), "ERR there is no bucket")
+                    # Only a majority of the voters can say that a bucket doesn't exist.
+                    self.assert_error(connection.call("SELECT", "missing"), "UNAVAILABLE")
                     self.assertEqual(connection.call("SELECT", "carts"), "OK")
                     self.assert_error(connection.call("WATCH", "visits"), "ERR unsupported command")
                     self.assertEqual(connection.call("INCRBY", "visits", 5), 5)
