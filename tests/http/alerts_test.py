@@ -123,6 +123,7 @@ class RealPrometheus(unittest.TestCase):
         expected = {("RingkvMemberDown", "n3"), ("RingkvNodeDown", cluster["n3"].http)}
         wait_until(lambda: self.firing() == expected, f"{expected} to fire", 60 + WAIT_S)
 
+    @unittest.skipUnless(LONG, "only with --long")
     def test_it_fills_the_row_of_sites_and_alerts_when_they_are_cut_apart(self):
         cluster = self.enterContext(Cluster(2, flags=("--partitions", "16"), http=True, sites=2))
         self.start_prometheus(cluster)

@@ -9,7 +9,8 @@ import unittest
 
 from browser import Browser
 from console_documents import healthy_cluster, lose_rack, split_into_sites
-from processes import ROOT, Cluster, Node, change, cut_sites, heal, load, transfers_held_back, wait_joined, wait_until
+from processes import (LONG, ROOT, Cluster, Node, change, cut_sites, heal, load, transfers_held_back, wait_joined,
+                       wait_until)
 from shown_text import SHOWN
 from support import request
 
@@ -233,6 +234,7 @@ class RealCluster(unittest.TestCase):
         self.assertEqual(browser.errors(), [])
 
 
+@unittest.skipUnless(LONG, "only with --long")
 class RealSites(unittest.TestCase):
     def test_a_site_that_is_cut_off_says_what_it_still_serves(self):
         cluster = self.enterContext(Cluster(2, flags=("--partitions", "16", "--replicas", "1"), http=True, sites=2))
