@@ -5,7 +5,6 @@
 #include <future>
 #include <mutex>
 #include <new>
-#include <set>
 #include <utility>
 
 #include "base/check.h"
@@ -92,9 +91,8 @@ class AsioClient final : public Client, private LoopHandler {
   }
 
   Result<RoutingTable> ask_for_routes(Duration timeout) {
-    const std::shared_ptr<const ClientRoutes> known = shown_routes();
     return result_from<RoutingTable>(await_reply(*this, [&](auto done) {
-      submit({ClientRouting{known ? known->site() : kNoSite}, timeout}, std::move(done));
+      submit({ClientRouting{}, timeout}, std::move(done));
     }));
   }
 
@@ -167,10 +165,8 @@ Result<RingOutline> ring_outline(Client& client, std::chrono::milliseconds timeo
   if (!table.ok()) return table.status();
   const Result<std::shared_ptr<const ClientRoutes>> routes = ClientRoutes::from(*table, nullptr);
   if (!routes.ok()) return routes.status();
-  const RingDescription& ring = (*routes)->ring().description();
-  const std::set<uint16_t> owners(ring.owners.begin(), ring.owners.end());
   RingOutline outline{.copies = (*routes)->copies(),
-                      .site_copies = std::min<uint32_t>(ring.replicas, static_cast<uint32_t>(owners.size())),
+                      .site_copies = static_cast<uint32_t>((*routes)->ring().read_list(0).size()),
                       .local_buckets = table->local_buckets};
   for (const RoutingTable::ClientAddress& member : table->addresses)
     outline.member_ids.push_back(member.node.value);

@@ -37,6 +37,7 @@ void ClientPool::connect(std::function<void(const Status&)> done) {
 
 void ClientPool::submit(ClientRequest request, Done done) {
   if (is_wait(request)) return waits_.submit(std::move(request), std::move(done));
+  if (auto* routing = std::get_if<ClientRouting>(&request.body)) routing->site = ground_.site;
   const auto* cancel = std::get_if<ClientCancelWait>(&request.body);
   if (cancel == nullptr) return requests_.submit(std::move(request), std::move(done));
   waits_.cancel(cancel->number);

@@ -1,5 +1,4 @@
 """Backups and restores of local buckets, in clusters with two sites."""
-import json
 import unittest
 
 from backups import as_state, manifest_of, state_of
@@ -30,16 +29,16 @@ class LocalBuckets(RestoreCase):
         self.assertEqual(self.buckets(target)["carts"]["scope"], "local")
 
     def test_a_restored_local_w_must_fit_into_one_site(self):
-        source = self.enterContext(Node("--partitions", "16"))
+        source = self.enterContext(Cluster(3, flags=("--partitions", "16"), spare=0))["n1"]
         for name, scope in (("carts", "local"), ("orders", "global")):
             self.ctl(source, "bucket", "create", name, "--scope", scope, "--w", "3")
         self.fill(source, CARTS, "carts")
         self.back_up(source)
         cluster = self.two_sites()
 
-        report = json.loads(self.ctl(cluster["n1"], "--json", "restore", self.backups).stdout)
+        warnings = self.ctl(cluster["n1"], "restore", self.backups).stderr
 
-        self.assertRegex(" ".join(report["warnings"]), "carts.*w is lowered from 3 to 2.*smallest site")
+        self.assertRegex(warnings, "carts.*w is lowered from 3 to 2.*smallest site")
         self.assertEqual({name: bucket["w"] for name, bucket in self.buckets(cluster["n1"]).items()},
                          {"": 0, "carts": 2, "orders": 3})
         self.ctl(cluster["n1"], "wait", "converged")

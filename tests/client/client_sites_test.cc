@@ -150,6 +150,12 @@ TEST_F(ClientSites, LaterRoutesAreAskedForByNumber) {
   EXPECT_EQ(routing.site_name, "");
 }
 
+TEST_F(ClientSites, TheOutlineOfTheRingIsThatOfTheClientsSite) {
+  connect_from_afar(/*route=*/false);
+  submit(ClientRouting{});
+  EXPECT_EQ(std::get<ClientRouting>(sent_one_to(9).request.body).site, kUs);
+}
+
 TEST_F(ClientSites, AnUnknownNameFailsTheConnection) {
   connect({.nodes = {"n9:1"}, .site = "mars"});
   greet(9);

@@ -48,7 +48,7 @@ class TwoSites(unittest.TestCase):
         with Clients(in_site("s2", through(n1)), routed([n3, n1]), routed([n1])) as (wrong, orphaned, other):
             self.assertEqual(wrong.put("refused", "v").code, "UNAVAILABLE")
             for node in self.cluster.site("s2"):
-                node.stop()
+                node.end()
             answer = orphaned.put("refused", "v", timeout_s=1)
             self.assertEqual(answer.code, "UNAVAILABLE")
             self.assertIn("no node of the client's site answers", answer.message)
