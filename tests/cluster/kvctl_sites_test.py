@@ -4,8 +4,8 @@ import tomllib
 import unittest
 
 from following import done
-from processes import (DONE, FAILED, NOT_FOUND, WRONG_USE, Cluster, Node, commit, cut_sites, heal, run, wait_converged,
-                       wait_joined, wait_until)
+from processes import (DONE, FAILED, NOT_FOUND, WRONG_USE, Cluster, Node, change, commit, cut_sites, heal, run,
+                       wait_converged, wait_joined, wait_until)
 
 SMALL = ("--partitions", "16")
 
@@ -66,6 +66,19 @@ class OneNode(Refusals):
                                    ("bucket create other --conflict consistent --scope local", "consistent")):
                 with self.subTest(command):
                     self.assert_refused(node, command, words)
+            answer = run("kvbench", "--node", node.address, "--site", "us")
+            self.assertRegex(answer.stderr, rb"there is no site 'us'; the cluster has eu\n$")
+
+
+class UnequalSites(unittest.TestCase):
+    def test_all_in_a_local_bucket_means_the_copies_of_the_smallest_site(self):
+        with Cluster(3, flags=(*SMALL, "--replicas", "2"), sites=2) as cluster:
+            n1 = cluster["n1"]
+            wait_joined(n1)
+            change(n1, "replicas 1 --site s2")
+            wait_joined(n1)
+            done(n1, "bucket", "create", "b", "--scope", "local", "--w", "all")
+            self.assertEqual([one["w"] for one in n1.json("bucket", "list") if one["name"] == "b"], [1])
 
 
 class TwoSites(Refusals):
@@ -92,15 +105,16 @@ class TwoSites(Refusals):
                          r"(\d+ +n[12] +n[34]\n){16}$")
         self.assertIn("n4 (site s2, rack a): ", done(self.n1, "explain", "first"))
         self.assertEqual({one["node"]: one["site"] for one in self.n1.json("explain", "first")["replicas"]},
-                         self.cluster.site_of)
+                         {"n1": "s1", "n2": "s1", "n3": "s2", "n4": "s2"})
         self.assertRegex(done(self.n1, "bucket", "list"), r"SCOPE\n(.*\n)*carts .* local\n")
 
     def test_all_means_the_copies_in_the_scope_of_the_request(self):
-        self.assertEqual(self.acknowledgers("put", "k", "v", "--w", "all"), {"n1", "n2", "n3", "n4"})
+        put = ("put", "k", "v", "--w", "all")
+        self.assertEqual(self.acknowledgers(*put), {"n1", "n2", "n3", "n4"})
         for words in (("--scope", "local"), ("--bucket", "carts")):
-            self.assertLessEqual({"n1", "n2"}, self.acknowledgers("put", "k", "v", "--w", "all", *words))
-            self.assertLessEqual({"n3", "n4"}, self.acknowledgers("put", "k", "v", "--w", "all", "--site", "s2", *words))
-        self.assertEqual(len(self.acknowledgers("--bucket", "carts", "put", "k", "v", "--w", "all", "--scope", "global")), 4)
+            self.assertLessEqual({"n1", "n2"}, self.acknowledgers(*put, *words))
+            self.assertLessEqual({"n3", "n4"}, self.acknowledgers(*put, "--site", "s2", *words))
+        self.assertEqual(len(self.acknowledgers(*put, "--bucket", "carts", "--scope", "global")), 4)
         self.assert_refused(self.n1, "get k --scope local --r 3", "3")
 
     def test_all_means_the_copies_in_the_scope_of_the_bucket(self):
@@ -140,7 +154,8 @@ class TwoSites(Refusals):
         self.assert_refused(n1, "get cut:a --timeout 1s", "UNAVAILABLE", FAILED)
         for key in "abcd":
             local("put", f"cut:{key}", key)
-        self.assertEqual((local("get", "cut:a"), local("exists", "cut:a"), local("incr", "count", "5")), ("a", "", "5\n"))
+        self.assertEqual((local("get", "cut:a"), local("exists", "cut:a")), ("a", ""))
+        self.assertEqual(local("incr", "count", "5"), "5\n")
         local("del", "cut:a")
         local("del", "--stdin", stdin=b"cut:b\n")
         self.assertEqual(sorted(local("scan", "--prefix", "cut:").split()), ["cut:c", "cut:d"])

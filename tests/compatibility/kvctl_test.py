@@ -209,6 +209,17 @@ class KvctlOf010(unittest.TestCase):
 class KvctlOf020(KvctlOf010):
     old = V0_2
 
+    def test_the_verbs_for_sites_say_that_an_old_node_has_none(self):
+        with VersionedCluster([self.old]) as cluster:
+            for command, code in (("site list", WRONG_USE), ("--site eu get k", WRONG_USE),
+                                  ("site rename default eu", FORBIDDEN), ("plan host n1 big", FORBIDDEN),
+                                  ("plan replicas 2 --site eu", FORBIDDEN),
+                                  ("bucket create carts --scope local", FORBIDDEN)):
+                with self.subTest(command):
+                    answer = cluster["n1"].kvctl(*command.split())
+                    self.assertEqual(answer.returncode, code, answer.stderr)
+                    self.assertIn(b"0.3.0", answer.stderr)
+
 
 class Comparison(unittest.TestCase):
     def test_a_field_may_be_added_or_null_but_not_removed_or_of_another_type(self):

@@ -33,9 +33,9 @@ Result<uint32_t> replicas_for_bucket(Admin& admin, uint32_t typed, const std::st
     }
   }
   if (scope != Scope::kLocal) return ring->replicas;
-  uint32_t most = 0;
-  for (const RingSite& site : ring->sites) most = std::max(most, site.replicas);
-  return most;
+  uint32_t fewest = ring->replicas;
+  for (const RingSite& site : ring->sites) fewest = std::min(fewest, site.replicas);
+  return fewest;
 }
 
 }  // namespace ringkv::tools

@@ -25,7 +25,7 @@ Result<uint32_t> replicas_for_request(Client& client, uint32_t typed, const std:
                                       std::chrono::milliseconds timeout = kRequestTimeoutDefault);
 
 // Returns the number to store in a bucket: 0 for "quorum", and N for "all". In a local bucket, "all" is the
-// number of copies in the site that has the most. Without `scope`, the bucket's present one counts.
+// number of copies in the site that has the fewest. Without `scope`, the bucket's present one counts.
 Result<uint32_t> replicas_for_bucket(Admin& admin, uint32_t typed, const std::string& bucket,
                                      std::optional<Scope> scope);
 

@@ -30,7 +30,7 @@ Status check_conditions(Client& client, const BenchSettings& settings) {
 
 Result<std::unique_ptr<Client>> connect_for_bench(const ClientOptions& options) {
   Result<std::unique_ptr<Client>> client = Client::connect(options);
-  if (client.ok() || client.status().code() == StatusCode::kForbidden) return client;
+  if (client.ok() || client.status().code() != StatusCode::kUnavailable) return client;
   return Status(
       client.status().code(),
       client.status().message() + "; start nodes with tools/cluster up, or give their addresses with --node");

@@ -10,7 +10,8 @@ namespace {
 
 constexpr const char* kBucketScopeHelp =
     "Which replicas count for --r and --w: those of all sites (global), or only those of the client's site "
-    "(local). A consistent bucket is always global. After the first local bucket, the cluster can't be "
+    "(local). In a local bucket, \"all\" means the copies of the smallest site. A consistent bucket is "
+    "always global. After the first local bucket, the cluster can't be "
     "downgraded to release 0.2.0";
 
 // "100" milliseconds, or a duration with its unit.
