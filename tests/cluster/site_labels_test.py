@@ -22,14 +22,14 @@ class Labels(unittest.TestCase):
     def test_labels_stay_as_they_were_at_the_first_start(self):
         with Cluster(nodes=1, flags=SMALL) as cluster:
             first, second = cluster["n1"], cluster.add(2)
-            self.assert_refused(second, ("--site", "u s"), "site")
+            epoch = first.json("ring")["epoch"]
+            self.assert_refused(second, ("--site", "u s"), "site 'u s': only")
             self.assert_refused(second, ("--site", "us", "--replicas", "2"), "`kvctl plan replicas 2 --site us`")
             self.assert_refused(second, ("--site", "us", "--host", "n1"), "a host must lie in one rack")
-            self.assertNotIn("sites", first.json("ring")["features"])
+            self.assertEqual(first.json("ring")["epoch"], epoch, "no feature is recorded for a refused node")
 
             second.start("--site", "us", "--host", "big")
             self.assertEqual(labels(second), {"n1": ("default", "n1"), "n2": ("us", "big")})
-            self.assertIn("sites", second.json("ring")["features"])
             self.assert_refused(cluster.add(3), (), "must name its own with --site")
 
             second.end()

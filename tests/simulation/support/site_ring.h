@@ -37,7 +37,10 @@ class SiteRing : public SmallRing {
     for (uint32_t number = 1; number <= machines; ++number) add_client(number);
     uint32_t members = 0;
     for (const Site& site : sites) members += site.nodes;
-    for (uint32_t number = 1; number <= members; ++number) node(number).start();
+    // A joiner that found the founder not ready would spend its time on the silent spares.
+    node(1).start();
+    CHECK(pass_until([this] { return node(1).serving(); }));
+    for (uint32_t number = 2; number <= members; ++number) node(number).start();
     for (uint32_t number = 1; number <= members; ++number)
       CHECK(pass_until([&] { return knows(number, members); }));
     for (const Site& site : sites) {
