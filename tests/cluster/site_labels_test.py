@@ -63,6 +63,7 @@ class Labels(unittest.TestCase):
             self.assert_refused(node, ("--site", "s1"), "member n3 is in site s2")
             self.assertEqual(labels(node.start())["n3"], ("s2", "n3"))
 
+    @unittest.skipUnless(LONG, "waits for the greetings that the other site never answers")
     def test_a_node_restarts_in_a_site_that_is_cut_off(self):
         with Cluster(nodes=4, flags=SMALL, sites=2) as cluster:
             node = cluster["n4"]
