@@ -13,7 +13,7 @@ from processes import (DONE, FORBIDDEN, LONG, change, cut_sites, heal, load, mem
 
 BEFORE = {f"before:{i}": f"value {i} " * 10 for i in range(2000)}
 FIRST_USES = (("site", "rename", "default", "eu"), ("bucket", "create", "carts", "--scope", "local"),
-              ("bucket", "set", "default", "--scope", "local"), ("plan", "host", "n2", "big"))
+              ("bucket", "set", "", "--scope", "local"), ("plan", "host", "n2", "big"))
 OLD_LIBRARY_CLIENT = """
 import sys, ringkv
 with ringkv.connect([sys.argv[1]]) as store:

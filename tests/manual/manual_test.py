@@ -11,11 +11,12 @@ import unittest
 from pages import code_blocks, commands
 
 sys.path.append(str(pathlib.Path(__file__).parents[1] / "cluster"))
-from processes import BIN, ROOT, WAIT_S, clean_environment, free_ports  # noqa: E402
+from processes import BIN, LONG, ROOT, WAIT_S, clean_environment, free_ports  # noqa: E402
 
 PAGES = [*ROOT.glob("*.md"), *ROOT.glob("docs/**/*.md"), *ROOT.glob("*/README.md"), *ROOT.glob("tools/*/README.md")]
 # These only report. Gossip needs a moment to bring their figures, so they are repeated until they match.
-REPORTS = ("kvctl status", "kvctl health", "kvctl explain")
+REPORTS = ("kvctl status", "kvctl health", "kvctl explain", "kvctl site list")
+REPEATED = (*REPORTS, "kvctl ring force")  # The last one is refused until the lost nodes count as down.
 
 
 def shape_of(output):
@@ -48,7 +49,7 @@ class Examples(unittest.TestCase):
         self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
 
     def check(self, shell, command, shown):
-        deadline = time.monotonic() + (WAIT_S if command.startswith(REPORTS) else 0)
+        deadline = time.monotonic() + (WAIT_S if command.startswith(REPEATED) else 0)
         while shape_of((answer := shell.run(command)).stdout) != shape_of(shown) and time.monotonic() < deadline:
             time.sleep(0.2)
         self.assertEqual((answer.returncode, shape_of(answer.stdout)), (0, shape_of(shown)),
@@ -81,6 +82,16 @@ class Examples(unittest.TestCase):
         spare = free_ports(20)[0]
         for command, shown in commands(ROOT / "docs/backup.md"):
             self.check(shell, re.sub(r"\b76(00|11)\b", lambda port: str(spare + int(port[1])), command), shown)
+
+    @unittest.skipUnless(LONG, "for --long")
+    def test_the_steps_for_sites_print_what_the_page_shows(self):
+        shell = Shell(self.folder)
+        self.addCleanup(shell.run, "tools/cluster destroy")
+        started = shell.run(f"tools/cluster up --nodes 3 --base-port {free_ports(70)[0]} -- --partitions 256 && "
+                            'eval "$(tools/cluster env)" && PATH=$PWD/build/release/bin:$PATH')
+        self.assertEqual(started.returncode, 0, started.stdout)
+        for command, shown in commands(ROOT / "docs/sites.md"):
+            self.check(shell, re.sub(r"--timeout \w+", f"--timeout {2 * WAIT_S}s", command), shown)
 
     def test_the_first_example_of_the_readme_works(self):
         shell = Shell(self.folder)

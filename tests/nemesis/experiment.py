@@ -33,7 +33,7 @@ class Experiment:
         shim = build_shim(self._folder)
         with FaultyCluster(settings.nodes, settings.sites, shim, settings.plant, settings.tls) as cluster:
             if cluster.sites:
-                cluster.tell("bucket", "set", "default", "--scope", "local")
+                cluster.tell("bucket", "set", "", "--scope", "local")
             for name, flags in {name: flags for part in self._parts for name, flags in part.buckets().items()}.items():
                 created = cluster["n1"].kvctl("bucket", "create", name, *flags)
                 assert created.returncode == DONE, created.stderr

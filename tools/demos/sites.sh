@@ -56,7 +56,7 @@ sum_of() { grep -oE "\"($1)\":[0-9]+" "$scratch/load" | awk -F: '{ sum += $2 } E
 add_site() {
   local name sent_before forecast ratio data=$((keys * value_bytes))
   quietly kvctl site rename default eu
-  quietly kvctl bucket set default --scope local
+  quietly kvctl bucket set '' --scope local
   quietly kvctl bucket create shop --scope local
   quietly kvctl bucket create stock --scope local
   quietly "$bin/kvbench" --bucket shop --workload get --keys 200 --rate 10 --warm-up 0 --duration 0.1
@@ -153,7 +153,8 @@ cut_and_heal() {
 
 # --- a lost site
 
-is_all_down() { figure_is nodes_up '== 0'; }
+# It fails until the failure detector has called the nodes down.
+preview_force() { eu ring force --lost n4,n5,n6 >"$scratch/preview" 2>&1 || [ $? -eq 1 ]; }
 
 give_up_site() {
   local name told
@@ -161,8 +162,8 @@ give_up_site() {
   two partition eu/us
   quietly us --bucket shop put local lost
   two kill n4 n5 n6
-  eventually is_all_down || true
-  told=$(eu ring force --lost n4,n5,n6 2>&1 | grep -o 'local writes .*' || true)
+  eventually preview_force || true
+  told=$(grep -o 'local writes .*' "$scratch/preview" || true)
   claim "before us is given up, kvctl warns: $told" test -n "$told"
   quietly eu ring force --lost n4,n5,n6 --yes
   for name in n4 n5 n6; do quietly eu plan leave "$name"; done
