@@ -63,8 +63,10 @@ void Puts::start(const Arrival& arrival, ClientPut&& put, const BucketDescriptio
   begun.original() = std::move(original);
   const RequestNumber request = insert(std::move(begun));
 
-  // Alone, a replica knows all that there is.
-  const bool alone = targets->lists.present.size() == 1 && targets->lists.next.empty();
+  // A key's only replica knows all that there is. A site's only one must be read, because it may be catching
+  // up.
+  const bool alone = view.ring().read_list(targets->partition).size() == 1 &&
+                     targets->lists.present.size() == 1 && targets->lists.next.empty();
   if (draft->update)
     return start_update(request, *std::move(draft), alone, {arrival.now, arrival.wall_now}, outbox);
   if (!alone && !put.context && reads_versions(put))

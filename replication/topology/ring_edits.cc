@@ -72,6 +72,17 @@ Result<RingDescription> with_new_bucket(RingDescription ring, const BucketInfo& 
   return ring;
 }
 
+// An r and a w that were chosen for one site may not overlap among the owners of all sites.
+Status check_made_global(const RingDescription& ring, const BucketDescription& bucket) {
+  const uint32_t copies = total_replicas(ring);
+  const auto quorum = [copies](uint32_t setting) { return setting == 0 ? copies / 2 + 1 : setting; };
+  if (ring.other_sites.empty() || quorum(bucket.read_quorum) + quorum(bucket.write_quorum) > copies)
+    return {};
+  return invalid_argument(cat("in the scope global, r = ", quorum(bucket.read_quorum),
+                              " and w = ", quorum(bucket.write_quorum), " of ", copies,
+                              " copies would let gets miss acknowledged puts: give --r and --w too"));
+}
+
 Result<RingDescription> with_changed_bucket(RingDescription ring, std::string_view name,
                                             const BucketChange& change) {
   const auto bucket = std::find_if(ring.buckets.begin(), ring.buckets.end(),
@@ -84,6 +95,9 @@ Result<RingDescription> with_changed_bucket(RingDescription ring, std::string_vi
   bucket->read_quorum = change.r.value_or(bucket->read_quorum);
   bucket->write_quorum = change.w.value_or(bucket->write_quorum);
   bucket->ttl_ms = change.ttl_ms.value_or(bucket->ttl_ms);
+  if (bucket->is_local && change.scope == Scope::kGlobal && !change.r && !change.w) {
+    if (Status status = check_made_global(ring, *bucket); !status.ok()) return status;
+  }
   if (change.scope) bucket->is_local = *change.scope == Scope::kLocal;
   if (Status status =
           check_quorums(ring, bucket->conflict, bucket->is_local, bucket->read_quorum, bucket->write_quorum);

@@ -81,16 +81,20 @@ void mark_lost(std::vector<Member>& members, const std::vector<std::string>& los
   }
 }
 
-void keep_leavers(std::vector<Member>& members) {
-  for (Member& member : members) {
-    if (member.status == MemberStatus::kLeaving && !member.lost) member.status = MemberStatus::kNormal;
+// The members of a site that has lost its table go on leaving. The next plan would otherwise create it again.
+template <class Layout>
+void keep_leavers_of(Layout& layout) {
+  for (Member& member : layout.members) {
+    if (member.status == MemberStatus::kLeaving && !member.lost &&
+        site_named(layout, member.site).number != kNoSite)
+      member.status = MemberStatus::kNormal;
   }
 }
 
 // But for one that is being replaced.
 void keep_leavers(RingDescription& ring) {
-  if (!ring.change) return keep_leavers(ring.members);
-  keep_leavers(ring.change->members);
+  if (!ring.change) return keep_leavers_of(ring);
+  keep_leavers_of(*ring.change);
   for (Member& member : ring.members) {
     const Member* after = find_in(std::as_const(ring.change->members), member.name);
     if (member.status == MemberStatus::kLeaving && after != nullptr) member.status = after->status;
@@ -141,6 +145,7 @@ void add_lost_sites(const RingDescription& ring, const std::vector<bool>& surviv
     bool has_survivor = false;
     for (size_t position = 0; position < ring.members.size(); ++position) {
       if (ring.members[position].site != site.name) continue;
+      if (ring.members[position].status == MemberStatus::kJoining && !is_switched(ring)) continue;
       has_survivor = has_survivor || survives[position];
       const std::optional<Duration> down = down_for ? down_for(ring.members[position].node) : std::nullopt;
       if (down) one.unreachable_for = std::min(one.unreachable_for.value_or(*down), *down);

@@ -1,6 +1,7 @@
 #include <gtest/gtest.h>
 
 #include "base/text.h"
+#include "replication/topology/ring_force.h"
 #include "replication/topology/site_edits.h"
 #include "tests/replication/support/site_samples.h"
 
@@ -64,6 +65,26 @@ TEST(SitePlans, RefusesWhatCannotBe) {
   EXPECT_FALSE(new_bucket({.name = "four", .w = 4, .scope = Scope::kLocal})(ring).ok());
   EXPECT_TRUE(new_bucket({.name = "four", .w = 4})(ring).ok());
   EXPECT_FALSE(new_bucket({.name = "exact", .conflict = "consistent", .scope = Scope::kLocal})(ring).ok());
+}
+
+TEST(SitePlans, ABucketBecomesGlobalOnlyIfItsQuorumsOverlapOrAreGivenAgain) {
+  const RingDescription ring =
+      *new_bucket({.name = "b", .r = 2, .w = 2, .scope = Scope::kLocal})(europe_and_america());
+  EXPECT_EQ(changed_bucket("b", {.scope = Scope::kGlobal})(ring).status().code(),
+            StatusCode::kInvalidArgument);
+  EXPECT_TRUE(changed_bucket("b", {.r = 2, .w = 2, .scope = Scope::kGlobal})(ring).ok());
+}
+
+TEST(SitePlans, AForcedRingDoesNotBringBackASiteThatHasLeft) {
+  const RingDescription begun =
+      *with_site_plan_begun(europe_and_america(), {PlanLeave{"us1"}, PlanLeave{"us2"}, PlanLeave{"us3"}});
+  for (const RingDescription& ring : {stepped(*switched(begun.epoch)(begun)), ended(begun)})
+    EXPECT_EQ(forced_ring(ring, {"eu4"}, 0, 0).find_member("us1")->status, MemberStatus::kLeaving);
+}
+
+TEST(SitePlans, AJoinerThatAForcedRingTakesBackDoesNotSaveItsSite) {
+  const RingDescription begun = *with_site_plan_begun(europe_and_america(), {PlanJoin{"us4"}});
+  EXPECT_EQ(force_report(begun, {"us1", "us2", "us3"}).lost_sites, std::vector<std::string>{"us"});
 }
 
 TEST(SitePlans, AClusterHasAtMostEightSites) {

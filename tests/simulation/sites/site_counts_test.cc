@@ -56,6 +56,19 @@ TEST(CatchingUpInSites, RefillsASiteOfOneCopyFromTheOthers) {
   EXPECT_EQ(ring.violation(), "");
 }
 
+// The delete would cover nothing, and the key would return with the refill.
+TEST(CatchingUpInSites, ASitesOnlyOwnerTakesNoDeleteUntilItIsComplete) {
+  ScriptedSites ring("1|2|3", "1|2|3");
+  EXPECT_EQ(ring.put("123", Scope::kGlobal), Status());
+  ring.replace_disk('3');
+  ClientPut removal = ring.next_put();
+  removal.change = Delete();
+
+  EXPECT_EQ(ring.ask_within("3", removal).status.code(), StatusCode::kUnavailable);
+  ring.catch_up('3', "12");
+  EXPECT_EQ(ring.ask_within("3", removal).status, Status());
+}
+
 TEST(CatchingUpInSites, RefillsASiteThatHasLostAllItsDisks) {
   ScriptedSites ring("123|45", "123|45");
   EXPECT_EQ(ring.put("12"), Status());
