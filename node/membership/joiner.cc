@@ -10,6 +10,7 @@ namespace ringkv {
 namespace {
 
 constexpr Duration kAnswerWithin = std::chrono::seconds(10);
+constexpr Duration kShortestWaitForAnswer = std::chrono::seconds(2);
 constexpr Duration kPause = std::chrono::milliseconds(200);
 constexpr Duration kWaitingPause = std::chrono::seconds(1);
 constexpr Duration kWaitingSaidEvery = std::chrono::minutes(1);
@@ -25,6 +26,15 @@ bool is_final(const Status& status) {
 // The message of such a failure begins with the address. Any other failure is the seed's own answer.
 bool is_connection_failure(const Status& failure) {
   return failure.reason() == StatusReason::kConnectionFailed;
+}
+
+// Several seeds in a row may be silent, for example those of a dead site. Once one has failed, the seeds
+// share the rest of the patience, so that the last one is asked too.
+Duration wait_for_answer(const Joiner::Settings& settings, const std::map<Address, Status>& failures) {
+  const auto has_failed = [](const auto& seed) { return is_connection_failure(seed.second); };
+  if (std::none_of(failures.begin(), failures.end(), has_failed)) return kAnswerWithin;
+  const Duration share = (settings.patience - kAnswerWithin) / static_cast<int64_t>(settings.seeds.size());
+  return std::clamp(share, kShortestWaitForAnswer, kAnswerWithin);
 }
 
 std::string seed_failure_text(const Address& seed, const std::string& name, const Status& failure) {
@@ -67,7 +77,7 @@ void Joiner::ask_next(Time now) {
   asking_ = true;
   asked_greeter_ = false;
   const Duration left = std::max(until_ - now, Duration(1));
-  links_.join(settings_.seeds[seed], settings_.request, std::min(left, kAnswerWithin),
+  links_.join(settings_.seeds[seed], settings_.request, std::min(left, wait_for_answer(settings_, failures_)),
               [this, alive = alive_, seed](JoinAnswer answer) {
                 if (*alive) on_answer(seed, std::move(answer));
               });

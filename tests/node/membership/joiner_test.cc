@@ -66,6 +66,24 @@ TEST_F(JoinerTest, WhoHearsNobodyEndsInTime) {
             "that --join lists the peer addresses of running members");
 }
 
+TEST_F(JoinerTest, TheLastSeedIsAskedAlthoughAllOthersAreSilent) {
+  answer({{}, "ring", {}});
+  const std::vector<Address> seeds = {"a:1", "b:1", "c:1", "d:1", "e:1", "f:1", "g:1", "h:1"};
+  std::optional<JoinAnswer> outcome;
+  Joiner joiner(links, said_, {.request = sample_join(), .seeds = seeds, .patience = seconds(30)},
+                [&](JoinAnswer answer) { outcome = std::move(answer); });
+  const auto last_seed = transport.last + seeds.size();
+  joiner.start(clock.now());
+  while (transport.last < last_seed && !outcome) {
+    pass(milliseconds(100));
+    joiner.on_tick(clock.now());
+  }
+  ASSERT_FALSE(outcome.has_value());
+  answer({{}, "ring", {}});
+  ASSERT_TRUE(outcome.has_value());
+  EXPECT_EQ(outcome->description, "ring");
+}
+
 TEST_F(JoinerTest, AMemberThatCannotServeYetIsNoReasonToWaitForLonger) {
   for (int i = 0; i < 100 && !outcome_; ++i) {
     answer({unavailable("n1 is opening its store"), {}, {}});
