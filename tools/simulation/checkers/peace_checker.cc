@@ -39,6 +39,10 @@ class PeaceChecker {
   // Of a key of which a quorum of owners is gone for good no read can succeed.
   bool may_fail(const Operation& operation) const {
     if (operation.reply.status.code() != StatusCode::kUnavailable || ring_.rings == nullptr) return false;
+    // A client keeps its site's number, also when a new site has taken the name.
+    const Status& status = operation.reply.status;
+    if (status.reason() == StatusReason::kOtherSite && status.message().find("has left") != std::string::npos)
+      return true;
     // A leaver may outlast its site.
     if (operation.is_local && !ring_.rings->has_served(operation.client_site, operation.invoked)) return true;
     const auto lacks_quorum = [&](const std::string& bucket, const std::string& key) {
