@@ -20,9 +20,12 @@ TEST(RegistersInSites, StayLinearizableWhileASiteJoins) {
   ring.allow_switch();
   ring.await_end_of_move();
 
+  ring.isolate("12");
   EXPECT_TRUE(ring.get("3456").is_ok());
+  ring.reconnect();
   EXPECT_FALSE(ring.write("123", put_of("one site")).is_ok());
   EXPECT_TRUE(ring.write("4561", put_of("after")).is_ok());
+  ring.isolate("14");
   EXPECT_EQ(ring.get("2356").value, "after");
   EXPECT_EQ(ring.violation(), "");
 }

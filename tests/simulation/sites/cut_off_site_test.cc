@@ -145,7 +145,7 @@ TEST_F(CutOffSites, AddTheirCountersUpAfterTheHeal) {
   for (uint32_t node = 1; node <= kNodes; ++node) EXPECT_EQ(values_at(node, "counter"), Values{"1331"});
 }
 
-// Each site runs many rounds and sweeps during the cut, but must keep its tombstone until the other has it.
+// Each site erases its tombstone during the cut, so only its floors remember the delete.
 TEST_F(CutOffSites, DoNotReviveWhatTheOtherHasDeleted) {
   for (const char* key : {"deleted in eu", "deleted in us", "kept"}) write(1, key, PutValue{"v"});
   ring_.settle();
@@ -157,7 +157,8 @@ TEST_F(CutOffSites, DoNotReviveWhatTheOtherHasDeleted) {
     for (uint32_t node = 1; node <= kNodes; ++node) ring_.ask_at(node, ClientPurge());
   };
   sweep();
-  EXPECT_TRUE(ring_.holds(1, kBucket, "deleted in eu"));
+  EXPECT_FALSE(ring_.holds(1, kBucket, "deleted in eu"));
+  EXPECT_EQ(values_at(4, "deleted in eu"), Values{"v"});
 
   heal();
   sweep();

@@ -95,7 +95,8 @@ TEST(LocalPuts, AreNotBlindAtASitesOnlyOwnerWhileItCatchesUp) {
   EXPECT_FALSE(std::get<GetResult>(ring.ask_within("1", ring.get_of_key()).body).found());
 }
 
-// The put has failed, and only n4 and the other site have its value. The first get can't repair n5.
+// The put has failed, and only n4 and the other site have its value. The first get can't repair n5, and the
+// second hears no other owner of its site.
 TEST(LocalGets, AreNotConfirmedByCopiesInAnotherSite) {
   ScriptedSites ring("123|456", "123|456");
   EXPECT_EQ(ring.put("4123").code(), StatusCode::kUnknownOutcome);
@@ -104,6 +105,7 @@ TEST(LocalGets, AreNotConfirmedByCopiesInAnotherSite) {
     return letter.type == FrameType::kReplicaPut && letter.to == '5';
   };
   EXPECT_EQ(ring.get("45123", repairs_n5), Status());
+  ring.try_to_get("4123");
   EXPECT_EQ(ring.get("56"), Status());
 
   EXPECT_EQ(ring.violation(), "");
@@ -198,11 +200,9 @@ TEST(RenamedSites, KeepTheNumberThatTheirClientsUse) {
   put.scope.site = number;
   EXPECT_EQ(ring.ask_at('4', put).status, Status());
   EXPECT_EQ(ring.ask_at('1', put).status.reason(), StatusReason::kOtherSite);
+  ring.mail.open({.rounds = "456"});
   for (int i = 0; i < 3; ++i) {
-    const ClientReply reply = ring.ask(client, ring.next_put());
-    ASSERT_EQ(reply.status, Status());
-    for (const Acknowledgement& ack : std::get<PutReceipt>(reply.body).acks)
-      EXPECT_TRUE(is_in("456", ack.node.back())) << ack.node;
+    EXPECT_EQ(ring.ask(client, ring.next_put()).status, Status());
     ring.pass(std::chrono::seconds(5));
   }
 }

@@ -233,11 +233,10 @@ TEST(FinishingInSites, WaitsForTheOnlyOldOwnerOfASite) {
   switch_without(ring, "3", "4", "4");
 }
 
+void remove_soon(SimulatedNode::Settings& settings) { settings.auto_remove_after = std::chrono::seconds(20); }
+
 // The group is cut off for much longer than the nodes' --auto-remove-after, and writes meanwhile.
 void outlast_auto_removal(const std::string& members, const std::string& owners, const std::string& group) {
-  const auto remove_soon = [](SimulatedNode::Settings& settings) {
-    settings.auto_remove_after = std::chrono::seconds(20);
-  };
   ScriptedSites ring({.members = members, .owners = owners, .bucket = local_bucket(), .adjust = remove_soon});
   ring.isolate(group);
   EXPECT_EQ(ring.put(group), Status());
@@ -265,9 +264,6 @@ TEST(AutoRemovalInSites, SparesALocalQuorumThatIsCutOff) {
 TEST(AutoRemovalInSites, SparesASiteOfOneCopy) { outlast_auto_removal("1|2|3", "1|2|3", "3"); }
 
 TEST(AutoRemovalInSites, StillRemovesOneOwnerOfThree) {
-  const auto remove_soon = [](SimulatedNode::Settings& settings) {
-    settings.auto_remove_after = std::chrono::seconds(20);
-  };
   ScriptedSites ring(
       {.members = "123|4567", .owners = "123|456+7", .bucket = local_bucket(), .adjust = remove_soon});
   EXPECT_EQ(ring.put("56"), Status());
@@ -282,7 +278,7 @@ TEST(AutoRemovalInSites, StillRemovesOneOwnerOfThree) {
 
 // A backup has the key while the holders can be reached, and says that it is degraded while they can't.
 void back_up_with_and_without(ScriptedSites& ring, const std::string& holders) {
-  EXPECT_EQ(ring.put(holders), Status());
+  EXPECT_EQ(ring.put(holders, Scope::kLocal), Status());
 
   EXPECT_EQ(ring.back_up('1'), "");
   ring.isolate(holders);
@@ -313,11 +309,7 @@ TEST(BackupsOfSites, ReadEveryOwnerOfABucketThatWritesToOne) {
 
 TEST(BackupsOfSites, FindALocalWriteInAGlobalBucket) {
   ScriptedSites ring("123|456", "123|456", global_bucket());
-  EXPECT_EQ(ring.put("56", Scope::kLocal), Status());
-
-  EXPECT_EQ(ring.back_up('1'), "");
-
-  EXPECT_EQ(ring.violation(), "");
+  back_up_with_and_without(ring, "56");
 }
 
 }  // namespace

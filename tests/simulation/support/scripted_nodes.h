@@ -46,7 +46,10 @@ class ScriptedNodes : public SmallRing {
         bucket_(layout.bucket.name),
         all_(nodes_in(layout.members)),
         waiting_(layout.waiting) {
-    for (const char name : all_) at(name).start();
+    // A joiner that found the founder not ready would spend its time on the nodes that don't run yet.
+    at('1').start();
+    await("the founder", [this] { return at('1').serving(); });
+    for (const char name : all_.substr(1)) at(name).start();
     await_everywhere("the members", [this](char name) { return members_at(name) == all_.size(); });
     EXPECT_EQ(ask_at('1', ClientCreateBucket{layout.bucket}).status, Status());
     partition_ = ring_at('1').partition(bucket_, kKey);
@@ -123,9 +126,8 @@ class ScriptedNodes : public SmallRing {
   }
   // n1 drafts and commits the plan, as an operator would have it do.
   void begin_plan(std::vector<PlanStep> steps) {
-    const ClientReply draft = ask_at('1', ClientPlan{std::move(steps)});
-    ASSERT_EQ(draft.status, Status());
-    const uint64_t epoch = std::get<PlanOutline>(draft.body).report.from_epoch;
+    ASSERT_EQ(ask_at('1', ClientPlan{std::move(steps)}).status, Status());
+    const uint64_t epoch = std::get<PlanOutline>(ask_at('1', ClientPlanShow()).body).report.from_epoch;
     ASSERT_EQ(ask_at('1', ClientCommitPlan{epoch, epoch}).status, Status());
     await_same_ring();
   }
