@@ -35,7 +35,7 @@
 /**
  * @typedef {object} Site
  * @property {string} name
- * @property {string} state serving, joining, leaving, unreachable or lost
+ * @property {string} state serving, degraded, joining, leaving, unreachable or lost
  * @property {boolean} own The page's node is in it.
  * @property {number} replicas
  * @property {number} nodes

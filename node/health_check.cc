@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "node/cluster_health.h"
-#include "node/views.h"
+#include "node/monitoring/views.h"
 
 namespace ringkv {
 

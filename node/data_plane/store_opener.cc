@@ -15,7 +15,6 @@
 #include "replication/consistent/promises.h"
 #include "replication/convergence/bucket_eraser.h"
 #include "replication/ring/placer.h"
-#include "replication/topology/labels.h"
 #include "storage/loss_recovery.h"
 
 namespace ringkv {
@@ -29,7 +28,9 @@ constexpr std::string_view kDamageKey = "damage";
 Status check_founding(const Identity& identity, const Founding& founding) {
   if (Status status = check_name("node name", identity.name); !status.ok()) return status;
   if (Status status = check_name("rack", founding.rack); !status.ok()) return status;
-  if (Status status = check_site_and_host(founding.site, founding.host); !status.ok()) return status;
+  for (const auto& [label, name] : {std::pair("site", founding.site), std::pair("host", founding.host)}) {
+    if (Status status = name.empty() ? Status() : check_name(label, name); !status.ok()) return status;
+  }
   if (founding.replicas < 1 || founding.replicas > kReplicasMax) {
     return invalid_argument(cat("replicas must be 1 to ", kReplicasMax, ", not ", founding.replicas));
   }
@@ -303,8 +304,9 @@ Result<RingDescription> found_ring(const Identity& identity, const Founding& fou
                    .name = identity.name,
                    .rack = founding.rack,
                    .weight = founding.weight}};
-  set_site_and_host(ring.members.front(), founding.site, founding.host);
-  if (is_labelled(ring.members.front())) add_sites_feature(ring.features);
+  if (!founding.site.empty()) ring.members.front().site = founding.site;
+  if (founding.host != identity.name) ring.members.front().host = founding.host;
+  if (uses_sites(ring)) add_sites_feature(ring.features);
   ring.owners = founding.placer == PlacerKind::kHashed
                     ? place_hashed(ring.members, founding.partitions)
                     : place_balanced({}, {}, ring.members, founding.partitions, founding.replicas);

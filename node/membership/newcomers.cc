@@ -97,7 +97,8 @@ JoinAnswer told_to_wait(const JoinRequest& request, const RingDescription& ring)
   const std::string& name = request.name;
   if (const Member* waiting = ring.find_waiting(name); waiting != nullptr && founds_site(ring, *waiting)) {
     return refusal_by_ring(
-        unavailable(cat("a plan must create its site ", waiting->site, ": run `kvctl plan join ", name,
+        unavailable(cat("a plan must create its site ", waiting->site, ", because the cluster has only ",
+                        names_of_sites(ring), ": run `kvctl plan join ", name,
                         "` and the same for the site's other nodes, `kvctl plan replicas ",
                         request.replicas.value_or(ring.replicas), " --site ", waiting->site,
                         "`, and then `kvctl plan commit`")));
@@ -116,11 +117,13 @@ RingEdit if_it_has_the_features(const JoinRequest& request, RingEdit edit) {
   };
 }
 
-// A node that gives no site gets the ring's only one, so the result holds only for this ring.
+// A node that gives no site keeps the one that the ring lists it with, or else gets the ring's only one. The
+// result therefore holds only for this ring.
 Result<JoinCandidate> candidate_of(const JoinRequest& request, const RingDescription& ring) {
-  const Member* admitted = ring.find_member(request.name);
+  const Member* listed = ring.find_member(request.name);
+  if (listed == nullptr) listed = ring.find_waiting(request.name);
   const Result<std::string> site =
-      site_of_joiner(ring, request.site.empty() && admitted != nullptr ? admitted->site : request.site);
+      site_of_joiner(ring, request.site.empty() && listed != nullptr ? listed->site : request.site);
   if (!site.ok()) return site.status();
   Member member{.node = request.node,
                 .disk = request.disk,

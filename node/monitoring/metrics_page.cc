@@ -11,7 +11,7 @@
 
 #include "base/text.h"
 #include "node/data_plane/life_metrics.h"
-#include "node/views.h"
+#include "node/monitoring/views.h"
 #include "ringkv/version.h"
 
 namespace ringkv {

@@ -15,7 +15,7 @@ class Site:
     __module__ = "ringkv"
 
     name: str
-    state: str  # "serving", "joining", "leaving", "unreachable" or "lost"
+    state: str  # "serving", "degraded", "joining", "leaving", "unreachable" or "lost"
     is_own: bool  # The node that answered is in this site.
     replicas: int  # the site's copies of each key
     nodes: int

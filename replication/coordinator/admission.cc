@@ -64,8 +64,8 @@ Result<const BucketDescription*> check_put(const RingDescription& ring, const Cl
 
 Result<uint32_t> quorum_for(std::string_view name, uint32_t asked, uint32_t bucket_default, size_t owners) {
   if (asked > owners) {
-    return invalid_argument(
-        cat("--", name, " ", asked, " can't be reached: a key has ", owners, " owners in this ring"));
+    return invalid_argument(cat("--", name, " ", asked, " can't be reached: a key has ", owners,
+                                owners == 1 ? " owner" : " owners", " in this request's scope"));
   }
   if (asked != 0) return asked;
   const auto copies = static_cast<uint32_t>(owners);

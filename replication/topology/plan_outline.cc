@@ -136,7 +136,9 @@ class Outline {
     std::vector<const Member*> live;
     std::copy_if(present.begin(), present.end(), std::back_inserter(live),
                  [this](const Member* owner) { return sight_.is_reachable(owner->node); });
-    if (live.size() < total_replicas(ring_)) ++below_n_;
+    // A plan that lowers N to the copies that there are leaves nothing missing.
+    const uint32_t wanted = std::min(total_replicas(ring_), total_replicas(ahead_));
+    if (live.size() < std::max<size_t>(present.size(), wanted)) ++below_n_;
 
     const bool all_lost =
         std::all_of(present.begin(), present.end(), [](const Member* owner) { return owner->lost; });
@@ -201,6 +203,19 @@ class Outline {
     return all;
   }
 
+  // A misspelt --site shows up as a site that nobody meant to add.
+  void warn_of_new_sites(std::vector<std::string>& all) const {
+    for (const SiteCopies& site : next_.sites()) {
+      if (site_named(ring_, site.name).number != kNoSite) continue;
+      std::vector<std::string> names;
+      for (const Member& member : ahead_.members) {
+        if (member.site == site.name && member.status != MemberStatus::kLeaving) names.push_back(member.name);
+      }
+      all.push_back(cat("site ", site.name, " is new: it gets ", short_list(names, " and "), ", and keeps ",
+                        site.replicas, site.replicas == 1 ? " copy" : " copies"));
+    }
+  }
+
   void warn_of_copies(std::vector<std::string>& all) const {
     std::map<std::string, std::set<std::string>> racks_now = present_.racks();
     for (const SiteCopies& site : next_.sites()) {
@@ -224,6 +239,7 @@ class Outline {
 
   std::vector<std::string> warnings() const {
     std::vector<std::string> all = changed_labels();
+    warn_of_new_sites(all);
     warn_of_copies(all);
     if (std::count_if(ahead_.members.begin(), ahead_.members.end(),
                       [](const Member& member) { return member.voter; }) == 2)

@@ -88,8 +88,10 @@ Result<RingDescription> with_changed_bucket(RingDescription ring, std::string_vi
   const auto bucket = std::find_if(ring.buckets.begin(), ring.buckets.end(),
                                    [&](const BucketDescription& other) { return other.name == name; });
   if (bucket == ring.buckets.end()) {
-    return invalid_argument(
-               cat("there is no bucket ", display_key(name), "; `kvctl bucket create` creates one"))
+    const char* advice = name == "default"
+                             ? "the default bucket has the empty name, as in `kvctl bucket set \"\"`"
+                             : "`kvctl bucket create` creates one";
+    return invalid_argument(cat("there is no bucket ", display_key(name), "; ", advice))
         .with_reason(StatusReason::kNoSuchBucket);
   }
   bucket->read_quorum = change.r.value_or(bucket->read_quorum);

@@ -212,6 +212,7 @@ ForceReport force_report(const RingDescription& ring, const std::vector<std::str
     (survives.back() ? report.survivors : report.lost).push_back(member.name);
   }
   const Ring table(ring);
+  uint32_t short_only_in_a_site = 0;
   for (Partition partition = 0; partition < table.partitions(); ++partition) {
     const std::span<const uint16_t> owners = table.read_list(partition);
     const auto left = static_cast<uint32_t>(
@@ -219,12 +220,19 @@ ForceReport force_report(const RingDescription& ring, const std::vector<std::str
     const auto all = static_cast<uint32_t>(owners.size());
     if (left == 0) {
       report.without_copy.push_back(partition);
-    } else if (left < all - smallest_write_quorum(ring, all) + 1 ||
-               a_site_lacks_survivors(table, owners, survives)) {
+    } else if (left < all - smallest_write_quorum(ring, all) + 1) {
       ++report.fewer_than_needed;
+    } else if (a_site_lacks_survivors(table, owners, survives)) {
+      ++report.fewer_than_needed;
+      ++short_only_in_a_site;
     }
   }
   add_lost_sites(ring, survives, down_for, report);
+  if (short_only_in_a_site > 0 && short_only_in_a_site == report.fewer_than_needed &&
+      report.without_copy.empty())
+    report.warnings.emplace_back(
+        "only local writes may be lost; every global write that reached its bucket's W owners still has a "
+        "copy");
   if (ring.plan || (ring.change && !ring.change->switched)) {
     for (const std::string& step : plan_steps(ring)) report.ends += (report.ends.empty() ? "" : ", ") + step;
   }

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 
 #include "base/ring/sites.h"
 #include "base/text.h"
@@ -43,9 +44,16 @@ Status no_such_site(const RingDescription& ring, std::string_view name) {
 Result<std::string> site_of_joiner(const RingDescription& ring, const std::string& given) {
   if (!given.empty()) return given;
   const std::vector<SiteLabel> sites = all_sites(ring);
-  if (sites.size() == 1) return sites.front().name;
-  return invalid_argument(cat("this cluster has the sites ", names_of_sites(ring),
-                              ", so a node that joins must name its own with --site (Options::site)"));
+  const char* advice = ", so a node that joins must name its own with --site (Options::site)";
+  if (sites.size() > 1)
+    return invalid_argument(cat("this cluster has the sites ", names_of_sites(ring), advice));
+  // The nodes that a drafted plan adds are still listed as waiting.
+  std::set<std::string> awaited;
+  for (const Member& waiting : ring.waiting) awaited.insert(waiting.site);
+  awaited.erase(sites.front().name);
+  if (awaited.empty()) return sites.front().name;
+  return invalid_argument(cat("this cluster has the site ", sites.front().name, ", and nodes wait to add ",
+                              short_list({awaited.begin(), awaited.end()}, " and "), advice));
 }
 
 bool founds_site(const RingDescription& ring, const Member& joiner) {
@@ -63,7 +71,7 @@ Status check_hosts(const std::vector<Member>& members) {
     return invalid_argument(cat(other.name, " and ", member.name, " would both be on host ",
                                 member.host_name(), ", but in rack ", other.rack, " of site ", other.site,
                                 " and in rack ", member.rack, " of site ", member.site,
-                                ": a host must lie in one rack"));
+                                ": a host must lie in one rack of one site"));
   }
   return {};
 }

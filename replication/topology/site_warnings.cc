@@ -132,10 +132,15 @@ std::vector<std::string> copy_change_warnings(const std::vector<BucketDescriptio
   const std::string global =
       buckets_where(buckets, [](const BucketDescription& bucket) { return !bucket.is_local; });
   if (!global.empty()) {
-    lines.push_back(cat("requests to ", global,
-                        " are global, so they can wait for the link between the sites, and "
-                        "fail in a site that is cut off; `kvctl bucket set NAME --scope local` avoids this "
-                        "unless the bucket is consistent"));
+    const bool has_default = std::any_of(buckets.begin(), buckets.end(), [](const BucketDescription& bucket) {
+      return bucket.name.empty() && !bucket.is_local;
+    });
+    lines.push_back(
+        cat("requests to ", global,
+            " are global, so they can wait for the link between the sites, and "
+            "fail in a site that is cut off; `kvctl bucket set NAME --scope local` avoids this "
+            "unless the bucket is consistent",
+            has_default ? "; for the default bucket, run `kvctl bucket set \"\" --scope local`" : ""));
   }
   lines.emplace_back("this plan and later ones move data only while every site is reachable");
   return lines;

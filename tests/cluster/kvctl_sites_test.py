@@ -62,6 +62,7 @@ class OneNode(Refusals):
                                    ("--site us get k", "us"),
                                    ("get k --scope eu", "neither global nor local"),
                                    ("--bucket exact get k --scope local", "consistent"),
+                                   ("bucket set default --scope local", '`kvctl bucket set ""`'),
                                    ("bucket set exact --scope local", "consistent"),
                                    ("bucket create other --conflict consistent --scope local", "consistent")):
                 with self.subTest(command):
@@ -115,7 +116,7 @@ class TwoSites(Refusals):
             self.assertLessEqual({"n1", "n2"}, self.acknowledgers(*put, *words))
             self.assertLessEqual({"n3", "n4"}, self.acknowledgers(*put, "--site", "s2", *words))
         self.assertEqual(len(self.acknowledgers(*put, "--bucket", "carts", "--scope", "global")), 4)
-        self.assert_refused(self.n1, "get k --scope local --r 3", "3")
+        self.assert_refused(self.n1, "get k --scope local --r 3", "2 owners in this request's scope")
 
     def test_all_means_the_copies_in_the_scope_of_the_bucket(self):
         def settings():
@@ -139,6 +140,8 @@ class TwoSites(Refusals):
         shown = done(self.n1, "plan", "replicas", "1", "--site", "s3")
         self.assertRegex(shown, r"^planned.* s3")
         self.assertIn("will travel between sites", shown)
+        self.assertIn("site s3 is new: it gets n5, and keeps 1 copy\n", shown)
+        self.assertIn('`kvctl bucket set "" --scope local`', shown)
         self.assertGreater(self.n1.json("plan", "show")["bytes_between_sites"], 0)
 
     def test_a_site_that_is_cut_off_serves_local_commands(self):

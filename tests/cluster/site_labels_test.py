@@ -25,7 +25,7 @@ class Labels(unittest.TestCase):
             epoch = first.json("ring")["epoch"]
             self.assert_refused(second, ("--site", "u s"), "site 'u s': only")
             self.assert_refused(second, ("--site", "us", "--replicas", "2"), "`kvctl plan replicas 2 --site us`")
-            self.assert_refused(second, ("--site", "us", "--host", "n1"), "a host must lie in one rack")
+            self.assert_refused(second, ("--site", "us", "--host", "n1"), "a host must lie in one rack of one site")
             self.assertEqual(first.json("ring")["epoch"], epoch, "no feature is recorded for a refused node")
 
             second.start("--site", "us", "--host", "big")
@@ -36,6 +36,23 @@ class Labels(unittest.TestCase):
             self.assert_refused(second, ("--site", "eu"), "n2 is in site us", "renamed", "`kvctl plan leave n2`")
             self.assert_refused(second, ("--host", "small"), "`kvctl plan host n2 small`")
             self.assertEqual(labels(second.start())["n2"], ("us", "big"))
+
+    def test_a_node_needs_a_site_while_others_wait_to_add_one(self):
+        with Cluster(nodes=1, flags=SMALL, spare=3) as cluster:
+            first = cluster["n1"]
+            self.assertEqual(first.kvctl("site", "rename", "default", "eu").returncode, DONE)
+            earlier = cluster.launch_waiting(2)
+            misspelt = cluster.launch_waiting(3, site="su")
+            wait_until(lambda: "its site su, because the cluster has only eu" in misspelt.err(), "its log line")
+            late = cluster.add(4)
+            self.assert_refused(late, (), "the site eu, and nodes wait to add su", "--site")
+
+            change(first, "join n2")
+            earlier.wait_ready()
+            wait_joined(first)
+            misspelt.end()
+            self.assertEqual(first.kvctl("plan", "cancel").returncode, DONE)
+            self.assertEqual(labels(late.start())["n4"], ("eu", "n4"))
 
     def test_nodes_of_two_sites_found_a_cluster_together(self):
         cluster = Cluster(nodes=4, flags=SMALL, sites=2)

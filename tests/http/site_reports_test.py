@@ -81,7 +81,7 @@ class SiteReports(unittest.TestCase):
 
     @unittest.skipUnless(LONG, "only with --long")
     def test_the_smaller_site_is_given_up(self):
-        self.assertEqual(len(self.give_up(5, "s2")), 1)
+        self.assertIn("only local writes may be lost", self.give_up(5, "s2")[1])
 
     @unittest.skipUnless(LONG, "only with --long")
     def test_either_of_two_equal_sites_is_given_up(self):

@@ -16,7 +16,6 @@ from processes import BIN, LONG, ROOT, WAIT_S, clean_environment, free_ports  # 
 PAGES = [*ROOT.glob("*.md"), *ROOT.glob("docs/**/*.md"), *ROOT.glob("*/README.md"), *ROOT.glob("tools/*/README.md")]
 # These only report. Gossip needs a moment to bring their figures, so they are repeated until they match.
 REPORTS = ("kvctl status", "kvctl health", "kvctl explain", "kvctl site list")
-REPEATED = (*REPORTS, "kvctl ring force")  # The last one is refused until the lost nodes count as down.
 
 
 def shape_of(output):
@@ -49,7 +48,7 @@ class Examples(unittest.TestCase):
         self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
 
     def check(self, shell, command, shown):
-        deadline = time.monotonic() + (WAIT_S if command.startswith(REPEATED) else 0)
+        deadline = time.monotonic() + (WAIT_S if command.startswith(REPORTS) else 0)
         while shape_of((answer := shell.run(command)).stdout) != shape_of(shown) and time.monotonic() < deadline:
             time.sleep(0.2)
         self.assertEqual((answer.returncode, shape_of(answer.stdout)), (0, shape_of(shown)),

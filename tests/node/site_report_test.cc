@@ -1,4 +1,4 @@
-#include "node/site_report.h"
+#include "node/monitoring/site_report.h"
 
 #include <gtest/gtest.h>
 
@@ -39,6 +39,8 @@ TEST_F(SiteReportTest, ASiteHasItsNearestRoundTripAndItsLongestLag) {
   members_[3].state = "down";
   EXPECT_EQ(site(0).round_trip_seconds, 0.05);
   EXPECT_EQ(site(0).nodes_up, 1U);
+  EXPECT_EQ(site(0).state, "degraded");
+  EXPECT_EQ(site(1).state, "serving");
 }
 
 TEST_F(SiteReportTest, WithoutHintsAnUnreachableSiteLagsSinceItWasCutOff) {

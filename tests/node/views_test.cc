@@ -1,4 +1,4 @@
-#include "node/views.h"
+#include "node/monitoring/views.h"
 
 #include <gtest/gtest.h>
 

@@ -5,7 +5,7 @@
 #include <sstream>
 #include <string>
 
-#include "node/views.h"
+#include "node/monitoring/views.h"
 #include "tests/simulation/support/small_ring.h"
 
 namespace ringkv::simulation {

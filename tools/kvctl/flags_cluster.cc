@@ -214,8 +214,9 @@ void CommandLine::add_buckets() {
 
   CLI::App& set = verb(bucket, "set", "Change a bucket's settings",
                        "kvctl bucket set sessions --w 3\n"
-                       "kvctl bucket set carts --scope local");
-  add_words(set, {{"NAME", "The bucket's name"}});
+                       "kvctl bucket set carts --scope local\n"
+                       "kvctl bucket set \"\" --scope local");
+  add_words(set, {{"NAME", "The bucket's name. The default bucket has the empty name, \"\""}});
   add_replica_count(set, "--r", change_.change.r,
                     "Replicas that must answer a get. \"all\" is stored as the current N");
   add_replica_count(set, "--w", change_.change.w,

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "node/views.h"
+#include "node/monitoring/views.h"
 #include "replication/ring/ring.h"
 #include "tests/replication/support/ring_samples.h"
 

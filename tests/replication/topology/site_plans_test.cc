@@ -59,7 +59,7 @@ TEST(SitePlans, RefusesWhatCannotBe) {
   EXPECT_TRUE(message(ring, {PlanReplicas{2, "ap"}}).starts_with("site 'ap' would have no members"));
   EXPECT_EQ(message(ring, {PlanReplace{"eu1", "us4"}}),
             "us4 is in site us, so it can't replace eu1 in site eu");
-  EXPECT_TRUE(message(ring, {PlanHost{"eu1", "eu2"}}).ends_with("a host must lie in one rack"));
+  EXPECT_TRUE(message(ring, {PlanHost{"eu1", "eu2"}}).ends_with("a host must lie in one rack of one site"));
   ring = stepped(*new_bucket({.name = "carts", .w = 3, .scope = Scope::kLocal})(ring));
   EXPECT_NE(message(ring, {PlanReplicas{2, "us"}}).find("2 copies in a site"), std::string::npos);
   EXPECT_FALSE(new_bucket({.name = "four", .w = 4, .scope = Scope::kLocal})(ring).ok());
@@ -100,6 +100,16 @@ TEST(SitePlans, ANodeOfANewSiteJoinsARingWithDataOnlyByAPlan) {
   EXPECT_TRUE(begun_join(site_member("eu5"))(europe()).ok());
   EXPECT_EQ(*site_of_joiner(europe(), ""), "eu");
   EXPECT_EQ(site_of_joiner(europe_and_america(), "").status().code(), StatusCode::kInvalidArgument);
+}
+
+TEST(SitePlans, AJoinerMustNameItsSiteWhileNodesWaitToAddAnother) {
+  EXPECT_EQ(*site_of_joiner(stepped(*waits(site_member("eu5"))(europe())), ""), "eu");
+  const RingDescription waiting = stepped(*waits(site_member("us1"))(europe()));
+  for (const RingDescription& ring : {waiting, stepped(*planned({PlanJoin{"us1"}})(waiting))}) {
+    EXPECT_TRUE(site_of_joiner(ring, "").status().message().starts_with(
+        "this cluster has the site eu, and nodes wait to add us, so"));
+    EXPECT_EQ(*site_of_joiner(ring, "eu"), "eu");
+  }
 }
 
 TEST(SitePlans, ARenameKeepsTheNumberAndTheOwners) {

@@ -59,6 +59,8 @@ TEST_F(SiteForecastTest, ANewSiteFetchesEachPartitionOnce) {
   EXPECT_EQ(copies_moved(false), 32U);
   EXPECT_EQ(outline_.report.below_n, 0U);
   EXPECT_TRUE(outline_.report.rack_violations.empty());
+  EXPECT_TRUE(warns("site us is new: it gets n4, n5 and n6, and keeps 3 copies"));
+  EXPECT_FALSE(warns("site eu is new"));
   EXPECT_TRUE(warns("requests to the default bucket and bucket 'orders' are global"));
   EXPECT_TRUE(warns("R + W of bucket 'orders' would no longer exceed the 6 copies"));
   EXPECT_TRUE(warns("each of the sites eu and us would have half of the voters"));
@@ -70,6 +72,15 @@ TEST_F(SiteForecastTest, ASmallSiteHasFewerCopiesThanAskedFor) {
   EXPECT_TRUE(warns("each key would have 2 copies in site us instead of 3"));
   EXPECT_FALSE(warns("each of the sites"));
   EXPECT_FALSE(warns("R + W"));
+}
+
+TEST_F(SiteForecastTest, LoweringNToTheCopiesOfASmallSiteLeavesNoneMissing) {
+  ring_ = ring_with_site_sizes({{"eu", 3}, {"us", 2}});
+  ring_.other_sites.front().replicas = 3;
+  plan({PlanHost{"n1", "h1"}});
+  EXPECT_EQ(outline_.report.below_n, 16U);
+  plan({PlanReplicas{2, "us"}});
+  EXPECT_EQ(outline_.report.below_n, 0U);
 }
 
 TEST_F(SiteForecastTest, AJoinerTakesItsCopiesFromItsOwnSite) {
@@ -103,7 +114,8 @@ TEST(ForceReportWithSites, SaysWhichWritesALostSiteTakesWithIt) {
                                 "global writes to the default bucket may be lost, because their W does not "
                                 "exceed the 3 copies in the lost site"}));
   const ForceReport smaller = force_report(ring, {"n4", "n5"});
-  EXPECT_EQ(smaller.warnings.size(), 1U);
+  ASSERT_EQ(smaller.warnings.size(), 2U);
+  EXPECT_TRUE(smaller.warnings.back().starts_with("only local writes may be lost"));
   EXPECT_EQ(smaller.fewer_than_needed, 16U);
 }
 

@@ -1,4 +1,4 @@
-#include "node/views.h"
+#include "node/monitoring/views.h"
 
 #include <algorithm>
 
@@ -6,7 +6,7 @@
 #include "base/limits.h"
 #include "base/ring/sites.h"
 #include "base/text.h"
-#include "node/site_report.h"
+#include "node/monitoring/site_report.h"
 #include "replication/topology/plan_outline.h"
 
 namespace ringkv {

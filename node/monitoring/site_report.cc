@@ -1,4 +1,4 @@
-#include "node/site_report.h"
+#include "node/monitoring/site_report.h"
 
 #include <algorithm>
 #include <chrono>
@@ -19,10 +19,10 @@ uint32_t replicas_to_keep(const RingDescription& ring, const Ring::Site& site) {
   return site_named(ring, site.name).replicas;
 }
 
-const char* state_of_site(const Ring::Site& site, bool is_lost, bool is_reachable) {
+const char* state_of_site(const Ring::Site& site, bool is_lost, const SiteInfo& info) {
   if (is_lost) return "lost";
-  if (!is_reachable) return "unreachable";
-  if (site.serves()) return "serving";
+  if (info.nodes_up == 0) return "unreachable";
+  if (site.serves()) return info.nodes_up < info.nodes ? "degraded" : "serving";
   return site.present_copies == 0 ? "joining" : "leaving";
 }
 
@@ -50,7 +50,7 @@ SiteInfo site_info(const Ring& ring, const Ring::Site& site, const SiteSight& si
   }
   if (info.is_own) info.round_trip_seconds.reset();
   if (!sight.keeps_hints && info.nodes_up == 0) info.lag_seconds = down_seconds;
-  info.state = state_of_site(site, is_lost, info.nodes_up > 0);
+  info.state = state_of_site(site, is_lost, info);
   return info;
 }
 
