@@ -33,6 +33,12 @@ class Plants(unittest.TestCase):
                 self.assertEqual(run.returncode, 1)
                 print(f"{name}: seed {found[1]}, {found[2]}", flush=True)
 
+    def test_runs_with_sites_find_faults_of_placement_and_quorums(self):
+        for name, invariant in [("ignore-host", "I8"), ("count-far-ack", "I11"), ("far-fallback", "I11")]:
+            with self.subTest(plant=name):
+                run = kvsim("--sites", "--plant", name, "--seeds", str(SEEDS), "--minutes", "1", "--shrink", "0")
+                self.assertIn(f" breaks {invariant}:", run.stderr)
+
     def test_without_one_the_same_seeds_pass(self):
         run = kvsim("--seeds", str(CLEAN_SEEDS), "--minutes", "5")
         self.assertEqual(run.returncode, 0, run.stderr)

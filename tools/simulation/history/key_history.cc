@@ -315,6 +315,17 @@ class Sorter {
     return reading.values && !write.is_delete && reading.values->contains(write.value);
   }
 
+  // A mark also covers a write whose every copy was lost, as those of a dead site are.
+  bool has_merged(const Reading& reading, const Write& write) const {
+    if (!write.is_within(*reading.context)) return false;
+    if (!reading.context->vector.has_marks() ||
+        !losses_.any_disk_lost_between(write.invoked, reading.look.completed))
+      return true;
+    CausalContext named = *reading.context;
+    named.vector.read_marks_by(nullptr);
+    return write.is_within(named);
+  }
+
   // A record whose context covers a write has merged it, and so have all owners that hold the record; but of
   // contexts in a bucket of winners, owners with equal versions may differ.
   void find_holders(KeyHistory& history, const Reading& reading) const {
@@ -325,7 +336,7 @@ class Sorter {
     held.written = {reading.look.invoked, reading.look.completed};
     held.site = reading.look.site;
     for (Write& write : history.writes) {
-      const bool covered = by_context && write.is_within(*reading.context);
+      const bool covered = by_context && has_merged(reading, write);
       if (covered) learn(write, reading.look.completed, reading.look.completed_at);
       if (!covered && !shows(reading, write)) continue;
       held.synced = write.synced && write.dot() && is_stamper(reading.look.node, *write.dot());

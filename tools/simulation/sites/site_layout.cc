@@ -15,6 +15,7 @@ using Fate = SiteLayout::Fate;
 constexpr const char* kSiteNames[] = {"eu", "us", "ap"};
 constexpr const char* kRacksOfSite[] = {"a", "b", "c"};
 constexpr uint32_t kRoundTripsMs[] = {2, 20, 150, 150, 300};
+constexpr Duration kRoundTripWithOverloadMax = std::chrono::milliseconds(20);
 constexpr const char* kFateTexts[] = {"stays", "joins", "leaves", "dies"};
 
 std::vector<SiteLayout::Site> drawn_sites(std::string_view copies, Random& random) {
@@ -83,6 +84,8 @@ SiteLayout drawn_layout(std::string_view copies, const Faults& allowed, uint64_t
   SeededRandom random(seed);
   SiteLayout layout{.sites = drawn_sites(copies, random), .faults = allowed};
   layout.round_trip = std::chrono::milliseconds(kRoundTripsMs[random.below(std::size(kRoundTripsMs))]);
+  // A process with tiny bounds could not pass all the last reads over a long link in time.
+  if (layout.round_trip > kRoundTripWithOverloadMax) layout.faults.overload = 0;
   layout.between_cuts = allowed.partition * (random.one_in(2) ? 1 : 3);
   draw_fate(layout, random);
   draw_machines(layout, random);

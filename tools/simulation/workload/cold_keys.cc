@@ -1,5 +1,6 @@
 #include "tools/simulation/workload/cold_keys.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "base/text.h"
@@ -21,6 +22,12 @@ constexpr size_t kKeysMax = 8000;
 constexpr size_t kOrderedKeysMax = 400;
 constexpr uint64_t kColdGroups = 3;
 constexpr uint64_t kPageKeysMax = 200;
+constexpr uint32_t kScanTries = 3;
+
+bool has_lost_site(const History& history) {
+  const std::vector<DiskLoss>& losses = history.disk_losses();
+  return std::any_of(losses.begin(), losses.end(), [](const DiskLoss& loss) { return loss.with_site; });
+}
 
 uint64_t drawn_puts_at_once(Random& random) {
   if (random.one_in(100)) return 100;
@@ -148,7 +155,11 @@ void ColdKeys::read_page(const std::string& after) {
                         .after = after,
                         .limit = static_cast<uint32_t>(1 + random_.below(kPageKeysMax)),
                         .values = true};
-  client_.submit({scan, kTimeout}, [this](const ClientReply& reply) {
+  client_.submit({scan, kTimeout}, [this, after](const ClientReply& reply) {
+    // A client that connects only now may spend the whole timeout on the addresses of a dead site.
+    if (reply.status.code() == StatusCode::kUnavailable && has_lost_site(history_) &&
+        ++scan_failures_ < kScanTries)
+      return read_page(after);
     if (const auto* page = std::get_if<ScanPage>(&reply.body)) {
       for (const ScanEntry& entry : page->entries) {
         for (const std::string& value : entry.values) shown_.emplace(entry.key, value);

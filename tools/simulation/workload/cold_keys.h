@@ -78,6 +78,7 @@ class ColdKeys {
   std::vector<Kept> kept_;
   ColdLedger ledger_;
   ColdLedger::Shown shown_;
+  uint32_t scan_failures_ = 0;
   bool has_read_all_ = false;
   Status scan_ = unavailable("it hasn't ended");
 };
