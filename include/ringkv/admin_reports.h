@@ -85,7 +85,8 @@ struct RetirementStatus {
 // One site, as the node asked sees it.
 struct SiteInfo {
   std::string name;
-  // "serving", "joining", "leaving", "unreachable" (none of its members answers) or "lost"
+  // "serving", "degraded" (some of its members don't answer), "joining", "leaving", "unreachable" (none
+  // answers) or "lost"
   std::string state;
   bool is_own = false;    // The node asked is in it.
   uint32_t replicas = 0;  // the copies of each key that it is to keep

@@ -541,7 +541,7 @@ ringkv_code_t ringkv_rename_site(ringkv_store_t* store, const char* name, const 
 
 size_t ringkv_sites_count(const ringkv_sites_t* sites);
 const char* ringkv_sites_name(const ringkv_sites_t* sites, size_t index);
-// "serving", "joining", "leaving", "unreachable" or "lost".
+// "serving", "degraded", "joining", "leaving", "unreachable" or "lost".
 const char* ringkv_sites_state(const ringkv_sites_t* sites, size_t index);
 // Nonzero for the site of the node that answered.
 int ringkv_sites_is_own(const ringkv_sites_t* sites, size_t index);
