@@ -106,3 +106,12 @@ class VersionedCluster(Cluster):
         node.program = program("kvnode", version)
         node.start()
         self.wait_all_up()
+
+    def check_downgrade_is_refused(self, node, version):
+        """That version must exit on the node's directory. The node then runs today's program again."""
+        assert node.end() == DONE, node.err()
+        node.program = program("kvnode", version)
+        assert node.refused()[0] != DONE, node.err()
+        node.program = program("kvnode", NEW)
+        node.start()
+        self.wait_all_up()

@@ -6,7 +6,7 @@ import json
 import unittest
 
 from backups import BackupCase, b64, create, ctl, fill, numbered
-from old_release import NEW, V0_2, VersionedCluster, old_kvctl, program
+from old_release import NEW, V0_2, VersionedCluster, old_kvctl
 from processes import DONE, FORBIDDEN, LONG, NOT_FOUND, WRONG_USE, Node, wait_joined, wait_until
 
 KEYS = [f"{name}/{i}" for name in ("ada", "bob") for i in range(6)]
@@ -102,12 +102,7 @@ class OldMember(BackupCase):
             wait_until(lambda: n1.kvctl(*CREATE_MAIL).returncode == DONE, "the first ordered bucket")
             self.assertEqual(json.loads(ctl(n1, "watch", KEYS[0], "--once").stdout)["values"], [b64("value")])
 
-            self.assertEqual(n2.end(), DONE)
-            n2.program = program("kvnode", V0_2)
-            self.assertNotEqual(n2.refused()[0], DONE)
-            n2.program = program("kvnode", NEW)
-            n2.start()
-            cluster.wait_all_up()
+            cluster.check_downgrade_is_refused(n2, V0_2)
             ctl(n2, "--bucket", "mail", "put", KEYS[0], "value")
 
 

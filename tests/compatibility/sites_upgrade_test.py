@@ -61,12 +61,7 @@ class SecondSite(unittest.TestCase):
         self.assertEqual([statistic(n1, node, "store.keys") for node in cluster.live()], [len(kept)] * 6)
         self.check_old_clients_while_cut(cluster, n1, us[0])
 
-        self.assertEqual(n2.end(), DONE)
-        n2.program = program("kvnode", V0_2)
-        self.assertNotEqual(n2.refused()[0], DONE)
-        n2.program = program("kvnode", NEW)
-        n2.start()
-        cluster.wait_all_up()
+        cluster.check_downgrade_is_refused(n2, V0_2)
 
     def check_sites_are_refused(self, cluster):
         """n1 still runs the old release."""

@@ -37,7 +37,7 @@ eventually() { for _ in $(seq 240); do "$@" && return 0; sleep 0.25; done; retur
 site_figure() { eu site list --json | grep -o '{"name":"us"[^}]*' | figure "$1" | grep . || echo -1; }
 site_metric() {
   curl --silent --fail "$(node_url "$scratch/two/n1")/metrics" | awk -v name="$1" '
-    index($1, name "{") == 1 && /site="us"/ { value = $NF } END { print value == "" ? -1 : value }'
+    index($1, name "{") == 1 && /site_name="us"/ { value = $NF } END { print value == "" ? -1 : value }'
 }
 figure_is() { is "$(site_figure "$1") $2"; }
 
@@ -47,7 +47,7 @@ figure_is() { is "$(site_figure "$1") $2"; }
 load_in_background() {
   touch "$scratch/loading"
   while [ -e "$scratch/loading" ]; do
-    "$bin/kvbench" --json --no-load --bucket shop --site eu --workload mixed --keys 200 --rate 200 --warm-up 0 --duration 2 ||
+    "$bin/kvbench" --json --no-load --bucket shop --site eu --workload mixed --keys 200 --rate 200 --warm-up 0.1 --duration 2 ||
       echo '{"errors":1}'
   done >"$scratch/load" &
 }
@@ -59,8 +59,8 @@ add_site() {
   quietly kvctl bucket set '' --scope local
   quietly kvctl bucket create shop --scope local
   quietly kvctl bucket create stock --scope local
-  quietly "$bin/kvbench" --bucket shop --workload get --keys 200 --rate 10 --warm-up 0 --duration 0.1
-  quietly "$bin/kvbench" --bucket stock --workload get --keys "$keys" --value-size "$value_bytes" --rate 10 --warm-up 0 --duration 0.1
+  quietly "$bin/kvbench" --bucket shop --workload get --keys 200 --rate 10 --warm-up 0.1 --duration 0.1
+  quietly "$bin/kvbench" --bucket stock --workload get --keys "$keys" --value-size "$value_bytes" --rate 10 --warm-up 0.1 --duration 0.1
   quietly kvctl wait converged
   load_in_background
   for name in n4 n5 n6; do
@@ -93,9 +93,9 @@ show_round_trip() {
   two down
   two start n1 n2 n3 n4 n5 n6
   quietly kvctl wait joined
-  eventually figure_is round_trip_seconds '>= 0' || true
+  eventually figure_is round_trip_s '>= 0' || true
   local listed metric
-  listed=$(site_figure round_trip_seconds) metric=$(site_metric ringkv_site_round_trip_seconds)
+  listed=$(site_figure round_trip_s) metric=$(site_metric ringkv_site_round_trip_seconds)
   claim "the round trip to us is $(printf '%.3f s in kvctl site list, and %.3f s' "$listed" "$metric") in the metrics" \
     is "$listed >= 0.14 && $metric >= 0.14"
 }
@@ -104,9 +104,9 @@ show_round_trip() {
 
 # median_us CLUSTER get|put|SET: prints the median time of one client's requests to the nodes n1 to n3.
 median_us() {
-  local target=(--node "$(node_address "$scratch/$1/n1")" --workload "$2")
+  local target=(--node "$(node_address "$scratch/$1/n1")" --workload "$2" --warm-up 0.3)
   [ "$2" != SET ] || target=(--resp "$(node_redis_url "$scratch/$1/n1" | sed 's|^redis://||')" --workload put)
-  measure p50_us "${target[@]}" --keys 200 --connections 1 --depth 1 --warm-up 0.3 --duration 1
+  measure p50_us "${target[@]}" --keys 200 --connections 1 --depth 1 --duration 1
 }
 in_one_site() { median_us one "$1"; }
 in_two_sites() { median_us two "$1"; }
@@ -114,7 +114,7 @@ in_two_sites() { median_us two "$1"; }
 compare_speed() {
   local cluster request
   for cluster in one two; do
-    quietly "$bin/kvbench" --node "$(node_address "$scratch/$cluster/n1")" --workload get --keys 200 --warm-up 0 --duration 0.1
+    quietly "$bin/kvbench" --node "$(node_address "$scratch/$cluster/n1")" --workload get --keys 200 --warm-up 0.1 --duration 0.1
   done
   for request in get put SET; do
     compare 3 in_one_site in_two_sites "$request" || continue
@@ -138,9 +138,9 @@ cut_and_heal() {
   claim "us takes 25 increments and a delete too" eval 'count_in us && us --bucket shop del bob'
   claim "us still shows the key that eu has deleted" same milk "$(us --bucket shop get ada)"
   claim "a global put is not acknowledged" fails eu --bucket stock put global value --scope global --primary --timeout 1s
-  eventually figure_is lag_seconds '>= 2' || true
+  eventually figure_is lag_s '>= 2' || true
   local listed metric
-  listed=$(site_figure lag_seconds) metric=$(site_metric ringkv_site_lag_seconds)
+  listed=$(site_figure lag_s) metric=$(site_metric ringkv_site_lag_seconds)
   claim "the lag of us is $(printf '%.0f s in kvctl site list, and %.0f s' "$listed" "$metric") in the metrics" \
     is "$listed >= 2 && $metric >= 2"
 
@@ -148,7 +148,7 @@ cut_and_heal() {
   claim "the sites converge after the heal" quietly kvctl wait converged --timeout 2m
   claim "both count all 50 increments" same '50 50' "$(eu --bucket shop get visits) $(us --bucket shop get visits)"
   claim "neither deleted key is back in either site" none_is_back
-  claim "the lag is 0 again" eventually figure_is lag_seconds '== 0'
+  claim "the lag is 0 again" eventually figure_is lag_s '== 0'
 }
 
 # --- a lost site
