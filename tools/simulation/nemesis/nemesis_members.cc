@@ -28,6 +28,13 @@ constexpr Duration kAimRolePauseMax = milliseconds(20);
 constexpr Duration kAimPatience = seconds(20);
 constexpr Duration kOutsideMax = seconds(30);
 
+// Without the only owner in such a site, no change of the ring can end until an operator forces a ring.
+bool has_one_copy(const Ring& ring, const std::string& site) {
+  return std::any_of(ring.sites().begin(), ring.sites().end(), [&](const Ring::Site& one) {
+    return one.name == site && (one.present_copies == 1 || one.next_copies == 1);
+  });
+}
+
 // It has taken some of its new partitions over, and not all.
 bool is_halfway(const SimulatedNode* node) {
   if (!node->serving()) return false;
@@ -173,6 +180,7 @@ void Nemesis::leave_for_good() {
   if (gone_ != nullptr || ring == nullptr || ring->find_member(node.node()) == nullptr) return;
   const auto leaves = [](const Member& member) { return member.status == MemberStatus::kLeaving; };
   if (std::any_of(ring->members.begin(), ring->members.end(), leaves) || !may_take_vote(node)) return;
+  if (has_one_copy(*last_chosen(), node.site())) return;
   votes_taken_.insert(&node);
   gone_ = &node;
   if (node.running()) node.kill();
