@@ -1,0 +1,126 @@
+{{- $name := include "ringkv.name" . }}
+{{- $labels := include "ringkv.labels" (list . "node") }}
+{{- $host := print "$(POD_NAME)." (include "ringkv.podDomain" .) }}
+{{- /* Nothing in the pod template may depend on `nodes`, or scaling would restart all pods. */}}
+{{- $flags := dict
+  "name" "$(POD_NAME)"
+  "data" "/var/lib/ringkv/data"
+  "cluster-secret-file" "/etc/ringkv/secret/cluster.secret"
+  "bootstrap-expect" "3"
+  "join" (include "ringkv.firstPods" .)
+  "peer" "0.0.0.0:7400"
+  "client" "0.0.0.0:7401"
+  "resp" "0.0.0.0:7402"
+  "http" "0.0.0.0:7403"
+  "advertise-peer" (print $host ":7400")
+  "advertise-client" (print $host ":7401")
+  "tls-lifetime" "24h"
+  "tls-san" (include "ringkv.serviceNames" (list . "RINGKV_TLS_SAN"))
+  "http-host" (include "ringkv.serviceNames" (list . "RINGKV_HTTP_HOST")) }}
+{{- if .Values.zones }}
+{{- $_ := set $flags "rack" "$(POD_ZONE)" }}
+{{- end }}
+{{- $env := omit (.Values.env | default dict) "RINGKV_TLS_SAN" "RINGKV_HTTP_HOST" }}
+{{- $taken := list "POD_NAME" "POD_ZONE" "RINGKV_KEEP_LABELS" "RINGKV_BOOTSTRAP" }}
+{{- range keys $flags }}
+{{- $taken = append $taken (print "RINGKV_" (upper . | replace "-" "_")) }}
+{{- end }}
+{{- range keys $env | sortAlpha }}
+{{- if has . $taken }}
+{{- fail (printf "env.%s can't be set, because the chart decides that setting" .) }}
+{{- end }}
+{{- end -}}
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: {{ quote $name }}
+  labels: {{- $labels | nindent 4 }}
+spec:
+  replicas: {{ .Values.nodes }}
+  serviceName: {{ $name }}-peers
+  # No pod is ready before three are running.
+  podManagementPolicy: Parallel
+  updateStrategy:
+    type: RollingUpdate
+  persistentVolumeClaimRetentionPolicy:
+    whenDeleted: Retain
+    whenScaled: Retain
+  selector:
+    matchLabels: {{- $labels | nindent 6 }}
+  template:
+    metadata:
+      labels: {{- $labels | nindent 8 }}
+    spec:
+      {{- include "ringkv.podSettings" . | nindent 6 }}
+      affinity:
+        podAntiAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+            - topologyKey: kubernetes.io/hostname
+              labelSelector:
+                matchLabels: {{- $labels | nindent 18 }}
+      {{- if .Values.zones }}
+      topologySpreadConstraints:
+        - topologyKey: topology.kubernetes.io/zone
+          maxSkew: 1
+          # A volume ties its pod to a zone. After scaling down, a strict rule could keep a pod from its volume forever.
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector:
+            matchLabels: {{- $labels | nindent 14 }}
+      {{- end }}
+      containers:
+        - name: kvnode
+          {{- include "ringkv.containerSettings" . | nindent 10 }}
+          command: [kvnode]
+          args:
+            - --keep-labels
+            {{- range $flag, $value := $flags }}
+            - --{{ $flag }}
+            - {{ quote $value }}
+            {{- end }}
+          env:
+            - name: POD_NAME
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.name
+            {{- if .Values.zones }}
+            # This is empty if the pod lacks the label, and kvnode refuses an empty --rack.
+            - name: POD_ZONE
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.labels['topology.kubernetes.io/zone']
+            {{- end }}
+            {{- range $variable, $value := $env }}
+            - name: {{ quote $variable }}
+              {{- /* toJson keeps a large number from becoming 1e+09. */}}
+              value: {{ kindIs "string" $value | ternary $value (toJson $value) | quote }}
+            {{- end }}
+          ports:
+            - {name: peer, containerPort: 7400}
+            - {name: client, containerPort: 7401}
+            - {name: resp, containerPort: 7402}
+            - {name: http, containerPort: 7403}
+          livenessProbe:
+            httpGet: {scheme: HTTPS, port: http, path: /healthz}
+            periodSeconds: 10
+            timeoutSeconds: 5
+            failureThreshold: 6
+          readinessProbe:
+            httpGet: {scheme: HTTPS, port: http, path: "/readyz?caught_up=true"}
+            periodSeconds: 2
+            timeoutSeconds: 2
+            failureThreshold: 3
+          lifecycle:
+            # The client Service needs a moment to drop a pod. kvnode then stops within 30 of the remaining 35 seconds.
+            preStop:
+              sleep: {seconds: 5}
+          {{- with .Values.resources }}
+          resources: {{- toYaml . | nindent 12 }}
+          {{- end }}
+          volumeMounts:
+            - {name: data, mountPath: /var/lib/ringkv}
+            {{- include "ringkv.secretMount" . | nindent 12 }}
+      volumes: {{- include "ringkv.secretVolume" (list . "cluster.secret") | nindent 8 }}
+  volumeClaimTemplates:
+    - metadata:
+        name: data
+      spec: {{- include "ringkv.claim" .Values.storage | nindent 8 }}
