@@ -191,6 +191,11 @@ enum class Plant : uint8_t {
   kBackUpOneSite,
   kSkipFarRounds,
   kPullFromFarAtOnce,
+  // The cluster secret
+  kTrustUnprovenSeed,
+  kReplayProof,
+  kAdmitByOldCa,
+  kStoreCaKey,
   // Idle loops
   kRestWhileBusy,
 };

@@ -2,6 +2,8 @@
 # links these objects beside ringkv gets them instead of that library's own: of a static library only that is taken
 # which is undefined still. tests/layering_test.cc knows if a file is missing here.
 set(RINGKV_PLANTED_SOURCES
+  base/security/secret_proof.cc
+  node/security/key_keeper.cc
   storage/engine/data_directory.cc
   storage/place.cc
   storage/record/record.cc

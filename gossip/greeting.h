@@ -12,6 +12,7 @@
 #include "base/ring/features.h"
 #include "base/ring/peer_state.h"
 #include "base/ring/ring_description.h"
+#include "base/security/secret_proof.h"
 #include "base/security/secret_tokens.h"
 #include "base/time.h"
 #include "ringkv/status.h"
@@ -59,6 +60,7 @@ struct PeerHello {
   Features features;
   std::string to_name;                    // of the member that is meant; release 0.1.0 doesn't send it
   std::vector<PastBoot> past_boots = {};  // latest first; empty if the greeter can't or doesn't tell
+  SecretProof secret_proof = {};          // of a node without a cluster, when it asks who is there
 };
 
 struct PeerWelcome {
@@ -76,7 +78,8 @@ struct PeerWelcome {
       boots_known;  // earlier lives of who greets, on the same disk, that it has met; latest first
   Features features;
   NodeId founder;  // whom an empty node has chosen to found the cluster (founder_choice.h); else zero
-  uint64_t retired_head = 0;  // as in PeerState; the greeter need not send the batches up to there
+  uint64_t retired_head = 0;      // as in PeerState; the greeter need not send the batches up to there
+  SecretProof secret_proof = {};  // if the greeting had a valid one
 };
 
 // Who it is, of one that greets as `self`; the rest is for each greeting to say.
@@ -115,6 +118,11 @@ struct JoinRequest {
   // Each of these two is empty if it was not given. Older members would skip them (kLabelledJoinOffset).
   std::string site = {};
   std::string host = {};
+  SecretProof secret_proof = {};      // in place of a join token
+  std::string proven_authority = {};  // not sent: the CA with whose key the receiver found that proof signed
+  // In a member's place, the joiner accepts that member's rack, host and weight. An older member skips this
+  // field, and refuses a difference as it always has.
+  bool keep_labels = false;
 };
 
 // A joiner with a site or a host label adds this to its protocol version, so that a member without
@@ -124,10 +132,11 @@ inline constexpr uint32_t kLabelledJoinOffset = 1000;
 
 struct JoinAnswer {
   Status status;
-  std::string description;       // of a ring that has the joiner as a member
-  std::vector<PeerState> peers;  // where the others are
-  bool not_yet = false;          // a refusal for now: it may go on asking until it is taken in
-  std::string ca_keys = {};      // for a new member of a cluster with its own CA; see Keyring::export_keys
+  std::string description;        // of a ring that has the joiner as a member
+  std::vector<PeerState> peers;   // where the others are
+  bool not_yet = false;           // a refusal for now: it may go on asking until it is taken in
+  std::string ca_keys = {};       // for a new member of a cluster with its own CA; see Keyring::export_keys
+  SecretProof secret_proof = {};  // if the request had a valid one
 };
 
 }  // namespace ringkv

@@ -17,6 +17,7 @@
 #include "replication/coordinator/admission.h"
 #include "replication/protocol/quorum.h"
 #include "replication/protocol/ring_view.h"
+#include "replication/topology/labels.h"
 #include "replication/topology/site_warnings.h"
 
 namespace ringkv {
@@ -25,6 +26,7 @@ namespace {
 constexpr size_t kNamesShownMax = 5;
 constexpr size_t kCutLinksListedMax = 100;
 constexpr size_t kCutLinkLinesMax = 3;
+constexpr size_t kLabelLinesMax = 5;
 
 using Positions = MemberPositions;
 using CutLinks = MemberLinks;
@@ -493,6 +495,19 @@ class HealthJudge {
                         "% of its size limit; add a month or a number to the group's name"));
   }
 
+  void say_unused_labels(std::vector<std::string>& lines) const {
+    size_t count = 0;
+    for (const uint16_t member : members_where([this](uint16_t one) { return answers(one); })) {
+      for (std::string& line : label_warnings(conditions_[member].unused_labels, ring_.description(),
+                                              ring_.member(member).node)) {
+        if (++count <= kLabelLinesMax) lines.push_back(std::move(line));
+      }
+    }
+    if (count > kLabelLinesMax)
+      lines.push_back(
+          cat("in all, ", count, " labels differ from the ring's; each node's log names its own"));
+  }
+
   void say_layout(std::vector<std::string>& lines) const {
     const RingDescription& ring = ring_.description();
     const std::vector<SiteCopies> sites = site_copies(site_tables(ring), ring.members);
@@ -536,6 +551,7 @@ class HealthJudge {
     say(members_where(lacks_vote), "has no vote yet; run `kvctl wait joined` before you stop another node",
         "have no vote yet; run `kvctl wait joined` before you stop another node", lines);
     if (!ring.change) say_layout(lines);
+    say_unused_labels(lines);
     say_fullest_group(lines);
     return lines;
   }

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "base/ids.h"
+#include "base/ring/peer_state.h"
 #include "replication/ring/ring.h"
 #include "ringkv/admin_reports.h"
 
@@ -22,6 +23,7 @@ struct MemberCondition {
   bool is_down = false;                  // it was already known to be unreachable
   bool is_forgetful = false;             // it was restored from an older copy (gossip/older_copy.h)
   bool never_started = false;            // it was admitted, and has not come up
+  UnusedLabels unused_labels = {};
 };
 
 // The settings of the node asked that decide whether it takes a put.

@@ -138,15 +138,31 @@ Status check_bootstrap_expect(const Options& options) {
                               expected - 1, " other nodes in --join, which has ", options.join.size()));
 }
 
+Status check_label_option(std::string_view label, const std::optional<std::string>& name) {
+  if (!name) return {};
+  const Status status = check_name(label, *name);
+  if (!name->empty()) return status;
+  return status.with_message(
+      cat(status.message(), ". --", label, " (Options::", label,
+          ") is set but empty. If it comes from a variable or a zone label, check that this has a value. "
+          "Otherwise leave the setting out"));
+}
+
+// Every start checks these, because `keep_labels` must not hide a label that is missing or malformed.
+Status check_label_options(const Options& options) {
+  if (Status status = check_label_option("rack", options.rack); !status.ok()) return status;
+  if (Status status = check_label_option("site", options.site); !status.ok()) return status;
+  if (Status status = check_label_option("host", options.host); !status.ok()) return status;
+  if (options.weight && !(*options.weight > 0 && *options.weight <= 100))
+    return invalid_argument(cat("weight must be above 0 and at most 100, not ", *options.weight));
+  return {};
+}
+
 // What stands against a first start with these options.
 Status check_first_start(const std::string& directory, const Options& options) {
   if (options.bootstrap && !options.join.empty())
     return invalid_argument("--bootstrap creates a cluster and --join joins one: give only one of them");
   if (Status status = check_security_of_first_start(options); !status.ok()) return status;
-  if (Status status = options.site ? check_name("site", *options.site) : Status(); !status.ok())
-    return status;
-  if (Status status = options.host ? check_name("host", *options.host) : Status(); !status.ok())
-    return status;
   if (options.bootstrap || (options.bootstrap_expect && options.join.empty())) return {};
   if (options.join.empty()) {
     return invalid_argument(
@@ -162,13 +178,13 @@ Status check_first_start(const std::string& directory, const Options& options) {
     if (const Result<HostPort> address = host_port_from(seed); !address.ok())
       return invalid_argument(cat("--join: ", address.status().message()));
   }
-  if (Status status = check_name("rack", options.rack.value_or(Founding().rack)); !status.ok()) return status;
   return {};
 }
 
 // At the first start the identity is drawn; later it is what the directory says. One that never became a
 // member, under another name, is drawn anew.
 Result<Identity> identity_of(DataDirectory& directory, const Options& options, Random& random) {
+  if (Status status = check_label_options(options); !status.ok()) return status;
   const bool renamed = !options.name.empty() && options.name != directory.identity().name;
   if (directory.has_identity() && directory.identity().cluster) {
     if (!renamed) return directory.identity();
@@ -462,7 +478,8 @@ class Peer final : public Db, private LoopHandler {
             .labels = {.rack = options.rack,
                        .weight = options.weight,
                        .site = options.site,
-                       .host = options.host},
+                       .host = options.host,
+                       .keep = options.keep_labels},
             .auto_remove_after = options.auto_remove_after,
             .enable_faults = options.enable_faults,
             .release = cat(version(), "+", commit()),

@@ -59,7 +59,11 @@ ClusterStatus HealthCheck::judge(const Reports& reports, const std::vector<std::
     condition.never_started = info.never_started;
     if (const auto report = reports.find(node); report != reports.end() && !condition.is_down)
       condition.report = report->second;
-    if (const PeerState* state = member_.states().find(node)) condition.is_forgetful = state->forgetful;
+    if (const PeerState* state = member_.states().find(node)) {
+      condition.is_forgetful = state->forgetful;
+      condition.unused_labels = state->unused_labels;
+    }
+    if (node == member_.self()) condition.unused_labels = member_.own_state().unused_labels;
     info.stale = !condition.report;
   }
   status.health = judge_health(

@@ -92,8 +92,12 @@ Result<std::unique_ptr<TlsKeyring>> HostSecurity::open_keyring(const Options& op
                      if (certificate_events_.size() < kCertificateEventsMax)
                        certificate_events_.push_back(std::move(event));
                    }};
-  if (!uses_own_pki(options))
-    return open_own_ca_keyring(std::move(host), {http_hosts_of(options), options.tls_lifetime});
+  if (!uses_own_pki(options)) {
+    const std::string& secret = options.cluster_secret_file;
+    return open_own_ca_keyring(std::move(host),
+                               {http_hosts_of(options), options.tls_lifetime,
+                                secret.empty() ? std::filesystem::path() : absolute_path(secret)});
+  }
   if (!options.tls_san.empty())
     log_.warning("tls", "--tls-san does not change the certificate of --tls-cert");
   const bool is_advertised = !options.advertised_client_address.empty();

@@ -139,7 +139,8 @@ void Node::join(const Address& first_seed) {
                                                                   .features = settings_.features,
                                                                   .token = security_.join_secret().token,
                                                                   .site = settings_.founding.site,
-                                                                  .host = settings_.founding.host},
+                                                                  .host = settings_.founding.host,
+                                                                  .keep_labels = settings_.labels.keep},
                                                       .seeds = std::move(seeds),
                                                       .patience = settings_.join_timeout},
                                      [this](JoinAnswer answer) { on_joined(std::move(answer)); });
@@ -243,7 +244,8 @@ Status Node::enter_cluster(OpenedStore& opened) {
                                  .known_boots = opened.recovered.known_boots,
                                  .auto_remove_after = settings_.auto_remove_after,
                                  .release = settings_.release,
-                                 .last_backup_ms = opened.last_backup_ms};
+                                 .last_backup_ms = opened.last_backup_ms,
+                                 .labels = settings_.labels};
   life_ = std::make_unique<Life>(environment_, identity_.node, settings_.life, std::move(opened),
                                  life_callbacks());
   traffic_ = std::make_unique<PeerTraffic>(
@@ -329,6 +331,8 @@ void Node::on_greeted(Status status) {
   }
   greeted_ = true;
   traffic_->start_serving_reads();
+  life_->catch_up().start(environment_.clock.now());
+  warn_of_labels();
   environment_.log.info("node",
                         cat("serving: ringkv ", settings_.release, ", cluster ", hex(identity_.cluster.value),
                             ", peer ", address_or_none(settings_.peer_address), ", client ",
@@ -337,12 +341,16 @@ void Node::on_greeted(Status status) {
   if (ready_) std::exchange(ready_, nullptr)({});
 }
 
-// A plan has changed them under a node that runs, and runs on; its next start would be refused.
+// The labels differ if the node keeps the ring's, or if a plan has changed them while it runs.
 void Node::warn_of_labels() {
   if (!greeted_) return;
-  const Status status = check_labels(settings_.labels, life_->ring().description(), identity_.node);
-  if (std::exchange(labels_warned_, status.message()) != status.message() && !status.ok())
-    environment_.log.warning("node", cat("the next start would be refused: ", status.message()));
+  const RingDescription& ring = life_->ring().description();
+  std::vector<std::string> lines =
+      label_warnings(unused_labels(settings_.labels, ring, identity_.node), ring, identity_.node);
+  if (const Status status = check_labels(settings_.labels, ring, identity_.node); !status.ok())
+    lines.push_back(cat("the next start would be refused: ", status.message()));
+  if (std::exchange(labels_warned_, lines) == lines) return;
+  for (const std::string& line : lines) environment_.log.warning("node", line);
 }
 
 void Node::fail_start(Status status) {
@@ -520,6 +528,7 @@ Monitor::Sources Node::monitor_sources() {
                                  .why_not_ready = why_not_ready(),
                                  .is_out_of_space = recovery_.is_out_of_space()};
               },
+          .why_not_caught_up = [this] { return life_->catch_up().ask(); },
           .lasting_statistics =
               [this] {
                 Metrics metrics;

@@ -190,7 +190,7 @@ class Node final : public LoopHandler, public RequestService, private PeerRecept
   bool failing_ = false;                    // the life has failed and waits to be replaced
   Status ended_;  // why it never serves again: no member any more, or its start failed
   std::vector<PeerState> joined_peers_;
-  std::string labels_warned_;  // what was last said of them
+  std::vector<std::string> labels_warned_;  // what was last said of them
   std::function<void(Status)> ready_;
   Boot next_boot_;
   bool opening_ = false;

@@ -55,7 +55,8 @@ bool uses_own_pki(const Options& options) {
 }
 
 bool asks_for_tls(const Options& options) {
-  return options.tls || !options.join_token.empty() || uses_own_pki(options);
+  return options.tls || !options.join_token.empty() || !options.cluster_secret_file.empty() ||
+         uses_own_pki(options);
 }
 
 Status check_security_options(const Options& options) {
@@ -65,10 +66,16 @@ Status check_security_options(const Options& options) {
             kTlsLifetimeMax.count(), " days"));
   }
   if (Status status = check_tls_sans(options); !status.ok()) return status;
+  if (!options.cluster_secret_file.empty() && (uses_own_pki(options) || !options.join_token.empty())) {
+    return invalid_argument(cat("--cluster-secret-file (Options::cluster_secret_file) replaces ",
+                                uses_own_pki(options) ? "your own PKI" : "the join token",
+                                ": give only one of them"));
+  }
   return uses_own_pki(options) ? check_pki_options(options) : Status();
 }
 
 Status check_security_of_first_start(const Options& options) {
+  if (!options.cluster_secret_file.empty()) return {};
   if (!options.join_token.empty()) {
     if (options.bootstrap)
       return invalid_argument(
@@ -82,15 +89,16 @@ Status check_security_of_first_start(const Options& options) {
   }
   if (options.bootstrap_expect && asks_for_tls(options)) {
     return invalid_argument(
-        "--bootstrap-expect can't found a cluster with TLS, because empty nodes can't prove who they are: "
-        "start "
+        "--bootstrap-expect can't found a cluster with TLS unless the empty nodes can prove who they are: "
+        "give each the --cluster-secret-file that `kvctl secret create` writes. Or start "
         "one node with --tls --bootstrap, and give the others its join token with --join-token-file");
   }
   if (options.require_tls && !(options.bootstrap && asks_for_tls(options))) {
     return invalid_argument(
         "this node must use TLS (Options::require_tls, which kvnode sets for an address that is not "
         "loopback): "
-        "found a cluster with --tls --bootstrap, or join one with --join-token-file. On a trusted network, "
+        "give it --cluster-secret-file, found a cluster with --tls --bootstrap, or join one with "
+        "--join-token-file. On a trusted network, "
         "--insecure-network allows plain connections");
   }
   return {};

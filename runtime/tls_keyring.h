@@ -97,6 +97,7 @@ struct OwnCaSettings {
   // For the certificate, beside localhost, 127.0.0.1 and ::1. Hosts that don't fit a certificate are skipped.
   std::vector<std::string> hosts;
   std::chrono::milliseconds lifetime;
+  std::filesystem::path cluster_secret_file = {};  // It is read again whenever it changes.
 };
 
 // Makes the node's key if the directory has none, and issues a certificate. A file that can't be used is

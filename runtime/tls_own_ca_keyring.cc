@@ -8,6 +8,8 @@
 // Each file is replaced atomically, and a crash between two of them does no harm. Keys are matched to
 // certificates by their content. A key leaves ca.key before its CA leaves ca.crt, so it is never mistaken for
 // one that has yet to be listed.
+//
+// With a cluster secret there is no ca.key. The keys of the CAs are then only in memory.
 #include <algorithm>
 #include <optional>
 #include <utility>
@@ -15,6 +17,7 @@
 #include "base/text.h"
 #include "runtime/private_files.h"
 #include "runtime/tls_certificate.h"
+#include "runtime/tls_cluster_secret.h"
 #include "runtime/tls_issuer.h"
 #include "runtime/tls_keyring.h"
 #include "runtime/tls_names.h"
@@ -30,6 +33,7 @@ constexpr const char* kCaCertificateFile = "tls/ca.crt";
 
 constexpr size_t kUnlistedKeysMax = 4;
 constexpr Duration kSaveAgainAfter = std::chrono::seconds(10);
+constexpr Duration kLookAtSecretEvery = std::chrono::seconds(2);
 
 using PrivateKeys = std::vector<PrivateKey>;
 
@@ -65,14 +69,22 @@ Result<PrivateKeys> only_ecdsa(Result<PrivateKeys> keys, std::string_view source
   return keys;
 }
 
+size_t digest_of_secret(const Result<std::string>& text) {
+  return std::hash<std::string>()(text.ok() ? *text : text.status().message());
+}
+
 class OwnCaKeyring final : public TlsKeyring {
  public:
   OwnCaKeyring(KeyringHost host, const OwnCaSettings& settings)
       : TlsKeyring(std::move(host)),
         hosts_(hosts_for_certificate(settings.hosts)),
-        lifetime_ms_(static_cast<uint64_t>(settings.lifetime.count())) {}
+        lifetime_ms_(static_cast<uint64_t>(settings.lifetime.count())),
+        secret_file_(settings.cluster_secret_file) {}
 
   Status open() {
+    if (!secret_file_.empty()) {
+      if (Status status = take_secret(read_secret_file(secret_file_)); !status.ok()) return status;
+    }
     if (Status status = load_keys(); !status.ok()) return status;
     if (may_exist(path_of(kCaCertificateFile))) {
       Result<Certificates> listed = read_certificates(path_of(kCaCertificateFile));
@@ -118,7 +130,7 @@ class OwnCaKeyring final : public TlsKeyring {
 
   bool has_key_of(const std::string& certificate) const override {
     const Certificate authority = decoded_authority(certificate);
-    return authority != nullptr && key_for(authority, ca_keys_) != nullptr;
+    return authority != nullptr && key_of(authority) != nullptr;
   }
 
   Validity validity_of(const std::string& certificate) const override {
@@ -133,7 +145,7 @@ class OwnCaKeyring final : public TlsKeyring {
   }
 
   Status import_keys(std::string_view pem) override {
-    if (pem.empty()) return {};
+    if (pem.empty() || !secret_file_.empty()) return {};
     constexpr std::string_view kSource = "the other member's answer";
     const Result<PrivateKeys> offered = only_ecdsa(keys_from_pem(pem, kSource), kSource);
     if (!offered.ok()) return offered.status();
@@ -149,6 +161,25 @@ class OwnCaKeyring final : public TlsKeyring {
     return {};
   }
 
+  std::vector<std::string> secret_authorities() const override { return secret_texts_; }
+  std::vector<FoundingToken> secret_tokens() const override { return secret_.tokens; }
+
+  std::string sign(const std::string& authority, std::string_view text) const override {
+    const Issuer* issuer = secret_issuer(authority);
+    return issuer == nullptr ? std::string() : signature_of(text, issuer->key);
+  }
+
+  bool is_signed_by(const std::string& authority, std::string_view text,
+                    std::string_view signature) const override {
+    const Issuer* issuer = secret_issuer(authority);
+    const Certificate signer = issuer == nullptr ? decoded_authority(authority) : issuer->certificate;
+    return signer != nullptr && is_signature_of(signature, text, signer);
+  }
+
+  Status reload() override {
+    return secret_file_.empty() ? Status() : reload_secret(read_secret_file(secret_file_));
+  }
+
   Status erase() override {
     is_erased_ = true;
     ca_keys_.clear();
@@ -160,6 +191,7 @@ class OwnCaKeyring final : public TlsKeyring {
 
   void on_tick(Time now) override {
     if (is_erased_) return;
+    look_at_secret(now);
     const bool renews = is_due();
     if (renews) {
       if (Status status = issue(); !status.ok()) host().log.error("tls", status.message());
@@ -180,6 +212,59 @@ class OwnCaKeyring final : public TlsKeyring {
     return decoded.ok() ? decoded->front() : nullptr;
   }
 
+  const Issuer* secret_issuer(const std::string& authority) const {
+    const auto found = std::find(secret_texts_.begin(), secret_texts_.end(), authority);
+    return found == secret_texts_.end()
+               ? nullptr
+               : &secret_.authorities[static_cast<size_t>(found - secret_texts_.begin())];
+  }
+
+  PrivateKey key_of(const Certificate& authority) const {
+    for (const Issuer& issuer : secret_.authorities) {
+      if (is_key_of(issuer.key, authority)) return issuer.key;
+    }
+    return key_for(authority, ca_keys_);
+  }
+
+  Status take_secret(const Result<std::string>& text) {
+    tried_secret_ = digest_of_secret(text);
+    if (!text.ok()) return text.status().with_message("--cluster-secret-file: " + text.status().message());
+    Result<ClusterSecret> secret =
+        cluster_secret_from(*text, "--cluster-secret-file " + secret_file_.string());
+    if (!secret.ok()) return secret.status();
+    secret_ = *std::move(secret);
+    secret_texts_.clear();
+    for (const Certificate& certificate : secret_.certificates())
+      secret_texts_.push_back(pem_of(Certificates{certificate}));
+    return {};
+  }
+
+  // After a failure the former secret stays in use.
+  Status reload_secret(const Result<std::string>& text) {
+    Status status = take_secret(text);
+    if (status.ok()) status = follow_first_authority();
+    if (!status.ok()) {
+      report_failed_reload(status);
+      return status;
+    }
+    host().log.info("tls", cat("reread the cluster secret; the number of its CAs is ", secret_texts_.size()));
+    save_or_warn();
+    return {};
+  }
+
+  // The file may be on a slow network volume, so it is read off the loop.
+  void look_at_secret(Time now) {
+    if (secret_file_.empty() || now < look_at_secret_at_) return;
+    look_at_secret_at_ = Time::max();
+    const auto text = std::make_shared<Result<std::string>>(std::string());
+    host().executor.run(
+        Lane::kRead, [text, file = secret_file_] { *text = read_secret_file(file); },
+        [this, text] {
+          look_at_secret_at_ = host().clock.now() + kLookAtSecretEvery;
+          if (digest_of_secret(*text) != tried_secret_ && !is_erased_) (void)reload_secret(*text);
+        });
+  }
+
   Result<PrivateKeys> stored_keys(const char* file) const {
     if (!may_exist(path_of(file))) return PrivateKeys();
     return only_ecdsa(read_keys(path_of(file)), path_of(file).string());
@@ -197,7 +282,7 @@ class OwnCaKeyring final : public TlsKeyring {
   }
 
   std::optional<Issuer> first_authority() const {
-    const PrivateKey key = listed_.empty() ? nullptr : key_for(listed_.front(), ca_keys_);
+    const PrivateKey key = listed_.empty() ? nullptr : key_of(listed_.front());
     if (key == nullptr) return std::nullopt;
     return Issuer{key, listed_.front()};
   }
@@ -280,6 +365,12 @@ class OwnCaKeyring final : public TlsKeyring {
 
   const std::vector<std::string> hosts_;
   const uint64_t lifetime_ms_;
+  const std::filesystem::path secret_file_;
+
+  ClusterSecret secret_;
+  std::vector<std::string> secret_texts_;  // the certificates of its CAs, as PEM
+  size_t tried_secret_ = 0;                // the digest of the file as it was read last
+  Time look_at_secret_at_{};
 
   KeyAndChain own_;
   Certificates listed_;

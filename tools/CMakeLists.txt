@@ -12,10 +12,9 @@ target_compile_options(ringkv_command_line PRIVATE ${RINGKV_LITTLE_OPTIMISATION}
 ringkv_unity(ringkv_command_line APART common/processes.cc)
 
 # The files that kvctl loads and dumps. Without libcsv, kvctl can't load CSV or TSV.
-find_package(Iconv REQUIRED)
 file(GLOB formats CONFIGURE_DEPENDS formats/*.cc)
 add_library(ringkv_formats STATIC ${formats})
-target_link_libraries(ringkv_formats PUBLIC ringkv_command_line PRIVATE nlohmann_json::nlohmann_json Iconv::Iconv)
+target_link_libraries(ringkv_formats PUBLIC ringkv_command_line PRIVATE nlohmann_json::nlohmann_json)
 target_precompile_headers(ringkv_formats REUSE_FROM ringkv_headers)
 ringkv_unity(ringkv_formats)
 # The compiler is asked, because find_path could offer the system's headers to a toolchain that has its own.

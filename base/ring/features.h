@@ -50,12 +50,21 @@ inline constexpr const char* kConsistentBucketsFeature = "consistent-buckets";
 // is recorded together with typed-values and watch, because a site that is cut off could not record those.
 inline constexpr const char* kSitesFeature = "sites";
 
+// The cluster was founded from a cluster secret. It admits the nodes that prove that secret, and its members
+// neither store nor send the keys of its CAs (base/security/secret_proof.h).
+inline constexpr const char* kClusterSecretFeature = "cluster-secret";
+
 // The features of this build. A name that has been released must stay in this list for good.
 inline Features supported_features() {
-  return {kBucketDropFeature,     kConsistentBucketsFeature,
-          kOrderedBucketsFeature, kRetiredBootsFeature,
-          kSitesFeature,          kTlsFeature,
-          kTypedValuesFeature,    kVoteBatchesFeature,
+  return {kBucketDropFeature,
+          kClusterSecretFeature,
+          kConsistentBucketsFeature,
+          kOrderedBucketsFeature,
+          kRetiredBootsFeature,
+          kSitesFeature,
+          kTlsFeature,
+          kTypedValuesFeature,
+          kVoteBatchesFeature,
           kWatchFeature};
 }
 

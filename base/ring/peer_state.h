@@ -27,6 +27,16 @@ struct HintWait {
   friend bool operator==(const HintWait&, const HintWait&) = default;
 };
 
+// The labels that a node was started with, where it keeps the ring's instead (Options::keep_labels). An empty
+// or zero field means that there is no difference.
+struct UnusedLabels {
+  std::string rack = {};
+  std::string host = {};
+  double weight = 0;
+
+  friend bool operator==(const UnusedLabels&, const UnusedLabels&) = default;
+};
+
 struct PeerState {
   NodeId node;
   Boot boot;
@@ -74,6 +84,7 @@ struct PeerState {
   // floors of all its partitions have that mark.
   uint64_t retired_head = 0;
   bool closed_retired_head = false;
+  UnusedLabels unused_labels = {};  // Only warnings depend on it, so an older release may drop it.
 
   std::pair<uint64_t, uint64_t> age() const { return {generation, version}; }
   // This state was made from the node's join request, and no member has reported a start of it since.

@@ -145,6 +145,7 @@ struct RingDescription {
   const BucketDescription* find_stored_bucket(std::string_view stored) const;
   bool has_dropped(std::string_view stored) const;
   bool has_consistent_bucket() const;
+  bool has_cluster_secret() const { return features.contains(kClusterSecretFeature); }
 
   friend bool operator==(const RingDescription&, const RingDescription&) = default;
 };

@@ -33,6 +33,13 @@ struct OwnCertificate {
   Validity issuers = {};  // when all the CAs above it are valid
 };
 
+// One of the API tokens that a cluster secret gives to the cluster that it founds.
+struct FoundingToken {
+  std::string name;  // "admin", "monitor" or "backup"
+  uint64_t id = 0;
+  std::string secret_hash;
+};
+
 class Keyring {
  public:
   virtual ~Keyring() = default;
@@ -59,6 +66,19 @@ class Keyring {
   // Keeps those keys that belong to a listed CA, and ignores the others.
   virtual Status import_keys(std::string_view pem) = 0;
 
+  // ---- The cluster secret. Its CAs serve like the others, but their keys are never written or exported.
+
+  // The certificates of its CAs, oldest first. They are empty if the node has no secret.
+  virtual std::vector<std::string> secret_authorities() const { return {}; }
+  virtual std::vector<FoundingToken> secret_tokens() const { return {}; }
+  // Signs with the key of one of those CAs. The signature is empty if the secret doesn't have it.
+  virtual std::string sign(const std::string& /*authority*/, std::string_view /*text*/) const { return {}; }
+  // This needs only the certificate.
+  virtual bool is_signed_by(const std::string& /*authority*/, std::string_view /*text*/,
+                            std::string_view /*signature*/) const {
+    return false;
+  }
+
   // ---- The file join.token of the founder
 
   virtual std::string kept_join_token() const = 0;  // empty: there is no such file
@@ -68,5 +88,9 @@ class Keyring {
   // Removes the node's key and the keys of the CAs from the disk. The operator's files stay.
   virtual Status erase() = 0;
 };
+
+inline bool has_cluster_secret(const Keyring* keyring) {
+  return keyring != nullptr && !keyring->secret_authorities().empty();
+}
 
 }  // namespace ringkv

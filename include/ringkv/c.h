@@ -142,6 +142,7 @@ ringkv_code_t ringkv_options_set_rack(ringkv_options_t* options, const char* rac
 ringkv_code_t ringkv_options_set_site(ringkv_options_t* options, const char* site);
 ringkv_code_t ringkv_options_set_host(ringkv_options_t* options, const char* host);
 ringkv_code_t ringkv_options_set_weight(ringkv_options_t* options, double weight);
+ringkv_code_t ringkv_options_set_keep_labels(ringkv_options_t* options, int keep_labels);
 ringkv_code_t ringkv_options_set_peer_address(ringkv_options_t* options, const char* address);
 ringkv_code_t ringkv_options_set_client_address(ringkv_options_t* options, const char* address);
 ringkv_code_t ringkv_options_set_advertised_peer_address(ringkv_options_t* options, const char* address);
@@ -166,6 +167,7 @@ ringkv_code_t ringkv_options_set_log_queue(ringkv_options_t* options, ringkv_log
 // TLS and the audit log (docs/security.md).
 ringkv_code_t ringkv_options_set_tls(ringkv_options_t* options, int tls);
 ringkv_code_t ringkv_options_set_join_token(ringkv_options_t* options, const char* token);
+ringkv_code_t ringkv_options_set_cluster_secret_file(ringkv_options_t* options, const char* path);
 ringkv_code_t ringkv_options_add_tls_san(ringkv_options_t* options, const char* name);
 ringkv_code_t ringkv_options_set_tls_lifetime(ringkv_options_t* options, uint64_t ms);
 ringkv_code_t ringkv_options_set_tls_cert(ringkv_options_t* options, const char* path);

@@ -155,6 +155,16 @@ struct Options {
   std::optional<std::string> site = {};
   // The node's machine, by default its name. Nodes of one host don't share a key if that can be avoided.
   std::optional<std::string> host = {};
+
+  // The file cluster.secret of create_cluster_secret(). With it, `bootstrap_expect` or `bootstrap` founds a
+  // cluster that requires TLS and tokens, and nodes join that cluster without a join token. Every start needs
+  // the file.
+  std::string cluster_secret_file = {};
+
+  // If `rack`, `host` or `weight` differs from the ring's, the node starts with the ring's instead of
+  // failing. So does an empty directory that takes a member's place. The cluster's health then has a warning.
+  // A different `site` is still refused.
+  bool keep_labels = false;
 };
 
 }  // namespace ringkv

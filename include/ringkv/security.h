@@ -54,7 +54,7 @@ struct MemberTls {
   std::optional<uint64_t> starts_at_ms = {};  // its certificate
   std::optional<uint64_t> expires_at_ms = {};
   std::string domain = {};          // its --tls-domain
-  bool has_ca_keys = false;         // of all the CAs that the cluster has made
+  bool has_ca_keys = false;         // of all the cluster's CAs; with a cluster secret, of the newest
   uint64_t plain_requests = 0;      // in the last 10 minutes
   uint64_t tokenless_requests = 0;  // in the last 10 minutes
   // How long ago a plain or tokenless client last read or wrote a key there.

@@ -39,6 +39,10 @@ ringkv_code_t ringkv_options_set_join_token(ringkv_options_t* options, const cha
   return set(options, __func__, [&](auto& to) { to.join_token = text_from(token, "token"); });
 }
 
+ringkv_code_t ringkv_options_set_cluster_secret_file(ringkv_options_t* options, const char* path) {
+  return set(options, __func__, [&](auto& to) { to.cluster_secret_file = text_from(path, "path"); });
+}
+
 ringkv_code_t ringkv_options_add_tls_san(ringkv_options_t* options, const char* name) {
   return set(options, __func__, [&](auto& to) { to.tls_san.emplace_back(text_from(name, "name")); });
 }

@@ -74,6 +74,10 @@ ringkv_code_t ringkv_options_set_weight(ringkv_options_t* options, double weight
   return set(options, __func__, [&](auto& to) { to.weight = weight; });
 }
 
+ringkv_code_t ringkv_options_set_keep_labels(ringkv_options_t* options, int keep_labels) {
+  return set(options, __func__, [&](auto& to) { to.keep_labels = keep_labels != 0; });
+}
+
 ringkv_code_t ringkv_options_set_peer_address(ringkv_options_t* options, const char* address) {
   return set(options, __func__, [&](auto& to) { to.peer_address = text_from(address, "address"); });
 }

@@ -187,6 +187,7 @@ class Life final : public DataPlane {
   Coordinator& coordinator() { return coordinator_; }
   const Coordinator& coordinator() const { return coordinator_; }
   const Convergence& convergence() const { return convergence_; }
+  CatchUp& catch_up() { return convergence_.catch_up(); }
   const Registers& registers() const { return registers_; }
   const Watches& watches() const { return watches_; }
   const Subscribers& subscribers() const { return subscribers_; }

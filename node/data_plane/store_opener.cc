@@ -314,6 +314,7 @@ Result<RingDescription> found_ring(const Identity& identity, const Founding& fou
   ring.secret = founding.secret;
   ring.security = founding.security;
   if (ring.security.is_on()) ring.features.insert(kTlsFeature);
+  if (founding.has_cluster_secret) ring.features.insert(kClusterSecretFeature);
   return ring;
 }
 

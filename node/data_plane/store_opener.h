@@ -30,6 +30,7 @@ struct Founding {
   RingSecurity security = {};
   std::string site = {};  // This and the next are empty if they were not given.
   std::string host = {};
+  bool has_cluster_secret = false;
 };
 
 struct OpenedStore {

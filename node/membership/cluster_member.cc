@@ -158,6 +158,7 @@ PeerState ClusterMember::own_state() const {
   state.given_up = absences_.given_up();
   state.forgetful = is_forgetful();
   state.release = settings_.release;
+  state.unused_labels = unused_labels(settings_.labels, ring().description(), settings_.self.node);
   state.last_backup_ms = last_backup_ms_;
   return state;
 }

@@ -35,6 +35,7 @@
 #include "node/membership/vote_gate.h"
 #include "node/peer/peer_links.h"
 #include "replication/topology/absences.h"
+#include "replication/topology/labels.h"
 #include "replication/topology/ring_driver.h"
 #include "replication/topology/ring_features.h"
 
@@ -54,6 +55,7 @@ class ClusterMember final : private ClusterGreetings::Observer {
     Duration auto_remove_after{};   // zero: it gives up nobody
     std::string release;            // the version that it reports
     uint64_t last_backup_ms = 0;    // as found on disk
+    LabelsGiven labels = {};
   };
   struct Callbacks {
     std::function<void()> on_ring;                 // another ring holds

@@ -151,7 +151,7 @@ Status check_joiners_host(const Member& joiner, std::vector<Member> members) {
 }
 
 Applicant applicant_of(const JoinRequest& request) {
-  return {request.name, request.disk, request.proved, request.token};
+  return {request.name, request.disk, request.proved, request.token, request.proven_authority};
 }
 
 PeerState state_of(const JoinRequest& request, NodeId node) {
@@ -375,9 +375,11 @@ void Newcomers::take_place(const JoinRequest& request, const ringkv::Member& mem
   const auto ask = [this, alive = alive_, request, answer, in_use, member](const Result<PeerWelcome>& found) {
     if (!*alive) return;
     if (found.ok() && found->node == member.node) return answer(refusal(in_use));
-    if (Status status = check_same_site_and_host(member, request.site, request.host); !status.ok())
+    if (Status status =
+            check_same_site_and_host(member, request.site, request.keep_labels ? "" : request.host);
+        !status.ok())
       return answer(refusal(std::move(status)));
-    if (member.rack != request.rack || member.weight != request.weight) {
+    if (!request.keep_labels && (member.rack != request.rack || member.weight != request.weight)) {
       return answer(refusal(invalid_argument(cat(
           "member ", member.name, " is in rack ", member.rack, " with weight ", member.weight,
           ", but the joining node has the same name with rack ", request.rack, " and weight ", request.weight,

@@ -109,7 +109,7 @@ Monitor::Monitor(Sources sources, HttpRoutes& routes)
   routes.add({.method = "GET",
               .path = "/readyz",
               .role = Role::kNone,
-              .parameters = {"quorum"},
+              .parameters = {"quorum", "caught_up"},
               .handle = [this](const HttpCallPtr& call) { serve_readiness(call); }});
   routes.add({.method = "GET",
               .path = "/metrics",
@@ -125,13 +125,18 @@ Monitor::Monitor(Sources sources, HttpRoutes& routes)
 
 void Monitor::serve_readiness(const HttpCallPtr& call) {
   const bool wants_quorum = call->parameters.flag("quorum");
+  const bool wants_caught_up = call->parameters.flag("caught_up");
   if (call->failed(call->parameters.status())) return;
-  if (const std::string why = sources_.node().why_not_ready; !why.empty())
-    return call->respond(readiness_response({why}));
-  if (!wants_quorum) return call->respond(readiness_response({}));
+  const std::vector<std::string> reasons = why_not_ready(wants_caught_up);
+  if (!reasons.empty() || !wants_quorum) return call->respond(readiness_response(reasons));
   // A probe has no role, and learns only the reasons from the status.
   call->caller = report_gatherer();
   quorum_response_.serve(call);
+}
+
+std::vector<std::string> Monitor::why_not_ready(bool wants_caught_up) {
+  if (std::string why = sources_.node().why_not_ready; !why.empty()) return {std::move(why)};
+  return wants_caught_up ? sources_.why_not_caught_up() : std::vector<std::string>();
 }
 
 Metrics Monitor::metrics() {

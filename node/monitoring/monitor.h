@@ -5,6 +5,8 @@
 #pragma once
 
 #include <functional>
+#include <string>
+#include <vector>
 
 #include "base/requests/admin_requests.h"
 #include "base/statistics/metrics.h"
@@ -23,7 +25,8 @@ class Monitor {
     const Clock& clock;
     const RequestCounts& requests;
     std::function<NodeSight()> node;
-    std::function<Statistics()> lasting_statistics;  // of the node's parts that outlive a boot
+    std::function<std::vector<std::string>()> why_not_caught_up;  // It is only called while the node serves.
+    std::function<Statistics()> lasting_statistics;               // of the node's parts that outlive a boot
     std::function<void(Metrics&)> add_host_metrics;  // of the process and its event loop; may be empty
   };
 
@@ -37,6 +40,9 @@ class Monitor {
 
   Metrics metrics();
   HistoryReport history();
+  // Returns the reasons for which /readyz refuses, apart from those of a quorum. It is empty if the node is
+  // ready.
+  std::vector<std::string> why_not_ready(bool wants_caught_up);
 
  private:
   void serve_readiness(const HttpCallPtr& call);

@@ -125,8 +125,12 @@ bool PeerDoor::on_hello(ConnectionId id, Connection& connection, const PeerHello
     return false;
   }
   connection.state = Judged{who, clock_.now() + kJudgeWithin};
+  const bool has_secret = !guard_.authority_proved_by_asker(connection.proved, hello.secret_proof).empty();
+  const SecretProof proof =
+      has_secret ? guard_.secret_proof(ProofRole::kAnswerer, connection.proved) : SecretProof();
   reception_.on_hello(
-      hello, [this, alive = std::weak_ptr<bool>(alive_), id, who](const Result<PeerWelcome>& answer) {
+      hello, [this, alive = std::weak_ptr<bool>(alive_), id, who, proof](Result<PeerWelcome> answer) {
+        if (answer.ok()) answer->secret_proof = proof;
         if (!alive.expired()) answer_hello(id, who, answer);
       });
   return find(id) != nullptr;
@@ -188,8 +192,13 @@ bool PeerDoor::on_join(ConnectionId id, Connection& connection, JoinRequest requ
   }
   request.proved = connection.proved;
   request.from = connection.from;
+  request.proven_authority = guard_.authority_proved_by_asker(connection.proved, request.secret_proof);
+  const SecretProof proof = request.proven_authority.empty()
+                                ? SecretProof()
+                                : guard_.secret_proof(ProofRole::kAnswerer, connection.proved);
   connection.state = Joining{clock_.now() + kJoinWithin};
-  reception_.on_join(request, [this, alive = std::weak_ptr<bool>(alive_), id](const JoinAnswer& answer) {
+  reception_.on_join(request, [this, alive = std::weak_ptr<bool>(alive_), id, proof](JoinAnswer answer) {
+    answer.secret_proof = proof;
     if (!alive.expired()) answer_join(id, answer);
   });
   return find(id) != nullptr;

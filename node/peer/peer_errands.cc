@@ -31,12 +31,15 @@ PeerErrands::PeerErrands(Transport& transport, const PeerFaults& faults, PeerCod
 
 bool PeerErrands::needs_tls(const Question& question) const {
   if (const auto* identify = std::get_if<Identify>(&question))
-    return guard_.demands_proof() || identify->encrypted || !identify->key.empty();
+    return guard_.demands_proof() || guard_.asks_with_secret() || identify->encrypted ||
+           !identify->key.empty();
   return std::holds_alternative<Handshake>(question) || guard_.joins_by_tls();
 }
 
 Status PeerErrands::check_prover(const Errand& errand, const PeerWelcome& welcome) const {
   const std::string& key = std::get<Identify>(errand.question).key;
+  if (Status status = guard_.check_answer_proves_secret(errand.proved, welcome.secret_proof); !status.ok())
+    return status;
   if (key.empty()) return guard_.check_answer(welcome.node, errand.proved);
   return errand.proved.name == key ? Status() : unavailable("the node that answers has another key");
 }
@@ -74,8 +77,13 @@ void PeerErrands::on_connected(ConnectionId connection, const VerifiedIdentity& 
   if (errand == errands_.end()) return;
   errand->by = now + errand->patience;
   errand->proved = proved;
-  if (const auto* identify = std::get_if<Identify>(&errand->question))
+  const SecretProof proof =
+      guard_.asks_with_secret() ? guard_.secret_proof(ProofRole::kAsker, proved) : SecretProof();
+  if (auto* join = std::get_if<Join>(&errand->question)) join->request.secret_proof = proof;
+  if (auto* identify = std::get_if<Identify>(&errand->question)) {
+    identify->hello.secret_proof = proof;
     return codec_.encode(identify->hello, transport_.output(connection));
+  }
   if (std::holds_alternative<Handshake>(errand->question))
     return std::get<Handshake>(take(errand).question).done(proved);
   const Status seed = guard_.check_seed(proved);
@@ -124,6 +132,15 @@ void PeerErrands::on_frame(Errand& errand, const Frame& frame) {
     return;
   }
   Result<JoinAnswer> answer = codec_.decode_join_answer(frame, std::move(errand.parts));
+  // Even a refusal needs the proof, because it would end this node's start.
+  const Status proof =
+      guard_.check_answer_proves_secret(errand.proved, answer.ok() ? answer->secret_proof : SecretProof());
+  if (!proof.ok()) {
+    const Status& said = answer.ok() ? answer->status : answer.status();
+    return fail(connection, said.ok() ? proof
+                                      : proof.with_message(
+                                            cat(proof.message(), ", and says: ", escaped(said.message()))));
+  }
   Errand done = take(find(connection));
   std::get<Join>(done.question).done(answer.ok() ? std::move(*answer) : JoinAnswer{answer.status(), {}, {}});
 }

@@ -40,6 +40,10 @@ bool PeerGuard::is_told_to_use_tls(const Status& answer) const {
 Status PeerGuard::check_greeting(const PeerHello& hello, const Remote& from) const {
   const RingDescription* ring = secure_ring();
   if (ring == nullptr || planted(Plant::kTrustUnprovenGreeting)) return {};
+  // Such a greeting only asks who is there. Its connection ends with the answer.
+  if (!hello.cluster && hello.channel == PeerChannel::kIdentify &&
+      !authority_proved_by_asker(from.identity, hello.secret_proof).empty())
+    return {};
   const Status proof = check_proof_of_node(*ring, hello.node, from.identity);
   if (proof.ok()) return {};
   Status refusal = refusal_of(hello, from.identity, proof);
@@ -54,6 +58,8 @@ Status PeerGuard::check_greeting(const PeerHello& hello, const Remote& from) con
 
 Status PeerGuard::refusal_of(const PeerHello& hello, const VerifiedIdentity& proved,
                              const Status& why) const {
+  if (!hello.cluster && secure_ring()->has_cluster_secret())
+    return forbidden(cat("a new node must prove this cluster's secret: ", kClusterSecretAdvice));
   if (!hello.cluster)
     return forbidden("this cluster uses TLS, so a new node needs a join token: see `kvctl join-token create`")
         .with_reason(StatusReason::kJoinToken);
@@ -94,7 +100,7 @@ bool PeerGuard::still_proves(NodeId node, const VerifiedIdentity& proved) const 
 }
 
 Status PeerGuard::check_seed(const VerifiedIdentity& proved) const {
-  if (!joins_by_tls() || planted(Plant::kSendJoinSecretUnchecked)) return {};
+  if (settings_.join_root.empty() || planted(Plant::kSendJoinSecretUnchecked)) return {};
   // Another joiner may be among the seeds, so this is no reason to give up.
   if (proved.roots.empty() && settings_.domain.empty())
     return unavailable(
@@ -115,6 +121,32 @@ Status PeerGuard::check_seed(const VerifiedIdentity& proved) const {
   return forbidden(cat("that node's certificate has no DNS name in --tls-domain ", settings_.domain,
                        ", so the join token was not sent"))
       .with_reason(StatusReason::kJoinToken);
+}
+
+bool PeerGuard::asks_with_secret() const { return settings_.secret != nullptr && !settings_.self().cluster; }
+
+SecretProof PeerGuard::secret_proof(ProofRole own_role, const VerifiedIdentity& other) const {
+  return settings_.secret == nullptr ? SecretProof() : make_secret_proof(*settings_.secret, own_role, other);
+}
+
+std::string PeerGuard::authority_proved_by_asker(const VerifiedIdentity& asker,
+                                                 const SecretProof& proof) const {
+  if (settings_.secret == nullptr || proof.empty()) return {};
+  std::vector<std::string> authorities = settings_.secret->secret_authorities();
+  if (const RingDescription* ring = settings_.ring(); ring != nullptr && !planted(Plant::kAdmitByOldCa)) {
+    if (!ring->has_cluster_secret() || ring->security.authorities.empty()) return {};
+    authorities = {ring->security.authorities.front().certificate};
+  }
+  return proven_authority(*settings_.secret, authorities, ProofRole::kAsker, asker, proof);
+}
+
+Status PeerGuard::check_answer_proves_secret(const VerifiedIdentity& answerer,
+                                             const SecretProof& proof) const {
+  if (!asks_with_secret() || planted(Plant::kTrustUnprovenSeed)) return {};
+  const Keyring& keyring = *settings_.secret;
+  if (!proven_authority(keyring, keyring.secret_authorities(), ProofRole::kAnswerer, answerer, proof).empty())
+    return {};
+  return unavailable("it has not proved that it has the same cluster secret");
 }
 
 }  // namespace ringkv

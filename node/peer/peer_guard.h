@@ -28,6 +28,7 @@ class PeerGuard {
     std::string join_root = {};
     std::string domain = {};
     bool has_key = false;
+    const Keyring* secret = nullptr;  // the node's keyring, if it has a cluster secret
   };
 
   explicit PeerGuard(Settings settings) : settings_(std::move(settings)) {}
@@ -35,7 +36,7 @@ class PeerGuard {
   static const PeerGuard& none();
 
   bool demands_proof() const { return secure_ring() != nullptr; }
-  bool joins_by_tls() const { return !settings_.join_root.empty(); }
+  bool joins_by_tls() const { return !settings_.join_root.empty() || settings_.secret != nullptr; }
 
   // Whether this answer to a greeting shows that the cluster has enabled TLS, and the node can follow.
   bool is_told_to_use_tls(const Status& answer) const;
@@ -51,6 +52,17 @@ class PeerGuard {
   bool still_proves(NodeId node, const VerifiedIdentity& proved) const;
   // Whether a joiner may send its secret to that node. FORBIDDEN: the node belongs to another cluster.
   Status check_seed(const VerifiedIdentity& proved) const;
+
+  // ---- The cluster secret (base/security/secret_proof.h)
+
+  // True if this node has the secret and no cluster. It then heeds only answers that prove the secret.
+  bool asks_with_secret() const;
+  SecretProof secret_proof(ProofRole own_role, const VerifiedIdentity& other) const;
+  // Returns the CA that an asker has proved, or an empty text. For a member, only the CA that issues the
+  // certificates counts.
+  std::string authority_proved_by_asker(const VerifiedIdentity& asker, const SecretProof& proof) const;
+  // An error is UNAVAILABLE, because the node at that address may yet be replaced by the right one.
+  Status check_answer_proves_secret(const VerifiedIdentity& answerer, const SecretProof& proof) const;
 
  private:
   const RingDescription* secure_ring() const;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/plants.h"
 #include "base/text.h"
 #include "replication/topology/ring_keys.h"
 
@@ -19,6 +20,10 @@ bool has_all_ca_keys(const Keyring& keyring, const RingSecurity& security) {
   return std::all_of(
       security.authorities.begin(), security.authorities.end(),
       [&keyring](const Authority& authority) { return keyring.has_key_of(authority.certificate); });
+}
+
+bool shares_ca_keys(const RingDescription& ring) {
+  return !ring.has_cluster_secret() || planted(Plant::kStoreCaKey);
 }
 
 KeyKeeper::KeyKeeper(Environment& environment, Doors& doors, Life& life, ClusterMember& member,
@@ -62,7 +67,8 @@ void KeyKeeper::on_tick(Time now) {
     follows_ring_ = status.ok();
     report(status);
   }
-  if (follows_ring_ && !fetching_ && !has_all_ca_keys(keyring_, ring().security)) fetch_ca_keys();
+  if (follows_ring_ && !fetching_ && shares_ca_keys(ring()) && !has_all_ca_keys(keyring_, ring().security))
+    fetch_ca_keys();
   remove_void_join_token();
   record_renewal(now);
 }

@@ -19,6 +19,9 @@ namespace ringkv {
 
 bool has_all_ca_keys(const Keyring& keyring, const RingSecurity& security);
 
+// False if every member reads the keys of the CAs from the cluster secret.
+bool shares_ca_keys(const RingDescription& ring);
+
 class KeyKeeper {
  public:
   KeyKeeper(Environment& environment, Doors& doors, Life& life, ClusterMember& member, Keyring& keyring,

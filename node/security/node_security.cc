@@ -21,7 +21,8 @@ NodeSecurity::NodeSecurity(Environment& environment, Settings settings, Sources 
           .audit = audit_function(),
           .join_root = join_secret().root,
           .domain = settings_.keyring == nullptr ? "" : settings_.keyring->certificate().domain,
-          .has_key = settings_.keyring != nullptr}) {}
+          .has_key = settings_.keyring != nullptr,
+          .secret = has_cluster_secret(settings_.keyring) ? settings_.keyring : nullptr}) {}
 
 Audit NodeSecurity::audit_function() {
   return [this](AuditEvent event) { access_.audit(std::move(event)); };
@@ -34,13 +35,14 @@ Status NodeSecurity::found(Founding& founding) {
       found_security(*settings_.keyring, sources_.identity, environment_.clock.wall_now() / 1000);
   if (!founded.ok()) return founded.status();
   founding.security = std::move(founded->security);
+  founding.has_cluster_secret = has_cluster_secret(settings_.keyring);
   founders_token_ = std::move(founded->join_token);
   return {};
 }
 
 void NodeSecurity::on_join_answered(const JoinRequest& request, JoinAnswer& answer) {
   // The ring is the one in the answer, so the joiner has proved its key if the mode is not off.
-  if (answer.status.ok() && sources_.ring()->security.is_on())
+  if (answer.status.ok() && sources_.ring()->security.is_on() && shares_ca_keys(*sources_.ring()))
     answer.ca_keys = settings_.keyring->export_keys();
   if (answer.not_yet) return;
   access_.audit({.who = request.name,

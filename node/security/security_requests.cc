@@ -1,5 +1,6 @@
 #include "node/security/security_requests.h"
 
+#include "node/security/key_keeper.h"
 #include "node/security/tls_requests.h"
 #include "node/security/token_requests.h"
 
@@ -43,8 +44,9 @@ void serve_security(const SecurityCall& call, bool is_from_member) {
     case SecurityAction::kMemberReport:
       return call.answer(call.survey.own_answer());
     case SecurityAction::kCaKeys:
-      return call.answer(
-          SecurityReport{.pem = call.ring().security.is_on() ? call.keyring->export_keys() : ""});
+      return call.answer(SecurityReport{.pem = call.ring().security.is_on() && shares_ca_keys(call.ring())
+                                                   ? call.keyring->export_keys()
+                                                   : ""});
   }
   call.answer(invalid_argument("this request is not served here"));
 }

@@ -119,6 +119,40 @@ Status check_own_ca(const RingDescription& ring) {
       "certificates");
 }
 
+// The second CA is the newest one in this node's secret.
+void rotate_to_secrets_ca(const SecurityCall& call) {
+  const std::vector<Authority>& listed = call.ring().security.authorities;
+  const std::string newest = call.keyring->secret_authorities().back();
+  if (newest == listed.front().certificate) {
+    return call.answer(
+        invalid_argument("this node's cluster secret has no newer CA than the one in use: run `kvctl secret "
+                         "create --append`, and "
+                         "give the new cluster.secret to every node. They reread it within seconds"));
+  }
+  if (!call.keyring->has_key_of(listed.front().certificate) &&
+      call.keyring->validity_of(newest).starts_at_ms <=
+          call.keyring->validity_of(listed.front().certificate).starts_at_ms)
+    return call.answer(
+        invalid_argument("this node's cluster secret is older than the CA in use: give it the present one"));
+  if (newest == listed.back().certificate) return show_tls_status(call);
+  call.change_ring(second_authority(newest), answer_once_keys_have_spread);
+}
+
+// No member can fetch the key from another, so one that lacks it could not renew its certificate.
+Status check_all_have_secrets_ca(const TlsStatus& status) {
+  std::string reasons;
+  for (const MemberTls& member : status.members) {
+    if (!member.problem.empty()) {
+      add_reason(reasons, cat(member.name, ": ", member.problem));
+    } else if (!member.has_ca_keys) {
+      add_reason(reasons, cat("the cluster.secret of ", member.name, " lacks one of the two CAs"));
+    }
+  }
+  if (reasons.empty()) return {};
+  return unavailable(
+      cat("the rotation was not finished, because every member must have the new cluster secret: ", reasons));
+}
+
 }  // namespace
 
 std::string ca_bundle_of(const SecurityCall& call) {
@@ -164,6 +198,7 @@ void require_tls(const SecurityCall& call) {
 // has its key, if this node has not got it, or if its dates are wrong.
 void rotate_ca(const SecurityCall& call) {
   if (call.failed(check_own_ca(call.ring())) || call.failed(call.member.check_voters_reachable())) return;
+  if (call.ring().has_cluster_secret()) return rotate_to_secrets_ca(call);
   const std::vector<Authority>& authorities = call.ring().security.authorities;
   if (authorities.size() > 1 && authorities.back().former_holders.empty() &&
       call.keyring->has_key_of(authorities.back().certificate) &&
@@ -179,7 +214,7 @@ void finish_rotation(const SecurityCall& call) {
   const std::vector<Authority>& authorities = call.ring().security.authorities;
   if (authorities.size() == 1)
     return call.answer(invalid_argument("no rotation is under way: run `kvctl tls rotate-ca` first"));
-  if (!call.keyring->has_key_of(authorities.back().certificate)) {
+  if (!call.ring().has_cluster_secret() && !call.keyring->has_key_of(authorities.back().certificate)) {
     return call.answer(
         unavailable("this node does not have the key of the second CA yet: ask another, or run `kvctl tls "
                     "rotate-ca` again to replace that CA"));
@@ -187,7 +222,13 @@ void finish_rotation(const SecurityCall& call) {
   if (const std::optional<std::string> fault =
           second_ca_fault(call.ring().security, *call.keyring, call.now_ms()))
     return call.answer(invalid_argument(cat("the rotation was not finished, because ", *fault)));
-  call.change_ring(finished_rotation(authorities.back().certificate), answer_once_keys_have_spread);
+  RingEdit finish = finished_rotation(authorities.back().certificate);
+  if (!call.ring().has_cluster_secret())
+    return call.change_ring(std::move(finish), answer_once_keys_have_spread);
+  call.survey.run(call.deadline, [call, finish = std::move(finish)](const TlsStatus& status) {
+    if (!call.failed(check_all_have_secrets_ca(status)))
+      call.change_ring(finish, answer_once_keys_have_spread);
+  });
 }
 
 }  // namespace ringkv

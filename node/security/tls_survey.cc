@@ -37,7 +37,12 @@ MemberTls TlsSurvey::own_report() const {
   report.starts_at_ms = own.starts_at_ms;
   report.expires_at_ms = own.expires_at_ms;
   report.domain = own.domain;
-  report.has_ca_keys = !ring.security.authorities.empty() && has_all_ca_keys(*keyring_, ring.security);
+  const std::vector<Authority>& authorities = ring.security.authorities;
+  if (authorities.empty()) return report;
+  // A secret that was pruned too early has lost the old CA for good. Its rotation must still be able to
+  // finish.
+  report.has_ca_keys = ring.has_cluster_secret() ? keyring_->has_key_of(authorities.back().certificate)
+                                                 : has_all_ca_keys(*keyring_, ring.security);
   return report;
 }
 
@@ -46,6 +51,13 @@ SecurityReport TlsSurvey::own_answer() const {
   if (keyring_ != nullptr && life_.ring().description().security.is_on()) {
     status.warnings = certificate_date_warnings(member_.greetings().hello().name, keyring_->certificate(),
                                                 member_.cluster_time().now_ms());
+    const RingDescription& ring = life_.ring().description();
+    if (ring.has_cluster_secret() && !has_all_ca_keys(*keyring_, ring.security)) {
+      status.warnings.push_back(
+          member_.greetings().hello().name +
+          " has a cluster secret that lacks a CA of the cluster, and could not renew its "
+          "certificate from that CA: give it the present cluster.secret");
+    }
   }
   return {.status = std::move(status), .member = own_report()};
 }

@@ -109,6 +109,10 @@ void revoke_api_token(const SecurityCall& call) {
 void create_join_token(const SecurityCall& call) {
   const uint64_t ttl_ms = call.request.ttl_ms.value_or(0);
   if (call.failed(check_token_ttl(ttl_ms)) || call.failed(check_tls_is_on(call.ring()))) return;
+  if (call.ring().has_cluster_secret())
+    return call.answer(invalid_argument(
+        "this cluster was founded from a cluster secret, so it has no join tokens: start the new node with "
+        "--cluster-secret-file"));
   const std::vector<std::string> authorities = call.ring().security.authority_certificates();
   // The token names the root of this node's certificate, so that must come from the present CA.
   if (!authorities.empty()) {

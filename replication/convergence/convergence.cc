@@ -73,6 +73,7 @@ void Convergence::lose_all(MessageOutbox& outbox) {
   environment_.may_have_lost_votes = true;
   ready_ = {};
   rounds_.make_void(unavailable("this node has lost data"));
+  catch_up_.on_data_lost();
   record_wholeness(outbox);
 }
 
@@ -240,6 +241,7 @@ void Convergence::tick(Moment moment, MessageOutbox& outbox) {
   delivery_.tick(moment, outbox);
   hint_pacer_.tick(moment.now, outbox);
   rounds_.tick(moment, outbox);
+  catch_up_.tick(moment.now);
   sweeper_.tick(moment, outbox);
   const BootClosing::LastComplete last_complete = [this](NodeId node) { return rounds_.last_complete(node); };
   closing_.tick(moment, sweeper_.blocked(), last_complete, outbox);

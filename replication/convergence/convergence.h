@@ -14,6 +14,7 @@
 #include "replication/convergence/boot_closing.h"
 #include "replication/convergence/boot_retirement.h"
 #include "replication/convergence/bucket_eraser.h"
+#include "replication/convergence/catch_up.h"
 #include "replication/convergence/convergence_environment.h"
 #include "replication/convergence/former_ranges.h"
 #include "replication/convergence/hint_delivery.h"
@@ -96,6 +97,7 @@ class Convergence {
   size_t taken_over() const { return environment_.takeover.ready(environment_.view, environment_.wholeness); }
   const TransferPace& pace() const { return environment_.pace; }
   HintPacer& hint_pacer() { return hint_pacer_; }
+  CatchUp& catch_up() { return catch_up_; }
   const HintKeeper& hint_keeper() const { return keeper_; }
 
  private:
@@ -114,6 +116,7 @@ class Convergence {
   HintPacer hint_pacer_{environment_.pace};
   RoundSource source_;
   Rounds rounds_;
+  CatchUp catch_up_{environment_, rounds_};
   Sweeper sweeper_;
   BootClosing closing_;
   BootRetirement retirement_{environment_, closing_};

@@ -71,8 +71,8 @@ void Rounds::tick(Moment moment, MessageOutbox& outbox) {
   for (auto& [id, pull] : pulls_) pull.tick(moment, outbox);
   take_ended(moment, outbox);
   // Without an interval, too, a change of the ring takes over what it must.
-  const bool is_wanted =
-      environment_.settings.round_interval > Duration() || environment_.takeover.partitions() > 0;
+  const bool is_wanted = environment_.settings.round_interval > Duration() ||
+                         environment_.takeover.partitions() > 0 || is_requested_;
   if (is_wanted && moment.now >= starts_at_) start_due(moment, outbox);
   poll_neighbours(moment, outbox);
   answer_repairs(moment, outbox);
@@ -290,6 +290,7 @@ void Rounds::count(const Pull& pull, Moment moment) {
     source.failures = 0;
     source.problem.clear();
     source.last_complete = pull.began();
+    if (pull.partitions() > 0) source.was_pulled = true;
     source.counter = pull.source_counter();
     source.life = pull.source_life();
     source.rests_until = moment.now + rest_after(pull);
@@ -452,7 +453,7 @@ void Rounds::on(const Arrival& arrival, const ClientLag&, MessageOutbox& outbox)
       const uint64_t merged = environment_.store.floors().floor(partition).counter_of(source.life);
       info.behind = std::max(info.behind, source.counter - std::min(source.counter, merged));
     }
-    info.problem = view.is_reachable(node) ? source.problem : "can't be reached";
+    info.problem = problem_with(node);
   }
   ClientReply reply;
   reply.body = std::move(infos);
@@ -497,6 +498,22 @@ std::vector<NodeId> Rounds::sources() const {
     if (source.shares) nodes.push_back(node);
   }
   return nodes;
+}
+
+std::vector<NodeId> Rounds::never_pulled() const {
+  std::vector<NodeId> nodes = sources();
+  std::erase_if(nodes, [this](NodeId node) { return sources_.at(node).was_pulled; });
+  return nodes;
+}
+
+void Rounds::forget_pulled() {
+  for (auto& [node, source] : sources_) source.was_pulled = false;
+}
+
+std::string Rounds::problem_with(NodeId source) const {
+  if (!environment_.view.is_reachable(source)) return "can't be reached";
+  const auto at = sources_.find(source);
+  return at == sources_.end() ? "" : at->second.problem;
 }
 
 std::optional<Time> Rounds::last_complete(NodeId source) const {

@@ -50,6 +50,13 @@ class Rounds {
   std::optional<Time> last_complete(NodeId source) const;
   // The nodes with which this one shares partitions.
   std::vector<NodeId> sources() const;
+  // Those of them from which no round has ended well since this node started or lost data.
+  std::vector<NodeId> never_pulled() const;
+  void forget_pulled();
+  // Says why the last round from the source failed, or that it can't be reached. Otherwise it is empty.
+  std::string problem_with(NodeId source) const;
+  // While this is set, rounds run even without an interval.
+  void set_requested(bool requested) { is_requested_ = requested; }
   void fail_all(const Status& why, MessageOutbox& outbox);
   size_t under_way() const { return pulls_.size(); }
 
@@ -61,7 +68,8 @@ class Rounds {
     Time next_at;
     Time rests_until = {};  // unless this node lacks something itself
     std::optional<Time> last_complete;
-    uint32_t failures = 0;  // in a row
+    bool was_pulled = false;  // Unlike last_complete, this outlasts a new ring and a restart of the source.
+    uint32_t failures = 0;    // in a row
     uint64_t differing_partitions = 0;
     uint64_t counter = 0;  // of its life, as last heard
     Actor life;
@@ -104,6 +112,7 @@ class Rounds {
   std::map<NodeId, Source> sources_;
   uint64_t sources_epoch_ = 0;  // the ring that they were found by
   Time starts_at_{};            // no source is due sooner
+  bool is_requested_ = false;
   OpenPartitions open_;
   Time polls_at_{};
   RequestNumber poll_number_ = 0;   // All polls have this number. It is zero before the first.

@@ -6,6 +6,7 @@
 
 #include "base/plants.h"
 #include "base/security/member_proof.h"
+#include "base/security/secret_proof.h"
 #include "base/text.h"
 
 namespace ringkv {
@@ -27,6 +28,19 @@ Status check_join_token(const RingSecurity& security, const TokenSecret& shown, 
   if (!token->has_expired(now_ms)) return {};
   return forbidden(cat("the join token ", hex(shown.id), " has expired: ", kJoinTokenAdvice))
       .with_reason(StatusReason::kJoinToken);
+}
+
+// The CA may have been rotated since the proof was checked.
+Status check_secret_is_proved(const RingSecurity& security, const Applicant& applicant) {
+  if (!security.authorities.empty() && applicant.proven_authority == security.authorities.front().certificate)
+    return {};
+  if (planted(Plant::kAdmitByOldCa) && !applicant.proven_authority.empty()) return {};
+  return forbidden(cat(applicant.name, " has not proved this cluster's secret: ", kClusterSecretAdvice));
+}
+
+Status check_may_be_admitted(const RingDescription& ring, const Applicant& applicant, uint64_t now_ms) {
+  return ring.has_cluster_secret() ? check_secret_is_proved(ring.security, applicant)
+                                   : check_join_token(ring.security, applicant.token, now_ms);
 }
 
 // The earlier holder of a name must not be able to pass for the new one.
@@ -93,7 +107,9 @@ void remember_departure(RingSecurity& security, const NodeKey& key, bool in_orde
 Status check_applicant(const RingDescription& ring, const Applicant& applicant, uint64_t now_ms) {
   const RingSecurity& security = ring.security;
   if (!security.is_on()) return {};
-  if (applicant.proved.name.empty() || applicant.token.id == 0) {
+  if (ring.has_cluster_secret()) {
+    if (Status status = check_secret_is_proved(security, applicant); !status.ok()) return status;
+  } else if (applicant.proved.name.empty() || applicant.token.id == 0) {
     return forbidden(cat("this cluster uses TLS, so ", applicant.name, " needs a join token: ",
                          kJoinTokenAdvice, ", and give it with --join-token-file (Options::join_token)"))
         .with_reason(StatusReason::kJoinToken);
@@ -106,7 +122,7 @@ Status check_applicant(const RingDescription& ring, const Applicant& applicant, 
                ? proof
                : forbidden(cat(applicant.name, " is not the node that asked before: ", proof.message()));
   }
-  if (Status status = check_join_token(security, applicant.token, now_ms); !status.ok()) return status;
+  if (Status status = check_may_be_admitted(ring, applicant, now_ms); !status.ok()) return status;
   if (known != nullptr)
     return forbidden(
         cat(applicant.name, " has the data directory of ", known->name, ": start it with an empty one"));
@@ -129,8 +145,7 @@ RingEdit with_key_of(Applicant applicant, uint64_t now_ms, RingEdit admit) {
       const bool joins =
           holder_of(ring.members, *known) == nullptr && holder_of(next->members, *known) != nullptr;
       if (!joins) return next;
-      if (Status status = check_join_token(ring.security, applicant.token, now_ms); !status.ok())
-        return status;
+      if (Status status = check_may_be_admitted(ring, applicant, now_ms); !status.ok()) return status;
       return next;
     }
     const uint64_t start_ms = applicant.proved.starts_at_ms;
@@ -145,7 +160,9 @@ RingDescription without_departed_keys(const RingDescription& before, RingDescrip
     if (holder_of(next.members, key) != nullptr || holder_of(next.waiting, key) != nullptr) {
       next.security.keys.push_back(std::move(key));
     } else if (const Member* member = holder_of(before.members, key)) {
-      remember_departure(next.security, key, has_left_in_order(before, next, *member));
+      // The members of a cluster with a secret have no key of a CA on their disks.
+      remember_departure(next.security, key,
+                         next.has_cluster_secret() || has_left_in_order(before, next, *member));
     }
   }
   return next;

@@ -16,10 +16,12 @@ struct Applicant {
   std::string name;
   DiskId disk;
   VerifiedIdentity proved;
-  TokenSecret token;  // Its id is zero if there was none.
+  TokenSecret token;                  // Its id is zero if there was none.
+  std::string proven_authority = {};  // the CA of a cluster secret with whose key it has signed, if any
 };
 
-// The applicant needs a valid join token, unless the ring lists its key already. An error is FORBIDDEN.
+// The applicant needs a valid join token, unless the ring lists its key already. In a cluster with a secret,
+// it must have proved that instead. An error is FORBIDDEN.
 Status check_applicant(const RingDescription& ring, const Applicant& applicant, uint64_t now_ms);
 
 // Checks the applicant against the ring that `admit` is tried on, and records its key in the same epoch.

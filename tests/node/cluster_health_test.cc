@@ -47,6 +47,18 @@ TEST_F(JudgeHealth, AClusterWithoutProblemsHasNoWarnings) {
   EXPECT_TRUE(health().warnings.empty());
 }
 
+TEST_F(JudgeHealth, UnusedLabelsOfRunningMembersAreAFewWarnings) {
+  make_members(3);
+  for (MemberCondition& condition : conditions_)
+    condition.unused_labels = {.rack = "z", .host = "big", .weight = 2};
+  EXPECT_TRUE(health().healthy);
+  ASSERT_EQ(health().warnings.size(), 6U);
+  EXPECT_TRUE(health().warnings.front().ends_with("`kvctl plan rack n1 z` and `kvctl plan commit`"));
+  EXPECT_TRUE(health().warnings.back().starts_with("in all, 9 labels differ"));
+  conditions_.back().report.reset();
+  EXPECT_TRUE(health().warnings.back().starts_with("in all, 6 labels differ"));
+}
+
 TEST_F(JudgeHealth, TheFullestGroupIsOneWarning) {
   make_members(3);
   report_of(1).fullest_group_percent = 55;

@@ -30,7 +30,7 @@ add_test(NAME simulation_consistent_liveness_seeds
 set_tests_properties(simulation_consistent_seeds simulation_consistent_liveness_seeds PROPERTIES TIMEOUT 1800 PROCESSORS 2)
 add_test(NAME simulation_site_seeds COMMAND sh -c "${run_seeds}" $<TARGET_FILE:kvsim> 4 60 safety off --sites)
 set_tests_properties(simulation_site_seeds PROPERTIES TIMEOUT 1800 PROCESSORS 2)
-foreach(tls IN ITEMS ca pki enable)
+foreach(tls IN ITEMS ca pki enable secret)
   add_test(NAME simulation_tls_${tls} COMMAND sh -c "${run_seeds}" $<TARGET_FILE:kvsim> 2 40 safety ${tls})
   set_tests_properties(simulation_tls_${tls} PROPERTIES TIMEOUT 1800 PROCESSORS 2)
 endforeach()

@@ -20,12 +20,15 @@ constexpr Duration kFounderListens = std::chrono::seconds(3);
 class FoundingRing : public SmallRing {
  public:
   // With zero `expected`, n1 has --bootstrap and the others have --join.
-  FoundingRing(uint32_t machines, uint32_t expected, uint64_t seed = 0, std::ostream* trace = nullptr)
+  FoundingRing(uint32_t machines, uint32_t expected, uint64_t seed = 0, std::ostream* trace = nullptr,
+               const SimulatedSecret& secret = {})
       : SmallRing(machines, trace,
                   [=](SimulatedNode::Settings& settings) {
                     settings.founding_rules = {.nodes_expected = expected, .listen_for = kFounderListens};
                     settings.bootstrap = settings.bootstrap && expected == 0;
                     settings.seed += 100 * seed;
+                    settings.tls = !secret.authorities.empty();
+                    settings.cluster_secret = secret;
                   }),
         machines_(machines) {}
 
@@ -218,10 +221,10 @@ TEST(BootstrapExpect, AWipedMemberWithAWrongListDoesNotHelpToFoundASecondCluster
 
 // One random story. Any number of disks may be wiped, except the last one of a cluster that has acknowledged
 // a put.
-void check_founding_story(uint64_t seed, uint64_t& stories_with_puts) {
+void check_founding_story(uint64_t seed, const SimulatedSecret& secret, uint64_t& stories_with_puts) {
   SeededRandom random(seed);
   const auto machines = static_cast<uint32_t>(3 + random.below(3));
-  FoundingRing ring(machines, 3, seed);
+  FoundingRing ring(machines, 3, seed, nullptr, secret);
   ClusterId acknowledged;
   const auto other_disk_remains = [&](uint32_t wiped) {
     for (uint32_t number = 1; number <= machines; ++number) {
@@ -255,13 +258,19 @@ void check_founding_story(uint64_t seed, uint64_t& stories_with_puts) {
   if (acknowledged) ++stories_with_puts;
 }
 
-TEST(BootstrapExpect, WipesAndPartitionsNeverMakeASecondCluster) {
+void check_founding_stories(const SimulatedSecret& secret) {
   const char* is_long = std::getenv("RINGKV_LONG");
   const uint64_t seeds = is_long != nullptr && *is_long != '\0' ? 2000 : 60;
   uint64_t stories_with_puts = 0;
   for (uint64_t seed = 1; seed <= seeds && !HasFailure(); ++seed)
-    check_founding_story(seed, stories_with_puts);
+    check_founding_story(seed, secret, stories_with_puts);
   EXPECT_GT(stories_with_puts, seeds / 2);
+}
+
+TEST(BootstrapExpect, WipesAndPartitionsNeverMakeASecondCluster) { check_founding_stories({}); }
+
+TEST(BootstrapExpect, WipesAndPartitionsNeverMakeASecondClusterFromOneSecret) {
+  check_founding_stories(SimulatedSecretFolder(1).secret());
 }
 
 TEST(BootstrapExpect, RestartsAndPartitionsDuringTheFoundingEndInOneCluster) {

@@ -27,6 +27,7 @@ TEST(Environment, SettingsAndVariablesOfOtherProgramsGetNoWarning) {
                                {"RINGKV_BIN", "bin"},
                                {"RINGKV_CREDENTIALS", "f"},
                                {"RINGKV_TOKEN", "t"},
+                               {"RINGKV_TOKEN_FILE", "f"},
                                {"RINGKV_CA", "f"},
                                {"RINGKV_SERVICE_HOST", "10.0.0.1"},
                                {"RINGKV_PORT", "tcp://10.0.0.1:7401"},

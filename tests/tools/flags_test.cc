@@ -417,7 +417,9 @@ TEST(Flags, EveryVerbHasHelpWithAnExample) {
                                                                 {"bucket"},
                                                                 {"bucket", "create"},
                                                                 {"bucket", "set"},
-                                                                {"bucket", "list"}}) {
+                                                                {"bucket", "list"},
+                                                                {"secret"},
+                                                                {"secret", "create"}}) {
     auto words = verb;
     words.push_back("--help");
     const Outcome outcome = parse(words);

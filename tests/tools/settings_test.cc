@@ -67,6 +67,7 @@ TEST_F(SettingsTest, AFileSetsEverySettingThatPrintConfigPrints) {
                                                                      {"enable-faults", "true"},
                                                                      {"insecure-network", "true"},
                                                                      {"tls", "true"},
+                                                                     {"cluster-secret-file", "s"},
                                                                      {"join-token-file", "t"},
                                                                      {"tls-san", "a.example,10.0.0.9"},
                                                                      {"tls-lifetime", "7d"},
@@ -99,6 +100,7 @@ TEST_F(SettingsTest, AFileSetsEverySettingThatPrintConfigPrints) {
   EXPECT_EQ(again->options.http_hosts, (std::vector<std::string>{"a.example", "b"}));
   EXPECT_EQ(again->options.resp_address, "127.0.0.1:7402");
   EXPECT_TRUE(again->options.resp_cross_key);
+  EXPECT_EQ(again->options.cluster_secret_file, "s");
   EXPECT_TRUE(again->options.spread_gets);
   EXPECT_FALSE(again->options.coalesce_gets);
   EXPECT_EQ(again->options.weight, 2.5);

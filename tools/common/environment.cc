@@ -23,8 +23,8 @@ bool belongs_to_others(const std::string& name, const std::string& value) {
   const bool of_our_tools = name == "RINGKV_NODE" || name == "RINGKV_URL" || name == "RINGKV_REDIS_URL" ||
                             name == "RINGKV_BIN" || name == "RINGKV_OLD_BIN" || name == "RINGKV_LONG" ||
                             name == "RINGKV_CREDENTIALS" || name == "RINGKV_TOKEN" || name == "RINGKV_CA" ||
-                            name == "RINGKV_CURL_CONFIG" || name.starts_with("RINGKV_DEMO_") ||
-                            name.starts_with("RINGKV_LOCK_");
+                            name == "RINGKV_TOKEN_FILE" || name == "RINGKV_CURL_CONFIG" ||
+                            name.starts_with("RINGKV_DEMO_") || name.starts_with("RINGKV_LOCK_");
   // Kubernetes sets these in every pod for a service whose name begins with "ringkv".
   const bool of_kubernetes = value.starts_with("tcp://") || name.find("_SERVICE_") != std::string::npos ||
                              name.find("_TCP_") != std::string::npos;

@@ -14,6 +14,7 @@ namespace {
 struct LoginSources {
   LoginFlags files;
   std::string token;  // of RINGKV_TOKEN
+  std::string token_place = "--token-file";
 };
 
 LoginSources login_sources(const LoginFlags& flags, const Variables& variables) {
@@ -26,7 +27,11 @@ LoginSources login_sources(const LoginFlags& flags, const Variables& variables) 
     sources.files.credentials = variable("RINGKV_CREDENTIALS");
     sources.files.ca = variable("RINGKV_CA");
   }
-  if (flags.token_file.empty()) sources.token = variable("RINGKV_TOKEN");
+  if (flags.token_file.empty()) {
+    sources.token = variable("RINGKV_TOKEN");
+    if (sources.token.empty()) sources.files.token_file = variable("RINGKV_TOKEN_FILE");
+    sources.token_place = sources.token.empty() ? "RINGKV_TOKEN_FILE" : "RINGKV_TOKEN";
+  }
   return sources;
 }
 
@@ -60,7 +65,7 @@ Result<Login> login_from_files(const LoginSources& sources) {
     login->token = *std::move(token);
   }
   if (login->token.empty() || !login->ca_pem.empty()) return login;
-  return invalid_argument(std::string(sources.token.empty() ? "--token-file" : "RINGKV_TOKEN") +
+  return invalid_argument(sources.token_place +
                           " needs --ca or RINGKV_CA too, because a token is never sent without TLS");
 }
 

@@ -31,7 +31,8 @@ struct Login {
 
 // Reads the files that the flags or the variables name. A flag wins over a variable. Among flags, and among
 // variables, a CA or token that is given by itself wins over that of a credentials file. With --ca,
-// RINGKV_CREDENTIALS is ignored, because its token may belong to another cluster.
+// RINGKV_CREDENTIALS is ignored, because its token may belong to another cluster. RINGKV_TOKEN wins over
+// RINGKV_TOKEN_FILE.
 Result<Login> read_login(const LoginFlags& flags, const Variables& variables);
 
 }  // namespace ringkv::tools

@@ -18,7 +18,8 @@ void add_login_flags(CLI::App& app, LoginFlags& target) {
            "unless --node or RINGKV_NODE names others (default: $RINGKV_CREDENTIALS)");
   add_path("--ca", target.ca, "Use TLS and trust the certificates in this PEM file (default: $RINGKV_CA)");
   add_path("--token-file", target.token_file,
-           "Log in with the API token in this file (default: the token in $RINGKV_TOKEN)");
+           "Log in with the API token in this file (default: the token in $RINGKV_TOKEN, or else the file "
+           "$RINGKV_TOKEN_FILE)");
   add_path("--data", target.data,
            "Talk to the node that runs in this data directory, and log in as admin with its key")
       ->type_name("DIR");

@@ -1,9 +1,7 @@
 #include "tools/formats/encoding.h"
 
-#include <iconv.h>
-
 #include <array>
-#include <cerrno>
+#include <bit>
 #include <cstdint>
 #include <utility>
 
@@ -26,13 +24,68 @@ size_t character_length(std::string_view bytes) {
   return length;
 }
 
-class IconvSource final : public Source {
+// The decoders are our own, because glibc's iconv loads them as shared libraries, which a static program
+// can't.
+struct Character {
+  size_t length = 0;             // in the input; 0 if the input ends before the character does
+  std::optional<char32_t> code;  // empty if the bytes are invalid
+};
+using Decoder = Character (*)(std::string_view bytes);
+
+template <std::endian Order>
+char32_t code_unit(std::string_view bytes) {
+  char32_t unit = 0;
+  for (size_t i = 0; i < bytes.size(); ++i)
+    unit = unit << 8 | static_cast<uint8_t>(bytes[Order == std::endian::big ? i : bytes.size() - 1 - i]);
+  return unit;
+}
+
+bool is_surrogate(char32_t unit) { return unit >= 0xd800 && unit <= 0xdfff; }
+
+template <std::endian Order>
+Character decode_utf16(std::string_view bytes) {
+  if (bytes.size() < 2) return {};
+  const char32_t first = code_unit<Order>(bytes.substr(0, 2));
+  if (!is_surrogate(first)) return {2, first};
+  if (first >= 0xdc00) return {2, std::nullopt};
+  if (bytes.size() < 4) return {};
+  const char32_t second = code_unit<Order>(bytes.substr(2, 2));
+  if (second < 0xdc00 || second > 0xdfff) return {4, std::nullopt};
+  return {4, static_cast<char32_t>(0x10000 + ((first - 0xd800) << 10) + (second - 0xdc00))};
+}
+
+template <std::endian Order>
+Character decode_utf32(std::string_view bytes) {
+  if (bytes.size() < 4) return {};
+  const char32_t code = code_unit<Order>(bytes.substr(0, 4));
+  if (is_surrogate(code) || code > 0x10ffff) return {4, std::nullopt};
+  return {4, code};
+}
+
+Character decode_windows_1252(std::string_view bytes) {
+  // The other bytes are their own code points. Five of these are unassigned.
+  static constexpr std::array<char32_t, 32> kFrom0x80 = {
+      0x20ac, 0,      0x201a, 0x0192, 0x201e, 0x2026, 0x2020, 0x2021, 0x02c6, 0x2030, 0x0160,
+      0x2039, 0x0152, 0,      0x017d, 0,      0,      0x2018, 0x2019, 0x201c, 0x201d, 0x2022,
+      0x2013, 0x2014, 0x02dc, 0x2122, 0x0161, 0x203a, 0x0153, 0,      0x017e, 0x0178};
+  if (bytes.empty()) return {};
+  const char32_t byte = static_cast<uint8_t>(bytes[0]);
+  if (byte < 0x80 || byte >= 0xa0) return {1, byte};
+  if (kFrom0x80[byte - 0x80] == 0) return {1, std::nullopt};
+  return {1, kFrom0x80[byte - 0x80]};
+}
+
+void append_as_utf8(char32_t code, std::string& out) {
+  static constexpr std::array<char32_t, 4> kLeads = {0, 0xc0, 0xe0, 0xf0};
+  int following = code < 0x80 ? 0 : code < 0x800 ? 1 : code < 0x10000 ? 2 : 3;
+  out += static_cast<char>(kLeads[following] | code >> (6 * following));
+  while (following-- > 0) out += static_cast<char>(0x80 | (code >> (6 * following) & 0x3f));
+}
+
+class DecodingSource final : public Source {
  public:
-  IconvSource(std::unique_ptr<Source> encoded, iconv_t converter, std::string encoding)
-      : encoded_(std::move(encoded)), converter_(converter), encoding_(std::move(encoding)) {}
-  ~IconvSource() override { iconv_close(converter_); }
-  IconvSource(const IconvSource&) = delete;
-  IconvSource& operator=(const IconvSource&) = delete;
+  DecodingSource(std::unique_ptr<Source> encoded, Decoder decoder, std::string encoding)
+      : encoded_(std::move(encoded)), decoder_(decoder), encoding_(std::move(encoding)) {}
 
   Status read(std::string& out) override {
     const size_t kept = out.size();
@@ -51,22 +104,19 @@ class IconvSource final : public Source {
  private:
   // An unfinished character stays in `input_`.
   Status convert_into(std::string& out) {
-    const size_t kept = out.size();
-    size_t input_left = input_.size();
-    size_t room = 3 * input_left;  // One byte of windows-1252 can take three in UTF-8.
-    out.resize(kept + room);
-    char* from = input_.data();
-    char* to = out.data() + kept;
-    const bool is_invalid =
-        iconv(converter_, &from, &input_left, &to, &room) == static_cast<size_t>(-1) && errno == EILSEQ;
-    out.resize(out.size() - room);
-    input_.erase(0, input_.size() - input_left);
-    return is_invalid ? invalid_argument("it has bytes that aren't " + encoding_ + "; check --encoding")
-                      : Status();
+    std::string_view rest = input_;
+    Character next = decoder_(rest);
+    for (; next.code; next = decoder_(rest)) {
+      append_as_utf8(*next.code, out);
+      rest.remove_prefix(next.length);
+    }
+    input_.erase(0, input_.size() - rest.size());
+    if (next.length == 0) return {};
+    return invalid_argument("it has bytes that aren't " + encoding_ + "; check --encoding");
   }
 
   const std::unique_ptr<Source> encoded_;
-  iconv_t converter_;
+  const Decoder decoder_;
   const std::string encoding_;
   std::string input_;
 };
@@ -74,26 +124,29 @@ class IconvSource final : public Source {
 struct Marked {
   std::string_view mark;
   const char* encoding;
+  Decoder decoder = nullptr;  // UTF-8 needs none
 };
 
 Marked encoding_of(std::string_view start, std::optional<Encoding> given) {
   using namespace std::string_view_literals;
-  constexpr std::array<Marked, 5> kMarks = {{{kUtf8Mark, "UTF-8"},
-                                             {"\xff\xfe\0\0"sv, "UTF-32LE"},
-                                             {"\0\0\xfe\xff"sv, "UTF-32BE"},
-                                             {"\xff\xfe", "UTF-16LE"},
-                                             {"\xfe\xff", "UTF-16BE"}}};
+  constexpr std::array<Marked, 5> kMarks = {
+      {{kUtf8Mark, "UTF-8"},
+       {"\xff\xfe\0\0"sv, "UTF-32LE", decode_utf32<std::endian::little>},
+       {"\0\0\xfe\xff"sv, "UTF-32BE", decode_utf32<std::endian::big>},
+       {"\xff\xfe", "UTF-16LE", decode_utf16<std::endian::little>},
+       {"\xfe\xff", "UTF-16BE", decode_utf16<std::endian::big>}}};
   for (const Marked& marked : kMarks) {
     if (start.starts_with(marked.mark)) return marked;
   }
-  if (given == Encoding::kWindows1252) return {"", "windows-1252"};
+  if (given == Encoding::kWindows1252) return {"", "windows-1252", decode_windows_1252};
   if (given == Encoding::kUtf8) return {"", "UTF-8"};
   // Without a mark, UTF-16 shows in the zero byte beside each ASCII character.
   const auto is_ascii_at = [start](size_t at) {
     return start.size() == 4 && start[at ^ 1] == '\0' && static_cast<uint8_t>(start[at]) >= '\t';
   };
-  if (is_ascii_at(1) && is_ascii_at(3)) return {"", "UTF-16BE"};
-  if ((is_ascii_at(0) && is_ascii_at(2)) || given == Encoding::kUtf16) return {"", "UTF-16LE"};
+  if (is_ascii_at(1) && is_ascii_at(3)) return {"", "UTF-16BE", decode_utf16<std::endian::big>};
+  if ((is_ascii_at(0) && is_ascii_at(2)) || given == Encoding::kUtf16)
+    return {"", "UTF-16LE", decode_utf16<std::endian::little>};
   return {"", "UTF-8"};
 }
 
@@ -113,12 +166,9 @@ Result<DecodedText> decode_text(std::unique_ptr<ByteStream> bytes, std::optional
   const Marked found = encoding_of(bytes->peek(4), given);
   const std::string name = found.encoding;
   bytes->skip(found.mark.size());
-  if (name == "UTF-8") return DecodedText{std::move(bytes), name};
-  iconv_t converter = iconv_open("UTF-8", found.encoding);
-  if (reinterpret_cast<intptr_t>(converter) == -1)
-    return invalid_argument("this system's iconv can't read " + name + "; save the file as UTF-8");
-  auto decoder = std::make_unique<IconvSource>(std::move(bytes), converter, name);
-  bytes = std::make_unique<ByteStream>(std::move(decoder));
+  if (found.decoder != nullptr)
+    bytes =
+        std::make_unique<ByteStream>(std::make_unique<DecodingSource>(std::move(bytes), found.decoder, name));
   return DecodedText{std::move(bytes), name};
 }
 

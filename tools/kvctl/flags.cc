@@ -19,7 +19,7 @@ Guidance kvctl_guidance() {
                  {"Inspect replication", {"explain", "local-get", "lag", "hints", "transfers"}},
                  {"Add, remove and replace nodes and sites", {"plan", "site", "throttle"}},
                  {"Repair and clean up", {"repair", "scrub", "purge", "compact"}},
-                 {"Secure the cluster", {"token", "join-token", "tls", "whoami"}},
+                 {"Secure the cluster", {"secret", "token", "join-token", "tls", "whoami"}},
                  {"Test failures", {"fault"}}},
       .synonyms = {{"set", "put"},
                    {"rm", "del"},
@@ -149,6 +149,7 @@ CommandLine::CommandLine() {
   add_convergence();
   add_plan();
   add_sites();
+  add_secret();
   add_tokens();
   add_join_tokens();
   add_tls();
@@ -213,6 +214,8 @@ std::variant<Invocation, int> CommandLine::parse(int argc, const char* const* ar
     for (const Maker& maker : makers_) {
       if (!maker.verb->parsed()) continue;
       Verb verb = maker.make();
+      // The login variables may name the files that this verb has yet to write.
+      if (std::holds_alternative<CreateSecretVerb>(verb)) return Invocation{target_, std::move(verb)};
       Result<Login> login = given_login(app_, login_, target_.nodes);
       if (!login.ok()) return refuse(app_, login.status().message());
       target_.login = *std::move(login);

@@ -334,6 +334,12 @@ struct RotateCaVerb {
   bool finish = false;
 };
 
+struct CreateSecretVerb {
+  enum class Step : uint8_t { kCreate, kAppend, kPrune };
+  std::string directory;
+  Step step = Step::kCreate;
+};
+
 using Verb =
     std::variant<StatusVerb, HealthVerb, PutVerb, GetVerb, DeleteVerb, ExistsVerb, ScanVerb, LoadVerb,
                  DumpVerb, LocalGetVerb, ExplainVerb, RingVerb, StatsVerb, CreateBucketVerb, ChangeBucketVerb,
@@ -344,7 +350,8 @@ using Verb =
                  ListTokensVerb, RevokeTokenVerb, WhoAmIVerb, CreateJoinTokenVerb, ListJoinTokensVerb,
                  RevokeJoinTokenVerb, TlsStatusVerb, TlsCaVerb, EnableTlsVerb, RequireTlsVerb, RotateCaVerb,
                  IncrementVerb, CreateBackupVerb, ListBackupsVerb, VerifyBackupVerb, PruneBackupsVerb,
-                 CompareBackupVerb, RestoreVerb, HotVerb, LockVerb, WatchVerb, ListSitesVerb, RenameSiteVerb>;
+                 CompareBackupVerb, RestoreVerb, HotVerb, LockVerb, WatchVerb, ListSitesVerb, RenameSiteVerb,
+                 CreateSecretVerb>;
 
 struct Invocation {
   Target target;

@@ -21,7 +21,56 @@ bool looks_like_role(const std::string& word) {
          word.find(':') != std::string::npos;
 }
 
+std::string path_of_out_flag(const std::string& typed) {
+  if (typed.empty()) throw CLI::ValidationError("--out", "the path is empty");
+  const Result<std::string> path = expand_home(typed);
+  if (!path.ok()) throw CLI::ValidationError("--out", path.status().message());
+  return *path;
+}
+
 }  // namespace
+
+void CommandLine::add_secret() {
+  CLI::App& secret = verb(app_, "secret", "Create the secret from which equal nodes found a cluster with TLS",
+                          "kvctl secret create --out kv-secret");
+  secret.require_subcommand(0, 1);
+
+  CLI::App& create =
+      verb(secret, "create",
+           "Write a cluster secret, its CA certificate and three API tokens\n"
+           "The command needs no cluster. It writes cluster.secret for kvnode's --cluster-secret-file, and "
+           "ca.crt, admin.token, monitor.token and backup.token for clients. Only you can read them. Whoever "
+           "has cluster.secret can become a member.",
+           "kvctl secret create --out kv-secret\n"
+           "# Replace the CA. Give cluster.secret to all nodes and ca.crt to all clients after each change:\n"
+           "kvctl secret create --out kv-secret --append\n"
+           "kvctl tls rotate-ca\n"
+           "kvctl tls rotate-ca --finish\n"
+           "kvctl secret create --out kv-secret --prune");
+  struct SecretFlags {
+    std::string out;
+    bool append = false;
+    bool prune = false;
+  };
+  const auto typed = std::make_shared<SecretFlags>();
+  create
+      .add_option("--out", typed->out, "Directory for the files (required); it is created if it is missing")
+      ->type_name("DIR");
+  create.add_flag("--append", typed->append, "Add a new CA to the secret in DIR, which holds at most four");
+  create.add_flag("--prune", typed->prune,
+                  "Remove all CAs but the newest from the secret in DIR. Finish the rotation first");
+  when_given(create, [this, &create, typed]() -> Verb {
+    (void)words(create);
+    if (create.count("--out") == 0) throw CLI::RequiredError("--out");
+    if (typed->append && typed->prune)
+      throw CLI::ValidationError("--prune",
+                                 "it ends a rotation, and --append begins one; give only one of them");
+    using Step = CreateSecretVerb::Step;
+    return CreateSecretVerb{path_of_out_flag(typed->out), typed->append  ? Step::kAppend
+                                                          : typed->prune ? Step::kPrune
+                                                                         : Step::kCreate};
+  });
+}
 
 void CommandLine::add_tokens() {
   CLI::App& token =
@@ -61,11 +110,7 @@ void CommandLine::add_tokens() {
       asked->name = words(create)[0];
     }
     if (asked->roles.empty()) throw CLI::RequiredError("--role");
-    if (create.count("--out") > 0 && asked->out.empty())
-      throw CLI::ValidationError("--out", "the path is empty");
-    const Result<std::string> out = expand_home(asked->out);
-    if (!out.ok()) throw CLI::ValidationError("--out", out.status().message());
-    asked->out = *out;
+    if (create.count("--out") > 0) asked->out = path_of_out_flag(asked->out);
     return *asked;
   });
 
@@ -167,7 +212,8 @@ void CommandLine::add_tls() {
            "Replace the cluster's CA, in two steps\n"
            "The first step makes a second CA. Give the output of `kvctl tls ca` to all clients "
            "before you finish. Rotate the CA after a member was lost or removed, because it still "
-           "has the CA's key.",
+           "has the CA's key. A cluster that was founded from a cluster secret takes the newest CA of that "
+           "secret instead; see `kvctl secret create --help`.",
            "kvctl tls rotate-ca && kvctl tls ca > ca.pem\n"
            "kvctl tls rotate-ca --finish");
   const auto rotation = std::make_shared<RotateCaVerb>();

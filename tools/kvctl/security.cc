@@ -180,7 +180,9 @@ int run(Session& session, const RotateCaVerb& verb) {
     return print_tls_step(
         session, session.admin().finish_ca_rotation(),
         "the nodes switch to the new CA, and all join tokens are void. Clients trust the old CA "
-        "until you give them the output of `kvctl tls ca` again");
+        "until you give them the output of `kvctl tls ca` again. If the nodes have a cluster secret, remove "
+        "the "
+        "old CA from it with `kvctl secret create --prune`");
   }
   return print_tls_step(session, session.admin().rotate_ca(),
                         "`kvctl tls ca` now prints both CAs. Give them to all clients, and then run "

@@ -90,6 +90,7 @@ class CommandLine {
   void add_planning(CLI::App& plan);
 
   // flags_security.cc
+  void add_secret();
   void add_tokens();
   void add_join_tokens();
   void add_tls();

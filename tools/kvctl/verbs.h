@@ -103,6 +103,9 @@ int run(Session& session, const EnableTlsVerb& verb);
 int run(Session& session, const RequireTlsVerb& verb);
 int run(Session& session, const RotateCaVerb& verb);
 
+// cluster_secret.cc
+int run(const Target& target, const CreateSecretVerb& verb);
+
 // fault.cc
 int run(Session& session, const DropTrafficVerb& verb);
 int run(Session& session, const DelayTrafficVerb& verb);

@@ -82,6 +82,7 @@ std::vector<DoorSettings> doors_of(const Options& options) {
 bool has_tls(const Options& options) {
   std::error_code error;
   return options.tls || !options.join_token.empty() || !options.tls_cert.empty() ||
+         !options.cluster_secret_file.empty() ||
          fs::exists(fs::path(options.data_directory) / "tls/node.key", error);
 }
 
@@ -95,7 +96,9 @@ Status check_door(const DoorSettings& door, bool may_be_reached) {
     return invalid_argument(
         door.flag + " " + door.address +
         " can be reached by other machines, and there is no TLS: anyone on the network could read and change "
-        "all data. Add --tls to create a cluster with TLS, or --join-token-file to join one. Otherwise use a "
+        "all data. Add --tls to create a cluster with TLS, or --join-token-file to join one, or give all "
+        "nodes one "
+        "--cluster-secret-file. Otherwise use a "
         "loopback address, or add --insecure-network if the network is trusted");
   if (!door.advertised.empty()) return check_advertised(door);
   if (!reach->wildcard || door.advertise_flag.empty()) return {};
@@ -130,7 +133,9 @@ Status check_origin(const Settings& settings) {
       ". Use --bootstrap-expect N --join HOST:PORT,… to form a cluster of N nodes, "
       "--join HOST:PORT to join a cluster through a member's peer address, --bootstrap "
       "to create a cluster from this node alone, or --dev for a single test node. A cluster "
-      "with TLS is created with --tls --bootstrap, and joined with --join and --join-token-file");
+      "with TLS needs --cluster-secret-file too. Or create it with --tls --bootstrap, and join it with "
+      "--join and "
+      "--join-token-file");
 }
 
 }  // namespace

@@ -27,24 +27,24 @@ void add_setting(CLI::App& app, const Setting& setting, GivenSettings& given) {
 }
 
 std::vector<HelpGroup> setting_groups() {
-  return {
-      {"Basics",
-       {"--dev", "--data", "--name", "--rack", "--site", "--host", "--weight", "--config", "--print-config"}},
-      {"Network",
-       {"--peer", "--client", "--http", "--http-host", "--resp", "--resp-cross-key", "--advertise-peer",
-        "--advertise-client", "--insecure-network"}},
-      {"Creating or joining a cluster",
-       {"--bootstrap-expect", "--join", "--bootstrap", "--plan-only", "--bootstrap-timeout",
-        "--bootstrap-wait", "--join-timeout"}},
-      {"Security",
-       {"--tls", "--join-token-file", "--tls-san", "--tls-lifetime", "--tls-cert", "--tls-key", "--tls-ca",
-        "--tls-domain", "--audit-file", "--audit-data"}},
-      {"Settings of a new cluster", {"--replicas", "--partitions", "--placer"}},
-      {"Memory and disk", {"--durability", "--memory", "--disk-reserve", "--hint-budget"}},
-      {"Background work",
-       {"--anti-entropy-interval", "--scrub-interval", "--drop-grace", "--auto-remove-after"}},
-      {"Logging, supervision and testing",
-       {"--log", "--log-file", "--corruption-exit-code", "--enable-faults", "--hot-keys"}}};
+  return {{"Basics",
+           {"--dev", "--data", "--name", "--rack", "--site", "--host", "--weight", "--keep-labels",
+            "--config", "--print-config"}},
+          {"Network",
+           {"--peer", "--client", "--http", "--http-host", "--resp", "--resp-cross-key", "--advertise-peer",
+            "--advertise-client", "--insecure-network"}},
+          {"Creating or joining a cluster",
+           {"--bootstrap-expect", "--join", "--bootstrap", "--plan-only", "--bootstrap-timeout",
+            "--bootstrap-wait", "--join-timeout"}},
+          {"Security",
+           {"--cluster-secret-file", "--tls", "--join-token-file", "--tls-san", "--tls-lifetime",
+            "--tls-cert", "--tls-key", "--tls-ca", "--tls-domain", "--audit-file", "--audit-data"}},
+          {"Settings of a new cluster", {"--replicas", "--partitions", "--placer"}},
+          {"Memory and disk", {"--durability", "--memory", "--disk-reserve", "--hint-budget"}},
+          {"Background work",
+           {"--anti-entropy-interval", "--scrub-interval", "--drop-grace", "--auto-remove-after"}},
+          {"Logging, supervision and testing",
+           {"--log", "--log-file", "--corruption-exit-code", "--enable-faults", "--hot-keys"}}};
 }
 
 // The end of --help-all.
@@ -61,8 +61,8 @@ std::string node_reference_text() {
                     "Finish the accepted requests and exit within 30 seconds. A second signal ends the node "
                     "at once, with exit code 128 plus the number of the signal") +
          help_entry("SIGHUP",
-                    "Reopen the log file and the audit log, and read the files of --tls-cert, --tls-key and "
-                    "--tls-ca again") +
+                    "Reopen the log file and the audit log, and read the files of --cluster-secret-file, "
+                    "--tls-cert, --tls-key and --tls-ca again") +
          "\n" +
          help_paragraphs(
              "A host without a port means port 7400 in peer addresses, 7401 in client addresses, 7402 in "
@@ -94,7 +94,11 @@ std::variant<NodeFlags, int> parse_node_flags(int argc, const char* const* argv)
       "kvnode");
   describe(app,
            "kvnode --dev\n"
-           "# Create a cluster with TLS. This writes the join token to data/join.token:\n"
+           "# Three servers with TLS. Run this on each, with its own name and address:\n"
+           "kvnode --data data --name n1 --peer 10.0.0.1 --client 10.0.0.1 \\\n"
+           "  --cluster-secret-file cluster.secret --bootstrap-expect 3 \\\n"
+           "  --join 10.0.0.1,10.0.0.2,10.0.0.3\n"
+           "# Or begin with one server. This writes the join token to data/join.token:\n"
            "kvnode --data data --name n1 --peer 10.0.0.1 --client 10.0.0.1 --tls --bootstrap\n"
            "# Add a server, with a copy of that file:\n"
            "kvnode --data data --name n2 --peer 10.0.0.2 --client 10.0.0.2 \\\n"

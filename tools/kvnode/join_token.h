@@ -24,7 +24,8 @@ Result<GivenJoinToken> read_join_token(const Settings& settings);
 // Adds the token's place to an error of Db::open that is about the token.
 Status with_token_place(const Status& status, const GivenJoinToken& token);
 
-// Fails if a join token or an API token was typed where a setting belongs. The error does not quote `text`.
+// Fails if a token, a private key or a cluster secret was typed where a setting belongs. The error does not
+// quote `text`.
 Status check_holds_no_token(std::string_view text);
 
 }  // namespace ringkv::tools

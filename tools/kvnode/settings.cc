@@ -156,6 +156,13 @@ const std::vector<Setting>& all_settings() {
                                "After the first start, change it with `kvctl plan weight`; the node refuses "
                                "to start with a weight that differs from the one in the ring."},
                               &Options::weight),
+      switch_setting(
+          "keep-labels",
+          "Keep the ring's rack, host and weight if the flags differ\n"
+          "The node then starts instead of refusing, and so does an empty node that takes a member's "
+          "place. `kvctl health` warns of the difference. A different --site is still refused. Use "
+          "this where a scheduler may move the node to another zone.",
+          [](Settings& settings) -> bool& { return settings.options.keep_labels; }),
       address_setting({"peer", "HOST:PORT",
                        "Address to listen on for other nodes (default: 127.0.0.1:7400)\n"
                        "Port 0 picks a free port."},
@@ -198,7 +205,7 @@ const std::vector<Setting>& all_settings() {
           "bootstrap",
           "Create a new cluster with this node as its first member\n"
           "It matters only while the data directory is empty. Remove it after the first start: a node "
-          "that restarts with --bootstrap after losing its disk can create a second cluster. Without TLS, "
+          "that restarts with --bootstrap after losing its disk can create a second cluster. "
           "--bootstrap-expect avoids that risk.",
           [](Settings& settings) -> bool& { return settings.options.bootstrap; }),
       optional_count_setting(
@@ -206,8 +213,8 @@ const std::vector<Setting>& all_settings() {
            "Join the nodes in --join, or form a cluster once N are up\n"
            "An empty node joins if any address in --join belongs to a cluster. A new cluster is created only "
            "if all the addresses answer as empty nodes and there are at least N nodes, counting this one. It "
-           "is safe to give this flag and the same --join list to every node at every start. It can't create "
-           "a cluster with TLS."},
+           "is safe to give this flag and the same --join list to every node at every start. To create "
+           "a cluster with TLS, give every node the same --cluster-secret-file."},
           &Options::bootstrap_expect),
       duration_setting({"bootstrap-timeout", "DURATION",
                         "Time limit for --bootstrap-expect (default: 0s, no limit)\n"
@@ -301,6 +308,13 @@ const std::vector<Setting>& all_settings() {
                      "and the data directory remembers it. In a cluster without TLS, it prepares the node "
                      "for `kvctl tls enable`.",
                      [](Settings& settings) -> bool& { return settings.options.tls; }),
+      path_setting(
+          {"cluster-secret-file", "FILE",
+           "File cluster.secret that `kvctl secret create` writes\n"
+           "With it, --bootstrap-expect or --bootstrap creates a cluster that requires TLS and tokens, and "
+           "nodes join that cluster without a join token. Every start needs the file. Only its owner and "
+           "its group may be able to read it. It is read again on SIGHUP, and within seconds of a change."},
+          &Options::cluster_secret_file),
       path_setting({"join-token-file", "FILE",
                     "File with the join token of a cluster that uses TLS\n"
                     "It is read only until the node has joined, and may be deleted afterwards. It may have "

@@ -229,6 +229,11 @@ constexpr NamedPlant kPlants[] = {
     {"skip-far-rounds", Plant::kSkipFarRounds, "anti-entropy leaves out the owners in other sites", false},
     {"pull-from-far-at-once", Plant::kPullFromFarAtOnce,
      "every owner of a site pulls a missing partition from afar", false},
+    {"trust-unproven-seed", Plant::kTrustUnprovenSeed, "an empty node believes a seed without the secret",
+     false},
+    {"replay-proof", Plant::kReplayProof, "a proof of the secret is valid with any key", false},
+    {"admit-by-old-ca", Plant::kAdmitByOldCa, "any CA in a member's secret admits a node", false},
+    {"store-ca-key", Plant::kStoreCaKey, "members send and store the keys of the secret", false},
 };
 
 }  // namespace

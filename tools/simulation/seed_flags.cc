@@ -42,8 +42,9 @@ void add_what_runs(CLI::App& app, SeedFlags& flags) {
   app.add_option(
          "--tls", flags.tls,
          "How the cluster uses TLS. ca: it requires TLS and has its own CA. pki: it requires TLS and uses "
-         "the operator's PKI. enable: it starts plain, and TLS is enabled among the faults")
-      ->check(CLI::IsMember({"off", "ca", "pki", "enable"}))
+         "the operator's PKI. enable: it starts plain, and TLS is enabled among the faults. "
+         "secret: equal nodes found it from a cluster secret")
+      ->check(CLI::IsMember({"off", "ca", "pki", "enable", "secret"}))
       ->capture_default_str();
   app.add_flag("--updates", flags.updates, "Clients also update counters, hashes and sets");
   app.add_flag("--ageing", flags.ageing,
@@ -109,6 +110,7 @@ Names chosen_strikes(const SeedFlags& flags) {
 TlsUse chosen_tls(const SeedFlags& flags) {
   if (flags.tls == "ca") return TlsUse::kOwnCa;
   if (flags.tls == "pki") return TlsUse::kPki;
+  if (flags.tls == "secret") return TlsUse::kSecret;
   return flags.tls == "enable" ? TlsUse::kEnabledLater : TlsUse::kOff;
 }
 

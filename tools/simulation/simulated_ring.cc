@@ -9,6 +9,7 @@
 #include "gossip/cluster_clock.h"
 #include "storage/record/storage_key.h"
 #include "storage/typed/typed_state.h"
+#include "tools/simulation/checkers/secret_checker.h"
 #include "tools/simulation/history/ordered_buckets.h"
 #include "tools/simulation/long_links.h"
 #include "tools/simulation/machines/state_text.h"
@@ -29,6 +30,9 @@ constexpr double kOperationsPerKey = 1.5;  // a second, of a bucket
 constexpr Duration kStep = milliseconds(100);
 constexpr Duration kTimeStep = milliseconds(10);
 constexpr Duration kFoundingMax = seconds(90);
+constexpr Duration kBootstrapWait = seconds(3);
+// A node learns the addresses of those that have moved only when it starts again.
+constexpr Duration kBootstrapTimeout = seconds(20);
 constexpr size_t kRestartsOfAge = BootClosing::kEndedLivesListed + 4;
 constexpr Duration kBetweenRestarts = seconds(2);
 constexpr Duration kClosingMax = seconds(60);
@@ -113,6 +117,7 @@ SimulatedRing::SimulatedRing(const SimulationSettings& settings)
   if (settings_.updates) add_update_load();
   if (settings_.ordered) add_watch_load();
   if (settings_.consistent) add_registers();
+  if (settings_.consistent || has_secret()) watch_frames();
   add_nemesis();
   if (layout_) add_sites();
   if (settings.mode == Mode::kSafety && world_.happens(faults_.twin)) add_twin();
@@ -216,7 +221,9 @@ void SimulatedRing::add_node(uint32_t number) {
     settings.rack = machine.rack;
     settings.host = machine.host;
   }
-  settings.bootstrap = number == 0;
+  settings.bootstrap = number == 0 && !has_equal_founders();
+  if (has_equal_founders())
+    settings.founding_rules = {std::min(kReplicas, settings_.nodes), kBootstrapWait, kBootstrapTimeout};
   settings.spare = number >= settings_.nodes;
   settings.cache_bytes = kCacheBytes[random_.below(std::size(kCacheBytes))];
   settings.seed = random_.next();
@@ -288,7 +295,10 @@ std::optional<Member> SimulatedRing::known_member(const std::string& name) const
 
 std::vector<Address> SimulatedRing::others_of(uint32_t number) const {
   std::vector<Address> addresses;
-  for (uint32_t other = 0; other < nodes_.size(); ++other) {
+  // The spares don't run yet, and nobody founds a cluster while an address in the list is silent.
+  const size_t listed =
+      has_equal_founders() && ring_history_.newest() == nullptr ? settings_.nodes : nodes_.size();
+  for (uint32_t other = 0; other < listed; ++other) {
     if (other != number) addresses.push_back(nodes_[other]->peer_address());
   }
   return addresses;
@@ -380,8 +390,13 @@ void SimulatedRing::add_registers() {
   for (const auto& node : nodes_) settings.nodes.push_back(node->client_addresses());
   registers_ = std::make_unique<RegisterRun>(
       RegisterRun::Cluster{world_, network_, history_, ring_history_, nodes_}, std::move(settings));
+}
+
+void SimulatedRing::watch_frames() {
   network_.set_interceptor(
       [this](const SimulatedNetwork::Way& way, const Frame& frame, const std::function<void()>&) {
+        if (has_secret()) note(check_no_ca_key_in_frame(way.from, frame));
+        if (registers_ == nullptr) return false;
         registers_->on_frame(way.from, frame);
         nemesis_->on_sending(way.from, frame.type);
         return false;
@@ -407,7 +422,7 @@ const SimulatedCredentials* SimulatedRing::credentials() const {
   return tls_operator_ == nullptr ? nullptr : tls_operator_->credentials();
 }
 
-// The founder runs alone at first, because the others need its join token.
+// Without a cluster secret, the founder runs alone at first, because the others need its join token.
 void SimulatedRing::found_with_tls() {
   Machines machines;
   for (const auto& node : nodes_) machines.push_back(node.get());
@@ -488,6 +503,7 @@ void SimulatedRing::look_at_lives() {
 
 void SimulatedRing::look_at_nodes() {
   for (const auto& node : nodes_) {
+    if (has_secret()) note(check_no_ca_key_in_tls_files(*node));
     if (const auto sight = node->sight()) {
       watch_.look(*sight);
       look_at_life(*node, *node->life());
@@ -519,6 +535,8 @@ void SimulatedRing::note_ring(const Ring& ring) {
     if (cancelled && nemesis_->at_peace() && settings_.mode == Mode::kLiveness)
       sightings_.saw(sighting::kChangeGivenUp);
     lose_replaced(last->description(), ring.description());
+  } else if (has_secret() && ring.description().find_member(nodes_.front()->name()) == nullptr) {
+    sightings_.saw(sighting::kSecretFoundedByOther);
   }
   look_at_gainers(ring);
   ring_history_.note(ring, history_.mark(), events_.now());
@@ -589,6 +607,7 @@ void SimulatedRing::check_node_leaves(const SimulatedNode& node, const Life& lif
   note(node, check_leaves(life.store().leaves(), life.ring().description(), node.disk()));
   note(node, cold_keys_->check_claims(life.store(), node.disk()));
   note(node, check_keys_owned(copy_of(node), life.ring()));
+  if (has_secret()) note(check_no_ca_key_in_store(node));
 }
 
 void SimulatedRing::note(std::optional<Violation> violation) {

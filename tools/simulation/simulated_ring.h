@@ -106,6 +106,7 @@ class SimulatedRing {
   void add_update_load();
   void add_watch_load();
   void add_registers();
+  void watch_frames();
   std::vector<Address> client_addresses() const;
   void spread_out(const std::vector<std::string>& clients);
   void add_nemesis();
@@ -113,6 +114,9 @@ class SimulatedRing {
   void add_twin();
   std::optional<Member> known_member(const std::string& name) const;
   std::vector<Address> others_of(uint32_t number) const;
+  bool has_secret() const { return settings_.tls == TlsUse::kSecret; }
+  // With sites, the first machine founds the cluster, because the layout begins with its site.
+  bool has_equal_founders() const { return has_secret() && !layout_; }
   const SimulatedCredentials* credentials() const;
   void found_with_tls();
   void age();

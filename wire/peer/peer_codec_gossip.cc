@@ -123,11 +123,26 @@ void fill(const PeerState& state, peer_wire::PeerState& body) {
   body.set_forgetful(state.forgetful);
   for (const NodeId node : state.given_up) body.add_given_up(node.value);
   body.set_release(state.release);
+  body.set_unused_rack(state.unused_labels.rack);
+  body.set_unused_host(state.unused_labels.host);
+  body.set_unused_weight(state.unused_labels.weight);
   for (const HintWait& wait : state.hint_waits) {
     peer_wire::HintWait& item = *body.add_hint_waits();
     item.set_intended(wait.intended.value);
     item.set_waiting_ms(wait.waiting_ms);
   }
+}
+
+// These end up in a command that the operator is told to run, so they must be well-formed.
+UnusedLabels unused_labels_from(const peer_wire::PeerState& body, PeerIncoming& in) {
+  const auto is_valid = [](const std::string& name) {
+    return name.empty() || check_name("label", name).ok();
+  };
+  const double weight = body.unused_weight();
+  if (is_valid(body.unused_rack()) && is_valid(body.unused_host()) && weight >= 0 && weight <= 100)
+    return {.rack = body.unused_rack(), .host = body.unused_host(), .weight = weight};
+  in.fail("unused labels");
+  return {};
 }
 
 PeerState from_body(const peer_wire::PeerState& body, PeerIncoming& in) {
@@ -165,6 +180,7 @@ PeerState from_body(const peer_wire::PeerState& body, PeerIncoming& in) {
     for (const uint64_t node : body.given_up()) state.given_up.push_back({node});
   }
   state.release = in.text(body.release(), kReleaseBytesMax, "release");
+  state.unused_labels = unused_labels_from(body, in);
   if (in.count(body.hint_waits_size(), kHintWaitsMax, "waiting hints")) {
     for (const peer_wire::HintWait& item : body.hint_waits())
       state.hint_waits.push_back({{item.intended()}, item.waiting_ms()});

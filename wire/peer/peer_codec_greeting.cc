@@ -39,6 +39,20 @@ Features features_from(const Body& body, PeerIncoming& in) {
   return features;
 }
 
+template <class Body>
+void fill_secret_proof(const SecretProof& proof, Body& body) {
+  for (const std::string& signature : proof) body.add_secret_proof(signature);
+}
+
+template <class Body>
+SecretProof secret_proof_from(const Body& body, PeerIncoming& in) {
+  SecretProof proof;
+  if (!in.count(body.secret_proof_size(), kSecretAuthoritiesMax, "signatures")) return proof;
+  for (const std::string& signature : body.secret_proof())
+    proof.push_back(in.text(signature, kSignatureBytesMax, "signature"));
+  return proof;
+}
+
 }  // namespace
 
 void PeerCodec::encode(const PeerHello& hello, std::string& out) {
@@ -62,6 +76,7 @@ void PeerCodec::encode(const PeerHello& hello, std::string& out) {
     body.add_past_boots(past.boot.value);
     body.add_past_counters(past.counter);
   }
+  fill_secret_proof(hello.secret_proof, body);
   write_frame(body, FrameType::kPeerHello, hello.epoch, out);
 }
 
@@ -87,6 +102,7 @@ Result<PeerHello> PeerCodec::decode_hello(const Frame& frame) {
   hello.lineage = body.lineage();
   hello.epoch = frame.epoch;
   hello.features = features_from(body, in);
+  hello.secret_proof = secret_proof_from(body, in);
   if (body.past_boots_size() != body.past_counters_size() ||
       static_cast<size_t>(body.past_boots_size()) > kPastBootsMax) {
     in.fail("list of earlier runs");
@@ -115,6 +131,7 @@ void PeerCodec::encode(const PeerWelcome& welcome, std::string& out) {
   for (const Boot boot : welcome.boots_known) body.add_boots_known(boot.value);
   body.set_lineage(welcome.lineage);
   for (const std::string& feature : welcome.features) body.add_features(feature);
+  fill_secret_proof(welcome.secret_proof, body);
   write_frame(body, FrameType::kPeerWelcome, welcome.epoch, out);
 }
 
@@ -138,6 +155,7 @@ Result<PeerWelcome> PeerCodec::decode_welcome(const Frame& frame) {
   welcome.founder.value = body.founder();
   welcome.retired_head = body.retired_head();
   welcome.features = features_from(body, in);
+  welcome.secret_proof = secret_proof_from(body, in);
   if (static_cast<size_t>(body.boots_known_size()) > kEarlierBootsMax) in.fail("earlier boots");
   for (const uint64_t boot : body.boots_known()) welcome.boots_known.push_back({boot});
   const Status read = in.result();
@@ -169,9 +187,11 @@ void PeerCodec::encode(const JoinRequest& request, std::string& out) {
   if (request.partitions) body.set_partitions(*request.partitions);
   if (request.placer) body.set_placer(static_cast<uint32_t>(*request.placer));
   body.set_plan_only(request.plan_only);
+  body.set_keep_labels(request.keep_labels);
   body.set_token_id(request.token.id);
   body.set_token_secret(request.token.secret);
   for (const std::string& feature : request.features) body.add_features(feature);
+  fill_secret_proof(request.secret_proof, body);
   write_frame(body, FrameType::kJoinRequest, 0, out);
 }
 
@@ -197,8 +217,10 @@ Result<JoinRequest> PeerCodec::decode_join(const Frame& frame) {
   if (body.has_partitions()) request.partitions = body.partitions();
   if (body.has_placer()) request.placer = in.choice(body.placer(), PlacerKind::kHashed, "placer");
   request.plan_only = body.plan_only();
+  request.keep_labels = body.keep_labels();
   request.token = {body.token_id(), in.text(body.token_secret(), kTokenSecretBytes, "join token")};
   request.features = features_from(body, in);
+  request.secret_proof = secret_proof_from(body, in);
   if (!request.node || !request.boot) in.fail("identity");
   if (!(request.weight > 0 && request.weight <= 100)) in.fail("weight");
   const Status read = in.result();
@@ -212,6 +234,7 @@ void PeerCodec::encode(const JoinAnswer& answer, std::string& out) {
   for (const PeerState& peer : answer.peers) fill(peer, *body.add_peers());
   body.set_not_yet(answer.not_yet);
   body.set_ca_keys(answer.ca_keys);
+  fill_secret_proof(answer.secret_proof, body);
   PeerFrameWriter frame(out, FrameType::kJoinAnswer, 0, 0);
   append_message(body, out);
   frame.begin_values();
@@ -234,6 +257,7 @@ Result<JoinAnswer> PeerCodec::decode_join_answer(const Frame& frame, std::string
   }
   answer.not_yet = body.not_yet();
   answer.ca_keys = body.ca_keys();
+  answer.secret_proof = secret_proof_from(body, in);
   answer.description = in.take_all_values();
   const Status read = in.result();
   if (!read.ok()) return read;

@@ -73,6 +73,28 @@ TEST(Labels, AReplacementHasTheMembersSiteAndHostOrGivesNone) {
   EXPECT_EQ(check_same_site_and_host(member, "", "n1").code(), StatusCode::kInvalidArgument);
 }
 
+TEST(Labels, WithKeepOnlyAnotherSiteIsRefused) {
+  LabelsGiven given{.rack = "z", .weight = 2.0, .host = "big", .keep = true};
+  EXPECT_TRUE(check_labels(given, ring(), kNode).ok());
+  EXPECT_EQ(unused_labels(given, ring(), kNode), (UnusedLabels{.rack = "z", .host = "big", .weight = 2}));
+  given.site = "us";
+  EXPECT_EQ(check_labels(given, ring(), kNode).code(), StatusCode::kInvalidArgument);
+}
+
+TEST(Labels, OnlyKeptLabelsThatDifferAreUnused) {
+  EXPECT_EQ(unused_labels({.rack = "b", .weight = 1.5, .host = "n1", .keep = true}, ring(), kNode),
+            UnusedLabels());
+  EXPECT_EQ(unused_labels({.rack = "z", .weight = {}}, ring(), kNode), UnusedLabels());
+}
+
+// The labels come by gossip, so they may be older than the ring.
+TEST(Labels, AWarningNamesThePlanUnlessTheRingHasTheLabelByNow) {
+  EXPECT_EQ(
+      label_warnings({.rack = "b", .weight = 2}, ring(), kNode),
+      std::vector<std::string>{"n1 was started with --weight 2 but keeps weight 1.5 from the ring; to adopt "
+                               "the new label, run `kvctl plan weight n1 2` and `kvctl plan commit`"});
+}
+
 TEST(Labels, WhoIsNoMemberIsJudgedElsewhere) {
   EXPECT_TRUE(check_labels({.rack = "z", .weight = {}}, ring(), NodeId{99}).ok());
 }

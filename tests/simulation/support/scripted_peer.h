@@ -50,11 +50,10 @@ class ScriptedPeer final : private TransportHandler {
   // Dials, greets, and returns the answer.
   Status greet(const SimulatedNode& to, const PeerHello& hello, bool encrypted = true) {
     hello_ = hello;
-    answer_.reset();
-    connection_ = host_.connect(to.peer_address(), {.encrypted = encrypted});
-    CHECK(ring_.pass_until([this] { return answer_.has_value(); }));
-    return answer_.value_or(Status());
+    return dial(to, hello, encrypted);
   }
+  // Dials, asks to be admitted, and returns the answer.
+  Status join(const SimulatedNode& to, const JoinRequest& request) { return dial(to, request, true); }
   // Uses the connection of the last greeting, whatever the answer was.
   void send(const PeerMessage& message) {
     CHECK(
@@ -68,14 +67,28 @@ class ScriptedPeer final : private TransportHandler {
     answer.ok() ? codec_.encode(*answer, reply_) : codec_.encode_refusal(answer.status(), reply_);
     host_.listen(address, kPeerListener);
   }
+  // It also gives this answer to each request to join.
+  void answer_joins(const JoinAnswer& answer) { codec_.encode(answer, join_reply_); }
   size_t greetings_heard() const { return greetings_heard_; }
+  // The proof in the last greeting that had one.
+  const SecretProof& proof_heard() const { return proof_heard_; }
   // All other frames that came to the address.
   const std::vector<FrameType>& frames_heard() const { return frames_heard_; }
 
  private:
+  template <class Question>
+  Status dial(const SimulatedNode& to, const Question& question, bool encrypted) {
+    question_.clear();
+    codec_.encode(question, question_);
+    answer_.reset();
+    connection_ = host_.connect(to.peer_address(), {.encrypted = encrypted});
+    CHECK(ring_.pass_until([this] { return answer_.has_value(); }));
+    return answer_.value_or(Status());
+  }
+
   void on_accepted(ConnectionId /*connection*/, ListenerId /*listener*/, const Remote& /*from*/) override {}
   void on_connected(ConnectionId connection, const VerifiedIdentity& /*proved*/) override {
-    codec_.encode(hello_, host_.output(connection));
+    host_.output(connection) += question_;
   }
   size_t on_bytes(ConnectionId connection, std::string_view available) override {
     size_t used = 0;
@@ -91,13 +104,19 @@ class ScriptedPeer final : private TransportHandler {
   }
 
   void on_frame(ConnectionId connection, const Frame& frame) {
-    if (connection == connection_) {
+    if (connection == connection_ && frame.type == FrameType::kJoinAnswer) {
+      const Result<JoinAnswer> answer = codec_.decode_join_answer(frame, {});
+      answer_ = answer.ok() ? answer->status : answer.status();
+    } else if (connection == connection_) {
       answer_ = codec_.decode_welcome(frame).status();
     } else if (frame.type == FrameType::kPeerHello) {
       ++greetings_heard_;
+      const Result<PeerHello> hello = codec_.decode_hello(frame);
+      if (hello.ok() && !hello->secret_proof.empty()) proof_heard_ = hello->secret_proof;
       host_.output(connection) += reply_;
     } else {
       frames_heard_.push_back(frame.type);
+      if (frame.type == FrameType::kJoinRequest) host_.output(connection) += join_reply_;
     }
   }
 
@@ -108,10 +127,13 @@ class ScriptedPeer final : private TransportHandler {
   PeerCodec codec_;
 
   PeerHello hello_;
+  std::string question_;  // the first frame on a dialed connection
   ConnectionId connection_ = 0;
   std::optional<Status> answer_;
 
   std::string reply_;
+  std::string join_reply_;
+  SecretProof proof_heard_;
   size_t greetings_heard_ = 0;
   std::vector<FrameType> frames_heard_;
 };

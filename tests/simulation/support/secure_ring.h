@@ -30,6 +30,7 @@ class SecureRing : public SmallRing {
     kPki,
     kPlain,         // The nodes have keys, but the mode is off.
     kPlainWithPki,  // likewise
+    kSecret,        // No machine runs yet. All have the secret, --bootstrap-expect 3 and --join n1,n2,n3.
   };
 
   explicit SecureRing(Kind kind = Kind::kOwnCa) : SecureRing(kind, std::make_unique<Operator>()) {}
@@ -37,6 +38,7 @@ class SecureRing : public SmallRing {
   // What nodes with an empty directory are started with; at first the founder's token.
   std::string& join_token() { return operator_->join_token; }
   SimulatedPki& pki() { return operator_->pki; }
+  SimulatedSecretFolder& secret_folder() { return operator_->secret_folder; }
   uint64_t now_ms() { return SimulatedClock::true_now(world()) / 1000; }
   const RingDescription& ring_at(uint32_t number) {
     CHECK(node(number).life() != nullptr);
@@ -123,11 +125,13 @@ class SecureRing : public SmallRing {
   // It is made before the machines, which refer to it.
   struct Operator {
     SimulatedPki pki{"ring.example", 1};
+    SimulatedSecretFolder secret_folder{1};
     std::string join_token;
   };
 
   SecureRing(Kind kind, std::unique_ptr<Operator> given)
       : SmallRing(5, nullptr, equipment(kind, *given)), operator_(std::move(given)) {
+    if (kind == Kind::kSecret) return;
     CHECK(start(1).ok());
     if (kind == Kind::kPlain || kind == Kind::kPlainWithPki) {
       node(1).kill();
@@ -143,6 +147,12 @@ class SecureRing : public SmallRing {
       settings.tls = !settings.bootstrap || kind == Kind::kOwnCa || kind == Kind::kPki;
       settings.pki = kind == Kind::kPki || kind == Kind::kPlainWithPki ? &given.pki : nullptr;
       settings.join_token = [&given] { return given.join_token; };
+      if (kind != Kind::kSecret) return;
+      settings.tls = true;
+      settings.bootstrap = false;
+      settings.cluster_secret = given.secret_folder.secret();
+      settings.founding_rules = {.nodes_expected = 3, .listen_for = std::chrono::seconds(3)};
+      settings.others = [] { return std::vector<Address>{"n1:7400", "n2:7400", "n3:7400"}; };
     };
   }
 

@@ -39,6 +39,21 @@ TEST(PeerGreetingCodec, GreetingsComeBack) {
   EXPECT_EQ(again, bytes);
 }
 
+TEST(PeerGreetingCodec, TheLongestProofOfASecretFitsAndALongerOneIsRefused) {
+  PeerCodec codec;
+  JoinRequest request = sample_join();
+  request.secret_proof.assign(kSecretAuthoritiesMax, std::string(kSignatureBytesMax, 's'));
+  std::string bytes;
+  codec.encode(request, bytes);
+  EXPECT_LE(bytes.size(), kUnauthenticatedFrameBytesMax);
+  EXPECT_EQ(codec.decode_join(only_frame(bytes))->secret_proof, request.secret_proof);
+
+  request.secret_proof.emplace_back("s");
+  bytes.clear();
+  codec.encode(request, bytes);
+  EXPECT_FALSE(codec.decode_join(only_frame(bytes)).ok());
+}
+
 TEST(PeerGreetingCodec, ARefusalIsTheStatusOfTheWelcome) {
   PeerCodec codec;
   std::string bytes;

@@ -136,6 +136,17 @@ TEST(PeerCodec, GossipComesBackFieldByField) {
   EXPECT_EQ(promise.value, "value");
 }
 
+TEST(PeerCodec, UnusedLabelsComeBackUnlessOneIsMalformed) {
+  const auto deltas = [](UnusedLabels labels) {
+    return StateDeltas{{PeerState{.node = {0xA1}, .unused_labels = std::move(labels)}}, {}};
+  };
+  const UnusedLabels labels{.rack = "z", .host = "big", .weight = 0.5};
+  EXPECT_EQ(sent_through(deltas(labels)).states.at(0).unused_labels, labels);
+  EXPECT_FALSE(decoded(encoded(deltas({.rack = "two words"}))).ok());
+  EXPECT_FALSE(decoded(encoded(deltas({.host = std::string(65, 'h')}))).ok());
+  EXPECT_FALSE(decoded(encoded(deltas({.weight = 101}))).ok());
+}
+
 TEST(PeerCodec, AScanKeepsItsBoundsAndTheLongestStoredName) {
   const ReplicaScan sent{.bucket = stored_bucket(std::string(64, 'b'), ~uint64_t{0}, '/'),
                          .deadline = kNow,

@@ -213,6 +213,16 @@ std::vector<KeptHint> kept_hints(const MemoryDisk& disk) {
   return hints;
 }
 
+bool has_value_with(const MemoryDisk& disk, std::string_view text) {
+  bool found = false;
+  for (int family = 0; family < kFamilies; ++family) {
+    (void)each_entry(disk, static_cast<Family>(family), [&](std::string_view, std::string_view value) {
+      found = found || value.find(text) != std::string_view::npos;
+    });
+  }
+  return found;
+}
+
 std::optional<Violation> check_erasure(const RecordStore& store, std::string_view storage_key,
                                        std::string_view record) {
   const std::optional<StorageKeyParts> parts = parse_storage_key(storage_key);

@@ -48,6 +48,9 @@ struct KeptHint {
 };
 std::vector<KeptHint> kept_hints(const MemoryDisk& disk);
 
+// Whether a value of any family contains the text.
+bool has_value_with(const MemoryDisk& disk, std::string_view text);
+
 // I12: all that a record's context covers lies under the floor of the node that lets it go.
 std::optional<Violation> check_erasure(const RecordStore& store, std::string_view storage_key,
                                        std::string_view record);

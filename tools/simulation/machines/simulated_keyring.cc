@@ -4,6 +4,7 @@
 
 #include "base/security/member_proof.h"
 #include "base/text.h"
+#include "tools/simulation/world/trace.h"
 
 namespace ringkv::simulation {
 namespace {
@@ -24,7 +25,13 @@ std::string root_of(const std::string& certificate) {
   return certificate.substr(kAuthorityLabel.size(), kHashDigits);
 }
 
-std::string authority_key(const std::string& certificate) { return cat("key of ", certificate); }
+std::string authority_key(const std::string& certificate) {
+  return cat(kAuthorityKeyLabel, root_of(certificate), "\n");
+}
+
+std::string simulated_signature(const std::string& authority, std::string_view text) {
+  return hex(hash_bytes(hash_bytes(0, authority_key(authority)), text));
+}
 
 bool is_listed(const std::vector<std::string>& list, const std::string& wanted) {
   return std::find(list.begin(), list.end(), wanted) != list.end();
@@ -45,6 +52,26 @@ OperatorFiles SimulatedPki::issue(std::string_view name, uint64_t starts_at_ms) 
                           .expires_at_ms = starts_at_ms + kCenturyMs}};
 }
 
+SimulatedSecretFolder::SimulatedSecretFolder(uint64_t seed)
+    : random_(seed), admin_token_{random_.next() | 1, drawn_hash(random_).substr(0, kTokenSecretBytes)} {
+  secret_.tokens = {{"admin", admin_token_.id, admin_token_.hash()}};
+  append();
+}
+
+void SimulatedSecretFolder::append() {
+  secret_.authorities.push_back(authority_certificate(drawn_hash(random_)));
+}
+
+void SimulatedSecretFolder::prune() {
+  secret_.authorities.erase(secret_.authorities.begin(), secret_.authorities.end() - 1);
+}
+
+std::string SimulatedSecretFolder::ca_pem() const {
+  std::string certificates;
+  for (const std::string& certificate : secret_.authorities) certificates += certificate;
+  return certificates;
+}
+
 void SimulatedKeyring::open() {
   if (operator_files_) return;
   if (files_.node_key.empty()) files_.node_key = drawn_hash(random_);
@@ -53,6 +80,11 @@ void SimulatedKeyring::open() {
              .root = issued_.key == files_.node_key ? issued_.root : std::string(),
              .starts_at_ms = 0,
              .expires_at_ms = now_ms() + kCenturyMs};
+  issue_if_possible();
+}
+
+void SimulatedKeyring::use_secret(SimulatedSecret secret) {
+  secret_ = std::move(secret);
   issue_if_possible();
 }
 
@@ -101,7 +133,7 @@ Status SimulatedKeyring::use_authorities(const std::vector<std::string>& certifi
 }
 
 bool SimulatedKeyring::has_key_of(const std::string& certificate) const {
-  return files_.authority_keys.contains(certificate);
+  return files_.authority_keys.contains(certificate) || is_listed(secret_.authorities, certificate);
 }
 
 std::string SimulatedKeyring::export_keys() const {
@@ -119,6 +151,15 @@ Status SimulatedKeyring::import_keys(std::string_view pem) {
   }
   issue_if_possible();
   return {};
+}
+
+std::string SimulatedKeyring::sign(const std::string& authority, std::string_view text) const {
+  return is_listed(secret_.authorities, authority) ? simulated_signature(authority, text) : std::string();
+}
+
+bool SimulatedKeyring::is_signed_by(const std::string& authority, std::string_view text,
+                                    std::string_view signature) const {
+  return signature == simulated_signature(authority, text);
 }
 
 Status SimulatedKeyring::keep_join_token(std::string_view token) {

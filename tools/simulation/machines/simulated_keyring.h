@@ -13,6 +13,7 @@
 
 #include "base/environment/random.h"
 #include "base/security/keyring.h"
+#include "base/security/secret_tokens.h"
 #include "base/time.h"
 #include "tools/simulation/machines/simulated_tls.h"
 
@@ -39,6 +40,34 @@ class SimulatedPki {
   const std::string root_;
 };
 
+// Every key of a simulated CA begins with this text, so a checker can find one anywhere.
+inline constexpr std::string_view kAuthorityKeyLabel = "key of simulated CA ";
+
+// The file cluster.secret. Whoever has it has the keys of these CAs.
+struct SimulatedSecret {
+  std::vector<std::string> authorities;  // their certificates, oldest first; empty if there is no file
+  std::vector<FoundingToken> tokens = {};
+};
+
+// The folder that `kvctl secret create` writes.
+class SimulatedSecretFolder {
+ public:
+  explicit SimulatedSecretFolder(uint64_t seed);
+
+  // These two work like the flags --append and --prune.
+  void append();
+  void prune();
+
+  const SimulatedSecret& secret() const { return secret_; }
+  std::string ca_pem() const;
+  std::string admin_token() const { return api_token_text(admin_token_); }
+
+ private:
+  SeededRandom random_;
+  const TokenSecret admin_token_;
+  SimulatedSecret secret_;
+};
+
 class SimulatedKeyring final : public Keyring, public SimulatedTls {
  public:
   // What the keyring has in the data directory.
@@ -55,6 +84,8 @@ class SimulatedKeyring final : public Keyring, public SimulatedTls {
   void open();
   // These files lie outside the data directory, so a wipe keeps them. A running node uses them at once.
   void use_operator_files(OperatorFiles files) { operator_files_ = std::move(files); }
+  // The same holds for the cluster secret.
+  void use_secret(SimulatedSecret secret);
 
   const Files& files() const { return files_; }
   void set_files(Files files) { files_ = std::move(files); }
@@ -68,8 +99,16 @@ class SimulatedKeyring final : public Keyring, public SimulatedTls {
   bool has_key_of(const std::string& certificate) const override;
   // A simulated CA is always valid.
   Validity validity_of(const std::string& /*certificate*/) const override { return {}; }
+  // Unlike the real keyring, these two also export and store the keys of the cluster secret. The checks
+  // therefore fail if a node ever asks for that.
   std::string export_keys() const override;
   Status import_keys(std::string_view pem) override;
+  std::vector<std::string> secret_authorities() const override { return secret_.authorities; }
+  std::vector<FoundingToken> secret_tokens() const override { return secret_.tokens; }
+  // A signature is a hash of the key and the text. Nothing else in the simulator makes one.
+  std::string sign(const std::string& authority, std::string_view text) const override;
+  bool is_signed_by(const std::string& authority, std::string_view text,
+                    std::string_view signature) const override;
   std::string kept_join_token() const override { return files_.join_token; }
   Status keep_join_token(std::string_view token) override;
   Status erase() override;
@@ -85,6 +124,7 @@ class SimulatedKeyring final : public Keyring, public SimulatedTls {
   SeededRandom random_;
   Files files_;
   std::optional<OperatorFiles> operator_files_;
+  SimulatedSecret secret_;
   SimulatedCertificate issued_;  // by the node itself
 };
 

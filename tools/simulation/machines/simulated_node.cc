@@ -79,6 +79,7 @@ SimulatedNode::SimulatedNode(World& world, SimulatedNetwork& network, Settings s
   nodes_.push_back(identity_.node);
   use(std::make_unique<MemoryDisk>());
   empty_keyring();
+  keyring_.use_secret(settings_.cluster_secret);
 }
 
 SimulatedNode::~SimulatedNode() = default;
@@ -112,6 +113,11 @@ Node::Settings SimulatedNode::node_settings() {
                        .secret = secret_};
   settings.founding.site = known && !settings_.site.empty() ? known->site : settings_.site;
   settings.founding.host = known ? known->host : settings_.host;
+  settings.labels = labels_;
+  settings.founding.rack = labels_.rack.value_or(settings.founding.rack);
+  settings.founding.weight = labels_.weight.value_or(settings.founding.weight);
+  settings.founding.site = labels_.site.value_or(settings.founding.site);
+  settings.founding.host = labels_.host.value_or(settings.founding.host);
   settings.life = {.durability = Durability::kSynced,
                    .cache_bytes = settings_.cache_bytes,
                    .record_cache_bytes = settings_.cache_bytes / 4,

@@ -69,6 +69,7 @@ class SimulatedNode {
     bool tls = false;  // as kvnode's --tls
     // If set, the operator gives the machine files of this PKI, and new ones with each empty directory.
     SimulatedPki* pki = nullptr;
+    SimulatedSecret cluster_secret = {};  // It needs `tls`.
     // Asked at each start without a cluster. An empty text is no token.
     std::function<std::string()> join_token = [] { return std::string(); };
     std::function<void(std::string json_line)> audit = nullptr;
@@ -160,6 +161,9 @@ class SimulatedNode {
   // From its next start on, the node has a key, or has none.
   void set_tls(bool tls) { tls_ = tls; }
   SimulatedKeyring& keyring() { return keyring_; }
+  const SimulatedKeyring& keyring() const { return keyring_; }
+  // From its next start on, the node gets these flags, whatever the ring says of it.
+  void relabel(LabelsGiven labels) { labels_ = std::move(labels); }
   // The next start runs a release that has these features.
   void install(Features features) { features_ = std::move(features); }
   // While it serves. See ClusterMember::use_feature.
@@ -255,6 +259,7 @@ class SimulatedNode {
   NodeId member_;  // that it was when its disk was wiped
   std::vector<NodeId> nodes_;
   Features features_ = supported_features();
+  LabelsGiven labels_;
   bool left_ = false;
   Status start_failure_;
   bool plan_only_ = false;

@@ -11,6 +11,7 @@ namespace {
 
 constexpr Duration kTlsLookPause = std::chrono::milliseconds(200);
 constexpr Duration kTlsAskPause = std::chrono::seconds(2);
+constexpr Duration kBetweenRotationsMax = std::chrono::seconds(60);
 constexpr uint64_t kJoinTokenTtlMs = uint64_t{30} * 24 * 3600 * 1000;
 
 }  // namespace
@@ -24,11 +25,17 @@ TlsOperator::TlsOperator(World& world, TlsUse use, uint64_t seed)
       use_(use),
       random_(seed),
       pki_("ring.example", random_.next()),
-      founder_has_key_(use != TlsUse::kEnabledLater) {}
+      founder_has_key_(use != TlsUse::kEnabledLater) {
+  if (use != TlsUse::kSecret) return;
+  const SimulatedSecretFolder& folder = secret_.emplace(world, random_.next()).folder();
+  credentials_ = {folder.ca_pem(), folder.admin_token()};
+  founded_ = true;
+}
 
 void TlsOperator::equip(SimulatedNode::Settings& settings) {
   settings.tls = !settings.bootstrap || founder_has_key_;
   settings.pki = use_ == TlsUse::kPki ? &pki_ : nullptr;
+  if (secret_) settings.cluster_secret = secret_->folder().secret();
   settings.join_token = [this] { return join_token_.token; };
 }
 
@@ -49,6 +56,7 @@ void TlsOperator::change_within(Duration duration) {
 void TlsOperator::look() {
   world_.events.after(kTlsLookPause, [this] { look(); });
   if (!founded_) tend_founder();
+  if (secret_) secret_->hand_out(nodes_);
   SimulatedNode* at = best_informed();
   if (at == nullptr) return;
   for (const Authority& authority : at->life()->ring().description().security.authorities)
@@ -84,13 +92,17 @@ SimulatedNode* TlsOperator::best_informed() {
 
 void TlsOperator::act(SimulatedNode& at) {
   const RingDescription& ring = at.life()->ring().description();
-  if (ring.security.is_on() && needs_join_token(ring)) return make_join_token(at);
+  if (ring.security.is_on() && !secret_ && needs_join_token(ring)) return make_join_token(at);
   if (ring.security.mode == TlsMode::kRequired && credentials_.token.empty()) return make_api_token(at);
   if (world_.events.now() >= change_at_) change(at);
 }
 
 // Asks again and again, because a change is refused while a member is down.
 void TlsOperator::change(SimulatedNode& at) {
+  if (secret_) {
+    if (secret_->rotate(at)) change_within(kBetweenRotationsMax);
+    return;
+  }
   const RingSecurity& security = at.life()->ring().description().security;
   if (!security.is_on()) return at.ask(ClientSecurity{SecurityAction::kEnableTls}, "enables TLS");
   if (security.authorities.size() > 1) {

@@ -3,12 +3,14 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 
 #include "tools/simulation/machines/simulated_client.h"
 #include "tools/simulation/machines/simulated_keyring.h"
 #include "tools/simulation/machines/simulated_node.h"
 #include "tools/simulation/nemesis/core.h"
+#include "tools/simulation/nemesis/secret_operator.h"
 
 namespace ringkv::simulation {
 
@@ -17,6 +19,7 @@ enum class TlsUse : uint8_t {
   kOwnCa,         // required from the start, with the cluster's own CA
   kPki,           // required from the start, with the operator's PKI
   kEnabledLater,  // plain at first, and optional after `tls enable`
+  kSecret,        // required from the start, with a cluster secret
 };
 
 // Whether a node with the ring `held` believes what `speaker`, a member of `newest`, says about it. With TLS
@@ -33,12 +36,13 @@ class TlsOperator {
   // For clients; nullptr if they stay plain.
   const SimulatedCredentials* credentials() const;
 
-  // The first machine is the founder. The others must not start before has_founded().
+  // Without a cluster secret, the first machine is the founder. The others must not start before
+  // has_founded().
   void start(Machines nodes);
   bool has_founded() const { return founded_; }
   // Enables TLS or rotates the CA at some time within `duration`.
   void change_within(Duration duration);
-  // Begins no further change, but still replaces a join token that has expired.
+  // Begins no further change, but still replaces an expired join token and hands out the cluster secret.
   void rest() { change_at_ = Time::max(); }
 
  private:
@@ -56,6 +60,7 @@ class TlsOperator {
   const TlsUse use_;
   SeededRandom random_;
   SimulatedPki pki_;
+  std::optional<SecretOperator> secret_;
   Machines nodes_;
   SimulatedCredentials credentials_;
   JoinTokenInfo join_token_;

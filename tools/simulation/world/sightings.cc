@@ -29,6 +29,8 @@ constexpr std::string_view kSeenBySimulator[] = {
     sighting::kStormAmidClosing,
     sighting::kUpgradedWithClosed,
     sighting::kFoldStored,
+    sighting::kSecretRotated,
+    sighting::kSecretFoundedByOther,
     sighting::kRangeContinued,
     sighting::kRangeContextUsed,
     sighting::kWatchWoken,

@@ -49,6 +49,9 @@ inline constexpr std::string_view kStormAmidClosing =
     "ageing: faults began when only some had closed a batch";
 inline constexpr std::string_view kUpgradedWithClosed = "ageing: a ring with closed lives was upgraded";
 inline constexpr std::string_view kFoldStored = "ageing: a counter with a sum of retired boots was written";
+inline constexpr std::string_view kSecretRotated = "secret: the CA was rotated and the secret pruned";
+inline constexpr std::string_view kSecretFoundedByOther =
+    "secret: another node than the first founded the cluster";
 inline constexpr std::string_view kRangeContinued = "ordered: a range had another page";
 inline constexpr std::string_view kRangeContextUsed = "ordered: a write used a context from a range";
 inline constexpr std::string_view kWatchWoken = "ordered: a watch waited and then heard of a change";

@@ -1,0 +1,30 @@
+# kvnode_static, kvctl_static and kvbench_static: the programs of tools/release, which load no shared library.
+# They are linked into static/ from the objects of the ordinary programs, and need Debian's static archives.
+
+# Debian has no archive of spdlog or fmt, but their headers contain the whole code.
+add_library(ringkv_static_support OBJECT isolation.cc spdlog_library.cc)
+target_compile_definitions(ringkv_static_support PRIVATE SPDLOG_COMPILED_LIB SPDLOG_FMT_EXTERNAL)
+# Link-time optimisation would not know that the linker redirects calls to the wrappers in isolation.cc.
+set_target_properties(ringkv_static_support PROPERTIES INTERPROCEDURAL_OPTIMIZATION OFF)
+
+# These are names and not imported targets, because the targets would bring their shared libraries.
+set(archives rocksdb gflags snappy bz2 lz4 zstd protobuf ssl crypto z)
+list(TRANSFORM archives PREPEND -l)
+
+# ringkv_static_program(NAME [LIBRARY …]): the LIBRARYs are those that only this program needs.
+function(ringkv_static_program name)
+  set(target ${name}_static)
+  add_executable(${target} $<TARGET_OBJECTS:${name}> $<TARGET_OBJECTS:ringkv_static_support>)
+  set_target_properties(${target} PROPERTIES
+    OUTPUT_NAME ${name} RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/static LINKER_LANGUAGE CXX)
+  target_link_libraries(${target} PRIVATE
+    $<TARGET_FILE:ringkv_${name}> ${ARGN} $<TARGET_FILE:ringkv_command_line> $<TARGET_FILE:ringkv> ${archives})
+  add_dependencies(${target} ${name})
+  # tools/release reads the list of inputs to find the licences.
+  target_link_options(${target} PRIVATE -static-pie LINKER:-z,relro,-z,now LINKER:--gc-sections
+    LINKER:--wrap=dlopen,--wrap=mallopt LINKER:--dependency-file=${PROJECT_BINARY_DIR}/static/${name}.inputs)
+endfunction()
+
+ringkv_static_program(kvnode ${RINGKV_JEMALLOC})
+ringkv_static_program(kvctl $<TARGET_FILE:ringkv_formats> -lcsv)
+ringkv_static_program(kvbench ${RINGKV_JEMALLOC})
