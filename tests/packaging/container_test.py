@@ -1,18 +1,20 @@
-"""The container's start-up script, run directly with the settings of the Compose file. No container engine is used."""
+"""The container's start-up script, run directly with the settings of the Compose files. No container engine is used."""
 import http.client
 import json
 import os
 import pathlib
 import re
+import shutil
 import subprocess
 import tempfile
 import tomllib
 import unittest
 
-from processes import BIN, FORBIDDEN, ROOT, WAIT_S, WRONG_USE, free_ports, wait_until
+from processes import BIN, FORBIDDEN, ROOT, WAIT_S, WRONG_USE, Node, free_ports, wait_until
 
 CONTAINER = ROOT / "packaging/container"
 START = CONTAINER / "start-node"
+NODES = ("n1", "n2", "n3")
 PATH = {"PATH": f"{BIN}:{os.environ['PATH']}"}
 
 
@@ -21,6 +23,12 @@ def compose_services(file="compose.yaml"):
     convert = "import json, sys, yaml; json.dump(yaml.safe_load(sys.stdin), sys.stdout)"
     return json.loads(subprocess.check_output(["/usr/bin/python3", "-c", convert],
                                               input=(CONTAINER / file).read_bytes()))["services"]
+
+
+def environment_of(service, **shell):
+    """`shell` has the variables that Compose puts in for ${NAME-DEFAULT}."""
+    return {key: re.sub(r"\$\{(\w+)-(.*)\}", lambda found: shell.get(found[1], found[2]), value)
+            for key, value in service["environment"].items()}
 
 
 def start_node(*words, **variables):
@@ -34,13 +42,19 @@ class Settings(unittest.TestCase):
         return tomllib.loads(done.stdout)
 
     def test_each_service_is_reachable_as_the_others_and_the_host_expect(self):
-        services = compose_services()
-        for name, service in services.items():
-            settings = self.settings(HOSTNAME=service["hostname"], **service["environment"])
+        for file in ("compose.yaml", "compose.tls.yaml"):
+            with self.subTest(file=file):
+                self.check_services(compose_services(file))
+
+    def check_services(self, services):
+        for name in NODES:
+            service = services[name]
+            self.assertEqual((service["hostname"], service["environment"]), (name, services["n1"]["environment"]))
+            settings = self.settings(HOSTNAME=service["hostname"], **environment_of(service))
             self.assertEqual([settings[key] for key in ("peer", "client", "advertise-peer", "advertise-client")],
                              ["0.0.0.0:7400", "0.0.0.0:7401", f"{name}:7400", f"{name}:7401"])
-            self.assertEqual(settings["join"].split(","), [f"{other}:7400" for other in services])
-            self.assertEqual(service["volumes"], [f"{name}:{pathlib.Path(settings['data']).parent}"])
+            self.assertEqual(settings["join"].split(","), [f"{other}:7400" for other in NODES])
+            self.assertEqual(service["volumes"][0], f"{name}:{pathlib.Path(settings['data']).parent}")
             self.assertRegex(",".join(service["ports"]),
                              r"^127\.0\.0\.1:\d+:7401,127\.0\.0\.1:\d+:7402,127\.0\.0\.1:\d+:7403$")
             self.assertEqual([settings["resp"], settings["http"]], ["0.0.0.0:7402", "0.0.0.0:7403"])
@@ -76,17 +90,24 @@ class ThreeNodes(unittest.TestCase):
     def setUp(self):
         self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
         self.services = compose_services()
-        containers = [f"{name}:{port}" for name in self.services for port in (7400, 7401, 7402, 7403)]
+        containers = [f"{name}:{port}" for name in NODES for port in (7400, 7401, 7402, 7403)]
         self.address = {inside: f"127.0.0.1:{port}" for inside, port in zip(containers, free_ports(len(containers)))}
 
+    def outside(self, name, word):
+        """Turns a path in a volume of this service into the path of its folder. Other words stay as they are."""
+        for volume, inside, *_ in (mount.split(":") for mount in self.services[name]["volumes"]):
+            (self.folder / volume).mkdir(exist_ok=True)
+            word = word.replace(f"{inside}/", f"{self.folder / volume}/")
+        return word
+
     def start(self, name, **shell):
-        """`shell` has the variables that Compose puts in for ${NAME:-DEFAULT}."""
-        variables = {key: re.sub(r"\$\{(\w+):-(.*)\}", lambda found: shell.get(found[1], found[2]), value)
-                     for key, value in self.services[name]["environment"].items()}
+        variables = {key: self.outside(name, value)
+                     for key, value in environment_of(self.services[name], **shell).items()}
         node = subprocess.Popen([START], stdout=subprocess.DEVNULL, env=PATH | variables | {
-            "HOSTNAME": "127.0.0.1", "RINGKV_DATA": str(self.folder / name), "RINGKV_BOOTSTRAP_WAIT": "0s",
+            "HOSTNAME": "127.0.0.1", "RINGKV_NAME": self.services[name]["hostname"],
+            "RINGKV_DATA": self.outside(name, "/var/lib/ringkv/data"), "RINGKV_BOOTSTRAP_WAIT": "0s",
             "RINGKV_PEER": self.address[f"{name}:7400"], "RINGKV_CLIENT": self.address[f"{name}:7401"],
-            "RINGKV_JOIN": ",".join(self.address[peer] for peer in variables["RINGKV_JOIN"].split(",") if peer),
+            "RINGKV_JOIN": ",".join(self.address[peer] for peer in variables["RINGKV_JOIN"].split(",")),
             "RINGKV_HTTP": self.address[f"{name}:7403"], "RINGKV_RESP": self.address[f"{name}:7402"],
             "RINGKV_LOG": "error"})
         self.addCleanup(node.wait)
@@ -94,16 +115,16 @@ class ThreeNodes(unittest.TestCase):
         return node
 
     def run_in(self, name, *command):
-        return start_node(*command, RINGKV_NODE=self.address[f"{name}:7401"])
+        return start_node(*(self.outside(name, word) for word in command),
+                          RINGKV_NODE=self.address.get(f"{name}:7401", ""))
 
     def is_healthy(self, name):
-        check = re.search(r"^HEALTHCHECK .* CMD (.*)", (CONTAINER / "Dockerfile").read_text(), re.MULTILINE)[1]
-        return self.run_in(name, *json.loads(check)).returncode == 0
+        return self.run_in(name, *self.services[name]["healthcheck"]["test"][1:]).returncode == 0
 
     def test_they_form_a_cluster_and_keep_its_data_when_they_are_recreated(self):
         self.assertFalse(self.is_healthy("n1"))
-        nodes = [self.start(name) for name in self.services]
-        wait_until(lambda: all(map(self.is_healthy, self.services)), "three healthy nodes")
+        nodes = [self.start(name) for name in NODES]
+        wait_until(lambda: all(map(self.is_healthy, NODES)), "three healthy nodes")
         self.assertEqual(self.run_in("n1", "kvctl", "wait", "joined").returncode, 0)
         self.assertEqual(self.run_in("n1", "kvctl", "put", "greeting", "hello", "--w", "3").returncode, 0)
 
@@ -120,27 +141,36 @@ class ThreeNodes(unittest.TestCase):
         connection.request("GET", "/v1/kv/greeting")
         self.assertEqual(connection.getresponse().read(), b"hello")
 
-    def test_with_tls_they_need_the_join_token_only_at_the_first_start(self):
+    def test_with_tls_they_found_a_cluster_from_the_secret_and_refill_a_lost_volume(self):
         self.services = compose_services("compose.tls.yaml")
-
-        def is_healthy(name):
-            check = self.services[name]["healthcheck"]["test"][1:]
-            return start_node(*(word.replace("/var/lib/ringkv/data", str(self.folder / name))
-                                for word in check)).returncode == 0
-
+        secret = self.outside("n1", "/run/ringkv/kv-secret")
+        admin = ("kvctl", "--ca", f"{secret}/ca.crt", "--token-file", f"{secret}/admin.token")
         self.assertEqual(self.start("n1").wait(WAIT_S), WRONG_USE)
-        founder = self.start("n1", BOOTSTRAP="true")
-        token_file = self.folder / "n1/join.token"
-        wait_until(token_file.exists, "the join token")
-        founder.terminate()
-        founder.wait(WAIT_S)
-        for shell in ({"JOIN_TOKEN": token_file.read_text().strip()}, {}):
-            nodes = [self.start(name, **shell) for name in self.services]
-            wait_until(lambda: all(map(is_healthy, self.services)), "three healthy nodes")
-            self.assertEqual(self.run_in("n2", "kvctl", "put", "greeting", "hello").returncode, FORBIDDEN)
-            for node in nodes:
-                node.terminate()
-            self.assertEqual([node.wait(WAIT_S) for node in nodes], [0, 0, 0])
+
+        self.assertEqual(self.run_in("secret", *self.services["secret"]["entrypoint"]).returncode, 0)
+        nodes = [self.start(name) for name in NODES]
+        wait_until(lambda: all(map(self.is_healthy, NODES)), "three healthy nodes")
+        self.assertEqual(self.run_in("n2", "kvctl", "put", "greeting", "hello").returncode, FORBIDDEN)
+        self.assertEqual(self.run_in("n1", *admin, "put", "greeting", "hello").returncode, 0)
+        self.assertEqual(self.run_in("n1", *admin, "wait", "joined").returncode, 0)
+
+        nodes[0].terminate()
+        nodes[0].wait(WAIT_S)
+        shutil.rmtree(self.folder / "n1")
+        self.start("n1")
+        wait_until(lambda: "hello" in self.run_in("n1", *admin, "local-get", "n1", "greeting").stdout, "n1's copy")
+
+    def test_with_tls_a_cluster_with_join_tokens_goes_on_without_the_secret(self):
+        self.services = compose_services("compose.tls.yaml")
+        with Node(origin=("--tls", "--bootstrap")) as founder:
+            founder.end()
+            shutil.copytree(founder.data, self.outside("n1", "/var/lib/ringkv/data"))
+
+        self.start("n1", SECRET_FILE="")
+        for name in ("n2", "n3"):
+            self.start(name, SECRET_FILE="", JOIN_TOKEN=(self.folder / "n1/data/join.token").read_text().strip())
+
+        wait_until(lambda: all(map(self.is_healthy, NODES)), "three healthy nodes")
 
 
 if __name__ == "__main__":

@@ -37,8 +37,9 @@ class ShippedFile(unittest.TestCase):
 
         self.assertEqual(done.returncode, 0, done.stderr)
         settings = tomllib.loads(done.stdout)
-        self.assertEqual([settings[key] for key in ("data", "name", "bootstrap-expect", "tls", "http")],
-                         ["/var/lib/ringkv/data", "n1", 3, True, "10.0.0.1:7403"])
+        self.assertEqual([settings[key] for key in ("data", "name", "bootstrap-expect", "http")],
+                         ["/var/lib/ringkv/data", "n1", 3, "10.0.0.1:7403"])
+        self.assertEqual(settings["cluster-secret-file"], "/etc/ringkv/cluster.secret")
         self.assertEqual(settings["resp"], "10.0.0.1:7402")
 
 

@@ -37,16 +37,25 @@ STAND_INS = {
     "ssh": """machine=$MACHINES/n${1#10.0.0.}; shift
               exec nsenter --target "$(cat "$machine/pid")" --net --mount --wd="$machine" "$@" """,
     "systemctl": """. "$SOURCE/tools/lib/node.sh"
+                    stop() { kill "$(cat service/pid)"; await_end service "$(cat service/pid)"; }
+                    rereads() { grep -c 'reread the cluster secret' service/err || true; }
+                    reload() {  # A person is slower than the node. A script must wait for it.
+                      before=$(rereads); kill -HUP "$(cat service/pid)"
+                      while [ "$(rereads)" = "$before" ]; do sleep 0.02; done
+                    }
                     case $* in
-                      'enable --now kvnode') ;;
-                      'restart kvnode') kill "$(cat service/pid)"; await_end service "$(cat service/pid)" ;;
+                      'enable --now --no-block kvnode' | 'start --no-block kvnode') ;;
+                      'start kvnode') node_wait service; exit ;;
+                      'restart kvnode') stop ;;
+                      'stop kvnode') stop; exit ;;
+                      'reload kvnode') reload; exit ;;
                       *) exit 2 ;;
                     esac
                     mkdir -p service; : >service/out
                     $(sed -n 's|^ExecStart=/usr/bin/||p' "$SOURCE/packaging/kvnode.service") \\
                       >service/out 2>>service/err &
                     echo $! >service/pid
-                    node_wait service""",
+                    [[ $* = *--no-block* ]] || node_wait service""",
 }
 
 
@@ -96,6 +105,7 @@ class Machines:
             shutil.copy("/etc/ld.so.cache", etc)
             # The user namespace has only one id, so the service's user is another name for root.
             (etc / "passwd").write_text("root:x:0:0::/:/bin/sh\nringkv:x:0:0::/:/bin/sh\n")
+            (etc / "group").write_text("root:x:0:\nringkv:x:0:\n")
             (etc / "hosts").write_text("127.0.0.1 localhost\n")
 
     def run(self, name, script):
