@@ -328,8 +328,12 @@ def dump(node, *flags):
     """key -> the set of its values."""
     answer = node.kvctl("dump", *flags, "--timeout", "60s", timeout=600)
     assert answer.returncode == DONE, answer.stderr
+    return parse_dump(answer.stdout)
+
+
+def parse_dump(text):
     kept = {}
-    for line in map(json.loads, answer.stdout.splitlines()):
+    for line in map(json.loads, text.splitlines()):
         values = line["siblings_b64"] if "siblings_b64" in line else [line["value_b64"]]
         kept[base64.b64decode(line["key_b64"]).decode()] = {base64.b64decode(value).decode() for value in values}
     return kept
