@@ -38,7 +38,9 @@ Result<std::string> read_unless_mode_has(const fs::path& path, mode_t refused_bi
     return invalid_argument(cat("can't read ", path.string(), ": it is not a regular file"));
   if ((facts.st_mode & refused_bits) != 0) {
     return invalid_argument(
-        cat(path.string(), " holds a secret, but other users can read or change it: run chmod 600 on it"));
+        cat(path.string(),
+            " holds a secret, but other users can read or change it: run chmod 600 on it, "
+            "or chmod 640 if the node reads it through its group"));
   }
   std::string contents;
   std::array<char, 4096> piece{};

@@ -98,8 +98,11 @@ Result<ClusterSecret> cluster_secret_from(std::string_view text, std::string_vie
                                 " is not the cluster.secret that `kvctl secret create` writes: it must be ",
                                 "ASCII text with the line \"", kSecretHeading, "1\""));
   }
-  const std::string_view format = text.substr(heading + kSecretHeading.size());
-  if (format.substr(0, format.find_first_of(" \t\r\n")) != "1")
+  const std::string_view rest = text.substr(heading + kSecretHeading.size());
+  const std::string_view format = rest.substr(0, rest.find_first_of(" \t\r\n"));
+  if (format.empty() || format.find_first_not_of("0123456789") != std::string_view::npos)
+    return invalid_argument(cat(source, " is damaged: its first line has stray characters"));
+  if (format != "1")
     return invalid_argument(cat(source, " has a format that this release doesn't know; it reads format 1"));
   Result<std::vector<FoundingToken>> tokens = founding_tokens_in(text, source);
   if (!tokens.ok()) return tokens.status();

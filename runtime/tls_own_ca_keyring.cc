@@ -281,7 +281,10 @@ class OwnCaKeyring final : public TlsKeyring {
     return write_private_file(path_of(kNodeKeyFile), pem_of(PrivateKeys{own_.key}));
   }
 
+  // A node that waits for its cluster issues from the secret, so that clients can verify who tells them to
+  // wait.
   std::optional<Issuer> first_authority() const {
+    if (listed_.empty() && !secret_.authorities.empty()) return secret_.authorities.back();
     const PrivateKey key = listed_.empty() ? nullptr : key_of(listed_.front());
     if (key == nullptr) return std::nullopt;
     return Issuer{key, listed_.front()};
@@ -328,9 +331,13 @@ class OwnCaKeyring final : public TlsKeyring {
           cat("the key in ", path_of(kNodeKeyFile).string(), " can't be used for TLS: ", status.message()));
     }
     own_ = std::move(own);
-    report_certificate("issue-certificate",
-                       issuer ? "issued a certificate from the cluster's CA"
-                              : "issued a self-signed certificate, because no CA's key is here yet");
+    report_certificate(
+        "issue-certificate",
+        issuer                 ? "issued a certificate from the cluster's CA"
+        : secret_file_.empty() ? "issued a self-signed certificate, because no CA's key is here yet"
+        : listed_.empty()
+            ? "issued a self-signed certificate, because this node has no cluster yet"
+            : "issued a self-signed certificate, because the cluster secret lacks the cluster's CA");
     return {};
   }
 

@@ -1,4 +1,5 @@
 // The calls of ringkv/cluster_secret.h.
+#include <array>
 #include <chrono>
 #include <cstring>
 #include <filesystem>
@@ -16,6 +17,8 @@ namespace ringkv {
 namespace {
 
 constexpr const char* kClusterSecretFile = "cluster.secret";
+constexpr std::array kSecretDirectoryFiles = {kClusterSecretFile, "ca.crt", "admin.token", "backup.token",
+                                              "monitor.token"};
 
 uint64_t secret_random_id() {
   uint64_t id = 0;
@@ -37,17 +40,18 @@ Status write_secret_and_bundle(const std::filesystem::path& directory, const Clu
   return write_private_file(directory / kClusterSecretFile, cluster_secret_text(secret));
 }
 
-}  // namespace
+// The folder itself is created with its first file, and only its owner may enter it.
+Status make_parents_of_secret(const std::filesystem::path& folder) {
+  const std::filesystem::path own = (folder / kClusterSecretFile).parent_path();
+  std::error_code error;
+  if (may_exist(own) && !std::filesystem::is_directory(own, error))
+    return invalid_argument(cat(own.string(), " is not a directory"));
+  if (!own.has_parent_path()) return {};
+  std::filesystem::create_directories(own.parent_path(), error);
+  return error ? invalid_argument(cat("can't create ", own.string(), ": ", error.message())) : Status();
+}
 
-Status create_cluster_secret(const std::string& directory) {
-  if (directory.empty()) return invalid_argument("name the directory for the cluster secret");
-  const std::filesystem::path folder(directory);
-  for (const char* file : {kClusterSecretFile, "ca.crt", "admin.token", "backup.token", "monitor.token"}) {
-    if (!may_exist(folder / file)) continue;
-    return invalid_argument(cat((folder / file).string(),
-                                " exists already, and a cluster may depend on it: choose ",
-                                "another directory, or add a CA with --append"));
-  }
+Status write_new_secret(const std::filesystem::path& folder) {
   ClusterSecret secret{{new_secret_authority()}, {}};
   for (const char* name : {"admin", "backup", "monitor"}) {
     const TokenSecret token{secret_random_id(), secret_random_bytes(kTokenSecretBytes)};
@@ -56,6 +60,25 @@ Status create_cluster_secret(const std::string& directory) {
       return status;
   }
   return write_secret_and_bundle(folder, secret);
+}
+
+}  // namespace
+
+Status create_cluster_secret(const std::string& directory) {
+  if (directory.empty()) return invalid_argument("name the directory for the cluster secret");
+  const std::filesystem::path folder(directory);
+  for (const char* file : kSecretDirectoryFiles) {
+    if (!may_exist(folder / file)) continue;
+    return invalid_argument(cat((folder / file).string(),
+                                " exists already, and a cluster may depend on it: choose ",
+                                "another directory, or add a CA with --append"));
+  }
+  Status status = make_parents_of_secret(folder);
+  if (status.ok()) status = write_new_secret(folder);
+  if (status.ok()) return status;
+  // The files of a failed attempt would make the next one look like overwriting a secret.
+  for (const char* file : kSecretDirectoryFiles) (void)remove_private_file(folder / file);
+  return status;
 }
 
 Status append_to_cluster_secret(const std::string& directory) {

@@ -81,6 +81,7 @@ TEST_F(ClusterSecretTest, AProofCountsOnlyForItsRoleItsTwoKeysAndItsSecret) {
 
 TEST_F(ClusterSecretTest, AKeyringIssuesFromItWithoutStoringOrExportingItsKey) {
   const Holder holder(file);
+  EXPECT_NE(holder.keyring->certificate().root, "") << "even before it has a ring";
   ASSERT_EQ(holder.keyring->use_authorities(holder.keyring->secret_authorities()), Status());
   EXPECT_NE(holder.keyring->certificate().root, "");
   EXPECT_EQ(holder.keyring->export_keys(), "");
