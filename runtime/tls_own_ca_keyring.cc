@@ -192,7 +192,7 @@ class OwnCaKeyring final : public TlsKeyring {
   void on_tick(Time now) override {
     if (is_erased_) return;
     look_at_secret(now);
-    const bool renews = is_due();
+    const bool renews = is_due() && !would_lose_its_issuer();
     if (renews) {
       if (Status status = issue(); !status.ok()) host().log.error("tls", status.message());
     }
@@ -313,6 +313,12 @@ class OwnCaKeyring final : public TlsKeyring {
   // A certificate is also due if the clock has been set back to before its start.
   bool is_due() const { return now_ms() >= renew_at_ms_ || now_ms() < renew_before_ms_; }
 
+  // A secret may have been pruned too early. The present certificate then serves until it expires.
+  bool would_lose_its_issuer() const {
+    return !secret_file_.empty() && own_.chain.size() > 1 && now_ms() < certificate().expires_at_ms &&
+           !first_authority();
+  }
+
   Status issue() {
     const uint64_t now = now_ms();
     renew_at_ms_ = now + lifetime_ms_ / 3 * 2;
@@ -333,10 +339,9 @@ class OwnCaKeyring final : public TlsKeyring {
     own_ = std::move(own);
     report_certificate(
         "issue-certificate",
-        issuer                 ? "issued a certificate from the cluster's CA"
-        : secret_file_.empty() ? "issued a self-signed certificate, because no CA's key is here yet"
-        : listed_.empty()
-            ? "issued a self-signed certificate, because this node has no cluster yet"
+        issuer ? "issued a certificate from the cluster's CA"
+        : secret_file_.empty()
+            ? "issued a self-signed certificate, because no CA's key is here yet"
             : "issued a self-signed certificate, because the cluster secret lacks the cluster's CA");
     return {};
   }

@@ -135,7 +135,9 @@ std::string PeerGuard::authority_proved_by_asker(const VerifiedIdentity& asker,
   std::vector<std::string> authorities = settings_.secret->secret_authorities();
   if (const RingDescription* ring = settings_.ring(); ring != nullptr && !planted(Plant::kAdmitByOldCa)) {
     if (!ring->has_cluster_secret() || ring->security.authorities.empty()) return {};
-    authorities = {ring->security.authorities.front().certificate};
+    // Without that CA's key, this node would admit a joiner that then ignores its answer.
+    const std::string& issuing = ring->security.authorities.front().certificate;
+    std::erase_if(authorities, [&issuing](const std::string& authority) { return authority != issuing; });
   }
   return proven_authority(*settings_.secret, authorities, ProofRole::kAsker, asker, proof);
 }

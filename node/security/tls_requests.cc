@@ -10,6 +10,7 @@
 #include "base/text.h"
 #include "node/security/date_warnings.h"
 #include "replication/topology/ring_access.h"
+#include "replication/topology/secret_rotation.h"
 
 namespace ringkv {
 namespace {
@@ -129,13 +130,16 @@ void rotate_to_secrets_ca(const SecurityCall& call) {
                          "create --append`, and "
                          "give the new cluster.secret to every node. They reread it within seconds"));
   }
-  if (!call.keyring->has_key_of(listed.front().certificate) &&
-      call.keyring->validity_of(newest).starts_at_ms <=
-          call.keyring->validity_of(listed.front().certificate).starts_at_ms)
-    return call.answer(
-        invalid_argument("this node's cluster secret is older than the CA in use: give it the present one"));
+  const auto start_of = [&call](const std::string& ca) { return call.keyring->validity_of(ca).starts_at_ms; };
+  for (const Authority& authority : listed) {
+    if (call.keyring->has_key_of(authority.certificate) || start_of(authority.certificate) < start_of(newest))
+      continue;
+    return call.answer(invalid_argument(
+        "this node's cluster secret is older than a CA of the cluster: give it the present one"));
+  }
   if (newest == listed.back().certificate) return show_tls_status(call);
-  call.change_ring(second_authority(newest), answer_once_keys_have_spread);
+  call.change_ring(second_authority_of_secret(newest, call.ring().security.authority_certificates()),
+                   answer_once_keys_have_spread);
 }
 
 // No member can fetch the key from another, so one that lacks it could not renew its certificate.
@@ -145,7 +149,7 @@ Status check_all_have_secrets_ca(const TlsStatus& status) {
     if (!member.problem.empty()) {
       add_reason(reasons, cat(member.name, ": ", member.problem));
     } else if (!member.has_ca_keys) {
-      add_reason(reasons, cat("the cluster.secret of ", member.name, " lacks one of the two CAs"));
+      add_reason(reasons, cat("the cluster.secret of ", member.name, " lacks the new CA"));
     }
   }
   if (reasons.empty()) return {};
@@ -222,9 +226,10 @@ void finish_rotation(const SecurityCall& call) {
   if (const std::optional<std::string> fault =
           second_ca_fault(call.ring().security, *call.keyring, call.now_ms()))
     return call.answer(invalid_argument(cat("the rotation was not finished, because ", *fault)));
-  RingEdit finish = finished_rotation(authorities.back().certificate);
+  const std::string& second = authorities.back().certificate;
   if (!call.ring().has_cluster_secret())
-    return call.change_ring(std::move(finish), answer_once_keys_have_spread);
+    return call.change_ring(finished_rotation(second), answer_once_keys_have_spread);
+  RingEdit finish = finished_rotation_of_secret(second, call.ring().members);
   call.survey.run(call.deadline, [call, finish = std::move(finish)](const TlsStatus& status) {
     if (!call.failed(check_all_have_secrets_ca(status)))
       call.change_ring(finish, answer_once_keys_have_spread);

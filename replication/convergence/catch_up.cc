@@ -15,7 +15,10 @@ void CatchUp::tick(Time now) {
   if (has_caught_up_ || !started_at_) return;
   const Duration since_start = now - *started_at_;
   awaited_ = rounds_.never_pulled();
-  std::erase_if(awaited_, [&](NodeId source) { return !is_awaited(source, since_start); });
+  // If it has heard from no member, the fault is probably its own.
+  const bool waits_for_all = since_start < kPatienceWithSilent && awaited_.size() == rounds_.sources().size();
+  if (!waits_for_all)
+    std::erase_if(awaited_, [&](NodeId source) { return !is_awaited(source, since_start); });
   has_caught_up_ = awaited_.empty() && environment_.wholeness.incomplete() == 0;
   if (has_caught_up_) rounds_.set_requested(false);
 }

@@ -88,6 +88,19 @@ TEST_F(ClusterSecretTest, AKeyringIssuesFromItWithoutStoringOrExportingItsKey) {
   EXPECT_FALSE(std::filesystem::exists(holder.bench.path("tls/ca.key")));
 }
 
+TEST_F(ClusterSecretTest, AKeyringKeepsItsCertificateIfTheIssuingCaIsPrunedEarly) {
+  Holder holder(file);
+  ASSERT_EQ(holder.keyring->use_authorities(holder.keyring->secret_authorities()), Status());
+  const std::string root = holder.keyring->certificate().root;
+  ASSERT_EQ(append_to_cluster_secret(folder), Status());
+  ASSERT_EQ(prune_cluster_secret(folder), Status());
+
+  holder.bench.now_ms += 2 * kHourMs + 1000;
+  holder.keyring->on_tick(holder.bench.now());
+
+  EXPECT_EQ(holder.keyring->certificate().root, root);
+}
+
 TEST_F(ClusterSecretTest, AKeyringRereadsItAndKeepsTheFormerOneIfItIsDamaged) {
   Holder holder(file);
   const auto authorities_a_little_later = [&holder] {

@@ -55,6 +55,14 @@ TEST_F(CatchingUp, WaitsBrieflyForAnUnreachableOwnerAndIgnoresItsReturn) {
   EXPECT_TRUE(has_caught_up());
 }
 
+TEST_F(CatchingUp, WaitsLongerIfItReachesNoOwnerAtAll) {
+  see({.unreachable = {NodeId{2}, NodeId{3}}});
+  pass_seconds(59);
+  EXPECT_FALSE(has_caught_up());
+  pass_seconds(2);
+  EXPECT_TRUE(has_caught_up());
+}
+
 TEST_F(CatchingUp, WaitsLongerForAnOwnerThatIsConnectedButSilent) {
   ClusterView view;
   view.unreachable = view.silent = {NodeId{3}};
