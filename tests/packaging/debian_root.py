@@ -15,6 +15,7 @@ mount --bind "$archives" "$root/var/cache/apt/archives"
 exec chroot "$root" "$@"
 """
 ENVIRONMENT = {"PATH": "/usr/sbin:/usr/bin:/sbin:/bin", "LC_ALL": "C.UTF-8", "DEBIAN_FRONTEND": "noninteractive"}
+AS_NOBODY = ("setpriv", "--reuid=nobody", "--regid=nogroup", "--clear-groups")
 
 
 def output_of(command, **options):
