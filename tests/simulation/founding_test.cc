@@ -262,7 +262,7 @@ void check_founding_stories(const SimulatedSecret& secret) {
   const char* is_long = std::getenv("RINGKV_LONG");
   const uint64_t seeds = is_long != nullptr && *is_long != '\0' ? 2000 : 60;
   uint64_t stories_with_puts = 0;
-  for (uint64_t seed = 1; seed <= seeds && !HasFailure(); ++seed)
+  for (uint64_t seed = 1; seed <= seeds && !testing::Test::HasFailure(); ++seed)
     check_founding_story(seed, secret, stories_with_puts);
   EXPECT_GT(stories_with_puts, seeds / 2);
 }
