@@ -102,6 +102,7 @@ class Rules(unittest.TestCase):
         self.assertEqual([container_of(self.node)[kind]["httpGet"] for kind in ("livenessProbe", "readinessProbe")],
                          [{"scheme": "HTTPS", "port": "http", "path": path}
                           for path in ("/healthz", "/readyz?caught_up=true")])
+        self.assertEqual((self.set["updateStrategy"], self.set["minReadySeconds"]), ({"type": "RollingUpdate"}, 10))
 
     def test_one_node_may_be_evicted_at_a_time(self):
         budget = self.manifests["PodDisruptionBudget", "kv"]["spec"]

@@ -21,6 +21,7 @@ import subprocess
 import sys
 import tempfile
 import threading
+import time
 
 from processes import BIN, WAIT_S, wait_until
 
@@ -76,6 +77,8 @@ class Network:
         self.images = {}
         self.secrets = {}
         self.pods = []
+        self.cached_addresses = {}
+        self.timers = []
         self.numbers = itertools.count(2)
         self.lock = threading.RLock()
         shell(f"ip link set lo up; ip link add switch address 02:00:00:00:00:01 type bridge;"
@@ -84,6 +87,8 @@ class Network:
         return self
 
     def __exit__(self, *_):
+        for timer in self.timers:
+            timer.cancel()
         for pod in list(self.pods):
             pod.delete(grace=False)
         shell("ip link delete switch")
@@ -102,6 +107,18 @@ class Network:
         (folder / "lost+found").mkdir(parents=True, exist_ok=True)
         return folder
 
+    def cache_address(self, pod, seconds):
+        """The pod's name leads to its present address for this long, as it does in a DNS cache."""
+        self.cached_addresses[pod.hostname] = pod.ip
+
+        def expire():
+            with self.lock:
+                del self.cached_addresses[pod.hostname]
+                self.publish()
+        timer = threading.Timer(seconds, expire)
+        self.timers.append(timer)
+        timer.start()
+
     def endpoints(self, service):
         spec = service["spec"]
         return [pod for pod in self.pods if spec["selector"].items() <= pod.labels.items()
@@ -114,9 +131,11 @@ class Network:
             for service in self.services:
                 name = service["metadata"]["name"]
                 for pod in reversed(self.endpoints(service)):
-                    hosts = [name, *([f"{pod.hostname}.{name}"] if pod.spec.get("subdomain") == name else [])]
+                    hosts = {name: pod.ip}
+                    if pod.spec.get("subdomain") == name:
+                        hosts[f"{pod.hostname}.{name}"] = self.cached_addresses.get(pod.hostname, pod.ip)
                     endings = ("", f".{pod.namespace}", f".{pod.namespace}.svc", f".{pod.namespace}.svc.cluster.local")
-                    lines += [f"{pod.ip} {host}{ending}" for host in hosts for ending in endings]
+                    lines += [f"{address} {host}{ending}" for host, address in hosts.items() for ending in endings]
             (self.folder / "names/draft").write_text("\n".join(lines) + "\n")
             (self.folder / "names/draft").replace(self.folder / "names/hosts")
 
@@ -286,13 +305,11 @@ class Pod:
                 os.kill(int(child), number)
 
     def delete(self, grace=True):
-        """Takes the pod out of its Services, stops it and frees its address. Returns the container's exit code.
-
-        The Services follow at once, so this skips the sleep of preStop.
-        """
+        """Takes the pod out of its Services, stops it and frees its address. Returns the container's exit code."""
         self.ready = False
         self.network.publish()
         if self.process and self.exit_code() is None and grace:
+            time.sleep(self.container.get("lifecycle", {}).get("preStop", {}).get("sleep", {}).get("seconds", 0))
             self.send(signal.SIGTERM)
             with contextlib.suppress(subprocess.TimeoutExpired):
                 self.process.wait(self.spec.get("terminationGracePeriodSeconds", 30))

@@ -40,6 +40,8 @@ spec:
   serviceName: {{ $name }}-peers
   # No pod is ready before three are running.
   podManagementPolicy: Parallel
+  # A pod at a new address can be ready a moment before the failure detectors have noticed its return.
+  minReadySeconds: 10
   updateStrategy:
     type: RollingUpdate
   persistentVolumeClaimRetentionPolicy:
