@@ -9,12 +9,11 @@ import subprocess
 import tempfile
 import unittest
 
-from debian_root import CACHE, ENVIRONMENT, DebianRoot, output_of
+from debian_root import AS_NOBODY, CACHE, ENVIRONMENT, DebianRoot, output_of
 from processes import LONG, ROOT, WAIT_S, free_ports, wait_until
 
 PACKAGES = pathlib.Path(os.environ.get("RINGKV_PACKAGES", ROOT / "build/packages"))
 AS_SERVICE_USER = ("setpriv", "--reuid=ringkv", "--regid=ringkv", "--init-groups")
-AS_NOBODY = ("setpriv", "--reuid=nobody", "--regid=nogroup", "--clear-groups")
 
 
 def setUpModule():
@@ -29,6 +28,12 @@ class Files(unittest.TestCase):
         self.assertEqual([file.name.split("_")[0] for file in files],
                          ["libringkv-dev", "libringkv0", "python3-ringkv", "ringkv"])
         output_of(["lintian", "--fail-on", "error", *files])
+
+    def test_compiled_in_libraries_have_their_licences(self):
+        for package in ("ringkv", "libringkv0"):
+            contents = output_of(["dpkg-deb", "--contents", next(PACKAGES.glob(f"{package}_*.deb"))])
+            for library in ("libxxhash", "nlohmann-json3"):
+                self.assertIn(f"/usr/share/doc/{package}/third-party/{library}", contents)
 
 
 @unittest.skipUnless(LONG and os.geteuid() == 0, "needs --long and root")
