@@ -1,0 +1,100 @@
+"""tools/release in a small checkout, in which stand-ins record the builds and provide tiny programs."""
+import os
+import pathlib
+import shutil
+import subprocess
+import tempfile
+import unittest
+
+from processes import ROOT, WAIT_S, WRONG_USE
+
+STATIC_PROGRAMS = """mkdir -p build/{0}/static
+for name in {1}; do
+  cp /bin/{2} build/{0}/static/$name
+  printf '%s:\\n' "$(g++ -print-file-name=libz.a)" libringkv.a /tmp/gone.ltrans0.o >build/{0}/static/$name.inputs
+done"""
+STAND_INS = {
+    "tools/install-packages": "",
+    "tools/build": STATIC_PROGRAMS.format("release", "kvnode kvctl kvbench", "false"),
+    "tools/lib/profiled_build.sh": "",
+    "path/cmake": STATIC_PROGRAMS.format("profiled", "kvnode", "true"),
+    "tools/package": "mkdir -p build/packages; echo deb >build/packages/libringkv0.deb",
+    "packaging/build-wheel": '[ "$1" = --install-tools ] || echo wheel >"$2/ringkv.whl"',
+    "packaging/version": 'echo "$VERSION"'}
+
+
+class Release(unittest.TestCase):
+    def setUp(self):
+        self.root = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        self.dist = self.root / "build/dist"
+        for name in ("packaging", "tools/monitoring"):
+            shutil.copytree(ROOT / name, self.root / name)
+        for name in ("LICENSE", "tools/release"):
+            shutil.copy(ROOT / name, self.root / name)
+        for name, script in STAND_INS.items():
+            self.stand_in(name, script)
+
+    def stand_in(self, name, script):
+        path = self.root / name
+        path.parent.mkdir(exist_ok=True)
+        path.write_text(f'#!/bin/sh\necho "${{0##*/}}" "$@" >>calls\n{script}\n')
+        path.chmod(0o755)
+
+    def release(self, *words, code=0, **variables):
+        """Returns standard error, and keeps the stand-ins' command lines in `calls`."""
+        (self.root / "calls").write_text("")
+        environment = os.environ | {"PATH": f"{self.root}/path:{os.environ['PATH']}", "VERSION": "1.2.3+git4",
+                                    "SOURCE_DATE_EPOCH": "1700000000"} | variables
+        done = subprocess.run([self.root / "tools/release", *words], env=environment, capture_output=True, text=True,
+                              timeout=5 * WAIT_S)
+        self.assertEqual(done.returncode, code, done.stderr)
+        self.calls = (self.root / "calls").read_text().splitlines()
+        return done.stderr
+
+    def checked_files(self):
+        lines = subprocess.check_output(["sha256sum", "--check", "SHA256SUMS"], cwd=self.dist, text=True).splitlines()
+        names = [line.removesuffix(": OK") for line in lines]
+        self.assertCountEqual([*names, "SHA256SUMS"], os.listdir(self.dist))
+        return names
+
+    def test_files_of_one_version_add_up_and_another_version_replaces_them(self):
+        self.release("--no-install", "--no-profile", "debs")
+        self.assertEqual(self.calls, ["version", "package --no-install --no-profile"])
+        self.release("wheel")
+        self.assertIn("build-wheel --install-tools", self.calls)
+        self.assertEqual(self.checked_files(), ["libringkv0.deb", "ringkv.whl"])
+
+        self.release("wheel", VERSION="1.2.4")
+        self.assertEqual(self.checked_files(), ["ringkv.whl"])
+
+    def test_a_failure_leaves_the_earlier_files(self):
+        self.release("debs")
+        self.stand_in("packaging/build-wheel", "exit 7")
+        self.release("--no-install", "debs", "wheel", code=7, VERSION="1.2.4")
+        self.assertEqual(self.checked_files(), ["libringkv0.deb"])
+
+    def test_wrong_input_is_named(self):
+        self.assertIn("unknown option or part rpm", self.release("rpm", code=WRONG_USE))
+        self.assertEqual(self.calls, [])
+        self.assertIn("SOURCE_DATE_EPOCH is 'today'", self.release("tarball", code=1, SOURCE_DATE_EPOCH="today"))
+
+    @unittest.skipUnless(shutil.which("dpkg-query"), "needs Debian's packages")
+    def test_the_tarball_has_the_profiled_kvnode_and_the_same_bytes_each_time(self):
+        self.assertIn("tools/release sources", self.release("tarball"))
+        self.assertEqual(self.calls.count("profiled_build.sh"), 1)
+        tarball, = self.dist.glob("ringkv-1.2.3-git4-linux-*.tar.gz")
+        first = tarball.read_bytes()
+        subprocess.run(["tar", "--extract", "--file", tarball], cwd=self.root, check=True)
+        self.assertEqual([subprocess.call(self.root / "ringkv-1.2.3-git4/bin" / name) for name in ("kvnode", "kvctl")],
+                         [0, 1])
+        self.assertIn(" zlib=", (self.root / "ringkv-1.2.3-git4/licenses/VERSIONS.txt").read_text())
+
+        (self.root / "LICENSE").chmod(0o600)
+        os.utime(self.root / "LICENSE", (1, 1))
+        self.release("tarball", "debs")
+        self.assertNotIn("profiled_build.sh", self.calls, "tools/package runs it")
+        self.assertEqual(tarball.read_bytes(), first)
+
+
+if __name__ == "__main__":
+    unittest.main()
