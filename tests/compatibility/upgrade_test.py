@@ -3,6 +3,7 @@
 Run by hand: RINGKV_LONG=1 PYTHONPATH=tests/cluster:tests/redis python3 tests/compatibility/upgrade_test.py
 """
 import contextlib
+import shutil
 import signal
 import unittest
 
@@ -102,6 +103,23 @@ class UpgradeFrom010(unittest.TestCase):
                 cluster.wait_all_up()
                 self.assertFalse(n1.json("repair")["partial"])
                 self.assertEqual(statistic(n1, n3, "store.keys"), len(BEFORE))
+
+    def test_old_members_ignore_kept_labels_and_refuse_a_replacement_as_before(self):
+        with VersionedCluster([self.old, self.old, NEW], flags=("--partitions", "16")) as cluster:
+            n1, n3 = cluster["n1"], cluster["n3"]
+            load(n1, [("key", "value")])
+            n3.flags = ("--rack", "z", "--keep-labels")
+            cluster.restart(n3, NEW)
+            self.assertIn("`kvctl plan rack n3 z`", " ".join(n3.json("health")["warnings"]))
+            wait_converged(n1)
+
+            n3.end(signal.SIGKILL)
+            shutil.rmtree(n3.data)
+            cluster.wait_for({"n1": "up", "n2": "up", "n3": "down"})
+            self.assertRegex(n3.refused()[1], "refuses: .*rack c")
+            n3.flags = ("--rack", "c", "--keep-labels")
+            n3.start()
+            wait_until(lambda: statistic(n3, n3, "store.keys") == 1, "n3 to be refilled")
 
 
 class UpgradeFrom020(UpgradeFrom010):

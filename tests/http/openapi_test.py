@@ -106,7 +106,8 @@ class Answers(unittest.TestCase):
                        "whoami", "hot", "hot?bucket=", "local/k?node=n1", "local?key_b64=_w&node=n1",
                        "lag?lagging=true", "sites"):
             self.check(200, "GET", f"/v1/{target}")
-        for target in ("/healthz", "/readyz", "/metrics"):
+        wait_until(lambda: request(self.node, "GET", "/readyz?caught_up=true").status == 200, "the node to catch up")
+        for target in ("/healthz", "/readyz", "/readyz?caught_up=true", "/metrics"):
             self.check(200, "GET", target)
 
     def check_keys(self):
