@@ -42,7 +42,7 @@ void CommandLine::add_secret() {
            "ca.crt, admin.token, monitor.token and backup.token for clients. Only you can read them. Whoever "
            "has cluster.secret can become a member.",
            "kvctl secret create --out kv-secret\n"
-           "# Replace the CA. Give cluster.secret to all nodes and ca.crt to all clients after each change:\n"
+           "# Replace the CA. Hand out cluster.secret and ca.crt after each change to them:\n"
            "kvctl secret create --out kv-secret --append\n"
            "kvctl tls rotate-ca\n"
            "kvctl tls rotate-ca --finish\n"
