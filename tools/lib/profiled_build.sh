@@ -14,7 +14,7 @@ trap 'tools/cluster destroy --dir "$scratch/ring"; rm -rf "$scratch"' EXIT
 base_port=${RINGKV_TRAINING_PORT:-28900}
 ln -s "$PWD/build/profiled/bin/kvnode" "$PWD/build/release/bin/kvctl" "$scratch"
 export RINGKV_BIN=$scratch
-unset RINGKV_CREDENTIALS RINGKV_TOKEN RINGKV_CA
+unset RINGKV_CREDENTIALS RINGKV_TOKEN RINGKV_TOKEN_FILE RINGKV_CA
 
 load() { build/release/bin/kvbench --json --connections 24 --keys 20000 --duration 2 "$@" >/dev/null; }
 

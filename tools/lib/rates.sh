@@ -2,7 +2,7 @@
 # For demos that compare two measurements on clusters of their own. To be sourced in the root of the checkout, after claims.sh and
 # measure.sh. It needs `bin` and `scratch`.
 
-unset RINGKV_NODE RINGKV_CREDENTIALS RINGKV_TOKEN RINGKV_CA REDISCLI_AUTH
+unset RINGKV_NODE RINGKV_CREDENTIALS RINGKV_TOKEN RINGKV_TOKEN_FILE RINGKV_CA REDISCLI_AUTH
 export no_proxy=127.0.0.1
 
 # three_nodes FOLDER BASE-PORT FLAG…: starts a cluster, and shows the tool's output only if that fails.
