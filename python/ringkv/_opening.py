@@ -33,6 +33,7 @@ def open(directory: str | bytes | os.PathLike[str] | os.PathLike[bytes], *,
          site: str | None = None,
          host: str | None = None,
          weight: float | None = None,
+         keep_labels: bool = False,
          replicas: int | None = None,
          partitions: int | None = None,
          placer: Placer | None = None,
@@ -60,6 +61,7 @@ def open(directory: str | bytes | os.PathLike[str] | os.PathLike[bytes], *,
          auto_remove_after: Duration | None = None,
          tls: bool = False,
          join_token: str | None = None,
+         cluster_secret_file: Path | None = None,
          tls_san: str | Iterable[str] = (),
          tls_lifetime: Duration | None = None,
          tls_cert: Path | None = None,
@@ -80,8 +82,9 @@ def open(directory: str | bytes | os.PathLike[str] | os.PathLike[bytes], *,
 
     `site` names the peer's data centre, and `host` the machine that it shares with other peers (docs/sites.md).
 
-    With `tls` and `bootstrap`, the new cluster requires TLS and tokens. Other peers then need a `join_token`. `audit`
-    is called with each line of the audit log, on a thread of its own.
+    With `tls` and `bootstrap`, the new cluster requires TLS and tokens. Other peers then need a `join_token`. Or give
+    all peers the same `cluster_secret_file`, which `kvctl secret create` writes. `audit` is called with each line of
+    the audit log, on a thread of its own.
 
     The other options are the fields of the same names in ringkv/options.h, and None keeps their defaults.
     """
@@ -99,7 +102,8 @@ def open(directory: str | bytes | os.PathLike[str] | os.PathLike[bytes], *,
         drop_grace=drop_grace, auto_remove_after=auto_remove_after, http_address=http_address, tls=tls,
         join_token=join_token, tls_lifetime=tls_lifetime, tls_cert=tls_cert, tls_key=tls_key, tls_ca=tls_ca,
         tls_domain=tls_domain, require_tls=require_tls, audit_file=audit_file, audit_data=audit_data,
-        resp_address=resp_address, resp_cross_key=resp_cross_key, site=site, host=host)
+        resp_address=resp_address, resp_cross_key=resp_cross_key, site=site, host=host, keep_labels=keep_labels,
+        cluster_secret_file=cluster_secret_file)
     for address in addresses_of("join", join):
         lib.ringkv_options_add_join(options, address)
     for address in addresses_of("http_hosts", http_hosts):

@@ -67,6 +67,20 @@ class Secured(TestCase):
         second.wait_until_joined(members=2)
         self.assertEqual(second.get("k").values, [b"v"])
 
+    def test_peers_found_and_join_a_cluster_with_one_secret(self):
+        secret = self.folder / "secret"
+        self.assertEqual(kvctl("secret", "create", "--out", secret).returncode, DONE)
+        shared = {"cluster_secret_file": secret / "cluster.secret", "peer_address": "127.0.0.1:0"}
+        first = self.resources.enter_context(ringkv.open(
+            self.folder / "first", name="s1", bootstrap=True, bootstrap_wait=0, replicas=2, **shared))
+        first.put("k", b"v")
+        second = self.resources.enter_context(ringkv.open(
+            self.folder / "second", name="s2", join=first.peer_address, client_address="127.0.0.1:0", **shared))
+        second.wait_until_joined(members=2)
+        client = self.connect(second.client_address, route=False, ca_pem=(secret / "ca.crt").read_text(),
+                              token=(secret / "backup.token").read_text())
+        self.assertEqual(client.get("k").values, [b"v"])
+
     def test_a_client_follows_its_credentials_file_through_a_ca_rotation(self):
         credentials = json.loads(self.peer.create_token("shop", "write").credentials)
         for name in ("renewed", "forgotten"):
