@@ -112,18 +112,23 @@ class SecretCluster : public SecretFounders {
     ASSERT_EQ(act(1, SecurityAction::kRotateCa), Status());
   }
   SimulatedSecret only_the_newest_ca() { return {{secret_folder().secret().authorities.back()}}; }
-  JoinRequest request_of_stranger(const SecretProof& proof) {
+  // The stranger asks n1 to admit it, and answers when n1 dials back.
+  Status join_with(ScriptedPeer& stranger, const SecretProof& proof) {
     JoinRequest request{.protocol = kProtocolVersion,
                         .format = kFormatVersion,
                         .node = {0x57},
                         .disk = {0x57},
                         .boot = {0x57},
                         .name = "stranger",
+                        .rack = "d",
                         .peer_address = "scripted:7400",
                         .client_address = "scripted:7401",
                         .features = supported_features()};
     request.secret_proof = proof;
-    return request;
+    stranger.listen(
+        request.peer_address,
+        PeerWelcome{.node = request.node, .disk = request.disk, .boot = request.boot, .name = request.name});
+    return stranger.join(node(1), request);
   }
 
  private:
@@ -178,7 +183,7 @@ TEST_F(SecretCluster, RefusesAProofThatAStrangerRelays) {
   ASSERT_TRUE(pass_until([&] { return !stranger.proof_heard().empty(); }));
   ASSERT_TRUE(pass_until([this] { return node(4).serving() && !ring_at(1).change; }));
 
-  EXPECT_PRED2(mentions, stranger.join(node(1), request_of_stranger(stranger.proof_heard())).message(),
+  EXPECT_PRED2(mentions, join_with(stranger, stranger.proof_heard()).message(),
                "has not proved this cluster's secret");
   EXPECT_EQ(ring_at(1).security.find_key(DiskId{0x57}), nullptr);
 }
@@ -189,13 +194,9 @@ TEST_F(SecretCluster, AdmitsAStrangerThatSignsForItsOwnKey) {
   holder.keyring().use_secret(secret_folder().secret());
   const VerifiedIdentity n1{.name = node(1).keyring().certificate().fingerprint, .encrypted = true};
 
-  EXPECT_EQ(
-      holder.join(node(1), request_of_stranger(make_secret_proof(holder.keyring(), ProofRole::kAnswerer, n1)))
-          .code(),
-      StatusCode::kForbidden);
-  EXPECT_EQ(
-      holder.join(node(1), request_of_stranger(make_secret_proof(holder.keyring(), ProofRole::kAsker, n1))),
-      Status());
+  EXPECT_EQ(join_with(holder, make_secret_proof(holder.keyring(), ProofRole::kAnswerer, n1)).code(),
+            StatusCode::kForbidden);
+  EXPECT_EQ(join_with(holder, make_secret_proof(holder.keyring(), ProofRole::kAsker, n1)), Status());
 }
 
 TEST_F(SecretCluster, AdmitsNobodyByTheFormerCa) {
@@ -242,7 +243,7 @@ TEST_F(SecretCluster, IsNotRotatedBackByANodeWithAnOldSecret) {
   ASSERT_EQ(act(1, SecurityAction::kFinishRotation), Status());
   give(old, {2});
 
-  EXPECT_PRED2(mentions, act(2, SecurityAction::kRotateCa).message(), "older than the CA in use");
+  EXPECT_PRED2(mentions, act(2, SecurityAction::kRotateCa).message(), "secret is older than");
   EXPECT_PRED2(mentions, warnings(), "n2 has a cluster secret that lacks a CA");
 }
 

@@ -39,6 +39,10 @@ class Plants(unittest.TestCase):
                 run = kvsim("--sites", "--plant", name, "--seeds", str(SEEDS), "--minutes", "1", "--shrink", "0")
                 self.assertIn(f" breaks {invariant}:", run.stderr)
 
+    def test_runs_with_a_cluster_secret_find_a_key_that_is_shared(self):
+        run = kvsim("--tls", "secret", "--plant", "store-ca-key", "--minutes", "1", "--shrink", "0")
+        self.assertIn(" breaks secret:", run.stderr)
+
     def test_without_one_the_same_seeds_pass(self):
         run = kvsim("--seeds", str(CLEAN_SEEDS), "--minutes", "5")
         self.assertEqual(run.returncode, 0, run.stderr)

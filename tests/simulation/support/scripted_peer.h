@@ -64,6 +64,7 @@ class ScriptedPeer final : private TransportHandler {
 
   // Listens there, and gives this answer to each greeting.
   void listen(const Address& address, const Result<PeerWelcome>& answer) {
+    reply_.clear();
     answer.ok() ? codec_.encode(*answer, reply_) : codec_.encode_refusal(answer.status(), reply_);
     host_.listen(address, kPeerListener);
   }
