@@ -288,7 +288,7 @@ class HealthJudge {
     return outage;
   }
 
-  // What a bucket with the default quorums can't serve, no bucket of its scope can.
+  // If a bucket with the default quorums can't be served, no bucket of its scope can.
   std::string buckets_like(const BucketDescription& bucket, SiteNumber site) const {
     const std::string named = bucket.name.empty() ? " in the default bucket" : " in bucket " + bucket.name;
     if (!has_local_scope()) return bucket.name.empty() ? "" : named;

@@ -11,7 +11,8 @@
 namespace ringkv {
 namespace {
 
-// What the buckets of one scope need. Like the health check, this asks for at least a majority of the owners.
+// The quorums that the buckets of one scope need. Like the health check, this asks for at least a majority of
+// the owners.
 struct ScopeNeeds {
   SiteNumber site = kNoSite;  // Only its owners count. With kNoSite, all do.
   uint32_t r = 0;             // Both quorums are 0 if the scope has no bucket.

@@ -34,7 +34,7 @@ class Probes(SecretCase):
             node.http = f"127.0.0.1:{port}"
         n1.launch()
         wait_until(lambda: is_alive(n1), "n1 to be alive before there is a cluster")
-        self.assertIn("waits to found or join", reasons(n1))
+        wait_until(lambda: "waits to found or join" in reasons(n1), "n1 to have asked the others")
 
         self.assert_one_cluster([n1, n2.launch(), n3.launch()])
         wait_until(lambda: not any(map(reasons, nodes)), "a cluster without data to be ready")

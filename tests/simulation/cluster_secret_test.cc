@@ -12,7 +12,7 @@
 #include "tests/simulation/support/scripted_peer.h"
 #include "tests/simulation/support/secure_ring.h"
 #include "tests/simulation/support/steady_load.h"
-#include "tools/simulation/checkers/secret_checker.h"
+#include "tools/simulation/machines/secret_checker.h"
 
 namespace ringkv::simulation {
 namespace {

@@ -38,6 +38,7 @@ TEST_F(SettingsTest, AFileSetsEverySettingThatPrintConfigPrints) {
                                                                      {"rack", "r"},
                                                                      {"site", "eu"},
                                                                      {"host", "m1"},
+                                                                     {"keep-labels", "true"},
                                                                      {"weight", "2.5"},
                                                                      {"peer", "127.0.0.1:1"},
                                                                      {"client", "127.0.0.1:0"},

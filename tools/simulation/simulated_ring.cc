@@ -9,9 +9,9 @@
 #include "gossip/cluster_clock.h"
 #include "storage/record/storage_key.h"
 #include "storage/typed/typed_state.h"
-#include "tools/simulation/checkers/secret_checker.h"
 #include "tools/simulation/history/ordered_buckets.h"
 #include "tools/simulation/long_links.h"
+#include "tools/simulation/machines/secret_checker.h"
 #include "tools/simulation/machines/state_text.h"
 
 namespace ringkv::simulation {

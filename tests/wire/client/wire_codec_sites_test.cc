@@ -1,4 +1,4 @@
-// What sites add to the client protocol, and what a release without them makes of it.
+// Tests the fields that sites add to the client protocol, and how a release without them reads those.
 #include <gtest/gtest.h>
 
 #include <string>

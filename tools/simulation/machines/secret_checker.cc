@@ -1,4 +1,4 @@
-#include "tools/simulation/checkers/secret_checker.h"
+#include "tools/simulation/machines/secret_checker.h"
 
 #include <string_view>
 
