@@ -31,7 +31,8 @@ struct ForceSight {
 Status check_force(const RingDescription& ring, const std::vector<std::string>& lost,
                    const ForceSight& sight);
 
-// What it would come to. All of `lost` are members. `down_for` says how long a member has been unreachable.
+// Reports the effect of forcing. All of `lost` are members. `down_for` says how long a member has been
+// unreachable.
 using DownFor = std::function<std::optional<Duration>(NodeId)>;
 ForceReport force_report(const RingDescription& ring, const std::vector<std::string>& lost,
                          const DownFor& down_for = {});

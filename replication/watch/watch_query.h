@@ -28,7 +28,7 @@ class WatchQuery {
   Result<WatchTopic> topic(const std::string& stored, const RingView& view) const;
 
  private:
-  ClientScan scan_;  // Of a watch, only the bucket and the site are set.
+  ClientScan scan_;  // A watch sets only the bucket and the site.
   std::string key_;  // empty: it is a scan
 };
 

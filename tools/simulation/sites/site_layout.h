@@ -1,4 +1,5 @@
-// What a seed draws for a run with sites: the sites, their machines, and what happens to one site as a whole.
+// A seed draws these for a run with sites: the sites, their machines, and what happens to one site as a
+// whole.
 #pragma once
 
 #include <cstdint>
