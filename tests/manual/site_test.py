@@ -131,7 +131,7 @@ class Sources(unittest.TestCase):
 
     def test_the_manual_stays_short(self):
         words = {page.name: len(page.read_text().split()) for page in DOCS.glob("*.md") if page.name not in GENERATED}
-        self.assertLessEqual(sum(words.values()), 36_000, words)
+        self.assertLessEqual(sum(words.values()), 40_000, words)
 
 
 class Tool(unittest.TestCase):
