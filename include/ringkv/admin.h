@@ -41,6 +41,8 @@ class Admin {
   // member that has been cut off since then still writes to the old bucket (docs/deleting.md).
   // A cluster's first ordered bucket needs release 0.3.0 or later on every member, and prevents a downgrade.
   Status create_bucket(const BucketInfo& bucket);
+  // Also succeeds if the bucket exists with this conflict rule and separator. Its other settings then stay.
+  Status create_bucket_if_missing(const BucketInfo& bucket);
   // Absent fields stay as they are. The separator and the way conflicts are resolved can't be changed.
   using BucketChange = ringkv::BucketChange;
   Status change_bucket(std::string_view name, const BucketChange& change);

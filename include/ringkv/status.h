@@ -53,6 +53,8 @@ enum class StatusReason : uint8_t {
   kWaitCancelled = 12,      // WaitHandle::cancel() has ended a watch or a waiting scan.
   kCannotPropose = 13,  // This owner can't reach or join a majority for a consistent key. Another owner may.
   kOtherSite = 14,      // The request is local, and this node is not in the client's site.
+  kOtherCluster = 15,   // The addresses that a Client knows now belong to another cluster.
+  kBucketExists = 16,   // A bucket with that name, conflict rule and separator exists already.
 };
 
 class [[nodiscard]] Status {

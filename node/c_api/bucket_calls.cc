@@ -4,7 +4,6 @@
 #include <cstdint>
 #include <memory>
 #include <string>
-#include <vector>
 
 #include "base/text.h"
 #include "node/c_api/errors.h"
@@ -21,39 +20,6 @@ struct BucketOptions {
   std::chrono::milliseconds timeout = kRequestTimeoutDefault;
 };
 
-namespace {
-
-std::string fixed_settings_of(const BucketInfo& bucket) {
-  const std::string separator =
-      bucket.separator.empty() ? "no separator" : cat("the separator ", display_key(bucket.separator));
-  return cat(separator, " and the conflict rule ", display_key(bucket.conflict));
-}
-
-// Throws if a bucket of that name differs in a setting that can never be changed.
-bool has_matching_bucket(const std::vector<BucketInfo>& buckets, const BucketInfo& wanted) {
-  for (const BucketInfo& bucket : buckets) {
-    if (bucket.name != wanted.name) continue;
-    if (bucket.separator == wanted.separator && bucket.conflict == wanted.conflict) return true;
-    refuse(RINGKV_INVALID_ARGUMENT,
-           cat("bucket ", display_key(bucket.name), " exists with ", fixed_settings_of(bucket),
-               ", but the call asks for ", fixed_settings_of(wanted), "; choose another name"));
-  }
-  return false;
-}
-
-void create_bucket_unless_present(Admin& admin, const BucketInfo& bucket) {
-  // Looking first needs no change of the ring, so it also works while members are down.
-  if (has_matching_bucket(value_of(admin.buckets()), bucket)) return;
-  const Status created = admin.create_bucket(bucket);
-  if (created.code() == StatusCode::kInvalidArgument) {
-    // Another program may have created the bucket meanwhile.
-    const Result<std::vector<BucketInfo>> buckets = admin.buckets();
-    if (buckets.ok() && has_matching_bucket(*buckets, bucket)) return;
-  }
-  require_ok(created);
-}
-
-}  // namespace
 }  // namespace ringkv::c_api
 
 struct ringkv_bucket_options_t : ringkv::c_api::Settings<ringkv::c_api::BucketOptions> {};
@@ -112,8 +78,8 @@ ringkv_code_t ringkv_create_bucket(ringkv_store_t* store, const char* name,
     wanted.bucket.name = text_from(name, "name");
     const std::shared_ptr<ringkv::Store> borrowed = ringkv::c_api::borrow(store);
     ringkv::Admin admin(*borrowed, wanted.timeout);
-    if (wanted.exist_ok) return ringkv::c_api::create_bucket_unless_present(admin, wanted.bucket);
-    ringkv::c_api::require_ok(admin.create_bucket(wanted.bucket));
+    ringkv::c_api::require_ok(wanted.exist_ok ? admin.create_bucket_if_missing(wanted.bucket)
+                                              : admin.create_bucket(wanted.bucket));
   };
   return ringkv::c_api::guarded(error, create, RINGKV_UNKNOWN_OUTCOME);
 }

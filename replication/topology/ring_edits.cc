@@ -35,11 +35,21 @@ Status check_quorums(const RingDescription& ring, BucketConflict conflict, bool 
   return {};
 }
 
+// Callers take kBucketExists for success, so a bucket of another kind must not have that reason.
+Status bucket_exists(const BucketDescription& present, const BucketInfo& wanted) {
+  const std::string exists = cat("bucket ", display_key(wanted.name), " exists already");
+  if (kConflictNames[static_cast<size_t>(present.conflict)] != wanted.conflict)
+    return invalid_argument(exists + ", with another conflict rule");
+  if (wanted.separator.size() > 1 || present.separator != separator_from(wanted.separator))
+    return invalid_argument(exists +
+                            (present.separator ? ", with another separator" : ", without a separator"));
+  return invalid_argument(exists).with_reason(StatusReason::kBucketExists);
+}
+
 Result<RingDescription> with_new_bucket(RingDescription ring, const BucketInfo& bucket) {
   if (Status status = check_name("bucket name", bucket.name); !status.ok()) return status;
-  if (ring.find_bucket(bucket.name) != nullptr) {
-    return invalid_argument(cat("bucket ", display_key(bucket.name), " exists already"));
-  }
+  if (const BucketDescription* present = ring.find_bucket(bucket.name))
+    return bucket_exists(*present, bucket);
   if (ring.buckets.size() >= kBucketsMax)
     return invalid_argument(cat("there are ", kBucketsMax, " buckets, which is the limit"));
   const auto* named = std::find(kConflictNames.begin(), kConflictNames.end(), bucket.conflict);

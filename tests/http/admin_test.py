@@ -78,6 +78,10 @@ class WholeCluster(AdminCase):
         self.assertEqual(request(self.cluster["n3"], "PUT", "/v1/kv/k?bucket=carts&w=3", "v").status, 200)
         self.assertTrue(self.get("/v1/local/k?node=n2&bucket=carts")["found"])
         self.refused("POST", "/v1/buckets", {"name": "carts"}, 400, "bucket 'carts' exists already")
+        for kind, reason in (({"conflict": "lww"}, "BUCKET_EXISTS"), ({}, None),
+                             ({"conflict": "lww", "separator": "/"}, None)):
+            error = self.ask("POST", "/v1/buckets", {"name": "carts", **kind}, 400)["error"]
+            self.assertEqual((error["code"], error.get("reason")), ("INVALID_ARGUMENT", reason))
 
         bucket.update(w=3, ttl_ms=0)
         self.assertEqual(self.ask("PATCH", "/v1/buckets/carts", {"w": 3, "ttl": "0s"}), bucket)

@@ -49,7 +49,8 @@ int run(Session& session, const CreateBucketVerb& verb) {
     if (!number.ok()) return fail(number.status());
     *count = *number;
   }
-  const Status status = session.admin().create_bucket(bucket);
+  const Status status = verb.if_missing ? session.admin().create_bucket_if_missing(bucket)
+                                        : session.admin().create_bucket(bucket);
   return status.ok() ? kDone : fail(status);
 }
 

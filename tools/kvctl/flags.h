@@ -193,6 +193,7 @@ struct StatsVerb {
 
 struct CreateBucketVerb {
   BucketInfo bucket;
+  bool if_missing = false;
 };
 
 struct ChangeBucketVerb {

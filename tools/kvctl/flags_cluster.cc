@@ -205,11 +205,14 @@ void CommandLine::add_buckets() {
           "bucket, the cluster can't be downgraded to release 0.2.0")
       ->type_name("C");
   add_scope(create, bucket_scope_, std::string(kBucketScopeHelp) + " (default: global)");
+  create.add_flag(
+      "--if-missing", bucket_if_missing_,
+      "Also succeed if the bucket exists with this --conflict and --separator. Its other settings then stay");
   when_given(create, [this, &create]() -> Verb {
     bucket_.name = words(create)[0];
     if (bucket_ttl_) bucket_.ttl_ms = static_cast<uint64_t>(bucket_ttl_->count());
     bucket_.scope = bucket_scope_.value_or(Scope::kGlobal);
-    return CreateBucketVerb{bucket_};
+    return CreateBucketVerb{bucket_, bucket_if_missing_};
   });
 
   CLI::App& set = verb(bucket, "set", "Change a bucket's settings",

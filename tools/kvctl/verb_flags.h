@@ -130,6 +130,7 @@ class CommandLine {
   StatsVerb stats_;
   BucketInfo bucket_;
   std::optional<Scope> bucket_scope_;
+  bool bucket_if_missing_ = false;
   std::optional<std::chrono::milliseconds> bucket_ttl_;
   ChangeBucketVerb change_;
   DropBucketVerb drop_;

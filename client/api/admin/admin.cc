@@ -40,6 +40,24 @@ std::string_view feature_of_bucket(const BucketInfo& bucket) {
   return bucket.conflict == "consistent" ? "consistent buckets" : "local buckets";
 }
 
+std::string fixed_settings_of(const BucketInfo& bucket) {
+  const std::string separator =
+      bucket.separator.empty() ? "no separator" : cat("the separator ", display_key(bucket.separator));
+  return cat(separator, " and the conflict rule ", display_key(bucket.conflict));
+}
+
+// Returns nothing if no bucket has that name, and an error if it differs in a setting that can't be changed.
+std::optional<Status> match_bucket(const std::vector<BucketInfo>& buckets, const BucketInfo& wanted) {
+  for (const BucketInfo& bucket : buckets) {
+    if (bucket.name != wanted.name) continue;
+    if (bucket.separator == wanted.separator && bucket.conflict == wanted.conflict) return Status();
+    return invalid_argument(cat("bucket ", display_key(bucket.name), " exists with ",
+                                fixed_settings_of(bucket), ", but the call asks for ",
+                                fixed_settings_of(wanted), "; choose another name"));
+  }
+  return std::nullopt;
+}
+
 // A site with fewer members than replicas keeps one copy on each member.
 size_t copies_in_ring(const RingInfo& ring) {
   if (ring.sites.empty()) return std::min<size_t>(ring.replicas, ring.members.size());
@@ -99,6 +117,19 @@ Result<std::vector<BucketInfo>> Admin::buckets() {
 
 Status Admin::create_bucket(const BucketInfo& bucket) {
   return status_of_change(ask({ClientCreateBucket{bucket}, {}}), feature_of_bucket(bucket), "created");
+}
+
+Status Admin::create_bucket_if_missing(const BucketInfo& bucket) {
+  // Looking first needs no change of the ring, so it also works while members are down.
+  const Result<std::vector<BucketInfo>> before = buckets();
+  if (!before.ok()) return before.status();
+  if (const std::optional<Status> match = match_bucket(*before, bucket)) return *match;
+  Status created = create_bucket(bucket);
+  if (created.reason() == StatusReason::kBucketExists) return {};
+  if (created.code() != StatusCode::kInvalidArgument) return created;
+  // Another program may have created the bucket meanwhile, and releases up to 0.3.0 give no reason.
+  const Result<std::vector<BucketInfo>> after = buckets();
+  return after.ok() ? match_bucket(*after, bucket).value_or(created) : created;
 }
 
 Status Admin::drop_bucket(std::string_view name) {

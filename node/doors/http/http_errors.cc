@@ -51,6 +51,7 @@ HttpResponse error_response(const Status& status) {
                 {"message", status.message()},
                 {"outcome", is_unknown ? "unknown" : "failed"}};
   if (!status.operation_id().empty()) error["operation_id"] = status.operation_id();
+  if (status.reason() == StatusReason::kBucketExists) error["reason"] = "BUCKET_EXISTS";
   const bool has_revision = status.code() == StatusCode::kConditionFailed;
   if (has_revision) error["revision"] = status.revision();
   HttpResponse response = response_with_error(http_status_of(status.code()), error);
