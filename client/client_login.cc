@@ -14,6 +14,7 @@
 #include "ringkv/credentials.h"
 #include "runtime/local_node.h"
 #include "runtime/tls_client.h"
+#include "util/local_path.h"
 
 namespace ringkv {
 namespace {
@@ -66,6 +67,7 @@ Result<ClientLogin> tls_login(ClientOptions options, const TlsClientSettings& se
 }
 
 Result<ClientLogin> login_by_data_directory(ClientOptions options) {
+  if (Status status = check_local_path(options.data_directory); !status.ok()) return status;
   const Result<LocalNode> node = read_local_node(options.data_directory);
   if (!node.ok()) return node.status();
   options.nodes = {node->address};

@@ -11,6 +11,7 @@
 #include "client/api/json/json_credentials.h"
 #include "runtime/tls_client.h"
 #include "util/address.h"
+#include "util/local_path.h"
 
 namespace ringkv {
 namespace {
@@ -58,6 +59,7 @@ Result<std::string> text_of_login_file(const std::string& path) {
 template <class Value>
 Result<Value> read_login_file(std::string_view kind, const std::string& path,
                               Result<Value> (*parse)(std::string_view)) {
+  if (Status status = check_local_path(path); !status.ok()) return status;
   const Result<std::string> text = text_of_login_file(path);
   if (!text.ok() && (holds_token(path) || path.find("-----BEGIN") != std::string::npos))
     return invalid_argument(cat("the name of a ", kind, " file is needed, but its content was given"));

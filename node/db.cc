@@ -41,6 +41,7 @@
 #include "storage/rocksdb/rocksdb_engine.h"
 #include "storage/rocksdb/rocksdb_forks.h"
 #include "util/address.h"
+#include "util/local_path.h"
 
 namespace ringkv {
 namespace {
@@ -578,6 +579,10 @@ Result<std::unique_ptr<Db>> open_peer(const Options& options) {
 Result<std::unique_ptr<Db>> Db::open(const Options& options) {
   if (options.data_directory.empty())
     return invalid_argument("a data directory is needed: set --data DIR (Options::data_directory)");
+  for (const std::string* path : {&options.data_directory, &options.audit_file, &options.cluster_secret_file,
+                                  &options.tls_cert, &options.tls_key, &options.tls_ca}) {
+    if (Status status = check_local_path(*path); !status.ok()) return status;
+  }
   if (options.memory_bytes < kMemoryBytesMin) {
     return invalid_argument(cat("--memory (Options::memory_bytes) must be at least ",
                                 human_bytes(kMemoryBytesMin), ", not ", human_bytes(options.memory_bytes)));

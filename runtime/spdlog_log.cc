@@ -12,6 +12,7 @@
 #include "base/environment/forks.h"
 #include "base/text.h"
 #include "ringkv/log.h"
+#include "util/local_path.h"
 
 namespace ringkv {
 namespace {
@@ -105,6 +106,7 @@ LogFile::~LogFile() {
 }
 
 Result<std::unique_ptr<LogFile>> LogFile::open(const LogTarget& target) {
+  if (Status status = check_local_path(target.file); !status.ok()) return status;
   Result<spdlog::sink_ptr> sink = sink_of(target.file);
   if (!sink.ok()) return sink.status();
   return std::unique_ptr<LogFile>(new LogFile(std::make_unique<Impl>(target, *std::move(sink))));

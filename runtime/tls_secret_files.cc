@@ -12,6 +12,7 @@
 #include "runtime/tls_cluster_secret.h"
 #include "runtime/tls_pem.h"
 #include "runtime/tls_random.h"
+#include "util/local_path.h"
 
 namespace ringkv {
 namespace {
@@ -65,6 +66,7 @@ Status write_new_secret(const std::filesystem::path& folder) {
 }  // namespace
 
 Status create_cluster_secret(const std::string& directory) {
+  if (Status status = check_local_path(directory); !status.ok()) return status;
   if (directory.empty()) return invalid_argument("name the directory for the cluster secret");
   const std::filesystem::path folder(directory);
   for (const char* file : kSecretDirectoryFiles) {
@@ -82,6 +84,7 @@ Status create_cluster_secret(const std::string& directory) {
 }
 
 Status append_to_cluster_secret(const std::string& directory) {
+  if (Status status = check_local_path(directory); !status.ok()) return status;
   Result<ClusterSecret> secret = read_cluster_secret(std::filesystem::path(directory) / kClusterSecretFile);
   if (!secret.ok()) return secret.status();
   if (secret->authorities.size() >= kSecretAuthoritiesMax) {
@@ -94,6 +97,7 @@ Status append_to_cluster_secret(const std::string& directory) {
 }
 
 Status prune_cluster_secret(const std::string& directory) {
+  if (Status status = check_local_path(directory); !status.ok()) return status;
   Result<ClusterSecret> secret = read_cluster_secret(std::filesystem::path(directory) / kClusterSecretFile);
   if (!secret.ok()) return secret.status();
   secret->authorities.erase(secret->authorities.begin(), secret->authorities.end() - 1);

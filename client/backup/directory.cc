@@ -13,6 +13,7 @@
 #include "base/text.h"
 #include "client/backup/backup_id.h"
 #include "client/backup/sha256.h"
+#include "util/local_path.h"
 
 namespace ringkv::backup {
 namespace {
@@ -119,6 +120,7 @@ Result<std::optional<File>> lock_directory(const std::string& path, Directory::A
 Result<Directory> Directory::open(const std::string& path, Access access) {
   if (path.empty() || path.find('\0') != std::string::npos)
     return invalid_argument("the name of the backup directory is empty or has a zero byte");
+  if (Status status = check_local_path(path); !status.ok()) return status;
   if (access == Access::kCreate) {
     if (Status status = make_folder(path); !status.ok()) return status;
   }

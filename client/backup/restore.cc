@@ -16,6 +16,7 @@
 #include "client/backup/restore_journal.h"
 #include "client/backup/restore_writer.h"
 #include "ringkv/admin.h"
+#include "util/local_path.h"
 
 namespace ringkv::backup {
 namespace {
@@ -275,6 +276,7 @@ class RestoreRun {
 Status verify_and_restore(Store& store, const std::string& path, const RestoreOptions& options,
                           RestoreReport& report) {
   if (Status status = check_restore_options(options); !status.ok()) return status;
+  if (Status status = check_local_path(options.progress_directory); !status.ok()) return status;
   const Result<Directory> directory = Directory::open(path, Directory::Access::kRead);
   if (!directory.ok()) return directory.status();
   if (Status status = check_may_restore(Admin(store, options.timeout)); !status.ok()) return status;

@@ -3,11 +3,12 @@ import gzip
 import os
 import socket
 import subprocess
+import tempfile
 import threading
 import time
 import unittest
 
-from processes import BIN, WAIT_S, Cluster, Node, kvctl
+from processes import BIN, WAIT_S, Cluster, Node, clean_environment, kvctl
 from single_node_test import WithNode, line_of
 
 
@@ -141,6 +142,31 @@ class Uploads(WithNode):
         answer = kvctl("--node", link.address, "--timeout", "20s", "put", "slow", "-", stdin=value)
         self.assertEqual(answer.returncode, 0, answer.stderr)
         self.assertEqual(self.ctl("get", "slow"), value)
+
+
+class Arguments(WithNode):
+    def test_a_url_is_no_path(self):
+        folder = self.enterContext(tempfile.TemporaryDirectory())
+        verbs = ("backup create", "backup list", "restore", "load", "load - --rejected", "dump --out", "put k --file",
+                 "secret create --out", "status --credentials")
+        commands = [["kvctl", "--node", self.node.address, *verb.split()] for verb in verbs]
+        commands += [["kvnode", flag] for flag in ("--data", "--config", "--log-file")]
+        for program, *words in commands:
+            with self.subTest(words):
+                answer = subprocess.run([BIN.resolve() / program, *words, "s3://backups/x"], cwd=folder, input="",
+                                        capture_output=True, text=True, timeout=WAIT_S, env=clean_environment())
+                self.assertIn("not a URL", answer.stderr)
+                self.assertEqual((answer.returncode, os.listdir(folder)), (2, []))
+
+    def test_if_missing_takes_only_a_bucket_of_the_same_kind(self):
+        create, kind = ("bucket", "create", "mail"), ("--conflict", "lww", "--separator", "/")
+        self.ctl(*create, *kind, "--if-missing")
+        listed = self.ctl("bucket", "list")
+        self.ctl(*create, *kind, "--if-missing", "--ttl", "1h")
+        self.assertEqual(self.ctl("bucket", "list"), listed)
+        self.assertIn("exists already", self.complaint(*create, *kind, code=2))
+        for other in kind[:2], kind[2:]:
+            self.assertIn("exists with the separator '/'", self.complaint(*create, *other, "--if-missing", code=2))
 
 
 if __name__ == "__main__":

@@ -5,10 +5,12 @@
 #include <cstdlib>
 
 #include "ringkv/text.h"
+#include "util/local_path.h"
 
 namespace ringkv::tools {
 
 Result<std::string> expand_home(const std::string& path) {
+  if (Status status = check_local_path(path); !status.ok()) return status;
   if (!path.starts_with('~')) return path;
   if (::access(path.c_str(), F_OK) == 0) return "./" + path;
   if (path != "~" && !path.starts_with("~/"))

@@ -8,7 +8,8 @@
 
 namespace ringkv::tools {
 
-// Replaces the "~" of "~" and "~/…" with $HOME. Returns INVALID_ARGUMENT for "~user", and if HOME is not set.
+// Replaces the "~" of "~" and "~/…" with $HOME. Returns INVALID_ARGUMENT for a URL, for "~user", and if HOME
+// is not set.
 //
 // Earlier releases took "~" literally, and a node must still find the data that they wrote. So if the literal
 // path exists in the working directory, the result is that path with "./" in front.

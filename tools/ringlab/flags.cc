@@ -3,6 +3,7 @@
 #include <cmath>
 
 #include "tools/common/command_line.h"
+#include "util/local_path.h"
 
 namespace ringkv::ringlab {
 namespace {
@@ -50,7 +51,9 @@ void add_knobs(CLI::App& app, const Experiment& experiment, Command& command) {
     add_placement_knobs(app, command);
   }
   app.add_flag("--json", command.json, "Print the figures as JSON");
-  app.add_option("--plot", command.plot, "Draw the figures too")->type_name("FILE.svg");
+  app.add_option("--plot", command.plot, "Draw the figures too")
+      ->type_name("FILE.svg")
+      ->check([](const std::string& path) { return check_local_path(path).message(); });
 }
 
 }  // namespace

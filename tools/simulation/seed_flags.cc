@@ -8,6 +8,7 @@
 #include "tools/common/command_line.h"
 #include "tools/simulation/plants.h"
 #include "tools/simulation/sites/site_layout.h"
+#include "util/local_path.h"
 
 namespace ringkv::simulation {
 namespace {
@@ -85,7 +86,9 @@ void add_how(CLI::App& app, SeedFlags& flags) {
   app.add_option("--jobs", flags.jobs, "Runs beside each other")
       ->check(CLI::Range(1, 256))
       ->capture_default_str();
-  app.add_option("--trace", flags.trace, "Every event as text; for one seed")->type_name("FILE");
+  app.add_option("--trace", flags.trace, "Every event as text; for one seed")
+      ->type_name("FILE")
+      ->check([](const std::string& path) { return check_local_path(path).message(); });
   app.add_flag("-v,--verbose", flags.verbose, "What each run, and all of them, met");
 }
 
