@@ -7,6 +7,7 @@ import os
 import pathlib
 import select
 import signal
+import socket
 import subprocess
 import tempfile
 import termios
@@ -35,17 +36,18 @@ def is_running(pid):
 
 
 class LockTest(unittest.TestCase):
-    def words(self, *words):
-        return [BIN / "kvctl", "--node", self.node.address, "--bucket", "locks", "lock", self.id(), *words]
+    def words(self, *words, address=None):
+        return [BIN / "kvctl", "--node", address or self.node.address, "--bucket", "locks", "lock", self.id(), *words]
 
     def lock(self, *words, stdin=""):
         return subprocess.run(self.words(*words), input=stdin, capture_output=True, text=True, timeout=WAIT_S,
                               env=clean_environment())
 
-    def start(self, script, *flags, **settings):
+    def start(self, script, *flags, address=None, **settings):
         settings = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE, "stderr": subprocess.PIPE, **settings}
-        process = self.enterContext(subprocess.Popen(self.words(*flags, "--", "sh", "-c", script), bufsize=0,
-                                                     start_new_session=True, env=clean_environment(), **settings))
+        words = self.words(*flags, "--", "sh", "-c", script, address=address)
+        process = self.enterContext(subprocess.Popen(words, bufsize=0, start_new_session=True, env=clean_environment(),
+                                                     **settings))
         self.addCleanup(process.kill)
         return process
 
@@ -122,6 +124,29 @@ class OneNode(LockTest):
         holder.stdin.write(b"\n")
         self.assertGreater(int(self.line_of(waiter)), token)
         self.assertEqual((holder.wait(WAIT_S), waiter.wait(WAIT_S)), (DONE, DONE))
+
+    def test_a_waiter_under_nohup_ignores_sighup(self):
+        self.line_of(self.start("echo ready; read line", *LONG_LEASE))
+        wait_for_waits(0, self.node)
+        waiter = self.start("true", preexec_fn=lambda: signal.signal(signal.SIGHUP, signal.SIG_IGN))
+        wait_for_waits(1, self.node)
+        waiter.send_signal(signal.SIGHUP)
+        waiter.terminate()
+        self.assertEqual(waiter.wait(WAIT_S), -signal.SIGTERM)
+
+    def test_a_signal_during_the_acquisition_leaves_the_lock_free(self):
+        relay = self.enterContext(socket.create_server(("127.0.0.1", 0)))
+        relay.settimeout(WAIT_S)
+        waiter = self.start("echo ran", *LONG_LEASE, "--timeout", "1m", address=f"127.0.0.1:{relay.getsockname()[1]}")
+        client = self.enterContext(relay.accept()[0])
+        node = self.enterContext(socket.create_connection(tuple(self.node.address.split(":"))))
+        with contextlib.suppress(ConnectionError):
+            while data := (source := select.select([client, node], [], [], WAIT_S)[0][0]).recv(65536):
+                if source is client and f"pid {waiter.pid} on".encode() in data:
+                    waiter.terminate()
+                (node if source is client else client).sendall(data)
+        self.assertEqual((waiter.wait(WAIT_S), waiter.stdout.read()), (-signal.SIGTERM, b""))
+        self.assertEqual(self.stored()["values"], [])
 
     def test_signals_go_to_the_command_which_keeps_the_lock(self):
         holder = self.start('trap "echo usr1" USR1; trap "exit 7" TERM; echo ready; while :; do sleep 0.05; done',

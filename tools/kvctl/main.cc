@@ -1,5 +1,6 @@
 // kvctl: the command line of a ringkv cluster.
 #include "tools/common/standard_descriptors.h"
+#include "tools/kvctl/ending_signals.h"
 #include "tools/kvctl/flags.h"
 #include "tools/kvctl/session.h"
 #include "tools/kvctl/standard_output.h"
@@ -60,6 +61,7 @@ int run(const Invocation& invocation) {
 
 int main(int argc, char** argv) {
   using namespace ringkv::tools;
+  handle_ending_signals();
   hold_standard_descriptors();
   const auto parsed = parse_command_line(argc, argv);
   if (const int* exit_code = std::get_if<int>(&parsed)) return *exit_code;

@@ -31,7 +31,7 @@ class LeaseKey {
 
   virtual BootTime now() const = 0;
   virtual void sleep_until(BootTime time) = 0;
-  // While this is true, the step under way must end. The calls above then return early.
+  // While this is true, the step under way must end. The calls above may then return early.
   virtual bool is_interrupted() const = 0;
 };
 

@@ -12,14 +12,16 @@ constexpr std::chrono::seconds kLateAnswerGrace{1};
 }  // namespace
 
 template <class T, class Start>
-Result<T> StoredLeaseKey::await(std::chrono::milliseconds timeout, const Start& start) {
+Result<T> StoredLeaseKey::await(std::chrono::milliseconds timeout, const Start& start,
+                                bool is_interruptible) {
   if (is_interrupted()) return unavailable("the request was not sent");
   const auto answer = std::make_shared<std::optional<Result<T>>>();  // It is guarded by the state's mutex.
   start(Store::Callback<T>([state = state_, answer](Result<T> result) {
     state->change([&](LockFacts&) { answer->emplace(std::move(result)); });
   }));
-  state_->wait_until(now() + timeout + kLateAnswerGrace,
-                     [&](const LockFacts& facts) { return answer->has_value() || facts.is_interrupted(); });
+  state_->wait_until(now() + timeout + kLateAnswerGrace, [&](const LockFacts& facts) {
+    return answer->has_value() || (is_interruptible && facts.is_interrupted());
+  });
   return state_->read([&](const LockFacts&) {
     const StatusCode code =
         std::is_same_v<T, PutReceipt> ? StatusCode::kUnknownOutcome : StatusCode::kUnavailable;
@@ -40,9 +42,12 @@ Result<WatchResult> StoredLeaseKey::watch(const WatchOptions& options) {
   return result;
 }
 
+// If a release abandoned the write that creates the key, its read could come first and find nothing to
+// delete.
 Result<PutReceipt> StoredLeaseKey::put(const std::string& value, const PutOptions& options) {
-  return await<PutReceipt>(options.timeout,
-                           [&](auto done) { store_.put(name_, value, options, std::move(done)); });
+  return await<PutReceipt>(
+      options.timeout, [&](auto done) { store_.put(name_, value, options, std::move(done)); },
+      /*is_interruptible=*/options.if_revision != uint64_t{0});
 }
 
 Result<PutReceipt> StoredLeaseKey::remove(const PutOptions& options) {

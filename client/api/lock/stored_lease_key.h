@@ -1,5 +1,5 @@
 // A lock's key in a Store. It uses the calls with callbacks, so that no request can keep the lock's thread
-// from noticing a release or the end of the lease.
+// from noticing a release or the end of the lease. A release waits only for the write that takes the lock.
 #pragma once
 
 #include <chrono>
@@ -29,7 +29,7 @@ class StoredLeaseKey final : public LeaseKey {
 
  private:
   template <class T, class Start>
-  Result<T> await(std::chrono::milliseconds timeout, const Start& start);
+  Result<T> await(std::chrono::milliseconds timeout, const Start& start, bool is_interruptible = true);
 
   Store& store_;
   const std::string name_;

@@ -9,8 +9,10 @@
 #include <algorithm>
 #include <array>
 #include <chrono>
+#include <future>
 #include <optional>
 
+#include "tools/kvctl/ending_signals.h"
 #include "tools/kvctl/lock/guard_process.h"
 #include "tools/kvctl/verbs.h"
 
@@ -23,8 +25,7 @@ class CommandSignals {
   CommandSignals() {
     sigset_t signals;
     ::sigemptyset(&signals);
-    for (const int signal : {SIGHUP, SIGINT, SIGQUIT, SIGTERM, SIGUSR1, SIGUSR2})
-      ::sigaddset(&signals, signal);
+    for (const int signal : kEndingSignals) ::sigaddset(&signals, signal);
     descriptor_ = ::signalfd(-1, &signals, SFD_NONBLOCK | SFD_CLOEXEC);
     if (descriptor_ >= 0) ::pthread_sigmask(SIG_BLOCK, &signals, nullptr);
   }
@@ -33,6 +34,15 @@ class CommandSignals {
   CommandSignals& operator=(const CommandSignals&) = delete;
 
   int descriptor() const { return descriptor_; }
+
+  // For the time before the command runs. Returns a signal that has arrived and is not ignored.
+  std::optional<int> take() const {
+    signalfd_siginfo signal;
+    while (::read(descriptor_, &signal, sizeof signal) > 0) {
+      if (const int number = static_cast<int>(signal.ssi_signo); !is_signal_ignored(number)) return number;
+    }
+    return std::nullopt;
+  }
 
   void pass_to(const GuardProcess& guard) {
     signalfd_siginfo signal;
@@ -46,18 +56,28 @@ class CommandSignals {
 
   // A shell goes on with its script after Ctrl-C, unless the signal has ended the program that it waits for.
   void end_if_interrupted(int wait_status) const {
-    if (!has_seen_ctrl_c_ || !WIFSIGNALED(wait_status) || WTERMSIG(wait_status) != SIGINT) return;
-    sigset_t interrupt;
-    ::sigemptyset(&interrupt);
-    ::sigaddset(&interrupt, SIGINT);
-    ::pthread_sigmask(SIG_UNBLOCK, &interrupt, nullptr);
-    ::raise(SIGINT);
+    if (has_seen_ctrl_c_ && WIFSIGNALED(wait_status) && WTERMSIG(wait_status) == SIGINT)
+      end_by_signal(SIGINT);
   }
 
  private:
   int descriptor_ = -1;
   bool has_seen_ctrl_c_ = false;
 };
+
+// A signal ends kvctl only after a release, because the write that takes the lock may be under way.
+Status acquire_or_end(Lock& lock, const LockVerb& verb, const CommandSignals& signals) {
+  constexpr std::chrono::milliseconds kSignalPollPause{100};
+  auto token = std::async(std::launch::async, [&] { return lock.acquire(verb.wait); });
+  while (true) {
+    const bool has_ended = token.wait_for(kSignalPollPause) == std::future_status::ready;
+    if (const std::optional<int> signal = signals.take()) {
+      if (const Status released = lock.release(); !released.ok()) complain("warning: " + released.message());
+      end_by_signal(*signal);
+    }
+    if (has_ended) return token.get().status();
+  }
+}
 
 // The clock is read first, so that a pause between the two readings can only make the deadline earlier.
 GuardOrder order_for(const Lock& lock, GuardOrder::Kind kind) {
@@ -89,9 +109,9 @@ int run(const Target& target, const LockVerb& verb) {
   if (!session.ok()) return fail(session.status());
   Lock lock(session->store(), verb.name,
             {.bucket = target.bucket, .lease = verb.lease, .timeout = target.timeout});
-  if (const Result<uint64_t> token = lock.acquire(verb.wait); !token.ok()) return fail(token.status());
-
   CommandSignals signals;
+  if (const Status acquired = acquire_or_end(lock, verb, signals); !acquired.ok()) return fail(acquired);
+
   const std::optional<GuardReport> report = run_under(lock, verb.lease, guard, signals);
   const Status held = lock.check();
   const Status released = lock.release();

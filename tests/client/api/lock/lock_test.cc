@@ -19,6 +19,8 @@ using namespace std::chrono_literals;
 class StoreWithoutRenewals final : public Store {
  public:
   std::atomic<int> deletes = 0;
+  // If it is set, it gets a function that applies and answers the acquisition.
+  std::function<void(std::function<void()>)> delay_acquisition;
 
  private:
   void submit(ClientRequest request, std::function<void(ClientReply)> done) override {
@@ -29,6 +31,8 @@ class StoreWithoutRenewals final : public Store {
       if (!value_.empty()) state = {.values = {value_}, .context = state.context, .revision = 7};
       return done({.body = std::move(state)});
     }
+    if (const auto delay = std::exchange(delay_acquisition, nullptr))
+      return delay([=, this] { submit(request, done); });
     deletes += put->is_delete() ? 1 : 0;
     value_ = put->is_delete() ? "" : std::string(payload_of(put->change));
     done({.body = PutReceipt{.revision = put->is_delete() ? 0U : 7U}});
@@ -64,6 +68,22 @@ TEST(Lock, IsAcquiredOnceAndReleasedByItsDestructor) {
     EXPECT_FALSE(lock.wait_lost(0ms));
     EXPECT_EQ(lock.acquire().status().code(), StatusCode::kInvalidArgument);
   }
+  EXPECT_EQ(store.deletes, 1);
+}
+
+TEST(Lock, AReleaseDeletesTheKeyOfAnAcquisitionThatWasUnderWay) {
+  StoreWithoutRenewals store;
+  std::promise<std::function<void()>> sent;
+  store.delay_acquisition = [&](std::function<void()> apply) { sent.set_value(std::move(apply)); };
+  Lock lock(store, "job", {.lease = kLeaseMax, .timeout = 10min});
+  const auto acquired = std::async(std::launch::async, [&] { return lock.acquire(); });
+  const std::function<void()> apply = sent.get_future().get();
+
+  auto released = std::async(std::launch::async, [&] { return lock.release(); });
+  EXPECT_EQ(released.wait_for(100ms), std::future_status::timeout);
+  apply();
+
+  EXPECT_TRUE(released.get().ok());
   EXPECT_EQ(store.deletes, 1);
 }
 
