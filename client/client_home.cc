@@ -38,6 +38,7 @@ void ClientHome::serve(size_t at) {
   phase_ = Phase::kServing;
   pause_ = kPauseFirst;
   denied_ = false;
+  is_other_cluster_ = false;
 }
 
 void ClientHome::on_served(const ClientNode& node) {
@@ -54,6 +55,10 @@ void ClientHome::on_failed(const ClientNode& node, const std::string& why, Time 
   last_round_ = std::exchange(round_, {});
   const auto denials = std::count_if(given_.begin(), given_.end(), std::mem_fn(&ClientNode::is_denied));
   denied_ = 2 * static_cast<size_t>(denials) > given_.size();
+  const auto foreign = std::count_if(given_.begin(), given_.end(), [](const ClientNode* given) {
+    return given->failure_reason() == StatusReason::kOtherCluster;
+  });
+  is_other_cluster_ = 2 * static_cast<size_t>(foreign) > given_.size();
   phase_ = Phase::kPausing;
   // Half of it random, so that the clients of a node that restarts don't come at once.
   until_ = now + pause_ / 2 + Duration(random_.below(static_cast<uint64_t>(pause_.count()) / 2 + 1));
@@ -75,10 +80,13 @@ std::string ClientHome::failures() const {
 }
 
 std::string ClientHome::failure_text() const {
+  if (is_other_cluster_)
+    return cat("the given addresses now belong to another cluster; connect again to use it: ", failures());
   return cat(denied_ ? "can't log in: " : "no node answers: ", failures());
 }
 
 StatusReason ClientHome::failure_reason() const {
+  if (is_other_cluster_) return StatusReason::kOtherCluster;
   for (const ClientNode* node : given_) {
     const StatusReason reason = node->failure_reason();
     if (reason == StatusReason::kDialedPeerPort || reason == StatusReason::kDialedHttpPort) return reason;
@@ -87,7 +95,7 @@ StatusReason ClientHome::failure_reason() const {
 }
 
 StatusCode ClientHome::failure_code() const {
-  if (denied_) return StatusCode::kForbidden;
+  if (denied_ || is_other_cluster_) return StatusCode::kForbidden;
   const bool all_full = std::all_of(given_.begin(), given_.end(), std::mem_fn(&ClientNode::is_disk_full));
   return all_full ? StatusCode::kOutOfSpace : StatusCode::kUnavailable;
 }

@@ -35,13 +35,19 @@ class ClientHome {
   // True if no node has served since a round in which most of them refused our login or had a certificate
   // that we refused. A minority may merely lag or be set up wrongly, while the others restart.
   bool denied() const { return denied_; }
-  // The code for a call that no node has served: FORBIDDEN if denied(), OUT_OF_SPACE if all have said so, and
-  // otherwise UNAVAILABLE.
+  // True if no node has served since a round in which most of them belonged to another cluster.
+  bool is_other_cluster() const { return is_other_cluster_; }
+  // The code for a call that no node has served: FORBIDDEN in those two cases, OUT_OF_SPACE if all have said
+  // so, and otherwise UNAVAILABLE.
   StatusCode failure_code() const;
   // The message for such a call.
   std::string failure_text() const;
-  // The reason for such a call: whether one of the given addresses is a peer port or an HTTP port.
+  // The reason for such a call: another cluster, or a given address that is a peer port or an HTTP port.
   StatusReason failure_reason() const;
+  // Returns a status with that code and reason.
+  Status failure(const std::string& message) const {
+    return Status(failure_code(), message).with_reason(failure_reason());
+  }
 
  private:
   enum class Phase : uint8_t { kIdle, kPausing, kTrying, kServing };
@@ -61,6 +67,7 @@ class ClientHome {
   std::vector<std::string> round_;  // failures of this round
   std::vector<std::string> last_round_;
   bool denied_ = false;
+  bool is_other_cluster_ = false;
 };
 
 }  // namespace ringkv

@@ -26,8 +26,9 @@ Status check(const Welcome& welcome, ClusterId cluster) {
                          kProtocolVersion));
   }
   if (cluster && welcome.cluster != cluster) {
-    return forbidden(
-        cat("it belongs to cluster ", hex(welcome.cluster.value), ", this client to ", hex(cluster.value)));
+    return forbidden(cat("it belongs to cluster ", hex(welcome.cluster.value), ", this client to ",
+                         hex(cluster.value)))
+        .with_reason(StatusReason::kOtherCluster);
   }
   return {};
 }
@@ -102,6 +103,7 @@ Status ClientNode::welcome(ClientLink& link, const Welcome& welcome) {
 }
 
 void ClientNode::on_failed(Time now) {
+  failed_at_ = now;
   // Half of it random, so that the clients of a node that restarts don't come at once.
   rests_until_ =
       now + rest_ / 2 + Duration(ground_.random.below(static_cast<uint64_t>(rest_.count()) / 2 + 1));

@@ -69,6 +69,7 @@ class ClientNode {
   // Whether the latest try to connect failed because of our login or the node's certificate.
   bool is_denied() const { return denied_; }
   void set_denied(bool denied) { denied_ = denied; }
+  Time failed_at() const { return failed_at_; }  // when a try to connect failed last
   // The reason of the latest failure to connect.
   StatusReason failure_reason() const { return failure_reason_; }
   void set_failure_reason(StatusReason reason) { failure_reason_ = reason; }
@@ -88,6 +89,7 @@ class ClientNode {
   NodeId id_;
   SiteNumber site_ = kNoSite;
   ClientLink* filling_ = nullptr;
+  Time failed_at_ = Time::min();
   Time rests_until_{};
   Duration rest_;  // after the next failure
   bool disk_full_ = false;

@@ -53,8 +53,7 @@ void ClientPool::tell_connected() {
   if (!on_connected_) return;
   const ClientHome& home = router_.home();
   if (home.round_failed()) {
-    std::exchange(on_connected_, nullptr)(
-        Status(home.failure_code(), home.failure_text()).with_reason(home.failure_reason()));
+    std::exchange(on_connected_, nullptr)(home.failure(home.failure_text()));
   } else if (home.serving() && (fetched_ || !ground_.options.route) && !ground_.must_resolve_site()) {
     std::exchange(on_connected_, nullptr)({});
   }
@@ -116,7 +115,8 @@ Status ClientPool::take_frame(ClientLink& link, const Frame& frame) {
   } else {
     link.close();
     // A node of another cluster or release has not judged our login.
-    on_failed(link, welcome.ok() ? unavailable(wrong.to_string()) : wrong.with_message(wrong.to_string()));
+    on_failed(link, welcome.ok() ? unavailable(wrong.to_string()).with_reason(wrong.reason())
+                                 : wrong.with_message(wrong.to_string()));
   }
   return {};
 }

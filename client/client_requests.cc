@@ -542,7 +542,8 @@ Status ClientRequests::given_up(const Request& request, const std::string& why) 
   if (request.at == At::kAwaitingSite && !shut_down_)
     return unavailable(cat(subject_of(asked), why)).with_reason(StatusReason::kOtherSite);
   const bool unserved = !sent && !shut_down_ && !router_.any_serving();
-  return {unserved ? router_.home().failure_code() : StatusCode::kUnavailable, cat(subject_of(asked), why)};
+  const std::string message = cat(subject_of(asked), why);
+  return unserved ? router_.home().failure(message) : unavailable(message);
 }
 
 std::string ClientRequests::what_was_missing(const Request& request) const {

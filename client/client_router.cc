@@ -57,7 +57,9 @@ ClientRouter::Choice ClientRouter::choose_without_owner(const Wanted& wanted, Ti
   home_.want(now);
   ClientLink* const any = any_usable();
   // A request without a key has no owners that would be dialed in place of the given nodes.
-  if (any == nullptr && !wanted.group && !home_.denied() && !home_.failures().empty()) {
+  // If another cluster has the given addresses, any member may show that ours still exists.
+  if (any == nullptr && (!wanted.group || home_.is_other_cluster()) && !home_.denied() &&
+      !home_.failures().empty()) {
     for (ClientNode* member : members_) {
       if (member != nullptr && !member->given()) member->want(now);
     }
@@ -124,6 +126,11 @@ bool ClientRouter::any_serving() const {
 }
 
 bool ClientRouter::is_locked_out() const {
+  if (home_.is_other_cluster()) {
+    return std::all_of(nodes_.begin(), nodes_.end(), [this](const auto& item) {
+      return !item.second->serving() && item.second->failed_at() >= lost_at_;
+    });
+  }
   return home_.denied() && std::none_of(nodes_.begin(), nodes_.end(), [](const auto& item) {
            return item.second->serving() || item.second->trying();
          });
@@ -237,6 +244,7 @@ void ClientRouter::on_failed(ClientLink& link, const std::string& why, Time now)
 void ClientRouter::on_lost(ClientLink& link, bool silent, Time now) {
   ClientNode& node = link.node();
   node.on_lost(now);
+  lost_at_ = now;
   if (node.serving()) return;
   home_.on_lost(node, silent, now);
   resolve();

@@ -61,6 +61,7 @@ class ClientRouter {
   const ClientHome& home() const { return home_; }
   bool any_serving() const;
   // True if the given nodes refuse this client, and no other node serves or is being dialed.
+  // If they belong to another cluster, every known node must have failed since a connection was last lost.
   bool is_locked_out() const;
   // Of all nodes; it holds until the next call, or tick.
   const std::vector<ClientLink*>& links();
@@ -100,6 +101,7 @@ class ClientRouter {
   FrequentKeys<> read_keys_;
   int64_t read_keys_second_ = 0;  // They are counted anew in each second.
   bool nodes_changed_ = true;     // since links_ was made
+  Time lost_at_{};                // when a connection that served was last lost
 };
 
 }  // namespace ringkv

@@ -82,7 +82,7 @@ bool ClientWaits::send(Number number) {
     return true;
   }
   if (choice.link == nullptr && router_.is_locked_out()) {
-    finish(number, {.status = {router_.home().failure_code(), router_.home().failure_text()}});
+    finish(number, {.status = router_.home().failure(router_.home().failure_text())});
     return true;
   }
   if (choice.link == nullptr || !choice.link->has_room()) {
@@ -216,7 +216,7 @@ Status ClientWaits::timed_out(const Wait& wait) const {
   if (wait.link != nullptr)
     return unavailable(cat(after, ", ", wait.link->node().address(), " didn't answer"));
   if (!router_.any_serving() && !router_.home().failures().empty())
-    return {router_.home().failure_code(), cat(after, ", ", router_.home().failure_text())};
+    return router_.home().failure(cat(after, ", ", router_.home().failure_text()));
   if (wait.awaits_own_site)
     return unavailable(cat(after, ", ", kOwnSiteIsMissing)).with_reason(StatusReason::kOtherSite);
   return wait.failure.ok() ? unavailable(cat(after, ", it couldn't be sent in time")) : wait.failure;

@@ -70,6 +70,37 @@ TEST_F(ClientRingTranscript, AnOlderEpochInAnAnswerChangesNothing) {
   EXPECT_TRUE(sent_to(2).empty());
 }
 
+// Another cluster has the only given address, and n2 is down. n3 is no owner of the key, and is being dialed.
+class ClientAtOtherCluster : public ClientRingTranscript {
+ protected:
+  void SetUp() override {
+    know_ring();
+    break_connection();
+    get = submit_get(key_of(1));
+    pass(milliseconds(60));
+    speak_for("n1:1");
+    welcome(kOtherBoot, ClusterId{0xBAD});
+    speak_for("n2:1");
+    fail_connect();
+    ASSERT_FALSE(replies[get].has_value());
+    speak_for("n3:1");
+  }
+
+  size_t get = 0;
+};
+
+TEST_F(ClientAtOtherCluster, GoesOnWithAMemberOfItsOwn) {
+  serve(3);
+  EXPECT_TRUE(std::holds_alternative<ClientGet>(sent_one_to(3).request.body));
+}
+
+TEST_F(ClientAtOtherCluster, GivesUpOnceEveryMemberHasFailed) {
+  fail_connect();
+  const Status status = replies[get].value_or(ClientReply()).status;
+  EXPECT_EQ(status.code(), StatusCode::kForbidden);
+  EXPECT_EQ(status.reason(), StatusReason::kOtherCluster);
+}
+
 TEST_F(ClientRingTranscript, AnOlderRingOrAnotherClustersIsNotTaken) {
   know_all();
   for (const bool other_cluster : {false, true}) {

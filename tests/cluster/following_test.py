@@ -1,10 +1,14 @@
 """kvctl watch and kvctl scan --follow."""
 import json
+import os
+import pathlib
 import signal
+import subprocess
 import unittest
 
 from following import Follower, done, fill, values_in, wait_for_waits
-from processes import DONE, FAILED, LONG, WRONG_USE, Cluster, Node, free_ports, kvctl, wait_joined
+from processes import (BIN, DONE, FAILED, FORBIDDEN, LONG, WAIT_S, WRONG_USE, Cluster, Node, clean_environment,
+                       free_ports, kvctl, wait_joined)
 
 WAITING_VERBS = (("watch", "lobby/0001"), ("scan", "--prefix", "lobby/", "--from", "lobby/0001", "--follow"))
 
@@ -129,6 +133,41 @@ class LostNodes(unittest.TestCase):
         self.assertIn("trying again until the cluster answers", watcher.complaint())
         done(node.start(), "put", "k", "v")
         self.assertEqual((watcher.complaint(), values_in(watcher.state())), ("kvctl: the cluster answers again", ["v"]))
+
+
+class Endings(unittest.TestCase):
+    VERBS = (*WAITING_VERBS, ("lock", "lobby/0001", "--", "true"))
+
+    def setUp(self):
+        self.port, = free_ports(1)
+        self.node = self.enterContext(Node(client=self.port))
+        done(self.node, "bucket", "create", "chat", "--separator", "/", "--conflict", "consistent")
+        fill(self.node, "chat", ["lobby/0001"])
+
+    def test_waiters_end_when_another_cluster_has_their_address(self):
+        waiters = [self.enterContext(Follower(self.node, "--bucket", "chat", *verb)) for verb in self.VERBS]
+        for waiter in waiters[:2]:
+            waiter.line()
+        wait_for_waits(len(waiters), self.node)
+        self.node.end(signal.SIGKILL)
+        with Node(client=self.port):
+            for waiter in waiters:
+                code, said = waiter.wait()
+                self.assertEqual(code, FORBIDDEN, said)
+                self.assertIn("now belong to another cluster", said)
+
+    def test_sigterm_ends_the_first_process_of_a_container(self):
+        container = ("unshare", "--map-root-user", "--pid", "--kill-child")
+        if subprocess.run([*container, "true"], capture_output=True).returncode != 0:
+            self.skipTest("needs a PID namespace")
+        for verb in self.VERBS:
+            wait_for_waits(0, self.node)
+            command = [*container, BIN / "kvctl", "--node", self.node.address, "--bucket", "chat", *verb]
+            parent = self.enterContext(subprocess.Popen(command, stdout=subprocess.DEVNULL, env=clean_environment()))
+            self.addCleanup(parent.kill)
+            wait_for_waits(1, self.node)
+            os.kill(int(pathlib.Path(f"/proc/{parent.pid}/task/{parent.pid}/children").read_text()), signal.SIGTERM)
+            self.assertEqual(parent.wait(WAIT_S), 128 + signal.SIGTERM, verb)
 
 
 if __name__ == "__main__":
