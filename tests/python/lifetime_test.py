@@ -146,6 +146,19 @@ class Log(TestCase):
 
 
 class Process(TestCase):
+    def test_scripts_ignore_the_locale_of_the_program(self):
+        made = self.run_program("localedef", "-i", "de_DE", "-f", "ISO-8859-1", "./de_DE")
+        self.assertEqual(made.returncode, 0, made.stderr)
+        self.assert_script_prints("""
+            import locale, os, subprocess, ringkv
+            os.environ["LOCPATH"] = os.getcwd()
+            locale.setlocale(locale.LC_ALL, "de_DE")
+            script = "return {tostring(tonumber('9.5')), tostring(3 / 2), tostring('a' < 'B')}"
+            with ringkv.open("data", bootstrap=True, replicas=1, partitions=16, resp_address="127.0.0.1:0") as db:
+                subprocess.run(["redis-cli", "-u", f"redis://{db.resp_address}", "eval", script, "1", "k"])
+            print(locale.str(1.5))
+            """, "9.5\n1.5\nfalse\n1,5\n")
+
     def test_garbage_collection_closes_a_store_but_not_under_its_scan(self):
         db = ringkv.open(self.folder / "data", bootstrap=True, replicas=1, partitions=16)
         db.put("k", b"v")

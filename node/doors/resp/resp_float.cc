@@ -4,13 +4,13 @@
 #include <cctype>
 #include <cerrno>
 #include <charconv>
-#include <clocale>
 #include <cmath>
 #include <cstddef>
 #include <cstdlib>
 #include <system_error>
 
 #include "base/check.h"
+#include "node/doors/resp/c_locale.h"
 
 namespace ringkv {
 namespace {
@@ -19,23 +19,16 @@ namespace {
 constexpr size_t kFloatTextBytesMax = 5 * 1024 - 1;
 constexpr int kFloatDecimalPlaces = 17;
 
-// A program that embeds a node may have chosen a locale with a decimal comma.
-locale_t float_locale() {
-  static auto* const kLocale = newlocale(LC_ALL_MASK, "C", nullptr);
-  CHECK(kLocale != nullptr);
-  return kLocale;
-}
-
 }  // namespace
 
 // std::from_chars would refuse "+1" and "0x10", which Redis accepts.
 std::optional<long double> resp_float_from(std::string_view text) {
   if (text.empty() || text.size() > kFloatTextBytesMax) return std::nullopt;
-  if (isspace_l(static_cast<unsigned char>(text[0]), float_locale()) != 0) return std::nullopt;
+  if (isspace_l(static_cast<unsigned char>(text[0]), c_locale()) != 0) return std::nullopt;
   const std::string terminated(text);
   char* end = nullptr;
   errno = 0;
-  const long double number = strtold_l(terminated.c_str(), &end, float_locale());
+  const long double number = strtold_l(terminated.c_str(), &end, c_locale());
   const bool is_out_of_range = errno == ERANGE && (std::isinf(number) || number == 0);
   if (end != terminated.c_str() + terminated.size() || is_out_of_range || std::isnan(number))
     return std::nullopt;

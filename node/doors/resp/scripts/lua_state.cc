@@ -4,6 +4,8 @@
 #include <cstring>
 #include <new>
 
+#include "node/doors/resp/c_locale.h"
+
 namespace ringkv {
 namespace {
 
@@ -27,6 +29,7 @@ LuaState& LuaState::of(lua_State* lua) {
 }
 
 std::string LuaState::run(lua_CFunction body, void* context) {
+  const CLocaleScope locale;  // Lua calls strtod, sprintf and strcoll. No jump may skip this object.
   stack_begin_ = reinterpret_cast<uintptr_t>(__builtin_frame_address(0));
   if (setjmp(exit_) != 0) return limit_error();
   lua_ = lua_newstate(reallocate, this);
