@@ -146,5 +146,31 @@ class Exports(FileCase):
         self.assert_said("--limit")
 
 
+class HashesAndSets(FileCase):
+    def load_objects(self, *objects, **expected):
+        self.new_bucket()
+        self.kvctl("load", self.write("typed.jsonl", json_lines(*objects)), **expected)
+        return {line["key"]: line.get("fields_b64", line.get("members_b64")) for line in self.dumped()}
+
+    def test_plain_fields_and_members_are_not_decoded(self):
+        stored = self.load_objects({"key": "h", "type": "hash", "fields": {"name": "Zoë", "a_b64": "test", "n": 1.5}},
+                                   {"key": "s", "type": "set", "Members": ["test", 7, "test"]})
+        self.assertEqual(stored, {"h": {b64("name"): b64("Zoë"), b64("a_b64"): b64("test"), b64("n"): b64("1.5")},
+                                  "s": [b64("7"), b64("test")]})
+        self.assertNotIn("warning", self.said)
+
+    def test_bad_ones_name_their_fault(self):
+        for fields, cause in (({"members": ["a"]}, 'add "type": "set"'), ({"fields": {"a": 1}}, 'add "type": "hash"'),
+                              ({"type": "set", "members": [None]}, "neither a string nor a number"),
+                              ({"type": "hash", "fields": ["a"]}, "an object with at least one field")):
+            self.assertEqual(self.load_objects({"key": "k", **fields}, code=WRONG_USE), {})
+            self.assert_said(cause)
+
+    def test_one_that_cannot_grow_is_stored_with_a_warning(self):
+        sets = [{"key": f"s{count}", "type": "set", "members": list(range(count))} for count in (9_999, 10_000)]
+        self.assertEqual(len(self.load_objects(*sets, {"key": "h", "type": "hash", "fields": {"f": "x" * 2**20}})), 3)
+        self.assert_said("too large to grow", "(line 2, line 3)")
+
+
 if __name__ == "__main__":
     unittest.main()

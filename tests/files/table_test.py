@@ -146,5 +146,19 @@ class BadRows(FileCase):
         self.assertEqual(rejected.read_text(), "key;value\n;none\nx;1;2\ny\n")
 
 
+class Totals(FileCase):
+    TABLE = "id,name,city,amount\n1,Ada,London,1300\n2,Bob,Paris,13.25\n"
+
+    def test_a_last_row_of_totals_is_stored_with_a_warning(self):
+        for row in "Total,,,1313.25", 'Grand Total:,,,"$1,313.25"\n,,,\n\n', "SUM,2,2,1313.25\n", "1313.25,ok,,Total":
+            self.assertEqual(len(self.load("sales.csv", self.TABLE + row)), 3)
+            self.assert_said("looks like a total", "(line 4)")
+
+    def test_other_rows_get_no_warning(self):
+        for rows in "Total,,,5\n3,Eve,Rome,1", "Total,Oil,Paris,5", "total:7,,,5", "3,,,5":
+            self.load("sales.csv", self.TABLE + rows)
+            self.assertNotIn("warning", self.said)
+
+
 if __name__ == "__main__":
     unittest.main()

@@ -23,8 +23,15 @@ Result<std::string> decoded_field(std::string_view json, const std::string& subj
   return *std::move(bytes);
 }
 
+bool holds_base64(const JsonField& field) { return lower_case(field.name).ends_with("_b64"); }
+
+Result<std::string> plain_name(std::string_view json, const std::string& subject) {
+  if (is_json_string(json) || is_json_number(json)) return json_content(json);
+  return invalid_argument(subject + " is neither a string nor a number");
+}
+
 Result<std::string> field_bytes(const JsonField& field) {
-  if (lower_case(field.name).ends_with("_b64")) return decoded_field(field.json, field.name);
+  if (holds_base64(field)) return decoded_field(field.json, field.name);
   return json_content(field.json);
 }
 
@@ -35,8 +42,9 @@ Result<std::vector<std::string>> decoded_list(const JsonField& field, const std:
     return invalid_argument(field.name + " isn't a list with at least one " + element);
   std::vector<std::string> list;
   const std::string subject = "a " + element + " in " + field.name;
+  const auto decode = holds_base64(field) ? decoded_field : plain_name;
   for (const std::string_view item : *items) {
-    Result<std::string> bytes = decoded_field(item, subject);
+    Result<std::string> bytes = decode(item, subject);
     if (!bytes.ok()) return bytes.status();
     list.push_back(*std::move(bytes));
   }
@@ -79,6 +87,7 @@ class EntryParser {
     if (!status.ok()) return status;
     take_expiry();
     take_ttl();
+    remark_on_size();
     remark_on_unused_fields();
     return std::move(entry_);
   }
@@ -170,23 +179,28 @@ class EntryParser {
     if (name != "hash" && fields != nullptr) return invalid_argument("fields_b64 needs the type hash");
     if (name != "set" && members != nullptr) return invalid_argument("members_b64 needs the type set");
     entry_.values = {""};
-    if (name == "hash") return take_hash(fields);
-    if (name == "set") return take_set(members);
+    if (name == "hash") return take_hash(fields != nullptr ? fields : object_.use({"fields"}));
+    if (name == "set") return take_set(members != nullptr ? members : object_.use({"members"}));
     if (object_.find({"gone"}) != nullptr)
       return invalid_argument("is a deletion from an incremental backup, which only kvctl restore applies");
-    return missing("value, value_b64 or siblings_b64", "; give --value-field or --whole-line");
+    std::string advice = "; give --value-field or --whole-line";
+    if (object_.find({"fields"}) != nullptr) advice += R"(, or add "type": "hash")";
+    if (object_.find({"members"}) != nullptr) advice += R"(, or add "type": "set")";
+    return missing("value, value_b64 or siblings_b64", advice);
   }
 
   Status take_hash(const JsonField* fields) {
     const Result<JsonObject> hash = JsonObject::parse(fields == nullptr ? "{}" : fields->json);
     if (hash.status().code() == StatusCode::kTooLarge) return hash.status();
-    if (!hash.ok() || hash->fields().empty())
-      return invalid_argument("a hash needs fields_b64, an object with at least one field");
+    if (fields == nullptr || !hash.ok() || hash->fields().empty())
+      return invalid_argument("a hash needs fields_b64 or fields, an object with at least one field");
+    const bool is_plain = !holds_base64(*fields);
     std::map<std::string, std::string> sorted;
     for (const JsonField& field : hash->fields()) {
-      std::optional<std::string> name = from_base64_in_file(field.name);
+      std::optional<std::string> name = is_plain ? field.name : from_base64_in_file(field.name);
       if (!name) return invalid_argument("a name in fields_b64 isn't base64");
-      Result<std::string> value = decoded_field(field.json, "a value in fields_b64");
+      Result<std::string> value =
+          is_plain ? json_content(field.json) : decoded_field(field.json, "a value in fields_b64");
       if (!value.ok()) return value.status();
       sorted[*std::move(name)] = *std::move(value);
     }
@@ -197,7 +211,7 @@ class EntryParser {
 
   Status take_set(const JsonField* members) {
     if (members == nullptr)
-      return invalid_argument("a set needs members_b64, a list with at least one member");
+      return invalid_argument("a set needs members_b64 or members, a list with at least one member");
     Result<std::vector<std::string>> names = decoded_list(*members, "member");
     if (!names.ok()) return names.status();
     std::sort(names->begin(), names->end());
@@ -234,6 +248,17 @@ class EntryParser {
     }
     if (!has_unit) remark("a 'ttl' without a unit is taken as seconds");
     entry_.ttl = *ttl;
+  }
+
+  // An import may be larger than an update can make a key. Beyond the import's limits, the row is refused.
+  void remark_on_size() {
+    const size_t count = entry_.entries.size();
+    size_t bytes = 0;
+    for (const ValueEntry& entry : entry_.entries) bytes += entry.name.size() + entry.value.size();
+    if (count < kValueEntriesMax && bytes < kValueEntriesBytesMax) return;
+    if (count > kImportEntriesMax || bytes > kImportEntriesBytesMax) return;
+    remark("a hash or set is too large to grow, because updates stop at " + std::to_string(kValueEntriesMax) +
+           " entries or " + human_bytes(kValueEntriesBytesMax) + "; split it over several keys");
   }
 
   void remark_on_unused_fields() {

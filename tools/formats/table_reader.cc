@@ -33,6 +33,28 @@ bool has_regular_rows(const TableStart& start) {
   return rows.empty() || (has_key_column && alike > 0) || 2 * static_cast<size_t>(alike) > rows.size();
 }
 
+bool is_totals_label(const std::string& cell) {
+  static const std::set<std::string> kWords = {"total",  "totals", "subtotal", "sum",           "totale",
+                                               "totaal", "summe",  "gesamt",   "gesamtergebnis"};
+  if (cell.size() > kColumnNameBytesMax) return false;
+  std::string word = lower_case(without_blanks(cell));
+  if (word.starts_with("grand ")) word.erase(0, word.find(' ') + 1);
+  word.resize(std::min(word.find(' '), word.size()));
+  if (word.ends_with(':')) word.pop_back();
+  return kWords.contains(word);
+}
+
+// A row of totals has a label and an amount. It has empty cells too, unless only amounts follow the label.
+bool looks_like_totals(const std::vector<std::string>& cells) {
+  const auto is_empty = [](const std::string& cell) { return without_blanks(cell).empty(); };
+  const auto is_amount = [](const std::string& cell) {
+    return cell.find_first_of("0123456789") != std::string::npos;
+  };
+  const auto has = [&cells](const auto& kind) { return std::any_of(cells.begin(), cells.end(), kind); };
+  if (has(is_empty)) return has(is_totals_label) && has(is_amount);
+  return is_totals_label(cells.front()) && std::all_of(cells.begin() + 1, cells.end(), is_amount);
+}
+
 class TableReader final : public RowReader {
  public:
   TableReader(std::unique_ptr<ByteStream> in, TableStart start, TableColumns columns,
@@ -52,7 +74,12 @@ class TableReader final : public RowReader {
   Result<std::optional<FileRow>> next() override {
     std::optional<TableRow> one = next_table_row(*in_, start_.delimiter);
     if (Status status = in_->failure(); !status.ok()) return status;
-    if (!one) return std::optional<FileRow>();
+    if (!one) {
+      if (const std::optional<LineRange> totals = std::exchange(totals_, std::nullopt))
+        remarks_.add("the last row looks like a total, but is read as data; if it is one, remove it",
+                     *totals);
+      return std::optional<FileRow>();
+    }
     if (one->row.lines.first <= start_.skipped_lines) {
       one->row.fault = {};
     } else if (one->row.fault.ok() && !one->is_blank()) {
@@ -110,12 +137,14 @@ class TableReader final : public RowReader {
           "is a header, remove it or split the file there",
           row.lines);
     }
+    const bool is_totals = looks_like_totals(one.cells);
     Result<LoadEntry> entry = columns_.entry_of(std::move(one.cells));
     if (!entry.ok()) {
       row.fault = entry.status();
       return;
     }
     row.entry = *std::move(entry);
+    totals_ = is_totals ? std::optional(row.lines) : std::nullopt;
     if (may_hold_rows(row)) {
       remarks_.add(
           "a quoted cell spans lines that look like rows, and is stored as one cell; check its quotes",
@@ -169,6 +198,7 @@ class TableReader final : public RowReader {
   const bool is_header_guessed_;
   std::set<std::string> header_names_;
   uint64_t second_header_line_ = 0;
+  std::optional<LineRange> totals_;  // the latest row of data, if it looks like a total
 };
 
 }  // namespace
