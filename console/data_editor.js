@@ -1,6 +1,6 @@
 // The form in which the user types a key, a value, an entry, an amount or an expiry. It sends nothing itself.
 
-import { notationFor, parsed, written } from "./data_bytes.js";
+import { decoded, notationFor, parsed, written } from "./data_bytes.js";
 import { html } from "./dom.js";
 import { escaped, unescaped } from "./format.js";
 
@@ -32,6 +32,21 @@ const choice = (name, labels) =>
 
 /** @type {(name: string, more?: Record<string, string>) => Element} */
 const input = (name, more) => html("input", { name, ...VERBATIM, ...more });
+
+/**
+ * Returns why the bytes are not JSON, or null if they are.
+ * @param {string} raw
+ */
+function jsonError(raw) {
+  const text = decoded(raw);
+  if (text === null) return "It is not UTF-8 text";
+  try {
+    JSON.parse(text);
+    return null;
+  } catch (error) {
+    return /** @type {Error} */ (error).message;
+  }
+}
 
 export class Editor {
   form;
@@ -97,6 +112,17 @@ export class Editor {
       amount: text("amount"),
       ttl: { never: "0s", after: text("ttl").trim() }[text("expiry")] ?? null,
     };
+  }
+
+  /** Returns why the typed value is no longer JSON, or null. A bare number or word is not taken for JSON. */
+  brokenJson() {
+    const before = this.#layout.value ?? "";
+    if (!/^\s*["[{]/.test(before) || jsonError(before) !== null) return null;
+    try {
+      return jsonError(this.draft().value);
+    } catch {
+      return null; // Saving reports a value that doesn't fit its notation.
+    }
   }
 
   /** @param {boolean} isLocked Text that is typed during a write would be lost when the form closes. */

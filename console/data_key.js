@@ -243,6 +243,11 @@ export class KeyPanel {
 
   /** @param {Edit} edit */
   async #save(edit) {
+    const broken = edit.editor.brokenJson();
+    if (broken !== null) {
+      const text = `The value was valid JSON, and your text is not. ${broken}.`;
+      if (!(await confirmed({ title: "Save invalid JSON?", text, action: "Save", refusal: "Keep editing" }))) return;
+    }
     const text = "Your text will replace what somebody else has written, which the page shows above the form.";
     if (edit.hasConflict && !(await confirmed({ title: "Save over the other change?", text, action: "Save" }))) return;
     edit.editor.showProblem("");

@@ -120,6 +120,24 @@ class OpenCluster(DataPage):
         self.click("previous")
         self.wait_for("#data-keys button", keys[:50])
 
+    def test_an_edit_that_breaks_json_asks_first(self):
+        self.put("settings", '{"a": 1}')
+        self.open(key="settings")
+        self.click("edit")
+        self.save(value='{"a": 2}')
+        self.click("edit")
+        self.fill(value='{"a": 3,}')
+        self.submit()
+        self.browser.wait_for_text("#confirm", "Save invalid JSON?")
+        self.answer("no")
+        self.assertEqual((self.get("settings").body, self.typed()), (b'{"a": 2}', '{"a": 3,}'))
+        self.submit()
+        self.answer("yes")
+        self.browser.wait_for_text("#data-outcome", "Saved.")
+        self.assertEqual(self.get("settings").body, b'{"a": 3,}')
+        self.click("edit")
+        self.save(value="still no JSON")
+
     def test_hostile_keys_and_values_stay_text_and_fit_a_phone(self):
         self.put(b"evil/../\xff\xe2\x80\xae" + HOSTILE.encode(), HOSTILE + "\x1b" + "w" * 300)
         self.update("evil-hash", {"op": "hset", "field": HOSTILE, "value": HOSTILE})
