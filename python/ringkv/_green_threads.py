@@ -20,15 +20,19 @@ _POLL_SECONDS = 0.05
 _WAITING_ITEMS_MAX = 10_000
 
 
-def _has_gevent_threads() -> bool:
-    return "gevent.monkey" in sys.modules and bool(sys.modules["gevent.monkey"].is_module_patched("threading"))
+def _is_patched_by_gevent(*modules: str) -> bool:
+    return "gevent.monkey" in sys.modules and any(map(sys.modules["gevent.monkey"].is_module_patched, modules))
 
 
-def _find_originals() -> Callable[[str, str], Any] | None:
-    """Returns a function that looks up the unpatched attribute of a module, or None if threads are not patched."""
-    if _has_gevent_threads():
+def _find_originals(*others: str) -> Callable[[str, str], Any] | None:
+    """Returns a function that looks up the unpatched attribute of a module.
+
+    It returns None if neither threads nor any of the modules `others` are patched.
+    """
+    if _is_patched_by_gevent("threading", *others):
         return lambda module, name: sys.modules["gevent.monkey"].get_original(module, name)
-    if "eventlet.patcher" in sys.modules and sys.modules["eventlet.patcher"].is_monkey_patched("thread"):
+    eventlet = sys.modules.get("eventlet.patcher")
+    if eventlet is not None and any(map(eventlet.is_monkey_patched, ("thread", *others))):
         return lambda module, name: getattr(sys.modules["eventlet.patcher"].original(module), name)
     return None
 
@@ -71,11 +75,11 @@ def _through_real_thread(items: Iterator[T], start_thread: Callable[..., object]
 
 
 def call_cooperatively(function: Callable[[], T], otherwise: Callable[[Callable[[], T]], T]) -> T:
-    """If threads are greenlets, a real thread calls `function` while they run. Else returns otherwise(function).
+    """After monkey patching, a real thread calls `function` while greenlets run. Else returns otherwise(function).
 
     If this greenlet is killed or interrupted, the function goes on, and its result is dropped.
     """
-    original = _find_originals()
+    original = _find_originals("socket")  # patch_all(thread=False) leaves threads alone.
     if original is None:
         return otherwise(function)
     results: list[T] = []
@@ -113,7 +117,7 @@ class _Bell:
         posix.write(self._ends[1], b"!")
 
     def wait(self) -> None:
-        if _has_gevent_threads():
+        if _is_patched_by_gevent("threading", "socket"):
             importlib.import_module("gevent.socket").wait_read(self._ends[0])
         else:
             importlib.import_module("eventlet.hubs").trampoline(self._ends[0], read=True)

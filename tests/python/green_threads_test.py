@@ -4,16 +4,16 @@ import unittest
 
 from support import TestCase
 
-PATCHES = {"gevent": "import gevent.monkey; gevent.monkey.patch_all()",
-           "eventlet": "import eventlet; eventlet.monkey_patch()"}
+PATCHES = {"gevent": "import gevent.monkey; gevent.monkey.patch_all({})",
+           "eventlet": "import eventlet; eventlet.monkey_patch({})"}
 
 
 class GreenThreads(TestCase):
-    def assert_prints_when_patched(self, script, expected):
+    def assert_prints_when_patched(self, script, expected, how=""):
         for name, patch in PATCHES.items():
             with self.subTest(name):
                 answer = self.run_program("/usr/bin/python3", "-W", "ignore::DeprecationWarning", "-c",
-                                          f"{patch}\nDIRECTORY = {name!r}\n{textwrap.dedent(script)}")
+                                          f"{patch.format(how)}\nDIRECTORY = {name!r}\n{textwrap.dedent(script)}")
                 self.assertEqual((answer.returncode, answer.stdout, answer.stderr), (0, expected, ""))
 
     def test_a_peer_opens_and_its_lines_arrive_in_a_greenlet(self):
@@ -89,6 +89,16 @@ class GreenThreads(TestCase):
             db.put("k", b"v")
             print(next(watch).values)
             """, "timeout\ninterrupted\n[b'v']\n")
+
+    def test_greenlets_also_run_during_a_wait_if_threads_are_not_patched(self):
+        self.assert_prints_when_patched("""
+            import sys, ringkv
+            with ringkv.open(DIRECTORY, bootstrap=True, replicas=1, partitions=16) as db:
+                watch = db.watch("k")
+                next(watch)
+                sys.modules[DIRECTORY].spawn(db.put, "k", b"v")
+                print(next(watch).values)
+            """, "[b'v']\n", how="thread=False")
 
     def test_a_failed_open_raises_and_the_process_exits_with_an_open_peer(self):
         self.assert_prints_when_patched("""
