@@ -74,6 +74,12 @@ class Batches(OneNodeTest):
         self.assertEqual(statuses(results), [200, 400, 200])
         self.assertEqual([self.get(key).status for key in ("one", "two", "three")], [200, 404, 200])
 
+    def test_a_bucket_in_the_body_is_refused_with_its_right_place(self):
+        for route, body in (("batch", {"bucket": "b", "ops": []}), ("batch", {"ops": [put("k", "v", bucket="b")]}),
+                            ("update", {"key": "k", "bucket": "b", "ops": [{"op": "read"}]})):
+            self.assert_error(request(self.node, "POST", f"/v1/{route}", json=body), 400, "INVALID_ARGUMENT",
+                              "bucket=NAME to the URL")
+
     def test_the_bucket_applies_to_all_operations(self):
         self.assertEqual(self.node.kvctl("bucket", "create", "carts").returncode, DONE)
         self.assertEqual(statuses(self.results(put("inside", "v"), get("inside"), query="?bucket=carts")), [200, 200])

@@ -96,6 +96,7 @@ class Conditions(HttpTest):
                 for answer in (self.ask("PUT", "forms", "lost", headers), self.ask("DELETE", "forms", None, headers),
                                self.post("update", {"key": "forms", "ops": [{"op": "delete"}]}, headers)):
                     self.assert_error(answer, 400, "INVALID_ARGUMENT", next(iter(headers)))
+        self.assert_error(self.ask("PUT", "forms", "lost", {"If-Match": f"W/{tag}"}), 400, "INVALID_ARGUMENT", "proxy")
         self.assertEqual(self.revision_of(self.ask("GET", "forms", query="&format=json")), revision)
 
     def test_a_get_follows_its_conditions(self):

@@ -87,6 +87,10 @@ class FailedSelect(unittest.TestCase):
         expect_missing()
         self.assert_untouched()
 
+    def test_nan_is_explained(self):
+        with Connection(self.node.resp_port) as connection:
+            self.assertIn("takes only a number", str(connection.call("SELECT", "NaN")))
+
     def test_redis_cli_does_not_flush_the_default_bucket(self):
         for database, error in ("5", "no bucket 'db5'"), ("16", "last SELECT failed"):
             answer = subprocess.run(["redis-cli", "-p", str(self.node.resp_port), "-n", database, "flushdb"],

@@ -82,6 +82,7 @@ Result<std::vector<HttpBatchRun::Operation>> batch_operations_of(HttpCall& call)
   if (Status status = check_batch_headers(call.request); !status.ok()) return status;
   const Result<nlohmann::json> body = parse_json_body(std::exchange(call.request.body, {}));
   if (!body.ok()) return body.status();
+  if (Status status = check_names_no_bucket(*body); !status.ok()) return status;
   JsonFields fields(*body, "the body", {"ops"});
   fields.require("ops");
   const nlohmann::json* list = fields.list("ops");

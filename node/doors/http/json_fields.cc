@@ -63,6 +63,15 @@ Result<nlohmann::json> parse_json_body(std::string_view body) {
   }
 }
 
+Status check_names_no_bucket(const nlohmann::json& body) {
+  const auto names_bucket = [](const nlohmann::json& object) { return object.contains("bucket"); };
+  const auto ops = body.find("ops");
+  if (!names_bucket(body) && (ops == body.end() || std::none_of(ops->begin(), ops->end(), names_bucket)))
+    return {};
+  return invalid_argument(
+      "the body takes no field 'bucket': add ?bucket=NAME to the URL, which applies to the whole request");
+}
+
 JsonFields::JsonFields(const nlohmann::json& object, std::string place, const std::vector<std::string>& known)
     : object_(object), place_(std::move(place)) {
   if (!object.is_object()) {

@@ -22,6 +22,9 @@ inline constexpr size_t kJsonArrayElementsMax = 2'000;
 // An empty body counts as {}. A field that an object has twice is an error.
 Result<nlohmann::json> parse_json_body(std::string_view body);
 
+// Refuses the field "bucket" in the body of an update or a batch, and in its operations.
+Status check_names_no_bucket(const nlohmann::json& body);
+
 // The fields of one object. A getter returns nothing if its field is absent, null or wrong. status() has the
 // first error, so a handler reads all its fields and then checks once.
 class JsonFields {

@@ -88,7 +88,11 @@ Result<std::optional<uint64_t>> Preconditions::revision_for_write() const {
   const Result<std::vector<EntityTag>> tags = entity_tags_from("If-Match", *if_match_);
   if (!tags.ok()) return tags.status();
   if (tags->size() > 1) return unsupported_precondition("If-Match has several entity tags");
-  if (tags->front().is_weak) return unsupported_precondition("If-Match has a weak entity tag");
+  if (tags->front().is_weak) {
+    return invalid_argument(
+        "If-Match has a weak entity tag, which never matches. A proxy that compresses answers may have added "
+        "the W/. Remove the W/, or send the body's revision in quotes");
+  }
   const std::optional<uint64_t> revision = revision_of_entity_tag(tags->front());
   if (!revision)
     return unsupported_precondition(cat("If-Match: ", display_key(*if_match_), " isn't an ETag of ringkv"));

@@ -153,6 +153,7 @@ struct HttpUpdateBody {
 Result<HttpUpdateBody> update_body_from(std::string_view text) {
   const Result<nlohmann::json> json = parse_json_body(text);
   if (!json.ok()) return json.status();
+  if (Status status = check_names_no_bucket(*json); !status.ok()) return status;
   JsonFields fields(*json, "the body", {"key", "key_b64", "ops", "keep_going", "if_revision"});
   HttpUpdateBody body{.key = required_bytes(fields, "key"), .update = {}};
   body.update.keep_going = fields.flag("keep_going");

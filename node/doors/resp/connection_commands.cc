@@ -178,6 +178,11 @@ class SelectJob final : public RespJob {
   Status on_reply(RespRun& run, size_t, const ClientReply& reply) override {
     if (try_to_select(run)) return {};
     if (!reply.status.ok() && reply.status.code() != StatusCode::kInvalidArgument) return reply.status;
+    if (bucket_ == "NaN") {
+      return invalid_argument(
+          "the client sent SELECT NaN, probably because it takes only a number as the database and was given "
+          "a name. Use a number, such as 3 for the bucket db3, or a token whose roles name only one bucket");
+    }
     return invalid_argument(
         cat("there is no bucket ", display_key(bucket_), "; create it with: kvctl bucket create ", bucket_));
   }
