@@ -140,7 +140,7 @@ class Store:
 
         The function returns bytes, DELETE or KEEP. It runs on this thread. If it raises an exception, nothing is
         written and the exception passes through. A write whose outcome is unknown is repeated until the timeout, and
-        is applied at most once.
+        is applied at most once. Like a put, it drops the key's expiry: the new value gets `ttl`, or the bucket's.
 
         In a consistent bucket, the write fails if another one has come after the read. modify then makes a random pause
         and begins again, up to `attempts` times in all or until the timeout, before it raises ConditionFailedError. In
