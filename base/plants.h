@@ -100,6 +100,7 @@ enum class Plant : uint8_t {
   // Founding
   kFoundOverMember,
   kFoundDespiteSilence,
+  kForgetGreeting,
   // Monitoring
   kCountForwardedPut,
   kCutWithoutWitness,

@@ -17,8 +17,8 @@ std::string disagreement_of(const SeedAnswer& seed) {
   if (seed.welcome->founder)
     return cat(seed_text(seed), " has chosen another founder; give every node the same --join list");
   return cat(seed_text(seed),
-             " is not ready yet. It still listens (--bootstrap-wait), waits for another node, or runs "
-             "without --bootstrap-expect");
+             " is not ready yet. It still listens (--bootstrap-wait), waits for another node, was a member "
+             "of a cluster, or runs without --bootstrap-expect; see its log");
 }
 
 }  // namespace

@@ -89,10 +89,13 @@ void Node::start(std::function<void(Status)> ready) {
   } else if (!settings_.founding.bootstrap && rules.nodes_expected == 0) {
     return join();
   }
-  founder_ = std::make_unique<Founder>(
-      ports_.links(), environment_.log,
-      Founder::Settings{.self = identity_of(hello()), .rules = rules, .seeds = settings_.join},
-      environment_.clock.now(), [this](const Result<Address>& member) { on_founder_done(member); });
+  founder_ = std::make_unique<Founder>(ports_.links(), environment_.log,
+                                       Founder::Settings{.self = identity_of(hello()),
+                                                         .rules = rules,
+                                                         .seeds = settings_.join,
+                                                         .was_member = settings_.disputed},
+                                       environment_.clock.now(),
+                                       [this](const Result<Address>& member) { on_founder_done(member); });
 }
 
 void Node::cancel_start() {
@@ -105,14 +108,12 @@ void Node::on_founder_done(const Result<Address>& member) {
   founder_.reset();
   if (!member.ok()) return fail_start(member.status());
   if (!member->empty()) return join(*member);
-  const bool founds = !identity_.cluster;
-  if (founds) {
+  if (!identity_.cluster) {
     identity_.cluster = ClusterId{environment_.random.next() | 1};
     environment_.log.info("node", cat(identity_.name, " creates cluster ", hex(identity_.cluster.value)));
     settings_.founding.bootstrap = true;
+    if (const Status kept = settings_.keep_cluster(identity_); !kept.ok()) return fail_start(kept);
   }
-  const Status kept = founds ? settings_.keep_cluster(identity_) : settings_.keep_dispute("");
-  if (!kept.ok()) return fail_start(kept);
   open();
 }
 
@@ -217,6 +218,7 @@ Status Node::enter_cluster(OpenedStore& opened) {
     if (Status status = settings_.keep_identity(identity_); !status.ok()) return status;
     settings_.keep_identity = nullptr;
   }
+  if (settings_.disputed) set_dispute("");
   if (Status status = check_features(opened.ring, identity_.name, settings_.features); !status.ok())
     return status;
   if (Status status = security_.on_opened(opened.ring); !status.ok()) return status;
@@ -412,9 +414,14 @@ bool Node::is_disputed_by(const PeerHello& hello) const {
 
 void Node::on_disputed(const Status& why) {
   on_fenced(why);
-  const Status kept = settings_.keep_dispute ? settings_.keep_dispute(why.message() + "\n") : Status();
-  if (!kept.ok()) environment_.log.error("node", kept.message());
+  set_dispute(why.message() + "\n");
   if (settings_.on_left) settings_.on_left(why);
+}
+
+void Node::set_dispute(std::string_view why) {
+  const Status kept = settings_.keep_dispute ? settings_.keep_dispute(why) : Status();
+  if (!kept.ok()) return environment_.log.error("node", kept.message());
+  settings_.disputed = !why.empty();
 }
 
 void Node::on_failed(const Status& why) {
@@ -727,6 +734,8 @@ PeerLinks::Callbacks Node::link_callbacks() {
 }
 
 void Node::on_hello(const PeerHello& hello, std::function<void(Result<PeerWelcome>)> answer) {
+  if (!identity_.cluster && !settings_.disputed && greets_as_member(hello, identity_.name))
+    set_dispute(claim_text(hello) + "\n");
   if (founder_) return answer(founder_->on_hello(hello, environment_.clock.now()));
   if (member_ != nullptr && !failing_ && ended_.ok()) {
     if (is_disputed_by(hello)) return on_disputed(second_cluster_error(hello, identity_.name, true));

@@ -138,6 +138,7 @@ class Node final : public LoopHandler, public RequestService, private PeerRecept
   void on_left(const Status& why);
   bool is_disputed_by(const PeerHello& hello) const;
   void on_disputed(const Status& why);
+  void set_dispute(std::string_view why);
   void finish_stopping(Time now);
   void end_stopping(Status status);
   // Returns nullptr while the store is closed.

@@ -53,6 +53,7 @@ CAUGHT_BY = {
     "vote-after-restore": ("gossip", "OlderCopy.VotesAgainTwoEpochsAfterTheLatestThatAMajorityHolds"),
     "forget-promise": ("gossip", "Acceptor.RemembersOverARestartWhatItPromisedAndAccepted"),
     "use-feature-early": ("simulation", "MixedReleases.AFeatureIsFirstUsedWhenTheLastMemberHasBeenUpgraded"),
+    "forget-greeting": ("simulation", "WipedSeeds.FoundNothingOnceAMemberHasGreetedThem"),
     "found-over-member": ("simulation", "Bootstrap.AWipedFounderStopsBeforeItServes"),
     "found-despite-silence": ("simulation", "BootstrapExpect.WipesAndPartitionsNeverMakeASecondCluster"),
     "fail-http-repetition": ("simulation", "HttpRepetition.IsNotReportedAsFailedByANodeThatCannotServe"),

@@ -2,7 +2,9 @@
 //
 // The members of a cluster dial a lost node's address at least every two seconds. The founder listens for
 // them first. With --bootstrap their greeting ends the start. With --bootstrap-expect it holds back the
-// founding, while the founder asks the addresses of --join again and again (gossip/founder_choice.h).
+// founding, while the founder asks the addresses of --join again and again (gossip/founder_choice.h). A
+// greeting with this node's own name rules the founding out, and the node remembers that in its data
+// directory.
 //
 // All calls happen on the loop thread.
 #pragma once
@@ -10,6 +12,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -29,6 +32,10 @@ struct FoundingRules {
 
 // True if a member of another cluster than `own` believes that one of its fellow members has this address.
 bool claims_this_address(const PeerHello& hello, ClusterId own);
+// True if a member of any cluster believes that its fellow member `name` has this address.
+bool greets_as_member(const PeerHello& hello, const std::string& name);
+// Says who has sent such a greeting, and to whom.
+std::string claim_text(const PeerHello& claim);
 
 // The error of a node that has founded a second cluster, or was about to. It says how to rejoin the first.
 Status second_cluster_error(const PeerHello& claim, const std::string& own_name, bool has_founded);
@@ -39,6 +46,7 @@ class Founder {
     PeerWelcome self;  // Its cluster is set if it has founded one that was disputed later.
     FoundingRules rules;
     std::vector<Address> seeds;
+    bool was_member = false;  // A member has greeted it by its name before this start.
   };
   // An empty address tells the node to found the cluster. Any other is a member's, to join through.
   using Done = std::function<void(Result<Address>)>;
@@ -57,6 +65,8 @@ class Founder {
 
  private:
   bool is_listening(Time now) const { return now < listens_until_; }
+  bool may_found(Time now) const { return !was_member_ && !is_listening(now); }
+  std::string advice_on_claim() const;
   void ask_seeds();
   void take_answers(Time now);
   void report_waiting(Time now);
@@ -71,12 +81,14 @@ class Founder {
   Time listens_until_;
   Time ticked_at_;
   Status refusal_;
+  bool was_member_ = settings_.was_member;
   std::string claim_;  // who has last claimed this address, while that holds back the founding
 
   std::vector<SeedAnswer> answers_;
   bool asking_ = false;
   Time asks_at_{};
   FounderChoice choice_;
+  std::optional<Status> seed_failure_;  // Set once all seeds were asked. OK if all have answered.
 
   std::string reported_;
   Time reported_at_;

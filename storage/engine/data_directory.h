@@ -4,7 +4,7 @@
 //     LOCK      the pid of the one process that has it open (held by an advisory lock)
 //     FORMAT    the version of everything below; a newer one is refused with both numbers
 //     IDENTITY  node id, disk id, name, cluster id: made once
-//     DISPUTED  if not empty: another cluster has claimed the address of this node, which had founded its own
+//     DISPUTED  if not empty: a cluster that this node has not joined expects a member at its address
 //     LOCAL     where programs on this machine reach the node (runtime/local_node.h)
 //     tls/      keys and certificates; beside it join.token and audit.log (docs/security.md)
 //     db/       RocksDB
@@ -64,7 +64,8 @@ class DataDirectory {
   // db/ is never made anew.
   Status mark_founded(const Identity& identity);
 
-  // A disputed node listens for the other cluster again before it serves. An empty `why` ends the dispute.
+  // A disputed node listens for the other cluster again before it serves. If it has no cluster yet, it founds
+  // none with --bootstrap-expect. An empty `why` ends the dispute.
   Status write_dispute(std::string_view why);
   bool is_disputed() const;
 

@@ -172,6 +172,10 @@ class Values(unittest.TestCase):
         self.assertEqual((claim["spec"]["storageClassName"], claim["spec"]["resources"]["requests"]["storage"]),
                          ("fast", "1Ti"))
 
+    def test_further_addresses_to_join_follow_the_first_pods(self):
+        pod = node_pod(render(env={"RINGKV_JOIN": "other"}))
+        self.assertEqual(flag(pod, "--join"), FIRST_PODS + ",other")
+
     def test_the_longest_release_name_fits_everywhere(self):
         for kind, name in render("k" * 45, **EVERYTHING):
             self.assertLessEqual(len(name), 52 if kind in ("CronJob", "StatefulSet") else 63)
@@ -185,7 +189,7 @@ class Values(unittest.TestCase):
                 ("kv", {"backup": {"keep": 0}}, "/backup/keep"),
                 ("kv", {"backup": {"schedule": "daily"}}, "/backup/schedule"),
                 ("kv", {"env": {"RINGKV_LOG": ["debug"]}}, "/env/RINGKV_LOG"),
-                ("kv", {"env": {"RINGKV_JOIN": "other"}}, "env.RINGKV_JOIN can't be set"),
+                ("kv", {"env": {"RINGKV_NAME": "other"}}, "env.RINGKV_NAME can't be set"),
                 ("kv", {"env": {"RINGKV_BOOTSTRAP": True}}, "env.RINGKV_BOOTSTRAP can't be set"),
                 ("k.v", {}, "release's name"), ("k" * 46, {}, "release's name")):
             with self.subTest(release=release, values=values):

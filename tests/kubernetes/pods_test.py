@@ -8,7 +8,7 @@ import unittest
 
 import pods
 import yaml
-from charts import NAMESPACE, REQUIRED, pod_of
+from charts import NAMESPACE, REQUIRED, pod_of, render
 from processes import FORBIDDEN, LONG, ROOT, WAIT_S, WRONG_USE, wait_until
 from releases import Release
 
@@ -127,6 +127,62 @@ class Failures(ReleaseTest):
         release.create(0)
         self.assertIsNone(hook.exit_code(), hook.log())
         self.assertEqual(hook.process.wait(2 * WAIT_S), 0, hook.log())
+
+
+@unittest.skipUnless(LONG, "for --long")
+class FirstPodsLoseTheirVolumes(ReleaseTest):
+    def setUp(self):
+        super().setUp()
+        release = self.install(nodes=4)
+        release.kvctl("wait", "joined", "--members", "4", "--timeout", "2m")
+        self.keys = {f"key-{number}": "value" for number in range(20)}
+        for key, value in self.keys.items():
+            release.kvctl("put", key, value, "--w", "3")
+        self.delete_with_claims(range(3))
+        for ordinal in range(3):
+            self.wait_for_line(release.create(ordinal), f"expects its member kv-{ordinal}")
+
+    def delete_with_claims(self, ordinals):
+        for ordinal in ordinals:
+            self.release.delete(ordinal, grace=False)
+            self.release.delete_claim(ordinal)
+
+    def replace_first_pods(self):
+        for ordinal in range(3):
+            self.release.delete(ordinal)
+        return [self.release.create(ordinal) for ordinal in range(3)]
+
+    def wait_for_line(self, pod, text):
+        wait_until(lambda: text in pod.log(), f"{pod.name} to log: {text}")
+
+    def test_they_found_a_cluster_only_after_a_new_install(self):
+        self.release.delete(3)
+        for pod in self.replace_first_pods():
+            self.wait_for_line(pod, "To found a new cluster on purpose")
+            self.assertTrue(pod.probe("livenessProbe"))
+            self.assertFalse(pod.check_ready())
+
+        self.delete_with_claims(range(3))
+        self.release.delete_claim(3)
+        self.release.apply()
+
+        self.assertEqual(self.release.dump(), {})
+
+    def test_they_rejoin_through_a_further_address(self):
+        release = self.release
+        release.manifests = render(nodes=4, env={"RINGKV_JOIN": f"kv-3.kv-peers.{NAMESPACE}.svc"})
+        self.replace_first_pods()
+        admin = ("kvctl", "--data", "/var/lib/ringkv/data")
+        kept = {key: value for key, value in self.keys.items()
+                if value in release.nodes[3].execute(*admin, "local-get", "kv-3", key).stdout}
+        force = ("ring", "force", "--lost", "kv-0,kv-1,kv-2", "--yes")
+        wait_until(lambda: release.nodes[3].execute(*admin, *force).returncode == 0, "the forced ring")
+
+        release.wait_ready()
+
+        self.assert_members(4)
+        self.assertTrue(kept)
+        self.assertEqual(release.dump(), kept)
 
 
 @unittest.skipUnless(LONG, "for --long")

@@ -317,6 +317,16 @@ class Clusters(SecretCase):
         self.assertEqual(tls_status(n2)["warnings"], [])
         self.assert_keys_are_not_stored(nodes, forms_of_keys(self.secret / "cluster.secret"))
 
+    def test_a_wiped_member_with_a_wrong_secret_is_told_so_and_rejoins_with_the_right_one(self):
+        *_, n3 = nodes = self.cluster()
+        n3.wipe()
+        n3.give(self.new_secret("other"))
+        n3.launch()
+        self.assert_logged(n3, "expects its member n3 .* refuses: .*give it the members' cluster.secret")
+
+        n3.give(self.secret)
+        self.assert_one_cluster(nodes)
+
     def test_a_node_without_the_secret_is_refused_and_founds_nothing(self):
         member = self.node("n1", "--bootstrap").start()
         other = self.new_secret("other")

@@ -219,6 +219,58 @@ TEST(BootstrapExpect, AWipedMemberWithAWrongListDoesNotHelpToFoundASecondCluster
   }
 }
 
+// Of seven members, the three that every --join lists lose their disks. The others greet them, and then stop.
+class WipedSeeds : public testing::Test {
+ protected:
+  void SetUp() override {
+    for (uint32_t number = 1; number <= 7; ++number) ring_.node(number).start();
+    ASSERT_TRUE(ring_.pass_until([this] { return ring_.knows(7, 7); }, std::chrono::minutes(2)));
+    ring_.pass(std::chrono::seconds(20));
+    for (const uint32_t number : {1, 2, 3}) {
+      ring_.node(number).kill();
+      ring_.node(number).wipe();
+      ring_.node(number).start();
+    }
+    ring_.pass(kFounderListens);
+    for (const uint32_t number : {4, 5, 6, 7}) ring_.node(number).kill();
+  }
+
+  void restart_seeds() {
+    for (const uint32_t number : {1, 2, 3}) {
+      ring_.node(number).cut_power();
+      ring_.node(number).start();
+    }
+  }
+  size_t seeds_serving_after_a_while() {
+    ring_.pass(std::chrono::seconds(30));
+    size_t serving = 0;
+    for (const uint32_t number : {1, 2, 3}) serving += ring_.node(number).serving() ? 1 : 0;
+    return serving;
+  }
+
+  std::vector<Address> seeds_ = {"n1:7400", "n2:7400", "n3:7400"};
+  SmallRing ring_{7, nullptr, [this](SimulatedNode::Settings& settings) {
+                    settings.bootstrap = false;
+                    settings.founding_rules = {.nodes_expected = 3, .listen_for = kFounderListens};
+                    settings.others = [this] { return seeds_; };
+                  }};
+};
+
+TEST_F(WipedSeeds, FoundNothingOnceAMemberHasGreetedThem) {
+  EXPECT_EQ(seeds_serving_after_a_while(), 0U);
+  restart_seeds();
+  EXPECT_EQ(seeds_serving_after_a_while(), 0U);
+}
+
+TEST_F(WipedSeeds, CanStillJoin) {
+  for (const uint32_t number : {4, 5, 6, 7}) ring_.node(number).start();
+  seeds_.emplace_back("n4:7400");
+  restart_seeds();
+
+  EXPECT_EQ(seeds_serving_after_a_while(), 3U);
+  EXPECT_EQ(ring_.node(1).identity().cluster, ring_.node(4).identity().cluster);
+}
+
 // One random story. Any number of disks may be wiped, except the last one of a cluster that has acknowledged
 // a put.
 void check_founding_story(uint64_t seed, const SimulatedSecret& secret, uint64_t& stories_with_puts) {

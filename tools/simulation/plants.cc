@@ -124,6 +124,7 @@ constexpr NamedPlant kPlants[] = {
     {"vote-after-restore", Plant::kVoteAfterRestore, "a node with an older copy votes", false},
     {"forget-promise", Plant::kForgetPromise, "voters don't write down what they promise", false},
     {"use-feature-early", Plant::kUseFeatureEarly, "a feature is recorded though a member lacks it", false},
+    {"forget-greeting", Plant::kForgetGreeting, "an empty node forgets that a member has greeted it", false},
     {"found-over-member", Plant::kFoundOverMember, "a founder ignores members that dial its address", false},
     {"found-despite-silence", Plant::kFoundDespiteSilence, "a silent address counts as empty", false},
     {"count-forwarded-put", Plant::kCountForwardedPut, "an owner counts a forwarded put again", false},

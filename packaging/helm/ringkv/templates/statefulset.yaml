@@ -7,7 +7,7 @@
   "data" "/var/lib/ringkv/data"
   "cluster-secret-file" "/etc/ringkv/secret/cluster.secret"
   "bootstrap-expect" "3"
-  "join" (include "ringkv.firstPods" .)
+  "join" (list (include "ringkv.firstPods" .) (get (.Values.env | default dict) "RINGKV_JOIN") | compact | join ",")
   "peer" "0.0.0.0:7400"
   "client" "0.0.0.0:7401"
   "resp" "0.0.0.0:7402"
@@ -20,7 +20,7 @@
 {{- if .Values.zones }}
 {{- $_ := set $flags "rack" "$(POD_ZONE)" }}
 {{- end }}
-{{- $env := omit (.Values.env | default dict) "RINGKV_TLS_SAN" "RINGKV_HTTP_HOST" }}
+{{- $env := omit (.Values.env | default dict) "RINGKV_JOIN" "RINGKV_TLS_SAN" "RINGKV_HTTP_HOST" }}
 {{- $taken := list "POD_NAME" "POD_ZONE" "RINGKV_KEEP_LABELS" "RINGKV_BOOTSTRAP" }}
 {{- range keys $flags }}
 {{- $taken = append $taken (print "RINGKV_" (upper . | replace "-" "_")) }}
