@@ -439,29 +439,39 @@ class HealthJudge {
         cat("were admitted but have never come up; start them, or remove them with ", command), lines);
   }
 
+  // No other plan can begin while these members join, and `ring force` is refused.
+  bool can_cancel_join_of(const Positions& members) const {
+    const RingDescription& ring = ring_.description();
+    return ring.change && !ring.change->switched && has_voter_majority() &&
+           std::any_of(members.begin(), members.end(),
+                       [this](uint16_t one) { return ring_.member(one).status == MemberStatus::kJoining; });
+  }
+
   std::vector<std::string> problems_of(const Outage& outage, const CutLinks& links) const {
     const auto absent = [&](const std::function<bool(uint16_t)>& is_so) {
       return members_where(
           [&](uint16_t one) { return outage.absent.contains(one) && !cut_off_.contains(one) && is_so(one); });
     };
     const auto is_lost = [this](uint16_t one) { return ring_.member(one).lost; };
-    const std::string_view if_gone =
-        has_voter_majority() ? "kvctl plan replace --help" : "kvctl ring force --help";
+    const auto if_gone = [this](const Positions& members, std::string_view command) {
+      return can_cancel_join_of(members) ? "undo the join with `kvctl plan cancel`"
+                                         : cat("see `kvctl ", command, " --help`");
+    };
     std::vector<std::string> lines;
     const auto is_new = [&](uint16_t one) { return conditions_[one].never_started && !is_lost(one); };
     say_never_started(absent(is_new), outage, lines);
     Positions silent = absent([&](uint16_t one) { return !is_lost(one) && !is_new(one); });
     const std::map<std::string, Positions> silent_sites = take_whole_sites(ring_, silent);
     for (const auto& site : silent_sites) {
-      lines.push_back(
-          cat("site ", site.first, " (", names_of(site.second),
-              ") can't be reached; check the link to it, or see `kvctl ring force --help` if it is "
-              "gone for good"));
+      lines.push_back(cat("site ", site.first, " (", names_of(site.second),
+                          ") can't be reached; check the link to it, or ", if_gone(site.second, "ring force"),
+                          " if it is gone for good"));
     }
-    say(absent([&](uint16_t one) { return conditions_[one].is_down && silent.contains(one); }),
-        cat("is down; start it or check the network, or see `", if_gone, "` if it is gone for good"),
-        cat("are down; start them or check the network, or see `", if_gone, "` if they are gone for good"),
-        lines);
+    const Positions down =
+        absent([&](uint16_t one) { return conditions_[one].is_down && silent.contains(one); });
+    const std::string remedy = if_gone(down, has_voter_majority() ? "plan replace" : "ring force");
+    say(down, cat("is down; start it or check the network, or ", remedy, " if it is gone for good"),
+        cat("are down; start them or check the network, or ", remedy, " if they are gone for good"), lines);
     say(absent([&](uint16_t one) {
           return !conditions_[one].is_down && !is_lost(one) && !silent_sites.contains(ring_.member(one).site);
         }),

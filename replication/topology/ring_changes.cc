@@ -189,7 +189,8 @@ Result<RingDescription> with_vote(RingDescription ring, std::string_view name) {
 Status check_no_change(const RingDescription& ring) {
   if (!ring.change) return {};
   return unavailable(cat("another change of the ring is under way (epoch ", ring.epoch,
-                         "): `kvctl plan show` shows its progress"));
+                         "): `kvctl plan show` shows its progress",
+                         ring.change->switched ? "" : ", and `kvctl plan cancel` undoes it"));
 }
 
 Status check_no_leaver(const RingDescription& ring) {

@@ -73,6 +73,19 @@ Status check_known_down(const RingDescription& ring, const std::vector<std::stri
 
 bool is_switched(const RingDescription& ring) { return ring.change && ring.change->switched; }
 
+// No plan can begin during a change. Cancelling the change removes its joiners.
+std::string advice_without_force(const RingDescription& ring, const std::vector<std::string>& lost) {
+  const auto remove = [](const std::string& name) {
+    return cat("`kvctl plan leave ", name, " --force`, or `plan replace`, and `plan commit`");
+  };
+  if (!ring.change || is_switched(ring)) return remove(lost.front());
+  const std::vector<Member> remaining = those(ring, [&](const Member& member) {
+    return is_named(lost, member) && member.status != MemberStatus::kJoining;
+  });
+  return cat("undo the change that is under way with `kvctl plan cancel`",
+             remaining.empty() ? "" : ", then run " + remove(remaining.front().name));
+}
+
 void mark_lost(std::vector<Member>& members, const std::vector<std::string>& lost) {
   for (Member& member : members) {
     if (!is_named(lost, member)) continue;
@@ -171,10 +184,9 @@ Status check_force(const RingDescription& ring, const std::vector<std::string>& 
                    const ForceSight& sight) {
   if (Status status = check_named(ring, lost, sight); !status.ok()) return status;
   if (can_decide(ring, sight) && partitions_short_of_owners(ring, sight.is_reachable) == 0) {
-    return forbidden(cat(names_of(voters_reached(ring, sight)), " are a majority of the ",
-                         those(ring, &Member::voter).size(),
-                         " voters and can change the ring without force: `kvctl plan leave ", lost.front(),
-                         " --force`, or `plan replace`, and `plan commit`"));
+    return forbidden(cat(
+        names_of(voters_reached(ring, sight)), " are a majority of the ", those(ring, &Member::voter).size(),
+        " voters and can change the ring without force: ", advice_without_force(ring, lost)));
   }
   const std::vector<Member> silent = those(ring, [&](const Member& member) {
     return !member.lost && !sight.is_reachable(member.node) && !is_named(lost, member);

@@ -4,8 +4,8 @@ import shutil
 import signal
 import unittest
 
-from processes import (DONE, FAILED, FORBIDDEN, WAIT_S, WRONG_USE, Cluster, Node, free_ports, kvctl, members,
-                       wait_converged, wait_until)
+from processes import (DONE, FAILED, FORBIDDEN, LONG, WAIT_S, WRONG_USE, Cluster, Node, change, free_ports, kvctl,
+                       members, wait_converged, wait_joined, wait_until)
 
 
 def wipe(node):
@@ -93,6 +93,55 @@ class BootstrapExpect(unittest.TestCase):
         self.assertEqual({node.identity()["cluster"] for node in self.nodes}, {cluster_id})
         self.assertEqual(set(members(n1)), {"n1", "n2", "n3"})
         self.assertTrue(n1.json("local-get", "n1", "greeting")["found"])
+
+    def start_all(self):
+        for node in [node.launch() for node in self.nodes]:
+            node.wait_ready()
+        self.assertEqual(self.nodes[0].kvctl("wait", "joined", "--members", "3").returncode, DONE)
+
+    def test_a_node_that_was_greeted_while_it_joined_founds_only_on_purpose(self):
+        n1, n2, n3 = self.nodes
+        self.start_all()
+        self.assertEqual(n1.kvctl("put", "greeting", "hello").returncode, DONE)
+        wipe(n1)
+        wipe(n2)
+        n1.launch()
+        wait_until((n1.data / "DISPUTED").exists, "n3 to greet n1")
+        n1.end(signal.SIGKILL)
+        wipe(n3)
+
+        for node in self.nodes:
+            node.launch()
+        wait_until(lambda: "answers as a member. To rejoin" in n1.err(), "n1 to meet the empty nodes")
+        self.assertIn("delete the file DISPUTED", n1.err())
+        for node in self.nodes:
+            self.assertEqual((node.end(), node.out()), (DONE, b""))
+
+        (n1.data / "DISPUTED").unlink()
+        self.start_all()
+        self.assertEqual(n1.kvctl("scan").stdout, b"")
+
+    @unittest.skipUnless(LONG, "for --long")
+    def test_the_advice_after_a_forced_ring_keeps_the_nodes_that_rejoin(self):
+        n1, n2, n3 = self.nodes
+        self.start_all()
+        self.assertEqual(n3.kvctl("put", "greeting", "hello", "--w", "3").returncode, DONE)
+        wipe(n1)
+        wipe(n2)
+        n1.launch("--join-timeout", "10m")
+        wait_until((n1.data / "DISPUTED").exists, "n3 to greet n1")
+        force = ("ring", "force", "--lost", "n1,n2")
+        wait_until(lambda: n3.kvctl(*force).stdout, "n1 and n2 to be down")
+
+        self.assertRegex(n3.kvctl(*force, "--yes").stdout, b"by itself: don't remove it\nnext, run `kvctl health`")
+        n1.wait_ready()
+        wait_until(lambda: b"n2 was declared lost" in n3.kvctl("health").stdout, "only n2 to be lost")
+        change(n3, "leave n2")
+
+        wait_joined(n3)
+        self.assertEqual(set(members(n3)), {"n1", "n3"})
+        self.assertEqual(n1.kvctl("get", "greeting").stdout, b"hello")
+        self.assertEqual((n1.data / "DISPUTED").read_text(), "")
 
     def test_waiting_ends_with_a_signal_or_a_time_out(self):
         n1 = self.nodes[0].launch()

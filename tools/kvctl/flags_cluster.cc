@@ -118,7 +118,8 @@ void CommandLine::add_ring() {
       "Use this only if a majority of the voters, or too many owners of some keys, are gone for good. The "
       "remaining nodes then continue without them. Without --yes, the command only shows the consequences.\n"
       "Data that only the lost nodes held is lost, and their data directories can never rejoin. Afterwards, "
-      "run `kvctl plan leave` for the lost nodes to move the remaining data.",
+      "run `kvctl plan leave` for each lost node that won't return. A node that starts with an empty "
+      "directory takes its place again by itself.",
       "kvctl ring force --lost n3,n4,n5\n"
       "kvctl ring force --lost n3,n4,n5 --yes");
   force.add_option("--lost", lost_, "All members that are permanently lost")->type_name("NAME[,NAME...]");

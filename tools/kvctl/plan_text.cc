@@ -90,7 +90,10 @@ std::string to_text(const ForceReport& report) {
   if (!report.ends.empty()) text += "also cancelled: " + report.ends + '\n';
   if (!report.forced) return text;
   text +=
-      "next, run `kvctl plan leave NAME` or `kvctl plan replace NAME NEW` for each lost member, then `kvctl "
+      "a lost member that runs with an empty data directory takes its place again by itself: don't remove "
+      "it\n"
+      "next, run `kvctl health` to see which members are still lost\n"
+      "for each that won't return, run `kvctl plan leave NAME` or `kvctl plan replace NAME NEW`, then `kvctl "
       "plan commit`\n";
   return text;
 }
