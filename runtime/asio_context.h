@@ -1,4 +1,4 @@
-// Asio accepts, connects and looks up names. This header shows Asio, so only runtime/asio_* may include it.
+// Asio accepts and connects. This header shows Asio, so only runtime/asio_* may include it.
 //
 // Asio waits on a thread of its own, but all of its objects are used on the loop. Every handler must
 // therefore be wrapped by on_loop().

@@ -160,23 +160,27 @@ AsioDoor::Accepted AsioDoor::accept_one() {
   if (error == errors::no_descriptors || error == error_code(ENFILE, boost::system::system_category()))
     return Accepted::kNoDescriptors;
   if (error == errors::connection_aborted || error == errors::interrupted) return Accepted::kOne;
-  if (!error && connections_ >= connections_max_) {
-    ++turned_away_;
-    ++refused_;
+  const bool is_extra = connections_ >= connections_max_;
+  if (!error && is_extra && listener_.extra_connections == 0) {
+    count_refusal();
     return Accepted::kOne;  // and closed
   }
   if (!error) socket.non_blocking(true, error);
   if (error) return Accepted::kNone;
 
   set_socket_options(socket.native_handle(), listener_.stalls);
-  ++connections_;
-  on_accepted_(*this, std::move(socket), from);
+  if (!is_extra) ++connections_;
+  on_accepted_(*this, std::move(socket), {.address = address_text(from), .is_extra = is_extra});
   return Accepted::kOne;
 }
 
-void AsioDoor::refuse_one() {
+void AsioDoor::count_refusal() {
   ++turned_away_;
   ++refused_;
+}
+
+void AsioDoor::refuse_one() {
+  count_refusal();
   ::close(std::exchange(spare_descriptor_, -1));
   error_code ignored;
   {

@@ -20,11 +20,11 @@ namespace ringkv {
 class AsioDoor {
  public:
   using Tcp = boost::asio::ip::tcp;
-  using OnAccepted = std::function<void(AsioDoor&, Tcp::socket, const Tcp::endpoint& from)>;
+  using OnAccepted = std::function<void(AsioDoor&, Tcp::socket, Remote from)>;
   using Warn = std::function<void(const std::string& warning)>;  // may be empty
 
   // Lives as long as its connections and the context. It counts its open connections in `connections`, which
-  // it may share with other doors.
+  // it may share with other doors. Extra connections are not counted there, and the caller bounds them.
   AsioDoor(AsioContext& context, const Listener& listener, size_t& connections, OnAccepted on_accepted,
            Warn warn);
   ~AsioDoor();
@@ -38,11 +38,12 @@ class AsioDoor {
   void close();
 
   void on_connection_gone() { --connections_; }
+  void count_refusal();
   void on_tick(Time now);
 
   const Listener& listener() const { return listener_; }
   const Address& bound_address() const { return bound_address_; }
-  uint64_t refused() const { return refused_; }  // connections that were closed at once
+  uint64_t refused() const { return refused_; }  // connections that were turned away
 
  private:
   enum class Accepted { kOne, kNone, kNoDescriptors };

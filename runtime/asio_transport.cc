@@ -8,6 +8,7 @@
 #include <chrono>
 #include <memory>
 #include <optional>
+#include <set>
 #include <unordered_map>
 #include <utility>
 #include <vector>
@@ -23,6 +24,7 @@
 #include "runtime/asio_socket.h"
 #include "runtime/handshake_queue.h"
 #include "runtime/host_names.h"
+#include "runtime/look_up_threads.h"
 #include "runtime/watched_socket.h"
 #include "util/address.h"
 
@@ -51,7 +53,16 @@ constexpr size_t kFullSocketBytesMin = size_t{48} << 10;
 
 using Endpoints = std::vector<tcp::endpoint>;
 
-Status closed_because(const error_code& error) { return unavailable(error.message()); }
+// This call blocks. It has its own context, because it may outlast the runtime.
+Result<HostNames::Addresses> look_up_host(const std::string& host) {
+  asio::io_context context;
+  error_code error;
+  const auto entries = tcp::resolver(context).resolve(host, "0", tcp::resolver::numeric_service, error);
+  if (error) return unavailable(error.message());
+  HostNames::Addresses addresses;
+  for (const auto& entry : entries) addresses.push_back(entry.endpoint().address().to_string());
+  return addresses;
+}
 
 Stream::Wait wait_or(Stream::Wait wait, Stream::Wait otherwise) {
   return wait == Stream::Wait::kNothing ? otherwise : wait;
@@ -98,7 +109,7 @@ struct AsioTransport::Impl {
   };
 
   Impl(AsioContext& asio_context, const SocketPoller& socket_poller)
-      : context(asio_context), poller(socket_poller), resolver(asio_context.io) {}
+      : context(asio_context), poller(socket_poller) {}
 
   Connection* find(ConnectionId id) {
     const auto found = connections.find(id);
@@ -118,7 +129,8 @@ struct AsioTransport::Impl {
     const auto found = connections.find(id);
     if (found == connections.end()) return;
     Connection& connection = *found->second;
-    if (connection.door != nullptr) connection.door->on_connection_gone();
+    if (connection.door != nullptr && extra_connections[connection.door].erase(id) == 0)
+      connection.door->on_connection_gone();
     costly_handshakes.remove(id);
     release_buffer(connection.input);
     release_buffer(connection.output);
@@ -209,18 +221,6 @@ struct AsioTransport::Impl {
     });
   }
 
-  void look_up(const std::string& host, HostNames::Found found) {
-    resolver.async_resolve(
-        host, "0", tcp::resolver::numeric_service,
-        context.on_loop(
-            [found = std::move(found)](const error_code& error, const tcp::resolver::results_type& entries) {
-              if (error) return found(closed_because(error));
-              HostNames::Addresses addresses;
-              for (const auto& entry : entries) addresses.push_back(entry.endpoint().address().to_string());
-              found(std::move(addresses));
-            }));
-  }
-
   void dial(ConnectionId id, Endpoints endpoints) {
     Connection* connection = find_usable(id);
     if (connection == nullptr) return;
@@ -241,9 +241,20 @@ struct AsioTransport::Impl {
                     {.expected = connection->remote.identity, .dialed = connection->remote.address});
   }
 
-  void accepted(AsioDoor& door, tcp::socket socket, const tcp::endpoint& from) {
+  void add_extra_connection(AsioDoor& door, ConnectionId id) {
+    std::set<ConnectionId>& extra = extra_connections[&door];
+    extra.insert(id);
+    if (extra.size() <= door.listener().extra_connections) return;
+    const ConnectionId oldest = *extra.begin();
+    const State state = connections.at(oldest)->state;
+    if (state == State::kAccepting || state == State::kOpen) door.count_refusal();
+    fail(oldest, overloaded("the port has too many connections"));
+  }
+
+  void accepted(AsioDoor& door, tcp::socket socket, Remote from) {
     notice_stall();
     Connection& connection = add();
+    if (from.is_extra) add_extra_connection(door, connection.id);
     adopt(connection, std::move(socket));
     connection.rests_checked = long_rests;
     // The kernel accepts connections and their requests while this process stands still.
@@ -251,7 +262,7 @@ struct AsioTransport::Impl {
       note_stall(connection, age);
     connection.state = State::kAccepting;
     connection.door = &door;
-    connection.remote.address = address_text(from);
+    connection.remote = std::move(from);
     begin_handshake(connection, {.listener = door.listener().id});
   }
 
@@ -303,7 +314,8 @@ struct AsioTransport::Impl {
     costly_handshakes.remove(connection.id);
     connection.state = State::kOpen;
     connection.established = true;
-    const Remote remote{std::exchange(connection.remote, {}).address, connection.stream->identity()};
+    Remote remote = std::exchange(connection.remote, {});
+    remote.identity = connection.stream->identity();
     if (connection.unsent() > 0) mark_dirty(connection);
     wait_readable(connection);
     if (connection.door == nullptr) return handler->on_connected(connection.id, remote.identity);
@@ -557,15 +569,14 @@ struct AsioTransport::Impl {
 
   AsioContext& context;
   const SocketPoller& poller;
-  tcp::resolver resolver;
-  HostNames names{[this](const std::string& host, HostNames::Found found) {
-    // Asio starts a thread at the first look-up, which must not inherit a caller's signal mask.
-    context.post([this, host, found = std::move(found)] { look_up(host, found); });
-  }};
+  LookUpThreads look_ups{&look_up_host, context.post};
+  HostNames names{
+      [this](const std::string& host, const HostNames::Found& found) { look_ups.start(host, found); }};
   TransportHandler* handler = nullptr;
   StreamOpener open_stream = open_plain_stream;
   Stalls stalls_of_dialed = Stalls::kEndConnection;
   std::unordered_map<ListenerId, size_t> accepted_counts;  // of open connections
+  std::unordered_map<const AsioDoor*, std::set<ConnectionId>> extra_connections;
   std::vector<std::function<void()>> deferred;
   std::vector<std::unique_ptr<AsioDoor>> doors;  // closed ones too: their connections point at them
   std::unordered_map<ConnectionId, std::unique_ptr<Connection>> connections;
@@ -600,8 +611,8 @@ Result<Address> AsioTransport::listen(const Address& address, const Listener& li
   const ListenerId counted_as = listener.counts_with == ListenerId() ? listener.id : listener.counts_with;
   auto opened = std::make_unique<AsioDoor>(
       impl_->context, listener, impl_->accepted_counts[counted_as],
-      [this](AsioDoor& from_door, tcp::socket socket, const tcp::endpoint& from) {
-        impl_->accepted(from_door, std::move(socket), from);
+      [this](AsioDoor& from_door, tcp::socket socket, Remote from) {
+        impl_->accepted(from_door, std::move(socket), std::move(from));
       },
       std::move(warn));
   Result<Address> real = opened->open(address);
@@ -690,11 +701,16 @@ size_t AsioTransport::unsent_bytes(ConnectionId id) const {
   return connection == nullptr ? 0 : connection->unsent();
 }
 
-// A stall may also begin while the handler works through what was read.
 size_t AsioTransport::connections_max(const Listener& listener) const {
   return AsioDoor::connections_max(listener);
 }
 
+void AsioTransport::count_as_refused(ConnectionId id) {
+  const Impl::Connection* connection = impl_->find(id);
+  if (connection != nullptr && connection->door != nullptr) connection->door->count_refusal();
+}
+
+// A stall may also begin while the handler works through what was read.
 Time AsioTransport::arrival_of(ConnectionId id, size_t bytes_behind, Time now) const {
   const Impl::Connection* connection = impl_->find(id);
   if (connection == nullptr || impl_->clock == nullptr) return now;

@@ -69,6 +69,7 @@ class AsioTransport final : public Transport {
   size_t unsent_bytes(ConnectionId connection) const override;
   Time arrival_of(ConnectionId connection, size_t bytes_behind, Time now) const override;
   size_t connections_max(const Listener& listener) const override;
+  void count_as_refused(ConnectionId connection) override;
   void close(ConnectionId connection) override;
 
  private:

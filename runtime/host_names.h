@@ -1,6 +1,6 @@
-// The addresses of hosts' names. A look-up may take longer than who has asked waits, and look-ups wait for
-// each other: so a host has one under way at most, and its answer serves the next tries too. While look-ups
-// fail or hang, the addresses that were found last hold.
+// The addresses of hosts' names. A look-up may take longer than its caller waits. A host therefore has at
+// most one under way, and its answer serves the next tries too. While look-ups fail or hang, the addresses
+// that were found last hold.
 //
 // Loop thread.
 #pragma once

@@ -40,6 +40,9 @@ struct Listener {
   Stalls stalls = Stalls::kEndConnection;
   // Another port whose share of the descriptors this one uses too, or zero.
   ListenerId counts_with{};
+  // The port keeps this many connections beyond its limit. A further one replaces the oldest of them, so idle
+  // clients can't use them up.
+  size_t extra_connections = 0;
 };
 
 // What the other end of a connection has proved about itself in the handshake. Plain TCP proves nothing.
@@ -63,6 +66,7 @@ struct VerifiedIdentity {
 struct Remote {
   Address address;
   VerifiedIdentity identity = {};
+  bool is_extra = false;  // See Listener::extra_connections.
 };
 
 class TransportHandler {
@@ -114,6 +118,8 @@ class Transport {
 
   // How many connections the port takes, together with the ports that count with it.
   virtual size_t connections_max(const Listener&) const { return SIZE_MAX; }
+  // Counts an extra connection that the handler does not serve among those that its port has turned away.
+  virtual void count_as_refused(ConnectionId) {}
 
   // Sends what was appended, within bounds of time and memory, then closes. on_closed is not called for it.
   virtual void close(ConnectionId connection) = 0;

@@ -40,21 +40,29 @@ Monitor::Monitor(Sources sources, HttpRoutes& routes)
       quorum_response_(sources_.clock, gather_quorum),
       history_response_(sources_.clock, history_gatherer(sources_.clock)),
       usage_response_(sources_.clock, gather_usage) {
-  routes.add(
-      {.method = "GET", .path = "/healthz", .role = Role::kNone, .handle = [](const HttpCallPtr& call) {
-         call->respond({.body = one_line({{"alive", true}})});
-       }});
+  routes.add({.method = "GET",
+              .path = "/healthz",
+              .role = Role::kNone,
+              .handle =
+                  [](const HttpCallPtr& call) {
+                    call->respond({.body = one_line({{"alive", true}})});
+                  },
+              .is_probe = true});
   routes.add({.method = "GET",
               .path = "/readyz",
               .role = Role::kNone,
               .parameters = {"quorum", "caught_up"},
-              .handle = [this](const HttpCallPtr& call) { serve_readiness(call); }});
+              .handle = [this](const HttpCallPtr& call) { serve_readiness(call); },
+              .is_probe = true});
   routes.add({.method = "GET",
               .path = "/metrics",
               .role = Role::kMonitor,
-              .handle = [this](const HttpCallPtr& call) {
-                call->respond({.content_type = kPrometheusContentType, .body = prometheus_text(metrics())});
-              }});
+              .handle =
+                  [this](const HttpCallPtr& call) {
+                    call->respond(
+                        {.content_type = kPrometheusContentType, .body = prometheus_text(metrics())});
+                  },
+              .is_probe = true});
   routes.add({.method = "GET",
               .path = "/v1/history",
               .role = Role::kMonitor,

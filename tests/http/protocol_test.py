@@ -294,7 +294,7 @@ class WholeNode(HttpTest):
         self.assertEqual(self.node.process.wait(WAIT_S), 0)
         self.assertEqual(request(cluster["n2"], "GET", "/v1/kv/begun?r=1").body, b"v")
 
-    def test_the_http_port_and_the_client_port_share_half_of_the_descriptors(self):
+    def test_the_http_port_and_the_client_port_share_half_of_the_descriptors_but_probes_get_through(self):
         self.node = Node(http=True)
         command = self.node.command()
         self.node.command = lambda: ["prlimit", "--nofile=512", *command]
@@ -302,7 +302,14 @@ class WholeNode(HttpTest):
         connections = [self.connect() for _ in range(256)]
         self.ok(connections[-1].send(message("PUT", "/v1/kv/k", b"v")).receive())
 
-        self.assertTrue(self.connect().has_ended())
+        self.assertIn(b"limit of client connections", request(self.node, "GET", "/v1/kv/k").body)
+        self.assertIn(b'ringkv_connections_refused_total{door="http"} 1\n', request(self.node, "GET", "/metrics").body)
+        idle = [self.connect() for _ in range(300)]
+        for path in ("/healthz", "/readyz", "/metrics"):
+            probe = self.connect()
+            self.ok(probe.send(message("GET", path)).receive())
+            self.assertTrue(probe.has_ended())
+        self.assertTrue(idle[0].has_ended())
         self.assertNotEqual(self.node.kvctl("get", "k", "--timeout", "300ms").returncode, DONE)
 
         connections[0].close()

@@ -85,6 +85,7 @@ class Descriptors(SecurityCase):
                         connection.sendall(b"\x16\x03\x01" if number % 2 else b"")
             for port in ("client", "peer"):
                 self.assert_logged(node, f"connections turned away at the {port} port.*ulimit -n")
+            self.assertEqual(http_request(node.url, "GET", "/healthz", context=tls_context())[0], 200)
             for number in range(20):
                 self.assertIsNone(old.put(f"key:{number}", b"value"))
             self.assertIsNone(error_in(old.ask(COMPACT)))

@@ -38,6 +38,8 @@ bool is_kept_out_of_budget(const std::optional<Caller>& caller, const Gatekeeper
   return gatekeeper.mode() == TlsMode::kRequired && (!caller || caller->anonymous);
 }
 
+bool is_probe(const HttpRoute* route) { return route != nullptr && route->is_probe; }
+
 HttpResponse too_slow(std::string_view message) {
   return error_response(408, name_of(StatusCode::kUnavailable), message);
 }
@@ -50,7 +52,8 @@ HttpConnection::HttpConnection(Shared& shared, ConnectionId id, Remote remote)
       remote_(std::move(remote)),
       login_(shared.node.gatekeeper, shared.node.clock) {
   // The first request is the login.
-  enter(State::kIdle, shared.node.gatekeeper.mode() == TlsMode::kRequired ? kHeaderWithin : kIdleMax);
+  const bool must_log_in = shared.node.gatekeeper.mode() == TlsMode::kRequired;
+  enter(State::kIdle, must_log_in || remote_.is_extra ? kHeaderWithin : kIdleMax);
 }
 
 // The transport moves the rest of its input whenever some is used. Doing that for each request of a long
@@ -111,9 +114,14 @@ void HttpConnection::on_header() {
   HttpRequest& request = parser_.request();
   move_host_out_of_target(request);
   framing_ = {.is_http_1_0 = request.is_http_1_0,
-              .keep_alive = request.keep_alive,
+              .keep_alive = request.keep_alive && !remote_.is_extra,
               .with_body = request.method != "HEAD"};
   is_read_ = request.method == "GET" || request.method == "HEAD";
+  if (remote_.is_extra && !is_probe(shared_.routes.find(request))) {
+    shared_.node.transport.count_as_refused(id_);
+    return refuse_for_now(error_response(overloaded(
+        "this node has reached its limit of client connections: close idle ones, or ask another node")));
+  }
   judge(request);
   const bool waits = parser_.stage() == HttpRequestParser::Stage::kBody && expects_continue(request);
   // The small body of a refused request is read and dropped, so that the connection can stay open.

@@ -30,6 +30,7 @@ struct HttpRoute {
   std::function<void(const HttpCallPtr&)> handle;
   // A route without a role is open to all, unless it sets this. It then needs a token as other routes do.
   bool takes_any_token = false;
+  bool is_probe = false;  // It is served even when the node has reached its limit of connections.
 };
 
 struct HttpMatch {
