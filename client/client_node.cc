@@ -12,14 +12,20 @@ namespace {
 constexpr Duration kRestFirst = std::chrono::milliseconds(50);
 constexpr Duration kRestMax = std::chrono::seconds(1);
 
-// What was acknowledged by one cluster must not be looked for in another.
 // Each TLS handshake costs milliseconds. If hundreds began together, none would end within the time limit.
-constexpr size_t kTlsDialsAtOnceMax = 16;
+// Handshakes that begin together also end together, so the first connection to a node is dialed alone.
+size_t tls_dials_max(const ClientLink& link, bool node_serves) {
+  constexpr size_t kForWaitingRequests = 16;
+  constexpr size_t kInBackground = 4;
+  if (!link.queue.empty()) return kForWaitingRequests;
+  return node_serves ? kInBackground : 1;
+}
 
 bool may_use_tls(const ClientOptions& options) {
   return !options.ca_pem.empty() || !options.credentials_file.empty() || !options.data_directory.empty();
 }
 
+// What was acknowledged by one cluster must not be looked for in another.
 Status check(const Welcome& welcome, ClusterId cluster) {
   if (welcome.protocol != kProtocolVersion) {
     return forbidden(cat("it speaks version ", welcome.protocol, " of the protocol, this client version ",
@@ -43,15 +49,17 @@ ClientNode::ClientNode(ClientGround& ground, Address address, bool given)
 
 void ClientNode::dial(Time now) {
   size_t dialing = std::count_if(links_.begin(), links_.end(), std::mem_fn(&ClientLink::dialing));
+  const bool serves = serving();
   for (ClientLink& link : links_) {
     if (!link.idle()) continue;
-    if (may_use_tls(ground_.options) && ++dialing > kTlsDialsAtOnceMax) return;
+    if (may_use_tls(ground_.options) && dialing >= tls_dials_max(link, serves)) continue;
+    ++dialing;
     link.dial(address_, now + ground_.options.connect_timeout, {.encrypted = !ground_.options.token.empty()});
   }
 }
 
 void ClientNode::dial_more(Time now) {
-  if (may_use_tls(ground_.options) && links_.size() > kTlsDialsAtOnceMax) want(now);
+  if (may_use_tls(ground_.options)) want(now);
 }
 
 void ClientNode::want(Time now) {

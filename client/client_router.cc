@@ -258,10 +258,13 @@ void ClientRouter::on_tick(Time now) {
     nodes_changed_ = true;
     return true;
   });
+  ClientNode* wanted = nullptr;  // One call covers all links of a node, and they are adjacent.
   for (const ClientLink* link : links()) {
-    if (!link->idle()) continue;
+    if (!link->idle() || &link->node() == wanted) continue;
     const bool another_serves = ground_.options.connections > 1 && link->node().serving();
-    if (another_serves || !link->queue.empty()) link->node().want(now);
+    if (!another_serves && link->queue.empty()) continue;
+    wanted = &link->node();
+    wanted->want(now);
   }
 }
 

@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include <algorithm>
+
 #include "tests/base/support/fake_transport.h"
 
 namespace ringkv {
@@ -41,6 +43,29 @@ TEST_F(ClientNodeTest, ConnectsAllItsLinksAndUsesThoseThatServe) {
   ASSERT_TRUE(node.welcome(second, welcome()).ok());
   first.close();
   EXPECT_EQ(node.usable(), &second);
+}
+
+TEST_F(ClientNodeTest, WithTlsTheFirstConnectionIsDialedAloneAndTheOthersFourAtATime) {
+  ClientGround tls{{.connections = 300, .ca_pem = "CA"}, transport, random};
+  ClientNode many{tls, "n1:1", true};
+  many.want(now);
+  many.want(now);
+  EXPECT_EQ(transport.dialed.size(), 1U);
+
+  size_t served = 0;
+  for (ClientLink& link : many.links()) {
+    ASSERT_TRUE(many.welcome(link, welcome()).ok());
+    many.dial_more(now);
+    ASSERT_EQ(transport.dialed.size(), std::min<size_t>(++served + 4, 300));
+  }
+}
+
+TEST_F(ClientNodeTest, WithTlsALinkWithWaitingRequestsIsDialedAtOnce) {
+  ClientGround tls{{.connections = 8, .ca_pem = "CA"}, transport, random};
+  ClientNode many{tls, "n1:1", true};
+  many.links().back().queue = {1};
+  many.want(now);
+  EXPECT_TRUE(many.links().back().dialing());
 }
 
 // Also while another connection is still tried: two that fail by turns must not have it called without end.
