@@ -70,6 +70,7 @@ nav:
       - docs/internals/watches.md
       - docs/internals/anti-entropy.md
       - docs/internals/ring-changes.md
+      - docs/internals/sick-nodes.md
       - docs/internals/sites.md
       - docs/internals/storage.md
       - docs/internals/backup.md

@@ -198,6 +198,14 @@ enum class Plant : uint8_t {
   kReplayProof,
   kAdmitByOldCa,
   kStoreCaKey,
+  // Snapshots and sick nodes
+  kTrustLiveSnapshot,
+  kAnnounceUnsynced,
+  kNeverSyncBuffered,
+  kIgnoreStalledDisk,
+  kRefuseWhenFull,
+  kStopWithoutHandover,
+  kSkipOwnAncestor,
   // Idle loops
   kRestWhileBusy,
 };

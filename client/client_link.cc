@@ -38,6 +38,7 @@ void ClientLink::end() {
   quiet_since_.reset();
   asked_at_.reset();
   silent_ = false;
+  stopping_ = false;
 }
 
 void ClientLink::on_sent(Time now) {

@@ -46,7 +46,9 @@ class ClientLink {
   bool idle() const { return phase_ == Phase::kIdle; }
   bool dialing() const { return phase_ == Phase::kDialing; }
   bool serving() const { return phase_ == Phase::kServing; }
-  bool usable() const { return serving() && !silent_; }
+  bool usable() const { return serving() && !silent_ && !stopping_; }
+  // The node still answers the requests that it has, but takes no more.
+  void on_stopping() { stopping_ = true; }
   bool overdue(Time now) const { return dialing() && now >= give_up_at_; }
   bool awaits_answer() const { return dialing() || quiet_since_.has_value(); }
 
@@ -100,6 +102,7 @@ class ClientLink {
   std::optional<Time> quiet_since_;  // while an answer is due
   std::optional<Time> asked_at_;
   bool silent_ = false;
+  bool stopping_ = false;
   bool takes_conditions_ = false;
 };
 

@@ -352,9 +352,14 @@ void ClientRequests::repeat_lost(Number number, Request& request, const std::str
   link->queue.insert(next);
 }
 
-// Without this, the updates would be repeated until their deadline, and end with an unknown outcome.
 void ClientRequests::on_refusal(ClientLink& link, const Frame& frame) {
-  if (codec_.decode_welcome(frame).status().reason() != StatusReason::kUpdatesUnsupported) return;
+  const StatusReason reason = codec_.decode_welcome(frame).status().reason();
+  if (reason == StatusReason::kNodeStopping) {
+    link.on_stopping();
+    return on_failed(link);
+  }
+  if (reason != StatusReason::kUpdatesUnsupported) return;
+  // Without this, the updates would be repeated until their deadline, and end with an unknown outcome.
   const std::string why =
       cat("the node at ", link.node().address(),
           " runs release 0.1.0, which has no updates or imports; upgrade all members first");

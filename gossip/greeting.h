@@ -42,6 +42,14 @@ struct PastBoot {
 };
 inline constexpr size_t kPastBootsMax = 16;
 
+// A boot of a node, and the number of a batch that it has synced (sync_progress.h).
+struct SyncedBatch {
+  Boot boot;
+  uint64_t batch = 0;
+
+  friend bool operator==(const SyncedBatch&, const SyncedBatch&) = default;
+};
+
 struct PeerHello {
   uint32_t protocol = 0;
   uint32_t format = 0;  // of the data directory
@@ -80,6 +88,7 @@ struct PeerWelcome {
   NodeId founder;  // whom an empty node has chosen to found the cluster (founder_choice.h); else zero
   uint64_t retired_head = 0;      // as in PeerState; the greeter need not send the batches up to there
   SecretProof secret_proof = {};  // if the greeting had a valid one
+  std::vector<SyncedBatch> synced_known = {};  // how far the greeter's latest boots are known to have come
 };
 
 // Who it is, of one that greets as `self`; the rest is for each greeting to say.

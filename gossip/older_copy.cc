@@ -62,12 +62,16 @@ Status OlderCopy::load(std::string_view bytes) {
   return {};
 }
 
-bool OlderCopy::on_remembered(const std::vector<Boot>& lives) {
+bool OlderCopy::on_remembered(const std::vector<Boot>& lives, const std::vector<Boot>& cut_short) {
   const size_t before = lost_.size();
   for (const Boot life : lives) {
     const auto is_it = [life](Boot known) { return known == life; };
     if (std::none_of(lives_.begin(), lives_.end(), is_it) && std::none_of(lost_.begin(), lost_.end(), is_it))
       lost_.push_back(life);
+  }
+  for (const Boot boot : cut_short) {
+    if (std::find(lost_.begin(), lost_.end(), boot) == lost_.end() && !planted(Plant::kTrustLiveSnapshot))
+      lost_.push_back(boot);
   }
   if (lost_.size() == before) return false;
   if (lost_.size() > kLostLivesMax)

@@ -45,8 +45,8 @@ class OlderCopy {
 
   // Lives of this disk that a member has met. True when this directory lacks one, and hasn't missed it
   // before: so it was put back since. Members may remember less than the directory does; from that nothing
-  // follows.
-  bool on_remembered(const std::vector<Boot>& lives);
+  // follows. The boots in `cut_short` count as lacking, because the directory has only their first writes.
+  bool on_remembered(const std::vector<Boot>& lives, const std::vector<Boot>& cut_short = {});
 
   // The member (a wiped disk of it is another voter, who speaks for nobody) has welcomed this life, and holds
   // this ring.

@@ -15,7 +15,7 @@ size_t bytes_of(const PeerState& state) {
   return kStateNumbersBytes + state.peer_address.size() + state.client_address.size() +
          state.given_up.size() * sizeof(NodeId) + state.release.size() +
          state.hint_waits.size() * sizeof(HintWait) + state.unused_labels.rack.size() +
-         state.unused_labels.host.size();
+         state.unused_labels.host.size() + state.released_boots.size() * sizeof(Boot);
 }
 
 StateDigest digest_of(const PeerState& state) { return {state.node, state.generation, state.version}; }

@@ -39,7 +39,7 @@ struct Outage {
   std::vector<Partition> partitions;  // unreadable or unwritable, in order
   Positions absent;
   Positions refilling;
-  Positions full;
+  Positions full;  // Their disks are full or stalled.
 
   bool exists() const { return unreadable > 0 || unwritable > 0; }
 };
@@ -74,6 +74,7 @@ class HealthJudge {
     for (const uint16_t member : members_where([this](uint16_t one) { return !takes_puts(one); }))
       view.unreachable.push_back(ring.member(member).node);
     std::sort(view.unreachable.begin(), view.unreachable.end());
+    if (!view.is_reachable(self)) view.passed_over = self;  // Its own copy would count otherwise.
     writers_.set_view(std::move(view));
     cut_off_ = cut_off_from(position_of(self));
   }
@@ -137,8 +138,10 @@ class HealthJudge {
 
   bool answers(uint16_t member) const { return conditions_[member].report.has_value(); }
   bool takes_puts(uint16_t member) const {
-    return answers(member) && conditions_[member].report->paused.empty();
+    return answers(member) && conditions_[member].report->paused.empty() &&
+           !conditions_[member].is_passed_over && conditions_[member].fitness != Fitness::kDiskHangs;
   }
+  bool is_stalled(uint16_t member) const { return has_stalled_disk(conditions_[member].fitness); }
 
   // Partitions that a member takes over in a ring change don't count: nobody reads them there yet.
   bool is_refilling(uint16_t member) const {
@@ -360,8 +363,6 @@ class HealthJudge {
     bool has_coordinator = false;
     for (const uint16_t owner : ring_.read_list(partition)) {
       if (!is_in_scope(owner, site)) continue;
-      // A node coordinates the puts of its own keys itself, and refuses them if its disk is full.
-      if (ring_.member(owner).node == writers_.self() && !takes_puts(owner)) return false;
       has_coordinator = has_coordinator || takes_puts(owner);
     }
     WriteTargets targets{.partition = partition, .lists = writers_.write_lists(partition, site)};
@@ -478,9 +479,15 @@ class HealthJudge {
         "does not respond; check its machine and its log",
         "do not respond; check their machines and their logs", lines);
     say_links(links, lines);
-    say(absent(is_lost), "was declared lost; remove it with `kvctl plan leave`",
-        "were declared lost; remove them with `kvctl plan leave`", lines);
-    say(outage.full, "has too little disk space to take writes; free some space there",
+    say(absent(is_lost),
+        "was declared lost; start it with an empty data directory, or remove it with `kvctl plan leave`",
+        "were declared lost; start them with empty data directories, or remove them with `kvctl plan leave`",
+        lines);
+    say(members_where([&](uint16_t one) { return outage.full.contains(one) && is_stalled(one); }),
+        "has a disk that hangs or is very slow; check that disk, or kill the node and replace it",
+        "have disks that hang or are very slow; check those disks", lines);
+    say(members_where([&](uint16_t one) { return outage.full.contains(one) && !is_stalled(one); }),
+        "has too little disk space to take writes; free some space there",
         "have too little disk space to take writes; free some space there", lines);
     say(outage.refilling,
         "is still catching up after data loss; follow it with `kvctl transfers`, or see `kvctl repair "
@@ -537,8 +544,9 @@ class HealthJudge {
     // Nobody should be told to start a member that is already being replaced.
     harmless.absent = members_where(
         [&](uint16_t one) { return !answers(one) && !is_leaving(one) && !outage.absent.contains(one); });
-    harmless.full = members_where(
-        [&](uint16_t one) { return answers(one) && !takes_puts(one) && !outage.full.contains(one); });
+    harmless.full = members_where([&](uint16_t one) {
+      return answers(one) && (!takes_puts(one) || is_stalled(one)) && !outage.full.contains(one);
+    });
     harmless.refilling =
         members_where([&](uint16_t one) { return is_refilling(one) && !outage.refilling.contains(one); });
     std::vector<std::string> lines = problems_of(harmless, links);

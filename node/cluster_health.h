@@ -24,6 +24,8 @@ struct MemberCondition {
   bool is_forgetful = false;             // it was restored from an older copy (gossip/older_copy.h)
   bool never_started = false;            // it was admitted, and has not come up
   UnusedLabels unused_labels = {};
+  Fitness fitness = Fitness::kFit;
+  bool is_passed_over = false;  // as in ClusterView
 };
 
 // The settings of the node asked that decide whether it takes a put.

@@ -61,6 +61,8 @@ ClusterStatus HealthCheck::judge(const Reports& reports, const std::vector<std::
       condition.report = report->second;
     if (const PeerState* state = member_.states().find(node)) {
       condition.is_forgetful = state->forgetful;
+      condition.fitness = state->fitness;
+      condition.is_passed_over = member_.view().passed_over == node;
       condition.unused_labels = state->unused_labels;
     }
     if (node == member_.self()) condition.unused_labels = member_.own_state().unused_labels;

@@ -12,6 +12,11 @@
 namespace ringkv {
 namespace {
 
+// Clients get this long to hear of a stop, so that their last requests are refused instead of lost.
+constexpr Duration kHandoverMin = std::chrono::milliseconds(50);
+// A member that is frozen, or runs a release before 0.4.0, never confirms a handover.
+constexpr Duration kHandoverMax = std::chrono::seconds(2);
+
 Boot draw_boot(Random& random, const Identity& identity) {
   return Boot{planted(Plant::kReuseActor) ? identity.node.value : random.next()};
 }
@@ -250,7 +255,9 @@ Status Node::enter_cluster(OpenedStore& opened) {
                                  .auto_remove_after = settings_.auto_remove_after,
                                  .release = settings_.release,
                                  .last_backup_ms = opened.last_backup_ms,
-                                 .labels = settings_.labels};
+                                 .labels = settings_.labels,
+                                 .sync_progress_record = std::move(opened.sync_progress_record),
+                                 .last_batch = opened.last_batch};
   life_ = std::make_unique<Life>(environment_, identity_.node, settings_.life, std::move(opened),
                                  life_callbacks());
   traffic_ = std::make_unique<PeerTraffic>(
@@ -620,10 +627,21 @@ void Node::stop(Duration patience, std::function<void(Status)> done) {
   if (life_ != nullptr) life_->stop_converging();
   if (life_ != nullptr) life_->end_all_waits(why_not_serving());
   if (requests_ != nullptr) requests_->refuse_waiting(why_not_serving());
+  if (!serving() || ring()->members.size() == 1 || planted(Plant::kStopWithoutHandover)) return;
+  stopping_->handover_began_at = environment_.clock.now();
+  member_->begin_handover();
+  ports_.doors().announce_stop(unavailable(why_not_serving()).with_reason(StatusReason::kNodeStopping));
+}
+
+bool Node::is_handing_over(Time now) const {
+  if (!stopping_->handover_began_at || stopping_->peers_closed || !serving() || now >= stopping_->until)
+    return false;
+  const Duration passed = now - *stopping_->handover_began_at;
+  return passed < (member_->has_handed_over() ? kHandoverMin : kHandoverMax);
 }
 
 void Node::finish_stopping(Time now) {
-  if (!stopping_ || stopping_->step != Stopping::Step::kFinishing) return;
+  if (!stopping_ || stopping_->step != Stopping::Step::kFinishing || is_handing_over(now)) return;
   if (member_ != nullptr && member_->calls_roll()) {
     if (now < stopping_->until) return;
     member_->end_roll_call(unavailable(why_not_serving()));
@@ -671,6 +689,14 @@ std::string Node::why_not_serving() const {
   if (founder_) return founder_->why_waiting();
   if (joiner_) return cat(identity_.name, " is joining its cluster: try again");
   return cat(identity_.name, " is opening its store: try again");
+}
+
+// A node that is passed over serves its clients from the other owners' copies.
+std::string Node::why_not_ready() const {
+  if (!serving() || stopping_) return why_not_serving();
+  if (life_->disk_fitness() != Fitness::kDiskHangs || life_->ring_view().is_passed_over(identity_.node))
+    return "";
+  return cat("the disk of ", identity_.name, " hangs: check it, and ask another node");
 }
 
 Status Node::refusal_for_clients() const {

@@ -140,6 +140,7 @@ class Node final : public LoopHandler, public RequestService, private PeerRecept
   void on_disputed(const Status& why);
   void set_dispute(std::string_view why);
   void finish_stopping(Time now);
+  bool is_handing_over(Time now) const;
   void end_stopping(Status status);
   // Returns nullptr while the store is closed.
   const RingDescription* ring() const { return life_ == nullptr ? nullptr : &life_->ring().description(); }
@@ -148,7 +149,7 @@ class Node final : public LoopHandler, public RequestService, private PeerRecept
   Result<Welcome> welcome() const;
   std::string why_not_serving() const;
   // Empty while the node takes requests of clients.
-  std::string why_not_ready() const { return serving() && !stopping_ ? "" : why_not_serving(); }
+  std::string why_not_ready() const;
   Status refusal_for_clients() const;
   void admit(const Caller& caller, ClientRequest&& request, const Requester& requester);
   Requester with_login_check(const Caller& caller, const ClientRequest& wait, const Requester& requester);
@@ -206,6 +207,7 @@ class Node final : public LoopHandler, public RequestService, private PeerRecept
     std::function<void(Status)> done;
     Step step = Step::kFinishing;  // what was accepted; then what was written
     bool peers_closed = false;
+    std::optional<Time> handover_began_at = {};
   };
   std::optional<Stopping> stopping_;
 

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <vector>
 
 #include "base/ids.h"
@@ -25,11 +26,17 @@ struct ClusterView {
   std::vector<NodeId> cut_off = {};
   // The round trips to the far members (base/statistics/round_trip.h).
   std::map<NodeId, Duration> round_trips = {};
+  // These members stamp a write only if no other owner can. The list is in order, and may include this node.
+  std::vector<NodeId> unfit = {};
+  // This member answers, but its disk has stalled, so requests treat its copies as unreachable. It may be
+  // this node.
+  std::optional<NodeId> passed_over = {};
 
   bool is_cut_off(NodeId node) const { return std::binary_search(cut_off.begin(), cut_off.end(), node); }
   bool is_reachable(NodeId node) const {
     return !std::binary_search(unreachable.begin(), unreachable.end(), node);
   }
+  bool is_fit(NodeId node) const { return !std::binary_search(unfit.begin(), unfit.end(), node); }
   bool is_silent(NodeId node) const { return std::binary_search(silent.begin(), silent.end(), node); }
   // Returns zero if the member is near or has not been measured yet.
   Duration round_trip(NodeId node) const {

@@ -18,6 +18,22 @@ inline constexpr size_t kAddressBytesMax = 320;  // a host's name has at most 25
 inline constexpr size_t kGivenUpMax = 500;       // members that one node names: any minority
 inline constexpr size_t kReleaseBytesMax = 64;
 inline constexpr size_t kHintWaitsMax = 16;  // a node reports only its longest ones
+inline constexpr size_t kReleasedBootsMax = 16;
+
+// A member that is not fit asks the others to have their writes stamped elsewhere (gossip/fitness.h). The
+// numbers are sent to other nodes.
+enum class Fitness : uint8_t {
+  kFit = 0,
+  kStarting = 1,
+  kStopping = 2,
+  kDiskSlow = 3,
+  kDiskHangs = 4,
+  kDiskFull = 5
+};
+
+constexpr bool has_stalled_disk(Fitness fitness) {
+  return fitness == Fitness::kDiskSlow || fitness == Fitness::kDiskHangs;
+}
 
 // How long a node has held hints for another one.
 struct HintWait {
@@ -85,6 +101,9 @@ struct PeerState {
   uint64_t retired_head = 0;
   bool closed_retired_head = false;
   UnusedLabels unused_labels = {};  // Only warnings depend on it, so an older release may drop it.
+  uint64_t synced_batch = 0;        // See gossip/sync_progress.h.
+  Fitness fitness = Fitness::kFit;
+  std::vector<Boot> released_boots = {};  // These are stopping, and this node awaits no answer from them.
 
   std::pair<uint64_t, uint64_t> age() const { return {generation, version}; }
   // This state was made from the node's join request, and no member has reported a start of it since.

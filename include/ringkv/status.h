@@ -55,6 +55,7 @@ enum class StatusReason : uint8_t {
   kOtherSite = 14,      // The request is local, and this node is not in the client's site.
   kOtherCluster = 15,   // The addresses that a Client knows now belong to another cluster.
   kBucketExists = 16,   // A bucket with that name, conflict rule and separator exists already.
+  kNodeStopping = 17,   // The node is stopping, and takes no further request.
 };
 
 class [[nodiscard]] Status {

@@ -57,6 +57,9 @@ class DataPlane {
 
   // Returns this node's gossip state with only the figures about its data filled in.
   virtual PeerState summary() const = 0;
+  virtual Fitness disk_fitness() const = 0;
+  // Returns whether a request that was forwarded to the node is still unanswered.
+  virtual bool has_forwarded_to(NodeId node) const = 0;
   virtual const BootRetirement& retirement() const = 0;
   // The node may have lost votes of a consistent bucket, and catches up only after a ring that names its
   // boot.

@@ -16,6 +16,8 @@ namespace {
 constexpr Duration kPaceGapOfAbsence = std::chrono::seconds(3);
 // A larger batch is worth waking the commit thread, because the loop can meanwhile prepare the next one.
 constexpr size_t kBriefBatchBytesMax = size_t{8} << 10;
+// The rest of a second is left for the next tick and for the sync itself.
+constexpr Duration kBufferedSyncDelay = std::chrono::milliseconds(750);
 
 bool has_unreachable_member(const RingView& view) {
   const std::vector<Member>& members = view.ring().description().members;
@@ -84,7 +86,11 @@ Life::Life(Environment& environment, NodeId self, const Settings& settings, Open
       reads_(
           environment.clock,
           [this](std::function<void(Engine&)> work, std::function<void()> then) {
-            run_off_loop(Lane::kRead, std::move(work), std::move(then));
+            disk_stalls_.on_read_begun();
+            run_off_loop(Lane::kRead, std::move(work), [this, then = std::move(then)] {
+              disk_stalls_.on_read_ended();
+              then();
+            });
           },
           [this](LifeReads::Found&& found) {
             std::visit([this](auto& read) { on_read(std::move(read)); }, found);
@@ -103,7 +109,7 @@ void Life::update_local_reader(bool serves) {
   if (reader == nullptr) return;
   const RingDescription& ring = ring_->description();
   if (!serves || failed_ || !ring.open || ring.change || wholeness_.incomplete() > 0 ||
-      store_.has_noted_loss())
+      store_.has_noted_loss() || ring_view().is_passed_over(self_))
     return reader->withdraw();
   if (reader->is_published()) return;
   LocalReader::Snapshot snapshot{.engine = engine_.get(),
@@ -210,7 +216,9 @@ void Life::on_peer_message(NodeId from, PeerMessage&& message) {
 
 Arrival Life::arrival(const Requester& requester, Time deadline) const {
   const auto [now, wall_now] = moment();
-  return {requester, std::max(deadline, now), now, wall_now, backlog_bytes()};
+  // A node that is passed over adds nothing to its backlog, so that must not keep it from forwarding.
+  return {requester, std::max(deadline, now), now, wall_now,
+          ring_view().is_passed_over(self_) ? 0 : backlog_bytes()};
 }
 
 Moment Life::moment() const {
@@ -382,6 +390,8 @@ void Life::on_turn_end() {
   commit_began_at_ = environment_.clock.now();
   committing_.swap(waiting_);
   auto commit = std::make_shared<Commit>(store_.take());
+  disk_stalls_.on_write_begun(commit->bytes);
+  sync_due_at_ = commit->sync ? Time::max() : std::min(sync_due_at_, commit_began_at_ + kBufferedSyncDelay);
   if (!commit->sync && commit->batch->bytes() <= kBriefBatchBytesMax) return write_briefly(commit);
   write_on_commit_thread(commit);
 }
@@ -406,7 +416,22 @@ void Life::write_on_commit_thread(const std::shared_ptr<Commit>& commit) {
       [this, commit, status] { on_committed(*commit, std::move(*status)); });
 }
 
+// Other batches don't count, or the members would keep each other busy with storing their numbers.
+void Life::note_progress(const Commit& commit) {
+  const auto is_vote = [](const Waiting& waiting) {
+    const auto* outgoing = std::get_if<Outgoing>(&waiting);
+    if (outgoing == nullptr) return false;
+    if (const auto* gossip = std::get_if<GossipMessage>(&outgoing->message))
+      return std::holds_alternative<Promise>(*gossip) || std::holds_alternative<Accepted>(*gossip);
+    return std::holds_alternative<RegisterPromise>(std::get<Message>(outgoing->message));
+  };
+  if (!commit.keys.empty() || std::any_of(committing_.begin(), committing_.end(), is_vote))
+    last_write_batch_ = commit.number;
+  if (commit.sync || planted(Plant::kAnnounceUnsynced)) synced_write_batch_ = last_write_batch_;
+}
+
 void Life::on_committed(const Commit& commit, Status status) {
+  disk_stalls_.on_write_ended(commit.sync);
   commit_under_way_ = false;
   if (failed_) return;
   if (!status.ok() && !planted(Plant::kIgnoreFailedSync)) {
@@ -415,6 +440,7 @@ void Life::on_committed(const Commit& commit, Status status) {
     return;
   }
   ++commits_;
+  note_progress(commit);
   callbacks_.committed(environment_.clock.now() - commit_began_at_);
   store_.committed(commit);
   if (!commit.marks.empty()) withdraw_from_local_reader();  // The next snapshot has the new marks.
@@ -539,7 +565,10 @@ void Life::set_view(const ClusterView& view) {
   coordinator_.set_view(view, now, wall_now, outbox);
   registers_.on_view({now, wall_now}, outbox);
   watches_.on_view(now);
-  convergence_.set_view(view, {now, wall_now}, outbox);
+  // Anti-entropy has no other copy that it could work on.
+  ClusterView with_own_copy = view;
+  if (view.passed_over == self_) with_own_copy.passed_over.reset();
+  convergence_.set_view(with_own_copy, {now, wall_now}, outbox);
   perform(outbox);
 }
 
@@ -621,7 +650,14 @@ PeerState Life::summary() const {
           .taken_in = convergence_.pace().taken_in(),
           .hint_waits = convergence_.missing_writes().longest_hint_waits(environment_.clock.now()),
           .retired_head = retirement().stored_head().digest,
-          .closed_retired_head = retirement().has_closed_head()};
+          .closed_retired_head = retirement().has_closed_head(),
+          .synced_batch = synced_write_batch_};
+}
+
+Fitness Life::disk_fitness() const {
+  const Fitness fitness = disk_stalls_.fitness();
+  const bool is_full = !coordinator_.puts_refused().empty() && !planted(Plant::kRefuseWhenFull);
+  return fitness == Fitness::kFit && is_full ? Fitness::kDiskFull : fitness;
 }
 
 void Life::lose_all() {
@@ -631,6 +667,9 @@ void Life::lose_all() {
 }
 
 void Life::on_tick(Time now) {
+  disk_stalls_.tick(now);
+  if ((now >= sync_due_at_ && !planted(Plant::kNeverSyncBuffered)) || disk_stalls_.wants_probe())
+    store_.require_sync();
   MessageOutbox outbox;
   const Moment moment = this->moment();
   coordinator_.tick(now, moment.wall_now, outbox);

@@ -17,6 +17,7 @@
 #include "base/requests/request_kinds.h"
 #include "base/ring/cluster_view.h"
 #include "node/data_plane/data_plane.h"
+#include "node/data_plane/disk_stall_watch.h"
 #include "node/data_plane/environment.h"
 #include "node/data_plane/hint_overflow_log.h"
 #include "node/data_plane/life_reads.h"
@@ -122,6 +123,8 @@ class Life final : public DataPlane {
   void pace_transfers(TransferPace::Second second) override;
   void lose_all() override;
   PeerState summary() const override;
+  Fitness disk_fitness() const override;
+  bool has_forwarded_to(NodeId node) const override { return coordinator_.has_forwarded_to(node); }
   const BootRetirement& retirement() const override { return convergence_.retirement(); }
   bool awaits_new_epoch() const override { return convergence_.awaits_new_epoch(); }
 
@@ -251,6 +254,7 @@ class Life final : public DataPlane {
   void write_briefly(const std::shared_ptr<Commit>& commit);
   void write_on_commit_thread(const std::shared_ptr<Commit>& commit);
   void on_committed(const Commit& commit, Status status);
+  void note_progress(const Commit& commit);
 
   Environment& environment_;
   const NodeId self_;
@@ -282,6 +286,10 @@ class Life final : public DataPlane {
   std::vector<Waiting> committing_;  // for the one that is being written
   bool commit_under_way_ = false;
   Time commit_began_at_;
+  Time sync_due_at_ = Time::max();      // for the buffered batches
+  BatchNumber last_write_batch_ = 0;    // the last committed one with records or votes
+  BatchNumber synced_write_batch_ = 0;  // the last of those that is synced
+  DiskStallWatch disk_stalls_;
   LifeReads reads_;
   size_t off_loop_ = 0;  // jobs that use the engine now
   size_t reclaims_ = 0;  // under way, or waiting for a commit

@@ -12,6 +12,7 @@
 #include "gossip/epoch_register.h"
 #include "gossip/older_copy.h"
 #include "gossip/peer_book.h"
+#include "gossip/sync_progress.h"
 #include "replication/consistent/promises.h"
 #include "replication/convergence/bucket_eraser.h"
 #include "replication/ring/placer.h"
@@ -244,6 +245,10 @@ Result<OpenedStore> recover(OpenedEngine opened, RingDescription ring, const Act
   if (!abandoned_writes.ok()) return abandoned_writes.status();
   const Result<std::string> ballot_ceiling = read_meta(engine, kBallotCeilingKey);
   if (!ballot_ceiling.ok()) return ballot_ceiling.status();
+  Result<std::string> sync_progress = read_meta(engine, kSyncProgressKey);
+  if (!sync_progress.ok()) return sync_progress.status();
+  const BatchNumber last_batch =
+      opened.lost.empty() && lost_log->empty() ? recovered->leaves.end.number : ~BatchNumber{0};
   // The recovery from a damaged file forgets the counters.
   std::vector<PastBoot> past_boots = opened.lost.empty() ? latest_boots(*recovered) : std::vector<PastBoot>();
   if (wholeness->incomplete() == 0) damage->clear();
@@ -263,7 +268,9 @@ Result<OpenedStore> recover(OpenedEngine opened, RingDescription ring, const Act
                      .last_backup_ms = number_from(*last_backup),
                      .abandoned_writes_record = *std::move(abandoned_writes),
                      .past_boots = std::move(past_boots),
-                     .ballot_ceiling = number_from(*ballot_ceiling)};
+                     .ballot_ceiling = number_from(*ballot_ceiling),
+                     .sync_progress_record = *std::move(sync_progress),
+                     .last_batch = last_batch};
 }
 
 // Whether a failure may be a damaged file's, and goes away with it.

@@ -54,6 +54,9 @@ struct OpenedStore {
   std::string abandoned_writes_record = {};
   std::vector<PastBoot> past_boots = {};  // for its greetings
   HybridTime ballot_ceiling = 0;
+  std::string sync_progress_record = {};
+  // The last batch of the earlier boots. After damage, which has rules of its own, it is the highest number.
+  BatchNumber last_batch = 0;
 };
 
 // With kPlain, where that finds damage, once more with kSetDamagedAside. INVALID_ARGUMENT when there is no

@@ -60,6 +60,13 @@ void ClientDoor::write_answer(ConnectionId id, Connection& connection, uint64_t 
   budget_.on_answered(id);
 }
 
+// A client before release 0.4.0 ignores this frame, because it answers none of its requests.
+void ClientDoor::announce_stop(const Status& why) {
+  for (const auto& [id, connection] : connections_) {
+    if (connection.welcomed) codec_.encode_refusal(why, transport_.output(id));
+  }
+}
+
 void ClientDoor::close_all() {
   while (!connections_.empty()) end(connections_.begin()->first);
 }

@@ -46,6 +46,7 @@ class ClientDoor final : public RequestDoor {
   // Ends connections that never greet or that send a large request too slowly.
   void on_tick(const DoorTick& tick) override;
   void check_logins(Time now) override;
+  void announce_stop(const Status& why) override;
   void close_all() override;
 
   void add_to(Metrics& metrics) const override;

@@ -41,6 +41,10 @@ void Doors::abandon_requests(std::string_view why) {
   calls_.give_up_all(why);
 }
 
+void Doors::announce_stop(const Status& why) {
+  for (const Entry& entry : doors_) entry.door->announce_stop(why);
+}
+
 void Doors::close_all(std::string_view why) {
   abandon_requests(why);
   for (const Entry& entry : doors_) entry.door->close_all();

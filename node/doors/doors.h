@@ -45,6 +45,7 @@ class Doors {
   void abandon_requests(std::string_view why);
   // The same, and then ends all other connections.
   void close_all(std::string_view why);
+  void announce_stop(const Status& why);
 
   void add_to(Metrics& metrics) const;
 

@@ -36,6 +36,8 @@ class RequestDoor : public ListenerHandler {
   virtual void answer(const Requester& requester, const ClientReply& reply) = 0;
   // The numbered requests that are under way may never be answered. Their clients must not go on waiting.
   virtual void abandon_requests() { close_all(); }
+  // Asks the clients to send no further request, if the protocol can say that.
+  virtual void announce_stop(const Status& /*why*/) {}
   // Ends all connections once their output has left.
   virtual void close_all() = 0;
 

@@ -61,6 +61,7 @@ PeerWelcome ClusterGreetings::welcome_for(const PeerHello& hello) const {
   welcome.retired_head = data_plane_.retirement().stored_head().digest;
   welcome.generation_known = remembered.generation;
   welcome.boots_known = std::move(remembered.boots);
+  welcome.synced_known = observer_.synced_batches_of(hello.node);
   return welcome;
 }
 

@@ -32,6 +32,8 @@ class ClusterGreetings {
 
     // Whether gossip has brought any state of the node.
     virtual bool has_state_of(NodeId node) const = 0;
+    // How far the node's latest boots are known to have synced.
+    virtual std::vector<SyncedBatch> synced_batches_of(NodeId node) const = 0;
     // The node has restarted. Its earlier boots are over.
     virtual void on_new_boot(NodeId node, Boot boot) = 0;
     // A member's greeting was accepted.

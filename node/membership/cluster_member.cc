@@ -5,8 +5,10 @@
 #include <utility>
 
 #include "base/plants.h"
+#include "base/ring/sites.h"
 #include "base/statistics/round_trip.h"
 #include "base/text.h"
+#include "gossip/fitness.h"
 #include "node/membership/cluster_forcing.h"
 #include "replication/topology/member_tables.h"
 #include "storage/recovery.h"
@@ -29,6 +31,13 @@ Electorate electorate_of(const Ring& ring) {
     if (member.voter) electorate.seats.push_back({member.node, member.disk});
   }
   return electorate;
+}
+
+size_t fewest_copies_in_a_scope(const Ring& ring) {
+  size_t copies = ring.read_list(0).size();
+  if (ring.sites().size() == 1 || !has_local_bucket(ring.description())) return copies;
+  for (const Ring::Site& site : ring.sites()) copies = std::min<size_t>(copies, site.present_copies);
+  return copies;
 }
 
 Voter voter_of(const PeerHello& self) { return {self.node, self.disk, self.boot}; }
@@ -61,6 +70,13 @@ Result<std::unique_ptr<ClusterMember>> ClusterMember::make(Environment& environm
       environment, std::move(settings), data_plane, links, traffic, std::move(book), std::move(abandoned),
       *std::move(epochs), std::move(older_copy), std::move(callbacks)));
   *member_or_none = member.get();
+  const Settings& found = member->settings_;
+  if (Status status = member->sync_progress_.load(found.sync_progress_record); !status.ok()) return status;
+  // This goes into the boot's first batch, before the end of the log can move.
+  std::vector<Boot> earlier = found.known_boots;
+  std::erase(earlier, found.self.boot);  // An opening that has failed is repeated with the same boot.
+  member->sync_progress_.close_own_boots(earlier, found.last_batch);
+  member->keep_sync_progress();
   return member;
 }
 
@@ -103,7 +119,7 @@ ClusterMember::ClusterMember(Environment& environment, Settings settings, DataPl
            .learn =
                [this](const PeerState& state) {
                  gossip_->learn(state);
-                 learn_addresses();
+                 learn_from_states();
                },
            .wall_now = [this] { return cluster_time().now; },
            .now = [this] { return environment_.clock.now(); },
@@ -114,7 +130,7 @@ ClusterMember::ClusterMember(Environment& environment, Settings settings, DataPl
   driver_.set_ring(ring_view(), environment_.clock.now());
   make_cores();
   for (const PeerState& peer : settings_.peers) gossip_->learn(peer);
-  learn_addresses();
+  learn_from_states();
 }
 
 ClusterMember::~ClusterMember() { *alive_ = false; }
@@ -160,6 +176,9 @@ PeerState ClusterMember::own_state() const {
   state.release = settings_.release;
   state.unused_labels = unused_labels(settings_.labels, ring().description(), settings_.self.node);
   state.last_backup_ms = last_backup_ms_;
+  // Only announce_fitness() changes these.
+  state.fitness = gossip_ == nullptr ? Fitness::kStarting : gossip_->own().fitness;
+  if (gossip_ != nullptr) state.released_boots = gossip_->own().released_boots;
   return state;
 }
 
@@ -207,6 +226,42 @@ void ClusterMember::with_outbox(Call call) {
   if (!outbox.empty()) data_plane_.perform(outbox);
 }
 
+// ---- Fitness
+
+void ClusterMember::begin_handover() {
+  is_stopping_ = true;
+  keep_sync_progress();
+  announce_fitness();
+}
+
+bool ClusterMember::has_handed_over() const { return is_released_by_all(*gossip_, others_, view_); }
+
+Fitness ClusterMember::own_fitness() const {
+  if (is_stopping_) return Fitness::kStopping;
+  if (greetings_.is_starting()) return Fitness::kStarting;
+  return planted(Plant::kIgnoreStalledDisk) ? Fitness::kFit : data_plane_.disk_fitness();
+}
+
+// Gossip would take seconds, so a change is sent straight to the members that it concerns.
+void ClusterMember::announce_fitness() {
+  const Fitness fitness = own_fitness();
+  const Fitness before = gossip_->own().fitness;
+  std::vector<Boot> released =
+      released_boots(*gossip_, view_, [this](NodeId node) { return data_plane_.has_forwarded_to(node); });
+  if (fitness == before && released == gossip_->own().released_boots) return;
+  PeerState own = gossip_->own();
+  own.fitness = fitness;
+  own.released_boots = std::move(released);
+  own.synced_batch = data_plane_.summary().synced_batch;
+  gossip_->set_own(std::move(own));
+  for (const NodeId node : others_) {
+    if (view_.is_reachable(node) && (fitness != before || !view_.is_fit(node)))
+      traffic_.send(node, StateDeltas{{gossip_->own()}, {}});
+  }
+  health_log_.on_own_fitness(before, fitness);
+  update_view();
+}
+
 // ---- Greetings
 
 void ClusterMember::start(std::function<void(Status)> greeted) {
@@ -221,11 +276,15 @@ void ClusterMember::on_new_boot(NodeId node, Boot boot) {
 
 void ClusterMember::on_greeted_by(const PeerHello& hello) {
   detector_->on_greeted(hello.node, hello.generation, environment_.clock.now());
+  // A node that has announced its stop will also announce when it serves again.
+  const PeerState* last = gossip_->find(hello.node);
+  const bool has_stopped = last != nullptr && last->fitness == Fitness::kStopping;
   gossip_->learn({.node = hello.node,
                   .boot = hello.boot,
                   .generation = hello.generation,
                   .peer_address = hello.peer_address,
-                  .client_address = hello.client_address});
+                  .client_address = hello.client_address,
+                  .fitness = has_stopped ? Fitness::kStarting : Fitness::kFit});
 }
 
 void ClusterMember::on_welcomed_by(const PeerWelcome& welcome) {
@@ -245,15 +304,19 @@ void ClusterMember::on_welcomed_by(const PeerWelcome& welcome) {
 
 // What this directory holds is not all, and what it promised isn't known here any more.
 void ClusterMember::on_remembered_by(const PeerWelcome& welcome) {
-  if (!older_copy_.on_remembered(welcome.boots_known)) return;
+  const std::vector<Boot> cut_short = sync_progress_.cut_short(welcome.synced_known);
+  if (!older_copy_.on_remembered(welcome.boots_known, cut_short)) return;
   if (!std::exchange(older_copy_logged_, true)) {
     const std::string& name = settings_.self.name;
-    environment_.log.error("node", cat("this data directory is an older copy of ", name,
-                                       " (restored from a backup?): ", welcome.name, " has seen a run of ",
-                                       name, " that it has no record of (the latest was ",
-                                       hex(welcome.boots_known.front().value), "). ", name,
-                                       " is catching up, and serves reads when it is done. For the next two "
-                                       "ring changes, its vote counts only if all voters are up"));
+    const std::string lacking = cut_short.empty()
+                                    ? cat("a run of ", name, " that it has no record of (the latest was ",
+                                          hex(welcome.boots_known.front().value), ")")
+                                    : cat("writes of run ", hex(cut_short.back().value), " that it lacks");
+    environment_.log.error(
+        "node", cat("this data directory is an older copy of ", name,
+                    " (restored from a backup?): ", welcome.name, " has seen ", lacking, ". ", name,
+                    " is catching up, and serves reads when it is done. For the next two "
+                    "ring changes, its vote counts only if all voters are up"));
   }
   data_plane_.lose_all();
   own_votes_void_ = register_.proposing();
@@ -263,6 +326,10 @@ void ClusterMember::on_remembered_by(const PeerWelcome& welcome) {
 
 void ClusterMember::keep_older_copy() {
   if (std::optional<MetaRecord> record = older_copy_.take_record()) data_plane_.record(*record, [] {});
+}
+
+void ClusterMember::keep_sync_progress() {
+  if (std::optional<MetaRecord> record = sync_progress_.take_record()) data_plane_.record(*record, [] {});
 }
 
 void ClusterMember::on_generation_raised() {
@@ -328,7 +395,7 @@ void ClusterMember::on_gossip(NodeId from, GossipMessage message) {
   });
   if (const std::optional<std::string> released = vote_gate_.released()) adopt(*released);
   greetings_.raise_generation(gossip_->generation_to_pass());
-  learn_addresses();
+  learn_from_states();
   take_outcome();
   // A large cluster sends too many messages for a walk over all members after each. The next tick makes it.
   if (others_.size() <= kMembersViewedAtOnce) update_view_unless_calm();
@@ -351,6 +418,7 @@ void ClusterMember::on_tick(Time now) {
   take_outcome();
   if (now >= state_updated_at_ + kStatePause) is_view_calm_ = false;
   update_view_unless_calm();
+  announce_fitness();
   update_own_state(now);
   update_clock(now);
   traffic_.gate().tick(ring(), now);
@@ -367,10 +435,12 @@ Time ClusterMember::tick_due_at() const {
 bool ClusterMember::is_busy() const {
   return !behind_.empty() || register_.proposing() || !changer_.idle() || !roll_call_.idle() ||
          !spread_.idle() || !traffic_.gate().is_idle() || !vote_gate_.is_idle() || !newcomers_.is_idle() ||
-         gossip_->own().epoch != epoch_on_disk_ || ring().description().change;
+         gossip_->own().fitness != own_fitness() || gossip_->own().epoch != epoch_on_disk_ ||
+         ring().description().change;
 }
 
 void ClusterMember::drive_change(Time now) {
+  if (view_.passed_over == self()) return;
   const RingDescription& ring = this->ring().description();
   const bool unsettled = !absences_.given_up().empty() ||
                          std::any_of(ring.members.begin(), ring.members.end(), [&](const Member& member) {
@@ -395,12 +465,14 @@ void ClusterMember::drive_change(Time now) {
   });
 }
 
-// What gossip says of where the others are.
-void ClusterMember::learn_addresses() {
+// Acts on the states that gossip has brought since the last call.
+void ClusterMember::learn_from_states() {
   for (const NodeId node : gossip_->take_changed()) {
     const PeerState* state = gossip_->find(node);
-    if (state != nullptr && node != settings_.self.node && !state->peer_address.empty() &&
-        !greetings_.book().is_over(node, state->boot))
+    if (state == nullptr || node == settings_.self.node) continue;
+    sync_progress_.on_heard(node, {state->boot, state->synced_batch});
+    if (state->fitness != Fitness::kFit) is_view_calm_ = false;
+    if (!state->peer_address.empty() && !greetings_.book().is_over(node, state->boot))
       links_.set_address(node, state->peer_address);
   }
 }
@@ -411,6 +483,14 @@ void ClusterMember::update_own_state(Time now) {
   state_updated_at_ = now;
   absences_.look(ring_view(), now);
   gossip_->set_own(own_state());
+  // A member of release 0.3.0 would pass this state on without its fitness.
+  if (!view_.is_fit(self())) {
+    for (const NodeId node : others_) {
+      if (view_.is_reachable(node)) traffic_.send(node, StateDeltas{{gossip_->own()}, {}});
+    }
+  }
+  // Records would pile up in front of a disk that hangs.
+  if (data_plane_.disk_fitness() != Fitness::kDiskHangs) keep_sync_progress();
   update_boots(now);
   renew_ring(now);
 }
@@ -526,7 +606,8 @@ void ClusterMember::update_view() {
   std::sort(view.cut_off.begin(), view.cut_off.end());
   view.round_trips = detector_->round_trips();
   assume_other_sites_are_far(view);
-  is_view_calm_ = view.unreachable.empty() && detector_->is_calm();
+  add_fitness(*gossip_, others_, fewest_copies_in_a_scope(ring()), view);
+  is_view_calm_ = view.unreachable.empty() && view.unfit.empty() && detector_->is_calm();
   if (view == view_) return;
   std::erase_if(down_since_, [&view](const auto& entry) { return view.is_reachable(entry.first); });
   for (const NodeId node : view.unreachable) {
@@ -583,7 +664,7 @@ void ClusterMember::advance_spread(GossipOutbox& outbox) {
   if (spread_.idle()) return;
   std::vector<NodeId> reachable;
   for (const Member& member : ring().description().members) {
-    if (view_.is_reachable(member.node)) reachable.push_back(member.node);
+    if (ring_view().is_reachable(member.node)) reachable.push_back(member.node);
   }
   spread_.advance(reachable, environment_.clock.now(), outbox);
 }
@@ -693,6 +774,7 @@ void ClusterMember::forget_removed(const std::vector<NodeId>& before) {
   std::vector<NodeId> removed = before;
   std::erase_if(removed, [this](NodeId node) { return ring().description().find_member(node) != nullptr; });
   greetings_.on_ring(removed);
+  sync_progress_.keep_members(ring().description());
   for (const NodeId node : removed) {
     health_log_.forget(node);
     callbacks_.on_removed(

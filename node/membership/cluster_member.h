@@ -22,6 +22,7 @@
 #include "gossip/older_copy.h"
 #include "gossip/peer_book.h"
 #include "gossip/state_gossip.h"
+#include "gossip/sync_progress.h"
 #include "node/data_plane/data_plane.h"
 #include "node/data_plane/environment.h"
 #include "node/membership/cluster_greetings.h"
@@ -56,6 +57,8 @@ class ClusterMember final : private ClusterGreetings::Observer {
     std::string release;            // the version that it reports
     uint64_t last_backup_ms = 0;    // as found on disk
     LabelsGiven labels = {};
+    std::string sync_progress_record = {};
+    uint64_t last_batch = 0;  // as in OpenedStore
   };
   struct Callbacks {
     std::function<void()> on_ring;                 // another ring holds
@@ -74,6 +77,10 @@ class ClusterMember final : private ClusterGreetings::Observer {
   // Introduces itself to all others. `greeted` once: those that can be reached have taken this life, or one
   // refuses it.
   void start(std::function<void(Status)> greeted);
+  // Tells the members that this node is stopping, so that they send their writes elsewhere.
+  void begin_handover();
+  // True once no reachable member awaits the answer to a forwarded request.
+  bool has_handed_over() const;
 
   void on_tick(Time now);
   Time tick_due_at() const;  // see LoopHandler
@@ -130,6 +137,9 @@ class ClusterMember final : private ClusterGreetings::Observer {
                 OlderCopy older_copy, Callbacks callbacks);
 
   bool has_state_of(NodeId node) const override { return gossip_->find(node) != nullptr; }
+  std::vector<SyncedBatch> synced_batches_of(NodeId node) const override {
+    return sync_progress_.known_of(node);
+  }
   void on_new_boot(NodeId node, Boot boot) override;
   void on_greeted_by(const PeerHello& hello) override;
   void on_welcomed_by(const PeerWelcome& welcome) override;
@@ -140,9 +150,12 @@ class ClusterMember final : private ClusterGreetings::Observer {
 
   void make_cores();
   FailureDetector::Moment moment() const { return {environment_.clock.now(), environment_.clock.wall_now()}; }
-  void learn_addresses();
+  void learn_from_states();
   void take_members();
   void keep_older_copy();
+  void keep_sync_progress();
+  Fitness own_fitness() const;
+  void announce_fitness();
   void keep_backup_time(uint64_t started_at_ms, const ClusterTime& time);
   void adopt(std::string_view description, std::function<void()> on_disk = {});
   void refuse_older_releases();
@@ -179,6 +192,8 @@ class ClusterMember final : private ClusterGreetings::Observer {
   ClusterGreetings greetings_;
   EpochRegister register_;
   OlderCopy older_copy_;
+  SyncProgress sync_progress_{settings_.self.node};
+  bool is_stopping_ = false;
   bool older_copy_logged_ = false;
   bool renewal_logged_ = false;
   bool own_votes_void_ = false;  // those in the proposal under way

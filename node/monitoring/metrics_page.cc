@@ -84,6 +84,7 @@ std::vector<RenamedFamily> renamed_families() {
       {"puts_refused",
        "1 while puts are refused because the disk is full or nearly full.",
        {{"disk.puts_refused"}}},
+      {"disk_stalled", "1 while the disk hangs or is very slow.", {{"disk.stalled"}}},
       {"requests_under_way", "Requests that this node coordinates now.", {{"requests.under_way"}}},
       {"waits", "Watches and waiting scans that this node holds now.", {{"watch.waiting"}}},
       {"wait_answers_total",

@@ -20,6 +20,8 @@ constexpr Duration kOthersPatience = std::chrono::milliseconds(20);
 constexpr Duration kRetryPauseUnit = std::chrono::milliseconds(2);
 constexpr uint32_t kRetryDoublingsMax = 5;
 constexpr Duration kPhasePatience = std::chrono::seconds(1);
+constexpr size_t kRivalWritesMax = 1024;  // remembered for one key
+constexpr uint32_t kUndecidedRoundsMax = 3;
 
 // A busy link may drop a message without any notice, so a phase that takes longer than this ends its round.
 // The time grows with each lost round, for slow disks and large values.
@@ -49,6 +51,7 @@ RegisterProposer::RegisterProposer(RequestEnvironment& environment, Promises& pr
 
 Status RegisterProposer::check_may_propose(const Place& place, std::string_view key) const {
   const RingView& view = environment_.view;
+  if (Status status = view.check_fit_to_stamp(place.partition); !status.ok()) return status;
   const RegisterQuorum quorum(view, place.partition);
   const bool may_vote = acceptor_.may_vote(place.partition);
   if (may_vote && quorum.is_reached_by(quorum.reachable(view))) return {};
@@ -156,7 +159,12 @@ void RegisterProposer::begin_round(Queue& queue, Moment moment, MessageOutbox& o
   RegisterRound& round =
       queue.round.emplace(view, queue.name, queue.number, promises_.next_ballot(moment.wall_now),
                           queue.retires_until.has_value());
-  if (!round.quorum().is_in_read_list(view.self())) return hand_back(queue, moment, outbox);
+  if (!round.quorum().is_in_read_list(view.self())) {
+    const Status why(StatusCode::kStaleEpoch, cat("it has other owners in epoch ", round.epoch()));
+    if (!queue.jobs.empty() && !queue.jobs.front().attempts.empty())
+      fail(queue, queue.jobs.begin(), why, moment.now, outbox);
+    return hand_back(queue, why, moment, outbox);
+  }
   ++statistics_.rounds;
   queue.retry_at = moment.now + phase_patience(view, round, queue.lost_rounds);
   alarms_.wake(queue.number, alarm);
@@ -233,18 +241,30 @@ void RegisterProposer::retry_later(Queue& queue, Time now) {
   alarms_.wake(queue.number, retry_at);
 }
 
-// Decides what has become of a write that has stamped and lost. Returns true if the job is still there.
-bool RegisterProposer::settle_attempts(Queue& queue, const std::optional<Version>& found, Time now,
-                                       MessageOutbox& outbox) {
+void RegisterProposer::on_rival(const RegisterAccept& accept) {
+  const auto [revision, replaced] = accept.descent;
+  if (queues_.empty() || replaced >= revision) return;
+  const auto queue = queues_.find(environment_.view.place(accept.name.bucket, accept.name.key).identity);
+  if (queue != queues_.end() && queue->second.replaced_by_rivals.size() < kRivalWritesMax)
+    queue->second.replaced_by_rivals.emplace(revision, replaced);
+}
+
+// Looks for a write that has stamped and lost among the ancestors of the found state. If it is there, the job
+// gets its verdict. Returns false if the known ancestors don't reach back far enough to tell.
+bool RegisterProposer::settle_attempts(Queue& queue, const std::optional<Version>& found) {
+  if (!found) return planted(Plant::kApplyAgain);
   Job& job = queue.jobs.front();
-  for (const Attempt& attempt : job.attempts) {
-    if (found && found->revision == attempt.ballot) job.verdict = attempt.verdict;
+  for (uint64_t ancestor = found->revision; ancestor >= job.attempts.front().ballot;) {
+    for (const Attempt& attempt : job.attempts) {
+      if (attempt.ballot != ancestor) continue;
+      if (ancestor == found->revision || !planted(Plant::kSkipOwnAncestor)) job.verdict = attempt.verdict;
+      return true;
+    }
+    const auto replaced = queue.replaced_by_rivals.find(ancestor);
+    if (replaced == queue.replaced_by_rivals.end()) return planted(Plant::kApplyAgain);
+    ancestor = replaced->second;
   }
-  const bool was_not_applied = found && found->revision < job.attempts.front().ballot;
-  if (job.verdict || was_not_applied || planted(Plant::kApplyAgain)) return true;
-  fail(queue, queue.jobs.begin(), unavailable("another owner has written the key at the same time"), now,
-       outbox);
-  return false;
+  return true;
 }
 
 void RegisterProposer::propose(Queue& queue, Moment moment, MessageOutbox& outbox) {
@@ -255,8 +275,18 @@ void RegisterProposer::propose(Queue& queue, Moment moment, MessageOutbox& outbo
   queue.retry_at = moment.now + phase_patience(environment_.view, round, queue.lost_rounds);
   if (queue.retires_until && (!found || is_live(*found, now_ms))) return end(queue);
   // While one write is in doubt no other one is made, because that would hide what became of the first.
-  const bool is_in_doubt = !queue.jobs.empty() && !queue.jobs.front().attempts.empty() &&
-                           settle_attempts(queue, found, moment.now, outbox);
+  bool is_in_doubt = !queue.jobs.empty() && !queue.jobs.front().attempts.empty();
+  if (is_in_doubt && !settle_attempts(queue, found)) {
+    // The rival's request for this node's vote may still be on its way.
+    if (++queue.jobs.front().undecided_rounds < kUndecidedRoundsMax) {
+      round.abandon();
+      queue.retry_at = moment.now + kOthersPatience;
+      return alarms_.wake(queue.number, queue.retry_at);
+    }
+    fail(queue, queue.jobs.begin(), unavailable("another owner has written the key at the same time"),
+         moment.now, outbox);
+    is_in_doubt = false;
+  }
   if (queue.jobs.empty() && !queue.retires_until) return end(queue);
 
   Version state = unchanged_state(std::move(found), ballot, now_ms);
@@ -299,6 +329,7 @@ void RegisterProposer::on_chosen(Queue& queue, Moment moment, MessageOutbox& out
   for (auto job = queue.jobs.begin(); job != queue.jobs.end();)
     job = job->verdict ? finish(queue, job, *job->verdict, moment.now, outbox) : std::next(job);
   queue.lost_rounds = 0;
+  queue.replaced_by_rivals.clear();
   begin_round(queue, moment, outbox);
 }
 
@@ -347,6 +378,10 @@ void RegisterProposer::on_ring(Moment moment, MessageOutbox& outbox) {
 void RegisterProposer::on_view(Moment moment, MessageOutbox& outbox) {
   for (const RequestNumber number : sorted_numbers(by_round_)) {
     Queue& queue = *by_round_.at(number);
+    if (const Status unfit = environment_.view.check_fit_to_stamp(queue.name.place.partition); !unfit.ok()) {
+      hand_back(queue, unfit, moment, outbox);
+      if (find(number) == nullptr) continue;
+    }
     queue.round->on_view();
     advance(queue, moment, outbox);
   }
@@ -364,14 +399,13 @@ void RegisterProposer::fail_all(const Status& why, Time now, MessageOutbox& outb
 
 // ---- Answers
 
-// The node that has forwarded a request routes it again by itself, once it has this ring.
-void RegisterProposer::hand_back(Queue& queue, Moment moment, MessageOutbox& outbox) {
+// Gives up all jobs that have stamped nothing. The node that has forwarded a request routes it again by
+// itself.
+void RegisterProposer::hand_back(Queue& queue, const Status& why, Moment moment, MessageOutbox& outbox) {
   std::vector<ReturnedPut> returned;
   for (auto job = queue.jobs.begin(); job != queue.jobs.end();) {
     if (job->requesters.front().forwarded_by || !job->attempts.empty()) {
-      job = fail(queue, job,
-                 {StatusCode::kStaleEpoch, cat("it has other owners in epoch ", queue.round->epoch())},
-                 moment.now, outbox);
+      job = job->attempts.empty() ? fail(queue, job, why, moment.now, outbox) : std::next(job);
       continue;
     }
     ReturnedPut& put =
@@ -379,7 +413,7 @@ void RegisterProposer::hand_back(Queue& queue, Moment moment, MessageOutbox& out
     environment_.let_begin_anew(put.put, put.deadline);
     job = remove(queue, job);
   }
-  end(queue);
+  if (queue.jobs.empty()) end(queue);
   for (const ReturnedPut& put : returned) on_returned_(put, moment, outbox);
 }
 

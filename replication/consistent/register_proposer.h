@@ -10,6 +10,7 @@
 #include <cstdint>
 #include <functional>
 #include <list>
+#include <map>
 #include <optional>
 #include <unordered_map>
 #include <vector>
@@ -30,7 +31,7 @@ class RegisterProposer {
 
   using OnReturned = std::function<void(const ReturnedPut&, Moment, MessageOutbox&)>;
 
-  // `on_returned` gets the writes of keys that this node has ceased to own.
+  // `on_returned` gets the writes of keys that this node has ceased to own, or leaves to a fitter owner.
   RegisterProposer(RequestEnvironment& environment, Promises& promises, const RegisterAcceptor& acceptor,
                    RegisterStatistics& statistics, OnReturned on_returned);
 
@@ -45,6 +46,8 @@ class RegisterProposer {
   void on(const RegisterPromise& promise, Moment moment, MessageOutbox& outbox);
   void on(RegisterStamped stamped, Moment moment, MessageOutbox& outbox);
   void on(const RegisterVote& vote, Moment moment, MessageOutbox& outbox);
+  // Another owner proposes a version. It may show later what has become of a write of this node.
+  void on_rival(const RegisterAccept& accept);
 
   void on_ring(Moment moment, MessageOutbox& outbox);
   void on_view(Moment moment, MessageOutbox& outbox);
@@ -70,6 +73,7 @@ class RegisterProposer {
     std::optional<RegisterWrite> write = {};   // It is empty for a read.
     std::vector<Attempt> attempts = {};        // Only the first job of a queue has any.
     std::optional<WriteVerdict> verdict = {};  // It is set if the present round answers the job.
+    uint32_t undecided_rounds = 0;             // They could not tell what had become of the attempts.
   };
   using Jobs = std::list<Job>;
   struct Queue {
@@ -80,6 +84,8 @@ class RegisterProposer {
     std::optional<RegisterRound> round = {};
     uint32_t lost_rounds = 0;  // in a row
     Time retry_at = Time::max();
+    // For each write that a rival has proposed since the last round was won, the revision that it replaced.
+    std::map<uint64_t, uint64_t> replaced_by_rivals = {};
   };
 
   void enqueue(RegisterName name, Job job, Moment moment, MessageOutbox& outbox);
@@ -92,10 +98,10 @@ class RegisterProposer {
   void on_stamp_refused(Queue& queue, const RegisterVote& refusal, Moment moment, MessageOutbox& outbox);
   void wake(Queue& queue, Moment moment, MessageOutbox& outbox);
   void fail(Queue& queue, const Status& why, Time now, MessageOutbox& outbox);
-  void hand_back(Queue& queue, Moment moment, MessageOutbox& outbox);
+  void hand_back(Queue& queue, const Status& why, Moment moment, MessageOutbox& outbox);
   void end(Queue& queue);
 
-  bool settle_attempts(Queue& queue, const std::optional<Version>& found, Time now, MessageOutbox& outbox);
+  static bool settle_attempts(Queue& queue, const std::optional<Version>& found);
   void retry_later(Queue& queue, Time now);
   Jobs::iterator fail(Queue& queue, Jobs::iterator job, const Status& why, Time now, MessageOutbox& outbox);
   Jobs::iterator finish(Queue& queue, Jobs::iterator job, const WriteVerdict& verdict, Time now,

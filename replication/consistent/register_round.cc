@@ -35,7 +35,7 @@ void RegisterRound::ask(NodeId owner, MessageOutbox& outbox) const {
   RegisterName name = owner == view_.self() ? name_ : RegisterName{name_.bucket, name_.key};
   if (phase_ == Phase::kPreparing)
     return outbox.send(owner, RegisterPrepare{number_, std::move(name), epoch_, ballot_});
-  outbox.send(owner, RegisterAccept{number_, std::move(name), epoch_, stamped_.record});
+  outbox.send(owner, RegisterAccept{number_, std::move(name), epoch_, stamped_.record, descent_});
 }
 
 // Returns whether the answer is a new agreement.
@@ -68,6 +68,7 @@ void RegisterRound::on(const RegisterPromise& promise, const RetiredBoots* retir
 
 std::optional<Version> RegisterRound::take_found() {
   if (found_ && found_->kind == VersionKind::kTombstone) found_.reset();
+  if (found_) found_revision_ = found_->revision;
   return std::exchange(found_, std::nullopt);
 }
 
@@ -77,6 +78,7 @@ void RegisterRound::propose(Version version, bool may_exceed_group, Time deadlin
   agreed_.clear();
   failures_ = {};
   was_outbid_ = false;
+  if (version.revision == ballot_ && found_revision_ != 0) descent_ = {ballot_, found_revision_};
   version.time = ballot_;
   version.owner_mark = quorum_.owner_mark();
   outbox.send(view_.self(), RegisterStamp{number_, name_, epoch_, std::move(version), std::move(seen_),
@@ -91,6 +93,12 @@ void RegisterRound::on(RegisterStamped stamped, MessageOutbox& outbox) {
 
 void RegisterRound::on(const RegisterVote& vote) {
   if (phase_ != Phase::kPreparing) count(vote.replica, vote.status, vote.promised);
+}
+
+void RegisterRound::abandon() {
+  awaited_.clear();
+  agreed_.clear();
+  was_outbid_ = true;
 }
 
 void RegisterRound::on_view() {

@@ -29,6 +29,8 @@ class RegisterRound {
   void propose(Version version, bool may_exceed_group, Time deadline, MessageOutbox& outbox);
   void on(RegisterStamped stamped, MessageOutbox& outbox);
   void on(const RegisterVote& vote);
+  // Ignores all answers, as if the round had been outbid.
+  void abandon();
 
   void on_view();
   // Repeats the question if the node has not answered it.
@@ -69,6 +71,8 @@ class RegisterRound {
   bool was_outbid_ = false;
   std::optional<Version> found_;
   CausalContext seen_;  // by all owners; only in a retirement
+  uint64_t found_revision_ = 0;
+  RegisterAccept::Descent descent_;
   RegisterStamped stamped_;
 };
 

@@ -36,6 +36,7 @@ class Registers final : public RegisterService {
     acceptor_.on(from, std::move(prepare), moment, outbox);
   }
   void on(NodeId from, RegisterAccept accept, Moment moment, MessageOutbox& outbox) {
+    proposer_.on_rival(accept);
     acceptor_.on(from, std::move(accept), moment, outbox);
   }
   void on(NodeId, RegisterStamp stamp, Moment moment, MessageOutbox& outbox) {

@@ -30,8 +30,8 @@ void add_fullest_group(const ConvergenceEnvironment& environment, TransferReport
   const auto is_ordered = [](const BucketDescription& bucket) { return bucket.separator.has_value(); };
   if (std::none_of(buckets.begin(), buckets.end(), is_ordered)) return;
   for (Partition partition = 0; partition < ring.partitions(); ++partition) {
-    const uint32_t percent =
-        fullest_group_percent(environment.store.leaves(), partition, environment.settings.leaf_limits);
+    const uint32_t percent = fullest_group_percent(environment.store.leaves(), environment.store.markers(),
+                                                   partition, environment.settings.leaf_limits);
     if (percent <= report.fullest_group_percent || !ring.is_owner(environment.view.self(), partition))
       continue;
     report.fullest_group_percent = percent;
@@ -361,6 +361,9 @@ void Rounds::on(const Arrival& arrival, const ClientRepair& repair, MessageOutbo
       begun.report.problems.push_back(cat(view.name_of(source), " can't be reached"));
     }
   }
+  // The copies may be equal, but this node doesn't serve them yet.
+  if (environment_.awaits_new_epoch())
+    begun.report.problems.emplace_back("it waits for a new epoch before it catches up; see `kvctl health`");
   // Without periodic rounds, nothing else would ask these members which boots they run (boot_retirement.h).
   for (const auto& [node, source] : sources_) {
     if (!source.shares && !repair.partition && view.is_reachable(node) && !pulls_all_of(node))

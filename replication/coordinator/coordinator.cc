@@ -61,16 +61,19 @@ void Coordinator::on(const Arrival& arrival, ClientPut&& put, MessageOutbox& out
   if (answered_as_retry(arrival, put, **bucket, place, outbox)) return;
   const Result<RequestScope> scope = scope_of(environment_.view, **bucket, put.scope);
   if (!scope.ok()) return environment_.refuse(arrival, put, place.tag, scope.status(), outbox);
-  route(arrival, std::move(put), **bucket, std::move(place), *scope, outbox);
+  route(arrival, std::move(put), **bucket, std::move(place), *scope, {}, {}, outbox);
 }
 
 void Coordinator::route(const Arrival& arrival, ClientPut&& put, const BucketDescription& bucket,
-                        Place&& place, RequestScope scope, MessageOutbox& outbox) {
-  const Ring& ring = environment_.view.ring();
+                        Place&& place, RequestScope scope, std::vector<NodeId> declined, Status refused,
+                        MessageOutbox& outbox) {
+  const RingView& view = environment_.view;
+  const Ring& ring = view.ring();
   const std::span<const uint16_t> owners = ring.read_list(place.partition);
   const auto is_self = [&](uint16_t owner) { return ring.member(owner).node == environment_.settings.self; };
   const bool is_owner = std::any_of(owners.begin(), owners.end(), is_self);
-  if (!is_owner && arrival.requester.forwarded_by) {
+  const bool is_forwarded = arrival.requester.forwarded_by && declined.empty();
+  if (!is_owner && is_forwarded) {
     return environment_.answer(
         arrival.requester,
         refusal({StatusCode::kStaleEpoch, cat("key ", display_key(put.key), " has other owners in epoch ",
@@ -84,63 +87,52 @@ void Coordinator::route(const Arrival& arrival, ClientPut&& put, const BucketDes
                         environment_.view.name_of(environment_.settings.self), "; nothing was written"));
     return environment_.refuse(arrival, put, place.tag, why, outbox);
   }
-  Status room = check_room(load(arrival), bytes_of(put));
+  if (Status room = check_room(load(arrival), bytes_of(put)); !room.ok())
+    return environment_.refuse(arrival, put, place.tag, std::move(room), outbox);
   // Conditions are exact, and counters have no siblings, as long as one owner stamps all updates of a key.
-  const auto first = std::find_if(owners.begin(), owners.end(), [&](uint16_t owner) {
-    return (!scope.is_local() || ring.site_of(owner) == scope.site) &&
-           environment_.view.is_reachable(ring.member(owner).node);
-  });
-  const bool stamps_updates = arrival.requester.forwarded_by || first == owners.end() || is_self(*first);
+  std::optional<NodeId> first =
+      is_forwarded ? view.self() : view.first_owner(place.partition, scope.site, declined);
+  const bool is_first = first == view.self();
   const bool needs_first_owner = put.traits().stamped_by == StampedBy::kFirstOwner ||
-                                 arrival.is_for_typed_value || bucket.is_consistent();
-  const bool stamps = is_owner && (stamps_updates || !needs_first_owner);
-  if (stamps && !puts_refused_.empty() && !only_removes(put)) {
-    room = out_of_space(cat("key ", display_key(put.key), " is not stored: ", puts_refused_));
+                                 arrival.is_for_typed_value || bucket.is_consistent() || !declined.empty();
+  if (is_first || (is_owner && !needs_first_owner)) {
+    refused = check_may_stamp(put, bucket, place, scope);
+    if (refused.ok() && bucket.is_consistent())
+      return registers_->write(arrival, std::move(put), bucket, std::move(place), outbox);
+    if (refused.ok()) {
+      if (planted(Plant::kImportWithoutRead) && std::holds_alternative<EncodedImport>(put.change))
+        put.read_first = false;
+      return puts_.start(arrival, std::move(put), bucket, std::move(place), scope,
+                         is_first || planted(Plant::kStampTypedAnywhere), outbox);
+    }
+    // Only the node that the client has asked tries the next owner.
+    declined.push_back(view.self());
+    first = is_forwarded || planted(Plant::kRefuseWhenFull)
+                ? std::nullopt
+                : view.first_owner(place.partition, scope.site, declined);
   }
-  if (!room.ok()) return environment_.refuse(arrival, put, place.tag, std::move(room), outbox);
-  if (!stamps)
-    return hand_on(arrival, std::move(put), place.tag,
-                   environment_.view.owners_of(place.partition, scope.site), outbox);
-  if (bucket.is_consistent()) return propose(arrival, std::move(put), bucket, std::move(place), {}, outbox);
-  if (planted(Plant::kImportWithoutRead) && std::holds_alternative<EncodedImport>(put.change))
-    put.read_first = false;
-  puts_.start(arrival, std::move(put), bucket, std::move(place), scope,
-              stamps_updates || planted(Plant::kStampTypedAnywhere), outbox);
+  if (first) return forwards_.start(arrival, {.body = std::move(put)}, *first, std::move(declined), outbox);
+  if (refused.ok()) {
+    refused = unavailable(cat("key ", display_key(put.key), ": none of its owners ",
+                              view.names_of(view.owners_of(place.partition, scope.site)),
+                              " can be reached; nothing was written"));
+  }
+  environment_.refuse(arrival, put, place.tag, std::move(refused), outbox);
 }
 
-// If this owner can't propose, the node that the client has asked tries the next one.
-void Coordinator::propose(const Arrival& arrival, ClientPut&& put, const BucketDescription& bucket,
-                          Place&& place, std::vector<NodeId> declined, MessageOutbox& outbox) {
-  Status status = registers_->check_may_propose(place, put.key);
-  if (status.ok()) return registers_->write(arrival, std::move(put), bucket, std::move(place), outbox);
-  status = status.with_message(status.message() + "; nothing was written");
-  if (arrival.requester.forwarded_by)
-    return environment_.refuse(arrival, put, place.tag, std::move(status), outbox);
-  declined.push_back(environment_.settings.self);
-  hand_on_again(
-      arrival,
-      {{arrival.requester}, std::move(put), arrival.deadline, std::move(declined), std::move(status)},
-      outbox);
-}
-
-void Coordinator::hand_on(const Arrival& arrival, ClientPut&& put, KeyTag tag,
-                          const std::vector<NodeId>& owners, MessageOutbox& outbox) {
-  const RingView& view = environment_.view;
-  const auto best =
-      std::find_if(owners.begin(), owners.end(), [&view](NodeId owner) { return view.is_reachable(owner); });
-  if (best == owners.end()) {
-    return environment_.refuse(
-        arrival, put, tag,
-        unavailable(cat("key ", display_key(put.key), ": none of its owners ", view.names_of(owners),
-                        " can be reached; nothing was written")),
-        outbox);
-  }
-  forwards_.start(arrival, {.body = std::move(put)}, *best, {}, outbox);
+Status Coordinator::check_may_stamp(const ClientPut& put, const BucketDescription& bucket, const Place& place,
+                                    RequestScope scope) const {
+  if (!puts_refused_.empty() && !only_removes(put))
+    return out_of_space(cat("key ", display_key(put.key), " is not stored: ", puts_refused_));
+  const Status status = bucket.is_consistent()
+                            ? registers_->check_may_propose(place, put.key)
+                            : environment_.view.check_fit_to_stamp(place.partition, scope.site);
+  return status.ok() ? Status() : status.with_message(status.message() + "; nothing was written");
 }
 
 void Coordinator::forward(const Arrival& arrival, ClientRequest request, NodeId to, MessageOutbox& outbox) {
   Status status = check_room(load(arrival), 0);
-  if (status.ok() && !environment_.view.is_reachable(to)) status = environment_.view.unreachable(to);
+  if (status.ok() && !environment_.view.answers(to)) status = environment_.view.unreachable(to);
   if (!status.ok()) return environment_.answer(arrival.requester, refusal(std::move(status)), outbox);
   forwards_.start(arrival, std::move(request), to, {}, outbox);
 }
@@ -183,24 +175,8 @@ void Coordinator::hand_on_again(const Arrival& arrival, const Forwards::Returned
   const Result<RequestScope> scope =
       bucket.ok() ? scope_of(view, **bucket, returned.put.scope) : Result<RequestScope>(bucket.status());
   if (!scope.ok()) return environment_.refuse(arrival, returned.put, tag, scope.status(), outbox);
-  const std::vector<NodeId> owners =
-      view.owners_of(view.ring().partition(returned.put.bucket, returned.put.key), scope->site);
-  const auto next = std::find_if(owners.begin(), owners.end(), [&](NodeId owner) {
-    return view.is_reachable(owner) &&
-           std::find(returned.full.begin(), returned.full.end(), owner) == returned.full.end();
-  });
-  if (next == owners.end()) return environment_.refuse(arrival, returned.put, tag, returned.why_full, outbox);
-  // An update comes back to this owner if those before it are full.
-  if (*next == environment_.settings.self) {
-    if (!puts_refused_.empty())
-      return environment_.refuse(arrival, returned.put, tag, returned.why_full, outbox);
-    Place place = view.place((*bucket)->stored_name(), returned.put.key);
-    if ((*bucket)->is_consistent())
-      return propose(arrival, ClientPut(returned.put), **bucket, std::move(place), returned.full, outbox);
-    return puts_.start(arrival, ClientPut(returned.put), **bucket, std::move(place), *scope,
-                       /*stamps_updates=*/true, outbox);
-  }
-  forwards_.start(arrival, {.body = returned.put}, *next, returned.full, outbox);
+  route(arrival, ClientPut(returned.put), **bucket, view.place((*bucket)->stored_name(), returned.put.key),
+        *scope, returned.full, returned.why_full, outbox);
 }
 
 bool Coordinator::answered_as_retry(const Arrival& arrival, const ClientPut& put,

@@ -5,7 +5,7 @@
 // Any node takes any request. A put that this node may not stamp, since it is no owner of the key, goes to
 // the first owner in its scope that can be reached. So does an update or a write of a consistent bucket, even
 // from another owner, and a put without a context whose key turns out to hold a counter, hash or set.
-// Everything else is coordinated here.
+// An owner with a full or stalled disk hands its puts on too. Everything else is coordinated here.
 //
 // A core: no I/O, no clock of its own. Loop thread.
 #pragma once
@@ -63,7 +63,8 @@ class Coordinator {
   // What was sent to the node before may be lost: what is unanswered is sent again.
   void on_link_restored(NodeId node, MessageOutbox& outbox);
 
-  // While the disk is nearly full puts are refused with this reason; deletes are taken.
+  // While the disk is nearly full this node stamps only deletes. A put fails with this reason if no other
+  // owner takes it.
   void refuse_puts(std::string reason) { puts_refused_ = std::move(reason); }
   void take_puts() { puts_refused_.clear(); }
   const std::string& puts_refused() const { return puts_refused_; }
@@ -100,6 +101,7 @@ class Coordinator {
   RequestStatistics& statistics() { return environment_.statistics; }
   const RequestStatistics& statistics() const { return environment_.statistics; }
   const HotKeys& hot_keys() const { return hot_keys_; }
+  bool has_forwarded_to(NodeId node) const { return forwards_.awaits(node); }
   size_t under_way() const {
     return puts_.size() + gets_.size() + shared_gets_.size() + scans_.size() + forwards_.size() +
            (registers_ == nullptr ? 0 : registers_->under_way());
@@ -116,12 +118,11 @@ class Coordinator {
                            const Place& place, MessageOutbox& outbox);
   void read_for_retry(const Arrival& arrival, const ClientPut& put, const BucketDescription& bucket,
                       const Place& place, MessageOutbox& outbox);
+  // The owners in `declined` have refused to stamp the put, the last of them with `refused`.
   void route(const Arrival& arrival, ClientPut&& put, const BucketDescription& bucket, Place&& place,
-             RequestScope scope, MessageOutbox& outbox);
-  void hand_on(const Arrival& arrival, ClientPut&& put, KeyTag tag, const std::vector<NodeId>& owners,
-               MessageOutbox& outbox);
-  void propose(const Arrival& arrival, ClientPut&& put, const BucketDescription& bucket, Place&& place,
-               std::vector<NodeId> declined, MessageOutbox& outbox);
+             RequestScope scope, std::vector<NodeId> declined, Status refused, MessageOutbox& outbox);
+  Status check_may_stamp(const ClientPut& put, const BucketDescription& bucket, const Place& place,
+                         RequestScope scope) const;
   void hand_on_again(const Arrival& arrival, const Forwards::Returned& returned, MessageOutbox& outbox);
   void start_get(const Arrival& arrival, GetRequest::Question&& question, MessageOutbox& outbox);
   void wake(RequestNumber request, Moment moment, MessageOutbox& outbox);

@@ -46,6 +46,11 @@ bool Forwards::add_requester(RequestNumber request, const Requester& requester) 
   return true;
 }
 
+bool Forwards::awaits(NodeId node) const {
+  return std::any_of(forwards_.begin(), forwards_.end(),
+                     [node](const auto& entry) { return entry.second.to == node; });
+}
+
 std::optional<Forwards::Returned> Forwards::on(ForwardedReply reply, MessageOutbox& outbox) {
   const auto at = forwards_.find(reply.request);
   if (at == forwards_.end()) return std::nullopt;  // already answered
@@ -150,7 +155,7 @@ void Forwards::on_view(MessageOutbox& outbox) {
     const NodeId to = forward.to;
     const bool may_be_stamped = forward.put() != nullptr && !forward.refused && view.is_silent(to);
     if (may_be_stamped && !planted(Plant::kAbandonSilentOwner)) continue;
-    if (!view.is_reachable(to)) lose(number, view.unreachable(to), outbox);
+    if (!view.answers(to)) lose(number, view.unreachable(to), outbox);
   }
 }
 

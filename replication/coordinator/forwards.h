@@ -37,6 +37,7 @@ class Forwards {
   void fail_all(const Status& why, MessageOutbox& outbox);
 
   bool contains(RequestNumber request) const { return forwards_.contains(request); }
+  bool awaits(NodeId node) const;
   size_t size() const { return forwards_.size(); }
 
  private:

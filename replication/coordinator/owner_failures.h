@@ -14,7 +14,8 @@ class OwnerFailures {
   void add(NodeId owner, std::string why) { failures_.push_back({owner, std::move(why)}); }
   void add(const RingView& view, const std::vector<NodeId>& owners) {
     for (const NodeId owner : owners) {
-      if (!view.is_reachable(owner)) add(owner, "can't be reached");
+      if (!view.is_reachable(owner))
+        add(owner, view.is_passed_over(owner) ? "has a stalled disk" : "can't be reached");
     }
   }
 

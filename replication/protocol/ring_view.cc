@@ -81,6 +81,27 @@ std::vector<NodeId> RingView::owners_of(Partition partition, SiteNumber site) co
   return nodes_of(ring_->read_list(partition), site);
 }
 
+std::optional<NodeId> RingView::first_owner(Partition partition, SiteNumber site,
+                                            std::span<const NodeId> declined) const {
+  std::optional<NodeId> unfit;
+  for (const uint16_t position : ring_->read_list(partition)) {
+    if (site != kNoSite && ring_->site_of(position) != site) continue;
+    const NodeId node = ring_->member(position).node;
+    if (!is_reachable(node) || std::find(declined.begin(), declined.end(), node) != declined.end()) continue;
+    if (view_.is_fit(node)) return node;
+    if (!unfit) unfit = node;
+  }
+  return unfit;
+}
+
+Status RingView::check_fit_to_stamp(Partition partition, SiteNumber site) const {
+  if (view_.is_fit(self_)) return {};
+  const std::optional<NodeId> first = first_owner(partition, site);
+  if (first && !view_.is_fit(*first)) return {};
+  return ringkv::unavailable(cat(name_of(self_), " is stopping, or its disk is full or has stalled"))
+      .with_reason(StatusReason::kCannotPropose);
+}
+
 // Where only the order differs nothing moves.
 WriteLists RingView::write_lists(Partition partition, SiteNumber site) const {
   WriteLists lists{nodes_of(ring_->preference_list(partition), site), {}};
@@ -159,7 +180,8 @@ std::string RingView::names_of(std::span<const NodeId> nodes) const {
 }
 
 Status RingView::unreachable(NodeId node) const {
-  return ringkv::unavailable(cat(name_of(node), " can't be reached"));
+  return ringkv::unavailable(
+      cat(name_of(node), is_passed_over(node) ? " has a stalled disk" : " can't be reached"));
 }
 
 uint32_t RingView::holders_for_confirmation(uint32_t owners) const {

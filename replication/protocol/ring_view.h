@@ -5,6 +5,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <span>
 #include <string>
 #include <unordered_map>
@@ -65,7 +66,16 @@ class RingView {
   std::pair<bool, Duration> distance(NodeId node) const { return {!is_in_own_site(node), round_trip(node)}; }
   bool is_in_own_site(NodeId node) const { return site_of(node) == own_site_; }
 
-  bool is_reachable(NodeId node) const { return node == self_ || view_.is_reachable(node); }
+  // Returns whether requests can count on the node's copies. That may be false for this node too.
+  bool is_reachable(NodeId node) const { return answers(node) && !is_passed_over(node); }
+  bool answers(NodeId node) const { return node == self_ || view_.is_reachable(node); }
+  bool is_passed_over(NodeId node) const { return view_.passed_over == node; }
+  // Returns the owner that should stamp the partition's updates. That is the first reachable one that has not
+  // declined, and fit owners come before the others.
+  std::optional<NodeId> first_owner(Partition partition, SiteNumber site,
+                                    std::span<const NodeId> declined = {}) const;
+  // Returns an error with the reason kCannotPropose if this node should leave the writes to a fitter owner.
+  Status check_fit_to_stamp(Partition partition, SiteNumber site = kNoSite) const;
   bool is_silent(NodeId node) const { return view_.is_silent(node); }
   const std::vector<NodeId>& cut_off() const { return view_.cut_off; }
   // Returns zero for this node, for a near one, and for one that has not been measured yet.

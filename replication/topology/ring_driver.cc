@@ -94,7 +94,7 @@ bool RingDriver::all_have_switched(const RingView& view, const StateOf& state_of
 }
 
 bool RingDriver::is_given_up(const RingView& view, NodeId node, Time now) {
-  if (!view.is_reachable(node))
+  if (!view.answers(node))
     return now >= unreachable_since_.try_emplace(node, now).first->second + kGivenUpAfter;
   unreachable_since_.erase(node);
   return false;
@@ -114,7 +114,7 @@ bool RingDriver::has_untaken(const RingView& view, const StateOf& state_of) {
     return false;
   return std::any_of(members.begin(), members.end(), [&](const Member& member) {
     const PeerState* state = state_of(member.node);
-    return view.is_reachable(member.node) && (!is_of_now(view, member, state) || state->former_untaken > 0);
+    return view.answers(member.node) && (!is_of_now(view, member, state) || state->former_untaken > 0);
   });
 }
 
@@ -132,7 +132,7 @@ std::optional<RingDriver::Step> RingDriver::next_of_begun(const RingView& view, 
 }
 
 bool RingDriver::is_of_now(const RingView& view, const Member& member, const PeerState* state) {
-  return state != nullptr && view.is_reachable(member.node) && state->epoch >= view.ring().epoch();
+  return state != nullptr && view.answers(member.node) && state->epoch >= view.ring().epoch();
 }
 
 bool RingDriver::has_left(const RingView& view, const Member& member, const PeerState* state) {

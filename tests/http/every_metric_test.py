@@ -16,6 +16,7 @@ from metrics_test import is_listening
 from processes import (DONE, ROOT, ROUNDS_OFF, Cluster, Node, change, free_ports, heal, kvctl, load, wait_converged,
                        wait_joined, wait_until)
 from prometheus import Scrape, samples_of
+from sick_node_test import with_hanging_disk
 from support import request
 
 sys.path.append(str(ROOT / "tests"))
@@ -51,7 +52,7 @@ def connect_to(address):
 class EveryMetric(unittest.TestCase):
     def test_it_moves(self):
         stories = (self.members_that_fail, self.a_cut_link, self.a_slow_join, self.a_damaged_disk, self.a_node_with_tls,
-                   self.many_restarts, self.watches, self.registers, self.a_large_bucket)
+                   self.many_restarts, self.watches, self.registers, self.a_large_bucket, self.a_hanging_disk)
         self.read_initial_values()
         with concurrent.futures.ThreadPoolExecutor(len(stories)) as pool:
             for story in [pool.submit(story) for story in stories]:
@@ -86,6 +87,14 @@ class EveryMetric(unittest.TestCase):
             return not waiting
 
         wait_until(have_moved, f"{names} to move")
+
+    def a_hanging_disk(self):
+        node = Node(http=True)
+        trigger = with_hanging_disk(node)
+        with node:
+            trigger.touch()
+            self.see([node], "disk_stalled", meanwhile=lambda: node.kvctl("--timeout", "1s", "put", "k", "v"))
+            trigger.unlink()
 
     def members_that_fail(self):
         flags = ("--partitions", "16", "--hint-budget", "8KiB", *ROUNDS_OFF)

@@ -174,11 +174,14 @@ TEST_F(JudgeHealth, FullDisksStopWritesButNotReads) {
   EXPECT_EQ(health().unwritable_partitions, 16U);
 }
 
-TEST_F(JudgeHealth, TheNodeAskedMustTakePutsItself) {
+TEST_F(JudgeHealth, AFullNodeHandsItsPutsOnIfTheOthersHaveRoom) {
   make_members(3);
   fill_disk(1);
+  EXPECT_TRUE(health().summary.starts_with(
+      "The cluster serves reads and writes for all keys, but n1 has too little"));
+  fill_disk(2);
   EXPECT_TRUE(
-      health().summary.starts_with("The cluster cannot serve writes for any key because n1 has too little"));
+      health().summary.starts_with("The cluster cannot serve writes for any key because n1 and n2 have too"));
 }
 
 TEST_F(JudgeHealth, ABucketWithAStricterQuorumIsNamed) {

@@ -96,6 +96,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} refuses puts because its disk is full."
 
+      - alert: RingkvDiskStalled
+        expr: ringkv_disk_stalled == 1
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "The disk of {{ $labels.instance }} hangs or is very slow."
+
       # The last line is for damage that a node finds while it starts, before its first scrape.
       - alert: RingkvStoreDamaged
         expr: |

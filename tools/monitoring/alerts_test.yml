@@ -239,6 +239,19 @@ tests:
             exp_annotations: {summary: "a refuses puts because its disk is full."}
       - {eval_time: 2m, alertname: RingkvPutsRefused, exp_alerts: []}
 
+  - name: RingkvDiskStalled
+    interval: 1m
+    input_series:
+      - series: 'ringkv_disk_stalled{job="ringkv", instance="a"}'
+        values: 0 1 1 0
+    alert_rule_test:
+      - {eval_time: 1m, alertname: RingkvDiskStalled, exp_alerts: []}
+      - eval_time: 2m
+        alertname: RingkvDiskStalled
+        exp_alerts:
+          - exp_labels: {severity: warning, job: ringkv, instance: a}
+            exp_annotations: {summary: "The disk of a hangs or is very slow."}
+
   - name: RingkvStoreDamaged
     interval: 1m
     input_series:

@@ -236,6 +236,15 @@ constexpr NamedPlant kPlants[] = {
     {"replay-proof", Plant::kReplayProof, "a proof of the secret is valid with any key", false},
     {"admit-by-old-ca", Plant::kAdmitByOldCa, "any CA in a member's secret admits a node", false},
     {"store-ca-key", Plant::kStoreCaKey, "members send and store the keys of the secret", false},
+    {"trust-live-snapshot", Plant::kTrustLiveSnapshot, "a node ignores how far the members have seen it sync",
+     false},
+    {"announce-unsynced", Plant::kAnnounceUnsynced, "a batch is announced before it is synced", false},
+    {"never-sync-buffered", Plant::kNeverSyncBuffered, "buffered writes wait for the next synced one", false},
+    {"ignore-stalled-disk", Plant::kIgnoreStalledDisk, "a node with a stalled disk calls itself fit", false},
+    {"refuse-when-full", Plant::kRefuseWhenFull, "a full owner doesn't hand its clients' writes on", false},
+    {"stop-without-handover", Plant::kStopWithoutHandover, "a node stops without telling the members", false},
+    {"skip-own-ancestor", Plant::kSkipOwnAncestor, "a proposer overlooks its write among a state's ancestors",
+     false},
 };
 
 }  // namespace

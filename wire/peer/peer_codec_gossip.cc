@@ -123,6 +123,9 @@ void fill(const PeerState& state, peer_wire::PeerState& body) {
   body.set_forgetful(state.forgetful);
   for (const NodeId node : state.given_up) body.add_given_up(node.value);
   body.set_release(state.release);
+  body.set_synced_batch(state.synced_batch);
+  body.set_fitness(static_cast<uint32_t>(state.fitness));
+  for (const Boot boot : state.released_boots) body.add_released_boots(boot.value);
   body.set_unused_rack(state.unused_labels.rack);
   body.set_unused_host(state.unused_labels.host);
   body.set_unused_weight(state.unused_labels.weight);
@@ -181,6 +184,12 @@ PeerState from_body(const peer_wire::PeerState& body, PeerIncoming& in) {
   }
   state.release = in.text(body.release(), kReleaseBytesMax, "release");
   state.unused_labels = unused_labels_from(body, in);
+  state.synced_batch = body.synced_batch();
+  if (body.fitness() <= static_cast<uint32_t>(Fitness::kDiskFull))
+    state.fitness = static_cast<Fitness>(body.fitness());
+  if (in.count(body.released_boots_size(), kReleasedBootsMax, "released boots")) {
+    for (const uint64_t boot : body.released_boots()) state.released_boots.push_back({boot});
+  }
   if (in.count(body.hint_waits_size(), kHintWaitsMax, "waiting hints")) {
     for (const peer_wire::HintWait& item : body.hint_waits())
       state.hint_waits.push_back({{item.intended()}, item.waiting_ms()});

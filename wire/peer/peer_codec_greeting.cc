@@ -129,6 +129,10 @@ void PeerCodec::encode(const PeerWelcome& welcome, std::string& out) {
   body.set_founder(welcome.founder.value);
   body.set_retired_head(welcome.retired_head);
   for (const Boot boot : welcome.boots_known) body.add_boots_known(boot.value);
+  for (const SyncedBatch& synced : welcome.synced_known) {
+    body.add_synced_boots(synced.boot.value);
+    body.add_synced_batches(synced.batch);
+  }
   body.set_lineage(welcome.lineage);
   for (const std::string& feature : welcome.features) body.add_features(feature);
   fill_secret_proof(welcome.secret_proof, body);
@@ -158,6 +162,12 @@ Result<PeerWelcome> PeerCodec::decode_welcome(const Frame& frame) {
   welcome.secret_proof = secret_proof_from(body, in);
   if (static_cast<size_t>(body.boots_known_size()) > kEarlierBootsMax) in.fail("earlier boots");
   for (const uint64_t boot : body.boots_known()) welcome.boots_known.push_back({boot});
+  if (body.synced_boots_size() != body.synced_batches_size()) {
+    in.fail("list of synced batches");
+  } else if (in.count(body.synced_boots_size(), kPastBootsMax, "synced batches")) {
+    for (int i = 0; i < body.synced_boots_size(); ++i)
+      welcome.synced_known.push_back({{body.synced_boots(i)}, body.synced_batches(i)});
+  }
   const Status read = in.result();
   if (!read.ok()) return read;
   return welcome;

@@ -64,6 +64,8 @@ RegisterPromise from_body(const peer_wire::RegisterPromise& body, PeerIncoming& 
 
 void fill(const RegisterAccept& message, peer_wire::RegisterAccept& body) {
   fill_register_name(message.name, body);
+  body.set_revision(message.descent.revision);
+  body.set_replaced_revision(message.descent.replaced);
   body.set_epoch(message.epoch);
 }
 
@@ -73,7 +75,10 @@ Status append_values(const RegisterAccept& accept, WireCodec& /*client_codec*/, 
 
 RegisterAccept from_body(const peer_wire::RegisterAccept& body, PeerIncoming& in) {
   if (in.peek_values().empty()) in.fail("record");
-  return {.name = register_name_from(body, in), .epoch = body.epoch(), .record = take_register_record(in)};
+  return {.name = register_name_from(body, in),
+          .epoch = body.epoch(),
+          .record = take_register_record(in),
+          .descent = {body.revision(), body.replaced_revision()}};
 }
 
 void fill(const RegisterVote& message, peer_wire::RegisterVote& body) {

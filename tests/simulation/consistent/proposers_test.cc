@@ -45,6 +45,28 @@ TEST(CompetingProposers, DoNotApplyAWriteAgainThatWasReplaced) {
   EXPECT_EQ(ring.violation(), "");
 }
 
+// n1 has been asked to vote for both later writes, so it knows what they have replaced.
+TEST(CompetingProposers, FindTheirWriteAmongTheAncestors) {
+  ScriptedRing ring(3, "123");
+  ring.aim_forwarder_at('3');
+  const ScriptedRing::Call& first = ring.begin('1', put_of("first", kIfAbsent));
+  ring.flow("12", of_type(FrameType::kRegisterVote));
+  ring.mail.lose_held();
+  ring.mail.also_lost = [](const Letter& letter) {
+    return letter.type == FrameType::kRegisterPrepare && letter.from == '1';
+  };
+  EXPECT_TRUE(ring.write("312", put_of("second")).is_ok());
+  EXPECT_TRUE(ring.write("312", put_of("third")).is_ok());
+
+  EXPECT_FALSE(first.has_ended());
+  ring.mail.also_lost = nullptr;
+  ring.flow_until_end_of(first, "13");
+
+  EXPECT_EQ(first.status, Status());
+  EXPECT_EQ(ring.get("13").value, "third");
+  EXPECT_EQ(ring.violation(), "");
+}
+
 // When n3 tries again, the only trace of all that has happened is the marker of a false condition.
 TEST(CompetingProposers, DoNotApplyAWriteAgainThatWasDeletedAndErased) {
   ScriptedRing ring(3, "123");

@@ -18,7 +18,7 @@ void SimulatedExecutor::run(Lane lane, std::function<void()> work, std::function
   jobs_.emplace(number, Job{std::move(work), {}, std::move(then)});
   Time start = world_.events.now();
   if (lane == Lane::kCommit) start = std::max(start, commit_lane_free_at_);
-  const Duration lasts = duration();
+  const Duration lasts = duration() + (lane == Lane::kCommit ? commit_delay_ : read_delay_);
   if (lane == Lane::kCommit) commit_lane_free_at_ = start + lasts;
   const Time moment = start + world_.up_to(lasts);
   at(moment, &SimulatedExecutor::work, number);

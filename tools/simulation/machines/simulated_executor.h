@@ -28,6 +28,10 @@ class SimulatedExecutor final : public Executor {
 
   void run(Lane lane, std::function<void()> work, std::function<void()> then) override;
 
+  void hold_commits_until(Time time) { commit_lane_free_at_ = std::max(commit_lane_free_at_, time); }
+  // Each further piece of work in that lane takes so much longer.
+  void set_delay(Lane lane, Duration delay) { (lane == Lane::kCommit ? commit_delay_ : read_delay_) = delay; }
+
   // From within a piece of work: what of it happens at its end only, before its continuation.
   void at_end_of_work(std::function<void()> rest) { jobs_.at(working_).rest.push_back(std::move(rest)); }
   // Some work is between the two.
@@ -55,6 +59,8 @@ class SimulatedExecutor final : public Executor {
   uint64_t last_number_ = 0;
   uint64_t working_ = 0;  // the job whose work runs now
   Time commit_lane_free_at_{};
+  Duration commit_delay_{};
+  Duration read_delay_{};
   const std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
 };
 

@@ -204,6 +204,12 @@ class SimulatedNode {
   size_t connections() const { return host_.connections(); }
   // For so long everything takes a hundred times as long there.
   void slow_disk(Duration duration) { slow_until_ = world_.events.now() + duration; }
+  // Each further write or read of the running process takes so much longer.
+  void delay_disk(Lane lane, Duration delay) { process_->executor.set_delay(lane, delay); }
+  // No write of the running process begins for so long.
+  void stall_disk(Duration duration) {
+    process_->executor.hold_commits_until(world_.events.now() + duration);
+  }
   // Call `nth` of this kind from now fails.
   void fail_disk(DiskCall call, uint64_t nth, DiskError error);
   void set_space(DiskSpace space) { disk_->set_space(space); }

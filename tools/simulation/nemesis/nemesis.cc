@@ -237,6 +237,8 @@ void Nemesis::fill_disk(SimulatedNode& node) {
 
 void Nemesis::slow_disk(SimulatedNode& node) {
   node.slow_disk(between(kSlowDiskMin, kSlowDiskMax));
+  if (node.running() && world_.random.one_in(2))
+    node.stall_disk(between(std::chrono::seconds(2), std::chrono::seconds(8)));
   if (node.serving()) saw_under_load(sighting::kSlowDisk);
 }
 
