@@ -15,6 +15,7 @@ DONE, NOT_FOUND, FAILED, UNKNOWN = 0, 1, 3, 4
 MIB = 1 << 20
 
 # The next fsync of a log fails with EIO once the file named by FAIL_SYNC is there; it is removed by that.
+# Every sync hangs while the file HUNG_DISK is there, and takes 3 s while SLOW_DISK is.
 SHIM = r"""
 #define _GNU_SOURCE
 #include <dlfcn.h>
@@ -24,6 +25,13 @@ SHIM = r"""
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
+
+static int is_there(const char* variable) { return getenv(variable) && access(getenv(variable), F_OK) == 0; }
+
+static void stall(void) {
+  while (is_there("HUNG_DISK")) usleep(20000);
+  if (is_there("SLOW_DISK")) sleep(3);
+}
 
 static int fails(int fd) {
   char link[64], path[PATH_MAX + 1];
@@ -39,11 +47,13 @@ static int fails(int fd) {
 
 int fsync(int fd) {
   int (*real)(int) = (int (*)(int))dlsym(RTLD_NEXT, "fsync");
+  stall();
   return fails(fd) ? -1 : real(fd);
 }
 
 int fdatasync(int fd) {
   int (*real)(int) = (int (*)(int))dlsym(RTLD_NEXT, "fdatasync");
+  stall();
   return fails(fd) ? -1 : real(fd);
 }
 """

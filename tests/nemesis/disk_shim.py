@@ -1,7 +1,7 @@
 """A library that a node preloads, so that its files can fail.
 
 The next sync of the log fails if the file $FAIL_SYNC exists. Every write to a file of RocksDB fails with ENOSPC while
-the file $NO_SPACE exists.
+the file $NO_SPACE exists. Every sync hangs while $HUNG_DISK exists, and takes 3 s while $SLOW_DISK exists.
 """
 import pathlib
 import subprocess

@@ -8,9 +8,9 @@ import subprocess
 from disk_shim import build_shim
 from faulty_cluster import SETTLE_S, FaultyCluster
 from history import History, Violation
-from parts import PARTS, Part
+from parts import PARTS, Part, ServicePart
 from processes import BIN, DONE, dump, load, wait_converged
-from schedule import Episode, Schedule
+from schedule import Episode, Schedule, SickSchedule
 from settings import Settings
 from sites_checker import as_seen_in
 
@@ -26,6 +26,8 @@ class Experiment:
         self._folder = folder
         self._settings = settings
         self._parts: list[Part] = [PARTS[name](self.history, settings) for name in settings.workloads]
+        if settings.has_sick_nodes:
+            self._parts.append(ServicePart(self.history, settings))
 
     def run(self) -> None:
         """Raises AssertionError if the cluster does not start. The nodes' logs are left in the folder."""
@@ -48,7 +50,8 @@ class Experiment:
         self._judge(cluster.sites)
 
     def _work(self, cluster: FaultyCluster) -> None:
-        schedule = Schedule(cluster, self.history, self._settings.faults, self._settings.seed)
+        kind = SickSchedule if self._settings.has_sick_nodes else Schedule
+        schedule = kind(cluster, self.history, self._settings.faults, self._settings.seed)
         self.episodes = schedule.episodes
         with contextlib.ExitStack() as opened:
             with contextlib.ExitStack() as busy:

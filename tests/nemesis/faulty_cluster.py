@@ -22,11 +22,13 @@ class FaultyCluster(Cluster):
         self._last_number = nodes
         self._clients = 0
         self.leaving: Optional[Node] = None
+        self.sick: Optional[Node] = None  # HTTP and Redis clients avoid it. The library must do that by itself.
 
     def node(self, number: int, **settings: Any) -> Node:
         node = super().node(number, **settings)
         node.variables.update(LD_PRELOAD=str(self._shim), FAIL_SYNC=str(node.directory / "fail-sync"),
-                              NO_SPACE=str(node.directory / "no-space"))
+                              NO_SPACE=str(node.directory / "no-space"), HUNG_DISK=str(node.directory / "hung-disk"),
+                              SLOW_DISK=str(node.directory / "slow-disk"))
         if self._plant:
             node.program = BIN / "kvnode_planted"
             node.variables["NEMESIS_PLANT"] = self._plant

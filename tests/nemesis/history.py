@@ -15,6 +15,7 @@ its client "saw". With "context", it sends that in place of the revision. A put 
 "repeats" is sent once more after an unknown outcome. An answer that is ok has the "revision", and may have
 "condition_failed". That of an add has the new count in "values". The type "valued" is the same without revisions.
 values_checker.py judges both types too, and locks_checker.py describes and judges the type "lock".
+Of the type "service", only the outcome is judged, by service_checker.py.
 """
 import dataclasses
 import json

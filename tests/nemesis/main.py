@@ -15,6 +15,7 @@ from faults import FAULTS, SITE_FAULTS
 from faulty_cluster import NODES_MAX, NODES_MIN, SITE_NODES_MIN
 from processes import BIN, ROOT
 from settings import WORKLOADS, Settings
+from sicknesses import GRACE_S, SICKNESSES
 from timeline import Timeline
 
 if TYPE_CHECKING:
@@ -66,9 +67,13 @@ def parse_arguments() -> argparse.Namespace:
         "3 if it could not run.", epilog="Example: tools/nemesis --minutes 1 --plot timeline.svg")
     parser.add_argument("--minutes", type=lambda text: number_up_to(MINUTES_MAX, text), default=1, metavar="M",
                         help=f"How long faults go on, up to {MINUTES_MAX} (default: 1)")
-    parser.add_argument("--faults", default="all", metavar="LIST",
+    faults = parser.add_mutually_exclusive_group()
+    faults.add_argument("--faults", default="all", metavar="LIST",
                         help=f"Comma-separated, of {', '.join(FAULTS)}. partition stands for halves, bridge, link "
                         "and one-way; all and none are allowed too (default: all)")
+    faults.add_argument("--sick", type=lambda text: names_of("sickness", {"all": list(SICKNESSES)}, text),
+                        metavar="LIST", help=f"Make one node at a time sick, and check that no request fails after "
+                        f"{GRACE_S} s. Give all, or some of {', '.join(SICKNESSES)}. Each comes at least once")
     parser.add_argument("--workloads", type=lambda text: names_of("workload", {"all": list(WORKLOADS)}, text),
                         default="all", metavar="LIST",
                         help=f"Comma-separated, of {', '.join(WORKLOADS)} (default: all)")
@@ -96,7 +101,7 @@ def parse_arguments() -> argparse.Namespace:
     if arguments.conflict == "lww" and "locks" in arguments.workloads:
         parser.error("locks need a consistent bucket; give --workloads registers")
     try:
-        arguments.faults = faults_for(arguments.sites, arguments.faults)
+        arguments.faults = arguments.sick or faults_for(arguments.sites, arguments.faults)
     except argparse.ArgumentTypeError as error:
         parser.error(f"argument --faults: {error}")
     fewest = max(NODES_MIN, arguments.sites * SITE_NODES_MIN)

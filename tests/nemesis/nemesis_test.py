@@ -12,6 +12,7 @@ from history import Violation, calls_of
 from locks_checker import check_locks
 from processes import BIN, LONG, ROOT
 from ranges_checker import check_ranges
+from service_checker import check_service
 from sites_checker import as_seen_in, check_sites_agree
 from values_checker import check_values
 from watches_checker import check_watches
@@ -43,6 +44,12 @@ class Runs(unittest.TestCase):
         self.assertEqual(run.returncode, 0, run.stdout + run.stderr)
         self.assertRegex(run.stdout, r"\d+ in s1 while cut off, \d+ in s2 while cut off")
 
+    @unittest.skipUnless(LONG, "for --long")
+    def test_a_sick_node_soon_does_no_more_harm_than_a_dead_one(self):
+        run = self.nemesis("--sick", "all", "--seed", "1", "--slowdown", "2")
+        self.assertEqual(run.returncode, 0, run.stdout + run.stderr)
+        self.assertRegex(run.stdout, r"checked: \d+ calls beside a sick node")
+
     def test_registers_in_an_lww_bucket_are_rejected(self):
         """It needs no fault, because some clients write twice after one get, and such a bucket takes both writes."""
         run = self.nemesis("--minutes", "0.08", "--faults", "none", "--no-tls", "--seed", "1", "--workloads",
@@ -60,6 +67,8 @@ class Runs(unittest.TestCase):
                              (("--plot", self.folder / "missing/a.svg"), "cannot write"),
                              (("--workloads", "lock"), "no workload 'lock'"),
                              (("--faults", "kill,cut-sites"), "'cut-sites' needs --sites 2"),
+                             (("--sick", "kill"), "no sickness 'kill'"),
+                             (("--sick", "all", "--faults", "kill"), "not allowed with"),
                              (("--sites", "2", "--nodes", "5"), "at least 6 nodes"),
                              (("--conflict", "lww"), "locks need a consistent bucket")):
             run = self.nemesis(*words)
@@ -345,6 +354,24 @@ class LocksChecker(PythonChecker):
         ], right=[
             [acquired(5, 9), acquired(7, 11), used(0, 12), used(0, 13)],
             [acquired(5, 19), acquired(7, 21), used(0, 22)]])
+
+
+def timed(begun, ended, step):
+    call, answer = step
+    return {**call, "port": "native", "time": begun}, {**answer, "time": ended}
+
+
+class ServiceChecker(PythonChecker):
+    def test_only_failures_within_the_window_count(self):
+        served = timed(11, 12, stored("a"))
+        self.assert_verdicts("service", lambda calls: check_service(calls, [("frozen n1", 10, 20)]), wrong=[
+            ("sick node", [served, timed(13, 14, stored("b", "refused"))]),
+            ("sick node", [served, timed(13, 15, stored("b", "unknown"))]),
+            ("sick node", [timed(11, 12, acquired(5)), timed(15, 15, used(0, held=False))]),
+            ("sick node", [timed(1, 2, stored("a"))]),
+        ], right=[
+            [timed(9, 11, stored("b", "unknown")), served, timed(19, 21, stored("c", "refused"))],
+            [timed(8, 9, acquired(5)), served, timed(15, 15, used(0, held=False))]])
 
 
 if __name__ == "__main__":

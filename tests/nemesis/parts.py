@@ -15,6 +15,8 @@ from ranges_checker import check_ranges
 from register_ports import REGISTER_BUCKET, HttpRegisterPort, NativeRegisterPort, RedisRegisterPort
 from registers import RegisterWorkload
 from schedule import Episode
+from service import SERVICE_BUCKETS, SelectingRedisPort, ServiceWorkload
+from service_checker import check_service
 from settings import Settings
 from sites_checker import check_sites_agree, writes_during
 from values_checker import check_values, has_written
@@ -188,6 +190,23 @@ class LocksPart(Part):
         fenced = {use.asked["acquisition"] for use in uses if not use.answer["accepted"]}
         return (f"{acquired} acquisitions of locks; {len(lost)} holders lost their lease, {overtaken} were overtaken "
                 f"under a wrong clock, and the resource refused {len(fenced)}")
+
+
+class ServicePart(Part):
+    """It takes part in a run with sick nodes, and judges the calls of the other workloads too."""
+
+    def buckets(self) -> dict[str, Sequence[str]]:
+        return SERVICE_BUCKETS
+
+    def start(self, cluster: FaultyCluster, busy: contextlib.ExitStack, opened: contextlib.ExitStack) -> None:
+        redis = opened_in(busy, (SelectingRedisPort(cluster, self._chance("select", number)) for number in range(2)))
+        self._run(busy, ServiceWorkload(self._pairs(cluster, busy, "service", 2) + redis, self._history))
+
+    def judge(self, episodes: list[Episode]) -> str:
+        calls = self._history.read_calls("service", "plain", "counter", "set", "ranged", "watched", "register",
+                                         "valued", "lock")
+        judged = check_service(calls, [(f"{each.fault} {each.details}", each.ready, each.undone) for each in episodes])
+        return f"{judged} calls beside a sick node"
 
 
 PARTS = {"values": ValuesPart, "ranges": RangesPart, "watches": WatchesPart, "registers": RegistersPart,

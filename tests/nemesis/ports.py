@@ -95,7 +95,9 @@ class SocketPort:
 
     def __init__(self, cluster: FaultyCluster, chance: random.Random) -> None:
         self.site = cluster.next_site()
-        self._nodes = lambda: cluster.staying(self.site)
+        self._nodes = lambda: [node for node in cluster.staying(self.site) if node is not cluster.sick]
+        self._is_at_sick_node = lambda: self._node is cluster.sick
+        self._node: Optional[Node] = None
         self._tls = cluster.ca_file and ssl.create_default_context(cafile=cluster.ca_file)
         self._token = cluster.token
         self._chance = chance
@@ -111,10 +113,11 @@ class SocketPort:
 
     @contextlib.contextmanager
     def _connected(self) -> Iterator[Any]:
-        if self._connection is None or self._chance.random() < 0.02:
+        if self._connection is None or self._is_at_sick_node() or self._chance.random() < 0.02:
             self.close()
+            self._node = self._chance.choice(self._nodes())
             try:
-                self._connection = self._open.enter_context(self._connect(self._chance.choice(self._nodes())))
+                self._connection = self._open.enter_context(self._connect(self._node))
             except OSError as error:
                 raise Refused(error) from None
         try:

@@ -6,12 +6,16 @@ import sys
 import time
 
 from faults import FAULTS, GROUPS
-from faulty_cluster import FaultyCluster
+from faulty_cluster import SETTLE_S, FaultyCluster
 from history import History
+from processes import DONE, wait_until
+from sicknesses import SICKNESSES, grace_of
 
 HOLD_S = (1.0, 3.5)
 LONG_HOLD_S = 12  # Nodes then call each other down, and hints pile up.
 REST_S = (0.3, 1.5)
+MOVE_AWAY_S = 3  # The HTTP and Redis clients finish their requests to a node that is about to fall sick.
+JUDGED_S = 10
 
 
 @dataclasses.dataclass
@@ -79,3 +83,31 @@ class Schedule:
 
     def _end(self, episode: Episode) -> None:
         episode.ended = self._history.now()
+
+
+class SickSchedule(Schedule):
+    """One node at a time is sick. An episode is `ready` when its grace has passed."""
+
+    def run(self, seconds: float) -> None:
+        """Runs whole rounds, and at least one."""
+        end = self._history.now() + seconds
+        while not self.episodes or self._history.now() < end:
+            for sickness in self._chance.sample(self._faults, len(self._faults)):
+                self._sicken(sickness)
+
+    def _sicken(self, sickness: str) -> None:
+        cluster = self._cluster
+        cluster.wait_all_up()
+        wait_until(lambda: cluster["n1"].kvctl("health").returncode == DONE, "a healthy cluster", SETTLE_S)
+        node = cluster.sick = self._chance.choice(cluster.staying())
+        time.sleep(MOVE_AWAY_S)
+        now = self._history.now()
+        episode = Episode(sickness, node.name, now, ready=now + grace_of(sickness))
+        print(f"{now:7.1f} s  {sickness} {node.name}", file=sys.stderr)
+        with SICKNESSES[sickness](cluster, node):
+            time.sleep(grace_of(sickness) + JUDGED_S)
+            self._undo(episode)
+        self._end(episode)
+        self.episodes.append(episode)
+        cluster.sick = None
+        cluster.check_running()

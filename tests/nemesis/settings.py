@@ -2,6 +2,8 @@
 import dataclasses
 from typing import Optional
 
+from sicknesses import SICKNESSES
+
 WORKLOADS = ("values", "ranges", "watches", "registers", "locks")
 
 
@@ -17,3 +19,7 @@ class Settings:
     conflict: str  # of the bucket of the registers
     plant: Optional[str]
     tls: bool
+
+    @property
+    def has_sick_nodes(self) -> bool:
+        return any(fault in SICKNESSES for fault in self.faults)
