@@ -2,11 +2,27 @@
 
 #include <utility>
 #include <variant>
+#include <vector>
 
 #include "base/bytes.h"
 #include "base/text.h"
 
 namespace ringkv {
+namespace {
+
+// A reply, a key and a field each cost something even if they are empty.
+constexpr size_t kCostOfReply = 1024;
+constexpr size_t kCostOfKey = 256;
+constexpr size_t kCostOfField = 32;
+
+size_t cost_of_key(const std::vector<std::string>& values, const std::vector<ValueEntry>& entries) {
+  size_t bytes = kCostOfKey;
+  for (const std::string& value : values) bytes += kCostOfField + value.size();
+  for (const ValueEntry& entry : entries) bytes += kCostOfField + entry.name.size() + entry.value.size();
+  return bytes;
+}
+
+}  // namespace
 
 WatchQuery::WatchQuery(const ClientRequest& wait) {
   if (const auto* watch = std::get_if<ClientWatch>(&wait.body)) {
@@ -66,6 +82,15 @@ Result<WatchTopic> WatchQuery::topic(const std::string& stored, const RingView& 
       cat("a scan can wait only in an ordered bucket, and ",
           scan_.bucket.empty() ? "the default bucket" : "bucket " + display_key(scan_.bucket),
           " has no separator; `kvctl bucket create NAME --separator /` creates one"));
+}
+
+size_t WatchQuery::cost_of(const ClientReply& reply) {
+  if (const auto* result = std::get_if<WatchResult>(&reply.body))
+    return kCostOfReply + cost_of_key(result->state.values, result->state.entries);
+  size_t bytes = kCostOfReply;
+  for (const ScanEntry& entry : std::get<ScanPage>(reply.body).entries)
+    bytes += entry.key.size() + cost_of_key(entry.values, entry.entries);
+  return bytes;
 }
 
 }  // namespace ringkv

@@ -27,6 +27,9 @@ class WatchQuery {
   // INVALID_ARGUMENT if the scan doesn't read one group.
   Result<WatchTopic> topic(const std::string& stored, const RingView& view) const;
 
+  // Estimates the work of sending this reply to one client, in bytes.
+  static size_t cost_of(const ClientReply& reply);
+
  private:
   ClientScan scan_;  // A watch sets only the bucket and the site.
   std::string key_;  // empty: it is a scan

@@ -83,6 +83,12 @@ Result<Watches::Number> Watches::query_for(const ClientRequest& request) {
 
 void Watches::on_wait_due(Number number, Time now, MessageOutbox& outbox) {
   Wait& wait = waits_.at(number);
+  if (wait.query == 0) {
+    return end({number},
+               overloaded(cat("timed out while ", view_.name_of(view_.self()),
+                              " answered other watches; ask another node")),
+               now, outbox);
+  }
   Query& query = queries_.at(wait.query);
   if (!query.overdue.insert(number).second) {
     const Status why =
@@ -104,26 +110,64 @@ Watches::Numbers Watches::waits_up_to(const Query& query, Number last, const std
   return numbers;
 }
 
-void Watches::answer(const Numbers& waits, const ClientReply& reply, uint64_t& count, MessageOutbox& outbox) {
+void Watches::queue_reply(const Numbers& waits, const ClientReply& reply, bool has_news) {
+  if (waits.empty()) return;
+  for (const Number number : waits) {
+    Wait& wait = waits_.at(number);
+    leave_query(number, wait);
+    wait_alarms_.erase({std::exchange(wait.alarm, wait.deadline), number});
+    wait_alarms_.emplace(wait.alarm, number);
+  }
+  replies_.push_back({reply, WatchQuery::cost_of(reply), has_news, Numbers(waits.rbegin(), waits.rend())});
+  queued_reply_bytes_ += replies_.back().bytes;
+}
+
+// The replies take turns, so that a key with many watchers doesn't hold up the other keys.
+void Watches::send_replies(MessageOutbox& outbox) {
+  while (!replies_.empty() && sent_bytes_ < kReplyBytesPerTick) {
+    QueuedReply next = std::move(replies_.front());
+    replies_.pop_front();
+    Numbers waits;
+    for (; !next.waits.empty() && sent_bytes_ < kReplyBytesPerTick; next.waits.pop_back()) {
+      if (!waits_.contains(next.waits.back())) continue;
+      waits.push_back(next.waits.back());
+      sent_bytes_ += next.bytes;
+    }
+    uint64_t& count = next.has_news ? counts_.changed : counts_.unchanged;
+    if (next.waits.empty()) {
+      queued_reply_bytes_ -= next.bytes;
+      answer(waits, std::move(next.reply), count, outbox);
+    } else {
+      answer(waits, next.reply, count, outbox);
+      replies_.push_back(std::move(next));
+    }
+  }
+}
+
+void Watches::answer(const Numbers& waits, ClientReply reply, uint64_t& count, MessageOutbox& outbox) {
   if (waits.empty()) return;
   count += waits.size();
-  WatchAnswer message{{}, reply};
+  WatchAnswer message{{}, std::move(reply)};
   message.reply.epoch = view_.ring().epoch();
   for (const Number number : waits) message.requesters.push_back(remove(number));
   outbox.send(view_.self(), std::move(message));
 }
 
 Requester Watches::remove(Number number) {
-  const Wait wait = std::move(waits_.extract(number).mapped());
+  Wait wait = std::move(waits_.extract(number).mapped());
   names_.erase({wait.name, number});
   wait_alarms_.erase({wait.alarm, number});
-  Query& query = queries_.at(wait.query);
+  if (wait.query != 0) leave_query(number, wait);
+  return wait.requester;
+}
+
+void Watches::leave_query(Number number, Wait& wait) {
+  Query& query = queries_.at(std::exchange(wait.query, 0));
   const auto same_cursor = query.waits.find(wait.after);
   same_cursor->second.erase(number);
   if (same_cursor->second.empty()) query.waits.erase(same_cursor);
   query.overdue.erase(number);
   --query.size;
-  return wait.requester;
 }
 
 // ---- ending waits early
@@ -133,7 +177,7 @@ void Watches::end(const Numbers& waits, const Status& why, Time now, MessageOutb
   for (const Number number : waits) queries.insert(waits_.at(number).query);
   answer(waits, {.status = why}, counts_.ended, outbox);
   for (const Number number : queries) {
-    if (queries_.at(number).size == 0) forget(number, now, outbox);
+    if (number != 0 && queries_.at(number).size == 0) forget(number, now, outbox);
   }
 }
 
@@ -148,6 +192,7 @@ void Watches::end_named(const WaitName& first, const WaitName& last, const Statu
 void Watches::end_polling(const Status& why, Time now, MessageOutbox& outbox) {
   Numbers waits;
   for (const auto& [number, wait] : waits_) {
+    if (wait.query == 0) continue;
     const Query& query = queries_.at(wait.query);
     if (query.is_polling() && !query.overdue.contains(number)) waits.push_back(number);
   }
@@ -227,6 +272,7 @@ void Watches::read_again(const Numbers& queries, Time now, MessageOutbox& outbox
 }
 
 void Watches::start_reads(Time now, MessageOutbox& outbox) {
+  if (queued_reply_bytes_ >= kQueuedReplyBytesMax) return;
   for (; reads_ < kReadsMax && !queued_.empty(); queued_.pop_front()) {
     Query& query = queries_.at(queued_.front());
     query.state = Query::State::kReading;
@@ -271,15 +317,16 @@ void Watches::take_result(Number number, Query& query, ClientReply& reply, Momen
   if (auto* result = std::get_if<WatchResult>(&reply.body)) {
     again_at = std::min(again_at, time_of_expiry(result->state.expires_at_ms, moment));
     result->changed = true;
-    answer(waits_up_to(query, query.last_covered, &result->after), reply, counts_.changed, outbox);
+    queue_reply(waits_up_to(query, query.last_covered, &result->after), reply, /*has_news=*/true);
     result->changed = false;
   } else if (const auto& page = std::get<ScanPage>(reply.body); page.entries.empty()) {
     query.position = page.after;  // The range may still have keys behind a run of tombstones.
   } else {
-    answer(waits_up_to(query, query.last_covered), reply, counts_.changed, outbox);
+    queue_reply(waits_up_to(query, query.last_covered), reply, /*has_news=*/true);
   }
-  answer(Numbers(query.overdue.begin(), query.overdue.upper_bound(query.last_covered)), reply,
-         counts_.unchanged, outbox);
+  queue_reply(Numbers(query.overdue.begin(), query.overdue.upper_bound(query.last_covered)), reply,
+              /*has_news=*/false);
+  send_replies(outbox);
   set_alarm(number, query, again_at);
 }
 
@@ -319,6 +366,8 @@ void Watches::on_ring(Time now, MessageOutbox& outbox) {
 }
 
 void Watches::tick(Time now, MessageOutbox& outbox) {
+  sent_bytes_ = 0;
+  send_replies(outbox);
   while (!wait_alarms_.empty() && wait_alarms_.begin()->first <= now)
     on_wait_due(wait_alarms_.begin()->second, now, outbox);
   while (!query_alarms_.empty() && query_alarms_.begin()->first <= now) {
@@ -333,6 +382,7 @@ void Watches::tick(Time now, MessageOutbox& outbox) {
 }
 
 Time Watches::tick_due_at() const {
+  if (!replies_.empty()) return Time::min();
   const auto first_of = [](const Alarms& alarms) {
     return alarms.empty() ? Time::max() : alarms.begin()->first;
   };

@@ -4,6 +4,9 @@
 // A wait is answered only by a read that began after the wait arrived. An earlier read could be older than
 // what the client has seen at another node.
 //
+// One write can end thousands of waits, and a port encodes the reply for each. So replies leave at a bounded
+// rate, and the node serves its other clients between the ticks.
+//
 // It is a core, so it does no I/O. All calls happen on the loop thread.
 #pragma once
 
@@ -30,6 +33,10 @@ class Watches {
   static constexpr size_t kWaitsMax = 10'000;
   static constexpr size_t kQueryBytesMax = size_t{64} << 20;  // of keys, prefixes and bounds
   static constexpr size_t kReadsMax = 512;                    // under way; the others queue
+  // The replies of one tick end with the one that reaches this size, as WatchQuery::cost_of() counts it.
+  static constexpr size_t kReplyBytesPerTick = size_t{2} << 20;
+  // No read begins while the queued replies hold this much.
+  static constexpr size_t kQueuedReplyBytesMax = size_t{64} << 20;
   // A failed read is repeated after the pause. The waits get the error if reads keep failing for longer.
   static constexpr Duration kFailurePause = std::chrono::milliseconds(250);
   static constexpr Duration kFailurePatience = std::chrono::seconds(1);
@@ -72,7 +79,7 @@ class Watches {
   struct Wait {
     Requester requester;
     WaitName name;
-    Number query = 0;
+    Number query = 0;  // 0: its reply is queued
     std::string after;
     Time alarm;  // the end of its wait, and after that its deadline
     Time deadline;
@@ -103,6 +110,13 @@ class Watches {
     bool is_polling() const { return has_read && !topic && size > overdue.size(); }
   };
 
+  struct QueuedReply {
+    ClientReply reply;
+    size_t bytes = 0;
+    bool has_news = false;
+    Numbers waits;  // The last is served first. Some may have ended meanwhile.
+  };
+
   struct Counts {
     uint64_t changed = 0;
     uint64_t unchanged = 0;
@@ -125,9 +139,12 @@ class Watches {
   void set_alarm(Number number, Query& query, Time at);
 
   static Numbers waits_up_to(const Query& query, Number last, const std::string* except_cursor = nullptr);
-  void answer(const Numbers& waits, const ClientReply& reply, uint64_t& count, MessageOutbox& outbox);
+  void queue_reply(const Numbers& waits, const ClientReply& reply, bool has_news);
+  void send_replies(MessageOutbox& outbox);
+  void answer(const Numbers& waits, ClientReply reply, uint64_t& count, MessageOutbox& outbox);
   void end(const Numbers& waits, const Status& why, Time now, MessageOutbox& outbox);
   Requester remove(Number number);
+  void leave_query(Number number, Wait& wait);
   bool has_feature() const;
 
   const RingView& view_;
@@ -139,7 +156,10 @@ class Watches {
   std::unordered_map<KeyIdentity, Number> by_identity_;
   Alarms query_alarms_;
   std::deque<Number> queued_;
-  size_t reads_ = 0;  // under way, also of queries that are gone
+  std::deque<QueuedReply> replies_;
+  size_t queued_reply_bytes_ = 0;
+  size_t sent_bytes_ = 0;  // since the last tick began
+  size_t reads_ = 0;       // under way, also of queries that are gone
   size_t query_bytes_ = 0;
   Number last_number_ = 0;
   Counts counts_;

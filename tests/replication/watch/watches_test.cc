@@ -66,6 +66,85 @@ class WatchesOfOneNode : public testing::Test {
   std::vector<uint64_t> answered_;
 };
 
+class ManyWatchers : public WatchesOfOneNode {
+ protected:
+  // The waits 1 to `count` wait for the same, and one read ends all of them.
+  void wake(uint64_t count, const ClientRequest::Body& wait, ClientReply::Body no_news,
+            ClientReply::Body news) {
+    for (uint64_t number = 1; number <= count; ++number) add(number, wait);
+    reply(std::move(no_news));
+    reply(std::move(news));
+  }
+  void wake(uint64_t count, size_t value_bytes) {
+    wake(count, watch_of("k"), WatchResult{.after = cursor_}, state_of(value_bytes));
+  }
+  ClientWatch watch_of(const std::string& key) const { return {"", key, cursor_, 1000}; }
+  static WatchResult state_of(size_t value_bytes) {
+    return {.state = {.values = {std::string(value_bytes, 'v')}}};
+  }
+  void tick(Duration later = {}) {
+    watches_.tick(now_ + later, outbox_);
+    deliver();
+  }
+
+  const std::string cursor_ = std::string(kWatchCursorBytes, 'a');
+};
+
+TEST_F(ManyWatchers, GetASmallValueAtOnce) {
+  wake(1000, 100);
+  EXPECT_EQ(answered_.size(), 1000U);
+}
+
+TEST_F(ManyWatchers, GetTwoMebibytesInEachTick) {
+  wake(150, 1 << 20);
+  for (size_t sent = 2; sent < 150; sent += 2) {
+    ASSERT_EQ(answered_.size(), sent);
+    EXPECT_LE(watches_.tick_due_at(), now_);
+    tick();
+  }
+  EXPECT_EQ(answered_.size(), 150U);
+  EXPECT_GT(watches_.tick_due_at(), now_);
+}
+
+TEST_F(ManyWatchers, GetAPageOfManyKeysOneByOne) {
+  wake(3, ClientWaitingScan{{.bucket = "log", .prefix = "a/"}, 1000}, ScanPage(),
+       ScanPage{std::vector<ScanEntry>(10'000, {"a/1"}), ""});
+  EXPECT_EQ(answered_.size(), 1U);
+}
+
+TEST_F(ManyWatchers, DoNotHoldUpTheWatcherOfAnotherKey) {
+  wake(150, 1 << 20);
+  add(999, watch_of("other"));
+  reply(state_of(1));
+  tick();
+  tick();
+  EXPECT_EQ(answered_, (std::vector<uint64_t>{1, 2, 3, 4, 999, 5, 6}));
+}
+
+TEST_F(ManyWatchers, AreAnsweredOnceIfTheyEndInTheQueue) {
+  wake(5, 1 << 20);
+  watches_.end_all(unavailable("the node stops"), now_, outbox_);
+  tick();
+  EXPECT_EQ(answered_, (std::vector<uint64_t>{1, 2, 3, 4, 5}));
+  EXPECT_GT(watches_.tick_due_at(), now_);
+}
+
+TEST_F(ManyWatchers, StayInTheQueueUntilTheirDeadline) {
+  wake(150, 1 << 20);
+  tick(std::chrono::seconds(5));
+  EXPECT_EQ(answered_.size(), 4U);
+  tick(std::chrono::seconds(6));
+  EXPECT_EQ(answered_.size(), 150U);
+}
+
+TEST_F(ManyWatchers, DelayFurtherReadsWhileTheQueueIsFull) {
+  wake(2, Watches::kQueuedReplyBytesMax);
+  add(999, watch_of("other"));
+  EXPECT_TRUE(reads_.empty());
+  tick();
+  EXPECT_EQ(reads_.size(), 1U);
+}
+
 TEST_F(WatchesOfOneNode, AScanGoesOnBehindAnEmptyPageWithACursor) {
   add(1, ClientWaitingScan{{.bucket = "log", .prefix = "a/"}, 1000});
 
