@@ -96,19 +96,29 @@ size_t PeerLink::drop_waiting() {
 }
 
 Status PeerLink::send(const PeerMessage& message, const SenderRing& ring, Time now, Duration delay,
-                      PeerCodec& codec, Transport& transport) {
-  if (held_bytes(transport) > kLinkHeldBytesMax || waiting_.size() >= kLinkWaitingMessagesMax)
-    return overloaded(cat(waiting_.size(), " messages (", human_bytes(held_bytes(transport)),
-                          ") are already waiting to be sent"));
-  if (is_up() && waiting_.empty() && delay == Duration::zero())
+                      size_t held_bytes_max, PeerCodec& codec, Transport& transport) {
+  const size_t held = held_bytes(transport);
+  const auto no_room = [&] {
+    return overloaded(
+        cat(waiting_.size(), " messages (", human_bytes(held), ") are already waiting to be sent"));
+  };
+  const bool is_full = held > held_bytes_max;
+  if (!is_full) reserve_used_ = 0;
+  if (reserve_used_ >= kLinkReserveBytes || waiting_.size() >= kLinkWaitingMessagesMax) return no_room();
+  if (!is_full && is_up() && waiting_.empty() && delay == Duration::zero())
     return codec.encode(message, ring, now, transport.output(connection()));
 
   Waiting waiting{now + delay, {}};
   if (const auto* forwarded = std::get_if<ForwardedRequest>(&message)) waiting.deadline = forwarded->deadline;
   Status encoded = codec.encode(message, ring, now, waiting.bytes);
   if (!encoded.ok()) return encoded;
+  if (is_full) {
+    if (waiting.bytes.size() > kLinkSmallMessageBytesMax) return no_room();
+    reserve_used_ += waiting.bytes.size();
+  }
   waiting_bytes_ += waiting.bytes.size();
   waiting_.push_back(std::move(waiting));
+  if (is_full) send_due(now, transport);
   return {};
 }
 

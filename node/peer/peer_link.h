@@ -17,9 +17,13 @@
 
 namespace ringkv {
 
-// A link that holds more than this takes no further message. More than the largest, so that one of those
-// alone has nothing behind it dropped.
+// A link that holds more than this is full. The bound exceeds the largest message, so one message never fills
+// it.
 inline constexpr size_t kLinkHeldBytesMax = size_t{96} << 20;
+// A full link still takes small messages, up to this reserve. Nobody repeats a dropped acknowledgement, so
+// its request would time out although the large messages ahead of it soon leave.
+inline constexpr size_t kLinkReserveBytes = size_t{1} << 20;
+inline constexpr size_t kLinkSmallMessageBytesMax = size_t{16} << 10;
 inline constexpr size_t kLinkWaitingMessagesMax = 10'000;
 
 class PeerLink {
@@ -69,9 +73,10 @@ class PeerLink {
   size_t on_failed(Time now, Random& random);
   size_t reset();  // as if nobody had wanted it; drops what waits
 
-  // TOO_LARGE: it can't be sent at all. OVERLOADED: too much waits already.
-  Status send(const PeerMessage& message, const SenderRing& ring, Time now, Duration delay, PeerCodec& codec,
-              Transport& transport);
+  // TOO_LARGE: it can't be sent at all. OVERLOADED: too much waits already. The link is full above
+  // `held_bytes_max`.
+  Status send(const PeerMessage& message, const SenderRing& ring, Time now, Duration delay,
+              size_t held_bytes_max, PeerCodec& codec, Transport& transport);
   void send_due(Time now, Transport& transport);
 
   // What it holds in memory: waiting here, or not yet taken by the network.
@@ -94,6 +99,7 @@ class PeerLink {
   Duration pause_{};  // until the next attempt, should this one fail; zero: a lost link is dialed at once
   std::deque<Waiting> waiting_;
   size_t waiting_bytes_ = 0;
+  size_t reserve_used_ = 0;  // since the link became full
 };
 
 }  // namespace ringkv

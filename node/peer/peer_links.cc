@@ -128,10 +128,9 @@ void PeerLinks::send(NodeId to, const PeerMessage& message, uint64_t lineage, ui
   if (link->is_idle()) dial(name);
   if (name.channel == PeerChannel::kRequests && link->is_up()) send_retired_boots(peers_.at(to));
   const size_t held = link->held_bytes(transport_);
-  const bool has_room = held <= kMuch || held_bytes_ <= kAllLinksHeldBytesMax;
+  const size_t held_max = held_bytes_ <= kAllLinksHeldBytesMax ? kLinkHeldBytesMax : kMuch;
   const Status sent =
-      has_room ? link->send(message, {lineage, epoch}, clock_.now(), faults_.delay_of(to), codec_, transport_)
-               : overloaded("too much data is waiting to be sent to other nodes");
+      link->send(message, {lineage, epoch}, clock_.now(), faults_.delay_of(to), held_max, codec_, transport_);
   held_bytes_ += link->held_bytes(transport_) - held;
   watch(*link);
   if (sent.ok()) return;

@@ -366,7 +366,7 @@ TEST_F(PeerLinksTranscript, WhatWaitsIsBoundedInBytes) {
   send_large(kLinkHeldBytesMax / 2);
   send_large(kLinkHeldBytesMax / 2 - 1000);
   send_large(size_t{16} << 20);
-  send(3);
+  send_large(kLinkSmallMessageBytesMax);
   EXPECT_EQ(links.statistics().dropped_messages, 1U);
 }
 
@@ -374,11 +374,30 @@ TEST_F(PeerLinksTranscript, UnsentOutputIsBoundedAndWhatHasBegunToLeaveStays) {
   const ConnectionId connection = standing_link();
   send(2);
   transport.unsent = kLinkHeldBytesMax + 1;
-  send(3);
+  send_large(kLinkSmallMessageBytesMax);
   EXPECT_EQ(links.statistics().dropped_messages, 1U);
   transport.unsent = kLinkHeldBytesMax;
   send(4);
   EXPECT_EQ(sent(connection), (Numbers{2, 4}));
+}
+
+TEST_F(PeerLinksTranscript, AFullLinkTakesSmallMessagesUpToItsReserve) {
+  const ConnectionId connection = standing_link();
+  transport.unsent = kLinkHeldBytesMax + 1;
+  send(2);
+  EXPECT_EQ(sent(connection), Numbers{2});
+
+  // With its header, each is a little more than a hundredth of the reserve.
+  for (int i = 0; i < 100; ++i) send_large(kLinkReserveBytes / 100);
+  EXPECT_EQ(links.statistics().dropped_messages, 0U);
+  send(3);
+  EXPECT_EQ(links.statistics().dropped_messages, 1U);
+
+  transport.unsent = 0;
+  send(4);
+  transport.unsent = kLinkHeldBytesMax + 1;
+  send(5);
+  EXPECT_EQ(links.statistics().dropped_messages, 1U);
 }
 
 TEST_F(PeerLinksTranscript, AllLinksTogetherAreBoundedToo) {
@@ -390,7 +409,7 @@ TEST_F(PeerLinksTranscript, AllLinksTogetherAreBoundedToo) {
     welcome(transport.last, NodeId{node});
   }
   links.on_tick(clock.now());  // counts 280 MiB
-  send(2, NodeId{1});
+  send_large(kLinkSmallMessageBytesMax, NodeId{1});
   EXPECT_EQ(links.statistics().dropped_messages, 1U);
   transport.unsent = 0;
   links.on_tick(clock.now());
