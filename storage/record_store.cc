@@ -30,6 +30,7 @@ RecordStore::RecordStore(Engine& engine, RecoveredStore recovered, const Setting
       floors_(std::move(recovered.floors)),
       claimed_boots_(claimed_boots(past_boots_, floors_)),
       leaves_(std::move(recovered.leaves.leaves)),
+      markers_(std::move(recovered.markers)),
       journal_(leaves_, recovered.leaves.end, recovered.leaves.waiting),
       audit_(leaves_, journal_.next_number() - 1),
       heads_(settings.cache_bytes),
@@ -306,6 +307,7 @@ void RecordStore::update_leaf(const Place& place, const RecordHead& before, cons
   leaf.keys -= (before.content_bytes > 0 ? 1 : 0);
   leaf.bytes += after.content_bytes - before.content_bytes;
   leaves_.set(place.leaf, leaf);
+  markers_.on_change(place.leaf, place.storage_key, before, after);
   if (!planted(Plant::kForgetLeaf)) journal_.touch(place.leaf);
 }
 
@@ -332,6 +334,7 @@ void RecordStore::drop(Partition partition, const VersionVector& own_lives) {
       audit_.on_change(id, leaves_.at(id), open_batch());
     }
     leaves_.set_page(partition, {});
+    markers_.drop(partition);
   }
   if (!planted(Plant::kKeepFloorOfDropped)) floors_.limit(partition, own_lives);
   dropping_[partition] = open_batch();
@@ -362,6 +365,7 @@ Status RecordStore::loss() const {
 Commit RecordStore::take() {
   CHECK(under_way_ == 0);
   floors_.put_changes(*open_batch_);
+  markers_.put_changes(leaves_, *open_batch_);
   Commit commit;
   commit.number = under_way_ = open_batch();
   commit.sync = std::exchange(open_sync_, false);

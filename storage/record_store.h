@@ -32,6 +32,7 @@
 #include "storage/merkle/leaf_audit.h"
 #include "storage/merkle/leaf_journal.h"
 #include "storage/merkle/leaf_table.h"
+#include "storage/merkle/marker_counts.h"
 #include "storage/place.h"
 #include "storage/record/record_codec.h"
 #include "storage/record/record_hash.h"
@@ -225,6 +226,7 @@ class RecordStore {
 
   const CacheStatistics& cache_statistics() const { return cache_statistics_; }
   const LeafTable& leaves() const { return leaves_; }
+  const MarkerCounts& markers() const { return markers_; }
   // The place is about to be read, or written to. Tables of many MiB miss the processor's cache at each key.
   void prefetch(const Place& place) const {
     heads_.prefetch(place.identity);
@@ -261,6 +263,7 @@ class RecordStore {
   std::vector<Mark> committed_marks_;
   uint64_t mark_commits_ = 0;
   LeafTable leaves_;
+  MarkerCounts markers_;
   LeafJournal journal_;
   LeafAudit audit_;
   VersionCache heads_;

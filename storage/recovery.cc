@@ -97,6 +97,7 @@ class BoundedBatches {
     batch_->erase(Family::kDigests, key);
     return write_if_full();
   }
+  Batch& open_batch() { return *batch_; }
   Status finish() { return engine_.write(*batch_, true); }
 
  private:
@@ -124,6 +125,8 @@ Result<RecoveredStore> recover_store(Engine& engine, uint32_t partitions, const 
   auto retired = std::make_unique<RetiredBoots>(std::move(*listed));
   Result<FloorTable> floors = FloorTable::recover(engine, partitions, retired.get());
   if (!floors.ok()) return floors.status();
+  Result<MarkerCounts> markers = MarkerCounts::recover(engine, leaves->leaves);
+  if (!markers.ok()) return markers.status();
 
   Floor past;
   past.highest_time = boots->highest_time;
@@ -135,8 +138,9 @@ Result<RecoveredStore> recover_store(Engine& engine, uint32_t partitions, const 
 
   boots->lives.emplace_back(actor.boot, 0);
   if (Status status = write_meta(engine, kBootsKey, encode(*boots)); !status.ok()) return status;
-  return RecoveredStore{std::move(*leaves), actor, std::move(past), std::move(known), std::move(*floors),
-                        std::move(retired)};
+  return RecoveredStore{
+      std::move(*leaves), actor, std::move(past), std::move(known), std::move(*floors), std::move(retired),
+      std::move(*markers)};
 }
 
 Floor claimed_boots(Floor past_boots, const FloorTable& floors) {
@@ -148,6 +152,7 @@ Floor claimed_boots(Floor past_boots, const FloorTable& floors) {
 
 Result<LeafTable> index_records(Engine& engine, uint32_t partitions) {
   LeafTable leaves(partitions);
+  MarkerCounts markers;
   BoundedBatches batches(engine);
   const std::unique_ptr<Cursor> index =
       engine.seek(Family::kDigests, transient_key(""), std::string(1, transient_key("").front() + 1));
@@ -164,10 +169,12 @@ Result<LeafTable> index_records(Engine& engine, uint32_t partitions) {
     Leaf leaf = leaves.at(id);
     add_record(*head, leaf);
     leaves.set(id, leaf);
+    markers.on_change(id, cursor->key(), {}, *head);
     if (!head->transient) continue;
     if (Status status = batches.put(transient_key(cursor->key()), ""); !status.ok()) return status;
   }
   if (!cursor->status().ok()) return cursor->status();
+  markers.put_changes(leaves, batches.open_batch());
   if (Status status = batches.finish(); !status.ok()) return status;
   return leaves;
 }

@@ -17,6 +17,7 @@
 #include "storage/engine/engine.h"
 #include "storage/floor_table.h"
 #include "storage/merkle/leaf_journal.h"
+#include "storage/merkle/marker_counts.h"
 #include "storage/record/record.h"
 
 namespace ringkv {
@@ -28,6 +29,7 @@ struct RecoveredStore {
   std::vector<Boot> known_boots;  // all earlier lives that this directory remembers, latest last
   FloorTable floors;
   std::unique_ptr<RetiredBoots> retired;  // The floors refer to it.
+  MarkerCounts markers;
 };
 
 // Returns the past boots that the node still claims by their counters. See FloorTable::outgrow.
@@ -38,7 +40,8 @@ Result<RecoveredStore> recover_store(Engine& engine, uint32_t partitions, const 
 
 // After a loss, what is derived from the records is made anew from those that are left, in two steps that may
 // be repeated after a crash. Both block. The first reads all data, writes the index of transient records and
-// gives the leaves; the second writes those, and `lost` partitions claim nothing any more.
+// the counts of markers, and gives the leaves; the second writes those, and `lost` partitions claim nothing
+// any more.
 Result<LeafTable> index_records(Engine& engine, uint32_t partitions);
 Status replace_derived(Engine& engine, const LeafTable& leaves, const std::vector<Partition>& lost);
 

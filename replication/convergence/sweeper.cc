@@ -139,11 +139,24 @@ void Sweeper::ask_to_retire(RegisterName name, const RecordHead& head, Time now,
   if (view.ring().description().change || !(is_handed_over_ || planted(Plant::kRetireBeforeHandover)) ||
       !std::all_of(owners.begin(), owners.end(), is_reachable)) {
     ++found_.blocked;
+    if (!head.marker && bucket_separator(name.bucket)) ask_to_mark(std::move(name), head, now, outbox);
     return;
   }
   if (owners.front() != view.self()) return;
   erasures_.push_back({.place = name.place, .dots = head.dots, .asked_at = now, .is_retirement = true});
   outbox.send(view.self(), RegisterRetire{std::move(name)});
+}
+
+// An expired value counts towards its group's limit, and a marker doesn't. The round of a get replaces the
+// value with a marker, and needs only a majority. Its reply is ignored.
+void Sweeper::ask_to_mark(RegisterName name, const RecordHead& head, Time now, MessageOutbox& outbox) {
+  const RingView& view = environment_.view;
+  std::vector<NodeId> owners = view.owners_of(name.place.partition);
+  const size_t unreachable =
+      std::erase_if(owners, [&view](NodeId owner) { return !view.is_reachable(owner); });
+  if (owners.size() <= unreachable || owners.front() != view.self()) return;
+  erasures_.push_back({.place = name.place, .dots = head.dots, .asked_at = now, .is_retirement = true});
+  outbox.send(view.self(), RegisterRead{environment_.next_number(), std::move(name), kErasurePatience});
 }
 
 // By every life that has written something of it that isn't known to be merged here.

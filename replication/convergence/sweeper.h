@@ -66,6 +66,7 @@ class Sweeper {
   void look_at(const TransientSlice::Entry& entry, Moment moment, MessageOutbox& outbox);
   bool has_expired(uint64_t expiry, Moment moment);
   void ask_to_retire(RegisterName name, const RecordHead& head, Time now, MessageOutbox& outbox);
+  void ask_to_mark(RegisterName name, const RecordHead& head, Time now, MessageOutbox& outbox);
   bool is_blocked(Partition partition, const RecordHead& head);
   void settle_erasures(Time now);
   void end_turn(Time now);

@@ -416,7 +416,8 @@ void Replica::apply(StampPut& put, const RecordHead& newest, const Record* held,
                                                           life.highest_time, wall_now);
   shed_closed(store_, put.place.partition, newest.dots, after.context);
   Status fits = check_size(put, newest, after);
-  if (fits.ok()) fits = check_group_size(put, newest, after, store_.leaves(), settings_.leaf_limits);
+  if (fits.ok())
+    fits = check_group_size(put, newest, after, store_.leaves(), store_.markers(), settings_.leaf_limits);
   if (!fits.ok()) return refuse(put, std::move(fits), outbox);
 
   EncodedRecord encoded = store_.encoded(put.place, put.key, after);
@@ -508,8 +509,8 @@ void Replica::apply(Merge& merge, const RecordHead& newest, const Record* held, 
   if (planted(Plant::kRepairOverwrites) && put.source == Source::kReadRepair)
     return stage(merge, {put.record, std::move(merge.arriving.head)}, newest, outbox);
   if (tells_nothing(merge, newest)) return acknowledge_unchanged(merge, outbox);
-  if (planted(Plant::kLimitMerges) &&
-      group_size_in(store_.leaves(), put.place.leaf).keys > settings_.leaf_limits.group_keys_max)
+  if (planted(Plant::kLimitMerges) && group_size_in(store_.leaves(), store_.markers(), put.place.leaf).keys >
+                                          settings_.leaf_limits.group_keys_max)
     return refuse(merge, too_large("the group is full"), outbox);
   if (Status status = check_space(merge, newest); !status.ok())
     return refuse(merge, std::move(status), outbox);

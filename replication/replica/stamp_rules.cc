@@ -80,11 +80,12 @@ Status check_size(const StampPut& put, const RecordHead& before, const Record& a
 }
 
 Status check_group_size(const StampPut& put, const RecordHead& before, const Record& after,
-                        const LeafTable& leaves, const LeafLimits& limits) {
+                        const LeafTable& leaves, const MarkerCounts& markers, const LeafLimits& limits) {
   if (put.imported != nullptr || !bucket_separator(put.bucket)) return {};
-  if (content_bytes(put.key, after) <= before.content_bytes) return {};
-  const GroupSize size = group_size_in(leaves, put.place.leaf);
-  const bool has_too_many = before.content_bytes == 0 && is_beyond_margin(size.keys, limits.group_keys_max);
+  const uint64_t bytes_before = before.marker ? 0 : before.content_bytes;
+  if (content_bytes(put.key, after) <= bytes_before) return {};
+  const GroupSize size = group_size_in(leaves, markers, put.place.leaf);
+  const bool has_too_many = bytes_before == 0 && is_beyond_margin(size.keys, limits.group_keys_max);
   if (!has_too_many && !is_beyond_margin(size.bytes, limits.group_bytes_max)) return {};
   return too_large(
       cat("key ", display_key(put.key), ": its group is full (the limit is ",

@@ -44,7 +44,7 @@ Status check_size(const StampPut& put, const RecordHead& before, const Record& a
 // TOO_LARGE if the put would enlarge a full group of an ordered bucket. An import is never refused, so that
 // every backup can be restored.
 Status check_group_size(const StampPut& put, const RecordHead& before, const Record& after,
-                        const LeafTable& leaves, const LeafLimits& limits);
+                        const LeafTable& leaves, const MarkerCounts& markers, const LeafLimits& limits);
 
 // True when nothing of the record stays beside the new version, so that its values needn't be known.
 bool replaces_all(const std::optional<CausalContext>& context, const std::vector<Dot>& dots);

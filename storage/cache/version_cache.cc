@@ -61,6 +61,7 @@ std::optional<VersionCache::Entry> VersionCache::packed(const RecordHead& head) 
   entry.transient = head.transient;
   entry.typed = head.typed;
   entry.voted = head.voted;
+  entry.marker = head.marker;
   return entry;
 }
 
@@ -79,6 +80,7 @@ std::optional<RecordHead> VersionCache::find(const KeyIdentity& key) {
   head.transient = entry->transient;
   head.typed = entry->typed;
   head.voted = entry->voted;
+  head.marker = entry->marker;
   return head;
 }
 

@@ -45,6 +45,7 @@ class VersionCache {
     bool transient : 1 = false;  // as the head's
     bool typed : 1 = false;      // as the head's
     bool voted : 1 = false;      // as the head's
+    bool marker : 1 = false;     // as the head's
     bool used = false;           // since the hand passed: a second chance
     uint8_t generation = 0;      // another than the cache's: from before a clear()
   };

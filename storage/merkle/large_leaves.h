@@ -6,6 +6,7 @@
 #include <cstdint>
 
 #include "storage/merkle/leaf_table.h"
+#include "storage/merkle/marker_counts.h"
 
 namespace ringkv {
 
@@ -17,16 +18,17 @@ struct LeafLimits {
 };
 
 // By how much a leaf exceeds the average of its partition's other leaves. That is close to the size of its
-// group, however many other keys the store has. Tombstones don't count.
+// group, however many other keys the store has. Tombstones and markers don't count.
 struct GroupSize {
   uint64_t keys = 0;
   uint64_t bytes = 0;
 };
-GroupSize group_size_in(const LeafTable& leaves, LeafId leaf);
+GroupSize group_size_in(const LeafTable& leaves, const MarkerCounts& markers, LeafId leaf);
 
 // The largest share of a limit that a group of the partition has reached. It is 0 below one half, which saves
 // the look at the leaves of most partitions.
-uint32_t fullest_group_percent(const LeafTable& leaves, Partition partition, const LeafLimits& limits);
+uint32_t fullest_group_percent(const LeafTable& leaves, const MarkerCounts& markers, Partition partition,
+                               const LeafLimits& limits);
 
 bool has_large_leaf(const LeafTable& leaves, Partition partition, const LeafLimits& limits);
 

@@ -263,10 +263,11 @@ bool is_value_that_stays(ByteReader next) {
 void note_kind(uint8_t format, ByteReader next, RecordHead& head) {
   head.typed = format == kFormatTyped;
   if (format != kFormatProposed) return;
-  const uint8_t bits = next.u8();
-  head.typed = bits >> kTypeShift != 0;
-  head.voted =
-      head.dots.size() == 1 && (bits & kSourceBits) >> kSourceShift == static_cast<uint8_t>(Source::kPut);
+  Version version;
+  read_attributes(format, {}, head.context.highest_time, next, version);
+  head.typed = is_typed(version.kind);
+  head.voted = head.dots.size() == 1 && version.source == Source::kPut;
+  head.marker = head.dots.size() == 1 && is_marker(version);
 }
 
 // Nothing, or why the bytes can't be read at all.
@@ -301,6 +302,7 @@ RecordHead head_of(const Record& record, const Hash128& hash, uint64_t content_b
     head.dots.push_back(version.dot);
     head.typed = head.typed || is_typed(version.kind);
     head.voted = record.versions.size() == 1 && is_vote(version);
+    head.marker = record.versions.size() == 1 && is_marker(version);
   }
   return head;
 }

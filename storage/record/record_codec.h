@@ -34,8 +34,9 @@ struct RecordHead {
   // It may go some day by itself: no version is a value that stays. True for a record without versions. It
   // follows from the rest of the record, and takes no part in comparisons: a head may be made without it.
   bool transient = false;
-  bool typed = false;  // One of its versions is typed. This takes no part in comparisons either.
-  bool voted = false;  // Its version is this node's vote. Nor does this take part in comparisons.
+  bool typed = false;   // One of its versions is typed. This takes no part in comparisons either.
+  bool voted = false;   // Its version is this node's vote. Nor does this take part in comparisons.
+  bool marker = false;  // Its version is a delete marker. Comparisons ignore this too.
 
   bool absent() const { return dots.empty() && context.vector.empty(); }
 

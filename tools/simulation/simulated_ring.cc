@@ -604,7 +604,7 @@ void SimulatedRing::note(const SimulatedNode& node, std::optional<Violation> vio
 }
 
 void SimulatedRing::check_node_leaves(const SimulatedNode& node, const Life& life) {
-  note(node, check_leaves(life.store().leaves(), life.ring().description(), node.disk()));
+  note(node, check_leaves(life.store(), life.ring().description(), node.disk()));
   note(node, cold_keys_->check_claims(life.store(), node.disk()));
   note(node, check_keys_owned(copy_of(node), life.ring()));
   if (has_secret()) note(check_no_ca_key_in_store(node));

@@ -294,12 +294,12 @@ TEST(Checkers, FindsLeavesThatDoNotMatchTheirData) {
   ASSERT_TRUE(fixture.commit().ok());
   RingDescription ring;
   ring.secret = std::string(32, 's');
-  EXPECT_FALSE(check_leaves(fixture.store->leaves(), ring, fixture.disk).has_value());
+  EXPECT_FALSE(check_leaves(*fixture.store, ring, fixture.disk).has_value());
 
   const std::unique_ptr<Batch> batch = fixture.engine->new_batch();
   batch->erase(Family::kData, StoreFixture::place("a").storage_key);
   ASSERT_TRUE(fixture.engine->write(*batch, true).ok());
-  EXPECT_TRUE(check_leaves(fixture.store->leaves(), ring, fixture.disk).has_value());
+  EXPECT_TRUE(check_leaves(*fixture.store, ring, fixture.disk).has_value());
 }
 
 }  // namespace

@@ -60,5 +60,64 @@ TEST_F(FullGroups, AreReportedFromHalfOfTheLimit) {
   EXPECT_EQ(report().fullest_group_partition, place(0).partition);
 }
 
+// n3 is down, so no marker can be retired.
+class ConsistentQueue : public FullGroups {
+ protected:
+  ConsistentQueue() {
+    ring_.ask_at(1, ClientCreateBucket{{.name = "queue", .conflict = "consistent", .separator = "/"}});
+    ring_.pass(std::chrono::seconds(3));
+    stop(3);
+  }
+
+  static ClientPut job(int number) {
+    return {.bucket = "queue", .key = key_of(number), .change = PutValue{"v"}};
+  }
+  void leave_markers(int count) {
+    for (int number = 0; number < count; ++number) {
+      ring_.ask_at(1, job(number));
+      ring_.ask_at(1, ClientPut{.bucket = "queue", .key = key_of(number), .change = Delete()});
+    }
+  }
+  void expect_room_for_a_whole_group(int first) {
+    EXPECT_EQ(report().fullest_group_percent, 0U);
+    for (int number = first; number < first + kFull; ++number) ring_.ask_at(1, job(number));
+    EXPECT_EQ(try_put(job(first + kFull)).code(), StatusCode::kTooLarge);
+  }
+};
+
+TEST_F(ConsistentQueue, IsNotFilledByMarkersEvenAfterARestart) {
+  leave_markers(2 * kFull);
+  for (const uint32_t node : {1, 2}) {
+    stop(node);
+    start(node);
+  }
+  expect_room_for_a_whole_group(2 * kFull);
+}
+
+TEST_F(ConsistentQueue, CountsAValueThatReplacesAMarkerAsANewKey) {
+  leave_markers(2 * kFull);
+  expect_room_for_a_whole_group(0);
+}
+
+TEST_F(ConsistentQueue, IsNotFilledByExpiredValues) {
+  for (int number = 0; number < kFull; ++number) {
+    ClientPut put = job(number);
+    put.ttl_ms = 1000;
+    ring_.ask_at(1, put);
+  }
+  ring_.pass(std::chrono::seconds(70));
+  expect_room_for_a_whole_group(kFull);
+}
+
+TEST_F(ConsistentQueue, IsScannedFromBehindItsMarkersWithoutReadingItsLeaf) {
+  leave_markers(2 * kFull);
+  ring_.ask_at(1, job(2 * kFull));
+  const double leaf_reads = ring_.node(1).figures().at("store.leaf_reads");
+
+  const ClientScan scan{.bucket = "queue", .prefix = "ada/", .limit = 1, .from = key_of(2 * kFull)};
+  EXPECT_EQ(std::get<ScanPage>(ring_.ask_at(1, scan).reply.body).entries.size(), 1U);
+  EXPECT_EQ(ring_.node(1).figures().at("store.leaf_reads"), leaf_reads);
+}
+
 }  // namespace
 }  // namespace ringkv::simulation

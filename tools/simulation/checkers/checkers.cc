@@ -136,11 +136,13 @@ std::optional<Violation> check_gainer(const Ring& switched, NodeId node, const W
   return std::nullopt;
 }
 
-std::optional<Violation> check_leaves(const LeafTable& leaves, const RingDescription& ring,
+std::optional<Violation> check_leaves(const RecordStore& store, const RingDescription& ring,
                                       const MemoryDisk& disk) {
   const std::unique_ptr<MemoryDisk> copy = disk.copy(Family::kData);
   MemoryEngine engine(*copy);
   const RecordHasher hasher(ring.secret);
+  const LeafTable& leaves = store.leaves();
+  MarkerCounts markers;
   LeafTable recomputed(leaves.partitions());
   const std::unique_ptr<Cursor> cursor = engine.seek(Family::kData, {}, {});
   for (; cursor->valid(); cursor->next()) {
@@ -155,10 +157,13 @@ std::optional<Violation> check_leaves(const LeafTable& leaves, const RingDescrip
     leaf.keys += bytes > 0 ? 1 : 0;
     leaf.bytes += bytes;
     recomputed.set(id, leaf);
+    markers.on_change(id, cursor->key(), {}, head_of(*record, {}, bytes));
   }
   if (!cursor->status().ok()) return std::nullopt;  // a damaged file that nobody has come across yet
   static const LeafPage kEmpty{};
   for (Partition partition = 0; partition < leaves.partitions(); ++partition) {
+    if (store.markers().of_partition(partition) != markers.of_partition(partition))
+      return Violation{"leaves", cat("partition ", partition, " has a wrong count of markers")};
     const LeafPage* kept = leaves.page(partition);
     const LeafPage* found = recomputed.page(partition);
     if (kept == found) continue;  // neither was ever touched

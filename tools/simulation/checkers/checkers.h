@@ -23,8 +23,8 @@ std::optional<Violation> check_history(const History& history, const RingFacts& 
 // no wrong answer, and no history shows it. Of a node that has lost nothing since the change began.
 std::optional<Violation> check_gainer(const Ring& switched, NodeId node, const Wholeness& wholeness);
 
-// Recomputes every leaf from the data. Only while nothing is being written.
-std::optional<Violation> check_leaves(const LeafTable& leaves, const RingDescription& ring,
+// Recomputes every leaf and its count of markers from the data. Only while nothing is being written.
+std::optional<Violation> check_leaves(const RecordStore& store, const RingDescription& ring,
                                       const MemoryDisk& disk);
 
 }  // namespace ringkv::simulation
