@@ -15,6 +15,7 @@ namespace ringkv {
 
 template <class Kinds>
 struct OneOf : Kinds::Variant {
+  using List = Kinds;
   using Variant = typename Kinds::Variant;
   using Variant::Variant;
   using Variant::operator=;

@@ -9,6 +9,7 @@
 
 #include "base/check.h"
 #include "base/environment/forks.h"
+#include "base/requests/admin_requests.h"
 #include "base/text.h"
 #include "client/api/calls/call_backlog.h"
 #include "client/api/calls/inherited_store.h"

@@ -4,6 +4,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/requests/admin_requests.h"
 #include "base/requests/wait_rules.h"
 #include "base/text.h"
 
@@ -37,7 +38,7 @@ void ClientPool::connect(std::function<void(const Status&)> done) {
 
 void ClientPool::submit(ClientRequest request, Done done) {
   if (is_wait(request)) return waits_.submit(std::move(request), std::move(done));
-  if (auto* routing = std::get_if<ClientRouting>(&request.body)) routing->site = ground_.site;
+  if (auto* routing = get_body_if<ClientRouting>(&request.body)) routing->site = ground_.site;
   const auto* cancel = std::get_if<ClientCancelWait>(&request.body);
   if (cancel == nullptr) return requests_.submit(std::move(request), std::move(done));
   waits_.cancel(cancel->number);
@@ -226,7 +227,7 @@ void ClientPool::fetch_routes(ClientLink* link) {
 // site in its answer.
 Status ClientPool::resolve_site(const ClientReply& reply) {
   if (!reply.status.ok()) return reply.status;
-  const auto* table = std::get_if<RoutingTable>(&reply.body);
+  const auto* table = get_body_if<RoutingTable>(&reply.body);
   if (table == nullptr) return corruption("the node's reply does not match the type of the request");
   if (table->site == kNoSite && ground_.options.site != kFirstSiteName) {
     return invalid_argument(cat("there is no site ", display_key(ground_.options.site),
@@ -257,7 +258,7 @@ void ClientPool::on_routes(const ClientReply& reply) {
   }
   fetched_ = true;
   const uint64_t before = routes() ? routes()->epoch() : 0;
-  if (const auto* table = std::get_if<RoutingTable>(&reply.body)) adopt(*table);
+  if (const auto* table = get_body_if<RoutingTable>(&reply.body)) adopt(*table);
   const bool changed = routes() && routes()->epoch() != before;
   if (!changed) fetch_not_before_ = clock_.now() + kFetchPauseMin;
   refresh_pause_ = changed ? kRefreshPauseFirst : std::min(refresh_pause_ * 2, kRefreshPauseMax);

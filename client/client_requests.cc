@@ -4,6 +4,8 @@
 
 #include "base/check.h"
 #include "base/limits.h"
+#include "base/requests/admin_requests.h"
+#include "base/requests/security_requests.h"
 #include "base/text.h"
 #include "client/api/calls/client_wording.h"
 #include "client/client_sending.h"

@@ -5,6 +5,7 @@
 #include <unordered_map>
 #include <utility>
 
+#include "base/requests/admin_requests.h"
 #include "util/address.h"
 
 namespace ringkv {

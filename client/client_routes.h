@@ -14,7 +14,7 @@
 #include <vector>
 
 #include "base/environment/transport.h"
-#include "base/requests/admin_requests.h"
+#include "base/requests/admin_kinds.h"
 #include "base/requests/data_requests.h"
 #include "replication/ring/ring.h"
 

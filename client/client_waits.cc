@@ -180,7 +180,7 @@ Status ClientWaits::on_frame(ClientLink& link, const Frame& frame) {
 void ClientWaits::settle(Number number, ClientReply&& reply) {
   Wait& wait = waits_.at(number);
   // An older release takes the request for one about its routing table.
-  if (std::holds_alternative<RoutingTable>(reply.body)) {
+  if (holds_body<RoutingTable>(reply.body)) {
     return finish(number, {.status = forbidden(cat(subject_of(wait.request), "the node at ",
                                                    wait.link->node().address(),
                                                    " runs a release before 0.3.0, which can't wait for "

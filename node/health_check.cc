@@ -35,7 +35,7 @@ void HealthCheck::run(Time deadline, std::function<void(ClusterStatus)> done) {
   for (const Member& member : members) {
     // The doors answer every call before this boot's parts are destroyed.
     auto on_reply = [check, count_down, node = member.node](const ClientReply& reply) {
-      if (const auto* report = std::get_if<TransferReport>(&reply.body)) check->reports[node] = *report;
+      if (const auto* report = get_body_if<TransferReport>(&reply.body)) check->reports[node] = *report;
       count_down();
     };
     const ClientRequest request{ClientTransfers{member.name}, patience};

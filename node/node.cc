@@ -482,7 +482,7 @@ void Node::submit_numbered(const Caller& caller, ClientRequest request, const Re
 
 // A refusal names no boot, because nobody has checked whether an earlier try of the request was written.
 void Node::admit(const Caller& caller, ClientRequest&& request, const Requester& requester) {
-  if (std::holds_alternative<ClientStatistics>(request.body)) count_local_reads();
+  if (holds_body<ClientStatistics>(request.body)) count_local_reads();
   Status status = security_.access().admit(caller, request);
   const Requester asker =
       status.ok() ? security_.audited(ports_.doors(), boot(), caller, request, requester) : requester;

@@ -5,7 +5,9 @@
 #include <utility>
 
 #include "base/plants.h"
+#include "base/requests/admin_requests.h"
 #include "base/requests/request_kinds.h"
+#include "base/requests/security_requests.h"
 #include "base/text.h"
 #include "replication/coordinator/stamp_draft.h"
 
@@ -69,11 +71,10 @@ void NodeRequests::route(const Requester& requester, ClientRequest&& request) {
     return life_.on_request(life_.arrival(requester, deadline), std::move(*put));
   // AdminService forwards a fault itself, after checking that this node takes faults at all. It never
   // forwards a client's request about security.
-  const bool stays = std::holds_alternative<ClientFault>(request.body) ||
-                     std::holds_alternative<ClientSecurity>(request.body);
+  const bool stays = holds_body<ClientFault>(request.body) || holds_body<ClientSecurity>(request.body);
   const std::string* target = stays ? nullptr : target_of(request);
   if (target != nullptr && *target != name_) return hand_over(requester, std::move(request), deadline);
-  std::visit(
+  visit_body(
       [&]<class Request>(Request& body) {
         if constexpr (kTraitsOf<Request>.served_by == ServedBy::kWatches) {
           waits_.serve(requester, request);

@@ -15,17 +15,6 @@
 
 namespace ringkv {
 
-struct ClientLocalGet {
-  std::string node;
-  std::string bucket;
-  std::string key;
-};
-
-struct ClientExplain {
-  std::string bucket;
-  std::string key;
-};
-
 struct ClientStatus {
   bool check_health = false;  // see Admin::checked_status()
 };

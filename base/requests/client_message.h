@@ -5,31 +5,28 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <type_traits>
+#include <utility>
 #include <variant>
 #include <vector>
 
+#include "base/check.h"
 #include "base/ids.h"
 #include "base/one_of.h"
-#include "base/requests/admin_requests.h"
+#include "base/requests/admin_kinds.h"
 #include "base/requests/data_requests.h"
 #include "base/requests/requester.h"
-#include "base/requests/security_requests.h"
 #include "base/requests/wait_requests.h"
+#include "base/ring/token.h"
 #include "base/time.h"
-#include "ringkv/admin_reports.h"
 #include "ringkv/status.h"
 
 namespace ringkv {
 
 struct ClientRequestKinds {
+  using Admin = AdminRequest;
   using Variant =
-      std::variant<ClientPut, ClientGet, ClientScan, ClientLocalGet, ClientExplain, ClientStatus, ClientRing,
-                   ClientStatistics, ClientBuckets, ClientCreateBucket, ClientChangeBucket, ClientRouting,
-                   ClientFault, ClientHints, ClientLag, ClientRepair, ClientPurge, ClientScrub,
-                   ClientPartitionSizes, ClientPlanShow, ClientPlan, ClientCommitPlan, ClientCancelPlan,
-                   ClientTransfers, ClientThrottle, ClientForceRing, ClientDropBucket, ClientCompact,
-                   ClientHistory, ClientSecurity, ClientSurvey, ClientHotKeys, ClientWatch, ClientWaitingScan,
-                   ClientCancelWait, ClientRenameSite>;
+      std::variant<ClientPut, ClientGet, ClientScan, ClientWatch, ClientWaitingScan, ClientCancelWait, Admin>;
 };
 extern template struct OneOf<ClientRequestKinds>;
 
@@ -44,12 +41,9 @@ struct ClientRequest {
 };
 
 struct ClientReplyKinds {
-  using Variant =
-      std::variant<std::monostate, PutReceipt, GetResult, ExistsAnswer, ScanPage, LocalRecord, Explanation,
-                   ClusterStatus, RingInfo, Statistics, std::vector<BucketInfo>, RoutingTable,
-                   std::vector<HintInfo>, std::vector<LagInfo>, RepairReport, PurgeReport, ScrubReport,
-                   std::vector<PartitionSize>, PlanOutline, TransferReport, ForceReport, CompactReport,
-                   HistoryReport, SecurityReport, EncodedExport, Survey, HotKeyReport, WatchResult>;
+  using Admin = AdminReply;
+  using Variant = std::variant<std::monostate, PutReceipt, GetResult, ExistsAnswer, ScanPage, EncodedExport,
+                               WatchResult, Admin>;
 };
 extern template struct OneOf<ClientReplyKinds>;
 
@@ -64,5 +58,64 @@ struct ClientReply {
   std::string seen;
   std::string outcome = {};  // of an update: an encoded UpdateOutcome (base/requests/update_codec.h)
 };
+
+// ---- These work like std::get_if and its relatives, but also find the administrative kinds of a body.
+
+template <class Body>
+using AdminKindsOf = typename std::remove_cvref_t<Body>::List::Admin;
+
+template <class Kind, class Body>
+auto* get_body_if(Body* body) {
+  using Box = AdminKindsOf<Body>;
+  if constexpr (Box::template kTakes<Kind>) {
+    auto* box = std::get_if<Box>(body);
+    return box == nullptr ? nullptr : Box::template get_if<Kind>(*box);
+  } else {
+    return std::get_if<Kind>(body);
+  }
+}
+
+// A temporary body gives its value away.
+template <class Kind, class Body>
+decltype(auto) get_body(Body&& body) {
+  auto* found = get_body_if<Kind>(&body);
+  CHECK(found != nullptr);
+  if constexpr (std::is_lvalue_reference_v<Body>) {
+    return *found;
+  } else {
+    return Kind(std::move(*found));
+  }
+}
+
+// It is for the administrative kinds only, and doesn't need their definitions.
+template <class Kind, class Body>
+bool holds_body(const Body& body) {
+  static_assert(AdminKindsOf<Body>::template kTakes<Kind>);
+  const auto* box = std::get_if<AdminKindsOf<Body>>(&body);
+  return box != nullptr && box->template holds<Kind>();
+}
+
+template <class Visitor, class Body>
+auto visit_body(Visitor visitor, Body& body) {
+  return std::visit(
+      [&visitor]<class Kind>(Kind& kind) {
+        if constexpr (std::is_same_v<std::remove_const_t<Kind>, AdminKindsOf<Body>>) {
+          return Kind::visit(visitor, kind);
+        } else {
+          return visitor(kind);
+        }
+      },
+      body);
+}
+
+// Each kind has a number of its own below kBodyKinds.
+template <class Body>
+size_t body_index(const Body& body) {
+  const auto* box = std::get_if<AdminKindsOf<Body>>(&body);
+  return body.index() + (box == nullptr ? 0 : box->index());
+}
+template <class Body>
+inline constexpr size_t kBodyKinds =
+    std::variant_size_v<typename Body::Variant> - 1 + AdminKindsOf<Body>::kKinds;
 
 }  // namespace ringkv

@@ -103,6 +103,18 @@ struct EncodedExport {
   std::string bytes;  // base/requests/whole_key_codec.h
 };
 
+// These two inspect the copies of a key. Their answers are reports.
+struct ClientLocalGet {
+  std::string node;
+  std::string bucket;
+  std::string key;
+};
+
+struct ClientExplain {
+  std::string bucket;
+  std::string key;
+};
+
 struct ExistsAnswer {
   bool found = false;
 };

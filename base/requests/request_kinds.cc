@@ -3,6 +3,8 @@
 #include <type_traits>
 #include <variant>
 
+#include "base/requests/admin_requests.h"
+#include "base/requests/security_requests.h"
 #include "base/security/missing_role.h"
 
 namespace ringkv {
@@ -49,7 +51,7 @@ RequestTraits security_traits(SecurityAction action) {
 
 // Returns nullptr unless the request reads or writes keys.
 const std::string* bucket_of_keys(const ClientRequest& request) {
-  return std::visit(
+  return visit_body(
       []<class Request>(const Request& body) -> const std::string* {
         // A request for hot keys names several buckets, or none.
         if constexpr (std::is_same_v<Request, ClientWaitingScan>) {
@@ -68,19 +70,19 @@ const std::string* bucket_of_keys(const ClientRequest& request) {
 }  // namespace
 
 RequestTraits traits_of(const ClientRequest& request) {
-  if (const auto* security = std::get_if<ClientSecurity>(&request.body))
+  if (const auto* security = get_body_if<ClientSecurity>(&request.body))
     return security_traits(security->action);
   RequestTraits traits =
-      std::visit([]<class Request>(const Request&) { return kTraitsOf<Request>; }, request.body);
+      visit_body([]<class Request>(const Request&) { return kTraitsOf<Request>; }, request.body);
   if (const auto* put = std::get_if<ClientPut>(&request.body)) traits.name = put->traits().name;
-  if (const auto* survey = std::get_if<ClientSurvey>(&request.body);
+  if (const auto* survey = get_body_if<ClientSurvey>(&request.body);
       survey != nullptr && survey->finished_backup_ms != 0) {
     traits.name = "backup-finished";
     traits.effect = Effect::kRepeatable;
   }
-  if (const auto* force = std::get_if<ClientForceRing>(&request.body); force != nullptr && !force->apply)
+  if (const auto* force = get_body_if<ClientForceRing>(&request.body); force != nullptr && !force->apply)
     traits.effect = Effect::kRead;
-  if (const auto* stats = std::get_if<ClientStatistics>(&request.body);
+  if (const auto* stats = get_body_if<ClientStatistics>(&request.body);
       stats != nullptr && stats->reset_latencies) {
     traits.effect = Effect::kRepeatable;
     traits.role = Role::kAdmin;
@@ -89,7 +91,7 @@ RequestTraits traits_of(const ClientRequest& request) {
 }
 
 const std::string* target_of(const ClientRequest& request) {
-  return std::visit(
+  return visit_body(
       []<class Request>(const Request& body) -> const std::string* {
         if constexpr (kTraitsOf<Request>.forwarding != Forwarding::kToNamedNode) {
           return nullptr;
@@ -105,7 +107,7 @@ const std::string* target_of(const ClientRequest& request) {
 Status check_permitted(const Principal& principal, const ClientRequest& request) {
   if (principal.has(Role::kAdmin)) return {};
   const RequestTraits traits = traits_of(request);
-  if (const auto* survey = std::get_if<ClientSurvey>(&request.body);
+  if (const auto* survey = get_body_if<ClientSurvey>(&request.body);
       survey != nullptr && (survey->all_buckets || survey->finished_backup_ms != 0)) {
     // No bucket can have this name, so only a role for all buckets matches it.
     return principal.has(Role::kRead, "*")
@@ -113,7 +115,7 @@ Status check_permitted(const Principal& principal, const ClientRequest& request)
                : forbidden(cat("a backup of all buckets needs the role read:*, which ",
                                display_key(principal.name), " doesn't have"));
   }
-  if (const auto* hot = std::get_if<ClientHotKeys>(&request.body)) {
+  if (const auto* hot = get_body_if<ClientHotKeys>(&request.body)) {
     for (const std::string& bucket : hot->buckets) {
       if (!principal.has(Role::kRead, bucket))
         return missing_role(traits.name, principal, Role::kRead, bucket);

@@ -5,6 +5,7 @@
 
 #include "base/environment/listeners.h"
 #include "base/plants.h"
+#include "base/requests/admin_requests.h"
 #include "base/requests/request_kinds.h"
 #include "base/security/redaction.h"
 #include "base/text.h"
@@ -19,7 +20,7 @@ bool is_about_keys(const RequestTraits& traits) {
 
 // The id of a join token is drawn when it is made, so only the reply has it.
 std::string created_join_token_id(const ClientReply& reply) {
-  const auto* report = std::get_if<SecurityReport>(&reply.body);
+  const auto* report = get_body_if<SecurityReport>(&reply.body);
   return report == nullptr || report->join_tokens.empty() ? "" : hex(report->join_tokens.front().id);
 }
 
@@ -35,7 +36,7 @@ void narrow_to_readable_buckets(const Principal& principal, ClientHotKeys& hot) 
 }  // namespace
 
 bool asks_for(const ClientRequest& request, SecurityAction action) {
-  const auto* security = std::get_if<ClientSecurity>(&request.body);
+  const auto* security = get_body_if<ClientSecurity>(&request.body);
   return security != nullptr && security->action == action;
 }
 
@@ -56,7 +57,7 @@ Status AccessControl::admit(const Caller& caller, ClientRequest& request) {
   }
   if (auto* put = std::get_if<ClientPut>(&request.body))
     put->token = planted(Plant::kShareOperationIds) ? 0 : caller.principal.token;
-  if (auto* hot = std::get_if<ClientHotKeys>(&request.body))
+  if (auto* hot = get_body_if<ClientHotKeys>(&request.body))
     narrow_to_readable_buckets(caller.principal, *hot);
   if (caller.anonymous) open_use_.count(caller.encrypted, is_about_keys(traits_of(request)), clock_.now());
   return {};

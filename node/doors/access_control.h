@@ -8,6 +8,7 @@
 #include <string>
 
 #include "base/requests/client_message.h"
+#include "base/requests/security_requests.h"
 #include "base/ring/ring_description.h"
 #include "base/security/audit_event.h"
 #include "base/security/principal.h"

@@ -6,7 +6,9 @@
 #include <variant>
 #include <vector>
 
+#include "base/requests/admin_requests.h"
 #include "base/requests/request_kinds.h"
+#include "base/requests/security_requests.h"
 #include "base/ring/plan_step.h"
 #include "base/text.h"
 
@@ -130,9 +132,9 @@ bool begins_dump(const ClientRequest& request) {
 }
 
 AuditSubject audit_subject(const ClientRequest& request, bool with_keys) {
-  AuditSubject subject = std::visit([](const auto& body) { return subject_for(body); }, request.body);
+  AuditSubject subject = visit_body([](const auto& body) { return subject_for(body); }, request.body);
   subject.action = audit_action_of(request);
-  const std::string* key = std::visit([](const auto& body) { return key_or_prefix_of(body); }, request.body);
+  const std::string* key = visit_body([](const auto& body) { return key_or_prefix_of(body); }, request.body);
   if (with_keys && key != nullptr && !key->empty()) subject.target += "/" + *key;
   return subject;
 }

@@ -4,6 +4,7 @@
 #include <variant>
 
 #include "base/environment/listeners.h"
+#include "base/requests/admin_requests.h"
 
 namespace ringkv {
 namespace {

@@ -17,6 +17,8 @@
 
 namespace ringkv {
 
+struct HistorySample;
+
 class RequestCounts {
  public:
   explicit RequestCounts(const Clock& clock) : clock_(clock) {}

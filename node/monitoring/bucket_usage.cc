@@ -42,7 +42,7 @@ std::vector<Partition> complete_own_partitions(const Life& life, NodeId self) {
 class UsageSum {
  public:
   void add(const std::string& member, ClientReply reply) {
-    auto* statistics = std::get_if<Statistics>(&reply.body);
+    auto* statistics = get_body_if<Statistics>(&reply.body);
     if (statistics == nullptr) return unreachable_.push_back(member);
     if (!has_usage(*statistics)) return without_usage_.push_back(member);
     if (statistics->at(kCensusTaken) == 0) counting_.push_back(member);

@@ -47,7 +47,7 @@ std::string history_json(const std::vector<std::string>& members, std::vector<Cl
   std::vector<std::string> unreachable;
   std::vector<std::string> without_history;  // they run a release that answers with another report
   for (size_t i = 0; i < members.size(); ++i) {
-    if (auto* report = std::get_if<HistoryReport>(&replies[i].body)) {
+    if (auto* report = get_body_if<HistoryReport>(&replies[i].body)) {
       reports.push_back(std::move(*report));
       reporters.push_back(members[i]);
     } else {
@@ -170,7 +170,7 @@ void serve_node_report(const HttpCallPtr& call, const Clock& clock, const std::s
                           asked_at = clock.wall_now()](const ClientReply& reply) {
             if (call->failed(reply.status)) return;
             // A release without a history answers with another report.
-            const auto* history = std::get_if<HistoryReport>(&reply.body);
+            const auto* history = get_body_if<HistoryReport>(&reply.body);
             call->respond(
                 {.body = node_json({{"name", call->tail}, {"served_by", own_name}}, members, statistics,
                                    history == nullptr ? HistoryReport() : *history, asked_at)});

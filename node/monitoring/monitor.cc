@@ -24,7 +24,7 @@ void gather_quorum(const HttpCallPtr& call, const std::vector<std::string>& /*me
                    SharedResponse::Respond respond) {
   call->submit({ClientStatus{.check_health = true}, kMemberPatience},
                [respond = std::move(respond)](const ClientReply& reply) {
-                 const auto* status = std::get_if<ClusterStatus>(&reply.body);
+                 const auto* status = get_body_if<ClusterStatus>(&reply.body);
                  if (status == nullptr || !status->health)
                    return respond(readiness_response({reply.status.message()}));
                  respond(readiness_response(status->health->reasons));

@@ -15,7 +15,7 @@ void MemberQuestions::ask(const Member& other, SecurityAction action, Duration p
   }
   auto on_reply = [alive = std::weak_ptr<bool>(alive_), done = std::move(done)](const ClientReply& reply) {
     if (alive.expired()) return;
-    if (const auto* report = std::get_if<SecurityReport>(&reply.body)) return done(*report);
+    if (const auto* report = get_body_if<SecurityReport>(&reply.body)) return done(*report);
     done(reply.status.ok() ? corruption("its answer lacks the report") : reply.status);
   };
   const Time now = clock_.now();

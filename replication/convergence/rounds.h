@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include "base/requests/admin_requests.h"
 #include "replication/convergence/convergence_environment.h"
 #include "replication/convergence/pull.h"
 

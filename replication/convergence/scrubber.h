@@ -23,6 +23,7 @@
 #include <string>
 #include <vector>
 
+#include "base/requests/admin_requests.h"
 #include "replication/convergence/convergence_environment.h"
 
 namespace ringkv {

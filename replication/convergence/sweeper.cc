@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/plants.h"
+#include "base/requests/admin_requests.h"
 #include "base/ring/stored_bucket.h"
 #include "base/text.h"
 #include "storage/record/storage_key.h"

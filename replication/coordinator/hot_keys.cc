@@ -1,4 +1,5 @@
 #include "replication/coordinator/hot_keys.h"
+#include "base/requests/admin_requests.h"
 
 #include <algorithm>
 #include <unordered_map>

@@ -10,7 +10,7 @@
 #include <string>
 #include <string_view>
 
-#include "base/requests/admin_requests.h"
+#include "base/requests/admin_kinds.h"
 #include "base/statistics/frequent_keys.h"
 #include "base/time.h"
 #include "replication/protocol/ring_view.h"

@@ -127,7 +127,7 @@ class RoundsBench {
       if (passed < std::chrono::milliseconds(1)) std::this_thread::sleep_for(std::chrono::milliseconds(1));
     }
     const double seconds = seconds_since(start);
-    const auto& report = std::get<RepairReport>(cluster.answers[request].body);
+    const auto& report = get_body<RepairReport>(cluster.answers[request].body);
     std::printf("%-26s %8.1f ms  %8.1f ms CPU  %6zu letters %10zu bytes  %8llu keys  %7.1f MB/s%s\n", what,
                 seconds * 1e3, (cpu_seconds() - cpu_before) * 1e3, scale_.letters, scale_.bytes,
                 static_cast<unsigned long long>(report.keys_sent),

@@ -130,7 +130,7 @@ class Chaos : public ClientRingTranscript {
   void take(size_t index, const Sent& request) {
     const Boot boot = boot_now(index);
     ClientReply reply{{}, {}, epoch, boot, ""};
-    if (std::holds_alternative<ClientRouting>(request.request.body)) reply.body = table();
+    if (holds_body<ClientRouting>(request.request.body)) reply.body = table();
     if (const auto* get = std::get_if<ClientGet>(&request.request.body))
       reply.body = GetResult{{get->key}, {}, epoch, false};
     if (const auto* put = std::get_if<ClientPut>(&request.request.body)) {

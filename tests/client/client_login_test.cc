@@ -1,6 +1,7 @@
 // How a client logs in, and what it does when it is refused.
 #include "client/client_login.h"
 
+#include "base/requests/security_requests.h"
 #include "tests/client/support/client_transcript.h"
 
 namespace ringkv {
@@ -135,7 +136,7 @@ TEST_F(ClientLoginTranscript, AQuietNodeIsAskedSomethingThatEveryTokenMayAsk) {
   pass(milliseconds(300));
 
   const Sent probe = sent_one();
-  EXPECT_EQ(std::get<ClientSecurity>(probe.request.body).action, SecurityAction::kWhoAmI);
+  EXPECT_EQ(get_body<ClientSecurity>(probe.request.body).action, SecurityAction::kWhoAmI);
 }
 
 TEST(ClientLogin, RefusesOptionsThatContradictEachOther) {

@@ -38,7 +38,7 @@ TEST_F(ClientRingTranscript, ARingThatCannotBeHadDoesNotKeepTheClientFromServing
     EXPECT_EQ(get.epoch, 0U);
     answer(get.number, {}, GetResult{});
     pass(milliseconds(1010));
-    EXPECT_TRUE(std::holds_alternative<ClientRouting>(sent_one().request.body)) << "asked again";
+    EXPECT_TRUE(holds_body<ClientRouting>(sent_one().request.body)) << "asked again";
   }
 }
 
@@ -124,7 +124,7 @@ TEST_F(ClientRingTranscript, QuestionsForTheRingKeepAPause) {
   for (int i = 0; i < 100; ++i) {
     submit_get(key_of(2));
     for (const Sent& request : sent_to(2)) {
-      const bool routing = std::holds_alternative<ClientRouting>(request.request.body);
+      const bool routing = holds_body<ClientRouting>(request.request.body);
       asked += routing ? 1 : 0;
       answer_from(2, request.number, {},
                   routing ? ClientReply::Body(table()) : ClientReply::Body(GetResult{}));
@@ -162,7 +162,7 @@ TEST_F(ClientRingTranscript, ARequestThatStaysStaleEndsByItsDeadline) {
   for (int i = 0; i < 510 && !replies[put].has_value(); ++i) {
     for (const uint64_t node : {1, 2}) {
       for (const Sent& request : sent_to(node)) {
-        const bool routing = std::holds_alternative<ClientRouting>(request.request.body);
+        const bool routing = holds_body<ClientRouting>(request.request.body);
         asked += routing ? 0 : 1;
         answer_from(node, request.number,
                     routing ? Status() : Status(StatusCode::kStaleEpoch, "epoch 5 is over"),
@@ -211,7 +211,7 @@ TEST_F(ClientRingTranscript, ANodeThatMovedIsFoundAtItsNewAddress) {
     }
     for (const uint64_t node : {1, 3}) {
       for (const Sent& request : sent_to(node)) {
-        const bool routing = std::holds_alternative<ClientRouting>(request.request.body);
+        const bool routing = holds_body<ClientRouting>(request.request.body);
         answer_from(node, request.number, {},
                     routing ? ClientReply::Body(table()) : ClientReply::Body(GetResult{}));
       }

@@ -1,4 +1,5 @@
 // What a client repeats, and what it must not: lost connections, refusals, operations given by the caller.
+#include "base/requests/admin_requests.h"
 #include "tests/client/support/client_transcript.h"
 
 namespace ringkv {

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "base/environment/random.h"
+#include "base/requests/admin_requests.h"
 
 namespace ringkv {
 namespace {

@@ -38,7 +38,7 @@ class ClientSites : public ClientRingTranscript {
     connect({.nodes = {"n9:1"}, .route = route, .site = "us"});
     greet(9);
     const Sent asked = sent_one_to(9);
-    EXPECT_EQ(std::get<ClientRouting>(asked.request.body).site_name, "us");
+    EXPECT_EQ(get_body<ClientRouting>(asked.request.body).site_name, "us");
     EXPECT_FALSE(connected.has_value());
     answer_from(9, asked.number, {}, table_of_us());
     EXPECT_EQ(connected, Status());
@@ -145,7 +145,7 @@ TEST_F(ClientSites, LaterRoutesAreAskedForByNumber) {
   ++epoch;
   answer_from(9, sent_one_to(9).number, {}, ClusterStatus{});
 
-  const auto routing = std::get<ClientRouting>(sent_one_to(9).request.body);
+  const auto routing = get_body<ClientRouting>(sent_one_to(9).request.body);
   EXPECT_EQ(routing.site, kUs);
   EXPECT_EQ(routing.site_name, "");
 }
@@ -153,7 +153,7 @@ TEST_F(ClientSites, LaterRoutesAreAskedForByNumber) {
 TEST_F(ClientSites, TheOutlineOfTheRingIsThatOfTheClientsSite) {
   connect_from_afar(/*route=*/false);
   submit(ClientRouting{});
-  EXPECT_EQ(std::get<ClientRouting>(sent_one_to(9).request.body).site, kUs);
+  EXPECT_EQ(get_body<ClientRouting>(sent_one_to(9).request.body).site, kUs);
 }
 
 TEST_F(ClientSites, AnUnknownNameFailsTheConnection) {

@@ -10,6 +10,7 @@
 
 #include "base/environment/listeners.h"
 #include "base/limits.h"
+#include "base/requests/admin_requests.h"
 #include "base/ring/ring_description.h"
 #include "runtime/asio_runtime.h"
 #include "tests/runtime/support/loop_fixture.h"
@@ -77,7 +78,7 @@ class MapNode final : public TransportHandler {
       GetResult result;
       if (values_.contains(get->key)) result.values.push_back(values_[get->key]);
       reply.body = result;
-    } else if (table_ && std::holds_alternative<ClientRouting>(request->body)) {
+    } else if (table_ && holds_body<ClientRouting>(request->body)) {
       reply.body = *table_;
     }
     codec_.encode(reply, frame.request, out);

@@ -17,6 +17,7 @@
 
 #include "base/check.h"
 #include "base/environment/listeners.h"
+#include "base/requests/admin_requests.h"
 #include "node/doors/http/http_door.h"
 #include "tests/base/support/fake_transport.h"
 
@@ -141,16 +142,14 @@ class ScriptedService final : public RequestService {
     }
     if (const auto* scan = std::get_if<ClientScan>(&asked))
       return ScanPage{.entries = {{.key = scan->prefix, .values = {kHostileText}}}, .after = scan->after};
-    if (std::holds_alternative<ClientRing>(asked))
-      return RingInfo{.members = {{.name = "n1"}, {.name = "n2"}}};
-    if (std::holds_alternative<ClientStatus>(asked)) return ClusterStatus{};
-    if (std::holds_alternative<ClientPlanShow>(asked)) return PlanOutline{};
-    if (std::holds_alternative<ClientBuckets>(asked)) return std::vector<BucketInfo>{};
-    if (std::holds_alternative<ClientHints>(asked)) return std::vector<HintInfo>{};
-    if (std::holds_alternative<ClientLag>(asked)) return std::vector<LagInfo>{};
-    if (std::holds_alternative<ClientExplain>(asked)) return Explanation{};
-    if (std::holds_alternative<ClientLocalGet>(asked))
-      return LocalRecord{.versions = {{.value = kHostileText}}};
+    if (holds_body<ClientRing>(asked)) return RingInfo{.members = {{.name = "n1"}, {.name = "n2"}}};
+    if (holds_body<ClientStatus>(asked)) return ClusterStatus{};
+    if (holds_body<ClientPlanShow>(asked)) return PlanOutline{};
+    if (holds_body<ClientBuckets>(asked)) return std::vector<BucketInfo>{};
+    if (holds_body<ClientHints>(asked)) return std::vector<HintInfo>{};
+    if (holds_body<ClientLag>(asked)) return std::vector<LagInfo>{};
+    if (holds_body<ClientExplain>(asked)) return Explanation{};
+    if (holds_body<ClientLocalGet>(asked)) return LocalRecord{.versions = {{.value = kHostileText}}};
     return std::monostate{};
   }
 

@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "base/requests/admin_requests.h"
 #include "ringkv/text.h"
 #include "tools/simulation/checkers/key_checker.h"
 #include "tools/simulation/checkers/register_checker.h"

@@ -45,7 +45,7 @@ class DamagedNode : public testing::Test {
   Status get(const std::string& key) { return fixture_.ask(ClientGet{.key = key}).status; }
   Status scan() { return fixture_.ask(ClientScan{.limit = 10}).status; }
   double figure(const std::string& name) {
-    return std::get<Statistics>(fixture_.ask(ClientStatistics{}).body).at(name);
+    return get_body<Statistics>(fixture_.ask(ClientStatistics{}).body).at(name);
   }
 
   NodeFixture fixture_;

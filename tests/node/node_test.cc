@@ -145,7 +145,7 @@ TEST(Node, TwoChangesOfTheRingAtOnceComeOneAfterTheOther) {
   EXPECT_TRUE((*second)->status.ok());
   EXPECT_EQ(fixture.node->epoch(), 3U);
   const ClientReply buckets = fixture.ask(ClientBuckets());
-  EXPECT_EQ(std::get<std::vector<BucketInfo>>(buckets.body).size(), 3U);
+  EXPECT_EQ(get_body<std::vector<BucketInfo>>(buckets.body).size(), 3U);
 }
 
 TEST(Node, StoppingFinishesWhatWasAcceptedAndRefusesWhatComes) {
@@ -257,10 +257,10 @@ TEST(Node, StatusCountsKeysAndStatisticsRequests) {
   NodeFixture fixture;
   for (int i = 0; i < 5; ++i) ASSERT_TRUE(fixture.put("k" + std::to_string(i), "v").ok());
   const ClientReply status = fixture.ask(ClientStatus());
-  EXPECT_EQ(std::get<ClusterStatus>(status.body).members[0].keys, 5U);
-  EXPECT_EQ(std::get<ClusterStatus>(status.body).members[0].share, 1.0);
+  EXPECT_EQ(get_body<ClusterStatus>(status.body).members[0].keys, 5U);
+  EXPECT_EQ(get_body<ClusterStatus>(status.body).members[0].share, 1.0);
   const ClientReply statistics = fixture.ask(ClientStatistics());
-  EXPECT_EQ(std::get<Statistics>(statistics.body).at("put.count"), 5);
+  EXPECT_EQ(get_body<Statistics>(statistics.body).at("put.count"), 5);
   EXPECT_EQ(fixture.ask(ClientStatistics{.node = "n9"}).status.code(), StatusCode::kInvalidArgument);
 }
 

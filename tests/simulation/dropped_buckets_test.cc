@@ -76,7 +76,7 @@ class DroppedBuckets : public testing::Test {
   const Life& life(uint32_t number) { return *ring_.node(number).life(); }
   uint64_t records(uint32_t number) { return life(number).store().leaves().keys(); }
   double figure(uint32_t number, const std::string& name) {
-    return std::get<Statistics>(ask(number, ClientStatistics{}).body).at(name);
+    return get_body<Statistics>(ask(number, ClientStatistics{}).body).at(name);
   }
 
   // Waits for hints and erasures, and lets every node pull from the others. Then each must hold exactly the
@@ -86,7 +86,7 @@ class DroppedBuckets : public testing::Test {
     for (const uint32_t number : {1, 2, 3}) {
       const ClientReply repaired = ask(number, ClientRepair{});
       ASSERT_EQ(repaired.status, Status());
-      EXPECT_FALSE(std::get<RepairReport>(repaired.body).partial);
+      EXPECT_FALSE(get_body<RepairReport>(repaired.body).partial);
     }
     for (const uint32_t number : {1, 2, 3}) {
       SCOPED_TRACE(cat("n", number));
@@ -96,7 +96,7 @@ class DroppedBuckets : public testing::Test {
       EXPECT_EQ(life(number).hints().total().hints, 0U);
       const ClientReply scrubbed = ask(number, ClientScrub{});
       ASSERT_EQ(scrubbed.status, Status());
-      EXPECT_EQ(std::get<ScrubReport>(scrubbed.body).wrong_leaves, 0U);
+      EXPECT_EQ(get_body<ScrubReport>(scrubbed.body).wrong_leaves, 0U);
     }
   }
 
@@ -222,7 +222,7 @@ TEST_F(DroppedBuckets, AWrongNameLeavesTheRingReadableForOlderReleases) {
 TEST_F(DroppedBuckets, AreHiddenFromTheRingThatClientsGet) {
   drop_and_create();
   ASSERT_EQ(life(1).ring().encoded()[0], 5);
-  EXPECT_EQ(std::get<RoutingTable>(ask(1, ClientRouting{}).body).description[0], 1);
+  EXPECT_EQ(get_body<RoutingTable>(ask(1, ClientRouting{}).body).description[0], 1);
 }
 
 }  // namespace

@@ -163,7 +163,7 @@ TEST(BootstrapExpect, TheFounderAloneAcknowledgesNothing) {
   SimulatedClient client(ring.world(), ring.network(),
                          {.name = "c1", .nodes = ring.node(founder).client_addresses(), .route = false});
   const auto is_changing = [&] {
-    return std::get<ClusterStatus>(ring.ask(client, ClientStatus()).body).change_under_way;
+    return get_body<ClusterStatus>(ring.ask(client, ClientStatus()).body).change_under_way;
   };
 
   EXPECT_FALSE(ring.takes_put(founder));

@@ -20,7 +20,7 @@ class GetExpiry : public testing::Test {
     const ClientPut put{.key = "k", .change = PutValue{value}, .context = "", .w = 3, .ttl_ms = ttl_ms};
     EXPECT_TRUE(ring_.ask(client_, put).status.ok());
     const ClientReply stored = ring_.ask(client_, ClientLocalGet{.node = "n2", .key = "k"});
-    for (const VersionInfo& version : std::get<LocalRecord>(stored.body).versions) {
+    for (const VersionInfo& version : get_body<LocalRecord>(stored.body).versions) {
       if (version.value == value) return version.expires_at_ms.value_or(0);
     }
     ADD_FAILURE() << "n2 lacks " << value;

@@ -73,7 +73,7 @@ TEST(HotKeys, ASharedReadIsNeverOlderThanItsWaitersStart) {
   ASSERT_TRUE(ring.pass_until([&] { return unanswered == 0; }));
 
   EXPECT_EQ(stale, 0U);
-  EXPECT_GT(std::get<Statistics>(ring.ask(writer, ClientStatistics{}).body).at("get.coalesced"), 100);
+  EXPECT_GT(get_body<Statistics>(ring.ask(writer, ClientStatistics{}).body).at("get.coalesced"), 100);
 }
 
 }  // namespace

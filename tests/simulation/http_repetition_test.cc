@@ -59,7 +59,7 @@ class HttpRepetition : public testing::Test {
     std::set<std::string> dots;
     for (const std::string node : {"n1", "n2", "n3"}) {
       const ClientReply stored = ring_.ask(client_, ClientLocalGet{.node = node, .key = "k"});
-      for (const VersionInfo& version : std::get<LocalRecord>(stored.body).versions) dots.insert(version.dot);
+      for (const VersionInfo& version : get_body<LocalRecord>(stored.body).versions) dots.insert(version.dot);
     }
     return dots.size();
   }

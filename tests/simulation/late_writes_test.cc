@@ -114,7 +114,7 @@ TEST(LateCopies, AreAppliedByAnOwnerThatWasPaused) {
   ring.pass(std::chrono::seconds(30));
 
   const ClientReply reply = ring.ask(client, ClientLocalGet{"n3", "", "k"});
-  EXPECT_EQ(std::get<LocalRecord>(reply.body).versions.at(0).source, "put");
+  EXPECT_EQ(get_body<LocalRecord>(reply.body).versions.at(0).source, "put");
 }
 
 }  // namespace

@@ -35,7 +35,7 @@ class RequestCounting : public testing::Test {
   uint64_t puts_in_history_of(const std::string& member) {
     const ClientReply reply = ring_.ask(client_, ClientHistory{member});
     uint64_t puts = 0;
-    for (const HistorySample& sample : std::get<HistoryReport>(reply.body).samples) puts += sample.puts;
+    for (const HistorySample& sample : get_body<HistoryReport>(reply.body).samples) puts += sample.puts;
     return puts;
   }
 
@@ -60,7 +60,7 @@ TEST_F(RequestCounting, TheHistoryOfADeadMemberIsRefusedAndItsTimeDownIsShown) {
 
   EXPECT_FALSE(ring_.ask(client_, ClientHistory{"n2"}).status.ok());
   const ClientReply reply = ring_.ask(client_, ClientStatus{});
-  for (const MemberInfo& member : std::get<ClusterStatus>(reply.body).members) {
+  for (const MemberInfo& member : get_body<ClusterStatus>(reply.body).members) {
     EXPECT_EQ(member.down_seconds.has_value(), member.name == "n2") << member.name;
     EXPECT_NEAR(member.down_seconds.value_or(25), 25, 10);
   }

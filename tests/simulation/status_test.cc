@@ -38,7 +38,7 @@ class ThreeNodes : public testing::Test {
     }
     return ring_.ask(*client, request);
   }
-  ClusterStatus status() { return std::get<ClusterStatus>(ask(1, ClientStatus{.check_health = true}).body); }
+  ClusterStatus status() { return get_body<ClusterStatus>(ask(1, ClientStatus{.check_health = true}).body); }
   double lag_of(uint32_t number) { return status().members.at(number - 1).lag_seconds.value_or(-1); }
   void cut(const std::string& one, const std::string& other) {
     ring_.network().cut({one, other});
@@ -59,7 +59,7 @@ using StatusLag = ThreeNodes;
 class CutLinks : public ThreeNodes {
  protected:
   ClusterStatus status_at(uint32_t number) {
-    return std::get<ClusterStatus>(ask(number, ClientStatus{.check_health = true}).body);
+    return get_body<ClusterStatus>(ask(number, ClientStatus{.check_health = true}).body);
   }
   // The text has one "A-B " for each link, with the names of a link in order.
   std::string links_at(uint32_t number) {

@@ -61,7 +61,7 @@ class Updates : public testing::Test {
   }
   std::vector<VersionInfo> stored_at(uint32_t node) {
     const ClientReply reply = ring_.ask_at(node, ClientLocalGet{ring_.node(node).name(), bucket_, "k"});
-    return std::get<LocalRecord>(reply.body).versions;
+    return get_body<LocalRecord>(reply.body).versions;
   }
   size_t shares() {
     size_t count = 0;

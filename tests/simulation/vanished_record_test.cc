@@ -80,7 +80,7 @@ class VanishedRecords : public testing::Test {
       EXPECT_EQ(ring_.node(number).life()->wholeness().incomplete(), 0U);
     }
     const ClientReply scrubbed = ask_until_ok(ClientScrub{});
-    EXPECT_EQ(std::get<ScrubReport>(scrubbed.body).wrong_leaves, 0U) << "n1 has its records back";
+    EXPECT_EQ(get_body<ScrubReport>(scrubbed.body).wrong_leaves, 0U) << "n1 has its records back";
   }
   uint64_t leaf_reads() {
     uint64_t reads = 0;
@@ -102,7 +102,7 @@ TEST_F(VanishedRecords, ComeBackFromTheOtherOwnersAfterAScrub) {
   lose_records();
   const ClientReply scrubbed = ring_.ask(client_, ClientScrub{});
   ASSERT_TRUE(scrubbed.status.ok()) << scrubbed.status.to_string();
-  EXPECT_EQ(std::get<ScrubReport>(scrubbed.body).problems.size(), 1U);
+  EXPECT_EQ(get_body<ScrubReport>(scrubbed.body).problems.size(), 1U);
   expect_all_hold(kKeys);
 }
 

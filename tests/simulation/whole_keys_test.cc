@@ -62,7 +62,7 @@ class ExportsAndImports : public testing::Test {
     return page.keys.empty() ? WholeKey() : page.keys.front().whole;
   }
   std::optional<uint64_t> last_backup_at(uint32_t node) {
-    return std::get<ClusterStatus>(ring_.ask_at(node, ClientStatus{}).body).last_backup_ms;
+    return get_body<ClusterStatus>(ring_.ask_at(node, ClientStatus{}).body).last_backup_ms;
   }
 
   TypedRing ring_;
@@ -77,7 +77,7 @@ TEST_F(ExportsAndImports, KeepSiblingsWithTheirOrderAndTheirExpiry) {
   ASSERT_EQ(import(1, whole), Status());
   EXPECT_EQ(only_key(2), whole);
   ASSERT_EQ(import(3, whole), Status());
-  EXPECT_EQ(std::get<LocalRecord>(ring_.ask_at(3, ClientLocalGet{"n3", bucket_, "k"}).body).versions.size(),
+  EXPECT_EQ(get_body<LocalRecord>(ring_.ask_at(3, ClientLocalGet{"n3", bucket_, "k"}).body).versions.size(),
             whole.siblings.size());
 }
 

@@ -36,7 +36,7 @@ class WrongClocks : public testing::Test, protected SecureRing {
     pass(std::chrono::seconds(10));
   }
   uint64_t last_backup_at(uint32_t number) {
-    return std::get<ClusterStatus>(operate(number, ClientStatus{}).body).last_backup_ms.value_or(0);
+    return get_body<ClusterStatus>(operate(number, ClientStatus{}).body).last_backup_ms.value_or(0);
   }
 };
 

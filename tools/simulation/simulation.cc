@@ -21,7 +21,7 @@ void check_ring_changes(SimulatedRing& ring) {
   }
   for (OperationIndex index = 0; index < ring.history().operations().size(); ++index) {
     const Operation& operation = ring.history().operations()[index];
-    const auto* change = std::get_if<ClientChangeBucket>(&operation.request.body);
+    const auto* change = get_body_if<ClientChangeBucket>(&operation.request.body);
     if (change == nullptr || !chosen.contains(*change->change.ttl_ms)) continue;
     const Status& status = operation.reply.status;
     if (status.code() == StatusCode::kUnknownOutcome) {

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "base/requests/admin_requests.h"
+#include "base/requests/security_requests.h"
 #include "base/text.h"
 #include "wire/append_message.h"
 #include "wire/client/wire.pb.h"
@@ -521,7 +523,7 @@ Status WireCodec::encode(const ClientRequest& request, uint64_t request_number, 
   wire::ClientRequest& message = messages_->request;
   message.Clear();
   message.set_timeout_us(static_cast<uint64_t>(std::max<Duration::rep>(request.timeout.count(), 0)));
-  std::visit([&message](const auto& body) { fill(body, message); }, request.body);
+  visit_body([&message](const auto& body) { fill(body, message); }, request.body);
 
   const auto* put = std::get_if<ClientPut>(&request.body);
   const std::string_view value = put != nullptr ? payload_of(put->change) : std::string_view();

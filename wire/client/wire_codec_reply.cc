@@ -3,6 +3,8 @@
 #include <algorithm>
 
 #include "base/bytes.h"
+#include "base/requests/admin_requests.h"
+#include "base/requests/security_requests.h"
 #include "base/requests/update_codec.h"
 #include "base/text.h"
 #include "wire/append_message.h"
@@ -388,7 +390,7 @@ void WireReplyCodec::encode(const ClientReply& reply, uint64_t request_number, s
     message.mutable_status()->set_message(reply.status.message());
   }
   ValueList values;
-  std::visit(
+  visit_body(
       [&](const auto& body) {
         if constexpr (requires { fill(body, message, values); }) {
           fill(body, message, values);

@@ -60,30 +60,30 @@ Result<Returned> decode_report(std::string_view bytes) {
 }  // namespace
 
 void fill_report(const ClientReply::Body& report, wire::ClientReply& reply) {
-  if (const auto* body = std::get_if<ClusterStatus>(&report))
+  if (const auto* body = get_body_if<ClusterStatus>(&report))
     return reply.set_cluster_status(encode_report(*body));
-  if (const auto* body = std::get_if<RingInfo>(&report)) return reply.set_ring(encode_report(*body));
-  if (const auto* body = std::get_if<std::vector<BucketInfo>>(&report))
+  if (const auto* body = get_body_if<RingInfo>(&report)) return reply.set_ring(encode_report(*body));
+  if (const auto* body = get_body_if<std::vector<BucketInfo>>(&report))
     return reply.set_buckets(encode_report(*body));
-  if (const auto* body = std::get_if<std::vector<HintInfo>>(&report))
+  if (const auto* body = get_body_if<std::vector<HintInfo>>(&report))
     return reply.set_hints(encode_report(*body));
-  if (const auto* body = std::get_if<std::vector<LagInfo>>(&report))
+  if (const auto* body = get_body_if<std::vector<LagInfo>>(&report))
     return reply.set_lags(encode_report(*body));
-  if (const auto* body = std::get_if<RepairReport>(&report)) return reply.set_repair(encode_report(*body));
-  if (const auto* body = std::get_if<PurgeReport>(&report)) return reply.set_purge(encode_report(*body));
-  if (const auto* body = std::get_if<CompactReport>(&report)) return reply.set_compact(encode_report(*body));
-  if (const auto* body = std::get_if<HistoryReport>(&report)) return reply.set_history(encode_report(*body));
-  if (const auto* body = std::get_if<ScrubReport>(&report)) return reply.set_scrub(encode_report(*body));
-  if (const auto* body = std::get_if<std::vector<PartitionSize>>(&report))
+  if (const auto* body = get_body_if<RepairReport>(&report)) return reply.set_repair(encode_report(*body));
+  if (const auto* body = get_body_if<PurgeReport>(&report)) return reply.set_purge(encode_report(*body));
+  if (const auto* body = get_body_if<CompactReport>(&report)) return reply.set_compact(encode_report(*body));
+  if (const auto* body = get_body_if<HistoryReport>(&report)) return reply.set_history(encode_report(*body));
+  if (const auto* body = get_body_if<ScrubReport>(&report)) return reply.set_scrub(encode_report(*body));
+  if (const auto* body = get_body_if<std::vector<PartitionSize>>(&report))
     return reply.set_partition_sizes(encode_report(*body));
-  if (const auto* body = std::get_if<PlanOutline>(&report)) return reply.set_plan(encode_report(*body));
-  if (const auto* body = std::get_if<TransferReport>(&report))
+  if (const auto* body = get_body_if<PlanOutline>(&report)) return reply.set_plan(encode_report(*body));
+  if (const auto* body = get_body_if<TransferReport>(&report))
     return reply.set_transfers(encode_report(*body));
-  if (const auto* body = std::get_if<ForceReport>(&report)) return reply.set_force(encode_report(*body));
-  if (const auto* body = std::get_if<SecurityReport>(&report))
+  if (const auto* body = get_body_if<ForceReport>(&report)) return reply.set_force(encode_report(*body));
+  if (const auto* body = get_body_if<SecurityReport>(&report))
     return reply.set_security(encode_report(*body));
-  if (const auto* body = std::get_if<Survey>(&report)) return reply.set_survey(encode_report(*body));
-  if (const auto* body = std::get_if<HotKeyReport>(&report)) return reply.set_hot_keys(encode_report(*body));
+  if (const auto* body = get_body_if<Survey>(&report)) return reply.set_survey(encode_report(*body));
+  if (const auto* body = get_body_if<HotKeyReport>(&report)) return reply.set_hot_keys(encode_report(*body));
   CHECK(!"this kind of reply has no encoding");
 }
 

@@ -4,6 +4,7 @@
 #include <random>
 
 #include "base/requests/client_message.h"
+#include "base/requests/security_requests.h"
 #include "base/text.h"
 #include "client/api/admin/drop_progress.h"
 #include "client/api/admin/plan_sizes.h"
@@ -208,7 +209,7 @@ Result<PurgeReport> Admin::purge(std::string_view node) {
 // A release without compaction takes the request for a purge (wire/client/wire.proto).
 Result<CompactReport> Admin::compact(std::string_view node) {
   ClientReply reply = ask({ClientCompact{std::string(node)}, {}});
-  if (std::holds_alternative<PurgeReport>(reply.body))
+  if (holds_body<PurgeReport>(reply.body))
     return forbidden("compact needs release 0.2.0 or later on this member, and on the node that was asked");
   return result_from<CompactReport>(std::move(reply));
 }

@@ -1,6 +1,8 @@
 #include "client/api/calls/client_wording.h"
 
+#include "base/requests/admin_requests.h"
 #include "base/requests/request_kinds.h"
+#include "base/requests/security_requests.h"
 #include "base/text.h"
 
 namespace ringkv {
@@ -19,19 +21,18 @@ struct KeyOf {
 };
 
 bool is_of_plan(const ClientRequest& request) {
-  return std::holds_alternative<ClientPlan>(request.body) ||
-         std::holds_alternative<ClientCommitPlan>(request.body) ||
-         std::holds_alternative<ClientCancelPlan>(request.body);
+  return holds_body<ClientPlan>(request.body) || holds_body<ClientCommitPlan>(request.body) ||
+         holds_body<ClientCancelPlan>(request.body);
 }
 
 bool forces_ring(const ClientRequest& request) {
-  const auto* force = std::get_if<ClientForceRing>(&request.body);
+  const auto* force = get_body_if<ClientForceRing>(&request.body);
   return force != nullptr && force->apply;
 }
 
 }  // namespace
 
-const std::string* key_of(const ClientRequest& request) { return std::visit(KeyOf(), request.body); }
+const std::string* key_of(const ClientRequest& request) { return visit_body(KeyOf(), request.body); }
 
 bool is_nameless_change(const ClientRequest& request) { return traits_of(request).effect == Effect::kChange; }
 
@@ -43,11 +44,11 @@ bool is_read(const ClientRequest& request) {
 std::string subject_of(const ClientRequest& request) {
   const std::string* key = key_of(request);
   if (key != nullptr) return cat("key ", display_key(*key), ": ");
-  if (const auto* create = std::get_if<ClientCreateBucket>(&request.body))
+  if (const auto* create = get_body_if<ClientCreateBucket>(&request.body))
     return cat("bucket '", escaped(create->bucket.name), "': ");
-  if (const auto* change = std::get_if<ClientChangeBucket>(&request.body))
+  if (const auto* change = get_body_if<ClientChangeBucket>(&request.body))
     return cat("bucket '", escaped(change->name), "': ");
-  if (const auto* drop = std::get_if<ClientDropBucket>(&request.body))
+  if (const auto* drop = get_body_if<ClientDropBucket>(&request.body))
     return cat("bucket '", escaped(drop->name), "': ");
   return "";
 }
@@ -101,15 +102,15 @@ void name_operation(ClientReply& reply, const OperationId& operation, Boot first
 }
 
 Status unknown_change(const ClientRequest& request, std::string_view why) {
-  if (std::holds_alternative<ClientFault>(request.body))
+  if (holds_body<ClientFault>(request.body))
     return unknown_outcome(cat("the fault may have been set: ", why, "; set it again"));
-  if (std::holds_alternative<ClientSecurity>(request.body)) {
+  if (holds_body<ClientSecurity>(request.body)) {
     return unknown_outcome(cat("the change may have been made: ", why,
                                "; check with `kvctl token list`, `join-token list` or `tls status`"));
   }
   if (forces_ring(request))
     return unknown_outcome(cat("the ring may have been forced: ", why, "; check with `kvctl ring`"));
-  if (std::holds_alternative<ClientRenameSite>(request.body))
+  if (holds_body<ClientRenameSite>(request.body))
     return unknown_outcome(cat("the site may have been renamed: ", why, "; check with `kvctl site list`"));
   if (is_of_plan(request))
     return unknown_outcome(cat("the plan may have been changed: ", why, "; check with `kvctl plan show`"));

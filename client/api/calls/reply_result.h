@@ -18,21 +18,19 @@ namespace ringkv {
 template <class T>
 Result<T> result_from(ClientReply reply) {
   if (!reply.status.ok()) return std::move(reply.status);
-  if (T* body = std::get_if<T>(&reply.body)) return std::move(*body);
+  if (T* body = get_body_if<T>(&reply.body)) return std::move(*body);
   return corruption("the node's reply does not match the type of the request");
 }
 
 // A release without hot keys takes the request for one about its hints.
 inline Result<HotKeyReport> hot_keys_from(ClientReply reply) {
-  if (std::holds_alternative<std::vector<HintInfo>>(reply.body))
+  if (holds_body<std::vector<HintInfo>>(reply.body))
     return unavailable("it runs release 0.1.0, which does not count hot keys");
   return result_from<HotKeyReport>(std::move(reply));
 }
 
 // A release before 0.3.0 takes a request that needs a later feature for one about its routing table.
-inline bool is_from_older_release(const ClientReply& reply) {
-  return std::holds_alternative<RoutingTable>(reply.body);
-}
+inline bool is_from_older_release(const ClientReply& reply) { return holds_body<RoutingTable>(reply.body); }
 
 // Adds the reply of `member` to the answers, or its error to the reasons of those that gave none.
 template <class Report>

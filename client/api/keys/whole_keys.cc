@@ -4,6 +4,7 @@
 #include <future>
 #include <utility>
 
+#include "base/requests/admin_requests.h"
 #include "base/requests/client_message.h"
 #include "base/requests/revision_context.h"
 #include "base/requests/whole_key_codec.h"
@@ -124,7 +125,7 @@ Result<Survey> WholeKeys::survey(const SurveyOptions& options) {
   ClientReply reply = await_reply(store_, [&](auto done) {
     store_.submit({request, timeout_from(options.timeout)}, std::move(done));
   });
-  if (std::holds_alternative<std::vector<HintInfo>>(reply.body)) {
+  if (holds_body<std::vector<HintInfo>>(reply.body)) {
     return forbidden(cat(options.node.empty() ? "the node" : options.node,
                          " runs release 0.1.0, which has no backups; upgrade all members first"));
   }

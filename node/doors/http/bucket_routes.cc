@@ -7,6 +7,7 @@
 #include <variant>
 #include <vector>
 
+#include "base/requests/admin_requests.h"
 #include "base/text.h"
 #include "client/api/json/json_document.h"
 #include "node/doors/http/admin_body.h"
@@ -68,7 +69,7 @@ void handle_create_bucket(const HttpCallPtr& call, JsonFields& fields) {
 
 // The document has only the name if the node is stopping, or the bucket has been dropped meanwhile.
 std::string changed_bucket_json(const std::string& name, const ClientReply& reply) {
-  if (const auto* buckets = std::get_if<std::vector<BucketInfo>>(&reply.body)) {
+  if (const auto* buckets = get_body_if<std::vector<BucketInfo>>(&reply.body)) {
     for (const BucketInfo& bucket : *buckets) {
       if (bucket.name == name) return bucket_json(bucket);
     }

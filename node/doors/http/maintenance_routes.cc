@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/requests/admin_requests.h"
 #include "base/text.h"
 #include "node/doors/http/admin_body.h"
 #include "node/doors/http/admin_calls.h"

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/requests/admin_requests.h"
 #include "client/api/json/json_writer.h"
 
 namespace ringkv {

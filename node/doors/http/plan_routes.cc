@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/requests/admin_requests.h"
 #include "base/ring/ring_description.h"
 #include "base/text.h"
 #include "node/doors/http/admin_body.h"

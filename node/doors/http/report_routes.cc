@@ -6,6 +6,8 @@
 #include <utility>
 #include <vector>
 
+#include "base/requests/admin_requests.h"
+#include "base/requests/security_requests.h"
 #include "node/doors/http/admin_calls.h"
 #include "node/doors/http/key_operations.h"
 #include "ringkv/json.h"

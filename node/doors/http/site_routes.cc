@@ -2,6 +2,7 @@
 
 #include <string>
 
+#include "base/requests/admin_requests.h"
 #include "client/api/json/json_document.h"
 #include "node/doors/http/admin_body.h"
 #include "node/doors/http/admin_calls.h"

@@ -27,7 +27,7 @@ TEST(RequestKinds, EachHasANameOfItsOwnAndAnAdministratorMayAskForAll) {
   EXPECT_EQ(names.erase("delete"), 1U);
   EXPECT_EQ(names.erase("import"), 1U);
   EXPECT_EQ(names.erase("update"), 1U);
-  EXPECT_EQ(names.size(), std::variant_size_v<ClientRequestKinds::Variant>);
+  EXPECT_EQ(names.size(), kBodyKinds<ClientRequest::Body>);
 }
 
 TEST(RequestKinds, EachOtherRoleMayAskForItsKindsAlone) {

@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "base/requests/admin_requests.h"
 #include "replication/ring/ring.h"
 #include "tests/client/support/client_transcript.h"
 
@@ -70,7 +71,7 @@ class ClientRingTranscript : public ClientTranscript {
   // The client asks for the ring here, and is told.
   void tell_ring(uint64_t node) {
     const Sent asked = sent_one_to(node);
-    EXPECT_TRUE(std::holds_alternative<ClientRouting>(asked.request.body));
+    EXPECT_TRUE(holds_body<ClientRouting>(asked.request.body));
     answer_from(node, asked.number, {}, table());
   }
 

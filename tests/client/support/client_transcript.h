@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "client/client_pool.h"
+#include "ringkv/admin_reports.h"
 #include "storage/record/record_codec.h"
 #include "tests/base/support/fake_transport.h"
 
@@ -74,7 +75,7 @@ class ClientTranscript : public testing::Test {
       EXPECT_TRUE(frame.ok() && frame->has_value());
       Result<ClientRequest> request = codec.decode_client_request(**frame);
       EXPECT_TRUE(request.ok()) << request.status().to_string();
-      if (std::holds_alternative<ClientBuckets>(request->body)) {
+      if (holds_body<ClientBuckets>(request->body)) {
         asked_when_quiet.push_back((*frame)->request);
       } else {
         requests.push_back({(*frame)->request, (*frame)->epoch, *request});

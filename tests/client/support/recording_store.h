@@ -17,7 +17,7 @@ class RecordingStore final : public Store {
 
   template <class Body>
   const Body& last() const {
-    return std::get<Body>(asked.back().body);
+    return get_body<Body>(asked.back().body);
   }
 
  private:

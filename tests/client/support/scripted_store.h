@@ -23,7 +23,7 @@ class ScriptedStore final : public Store {
 
   template <class Body>
   const Body& request(size_t number) const {
-    return std::get<Body>(asked.at(number).body);
+    return get_body<Body>(asked.at(number).body);
   }
 
   std::vector<ClientRequest> asked;

@@ -213,8 +213,8 @@ TEST_F(AccessControlTest, EveryKindOfRequestIsAdmittedForExactlyItsRolesOnEveryP
   std::set<size_t> kinds;
   std::set<SecurityAction> actions;
   for (const auto& [body, expected] : roles_by_request()) {
-    kinds.insert(body.index());
-    if (const auto* security = std::get_if<ClientSecurity>(&body)) actions.insert(security->action);
+    kinds.insert(body_index(body));
+    if (const auto* security = get_body_if<ClientSecurity>(&body)) actions.insert(security->action);
     RoleSet on_native;
     RoleSet on_http;
     for (const auto& [role, token] : tokens) {
@@ -223,11 +223,11 @@ TEST_F(AccessControlTest, EveryKindOfRequestIsAdmittedForExactlyItsRolesOnEveryP
       if (access.admit(*access.gatekeeper().log_in(tls_client(), kHttpListener.id, token), request).ok())
         on_http.insert(role);
     }
-    EXPECT_EQ(on_native, expected) << "kind " << body.index();
-    EXPECT_EQ(on_http, expected) << "kind " << body.index();
+    EXPECT_EQ(on_native, expected) << "kind " << body_index(body);
+    EXPECT_EQ(on_http, expected) << "kind " << body_index(body);
     EXPECT_EQ(ask(greet(tls_client("key of n2"), ""), body), expected.contains("admin"));
   }
-  EXPECT_EQ(kinds.size(), std::variant_size_v<ClientRequestKinds::Variant>);
+  EXPECT_EQ(kinds.size(), kBodyKinds<ClientRequest::Body>);
   EXPECT_EQ(actions.size(), static_cast<size_t>(kLastSecurityAction) + 1);
 }
 

@@ -5,6 +5,7 @@
 #include <string>
 #include <utility>
 
+#include "base/requests/admin_requests.h"
 #include "base/text.h"
 
 namespace ringkv {

@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "base/environment/listeners.h"
+#include "base/requests/admin_requests.h"
 #include "node/doors/doors.h"
 #include "tests/base/support/fake_transport.h"
 

@@ -107,7 +107,7 @@ TEST(RoundsByHash, TakeALeafForWholeThatIsWhatTheSourceHasNow) {
   cluster.run_for(milliseconds(200));
 
   ASSERT_TRUE(cluster.answers.contains(request));
-  EXPECT_EQ(std::get<RepairReport>(cluster.answers[request].body).keys_sent, 2U);
+  EXPECT_EQ(get_body<RepairReport>(cluster.answers[request].body).keys_sent, 2U);
   EXPECT_EQ(traffic.own_reads, 0U);
 }
 

@@ -300,7 +300,7 @@ TEST(Rounds, DoNotOpenALeafThatDiffersOnlyByAWriteUnderWay) {
   cluster.run_for(milliseconds(200));
 
   ASSERT_TRUE(cluster.answers.contains(request));
-  EXPECT_EQ(std::get<RepairReport>(cluster.answers[request].body).differences, 0U);
+  EXPECT_EQ(get_body<RepairReport>(cluster.answers[request].body).differences, 0U);
   EXPECT_EQ(cluster.statistics(2).leaves_opened, 0U);
 }
 
@@ -322,7 +322,7 @@ TEST(Rounds, KnowWhatIsStagedHere) {
   cluster.run_for(milliseconds(200), milliseconds(100));
 
   ASSERT_TRUE(cluster.answers.contains(request));
-  EXPECT_EQ(std::get<RepairReport>(cluster.answers[request].body).keys_sent, 1U);
+  EXPECT_EQ(get_body<RepairReport>(cluster.answers[request].body).keys_sent, 1U);
 }
 
 // Where groups of partitions were found equal the floor is that of then, however long the rest takes.

@@ -31,7 +31,7 @@ TEST(Rounds, WaitForALargeRecordAsLongAsASlowLinkTakes) {
   cluster.hold = nullptr;
   cluster.run_for(seconds(5), milliseconds(100));
   ASSERT_TRUE(cluster.answers.contains(request));
-  EXPECT_FALSE(std::get<RepairReport>(cluster.answers[request].body).partial);
+  EXPECT_FALSE(get_body<RepairReport>(cluster.answers[request].body).partial);
 }
 
 TEST(Rounds, GiveUpASourceThatIsOnlyEverBusy) {
@@ -51,7 +51,7 @@ TEST(Rounds, GiveUpASourceThatIsOnlyEverBusy) {
     cluster.hold = held;
   }
   ASSERT_TRUE(cluster.answers.contains(request));
-  EXPECT_TRUE(std::get<RepairReport>(cluster.answers[request].body).partial);
+  EXPECT_TRUE(get_body<RepairReport>(cluster.answers[request].body).partial);
 }
 
 // Every question has its time, whoever is silent.
@@ -66,7 +66,7 @@ TEST(Rounds, NeverWaitForEver) {
     const uint64_t request = cluster.repair(2);
     cluster.run_for(seconds(12), milliseconds(100));
     ASSERT_TRUE(cluster.answers.contains(request));
-    const auto& report = std::get<RepairReport>(cluster.answers[request].body);
+    const auto& report = get_body<RepairReport>(cluster.answers[request].body);
     EXPECT_TRUE(report.partial);
     ASSERT_EQ(report.problems.size(), 1U);
     EXPECT_NE(report.problems[0].find("n1"), std::string::npos);
@@ -122,7 +122,7 @@ TEST(Rounds, EndWhenTheSourceHasLostDataMeanwhile) {
   cluster.run_for(milliseconds(300));
 
   ASSERT_TRUE(cluster.answers.contains(request));
-  EXPECT_TRUE(std::get<RepairReport>(cluster.answers[request].body).partial);
+  EXPECT_TRUE(get_body<RepairReport>(cluster.answers[request].body).partial);
   EXPECT_FALSE(cluster.node(2).store->floor_covers(3, dot));
 }
 
@@ -157,7 +157,7 @@ TEST(Rounds, AskABusySourceAgain) {
   cluster.run_for(milliseconds(400));
 
   ASSERT_TRUE(cluster.answers.contains(request));
-  EXPECT_FALSE(std::get<RepairReport>(cluster.answers[request].body).partial);
+  EXPECT_FALSE(get_body<RepairReport>(cluster.answers[request].body).partial);
   EXPECT_EQ(cluster.values(2, key_in(3)).size(), 1U);
 }
 

@@ -89,7 +89,7 @@ class ScrubbedNode {
     for (int steps = 0; answers.empty() && steps < 10'000; ++steps) step();
     if (fixture.store->has_staged()) commit();
     EXPECT_EQ(answers.size(), 1U);
-    return std::get<ScrubReport>(answers.at(0).body);
+    return get_body<ScrubReport>(answers.at(0).body);
   }
 
   // As by a mistake of the engine, which no checksum shows.
@@ -173,7 +173,7 @@ TEST(Scrubber, ALossIsNotedAtOnceAndToldToAllWhoWait) {
   EXPECT_EQ(node.noted_as_lost().size(), 1U);
   ASSERT_EQ(node.answers.size(), 2U);
   for (const ClientReply& answer : node.answers)
-    EXPECT_EQ(std::get<ScrubReport>(answer.body).problems.size(), 1U);
+    EXPECT_EQ(get_body<ScrubReport>(answer.body).problems.size(), 1U);
 }
 
 TEST(Scrubber, CountsDeletedKeysAsTheStoreDoes) {
@@ -204,7 +204,7 @@ TEST(Scrubber, IsNotMisledByWritesUnderWay) {
       node.step();
     }
     ASSERT_EQ(node.answers.size(), 1U);
-    const auto& report = std::get<ScrubReport>(node.answers[0].body);
+    const auto& report = get_body<ScrubReport>(node.answers[0].body);
     EXPECT_LE(report.wrong_leaves, spoils ? 1U : 0U);
     EXPECT_EQ(report.problems.size(), report.wrong_leaves);
     found += report.wrong_leaves;
@@ -226,7 +226,7 @@ TEST(Scrubber, SaysOfHowManyLeavesItCouldNotTell) {
     node.step();
   }
   ASSERT_EQ(node.answers.size(), 1U);
-  EXPECT_EQ(std::get<ScrubReport>(node.answers[0].body).busy_leaves, 1U);
+  EXPECT_EQ(get_body<ScrubReport>(node.answers[0].body).busy_leaves, 1U);
   EXPECT_EQ(node.scrub().busy_leaves, 0U);
 }
 
@@ -250,7 +250,7 @@ TEST(Scrubber, AChangeThatIsUndoneWhileItReadsIsNoMistake) {
       node.commit();
     });
   }
-  EXPECT_EQ(std::get<ScrubReport>(node.answers[0].body).wrong_leaves, 0U);
+  EXPECT_EQ(get_body<ScrubReport>(node.answers[0].body).wrong_leaves, 0U);
 }
 
 TEST(Scrubber, NamesARecordWhoseContentIsNotWhatItsHashSays) {

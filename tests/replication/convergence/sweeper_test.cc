@@ -51,7 +51,7 @@ class SweeperTest : public testing::Test {
     const uint64_t request = cluster_.purge(1);
     for (int i = 0; i < 1000 && cluster_.answer(request) == nullptr; ++i) run_for(milliseconds(10));
     EXPECT_EQ(cluster_.code(request), StatusCode::kOk);
-    const auto* report = std::get_if<PurgeReport>(&cluster_.answer(request)->body);
+    const auto* report = get_body_if<PurgeReport>(&cluster_.answer(request)->body);
     return report == nullptr ? PurgeReport() : *report;
   }
   ClusterFixture::Node& node(uint64_t number = 1) { return cluster_.node(number); }
@@ -99,7 +99,7 @@ TEST_F(SweeperTest, TombstonesUnderTheFloorGoAndTheIndexWithThem) {
 TEST_F(SweeperTest, AWholeTurnAnswersAPurgeOnceWhatWentIsOffTheDisk) {
   for (int i = 0; i < 5; ++i) remove("k" + std::to_string(i));
   cluster_.on_answer = [&](const ClientAnswer& answer) {
-    EXPECT_TRUE(!std::holds_alternative<PurgeReport>(answer.reply.body) || records() == 0);
+    EXPECT_TRUE(!holds_body<PurgeReport>(answer.reply.body) || records() == 0);
   };
   const PurgeReport report = purged();
   EXPECT_EQ(report.erased, 5U);
@@ -117,7 +117,7 @@ TEST_F(SweeperTest, APurgeThatComesWhileATurnIsUnderWayWaitsForTheNext) {
   remove("k");
   run_for(milliseconds(300));
   ASSERT_NE(cluster_.answer(request), nullptr);
-  EXPECT_EQ(std::get<PurgeReport>(cluster_.answer(request)->body).erased, 1U);
+  EXPECT_EQ(get_body<PurgeReport>(cluster_.answer(request)->body).erased, 1U);
 }
 
 TEST_F(SweeperTest, WhatNoFloorReachesIsBlockedAndNamed) {
@@ -271,7 +271,7 @@ TEST_F(SweeperTest, AKeyThatIsWrittenMeanwhileIsNotCounted) {
   EXPECT_TRUE(erased.envelopes().empty());
   run_for(milliseconds(400));
   ASSERT_NE(cluster_.answer(request), nullptr);
-  EXPECT_EQ(std::get<PurgeReport>(cluster_.answer(request)->body).erased, 0U);
+  EXPECT_EQ(get_body<PurgeReport>(cluster_.answer(request)->body).erased, 0U);
   EXPECT_EQ(cluster_.get(1, "k").values.size(), 1U);
   EXPECT_EQ(node().environment->statistics.tombstones_erased, 0U);
 }
@@ -288,7 +288,7 @@ TEST_F(SweeperTest, AnErasureThatDoesNotComeThroughHoldsUpTheTurnForASecond) {
   EXPECT_EQ(cluster_.answer(request), nullptr);
   run_for(milliseconds(500));
   ASSERT_NE(cluster_.answer(request), nullptr);
-  EXPECT_EQ(std::get<PurgeReport>(cluster_.answer(request)->body).erased, 1U);
+  EXPECT_EQ(get_body<PurgeReport>(cluster_.answer(request)->body).erased, 1U);
 }
 
 // ---- Values that expire

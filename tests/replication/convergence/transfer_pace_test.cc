@@ -223,7 +223,7 @@ TEST(TransferPace, RoundsKeepToItAndEnd) {
   const auto took = cluster.now - began;
   EXPECT_GE(took, milliseconds(3'000)) << "4 MB at 1 MB a second, less a burst";
   EXPECT_LE(took, milliseconds(6'000));
-  EXPECT_EQ(std::get<RepairReport>(cluster.answers[request].body).differences, 400U);
+  EXPECT_EQ(get_body<RepairReport>(cluster.answers[request].body).differences, 400U);
 }
 
 TEST(TransferPace, WhatIsUnderWayIsReportedWithThePace) {
@@ -237,7 +237,7 @@ TEST(TransferPace, WhatIsUnderWayIsReportedWithThePace) {
   cluster.act(second, [&](auto& outbox) {
     second.convergence->on(Arrival{.requester = {1, 77}, .now = cluster.now}, ClientTransfers(), outbox);
   });
-  const auto& report = std::get<TransferReport>(cluster.answers[77].body);
+  const auto& report = get_body<TransferReport>(cluster.answers[77].body);
   EXPECT_EQ(report.node, "n2");
   EXPECT_EQ(report.bytes_per_second, kMB);
   EXPECT_EQ(report.limit, kMB);

@@ -4,6 +4,7 @@
 
 #include "base/limits.h"
 #include "base/text.h"
+#include "ringkv/admin_reports.h"
 #include "tests/replication/support/peer_fixture.h"
 
 namespace ringkv {
@@ -374,7 +375,7 @@ TEST(Coordinator, ExplainShowsTokenPartitionAndEveryVersion) {
   peer.put("a", "1");
   peer.put("a", "2", "");
   peer.ask(1, ClientExplain{.key = "a"});
-  const auto& explanation = std::get<Explanation>(peer.answer(1)->body);
+  const auto& explanation = get_body<Explanation>(peer.answer(1)->body);
   EXPECT_EQ(explanation.token, 0x86f7e437faa5a7fcULL);
   EXPECT_EQ(explanation.partition, 0x8U);
   ASSERT_EQ(explanation.replicas.size(), 1U);

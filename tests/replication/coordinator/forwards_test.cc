@@ -324,7 +324,7 @@ TEST(Forwards, AQuestionToANodeByNameIsHandedOnAndUnavailableWhereItCanNotBeReac
   cluster.node(1).coordinator->on(reply, cluster.now, cluster.wall_now, outbox);
   const auto& answer = std::get<ClientAnswer>(outbox.envelopes().at(0).message);
   EXPECT_EQ(answer.requester.request, 1000U);
-  EXPECT_EQ(std::get<Statistics>(answer.reply.body).at("keys"), 7);
+  EXPECT_EQ(get_body<Statistics>(answer.reply.body).at("keys"), 7);
 
   cluster.see_unreachable({2});
   const Message refused = forward(1001);

@@ -339,7 +339,7 @@ Explanation explained(ClusterFixture& cluster, uint64_t at, const std::string& k
   const uint64_t request = cluster.ask(at, ClientExplain{.key = key});
   cluster.run();
   EXPECT_EQ(cluster.code(request), StatusCode::kOk);
-  return std::get<Explanation>(cluster.answer(request)->body);
+  return get_body<Explanation>(cluster.answer(request)->body);
 }
 
 TEST(GetsDeleted, ExplainTakesFloorsIntoAccount) {

@@ -399,7 +399,7 @@ TEST(Gets, ALocalGetShowsOneReplicaAloneWholeOrNot) {
     const uint64_t request = cluster.ask(3, ClientLocalGet{.node = node, .key = written.key});
     cluster.run();
     ASSERT_NE(cluster.answer(request), nullptr);
-    EXPECT_EQ(std::get<LocalRecord>(cluster.answer(request)->body).found, found) << node;
+    EXPECT_EQ(get_body<LocalRecord>(cluster.answer(request)->body).found, found) << node;
   }
   EXPECT_TRUE(cluster.values(3, written.key).empty()) << "it repairs nothing";
 }
@@ -419,7 +419,7 @@ TEST(Gets, ExplainShowsEveryOwnerAndDeadOnesAtOnce) {
   const uint64_t request = cluster.ask(2, ClientExplain{.key = written.key});
   cluster.run();
   ASSERT_NE(cluster.answer(request), nullptr);
-  const auto& explanation = std::get<Explanation>(cluster.answer(request)->body);
+  const auto& explanation = get_body<Explanation>(cluster.answer(request)->body);
   ASSERT_EQ(explanation.replicas.size(), 3U);
   EXPECT_TRUE(explanation.replicas[0].alive);
   EXPECT_EQ(explanation.replicas[0].versions.size(), 1U);
@@ -437,7 +437,7 @@ TEST(Gets, ExplainAnswersWithinASecondWhateverIsSilent) {
   cluster.run();
   cluster.pass(std::chrono::milliseconds(800));
   ASSERT_NE(cluster.answer(request), nullptr);
-  EXPECT_FALSE(std::get<Explanation>(cluster.answer(request)->body).replicas[1].alive);
+  EXPECT_FALSE(get_body<Explanation>(cluster.answer(request)->body).replicas[1].alive);
 }
 
 TEST(Gets, ExistsAsksAQuorum) {

@@ -73,7 +73,7 @@ TEST(Repair, BeginsAnewWhereALinkOrALifeWasLostUnderIt) {
     }
     cluster.run_for(milliseconds(300));
     ASSERT_TRUE(cluster.answers.contains(request));
-    const auto& report = std::get<RepairReport>(cluster.answers[request].body);
+    const auto& report = get_body<RepairReport>(cluster.answers[request].body);
     EXPECT_FALSE(report.partial);
     EXPECT_EQ(report.differences, 1U);
   }
@@ -87,7 +87,7 @@ TEST(Repair, AcceptsNoLossOfWhatAMemberInReachHasYetToGive) {
   cluster.hold = any<RoundSlice>();
   const uint64_t request = cluster.repair(2, {.accept_loss = true});
   cluster.run_for(seconds(12), milliseconds(100));
-  EXPECT_TRUE(std::get<RepairReport>(cluster.answers.at(request).body).partial);
+  EXPECT_TRUE(get_body<RepairReport>(cluster.answers.at(request).body).partial);
   EXPECT_FALSE(cluster.node(2).wholeness->is_whole(StoreFixture::place("a").partition));
 
   cluster.hold = nullptr;
@@ -105,7 +105,7 @@ TEST(Repair, AcceptsNoLossOfWhatAMemberWasGivingWhenItDroppedOutOfReach) {
   cluster.run_for(seconds(2), milliseconds(100));
   cluster.see_reachable(2, 1, false);
   cluster.run_for(seconds(1), milliseconds(100));
-  EXPECT_TRUE(std::get<RepairReport>(cluster.answers.at(request).body).partial);
+  EXPECT_TRUE(get_body<RepairReport>(cluster.answers.at(request).body).partial);
   EXPECT_FALSE(cluster.node(2).wholeness->is_whole(StoreFixture::place("a").partition));
 }
 
@@ -141,7 +141,7 @@ TEST(Lag, IsZeroAfterARepairHoweverOldTheComparisonIs) {
   cluster.act(second, [&](auto& outbox) {
     second.convergence->on(Arrival{.requester = {1, 77}, .now = cluster.now}, ClientLag(), outbox);
   });
-  const auto& lag = std::get<std::vector<LagInfo>>(cluster.answers[77].body);
+  const auto& lag = get_body<std::vector<LagInfo>>(cluster.answers[77].body);
   ASSERT_EQ(lag.size(), 1U);
   EXPECT_EQ(lag[0].from, "n1");
   EXPECT_EQ(lag[0].to, "n2");

@@ -15,6 +15,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/requests/admin_requests.h"
 #include "replication/convergence/sweeper.h"
 #include "tests/replication/support/disk_reads.h"
 #include "tests/replication/support/dispatch.h"

@@ -275,7 +275,7 @@ class RoundFixture {
     }
     EXPECT_TRUE(answers.contains(request) && answers[request].status.ok())
         << answers[request].status.message();
-    const auto* report = std::get_if<RepairReport>(&answers[request].body);
+    const auto* report = get_body_if<RepairReport>(&answers[request].body);
     return report == nullptr ? RepairReport() : *report;
   }
 

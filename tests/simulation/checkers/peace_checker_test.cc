@@ -1,4 +1,5 @@
 #include "tools/simulation/checkers/peace_checker.h"
+#include "base/requests/admin_requests.h"
 
 #include <gtest/gtest.h>
 

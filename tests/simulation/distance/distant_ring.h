@@ -73,7 +73,7 @@ class DistantRing : public SmallRing {
   }
   bool holds(uint32_t number, const std::string& bucket, const std::string& key) {
     const Timed local = ask_at(number, ClientLocalGet{node(number).name(), bucket, key});
-    return !std::get<LocalRecord>(local.reply.body).versions.empty();
+    return !get_body<LocalRecord>(local.reply.body).versions.empty();
   }
   double sum_of(const std::string& statistic) {
     double sum = 0;

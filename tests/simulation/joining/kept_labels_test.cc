@@ -35,7 +35,7 @@ class KeptLabels : public testing::TestWithParam<bool> {
 
   std::vector<std::string> warnings() {
     const ClientReply reply = ring_.ask(client_, ClientStatus{.check_health = true});
-    return std::get<ClusterStatus>(reply.body).health.value_or(ClusterHealth()).warnings;
+    return get_body<ClusterStatus>(reply.body).health.value_or(ClusterHealth()).warnings;
   }
 
   SmallRing ring_{3};

@@ -126,7 +126,7 @@ TEST(ManyJoiners, ThatNeverComeUpAreNamedAndCanBeRemoved) {
   for (uint32_t number = kFirstMembers + 1; number <= kMachines; ++number) ring.node(number).kill();
   ring.pass(seconds(30));
 
-  const auto status = std::get<ClusterStatus>(ring.operate(2, ClientStatus{.check_health = true}).body);
+  const auto status = get_body<ClusterStatus>(ring.operate(2, ClientStatus{.check_health = true}).body);
   ClientPlan plan;
   for (const MemberInfo& member : status.members) {
     if (member.never_started) plan.steps.emplace_back(PlanLeave{member.name, true});

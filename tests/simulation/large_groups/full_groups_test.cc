@@ -16,7 +16,7 @@ class FullGroups : public GroupRing {
 
   Status try_put(const ClientPut& put) { return ring_.ask(ring_.client(1), put).status; }
   TransferReport report() {
-    return std::get<TransferReport>(ring_.ask_at(1, ClientTransfers{"n1"}).reply.body);
+    return get_body<TransferReport>(ring_.ask_at(1, ClientTransfers{"n1"}).reply.body);
   }
 };
 

@@ -76,7 +76,7 @@ class AgedKey : public testing::Test {
   std::vector<VersionInfo> stored_at(uint32_t node) {
     const ClientReply reply = ring_.ask_at(node, ClientLocalGet{ring_.node(node).name(), bucket_, key_});
     AgeingRing::expect_ok(reply);
-    return reply.status.ok() ? std::get<LocalRecord>(reply.body).versions : std::vector<VersionInfo>();
+    return reply.status.ok() ? get_body<LocalRecord>(reply.body).versions : std::vector<VersionInfo>();
   }
   static Values values_of(const std::vector<VersionInfo>& versions) {
     Values values;

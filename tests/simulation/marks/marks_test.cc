@@ -120,7 +120,7 @@ TEST_F(Marks, ThatArriveDuringAReadDoNotCoverWhatItMissed) {
       const std::string key = cat("k", i);
       if (place_of_key(key).partition != partition) continue;
       const auto note = [this, key, partition, &overtaken](const ClientReply& reply) {
-        const auto* read = std::get_if<LocalRecord>(&reply.body);
+        const auto* read = get_body_if<LocalRecord>(&reply.body);
         if (read != nullptr && values_of(read->versions) == Values{"seen"} &&
             ring_.store(third_).committed_marks()[partition])
           overtaken[key] = read->context.bytes();

@@ -33,7 +33,7 @@ void expect_to_catch_up(const RetiringRing::Options& options) {
   ring.settle();
   for (const std::string& key : missed) EXPECT_EQ(ring.versions_at(3, key), 1U) << key;
   EXPECT_EQ(ring.range(3, {.prefix = "ada/"}), Values(earlier.begin() + 1, earlier.end()));
-  const ScrubReport scrubbed = std::get<ScrubReport>(ring.ask_at(3, ClientScrub{}).body);
+  const ScrubReport scrubbed = get_body<ScrubReport>(ring.ask_at(3, ClientScrub{}).body);
   EXPECT_EQ(scrubbed.wrong_leaves, 0U);
   EXPECT_EQ(scrubbed.problems, Values());
 }
@@ -111,7 +111,7 @@ TEST(OrderedBuckets, AreRefusedWhileAMemberRunsAnOlderRelease) {
   ASSERT_EQ(ring.create_mail(), Status());
   EXPECT_TRUE(ring.ring_at(3).description().features.contains(kOrderedBucketsFeature));
 
-  const RoutingTable table = std::get<RoutingTable>(ring.ask_at(3, ClientRouting{}).body);
+  const RoutingTable table = get_body<RoutingTable>(ring.ask_at(3, ClientRouting{}).body);
   EXPECT_EQ(table.description[0], 1) << "released clients must be able to read it";
   EXPECT_EQ(table.separators, (std::map<std::string, char>{{"mail", '/'}}));
 }

@@ -9,6 +9,7 @@
 #include <variant>
 #include <vector>
 
+#include "base/requests/admin_requests.h"
 #include "base/requests/client_message.h"
 #include "base/text.h"
 
@@ -56,7 +57,7 @@ class OrderedRing : public ScenarioRing {
   // The versions that this node holds of the key, tombstones included.
   size_t versions_at(uint32_t number, const std::string& key) {
     const ClientReply reply = this->ask_at(number, ClientLocalGet{cat("n", number), "mail", key});
-    return std::get<LocalRecord>(reply.body).versions.size();
+    return get_body<LocalRecord>(reply.body).versions.size();
   }
   // Live keys of all buckets.
   uint64_t keys_at(uint32_t number) { return this->node(number).life()->store().leaves().keys(); }

@@ -193,7 +193,7 @@ TEST(FormerOwner, KeepsTheWritesThatOnlyItHoldsUntilTheOwnersHaveThem) {
 TEST(AbsentMember, IsNamedInTheStatusWhileItHoldsUpTheRetirement) {
   RetiringRing ring({});
   const auto retirement = [&ring] {
-    return std::get<ClusterStatus>(ring.ask_at(1, ClientStatus()).body).retirement.value();
+    return get_body<ClusterStatus>(ring.ask_at(1, ClientStatus()).body).retirement.value();
   };
   ring.node(3).kill();
   ring.settle();

@@ -54,7 +54,7 @@ class MixedLoad : public SmallRing {
   Tally take_tally() { return std::exchange(tally_, {}); }
   ClusterHealth health() {
     const ClientReply reply = ask(*clients_.front(), ClientStatus{.check_health = true});
-    return std::get<ClusterStatus>(reply.body).health.value_or(ClusterHealth());
+    return get_body<ClusterStatus>(reply.body).health.value_or(ClusterHealth());
   }
 
  private:

@@ -181,7 +181,7 @@ TEST(RenamedSites, KeepTheNumberThatTheirClientsUse) {
   ring.mail.open({.rounds = ring.all()});
   const auto site_for = [&ring](const ClientRouting& asked) {
     const ClientReply reply = ring.ask_at('1', asked);
-    return reply.status.ok() ? std::get<RoutingTable>(reply.body).site : kNoSite;
+    return reply.status.ok() ? get_body<RoutingTable>(reply.body).site : kNoSite;
   };
   const SiteNumber number = site_for({.site_name = "site2"});
   ASSERT_NE(number, kNoSite);

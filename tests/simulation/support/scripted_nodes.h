@@ -112,7 +112,7 @@ class ScriptedNodes : public SmallRing {
   }
   bool holds_record(char name) {
     const ClientReply reply = ask_at(name, ClientLocalGet{at(name).name(), bucket_, kKey});
-    return !std::get<LocalRecord>(reply.body).versions.empty();
+    return !get_body<LocalRecord>(reply.body).versions.empty();
   }
 
   // ---- The ring
@@ -127,7 +127,7 @@ class ScriptedNodes : public SmallRing {
   // n1 drafts and commits the plan, as an operator would have it do.
   void begin_plan(std::vector<PlanStep> steps) {
     ASSERT_EQ(ask_at('1', ClientPlan{std::move(steps)}).status, Status());
-    const uint64_t epoch = std::get<PlanOutline>(ask_at('1', ClientPlanShow()).body).report.from_epoch;
+    const uint64_t epoch = get_body<PlanOutline>(ask_at('1', ClientPlanShow()).body).report.from_epoch;
     ASSERT_EQ(ask_at('1', ClientCommitPlan{epoch, epoch}).status, Status());
     await_same_ring();
   }

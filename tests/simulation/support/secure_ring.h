@@ -61,7 +61,7 @@ class SecureRing : public SmallRing {
   SecurityReport report(uint32_t number, const ClientSecurity& request) {
     const ClientReply reply = operate(number, request);
     if (!reply.status.ok()) throw std::runtime_error(reply.status.to_string());
-    return std::get<SecurityReport>(reply.body);
+    return get_body<SecurityReport>(reply.body);
   }
   JoinTokenInfo make_join_token(uint64_t ttl_ms = 3'600'000) {
     return report(1, {.action = SecurityAction::kCreateJoinToken, .ttl_ms = ttl_ms}).join_tokens.at(0);

@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "ringkv/admin_reports.h"
 #include "storage/place.h"
 #include "storage/record/record_codec.h"
 #include "tools/simulation/checkers/checkers.h"

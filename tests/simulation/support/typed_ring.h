@@ -38,7 +38,7 @@ class TypedRing : public SmallRing {
   std::vector<uint32_t> owners_of(const std::string& bucket, const std::string& key) {
     const ClientReply reply = ask_at(1, ClientExplain{bucket, key});
     std::vector<uint32_t> owners;
-    for (const ReplicaInfo& replica : std::get<Explanation>(reply.body).replicas)
+    for (const ReplicaInfo& replica : get_body<Explanation>(reply.body).replicas)
       owners.push_back(static_cast<uint32_t>(replica.node.back() - '0'));
     return owners;
   }

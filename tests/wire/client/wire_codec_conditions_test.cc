@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "base/requests/admin_requests.h"
 #include "wire/client/wire.pb.h"
 #include "wire/client/wire_codec.h"
 
@@ -25,7 +26,7 @@ class ConditionalWire : public testing::Test {
   Body sent(const Body& body) {
     bytes_.clear();
     EXPECT_TRUE(codec_.encode(ClientRequest{body}, 1, 1, bytes_).ok());
-    return std::get<Body>(codec_.decode_client_request(frame())->body);
+    return get_body<Body>(codec_.decode_client_request(frame())->body);
   }
   ClientReply answered(const ClientReply& reply) {
     bytes_.clear();

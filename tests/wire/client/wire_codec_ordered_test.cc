@@ -3,6 +3,7 @@
 
 #include <string>
 
+#include "base/requests/admin_requests.h"
 #include "wire/client/wire.pb.h"
 #include "wire/client/wire_codec.h"
 
@@ -17,13 +18,13 @@ class OrderedWire : public testing::Test {
   Body as_request(const Body& body) {
     bytes_.clear();
     EXPECT_TRUE(codec_.encode(ClientRequest{body}, 1, 1, bytes_).ok());
-    return std::get<Body>(codec_.decode_client_request(frame())->body);
+    return get_body<Body>(codec_.decode_client_request(frame())->body);
   }
   template <class Body>
   Body as_reply(const Body& body) {
     bytes_.clear();
     codec_.encode(ClientReply{.body = body}, 1, bytes_);
-    return std::get<Body>(codec_.decode_client_reply(frame())->body);
+    return get_body<Body>(codec_.decode_client_reply(frame())->body);
   }
   // Of the kinds that release 0.2.0 knows, the last request has `routing` and no other.
   bool is_routing_to_older_releases() const {

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "base/bytes.h"
+#include "base/requests/admin_requests.h"
 #include "base/ring/ring_description.h"
 #include "wire/client/wire.pb.h"
 #include "wire/client/wire_codec.h"

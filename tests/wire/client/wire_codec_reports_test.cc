@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "base/requests/admin_requests.h"
 #include "ringkv/json.h"
 #include "ringkv/text.h"
 #include "wire/client/wire.pb.h"
@@ -44,7 +45,7 @@ Report released(std::string_view in_base64) {
   wire::ClientReply written;
   fill_report(body, written);
   EXPECT_EQ(base64(written.SerializeAsString()), in_base64);
-  return std::get<Report>(body);
+  return get_body<Report>(body);
 }
 
 Result<ClientReply::Body> status_from(const std::string& bytes) {
@@ -114,7 +115,7 @@ TEST(ReleasedReports, OfAPlanKeepTheirNumbersAndNames) {
 
 TEST(ReportMessage, SkipsFieldsOfALaterReleaseAndReadsAbsentOnesAsZero) {
   // Field 99 as a varint, as text and as fixed32; then epoch 7.
-  const auto status = std::get<ClusterStatus>(*status_from("\x98\x06\x01\x9a\x06\x02hi\x9d\x06wxyz\x08\x07"));
+  const auto status = get_body<ClusterStatus>(*status_from("\x98\x06\x01\x9a\x06\x02hi\x9d\x06wxyz\x08\x07"));
   EXPECT_EQ(status.epoch, 7U);
   EXPECT_EQ(status.lineage, 0U);
 }

@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "base/requests/admin_requests.h"
 #include "wire/client/wire.pb.h"
 #include "wire/client/wire_codec.h"
 
@@ -18,7 +19,7 @@ class SitesWire : public testing::Test {
   Body sent(const Body& body) {
     bytes_.clear();
     EXPECT_TRUE(codec_.encode(ClientRequest{body, {}}, 1, 1, bytes_).ok());
-    return std::get<Body>(codec_.decode_client_request(frame())->body);
+    return get_body<Body>(codec_.decode_client_request(frame())->body);
   }
   ClientReply answered(const ClientReply& reply) {
     bytes_.clear();
@@ -27,7 +28,7 @@ class SitesWire : public testing::Test {
   }
   template <class Body>
   Body reported(const Body& body) {
-    return std::get<Body>(answered({.body = body}).body);
+    return get_body<Body>(answered({.body = body}).body);
   }
   // Of the kinds that release 0.2.0 knows, the last request has `routing` and no other.
   bool is_routing_to_older_releases() const {

@@ -33,16 +33,16 @@ TEST(WireCodec, EveryRequestComesBack) {
     const Result<ClientRequest> decoded = other.decode_client_request(frame);
 
     ASSERT_TRUE(decoded.ok()) << decoded.status().to_string();
-    EXPECT_EQ(decoded->body.index(), request.body.index());
+    EXPECT_EQ(body_index(decoded->body), body_index(request.body));
     EXPECT_EQ(decoded->timeout, request.timeout);
     if (const auto* put = std::get_if<ClientPut>(&request.body)) {
       EXPECT_EQ(std::get<ClientPut>(decoded->body).change.index(), put->change.index());
     }
     ASSERT_TRUE(codec.encode(*decoded, 5, 9, again).ok());
     EXPECT_EQ(again, bytes);
-    kinds.insert(request.body.index());
+    kinds.insert(body_index(request.body));
   }
-  EXPECT_EQ(kinds.size(), std::variant_size_v<ClientRequest::Body::Variant>) << "a request without a sample";
+  EXPECT_EQ(kinds.size(), kBodyKinds<ClientRequest::Body>) << "a request without a sample";
 }
 
 TEST(WireCodec, EveryFieldOfAPutComesBack) {
@@ -95,16 +95,16 @@ TEST(WireCodec, EveryReplyComesBack) {
 
     ASSERT_TRUE(decoded.ok()) << decoded.status().to_string();
     EXPECT_EQ(decoded->status, reply.status);
-    EXPECT_EQ(decoded->body.index(), reply.body.index());
+    EXPECT_EQ(body_index(decoded->body), body_index(reply.body));
     EXPECT_EQ(decoded->epoch, 9U);
     EXPECT_EQ(decoded->boot, Boot{0x4A1B});
     EXPECT_EQ(decoded->seen, reply.seen);
     EXPECT_EQ(decoded->outcome, reply.outcome);
     codec.encode(*decoded, 5, again);
-    EXPECT_EQ(again, bytes) << "body " << reply.body.index();
-    kinds.insert(reply.body.index());
+    EXPECT_EQ(again, bytes) << "body " << body_index(reply.body);
+    kinds.insert(body_index(reply.body));
   }
-  EXPECT_EQ(kinds.size(), std::variant_size_v<ClientReply::Body::Variant>) << "a reply without a sample";
+  EXPECT_EQ(kinds.size(), kBodyKinds<ClientReply::Body>) << "a reply without a sample";
 }
 
 template <class Body>
@@ -114,7 +114,7 @@ Body sent_back(const Body& body) {
   codec.encode({{}, body, 9, {}, ""}, 5, bytes);
   const Result<ClientReply> decoded = codec.decode_client_reply(only_frame(bytes));
   EXPECT_TRUE(decoded.ok()) << decoded.status().to_string();
-  return std::get<Body>(decoded->body);
+  return get_body<Body>(decoded->body);
 }
 
 TEST(WireCodec, ReportsComeBackFieldByField) {
@@ -190,7 +190,7 @@ TEST(WireCodec, ARepairOfPartitionZeroIsNotOneOfAll) {
   const auto sent = [&](const ClientRepair& repair) {
     std::string bytes;
     EXPECT_TRUE(codec.encode({repair, {}}, 1, 1, bytes).ok());
-    return std::get<ClientRepair>(codec.decode_client_request(only_frame(bytes))->body);
+    return get_body<ClientRepair>(codec.decode_client_request(only_frame(bytes))->body);
   };
   EXPECT_EQ(sent({"n1", 0, false}).partition, 0U);
   EXPECT_EQ(sent({"n1", 0, false}).node, "n1");
@@ -213,13 +213,13 @@ TEST(WireCodec, ValuesComeBackInOrderWithTheirEmptyOnes) {
 TEST(WireCodec, EveryFieldOfAMemberComesBack) {
   WireCodec codec;
   for (const ClientReply& reply : sample_replies()) {
-    const auto* sent = std::get_if<ClusterStatus>(&reply.body);
+    const auto* sent = get_body_if<ClusterStatus>(&reply.body);
     if (sent == nullptr) continue;
     std::string bytes;
     codec.encode(reply, 5, bytes);
     const Result<ClientReply> decoded = codec.decode_client_reply(only_frame(bytes));
     ASSERT_TRUE(decoded.ok());
-    const auto& status = std::get<ClusterStatus>(decoded->body);
+    const auto& status = get_body<ClusterStatus>(decoded->body);
     EXPECT_TRUE(status.change_under_way);
     ASSERT_EQ(status.members.size(), 2U);
     EXPECT_EQ(status.members[0].peer_address, "n1:7400");
@@ -243,7 +243,7 @@ TEST(WireCodec, ARoutingTableComesBack) {
   codec.encode({{}, sent, 9, {}, ""}, 5, bytes);
   const Result<ClientReply> decoded = codec.decode_client_reply(only_frame(bytes));
   ASSERT_TRUE(decoded.ok());
-  const auto& table = std::get<RoutingTable>(decoded->body);
+  const auto& table = get_body<RoutingTable>(decoded->body);
   EXPECT_EQ(table.description, sent.description);
   ASSERT_EQ(table.addresses.size(), 2U);
   EXPECT_EQ(table.addresses[0].node, NodeId{7});
@@ -257,15 +257,15 @@ TEST(WireCodec, AFaultComesBackAndAnUnknownOneIsRefused) {
   ASSERT_TRUE(codec.encode({ClientFault{ClientFault::Kind::kDelay, "n2", 150}, {}}, 1, 1, bytes).ok());
   const Result<ClientRequest> decoded = codec.decode_client_request(only_frame(bytes));
   ASSERT_TRUE(decoded.ok());
-  EXPECT_EQ(std::get<ClientFault>(decoded->body).kind, ClientFault::Kind::kDelay);
-  EXPECT_EQ(std::get<ClientFault>(decoded->body).peer, "n2");
-  EXPECT_EQ(std::get<ClientFault>(decoded->body).delay_ms, 150U);
+  EXPECT_EQ(get_body<ClientFault>(decoded->body).kind, ClientFault::Kind::kDelay);
+  EXPECT_EQ(get_body<ClientFault>(decoded->body).peer, "n2");
+  EXPECT_EQ(get_body<ClientFault>(decoded->body).delay_ms, 150U);
   bytes.clear();
   ASSERT_TRUE(codec.encode({ClientFault{ClientFault::Kind::kClock, "n2", 0, -5000}, {}}, 1, 1, bytes).ok());
   const Result<ClientRequest> clock = codec.decode_client_request(only_frame(bytes));
   ASSERT_TRUE(clock.ok());
-  EXPECT_EQ(std::get<ClientFault>(clock->body).kind, ClientFault::Kind::kClock);
-  EXPECT_EQ(std::get<ClientFault>(clock->body).offset_ms, -5000);
+  EXPECT_EQ(get_body<ClientFault>(clock->body).kind, ClientFault::Kind::kClock);
+  EXPECT_EQ(get_body<ClientFault>(clock->body).offset_ms, -5000);
 
   ASSERT_TRUE(codec.encode({ClientFault{ClientFault::Kind{7}, "", 0}, {}}, 1, 1, unknown).ok());
   EXPECT_FALSE(codec.decode_client_request(only_frame(unknown)).ok());
@@ -312,7 +312,7 @@ Result<ClientRequest> security_sent(const ClientSecurity& security) {
 TEST(WireCodec, EveryFieldOfASecurityRequestComesBack) {
   const ClientSecurity sent{SecurityAction::kCaKeys, "shop", {"write:*", "monitor"}, 0, ~0ULL, true, "n2"};
 
-  const auto got = std::get<ClientSecurity>(security_sent(sent)->body);
+  const auto got = get_body<ClientSecurity>(security_sent(sent)->body);
 
   EXPECT_EQ(got.action, sent.action);
   EXPECT_EQ(got.name, sent.name);
@@ -321,7 +321,7 @@ TEST(WireCodec, EveryFieldOfASecurityRequestComesBack) {
   EXPECT_EQ(got.id, sent.id);
   EXPECT_TRUE(got.force);
   EXPECT_EQ(got.node, sent.node);
-  EXPECT_EQ(std::get<ClientSecurity>(security_sent({})->body).ttl_ms, std::nullopt);
+  EXPECT_EQ(get_body<ClientSecurity>(security_sent({})->body).ttl_ms, std::nullopt);
 }
 
 TEST(WireCodec, AnUnknownSecurityActionIsRefused) {

@@ -4,7 +4,9 @@
 #include <string>
 #include <vector>
 
+#include "base/requests/admin_requests.h"
 #include "base/requests/client_message.h"
+#include "base/requests/security_requests.h"
 #include "base/requests/update_codec.h"
 
 namespace ringkv {

@@ -1,5 +1,7 @@
 #include "tools/simulation/checkers/checkers.h"
 
+#include "base/requests/admin_requests.h"
+#include "base/requests/security_requests.h"
 #include "base/requests/wait_rules.h"
 #include "base/text.h"
 #include "storage/record/record_codec.h"
@@ -32,7 +34,7 @@ struct BucketOf {
 };
 
 bool asks_for_unknown_bucket(const Operation& operation, const RingFacts& ring) {
-  const std::string* bucket = std::visit(BucketOf(), operation.request.body);
+  const std::string* bucket = visit_body(BucketOf(), operation.request.body);
   if (bucket == nullptr) return false;
   const auto since = ring.bucket_since.find(*bucket);
   return since != ring.bucket_since.end() && operation.reply.epoch < since->second;
@@ -44,14 +46,14 @@ Step refused_since(const Operation& operation, const RingHistory& rings) {
 }
 
 bool names_no_member(const Operation& operation, const RingFacts& ring) {
-  const auto* get = std::get_if<ClientLocalGet>(&operation.request.body);
+  const auto* get = get_body_if<ClientLocalGet>(&operation.request.body);
   return get != nullptr && ring.rings != nullptr &&
          !ring.rings->stayed_member(get->node, refused_since(operation, *ring.rings), operation.completed_at);
 }
 
 // A change of the ring through a node that learns meanwhile that it is no member any more.
 bool asked_former_member(const Operation& operation, const RingFacts& ring) {
-  return std::holds_alternative<ClientChangeBucket>(operation.request.body) && ring.rings != nullptr &&
+  return holds_body<ClientChangeBucket>(operation.request.body) && ring.rings != nullptr &&
          ring.rings->anybody_left();
 }
 

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/text.h"
+#include "ringkv/admin_reports.h"
 #include "tools/simulation/history/range_page.h"
 
 namespace ringkv::simulation {
@@ -135,7 +136,7 @@ class AnswersOfCore {
     if (!status.ok()) return broken("L6", cat(name_of(index), ": ", status.to_string()));
     if (get != nullptr) {
       look_at(index, *get, std::get<GetResult>(operation.reply.body));
-    } else if (const auto* told = std::get_if<ClusterStatus>(&operation.reply.body)) {
+    } else if (const auto* told = get_body_if<ClusterStatus>(&operation.reply.body)) {
       look_at(index, *told);
     }
   }

@@ -9,6 +9,7 @@
 
 #include "base/ring/features.h"
 #include "base/text.h"
+#include "ringkv/admin_reports.h"
 #include "tools/simulation/history/range_page.h"
 #include "tools/simulation/history/ring_history.h"
 
@@ -29,9 +30,9 @@ class PeaceChecker {
       look_at(index, {watch->bucket, watch->key}, std::get<WatchResult>(answer).state);
     } else if (const ClientScan* range = range_of(operation.request)) {
       look_at(index, *range, std::get<ScanPage>(answer));
-    } else if (const auto* local = std::get_if<ClientLocalGet>(&asked)) {
-      look_at(index, *local, std::get<LocalRecord>(answer));
-    } else if (const auto* status = std::get_if<ClusterStatus>(&answer)) {
+    } else if (const auto* local = get_body_if<ClientLocalGet>(&asked)) {
+      look_at(index, *local, get_body<LocalRecord>(answer));
+    } else if (const auto* status = get_body_if<ClusterStatus>(&answer)) {
       look_at(index, *status);
     }
   }

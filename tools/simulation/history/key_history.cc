@@ -5,6 +5,7 @@
 #include <map>
 
 #include "base/text.h"
+#include "ringkv/admin_reports.h"
 #include "storage/record/record_codec.h"
 #include "tools/simulation/history/range_page.h"
 #include "tools/simulation/history/ring_history.h"
@@ -212,10 +213,10 @@ class Sorter {
         reading.values.emplace();
       }
       add_reading(history, std::move(reading));
-    } else if (const auto* look = std::get_if<ClientLocalGet>(&asked)) {
+    } else if (const auto* look = get_body_if<ClientLocalGet>(&asked)) {
       reading.look.node = look->node;
       KeyHistory& history = key(look->bucket, look->key);
-      take_local_record(history, std::get<LocalRecord>(answer), std::move(reading));
+      take_local_record(history, get_body<LocalRecord>(answer), std::move(reading));
     } else if (const auto* watch = std::get_if<ClientWatch>(&asked)) {
       KeyHistory& history = key(watch->bucket, watch->key);
       take_result(history, std::get<WatchResult>(answer).state, reading);

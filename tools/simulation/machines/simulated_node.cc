@@ -390,7 +390,7 @@ Statistics SimulatedNode::figures() const {
   if (!serving() || frozen()) return figures;
   process_->node.submit(this_process(), {ClientStatistics(), kLoopTick},
                         [&figures](const ClientReply& reply) {
-                          if (const auto* found = std::get_if<Statistics>(&reply.body)) figures = *found;
+                          if (const auto* found = get_body_if<Statistics>(&reply.body)) figures = *found;
                         });
   return figures;
 }

@@ -121,7 +121,7 @@ bool TlsOperator::needs_join_token(const RingDescription& ring) const {
 void TlsOperator::make_join_token(SimulatedNode& at) {
   const ClientSecurity request{.action = SecurityAction::kCreateJoinToken, .ttl_ms = kJoinTokenTtlMs};
   at.submit(request, "makes a join token", [this, &at](const ClientReply& reply) {
-    const auto* report = std::get_if<SecurityReport>(&reply.body);
+    const auto* report = get_body_if<SecurityReport>(&reply.body);
     if (!reply.status.ok() || report == nullptr) return;
     join_token_ = report->join_tokens.at(0);
     join_token_epoch_ = at.epoch();
@@ -133,7 +133,7 @@ void TlsOperator::make_api_token(SimulatedNode& at) {
   const ClientSecurity request{
       .action = SecurityAction::kCreateToken, .name = cat("load-", ++api_tokens_asked_), .roles = {"admin"}};
   at.submit(request, "makes an API token", [this](const ClientReply& reply) {
-    const auto* report = std::get_if<SecurityReport>(&reply.body);
+    const auto* report = get_body_if<SecurityReport>(&reply.body);
     if (!reply.status.ok() || report == nullptr || !report->new_token) return;
     credentials_.token = report->new_token->token;
     trust(report->new_token->ca_pem);

@@ -1,6 +1,7 @@
 #include "tools/simulation/workload/operation_text.h"
 
 #include "base/text.h"
+#include "ringkv/admin_reports.h"
 #include "tools/simulation/history/range_page.h"
 
 namespace ringkv::simulation {
@@ -33,7 +34,7 @@ std::string text_of(const Operation& operation) {
   if (const auto* get = std::get_if<ClientGet>(&body)) {
     return cat(get->values ? "get " : "exists ", get->bucket, "/", get->key, quorum_text(", r ", get->r));
   }
-  if (const auto* look = std::get_if<ClientLocalGet>(&body))
+  if (const auto* look = get_body_if<ClientLocalGet>(&body))
     return cat("local get ", look->bucket, "/", look->key, " at ", look->node);
   const std::string source = operation.cursor_source ? ", after " + name_of(*operation.cursor_source) : "";
   if (const auto* watch = std::get_if<ClientWatch>(&body))
@@ -42,8 +43,8 @@ std::string text_of(const Operation& operation) {
     return cat(range_text(waiting->scan), ", waiting for ", waiting->wait_ms, " ms");
   if (const ClientScan* range = range_of(operation.request)) return range_text(*range) + source;
   if (const auto* scan = std::get_if<ClientScan>(&body)) return cat("scan ", scan->bucket);
-  if (std::holds_alternative<ClientStatus>(body)) return "status";
-  if (std::holds_alternative<ClientChangeBucket>(body)) return "change the ring";
+  if (holds_body<ClientStatus>(body)) return "status";
+  if (holds_body<ClientChangeBucket>(body)) return "change the ring";
   const auto& put = std::get<ClientPut>(body);
   std::string text = put.is_delete() ? "delete " : "put ";
   text += cat(put.bucket, "/", put.key, " ", short_form(std::string(payload_of(put.change))));
@@ -66,7 +67,7 @@ std::string text_of(const ClientReply& reply) {
   } else if (const auto* watched = std::get_if<WatchResult>(&reply.body)) {
     for (const std::string& value : watched->state.values) text += " " + short_form(value);
     if (!watched->changed) text += ", unchanged";
-  } else if (const auto* record = std::get_if<LocalRecord>(&reply.body)) {
+  } else if (const auto* record = get_body_if<LocalRecord>(&reply.body)) {
     for (const VersionInfo& version : record->versions)
       text += cat(" ", version.tombstone ? "deleted" : short_form(version.value), " ", version.dot);
   } else if (const auto* receipt = std::get_if<PutReceipt>(&reply.body)) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "base/requests/admin_requests.h"
 #include "base/text.h"
 #include "tools/simulation/history/ordered_buckets.h"
 #include "tools/simulation/history/range_page.h"
@@ -496,7 +497,7 @@ void Workload::note_sightings(const Operation& operation) {
   if (operation.context_source && reply.status.ok() &&
       range_of(history_.operations()[*operation.context_source].request) != nullptr)
     sightings.saw(sighting::kRangeContextUsed);
-  const bool changes_ring = std::holds_alternative<ClientChangeBucket>(operation.request.body);
+  const bool changes_ring = holds_body<ClientChangeBucket>(operation.request.body);
   if (changes_ring && reply.status.ok() && under_way_ > 0) sightings.saw(sighting::kRingChangedUnderLoad);
 }
 

@@ -14,6 +14,7 @@
 #include <utility>
 #include <vector>
 
+#include "ringkv/admin_reports.h"
 #include "tools/simulation/history/history.h"
 #include "tools/simulation/machines/simulated_client.h"
 #include "tools/simulation/world/number_ranges.h"

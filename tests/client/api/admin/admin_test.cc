@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include "base/requests/admin_requests.h"
 #include "tests/client/support/recording_store.h"
 
 namespace ringkv {

@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include "base/requests/admin_requests.h"
 #include "base/requests/revision_context.h"
 #include "base/requests/whole_key_codec.h"
 #include "ringkv/admin.h"
