@@ -22,12 +22,13 @@ constexpr Duration kSlowOwnerMemory = std::chrono::seconds(1);
 
 ClientReply retried_write_reply(const GetRequest::Question& question, const std::optional<Version>& state,
                                 uint64_t epoch) {
-  if (!state || state->operation != ScopedOperation(question.operation, question.api_token).stored())
+  const auto& retried = std::get<ForRetriedPut>(question.purpose);
+  if (!state || state->operation != ScopedOperation(retried.operation, retried.api_token).stored())
     return get_failure(
         question, unavailable("it was never written, or the key has expired or been written again since"));
   const uint64_t revision = visible_revision(*state);
   ClientReply reply{.seen = encode_revision_context(revision, question.place.tag),
-                    .outcome = question.outcome};
+                    .outcome = retried.outcome};
   reply.body = PutReceipt{.epoch = epoch, .context = Context(reply.seen), .revision = revision};
   return reply;
 }
@@ -35,7 +36,7 @@ ClientReply retried_write_reply(const GetRequest::Question& question, const std:
 // The state has been chosen as it is, so this node's clock must not expire it.
 ClientReply chosen_state_reply(const GetRequest::Question& question, std::optional<Version> state,
                                uint64_t epoch, uint64_t now_ms) {
-  if (question.purpose == GetPurpose::kRetriedPut) return retried_write_reply(question, state, epoch);
+  if (question.as<ForRetriedPut>() != nullptr) return retried_write_reply(question, state, epoch);
   const uint64_t revision = state ? visible_revision(*state) : 0;
   Record record;
   if (revision != 0) {
@@ -48,7 +49,7 @@ ClientReply chosen_state_reply(const GetRequest::Question& question, std::option
                                     .revision = revision},
                                    now_ms);
   auto* result = std::get_if<GetResult>(&reply.body);
-  if (result != nullptr && question.is_for_watch)
+  if (result != nullptr && question.is_for_watch())
     reply.body =
         WatchResult{.state = std::move(*result), .after = watch_cursor(question.place, record, now_ms)};
   return reply;
@@ -311,7 +312,7 @@ void RegisterReads::fail_all(const Status& why, Time now, MessageOutbox& outbox)
 void RegisterReads::finish(Reads::iterator at, ClientReply reply, Time now, MessageOutbox& outbox) {
   const Read& read = at->second;
   environment_.held_bytes -= read.question.key.size();
-  environment_.statistics.count(request_kind_of(read.question.purpose), reply.status, now - read.started);
+  environment_.statistics.count(request_kind_of(read.question), reply.status, now - read.started);
   environment_.answer(read.requester, std::move(reply), outbox);
   reads_.erase(at);
 }

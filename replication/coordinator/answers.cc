@@ -30,7 +30,8 @@ std::optional<Token> group_token_of(const GetRequest::Question& question) {
 // record.
 ClientReply retried_put(const GetRequest& get, const RingView& view, bool confirmed) {
   const GetRequest::Question& question = get.question();
-  const OperationId operation = ScopedOperation(question.operation, question.api_token).stored();
+  const auto& retried = std::get<ForRetriedPut>(question.purpose);
+  const OperationId operation = ScopedOperation(retried.operation, retried.api_token).stored();
   for (const Version& version : get.record().versions) {
     if (version.operation != operation) continue;
     if (!confirmed) {
@@ -42,7 +43,7 @@ ClientReply retried_put(const GetRequest& get, const RingView& view, bool confir
     reply.seen = context_of(get).bytes();
     if (get.record().versions.size() == 1) receipt.context = Context(reply.seen);
     reply.body = std::move(receipt);
-    reply.outcome = question.outcome;
+    reply.outcome = retried.outcome;
     return reply;
   }
   ClientReply reply;
@@ -70,14 +71,14 @@ ClientReply joined_reply(const GetRequest::Question& question, const Record& rec
     return reply;
   }
   std::optional<Value>& value = *joined;
-  if (question.purpose != GetPurpose::kGet) {
+  if (!question.shows(ForClient::Shows::kValues)) {
     reply.body = ExistsAnswer{value.has_value()};
     UpdateOutcome outcome{.now_ms = now_ms};
     outcome.results.push_back({.number = value ? 1 : 0, .value = std::move(value)});
-    if (question.purpose == GetPurpose::kJoined) reply.outcome = encode_outcome(outcome);
+    if (question.shows(ForClient::Shows::kJoinedValue)) reply.outcome = encode_outcome(outcome);
     return reply;
   }
-  reply.seen = question.seen;
+  reply.seen = std::get<ForClient>(question.purpose).seen;
   result.group_token = group_token_of(question);
   if (value) {
     result.values = {shown_value(*value)};
@@ -144,34 +145,23 @@ std::string watch_cursor(const Place& place, const Record& record, uint64_t now_
 namespace {
 
 ClientReply reply_for_purpose(const GetRequest& get, const RingView& view, bool confirmed, uint64_t now_ms) {
-  const bool is_joined = has_live_typed_version(get.record(), now_ms);
-  ClientReply reply;
-  switch (get.question().purpose) {
-    case GetPurpose::kJoined:
-    case GetPurpose::kBeforeUpdate:
-      return joined_reply(get, view, confirmed, now_ms);
-    case GetPurpose::kGet:
-      if (is_joined) return joined_reply(get, view, confirmed, now_ms);
-      reply.seen = get.question().seen;
-      reply.body = GetResult{.values = live_values(get.record(), now_ms),
-                             .context = context_of(get),
-                             .epoch = view.ring().epoch(),
-                             .unconfirmed = !confirmed,
-                             .expires_at_ms = first_expiry_of(get.record(), now_ms),
-                             .group_token = group_token_of(get.question())};
-      break;
-    case GetPurpose::kExists:
-      if (is_joined) return joined_reply(get, view, confirmed, now_ms);
-      reply.body = ExistsAnswer{get.record().has_live_value(now_ms)};
-      break;
-    case GetPurpose::kLocalGet:
-      return local_get_reply(get.record(), context_of(get), now_ms);
-    case GetPurpose::kExplain:
-      return explain_reply(get, view, now_ms);
-    case GetPurpose::kRetriedPut:
-      return retried_put(get, view, confirmed);
-  }
-  return reply;
+  const GetRequest::Question& question = get.question();
+  if (question.as<ForRetriedPut>() != nullptr) return retried_put(get, view, confirmed);
+  if (question.as<ForLocalGet>() != nullptr) return local_get_reply(get.record(), context_of(get), now_ms);
+  if (question.as<ForExplain>() != nullptr) return explain_reply(get, view, now_ms);
+  const auto* client = question.as<ForClient>();
+  if (client == nullptr || client->shows == ForClient::Shows::kJoinedValue ||
+      has_live_typed_version(get.record(), now_ms))
+    return joined_reply(get, view, confirmed, now_ms);
+  if (client->shows == ForClient::Shows::kExistence)
+    return {.body = ExistsAnswer{get.record().has_live_value(now_ms)}};
+  return {.body = GetResult{.values = live_values(get.record(), now_ms),
+                            .context = context_of(get),
+                            .epoch = view.ring().epoch(),
+                            .unconfirmed = !confirmed,
+                            .expires_at_ms = first_expiry_of(get.record(), now_ms),
+                            .group_token = group_token_of(question)},
+          .seen = client->seen};
 }
 
 }  // namespace
@@ -179,7 +169,7 @@ ClientReply reply_for_purpose(const GetRequest& get, const RingView& view, bool 
 ClientReply get_reply(const GetRequest& get, const RingView& view, bool confirmed, uint64_t now_ms) {
   ClientReply reply = reply_for_purpose(get, view, confirmed, now_ms);
   auto* result = std::get_if<GetResult>(&reply.body);
-  if (result != nullptr && get.question().is_for_watch)
+  if (result != nullptr && get.question().is_for_watch())
     reply.body = WatchResult{.state = std::move(*result),
                              .after = watch_cursor(get.question().place, get.record(), now_ms)};
   return reply;
@@ -188,8 +178,9 @@ ClientReply get_reply(const GetRequest& get, const RingView& view, bool confirme
 ClientReply get_failure(const GetRequest::Question& question, Status status) {
   ClientReply reply;
   reply.status = std::move(status);
-  if (question.purpose != GetPurpose::kRetriedPut) return reply;
-  const std::string name = to_text(OperationName{question.operation, question.first_tried});
+  if (question.as<ForRetriedPut>() == nullptr) return reply;
+  const auto& retried = std::get<ForRetriedPut>(question.purpose);
+  const std::string name = to_text(OperationName{retried.operation, retried.first_tried});
   reply.status =
       unknown_outcome(cat("key ", display_key(question.key), ": the outcome of its first try isn't known (",
                           reply.status.message(), ")", kRepetitionAdvice, name))

@@ -282,21 +282,21 @@ void Coordinator::read_for_retry(const Arrival& arrival, const ClientPut& put,
     return environment_.answer(arrival.requester,
                                refusal(unknown_outcome_of(put.key, name, scope.status().message())), outbox);
   }
-  start_get(arrival,
-            {.purpose = GetPurpose::kRetriedPut,
-             .bucket = bucket.stored_name(),
-             .key = put.key,
-             .place = place,
-             .conflict = conflict_of(bucket),
-             .deadline = arrival.deadline,
-             .operation = put.operation,
-             .first_tried = put.first_tried ? put.first_tried : environment_.settings.boot,
-             .w = put.w,
-             .api_token = put.token,
-             .outcome = std::move(outcome),
-             .is_consistent = bucket.is_consistent(),
-             .scope = *scope},
-            outbox);
+  start_get(
+      arrival,
+      {.purpose = ForRetriedPut{.operation = put.operation,
+                                .first_tried = put.first_tried ? put.first_tried : environment_.settings.boot,
+                                .w = put.w,
+                                .api_token = put.token,
+                                .outcome = std::move(outcome)},
+       .bucket = bucket.stored_name(),
+       .key = put.key,
+       .place = place,
+       .conflict = conflict_of(bucket),
+       .deadline = arrival.deadline,
+       .is_consistent = bucket.is_consistent(),
+       .scope = *scope},
+      outbox);
 }
 
 void Coordinator::on(const Arrival& arrival, const ClientGet& get, MessageOutbox& outbox) {
@@ -314,20 +314,20 @@ void Coordinator::on(const Arrival& arrival, const ClientGet& get, MessageOutbox
                       get.seen.empty() && !get.wants_confirmation;
   std::string seen =
       get.seen.empty() ? "" : shortened_client_context(get.seen, environment_.settings.retired, place.tag);
+  using Shows = ForClient::Shows;
+  const Shows shows = get.joined ? Shows::kJoinedValue : get.values ? Shows::kValues : Shows::kExistence;
   start_get(arrival,
-            {.purpose = get.joined   ? GetPurpose::kJoined
-                        : get.values ? GetPurpose::kGet
-                                     : GetPurpose::kExists,
+            {.purpose = ForClient{.shows = shows,
+                                  .r = get.r,
+                                  .is_hot = is_hot,
+                                  .seen = std::move(seen),
+                                  .wants_confirmation = get.wants_confirmation,
+                                  .is_for_watch = get.is_for_watch},
              .bucket = (*bucket)->stored_name(),
              .key = get.key,
              .place = std::move(place),
              .conflict = conflict_of(**bucket),
-             .r = get.r,
              .deadline = arrival.deadline,
-             .is_hot = is_hot,
-             .seen = std::move(seen),
-             .wants_confirmation = get.wants_confirmation,
-             .is_for_watch = get.is_for_watch,
              .is_consistent = (*bucket)->is_consistent(),
              .scope = *scope},
             outbox);
@@ -344,12 +344,11 @@ void Coordinator::on(const Arrival& arrival, const ClientLocalGet& get, MessageO
         refusal(invalid_argument(cat("no member of the ring is named ", display_key(get.node)))), outbox);
   }
   start_get(arrival,
-            {.purpose = GetPurpose::kLocalGet,
+            {.purpose = ForLocalGet{member->node},
              .bucket = (*bucket)->stored_name(),
              .key = get.key,
              .place = environment_.view.place((*bucket)->stored_name(), get.key),
              .conflict = conflict_of(**bucket),
-             .node = member->node,
              .deadline = arrival.deadline},
             outbox);
 }
@@ -359,7 +358,7 @@ void Coordinator::on(const Arrival& arrival, const ClientExplain& explain, Messa
       check_target(environment_.view.ring().description(), explain.bucket, explain.key);
   if (!bucket.ok()) return environment_.answer(arrival.requester, refusal(bucket.status()), outbox);
   start_get(arrival,
-            {.purpose = GetPurpose::kExplain,
+            {.purpose = ForExplain(),
              .bucket = (*bucket)->stored_name(),
              .key = explain.key,
              .place = environment_.view.place((*bucket)->stored_name(), explain.key),
@@ -373,7 +372,7 @@ void Coordinator::start_get(const Arrival& arrival, GetRequest::Question&& quest
     return environment_.answer(arrival.requester, get_failure(question, std::move(status)), outbox);
   }
   if (question.is_consistent) return registers_->read(arrival, std::move(question), outbox);
-  if (question.is_hot && environment_.settings.coalesce_gets)
+  if (question.is_hot() && environment_.settings.coalesce_gets)
     return shared_gets_.start(arrival.requester, std::move(question), moment_of(arrival), outbox);
   gets_.start(arrival.requester, std::move(question), moment_of(arrival), outbox);
 }

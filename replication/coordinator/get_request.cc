@@ -119,7 +119,7 @@ std::vector<GetRequest::Ask> GetRequest::next_asks(const RingView& view, Time no
     if (!inspects && counted >= needed() && !serves_other_list) continue;
     if (!is_candidate(owner, view)) continue;
     owner.state = State::kAsked;
-    const bool with_floor = differ || question_.purpose == GetPurpose::kExplain;
+    const bool with_floor = differ || question_.as<ForExplain>() != nullptr;
     asks.push_back(ask(owner, now, inspects || differ || !record_expected, with_floor));
     record_expected = true;
     count(owner);
@@ -386,7 +386,7 @@ Status GetRequest::failure(const RingView& view, std::string_view what) const {
   if (code == StatusCode::kOk) code = StatusCode::kUnavailable;
   // The owners that have yet to answer are not the cause if they are too few anyway.
   if (!readable.empty() && readable.size() < plan_.read_quorum) {
-    const std::string advice = question_.purpose == GetPurpose::kGet && !question_.is_for_watch
+    const std::string advice = question_.shows(ForClient::Shows::kValues) && !question_.is_for_watch()
                                    ? cat(". --r ", readable.size(), " reads only from ",
                                          view.names_of(readable), ", which may be out of date")
                                    : "";

@@ -23,6 +23,7 @@
 #include <utility>
 #include <vector>
 
+#include "replication/coordinator/get_purpose.h"
 #include "replication/coordinator/owner_failures.h"
 #include "replication/protocol/messages.h"
 #include "replication/protocol/request_scope.h"
@@ -30,47 +31,37 @@
 
 namespace ringkv {
 
-// What the answer is for: all of them are a read of the key's replicas.
-enum class GetPurpose : uint8_t { kGet, kExists, kLocalGet, kExplain, kRetriedPut, kJoined, kBeforeUpdate };
-
-// For people: shows what replicas hold, whole or not, and changes nothing.
-constexpr bool is_inspection(GetPurpose purpose) {
-  return purpose == GetPurpose::kLocalGet || purpose == GetPurpose::kExplain;
-}
-
 class GetRequest {
  public:
   // After R answers it waits this long for the owners that confirm them, if they are near.
   static constexpr Duration kConfirmationPatience = std::chrono::milliseconds(200);
 
   struct Question {
-    GetPurpose purpose = GetPurpose::kGet;
+    GetPurpose purpose = {};
     std::string bucket;
     std::string key;
     Place place;
     Conflict conflict = Conflict::kSiblings;
-    uint32_t r = 0;  // as asked; 0: the bucket's default
-    NodeId node;     // kLocalGet: whose copy
     Time deadline;
-    // kRetriedPut: the answer is the receipt, if the record still holds the operation's version.
-    OperationId operation;
-    Boot first_tried;
-    uint32_t w = 0;
-    uint64_t api_token = 0;    // the operation's
-    std::string outcome = {};  // of that operation, if it is an update
-    RequestNumber update = 0;  // kBeforeUpdate: the update that waits for this read
-    bool is_hot = false;
-    uint64_t shared_read = 0;         // its number in SharedGets, if several gets may wait for it
-    std::string seen = {};            // ClientGet::seen, shortened
-    bool wants_confirmation = false;  // as in ClientGet
-    bool is_for_watch = false;        // as in ClientGet
-    bool is_consistent = false;       // The RegisterService reads the key.
+    bool is_consistent = false;  // The RegisterService reads the key.
     RequestScope scope = {};
+
+    // Returns nullptr if the read has another purpose.
+    template <class Purpose>
+    const Purpose* as() const {
+      return std::get_if<Purpose>(&purpose);
+    }
+    bool is_for_watch() const { return as<ForClient>() != nullptr && as<ForClient>()->is_for_watch; }
+    bool is_hot() const { return as<ForClient>() != nullptr && as<ForClient>()->is_hot; }
+    uint64_t shared_read() const { return as<ForClient>() == nullptr ? 0 : as<ForClient>()->shared_read; }
+    bool shows(ForClient::Shows what) const {
+      return as<ForClient>() != nullptr && as<ForClient>()->shows == what;
+    }
   };
   // What the question comes to by one ring.
   struct Plan {
     std::vector<NodeId> owners;  // in the order in which they are asked
-    std::vector<NodeId> others;  // kExplain: asked for hints
+    std::vector<NodeId> others;  // ForExplain: asked for hints
     uint32_t read_quorum = 1;
     uint32_t holders = 0;  // so many must hold what is answered for it to be confirmed
     // While the ring changes: the list that gets don't ask, and how many of it must hold what is answered

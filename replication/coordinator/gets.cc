@@ -15,9 +15,8 @@ constexpr size_t kOthersExplained = 64;  // asked for hints
 
 // The gets of clients, as opposed to the reads that serve a write or must see one.
 bool is_plain_get(const GetRequest::Question& question) {
-  const GetPurpose purpose = question.purpose;
-  if (purpose == GetPurpose::kBeforeUpdate) return planted(Plant::kUpdateFromNearest);
-  return purpose != GetPurpose::kRetriedPut && !question.wants_confirmation;
+  if (const auto* client = question.as<ForClient>()) return !client->wants_confirmation;
+  return question.as<ForUpdate>() != nullptr && planted(Plant::kUpdateFromNearest);
 }
 
 // The number of owners that include one of every quorum of this size, and one of every majority. A quorum of
@@ -45,8 +44,7 @@ uint32_t owners_to_compare(RequestScope scope, const BucketDescription& bucket, 
 }
 
 RequestScope scope_of_read(const GetRequest::Question& question, const RingView& view) {
-  const bool is_for_write =
-      question.purpose == GetPurpose::kRetriedPut || question.purpose == GetPurpose::kBeforeUpdate;
+  const bool is_for_write = question.as<ForRetriedPut>() != nullptr || question.as<ForUpdate>() != nullptr;
   return is_for_write ? scope_of_read_for_write(view, question.scope) : question.scope;
 }
 
@@ -55,8 +53,8 @@ RequestScope scope_of_read(const GetRequest::Question& question, const RingView&
 // The own copy comes first, because it costs no message. The own site and the nearest owners follow.
 Result<GetRequest::Plan> Gets::plan(const GetRequest::Question& question, Time now) const {
   const RingView& view = environment_.view;
-  if (question.purpose == GetPurpose::kLocalGet)
-    return GetRequest::Plan{.owners = {question.node}, .read_quorum = 1};
+  if (const auto* local = question.as<ForLocalGet>())
+    return GetRequest::Plan{.owners = {local->node}, .read_quorum = 1};
   GetRequest::Plan plan;
   const RequestScope scope = scope_of_read(question, view);
   if (scope.is_local()) {
@@ -64,7 +62,7 @@ Result<GetRequest::Plan> Gets::plan(const GetRequest::Question& question, Time n
   }
   plan.owners = view.owners_of(question.place.partition, scope.site);
   const auto owners = static_cast<uint32_t>(plan.owners.size());
-  if (question.purpose == GetPurpose::kExplain) {
+  if (question.as<ForExplain>() != nullptr) {
     plan.read_quorum = 0;
     for (const Member& member : view.ring().description().members) {
       const bool is_owner =
@@ -76,10 +74,12 @@ Result<GetRequest::Plan> Gets::plan(const GetRequest::Question& question, Time n
   }
   const BucketDescription* bucket = view.ring().description().find_stored_bucket(question.bucket);
   if (bucket == nullptr) return invalid_argument("there is no such bucket any more");
-  const Result<uint32_t> read_quorum = quorum_for("r", question.r, scope.default_r(*bucket), owners);
+  const auto* client = question.as<ForClient>();
+  const Result<uint32_t> read_quorum =
+      quorum_for("r", client == nullptr ? 0 : client->r, scope.default_r(*bucket), owners);
   if (!read_quorum.ok()) return read_quorum.status();
   plan.read_quorum = *read_quorum;
-  if (question.is_for_watch) plan.read_quorum = std::max(plan.read_quorum, majority_of(owners));
+  if (question.is_for_watch()) plan.read_quorum = std::max(plan.read_quorum, majority_of(owners));
   const bool is_below_majority =
       plan.read_quorum < majority_of(owners) || (planted(Plant::kEarlyByBucket) && bucket->read_quorum == 1);
   if (is_below_majority && is_plain_get(question)) {
@@ -89,14 +89,14 @@ Result<GetRequest::Plan> Gets::plan(const GetRequest::Question& question, Time n
                        ? view.holders_for_confirmation(owners)
                        : holders_to_confirm(question, scope, *bucket, owners);
   }
-  if (question.purpose == GetPurpose::kRetriedPut) {
-    const Result<uint32_t> write_quorum = quorum_for("w", question.w, scope.default_w(*bucket), owners);
+  if (const auto* retried = question.as<ForRetriedPut>()) {
+    const Result<uint32_t> write_quorum = quorum_for("w", retried->w, scope.default_w(*bucket), owners);
     plan.read_quorum = std::max(plan.read_quorum, majority_of(owners));
     plan.holders = std::max(plan.holders, write_quorum.ok() ? *write_quorum : owners);
   }
-  if (question.is_for_watch && planted(Plant::kEventFromOneCopy)) plan.read_quorum = plan.holders = 1;
+  if (question.is_for_watch() && planted(Plant::kEventFromOneCopy)) plan.read_quorum = plan.holders = 1;
   if (planted(Plant::kConfirmInOtherSite)) plan.owners = view.owners_of(question.place.partition);
-  if (question.is_hot && environment_.settings.spread_gets) put_loaded_last(plan.owners, now);
+  if (question.is_hot() && environment_.settings.spread_gets) put_loaded_last(plan.owners, now);
   if (plan.compared_afterwards == 0) plan_other_list(question, scope, *bucket, plan);
   put_stalled_last(plan.owners, now);
   put_nearest_first(plan.owners);
@@ -157,8 +157,8 @@ void Gets::plan_other_list(const GetRequest::Question& question, RequestScope sc
   plan.other_list = change->switched ? lists.present : lists.next;
   const auto others = static_cast<uint32_t>(plan.other_list.size());
   plan.other_holders = holders_to_confirm(question, scope, bucket, others);
-  if (question.purpose == GetPurpose::kRetriedPut) {
-    const Result<uint32_t> write_quorum = quorum_for("w", question.w, scope.default_w(bucket), others);
+  if (const auto* retried = question.as<ForRetriedPut>()) {
+    const Result<uint32_t> write_quorum = quorum_for("w", retried->w, scope.default_w(bucket), others);
     plan.other_holders = std::max(plan.other_holders, write_quorum.ok() ? *write_quorum : others);
   }
   std::stable_partition(plan.owners.begin(), plan.owners.end(), [&](NodeId owner) {
@@ -169,10 +169,10 @@ void Gets::plan_other_list(const GetRequest::Question& question, RequestScope sc
 void Gets::start(const Requester& requester, GetRequest::Question&& question, Moment moment,
                  MessageOutbox& outbox) {
   Result<GetRequest::Plan> plan = this->plan(question, moment.now);
-  if (!plan.ok() && question.update != 0)
-    return on_read_(question.update, plan.status(), false, moment.now, outbox);
-  if (!plan.ok() && question.shared_read != 0)
-    return on_shared_read_(question.shared_read, get_failure(question, plan.status()));
+  if (const auto* waiting = question.as<ForUpdate>(); waiting != nullptr && !plan.ok())
+    return on_read_(waiting->update, plan.status(), false, moment.now, outbox);
+  if (!plan.ok() && question.shared_read() != 0)
+    return on_shared_read_(question.shared_read(), get_failure(question, plan.status()));
   if (!plan.ok()) return environment_.answer(requester, get_failure(question, plan.status()), outbox);
   const RequestNumber request = environment_.numbers.next();
   hedges_.on_get();
@@ -220,7 +220,7 @@ void Gets::advance(RequestNumber request, Moment moment, MessageOutbox& outbox) 
     if (progress == GetRequest::Progress::kWaits) return set_alarm(request, get);
     get.resolve(view.hasher());
   }
-  if (get.question().update != 0) return hand_to_update(request, moment.now, outbox);
+  if (get.question().as<ForUpdate>() != nullptr) return hand_to_update(request, moment.now, outbox);
   if (get.is_comparison()) {
     repair(get, request, get.next_repairs(view), outbox);
     return forget(request);
@@ -328,7 +328,8 @@ void Gets::on(const ReplicaPutAck& ack, Moment moment, MessageOutbox& outbox) {
 void Gets::finish(RequestNumber request, ClientReply&& reply, Time now, MessageOutbox& outbox) {
   const auto at = gets_.find(request);
   const GetRequest& get = at->second;
-  if (const RequestNumber update = get.question().update; update != 0) {
+  if (const auto* waiting = get.question().as<ForUpdate>()) {
+    const RequestNumber update = waiting->update;
     environment_.held_bytes -= get.held_bytes();
     gets_.erase(at);
     return on_read_(update, std::move(reply.status), false, now, outbox);
@@ -338,8 +339,9 @@ void Gets::finish(RequestNumber request, ClientReply&& reply, Time now, MessageO
 }
 
 void Gets::answer(const GetRequest& get, ClientReply&& reply, Time now, MessageOutbox& outbox) {
-  if (get.question().shared_read != 0) return on_shared_read_(get.question().shared_read, std::move(reply));
-  environment_.statistics.count(request_kind_of(get.question().purpose), reply.status, now - get.started());
+  if (get.question().shared_read() != 0)
+    return on_shared_read_(get.question().shared_read(), std::move(reply));
+  environment_.statistics.count(request_kind_of(get.question()), reply.status, now - get.started());
   environment_.answer(get.requester(), std::move(reply), outbox);
 }
 
@@ -357,7 +359,7 @@ void Gets::hand_to_update(RequestNumber request, Time now, MessageOutbox& outbox
   const GetRequest& get = taken.mapped();
   environment_.held_bytes -= get.held_bytes();
   const bool confirmed = get.confirmation(environment_.view, now) == GetRequest::Confirmation::kConfirmed;
-  on_read_(get.question().update, get.record(), confirmed, now, outbox);
+  on_read_(std::get<ForUpdate>(get.question().purpose).update, get.record(), confirmed, now, outbox);
 }
 
 void Gets::wake(RequestNumber request, Moment moment, MessageOutbox& outbox) {
@@ -381,7 +383,7 @@ void Gets::wake(RequestNumber request, Moment moment, MessageOutbox& outbox) {
     return finish(request, get_failure(get.question(), get.failure(view, "timed out")), moment.now, outbox);
   }
   if (!get.resolved()) get.resolve(view.hasher());
-  if (get.question().update != 0) return hand_to_update(request, moment.now, outbox);
+  if (get.question().as<ForUpdate>() != nullptr) return hand_to_update(request, moment.now, outbox);
   finish(request, get_reply(get, view, false, milliseconds(moment.wall_now)), moment.now, outbox);
 }
 
@@ -435,7 +437,8 @@ void Gets::fail_all(const Status& why, MessageOutbox& outbox) {
   for (const RequestNumber request : sorted_numbers(gets_)) {
     const GetRequest& get = gets_.at(request);
     // Updates and the waiters of shared reads are failed by those who hold them.
-    if (get.question().update == 0 && get.question().shared_read == 0 && !get.is_comparison())
+    if (get.question().as<ForUpdate>() == nullptr && get.question().shared_read() == 0 &&
+        !get.is_comparison())
       environment_.answer(get.requester(), get_failure(get.question(), unavailable(why.message())), outbox);
     environment_.held_bytes -= get.held_bytes();
   }

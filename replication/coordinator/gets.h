@@ -27,8 +27,8 @@
 
 namespace ringkv {
 
-constexpr RequestKind request_kind_of(GetPurpose purpose) {
-  return purpose == GetPurpose::kExists ? RequestKind::kExists : RequestKind::kGet;
+inline RequestKind request_kind_of(const GetRequest::Question& question) {
+  return question.shows(ForClient::Shows::kExistence) ? RequestKind::kExists : RequestKind::kGet;
 }
 
 class Gets {

@@ -109,13 +109,12 @@ void Puts::read_for_update(RequestNumber request, Updating updating, Moment mome
   put.stage() = std::move(updating);
   const PutRequest::Asked& asked = put.asked();
   gets_.start({},
-              {.purpose = GetPurpose::kBeforeUpdate,
+              {.purpose = ForUpdate{request},
                .bucket = asked.bucket,
                .key = asked.key,
                .place = asked.place,
                .conflict = asked.conflict,
                .deadline = asked.deadline,
-               .update = request,
                .scope = asked.scope},
               moment, outbox);
 }

@@ -25,7 +25,8 @@ size_t answered_bytes(const ClientReply& reply) {
 }  // namespace
 
 SharedGets::Topic SharedGets::topic_of(const GetRequest::Question& question) {
-  return {question.place.identity.bytes, question.purpose, question.r,
+  const auto& client = std::get<ForClient>(question.purpose);
+  return {question.place.identity.bytes, client.shows, client.r,
           planted(Plant::kShareAcrossScopes) ? RequestScope() : question.scope};
 }
 
@@ -52,7 +53,7 @@ void SharedGets::begin_read(Queue& queue, Moment moment, MessageOutbox& outbox) 
   for (const Waiter& waiter : queue.waiters) question.deadline = std::min(question.deadline, waiter.deadline);
   queue.latest_read = ++last_read_;
   reads_.emplace(last_read_, Read{question, std::exchange(queue.waiters, {})});
-  question.shared_read = last_read_;
+  std::get<ForClient>(question.purpose).shared_read = last_read_;
   gets_.start({}, std::move(question), moment, outbox);
 }
 
@@ -89,7 +90,7 @@ void SharedGets::answer_waiters(const Read& read, Moment moment, MessageOutbox& 
       continue;
     }
     if (++copies > 1) environment_.statistics.count_coalesced();
-    environment_.statistics.count(request_kind_of(read.question.purpose), read.reply.status,
+    environment_.statistics.count(request_kind_of(read.question), read.reply.status,
                                   moment.now - waiter.arrived);
     environment_.answer(waiter.requester, read.reply, outbox);
   }

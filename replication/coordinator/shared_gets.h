@@ -43,7 +43,7 @@ class SharedGets {
 
  private:
   // Gets can share a read if they have the same key, purpose, r and scope.
-  using Topic = std::tuple<decltype(KeyIdentity::bytes), GetPurpose, uint32_t, RequestScope>;
+  using Topic = std::tuple<decltype(KeyIdentity::bytes), ForClient::Shows, uint32_t, RequestScope>;
   struct Waiter {
     Requester requester;
     Time arrived;

@@ -1,0 +1,52 @@
+// What a read of a key's replicas is for. Each purpose holds only the fields that it needs.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <variant>
+
+#include "base/ids.h"
+#include "replication/protocol/messages.h"
+
+namespace ringkv {
+
+// A ClientGet.
+struct ForClient {
+  enum class Shows : uint8_t { kValues, kExistence, kJoinedValue };
+
+  Shows shows = Shows::kValues;
+  uint32_t r = 0;  // Zero is the bucket's default.
+  bool is_hot = false;
+  std::string seen = {};  // ClientGet::seen, shortened
+  bool wants_confirmation = false;
+  bool is_for_watch = false;
+  uint64_t shared_read = 0;  // its number in SharedGets, if several gets may wait for it
+};
+
+// The answer is the put's receipt, if the record still holds the operation's version.
+struct ForRetriedPut {
+  OperationId operation;
+  Boot first_tried;
+  uint32_t w = 0;
+  uint64_t api_token = 0;
+  std::string outcome = {};  // if the operation is an update
+};
+
+// An update waits for the record.
+struct ForUpdate {
+  RequestNumber update = 0;
+};
+
+// The next two show an operator what replicas hold, complete or not, and repair nothing.
+struct ForLocalGet {
+  NodeId node;
+};
+struct ForExplain {};
+
+using GetPurpose = std::variant<ForClient, ForRetriedPut, ForUpdate, ForLocalGet, ForExplain>;
+
+inline bool is_inspection(const GetPurpose& purpose) {
+  return std::holds_alternative<ForLocalGet>(purpose) || std::holds_alternative<ForExplain>(purpose);
+}
+
+}  // namespace ringkv
