@@ -1,6 +1,6 @@
 // What a core wants done, in order: messages, and records to be put on disk. A message queued after a record
 // leaves only when that record is on disk; one queued before it leaves at once. The shell
-// (node/data_plane/life.cc) and nobody else keeps this rule.
+// (node/data_plane/committer.h) and nobody else keeps this rule.
 #pragma once
 
 #include <string>

@@ -14,10 +14,6 @@ namespace {
 
 // The pace is set every second. After a longer gap this node has stood still, and has missed writes.
 constexpr Duration kPaceGapOfAbsence = std::chrono::seconds(3);
-// A larger batch is worth waking the commit thread, because the loop can meanwhile prepare the next one.
-constexpr size_t kBriefBatchBytesMax = size_t{8} << 10;
-// The rest of a second is left for the next tick and for the sync itself.
-constexpr Duration kBufferedSyncDelay = std::chrono::milliseconds(750);
 
 bool has_unreachable_member(const RingView& view) {
   const std::vector<Member>& members = view.ring().description().members;
@@ -82,12 +78,11 @@ Life::Life(Environment& environment, NodeId self, const Settings& settings, Open
                     .is_first_boot = opened.generation <= 1,
                     .raise_fence = [this](Partition partition) { registers_.raise_fence(partition); }},
                    *ring_, store_, hints_, wholeness_, opened.buckets_erased_record),
-      cluster_time_{environment.clock.now(), environment.clock.wall_now()},
       reads_(
           environment.clock,
           [this](std::function<void(Engine&)> work, std::function<void()> then) {
             disk_stalls_.on_read_begun();
-            run_off_loop(Lane::kRead, std::move(work), [this, then = std::move(then)] {
+            jobs_.run(Lane::kRead, std::move(work), [this, then = std::move(then)] {
               disk_stalls_.on_read_ended();
               then();
             });
@@ -99,10 +94,7 @@ Life::Life(Environment& environment, NodeId self, const Settings& settings, Open
   convergence_.pace_transfers({.has_just_returned = true});
 }
 
-Life::~Life() {
-  withdraw_from_local_reader();
-  *alive_ = false;
-}
+Life::~Life() { withdraw_from_local_reader(); }
 
 void Life::update_local_reader(bool serves) {
   LocalReader* reader = settings_.local_reader;
@@ -153,7 +145,7 @@ void Life::perform_any(Outbox<AnyMessage>& outbox) {
   }
   for (auto& envelope : outbox.envelopes()) {
     if (envelope.after_records && !planted(Plant::kAcknowledgeBeforeCommit)) {
-      waiting_.emplace_back(std::in_place_type<Outgoing>, envelope.to, std::move(envelope.message));
+      committer_.hold(envelope.to, std::move(envelope.message));
     } else {
       ready_.emplace_back(envelope.to, std::move(envelope.message));
     }
@@ -166,7 +158,7 @@ void Life::perform(GossipOutbox& outbox) { perform_any(outbox); }
 void Life::record(const MetaRecord& record, std::function<void()> then) {
   store_.stage(record);
   store_.require_sync();
-  waiting_.emplace_back(std::move(then));
+  committer_.after_commit(std::move(then));
 }
 
 // Messages to oneself give rise to others; a queue keeps their order and the stack flat.
@@ -219,11 +211,6 @@ Arrival Life::arrival(const Requester& requester, Time deadline) const {
   // A node that is passed over adds nothing to its backlog, so that must not keep it from forwarding.
   return {requester, std::max(deadline, now), now, wall_now,
           ring_view().is_passed_over(self_) ? 0 : backlog_bytes()};
-}
-
-Moment Life::moment() const {
-  const Time now = environment_.clock.now();
-  return {now, cluster_time_.wall_now + static_cast<WallMicros>((now - cluster_time_.now).count())};
 }
 
 void Life::on_message(NodeId, StampPut&& put, MessageOutbox& outbox) {
@@ -302,7 +289,7 @@ void Life::on_message(NodeId, const ReclaimDisk& range, MessageOutbox&) {
   auto status = std::make_shared<Status>();
   ++reclaims_;
   if (!range.is_one_leaf) ++reclaims_begun_;
-  run_off_loop(
+  jobs_.run(
       Lane::kRead,
       [range, status](Engine& engine) { *status = engine.reclaim(Family::kData, range.lower, range.upper); },
       [this, status] {
@@ -369,92 +356,24 @@ void Life::on_read(Answer read) {
   if (kTellsFirst && !damage.ok()) callbacks_.damaged(damage);
 }
 
-void Life::run_off_loop(Lane lane, std::function<void(Engine&)> work, std::function<void()> then) {
-  environment_.executor.run(
-      lane, [engine = engine_.get(), work = std::move(work)] { work(*engine); }, after_work(std::move(then)));
-}
-
-std::function<void()> Life::after_work(std::function<void()> then) {
-  ++off_loop_;
-  return [this, alive = alive_, then = std::move(then)] {
-    if (!*alive) return;
-    --off_loop_;
-    then();
-  };
-}
-
 void Life::on_turn_end() {
   reads_.on_turn_end();
-  if (failed_ || commit_under_way_ || !store_.has_staged()) return;
-  commit_under_way_ = true;
-  commit_began_at_ = environment_.clock.now();
-  committing_.swap(waiting_);
-  auto commit = std::make_shared<Commit>(store_.take());
-  disk_stalls_.on_write_begun(commit->bytes);
-  sync_due_at_ = commit->sync ? Time::max() : std::min(sync_due_at_, commit_began_at_ + kBufferedSyncDelay);
-  if (!commit->sync && commit->batch->bytes() <= kBriefBatchBytesMax) return write_briefly(commit);
-  write_on_commit_thread(commit);
+  committer_.on_turn_end();
 }
 
-void Life::write_briefly(const std::shared_ptr<Commit>& commit) {
-  auto status = std::make_shared<std::optional<Status>>();
-  environment_.executor.run_brief(
-      [engine = engine_.get(), commit, status] { *status = engine->write_unless_stalled(*commit->batch); },
-      after_work([this, commit, status] {
-        if (*status || failed_) return on_committed(*commit, status->value_or(Status()));
-        write_on_commit_thread(commit);
-      }));
+void Life::on_commit_failed(Status why) {
+  failed_ = true;
+  callbacks_.failed(std::move(why));
 }
 
-void Life::write_on_commit_thread(const std::shared_ptr<Commit>& commit) {
-  auto status = std::make_shared<Status>();
-  run_off_loop(
-      Lane::kCommit,
-      [commit, status](Engine& engine) {
-        *status = engine.write(*commit->batch, commit->sync && !planted(Plant::kSkipFsync));
-      },
-      [this, commit, status] { on_committed(*commit, std::move(*status)); });
-}
-
-// Other batches don't count, or the members would keep each other busy with storing their numbers.
-void Life::note_progress(const Commit& commit) {
-  const auto is_vote = [](const Waiting& waiting) {
-    const auto* outgoing = std::get_if<Outgoing>(&waiting);
-    if (outgoing == nullptr) return false;
-    if (const auto* gossip = std::get_if<GossipMessage>(&outgoing->message))
-      return std::holds_alternative<Promise>(*gossip) || std::holds_alternative<Accepted>(*gossip);
-    return std::holds_alternative<RegisterPromise>(std::get<Message>(outgoing->message));
-  };
-  if (!commit.keys.empty() || std::any_of(committing_.begin(), committing_.end(), is_vote))
-    last_write_batch_ = commit.number;
-  if (commit.sync || planted(Plant::kAnnounceUnsynced)) synced_write_batch_ = last_write_batch_;
-}
-
-void Life::on_committed(const Commit& commit, Status status) {
-  disk_stalls_.on_write_ended(commit.sync);
-  commit_under_way_ = false;
-  if (failed_) return;
-  if (!status.ok() && !planted(Plant::kIgnoreFailedSync)) {
-    failed_ = true;
-    callbacks_.failed(std::move(status));
-    return;
-  }
-  ++commits_;
-  note_progress(commit);
-  callbacks_.committed(environment_.clock.now() - commit_began_at_);
-  store_.committed(commit);
+void Life::on_batch_written(const Commit& commit, Duration took) {
+  callbacks_.committed(took);
   if (!commit.marks.empty()) withdraw_from_local_reader();  // The next snapshot has the new marks.
-  std::vector<Waiting> done = std::exchange(committing_, {});
-  for (Waiting& waiting : done) {
-    if (failed_) break;  // by one of these: a life that has failed acknowledges nothing more
-    if (auto* outgoing = std::get_if<Outgoing>(&waiting)) {
-      ready_.push_back(std::move(*outgoing));
-    } else {
-      std::get<std::function<void()>>(waiting)();
-    }
-  }
-  done.clear();
-  committing_.swap(done);  // its room
+}
+
+void Life::on_released(Outgoing&& outgoing) { ready_.push_back(std::move(outgoing)); }
+
+void Life::on_committed(const Commit& commit) {
   run_ready();
   MessageOutbox outbox;
   const auto [now, wall_now] = moment();
@@ -522,12 +441,9 @@ void Life::adopt_ring(RingDescription description, std::function<void()> on_disk
   auto ring = std::make_unique<Ring>(std::move(description), settings_.token);
   MessageOutbox outbox;
   outbox.record({std::string(kRingKey), ring->encoded()});
-  const auto [now, wall_now] = moment();
+  const Moment moment = this->moment();
   replica_.set_ring(*ring, outbox);
-  coordinator_.set_ring(*ring, now, wall_now, outbox);
-  registers_.on_ring({now, wall_now}, outbox);
-  watches_.on_ring(now, outbox);
-  convergence_.set_ring(*ring, {now, wall_now}, outbox);
+  for (ProtocolCore* core : cores_) core->set_ring(*ring, moment, outbox);
   const bool was_alone = votes_alone(*ring_, self_);
   environment_.log.info(
       "node", cat("epoch ", ring->epoch(), ": ", ring_difference(ring_->description(), ring->description()),
@@ -535,10 +451,10 @@ void Life::adopt_ring(RingDescription description, std::function<void()> on_disk
   ring_ = std::move(ring);
   perform(outbox);
   if (!was_alone || votes_alone(*ring_, self_)) {
-    waiting_.emplace_back(std::move(on_disk));
+    committer_.after_commit(std::move(on_disk));
   } else {
     // Into a table file: a damaged log must not make it the only voter again, who asks nobody.
-    waiting_.emplace_back(
+    committer_.after_commit(
         [this, on_disk = std::move(on_disk)] { flush([on_disk](const Status&) { on_disk(); }); });
   }
 }
@@ -546,9 +462,7 @@ void Life::adopt_ring(RingDescription description, std::function<void()> on_disk
 void Life::answer_all(const Status& why) {
   end_all_waits(why.message());
   MessageOutbox outbox;
-  coordinator_.fail_all(why, environment_.clock.now(), outbox);
-  registers_.fail_all(why, environment_.clock.now(), outbox);
-  convergence_.fail_all(why, outbox);
+  for (ProtocolCore* core : cores_) core->fail_all(why, environment_.clock.now(), outbox);
   perform(outbox);
 }
 
@@ -558,37 +472,18 @@ void Life::answer(const Requester& requester, ClientReply reply) {
   perform(outbox);
 }
 
-void Life::set_view(const ClusterView& view) {
+template <class Event, class Subject>
+void Life::tell_cores(Event event, const Subject& subject) {
   if (failed_) return;
   MessageOutbox outbox;
-  const auto [now, wall_now] = moment();
-  coordinator_.set_view(view, now, wall_now, outbox);
-  registers_.on_view({now, wall_now}, outbox);
-  watches_.on_view(now);
-  // Anti-entropy has no other copy that it could work on.
-  ClusterView with_own_copy = view;
-  if (view.passed_over == self_) with_own_copy.passed_over.reset();
-  convergence_.set_view(with_own_copy, {now, wall_now}, outbox);
+  const Moment moment = this->moment();
+  for (ProtocolCore* core : cores_) (core->*event)(subject, moment, outbox);
   perform(outbox);
 }
 
-void Life::on_link_restored(NodeId node) {
-  if (failed_) return;
-  MessageOutbox outbox;
-  coordinator_.on_link_restored(node, outbox);
-  registers_.on_link_restored(node, moment(), outbox);
-  watches_.on_interrupted(node, environment_.clock.now());
-  convergence_.on_link_restored(node, moment(), outbox);
-  perform(outbox);
-}
-
-void Life::on_boot(NodeId node) {
-  if (failed_) return;
-  MessageOutbox outbox;
-  watches_.on_interrupted(node, environment_.clock.now());
-  convergence_.on_boot(node, moment(), outbox);
-  perform(outbox);
-}
+void Life::set_view(const ClusterView& view) { tell_cores(&ProtocolCore::set_view, view); }
+void Life::on_link_restored(NodeId node) { tell_cores(&ProtocolCore::on_link_restored, node); }
+void Life::on_boot(NodeId node) { tell_cores(&ProtocolCore::on_boot, node); }
 
 void Life::set_boots(BootClosing::Boots boots) {
   if (failed_) return;
@@ -598,25 +493,9 @@ void Life::set_boots(BootClosing::Boots boots) {
 }
 
 void Life::set_clock(int64_t correction_micros, Duration doubt, bool is_confirmed) {
-  if ((correction_micros != 0) != (clock_correction_micros_ != 0)) {
-    environment_.log.warning("node",
-                             correction_micros == 0
-                                 ? std::string("this machine's clock agrees with the other members' again")
-                                 : cat("this machine's clock is off by ", -correction_micros / 1'000'000,
-                                       " s from the other members' clocks. This node uses the cluster's time "
-                                       "instead; correct the clock"));
-  }
-  if (doubt > Duration::zero() && clock_doubt() == Duration::zero()) {
-    environment_.log.warning(
-        "node", cat("half of the reachable members' clocks are ", doubt / std::chrono::seconds(1),
-                    " s ahead of the others, so values with a TTL may expire that much later; correct the "
-                    "wrong clocks"));
-  }
+  const Moment corrected = clock_.correct(correction_micros, doubt);
   coordinator_.set_clock_doubt(doubt);
-  clock_correction_micros_ = correction_micros;
-  cluster_time_ = {environment_.clock.now(),
-                   environment_.clock.wall_now() + static_cast<WallMicros>(correction_micros)};
-  if (settings_.local_reader != nullptr) settings_.local_reader->set_time(cluster_time_);
+  if (settings_.local_reader != nullptr) settings_.local_reader->set_time(corrected);
   convergence_.set_time_trusted(is_confirmed);
 }
 
@@ -651,7 +530,7 @@ PeerState Life::summary() const {
           .hint_waits = convergence_.missing_writes().longest_hint_waits(environment_.clock.now()),
           .retired_head = retirement().stored_head().digest,
           .closed_retired_head = retirement().has_closed_head(),
-          .synced_batch = synced_write_batch_};
+          .synced_batch = committer_.synced_write_batch()};
 }
 
 Fitness Life::disk_fitness() const {
@@ -666,31 +545,37 @@ void Life::lose_all() {
   perform(outbox);
 }
 
+Time Life::tick_due_at() const {
+  Time due = Time::max();
+  for (const ProtocolCore* core : cores_) {
+    due = std::min(due, core->tick_due_at());
+    if (due == Time::min()) break;
+  }
+  return due;
+}
+
 void Life::on_tick(Time now) {
   disk_stalls_.tick(now);
-  if ((now >= sync_due_at_ && !planted(Plant::kNeverSyncBuffered)) || disk_stalls_.wants_probe())
-    store_.require_sync();
+  committer_.on_tick(now);
   MessageOutbox outbox;
   const Moment moment = this->moment();
-  coordinator_.tick(now, moment.wall_now, outbox);
-  registers_.tick(moment, outbox);
-  watches_.tick(now, outbox);
-  subscribers_.tick(now);
-  if (converging_) convergence_.tick(moment, outbox);
+  for (ProtocolCore* core : cores_) {
+    if (converging_ || core != &convergence_) core->tick(moment, outbox);
+  }
   hint_overflow_log_.look(convergence_.hint_keeper().overflows(), hints_.counts(), ring_view());
   if (!outbox.empty()) perform(outbox);
 }
 
 void Life::flush(std::function<void(Status)> done) {
   auto status = std::make_shared<Status>();
-  run_off_loop(
+  jobs_.run(
       Lane::kCommit, [status](Engine& engine) { *status = engine.flush(); },
       [status, done = std::move(done)] { done(std::move(*status)); });
 }
 
 void Life::measure_disk(std::function<void(DiskSpace)> done) {
   auto space = std::make_shared<DiskSpace>();
-  run_off_loop(
+  jobs_.run(
       Lane::kRead,
       [space](Engine& engine) {
         *space = {engine.disk_free_bytes(), engine.disk_size_bytes()};
@@ -709,8 +594,8 @@ void Life::reclaim_all(std::function<void(Result<CompactReport>)> done) {
   ++reclaims_;
   ++reclaims_begun_;
   store_.require_sync();
-  waiting_.emplace_back([this, report, finish = std::move(finish)] {
-    run_off_loop(
+  committer_.after_commit([this, report, finish = std::move(finish)] {
+    jobs_.run(
         Lane::kRead, [report](Engine& engine) { *report = compact_store(engine); }, finish);
   });
 }
@@ -719,14 +604,11 @@ void Life::fail_all(const Status& why) {
   failed_ = true;
   withdraw_from_local_reader();
   engine_->stop_reclaiming();
-  waiting_.clear();
-  committing_.clear();
+  committer_.abandon();
   reads_.clear();
   MessageOutbox outbox;
   watches_.end_all(unavailable(why.message()), environment_.clock.now(), outbox);
-  coordinator_.fail_all(why, environment_.clock.now(), outbox);
-  registers_.fail_all(why, environment_.clock.now(), outbox);
-  convergence_.fail_all(why, outbox);
+  for (ProtocolCore* core : cores_) core->fail_all(why, environment_.clock.now(), outbox);
   for (MessageOutbox::Envelope& envelope : outbox.envelopes()) {
     if (const auto* answer = std::get_if<ClientAnswer>(&envelope.message)) {
       callbacks_.answer(answer->requester, answer->reply);

@@ -1,11 +1,11 @@
 // One life of a node's store: from the moment it is open until it is closed or has failed. Holds the cores of
-// that life and keeps the outbox's rule, here and nowhere else: what was queued behind a record leaves when
-// that record is on disk.
+// that life, and passes events and messages between them, the disk and the other nodes.
 //
 // Routes, never decides. Loop thread.
 #pragma once
 
 #include <algorithm>
+#include <array>
 #include <cstdint>
 #include <functional>
 #include <memory>
@@ -16,6 +16,8 @@
 
 #include "base/requests/request_kinds.h"
 #include "base/ring/cluster_view.h"
+#include "node/data_plane/committer.h"
+#include "node/data_plane/corrected_clock.h"
 #include "node/data_plane/data_plane.h"
 #include "node/data_plane/disk_stall_watch.h"
 #include "node/data_plane/environment.h"
@@ -35,7 +37,7 @@
 
 namespace ringkv {
 
-class Life final : public DataPlane {
+class Life final : public DataPlane, private Committer::Observer {
  public:
   struct Settings {
     Durability durability = Durability::kSynced;
@@ -133,17 +135,14 @@ class Life final : public DataPlane {
 
   void on_tick(Time now);
   // See LoopHandler.
-  Time tick_due_at() const {
-    return std::min({coordinator_.tick_due_at(), convergence_.tick_due_at(), watches_.tick_due_at()});
-  }
+  Time tick_due_at() const;
   void on_turn_end();  // hands reads over, and the open batch if none is under way
 
   // Nothing is under way any more and all that was staged is on disk.
   bool idle() const {
-    return coordinator_.under_way() == 0 && !commit_under_way_ && !store_.has_staged() &&
-           !reads_.has_waiting_clients();
+    return coordinator_.under_way() == 0 && committer_.is_idle() && !reads_.has_waiting_clients();
   }
-  bool off_loop() const { return off_loop_ > 0; }  // something still uses the engine
+  bool off_loop() const { return jobs_.is_busy(); }  // something still uses the engine
 
   // Nothing in the background begins any more, or takes long. For a clean end.
   void stop_converging() {
@@ -166,7 +165,7 @@ class Life final : public DataPlane {
   void measure_disk(std::function<void(DiskSpace)> done);
   // `work` must only read, and must be bounded. `then` is not called if this life is gone by then.
   void read_off_loop(std::function<void(Engine&)> work, std::function<void()> then) {
-    run_off_loop(Lane::kRead, std::move(work), std::move(then));
+    jobs_.run(Lane::kRead, std::move(work), std::move(then));
   }
   // All that was deleted gives its disk back; takes as long as rewriting the store.
   // `done` may be empty. It is not called if the store fails first.
@@ -184,9 +183,7 @@ class Life final : public DataPlane {
     return std::move(engine_);
   }
 
-  // Now; the wall's clock is the cluster's where this machine's is wrong, and runs on by monotonic time
-  // between two calls of set_clock.
-  Moment moment() const;
+  Moment moment() const { return clock_.moment(); }
   Duration clock_doubt() const { return coordinator_.clock_doubt(); }
 
   Boot boot() const { return store_.actor().boot; }
@@ -201,18 +198,13 @@ class Life final : public DataPlane {
   const Subscribers& subscribers() const { return subscribers_; }
   const HintStore& hints() const { return hints_; }
   const Wholeness& wholeness() const { return wholeness_; }
-  uint64_t commits() const { return commits_; }
+  uint64_t commits() const { return committer_.commits(); }
 
  private:
-  struct Outgoing {
-    template <class AnyMessage>
-    Outgoing(NodeId to, AnyMessage&& message) : to(to), message(std::forward<AnyMessage>(message)) {}
+  using Outgoing = Committer::Outgoing;
 
-    NodeId to;
-    std::variant<Message, GossipMessage> message;
-  };
-  using Waiting = std::variant<Outgoing, std::function<void()>>;
-
+  template <class Event, class Subject>
+  void tell_cores(Event event, const Subject& subject);
   template <class AnyMessage>
   void perform_any(Outbox<AnyMessage>& outbox);
   void perform(MessageOutbox& outbox) { perform_any(outbox); }
@@ -247,14 +239,11 @@ class Life final : public DataPlane {
   void on_message(NodeId from, Body body, MessageOutbox& outbox);  // of registers, of converging, and reads
   template <class Answer>
   void on_read(Answer read);
-  // `then` runs on the loop afterwards, unless this life is gone by then.
-  void run_off_loop(Lane lane, std::function<void(Engine&)> work, std::function<void()> then);
-  // Counts one more job that uses the engine, and returns its continuation.
-  std::function<void()> after_work(std::function<void()> then);
-  void write_briefly(const std::shared_ptr<Commit>& commit);
-  void write_on_commit_thread(const std::shared_ptr<Commit>& commit);
-  void on_committed(const Commit& commit, Status status);
-  void note_progress(const Commit& commit);
+
+  void on_batch_written(const Commit& commit, Duration took) override;
+  void on_released(Outgoing&& outgoing) override;
+  void on_committed(const Commit& commit) override;
+  void on_commit_failed(Status why) override;
 
   Environment& environment_;
   const NodeId self_;
@@ -272,33 +261,25 @@ class Life final : public DataPlane {
   Convergence convergence_;
   Watches watches_{coordinator_.view()};
   Subscribers subscribers_;
+  // The coordinator comes first, because the registers and the watches share its view.
+  const std::array<ProtocolCore*, 5> cores_ = {&coordinator_, &registers_, &watches_, &subscribers_,
+                                               &convergence_};
   bool converging_ = true;
   HintOverflowLog hint_overflow_log_{environment_.log, settings_.hint_budget_bytes};
   std::optional<Time> paced_at_;
-  int64_t clock_correction_micros_ = 0;
-  Moment cluster_time_;  // as set last
+  CorrectedClock clock_{environment_.clock, environment_.log};
 
   // In order; what is dispatched may add to what is ready. (A std::deque would allocate for each.)
   std::vector<Outgoing> ready_;  // to be dispatched in this turn
   std::vector<Outgoing> dispatching_;
   bool running_ = false;
-  std::vector<Waiting> waiting_;     // for the open batch, in order
-  std::vector<Waiting> committing_;  // for the one that is being written
-  bool commit_under_way_ = false;
-  Time commit_began_at_;
-  Time sync_due_at_ = Time::max();      // for the buffered batches
-  BatchNumber last_write_batch_ = 0;    // the last committed one with records or votes
-  BatchNumber synced_write_batch_ = 0;  // the last of those that is synced
+  EngineJobs jobs_{environment_.executor, *engine_};
   DiskStallWatch disk_stalls_;
+  Committer committer_{environment_.clock, store_, jobs_, disk_stalls_, *this};
   LifeReads reads_;
-  size_t off_loop_ = 0;  // jobs that use the engine now
   size_t reclaims_ = 0;  // under way, or waiting for a commit
   uint64_t reclaims_begun_ = 0;
   bool failed_ = false;
-  uint64_t commits_ = 0;
-
-  // Continuations of work off the loop outlive a life; they look here whether theirs is still there.
-  const std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
 };
 
 }  // namespace ringkv

@@ -22,12 +22,12 @@ void Registers::raise_fence(Partition partition) {
     promises_.raise_fence(partition);
 }
 
-void Registers::on_ring(Moment moment, MessageOutbox& outbox) {
+void Registers::set_ring(const Ring&, Moment moment, MessageOutbox& outbox) {
   proposer_.on_ring(moment, outbox);
   reads_.on_ring(moment.now, outbox);
 }
 
-void Registers::on_view(Moment moment, MessageOutbox& outbox) {
+void Registers::set_view(const ClusterView&, Moment moment, MessageOutbox& outbox) {
   proposer_.on_view(moment, outbox);
   reads_.on_view(moment.now, outbox);
 }

@@ -9,10 +9,11 @@
 #include "replication/consistent/register_proposer.h"
 #include "replication/consistent/register_reads.h"
 #include "replication/coordinator/coordinator.h"
+#include "replication/protocol/core.h"
 
 namespace ringkv {
 
-class Registers final : public RegisterService {
+class Registers final : public RegisterService, public ProtocolCore {
  public:
   // The coordinator must outlive this object, and sends it the requests for consistent buckets from now on.
   Registers(Coordinator& coordinator, const RegisterAcceptor::Parts& parts, RegisterBallot ceiling);
@@ -72,11 +73,11 @@ class Registers final : public RegisterService {
   void raise_fence(Partition partition);
 
   // Call each of these after the coordinator's own.
-  void on_ring(Moment moment, MessageOutbox& outbox);
-  void on_view(Moment moment, MessageOutbox& outbox);
-  void on_link_restored(NodeId node, Moment moment, MessageOutbox& outbox);
-  void tick(Moment moment, MessageOutbox& outbox);
-  void fail_all(const Status& why, Time now, MessageOutbox& outbox);
+  void set_ring(const Ring&, Moment moment, MessageOutbox& outbox) override;
+  void set_view(const ClusterView&, Moment moment, MessageOutbox& outbox) override;
+  void on_link_restored(NodeId node, Moment moment, MessageOutbox& outbox) override;
+  void tick(Moment moment, MessageOutbox& outbox) override;
+  void fail_all(const Status& why, Time now, MessageOutbox& outbox) override;
 
   const RegisterStatistics& statistics() const { return statistics_; }
   void add_to(Metrics& metrics) const;

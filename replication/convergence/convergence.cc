@@ -96,7 +96,10 @@ void Convergence::look_ready(Time now, MessageOutbox& outbox) {
 
 void Convergence::set_view(const ClusterView& view, Moment moment, MessageOutbox& outbox) {
   const RingView before = environment_.view;
-  environment_.view.set_view(view);
+  // Anti-entropy has no other copy that it could work on.
+  ClusterView with_own_copy = view;
+  if (view.passed_over == before.self()) with_own_copy.passed_over.reset();
+  environment_.view.set_view(std::move(with_own_copy));
   for (const Member& member : environment_.view.ring().description().members) {
     const bool reachable = environment_.view.is_reachable(member.node);
     if (reachable == before.is_reachable(member.node)) continue;
@@ -268,7 +271,7 @@ Time Convergence::tick_due_at() const {
   return std::min(scrubber_.tick_due_at(), former_.drops_at());
 }
 
-void Convergence::fail_all(const Status& why, MessageOutbox& outbox) {
+void Convergence::fail_all(const Status& why, Time, MessageOutbox& outbox) {
   rounds_.fail_all(why, outbox);
   sweeper_.fail_all(why, outbox);
   scrubber_.fail_all(why, outbox);

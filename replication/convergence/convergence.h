@@ -24,21 +24,22 @@
 #include "replication/convergence/rounds.h"
 #include "replication/convergence/scrubber.h"
 #include "replication/convergence/sweeper.h"
+#include "replication/protocol/core.h"
 
 namespace ringkv {
 
-class Convergence {
+class Convergence final : public ProtocolCore {
  public:
   // `buckets_erased` is the stored value of kBucketsErasedKey.
   Convergence(const ConvergenceSettings& settings, const Ring& ring, RecordStore& store, HintStore& hints,
               Wholeness& wholeness, std::string_view buckets_erased = {});
 
-  void set_ring(const Ring& ring, Moment moment, MessageOutbox& outbox);
+  void set_ring(const Ring& ring, Moment moment, MessageOutbox& outbox) override;
   // Nodes that can be reached again are sent their hints, and pulled from, at once.
-  void set_view(const ClusterView& view, Moment moment, MessageOutbox& outbox);
-  void on_link_restored(NodeId node, Moment moment, MessageOutbox& outbox);
+  void set_view(const ClusterView& view, Moment moment, MessageOutbox& outbox) override;
+  void on_link_restored(NodeId node, Moment moment, MessageOutbox& outbox) override;
   // Another life of the node: what was under way with the one before is void.
-  void on_boot(NodeId node, Moment moment, MessageOutbox& outbox);
+  void on_boot(NodeId node, Moment moment, MessageOutbox& outbox) override;
   // What gossip knows for the closing of ended lives.
   void set_boots(BootClosing::Boots boots, Moment moment, MessageOutbox& outbox);
   // This directory is an older copy of itself: nothing that was pulled counts.
@@ -74,10 +75,10 @@ class Convergence {
   void on(TransientRead read, Moment moment, MessageOutbox& outbox);
 
   void on_committed(BatchNumber batch, Moment moment, MessageOutbox& outbox);
-  void tick(Moment moment, MessageOutbox& outbox);
+  void tick(Moment moment, MessageOutbox& outbox) override;
   // Before this time, tick() has only periodic work.
-  Time tick_due_at() const;
-  void fail_all(const Status& why, MessageOutbox& outbox);
+  Time tick_due_at() const override;
+  void fail_all(const Status& why, Time, MessageOutbox& outbox) override;
 
   void answer(const Requester& requester, ClientReply reply, MessageOutbox& outbox) const {
     environment_.answer(requester, std::move(reply), outbox);

@@ -415,45 +415,45 @@ void Coordinator::on(ReplicaScanReply reply, Time now, WallMicros wall_now, Mess
   scans_.on(std::move(reply), {now, wall_now}, outbox);
 }
 
-void Coordinator::set_ring(const Ring& ring, Time now, WallMicros wall_now, MessageOutbox& outbox) {
+void Coordinator::set_ring(const Ring& ring, Moment moment, MessageOutbox& outbox) {
   environment_.view.set_ring(ring);
   environment_.operations.forget_who_acknowledged();
-  puts_.on_ring(now, outbox);
-  gets_.on_ring({now, wall_now}, outbox);
-  shared_gets_.advance({now, wall_now}, outbox);
-  scans_.on_ring({now, wall_now}, outbox);
+  puts_.on_ring(moment.now, outbox);
+  gets_.on_ring(moment, outbox);
+  shared_gets_.advance(moment, outbox);
+  scans_.on_ring(moment, outbox);
   for (Forwards::Returned& returned : forwards_.on_ring(outbox)) {
-    take_back(returned, {now, wall_now}, outbox);
+    take_back(returned, moment, outbox);
   }
 }
 
-void Coordinator::set_view(ClusterView view, Time now, WallMicros wall_now, MessageOutbox& outbox) {
-  environment_.view.set_view(std::move(view));
-  puts_.on_view(now, outbox);
-  gets_.on_view({now, wall_now}, outbox);
-  shared_gets_.advance({now, wall_now}, outbox);
-  scans_.on_view({now, wall_now}, outbox);
+void Coordinator::set_view(const ClusterView& view, Moment moment, MessageOutbox& outbox) {
+  environment_.view.set_view(view);
+  puts_.on_view(moment.now, outbox);
+  gets_.on_view(moment, outbox);
+  shared_gets_.advance(moment, outbox);
+  scans_.on_view(moment, outbox);
   forwards_.on_view(outbox);
 }
 
-void Coordinator::on_link_restored(NodeId node, MessageOutbox& outbox) {
+void Coordinator::on_link_restored(NodeId node, Moment, MessageOutbox& outbox) {
   puts_.on_link_restored(node, outbox);
   gets_.on_link_restored(node, outbox);
   scans_.on_link_restored(node, outbox);
   forwards_.on_link_restored(node, outbox);
 }
 
-void Coordinator::tick(Time now, WallMicros wall_now, MessageOutbox& outbox) {
+void Coordinator::tick(Moment moment, MessageOutbox& outbox) {
   RequestNumbers& numbers = environment_.numbers;
-  for (const RequestNumber request : numbers.take_due(now)) wake(request, {now, wall_now}, outbox);
-  shared_gets_.tick({now, wall_now}, outbox);
+  for (const RequestNumber request : numbers.take_due(moment.now)) wake(request, moment, outbox);
+  shared_gets_.tick(moment, outbox);
   if (numbers.alarms() > 4 * (under_way() + puts_.lingering()) + 16'384) {
     numbers.forget_alarms_unless([this](RequestNumber request) {
       return puts_.contains(request) || gets_.contains(request) || scans_.contains(request) ||
              forwards_.contains(request);
     });
   }
-  environment_.operations.tick(now);
+  environment_.operations.tick(moment.now);
 }
 
 void Coordinator::wake(RequestNumber request, Moment moment, MessageOutbox& outbox) {

@@ -23,10 +23,11 @@
 #include "replication/coordinator/request_environment.h"
 #include "replication/coordinator/scans.h"
 #include "replication/coordinator/shared_gets.h"
+#include "replication/protocol/core.h"
 
 namespace ringkv {
 
-class Coordinator {
+class Coordinator final : public ProtocolCore {
  public:
   using Settings = CoordinatorSettings;
   using Arrival = ringkv::Arrival;
@@ -49,10 +50,10 @@ class Coordinator {
 
   // Whatever is under way goes on by the new ring's lists; answers to what was asked by the old one don't
   // count.
-  void set_ring(const Ring& ring, Time now, WallMicros wall_now, MessageOutbox& outbox);
+  void set_ring(const Ring& ring, Moment moment, MessageOutbox& outbox) override;
 
   // What waits for a node that can't be reached any more is given up, or asked elsewhere.
-  void set_view(ClusterView view, Time now, WallMicros wall_now, MessageOutbox& outbox);
+  void set_view(const ClusterView& view, Moment moment, MessageOutbox& outbox) override;
 
   // So much later than `wall_now` it may be: times of expiry count from then.
   void set_clock_doubt(Duration doubt) { environment_.clock_doubt = doubt; }
@@ -61,7 +62,7 @@ class Coordinator {
   const RingView& view() const { return environment_.view; }  // as these two have set it
 
   // What was sent to the node before may be lost: what is unanswered is sent again.
-  void on_link_restored(NodeId node, MessageOutbox& outbox);
+  void on_link_restored(NodeId node, Moment, MessageOutbox& outbox) override;
 
   // While the disk is nearly full this node stamps only deletes. A put fails with this reason if no other
   // owner takes it.
@@ -91,12 +92,14 @@ class Coordinator {
   void on(ReplicaScanReply reply, Time now, WallMicros wall_now, MessageOutbox& outbox);
 
   // Answers what is past its deadline, asks others beside owners that are slow.
-  void tick(Time now, WallMicros wall_now, MessageOutbox& outbox);
+  void tick(Moment moment, MessageOutbox& outbox) override;
   // Before this time, tick() has no request to look at.
-  Time tick_due_at() const { return under_way() > 0 ? Time::min() : environment_.numbers.next_alarm_at(); }
+  Time tick_due_at() const override {
+    return under_way() > 0 ? Time::min() : environment_.numbers.next_alarm_at();
+  }
 
   // The store has failed: whatever was stamped may or may not be on disk.
-  void fail_all(const Status& why, Time now, MessageOutbox& outbox);
+  void fail_all(const Status& why, Time now, MessageOutbox& outbox) override;
 
   RequestStatistics& statistics() { return environment_.statistics; }
   const RequestStatistics& statistics() const { return environment_.statistics; }

@@ -38,7 +38,8 @@ void Subscribers::on_committed(const Commit& commit, MessageOutbox& outbox) cons
   }
 }
 
-void Subscribers::tick(Time now) {
+void Subscribers::tick(Moment moment, MessageOutbox&) {
+  const Time now = moment.now;
   for (size_t lapsed = 0; lapsed < kLapsesPerTickMax && !leases_.empty(); ++lapsed) {
     const auto [until, topic, node] = *leases_.begin();
     if (until > now) return;

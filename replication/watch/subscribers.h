@@ -10,12 +10,13 @@
 #include <unordered_map>
 #include <vector>
 
+#include "replication/protocol/core.h"
 #include "replication/protocol/messages.h"
 #include "storage/record_store.h"
 
 namespace ringkv {
 
-class Subscribers {
+class Subscribers final : public ProtocolCore {
  public:
   // Beyond this, a subscription is refused, and its coordinator reads once a second instead.
   static constexpr size_t kSubscriptionsMax = 100'000;
@@ -25,7 +26,7 @@ class Subscribers {
   // there is no subscription.
   void on_committed(const Commit& commit, MessageOutbox& outbox) const;
   // Forgets the subscriptions whose lease has ended.
-  void tick(Time now);
+  void tick(Moment moment, MessageOutbox&) override;
 
   size_t size() const { return leases_.size(); }
 

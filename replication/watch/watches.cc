@@ -354,7 +354,8 @@ void Watches::on_changed(const Changed& changed, Time now, MessageOutbox& outbox
 }
 
 // A bucket that was dropped and created again has other topics.
-void Watches::on_ring(Time now, MessageOutbox& outbox) {
+void Watches::set_ring(const Ring&, Moment moment, MessageOutbox& outbox) {
+  const Time now = moment.now;
   for (auto& [number, query] : queries_) {
     if (query.topic && query.asked.stored_bucket_in(view_) != query.stored_bucket)
       unsubscribe(number, query, now, outbox);
@@ -365,7 +366,8 @@ void Watches::on_ring(Time now, MessageOutbox& outbox) {
   subscriptions_.renew_all(now);
 }
 
-void Watches::tick(Time now, MessageOutbox& outbox) {
+void Watches::tick(Moment moment, MessageOutbox& outbox) {
+  const Time now = moment.now;
   sent_bytes_ = 0;
   send_replies(outbox);
   while (!wait_alarms_.empty() && wait_alarms_.begin()->first <= now)

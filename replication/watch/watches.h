@@ -23,12 +23,13 @@
 #include <vector>
 
 #include "base/statistics/metrics.h"
+#include "replication/protocol/core.h"
 #include "replication/watch/subscriptions.h"
 #include "replication/watch/watch_query.h"
 
 namespace ringkv {
 
-class Watches {
+class Watches final : public ProtocolCore {
  public:
   static constexpr size_t kWaitsMax = 10'000;
   static constexpr size_t kQueryBytesMax = size_t{64} << 20;  // of keys, prefixes and bounds
@@ -59,15 +60,21 @@ class Watches {
   void end_polling(const Status& why, Time now, MessageOutbox& outbox);
   void end_all(const Status& why, Time now, MessageOutbox& outbox);
 
-  // Call these three after the view has changed. The next ticks subscribe and read again.
-  void on_ring(Time now, MessageOutbox& outbox);
-  void on_view(Time now) { subscriptions_.on_view(now); }
-  // The node has restarted, or messages to or from it may have been lost.
-  void on_interrupted(NodeId node, Time now) { subscriptions_.renew_owned_by(node, now); }
+  // Call these after the coordinator's view has changed. The next ticks subscribe and read again.
+  void set_ring(const Ring&, Moment moment, MessageOutbox& outbox) override;
+  void set_view(const ClusterView&, Moment moment, MessageOutbox&) override {
+    subscriptions_.on_view(moment.now);
+  }
+  void on_link_restored(NodeId node, Moment moment, MessageOutbox&) override {
+    subscriptions_.renew_owned_by(node, moment.now);
+  }
+  void on_boot(NodeId node, Moment moment, MessageOutbox& outbox) override {
+    on_link_restored(node, moment, outbox);
+  }
 
   // It looks only at the waits, queries and subscriptions that are due.
-  void tick(Time now, MessageOutbox& outbox);
-  Time tick_due_at() const;
+  void tick(Moment moment, MessageOutbox& outbox) override;
+  Time tick_due_at() const override;
 
   void add_to(Metrics& metrics) const;
 

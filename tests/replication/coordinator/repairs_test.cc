@@ -126,7 +126,7 @@ TEST(Repair, IsAnsweredWhenTheStoreFails) {
   RoundFixture cluster(2, kNever);
   const uint64_t request = cluster.repair(2);
   RoundFixture::Node& second = cluster.node(2);
-  cluster.act(second, [&](auto& outbox) { second.convergence->fail_all(unavailable("fenced"), outbox); });
+  cluster.act(second, [&](auto& outbox) { second.convergence->fail_all(unavailable("fenced"), {}, outbox); });
   ASSERT_TRUE(cluster.answers.contains(request));
   EXPECT_EQ(cluster.answers[request].status.code(), StatusCode::kUnavailable);
 }

@@ -265,7 +265,7 @@ class ClusterFixture {
     for (const auto& node : nodes) {
       if (!node->up) continue;
       MessageOutbox outbox;
-      node->coordinator->tick(now, wall_now, outbox);
+      node->coordinator->tick({now, wall_now}, outbox);
       node->delivery->tick({now, wall_now}, outbox);
       if (sweeps) node->sweeper->tick({now, wall_now}, outbox);
       carry(*node, outbox);
@@ -310,7 +310,7 @@ class ClusterFixture {
     Node& by = node(viewer);
     const RingView before = by.environment->view;
     by.environment->view.set_view(view);
-    by.coordinator->set_view(std::move(view), now, wall_now, outbox);
+    by.coordinator->set_view(view, {now, wall_now}, outbox);
     for (const auto& other : nodes) {
       const bool returns = by.environment->view.is_reachable(other->id) && !before.is_reachable(other->id);
       if (returns) by.delivery->restart(other->id, {now, wall_now}, outbox);
@@ -319,7 +319,7 @@ class ClusterFixture {
   }
   void restore_link(uint64_t viewer, uint64_t to) {
     MessageOutbox outbox;
-    node(viewer).coordinator->on_link_restored(NodeId{to}, outbox);
+    node(viewer).coordinator->on_link_restored(NodeId{to}, {now, wall_now}, outbox);
     node(viewer).delivery->restart(NodeId{to}, {now, wall_now}, outbox);
     carry(node(viewer), outbox);
   }
@@ -338,7 +338,7 @@ class ClusterFixture {
     MessageOutbox outbox;
     node.environment->view.set_ring(ring);
     node.replica->set_ring(ring, outbox);
-    node.coordinator->set_ring(ring, now, wall_now, outbox);
+    node.coordinator->set_ring(ring, {now, wall_now}, outbox);
     carry(node, outbox);
   }
 

@@ -109,7 +109,7 @@ class PeerFixture {
 
   void tick() {
     MessageOutbox outbox;
-    coordinator->tick(now, wall_now, outbox);
+    coordinator->tick({now, wall_now}, outbox);
     carry(outbox);
   }
 

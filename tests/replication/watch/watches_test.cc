@@ -83,7 +83,7 @@ class ManyWatchers : public WatchesOfOneNode {
     return {.state = {.values = {std::string(value_bytes, 'v')}}};
   }
   void tick(Duration later = {}) {
-    watches_.tick(now_ + later, outbox_);
+    watches_.tick({now_ + later}, outbox_);
     deliver();
   }
 
@@ -188,9 +188,9 @@ TEST_F(WatchesOfOneNode, AnOwnerRefusesSubscriptionsBeyondItsLimitAndForgetsThem
   }
   EXPECT_TRUE(std::get<SubscribeAck>(outbox_.envelopes().at(0).message).is_full);
 
-  subscribers_.tick(now_ + Subscribe::kLease - Duration(1));
+  subscribers_.tick({now_ + Subscribe::kLease - Duration(1)}, outbox_);
   EXPECT_EQ(subscribers_.size(), Subscribers::kSubscriptionsMax);
-  for (int tick = 0; tick < 100; ++tick) subscribers_.tick(now_ + Subscribe::kLease);
+  for (int tick = 0; tick < 100; ++tick) subscribers_.tick({now_ + Subscribe::kLease}, outbox_);
   EXPECT_EQ(subscribers_.size(), 0U);
 }
 

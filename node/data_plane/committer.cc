@@ -1,0 +1,104 @@
+#include "node/data_plane/committer.h"
+
+#include <algorithm>
+#include <chrono>
+#include <optional>
+
+#include "base/plants.h"
+
+namespace ringkv {
+namespace {
+
+// A larger batch is worth waking the commit thread, because the loop can meanwhile prepare the next one.
+constexpr size_t kBriefBatchBytesMax = size_t{8} << 10;
+// The rest of a second is left for the next tick and for the sync itself.
+constexpr Duration kBufferedSyncDelay = std::chrono::milliseconds(750);
+
+}  // namespace
+
+void Committer::after_commit(std::function<void()> then) { waiting_.emplace_back(std::move(then)); }
+
+void Committer::on_tick(Time now) {
+  if ((now >= sync_due_at_ && !planted(Plant::kNeverSyncBuffered)) || stalls_.wants_probe())
+    store_.require_sync();
+}
+
+void Committer::on_turn_end() {
+  if (is_abandoned_ || is_writing_ || !store_.has_staged()) return;
+  is_writing_ = true;
+  began_at_ = clock_.now();
+  committing_.swap(waiting_);
+  auto commit = std::make_shared<Commit>(store_.take());
+  stalls_.on_write_begun(commit->bytes);
+  sync_due_at_ = commit->sync ? Time::max() : std::min(sync_due_at_, began_at_ + kBufferedSyncDelay);
+  if (!commit->sync && commit->batch->bytes() <= kBriefBatchBytesMax) return write_briefly(commit);
+  write_on_commit_thread(commit);
+}
+
+void Committer::abandon() {
+  is_abandoned_ = true;
+  waiting_.clear();
+  committing_.clear();
+}
+
+void Committer::write_briefly(const std::shared_ptr<Commit>& commit) {
+  auto status = std::make_shared<std::optional<Status>>();
+  jobs_.run_brief([commit, status](Engine& engine) { *status = engine.write_unless_stalled(*commit->batch); },
+                  [this, commit, status] {
+                    if (*status || is_abandoned_) return on_written(*commit, status->value_or(Status()));
+                    write_on_commit_thread(commit);
+                  });
+}
+
+void Committer::write_on_commit_thread(const std::shared_ptr<Commit>& commit) {
+  auto status = std::make_shared<Status>();
+  jobs_.run(
+      Lane::kCommit,
+      [commit, status](Engine& engine) {
+        *status = engine.write(*commit->batch, commit->sync && !planted(Plant::kSkipFsync));
+      },
+      [this, commit, status] { on_written(*commit, std::move(*status)); });
+}
+
+// Other batches don't count, or the members would keep each other busy with storing their numbers.
+void Committer::note_progress(const Commit& commit) {
+  const auto is_vote = [](const Waiting& waiting) {
+    const auto* outgoing = std::get_if<Outgoing>(&waiting);
+    if (outgoing == nullptr) return false;
+    if (const auto* gossip = std::get_if<GossipMessage>(&outgoing->message))
+      return std::holds_alternative<Promise>(*gossip) || std::holds_alternative<Accepted>(*gossip);
+    return std::holds_alternative<RegisterPromise>(std::get<Message>(outgoing->message));
+  };
+  if (!commit.keys.empty() || std::any_of(committing_.begin(), committing_.end(), is_vote))
+    last_write_batch_ = commit.number;
+  if (commit.sync || planted(Plant::kAnnounceUnsynced)) synced_write_batch_ = last_write_batch_;
+}
+
+void Committer::on_written(const Commit& commit, Status status) {
+  stalls_.on_write_ended(commit.sync);
+  is_writing_ = false;
+  if (is_abandoned_) return;
+  if (!status.ok() && !planted(Plant::kIgnoreFailedSync)) {
+    is_abandoned_ = true;
+    return observer_.on_commit_failed(std::move(status));
+  }
+  ++commits_;
+  note_progress(commit);
+  const Duration took = clock_.now() - began_at_;
+  store_.committed(commit);
+  observer_.on_batch_written(commit, took);
+  std::vector<Waiting> done = std::exchange(committing_, {});
+  for (Waiting& waiting : done) {
+    if (is_abandoned_) break;  // One of these calls has ended the store.
+    if (auto* outgoing = std::get_if<Outgoing>(&waiting)) {
+      observer_.on_released(std::move(*outgoing));
+    } else {
+      std::get<std::function<void()>>(waiting)();
+    }
+  }
+  done.clear();
+  committing_.swap(done);  // Keep the vector's capacity for the next batch.
+  observer_.on_committed(commit);
+}
+
+}  // namespace ringkv

@@ -1,0 +1,32 @@
+// The events that a node passes to every protocol core of its data plane. A core overrides those that
+// concern it. Life lists the cores once, and calls them in that order.
+#pragma once
+
+#include "base/ring/cluster_view.h"
+#include "base/time.h"
+#include "replication/protocol/messages.h"
+#include "replication/ring/ring.h"
+#include "ringkv/status.h"
+
+namespace ringkv {
+
+class ProtocolCore {
+ public:
+  virtual ~ProtocolCore() = default;
+
+  virtual void tick(Moment moment, MessageOutbox& outbox) = 0;
+  // Before this time, tick() has only periodic work. See LoopHandler.
+  virtual Time tick_due_at() const { return Time::max(); }
+
+  // The ring stays valid until the next call.
+  virtual void set_ring(const Ring&, Moment, MessageOutbox&) {}
+  virtual void set_view(const ClusterView&, Moment, MessageOutbox&) {}
+  // Messages to or from the node may have been lost.
+  virtual void on_link_restored(NodeId, Moment, MessageOutbox&) {}
+  // The node has restarted.
+  virtual void on_boot(NodeId, Moment, MessageOutbox&) {}
+  // Answers all requests that are under way, because this node can't finish them.
+  virtual void fail_all(const Status& /*why*/, Time /*now*/, MessageOutbox&) {}
+};
+
+}  // namespace ringkv
