@@ -64,6 +64,7 @@ set(RINGKV_PLANTED_SOURCES
   node/membership/cluster_greetings.cc
   node/membership/cluster_member.cc
   node/membership/epoch_gate.cc
+  node/membership/fitness_announcer.cc
   node/membership/founder.cc
   node/membership/lives_met.cc
   node/membership/vote_gate.cc

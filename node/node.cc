@@ -7,15 +7,13 @@
 #include "base/requests/request_kinds.h"
 #include "base/security/redaction.h"
 #include "base/text.h"
+#include "node/cluster_entry.h"
 #include "node/data_plane/life_metrics.h"
+#include "node/node_requests.h"
+#include "node/node_stop.h"
 
 namespace ringkv {
 namespace {
-
-// Clients get this long to hear of a stop, so that their last requests are refused instead of lost.
-constexpr Duration kHandoverMin = std::chrono::milliseconds(50);
-// A member that is frozen, or runs a release before 0.4.0, never confirms a handover.
-constexpr Duration kHandoverMax = std::chrono::seconds(2);
 
 Boot draw_boot(Random& random, const Identity& identity) {
   return Boot{planted(Plant::kReuseActor) ? identity.node.value : random.next()};
@@ -43,6 +41,7 @@ Node::Node(Environment environment, Settings settings)
                                      .write_buffer_bytes = settings_.write_buffer_bytes,
                                      .is_serving = [this] { return serving(); }}),
       monitor_(monitor_sources(), ports_.http_routes()),
+      entry_(std::make_unique<ClusterEntry>(environment_, settings_, identity_, ports_.links(), security_)),
       alive_(std::make_shared<bool>(true)) {
   settings_.life.programs = &programs_;
 }
@@ -85,98 +84,18 @@ void Node::set_addresses(Address peer_address, Address client_address) {
 void Node::start(std::function<void(Status)> ready) {
   ready_ = std::move(ready);
   next_boot_ = draw_boot(environment_.random, identity_);
-  FoundingRules rules = settings_.founding_rules;
-  if (identity_.cluster) {
-    // A node that was chosen to found the cluster may have stopped before it wrote the ring.
-    if (rules.nodes_expected > 0) settings_.founding.bootstrap = true;
-    if (!settings_.disputed) return open();
-    rules.nodes_expected = 0;
-  } else if (!settings_.founding.bootstrap && rules.nodes_expected == 0) {
-    return join();
-  }
-  founder_ = std::make_unique<Founder>(ports_.links(), environment_.log,
-                                       Founder::Settings{.self = identity_of(hello()),
-                                                         .rules = rules,
-                                                         .seeds = settings_.join,
-                                                         .was_member = settings_.disputed},
-                                       environment_.clock.now(),
-                                       [this](const Result<Address>& member) { on_founder_done(member); });
+  entry_->start(hello(), [this](Status status) { status.ok() ? open() : fail_start(std::move(status)); });
 }
 
 void Node::cancel_start() {
   if (!ready_ || opening_) return;
-  founder_.reset();
   fail_start(unavailable("the start was cancelled"));
-}
-
-void Node::on_founder_done(const Result<Address>& member) {
-  founder_.reset();
-  if (!member.ok()) return fail_start(member.status());
-  if (!member->empty()) return join(*member);
-  if (!identity_.cluster) {
-    identity_.cluster = ClusterId{environment_.random.next() | 1};
-    environment_.log.info("node", cat(identity_.name, " creates cluster ", hex(identity_.cluster.value)));
-    settings_.founding.bootstrap = true;
-    if (const Status kept = settings_.keep_cluster(identity_); !kept.ok()) return fail_start(kept);
-  }
-  open();
-}
-
-void Node::join(const Address& first_seed) {
-  environment_.log.info("node", cat(identity_.name, " is joining a cluster"));
-  std::vector<Address> seeds = settings_.join;
-  if (!first_seed.empty()) {
-    std::erase_if(seeds,
-                  [&](const Address& seed) { return seed == first_seed || seed == settings_.peer_address; });
-    seeds.insert(seeds.begin(), first_seed);
-  }
-  joiner_ = std::make_unique<Joiner>(ports_.links(), environment_.log,
-                                     Joiner::Settings{.request = {.protocol = kProtocolVersion,
-                                                                  .format = kFormatVersion,
-                                                                  .node = identity_.node,
-                                                                  .disk = identity_.disk,
-                                                                  .boot = next_boot_,
-                                                                  .name = identity_.name,
-                                                                  .rack = settings_.founding.rack,
-                                                                  .weight = settings_.founding.weight,
-                                                                  .peer_address = settings_.peer_address,
-                                                                  .client_address = settings_.client_address,
-                                                                  .replicas = settings_.replicas_expected,
-                                                                  .partitions = settings_.partitions_expected,
-                                                                  .placer = settings_.placer_expected,
-                                                                  .plan_only = settings_.plan_only,
-                                                                  .features = settings_.features,
-                                                                  .token = security_.join_secret().token,
-                                                                  .site = settings_.founding.site,
-                                                                  .host = settings_.founding.host,
-                                                                  .keep_labels = settings_.labels.keep},
-                                                      .seeds = std::move(seeds),
-                                                      .patience = settings_.join_timeout},
-                                     [this](JoinAnswer answer) { on_joined(std::move(answer)); });
-  joiner_->start(environment_.clock.now());
-}
-
-void Node::on_joined(JoinAnswer answer) {
-  if (!answer.status.ok()) return fail_start(std::move(answer.status));
-  const Result<RingDescription> ring = decode_ring_description(answer.description);
-  if (!ring.ok()) return fail_start(ring.status());
-  const Member* self = ring->find_member(identity_.name);
-  if (self == nullptr || self->disk != identity_.disk)
-    return fail_start(
-        corruption("the cluster accepted the join, but the ring that it sent does not list this node"));
-  identity_.cluster = ring->cluster;
-  identity_.node = self->node;  // a member's whose place it takes, or its own
-  settings_.founding.joined_ring = std::move(answer.description);
-  joined_ = true;
-  joined_peers_ = std::move(answer.peers);
-  security_.on_joined(std::move(answer.ca_keys));
-  open();
 }
 
 void Node::audit(AuditEvent event) { security_.access().audit(std::move(event)); }
 
 void Node::open() {
-  const bool founds = ready_ && settings_.founding.bootstrap && !identity_.founded && !joined_;
+  const bool founds = ready_ && settings_.founding.bootstrap && !identity_.founded && !entry_->has_joined();
   if (Status status = founds ? security_.found(settings_.founding) : Status(); !status.ok())
     return fail_start(std::move(status));
   opening_ = true;
@@ -246,18 +165,18 @@ Status Node::enter_cluster(OpenedStore& opened) {
                                           .features = settings_.features,
                                           .past_boots = std::move(opened.past_boots)},
                                  .seeds = settings_.join,
-                                 .peers = joined_peers_,
-                                 .acceptor_record = std::move(opened.acceptor_record),
-                                 .peers_record = std::move(opened.peers_record),
-                                 .older_copy_record = std::move(opened.older_copy_record),
-                                 .abandoned_writes_record = std::move(opened.abandoned_writes_record),
-                                 .known_boots = opened.recovered.known_boots,
+                                 .peers = entry_->joined_peers(),
+                                 .records = {.acceptor = std::move(opened.acceptor_record),
+                                             .peers = std::move(opened.peers_record),
+                                             .older_copy = std::move(opened.older_copy_record),
+                                             .abandoned_writes = std::move(opened.abandoned_writes_record),
+                                             .sync_progress = std::move(opened.sync_progress_record),
+                                             .known_boots = opened.recovered.known_boots,
+                                             .last_batch = opened.last_batch},
                                  .auto_remove_after = settings_.auto_remove_after,
                                  .release = settings_.release,
                                  .last_backup_ms = opened.last_backup_ms,
-                                 .labels = settings_.labels,
-                                 .sync_progress_record = std::move(opened.sync_progress_record),
-                                 .last_batch = opened.last_batch};
+                                 .labels = settings_.labels};
   life_ = std::make_unique<Life>(environment_, identity_.node, settings_.life, std::move(opened),
                                  life_callbacks());
   traffic_ = std::make_unique<PeerTraffic>(
@@ -374,7 +293,7 @@ void Node::warn_of_labels() {
 
 void Node::fail_start(Status status) {
   ended_ = status;
-  joiner_.reset();
+  entry_->cancel();
   security_.stop_keeping_keys();
   requests_.reset();
   member_.reset();
@@ -575,9 +494,7 @@ Monitor::Sources Node::monitor_sources() {
 void Node::on_tick(Time now) {
   // A ring that came while it introduced itself doesn't have it any more.
   if (ready_ && !ended_.ok()) return fail_start(Status(ended_));
-  if (founder_) founder_->on_tick(now);
-  if (joiner_) joiner_->on_tick(now);
-  if (joined_) joiner_.reset();
+  entry_->on_tick(now);
   if (life_ != nullptr && !failing_ && ended_.ok()) {
     life_->on_tick(now);
     member_->on_tick(now);
@@ -585,19 +502,27 @@ void Node::on_tick(Time now) {
   count_local_reads();
   if (requests_ != nullptr) requests_->on_tick(now);
   // Between two lives nobody introduces himself.
-  if (founder_ || joiner_ || (member_ != nullptr && !failing_ && ended_.ok())) ports_.links().on_tick(now);
+  if (entry_->is_under_way() || (member_ != nullptr && !failing_ && ended_.ok())) ports_.links().on_tick(now);
   if (!ready_ || failing_ || recovery_.is_out_of_space()) reopen_when_quiet(now);
   security_.on_tick(now, serving() && !stopping_);
   if (serving() && !stopping_) disk_space_.on_tick(*life_, now);
   ports_.on_tick(now, ended_);
   request_counts_.by_bucket().on_tick(now);
   monitor_.on_tick(now);
-  finish_stopping(now);
+  if (!stopping_) return;
+  stopping_->advance({.life = life_.get(),
+                      .member = member_.get(),
+                      .is_serving = serving(),
+                      .is_opening = opening_,
+                      .has_failed = failing_,
+                      .disk_failure = recovery_.failure(),
+                      .why_not_serving = why_not_serving()},
+                     now);
 }
 
 // The ports, the monitor and the watches of the disk and the keys only have periodic work.
 Time Node::tick_due_at() const {
-  if (!serving() || stopping_ || joiner_) return Time::min();
+  if (!serving() || stopping_ || entry_->is_under_way()) return Time::min();
   if (planted(Plant::kRestWhileBusy)) return Time::max();
   if (!requests_->is_idle()) return Time::min();
   return std::min({life_->tick_due_at(), member_->tick_due_at(), ports_.links().tick_due_at()});
@@ -621,58 +546,18 @@ void Node::count_local_reads() {
 
 void Node::stop(Duration patience, std::function<void(Status)> done) {
   environment_.log.info("node", "stopping: finishing the requests in progress");
-  stopping_ = Stopping{environment_.clock.now() + patience, std::move(done)};
-  founder_.reset();
-  joiner_.reset();
+  stopping_ =
+      std::make_unique<NodeStop>(environment_, ports_, identity_.name, environment_.clock.now() + patience,
+                                 [this, done = std::move(done)](Status status) {
+                                   security_.access().on_stopped();
+                                   done(std::move(status));
+                                 });
+  entry_->cancel();
   if (life_ != nullptr) life_->stop_converging();
   if (life_ != nullptr) life_->end_all_waits(why_not_serving());
   if (requests_ != nullptr) requests_->refuse_waiting(why_not_serving());
-  if (!serving() || ring()->members.size() == 1 || planted(Plant::kStopWithoutHandover)) return;
-  stopping_->handover_began_at = environment_.clock.now();
-  member_->begin_handover();
-  ports_.doors().announce_stop(unavailable(why_not_serving()).with_reason(StatusReason::kNodeStopping));
-}
-
-bool Node::is_handing_over(Time now) const {
-  if (!stopping_->handover_began_at || stopping_->peers_closed || !serving() || now >= stopping_->until)
-    return false;
-  const Duration passed = now - *stopping_->handover_began_at;
-  return passed < (member_->has_handed_over() ? kHandoverMin : kHandoverMax);
-}
-
-void Node::finish_stopping(Time now) {
-  if (!stopping_ || stopping_->step != Stopping::Step::kFinishing || is_handing_over(now)) return;
-  if (member_ != nullptr && member_->calls_roll()) {
-    if (now < stopping_->until) return;
-    member_->end_roll_call(unavailable(why_not_serving()));
-  }
-  const bool serves = life_ != nullptr && !failing_;
-  if (serves && !stopping_->peers_closed && life_->coordinator().under_way() == 0) {
-    // What others still send would never end. They see at once that this node is gone.
-    stopping_->peers_closed = true;
-    ports_.peer_door().close_all();
-  }
-  const bool quiet = life_ == nullptr ? !opening_ : failing_ || life_->idle();
-  if (!quiet && now < stopping_->until) return;
-  if (serves && !quiet) life_->fail_all(unavailable(cat(identity_.name, " is stopping")));
-  if (opening_ || (life_ != nullptr && life_->off_loop())) return;
-  if (!serves || !quiet) {
-    return end_stopping(unavailable(
-        cat("not everything was written in time, or the disk failed (", recovery_.failure(), ")")));
-  }
-  stopping_->step = Stopping::Step::kFlushing;
-  life_->flush([this](Status status) { end_stopping(std::move(status)); });
-}
-
-void Node::end_stopping(Status status) {
-  environment_.log.info("node", "stopped");
-  ports_.close_all(cat(identity_.name, " has stopped"));
-  security_.access().on_stopped();
-  if (!status.ok())
-    environment_.log.error("storage", cat("stopped without a final flush: ", status.message()));
-  const std::function<void(Status)> done = std::exchange(stopping_->done, nullptr);
-  stopping_->step = Stopping::Step::kEnded;
-  done(std::move(status));
+  if (serving() && ring()->members.size() > 1 && !planted(Plant::kStopWithoutHandover))
+    stopping_->begin_handover(*member_, why_not_serving());
 }
 
 std::string Node::why_not_serving() const {
@@ -686,8 +571,7 @@ std::string Node::why_not_serving() const {
                without_keys(recovery_.failure()), "): try again");
   if (life_ != nullptr)
     return cat(identity_.name, " is starting and still contacting the other members: try again");
-  if (founder_) return founder_->why_waiting();
-  if (joiner_) return cat(identity_.name, " is joining its cluster: try again");
+  if (entry_->is_under_way()) return entry_->why_waiting();
   return cat(identity_.name, " is opening its store: try again");
 }
 
@@ -762,22 +646,11 @@ PeerLinks::Callbacks Node::link_callbacks() {
 void Node::on_hello(const PeerHello& hello, std::function<void(Result<PeerWelcome>)> answer) {
   if (!identity_.cluster && !settings_.disputed && greets_as_member(hello, identity_.name))
     set_dispute(claim_text(hello) + "\n");
-  if (founder_) return answer(founder_->on_hello(hello, environment_.clock.now()));
   if (member_ != nullptr && !failing_ && ended_.ok()) {
     if (is_disputed_by(hello)) return on_disputed(second_cluster_error(hello, identity_.name, true));
     return member_->greetings().on_hello(hello, std::move(answer));
   }
-  if (joiner_ && hello.channel != PeerChannel::kIdentify && hello.to == identity_.node &&
-      hello.peer_address.size() <= kAddressBytesMax)
-    joiner_->on_greeted(hello.peer_address);
-  // Who takes in a joiner looks whether it can be reached.
-  if (joiner_ && hello.channel == PeerChannel::kIdentify && (!hello.to || hello.to == identity_.node)) {
-    return answer(PeerWelcome{.cluster = identity_.cluster,
-                              .node = identity_.node,
-                              .disk = identity_.disk,
-                              .boot = next_boot_,
-                              .name = identity_.name});
-  }
+  if (std::optional<Result<PeerWelcome>> given = entry_->on_hello(hello)) return answer(*std::move(given));
   answer(unavailable(why_not_serving()));
 }
 

@@ -24,62 +24,25 @@
 #include "node/doors/request_service.h"
 #include "node/doors/resp/scripts/resp_programs.h"
 #include "node/membership/cluster_member.h"
-#include "node/membership/founder.h"
-#include "node/membership/joiner.h"
-#include "node/membership/peer_traffic.h"
 #include "node/monitoring/monitor.h"
-#include "node/node_requests.h"
+#include "node/node_settings.h"
 #include "node/peer/peer_door.h"
 #include "node/peer/peer_links.h"
 #include "node/ports.h"
 #include "node/security/node_security.h"
 #include "node/skewed_clock.h"
 #include "node/store_recovery.h"
-#include "replication/topology/labels.h"
-#include "ringkv/version.h"
 #include "storage/engine/data_directory.h"
 
 namespace ringkv {
 
+class ClusterEntry;
+class NodeRequests;
+class NodeStop;
+
 class Node final : public LoopHandler, public RequestService, private PeerReception {
  public:
-  struct Settings {
-    Identity identity;  // without a cluster: one that must found or join one first
-    Founding founding;
-    FoundingRules founding_rules;
-    bool disputed = false;      // see DataDirectory::write_dispute
-    std::vector<Address> join;  // peer addresses of members
-    Duration join_timeout = std::chrono::seconds(30);
-    bool plan_only = false;  // waits until a plan takes it in
-    // What the ring must have been founded with, where the joiner was told so.
-    std::optional<uint32_t> replicas_expected;
-    std::optional<uint32_t> partitions_expected;
-    std::optional<PlacerKind> placer_expected;
-    LabelsGiven labels;            // that must be the ring's, from the second start on
-    Duration auto_remove_after{};  // zero: it gives up nobody
-    Address peer_address;          // as advertised; empty: no other nodes
-    Address client_address;
-    bool enable_faults = false;
-    std::string release = version();  // as `kvctl status` shows it; a simulated node leaves the commit out
-    Features features = supported_features();  // the simulator plays other releases with this
-    // The identity has changed by joining, and the ring is on disk: to be kept. Called on the loop, once.
-    std::function<Status(const Identity&)> keep_identity;
-    // The node is about to found the cluster that this identity names. Called on the loop, once.
-    std::function<Status(const Identity&)> keep_cluster;
-    std::function<Status(std::string_view why)> keep_dispute;
-    // It was told to leave the cluster, and has. Not OK: its joining was cancelled, or it has founded a
-    // second cluster. Called on the loop, once.
-    std::function<void(const Status&)> on_left;
-    Life::Settings life;
-    uint64_t disk_reserve_bytes = 0;  // as in Options
-    uint64_t write_buffer_bytes = 0;
-    bool wait_for_disk_space = false;     // A start on a full disk is tried again instead of failing.
-    std::vector<std::string> http_hosts;  // the names that the HTTP port answers to
-    std::function<void(Metrics&)> add_host_metrics;  // what /metrics says of the process and its loop
-    NodeSecurity::Settings security = {};
-    bool resp_cross_key = false;                                       // as in Options
-    std::function<std::vector<LoggedWarning>()> recent_warnings = {};  // of the log; may be empty
-  };
+  using Settings = NodeSettings;
 
   Node(Environment environment, Settings settings);
 
@@ -122,9 +85,6 @@ class Node final : public LoopHandler, public RequestService, private PeerRecept
 
  private:
   // ---- From nothing to serving
-  void on_founder_done(const Result<Address>& member);
-  void join(const Address& first_seed = {});
-  void on_joined(JoinAnswer answer);
   void open();
   void on_opened(Result<OpenedStore> opened);
   Status enter_cluster(OpenedStore& opened);
@@ -139,9 +99,6 @@ class Node final : public LoopHandler, public RequestService, private PeerRecept
   bool is_disputed_by(const PeerHello& hello) const;
   void on_disputed(const Status& why);
   void set_dispute(std::string_view why);
-  void finish_stopping(Time now);
-  bool is_handing_over(Time now) const;
-  void end_stopping(Status status);
   // Returns nullptr while the store is closed.
   const RingDescription* ring() const { return life_ == nullptr ? nullptr : &life_->ring().description(); }
   Boot boot() const { return life_ == nullptr ? Boot() : life_->boot(); }
@@ -184,32 +141,19 @@ class Node final : public LoopHandler, public RequestService, private PeerRecept
   DiskSpaceWatch disk_space_;
   Monitor monitor_;
 
-  std::unique_ptr<Founder> founder_;        // while it looks for an existing cluster
-  std::unique_ptr<Joiner> joiner_;          // while it joins
+  std::unique_ptr<ClusterEntry> entry_;
   std::unique_ptr<Life> life_;              // nullptr: joining, opening
   std::unique_ptr<PeerTraffic> traffic_;    // beside the life
   std::unique_ptr<ClusterMember> member_;   // beside the life, unless the start has failed
   std::unique_ptr<NodeRequests> requests_;  // beside the member
-  bool joined_ = false;                     // just now: the joiner may go
   bool greeted_ = false;                    // the others have taken this life
   bool failing_ = false;                    // the life has failed and waits to be replaced
   Status ended_;  // why it never serves again: no member any more, or its start failed
-  std::vector<PeerState> joined_peers_;
   std::vector<std::string> labels_warned_;  // what was last said of them
   std::function<void(Status)> ready_;
   Boot next_boot_;
   bool opening_ = false;
-
-  struct Stopping {
-    enum class Step : uint8_t { kFinishing, kFlushing, kEnded };
-
-    Time until;
-    std::function<void(Status)> done;
-    Step step = Step::kFinishing;  // what was accepted; then what was written
-    bool peers_closed = false;
-    std::optional<Time> handover_began_at = {};
-  };
-  std::optional<Stopping> stopping_;
+  std::unique_ptr<NodeStop> stopping_;
 
   // Continuations of work off the loop look here whether their node is still there.
   const std::shared_ptr<bool> alive_;

@@ -47,15 +47,12 @@ Voter voter_of(const PeerHello& self) { return {self.node, self.disk, self.boot}
 Result<std::unique_ptr<ClusterMember>> ClusterMember::make(Environment& environment, Settings settings,
                                                            DataPlane& data_plane, PeerLinks& links,
                                                            PeerTraffic& traffic, Callbacks callbacks) {
-  PeerBook book(identity_of(settings.self),
-                {.protocol = settings.self.protocol, .format = settings.self.format});
-  if (Status status = book.load(settings.peers_record); !status.ok()) return status;
-  AbandonedWrites abandoned;
-  if (Status status = abandoned.load(settings.abandoned_writes_record); !status.ok()) return status;
+  Result<StoredMembership> stored = load_membership(settings.self, settings.records);
+  if (!stored.ok()) return stored.status();
   // The register asks the book, which moves into the member: through a pointer that is set afterwards.
   auto member_or_none = std::make_shared<ClusterMember*>(nullptr);
   Result<EpochRegister> epochs = EpochRegister::open(
-      voter_of(settings.self), electorate_of(data_plane.ring()), settings.acceptor_record,
+      voter_of(settings.self), electorate_of(data_plane.ring()), settings.records.acceptor,
       [member_or_none, self = settings.self](NodeId node) {
         if (node == self.node) return self.boot;
         const PeerBook::Entry* known =
@@ -64,35 +61,29 @@ Result<std::unique_ptr<ClusterMember>> ClusterMember::make(Environment& environm
       },
       environment.random);
   if (!epochs.ok()) return epochs.status();
-  OlderCopy older_copy(settings.self.node, settings.known_boots);
-  if (Status status = older_copy.load(settings.older_copy_record); !status.ok()) return status;
-  std::unique_ptr<ClusterMember> member(new ClusterMember(
-      environment, std::move(settings), data_plane, links, traffic, std::move(book), std::move(abandoned),
-      *std::move(epochs), std::move(older_copy), std::move(callbacks)));
+  std::unique_ptr<ClusterMember> member(new ClusterMember(environment, std::move(settings), data_plane, links,
+                                                          traffic, *std::move(stored), *std::move(epochs),
+                                                          std::move(callbacks)));
   *member_or_none = member.get();
-  const Settings& found = member->settings_;
-  if (Status status = member->sync_progress_.load(found.sync_progress_record); !status.ok()) return status;
   // This goes into the boot's first batch, before the end of the log can move.
-  std::vector<Boot> earlier = found.known_boots;
-  std::erase(earlier, found.self.boot);  // An opening that has failed is repeated with the same boot.
-  member->sync_progress_.close_own_boots(earlier, found.last_batch);
   member->keep_sync_progress();
   return member;
 }
 
 ClusterMember::ClusterMember(Environment& environment, Settings settings, DataPlane& data_plane,
-                             PeerLinks& links, PeerTraffic& traffic, PeerBook book, AbandonedWrites abandoned,
-                             EpochRegister epochs, OlderCopy older_copy, Callbacks callbacks)
+                             PeerLinks& links, PeerTraffic& traffic, StoredMembership stored,
+                             EpochRegister epochs, Callbacks callbacks)
     : environment_(environment),
       settings_(std::move(settings)),
       data_plane_(data_plane),
       links_(links),
       traffic_(traffic),
       callbacks_(std::move(callbacks)),
-      greetings_(environment, {settings_.self, settings_.seeds}, std::move(book), std::move(abandoned),
-                 data_plane, links, *this),
+      greetings_(environment, {settings_.self, settings_.seeds}, std::move(stored.book),
+                 std::move(stored.abandoned), data_plane, links, *this),
       register_(std::move(epochs)),
-      older_copy_(std::move(older_copy)),
+      older_copy_(std::move(stored.older_copy)),
+      sync_progress_(std::move(stored.sync_progress)),
       absences_(settings_.auto_remove_after),
       changer_(settings_.self.node, register_,
                [this](NodeId node) {
@@ -229,37 +220,15 @@ void ClusterMember::with_outbox(Call call) {
 // ---- Fitness
 
 void ClusterMember::begin_handover() {
-  is_stopping_ = true;
+  fitness_.on_stopping();
   keep_sync_progress();
   announce_fitness();
 }
 
 bool ClusterMember::has_handed_over() const { return is_released_by_all(*gossip_, others_, view_); }
 
-Fitness ClusterMember::own_fitness() const {
-  if (is_stopping_) return Fitness::kStopping;
-  if (greetings_.is_starting()) return Fitness::kStarting;
-  return planted(Plant::kIgnoreStalledDisk) ? Fitness::kFit : data_plane_.disk_fitness();
-}
-
-// Gossip would take seconds, so a change is sent straight to the members that it concerns.
 void ClusterMember::announce_fitness() {
-  const Fitness fitness = own_fitness();
-  const Fitness before = gossip_->own().fitness;
-  std::vector<Boot> released =
-      released_boots(*gossip_, view_, [this](NodeId node) { return data_plane_.has_forwarded_to(node); });
-  if (fitness == before && released == gossip_->own().released_boots) return;
-  PeerState own = gossip_->own();
-  own.fitness = fitness;
-  own.released_boots = std::move(released);
-  own.synced_batch = data_plane_.summary().synced_batch;
-  gossip_->set_own(std::move(own));
-  for (const NodeId node : others_) {
-    if (view_.is_reachable(node) && (fitness != before || !view_.is_fit(node)))
-      traffic_.send(node, StateDeltas{{gossip_->own()}, {}});
-  }
-  health_log_.on_own_fitness(before, fitness);
-  update_view();
+  if (fitness_.announce(*gossip_, others_, view_)) update_view();
 }
 
 // ---- Greetings
@@ -435,7 +404,7 @@ Time ClusterMember::tick_due_at() const {
 bool ClusterMember::is_busy() const {
   return !behind_.empty() || register_.proposing() || !changer_.idle() || !roll_call_.idle() ||
          !spread_.idle() || !traffic_.gate().is_idle() || !vote_gate_.is_idle() || !newcomers_.is_idle() ||
-         gossip_->own().fitness != own_fitness() || gossip_->own().epoch != epoch_on_disk_ ||
+         gossip_->own().fitness != fitness_.present() || gossip_->own().epoch != epoch_on_disk_ ||
          ring().description().change;
 }
 

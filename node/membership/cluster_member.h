@@ -26,12 +26,14 @@
 #include "node/data_plane/data_plane.h"
 #include "node/data_plane/environment.h"
 #include "node/membership/cluster_greetings.h"
+#include "node/membership/fitness_announcer.h"
 #include "node/membership/health_log.h"
 #include "node/membership/newcomers.h"
 #include "node/membership/peer_traffic.h"
 #include "node/membership/ring_changer.h"
 #include "node/membership/ring_spread.h"
 #include "node/membership/roll_call.h"
+#include "node/membership/stored_membership.h"
 #include "node/membership/transfer_limit.h"
 #include "node/membership/vote_gate.h"
 #include "node/peer/peer_links.h"
@@ -48,17 +50,11 @@ class ClusterMember final : private ClusterGreetings::Observer {
     PeerHello self;  // how this node introduces itself; generation and epoch as at the start of this life
     std::vector<Address> seeds;    // asked as well, besides those that are known
     std::vector<PeerState> peers;  // heard at joining
-    std::string acceptor_record;   // as found on disk
-    std::string peers_record;
-    std::string older_copy_record;
-    std::string abandoned_writes_record = {};
-    std::vector<Boot> known_boots;  // earlier lives that this directory remembers
-    Duration auto_remove_after{};   // zero: it gives up nobody
-    std::string release;            // the version that it reports
-    uint64_t last_backup_ms = 0;    // as found on disk
+    MembershipRecords records;
+    Duration auto_remove_after{};  // zero: it gives up nobody
+    std::string release;           // the version that it reports
+    uint64_t last_backup_ms = 0;   // as found on disk
     LabelsGiven labels = {};
-    std::string sync_progress_record = {};
-    uint64_t last_batch = 0;  // as in OpenedStore
   };
   struct Callbacks {
     std::function<void()> on_ring;                 // another ring holds
@@ -133,8 +129,7 @@ class ClusterMember final : private ClusterGreetings::Observer {
 
  private:
   ClusterMember(Environment& environment, Settings settings, DataPlane& data_plane, PeerLinks& links,
-                PeerTraffic& traffic, PeerBook book, AbandonedWrites abandoned, EpochRegister epochs,
-                OlderCopy older_copy, Callbacks callbacks);
+                PeerTraffic& traffic, StoredMembership stored, EpochRegister epochs, Callbacks callbacks);
 
   bool has_state_of(NodeId node) const override { return gossip_->find(node) != nullptr; }
   std::vector<SyncedBatch> synced_batches_of(NodeId node) const override {
@@ -154,7 +149,6 @@ class ClusterMember final : private ClusterGreetings::Observer {
   void take_members();
   void keep_older_copy();
   void keep_sync_progress();
-  Fitness own_fitness() const;
   void announce_fitness();
   void keep_backup_time(uint64_t started_at_ms, const ClusterTime& time);
   void adopt(std::string_view description, std::function<void()> on_disk = {});
@@ -192,8 +186,8 @@ class ClusterMember final : private ClusterGreetings::Observer {
   ClusterGreetings greetings_;
   EpochRegister register_;
   OlderCopy older_copy_;
-  SyncProgress sync_progress_{settings_.self.node};
-  bool is_stopping_ = false;
+  SyncProgress sync_progress_;
+  FitnessAnnouncer fitness_{data_plane_, greetings_, traffic_, environment_.log};
   bool older_copy_logged_ = false;
   bool renewal_logged_ = false;
   bool own_votes_void_ = false;  // those in the proposal under way

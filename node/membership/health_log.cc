@@ -13,15 +13,6 @@ std::string log_name(const RingDescription& ring, NodeId node) {
                            : cat(member->name, " (node ", hex(node.value), ")");
 }
 
-void HealthLog::on_own_fitness(Fitness before, Fitness now) {
-  if (has_stalled_disk(now) && !has_stalled_disk(before))
-    log_.warning(
-        "storage",
-        "this node's disk hangs or is very slow, so other owners do its work where they can; check the disk");
-  if (has_stalled_disk(before) && now == Fitness::kFit)
-    log_.info("storage", "this node's disk has recovered");
-}
-
 void HealthLog::look(const RingDescription& ring, NodeId node, const FailureDetector& detector,
                      bool is_linked) {
   const FailureDetector::Way way = detector.way_to(node);

@@ -22,7 +22,6 @@ class HealthLog {
   // `is_linked`: no connection to it has failed; of one that has the links tell.
   void look(const RingDescription& ring, NodeId node, const FailureDetector& detector, bool is_linked);
   void forget(NodeId node) { told_.erase(node); }
-  void on_own_fitness(Fitness before, Fitness now);
 
  private:
   enum class Trouble : uint8_t { kNone, kDown, kUnheard };

@@ -1,0 +1,46 @@
+#include "node/membership/fitness_announcer.h"
+
+#include <utility>
+
+#include "base/plants.h"
+#include "gossip/fitness.h"
+
+namespace ringkv {
+
+Fitness FitnessAnnouncer::present() const {
+  if (is_stopping_) return Fitness::kStopping;
+  if (greetings_.is_starting()) return Fitness::kStarting;
+  return planted(Plant::kIgnoreStalledDisk) ? Fitness::kFit : data_plane_.disk_fitness();
+}
+
+// Gossip would take seconds, so a change is sent straight to the members that it concerns.
+bool FitnessAnnouncer::announce(StateGossip& states, const std::vector<NodeId>& others,
+                                const ClusterView& view) {
+  const Fitness fitness = present();
+  const Fitness before = states.own().fitness;
+  std::vector<Boot> released =
+      released_boots(states, view, [this](NodeId node) { return data_plane_.has_forwarded_to(node); });
+  if (fitness == before && released == states.own().released_boots) return false;
+  PeerState own = states.own();
+  own.fitness = fitness;
+  own.released_boots = std::move(released);
+  own.synced_batch = data_plane_.summary().synced_batch;
+  states.set_own(std::move(own));
+  for (const NodeId node : others) {
+    if (view.is_reachable(node) && (fitness != before || !view.is_fit(node)))
+      traffic_.send(node, StateDeltas{{states.own()}, {}});
+  }
+  log_change(before, fitness);
+  return true;
+}
+
+void FitnessAnnouncer::log_change(Fitness before, Fitness now) {
+  if (has_stalled_disk(now) && !has_stalled_disk(before))
+    log_.warning(
+        "storage",
+        "this node's disk hangs or is very slow, so other owners do its work where they can; check the disk");
+  if (has_stalled_disk(before) && now == Fitness::kFit)
+    log_.info("storage", "this node's disk has recovered");
+}
+
+}  // namespace ringkv

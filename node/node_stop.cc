@@ -1,0 +1,61 @@
+#include "node/node_stop.h"
+
+#include <chrono>
+
+#include "base/text.h"
+#include "node/data_plane/life.h"
+#include "node/membership/cluster_member.h"
+#include "node/ports.h"
+
+namespace ringkv {
+namespace {
+
+// Clients get this long to hear of a stop, so that their last requests are refused instead of lost.
+constexpr Duration kHandoverMin = std::chrono::milliseconds(50);
+// A member that is frozen, or runs a release before 0.4.0, never confirms a handover.
+constexpr Duration kHandoverMax = std::chrono::seconds(2);
+
+}  // namespace
+
+void NodeStop::begin_handover(ClusterMember& member, const std::string& why) {
+  handover_began_at_ = environment_.clock.now();
+  member.begin_handover();
+  ports_.doors().announce_stop(unavailable(why).with_reason(StatusReason::kNodeStopping));
+}
+
+bool NodeStop::is_handing_over(const NodeState& node, Time now) const {
+  if (!handover_began_at_ || has_closed_peers_ || !node.is_serving || now >= until_) return false;
+  return now - *handover_began_at_ < (node.member->has_handed_over() ? kHandoverMin : kHandoverMax);
+}
+
+void NodeStop::advance(const NodeState& node, Time now) {
+  if (has_finished_requests_ || is_handing_over(node, now)) return;
+  if (node.member != nullptr && node.member->calls_roll()) {
+    if (now < until_) return;
+    node.member->end_roll_call(unavailable(node.why_not_serving));
+  }
+  Life* const life = node.life;
+  const bool is_open = life != nullptr && !node.has_failed;
+  if (is_open && !has_closed_peers_ && life->coordinator().under_way() == 0) {
+    // The other nodes' requests would never end. Those nodes see at once that this one is gone.
+    has_closed_peers_ = true;
+    ports_.peer_door().close_all();
+  }
+  const bool is_quiet = life == nullptr ? !node.is_opening : node.has_failed || life->idle();
+  if (!is_quiet && now < until_) return;
+  if (is_open && !is_quiet) life->fail_all(unavailable(cat(name_, " is stopping")));
+  if (node.is_opening || (life != nullptr && life->off_loop())) return;
+  has_finished_requests_ = true;
+  if (is_open && is_quiet) return life->flush([this](Status status) { end(std::move(status)); });
+  end(unavailable(cat("not everything was written in time, or the disk failed (", node.disk_failure, ")")));
+}
+
+void NodeStop::end(Status status) {
+  environment_.log.info("node", "stopped");
+  ports_.close_all(cat(name_, " has stopped"));
+  if (!status.ok())
+    environment_.log.error("storage", cat("stopped without a final flush: ", status.message()));
+  std::exchange(done_, nullptr)(std::move(status));
+}
+
+}  // namespace ringkv
