@@ -30,7 +30,10 @@ Status LineWriter::write(const LineHead& head, const WholeKey& whole) {
   add(R"({"bucket":")" + head.position.bucket + R"(","hash":")" + head.hash + R"(","key_b64":)");
   add_base64(head.position.key);
   if (whole.type != ValueType::kString) {
-    add(type_fields_json(whole.type, whole.entries));
+    JsonWriter fields;
+    write_type_fields(fields, whole.type, whole.entries);
+    add(",");
+    add(fields.take());
   } else if (whole.siblings.size() == 1) {
     add(R"(,"value_b64":)");
     add_base64(whole.siblings.front().value);

@@ -69,6 +69,8 @@ std::string cancel_json(std::string_view stage);
 std::string throttle_json(uint64_t bytes_per_second);
 
 std::string key_json(std::string_view key);
+// The same, with `type` unless the key holds a string.
+std::string typed_key_json(std::string_view key, ValueType type);
 // The last object of a scan; null after the last key.
 std::string cursor_json(std::string_view cursor);
 

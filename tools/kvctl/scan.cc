@@ -14,18 +14,11 @@ namespace {
 
 constexpr uint64_t kNoLimit = std::numeric_limits<uint64_t>::max();
 
-std::string listed_json(const ScanEntry& entry) {
-  std::string json = key_json(entry.key);
-  if (entry.type != ValueType::kString)
-    json.insert(json.size() - 1, R"(,"type":")" + std::string(name_of(entry.type)) + '"');
-  return json;
-}
-
 // With -0 a key that holds a zero byte would be read as two other keys, so it is left out and named.
 bool print_key(const ScanEntry& entry, const ScanVerb& verb, bool json) {
   const std::string& key = entry.key;
   if (!verb.raw) {
-    line_out(json ? listed_json(entry) : for_standard_output(escaped(key)));
+    line_out(json ? typed_key_json(entry.key, entry.type) : for_standard_output(escaped(key)));
     return true;
   }
   if (key.find('\0') != std::string::npos) {

@@ -1,5 +1,7 @@
 #include "client/api/json/json_entries.h"
 
+#include "client/api/json/json_document.h"
+
 namespace ringkv {
 
 void write_type_fields(JsonWriter& out, ValueType type, const std::vector<ValueEntry>& entries) {
@@ -17,12 +19,9 @@ void write_type_fields(JsonWriter& out, ValueType type, const std::vector<ValueE
   }
 }
 
-std::string type_fields_json(ValueType type, const std::vector<ValueEntry>& entries) {
-  JsonWriter out;
-  write_type_fields(out, type, entries);
-  std::string fields = out.take();
-  if (!fields.empty()) fields.insert(fields.begin(), ',');
-  return fields;
+void write_key_fields(JsonWriter& out, std::string_view key) {
+  out.field("key_b64").base64_text(key);
+  if (is_utf8(key)) out.field("key").text(key);
 }
 
 }  // namespace ringkv

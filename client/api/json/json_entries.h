@@ -1,4 +1,4 @@
-// How the JSON documents of gets, scans and dumps show a hash or a set.
+// How the JSON documents of gets, scans and dumps show a key, a hash or a set.
 #pragma once
 
 #include <string>
@@ -12,7 +12,7 @@ namespace ringkv {
 // Adds fields to the open object: `type`, and unless `entries` is empty either `fields_b64` (an object) or
 // `members_b64` (an array). A string has none of them.
 void write_type_fields(JsonWriter& out, ValueType type, const std::vector<ValueEntry>& entries);
-// Returns the same fields, each with a comma in front.
-std::string type_fields_json(ValueType type, const std::vector<ValueEntry>& entries);
+// Adds `key_b64`, and `key` if the key is UTF-8.
+void write_key_fields(JsonWriter& out, std::string_view key);
 
 }  // namespace ringkv

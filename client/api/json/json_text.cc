@@ -21,23 +21,30 @@ Json key_document(std::string_view key) {
 }
 
 // Revision 0 is shown too, so the context must tell whether the bucket is consistent.
-void add_revision(uint64_t revision, const Context& context, Json& json) {
-  if (revision != 0 || revision_in(context.bytes())) json["revision"] = revision;
+void write_revision(JsonWriter& out, uint64_t revision, const Context& context) {
+  if (revision != 0 || revision_in(context.bytes())) out.field("revision").number(revision);
 }
 
-std::string bytes_field_json(const std::string& name, const std::string& bytes, bool plain) {
-  if (plain && is_utf8(bytes)) return '"' + name + "\":" + Json(bytes).dump();
-  return '"' + name + R"(_b64":")" + base64(bytes) + '"';
+void write_bytes_field(JsonWriter& out, const std::string& name, const std::string& bytes, bool plain) {
+  if (plain && is_utf8(bytes)) return out.field(name).text(bytes);
+  out.field(name + "_b64").base64_text(bytes);
 }
 
-std::string expiry_field_json(const std::vector<Sibling>& siblings) {
+void write_base64_array(JsonWriter& out, const std::vector<std::string>& values) {
+  out.begin_array();
+  for (const std::string& value : values) out.base64_text(value);
+  out.end_array();
+}
+
+void write_expiry_field(JsonWriter& out, const std::vector<Sibling>& siblings) {
   if (std::all_of(siblings.begin(), siblings.end(),
                   [](const Sibling& one) { return one.expires_at_ms == 0; }))
-    return "";
-  std::string times;
-  for (const Sibling& sibling : siblings)
-    times += (times.empty() ? "" : ",") + std::to_string(sibling.expires_at_ms);
-  return R"(,"expires_at_ms":)" + (siblings.size() == 1 ? times : '[' + times + ']');
+    return;
+  out.field("expires_at_ms");
+  if (siblings.size() == 1) return out.number(siblings.front().expires_at_ms);
+  out.begin_array();
+  for (const Sibling& sibling : siblings) out.number(sibling.expires_at_ms);
+  out.end_array();
 }
 
 Json versions_json(const std::vector<VersionInfo>& versions) {
@@ -70,59 +77,71 @@ std::string_view kind_text(Acknowledgement::Kind kind) {
   return "";
 }
 
-// `fields` are more fields for the object, each with a comma in front.
-std::string with_fields(std::string object, const std::string& fields) {
-  object.insert(object.size() - 1, fields);
-  return object;
+void write_result_faults(JsonWriter& out, const std::vector<OperationResult>& results) {
+  const auto has_fault = [](const OperationResult& one) { return one.fault != OperationFault::kNone; };
+  if (std::none_of(results.begin(), results.end(), has_fault)) return;
+  out.field("faults").begin_array();
+  for (const OperationResult& one : results) has_fault(one) ? out.text(message_of(one.fault)) : out.null();
+  out.end_array();
 }
 
-std::string result_fault_json(const OperationResult& result) {
-  return result.fault == OperationFault::kNone ? "null" : one_line(message_of(result.fault));
+void write_result_value(JsonWriter& out, const Value& value) {
+  out.begin_object();
+  if (value.type == ValueType::kString) out.field("value_b64").base64_text(value.bytes);
+  write_type_fields(out, value.type, value.entries);
+  if (value.expires_at_ms != 0) out.field("expires_at").text(utc_text(value.expires_at_ms));
+  out.end_object();
 }
 
-std::string result_value_json(const OperationResult& result) {
-  if (!result.value) return "null";
-  const Value& value = *result.value;
-  std::string fields = value.type == ValueType::kString ? R"(,"value_b64":")" + base64(value.bytes) + '"'
-                                                        : type_fields_json(value.type, value.entries);
-  if (value.expires_at_ms != 0) fields += R"(,"expires_at":")" + utc_text(value.expires_at_ms) + '"';
-  fields.front() = '{';
-  return fields + '}';
+void write_result_values(JsonWriter& out, const std::vector<OperationResult>& results) {
+  if (std::none_of(results.begin(), results.end(),
+                   [](const OperationResult& one) { return one.value.has_value(); }))
+    return;
+  out.field("values").begin_array();
+  for (const OperationResult& one : results) one.value ? write_result_value(out, *one.value) : out.null();
+  out.end_array();
 }
 
-// A field with one element for each result, or nothing if all of them would be null.
-template <class Element>
-std::string results_field(const std::string& name, const UpdateResult& update, const Element& element_of) {
-  std::string field = ",\"" + name + "\":[";
-  bool all_null = true;
-  for (const OperationResult& result : update.results) {
-    const std::string element = element_of(result);
-    all_null = all_null && element == "null";
-    field += element + ',';
+void write_get_fields(JsonWriter& out, const NamedKey& key, const GetResult& result) {
+  write_key_fields(out, key.key);
+  out.field("token").text(hex(result.group_token ? *result.group_token : token_of_key(key.key, key.bucket)));
+  write_base64_array(out.field("values"), result.values);
+  out.field("context").base64_text(result.context.bytes());
+  out.field("epoch").number(result.epoch);
+  write_revision(out, result.revision, result.context);
+  if (result.expires_at_ms != 0) out.field("expires_at").text(utc_text(result.expires_at_ms));
+  if (result.unconfirmed) out.field("unconfirmed").boolean(true);
+  write_type_fields(out, result.type, result.entries);
+}
+
+void write_receipt_fields(JsonWriter& out, const PutReceipt& receipt) {
+  out.field("epoch").number(receipt.epoch);
+  out.field("context").base64_text(receipt.context.bytes());
+  out.field("acks").begin_array();
+  for (const Acknowledgement& ack : receipt.acks) {
+    out.begin_object();
+    out.field("node").text(ack.node);
+    out.field("durability").text(kind_text(ack.kind));
+    if (!ack.hint_for.empty()) out.field("hint_for").text(ack.hint_for);
+    out.end_object();
   }
-  field.back() = ']';
-  return all_null ? "" : field;
+  out.end_array();
+  out.field("operation_id").text(receipt.operation_id);
+  write_revision(out, receipt.revision, receipt.context);
 }
 
 }  // namespace
 
 std::string to_json(const NamedKey& key, const GetResult& result) {
-  Json json = key_document(key.key);
-  json["token"] = hex(result.group_token ? *result.group_token : token_of_key(key.key, key.bucket));
-  json["values"] = Json::array();
-  for (const std::string& value : result.values) json["values"].push_back(base64(value));
-  json["context"] = base64(result.context.bytes());
-  json["epoch"] = result.epoch;
-  add_revision(result.revision, result.context, json);
-  if (result.expires_at_ms != 0) json["expires_at"] = utc_text(result.expires_at_ms);
-  if (result.unconfirmed) json["unconfirmed"] = true;
-  return with_fields(one_line(json), type_fields_json(result.type, result.entries));
+  return written_object([&](JsonWriter& out) { write_get_fields(out, key, result); });
 }
 
 std::string to_json(const NamedKey& key, const WatchResult& result) {
-  const std::string fields =
-      R"(,"changed":)" + one_line(Json(result.changed)) + R"(,"after":)" + one_line(Json(result.after));
-  return with_fields(to_json(key, result.state), fields);
+  return written_object([&](JsonWriter& out) {
+    write_get_fields(out, key, result.state);
+    out.field("changed").boolean(result.changed);
+    out.field("after").text(result.after);
+  });
 }
 
 std::string to_json(const NamedKey& key, bool exists) {
@@ -161,29 +180,30 @@ std::string to_json(const NamedKey& key, const LocalRecord& record) {
 }
 
 std::string to_json(const PutReceipt& receipt) {
-  Json json = {
-      {"epoch", receipt.epoch}, {"context", base64(receipt.context.bytes())}, {"acks", Json::array()}};
-  for (const Acknowledgement& ack : receipt.acks) {
-    Json entry = {{"node", ack.node}, {"durability", kind_text(ack.kind)}};
-    if (!ack.hint_for.empty()) entry["hint_for"] = ack.hint_for;
-    json["acks"].push_back(std::move(entry));
-  }
-  json["operation_id"] = receipt.operation_id;
-  add_revision(receipt.revision, receipt.context, json);
-  return one_line(json);
+  return written_object([&](JsonWriter& out) { write_receipt_fields(out, receipt); });
 }
 
 // The numbers are strings, because many readers of JSON would round them to 53 bits.
 std::string to_json(const UpdateResult& result) {
-  Json json = {{"results", Json::array()}, {"written", result.written}};
-  for (const OperationResult& one : result.results) json["results"].push_back(std::to_string(one.number));
-  const std::string receipt = to_json(result.receipt);
-  return with_fields(one_line(json), results_field("faults", result, result_fault_json) +
-                                         results_field("values", result, result_value_json) + ',' +
-                                         receipt.substr(1, receipt.size() - 2));
+  return written_object([&](JsonWriter& out) {
+    out.field("results").begin_array();
+    for (const OperationResult& one : result.results) out.text(std::to_string(one.number));
+    out.end_array();
+    out.field("written").boolean(result.written);
+    write_result_faults(out, result.results);
+    write_result_values(out, result.results);
+    write_receipt_fields(out, result.receipt);
+  });
 }
 
-std::string key_json(std::string_view key) { return one_line(key_document(key)); }
+std::string key_json(std::string_view key) { return typed_key_json(key, ValueType::kString); }
+
+std::string typed_key_json(std::string_view key, ValueType type) {
+  return written_object([&](JsonWriter& out) {
+    write_key_fields(out, key);
+    write_type_fields(out, type, {});
+  });
+}
 
 std::string cursor_json(std::string_view cursor) {
   Json json;
@@ -209,32 +229,29 @@ std::string to_json(const HotKeysOfAll& hot) {
 }
 
 std::string entry_json(const ScanEntry& entry) {
-  std::string line = R"({"key_b64":")" + base64(entry.key);
-  // Without value_b64, an older kvctl refuses the line instead of loading it as a string.
-  if (entry.type != ValueType::kString) return line + '"' + type_fields_json(entry.type, entry.entries) + '}';
-  if (entry.values.size() == 1) return line + R"(","value_b64":")" + base64(entry.values.front()) + "\"}";
-  line += R"(","siblings_b64":[)";
-  for (size_t i = 0; i < entry.values.size(); ++i)
-    line += (i == 0 ? "\"" : ",\"") + base64(entry.values[i]) + "\"";
-  return line + "]}";
+  return written_object([&](JsonWriter& out) {
+    out.field("key_b64").base64_text(entry.key);
+    // Without value_b64, an older kvctl refuses the line instead of loading it as a string.
+    if (entry.type != ValueType::kString) return write_type_fields(out, entry.type, entry.entries);
+    if (entry.values.size() == 1) return out.field("value_b64").base64_text(entry.values.front());
+    write_base64_array(out.field("siblings_b64"), entry.values);
+  });
 }
 
 std::string dump_line(const WholeKey& whole, bool plain) {
-  std::string line = '{' + bytes_field_json("key", whole.key, plain);
-  if (whole.type != ValueType::kString) {
-    // Without value_b64, an older kvctl refuses the line instead of loading it as a string.
-    line += type_fields_json(whole.type, whole.entries);
-  } else if (whole.siblings.size() == 1) {
-    line += ',' + bytes_field_json("value", whole.siblings.front().value, plain);
-  } else {
-    line += R"(,"siblings_b64":[)";
-    for (size_t i = 0; i < whole.siblings.size(); ++i)
-      line += (i == 0 ? "\"" : ",\"") + base64(whole.siblings[i].value) + '"';
-    line += ']';
-  }
-  line += expiry_field_json(whole.siblings);
-  line += '}';
-  return line;
+  return written_object([&](JsonWriter& out) {
+    write_bytes_field(out, "key", whole.key, plain);
+    if (whole.type != ValueType::kString) {
+      write_type_fields(out, whole.type, whole.entries);
+    } else if (whole.siblings.size() == 1) {
+      write_bytes_field(out, "value", whole.siblings.front().value, plain);
+    } else {
+      out.field("siblings_b64").begin_array();
+      for (const Sibling& sibling : whole.siblings) out.base64_text(sibling.value);
+      out.end_array();
+    }
+    write_expiry_field(out, whole.siblings);
+  });
 }
 
 std::string utc_text(uint64_t unix_ms) {

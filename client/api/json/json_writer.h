@@ -28,6 +28,7 @@ class JsonWriter {
   void text(std::string_view value);
   void base64_text(std::string_view bytes);
   void number(uint64_t value) { next() += std::to_string(value); }
+  void boolean(bool value) { next() += value ? "true" : "false"; }
   void null() { next() += "null"; }
 
   // Writes a value that is already encoded.
@@ -43,5 +44,15 @@ class JsonWriter {
 
   std::string json_;
 };
+
+// Returns an object with the fields that `write_fields` adds to the writer.
+template <class WriteFields>
+std::string written_object(const WriteFields& write_fields) {
+  JsonWriter out;
+  out.begin_object();
+  write_fields(out);
+  out.end_object();
+  return out.take();
+}
 
 }  // namespace ringkv

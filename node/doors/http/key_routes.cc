@@ -76,7 +76,7 @@ std::string cursor_for_url(const std::string& cursor) {
 
 void write_scan_entry(JsonWriter& out, const ScanEntry& entry, bool with_values, const ValueCut* cut) {
   out.begin_object();
-  out.fields_of(key_json(entry.key));
+  write_key_fields(out, entry.key);
   if (with_values) {
     out.field("values").begin_array();
     for (const std::string& value : entry.values) out.base64_text(value);
