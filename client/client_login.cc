@@ -13,7 +13,7 @@
 
 #include "ringkv/credentials.h"
 #include "runtime/local_node.h"
-#include "runtime/tls_client.h"
+#include "runtime/tls/tls_client.h"
 #include "util/local_path.h"
 
 namespace ringkv {

@@ -9,7 +9,7 @@
 #include "base/security/secret_tokens.h"
 #include "base/text.h"
 #include "client/api/json/json_credentials.h"
-#include "runtime/tls_client.h"
+#include "runtime/tls/tls_client.h"
 #include "util/address.h"
 #include "util/local_path.h"
 

@@ -23,14 +23,14 @@ set(RINGKV_PLANTED_SOURCES
   replication/convergence/convergence_environment.cc
   replication/coordinator/coordinator.cc
   replication/coordinator/forwards.cc
-  replication/coordinator/gets.cc
-  replication/coordinator/scan_request.cc
+  replication/coordinator/reads/gets.cc
+  replication/coordinator/reads/scan_request.cc
   replication/coordinator/admission.cc
-  replication/coordinator/scan_owners.cc
+  replication/coordinator/reads/scan_owners.cc
   replication/protocol/request_scope.cc
   replication/protocol/ring_view.cc
   replication/replica/wholeness.cc
-  replication/coordinator/shared_gets.cc
+  replication/coordinator/reads/shared_gets.cc
   replication/replica/import_stamp.cc
   replication/replica/update_stamp.cc
   replication/watch/subscriptions.cc
@@ -47,7 +47,7 @@ set(RINGKV_PLANTED_SOURCES
   replication/convergence/boot_retirement.cc
   replication/convergence/former_ranges.cc
   replication/coordinator/answers.cc
-  replication/coordinator/get_request.cc
+  replication/coordinator/reads/get_request.cc
   replication/convergence/hint_delivery.cc
   replication/convergence/hint_keeper.cc
   replication/convergence/hint_pacer.cc

@@ -86,7 +86,7 @@ const ESCAPES = new RegExp(
   String.raw`\\x(?:[cd][0-9a-f]${CONTINUATION}|e[0-9a-f]${CONTINUATION}{2}|f[0-4]${CONTINUATION}{3}|[0-9a-f]{2})`,
   "g",
 );
-// These characters are blank or change how other text is drawn. tools/kvctl/terminal_text.cc hides the same.
+// These characters are blank or change how other text is drawn. tools/kvctl/text/terminal_text.cc hides the same.
 const HIDDEN = /[\p{ASCII}\p{C}\p{Z}\p{Default_Ignorable_Code_Point}\u2800]/u;
 
 /**

@@ -1,6 +1,6 @@
 // A large cluster is shown rack by rack. This file says which clusters are large, and groups their members.
 
-// kvctl has the same limit, in tools/kvctl/summary_text.h.
+// kvctl has the same limit, in tools/kvctl/text/summary_text.h.
 const SHOWN_IN_FULL_MAX = 12;
 
 /** @param {unknown[]} members */

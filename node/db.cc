@@ -36,7 +36,7 @@
 #include "runtime/brief_spin.h"
 #include "runtime/process_metrics.h"
 #include "runtime/system_random.h"
-#include "runtime/tls_random.h"
+#include "runtime/tls/tls_random.h"
 #include "storage/engine/data_directory.h"
 #include "storage/rocksdb/rocksdb_engine.h"
 #include "storage/rocksdb/rocksdb_forks.h"

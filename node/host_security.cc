@@ -8,7 +8,7 @@
 #include "base/text.h"
 #include "node/security_options.h"
 #include "runtime/local_node.h"
-#include "runtime/tls_names.h"
+#include "runtime/tls/tls_names.h"
 #include "util/address.h"
 
 namespace ringkv {

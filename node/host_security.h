@@ -19,7 +19,7 @@
 #include "ringkv/status.h"
 #include "runtime/asio_runtime.h"
 #include "runtime/audit_file.h"
-#include "runtime/tls_keyring.h"
+#include "runtime/tls/tls_keyring.h"
 #include "storage/engine/data_directory.h"
 
 namespace ringkv {

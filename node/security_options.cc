@@ -6,7 +6,7 @@
 
 #include "base/security/secret_tokens.h"
 #include "base/text.h"
-#include "runtime/tls_names.h"
+#include "runtime/tls/tls_names.h"
 
 namespace ringkv {
 namespace {

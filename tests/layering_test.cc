@@ -87,7 +87,7 @@ const std::vector<Library> kLibraries = {
     {"OpenSSL", std::regex("openssl/.*"),
      std::regex("base/(ring/token|security/secret_tokens)\\.cc|runtime/tls.*|runtime/"
                 "system_random\\.cc|tools/ringlab/.*|"
-                "client/backup/sha256\\.cc")},
+                "client/backup/format/sha256\\.cc")},
     {"zlib", std::regex("zlib\\.h"), std::regex("util/gzip\\.cc")},
     {"libcsv", std::regex("csv\\.h"), std::regex("tools/formats/.*\\.cc")},
     {"RocksDB", std::regex("rocksdb/.*"), std::regex("storage/rocksdb/.*")},
@@ -200,6 +200,26 @@ TEST(Layering, EveryIncludeFollowsAnArrow) {
     }
   }
   EXPECT_GT(seen, 20U) << "the tree was not found at " << root;
+}
+
+TEST(Layering, TheDataPathIncludesNoReport) {
+  std::vector<std::string> reached = {"client/client_requests.h",
+                                      "replication/consistent/registers.h",
+                                      "replication/coordinator/coordinator.cc",
+                                      "replication/replica/replica.cc",
+                                      "replication/watch/watches.cc",
+                                      "node/data_plane/committer.cc",
+                                      "wire/peer/peer_codec.h"};
+  for (size_t next = 0; next < reached.size(); ++next) {
+    const std::string file = reached[next];
+    std::ifstream text(fs::path(source_tree()) / (file.starts_with("ringkv/") ? "include" : "") / file);
+    ASSERT_TRUE(text.is_open()) << file;
+    for (const Include& include : includes_of(file, text)) {
+      EXPECT_NE(include.header, "ringkv/admin_reports.h") << file;
+      if (include.quoted && std::count(reached.begin(), reached.end(), include.header) == 0)
+        reached.push_back(include.header);
+    }
+  }
 }
 
 TEST(Layering, CoresNameNoClockAndNoGlobalRandomness) {

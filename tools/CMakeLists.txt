@@ -60,7 +60,7 @@ target_compile_options(ringkv_kvnode PRIVATE ${RINGKV_LITTLE_OPTIMISATION})  # s
 # GCC 13 and later refuse a precompiled header of another optimisation level.
 set_target_properties(ringkv_kvnode PROPERTIES DISABLE_PRECOMPILE_HEADERS ON)
 target_include_directories(ringkv_kvnode SYSTEM PRIVATE ${RINGKV_TOML_INCLUDE_DIR})
-ringkv_tool(kvctl kvctl/main.cc APART kvctl/transfers_text.cc)
+ringkv_tool(kvctl kvctl/main.cc APART kvctl/text/transfers_text.cc)
 target_link_libraries(ringkv_kvctl PUBLIC ringkv_formats)
 ringkv_tool(kvbench kvbench/main.cc APART kvbench/compare/redis.cc)
 

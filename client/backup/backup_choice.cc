@@ -7,7 +7,7 @@
 #include "base/text.h"
 #include "client/backup/catalog.h"
 #include "client/backup/clock_checks.h"
-#include "client/backup/selection.h"
+#include "client/backup/restore/selection.h"
 #include "ringkv/json.h"
 
 namespace ringkv::backup {

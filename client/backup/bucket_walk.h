@@ -3,7 +3,7 @@
 
 #include <functional>
 
-#include "client/backup/line_head.h"
+#include "client/backup/format/line_head.h"
 #include "ringkv/whole_key_types.h"
 
 namespace ringkv::backup {

@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "client/backup/directory.h"
-#include "client/backup/manifest.h"
-#include "client/backup/separators.h"
+#include "client/backup/format/manifest.h"
+#include "client/backup/format/separators.h"
 
 namespace ringkv::backup {
 

@@ -11,8 +11,8 @@
 #include <filesystem>
 
 #include "base/text.h"
-#include "client/backup/backup_id.h"
-#include "client/backup/sha256.h"
+#include "client/backup/format/backup_id.h"
+#include "client/backup/format/sha256.h"
 #include "util/local_path.h"
 
 namespace ringkv::backup {

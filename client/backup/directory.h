@@ -7,8 +7,8 @@
 #include <utility>
 #include <vector>
 
-#include "client/backup/file.h"
-#include "client/backup/manifest.h"
+#include "client/backup/format/file.h"
+#include "client/backup/format/manifest.h"
 
 namespace ringkv::backup {
 

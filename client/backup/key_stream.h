@@ -13,7 +13,7 @@
 #include <utility>
 #include <vector>
 
-#include "client/backup/line_head.h"
+#include "client/backup/format/line_head.h"
 #include "client/backup/page_reader.h"
 
 namespace ringkv::backup {

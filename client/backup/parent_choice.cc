@@ -5,7 +5,7 @@
 
 #include "base/text.h"
 #include "client/backup/catalog.h"
-#include "client/backup/checksums.h"
+#include "client/backup/format/checksums.h"
 
 namespace ringkv::backup {
 namespace {

@@ -7,8 +7,8 @@
 
 #include "base/text.h"
 #include "client/backup/catalog.h"
-#include "client/backup/checksums.h"
 #include "client/backup/clock_checks.h"
+#include "client/backup/format/checksums.h"
 #include "ringkv/json.h"
 
 namespace ringkv {

@@ -9,9 +9,9 @@
 #include <string>
 #include <vector>
 
+#include "client/backup/format/slice_reader.h"
+#include "client/backup/format/slice_writer.h"
 #include "client/backup/key_stream.h"
-#include "client/backup/slice_reader.h"
-#include "client/backup/slice_writer.h"
 
 namespace ringkv::backup {
 

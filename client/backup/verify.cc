@@ -6,9 +6,9 @@
 #include "client/backup/backup_choice.h"
 #include "client/backup/catalog.h"
 #include "client/backup/chain.h"
-#include "client/backup/checksums.h"
-#include "client/backup/slice_digest.h"
-#include "client/backup/slice_reader.h"
+#include "client/backup/format/checksums.h"
+#include "client/backup/format/slice_digest.h"
+#include "client/backup/format/slice_reader.h"
 
 namespace ringkv {
 namespace backup {

@@ -10,7 +10,7 @@
 #include "base/text.h"
 #include "replication/consistent/register_write.h"
 #include "replication/coordinator/answers.h"
-#include "replication/coordinator/gets.h"
+#include "replication/coordinator/reads/gets.h"
 #include "storage/record/record_codec.h"
 
 namespace ringkv {

@@ -12,7 +12,7 @@
 
 #include "replication/consistent/register_quorum.h"
 #include "replication/consistent/register_statistics.h"
-#include "replication/coordinator/get_request.h"
+#include "replication/coordinator/reads/get_request.h"
 #include "replication/coordinator/request_environment.h"
 
 namespace ringkv {

@@ -8,7 +8,7 @@
 #include "base/plants.h"
 #include "base/requests/update_codec.h"
 #include "base/text.h"
-#include "replication/coordinator/inspection.h"
+#include "replication/coordinator/reads/inspection.h"
 #include "replication/coordinator/scoped_operation.h"
 #include "storage/record/record_codec.h"
 #include "storage/scan.h"

@@ -5,8 +5,8 @@
 #include <vector>
 
 #include "base/requests/client_message.h"
-#include "replication/coordinator/get_request.h"
 #include "replication/coordinator/put_copies.h"
+#include "replication/coordinator/reads/get_request.h"
 #include "replication/protocol/ring_view.h"
 
 namespace ringkv {

@@ -9,7 +9,7 @@
 #include "base/requests/revision_context.h"
 #include "base/text.h"
 #include "replication/coordinator/answers.h"
-#include "replication/coordinator/scan_question.h"
+#include "replication/coordinator/reads/scan_question.h"
 
 namespace ringkv {
 namespace {

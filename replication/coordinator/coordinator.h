@@ -16,13 +16,13 @@
 #include "base/ring/cluster_view.h"
 #include "replication/coordinator/admission.h"
 #include "replication/coordinator/forwards.h"
-#include "replication/coordinator/gets.h"
 #include "replication/coordinator/hot_keys.h"
 #include "replication/coordinator/puts.h"
+#include "replication/coordinator/reads/gets.h"
+#include "replication/coordinator/reads/scans.h"
+#include "replication/coordinator/reads/shared_gets.h"
 #include "replication/coordinator/register_service.h"
 #include "replication/coordinator/request_environment.h"
-#include "replication/coordinator/scans.h"
-#include "replication/coordinator/shared_gets.h"
 #include "replication/protocol/core.h"
 
 namespace ringkv {

@@ -16,9 +16,9 @@
 #include <unordered_map>
 #include <vector>
 
-#include "replication/coordinator/gets.h"
 #include "replication/coordinator/hint_delays.h"
 #include "replication/coordinator/put_request.h"
+#include "replication/coordinator/reads/gets.h"
 #include "replication/coordinator/request_environment.h"
 #include "replication/coordinator/returned_put.h"
 #include "replication/coordinator/stamp_draft.h"

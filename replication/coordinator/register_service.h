@@ -3,7 +3,7 @@
 
 #include <cstddef>
 
-#include "replication/coordinator/get_request.h"
+#include "replication/coordinator/reads/get_request.h"
 #include "replication/protocol/arrival.h"
 
 namespace ringkv {

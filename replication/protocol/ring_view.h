@@ -89,7 +89,7 @@ class RingView {
 
   // How many owners a read with the default r of any bucket is sure to meet one of: N - r + 1, where r is the
   // smallest default of a global bucket. Ring changes use this count. A get is confirmed by fewer
-  // (replication/coordinator/gets.cc).
+  // (replication/coordinator/reads/gets.cc).
   uint32_t holders_for_confirmation(uint32_t owners) const;
   // From how many whole owners one must have heard so as to have all that was acknowledged, and all that was
   // confirmed to a get: max(N - w + 1, r), with the smallest w and the largest r that any global bucket has

@@ -7,10 +7,10 @@
 #include <string>
 #include <vector>
 
-#include "client/backup/backup_id.h"
 #include "client/backup/checkpoint.h"
+#include "client/backup/format/backup_id.h"
+#include "client/backup/format/lines.h"
 #include "client/backup/key_stream.h"
-#include "client/backup/lines.h"
 #include "ringkv/backup.h"
 #include "ringkv/db.h"
 #include "ringkv/token.h"

@@ -6,7 +6,7 @@
 #include <memory>
 #include <string>
 
-#include "client/backup/key_index.h"
+#include "client/backup/format/key_index.h"
 #include "client/backup/request_retry.h"
 #include "ringkv/backup.h"
 #include "ringkv/db.h"

@@ -8,9 +8,9 @@
 #include <string_view>
 
 #include "base/check.h"
-#include "client/backup/backup_id.h"
-#include "client/backup/lines.h"
-#include "client/backup/manifest.h"
+#include "client/backup/format/backup_id.h"
+#include "client/backup/format/lines.h"
+#include "client/backup/format/manifest.h"
 
 namespace ringkv::backup {
 namespace {

@@ -1,4 +1,4 @@
-#include "runtime/tls_cluster_secret.h"
+#include "runtime/tls/tls_cluster_secret.h"
 
 #include <gtest/gtest.h>
 

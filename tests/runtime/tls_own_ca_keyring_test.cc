@@ -5,9 +5,9 @@
 #include <string>
 #include <vector>
 
-#include "runtime/tls_certificate.h"
-#include "runtime/tls_keyring.h"
-#include "runtime/tls_pem.h"
+#include "runtime/tls/tls_certificate.h"
+#include "runtime/tls/tls_keyring.h"
+#include "runtime/tls/tls_pem.h"
 #include "tests/runtime/support/keyring_bench.h"
 
 namespace ringkv {

@@ -1,11 +1,11 @@
-#include "runtime/tls_pem.h"
+#include "runtime/tls/tls_pem.h"
 
 #include <gtest/gtest.h>
 #include <openssl/err.h>
 
 #include <string>
 
-#include "runtime/tls_issuer.h"
+#include "runtime/tls/tls_issuer.h"
 
 namespace ringkv {
 namespace {

@@ -1,5 +1,5 @@
 // A keyring's streams against a client's, on a pair of sockets and without a loop.
-#include "runtime/tls_stream.h"
+#include "runtime/tls/tls_stream.h"
 
 #include <gtest/gtest.h>
 #include <openssl/err.h>
@@ -12,7 +12,7 @@
 #include <string>
 
 #include "base/environment/listeners.h"
-#include "runtime/tls_client.h"
+#include "runtime/tls/tls_client.h"
 #include "tests/runtime/support/keyring_bench.h"
 #include "util/file_io.h"
 

@@ -1,12 +1,12 @@
-#include "runtime/tls_trust.h"
+#include "runtime/tls/tls_trust.h"
 
 #include <gtest/gtest.h>
 
 #include <string>
 #include <vector>
 
-#include "runtime/tls_certificate.h"
-#include "runtime/tls_issuer.h"
+#include "runtime/tls/tls_certificate.h"
+#include "runtime/tls/tls_issuer.h"
 
 namespace ringkv {
 namespace {

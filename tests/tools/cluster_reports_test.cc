@@ -6,7 +6,7 @@
 
 #include "ringkv/json.h"
 #include "tools/kvctl/asked.h"
-#include "tools/kvctl/plain_text.h"
+#include "tools/kvctl/text/plain_text.h"
 
 namespace ringkv::tools {
 namespace {

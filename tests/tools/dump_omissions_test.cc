@@ -1,4 +1,4 @@
-#include "tools/kvctl/dump_omissions.h"
+#include "tools/kvctl/files/dump_omissions.h"
 
 #include <gtest/gtest.h>
 

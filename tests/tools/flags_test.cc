@@ -1,4 +1,4 @@
-#include "tools/kvctl/flags.h"
+#include "tools/kvctl/flags/flags.h"
 
 #include <gtest/gtest.h>
 

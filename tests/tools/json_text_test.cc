@@ -4,7 +4,7 @@
 
 #include <nlohmann/json.hpp>
 
-#include "tools/kvctl/plain_text.h"
+#include "tools/kvctl/text/plain_text.h"
 
 namespace ringkv::tools {
 namespace {

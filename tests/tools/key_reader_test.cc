@@ -1,4 +1,4 @@
-#include "tools/kvctl/key_reader.h"
+#include "tools/kvctl/files/key_reader.h"
 
 #include <gtest/gtest.h>
 

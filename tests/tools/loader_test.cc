@@ -1,4 +1,4 @@
-#include "tools/kvctl/loader.h"
+#include "tools/kvctl/files/loader.h"
 
 #include <gtest/gtest.h>
 

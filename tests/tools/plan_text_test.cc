@@ -3,7 +3,7 @@
 #include <nlohmann/json.hpp>
 
 #include "ringkv/json.h"
-#include "tools/kvctl/plain_text.h"
+#include "tools/kvctl/text/plain_text.h"
 
 namespace ringkv::tools {
 namespace {

@@ -2,8 +2,8 @@
 #include <gtest/gtest.h>
 
 #include "ringkv/json.h"
-#include "tools/kvctl/plain_text.h"
-#include "tools/kvctl/summary_text.h"
+#include "tools/kvctl/text/plain_text.h"
+#include "tools/kvctl/text/summary_text.h"
 
 namespace ringkv::tools {
 namespace {

@@ -1,4 +1,4 @@
-#include "tools/kvctl/summary_text.h"
+#include "tools/kvctl/text/summary_text.h"
 
 #include <gtest/gtest.h>
 
@@ -6,7 +6,7 @@
 #include <latch>
 
 #include "tools/kvctl/asked.h"
-#include "tools/kvctl/plain_text.h"
+#include "tools/kvctl/text/plain_text.h"
 
 namespace ringkv::tools {
 namespace {

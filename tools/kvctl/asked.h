@@ -14,7 +14,7 @@
 #include "tools/kvctl/member_progress.h"
 #include "tools/kvctl/session.h"
 #include "tools/kvctl/standard_output.h"
-#include "tools/kvctl/summary_text.h"
+#include "tools/kvctl/text/summary_text.h"
 
 namespace ringkv::tools {
 

@@ -9,7 +9,7 @@
 #include "tools/common/units.h"
 #include "tools/kvctl/backup_progress.h"
 #include "tools/kvctl/standard_output.h"
-#include "tools/kvctl/table.h"
+#include "tools/kvctl/text/table.h"
 #include "tools/kvctl/verbs.h"
 
 namespace ringkv::tools {

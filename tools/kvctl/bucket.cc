@@ -6,9 +6,9 @@
 #include "ringkv/text.h"
 #include "tools/common/replica_count.h"
 #include "tools/common/units.h"
-#include "tools/kvctl/plain_text.h"
 #include "tools/kvctl/progress.h"
 #include "tools/kvctl/standard_output.h"
+#include "tools/kvctl/text/plain_text.h"
 #include "tools/kvctl/verbs.h"
 
 namespace ringkv::tools {

@@ -7,8 +7,8 @@
 #include "ringkv/json.h"
 #include "ringkv/text.h"
 #include "tools/kvctl/asked.h"
-#include "tools/kvctl/table.h"
-#include "tools/kvctl/terminal_text.h"
+#include "tools/kvctl/text/table.h"
+#include "tools/kvctl/text/terminal_text.h"
 #include "tools/kvctl/verbs.h"
 
 namespace ringkv::tools {

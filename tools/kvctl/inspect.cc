@@ -2,11 +2,11 @@
 #include <vector>
 
 #include "ringkv/json.h"
-#include "tools/kvctl/plain_text.h"
-#include "tools/kvctl/preflight.h"
+#include "tools/kvctl/files/preflight.h"
 #include "tools/kvctl/standard_output.h"
-#include "tools/kvctl/summary_text.h"
-#include "tools/kvctl/terminal_text.h"
+#include "tools/kvctl/text/plain_text.h"
+#include "tools/kvctl/text/summary_text.h"
+#include "tools/kvctl/text/terminal_text.h"
 #include "tools/kvctl/verbs.h"
 
 namespace ringkv::tools {

@@ -1,7 +1,7 @@
 // kvctl: the command line of a ringkv cluster.
 #include "tools/common/standard_descriptors.h"
 #include "tools/kvctl/ending_signals.h"
-#include "tools/kvctl/flags.h"
+#include "tools/kvctl/flags/flags.h"
 #include "tools/kvctl/session.h"
 #include "tools/kvctl/standard_output.h"
 #include "tools/kvctl/verbs.h"

@@ -1,7 +1,7 @@
 #include "ringkv/json.h"
-#include "tools/kvctl/plain_text.h"
 #include "tools/kvctl/standard_output.h"
-#include "tools/kvctl/summary_text.h"
+#include "tools/kvctl/text/plain_text.h"
+#include "tools/kvctl/text/summary_text.h"
 #include "tools/kvctl/verbs.h"
 
 namespace ringkv::tools {

@@ -7,9 +7,9 @@
 #include "ringkv/text.h"
 #include "tools/common/units.h"
 #include "tools/kvctl/backup_progress.h"
-#include "tools/kvctl/preflight.h"
+#include "tools/kvctl/files/preflight.h"
 #include "tools/kvctl/standard_output.h"
-#include "tools/kvctl/terminal_text.h"
+#include "tools/kvctl/text/terminal_text.h"
 #include "tools/kvctl/verbs.h"
 
 namespace ringkv::tools {

@@ -6,7 +6,7 @@
 #include "ringkv/text.h"
 #include "tools/kvctl/outage.h"
 #include "tools/kvctl/standard_output.h"
-#include "tools/kvctl/terminal_text.h"
+#include "tools/kvctl/text/terminal_text.h"
 #include "tools/kvctl/verbs.h"
 
 namespace ringkv::tools {

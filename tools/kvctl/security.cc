@@ -9,9 +9,9 @@
 #include "ringkv/json.h"
 #include "ringkv/text.h"
 #include "tools/kvctl/secret_file.h"
-#include "tools/kvctl/security_text.h"
 #include "tools/kvctl/standard_output.h"
-#include "tools/kvctl/table.h"
+#include "tools/kvctl/text/security_text.h"
+#include "tools/kvctl/text/table.h"
 #include "tools/kvctl/verbs.h"
 
 namespace ringkv::tools {

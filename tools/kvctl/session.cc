@@ -6,7 +6,7 @@
 #include <thread>
 
 #include "tools/common/replica_count.h"
-#include "tools/kvctl/terminal_text.h"
+#include "tools/kvctl/text/terminal_text.h"
 
 namespace ringkv::tools {
 namespace {

@@ -7,7 +7,7 @@
 
 #include "ringkv/admin.h"
 #include "ringkv/client.h"
-#include "tools/kvctl/flags.h"
+#include "tools/kvctl/flags/flags.h"
 
 namespace ringkv::tools {
 

@@ -1,8 +1,8 @@
 // kvctl site list and kvctl site rename.
 #include "ringkv/json.h"
 #include "ringkv/text.h"
-#include "tools/kvctl/plain_text.h"
 #include "tools/kvctl/standard_output.h"
+#include "tools/kvctl/text/plain_text.h"
 #include "tools/kvctl/verbs.h"
 
 namespace ringkv::tools {

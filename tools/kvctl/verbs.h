@@ -1,7 +1,7 @@
 // One function a verb; each returns the exit code.
 #pragma once
 
-#include "tools/kvctl/flags.h"
+#include "tools/kvctl/flags/flags.h"
 #include "tools/kvctl/session.h"
 
 namespace ringkv::tools {

@@ -1,4 +1,4 @@
-#include "replication/coordinator/get_request.h"
+#include "replication/coordinator/reads/get_request.h"
 
 #include <gtest/gtest.h>
 

@@ -1,5 +1,5 @@
 // Gets through the coordinators of several nodes: quorums, repairs, confirmation, hedges.
-#include "replication/coordinator/gets.h"
+#include "replication/coordinator/reads/gets.h"
 
 #include <gtest/gtest.h>
 

@@ -1,5 +1,5 @@
 // Scans through the coordinators of several nodes.
-#include "replication/coordinator/scans.h"
+#include "replication/coordinator/reads/scans.h"
 
 #include <gtest/gtest.h>
 

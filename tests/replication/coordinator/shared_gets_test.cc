@@ -1,5 +1,5 @@
 // The gets of a hot key: how they share reads, and how they are spread and counted.
-#include "replication/coordinator/shared_gets.h"
+#include "replication/coordinator/reads/shared_gets.h"
 
 #include <gtest/gtest.h>
 

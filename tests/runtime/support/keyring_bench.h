@@ -12,7 +12,7 @@
 
 #include "base/check.h"
 #include "runtime/private_files.h"
-#include "runtime/tls_keyring.h"
+#include "runtime/tls/tls_keyring.h"
 #include "tests/storage/support/temp_directory.h"
 
 namespace ringkv {

@@ -8,7 +8,7 @@
 
 #include <cstdint>
 
-#include "tools/kvctl/flags.h"
+#include "tools/kvctl/flags/flags.h"
 #include "util/boot_clock.h"
 
 namespace ringkv::tools {

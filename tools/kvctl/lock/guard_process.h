@@ -6,7 +6,7 @@
 #include <optional>
 
 #include "ringkv/status.h"
-#include "tools/kvctl/flags.h"
+#include "tools/kvctl/flags/flags.h"
 #include "tools/kvctl/lock/guard.h"
 
 namespace ringkv::tools {

@@ -1,0 +1,50 @@
+// The compressed files of a backup. Each is one gzip member.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+#include "client/backup/format/file.h"
+#include "client/backup/format/sha256.h"
+#include "util/gzip.h"
+
+namespace ringkv::backup {
+
+class GzipWriter {
+ public:
+  explicit GzipWriter(File file);
+
+  Status write(std::string_view bytes);
+  // Ends the stream and syncs the file. Returns the file's SHA-256.
+  Result<std::string> finish();
+  uint64_t file_bytes() const { return file_bytes_; }
+
+ private:
+  Status write_compressed(std::string_view bytes);
+
+  File file_;
+  // The fastest level leaves the most CPU time to a node on the same machine.
+  GzipCompressor compressor_{GzipCompressor::Level::kFastest};
+  Sha256 sha256_;
+  uint64_t file_bytes_ = 0;
+};
+
+class GzipReader {
+ public:
+  explicit GzipReader(File file);
+
+  // Returns 0 at the end. CORRUPTION if the stream is damaged or cut off, or if anything follows it.
+  Result<size_t> read(char* buffer, size_t bytes_max);
+
+ private:
+  File file_;
+  GzipDecompressor decompressor_;
+  std::string buffer_;
+  size_t filled_ = 0;  // bytes of the buffer that were read from the file
+  size_t used_ = 0;    // of those
+  bool has_ended_ = false;
+};
+
+}  // namespace ringkv::backup

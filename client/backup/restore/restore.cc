@@ -1,0 +1,326 @@
+#include "ringkv/restore.h"
+
+#include <algorithm>
+#include <functional>
+#include <set>
+#include <utility>
+
+#include "base/ring/ring_description.h"
+#include "base/text.h"
+#include "client/api/admin/counted.h"
+#include "client/backup/backup_choice.h"
+#include "client/backup/bucket_walk.h"
+#include "client/backup/clock_checks.h"
+#include "client/backup/format/key_index.h"
+#include "client/backup/restore/restore_buckets.h"
+#include "client/backup/restore/restore_journal.h"
+#include "client/backup/restore/restore_writer.h"
+#include "ringkv/admin.h"
+#include "util/local_path.h"
+
+namespace ringkv::backup {
+namespace {
+
+constexpr std::chrono::seconds kJournalInterval{2};
+constexpr const char* kOtherModesAdvice =
+    "Nothing was written. Use --mode missing to keep the cluster's keys, --mode overwrite to replace those "
+    "that the backup has, or --mode exact to also delete the others";
+
+Status check_restore_options(const RestoreOptions& options) {
+  if (options.into && !options.bucket)
+    return invalid_argument("--into renames one bucket, so it needs --bucket");
+  return options.into && !options.into->empty() ? check_name("bucket name", *options.into) : Status();
+}
+
+// This is a precaution and no security check. The nodes accept imports from any token that may write.
+Status check_may_restore(Admin admin) {
+  const Result<CallerInfo> caller = admin.whoami();
+  if (!caller.ok()) return caller.status();
+  if (std::find(caller->roles.begin(), caller->roles.end(), "admin") != caller->roles.end()) return {};
+  return forbidden(cat("a restore needs the role admin, which ", display_key(caller->name), " doesn't have"));
+}
+
+// Leaves out the selected buckets that the cluster lacks.
+BucketGenerations target_generations(const Selection& selection, const Survey& survey) {
+  BucketGenerations generations;
+  for (const auto& names : selection.buckets) {
+    for (const SurveyedBucket& bucket : survey.buckets) {
+      if (bucket.settings.name == names.second) generations[names.second] = bucket.generation;
+    }
+  }
+  return generations;
+}
+
+// A bucket of the target must have the backup's conflict rule, so the manifest tells which are consistent.
+std::set<std::string> consistent_targets(const Manifest& manifest, const Selection& selection) {
+  std::set<std::string> names;
+  for (const SurveyedBucket& bucket : target_buckets(manifest, selection)) {
+    if (is_consistent(bucket.settings)) names.insert(bucket.settings.name);
+  }
+  return names;
+}
+
+// The part of a restore that follows the verification of the backup.
+class RestoreRun {
+ public:
+  RestoreRun(Store& store, const RestoreOptions& options, const Chain& chain, Selection selection,
+             Survey survey, RestoreReport& report)
+      : store_(store),
+        options_(options),
+        chain_(chain),
+        survey_(std::move(survey)),
+        existing_(target_generations(selection, survey_)),
+        report_(report),
+        selection_(std::move(selection)),
+        journal_(options, chain.newest(), survey_.cluster_id, existing_, selection_.clock),
+        writer_(store, options, consistent_targets(chain.newest(), selection_), journal_, report) {
+    selection_.expiry_shift_ms = journal_.expiry_shift_ms();
+  }
+
+  Status run() {
+    if (Status status = prepare_target(); !status.ok()) return status;
+    report_.id = chain_.newest().id;
+    Status status = write_keys();
+    if (status.ok() && options_.mode == RestoreMode::kExact) status = delete_other_keys();
+    writer_.drain();
+    if (!report_.failures.empty()) return failure_summary(status);
+    if (status.ok()) journal_.remove();
+    return status;
+  }
+
+ private:
+  using Action = RestoreWriter::Action;
+  // The entry is null if the backup lacks the key.
+  using TargetVisit =
+      std::function<Status(const std::string& bucket, ExportedKey found, const KeyIndex::Entry* entry)>;
+
+  Status prepare_target() {
+    Admin admin(store_, options_.timeout);
+    const Result<RingInfo> ring = admin.ring();
+    if (!ring.ok()) return ring.status();
+    const Result<BucketPlan> plan = plan_buckets(chain_.newest(), selection_, survey_, *ring);
+    if (!plan.ok()) return plan.status();
+    if (options_.mode == RestoreMode::kEmpty) {
+      Status status = journal_.resumes() ? check_has_only_restored_keys() : check_is_empty();
+      if (!status.ok()) return status;
+    }
+    for (const std::string& warning : plan->warnings) warn(warning);
+    warn_of_circumstances();
+    if (options_.dry_run) return {};
+    for (const BucketInfo& bucket : plan->to_create) {
+      if (Status status = admin.create_bucket(bucket); !status.ok()) return status;
+    }
+    const Result<Survey> survey = WholeKeys(store_).survey({.timeout = options_.timeout});
+    if (!survey.ok()) return survey.status();
+    journal_.begin(target_generations(selection_, *survey));
+    if (!journal_.failure().ok())
+      warn("this restore can't be resumed if it is interrupted: " + journal_.failure().message());
+    return {};
+  }
+
+  Status check_is_empty() {
+    for (const auto& bucket : existing_) {
+      const auto refuse = [&bucket](const ExportedKey& found) {
+        return invalid_argument(cat(bucket_phrase(bucket.first), " is not empty: it has the key ",
+                                    display_key(found.whole.key), ". ", kOtherModesAdvice));
+      };
+      if (Status status = walk_bucket(store_, keys_of(bucket.first, {}), refuse); !status.ok()) return status;
+    }
+    return {};
+  }
+
+  // Clients or another restore may have written since the interruption. The writer checks partial keys.
+  Status check_has_only_restored_keys() {
+    const auto check = [this](const std::string& bucket, ExportedKey found, const KeyIndex::Entry* entry) {
+      drop_expired_siblings(found.whole, selection_.clock);
+      if (found.whole.siblings.empty()) return Status();
+      if (entry != nullptr &&
+          (entry->content_hash == content_hash_of(found.whole) ||
+           entry->is_outdated(selection_.clock.now_ms()) || journal_.is_partial(bucket, found.whole.key)))
+        return Status();
+      return invalid_argument(cat("the interrupted restore can't continue, because ", bucket_phrase(bucket),
+                                  " has been written to since: its key ", display_key(found.whole.key),
+                                  " is not from backup ", chain_.newest().id, ". ", kOtherModesAdvice));
+    };
+    return walk_target("checking the keys that were restored", /*values=*/true, check);
+  }
+
+  void warn_of_circumstances() {
+    const Manifest& manifest = chain_.newest();
+    if (const std::string warning = clock_warning(selection_.clock); !warning.empty()) warn(warning);
+    if (options_.shift_expiry && lies_in_future(manifest.started_at_ms, selection_.clock.now_ms()))
+      warn(cat("the start of backup ", manifest.id, " lies in the future, so no expiry time is shifted"));
+    if (manifest.degraded) {
+      warn(cat("backup ", manifest.id,
+               " is degraded, so it may lack writes that were acknowledged; its manifest says why"));
+    }
+    report_.resumed = journal_.resumes();
+    if (report_.resumed) {
+      warn(cat("this continues an interrupted restore, and skips the keys that are done already; delete ",
+               journal_.path(), " to start from the beginning"));
+    }
+  }
+
+  Status write_keys() {
+    BackupProgress progress{.phase = "restoring"};
+    auto journal_due = std::chrono::steady_clock::now() + kJournalInterval;
+    return walk_selection(chain_, selection_, {}, [&](SelectedKey key) {
+      const Action action = action_for(key, progress.keys);
+      progress = {progress.phase, progress.keys + 1, progress.bytes + payload_bytes(key.whole),
+                  key.share_done};
+      if (key.whole.siblings.empty()) {
+        ++report_.expired;
+      } else {
+        writer_.add(action, std::move(key));
+      }
+      if (std::chrono::steady_clock::now() >= journal_due) {
+        writer_.drain();
+        journal_.advance(report_.failures.empty() ? progress.keys : 0);
+        journal_due = std::chrono::steady_clock::now() + kJournalInterval;
+      }
+      return may_go_on(progress);
+    });
+  }
+
+  // `keys_before` is the number of selected keys that come before this one.
+  Action action_for(const SelectedKey& key, uint64_t keys_before) const {
+    if (!existing_.contains(key.bucket) && options_.dry_run) return Action::kWrite;
+    // A resumed restore in mode `empty` has checked that all keys of the target are from the backup.
+    const bool keeps_keys = options_.mode == RestoreMode::kMissing ||
+                            (options_.mode == RestoreMode::kEmpty && journal_.resumes());
+    if (journal_.is_partial(key.bucket, key.whole.key))
+      return keeps_keys ? Action::kWriteIfPartial : Action::kWrite;
+    if (keeps_keys) return Action::kWriteIfAbsent;
+    return keys_before < journal_.keys_done() ? Action::kWriteIfDifferent : Action::kWrite;
+  }
+
+  Status delete_other_keys() {
+    writer_.drain();
+    const auto delete_other = [this](const std::string& bucket, ExportedKey found,
+                                     const KeyIndex::Entry* entry) {
+      if (entry == nullptr) writer_.add(Action::kDelete, {bucket, found.token, std::move(found.whole)});
+      return Status();
+    };
+    return walk_target("looking for keys to delete", /*values=*/false, delete_other);
+  }
+
+  // Visits the selected keys of the target. It leaves out the buckets that this run has made.
+  Status walk_target(std::string_view phase, bool values, const TargetVisit& visit) {
+    if (existing_.empty()) return {};
+    const std::vector<TokenSpan> spans = KeyIndex::spans_for(chain_);
+    const auto parts = static_cast<double>(spans.size() * existing_.size());
+    double parts_done = 0;
+    BackupProgress progress{.phase = phase};
+    for (const TokenSpan& span : spans) {
+      Result<KeyIndex> index = KeyIndex::build(chain_, selection_, span, options_.on_progress);
+      if (!index.ok()) return index.status();
+      for (const auto& bucket : existing_) {
+        ExportOptions keys = keys_of(bucket.first, span);
+        keys.values = values;
+        Status walked = walk_bucket(store_, keys, [&](ExportedKey found) {
+          progress = {phase, progress.keys + 1, progress.bytes + payload_bytes(found.whole),
+                      (parts_done + share_of_span(span, found.token)) / parts};
+          const KeyIndex::Entry* entry = index->find(found.token, bucket.first, found.whole.key);
+          const Status status = visit(bucket.first, std::move(found), entry);
+          return status.ok() ? may_go_on(progress) : status;
+        });
+        if (!walked.ok()) return walked;
+        ++parts_done;
+      }
+    }
+    return {};
+  }
+
+  ExportOptions keys_of(const std::string& bucket, const TokenSpan& span) const {
+    return {.bucket = bucket,
+            .prefix = selection_.prefix,
+            .first_token = span.first,
+            .last_token = span.last,
+            .values = false,
+            .timeout = options_.timeout};
+  }
+
+  Status may_go_on(const BackupProgress& progress) const {
+    if (writer_.has_given_up()) return unavailable("it has stopped early because of these failures");
+    return !options_.on_progress || options_.on_progress(progress) ? Status() : stopped_by_caller();
+  }
+
+  // `stop` says why the restore has ended early, if it has.
+  Status failure_summary(const Status& stop) const {
+    const auto& failures = report_.failures;
+    const bool is_unknown = std::any_of(failures.begin(), failures.end(), [](const RestoreFailure& failure) {
+      return failure.why.code() == StatusCode::kUnknownOutcome;
+    });
+    return {is_unknown ? StatusCode::kUnknownOutcome : StatusCode::kUnavailable,
+            cat("the restore is incomplete: ", counted(failures.size(), "key"), " failed",
+                stop.ok() ? "" : "; " + stop.message())};
+  }
+
+  void warn(const std::string& warning) {
+    report_.warnings.push_back(warning);
+    if (options_.on_warning) options_.on_warning(warning);
+  }
+
+  Store& store_;
+  const RestoreOptions& options_;
+  const Chain& chain_;
+  const Survey survey_;
+  const BucketGenerations existing_;  // the selected buckets that the target had at the start
+  RestoreReport& report_;
+
+  Selection selection_;
+  RestoreJournal journal_;
+  RestoreWriter writer_;
+};
+
+Status verify_and_restore(Store& store, const std::string& path, const RestoreOptions& options,
+                          RestoreReport& report) {
+  if (Status status = check_restore_options(options); !status.ok()) return status;
+  if (Status status = check_local_path(options.progress_directory); !status.ok()) return status;
+  const Result<Directory> directory = Directory::open(path, Directory::Access::kRead);
+  if (!directory.ok()) return directory.status();
+  if (Status status = check_may_restore(Admin(store, options.timeout)); !status.ok()) return status;
+  Result<Survey> survey = WholeKeys(store).survey({.timeout = options.timeout});
+  if (!survey.ok()) return survey.status();
+  const Result<std::string> id =
+      choose_backup(*directory, {options.id, options.bucket, SurveyedClock(*survey).now_ms()});
+  if (!id.ok()) return id.status();
+  const Result<Chain> chain = verified_chain(*directory, *id, options.on_progress);
+  if (!chain.ok()) return chain.status();
+  Result<Selection> selection = select_buckets(chain->newest(), options.bucket);
+  if (!selection.ok()) return selection.status();
+  if (options.bucket && options.into) selection->buckets[*options.bucket] = *options.into;
+  selection->prefix = options.prefix;
+  // The verification may have taken hours.
+  survey = WholeKeys(store).survey({.timeout = options.timeout});
+  if (!survey.ok()) return survey.status();
+  aim_at(*survey, chain->newest(), *selection);
+  return RestoreRun(store, options, *chain, *std::move(selection), *std::move(survey), report).run();
+}
+
+}  // namespace
+}  // namespace ringkv::backup
+
+namespace ringkv {
+
+std::string_view name_of(RestoreMode mode) {
+  switch (mode) {
+    case RestoreMode::kEmpty:
+      return "empty";
+    case RestoreMode::kMissing:
+      return "missing";
+    case RestoreMode::kOverwrite:
+      return "overwrite";
+    case RestoreMode::kExact:
+      return "exact";
+  }
+  return "unknown";
+}
+
+RestoreReport restore_backup(Store& store, const std::string& directory, const RestoreOptions& options) {
+  RestoreReport report;
+  report.status = backup::verify_and_restore(store, directory, options, report);
+  return report;
+}
+
+}  // namespace ringkv

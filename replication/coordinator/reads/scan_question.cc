@@ -1,0 +1,131 @@
+#include "replication/coordinator/reads/scan_question.h"
+
+#include <algorithm>
+#include <limits>
+#include <optional>
+#include <string>
+#include <utility>
+
+#include "base/text.h"
+#include "replication/protocol/arrival.h"
+#include "storage/record/storage_key.h"
+
+namespace ringkv {
+namespace {
+
+constexpr size_t kCursorBytesMax = kKeyBytesMax + 128;  // token, bucket, key
+
+Status check_lengths(const ClientScan& scan, std::string_view after) {
+  if (scan.prefix.size() > kKeyBytesMax || after.size() > kCursorBytesMax)
+    return too_large("the scan's prefix or cursor is longer than any key");
+  const size_t first_key_bytes = scan.exported ? scan.exported->first_key.size() : 0;
+  if (std::max({scan.from.size(), scan.until.size(), first_key_bytes}) > kKeyBytesMax)
+    return too_large(cat("a bound of a scan has at most ", kKeyBytesMax, " bytes"));
+  return {};
+}
+
+// An older `kvctl dump` takes INVALID_ARGUMENT for a node without exports, and would go on with scans.
+Status check_export(const ClientScan& scan, const ExportRange& range, const BucketDescription& bucket,
+                    std::string_view after) {
+  if (bucket.separator && !range.allow_ordered) {
+    return forbidden(cat("bucket ", display_key(bucket.name),
+                         " is ordered, and this client can't export it: upgrade kvctl to 0.3.0 or later (a "
+                         "program must set ExportOptions::allow_ordered)"));
+  }
+  // Release 0.2.0 would write a backup that no release can restore as it was. Its dumps are correct, and
+  // don't ask for all acknowledged writes.
+  if (bucket.is_consistent() && range.all_acknowledged && !range.knows_consistent_buckets) {
+    return forbidden(
+        cat("bucket ", display_key(bucket.name),
+            " is consistent, and this client can't back it up: upgrade kvctl to 0.3.0 or later"));
+  }
+  if (scan.has_range_options()) return invalid_argument("an export takes no from, until or reverse");
+  if (std::max(range.first_token, token_at(after)) > range.last_token)
+    return invalid_argument("the first token or the cursor of the export lies behind its last token");
+  return {};
+}
+
+// An empty position is no bound.
+void narrow(ScanBounds& bounds, const std::string& lower, const std::string& upper) {
+  if (lower > bounds.lower) bounds.lower = lower;
+  if (!upper.empty() && (bounds.upper.empty() || upper < bounds.upper)) bounds.upper = upper;
+}
+
+ScanBounds bounds_in_group(const ClientScan& scan, Token group, std::string_view bucket) {
+  const auto position_of = [&](const std::string& key) {
+    return key.empty() ? std::string() : storage_key(group, bucket, key);
+  };
+  ScanBounds bounds{.lower = position_of(scan.prefix), .reverse = scan.reverse};
+  bounds.upper = position_behind_prefix(bounds.lower);
+  narrow(bounds, position_of(scan.from), position_of(scan.until));
+  return bounds;
+}
+
+void narrow_to_export(ScanBounds& bounds, const ExportRange& range, std::string_view bucket) {
+  const bool reaches_end = range.last_token == std::numeric_limits<Token>::max();
+  narrow(bounds, storage_key(range.first_token, bucket, range.first_key),
+         reaches_end ? std::string() : position_before(range.last_token + 1));
+}
+
+}  // namespace
+
+Status check_reads_one_group(const BucketDescription& bucket, std::string_view prefix,
+                             std::string_view options) {
+  if (names_group(prefix, bucket.separator)) return {};
+  if (!bucket.separator) {
+    return invalid_argument(
+        cat("a scan with ", options, " needs an ordered bucket, and ",
+            bucket.name.empty() ? "the default bucket" : "bucket " + display_key(bucket.name),
+            " is not ordered; `kvctl bucket create NAME --separator /` creates one"));
+  }
+  const std::string separator = separator_text(bucket.separator);
+  return invalid_argument(cat("a scan with ", options, " reads one group, so its prefix must contain ",
+                              display_key(separator), ", the separator of bucket ", display_key(bucket.name),
+                              ", as in ",
+                              display_key((prefix.empty() ? "GROUP" : std::string(prefix)) + separator)));
+}
+
+Result<ScanRequest::Question> scan_question(const ClientScan& scan, const RingView& view) {
+  const BucketDescription* bucket = view.ring().description().find_bucket(scan.bucket);
+  if (bucket == nullptr) {
+    return invalid_argument(cat("there is no bucket ", display_key(scan.bucket)))
+        .with_reason(StatusReason::kNoSuchBucket);
+  }
+  std::optional<std::string> after = from_base64(scan.after);
+  if (!after)
+    return invalid_argument(cat("cursor ", display_key(scan.after), " is not one that a scan gave"));
+  Status status = check_lengths(scan, *after);
+  if (status.ok() && scan.exported) status = check_export(scan, *scan.exported, *bucket, *after);
+  if (status.ok() && scan.has_range_options())
+    status = check_reads_one_group(*bucket, scan.prefix, "from, until or reverse");
+  if (!status.ok()) return status;
+  const Result<RequestScope> scope = scope_of(view, *bucket, scan.scope);
+  if (!scope.ok()) return scope.status();
+
+  const size_t limit = scan.limit == 0 ? ScanRequest::kEntriesMax : scan.limit;
+  ScanRequest::Question question{.bucket = bucket->stored_name(),
+                                 .prefix = scan.prefix,
+                                 .after = *std::move(after),
+                                 .limit = std::min(limit, ScanRequest::kEntriesMax),
+                                 .values = scan.values,
+                                 .conflict = conflict_of(*bucket),
+                                 .exported = scan.exported,
+                                 .scope = *scope};
+  if (names_group(scan.prefix, bucket->separator)) {
+    const Token group = view.place(question.bucket, scan.prefix).token;
+    question.group = group;
+    question.bounds = bounds_in_group(scan, group, question.bucket);
+  } else if (scan.exported) {
+    question.after = std::max(question.after, position_before(scan.exported->first_token));
+  }
+  if (scan.exported && bucket->separator) narrow_to_export(question.bounds, *scan.exported, question.bucket);
+  if (question.group && !question.after.empty() && !question.bounds.contains(question.after)) {
+    return invalid_argument(
+        cat("cursor ", display_key(scan.after),
+            " lies outside the scan's range; use it with the bucket, prefix and bounds of "
+            "the scan that gave it"));
+  }
+  return question;
+}
+
+}  // namespace ringkv

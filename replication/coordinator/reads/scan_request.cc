@@ -1,0 +1,460 @@
+#include "replication/coordinator/reads/scan_request.h"
+
+#include <algorithm>
+#include <tuple>
+
+#include "base/plants.h"
+#include "base/requests/whole_key_codec.h"
+#include "base/text.h"
+#include "replication/coordinator/answers.h"
+#include "replication/coordinator/reads/exported_key.h"
+#include "replication/coordinator/reads/reply_merge.h"
+#include "storage/record/record_codec.h"
+#include "storage/record/storage_key.h"
+#include "storage/scan.h"
+#include "storage/typed/typed_state.h"
+#include "storage/typed/typed_view.h"
+
+namespace ringkv {
+namespace {
+
+size_t bytes_of(const ReplicaScanReply& reply) {
+  size_t bytes = 0;
+  for (const ReplicaScanReply::Entry& entry : reply.entries) {
+    bytes += entry.storage_key.size() + entry.record->size();
+  }
+  return bytes;
+}
+
+size_t bytes_of(const ScanEntry& entry) {
+  size_t bytes = entry.key.size() + entry.context.bytes().size();
+  for (const std::string& value : entry.values) bytes += value.size();
+  for (const ValueEntry& one : entry.entries) bytes += one.name.size() + one.value.size();
+  return bytes;
+}
+
+std::vector<const ReplicaGetReply*> pointers_to(const std::vector<ReplicaGetReply>& replies) {
+  std::vector<const ReplicaGetReply*> all;
+  all.reserve(replies.size());
+  for (const ReplicaGetReply& reply : replies) all.push_back(&reply);
+  return all;
+}
+
+// A page may end at a record of another bucket, whose key the client must not learn. The cursor then moves on
+// to a position that passes no key of the scanned bucket.
+std::string without_foreign_key(const std::string& position, std::string_view bucket) {
+  const std::optional<StorageKeyParts> parts = parse_storage_key(position);
+  if (!parts || parts->bucket == bucket) return position;
+  return position.substr(0, sizeof(Token)) + (parts->bucket < bucket ? std::string(bucket) : "\xff");
+}
+
+}  // namespace
+
+// A cursor is some storage key, which begins with its token.
+Partition ScanRequest::partition_at(std::string_view storage_key, const RingView& view) {
+  return partition_of(token_at(storage_key), view.ring().partitions());
+}
+
+Partition ScanRequest::present_partition(const RingView& view) const {
+  return question_.group ? partition_of(*question_.group, view.ring().partitions())
+                         : partition_at(position_, view);
+}
+
+Partition ScanRequest::last_partition(const RingView& view) const {
+  const Partition all = view.ring().partitions();
+  if (question_.group) return partition_of(*question_.group, all);
+  return question_.exported ? partition_of(question_.exported->last_token, all) : all - 1;
+}
+
+// This node comes first, and then the nearest owners. Among equally near ones, those that are asked already
+// come first, because one message to a node serves all its partitions.
+ScanOwners ScanRequest::choose_owners(const RingView& view, Partition partition) const {
+  std::vector<NodeId> usable;
+  for (const NodeId owner : view.owners_of(partition)) {
+    const bool failed = std::any_of(failed_.begin(), failed_.end(),
+                                    [owner](const Failure& failure) { return failure.node == owner; });
+    if (!failed && view.is_reachable(owner)) usable.push_back(owner);
+  }
+  std::stable_sort(usable.begin(), usable.end(), [&](NodeId a, NodeId b) {
+    const auto rank = [&](NodeId node) {
+      return std::tuple(node != view.self(), view.distance(node), find(node) == nullptr);
+    };
+    return rank(a) < rank(b);
+  });
+  return scan_owners(view, partition,
+                     {.bucket = view.ring().description().find_stored_bucket(question_.bucket),
+                      .scope = question_.scope,
+                      .all_acknowledged = question_.exported && question_.exported->all_acknowledged},
+                     usable);
+}
+
+size_t ScanRequest::owners_asked(Partition partition) const {
+  return static_cast<size_t>(std::count_if(parts_.begin(), parts_.end(), [partition](const Part& part) {
+    return std::binary_search(part.asked.partitions.begin(), part.asked.partitions.end(), partition);
+  }));
+}
+
+size_t ScanRequest::records_wanted() const {
+  const size_t lacking = question_.limit - page_keys_;
+  // Each round asks for more, the more tombstones the page has met. A long run of them then takes few rounds.
+  if (question_.group) return lacking + kSpareRecordsOfGroup + 4 * (records_seen_ - page_keys_);
+  // Without bounds, the second record shows that the token has no other key.
+  const bool is_one_token =
+      question_.exported && question_.exported->first_token == question_.exported->last_token;
+  return is_one_token && question_.bounds == ScanBounds() ? 2 : lacking + 16;
+}
+
+bool ScanRequest::is_past_range(std::string_view position) const {
+  return question_.exported && token_at(position) > question_.exported->last_token;
+}
+
+// Adds the partition to what its owners are asked, or says why it can't be read.
+Status ScanRequest::plan(const RingView& view, Partition partition) {
+  if (view.ring().description().has_dropped(question_.bucket))
+    return invalid_argument(cat("bucket ", display_key(plain_bucket(question_.bucket)), " was dropped"));
+  if (Status status = check_site_serves(view, question_.scope); !status.ok()) return status;
+  ScanOwners found = choose_owners(view, partition);
+  if (found.suffice()) {
+    if (degraded_.empty()) degraded_ = std::move(found.shortfall);
+    for (const NodeId node : found.chosen) part_of(node).asked.partitions.push_back(partition);
+    return {};
+  }
+  const std::vector<NodeId> owners = view.owners_of(partition, question_.scope.site);
+  OwnerFailures failures;
+  failures.add(view, owners);
+  for (const Failure& failure : failed_) {
+    const bool is_owner = std::find(owners.begin(), owners.end(), failure.node) != owners.end();
+    if (is_owner && view.is_reachable(failure.node)) failures.add(failure.node, failure.why);
+  }
+  return unavailable(cat("partition ", partition, ": ", found.chosen.size(), " of the ", found.needed,
+                         " owners that a scan needs can be read", failures.text(view)));
+}
+
+const ScanRequest::Part* ScanRequest::find(NodeId node) const {
+  const auto at =
+      std::find_if(parts_.begin(), parts_.end(), [node](const Part& part) { return part.node == node; });
+  return at == parts_.end() ? nullptr : &*at;
+}
+
+ScanRequest::Part& ScanRequest::part_of(NodeId node) {
+  if (const Part* part = find(node)) return const_cast<Part&>(*part);
+  Part& part = parts_.emplace_back();
+  part.node = node;
+  part.asked = {.bucket = question_.bucket,
+                .prefix = question_.prefix,
+                .after = position_,
+                .records_max = static_cast<uint32_t>(records_wanted()),
+                .values = question_.values,
+                .deadline = question_.deadline,
+                .bounds = question_.bounds};
+  return part;
+}
+
+std::vector<std::pair<NodeId, ReplicaScan>> ScanRequest::begin_round(const RingView& view, Time now) {
+  parts_.clear();
+  held_bytes_ = 0;
+  round_started_ = now;
+  const Partition all = view.ring().partitions();
+  const Partition first = present_partition(view);
+  const bool with_floors = this->with_floors(view);
+  const Partition window =
+      with_floors ? std::min<Partition>(kFlooredPartitionsMax, with_floors_until_ - first) : window_;
+  Partition end = first;
+  const Partition last = last_partition(view);
+  while (end <= last && end < first + window) {
+    blocked_ = plan(view, end);
+    if (!blocked_.ok()) break;
+    ++end;
+  }
+  window_end_ = end == all || question_.group ? std::string() : first_storage_key(end, all);
+  std::vector<std::pair<NodeId, ReplicaScan>> asks;
+  asks.reserve(parts_.size());
+  round_trip_ = Duration::zero();
+  for (Part& part : parts_) {
+    round_trip_ = std::max(round_trip_, view.round_trip(part.node));
+    part.asked.with_floors = with_floors;
+    part.asked.may_skip_audit = with_floors && !audits_;
+    asks.emplace_back(part.node, part.asked);
+  }
+  return asks;
+}
+
+bool ScanRequest::is_in_order(const ReplicaScanReply& reply) const {
+  const ScanBounds& bounds = question_.bounds;
+  if (!reply.at_end && !bounds.is_ahead(reply.last, position_)) return false;
+  const std::vector<ReplicaScanReply::Entry>& entries = reply.entries;
+  if (entries.empty()) return true;
+  const auto precedes = [&bounds](const ReplicaScanReply::Entry& a, const ReplicaScanReply::Entry& b) {
+    return bounds.precedes(a.storage_key, b.storage_key);
+  };
+  return std::is_sorted(entries.begin(), entries.end(), precedes) &&
+         bounds.is_ahead(entries.front().storage_key, position_) &&
+         bounds.contains(entries.back().storage_key);
+}
+
+bool ScanRequest::on_reply(ReplicaScanReply reply) {
+  const Part* part = find(reply.replica);
+  if (part == nullptr || part->reply || reply.status.code() == StatusCode::kStaleEpoch) return false;
+  if (!reply.status.ok()) {
+    failed_.push_back({reply.replica, reply.status.message()});
+    return true;
+  }
+  if (!is_in_order(reply)) {
+    failed_.push_back({reply.replica, "has answered with keys out of order"});
+    return true;
+  }
+  held_bytes_ += bytes_of(reply);
+  part_of(reply.replica).reply = std::move(reply);
+  return false;
+}
+
+// As long as each of the window's partitions still has its owners.
+bool ScanRequest::give_up_silent(const RingView& view, Time now) {
+  if (now < round_started_ + patience()) return false;
+  round_started_ = now;
+  const size_t failed_before = failed_.size();
+  std::vector<Partition> affected;
+  for (const Part& part : parts_) {
+    if (part.reply || part.node == view.self()) continue;
+    failed_.push_back({part.node, "has not answered"});
+    affected.insert(affected.end(), part.asked.partitions.begin(), part.asked.partitions.end());
+  }
+  // An export is only degraded for a silent owner when half of its time has gone.
+  const bool is_late = now - started_ >= question_.deadline - now;
+  const bool others_suffice = std::all_of(affected.begin(), affected.end(), [&](Partition partition) {
+    const ScanOwners others = choose_owners(view, partition);
+    return others.suffice() && (is_late || others.shortfall.empty());
+  });
+  if (!affected.empty() && others_suffice) return true;
+  failed_.resize(failed_before);
+  return false;
+}
+
+std::vector<NodeId> ScanRequest::awaited() const {
+  std::vector<NodeId> nodes;
+  for (const Part& part : parts_) {
+    if (!part.reply) nodes.push_back(part.node);
+  }
+  return nodes;
+}
+
+std::optional<ReplicaScan> ScanRequest::unanswered(NodeId node) const {
+  const Part* part = find(node);
+  if (part == nullptr || part->reply) return std::nullopt;
+  return part->asked;
+}
+
+bool ScanRequest::round_complete() const {
+  return std::all_of(parts_.begin(), parts_.end(), [](const Part& part) { return part.reply.has_value(); });
+}
+
+std::string ScanRequest::horizon() const {
+  std::string horizon = window_end_;
+  for (const Part& part : parts_) {
+    const ReplicaScanReply& reply = *part.reply;
+    if (planted(Plant::kRangePastHorizon) && question_.group) {
+      if (reply.at_end) return {};
+      if (horizon.empty() || question_.bounds.precedes(horizon, reply.last)) horizon = reply.last;
+    } else if (!reply.at_end && (horizon.empty() || question_.bounds.precedes(reply.last, horizon))) {
+      horizon = reply.last;
+    }
+  }
+  return horizon;
+}
+
+Result<ScanRequest::Copies> ScanRequest::copies_up_to(const std::string& horizon,
+                                                      const RingView& view) const {
+  Copies copies(InScanOrder{&question_.bounds});
+  for (const Part& part : parts_) {
+    for (const ReplicaScanReply::Entry& entry : part.reply->entries) {
+      if (!horizon.empty() && question_.bounds.precedes(horizon, entry.storage_key)) break;
+      Hash128 hash;
+      Result<Record> record = decode_record(*entry.record, hash);
+      if (!record.ok()) return corruption(cat(view.name_of(part.node), ": ", record.status().message()));
+      record->context.vector.read_marks_by(question_.retired);
+      copies[entry.storage_key].push_back({part.node, std::move(*record), hash});
+    }
+  }
+  return copies;
+}
+
+// Where none of them is live nothing can come to be.
+bool ScanRequest::differ(Partition partition, const std::vector<Copy>& copies, uint64_t now_ms) const {
+  if (std::none_of(copies.begin(), copies.end(),
+                   [&](const Copy& copy) { return copy.record.has_live_value(now_ms); }))
+    return false;
+  return copies.size() < owners_asked(partition) ||
+         std::any_of(copies.begin(), copies.end(),
+                     [&](const Copy& copy) { return copy.hash != copies.front().hash; });
+}
+
+std::vector<Partition> ScanRequest::differing(const Copies& found, const RingView& view,
+                                              uint64_t now_ms) const {
+  std::vector<Partition> partitions;
+  for (const auto& [storage_key, copies] : found) {
+    if (is_past_range(storage_key)) break;
+    const Partition partition = partition_at(storage_key, view);
+    if ((partitions.empty() || partitions.back() != partition) && differ(partition, copies, now_ms))
+      partitions.push_back(partition);
+  }
+  return partitions;
+}
+
+// Owners that have nothing of the key say so by their floors too.
+std::vector<ReplicaGetReply> ScanRequest::replies_of(Partition partition, std::vector<Copy> copies) const {
+  std::vector<ReplicaGetReply> replies;
+  for (const Part& part : parts_) {
+    const auto& asked = part.asked.partitions;
+    if (!std::binary_search(asked.begin(), asked.end(), partition)) continue;
+    ReplicaGetReply& reply = replies.emplace_back();
+    reply.with_floor = true;
+    reply.closed = part.reply->closed;
+    reply.unaudited = part.reply->unaudited;
+    for (const ReplicaScanReply::PartitionFloor& at : part.reply->floors) {
+      if (at.partition == partition) reply.floor = at.floor;
+    }
+    for (Copy& copy : copies) {
+      if (copy.node == part.node) reply.record = std::move(copy.record);
+    }
+  }
+  return replies;
+}
+
+Record ScanRequest::resolved(Partition partition, std::vector<Copy> copies) const {
+  return merged(pointers_to(replies_of(partition, std::move(copies))));
+}
+
+// Most differences in a busy group are writes under way, which no floor covers yet.
+bool ScanRequest::must_audit(const Copies& found, const RingView& view, uint64_t now_ms) const {
+  const auto is_unaudited = [](const Part& part) { return part.reply->unaudited; };
+  if (std::none_of(parts_.begin(), parts_.end(), is_unaudited) || planted(Plant::kOverruleUnaudited))
+    return false;
+  for (const auto& [storage_key, copies] : found) {
+    const Partition partition = partition_at(storage_key, view);
+    if (!differ(partition, copies, now_ms)) continue;
+    const std::vector<ReplicaGetReply> replies = replies_of(partition, copies);
+    const std::vector<const ReplicaGetReply*> all = pointers_to(replies);
+    for (const ReplicaGetReply& reply : replies) {
+      if (needs_audit(reply, all)) return true;
+    }
+  }
+  return false;
+}
+
+Status ScanRequest::finish_round(const RingView& view, uint64_t now_ms) {
+  const std::string horizon = this->horizon();
+  Result<Copies> found = copies_up_to(horizon, view);
+  if (!found.ok()) return found.status();
+  const bool is_final = with_floors(view) || (planted(Plant::kRangeWithoutFloors) && question_.group);
+  const std::vector<Partition> to_ask_again =
+      is_final ? std::vector<Partition>() : differing(*found, view, now_ms);
+  audits_ = must_audit(*found, view, now_ms);
+  Status status;
+  if (audits_) {
+    // The position stays, so the same round is asked again.
+  } else if (!question_.group && !with_floors(view) &&
+             (round_trip_ > Duration::zero() || window_ > kWindow)) {
+    status = take_from_far(*std::move(found), horizon, to_ask_again, view, now_ms);
+  } else if (to_ask_again.empty()) {
+    status = take(*std::move(found), horizon, view, now_ms);
+  } else {
+    with_floors_until_ = window_end_.empty() ? view.ring().partitions() : partition_at(window_end_, view);
+  }
+  parts_.clear();
+  held_bytes_ = 0;
+  return status;
+}
+
+// A round with floors covers only a few partitions, so it would take long to ask a wide window again. The
+// page takes the keys before the first difference, and floors are asked only for the differences close to it.
+Status ScanRequest::take_from_far(Copies found, const std::string& horizon,
+                                  const std::vector<Partition>& to_ask_again, const RingView& view,
+                                  uint64_t now_ms) {
+  if (!to_ask_again.empty()) {
+    const Partition first = to_ask_again.front();
+    with_floors_until_ =
+        *(std::lower_bound(to_ask_again.begin(), to_ask_again.end(), first + kWindow) - 1) + 1;
+    window_ = std::max(kWindow, window_ / 2);
+    if (first == partition_at(position_, view)) return {};
+    const std::string before = first_storage_key(first, view.ring().partitions());
+    found.erase(found.lower_bound(before), found.end());
+    return take(std::move(found), before, view, now_ms);
+  }
+  const size_t keys_before = page_keys_;
+  const size_t bytes_before = page_bytes_;
+  Status status = take(std::move(found), horizon, view, now_ms);
+  const size_t bytes = page_bytes_ - bytes_before;
+  const bool fills_little = 2 * (page_keys_ - keys_before) < question_.limit && 2 * bytes < kPageBytesMax;
+  if (fills_little && horizon == window_end_) window_ = std::min(2 * window_, kWindowMax);
+  // Most of another such round would not fit, and the next page would fetch it again.
+  if (2 * bytes >= kPageBytesMax) full_ = true;
+  return status;
+}
+
+Status ScanRequest::take(Copies found, const std::string& horizon, const RingView& view, uint64_t now_ms) {
+  for (auto& [storage_key, copies] : found) {
+    if (is_past_range(storage_key)) break;
+    if (page_keys_ >= question_.limit || page_bytes_ >= kPageBytesMax) {
+      full_ = true;
+      return {};
+    }
+    ++records_seen_;
+    const Partition partition = partition_at(storage_key, view);
+    Record record = differ(partition, copies, now_ms) ? resolved(partition, std::move(copies))
+                                                      : std::move(copies.front().record);
+    if (question_.conflict == Conflict::kLastWriterWins) keep_winner(record);
+    if (Status status = add(storage_key, std::move(record), now_ms); !status.ok()) return status;
+    position_ = storage_key;
+  }
+  at_end_ = horizon.empty() || is_past_range(horizon);
+  position_ = horizon;
+  full_ = page_keys_ >= question_.limit || page_bytes_ >= kPageBytesMax || records_seen_ >= kRecordsSeenMax ||
+          ++rounds_ >= kRoundsMax;
+  return {};
+}
+
+// Without values, a hash or set is listed even if the join of its siblings is empty.
+Status ScanRequest::add(std::string_view storage_key, Record record, uint64_t now_ms) {
+  const std::optional<StorageKeyParts> parts = parse_storage_key(storage_key);
+  if (!parts || !record.has_live_value(now_ms)) return {};
+  if (question_.exported) {
+    const auto exported = exported_key(*parts, std::move(record), question_.values, now_ms);
+    if (!exported.ok() || !*exported) return exported.status();
+    encode_exported_key(**exported, exported_);
+    page_bytes_ = exported_.size();
+    ++page_keys_;
+    return {};
+  }
+  ScanEntry entry{std::string(parts->key), {}, first_expiry_of(record, now_ms)};
+  entry.type = type_of(latest_live(record, now_ms)->kind);
+  if (question_.values && question_.group) {
+    const KeyTag tag =
+        planted(Plant::kContextOfGroup) ? KeyTag{parts->token} : key_tag_of(parts->bucket, parts->key);
+    entry.context = Context(encode_client_context(record, Mark(), tag));
+  }
+  if (question_.values && has_live_typed_version(record, now_ms)) {
+    Result<std::optional<Value>> joined = joined_value(record, now_ms);
+    if (!joined.ok()) return corruption(cat("key ", display_key(entry.key), ": ", joined.status().message()));
+    if (!*joined) return {};
+    entry.values = {shown_value(**joined)};
+    entry.expires_at_ms = (*joined)->expires_at_ms;
+    entry.entries = std::move((*joined)->entries);
+  } else if (question_.values) {
+    entry.values = live_values(record, now_ms);
+  }
+  page_bytes_ += bytes_of(entry);
+  ++page_keys_;
+  entries_.push_back(std::move(entry));
+  return {};
+}
+
+ClientReply::Body ScanRequest::take_page() {
+  std::string after = at_end_ ? std::string() : base64(without_foreign_key(position_, question_.bucket));
+  if (!question_.exported) return ScanPage{std::move(entries_), std::move(after)};
+  EncodedExport page;
+  encode_export_start(after, degraded_, page.bytes);
+  page.bytes += exported_;
+  return page;
+}
+
+}  // namespace ringkv

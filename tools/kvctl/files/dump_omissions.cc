@@ -1,0 +1,43 @@
+#include "tools/kvctl/files/dump_omissions.h"
+
+#include <chrono>
+
+#include "ringkv/text.h"
+#include "tools/common/units.h"
+
+namespace ringkv::tools {
+namespace {
+
+std::string bucket_label(const std::string& name) {
+  return name.empty() ? "the default bucket" : "bucket " + display_key(name);
+}
+
+// The settings that differ from the defaults, as flags of `kvctl bucket create`.
+std::string bucket_flags(const BucketInfo& bucket) {
+  std::string flags;
+  if (bucket.conflict != BucketInfo().conflict) flags += " --conflict " + bucket.conflict;
+  if (bucket.r != 0) flags += " --r " + std::to_string(bucket.r);
+  if (bucket.w != 0) flags += " --w " + std::to_string(bucket.w);
+  if (bucket.ttl_ms != 0) flags += " --ttl " + duration_text(std::chrono::milliseconds(bucket.ttl_ms));
+  if (!bucket.separator.empty()) flags += " --separator " + display_key(bucket.separator);
+  return flags;
+}
+
+}  // namespace
+
+std::vector<std::string> dump_omissions(const std::vector<BucketInfo>& buckets, const std::string& dumped) {
+  std::vector<std::string> warnings;
+  std::string others;
+  for (const BucketInfo& bucket : buckets) {
+    if (bucket.name != dumped) {
+      others += (others.empty() ? "" : ", ") + bucket_label(bucket.name);
+    } else if (const std::string flags = bucket_flags(bucket); !flags.empty()) {
+      warnings.push_back("this dump leaves out the settings of " + bucket_label(dumped) + ":" + flags);
+    }
+  }
+  if (!others.empty())
+    warnings.push_back("this dump leaves out " + others + "; dump each bucket with --bucket NAME");
+  return warnings;
+}
+
+}  // namespace ringkv::tools

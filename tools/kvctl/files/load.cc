@@ -1,0 +1,228 @@
+#include <algorithm>
+#include <chrono>
+#include <optional>
+#include <set>
+
+#include "ringkv/ring_outline.h"
+#include "tools/common/units.h"
+#include "tools/formats/encoding.h"
+#include "tools/kvctl/files/load_input.h"
+#include "tools/kvctl/files/load_progress_file.h"
+#include "tools/kvctl/files/loader.h"
+#include "tools/kvctl/files/preflight.h"
+#include "tools/kvctl/standard_output.h"
+#include "tools/kvctl/verbs.h"
+
+namespace ringkv::tools {
+namespace {
+
+Status stopped_at_bad_row() { return invalid_argument("--stop-on-error ends the load at the first bad row"); }
+
+class Load {
+ public:
+  Load(Session& session, const LoadVerb& verb, LoadInput& input, std::set<uint64_t> members)
+      : verb_(verb),
+        input_(input),
+        keeps_progress_(verb.file != "-"),
+        kept_(verb.file, session.target().bucket, std::move(members)),
+        loader_(
+            session.store(), session.put_options(), {},
+            [this](const Position& position, const std::string& text, const Status& why) {
+              refuse(position, text, why);
+            },
+            input.clock()) {}
+
+  int run() {
+    Status status = find_start();
+    if (status.ok()) status = input_.open_rejected(/*append=*/input_.position().row > 0);
+    if (!status.ok()) return fail(status);
+    status = read_all();
+    const Status finished = loader_.finish();
+    // The cluster's failure goes first, because its exit code says whether something may have been written.
+    if (!finished.ok()) status = finished;
+    if (status.ok() && stop_row_ != 0) status = stopped_at_bad_row();
+    keep();
+    return status.ok() ? end() : end_early(status);
+  }
+
+ private:
+  Status find_start() {
+    if (!keeps_progress_) return {};
+    if (!verb_.resume) {
+      kept_.remove();
+      return {};
+    }
+    const Result<LoadProgress> earlier = kept_.read();
+    if (!earlier.ok()) return earlier.status();
+    if (earlier->line == 0) return {};
+    // Several rows may end in one line, and the checksum tells which one is meant.
+    const Position& at = input_.position();
+    while (at.line != earlier->line || at.checksum != earlier->checksum) {
+      const Result<std::optional<FileRow>> row = input_.next();
+      if (!row.ok()) return row.status();
+      if (!*row || at.line > earlier->line)
+        return kept_.unfit("does not match the current contents of " + verb_.file + ", or this load's flags");
+    }
+    loader_.skip(at);
+    input_.resume(earlier->refused);
+    complain("resuming after " + place_of(at) + ", where an earlier load stopped" +
+             (earlier->refused == 0 ? "" : "; that load refused " + counted(earlier->refused, "line")));
+    return {};
+  }
+
+  // A whole JSON array may stand in one line.
+  static std::string place_of(const Position& position) {
+    return position.row > position.line ? "row " + std::to_string(position.row)
+                                        : "line " + std::to_string(position.line);
+  }
+
+  Status read_all() {
+    while (stop_row_ == 0) {
+      Result<std::optional<FileRow>> read = input_.next();
+      if (!read.ok()) return read.status();
+      std::optional<FileRow>& row = *read;
+      if (!row) break;
+      if (Status status = take(*std::move(row)); !status.ok()) return status;
+      input_.show_progress();
+      if (std::chrono::steady_clock::now() - kept_at_ > std::chrono::seconds(1)) keep();
+    }
+    return {};
+  }
+
+  Status take(FileRow row) {
+    const Position& at = input_.position();
+    if (row.entry) return loader_.add(at, *std::move(row.entry), std::move(row.text));
+    if (!row.fault.ok()) refuse(at, row.text, row.fault);
+    if (stop_row_ == 0) loader_.skip(at);
+    return {};
+  }
+
+  void refuse(const Position& position, const std::string& text, const Status& why) {
+    input_.refuse({position.first_line, position.line}, text, why);
+    refused_ahead_.insert(position.row);
+    if (verb_.stop_on_error && (stop_row_ == 0 || position.row < stop_row_)) stop_row_ = position.row;
+  }
+
+  // The file may lie where nothing can be written.
+  void keep() {
+    kept_at_ = std::chrono::steady_clock::now();
+    const Position acknowledged = loader_.acknowledged();
+    if (stop_row_ != 0 && acknowledged.row >= stop_row_) return;  // A resumed load must meet that row again.
+    done_ = acknowledged;
+    refused_ahead_.erase(refused_ahead_.begin(), refused_ahead_.upper_bound(done_.row));
+    if (!keeps_progress_ || done_.line == 0 || !input_.check_some_row_was_good().ok()) return;
+    if (kept_.write({done_.line, done_.checksum, input_.refused() - refused_ahead_.size()})) return;
+    keeps_progress_ = false;
+    input_.say(verb_.file + ".progress can't be written: this load can't be resumed");
+  }
+
+  Status report() {
+    Status status = input_.report();
+    if (loader_.has_replaced_imports())
+      input_.say("note: the cluster could not take imports, so puts with a ttl took their place");
+    return status;
+  }
+
+  int end() {
+    if (keeps_progress_) kept_.remove();
+    if (const Status status = input_.check_some_row_was_good(); !status.ok()) {
+      input_.say(status.to_string());
+      return kWrongUse;
+    }
+    const Status reported = report();
+    input_.say("loaded " + input_.summary(std::to_string(loader_.stored()) + " stored"));
+    if (!reported.ok()) return fail(reported);
+    return input_.refused() == 0 ? kDone : kWrongUse;
+  }
+
+  int end_early(const Status& status) {
+    if (input_.position().row > 0) {
+      if (const Status reported = report(); !reported.ok()) input_.say(reported.to_string());
+      input_.say("stopped after " + counted(loader_.stored(), "stored key") + "; all " +
+                 (done_.row > done_.line ? "rows up to " + std::to_string(done_.row)
+                                         : "lines up to " + std::to_string(done_.line)) +
+                 " are done" + (keeps_progress_ ? "; repeat the command with --resume to continue" : ""));
+    }
+    input_.say(status.to_string());  // not fail(): a load has no --op-id
+    return exit_code_of(status);
+  }
+
+  const LoadVerb& verb_;
+  LoadInput& input_;
+  bool keeps_progress_;
+  ProgressFile kept_;
+  Position done_;
+  uint64_t stop_row_ = 0;             // the bad row that ends a load with --stop-on-error
+  std::set<uint64_t> refused_ahead_;  // rows that a resumed load would meet again
+  std::chrono::steady_clock::time_point kept_at_ = std::chrono::steady_clock::now();
+  Loader loader_;  // Its destructor may call refuse(), so it is the last field.
+};
+
+void show_entry(const LoadEntry& entry) {
+  constexpr size_t kShownBytesMax = 500;
+  WholeKey whole = whole_key_of(entry, SurveyedClock().now_ms());
+  if (whole.siblings.size() > 1) {
+    for (Sibling& sibling : whole.siblings)
+      sibling.value.resize(std::min(sibling.value.size(), kShownBytesMax));
+  }
+  const std::string line = dump_line(whole, /*plain=*/true);
+  const size_t shown = utf8_length(std::string_view(line).substr(0, kShownBytesMax));
+  line_out(shown == line.size() ? line : line.substr(0, shown) + "…");
+}
+
+// Returns the number of entries.
+Result<uint64_t> check_rows(LoadInput& input, const LoadVerb& verb) {
+  constexpr uint64_t kEntriesShown = 3;
+  uint64_t entries = 0;
+  while (!verb.stop_on_error || input.refused() == 0) {
+    const Result<std::optional<FileRow>> read = input.next();
+    if (!read.ok()) return read.status();
+    const std::optional<FileRow>& row = *read;
+    if (!row) break;
+    if (!row->fault.ok()) input.refuse(row->lines, row->text, row->fault);
+    if (row->entry && entries++ < kEntriesShown) show_entry(*row->entry);
+    input.show_progress();
+  }
+  if (Status status = input.check_some_row_was_good(); !status.ok()) return status;
+  return entries;
+}
+
+// A node of release 0.1.0 answers no survey, so this machine's clock has to do.
+SurveyedClock clock_of_cluster(Session& session) {
+  const Target& target = session.target();
+  const Result<Survey> survey =
+      WholeKeys(session.store())
+          .survey({.all_buckets = false, .bucket = target.bucket, .timeout = target.timeout});
+  return survey.ok() ? SurveyedClock(*survey) : SurveyedClock();
+}
+
+}  // namespace
+
+int run_dry(const LoadVerb& verb) {
+  const Result<std::unique_ptr<LoadInput>> opened = LoadInput::open(verb, SurveyedClock());
+  if (!opened.ok()) return fail(opened.status());
+  LoadInput& input = **opened;
+  if (const Status status = input.open_rejected(/*append=*/false); !status.ok()) return fail(status);
+  const Result<uint64_t> entries = check_rows(input, verb);
+  flush_out();
+  if (!entries.ok()) {
+    input.say(entries.status().to_string());
+    return exit_code_of(entries.status());
+  }
+  const Status reported = input.report();
+  input.say("checked " + input.summary(std::to_string(*entries) + " would be stored"));
+  if (!reported.ok()) return fail(reported);
+  return input.refused() == 0 ? kDone : kWrongUse;
+}
+
+int run(Session& session, const LoadVerb& verb) {
+  // Or every line would be refused, and count as done.
+  if (const Status status = check_bucket(session); !status.ok()) return fail(status);
+  const Result<RingOutline> ring = ring_outline(session.store(), session.target().timeout);
+  if (!ring.ok()) return fail(ring.status());
+  const Result<std::unique_ptr<LoadInput>> input = LoadInput::open(verb, clock_of_cluster(session));
+  if (!input.ok()) return fail(input.status());
+  return Load(session, verb, **input, {ring->member_ids.begin(), ring->member_ids.end()}).run();
+}
+
+}  // namespace ringkv::tools

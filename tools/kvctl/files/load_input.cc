@@ -1,0 +1,185 @@
+#include "tools/kvctl/files/load_input.h"
+
+#include <algorithm>
+#include <cerrno>
+#include <cstring>
+#include <functional>
+#include <utility>
+
+#include "ringkv/text.h"
+#include "tools/common/units.h"
+#include "tools/kvctl/session.h"
+
+namespace ringkv::tools {
+namespace {
+
+constexpr size_t kWaitingFaultsMax = 1000;
+constexpr size_t kFaultsInOneMessageMax = 5;
+
+std::string input_name(const LoadVerb& verb) { return verb.file == "-" ? "standard input" : verb.file; }
+
+// A load can be resumed only with the flags that it began with. Without any, the checksum is that of
+// release 0.1.0, so its progress files stay valid.
+uint64_t checksum_of_flags(const LoadVerb& verb) {
+  const ReadOptions& read = verb.read;
+  if (read == ReadOptions() && verb.key_prefix.empty() && !verb.ttl) return 0;
+  const auto number = [](const auto& flag) { return flag ? std::to_string(static_cast<int>(*flag)) : ""; };
+  std::string flags;
+  for (const std::string& flag :
+       {number(read.format), number(read.encoding), number(read.header), number(read.delimiter),
+        read.key_field, read.value_field, std::string(read.whole_line ? "whole" : ""), verb.key_prefix,
+        verb.ttl ? duration_text(*verb.ttl) : ""})
+    flags += flag + '\0';
+  return std::hash<std::string>()(flags);
+}
+
+void drop_expired_values(LoadEntry& entry, uint64_t now_ms) {
+  for (size_t i = entry.expires_at_ms.size(); i-- > 0;) {
+    if (entry.expires_at_ms[i] == 0 || entry.expires_at_ms[i] > now_ms) continue;
+    entry.values.erase(entry.values.begin() + static_cast<std::ptrdiff_t>(i));
+    entry.expires_at_ms.erase(entry.expires_at_ms.begin() + static_cast<std::ptrdiff_t>(i));
+  }
+}
+
+}  // namespace
+
+Result<std::unique_ptr<LoadInput>> LoadInput::open(const LoadVerb& verb, const SurveyedClock& clock) {
+  Result<std::unique_ptr<FileSource>> source = FileSource::open(verb.file);
+  if (!source.ok()) return source.status();
+  const FileSource& file = **source;
+  if (file.is_same_file(verb.rejected))
+    return invalid_argument("--rejected names the file that is loaded; give it another file");
+  Result<OpenedRows> rows = open_rows(*std::move(source), verb.file, verb.read);
+  if (!rows.ok()) return Status(rows.status().code(), input_name(verb) + ": " + rows.status().message());
+  return std::make_unique<LoadInput>(verb, file, *std::move(rows), clock);
+}
+
+LoadInput::LoadInput(const LoadVerb& verb, const FileSource& file, OpenedRows rows,
+                     const SurveyedClock& clock)
+    : verb_(verb),
+      name_(input_name(verb)),
+      file_(file),
+      rows_(std::move(rows)),
+      clock_(clock),
+      progress_(verb.dry_run ? "checked" : "loaded", file.size()),
+      position_{.checksum = checksum_of_flags(verb)} {}
+
+Result<std::optional<FileRow>> LoadInput::next() {
+  Result<std::optional<FileRow>> read = rows_.reader->next();
+  if (!read.ok()) {
+    return Status(read.status().code(),
+                  name_ + ": after line " + std::to_string(position_.line) + ": " + read.status().message());
+  }
+  std::optional<FileRow>& row = *read;
+  if (!row) return read;
+  constexpr uint64_t kOddMultiplier = 0x9e3779b97f4a7c15;
+  position_ = {.line = row->lines.last,
+               .checksum = position_.checksum * kOddMultiplier + std::hash<std::string>()(row->text),
+               .row = position_.row + 1,
+               .first_line = row->lines.first};
+  if (verb_.rejected.empty()) std::string().swap(row->text);  // It may be large.
+  apply_flags(*row);
+  return read;
+}
+
+void LoadInput::apply_flags(FileRow& row) {
+  if (!row.entry) return;
+  LoadEntry& entry = *row.entry;
+  if (!entry.key.empty()) entry.key.insert(0, verb_.key_prefix);
+  if (!entry.ttl && entry.expires_at_ms.empty()) entry.ttl = verb_.ttl;
+  row.fault = check_entry(entry);
+  if (!row.fault.ok()) return row.entry.reset();
+  tell_waiting();
+  has_good_row_ = true;
+  drop_expired_values(entry, clock_.now_ms());
+  if (!entry.values.empty()) return repeated_keys_.add(entry.key, row.lines);
+  ++expired_;
+  row.entry.reset();
+}
+
+Status LoadInput::open_rejected(bool append) {
+  if (verb_.rejected.empty()) return {};
+  rejected_.open(verb_.rejected,
+                 std::ios::binary | (append ? std::ios::app | std::ios::ate : std::ios::trunc));
+  if (!rejected_) return invalid_argument(verb_.rejected + ": can't be written: " + std::strerror(errno));
+  rejected_needs_heading_ = rejected_.tellp() <= 0;
+  return {};
+}
+
+void LoadInput::refuse(const LineRange& lines, const std::string& text, const Status& why) {
+  ++refused_;
+  if (rejected_.is_open() && !text.empty()) {
+    if (std::exchange(rejected_needs_heading_, false)) rejected_ << rows_.reader->heading();
+    rejected_ << text << '\n' << std::flush;
+  }
+  if (has_good_row_ || verb_.stop_on_error) return tell({lines, why});
+  if (waiting_.size() < kWaitingFaultsMax) waiting_.push_back({lines, why});
+}
+
+void LoadInput::resume(uint64_t refused_earlier) {
+  refused_ = refused_earlier;
+  expired_ = 0;
+  has_good_row_ = true;
+}
+
+void LoadInput::tell(const Fault& fault) {
+  say(name_ + ": " + fault.lines.text() + ": " + fault.why.to_string());
+}
+
+void LoadInput::tell_waiting() {
+  if (waiting_.empty()) return;
+  for (const Fault& fault : waiting_) tell(fault);
+  if (refused_ > waiting_.size()) {
+    say(name_ + ": the next " + counted(refused_ - waiting_.size(), "row") + " after " +
+        waiting_.back().lines.text() + " are bad too");
+  }
+  waiting_.clear();
+}
+
+// A whole JSON array may stand in one line.
+Amount LoadInput::amount() const {
+  if (position_.row > position_.line) return {position_.row, file_.bytes_read(), "row"};
+  return {position_.line, file_.bytes_read()};
+}
+
+void LoadInput::show_progress() { progress_.update(amount()); }
+
+void LoadInput::say(const std::string& message) {
+  progress_.clear();
+  complain(message);
+}
+
+Status LoadInput::check_some_row_was_good() const {
+  if (waiting_.empty()) return {};
+  std::vector<std::string> told;
+  std::string faults;
+  for (const Fault& fault : waiting_) {
+    const std::string& why = fault.why.message();
+    if (told.size() == kFaultsInOneMessageMax || std::find(told.begin(), told.end(), why) != told.end())
+      continue;
+    told.push_back(why);
+    faults += ". In " + fault.lines.text() + ": " + why;
+  }
+  return {waiting_.front().why.code(), name_ + ": no row can be loaded (0 stored, " +
+                                           std::to_string(refused_) + " refused) from " +
+                                           rows_.reader->description() + faults};
+}
+
+Status LoadInput::report() {
+  tell_waiting();
+  const std::string description = rows_.reader->description();
+  if (description != "JSON lines" || rows_.encoding != "UTF-8")
+    say("read " + name_ + " (" + rows_.encoding + ") as " + description);
+  for (const std::string& remark : rows_.reader->remarks().texts()) say("warning: " + remark);
+  if (const std::string repeats = repeated_keys_.warning(); !repeats.empty()) say("warning: " + repeats);
+  if (!has_good_row_ && refused_ == 0) say("warning: " + name_ + " has no keys");
+  if (!rejected_.is_open() || rejected_.good()) return {};
+  return unavailable(verb_.rejected + ": writing failed, so it lacks some of the bad rows");
+}
+
+std::string LoadInput::summary(const std::string& stored) const {
+  return progress_.summary(amount()) + "; " + stored + ", " + std::to_string(refused_) + " refused" +
+         (expired_ == 0 ? "" : ", " + std::to_string(expired_) + " skipped because they have expired");
+}
+
+}  // namespace ringkv::tools

@@ -1,0 +1,87 @@
+// The file of a load: its rows with the load's flags applied, and the report of those that are bad.
+#pragma once
+
+#include <cstdint>
+#include <fstream>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "ringkv/status.h"
+#include "tools/formats/open_rows.h"
+#include "tools/formats/repeated_keys.h"
+#include "tools/kvctl/files/loader.h"
+#include "tools/kvctl/flags/flags.h"
+#include "tools/kvctl/progress.h"
+
+namespace ringkv::tools {
+
+class LoadInput {
+ public:
+  // The errors of this class name the file. `clock` decides which values have expired.
+  static Result<std::unique_ptr<LoadInput>> open(const LoadVerb& verb, const SurveyedClock& clock);
+
+  LoadInput(const LoadVerb& verb, const FileSource& file, OpenedRows rows, const SurveyedClock& clock);
+
+  const SurveyedClock& clock() const { return clock_; }
+
+  // Returns nothing at the end. An entry is within all limits, and has no value that has expired. A row has
+  // its text only with --rejected.
+  Result<std::optional<FileRow>> next();
+
+  // Of the latest row.
+  const Position& position() const { return position_; }
+
+  // Creates the file of --rejected, or appends to it.
+  Status open_rejected(bool append);
+
+  // Names a bad row. While no row has been good the messages wait, because a file with only bad rows gets
+  // one.
+  void refuse(const LineRange& lines, const std::string& text, const Status& why);
+  uint64_t refused() const { return refused_; }
+
+  // Call when the rows up to here turn out to be done by an earlier load.
+  void resume(uint64_t refused_earlier);
+
+  void show_progress();
+  void say(const std::string& message);
+
+  // If there were rows, but only bad ones, this returns the one message for them.
+  Status check_some_row_was_good() const;
+
+  // Says how the file was read, and what was ignored. Fails if the file of --rejected is incomplete.
+  Status report();
+
+  // "1000 lines, 48 KiB in 0.1 s: 9135 lines/s; 998 stored, 2 refused"
+  std::string summary(const std::string& stored) const;
+
+ private:
+  struct Fault {
+    LineRange lines;
+    Status why;
+  };
+
+  void apply_flags(FileRow& row);
+  void tell(const Fault& fault);
+  void tell_waiting();
+  Amount amount() const;
+
+  const LoadVerb& verb_;
+  const std::string name_;
+  const FileSource& file_;  // `rows_` owns it.
+  const OpenedRows rows_;
+  const SurveyedClock clock_;
+  Progress progress_;
+  std::ofstream rejected_;
+  bool rejected_needs_heading_ = false;
+
+  Position position_;
+  bool has_good_row_ = false;
+  std::vector<Fault> waiting_;
+  uint64_t refused_ = 0;
+  uint64_t expired_ = 0;
+  RepeatedKeys repeated_keys_;
+};
+
+}  // namespace ringkv::tools
