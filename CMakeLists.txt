@@ -16,6 +16,7 @@ option(RINGKV_BUILD_TOOLS "Build kvnode, kvctl, kvbench, kvsim, ringlab and the 
 option(RINGKV_BUILD_TESTS "Build the tests" ${PROJECT_IS_TOP_LEVEL})
 option(RINGKV_BUILD_FUZZERS "Build the fuzzers (clang)" OFF)
 option(RINGKV_INSTALL "Generate the install rules" ${PROJECT_IS_TOP_LEVEL})
+option(RINGKV_FAST_LINKER "Link with lld if it is installed" OFF)
 option(RINGKV_LUA "Run Redis scripts with Lua 5.1" ON)
 # Compilers newer than those that we test with bring new warnings, which must not stop a user's build.
 set(strict OFF)

@@ -6,12 +6,20 @@ if(RINGKV_UNITY_BUILD AND CMAKE_CXX_COMPILER_ID STREQUAL GNU)
   add_compile_options(-Wno-subobject-linkage)
 endif()
 
+# For code whose speed doesn't matter: flags, reports and tests. Without any optimisation, the linker could choose a
+# slow copy of an inline function that the library uses too.
+set(RINGKV_LITTLE_OPTIMISATION -O1)
+set(RINGKV_COLD_FOLDERS
+  "^(client/(backup|api/admin)|node/(monitoring|security)|replication/topology|tools/(kvctl|ringlab))(/|$)")
+# The sub-folders of these only sort their files by subject, and are compiled with them.
+set(RINGKV_WHOLE_FOLDERS "^(client/backup|replication/coordinator|runtime|tools/kvctl)/(format|restore|reads|tls|files|text)$")
+
 # ringkv_unity(TARGET [APART FILE …]): compiles the target's sources folder by folder. Call it after adding them.
 #
 # Files of one folder then share their unnamed namespace. If two of them define the same name, rename one, or list
 # the file after APART, which compiles it alone.
 #
-# Files that can hold a planted fault get a unit of their own. The linker takes a library's objects whole, so it can
+# Files that can hold a planted fault get a second unit in their folder. The linker takes a library's objects whole, so it can
 # only replace these files (Plants.cmake) if no other code is in their object.
 #
 # CMake's own UNITY_BUILD writes absolute paths into the units, so ccache would never hit in another checkout. These
@@ -32,12 +40,14 @@ function(ringkv_unity target)
       list(REMOVE_ITEM UNITY_APART ${here})
       list(APPEND compiled ${source})
       continue()
-    elseif(from_root IN_LIST RINGKV_PLANTED_SOURCES)
-      string(REGEX REPLACE "/.*" "_planted" group ${from_root})
-    else()
-      cmake_path(GET from_root PARENT_PATH folder)
-      string(MAKE_C_IDENTIFIER ${folder} group)
     endif()
+    cmake_path(GET from_root PARENT_PATH folder)
+    string(REGEX REPLACE ${RINGKV_WHOLE_FOLDERS} "\\1" folder ${folder})
+    string(MAKE_C_IDENTIFIER ${folder} group)
+    if(from_root IN_LIST RINGKV_PLANTED_SOURCES)
+      string(APPEND group _planted)
+    endif()
+    set(folder_of_${group} ${folder})
     if(NOT group IN_LIST groups)
       list(APPEND groups ${group})
       set(includes_of_${group} "")
@@ -52,6 +62,10 @@ function(ringkv_unity target)
       set(unit ${CMAKE_CURRENT_BINARY_DIR}/unity/${target}/${group}.cc)
       file(CONFIGURE OUTPUT ${unit} CONTENT "${includes_of_${group}}" @ONLY)
       list(APPEND compiled ${unit})
+      if(PROJECT_IS_TOP_LEVEL AND folder_of_${group} MATCHES ${RINGKV_COLD_FOLDERS})
+        # GCC 13 and later refuse a precompiled header of another optimisation level, and then parse its text.
+        set_source_files_properties(${unit} PROPERTIES COMPILE_OPTIONS "${RINGKV_LITTLE_OPTIMISATION};-Wno-invalid-pch")
+      endif()
     endforeach()
     set_property(TARGET ${target} PROPERTY SOURCES ${compiled})
   endif()
@@ -62,12 +76,15 @@ endfunction()
 function(ringkv_precompiled_headers target)
   file(CONFIGURE OUTPUT ${target}.cc CONTENT "")
   add_library(${target} OBJECT EXCLUDE_FROM_ALL ${CMAKE_CURRENT_BINARY_DIR}/${target}.cc)
+  target_include_directories(${target} PRIVATE ${PROJECT_SOURCE_DIR} ${PROJECT_SOURCE_DIR}/include)
   target_precompile_headers(${target} PRIVATE <algorithm> <chrono> <deque> <functional> <map> <memory> <optional> <set>
     <string> <unordered_map> <variant> <vector> ${ARGN})
 endfunction()
 
 ringkv_precompiled_headers(ringkv_headers)
-
-# For code whose speed doesn't matter: flags, reports and tests. Without any optimisation, the linker could choose a
-# slow copy of an inline function that the library uses too.
-set(RINGKV_LITTLE_OPTIMISATION -O1)
+# Parsing these costs each unit of a module seconds. None of them may include base/plants.h.
+set(RINGKV_REPLICATION_HEADERS <base/text.h> <replication/protocol/messages.h>
+  <replication/protocol/ring_view.h> <storage/record_store.h>)
+set(RINGKV_NODE_HEADERS <node/data_plane/life.h> <node/membership/cluster_member.h> <node/doors/doors.h>)
+ringkv_precompiled_headers(ringkv_replication_headers ${RINGKV_REPLICATION_HEADERS})
+ringkv_precompiled_headers(ringkv_node_headers ${RINGKV_NODE_HEADERS})

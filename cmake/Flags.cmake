@@ -31,6 +31,15 @@ if(PROJECT_IS_TOP_LEVEL AND CCACHE)
   endif()
 endif()
 
+# lld links much faster than the default linker, but can't do GCC's link-time optimisation. The presets ask for it.
+if(RINGKV_FAST_LINKER AND NOT RINGKV_PROFILE)
+  include(CheckLinkerFlag)
+  check_linker_flag(CXX -fuse-ld=lld RINGKV_HAS_LLD)
+  if(RINGKV_HAS_LLD)
+    add_link_options(-fuse-ld=lld)
+  endif()
+endif()
+
 # Position-independent code must not keep the compiler from inlining within a file: nobody replaces our functions.
 add_compile_options($<$<CXX_COMPILER_ID:GNU>:-fno-semantic-interposition>)
 # A field that a designated initializer leaves out has its default; GCC warns of it nevertheless.

@@ -1,1 +1,1 @@
-ringkv_room(replication ARROWS storage base)
+ringkv_room(replication HEADERS ringkv_replication_headers ARROWS storage base)

@@ -1,10 +1,16 @@
 find_package(GTest CONFIG REQUIRED)
 include(GoogleTest)
 
-ringkv_precompiled_headers(ringkv_test_headers <gtest/gtest.h>)
-target_link_libraries(ringkv_test_headers PRIVATE GTest::gtest)
-target_compile_options(ringkv_test_headers PRIVATE ${RINGKV_LITTLE_OPTIMISATION})
-set_target_properties(ringkv_test_headers PROPERTIES POSITION_INDEPENDENT_CODE OFF)
+set(test_options ${RINGKV_LITTLE_OPTIMISATION} $<$<CONFIG:Release>:-g0>)
+function(ringkv_test_headers target)
+  ringkv_precompiled_headers(${target} <gtest/gtest.h> ${ARGN})
+  target_link_libraries(${target} PRIVATE GTest::gtest)
+  target_compile_options(${target} PRIVATE ${test_options})
+  set_target_properties(${target} PROPERTIES POSITION_INDEPENDENT_CODE OFF)
+endfunction()
+ringkv_test_headers(ringkv_test_headers)
+ringkv_test_headers(ringkv_replication_test_headers ${RINGKV_REPLICATION_HEADERS})
+ringkv_test_headers(ringkv_node_test_headers ${RINGKV_NODE_HEADERS})
 
 # Only this small file holds the checkout's path (source_tree.h), so ccache shares all other objects between checkouts.
 file(CONFIGURE OUTPUT source_tree.cc @ONLY CONTENT [[
@@ -15,9 +21,9 @@ const char* source_tree() { return R"(@PROJECT_SOURCE_DIR@)"; }
 add_library(ringkv_source_tree STATIC EXCLUDE_FROM_ALL ${CMAKE_CURRENT_BINARY_DIR}/source_tree.cc)
 
 # ringkv_test(NAME [SOURCES …] [LIBRARIES …] [APART …]): one test program, NAME_test, of all *_test.cc below the folder
-# or of SOURCES. `tools/test NAME` runs it. APART: see ringkv_unity.
+# or of SOURCES. `tools/test NAME` runs it. APART: see ringkv_unity. HEADERS names other precompiled headers.
 function(ringkv_test name)
-  cmake_parse_arguments(TEST "" "" "SOURCES;LIBRARIES;APART" ${ARGN})
+  cmake_parse_arguments(TEST "" "HEADERS" "SOURCES;LIBRARIES;APART" ${ARGN})
   if(NOT TEST_SOURCES)
     file(GLOB_RECURSE TEST_SOURCES CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*_test.cc)
   endif()
@@ -27,9 +33,12 @@ function(ringkv_test name)
   add_executable(${name}_test ${TEST_SOURCES})
   target_include_directories(${name}_test PRIVATE ${PROJECT_SOURCE_DIR})
   target_link_libraries(${name}_test PRIVATE ringkv ringkv_source_tree GTest::gtest GTest::gtest_main ${TEST_LIBRARIES})
-  target_compile_options(${name}_test PRIVATE ${RINGKV_LITTLE_OPTIMISATION})
+  target_compile_options(${name}_test PRIVATE ${test_options})
   set_target_properties(${name}_test PROPERTIES POSITION_INDEPENDENT_CODE OFF)
-  target_precompile_headers(${name}_test REUSE_FROM ringkv_test_headers)
+  if(NOT TEST_HEADERS)
+    set(TEST_HEADERS ringkv_test_headers)
+  endif()
+  target_precompile_headers(${name}_test REUSE_FROM ${TEST_HEADERS})
   ringkv_unity(${name}_test APART ${TEST_APART})
   add_test(NAME ${name} COMMAND ${name}_test)
   set_tests_properties(${name} PROPERTIES TIMEOUT 600)

@@ -68,7 +68,7 @@ ringkv_tool(kvbench kvbench/main.cc APART kvbench/compare/redis.cc)
 # include/ringkv/simulation.h.
 file(GLOB_RECURSE simulation CONFIGURE_DEPENDS simulation/*.cc)
 add_library(ringkv_simulation STATIC ${simulation})
-target_precompile_headers(ringkv_simulation REUSE_FROM ringkv_headers)
+target_precompile_headers(ringkv_simulation REUSE_FROM ringkv_node_headers)
 ringkv_unity(ringkv_simulation APART simulation/core_progress.cc simulation/seed_flags.cc
   simulation/machines/simulated_client.cc simulation/machines/simulated_engine.cc simulation/nemesis/twin.cc simulation/workload/cold_keys.cc)
 set_source_files_properties(simulation/seed_flags.cc PROPERTIES

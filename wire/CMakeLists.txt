@@ -1,4 +1,4 @@
-ringkv_room(wire ARROWS gossip replication storage base)
+ringkv_room(wire HEADERS ringkv_replication_headers ARROWS gossip replication storage base)
 
 # NAME.proto -> <build>/generated/wire/NAME.pb.{h,cc}, included as "wire/NAME.pb.h" and never checked for our warnings.
 set(generated ${PROJECT_BINARY_DIR}/generated)

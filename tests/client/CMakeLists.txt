@@ -1,1 +1,1 @@
-ringkv_test(client)
+ringkv_test(client HEADERS ringkv_replication_test_headers)

@@ -1,4 +1,4 @@
-ringkv_test(simulation LIBRARIES ringkv_simulation
+ringkv_test(simulation HEADERS ringkv_node_test_headers LIBRARIES ringkv_simulation
   APART changing_rings_test.cc checkers/checkers_of_a_ring_test.cc)
 # The example of a workload of one's own. Disks stay where they are: of what only lost ones had nothing is owed.
 add_executable(shopping_carts shopping_carts/shopping_carts.cc)
