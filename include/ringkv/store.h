@@ -14,7 +14,8 @@
 // and says why (or INVALID_ARGUMENT); and stays so where its node has forgotten it and the key doesn't hold
 // its value: then get the key.
 //
-// Writes of one key through one store follow each other, in order of their calls.
+// The puts and deletes of one key through one store are applied in the order of their calls. An update is not
+// ordered with the other writes that are under way.
 #pragma once
 
 #include <chrono>
@@ -68,7 +69,7 @@ class Context {
 
 enum class Durability : uint8_t {
   kSynced,    // acknowledged when it is on disk
-  kBuffered,  // acknowledged when it is in the log: survives kill -9, not a power cut
+  kBuffered,  // acknowledged when it is in the log: a power cut can lose the last second
 };
 
 // Says which owners of a key count for r and w in a cluster with several sites (docs/sites.md). Every write
