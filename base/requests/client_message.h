@@ -17,7 +17,6 @@
 #include "base/requests/data_requests.h"
 #include "base/requests/requester.h"
 #include "base/requests/wait_requests.h"
-#include "base/ring/token.h"
 #include "base/time.h"
 #include "ringkv/status.h"
 
