@@ -22,8 +22,9 @@ add_library(ringkv_source_tree STATIC EXCLUDE_FROM_ALL ${CMAKE_CURRENT_BINARY_DI
 
 # ringkv_test(NAME [SOURCES …] [LIBRARIES …] [APART …]): one test program, NAME_test, of all *_test.cc below the folder
 # or of SOURCES. `tools/test NAME` runs it. APART: see ringkv_unity. HEADERS names other precompiled headers.
+# MODULES are linked in place of the whole library.
 function(ringkv_test name)
-  cmake_parse_arguments(TEST "" "HEADERS" "SOURCES;LIBRARIES;APART" ${ARGN})
+  cmake_parse_arguments(TEST "" "HEADERS" "SOURCES;LIBRARIES;APART;MODULES" ${ARGN})
   if(NOT TEST_SOURCES)
     file(GLOB_RECURSE TEST_SOURCES CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*_test.cc)
   endif()
@@ -32,7 +33,10 @@ function(ringkv_test name)
   endif()
   add_executable(${name}_test ${TEST_SOURCES})
   target_include_directories(${name}_test PRIVATE ${PROJECT_SOURCE_DIR})
-  target_link_libraries(${name}_test PRIVATE ringkv ringkv_source_tree GTest::gtest GTest::gtest_main ${TEST_LIBRARIES})
+  if(NOT TEST_MODULES)
+    set(TEST_MODULES ringkv)
+  endif()
+  target_link_libraries(${name}_test PRIVATE ${TEST_MODULES} ringkv_source_tree GTest::gtest GTest::gtest_main ${TEST_LIBRARIES})
   target_compile_options(${name}_test PRIVATE ${test_options})
   set_target_properties(${name}_test PROPERTIES POSITION_INDEPENDENT_CODE OFF)
   if(NOT TEST_HEADERS)
@@ -85,7 +89,7 @@ if(RINGKV_BUILD_TOOLS)
     target_include_directories(${room}_planted PRIVATE ${PROJECT_SOURCE_DIR})
     target_link_libraries(${room}_planted PRIVATE ringkv_planted ringkv_simulation ringkv_source_tree GTest::gtest)
   endforeach()
-  add_test(NAME planted COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/planted_test.py)
+  add_test(NAME planted COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/planted_test.py -v)
   set_tests_properties(planted PROPERTIES TIMEOUT 600
     ENVIRONMENT "RINGKV_BIN=${PROJECT_BINARY_DIR}/bin;PYTHONDONTWRITEBYTECODE=1")
 endif()

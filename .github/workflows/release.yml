@@ -31,7 +31,7 @@ jobs:
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
-      - run: tools/test
+      - run: .ci/run
       - run: tools/release
       # The licences of glibc, libcsv and BusyBox require their source beside the tarball and the image.
       - run: tools/release --no-profile sources

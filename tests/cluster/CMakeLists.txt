@@ -7,7 +7,7 @@ file(GLOB cluster_tests CONFIGURE_DEPENDS *_test.py)
 foreach(test IN LISTS cluster_tests)
   cmake_path(GET test STEM name)
   string(REGEX REPLACE "_test$" "" name ${name})
-  add_test(NAME cluster.${name} COMMAND python3 ${test})
+  add_test(NAME cluster.${name} COMMAND python3 ${test} -v)
   set_tests_properties(cluster.${name} PROPERTIES TIMEOUT 600
     ENVIRONMENT "RINGKV_BIN=${PROJECT_BINARY_DIR}/bin;PYTHONDONTWRITEBYTECODE=1")
 endforeach()

@@ -7,7 +7,7 @@ foreach(test IN LISTS http_tests)
   if(name STREQUAL openapi)
     set(python /usr/bin/python3)  # It needs Debian's python3-jsonschema, which another Python doesn't see.
   endif()
-  add_test(NAME http.${name} COMMAND ${python} ${test})
+  add_test(NAME http.${name} COMMAND ${python} ${test} -v)
   set_tests_properties(http.${name} PROPERTIES TIMEOUT 600 ENVIRONMENT
     "RINGKV_BIN=${PROJECT_BINARY_DIR}/bin;PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/cluster;PYTHONDONTWRITEBYTECODE=1")
 endforeach()

@@ -16,7 +16,7 @@ manual_examples(docs/embedding.md 4)
 manual_examples(docs/hot-keys.md 1)
 manual_examples(docs/locks.md 1)
 
-add_test(NAME manual COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/manual_test.py)
-add_test(NAME manual.site COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/site_test.py)
+add_test(NAME manual COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/manual_test.py -v)
+add_test(NAME manual.site COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/site_test.py -v)
 set_tests_properties(manual manual.site PROPERTIES TIMEOUT 600
   ENVIRONMENT "RINGKV_BIN=${PROJECT_BINARY_DIR}/bin;PYTHONDONTWRITEBYTECODE=1")

@@ -10,6 +10,6 @@ target_compile_options(check_history PRIVATE ${RINGKV_LITTLE_OPTIMISATION})
 add_executable(kvnode_planted planted_node.cc ${PROJECT_SOURCE_DIR}/tools/kvnode.cc)
 target_link_libraries(kvnode_planted PRIVATE ringkv_planted ringkv_kvnode ringkv_simulation)
 
-add_test(NAME nemesis COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/nemesis_test.py)
+add_test(NAME nemesis COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/nemesis_test.py -v)
 set_tests_properties(nemesis PROPERTIES TIMEOUT 1500 PROCESSORS 2 COST 250 ENVIRONMENT
   "RINGKV_BIN=${PROJECT_BINARY_DIR}/bin;PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/cluster;PYTHONDONTWRITEBYTECODE=1")

@@ -8,7 +8,7 @@ file(GLOB python_tests CONFIGURE_DEPENDS *_test.py)
 foreach(test IN LISTS python_tests)
   cmake_path(GET test STEM name)
   string(REGEX REPLACE "_test$" "" name ${name})
-  add_test(NAME python.${name} COMMAND python3 ${test})
+  add_test(NAME python.${name} COMMAND python3 ${test} -v)
   set_tests_properties(python.${name} PROPERTIES TIMEOUT 600 ENVIRONMENT "${environment}")
 endforeach()
 # With --long it compiles the library.

@@ -1,1 +1,1 @@
-ringkv_test(runtime LIBRARIES OpenSSL::SSL)
+ringkv_test(runtime MODULES ringkv_runtime ringkv_base ringkv_util LIBRARIES ringkv::dependencies)

@@ -136,16 +136,17 @@ class Lint(unittest.TestCase):
         self.write("node/c.cc", INTEGER_DIVISION)
         self.assertRegex(self.assert_failing("clang-tidy"), r"node/c.cc:.*bugprone-integer-division")
 
-    def test_a_new_header_must_compile_alone(self):
+    def test_tidy_demands_that_a_header_compiles_alone(self):
         self.write("node/a.cc", "using Number = int;\n")
         self.write("node/new.h", "#pragma once\n\nNumber one();\n")
-        self.assertIn("unknown type name 'Number'", self.assert_failing("clang-tidy"))
+        self.assertIn("unknown type name 'Number'", self.assert_failing("clang-tidy", mode="tidy"))
 
-    def test_a_header_that_is_checked_with_its_folder_keeps_all_its_findings(self):
+    def test_a_header_is_checked_with_its_folder_and_tidy_adds_the_checks_of_a_main_file(self):
         self.write("node/a.cc", CLEAN_CPP.replace("half", "a"))
         self.write("node/new.h", INTEGER_DIVISION + "namespace other {\nint one();\n}\nusing other::one;\n"
                    "inline int crash() {\n  int* place = nullptr;\n  return *place;\n}\n")
-        findings = self.assert_failing("clang-tidy")
+        self.assertRegex(self.assert_failing("clang-tidy"), "node/new.h:.*bugprone-integer-division")
+        findings = self.assert_failing("clang-tidy", mode="tidy")
         for check in ("bugprone-integer-division", "misc-unused-using-decls", "NullDereference"):
             self.assertEqual(len(re.findall(rf"node/new.h:.*{check}", findings)), 1, findings)
 

@@ -56,7 +56,7 @@ class RunTests(unittest.TestCase):
     def add_suite(self, name, program, timeout=300):
         script = self.build / f"{name}.py"
         script.write_text(program)
-        self.add_command(name, f'"{sys.executable}" "{script}"', timeout)
+        self.add_command(name, f'"{sys.executable}" "{script}" -v', timeout)
 
     def add_command(self, name, command, timeout=300):
         with open(self.build / "CTestTestfile.cmake", "a") as file:
@@ -84,7 +84,7 @@ class RunTests(unittest.TestCase):
 
     def test_both_groups_add_up_and_a_suite_without_cases_counts_as_one(self):
         self.add_suite("base", "print('[       OK ] A.B\\n' * 20_000 + '[  PASSED  ] 20000 tests.')")
-        self.add_suite("embedding", "pass")
+        self.add_suite("embedding", "print('ok')")
         self.assert_ends_with("20001 passed, 0 failed")
         self.assert_ends_with("20001 passed, 0 failed", "--serial")
 
@@ -98,9 +98,23 @@ class RunTests(unittest.TestCase):
         self.add_suite("leaks", "print('[  PASSED  ] 3 tests.'); exit(23)")
         self.assert_ends_with("3 passed, 1 failed")
 
+    def test_a_suite_that_runs_no_test_fails(self):
+        self.add_suite("base", "print('[  PASSED  ] 0 tests.')")
+        self.add_suite("empty", "import unittest; unittest.main()")
+        self.add_suite("silent", "import unittest")
+        self.assertIn("failed: silent: it ran no test\n", self.assert_ends_with("0 passed, 3 failed"))
+
+    def test_skipped_suites_are_listed_with_their_reasons(self):
+        self.add_suite("soak", "import unittest\n@unittest.skip('needs --long')\nclass A(unittest.TestCase):\n"
+                               "    def test_a(self): pass\n    def test_b(self): pass\nunittest.main()")
+        self.add_suite("chart", "import unittest\nclass A(unittest.TestCase):\n    def test_a(self): pass\n"
+                                "def setUpModule(): raise unittest.SkipTest('needs helm')\nunittest.main()")
+        self.assertIn("skipped: chart: needs helm\nskipped: soak: needs --long\n3 skipped\n",
+                      self.assert_ends_with("0 passed, 0 failed"))
+
     def test_names_select_suites_by_prefix(self):
         for name in ("cluster.one", "cluster.two", "base"):
-            self.add_suite(name, "pass")
+            self.add_suite(name, "print('ok')")
         self.assert_ends_with("2 passed, 0 failed", "cluster")
         self.assert_ends_with("2 passed, 0 failed", "cluster.one", "base")
         misspelled = self.run_tests("base", "clutser")
@@ -109,7 +123,7 @@ class RunTests(unittest.TestCase):
 
     def test_the_groups_overlap(self):
         for name, other in (("base", "cluster.one"), ("cluster.one", "cluster.two"), ("cluster.two", "base")):
-            self.add_suite(name, f"import os, time\nopen('{name}.began', 'w')\n"
+            self.add_suite(name, f"import os, time\nprint('ok')\nopen('{name}.began', 'w')\n"
                                  f"while not os.path.exists('{other}.began'): time.sleep(0.02)")
         self.assert_ends_with("3 passed, 0 failed")
 

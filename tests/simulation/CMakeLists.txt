@@ -35,6 +35,6 @@ foreach(tls IN ITEMS ca pki enable secret)
   set_tests_properties(simulation_tls_${tls} PROPERTIES TIMEOUT 1800 PROCESSORS 2)
 endforeach()
 # Each fault that can be planted is found: a check of the simulator itself.
-add_test(NAME simulation_plants COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/plants_test.py)
+add_test(NAME simulation_plants COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/plants_test.py -v)
 set_tests_properties(simulation_plants PROPERTIES TIMEOUT 1800
   ENVIRONMENT "RINGKV_BIN=${PROJECT_BINARY_DIR}/bin;PYTHONDONTWRITEBYTECODE=1")

@@ -5,7 +5,6 @@ file is parsed with one fixed set of flags instead, which needs no build. Half o
 standard headers, so the sources and headers of a folder can be checked together.
 """
 import concurrent.futures
-import dataclasses
 import hashlib
 import os
 import re
@@ -21,24 +20,14 @@ from lint_cache import LintCache, digest_of, user_cache_folder
 SCRATCH = Path("build/lint")
 GENERATED = "<generated>/"  # stands for that folder in the cache
 FLAGS = ("-xc++", "-std=c++20", "-I.", "-Iinclude", "-DSPDLOG_COMPILED_LIB", "-DSPDLOG_FMT_EXTERNAL")
-# In its default mode the static analyzer follows every assertion into GoogleTest, which can double a file's time.
-TEST_FLAGS = (*FLAGS, "-Xclang", "-analyzer-config", "-Xclang", "mode=shallow")
 C_FLAGS = ("-xc", "-std=c99", "-Iinclude")
 SOURCES_TOGETHER_MAX = 12
-# A header must also compile alone, and the static analyzer and a few other checks look only at the main file. So a
-# header gets a short parse of its own, without the slow checks that have seen it in its group.
-SHORT_CHECKS = "--checks=-bugprone-*,-modernize-*,-performance-*,-readability-container-size-empty"
+# Tests run all their paths anyway, and the static analyzer would follow every assertion into GoogleTest.
+TEST_CHECKS = "--checks=-clang-analyzer-*"
 
 ENTRY_POINT = re.compile(r"\bint (main|LLVMFuzzerTestOneInput)\(")
 FINDING = re.compile(r"^(?:(.+?):\d+:\d+: )?(?:warning|error): .*\[([\w.,-]+)\]$", re.MULTILINE)
 INCLUDED = re.compile(r"^\.+ (.+)\n", re.MULTILINE)  # a line that clang prints for -H
-
-
-@dataclasses.dataclass(frozen=True)
-class Parse:
-    """One run of clang-tidy."""
-    files: Sequence[Path]
-    is_short: bool = False
 
 
 def relative(name: str) -> Path:
@@ -105,8 +94,7 @@ class ClangTidy:
                 return False
             self._started = time.time()
             parses = self._needed_parses(files)
-            print(f"clang-tidy: {len({path for parse in parses for path in parse.files})} of {len(files)} files need "
-                  "to be checked", flush=True)
+            print(f"clang-tidy: {sum(map(len, parses))} of {len(files)} files need to be checked", flush=True)
             clean = self._run_all(parses)
         self._cache.trim()
         if self._cache.write_error:
@@ -117,15 +105,11 @@ class ClangTidy:
         command = ["protoc", "--proto_path=.", f"--cpp_out={self._generated}", *map(str, self._protos)]
         return not self._protos or subprocess.run(command, stderr=subprocess.STDOUT, check=False).returncode == 0
 
-    def _needed_parses(self, files: Sequence[Path]) -> list[Parse]:
-        changed = [path for path in files if not self._cache.is_clean(self._key_of(path, is_short=False))]
-        if not self._together:
-            return [Parse([path]) for path in changed]
-        headers = [path for path in files
-                   if path.suffix == ".h" and not self._cache.is_clean(self._key_of(path, is_short=True))]
-        return [*map(Parse, groups_of(changed)), *(Parse([path], is_short=True) for path in headers)]
+    def _needed_parses(self, files: Sequence[Path]) -> list[list[Path]]:
+        changed = [path for path in files if not self._cache.is_clean(self._key_of(path))]
+        return groups_of(changed) if self._together else [[path] for path in changed]
 
-    def _run_all(self, parses: Sequence[Parse]) -> bool:
+    def _run_all(self, parses: Sequence[Sequence[Path]]) -> bool:
         shown: set[str] = set()  # Several parses can report the same finding in a header.
         pool = concurrent.futures.ThreadPoolExecutor(len(os.sched_getaffinity(0)))
         try:
@@ -144,17 +128,17 @@ class ClangTidy:
         unit.write_text("".join(f'#include "{path}"\n' for path in group))
         return unit
 
-    def _findings_in(self, parse: Parse) -> list[str]:
-        path = parse.files[0]
-        flags = C_FLAGS if path.suffix == ".c" else TEST_FLAGS if path.parts[0] == "tests" else FLAGS
+    def _findings_in(self, group: Sequence[Path]) -> list[str]:
+        path = group[0]
+        flags = C_FLAGS if path.suffix == ".c" else FLAGS
         run = subprocess.run(["clang-tidy", "--quiet", r"--header-filter=\.(h|cc)$",
-                              *([SHORT_CHECKS] if parse.is_short else []), str(self._unit_of(parse.files)),
+                              *([TEST_CHECKS] if path.parts[0] == "tests" else []), str(self._unit_of(group)),
                               "--", "-H", *flags, "-isystem", str(self._generated)],
                              capture_output=True, text=True, errors="replace", check=False)
         heads = list(FINDING.finditer(run.stdout))
         errors = [head for head in heads if "clang-diagnostic-error" in head[2]]
-        if errors and len(parse.files) > 1:
-            return self._findings_apart(parse.files, {relative(error[1]) for error in errors if error[1]})
+        if errors and len(group) > 1:
+            return self._findings_apart(group, {relative(error[1]) for error in errors if error[1]})
         if run.returncode < 0 or (run.returncode != 0 and not heads):
             return [f"{path}: clang-tidy ended with status {run.returncode}\n{run.stdout}"
                     f"{INCLUDED.sub('', run.stderr)}"]
@@ -162,7 +146,7 @@ class ClangTidy:
         ends = [head.start() for head in heads[1:]] + [len(run.stdout)]
         findings = [run.stdout[head.start():end] for head, end in zip(heads, ends) if self._counts(head)]
         if not findings:
-            self._remember_clean(parse, {relative(name) for name in INCLUDED.findall(run.stderr)})
+            self._remember_clean(group, {relative(name) for name in INCLUDED.findall(run.stderr)})
         return findings
 
     def _findings_apart(self, group: Sequence[Path], with_errors: set[Path]) -> list[str]:
@@ -170,7 +154,7 @@ class ClangTidy:
         leaving = [path for path in group if path in with_errors] or group
         rest = [path for path in group if path not in leaving]
         return [finding for files in (*([path] for path in leaving), rest) if files
-                for finding in self._findings_in(Parse(files))]
+                for finding in self._findings_in(files)]
 
     def _counts(self, finding: re.Match[str]) -> bool:
         """A compile error counts anywhere. Other findings count only in our own files that are not exempt.
@@ -184,23 +168,23 @@ class ClangTidy:
 
     # The cache sees only contents, and names that are the same in every checkout.
 
-    def _key_of(self, path: Path, is_short: bool) -> str:
+    def _key_of(self, path: Path) -> str:
         files = [*self._settings_of(path), path]
-        return " ".join([self._tool, str(self._together), str(is_short),
+        return " ".join([self._tool, str(self._together),
                          *(f"{file} {self._state_of(str(file))}" for file in files)])
 
     @staticmethod
     def _settings_of(path: Path) -> list[Path]:
         return [folder / ".clang-tidy" for folder in path.parents if (folder / ".clang-tidy").exists()]
 
-    def _remember_clean(self, parse: Parse, included: set[Path]) -> None:
+    def _remember_clean(self, group: Sequence[Path], included: set[Path]) -> None:
         # clang-tidy may have seen another version of a file that was edited during this run.
-        read = {*included, *parse.files, *self._settings_of(parse.files[0])}
+        read = {*included, *group, *self._settings_of(group[0])}
         if any(not file.exists() or file.stat().st_ctime > self._started for file in read):
             return
         inputs = sorted(str(file).replace(f"{self._generated}/", GENERATED) for file in included)
-        for path in parse.files:
-            self._cache.remember_clean(self._key_of(path, parse.is_short), inputs)
+        for path in group:
+            self._cache.remember_clean(self._key_of(path), inputs)
 
     def _state_of(self, name: str) -> str:
         if name not in self._states:

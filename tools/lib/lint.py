@@ -111,7 +111,8 @@ class Checks:
         return re.findall(r"^#include (\S+)", source.read_text(), re.MULTILINE)[:1] == [f'"{path}"']
 
     def clang_tidy_without_exemptions(self) -> bool:
-        return self._tidy([path for path in self._all if path.suffix == ".cc" and not is_test(path)], set())
+        files = [path for path in self._all if path.suffix in (".cc", ".h") and not is_test(path)]
+        return self._tidy([path for path in files if not self._is_checked_with_its_source(path)], set())
 
     def _tidy(self, files: Sequence[Path], exempt: set[Path], together: bool = False) -> bool:
         protos = [path for path in self._all if path.suffix == ".proto"]

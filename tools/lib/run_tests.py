@@ -34,11 +34,13 @@ class Tally:
     passed: int = 0
     skipped: int = 0
     failed: list[str] = dataclasses.field(default_factory=list)  # the names of the cases
+    skipped_suites: list[str] = dataclasses.field(default_factory=list)  # each with its reasons
 
     def add(self, other: "Tally") -> None:
         self.passed += other.passed
         self.skipped += other.skipped
         self.failed += other.failed
+        self.skipped_suites += other.skipped_suites
 
 
 def unique(names: Iterable[str]) -> list[str]:
@@ -71,16 +73,30 @@ def googletest_cases(output: str) -> Tally | None:
                  unique(re.findall(r"^\[  FAILED  \] ([\w/]+\.[\w/]+)", summary, re.MULTILINE)))
 
 
+def skip_reasons(output: str) -> str:
+    """unittest prints its reasons only with -v."""
+    reasons = re.findall(r"""(?:^|\.\.\. )skipped ['"](.+)['"]$""", output, re.MULTILINE)
+    reasons += re.findall(r"^\S+:\d+: Skipped\n(.+)$", output, re.MULTILINE)
+    return "; ".join(unique(reasons)) or "it gave no reason"
+
+
 def cases_of_suite(suite: ElementTree.Element) -> Tally:
     """Counts the cases of one suite in ctest's JUnit report."""
     name, status, output = suite.get("name", ""), suite.get("status"), suite.findtext("system-out", "")
     if status == "disabled":
-        return Tally(skipped=1)
+        return Tally(skipped=1, skipped_suites=[f"{name}: it is disabled"])
     # The output of a failed Python test may quote the output of a GoogleTest program, so unittest comes first.
-    tally = unittest_cases(output) or googletest_cases(output) or Tally(passed=1 if status == "run" else 0)
+    # Any other program must print something, because a Python file that never calls unittest is silent too.
+    tally = (unittest_cases(output) or googletest_cases(output)
+             or Tally(passed=1 if status == "run" and output.strip() else 0))
     tally.failed = [f"{name}: {case}" for case in tally.failed]
     if status != "run" and not tally.failed:
         tally.failed.append(name)  # It crashed, timed out or did not start, or it has no cases.
+    if not tally.passed and not tally.failed:
+        if tally.skipped:
+            tally.skipped_suites.append(f"{name}: {skip_reasons(output)}")
+        else:
+            tally.failed.append(f"{name}: it ran no test")
     return tally
 
 
@@ -134,24 +150,10 @@ def run_suites(folder: Path, suites: Sequence[str], slots: int, launcher: Sequen
     return tally
 
 
-def run_lint() -> Tally:
-    lines: list[str] = []
-    status = run_and_report([*LOW_PRIORITY, sys.executable, str(Path(__file__).with_name("lint.py")), "lint"],
-                            lines.append)
-    output = re.sub(r"^\d+ passed, \d+ failed\n", "", "".join(lines), flags=re.MULTILINE)
-    show(output)
-    failed = re.findall(r"^(lint: \S+) FAILED$", output, re.MULTILINE)
-    return Tally(passed=len(re.findall(r"^lint: \S+ passed$", output, re.MULTILINE)),
-                 failed=failed or (["lint"] if status != 0 else []))
-
-
-def run_all(build: Path, suites: Sequence[str], lint: bool, overlap: bool) -> Tally:
+def run_all(build: Path, suites: Sequence[str], overlap: bool) -> Tally:
     def deterministic_group() -> Tally:
-        tally = run_suites(build / "ctest-deterministic", [name for name in suites if DETERMINISTIC.fullmatch(name)],
-                           CORES, LOW_PRIORITY)
-        if lint:
-            tally.add(run_lint())
-        return tally
+        return run_suites(build / "ctest-deterministic", [name for name in suites if DETERMINISTIC.fullmatch(name)],
+                          CORES, LOW_PRIORITY)
 
     def real_time_group() -> Tally:
         return run_suites(build / "ctest-real-time", [name for name in suites if not DETERMINISTIC.fullmatch(name)],
@@ -168,7 +170,6 @@ def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("build", type=Path, help="a build directory")
     parser.add_argument("names", nargs="*", help="run only the suites whose names begin with one of these")
-    parser.add_argument("--lint", action="store_true", help="run the linters too")
     parser.add_argument("--serial", action="store_true", help="give each real-time suite the whole machine")
     arguments = parser.parse_intermixed_args()
 
@@ -181,7 +182,9 @@ def main() -> int:
         return 2
 
     print(f"Running {len(suites)} suites. Each prints one line when it ends.", flush=True)
-    tally = run_all(build, suites, arguments.lint, overlap=not arguments.serial)
+    tally = run_all(build, suites, overlap=not arguments.serial)
+    for suite in sorted(tally.skipped_suites):
+        print("skipped:", suite)
     for name in tally.failed:
         print("failed:", name)
     if tally.skipped:

@@ -8,7 +8,7 @@ if(NOT RINGKV_SANITIZE)
   list(APPEND suites installed)
 endif()
 foreach(name IN LISTS suites)
-  add_test(NAME embedding.${name} COMMAND python3 ${PROJECT_SOURCE_DIR}/tests/embedding/${name}_test.py)
+  add_test(NAME embedding.${name} COMMAND python3 ${PROJECT_SOURCE_DIR}/tests/embedding/${name}_test.py -v)
   # With --long, two of them compile the whole library.
   set_tests_properties(embedding.${name} PROPERTIES TIMEOUT 3600 ENVIRONMENT "${environment}")
 endforeach()
