@@ -9,7 +9,7 @@ import json
 import re
 import unittest
 
-from old_release import NEW, V0_1, V0_2, VersionedCluster, program
+from old_release import NEW, V0_1, V0_2, V0_3, VersionedCluster, program
 from processes import (DONE, FAILED, FORBIDDEN, LONG, NOT_FOUND, ROUNDS_OFF, UNKNOWN, WRONG_USE, plan, run,
                        wait_until)
 
@@ -134,6 +134,18 @@ class Session:
         self.output("get hash")
         self.output("--bucket sessions get k")
 
+    def use_verbs_of_0_3(self):
+        self.run("bucket create ledger --conflict consistent --separator /")
+        wait_until(lambda: len(self.cluster.ring_digests()) == 1, "all nodes to know the bucket")
+        self.report("--bucket ledger put ada/1 first --if-absent")
+        self.output("--bucket ledger put ada/1 lost --if-absent", NOT_FOUND)
+        revision = self.report("--bucket ledger get ada/1")["revision"]
+        for code in (DONE, NOT_FOUND):
+            self.run(f"--bucket ledger put ada/1 second --if-revision {revision}", code)
+        for command in ("incr ada/2", "scan --prefix ada/ --reverse", "lock locks/ada -- echo held"):
+            self.output(f"--bucket ledger {command}")
+        self.report("site list")
+
     def lose_nodes(self):
         n2, n3 = self.cluster["n2"], self.cluster["n3"]
         n3.end()
@@ -176,6 +188,8 @@ def session_of(release, kvctl, nodes):
         session.inspect()
         if release != V0_1:
             session.use_verbs_of_0_2()
+        if release not in (V0_1, V0_2):
+            session.use_verbs_of_0_3()
         session.lose_nodes()
         session.change_the_ring()
     return session
@@ -219,6 +233,10 @@ class KvctlOf020(KvctlOf010):
                     answer = cluster["n1"].kvctl(*command.split())
                     self.assertEqual(answer.returncode, code, answer.stderr)
                     self.assertIn(b"0.3.0", answer.stderr)
+
+
+class KvctlOf030(KvctlOf010):
+    old = V0_3
 
 
 class Comparison(unittest.TestCase):

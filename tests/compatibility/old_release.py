@@ -13,10 +13,12 @@ import tempfile
 
 from processes import BIN, DONE, ROOT, WAIT_S, Cluster, run
 
-V0_1, V0_2, NEW = "0.1.0", "0.2.0", "new"
+V0_1, V0_2, V0_3, NEW = "0.1.0", "0.2.0", "0.3.0", "new"
 # The programs of 0.2.0 call themselves 0.1.0, so only the commit tells the releases apart.
-COMMITS = {V0_1: "aace8e9b6c47732fbfab7b72ffbd678e2f6a8ded", V0_2: "9c02bb1642ce23b196254905e725ca39be6c9e06"}
+COMMITS = {V0_1: "aace8e9b6c47732fbfab7b72ffbd678e2f6a8ded", V0_2: "9c02bb1642ce23b196254905e725ca39be6c9e06",
+           V0_3: "fdf5e040fe9661e0ee49595f81d7c62468ca4d03"}
 PROGRAMS = ("kvnode", "kvctl")
+MORE_TARGETS = {V0_1: (), V0_2: ("kvbench", "ringkv_shared"), V0_3: ("ringkv_shared",)}
 
 
 def build(release, folder):
@@ -27,14 +29,14 @@ def build(release, folder):
                            "that release to RINGKV_OLD_BIN.")
     source = folder / "source"
     shutil.rmtree(source, ignore_errors=True)
-    targets = (*PROGRAMS, "kvbench", "ringkv_shared") if release == V0_2 else PROGRAMS
+    targets = (*PROGRAMS, *MORE_TARGETS[release])
     # The build takes the commit for --version from git, so it needs a checkout and not only the files.
     for command in (["git", "clone", "--quiet", "--shared", "--no-checkout", ROOT, source],
                     ["git", "-C", source, "checkout", "--quiet", "--detach", COMMITS[release]],
                     ["cmake", "-S", source, "--preset", "release", "-DRINGKV_BUILD_TESTS=OFF"],
                     ["cmake", "--build", source / "build/release", "--target", *targets]):
         subprocess.run(command, check=True)
-    if release == V0_2:
+    if "ringkv_shared" in targets:
         shutil.copytree(source / "build/release/lib", folder / "lib", dirs_exist_ok=True)
     (source / "build/release/bin").rename(folder / "bin")
     shutil.rmtree(source)
@@ -75,13 +77,13 @@ def old_kvctl(node, *words, code=DONE):
     return answer
 
 
-def old_python(script, *arguments):
-    """Runs a script with the Python module and the shared library of release 0.2.0, and returns its output."""
-    library = programs_of(V0_2).parent / "lib/libringkv.so.0"
-    assert library.exists(), f"{library} is missing; delete build/release-{V0_2}, or complete RINGKV_OLD_BIN"
+def old_python(script, *arguments, release=V0_2):
+    """Runs a script with the Python module and the shared library of a release, and returns its output."""
+    library = programs_of(release).parent / "lib/libringkv.so.0"
+    assert library.exists(), f"{library} is missing; delete build/release-{release}, or complete RINGKV_OLD_BIN"
     with tempfile.TemporaryDirectory() as folder:
         module = pathlib.Path(folder) / "module.zip"
-        subprocess.run(["git", "-C", ROOT, "archive", "--output", module, f"{COMMITS[V0_2]}:python"], check=True)
+        subprocess.run(["git", "-C", ROOT, "archive", "--output", module, f"{COMMITS[release]}:python"], check=True)
         environment = {**os.environ, "PYTHONPATH": str(module), "RINGKV_LIBRARY": str(library)}
         return subprocess.run([sys.executable, "-c", script, *arguments], env=environment, check=True, text=True,
                               stdout=subprocess.PIPE, timeout=5 * WAIT_S).stdout

@@ -9,7 +9,7 @@ import unittest
 
 from clients import Clients, Counting, check_all_there, routed
 from loads import check_failures, kvctl_for_each_first_node, wait_for_more_writes
-from old_release import NEW, V0_1, V0_2, VersionedCluster
+from old_release import NEW, V0_1, V0_2, V0_3, VersionedCluster
 from processes import (DONE, DROPPED_AT_ONCE, LONG, ROUNDS_OFF, change, load, members, statistic, wait_converged,
                        wait_hints_drained, wait_joined, wait_placed, wait_until)
 
@@ -17,8 +17,8 @@ BEFORE = {f"before:{i}": f"value {i} " * 10 for i in range(5000)}
 
 
 @unittest.skipUnless(LONG, "for --long")
-class UpgradeFrom010(unittest.TestCase):
-    old = V0_1
+class UpgradeFrom030(unittest.TestCase):
+    old = V0_3
 
     @contextlib.contextmanager
     def under_load(self, nodes):
@@ -104,6 +104,10 @@ class UpgradeFrom010(unittest.TestCase):
                 self.assertFalse(n1.json("repair")["partial"])
                 self.assertEqual(statistic(n1, n3, "store.keys"), len(BEFORE))
 
+
+class UpgradeFrom020(UpgradeFrom030):
+    old = V0_2
+
     def test_old_members_ignore_kept_labels_and_refuse_a_replacement_as_before(self):
         with VersionedCluster([self.old, self.old, NEW], flags=("--partitions", "16")) as cluster:
             n1, n3 = cluster["n1"], cluster["n3"]
@@ -122,8 +126,8 @@ class UpgradeFrom010(unittest.TestCase):
             wait_until(lambda: statistic(n3, n3, "store.keys") == 1, "n3 to be refilled")
 
 
-class UpgradeFrom020(UpgradeFrom010):
-    old = V0_2
+class UpgradeFrom010(UpgradeFrom020):
+    old = V0_1
 
 
 if __name__ == "__main__":
