@@ -120,6 +120,8 @@ class Session:
         self.output("load -", stdin=TYPED_LINES)
         for command in ("get counter", "get hash", "get set", "dump --prefix hash", "dump --prefix a --format csv"):
             self.output(command)
+        for _ in range(12):  # `hot` lists only keys with ten recent requests.
+            self.run("get k")
         for command in ("health", "hot", "compact", "whoami", "tls status", "explain hash", "local-get n2 set"):
             self.report(command)
         self.run("wait converged")
