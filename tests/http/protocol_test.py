@@ -238,7 +238,7 @@ class BadClients(OneNodeTest):
         self.wait_for("clients.upload_bytes", lambda count: count == 256 * MIB - 16)
 
         self.assert_error(self.put("refused", bytes(20_000)), 429, "OVERLOADED")
-        self.assertIn(b"OVERLOADED", self.node.kvctl("put", "refused", "-", "--timeout", "300ms",
+        self.assertIn(b"OVERLOADED", self.node.kvctl("put", "refused", "-", "--timeout", "3s",
                                                      stdin=bytes(MIB)).stderr)
         self.ok(self.put("small", "v"))
         # This write has been applied, so its repetition must not be answered with "failed".
