@@ -19,6 +19,10 @@ Boot draw_boot(Random& random, const Identity& identity) {
   return Boot{planted(Plant::kReuseActor) ? identity.node.value : random.next()};
 }
 
+bool is_served_in_handover(const ClientRequest& request) {
+  return traits_of(request).served_by == ServedBy::kCoordinator || holds_body<ClientRouting>(request.body);
+}
+
 std::string address_or_none(const Address& address) { return address.empty() ? "none" : address; }
 
 }  // namespace
@@ -405,7 +409,8 @@ void Node::admit(const Caller& caller, ClientRequest&& request, const Requester&
   Status status = security_.access().admit(caller, request);
   const Requester asker =
       status.ok() ? security_.audited(ports_.doors(), boot(), caller, request, requester) : requester;
-  if (status.ok() && (!serving() || stopping_)) status = refusal_for_clients();
+  const bool has_stopped = stopping_ && !(stopping_->is_handing_over() && is_served_in_handover(request));
+  if (status.ok() && (!serving() || has_stopped)) status = refusal_for_clients();
   if (status.ok() && asks_for(request, SecurityAction::kWhoAmI)) {
     return Replies(ports_.doors(), *life_)
         .answer(asker, {}, SecurityReport{.caller = security_.access().gatekeeper().describe(caller)});

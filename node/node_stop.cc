@@ -10,7 +10,7 @@
 namespace ringkv {
 namespace {
 
-// Clients get this long to hear of a stop, so that their last requests are refused instead of lost.
+// Clients get this long to hear of a stop, so that their last requests are not lost.
 constexpr Duration kHandoverMin = std::chrono::milliseconds(50);
 // A member that is frozen, or runs a release before 0.4.0, never confirms a handover.
 constexpr Duration kHandoverMax = std::chrono::seconds(2);
@@ -23,13 +23,14 @@ void NodeStop::begin_handover(ClusterMember& member, const std::string& why) {
   ports_.doors().announce_stop(unavailable(why).with_reason(StatusReason::kNodeStopping));
 }
 
-bool NodeStop::is_handing_over(const NodeState& node, Time now) const {
-  if (!handover_began_at_ || has_closed_peers_ || !node.is_serving || now >= until_) return false;
+bool NodeStop::awaits_handover(const NodeState& node, Time now) const {
+  if (!handover_began_at_ || !node.is_serving || now >= until_) return false;
   return now - *handover_began_at_ < (node.member->has_handed_over() ? kHandoverMin : kHandoverMax);
 }
 
 void NodeStop::advance(const NodeState& node, Time now) {
-  if (has_finished_requests_ || is_handing_over(node, now)) return;
+  if (has_finished_requests_ || awaits_handover(node, now)) return;
+  handover_began_at_.reset();
   if (node.member != nullptr && node.member->calls_roll()) {
     if (now < until_) return;
     node.member->end_roll_call(unavailable(node.why_not_serving));

@@ -42,11 +42,14 @@ class NodeStop {
         done_(std::move(done)) {}
 
   void begin_handover(ClusterMember& member, const std::string& why);
+  // Clients that ignore the notice of the stop would be refused for seconds, so they are served until the
+  // handover ends.
+  bool is_handing_over() const { return handover_began_at_.has_value(); }
   // Call this at each tick.
   void advance(const NodeState& node, Time now);
 
  private:
-  bool is_handing_over(const NodeState& node, Time now) const;
+  bool awaits_handover(const NodeState& node, Time now) const;
   void end(Status status);
 
   Environment& environment_;

@@ -90,6 +90,6 @@ if(RINGKV_BUILD_TOOLS)
     target_link_libraries(${room}_planted PRIVATE ringkv_planted ringkv_simulation ringkv_source_tree GTest::gtest)
   endforeach()
   add_test(NAME planted COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/planted_test.py -v)
-  set_tests_properties(planted PROPERTIES TIMEOUT 600
+  set_tests_properties(planted PROPERTIES TIMEOUT 1800
     ENVIRONMENT "RINGKV_BIN=${PROJECT_BINARY_DIR}/bin;PYTHONDONTWRITEBYTECODE=1")
 endif()

@@ -1,5 +1,7 @@
 ringkv_test(simulation HEADERS ringkv_node_test_headers LIBRARIES ringkv_simulation
   APART changing_rings_test.cc checkers/checkers_of_a_ring_test.cc)
+# It runs at a low priority, so it may get little CPU time until the real-time suites have ended.
+set_tests_properties(simulation PROPERTIES TIMEOUT 1800)
 # The example of a workload of one's own. Disks stay where they are: of what only lost ones had nothing is owed.
 add_executable(shopping_carts shopping_carts/shopping_carts.cc)
 target_link_libraries(shopping_carts PRIVATE ringkv_simulation)

@@ -90,6 +90,21 @@ TEST(SlowDisks, AreAllUsedIfNoneIsBetter) {
             "very slow; check those disks.");
 }
 
+// A member of an older release never confirms the handover either.
+TEST(PlannedRestart, ServesItsOwnClientsWhileAMemberDoesNotConfirm) {
+  MixedLoad load(3);
+  load.node(3).freeze(seconds(1));
+  load.node(1).stop();
+  load.pass(milliseconds(500));
+
+  Status answer = unavailable("there is no answer");
+  load.node(1).submit(ClientPut{.key = "k", .change = PutValue{"v"}}, "puts",
+                      [&answer](const ClientReply& reply) { answer = reply.status; });
+
+  ASSERT_TRUE(load.pass_until([&load] { return !load.node(1).running(); }, seconds(2)));
+  EXPECT_EQ(answer, Status());
+}
+
 TEST(PlannedRestart, FailsNoRequest) {
   MixedLoad load(5);
   const std::string key = load.key_first_owned_by(1);
