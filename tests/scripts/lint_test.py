@@ -77,6 +77,10 @@ class Lint(unittest.TestCase):
         self.write("console/size.js", "/** @param {string?} text */\nexport const size = (text) => text.length;\n")
         self.assertIn("possibly 'null'", self.assert_failing("tsc"))
 
+    def test_a_leak_outside_std_any_is_reported(self):
+        self.write("node/leak.cc", "int leak() {\n  int* number = new int(1);\n  return *number;\n}\n")
+        self.assertIn("NewDeleteLeaks", self.assert_failing("clang-tidy"))
+
     def test_clang_format_checks_exempt_files_too(self):
         self.write("node/half.cc", CLEAN_CPP.replace(" / ", "/"))
         self.exempt("node/half.cc")

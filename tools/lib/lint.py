@@ -56,6 +56,17 @@ def passes(command: Sequence[str], files: Sequence[Path]) -> bool:
     return not files or subprocess.run([*command, *files], stderr=subprocess.STDOUT, check=False).returncode == 0
 
 
+class ClangTidyWithoutFalseLeaks(ClangTidy):
+    """Clang 14's analyzer misses the destructor of a std::any in a temporary, and reports its value as leaked."""
+
+    def _counts(self, finding: re.Match[str]) -> bool:
+        if "NewDeleteLeaks" in finding[2]:
+            allocation = re.search(r"(\S+):\d+:\d+: note: Memory is allocated", finding.string[finding.end():])
+            if allocation and Path(allocation[1]).name == "any":
+                return False
+        return super()._counts(finding)
+
+
 class Checks:
     """Each public method is one check. It prints its findings and returns whether it passed."""
 
@@ -116,7 +127,7 @@ class Checks:
 
     def _tidy(self, files: Sequence[Path], exempt: set[Path], together: bool = False) -> bool:
         protos = [path for path in self._all if path.suffix == ".proto"]
-        return ClangTidy(exempt, protos, together).check(files)
+        return ClangTidyWithoutFalseLeaks(exempt, protos, together).check(files)
 
 
 MODES: dict[str, dict[str, Callable[[Checks], bool]]] = {
