@@ -206,6 +206,12 @@ enum class Plant : uint8_t {
   kRefuseWhenFull,
   kStopWithoutHandover,
   kSkipOwnAncestor,
+  // Busy consistent keys
+  kLastNotBallot,
+  kNoteLastOnly,
+  kNoRoom,
+  kBatchOnNothing,
+  kAnswerLateJob,
   // Idle loops
   kRestWhileBusy,
 };

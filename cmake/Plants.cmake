@@ -15,6 +15,8 @@ set(RINGKV_PLANTED_SOURCES
   storage/typed/typed_state.cc
   replication/consistent/promises.cc
   replication/consistent/register_acceptor.cc
+  replication/consistent/register_batch.cc
+  replication/consistent/write_notes.cc
   replication/consistent/register_proposer.cc
   replication/consistent/register_quorum.cc
   replication/consistent/register_reads.cc

@@ -42,8 +42,8 @@ void Promises::raise_fence(Partition partition) {
   keep_ceiling_above(store_.highest_time());
 }
 
-RegisterBallot Promises::next_ballot(WallMicros wall_now) {
-  store_.raise_time(std::max<RegisterBallot>(wall_now, store_.highest_time()) + 1);
+RegisterBallot Promises::next_ballot(WallMicros wall_now, uint64_t room) {
+  store_.raise_time(std::max<RegisterBallot>(wall_now + 1, store_.highest_time() + room));
   return store_.highest_time();
 }
 

@@ -32,8 +32,8 @@ class Promises {
   // Promises everything up to the store's highest time, which includes that of each source that was read.
   void raise_fence(Partition partition);
 
-  // Returns a ballot above all that this node has seen.
-  RegisterBallot next_ballot(WallMicros wall_now);
+  // Returns a ballot that is at least `room` above all that this node has seen.
+  RegisterBallot next_ballot(WallMicros wall_now, uint64_t room = 1);
   void note(RegisterBallot seen) { store_.raise_time(seen); }
 
  private:

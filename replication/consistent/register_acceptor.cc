@@ -47,6 +47,22 @@ bool RegisterAcceptor::may_vote(Partition partition) const {
          !ring.is_present_owner(view_.self(), partition);
 }
 
+std::optional<Record> RegisterAcceptor::copy_at_hand(const Place& place) const {
+  constexpr size_t kCopyBytesMax = size_t{64} << 10;
+  const Result<std::optional<RecordHead>> head = parts_.store.newest_head_at_hand(place);
+  if (!head.ok() || !*head || (*head)->content_bytes > kCopyBytesMax) return std::nullopt;
+  if ((*head)->dots.empty()) return Record();
+  std::string bytes;
+  if (const auto staged = parts_.store.staged_record(place)) {
+    bytes = *staged;
+  } else if (const Result<Lookup> read = parts_.store.read_cached(place, bytes);
+             !read.ok() || *read != Lookup::kFound) {
+    return std::nullopt;
+  }
+  Result<Record> record = decode_record(bytes);
+  return record.ok() ? std::optional(*std::move(record)) : std::nullopt;
+}
+
 // The epoch gate has checked the epoch too, but the ring may have changed while the step waited for its key.
 Status RegisterAcceptor::check_may_vote(const Place& place, uint64_t epoch) const {
   if (epoch != view_.ring().epoch() && !planted(Plant::kStaleEpoch))
@@ -155,7 +171,7 @@ RegisterVote RegisterAcceptor::stamp(const RegisterStamp& stamp, const RecordHea
   proposal.version.dot = parts_.store.next_dot();
   proposal.version.source = Source::kPut;
   held.context.join(stamp.seen);
-  const Record after = stamped(held, proposal, Conflict::kLastWriterWins);
+  const Record after = stamped(std::move(held), proposal, Conflict::kLastWriterWins);
   if (!within_limits(after)) return {.status = too_many_boots()};
   if (!stamp.may_exceed_group) {
     Status fits = check_group_size({.place = place, .bucket = bucket, .key = key}, newest, after,

@@ -2,6 +2,7 @@
 // key's latch at the replica, so it sees every earlier change of the key. It is a core, and does no I/O.
 #pragma once
 
+#include <optional>
 #include <string>
 
 #include "replication/consistent/promises.h"
@@ -32,6 +33,9 @@ class RegisterAcceptor {
 
   // An incomplete owner may have forgotten its promises. A future owner has made none that count yet.
   bool may_vote(Partition partition) const;
+  // Returns this node's record of the key, unless that is large or needs a read from disk. It may be out of
+  // date.
+  std::optional<Record> copy_at_hand(const Place& place) const;
 
  private:
   template <class Answer>

@@ -6,8 +6,10 @@
 #include "base/plants.h"
 #include "base/requests/revision_context.h"
 #include "base/text.h"
+#include "replication/consistent/register_batch.h"
 #include "replication/coordinator/admission.h"
 #include "replication/coordinator/answers.h"
+#include "storage/record/record_codec.h"
 
 namespace ringkv {
 namespace {
@@ -30,20 +32,34 @@ Duration phase_patience(const RingView& view, const RegisterRound& round, uint32
   return (kPhasePatience + 2 * round_trip) * (1 << std::min(lost_rounds, kRetryDoublingsMax));
 }
 
-bool has_program(const RegisterWrite& write) {
-  const auto* update = std::get_if<Update>(&write.decoded);
-  return update != nullptr && std::any_of(update->operations.begin(), update->operations.end(),
-                                          [](const Operation& one) { return one.kind == kProgramOperation; });
+// Returns nothing if the write would change the state. A program counts as a change, so that it runs only
+// once.
+std::optional<WriteVerdict> verdict_without_change(const RegisterWrite& write, const Version& state,
+                                                   uint64_t now_ms) {
+  if (Status status = check_condition(write, state); !status.ok()) return WriteVerdict{std::move(status)};
+  if (!std::holds_alternative<Update>(write.decoded) || has_program(write)) return std::nullopt;
+  WriteEffect effect = apply_write(write, state, state.time + 1, now_ms);
+  return effect.next ? std::nullopt : std::optional(std::move(effect.verdict));
+}
+
+std::shared_ptr<const std::string> encoded_alone(const Version& version) {
+  Record record{{}, {version}};
+  record.context.vector.raise(version.dot.actor, version.dot.counter);
+  record.context.highest_time = version.time;
+  auto bytes = std::make_shared<std::string>();
+  encode_record(record, {}, 0, *bytes);
+  return bytes;
 }
 
 }  // namespace
 
 RegisterProposer::RegisterProposer(RequestEnvironment& environment, Promises& promises,
-                                   const RegisterAcceptor& acceptor, RegisterStatistics& statistics,
-                                   OnReturned on_returned)
+                                   const RegisterAcceptor& acceptor, RegisterReads& reads,
+                                   RegisterStatistics& statistics, OnReturned on_returned)
     : environment_(environment),
       promises_(promises),
       acceptor_(acceptor),
+      reads_(reads),
       statistics_(statistics),
       on_returned_(std::move(on_returned)),
       random_(environment.settings.boot.value),
@@ -121,7 +137,7 @@ void RegisterProposer::enqueue(RegisterName name, Job job, Moment moment, Messag
   queue.jobs.push_back(std::move(job));
   if (is_new || queue.retires_until) {
     queue.retires_until.reset();
-    return begin_round(queue, moment, outbox);
+    return serve(queue, moment, outbox);
   }
   if (deadline < moment.now + kQueueLookPause) alarms_.wake(queue.number, deadline);
 }
@@ -144,30 +160,86 @@ RegisterProposer::Queue* RegisterProposer::find(RequestNumber round) {
   return found == by_round_.end() ? nullptr : found->second;
 }
 
-// Each round has a number of its own, so the answers to an earlier one are ignored.
-void RegisterProposer::begin_round(Queue& queue, Moment moment, MessageOutbox& outbox) {
-  if (queue.jobs.empty() && !queue.retires_until) return end(queue);
-  const RingView& view = environment_.view;
+// Each round and each get has a number of its own, so the answers to an earlier one are ignored.
+void RegisterProposer::renumber(Queue& queue, Time now) {
   by_round_.erase(queue.number);
   queue.number = environment_.numbers.next();
   by_round_.emplace(queue.number, &queue);
-  Time alarm = moment.now + kQueueLookPause;
+  Time alarm = now + kQueueLookPause;
   for (Job& job : queue.jobs) {
     job.verdict.reset();
+    job.has_written = false;
+    job.was_queued_before = true;
     alarm = std::min(alarm, job.deadline);
   }
+  alarms_.wake(queue.number, alarm);
+}
+
+// This is only a guess, because it goes by this node's own copy. A job with notes needs a round, because only
+// a higher ballot ends its earlier proposal.
+bool RegisterProposer::would_change_nothing(const Queue& queue, uint64_t now_ms) const {
+  const auto needs_round = [](const Job& job) {
+    return job.write && (!job.notes.empty() ||
+                         (!job.write->if_revision && !std::holds_alternative<Update>(job.write->decoded)));
+  };
+  if (queue.jobs.empty() || std::any_of(queue.jobs.begin(), queue.jobs.end(), needs_round)) return false;
+  std::optional<Record> copy = acceptor_.copy_at_hand(queue.name.place);
+  if (!copy) return false;
+  const Version state = unchanged_state(
+      copy->versions.empty() ? std::nullopt : std::optional(std::move(copy->versions.front())), 0, now_ms);
+  return std::all_of(queue.jobs.begin(), queue.jobs.end(), [&](const Job& job) {
+    return !job.write || verdict_without_change(*job.write, state, now_ms);
+  });
+}
+
+void RegisterProposer::serve(Queue& queue, Moment moment, MessageOutbox& outbox) {
+  if (!would_change_nothing(queue, milliseconds(moment.wall_now))) return begin_round(queue, moment, outbox);
+  renumber(queue, moment.now);
+  queue.round.reset();
+  queue.retry_at = Time::max();
+  const auto done = [this, number = queue.number, moment](std::optional<RegisterReads::Proof> proof, Time now,
+                                                          MessageOutbox& out) {
+    const WallMicros wall_now = moment.wall_now + static_cast<WallMicros>((now - moment.now).count());
+    if (Queue* waiting = find(number)) on_proof(*waiting, std::move(proof), {now, wall_now}, out);
+  };
+  reads_.prove(queue.name, moment.now, moment.now + kPhasePatience, done, outbox);
+}
+
+// A job that came during the get may follow a write that the get has missed, so it is not answered.
+void RegisterProposer::on_proof(Queue& queue, std::optional<RegisterReads::Proof> proof, Moment moment,
+                                MessageOutbox& outbox) {
+  const uint64_t now_ms = milliseconds(moment.wall_now);
+  // Only a round may declare a value expired.
+  if (!proof || (proof->state && !is_marker(*proof->state) && !is_live(*proof->state, now_ms)))
+    return begin_round(queue, moment, outbox);
+  const Chosen chosen{proof->state ? encoded_alone(*proof->state) : nullptr, std::move(proof->owners)};
+  const Version state = unchanged_state(std::move(proof->state), 0, now_ms);
+  while (!queue.jobs.empty() && (queue.jobs.front().was_queued_before || planted(Plant::kAnswerLateJob))) {
+    const Job& job = queue.jobs.front();
+    const std::optional<WriteVerdict> verdict =
+        job.write ? verdict_without_change(*job.write, state, now_ms) : WriteVerdict();
+    if (!verdict || (!job.write && chosen.record == nullptr)) return begin_round(queue, moment, outbox);
+    finish(queue, queue.jobs.begin(), *verdict, chosen, moment.now, outbox);
+  }
+  serve(queue, moment, outbox);
+}
+
+void RegisterProposer::begin_round(Queue& queue, Moment moment, MessageOutbox& outbox) {
+  if (queue.jobs.empty() && !queue.retires_until) return end(queue);
+  const RingView& view = environment_.view;
+  renumber(queue, moment.now);
+  const size_t room = std::clamp<size_t>(queue.jobs.size(), 1, RegisterBatch::kWritesMax);
   RegisterRound& round =
-      queue.round.emplace(view, queue.name, queue.number, promises_.next_ballot(moment.wall_now),
+      queue.round.emplace(view, queue.name, queue.number, promises_.next_ballot(moment.wall_now, room),
                           queue.retires_until.has_value());
   if (!round.quorum().is_in_read_list(view.self())) {
     const Status why(StatusCode::kStaleEpoch, cat("it has other owners in epoch ", round.epoch()));
-    if (!queue.jobs.empty() && !queue.jobs.front().attempts.empty())
-      fail(queue, queue.jobs.begin(), why, moment.now, outbox);
+    for (auto job = queue.jobs.begin(); job != queue.jobs.end();)
+      job = job->notes.empty() ? std::next(job) : fail(queue, job, why, moment.now, outbox);
     return hand_back(queue, why, moment, outbox);
   }
   ++statistics_.rounds;
   queue.retry_at = moment.now + phase_patience(view, round, queue.lost_rounds);
-  alarms_.wake(queue.number, alarm);
   round.prepare(outbox);
   if (!round.is_possible()) fail(queue, round.failure(), moment.now, outbox);
 }
@@ -175,14 +247,14 @@ void RegisterProposer::begin_round(Queue& queue, Moment moment, MessageOutbox& o
 void RegisterProposer::on(const RegisterPromise& promise, Moment moment, MessageOutbox& outbox) {
   promises_.note(promise.promised);
   Queue* queue = find(promise.request);
-  if (queue == nullptr) return;
+  if (queue == nullptr || !queue->round) return;
   queue->round->on(promise, environment_.settings.retired);
   advance(*queue, moment, outbox);
 }
 
 void RegisterProposer::on(RegisterStamped stamped, Moment moment, MessageOutbox& outbox) {
   Queue* queue = find(stamped.request);
-  if (queue == nullptr) return;
+  if (queue == nullptr || !queue->round) return;
   queue->round->on(std::move(stamped), outbox);
   advance(*queue, moment, outbox);
 }
@@ -190,7 +262,7 @@ void RegisterProposer::on(RegisterStamped stamped, Moment moment, MessageOutbox&
 void RegisterProposer::on(const RegisterVote& vote, Moment moment, MessageOutbox& outbox) {
   promises_.note(vote.promised);
   Queue* queue = find(vote.request);
-  if (queue == nullptr) return;
+  if (queue == nullptr || !queue->round) return;
   queue->round->on(vote);
   if (queue->round->phase() == RegisterRound::Phase::kStamping)
     return on_stamp_refused(*queue, vote, moment, outbox);
@@ -199,13 +271,14 @@ void RegisterProposer::on(const RegisterVote& vote, Moment moment, MessageOutbox
 
 void RegisterProposer::on_stamp_refused(Queue& queue, const RegisterVote& refusal, Moment moment,
                                         MessageOutbox& outbox) {
-  const auto first = queue.jobs.begin();
-  const bool was_write = first != queue.jobs.end() && !first->attempts.empty() &&
-                         first->attempts.back().ballot == queue.round->ballot();
-  if (was_write) first->attempts.pop_back();
-  if (!was_write || queue.round->was_outbid()) return advance(queue, moment, outbox);
-  // The other jobs have nothing to do with this refusal.
-  fail(queue, first, refusal.status, moment.now, outbox);
+  for (Job& job : queue.jobs) job.notes.withdraw(queue.round->ballot());
+  if (queue.round_writes == 0 || queue.round->was_outbid()) return advance(queue, moment, outbox);
+  // Only a round of its own shows which of several writes is refused.
+  for (auto job = queue.jobs.begin(); job != queue.jobs.end();) {
+    job->goes_alone = job->goes_alone || job->has_written;
+    job = job->has_written && queue.round_writes == 1 ? fail(queue, job, refusal.status, moment.now, outbox)
+                                                      : std::next(job);
+  }
   begin_round(queue, moment, outbox);
 }
 
@@ -249,22 +322,21 @@ void RegisterProposer::on_rival(const RegisterAccept& accept) {
     queue->second.replaced_by_rivals.emplace(revision, replaced);
 }
 
-// Looks for a write that has stamped and lost among the ancestors of the found state. If it is there, the job
-// gets its verdict. Returns false if the known ancestors don't reach back far enough to tell.
-bool RegisterProposer::settle_attempts(Queue& queue, const std::optional<Version>& found) {
-  if (!found) return planted(Plant::kApplyAgain);
-  Job& job = queue.jobs.front();
-  for (uint64_t ancestor = found->revision; ancestor >= job.attempts.front().ballot;) {
-    for (const Attempt& attempt : job.attempts) {
-      if (attempt.ballot != ancestor) continue;
-      if (ancestor == found->revision || !planted(Plant::kSkipOwnAncestor)) job.verdict = attempt.verdict;
-      return true;
+// Gives each write that has stamped and lost its verdict, if it is part of the found state. Returns false if
+// another round should look again, because a rival's request for this node's vote may still be on its way.
+bool RegisterProposer::settle_doubts(Queue& queue, const std::optional<Version>& found, Time now,
+                                     MessageOutbox& outbox) {
+  bool is_settled = true;
+  for (auto job = queue.jobs.begin(); job != queue.jobs.end();) {
+    WriteNotes::Fate fate = job->notes.fate_in(found, queue.replaced_by_rivals);
+    if (!fate.is_known && ++job->undecided_rounds >= kUndecidedRoundsMax) {
+      job = fail(queue, job, unavailable("another owner has written the key at the same time"), now, outbox);
+      continue;
     }
-    const auto replaced = queue.replaced_by_rivals.find(ancestor);
-    if (replaced == queue.replaced_by_rivals.end()) return planted(Plant::kApplyAgain);
-    ancestor = replaced->second;
+    is_settled = is_settled && fate.is_known;
+    (job++)->verdict = std::move(fate.verdict);
   }
-  return true;
+  return is_settled;
 }
 
 void RegisterProposer::propose(Queue& queue, Moment moment, MessageOutbox& outbox) {
@@ -274,50 +346,28 @@ void RegisterProposer::propose(Queue& queue, Moment moment, MessageOutbox& outbo
   std::optional<Version> found = round.take_found();
   queue.retry_at = moment.now + phase_patience(environment_.view, round, queue.lost_rounds);
   if (queue.retires_until && (!found || is_live(*found, now_ms))) return end(queue);
-  // While one write is in doubt no other one is made, because that would hide what became of the first.
-  bool is_in_doubt = !queue.jobs.empty() && !queue.jobs.front().attempts.empty();
-  if (is_in_doubt && !settle_attempts(queue, found)) {
-    // The rival's request for this node's vote may still be on its way.
-    if (++queue.jobs.front().undecided_rounds < kUndecidedRoundsMax) {
-      round.abandon();
-      queue.retry_at = moment.now + kOthersPatience;
-      return alarms_.wake(queue.number, queue.retry_at);
-    }
-    fail(queue, queue.jobs.begin(), unavailable("another owner has written the key at the same time"),
-         moment.now, outbox);
-    is_in_doubt = false;
+  fail_overdue(queue, moment.now, outbox);  // One of them would have the stamp of all refused.
+  if (!settle_doubts(queue, found, moment.now, outbox)) {
+    round.abandon();
+    queue.retry_at = moment.now + kOthersPatience;
+    return alarms_.wake(queue.number, queue.retry_at);
   }
   if (queue.jobs.empty() && !queue.retires_until) return end(queue);
 
-  Version state = unchanged_state(std::move(found), ballot, now_ms);
-  auto writer = queue.jobs.end();
-  bool is_full = false;
-  for (auto job = queue.jobs.begin(); job != queue.jobs.end(); ++job) {
-    if (!job->write) job->verdict.emplace();
-    if (job->verdict || is_full) continue;
-    // A program would have to run again in the next round if it turned out to write.
-    is_full = writer != queue.jobs.end() && has_program(*job->write);
-    if (is_full) continue;
-    WriteEffect effect = apply_write(*job->write, state, ballot, now_ms);
-    // A value can expire while its write waits. No other job may find it, so it gets a round of its own.
-    const bool has_expired =
-        effect.next && visible_revision(*effect.next) != 0 && !is_live(*effect.next, now_ms);
-    const bool must_be_first = is_in_doubt || has_expired;
-    is_full = effect.next && (writer != queue.jobs.end() || (must_be_first && job != queue.jobs.begin()));
-    if (is_full) continue;
-    job->verdict = std::move(effect.verdict);
-    if (!effect.next) continue;
-    state = *std::move(effect.next);
-    job->attempts.push_back({ballot, *job->verdict});
-    writer = job;
-    if (has_expired) break;
+  RegisterBatch batch(std::move(found), {.ballot = ballot, .queued = queue.jobs.size(), .now_ms = now_ms});
+  for (Job& job : queue.jobs) {
+    if (!job.write && batch.add_get()) job.verdict.emplace();
+    if (job.write && !job.verdict) job.has_written = batch.add(*job.write, job.goes_alone, job.verdict);
   }
-  if (writer == queue.jobs.end())
-    return round.propose(std::move(state), /*may_exceed_group=*/true, Time::max(), outbox);
-  queue.jobs.splice(queue.jobs.begin(), queue.jobs, writer);
-  const bool may_exceed_group =
-      visible_revision(state) == 0 || std::holds_alternative<EncodedImport>(writer->write->put.change);
-  round.propose(std::move(state), may_exceed_group, writer->deadline, outbox);
+  Version state = batch.finish();
+  queue.round_writes = batch.writes();
+  Time deadline = Time::max();
+  for (Job& job : queue.jobs) {
+    if (job.has_written) deadline = std::min(deadline, job.deadline);
+    if (planted(Plant::kNoteLastOnly) && job.has_written && job.verdict->revision != ballot) continue;
+    if (job.has_written || (batch.writes() > 0 && !job.notes.empty())) job.notes.add(ballot, job.verdict);
+  }
+  round.propose(std::move(state), batch.may_exceed_group(), deadline, outbox);
 }
 
 void RegisterProposer::on_chosen(Queue& queue, Moment moment, MessageOutbox& outbox) {
@@ -326,11 +376,12 @@ void RegisterProposer::on_chosen(Queue& queue, Moment moment, MessageOutbox& out
     outbox.send(environment_.settings.self, RegisterBury{queue.name, queue.round->stamped().dot});
     return end(queue);
   }
+  const Chosen chosen{queue.round->stamped().record, queue.round->agreed()};
   for (auto job = queue.jobs.begin(); job != queue.jobs.end();)
-    job = job->verdict ? finish(queue, job, *job->verdict, moment.now, outbox) : std::next(job);
+    job = job->verdict ? finish(queue, job, *job->verdict, chosen, moment.now, outbox) : std::next(job);
   queue.lost_rounds = 0;
   queue.replaced_by_rivals.clear();
-  begin_round(queue, moment, outbox);
+  serve(queue, moment, outbox);
 }
 
 // ---- Time, rings and links
@@ -341,19 +392,25 @@ void RegisterProposer::tick(Moment moment, MessageOutbox& outbox) {
   }
 }
 
-void RegisterProposer::wake(Queue& queue, Moment moment, MessageOutbox& outbox) {
-  if (queue.retires_until && moment.now >= *queue.retires_until) return end(queue);
-  Time alarm = moment.now + kQueueLookPause;
+// Returns when to look again.
+Time RegisterProposer::fail_overdue(Queue& queue, Time now, MessageOutbox& outbox) {
+  Time alarm = now + kQueueLookPause;
   for (auto job = queue.jobs.begin(); job != queue.jobs.end();) {
-    if (moment.now < job->deadline) {
+    if (now < job->deadline) {
       alarm = std::min(alarm, (job++)->deadline);
       continue;
     }
-    const std::string why = queue.round->was_outbid()
+    const std::string why = queue.round && queue.round->was_outbid()
                                 ? "timed out, because another owner kept proposing"
                                 : "timed out before a majority of its owners had answered";
-    job = fail(queue, job, unavailable(why), moment.now, outbox);
+    job = fail(queue, job, unavailable(why), now, outbox);
   }
+  return alarm;
+}
+
+void RegisterProposer::wake(Queue& queue, Moment moment, MessageOutbox& outbox) {
+  if (queue.retires_until && moment.now >= *queue.retires_until) return end(queue);
+  const Time alarm = fail_overdue(queue, moment.now, outbox);
   if (queue.jobs.empty() && !queue.retires_until) return end(queue);
   if (moment.now < queue.retry_at) return alarms_.wake(queue.number, alarm);
   ++queue.lost_rounds;
@@ -369,7 +426,7 @@ void RegisterProposer::on_ring(Moment moment, MessageOutbox& outbox) {
       fail(queue, unavailable("its bucket was dropped"), moment.now, outbox);
     } else if (queue.retires_until) {
       end(queue);
-    } else if (queue.round->epoch() != ring.epoch && !planted(Plant::kStaleEpoch)) {
+    } else if (queue.round && queue.round->epoch() != ring.epoch && !planted(Plant::kStaleEpoch)) {
       begin_round(queue, moment, outbox);
     }
   }
@@ -382,14 +439,16 @@ void RegisterProposer::on_view(Moment moment, MessageOutbox& outbox) {
       hand_back(queue, unfit, moment, outbox);
       if (find(number) == nullptr) continue;
     }
+    if (!queue.round) continue;
     queue.round->on_view();
     advance(queue, moment, outbox);
   }
 }
 
 void RegisterProposer::on_link_restored(NodeId node, MessageOutbox& outbox) {
-  for (const RequestNumber number : sorted_numbers(by_round_))
-    by_round_.at(number)->round->on_link_restored(node, outbox);
+  for (const RequestNumber number : sorted_numbers(by_round_)) {
+    if (const auto& round = by_round_.at(number)->round) round->on_link_restored(node, outbox);
+  }
 }
 
 void RegisterProposer::fail_all(const Status& why, Time now, MessageOutbox& outbox) {
@@ -404,8 +463,8 @@ void RegisterProposer::fail_all(const Status& why, Time now, MessageOutbox& outb
 void RegisterProposer::hand_back(Queue& queue, const Status& why, Moment moment, MessageOutbox& outbox) {
   std::vector<ReturnedPut> returned;
   for (auto job = queue.jobs.begin(); job != queue.jobs.end();) {
-    if (job->requesters.front().forwarded_by || !job->attempts.empty()) {
-      job = job->attempts.empty() ? fail(queue, job, why, moment.now, outbox) : std::next(job);
+    if (job->requesters.front().forwarded_by || !job->notes.empty()) {
+      job = job->notes.empty() ? fail(queue, job, why, moment.now, outbox) : std::next(job);
       continue;
     }
     ReturnedPut& put =
@@ -429,21 +488,20 @@ RegisterProposer::Jobs::iterator RegisterProposer::fail(Queue& queue, Jobs::iter
   std::string_view reason = why.message();
   if (reason.starts_with(subject)) reason.remove_prefix(reason.find_first_not_of(": ", subject.size()));
   Status status = why.with_message(cat(subject, ": ", reason, job->write ? "; nothing was written" : ""));
-  if (!job->attempts.empty())
+  if (!job->notes.empty())
     status =
         unknown_outcome_of(queue.name.key, {job->write->put.operation, environment_.settings.boot}, reason);
-  return finish(queue, job, {std::move(status)}, now, outbox);
+  return finish(queue, job, {std::move(status)}, {}, now, outbox);
 }
 
 RegisterProposer::Jobs::iterator RegisterProposer::finish(Queue& queue, Jobs::iterator job,
-                                                          const WriteVerdict& verdict, Time now,
-                                                          MessageOutbox& outbox) {
+                                                          const WriteVerdict& verdict, const Chosen& chosen,
+                                                          Time now, MessageOutbox& outbox) {
   const RingView& view = environment_.view;
   const Status& status = verdict.status;
   if (!job->write) {
     outbox.send(job->requesters.front().forwarded_by,
-                RegisterReadReply{job->number, view.self(), status,
-                                  status.ok() ? queue.round->stamped().record : nullptr});
+                RegisterReadReply{job->number, view.self(), status, chosen.record});
     return remove(queue, job);
   }
   const ClientPut& put = job->write->put;
@@ -452,11 +510,11 @@ RegisterProposer::Jobs::iterator RegisterProposer::finish(Queue& queue, Jobs::it
   if (status.ok()) {
     reply.seen = encode_revision_context(verdict.revision, queue.name.place.tag);
     reply.outcome = verdict.outcome;
-    PutReceipt made = receipt(view, queue.round->agreed(), /*synced=*/true);
+    PutReceipt made = receipt(view, chosen.owners, /*synced=*/true);
     made.context = Context(reply.seen);
     made.revision = verdict.revision;
     reply.body = std::move(made);
-    acknowledged = bits_of(view.owners_of(queue.name.place.partition), queue.round->agreed());
+    acknowledged = bits_of(view.owners_of(queue.name.place.partition), chosen.owners);
   }
   if (status.code() == StatusCode::kConditionFailed) ++statistics_.conditions_failed;
   environment_.statistics.count(put.is_delete() ? RequestKind::kDelete : RequestKind::kPut, status,

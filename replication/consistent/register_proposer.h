@@ -1,8 +1,8 @@
 // Queues the requests of consistent keys, and runs one round at a time for each key
 // (docs/internals/registers.md).
 //
-// A round makes at most one write. Reads and writes that change nothing share the round, if they have arrived
-// before it proposes. All are answered once a quorum has voted. It is a core, and does no I/O.
+// A round serves the requests that have arrived before it proposes, and all are answered once a quorum has
+// voted. A get replaces a round that would change nothing. It is a core, and does no I/O.
 #pragma once
 
 #include <algorithm>
@@ -10,16 +10,19 @@
 #include <cstdint>
 #include <functional>
 #include <list>
-#include <map>
+#include <memory>
 #include <optional>
+#include <string>
 #include <unordered_map>
 #include <vector>
 
 #include "base/environment/random.h"
 #include "replication/consistent/register_acceptor.h"
+#include "replication/consistent/register_reads.h"
 #include "replication/consistent/register_round.h"
 #include "replication/consistent/register_statistics.h"
 #include "replication/consistent/register_write.h"
+#include "replication/consistent/write_notes.h"
 #include "replication/coordinator/request_environment.h"
 #include "replication/coordinator/returned_put.h"
 
@@ -33,7 +36,7 @@ class RegisterProposer {
 
   // `on_returned` gets the writes of keys that this node has ceased to own, or leaves to a fitter owner.
   RegisterProposer(RequestEnvironment& environment, Promises& promises, const RegisterAcceptor& acceptor,
-                   RegisterStatistics& statistics, OnReturned on_returned);
+                   RegisterReads& reads, RegisterStatistics& statistics, OnReturned on_returned);
 
   // These three are as in RegisterService.
   Status check_may_propose(const Place& place, std::string_view key) const;
@@ -58,39 +61,45 @@ class RegisterProposer {
   size_t under_way() const { return std::max(jobs_, queues_.size()); }
 
  private:
-  // A version that this node may have stamped for a write. Its revision is the ballot, which no other write
-  // has.
-  struct Attempt {
-    RegisterBallot ballot = 0;
-    WriteVerdict verdict;
-  };
   struct Job {
     RequestNumber number = 0;           // of a read: the reader's own number
     std::vector<Requester> requesters;  // of a read: only `forwarded_by` is set
     Time started;
     Time deadline;
     size_t bytes = 0;
-    std::optional<RegisterWrite> write = {};   // It is empty for a read.
-    std::vector<Attempt> attempts = {};        // Only the first job of a queue has any.
-    std::optional<WriteVerdict> verdict = {};  // It is set if the present round answers the job.
-    uint32_t undecided_rounds = 0;             // They could not tell what had become of the attempts.
+    std::optional<RegisterWrite> write = {};  // It is empty for a read.
+    WriteNotes notes = {};                    // They are empty until the write is stamped.
+    uint32_t undecided_rounds = 0;            // They could not tell what had become of the write.
+    bool goes_alone = false;                  // A stamp that it shared with other writes was refused.
+    // These three describe the present round, or the get in its place.
+    std::optional<WriteVerdict> verdict = {};  // It is set if the round answers the job.
+    bool has_written = false;
+    bool was_queued_before = false;
   };
   using Jobs = std::list<Job>;
   struct Queue {
     RegisterName name;
     Jobs jobs = {};
-    std::optional<Time> retires_until = {};  // It is set while the round is a retirement, which has no jobs.
-    RequestNumber number = 0;                // of the round
-    std::optional<RegisterRound> round = {};
+    std::optional<Time> retires_until = {};   // It is set while the round is a retirement, which has no jobs.
+    RequestNumber number = 0;                 // of the round
+    std::optional<RegisterRound> round = {};  // It is empty while a get takes its place.
+    size_t round_writes = 0;
     uint32_t lost_rounds = 0;  // in a row
     Time retry_at = Time::max();
-    // For each write that a rival has proposed since the last round was won, the revision that it replaced.
-    std::map<uint64_t, uint64_t> replaced_by_rivals = {};
+    RevisionAncestry replaced_by_rivals = {};  // since the last round was won
+  };
+  // The state that verdicts rest on, and the owners that have confirmed it.
+  struct Chosen {
+    std::shared_ptr<const std::string> record;
+    std::vector<NodeId> owners;
   };
 
   void enqueue(RegisterName name, Job job, Moment moment, MessageOutbox& outbox);
   Queue* find(RequestNumber round);
   // Each of these may end the queue.
+  void serve(Queue& queue, Moment moment, MessageOutbox& outbox);
+  void on_proof(Queue& queue, std::optional<RegisterReads::Proof> proof, Moment moment,
+                MessageOutbox& outbox);
   void begin_round(Queue& queue, Moment moment, MessageOutbox& outbox);
   void advance(Queue& queue, Moment moment, MessageOutbox& outbox);
   void propose(Queue& queue, Moment moment, MessageOutbox& outbox);
@@ -101,16 +110,20 @@ class RegisterProposer {
   void hand_back(Queue& queue, const Status& why, Moment moment, MessageOutbox& outbox);
   void end(Queue& queue);
 
-  static bool settle_attempts(Queue& queue, const std::optional<Version>& found);
+  bool would_change_nothing(const Queue& queue, uint64_t now_ms) const;
+  void renumber(Queue& queue, Time now);
+  bool settle_doubts(Queue& queue, const std::optional<Version>& found, Time now, MessageOutbox& outbox);
+  Time fail_overdue(Queue& queue, Time now, MessageOutbox& outbox);
   void retry_later(Queue& queue, Time now);
   Jobs::iterator fail(Queue& queue, Jobs::iterator job, const Status& why, Time now, MessageOutbox& outbox);
-  Jobs::iterator finish(Queue& queue, Jobs::iterator job, const WriteVerdict& verdict, Time now,
-                        MessageOutbox& outbox);
+  Jobs::iterator finish(Queue& queue, Jobs::iterator job, const WriteVerdict& verdict, const Chosen& chosen,
+                        Time now, MessageOutbox& outbox);
   Jobs::iterator remove(Queue& queue, Jobs::iterator job);
 
   RequestEnvironment& environment_;
   Promises& promises_;
   const RegisterAcceptor& acceptor_;
+  RegisterReads& reads_;
   RegisterStatistics& statistics_;
   const OnReturned on_returned_;
   SeededRandom random_;

@@ -64,14 +64,20 @@ void RegisterReads::start(const Arrival& arrival, GetRequest::Question&& questio
   begin(arrival.requester, std::move(question), arrival.now, arrival.now, outbox);
 }
 
+void RegisterReads::prove(const RegisterName& name, Time now, Time deadline, OnProof done,
+                          MessageOutbox& outbox) {
+  begin(std::move(done), {.bucket = name.bucket, .key = name.key, .place = name.place, .deadline = deadline},
+        now, now, outbox);
+}
+
 // Only the first owner sends the value.
-void RegisterReads::begin(const Requester& requester, GetRequest::Question&& question, Time started, Time now,
+void RegisterReads::begin(Asker asker, GetRequest::Question&& question, Time started, Time now,
                           MessageOutbox& outbox) {
   const RingView& view = environment_.view;
   RegisterQuorum quorum(view, question.place.partition);
   const auto at = reads_
                       .emplace(environment_.numbers.next(),
-                               Read{requester, std::move(question), started, std::move(quorum)})
+                               Read{std::move(asker), std::move(question), started, std::move(quorum)})
                       .first;
   Read& read = at->second;
   if (view.ring().description().find_stored_bucket(read.question.bucket) == nullptr)
@@ -134,6 +140,7 @@ void RegisterReads::go_on(Reads::iterator at, Time now, MessageOutbox& outbox) {
 void RegisterReads::ask_proposer(Reads::iterator at, const Status& last_refusal, Time now,
                                  MessageOutbox& outbox) {
   Read& read = at->second;
+  if (is_for_proposer(read)) return finish_proof(at, std::nullopt, now, outbox);
   const GetRequest::Question& question = read.question;
   const bool has_alarm = read.stage != Stage::kQuorum;
   read.stage = Stage::kProposer;
@@ -173,7 +180,7 @@ bool RegisterReads::take(ReplicaGetReply& reply, Moment moment, MessageOutbox& o
   const bool is_final =
       chosen != nullptr && (is_marker(*chosen) || is_live(*chosen, milliseconds(moment.wall_now)));
   if (is_final || proves_absence(read)) {
-    ++statistics_.quick_gets;
+    if (!is_for_proposer(read)) ++statistics_.quick_gets;
     answer(at, is_final ? std::optional(std::move(*chosen)) : std::nullopt, moment, outbox);
     return true;
   }
@@ -265,7 +272,7 @@ void RegisterReads::wake(Reads::iterator at, Time now, MessageOutbox& outbox) {
 
 void RegisterReads::begin_again(Reads::iterator at, Time now, MessageOutbox& outbox) {
   Read read = std::move(reads_.extract(at).mapped());
-  begin(read.requester, std::move(read.question), read.started, now, outbox);
+  begin(std::move(read.asker), std::move(read.question), read.started, now, outbox);
 }
 
 template <class Predicate>
@@ -294,6 +301,13 @@ void RegisterReads::on_link_restored(NodeId node, Time now, MessageOutbox& outbo
 
 void RegisterReads::answer(Reads::iterator at, std::optional<Version> state, Moment moment,
                            MessageOutbox& outbox) {
+  if (is_for_proposer(at->second)) {
+    Proof proof{std::move(state), {}};
+    for (const Answer& one : at->second.answers) {
+      if (!has_node(proof.owners, one.owner)) proof.owners.push_back(one.owner);
+    }
+    return finish_proof(at, std::move(proof), moment.now, outbox);
+  }
   finish(at,
          chosen_state_reply(at->second.question, std::move(state), environment_.view.ring().epoch(),
                             milliseconds(moment.wall_now)),
@@ -301,6 +315,7 @@ void RegisterReads::answer(Reads::iterator at, std::optional<Version> state, Mom
 }
 
 void RegisterReads::fail(Reads::iterator at, Status why, Time now, MessageOutbox& outbox) {
+  if (is_for_proposer(at->second)) return finish_proof(at, std::nullopt, now, outbox);
   finish(at, get_failure(at->second.question, std::move(why)), now, outbox);
 }
 
@@ -313,8 +328,16 @@ void RegisterReads::finish(Reads::iterator at, ClientReply reply, Time now, Mess
   const Read& read = at->second;
   environment_.held_bytes -= read.question.key.size();
   environment_.statistics.count(request_kind_of(read.question), reply.status, now - read.started);
-  environment_.answer(read.requester, std::move(reply), outbox);
+  environment_.answer(std::get<Requester>(read.asker), std::move(reply), outbox);
   reads_.erase(at);
+}
+
+// The callback may begin another get.
+void RegisterReads::finish_proof(Reads::iterator at, std::optional<Proof> proof, Time now,
+                                 MessageOutbox& outbox) {
+  const OnProof done = std::get<OnProof>(std::move(at->second.asker));
+  reads_.erase(at);
+  done(std::move(proof), now, outbox);
 }
 
 }  // namespace ringkv

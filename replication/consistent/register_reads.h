@@ -6,8 +6,10 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <unordered_map>
+#include <variant>
 #include <vector>
 
 #include "replication/consistent/register_quorum.h"
@@ -23,6 +25,17 @@ class RegisterReads {
       : environment_(environment), statistics_(statistics), alarms_(environment.settings.boot) {}
 
   void start(const Arrival& arrival, GetRequest::Question&& question, MessageOutbox& outbox);
+
+  // A state that was the key's at some time during a get.
+  struct Proof {
+    std::optional<Version> state;  // It is empty if the key has no version.
+    std::vector<NodeId> owners;    // They have answered.
+  };
+  using OnProof = std::function<void(std::optional<Proof>, Time now, MessageOutbox&)>;
+  // Runs a get for the proposer, which never asks for a round. `done` is called once, possibly from within
+  // this call.
+  void prove(const RegisterName& name, Time now, Time deadline, OnProof done, MessageOutbox& outbox);
+
   // Returns false, and leaves the reply alone, if it is not for one of these gets.
   bool take(ReplicaGetReply& reply, Moment moment, MessageOutbox& outbox);
   void on(const RegisterReadReply& reply, Moment moment, MessageOutbox& outbox);
@@ -43,8 +56,9 @@ class RegisterReads {
     bool voted = false;
     std::optional<Version> version;  // unless the answer is a digest
   };
+  using Asker = std::variant<Requester, OnProof>;
   struct Read {
-    Requester requester;
+    Asker asker;
     GetRequest::Question question;
     Time started;
     RegisterQuorum quorum;
@@ -55,8 +69,7 @@ class RegisterReads {
   };
   using Reads = std::unordered_map<RequestNumber, Read>;
 
-  void begin(const Requester& requester, GetRequest::Question&& question, Time started, Time now,
-             MessageOutbox& outbox);
+  void begin(Asker asker, GetRequest::Question&& question, Time started, Time now, MessageOutbox& outbox);
   template <class Predicate>
   void begin_again_if(Predicate is_void, Time now, MessageOutbox& outbox);
   void begin_again(Reads::iterator at, Time now, MessageOutbox& outbox);
@@ -72,6 +85,8 @@ class RegisterReads {
   void answer(Reads::iterator at, std::optional<Version> state, Moment moment, MessageOutbox& outbox);
   void fail(Reads::iterator at, Status why, Time now, MessageOutbox& outbox);
   void finish(Reads::iterator at, ClientReply reply, Time now, MessageOutbox& outbox);
+  void finish_proof(Reads::iterator at, std::optional<Proof> proof, Time now, MessageOutbox& outbox);
+  static bool is_for_proposer(const Read& read) { return std::holds_alternative<OnProof>(read.asker); }
 
   RequestEnvironment& environment_;
   RegisterStatistics& statistics_;

@@ -1,5 +1,6 @@
 #include "replication/consistent/register_write.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "base/plants.h"
@@ -48,11 +49,11 @@ Status false_condition(std::string_view key, uint64_t wanted, uint64_t present) 
 }
 
 // A counter is stored as a plain string, because it needs no shares here.
-WriteEffect updated(const RegisterWrite& write, const Update& update, const Version& state,
-                    RegisterBallot ballot, uint64_t now_ms) {
+WriteEffect updated(const RegisterWrite& write, const Update& update, const Version& state, uint64_t revision,
+                    uint64_t now_ms) {
   Result<AppliedUpdate> applied = apply_update(update, Record{{}, {state}},
-                                               {.dot = {kRegisterActor, ballot},
-                                                .time = ballot,
+                                               {.dot = {kRegisterActor, revision},
+                                                .time = revision,
                                                 .now_ms = now_ms,
                                                 .doubt_ms = write.doubt_ms,
                                                 .bucket_ttl_ms = write.bucket_ttl_ms,
@@ -81,11 +82,11 @@ WriteEffect updated(const RegisterWrite& write, const Update& update, const Vers
 }
 
 // Of several siblings, the latest one wins.
-Version imported(const WholeKey& whole, RegisterBallot ballot) {
+Version imported(const WholeKey& whole, uint64_t revision) {
   const Sibling& latest = whole.siblings.back();
   if (latest.expires_at_ms == kMarkerExpiryMs) return marker_version();
-  Version next{.dot = {kRegisterActor, ballot},
-               .time = ballot,
+  Version next{.dot = {kRegisterActor, revision},
+               .time = revision,
                .expires_at_ms = latest.expires_at_ms,
                .value = latest.value};
   if (whole.type == ValueType::kString) return next;
@@ -94,11 +95,10 @@ Version imported(const WholeKey& whole, RegisterBallot ballot) {
   return next;
 }
 
-WriteEffect changed_by(const RegisterWrite& write, const Version& state, RegisterBallot ballot,
-                       uint64_t now_ms) {
+WriteEffect changed_by(const RegisterWrite& write, const Version& state, uint64_t revision, uint64_t now_ms) {
   if (const auto* update = std::get_if<Update>(&write.decoded))
-    return updated(write, *update, state, ballot, now_ms);
-  if (const auto* whole = std::get_if<WholeKey>(&write.decoded)) return {{}, imported(*whole, ballot)};
+    return updated(write, *update, state, revision, now_ms);
+  if (const auto* whole = std::get_if<WholeKey>(&write.decoded)) return {{}, imported(*whole, revision)};
   if (write.put.is_delete()) return {{}, marker_version()};
   return {{},
           Version{.expires_at_ms = write.expires_at_ms, .value = std::get<PutValue>(write.put.change).bytes}};
@@ -140,17 +140,30 @@ Version unchanged_state(std::optional<Version> found, RegisterBallot ballot, uin
   return marker;
 }
 
-WriteEffect apply_write(const RegisterWrite& write, const Version& state, RegisterBallot ballot,
-                        uint64_t now_ms) {
+bool has_program(const RegisterWrite& write) {
+  const auto* update = std::get_if<Update>(&write.decoded);
+  return update != nullptr && std::any_of(update->operations.begin(), update->operations.end(),
+                                          [](const Operation& one) { return one.kind == kProgramOperation; });
+}
+
+Status check_condition(const RegisterWrite& write, const Version& state) {
   const uint64_t present = visible_revision(state);
-  if (write.if_revision.value_or(present) != present)
-    return {{false_condition(write.put.key, *write.if_revision, present)}};
-  WriteEffect effect = changed_by(write, state, ballot, now_ms);
+  if (write.if_revision.value_or(present) == present) return {};
+  return false_condition(write.put.key, *write.if_revision, present);
+}
+
+WriteEffect apply_write(const RegisterWrite& write, const Version& state, uint64_t revision,
+                        uint64_t now_ms) {
+  if (Status status = check_condition(write, state); !status.ok()) return {{std::move(status)}};
+  WriteEffect effect = changed_by(write, state, revision, now_ms);
   if (effect.next) {
-    effect.next->revision = ballot;
+    // The next update of the round needs a dot and a time. The stamp replaces both.
+    effect.next->dot = {kRegisterActor, revision};
+    effect.next->time = revision;
+    effect.next->revision = revision;
     effect.next->operation = scoped_operation(write.put).stored();
   }
-  effect.verdict.revision = effect.next ? visible_revision(*effect.next) : present;
+  effect.verdict.revision = visible_revision(effect.next ? *effect.next : state);
   return effect;
 }
 

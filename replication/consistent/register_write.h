@@ -26,6 +26,8 @@ struct RegisterWrite {
   ProgramRunner* programs = nullptr;
 };
 
+bool has_program(const RegisterWrite& write);
+
 // On success, the put is moved into the result.
 Result<RegisterWrite> decode_register_write(ClientPut& put, const BucketDescription& bucket, KeyTag tag,
                                             WallMicros wall_now, Duration clock_doubt);
@@ -46,8 +48,9 @@ struct WriteEffect {
   std::optional<Version> next = {};  // It is empty if the write changes nothing.
 };
 
-WriteEffect apply_write(const RegisterWrite& write, const Version& state, RegisterBallot ballot,
-                        uint64_t now_ms);
+Status check_condition(const RegisterWrite& write, const Version& state);
+// A change gets this revision, which must be above the state's.
+WriteEffect apply_write(const RegisterWrite& write, const Version& state, uint64_t revision, uint64_t now_ms);
 
 // Clients see 0 for a key that is absent.
 inline uint64_t visible_revision(const Version& state) {

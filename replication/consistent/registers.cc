@@ -10,9 +10,9 @@ Registers::Registers(Coordinator& coordinator, const RegisterAcceptor::Parts& pa
     : view_(coordinator.view()),
       promises_(parts.store, ceiling),
       acceptor_(parts, view_, promises_, coordinator.puts_refused()),
-      proposer_(coordinator.environment(), promises_, acceptor_, statistics_,
-                std::bind_front(&Coordinator::take_back, &coordinator)),
-      reads_(coordinator.environment(), statistics_) {
+      reads_(coordinator.environment(), statistics_),
+      proposer_(coordinator.environment(), promises_, acceptor_, reads_, statistics_,
+                std::bind_front(&Coordinator::take_back, &coordinator)) {
   coordinator.set_registers(*this);
 }
 

@@ -87,8 +87,8 @@ class Registers final : public RegisterService, public ProtocolCore {
   RegisterStatistics statistics_;
   Promises promises_;
   RegisterAcceptor acceptor_;
-  RegisterProposer proposer_;
   RegisterReads reads_;
+  RegisterProposer proposer_;
 };
 
 }  // namespace ringkv

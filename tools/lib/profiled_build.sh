@@ -26,6 +26,8 @@ train() {
   load --node "$client" --workload mixed --depth 8 --value-size 1024 --durability synced --no-load
   load --resp "127.0.0.1:$((base_port + 12))" --workload mixed --no-load
   load --http "127.0.0.1:$((base_port + 13))" --workload mixed --no-load
+  "$scratch/kvctl" --node "$client" bucket create registers --conflict consistent >&2
+  load --node "$client" --bucket registers --workload mixed --depth 1 --keys 2000
   tools/cluster down --dir "$scratch/ring" # A node writes its counts when it exits.
 }
 

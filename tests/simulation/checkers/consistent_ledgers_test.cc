@@ -14,14 +14,15 @@ class ProposalLedgerTest : public testing::Test {
  protected:
   using Voters = std::vector<std::string>;
 
-  void propose(HybridTime ballot, uint64_t revision, const std::string& value, const Voters& voters) {
+  void propose(HybridTime ballot, uint64_t revision, const std::string& value, const Voters& voters,
+               uint64_t replaced = 0) {
     const Version version{.dot = {.counter = ++step_},
                           .time = ballot,
                           .expires_at_ms = value.empty() ? kMarkerExpiryMs : 0,
                           .value = value,
                           .revision = revision,
                           .owner_mark = 1};
-    ledger_.proposed(version, lists_, step_);
+    ledger_.proposed(version, lists_, step_, replaced);
     for (const std::string& voter : voters) ledger_.voted(version, voter, step_);
   }
   void put(HybridTime ballot, const std::string& value, std::optional<uint64_t> condition,
@@ -77,6 +78,14 @@ TEST_F(ProposalLedgerTest, ACountFollowsTheCountBelowIt) {
   propose(20, 20, "2", {"a", "b"});
   EXPECT_EQ(verdict(), "fine");
   propose(30, 30, "2", {"c"});
+  EXPECT_TRUE(verdict().starts_with("ballot 30")) << verdict();
+}
+
+TEST_F(ProposalLedgerTest, JudgesSeveralWritesByTheRevisionThatTheyReplace) {
+  propose(10, 10, "1", {"a", "b"});
+  propose(20, 20, "5", {"a", "b"}, 10);
+  EXPECT_EQ(verdict(), "fine");
+  propose(30, 30, "6", {"c"}, 10);
   EXPECT_TRUE(verdict().starts_with("ballot 30")) << verdict();
 }
 

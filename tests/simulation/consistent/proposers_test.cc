@@ -80,7 +80,12 @@ TEST(CompetingProposers, DoNotApplyAWriteAgainThatWasDeletedAndErased) {
   EXPECT_NE(revision, 0U);
   EXPECT_TRUE(ring.write("123", delete_of_key()).is_ok());
   EXPECT_TRUE(ring.collect("123"));
-  EXPECT_EQ(ring.write("12", put_of("refused", revision)).status.code(), StatusCode::kConditionFailed);
+  ring.mail.open({.rounds = "12", .hold = of_type(FrameType::kReplicaGet)});  // A get would leave no marker.
+  const ScriptedRing::Call& refused = ring.begin('1', put_of("refused", revision));
+  ring.await("the false condition", [&refused] { return refused.has_ended(); });
+  ring.mail.close();
+  ring.mail.lose_held();
+  EXPECT_EQ(refused.status.code(), StatusCode::kConditionFailed);
 
   EXPECT_FALSE(put.has_ended());
   ring.mail.also_lost = nullptr;
@@ -115,7 +120,7 @@ TEST(QueuedWriters, AllSucceedWithRevisionsOfTheirOwn) {
   }
 
   EXPECT_EQ(revisions.size(), 48U);
-  EXPECT_EQ(ring.statistics_at('1').rounds, 48U);
+  EXPECT_LE(ring.statistics_at('1').rounds, 3U);
   EXPECT_EQ(ring.get("123").revision, *revisions.rbegin());
 }
 

@@ -57,10 +57,14 @@ class Ancestors {
   std::set<std::string> values_;
 };
 
-// A proposal doesn't name its parent, but its content tells what the proposer has found. `put` is the call
-// that has written its value; a counter has none.
-bool may_descend(const Version& version, const RegisterCall* put, const Ancestors& ancestors) {
+// A proposal may hold several writes only if it names the revision that it replaces. Otherwise its content
+// tells what the proposer has found. `put` is the call that has written its value; a counter has none.
+bool may_descend(const ProposalLedger::Proposal& proposal, const RegisterCall* put,
+                 const Ancestors& ancestors) {
+  const Version& version = proposal.version;
   if (version.revision != version.time) return ancestors.has_revision(version.revision);
+  if (proposal.lists.empty()) return true;  // It was never sent, so its parent is unknown.
+  if (proposal.replaced != 0) return ancestors.has_revision(proposal.replaced);
   if (is_deletion(version)) return static_cast<bool>(version.operation) || ancestors.may_be_absent();
   if (put == nullptr) {
     const int64_t before = std::strtoll(version.value.c_str(), nullptr, 10) - 1;
@@ -84,8 +88,9 @@ ProposalLedger::Proposal& ProposalLedger::proposal_of(const Version& version, St
 
 void ProposalLedger::saw(const Version& version, Step now) { proposal_of(version, now); }
 
-void ProposalLedger::proposed(const Version& version, OwnerLists lists, Step now) {
+void ProposalLedger::proposed(const Version& version, OwnerLists lists, Step now, uint64_t replaced) {
   Proposal& proposal = proposal_of(version, now);
+  proposal.replaced = replaced;
   if (proposal.lists.empty()) proposal.lists = std::move(lists);
   note_if_chosen(proposal, now);
 }
@@ -114,7 +119,7 @@ std::optional<std::string> ProposalLedger::check(const std::vector<RegisterCall>
     if (put != nullptr && (put->outcome == RegisterCall::Outcome::kFailed ||
                            (put->outcome == RegisterCall::Outcome::kConditionFailed && is_chosen)))
       return cat(proposal_text(version), " has the value of call ", put->id, ", which had failed");
-    if (!may_descend(version, put, ancestors)) {
+    if (!may_descend(proposal, put, ancestors)) {
       return cat(proposal_text(version), " doesn't descend from ", proposal_text(ancestors.chosen()),
                  ", which was chosen");
     }

@@ -25,12 +25,13 @@ class ProposalLedger {
     OwnerLists lists = {};  // It stays empty if the proposal was never sent.
     std::set<std::string> voters = {};
     Step chosen = kNever;
+    uint64_t replaced = 0;  // as in RegisterAccept::Descent
   };
 
   // The version was sent, or was written to some disk.
   void saw(const Version& version, Step now);
   // Its proposer has asked these lists to vote for it.
-  void proposed(const Version& version, OwnerLists lists, Step now);
+  void proposed(const Version& version, OwnerLists lists, Step now, uint64_t replaced = 0);
   // The node's vote is safe on its disk.
   void voted(const Version& version, const std::string& node, Step now);
 

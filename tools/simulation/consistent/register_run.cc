@@ -109,7 +109,8 @@ void RegisterRun::on_accept(const std::string& machine, const Frame& frame) {
       ring = &node->life()->ring();
   }
   if (ring != nullptr)
-    ledger.proposed(stored->version, owner_lists(*ring, partition_of_key(stored->key)), now);
+    ledger.proposed(stored->version, owner_lists(*ring, partition_of_key(stored->key)), now,
+                    accept.descent.replaced);
   remark(machine, cat("proposes in epoch ", accept.epoch), *stored);
 }
 
@@ -245,7 +246,8 @@ std::optional<std::string> RegisterRun::bound_expiries(const ProposalLedger& led
           from_ms > clocks.latest_ms + clocks.doubt_ms + ClockReadings::kPrecisionMs)
         return cat("the time to live of call ", call.id, " counts from ", from_ms,
                    ", which was no node's time");
-      const Step found_until = std::max(call.invoked, last_found[version.revision]);
+      const Step found_until = std::max(
+          {call.invoked, last_found[version.revision], call.revision == 0 ? 0 : last_found[call.revision]});
       call.may_expire = std::min(call.may_expire, clocks_.first_reached(version.expires_at_ms, call.invoked));
       call.must_expire =
           std::max(call.must_expire, clocks_.passed_by_all(version.expires_at_ms, call.invoked, found_until));

@@ -1,0 +1,72 @@
+#include "replication/consistent/register_batch.h"
+
+#include <algorithm>
+
+#include "base/plants.h"
+
+namespace ringkv {
+namespace {
+
+// Without a version, the key's earlier revisions are unknown, and only the ballot is certainly above them.
+uint64_t start_of_count(const std::optional<Version>& found, const RegisterBatch::Round& round) {
+  if (!found && !planted(Plant::kBatchOnNothing)) return round.ballot - 1;
+  const uint64_t room = std::min<uint64_t>({round.queued, RegisterBatch::kWritesMax, round.ballot});
+  return std::max<uint64_t>(found ? found->time : 0, round.ballot - room);
+}
+
+}  // namespace
+
+RegisterBatch::RegisterBatch(std::optional<Version> found, const Round& round)
+    : round_(round),
+      counted_from_(start_of_count(found, round)),
+      state_(unchanged_state(std::move(found), round.ballot, round.now_ms)) {}
+
+bool RegisterBatch::must_wait_unseen(const RegisterWrite& write) const {
+  // A scan may have shown one of this round's numbers for a proposal that was never chosen.
+  const uint64_t wanted = write.if_revision.value_or(0);
+  if (writes_ > 0 && wanted > counted_from_ && wanted <= round_.ballot) return true;
+  // A program would have to run again in the next round if it turned out to write.
+  return is_full_ && has_program(write);
+}
+
+bool RegisterBatch::add(const RegisterWrite& write, bool goes_alone, std::optional<WriteVerdict>& verdict) {
+  is_closed_ = is_closed_ || must_wait_unseen(write);
+  if (is_closed_) return false;
+  const uint64_t revision = counted_from_ + writes_ + 1;
+  WriteEffect effect = apply_write(write, state_, revision, round_.now_ms);
+  if (effect.next) {
+    // A value can expire while its write waits. No other job may find it, so it gets a round of its own.
+    const bool has_expired = visible_revision(*effect.next) != 0 && !is_live(*effect.next, round_.now_ms);
+    is_closed_ = is_full_ || (goes_alone && writes_ > 0) || (has_expired && !is_empty_);
+    if (is_closed_) return false;
+    state_ = *std::move(effect.next);
+    ++writes_;
+    bytes_ += state_.value.size();
+    is_full_ = goes_alone || bytes_ >= kBytesMax || (revision >= round_.ballot && !planted(Plant::kNoRoom));
+    is_closed_ = has_expired_ = has_expired;
+    if (visible_revision(state_) != 0 && !std::holds_alternative<EncodedImport>(write.put.change))
+      may_exceed_group_ = false;
+    since_last_change_.clear();
+  }
+  is_empty_ = false;
+  since_last_change_.emplace_back(&write, &verdict.emplace(std::move(effect.verdict)));
+  return counted_from_ + writes_ == revision;
+}
+
+bool RegisterBatch::add_get() {
+  is_empty_ = false;
+  return !has_expired_;
+}
+
+Version RegisterBatch::finish() {
+  if (writes_ == 0 || state_.revision == round_.ballot || planted(Plant::kLastNotBallot))
+    return std::move(state_);
+  const uint64_t counted = std::exchange(state_.revision, round_.ballot);
+  for (const auto& [write, verdict] : since_last_change_) {
+    if (verdict->revision == counted) verdict->revision = round_.ballot;
+    if (verdict->status.revision() == counted) verdict->status = check_condition(*write, state_);
+  }
+  return std::move(state_);
+}
+
+}  // namespace ringkv
