@@ -34,8 +34,8 @@ class Outbox {
   ~Outbox() {
     if (envelopes_.capacity() == 0) return;
     envelopes_.clear();
-    if (envelopes_.capacity() > spare_room().capacity() && envelopes_.capacity() <= kSpareMax)
-      spare_room().swap(envelopes_);
+    if (spares().size() < kSparesMax && envelopes_.capacity() <= kSpareCapacityMax)
+      spares().push_back(std::move(envelopes_));
   }
   Outbox(Outbox&&) noexcept = default;
   Outbox& operator=(Outbox&&) noexcept = default;
@@ -43,7 +43,7 @@ class Outbox {
   // `body`: one of the words of Message, or a whole Message.
   template <class Body>
   void send(NodeId to, Body&& body) {
-    if (envelopes_.capacity() == 0) envelopes_.swap(spare_room());
+    if (envelopes_.capacity() == 0) take_spare();
     envelopes_.emplace_back(to, std::forward<Body>(body), recorded_);
   }
 
@@ -65,12 +65,19 @@ class Outbox {
   }
 
  private:
-  static constexpr size_t kSpareMax = 64;
+  static constexpr size_t kSparesMax = 4;
+  static constexpr size_t kSpareCapacityMax = 64;
 
-  // Every message that a node takes fills an outbox of its own: the next one has the room of the last.
-  static std::vector<Envelope>& spare_room() {
-    thread_local std::vector<Envelope> room;
-    return room;
+  // Every message that a node takes fills an outbox of its own, and a few exist at once. They reuse their
+  // memory.
+  static std::vector<std::vector<Envelope>>& spares() {
+    thread_local std::vector<std::vector<Envelope>> spares;
+    return spares;
+  }
+  void take_spare() {
+    if (spares().empty()) return;
+    envelopes_.swap(spares().back());
+    spares().pop_back();
   }
 
   std::vector<Envelope> envelopes_;

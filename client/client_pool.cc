@@ -36,7 +36,7 @@ void ClientPool::connect(std::function<void(const Status&)> done) {
   router_.home().want(clock_.now());
 }
 
-void ClientPool::submit(ClientRequest request, Done done) {
+void ClientPool::submit(ClientRequest&& request, Done done) {
   if (is_wait(request)) return waits_.submit(std::move(request), std::move(done));
   if (auto* routing = get_body_if<ClientRouting>(&request.body)) routing->site = ground_.site;
   const auto* cancel = std::get_if<ClientCancelWait>(&request.body);

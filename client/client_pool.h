@@ -36,7 +36,7 @@ class ClientPool final : public TransportHandler {
   void connect(std::function<void(const Status&)> done);
 
   // See ClientRequests and ClientWaits.
-  void submit(ClientRequest request, Done done);
+  void submit(ClientRequest&& request, Done done);
   void shut_down();
 
   void on_tick(Time now);

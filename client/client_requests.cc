@@ -73,7 +73,7 @@ void ClientRequests::name_operation(ClientRequest& request) {
   if (put != nullptr && !put->first_tried) put->operation = operation_ids_.next();
 }
 
-void ClientRequests::submit(ClientRequest request, Done done) {
+void ClientRequests::submit(ClientRequest&& request, Done done) {
   const auto* put = std::get_if<ClientPut>(&request.body);
   const bool named = put != nullptr && put->first_tried;
   Status refused = check(request);

@@ -52,7 +52,7 @@ class ClientRequests {
   ClientRequests(ClientGround& ground, ClientRouter& router, Clock& clock, WireCodec& codec);
 
   // `done` is called once, perhaps from within this call; it may submit.
-  void submit(ClientRequest request, Done done);
+  void submit(ClientRequest&& request, Done done);
 
   // A read of the client itself; over this connection, unless it is nullptr or can't be used.
   void ask(ClientLink* link, ClientRequest::Body body, Duration timeout, Done done);

@@ -64,11 +64,14 @@ NodeRequests::NodeRequests(Environment& environment, Life& life, ClusterMember& 
 void NodeRequests::route(const Requester& requester, ClientRequest&& request) {
   const bool has_waited = request.arrived_at && !planted(Plant::kIgnoreSocketWait);
   const Time deadline = (has_waited ? *request.arrived_at : environment_.clock.now()) + request.timeout;
-  // Nearly every write has nothing to wait for. It skips the steps below, each of which would move it.
+  // Nearly every put and get has nothing to wait for. It skips the steps below, each of which would move it.
   const RingDescription& ring = life_.ring().description();
   auto* put = std::get_if<ClientPut>(&request.body);
   if (put != nullptr && ring.open && has_feature_for(*put, ring) && ring.find_bucket(put->bucket) != nullptr)
     return life_.on_request(life_.arrival(requester, deadline), std::move(*put));
+  auto* get = std::get_if<ClientGet>(&request.body);
+  if (get != nullptr && ring.open && ring.find_bucket(get->bucket) != nullptr)
+    return life_.on_request(life_.arrival(requester, deadline), std::move(*get));
   // AdminService forwards a fault itself, after checking that this node takes faults at all. It never
   // forwards a client's request about security.
   const bool stays = holds_body<ClientFault>(request.body) || holds_body<ClientSecurity>(request.body);

@@ -143,12 +143,24 @@ void Life::perform_any(Outbox<AnyMessage>& outbox) {
     store_.stage(record);
     store_.require_sync();
   }
+  const auto waits = [](const auto& envelope) {
+    return envelope.after_records && !planted(Plant::kAcknowledgeBeforeCommit);
+  };
+  // If no message is ahead of them, they are dispatched where they are, because moving one is costly.
+  const bool is_first = !running_ && ready_.empty();
   for (auto& envelope : outbox.envelopes()) {
-    if (envelope.after_records && !planted(Plant::kAcknowledgeBeforeCommit)) {
+    if (waits(envelope)) {
       committer_.hold(envelope.to, std::move(envelope.message));
-    } else {
+    } else if (!is_first) {
       ready_.emplace_back(envelope.to, std::move(envelope.message));
     }
+  }
+  if (is_first) {
+    running_ = true;
+    for (auto& envelope : outbox.envelopes()) {
+      if (!waits(envelope)) dispatch(envelope.to, envelope.message);
+    }
+    running_ = false;
   }
   run_ready();
 }
@@ -167,23 +179,24 @@ void Life::run_ready() {
   running_ = true;
   while (!ready_.empty()) {
     dispatching_.swap(ready_);
-    for (Outgoing& outgoing : dispatching_) dispatch(outgoing);
+    for (Outgoing& outgoing : dispatching_)
+      std::visit([&](auto& message) { dispatch(outgoing.to, message); }, outgoing.message);
     dispatching_.clear();
   }
   running_ = false;
 }
 
-void Life::dispatch(Outgoing& outgoing) {
-  if (auto* gossip = std::get_if<GossipMessage>(&outgoing.message)) {
-    if (outgoing.to == self_) return callbacks_.gossip(std::move(*gossip));
-    return callbacks_.send(outgoing.to, peer_message(std::move(*gossip)));
-  }
-  Message& message = std::get<Message>(outgoing.message);
-  if (outgoing.to == self_) return handle(message);
+void Life::dispatch(NodeId to, GossipMessage& message) {
+  if (to == self_) return callbacks_.gossip(std::move(message));
+  callbacks_.send(to, peer_message(std::move(message)));
+}
+
+void Life::dispatch(NodeId to, Message& message) {
+  if (to == self_) return handle(message);
   if (settings_.local_reader != nullptr) note_if_forwarded(message);
   const auto* ack = std::get_if<ReplicaPutAck>(&message);
-  if (ack != nullptr && converging_ && convergence_.hint_pacer().delays(outgoing.to, *ack)) return;
-  callbacks_.send(outgoing.to, peer_message(std::move(message)));
+  if (ack != nullptr && converging_ && convergence_.hint_pacer().delays(to, *ack)) return;
+  callbacks_.send(to, peer_message(std::move(message)));
 }
 
 void Life::handle(Message& message) {

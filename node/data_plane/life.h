@@ -208,7 +208,8 @@ class Life final : public DataPlane, private Committer::Observer {
   template <class AnyMessage>
   void perform_any(Outbox<AnyMessage>& outbox);
   void perform(MessageOutbox& outbox) { perform_any(outbox); }
-  void dispatch(Outgoing& outgoing);
+  void dispatch(NodeId to, GossipMessage& message);
+  void dispatch(NodeId to, Message& message);
   void handle(Message& message);
   void run_ready();
   void withdraw_from_local_reader() const;

@@ -61,7 +61,7 @@ class PutRequest {
   };
   using Stage = std::variant<Stamping, Reading, Updating, Replicating>;
 
-  PutRequest(Requester requester, Asked asked, Time started)
+  PutRequest(Requester requester, Asked&& asked, Time started)
       : asked_(std::move(asked)), requesters_{requester}, started_(started) {}
 
   // A retry of the same operation waits for the same outcome.

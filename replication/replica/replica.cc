@@ -95,7 +95,7 @@ void Replica::on(StampPut&& put, Time now, WallMicros wall_now, MessageOutbox& o
 void Replica::on(NodeId from, ReplicaPut&& put, Time now, WallMicros wall_now, MessageOutbox& outbox) {
   if (from != settings_.self) put.place = place_of(settings_.placement, put.bucket, put.key);
   store_.prefetch(put.place);
-  Change change = Merge{from, std::move(put), {}};
+  Change change(std::in_place_type<Merge>, from, std::move(put));
   Merge& merge = std::get<Merge>(change);
   Status status = check_key(merge.put.key);
   if (status.ok()) status = check_owned(merge.put.place, merge.put.key);

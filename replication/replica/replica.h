@@ -87,6 +87,8 @@ class Replica {
 
  private:
   struct Merge {
+    Merge(NodeId sender, ReplicaPut&& copy) : from(sender), put(std::move(copy)) {}
+
     NodeId from;
     ReplicaPut put;
     RecordOutline arriving;

@@ -115,7 +115,7 @@ Record stamped_record(const StampPut& put, Record current, const Dot& dot, Hybri
   } else {
     current.context.join(writer);
   }
-  return stamped(current, stamp, put.conflict);
+  return stamped(std::move(current), std::move(stamp), put.conflict);
 }
 
 }  // namespace ringkv

@@ -63,23 +63,23 @@ void keep_winner(Record& record) {
   record.versions.push_back(std::move(kept));
 }
 
-Record stamped(const Record& current, const Stamp& stamp, Conflict conflict) {
-  Record record{current.context, {}};
+Record stamped(Record current, Stamp stamp, Conflict conflict) {
+  Record record{std::move(current.context), {}};
   record.versions.reserve(current.versions.size() + 1);
   if (stamp.context) record.context.join(*stamp.context);
-  for (const Version& version : current.versions) {
+  for (Version& version : current.versions) {
     cover(record.context, version);  // a stripped context may not
     const bool seen_by_writer =
         !stamp.context || stamp.context->covers(version.dot) ||
         (planted(Plant::kContextCoversTooMuch) && stamp.context->covers({version.dot.actor, 1}));
-    if (!seen_by_writer) record.versions.push_back(version);
+    if (!seen_by_writer) record.versions.push_back(std::move(version));
   }
   if (planted(Plant::kForgetTombstoneContext) && stamp.version.kind == VersionKind::kTombstone)
     record.context.vector = {};
   cover(record.context, stamp.version);
   const auto at =
       std::lower_bound(record.versions.begin(), record.versions.end(), stamp.version.dot, dot_before);
-  record.versions.insert(at, stamp.version);
+  record.versions.insert(at, std::move(stamp.version));
   if (conflict == Conflict::kLastWriterWins) keep_winner(record);
   shorten(record.context, record.versions);
   if (planted(Plant::kShedWithoutMark))

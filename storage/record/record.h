@@ -116,7 +116,7 @@ struct Stamp {
 // `current` is filled with the floor, also where it is absent.
 // With kLastWriterWins only the winner stays. The caller has chosen a dot that no context covers, and a time
 // by next_time().
-Record stamped(const Record& current, const Stamp& stamp, Conflict conflict);
+Record stamped(Record current, Stamp stamp, Conflict conflict);
 
 // The hybrid time of a new version: later than the wall clock and everything that it may cover.
 HybridTime next_time(WallMicros wall_now, const CausalContext& record, const CausalContext* writer,

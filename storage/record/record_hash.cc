@@ -43,7 +43,8 @@ Hash128 RecordHasher::hash(const KeyDigest& key, const Record& record) const {
   const std::vector<VersionVector::Entry>& context = record.context.vector.entries();
   const bool is_bare = record.versions.empty();
   if (is_bare && context.empty()) return {};
-  std::string canonical;
+  thread_local std::string canonical;  // It keeps its memory for the next record.
+  canonical.clear();
   canonical.reserve(kKeyBytes + kVersionBytes * (is_bare ? context.size() : record.versions.size()));
   canonical.append(reinterpret_cast<const char*>(key.sha1.data()), key.sha1.size());
   ByteWriter writer(canonical);

@@ -96,7 +96,7 @@ void fill(const ClientPut& put, wire::ClientRequest& request) {
   fill_scope(put.scope, message);
 }
 
-Result<ClientRequest::Body> body_from(const wire::Put& message, WriteChange change,
+Result<ClientRequest::Body> body_from(const wire::Put& message, WriteChange&& change,
                                       std::optional<uint64_t> if_revision) {
   ClientPut put;
   put.bucket = message.bucket();

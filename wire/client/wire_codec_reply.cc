@@ -430,7 +430,7 @@ Result<ClientReply> WireReplyCodec::decode(const Frame& frame, std::string_view 
   reply.epoch = frame.epoch;
   reply.boot.value = message.boot();
   reply.seen = message.seen();
-  reply.outcome = message.outcome();
+  if (!message.outcome().empty()) reply.outcome = message.outcome();
   if (message.status().code() > static_cast<uint32_t>(StatusCode::kOutOfSpace))
     return invalid_argument(cat("a reply with unknown status ", message.status().code()));
   if (const wire::Status& status = message.status(); status.code() != 0)

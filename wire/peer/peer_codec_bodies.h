@@ -81,7 +81,7 @@ inline constexpr size_t kStatusMessageBytesMax = 1024;
 class PeerIncoming {
  public:
   // `collected`: the values of earlier frames, if there were any.
-  PeerIncoming(std::string_view of_frame, std::string collected, WireCodec& client_codec)
+  PeerIncoming(std::string_view of_frame, std::string&& collected, WireCodec& client_codec)
       : collected_(std::move(collected)), client_codec_(client_codec) {
     if (!collected_.empty()) collected_.append(of_frame);
     values_ = collected_.empty() ? of_frame : std::string_view(collected_);

@@ -19,7 +19,7 @@ size_t value_bytes(const Record& record) {
 
 }  // namespace
 
-GetRequest::GetRequest(Requester requester, Question question, Plan plan, Time started)
+GetRequest::GetRequest(Requester requester, Question&& question, Plan&& plan, Time started)
     : question_(std::move(question)), plan_(std::move(plan)), requester_(requester), started_(started) {
   owners_.reserve(plan_.owners.size() + plan_.others.size());
   for (const NodeId node : plan_.owners) owners_.emplace_back().node = node;

@@ -73,7 +73,7 @@ class GetRequest {
     uint32_t compared_afterwards = 0;
   };
 
-  GetRequest(Requester requester, Question question, Plan plan, Time started);
+  GetRequest(Requester requester, Question&& question, Plan&& plan, Time started);
 
   // Whom to ask now; taken as asked. An owner that was `late` counts no longer: another is asked beside it.
   struct Ask {

@@ -404,7 +404,7 @@ void Gets::on_ring(Moment moment, MessageOutbox& outbox) {
       continue;
     }
     const RequestNumber request = environment_.numbers.next();
-    GetRequest anew(get.requester(), get.question(), std::move(*plan), get.started());
+    GetRequest anew(get.requester(), GetRequest::Question(get.question()), std::move(*plan), get.started());
     environment_.held_bytes -= get.held_bytes();
     gets_.erase(old);
     insert(request, std::move(anew));

@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
-"""Counts the instructions of a put and of a get under callgrind and compares them with the kept figures: fails when one
-takes more than 15 % more. No clock is looked at, so that a busy machine changes nothing.
+"""Counts the instructions of four kinds of request under callgrind and compares them with the kept figures: fails when one
+takes more than 5 % more. No clock is looked at, so that a busy machine changes nothing.
 
 Usage: check_instructions.py REQUEST_TRACE [--renew]      REQUEST_TRACE: the built program; --renew keeps what is counted
 """
@@ -13,7 +13,8 @@ import tempfile
 from pathlib import Path
 
 REQUESTS = 2000
-ALLOWED = 1.15
+ALLOWED = 1.05
+OPERATIONS = ("put", "get", "redis-set", "consistent-put")
 KEPT = Path(__file__).with_name("instructions.json")
 
 
@@ -34,7 +35,7 @@ def per_request(operation, running):
 
 def count(program):
     with tempfile.TemporaryDirectory() as folder:
-        running = {operation: start(program, operation, folder) for operation in ("put", "get")}
+        running = {operation: start(program, operation, folder) for operation in OPERATIONS}
         return {operation: per_request(operation, process) for operation, process in running.items()}
 
 

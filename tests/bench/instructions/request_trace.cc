@@ -1,11 +1,12 @@
 // A fixed trace of requests through three whole nodes and the client library, on the simulator's network,
 // clock and disks: for counting instructions, which no busy machine makes more (check_instructions.py).
 //
-//   request_trace put|get REQUESTS
+//   request_trace put|get|redis-set|consistent-put REQUESTS
 //
 // Callgrind counts within trace_requests() alone. All that happens there is counted: the client, both doors,
 // the codecs, coordinator, replicas, batches, and the simulator itself, which is the same for every commit
 // that doesn't change it.
+#include <algorithm>
 #include <cstdio>
 #include <cstdlib>
 #include <memory>
@@ -13,6 +14,7 @@
 #include <string_view>
 #include <vector>
 
+#include "tests/simulation/support/resp_caller.h"
 #include "tests/simulation/support/small_ring.h"
 #include "tools/simulation/machines/simulated_client.h"
 
@@ -27,7 +29,7 @@ constexpr Duration kStep = std::chrono::milliseconds(1);
 
 class RequestTrace {
  public:
-  RequestTrace() {
+  explicit RequestTrace(std::string_view operation) {
     ring_.found();
     std::vector<Address> doors;
     for (uint32_t number = 1; number <= kNodes; ++number)
@@ -35,10 +37,15 @@ class RequestTrace {
     client_ = std::make_unique<SimulatedClient>(
         ring_.world(), ring_.network(),
         SimulatedClient::Settings{.name = "client", .nodes = doors, .seed = 7});
+    if (operation == "redis-set") redis_ = std::make_unique<RespCaller>(ring_, 1);
+    if (operation != "consistent-put") return;
+    bucket_ = "consistent";
+    CHECK(ring_.ask(*client_, ClientCreateBucket{{.name = bucket_, .conflict = "consistent"}}).status.ok());
   }
 
   // `requests` one after the other, so many under way at once; all must succeed.
   void run(bool puts, uint64_t requests) {
+    if (redis_ != nullptr) return set_through_redis(requests);
     left_ = requests;
     ended_ = 0;
     for (uint32_t i = 0; i < kUnderWay; ++i) send_next(puts);
@@ -47,10 +54,21 @@ class RequestTrace {
   }
 
  private:
+  std::string any_key() { return "bench:" + std::to_string(ring_.random().below(kKeys)); }
+
+  void set_through_redis(uint64_t requests) {
+    for (uint64_t sent = 0; sent < requests; sent += kUnderWay) {
+      RespCaller::Lines commands(std::min<uint64_t>(kUnderWay, requests - sent));
+      for (std::string& command : commands)
+        command = "SET " + any_key() + " " + std::string(kValueBytes, 'v');
+      CHECK(redis_->call(commands) == RespCaller::Lines(commands.size(), "+OK"));
+    }
+  }
+
   void send_next(bool puts) {
     if (left_ == 0) return;
     --left_;
-    const std::string key = "bench:" + std::to_string(ring_.random().below(kKeys));
+    const std::string key = any_key();
     ClientRequest request{ClientGet{.bucket = {}, .key = key}, std::chrono::seconds(5)};
     if (puts) request.body = a_put(key);
     client_->submit(std::move(request), [this, puts](const ClientReply& reply) {
@@ -63,8 +81,9 @@ class RequestTrace {
     });
   }
 
-  static ClientPut a_put(const std::string& key) {
+  ClientPut a_put(const std::string& key) const {
     ClientPut put;
+    put.bucket = bucket_;
     put.key = key;
     put.change = PutValue{std::string(kValueBytes, 'v')};
     return put;
@@ -72,6 +91,8 @@ class RequestTrace {
 
   SmallRing ring_{kNodes};
   std::unique_ptr<SimulatedClient> client_;
+  std::unique_ptr<RespCaller> redis_;
+  std::string bucket_;
   uint64_t left_ = 0;
   uint64_t ended_ = 0;
 };
@@ -88,13 +109,15 @@ extern "C" __attribute__((noinline)) void trace_requests(ringkv::simulation::Req
 int main(int argc, char** argv) {
   const std::string_view what = argc == 3 ? argv[1] : "";
   const uint64_t requests = argc == 3 ? std::strtoull(argv[2], nullptr, 10) : 0;
-  if ((what != "put" && what != "get") || requests == 0) {
-    std::fprintf(stderr, "usage: request_trace put|get REQUESTS      Example: request_trace put 2000\n");
+  if ((what != "put" && what != "get" && what != "redis-set" && what != "consistent-put") || requests == 0) {
+    std::fprintf(stderr,
+                 "usage: request_trace put|get|redis-set|consistent-put REQUESTS      Example: request_trace "
+                 "put 2000\n");
     return 2;
   }
-  ringkv::simulation::RequestTrace trace;
+  ringkv::simulation::RequestTrace trace(what);
   trace.run(true, 2 * ringkv::simulation::kKeys);  // most keys are there, caches are warm, connections open
-  trace_requests(trace, what == "put", requests);
+  trace_requests(trace, what != "get", requests);
   std::printf("%llu %ss answered\n", static_cast<unsigned long long>(requests), argv[1]);
   return 0;
 }
