@@ -77,6 +77,12 @@ class Lint(unittest.TestCase):
         self.write("console/size.js", "/** @param {string?} text */\nexport const size = (text) => text.length;\n")
         self.assertIn("possibly 'null'", self.assert_failing("tsc"))
 
+    def test_go_files_are_checked_for_format_and_faults(self):
+        self.write("tools/half.go", "package half\n\nfunc half(n int) int { return n/2 }\n")
+        self.assertIn("tools/half.go", self.assert_failing("gofmt"))
+        self.write("tools/half.go", "package half\n\nfunc half(n int) { n = n }\n")
+        self.assertIn("self-assignment", self.assert_failing("go-vet"))
+
     def test_a_leak_outside_std_any_is_reported(self):
         self.write("node/leak.cc", "int leak() {\n  int* number = new int(1);\n  return *number;\n}\n")
         self.assertIn("NewDeleteLeaks", self.assert_failing("clang-tidy"))

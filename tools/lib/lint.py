@@ -109,6 +109,21 @@ class Checks:
         return all([passes([str(NODE_MODULES / ".bin/tsc"), "--project"], [path])
                     for path in self._new if path.name == "tsconfig.json"])
 
+    def gofmt(self) -> bool:
+        """gofmt exits with 0 even if it prints differences."""
+        files = [path for path in self._new if path.suffix == ".go"]
+        if not files:
+            return True
+        run = subprocess.run(["gofmt", "-d", *files], stdout=subprocess.PIPE, text=True, check=False)
+        print(run.stdout, end="")
+        return run.returncode == 0 and not run.stdout
+
+    def go_vet(self) -> bool:
+        """Checks each folder as one package, with Debian's Go libraries."""
+        files = [path for path in self._new if path.suffix == ".go"]
+        folders = sorted({path.parent for path in files})
+        return all([passes(["go", "vet"], [path for path in files if path.parent == folder]) for folder in folders])
+
     def clang_tidy(self) -> bool:
         files = [path for path in self._new if is_cpp(path)]
         files = [path for path in files if not self._is_checked_with_its_source(path)]
@@ -133,7 +148,7 @@ class Checks:
 MODES: dict[str, dict[str, Callable[[Checks], bool]]] = {
     "lint": {"exempt-list": Checks.exempt_list, "clang-format": Checks.clang_format, "flake8": Checks.flake8,
              "mypy": Checks.mypy, "shellcheck": Checks.shellcheck, "eslint": Checks.eslint, "tsc": Checks.tsc,
-             "clang-tidy": Checks.clang_tidy},
+             "gofmt": Checks.gofmt, "go-vet": Checks.go_vet, "clang-tidy": Checks.clang_tidy},
     "format": {"clang-format": Checks.clang_format},
     "tidy": {"clang-tidy": Checks.clang_tidy_without_exemptions},
 }
@@ -146,6 +161,7 @@ def main() -> int:
     arguments = parser.parse_args()
     os.chdir(arguments.root)
     os.environ["NODE_PATH"] = str(NODE_MODULES)
+    os.environ.update(GO111MODULE="off", GOPATH="/usr/share/gocode")
 
     checks = Checks()
     results = []

@@ -1,0 +1,6 @@
+# Measures ringkv, etcd and Valkey with the same load, and prints a Markdown table. See `tools/demo compare --help`.
+# shellcheck shell=bash
+set -euo pipefail
+cd "$(dirname "$0")/../.."
+. tools/lib/rates.sh # It drops the caller's logins from the environment.
+exec python3 -B tools/compare/main.py "$@"
