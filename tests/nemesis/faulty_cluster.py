@@ -10,15 +10,18 @@ NODES_MAX = 8
 SITE_NODES_MIN = 3
 JOINS_MAX = 100
 SETTLE_S = 180
+OLD_NODES = (2, 4)
 
 
 class FaultyCluster(Cluster):
-    def __init__(self, nodes: int, sites: int, shim: pathlib.Path, plant: Optional[str], tls: bool) -> None:
+    def __init__(self, nodes: int, sites: int, shim: pathlib.Path, plant: Optional[str], tls: bool,
+                 old_node: Optional[pathlib.Path] = None) -> None:
         super().__init__(nodes, flags=("--drop-grace", "5s"), spare=JOINS_MAX, http=True, resp=True, tls=tls,
                          sites=sites if sites > 1 else 0)
         self.sites: list[str] = sorted(set(self.site_of.values()))  # It is empty for a cluster of one site.
         self._shim = shim
         self._plant = plant
+        self._old_node = old_node
         self._last_number = nodes
         self._clients = 0
         self.leaving: Optional[Node] = None
@@ -32,6 +35,8 @@ class FaultyCluster(Cluster):
         if self._plant:
             node.program = BIN / "kvnode_planted"
             node.variables["NEMESIS_PLANT"] = self._plant
+        if self._old_node and number in OLD_NODES:
+            node.program = self._old_node
         return node
 
     def staying(self, site: Optional[str] = None) -> list[Node]:

@@ -94,6 +94,8 @@ def parse_arguments() -> argparse.Namespace:
     parser.add_argument("--no-tls", action="store_true", help="Run the cluster without TLS and tokens")
     parser.add_argument("--plant", metavar="NAME",
                         help="Run nodes with a deliberate bug, to see the check fail; kvsim --plant list names them")
+    parser.add_argument("--old-node", metavar="KVNODE", type=lambda path: pathlib.Path(path).resolve(),
+                        help="Run n2 and n4 with this kvnode of an earlier release, from 0.3.0 on")
     parser.add_argument("--version", action="store_true", help="Print the commit and exit")
     arguments = parser.parse_args()
     if arguments.plot and (arguments.plot.is_dir() or not os.access(arguments.plot.parent, os.W_OK)):
@@ -144,7 +146,8 @@ def main() -> int:
         experiment = Experiment(folder, Settings(
             nodes=arguments.nodes, sites=arguments.sites, faults=arguments.faults, workloads=arguments.workloads,
             seconds=60 * arguments.minutes, seed=arguments.seed, slowdown=arguments.slowdown,
-            conflict=arguments.conflict, plant=arguments.plant, tls=not arguments.no_tls))
+            conflict=arguments.conflict, plant=arguments.plant, tls=not arguments.no_tls,
+            old_node=arguments.old_node))
         experiment.run()
         keeps_folder = bool(experiment.problems)
     except (AssertionError, ImportError, OSError, subprocess.SubprocessError) as error:

@@ -1,5 +1,6 @@
 """What one run does."""
 import dataclasses
+import pathlib
 from typing import Optional
 
 from sicknesses import SICKNESSES
@@ -19,6 +20,7 @@ class Settings:
     conflict: str  # of the bucket of the registers
     plant: Optional[str]
     tls: bool
+    old_node: Optional[pathlib.Path] = None
 
     @property
     def has_sick_nodes(self) -> bool:
