@@ -1,4 +1,4 @@
-// All that a node is told when it is made.
+// The settings with which a node is made.
 #pragma once
 
 #include <cstdint>
@@ -55,6 +55,8 @@ struct NodeSettings {
   NodeSecurity::Settings security = {};
   bool resp_cross_key = false;                                       // as in Options
   std::function<std::vector<LoggedWarning>()> recent_warnings = {};  // of the log; may be empty
+  Duration queue_delay = std::chrono::milliseconds(25);              // These two are as in Options::Overload.
+  Duration slow_after = std::chrono::milliseconds(100);
 };
 
 }  // namespace ringkv

@@ -15,6 +15,7 @@
 #include "base/one_of.h"
 #include "base/requests/admin_kinds.h"
 #include "base/requests/data_requests.h"
+#include "base/requests/request_timing.h"
 #include "base/requests/requester.h"
 #include "base/requests/wait_requests.h"
 #include "base/time.h"
@@ -55,7 +56,8 @@ struct ClientReply {
   // After a put: the context of the whole record that resulted, siblings too. Not for the user: a context of
   // siblings that he hasn't seen would let him replace them; for ClientPut::seen of the next blind put.
   std::string seen;
-  std::string outcome = {};  // of an update: an encoded UpdateOutcome (base/requests/update_codec.h)
+  std::string outcome = {};   // of an update: an encoded UpdateOutcome (base/requests/update_codec.h)
+  RequestTiming timing = {};  // The client protocol does not carry it.
 };
 
 // ---- These work like std::get_if and its relatives, but also find the administrative kinds of a body.
