@@ -71,6 +71,7 @@ nav:
       - docs/internals/anti-entropy.md
       - docs/internals/ring-changes.md
       - docs/internals/sick-nodes.md
+      - docs/internals/overload.md
       - docs/internals/sites.md
       - docs/internals/storage.md
       - docs/internals/backup.md

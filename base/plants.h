@@ -212,6 +212,11 @@ enum class Plant : uint8_t {
   kNoRoom,
   kBatchOnNothing,
   kAnswerLateJob,
+  // Admission
+  kAdmitEverything,
+  kAdmitInArrivalOrder,
+  kAdmitIgnoresDistance,
+  kAdmitCountsFrozen,
   // Idle loops
   kRestWhileBusy,
 };

@@ -16,6 +16,12 @@ namespace {
 constexpr uint32_t kUnavailableRetriesMax = 3;
 constexpr uint32_t kStaleRetriesAtOnceMax = 3;
 constexpr Duration kTimeoutMax = std::chrono::hours(24);
+constexpr Duration kOverloadMemory = std::chrono::seconds(5);
+
+// An overloaded node may answer late. A write that is sent with less time than this could end unknown.
+Duration time_needed_under_overload(const ClientRequest& write) {
+  return std::min<Duration>(write.timeout / 5, std::chrono::seconds(2));
+}
 
 size_t bytes_of(const ClientRequest& request) {
   const auto* put = std::get_if<ClientPut>(&request.body);
@@ -200,6 +206,13 @@ void ClientRequests::send(Number number, Request& request) {
   const Time now = clock_.now();
   const Duration left = request.deadline - now;
   if (left <= Duration::zero()) return expire(number);
+  if (now < overloaded_until_ && request.is_put() && left < time_needed_under_overload(request.request) &&
+      !std::get<ClientPut>(request.request.body).first_tried) {
+    const Status late = overloaded(cat(
+        subject_of(request.request),
+        "the cluster is overloaded, and this write has waited too long to be sent: slow down and try again"));
+    return finish(number, {.status = request.refusal.ok() ? late : request.refusal});
+  }
   Status encoded = check_takes_condition(*request.link, request.request);
   if (encoded.ok()) encoded = encode(number, request, left);
   if (!encoded.ok()) return finish(number, {encoded, {}, 0, {}, ""});
@@ -439,6 +452,7 @@ void ClientRequests::settle(Number number, ClientReply&& reply) {
   Request& request = requests_.at(number);
   if (request.hedging == Hedging::kIsHedge) return settle_hedge(number, std::move(reply));
   learn(request, reply);
+  if (reply.status.code() == StatusCode::kOverloaded) overloaded_until_ = clock_.now() + kOverloadMemory;
   auto* put = std::get_if<ClientPut>(&request.request.body);
   if (auto* receipt = std::get_if<PutReceipt>(&reply.body);
       put != nullptr && receipt != nullptr && receipt->operation_id.empty()) {

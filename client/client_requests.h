@@ -192,7 +192,8 @@ class ClientRequests {
   size_t hedges_ = 0;  // under way
   size_t request_bytes_ = 0;
   Number last_number_ = 0;
-  bool sending_ = false;  // send_ready() is on the stack
+  Time overloaded_until_{};  // Until then, a write is sent only if it has enough time left.
+  bool sending_ = false;     // send_ready() is on the stack
   bool shut_down_ = false;
 };
 

@@ -63,6 +63,7 @@ set(RINGKV_PLANTED_SOURCES
   replication/replica/stamp_rules.cc
   replication/convergence/sweeper.cc
   replication/convergence/takeover.cc
+  node/admission/admission_gate.cc
   node/membership/cluster_greetings.cc
   node/membership/cluster_member.cc
   node/membership/epoch_gate.cc

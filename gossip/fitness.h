@@ -1,4 +1,4 @@
-// What follows from the members' reports of their own fitness (docs/internals/sick-nodes.md).
+// Draws the conclusions from the members' reports of their own fitness (docs/internals/sick-nodes.md).
 //
 // These are pure functions. Their results only route requests, so no guarantee depends on them.
 #pragma once

@@ -140,6 +140,14 @@ Status check_bootstrap_expect(const Options& options) {
                               expected - 1, " other nodes in --join, which has ", options.join.size()));
 }
 
+Status check_overload_options(const Options::Overload& overload) {
+  if (overload.queue_delay.count() < 0 || overload.queue_delay > std::chrono::seconds(1))
+    return invalid_argument("--queue-delay (Options::overload.queue_delay) must be between 0 and 1s");
+  if (overload.slow_after.count() < 0 || overload.slow_after > std::chrono::hours(24))
+    return invalid_argument("--slow-after (Options::overload.slow_after) must be between 0 and 24h");
+  return {};
+}
+
 Status check_label_option(std::string_view label, const std::optional<std::string>& name) {
   if (!name) return {};
   const Status status = check_name(label, *name);
@@ -512,7 +520,9 @@ class Peer final : public Db, private LoopHandler {
             .wait_for_disk_space = options.wait_for_disk_space,
             .http_hosts = http_hosts_of(options),
             .add_host_metrics = [this](Metrics& metrics) { add_host_metrics(metrics); },
-            .resp_cross_key = options.resp_cross_key};
+            .resp_cross_key = options.resp_cross_key,
+            .queue_delay = options.overload.queue_delay,
+            .slow_after = options.overload.slow_after};
   }
 
   void add_host_metrics(Metrics& metrics) const {
@@ -588,6 +598,7 @@ Result<std::unique_ptr<Db>> Db::open(const Options& options) {
                                 human_bytes(kMemoryBytesMin), ", not ", human_bytes(options.memory_bytes)));
   }
   if (Status status = check_bootstrap_expect(options); !status.ok()) return status;
+  if (Status status = check_overload_options(options.overload); !status.ok()) return status;
   if (Status status = check_security_options(options); !status.ok()) return status;
   if (Status status = BrowserGuard::check_host_names(options.http_hosts); !status.ok()) return status;
   if (Status status = claim_rocksdb_for_this_process(); !status.ok()) return status;

@@ -7,6 +7,7 @@
 #include "base/requests/request_kinds.h"
 #include "base/security/redaction.h"
 #include "base/text.h"
+#include "node/admission/admission_gate.h"
 #include "node/cluster_entry.h"
 #include "node/data_plane/life_metrics.h"
 #include "node/node_requests.h"
@@ -37,6 +38,8 @@ Node::Node(Environment environment, Settings settings)
                    std::move(environment.open_engine)},
       settings_(std::move(settings)),
       identity_(settings_.identity),
+      request_counts_(clock_, [this](const RequestTicket& ticket,
+                                     const ClientReply& reply) { return gate_->on_answered(ticket, reply); }),
       security_(environment_, settings_.security, security_sources()),
       ports_(environment_, port_parts()),
       recovery_(environment_.clock, environment_.log),
@@ -45,6 +48,7 @@ Node::Node(Environment environment, Settings settings)
                                      .write_buffer_bytes = settings_.write_buffer_bytes,
                                      .is_serving = [this] { return serving(); }}),
       monitor_(monitor_sources(), ports_.http_routes()),
+      gate_(make_gate()),
       entry_(std::make_unique<ClusterEntry>(environment_, settings_, identity_, ports_.links(), security_)),
       alive_(std::make_shared<bool>(true)) {
   settings_.life.programs = &programs_;
@@ -379,6 +383,7 @@ void Node::end_life(const Status& reason) {
     member_->end_roll_call(unavailable(reason.message()));
   }
   // What was sent to this life and is still under way must not come to the next one as if it were new.
+  gate_->fail_all(refusal_for_clients());
   ports_.abandon_requests(reason.message());
 }
 
@@ -390,27 +395,66 @@ void Node::reopen_when_quiet(Time now) {
   open();
 }
 
+// A stopping node still serves the requests that it has queued.
+std::unique_ptr<AdmissionGate> Node::make_gate() {
+  return std::make_unique<AdmissionGate>(
+      AdmissionGate::Settings{settings_.queue_delay, settings_.admission_places_min},
+      AdmissionGate::Parts{
+          .clock = clock_,
+          .slow_log = slow_log_,
+          .coordinator = [this] { return serving() ? &life_->coordinator() : nullptr; },
+          .start =
+              [this](const Caller& caller, ClientRequest&& request, const Requester& requester) {
+                serve(caller, std::move(request), requester,
+                      serving() && (!stopping_ || stopping_->has_time()));
+              },
+          .refuse =
+              [this](const Requester& requester, Status why) {
+                ports_.doors().answer(requester, {.status = std::move(why), .epoch = epoch()});
+              }});
+}
+
+bool Node::takes(const ClientRequest& request) const {
+  return serving() && (!stopping_ || (stopping_->is_handing_over() && is_served_in_handover(request)));
+}
+
+// Waits and administration are not counted, and bypass admission.
+RequestTicket Node::ticket_for(const ClientRequest& request) {
+  RequestTicket ticket = request_counts_.ticket_for(request);
+  if (ticket.series != 0 && (!stopping_ || takes(request))) gate_->number(ticket);
+  return ticket;
+}
+
 void Node::submit(const Caller& caller, ClientRequest request, Done done) {
-  const Requester requester =
-      ports_.doors().add_call(request, boot(), environment_.clock.now(), std::move(done),
-                              request_counts_.ticket_for(request), caller.door);
-  admit(caller, std::move(request), requester);
+  const RequestTicket ticket = ticket_for(request);
+  const Requester requester = ports_.doors().add_call(request, boot(), environment_.clock.now(),
+                                                      std::move(done), ticket, caller.door);
+  admit(ticket, caller, std::move(request), requester);
 }
 
 void Node::submit_numbered(const Caller& caller, ClientRequest request, const Requester& requester) {
   Requester counted = requester;
-  counted.ticket = request_counts_.ticket_for(request);
-  admit(caller, std::move(request), counted);
+  counted.ticket = ticket_for(request);
+  admit(counted.ticket, caller, std::move(request), counted);
+}
+
+bool Node::holds_back(uint64_t connection) const { return gate_->queue().holds_back(connection); }
+bool Node::is_crowded() const { return gate_->queue().is_crowded(); }
+
+void Node::admit(const RequestTicket& ticket, const Caller& caller, ClientRequest&& request,
+                 const Requester& requester) {
+  if (ticket.admission != 0) return gate_->submit(ticket, caller, std::move(request), requester);
+  const bool is_taken = takes(request);
+  serve(caller, std::move(request), requester, is_taken);
 }
 
 // A refusal names no boot, because nobody has checked whether an earlier try of the request was written.
-void Node::admit(const Caller& caller, ClientRequest&& request, const Requester& requester) {
+void Node::serve(const Caller& caller, ClientRequest&& request, const Requester& requester, bool is_taken) {
   if (holds_body<ClientStatistics>(request.body)) count_local_reads();
   Status status = security_.access().admit(caller, request);
   const Requester asker =
       status.ok() ? security_.audited(ports_.doors(), boot(), caller, request, requester) : requester;
-  const bool has_stopped = stopping_ && !(stopping_->is_handing_over() && is_served_in_handover(request));
-  if (status.ok() && (!serving() || has_stopped)) status = refusal_for_clients();
+  if (status.ok() && !is_taken) status = refusal_for_clients();
   if (status.ok() && asks_for(request, SecurityAction::kWhoAmI)) {
     return Replies(ports_.doors(), *life_)
         .answer(asker, {}, SecurityReport{.caller = security_.access().gatekeeper().describe(caller)});
@@ -447,7 +491,7 @@ void Node::on_handed_over(const Requester& requester, ClientRequest request) {
     return Replies(ports_.doors(), *life_)
         .answer(requester, invalid_argument("this request cannot be forwarded to another node"));
   }
-  admit(forwarding_member(), std::move(request), requester);
+  admit({}, forwarding_member(), std::move(request), requester);
 }
 
 Metrics Node::metrics() const {
@@ -462,6 +506,7 @@ Metrics Node::metrics() const {
 
 void Node::add_lasting_metrics(Metrics& metrics) const {
   ports_.add_to(metrics);
+  gate_->add_to(metrics);
   recovery_.add_to(metrics);
   disk_space_.add_to(metrics);
 }
@@ -511,6 +556,7 @@ void Node::on_tick(Time now) {
   if (!ready_ || failing_ || recovery_.is_out_of_space()) reopen_when_quiet(now);
   security_.on_tick(now, serving() && !stopping_);
   if (serving() && !stopping_) disk_space_.on_tick(*life_, now);
+  gate_->on_tick(now);
   ports_.on_tick(now, ended_);
   request_counts_.by_bucket().on_tick(now);
   monitor_.on_tick(now);
@@ -529,7 +575,7 @@ void Node::on_tick(Time now) {
 Time Node::tick_due_at() const {
   if (!serving() || stopping_ || entry_->is_under_way()) return Time::min();
   if (planted(Plant::kRestWhileBusy)) return Time::max();
-  if (!requests_->is_idle()) return Time::min();
+  if (!requests_->is_idle() || gate_->queue().size() > 0) return Time::min();
   return std::min({life_->tick_due_at(), member_->tick_due_at(), ports_.links().tick_due_at()});
 }
 

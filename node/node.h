@@ -36,6 +36,7 @@
 
 namespace ringkv {
 
+class AdmissionGate;
 class ClusterEntry;
 class NodeRequests;
 class NodeStop;
@@ -62,6 +63,8 @@ class Node final : public LoopHandler, public RequestService, private PeerRecept
   void submit(const Caller& caller, ClientRequest request, Done done) override;
   void submit_numbered(const Caller& caller, ClientRequest request, const Requester& requester) override;
   void end_waits_of(uint64_t connection, const Status& why) override;
+  bool holds_back(uint64_t connection) const override;
+  bool is_crowded() const override;
 
   // Adds an entry to the audit log.
   void audit(AuditEvent event);
@@ -108,7 +111,12 @@ class Node final : public LoopHandler, public RequestService, private PeerRecept
   // Empty while the node takes requests of clients.
   std::string why_not_ready() const;
   Status refusal_for_clients() const;
-  void admit(const Caller& caller, ClientRequest&& request, const Requester& requester);
+  std::unique_ptr<AdmissionGate> make_gate();
+  bool takes(const ClientRequest& request) const;
+  RequestTicket ticket_for(const ClientRequest& request);
+  void admit(const RequestTicket& ticket, const Caller& caller, ClientRequest&& request,
+             const Requester& requester);
+  void serve(const Caller& caller, ClientRequest&& request, const Requester& requester, bool is_taken);
   Requester with_login_check(const Caller& caller, const ClientRequest& wait, const Requester& requester);
   void count_local_reads();
   void add_lasting_metrics(Metrics& metrics) const;
@@ -133,7 +141,7 @@ class Node final : public LoopHandler, public RequestService, private PeerRecept
   Environment environment_;
   Settings settings_;
   Identity identity_;
-  RequestCounts request_counts_{clock_};
+  RequestCounts request_counts_;
   RespPrograms programs_{clock_, environment_.random};
   NodeSecurity security_;
   Ports ports_;
@@ -141,6 +149,7 @@ class Node final : public LoopHandler, public RequestService, private PeerRecept
   DiskSpaceWatch disk_space_;
   Monitor monitor_;
 
+  const std::unique_ptr<AdmissionGate> gate_;
   std::unique_ptr<ClusterEntry> entry_;
   std::unique_ptr<Life> life_;              // nullptr: joining, opening
   std::unique_ptr<PeerTraffic> traffic_;    // beside the life

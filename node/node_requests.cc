@@ -189,9 +189,12 @@ void NodeRequests::refuse_first_updates(const std::deque<FirstPuts::Waiting>& up
   }
 }
 
+// Each answer may admit another request.
 void NodeRequests::refuse_waiting(std::string_view reason) {
-  refuse_first_puts(first_puts_.take(), reason);
-  refuse_first_updates(first_updates_.take(), unavailable(std::string(reason)));
+  while (!first_puts_.empty() || !first_updates_.empty()) {
+    refuse_first_puts(first_puts_.take(), reason);
+    refuse_first_updates(first_updates_.take(), unavailable(std::string(reason)));
+  }
 }
 
 // If a founder acknowledged a put before the others have joined, its disk would be the only copy.

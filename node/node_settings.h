@@ -57,6 +57,7 @@ struct NodeSettings {
   std::function<std::vector<LoggedWarning>()> recent_warnings = {};  // of the log; may be empty
   Duration queue_delay = std::chrono::milliseconds(25);              // These two are as in Options::Overload.
   Duration slow_after = std::chrono::milliseconds(100);
+  size_t admission_places_min = 64;  // Only the simulator changes it.
 };
 
 }  // namespace ringkv

@@ -45,6 +45,8 @@ class NodeStop {
   // Clients that ignore the notice of the stop would be refused for seconds, so they are served until the
   // handover ends.
   bool is_handing_over() const { return handover_began_at_.has_value(); }
+  // Returns whether an accepted request may still begin.
+  bool has_time() const { return !has_finished_requests_ && environment_.clock.now() < until_; }
   // Call this at each tick.
   void advance(const NodeState& node, Time now);
 

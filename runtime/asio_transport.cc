@@ -102,6 +102,7 @@ struct AsioTransport::Impl {
     bool reading = false;      // waits to be readable
     bool writing = false;      // waits to be writable
     bool paused = false;       // more than kUnsentBytesMax unsent, and not yet below half
+    bool held = false;         // by pause_reading()
     InputWaits waits;
     uint64_t rests_checked = 0;  // see check_rest()
     std::optional<Time> handshake_since;
@@ -357,9 +358,9 @@ struct AsioTransport::Impl {
     std::vector<Connection*> awaited;
     std::vector<pollfd> sockets;
     for (const auto& [id, connection] : connections) {
-      const bool is_awaited =
-          connection->state == State::kAccepting ||
-          (connection->state == State::kOpen && connection->reading && !connection->paused);
+      const bool is_awaited = connection->state == State::kAccepting ||
+                              (connection->state == State::kOpen && connection->reading &&
+                               !connection->paused && !connection->held);
       if (connection->door == nullptr || !is_awaited) continue;
       awaited.push_back(connection.get());
       sockets.push_back({.fd = connection->socket->descriptor(), .events = POLLIN, .revents = 0});
@@ -412,7 +413,7 @@ struct AsioTransport::Impl {
   bool may_read(Connection& connection) {
     if (connection.state != State::kOpen) return true;
     if (connection.unsent() > kUnsentBytesMax) connection.paused = true;
-    return !connection.paused && connection.input.size() < kInputBytesMax;
+    return !connection.paused && !connection.held && connection.input.size() < kInputBytesMax;
   }
 
   void wait_readable(Connection& connection, Stream::Wait wait = Stream::Wait::kNothing) {
@@ -453,6 +454,7 @@ struct AsioTransport::Impl {
   }
 
   void deliver_input(Connection& connection) {
+    connection.held = false;
     const size_t used = handler->on_bytes(connection.id, connection.input);
     CHECK(used <= connection.input.size());
     connection.input.erase(0, used);
@@ -711,6 +713,14 @@ void AsioTransport::count_as_refused(ConnectionId id) {
 }
 
 // A stall may also begin while the handler works through what was read.
+void AsioTransport::pause_reading(ConnectionId id) {
+  if (Impl::Connection* connection = impl_->find(id)) connection->held = true;
+}
+
+void AsioTransport::resume_reading(ConnectionId id) {
+  impl_->defer([impl = impl_.get(), id] { impl->deliver_again(id); });
+}
+
 Time AsioTransport::arrival_of(ConnectionId id, size_t bytes_behind, Time now) const {
   const Impl::Connection* connection = impl_->find(id);
   if (connection == nullptr || impl_->clock == nullptr) return now;

@@ -68,6 +68,8 @@ class AsioTransport final : public Transport {
   std::string& output(ConnectionId connection) override;
   size_t unsent_bytes(ConnectionId connection) const override;
   Time arrival_of(ConnectionId connection, size_t bytes_behind, Time now) const override;
+  void pause_reading(ConnectionId connection) override;
+  void resume_reading(ConnectionId connection) override;
   size_t connections_max(const Listener& listener) const override;
   void count_as_refused(ConnectionId connection) override;
   void close(ConnectionId connection) override;

@@ -116,6 +116,12 @@ class Transport {
   // still is counted. The time for which the handler left it unused, or the connection wasn't read, is not.
   virtual Time arrival_of(ConnectionId, size_t /*bytes_behind*/, Time now) const { return now; }
 
+  // Only during an on_bytes() that leaves bytes unused. The connection is not read until those are offered
+  // again.
+  virtual void pause_reading(ConnectionId) {}
+  // Offers them again soon, even if no output leaves.
+  virtual void resume_reading(ConnectionId) {}
+
   // How many connections the port takes, together with the ports that count with it.
   virtual size_t connections_max(const Listener&) const { return SIZE_MAX; }
   // Counts an extra connection that the handler does not serve among those that its port has turned away.

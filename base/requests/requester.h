@@ -14,6 +14,7 @@ namespace ringkv {
 struct RequestTicket {
   uint8_t series = 0;  // zero: the request is not counted
   Time arrived_at{};
+  uint64_t admission = 0;  // its number at the AdmissionGate, or zero
 };
 
 // Who waits for an answer: a connection and its number of the request, or a node that has forwarded it.

@@ -51,7 +51,7 @@ typedef struct ringkv_update_result_t ringkv_update_result_t;
 typedef struct ringkv_lock_t ringkv_lock_t;
 typedef struct ringkv_sites_t ringkv_sites_t;
 
-// The library's version, such as "0.3.0".
+// The library's version, such as "0.4.0".
 const char* ringkv_version(void);
 
 // ---- Codes and errors
@@ -158,6 +158,8 @@ ringkv_code_t ringkv_options_set_hint_budget_bytes(ringkv_options_t* options, ui
 ringkv_code_t ringkv_options_set_wait_for_disk_space(ringkv_options_t* options, int wait);
 ringkv_code_t ringkv_options_set_round_interval(ringkv_options_t* options, uint64_t ms);
 ringkv_code_t ringkv_options_set_scrub_interval(ringkv_options_t* options, uint64_t ms);
+ringkv_code_t ringkv_options_set_queue_delay(ringkv_options_t* options, uint64_t ms);
+ringkv_code_t ringkv_options_set_slow_after(ringkv_options_t* options, uint64_t ms);
 ringkv_code_t ringkv_options_set_drop_grace(ringkv_options_t* options, uint64_t ms);
 ringkv_code_t ringkv_options_set_auto_remove_after(ringkv_options_t* options, uint64_t ms);
 ringkv_code_t ringkv_options_set_log_severity(ringkv_options_t* options, int severity);

@@ -165,6 +165,16 @@ struct Options {
   // failing. So does an empty directory that takes a member's place. The cluster's health then has a warning.
   // A different `site` is still refused.
   bool keep_labels = false;
+
+  // See "A slow cluster" in docs/operations.md.
+  struct Overload {
+    // The node queues requests so that those which run take about this long. It is at most 1 s. With zero,
+    // every request starts at once.
+    std::chrono::milliseconds queue_delay{25};
+    // A request that takes longer is recorded for `kvctl slow`. It is at most 24 hours.
+    std::chrono::milliseconds slow_after{100};
+  };
+  Overload overload = {};
 };
 
 }  // namespace ringkv

@@ -141,6 +141,14 @@ ringkv_code_t ringkv_options_set_scrub_interval(ringkv_options_t* options, uint6
   return set(options, __func__, [&](auto& to) { to.scrub_interval = duration_from(ms); });
 }
 
+ringkv_code_t ringkv_options_set_queue_delay(ringkv_options_t* options, uint64_t ms) {
+  return set(options, __func__, [&](auto& to) { to.overload.queue_delay = duration_from(ms); });
+}
+
+ringkv_code_t ringkv_options_set_slow_after(ringkv_options_t* options, uint64_t ms) {
+  return set(options, __func__, [&](auto& to) { to.overload.slow_after = duration_from(ms); });
+}
+
 ringkv_code_t ringkv_options_set_drop_grace(ringkv_options_t* options, uint64_t ms) {
   return set(options, __func__, [&](auto& to) { to.drop_grace = duration_from(ms); });
 }

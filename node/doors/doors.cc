@@ -17,7 +17,7 @@ Requester Doors::add_call(const ClientRequest& request, Boot boot, Time now, Loc
 
 void Doors::answer(const Requester& requester, const ClientReply& reply) {
   if (requester.door == kNoListener) return calls_.answer(requester.request, reply);
-  counts_.count(requester.ticket, requester.door, reply.status);
+  counts_.count_answer(requester.ticket, requester.door, reply);
   for (const Entry& entry : doors_) {
     if (entry.listener == requester.door) return entry.door->answer(requester, reply);
   }

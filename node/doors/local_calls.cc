@@ -30,8 +30,11 @@ uint64_t LocalCalls::add(const ClientRequest& request, Boot boot, Time now, Done
 void LocalCalls::answer(uint64_t number, const ClientReply& reply) {
   const auto call = calls_.extract(number);
   if (call.empty()) return;
-  counts_.count(call.mapped().ticket, call.mapped().counted_door, reply.status);
-  call.mapped().done(reply);
+  const Duration waited = counts_.count_answer(call.mapped().ticket, call.mapped().counted_door, reply);
+  if (waited == Duration()) return call.mapped().done(reply);
+  ClientReply timed = reply;
+  timed.timing.queue = waited;
+  call.mapped().done(timed);
 }
 
 void LocalCalls::give_up_overdue(Time now) { give_up(now - kGrace, "timed out without an answer"); }

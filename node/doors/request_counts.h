@@ -7,6 +7,8 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
+#include <utility>
 
 #include "base/environment/listeners.h"
 #include "base/requests/client_message.h"
@@ -21,12 +23,22 @@ struct HistorySample;
 
 class RequestCounts {
  public:
-  explicit RequestCounts(const Clock& clock) : clock_(clock) {}
+  // It gets each answer to a request that went through admission, and returns how long the request waited
+  // there.
+  using OnAnswered = std::function<Duration(const RequestTicket&, const ClientReply&)>;
+
+  explicit RequestCounts(const Clock& clock, OnAnswered on_answered = nullptr)
+      : clock_(clock), on_answered_(std::move(on_answered)) {}
 
   // Call when a request arrives. The ticket of any other kind of request counts nothing.
   RequestTicket ticket_for(const ClientRequest& request) const;
   // Call once, when the request is answered. `door` is the one that the request came through.
   void count(const RequestTicket& ticket, ListenerId door, const Status& outcome);
+  // Does the same, and returns how long the request waited for admission. Other requests may start meanwhile.
+  Duration count_answer(const RequestTicket& ticket, ListenerId door, const ClientReply& reply) {
+    count(ticket, door, reply.status);
+    return ticket.admission == 0 ? Duration() : on_answered_(ticket, reply);
+  }
   // These were answered on the threads of the embedding program, and are not counted by bucket.
   void count_local_gets(uint64_t gets);
 
@@ -47,6 +59,7 @@ class RequestCounts {
   static_assert(BucketCounts::kSlots * kOps <= UINT8_MAX);
 
   const Clock& clock_;
+  const OnAnswered on_answered_;
   std::array<std::array<uint64_t, kOutcomes>, kDoors * kOps>
       requests_{};  // by door and operation, then by outcome
   std::array<uint64_t, kCodes> errors_{};

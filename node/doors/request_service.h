@@ -28,6 +28,12 @@ class RequestService {
   // Answers the watches and waiting scans that name this connection in their `wait_name` with the error
   // `why`. A port calls it when a connection or its login ends.
   virtual void end_waits_of(uint64_t /*connection*/, const Status& /*why*/) {}
+
+  // The requests of the Redis port wait for admission without a limit, and their timeouts begin afterwards.
+  // These two tell whether one of this connection waits, and whether so many wait that the port should add no
+  // more.
+  virtual bool holds_back(uint64_t /*connection*/) const { return false; }
+  virtual bool is_crowded() const { return false; }
 };
 
 }  // namespace ringkv

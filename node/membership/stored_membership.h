@@ -1,4 +1,4 @@
-// What a node remembers of the members and of itself when it starts.
+// The facts about the members and itself that a node reads from its disk when it starts.
 #pragma once
 
 #include <cstdint>

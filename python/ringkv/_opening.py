@@ -59,6 +59,8 @@ def open(directory: str | bytes | os.PathLike[str] | os.PathLike[bytes], *,
          scrub_interval: Duration | None = None,
          drop_grace: Duration | None = None,
          auto_remove_after: Duration | None = None,
+         queue_delay: Duration | None = None,
+         slow_after: Duration | None = None,
          tls: bool = False,
          join_token: str | None = None,
          cluster_secret_file: Path | None = None,
@@ -104,6 +106,7 @@ def open(directory: str | bytes | os.PathLike[str] | os.PathLike[bytes], *,
         join_token=join_token, tls_lifetime=tls_lifetime, tls_cert=tls_cert, tls_key=tls_key, tls_ca=tls_ca,
         tls_domain=tls_domain, require_tls=require_tls, audit_file=audit_file, audit_data=audit_data,
         resp_address=resp_address, resp_cross_key=resp_cross_key, site=site, host=host, keep_labels=keep_labels,
+        queue_delay=queue_delay, slow_after=slow_after,
         cluster_secret_file=cluster_secret_file)
     for address in addresses_of("join", join):
         lib.ringkv_options_add_join(options, address)

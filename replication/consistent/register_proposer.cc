@@ -364,6 +364,7 @@ void RegisterProposer::propose(Queue& queue, Moment moment, MessageOutbox& outbo
   Time deadline = Time::max();
   for (Job& job : queue.jobs) {
     if (job.has_written) deadline = std::min(deadline, job.deadline);
+    if (job.has_written && job.notes.empty()) job.stamped_at = moment.now;
     if (planted(Plant::kNoteLastOnly) && job.has_written && job.verdict->revision != ballot) continue;
     if (job.has_written || (batch.writes() > 0 && !job.notes.empty())) job.notes.add(ballot, job.verdict);
   }
@@ -506,6 +507,10 @@ RegisterProposer::Jobs::iterator RegisterProposer::finish(Queue& queue, Jobs::it
   }
   const ClientPut& put = job->write->put;
   ClientReply reply{.status = status};
+  const Time stamped_at = job->notes.empty() ? now : job->stamped_at;
+  reply.timing = {.read = stamped_at - job->started,
+                  .write = now - stamped_at,
+                  .last_owner = chosen.owners.empty() ? NodeId() : chosen.owners.back()};
   uint32_t acknowledged = 0;
   if (status.ok()) {
     reply.seen = encode_revision_context(verdict.revision, queue.name.place.tag);

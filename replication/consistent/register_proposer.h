@@ -69,6 +69,7 @@ class RegisterProposer {
     size_t bytes = 0;
     std::optional<RegisterWrite> write = {};  // It is empty for a read.
     WriteNotes notes = {};                    // They are empty until the write is stamped.
+    Time stamped_at = {};                     // the first time
     uint32_t undecided_rounds = 0;            // They could not tell what had become of the write.
     bool goes_alone = false;                  // A stamp that it shared with other writes was refused.
     // These three describe the present round, or the get in its place.

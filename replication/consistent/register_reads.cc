@@ -328,6 +328,9 @@ void RegisterReads::finish(Reads::iterator at, ClientReply reply, Time now, Mess
   const Read& read = at->second;
   environment_.held_bytes -= read.question.key.size();
   environment_.statistics.count(request_kind_of(read.question), reply.status, now - read.started);
+  reply.timing.read = now - read.started;
+  if (!read.awaited.empty()) reply.timing.last_owner = read.awaited.front();
+  if (reply.status.ok() && !read.answers.empty()) reply.timing.last_owner = read.answers.back().owner;
   environment_.answer(std::get<Requester>(read.asker), std::move(reply), outbox);
   reads_.erase(at);
 }

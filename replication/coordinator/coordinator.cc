@@ -144,7 +144,7 @@ void Coordinator::on(const Arrival& arrival, ForwardedRequest request, MessageOu
 }
 
 void Coordinator::on(ForwardedReply reply, Time now, WallMicros wall_now, MessageOutbox& outbox) {
-  std::optional<Forwards::Returned> returned = forwards_.on(std::move(reply), outbox);
+  std::optional<Forwards::Returned> returned = forwards_.on(std::move(reply), now, outbox);
   if (returned) take_back(*returned, {now, wall_now}, outbox);
 }
 
@@ -433,14 +433,14 @@ void Coordinator::set_view(const ClusterView& view, Moment moment, MessageOutbox
   gets_.on_view(moment, outbox);
   shared_gets_.advance(moment, outbox);
   scans_.on_view(moment, outbox);
-  forwards_.on_view(outbox);
+  forwards_.on_view(moment.now, outbox);
 }
 
-void Coordinator::on_link_restored(NodeId node, Moment, MessageOutbox& outbox) {
+void Coordinator::on_link_restored(NodeId node, Moment moment, MessageOutbox& outbox) {
   puts_.on_link_restored(node, outbox);
   gets_.on_link_restored(node, outbox);
   scans_.on_link_restored(node, outbox);
-  forwards_.on_link_restored(node, outbox);
+  forwards_.on_link_restored(node, moment.now, outbox);
 }
 
 void Coordinator::tick(Moment moment, MessageOutbox& outbox) {
@@ -468,7 +468,7 @@ void Coordinator::fail_all(const Status& why, Time now, MessageOutbox& outbox) {
   gets_.fail_all(why, outbox);
   shared_gets_.fail_all(why, outbox);
   scans_.fail_all(why, outbox);
-  forwards_.fail_all(why, outbox);
+  forwards_.fail_all(why, now, outbox);
 }
 
 }  // namespace ringkv

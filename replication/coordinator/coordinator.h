@@ -105,6 +105,9 @@ class Coordinator final : public ProtocolCore {
   const RequestStatistics& statistics() const { return environment_.statistics; }
   const HotKeys& hot_keys() const { return hot_keys_; }
   bool has_forwarded_to(NodeId node) const { return forwards_.awaits(node); }
+  Forwards::Backlog stalled_forwards(Time now, Duration patience) const {
+    return forwards_.stalled(now, patience);
+  }
   size_t under_way() const {
     return puts_.size() + gets_.size() + shared_gets_.size() + scans_.size() + forwards_.size() +
            (registers_ == nullptr ? 0 : registers_->under_way());

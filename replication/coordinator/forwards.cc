@@ -14,6 +14,7 @@ void Forwards::start(const Arrival& arrival, ClientRequest request, NodeId to, s
   Forward forward{.requesters = {arrival.requester},
                   .request = std::move(request),
                   .to = to,
+                  .started = arrival.now,
                   .deadline = arrival.deadline,
                   .epoch = environment_.view.ring().epoch(),
                   .full = std::move(full)};
@@ -22,6 +23,9 @@ void Forwards::start(const Arrival& arrival, ClientRequest request, NodeId to, s
   if (auto* put = std::get_if<ClientPut>(&forward.request.body)) {
     environment_.statistics.count_forwarded();
     forward.held_bytes = bytes_of(*put);
+    Backlog& backlog = targets_.try_emplace(to, Target{.heard_at = arrival.now}).first->second.backlog;
+    ++backlog.writes;
+    backlog.bytes += forward.held_bytes;
     // This node's table says that it hasn't been sent anywhere: for its target it is a first try.
     put->first_tried = {};
     if (put->operation) {
@@ -51,12 +55,34 @@ bool Forwards::awaits(NodeId node) const {
                      [node](const auto& entry) { return entry.second.to == node; });
 }
 
-std::optional<Forwards::Returned> Forwards::on(ForwardedReply reply, MessageOutbox& outbox) {
+Forwards::Backlog Forwards::stalled(Time now, Duration patience) const {
+  Backlog sum;
+  for (const auto& [node, target] : targets_) {
+    if (now < target.heard_at + patience + 3 * environment_.view.round_trip(node)) continue;
+    sum.writes += target.backlog.writes;
+    sum.bytes += target.backlog.bytes;
+  }
+  return sum;
+}
+
+Forwards::Forward Forwards::take(RequestNumber number) {
+  Forward forward = std::move(forwards_.extract(number).mapped());
+  environment_.held_bytes -= forward.held_bytes;
+  if (forward.put() == nullptr) return forward;
+  Backlog& backlog = targets_.at(forward.to).backlog;
+  backlog.bytes -= forward.held_bytes;
+  if (--backlog.writes == 0) targets_.erase(forward.to);
+  return forward;
+}
+
+std::optional<Forwards::Returned> Forwards::on(ForwardedReply reply, Time now, MessageOutbox& outbox) {
   const auto at = forwards_.find(reply.request);
   if (at == forwards_.end()) return std::nullopt;  // already answered
   Forward& forward = at->second;
+  if (forward.put() != nullptr) targets_.at(forward.to).heard_at = now;
   if (forward.resent && outcome_of(reply.reply.status) == OperationTable::Outcome::kRefused) {
-    lose(reply.request, unavailable(cat("the repeated request got: ", reply.reply.status.message())), outbox);
+    lose(reply.request, unavailable(cat("the repeated request got: ", reply.reply.status.message())), now,
+         outbox);
     return std::nullopt;
   }
   if (reply.reply.status.code() == StatusCode::kStaleEpoch && reply.reply.epoch > forward.epoch) {
@@ -82,6 +108,9 @@ std::optional<Forwards::Returned> Forwards::on(ForwardedReply reply, MessageOutb
     returned.why_full = std::move(reply.reply.status);
     return returned;
   }
+  RequestTiming& timing = reply.reply.timing;
+  timing.forward = std::max(Duration(), now - forward.started - timing.read - timing.write);
+  if (timing.forward >= timing.read + timing.write) timing.last_owner = forward.to;
   finish(reply.request, reply.reply, outbox);
   return std::nullopt;
 }
@@ -105,9 +134,7 @@ std::vector<Forwards::Returned> Forwards::on_ring(MessageOutbox& outbox) {
 
 // The result names no owners that have declined the put. Under a newer ring, all of them are asked again.
 Forwards::Returned Forwards::take_back(RequestNumber number) {
-  auto taken = forwards_.extract(number);
-  Forward& forward = taken.mapped();
-  environment_.held_bytes -= forward.held_bytes;
+  Forward forward = take(number);
   Returned returned{std::move(forward.requesters), std::move(std::get<ClientPut>(forward.request.body)),
                     forward.deadline};
   environment_.let_begin_anew(returned.put, returned.deadline);
@@ -115,9 +142,7 @@ Forwards::Returned Forwards::take_back(RequestNumber number) {
 }
 
 void Forwards::finish(RequestNumber number, const ClientReply& reply, MessageOutbox& outbox) {
-  const auto taken = forwards_.extract(number);
-  const Forward& forward = taken.mapped();
-  environment_.held_bytes -= forward.held_bytes;
+  const Forward forward = take(number);
   for (const Requester& requester : forward.requesters) {
     // As its target gave it, with its boot: whoever asks again asks that life.
     if (requester.forwarded_by) {
@@ -132,12 +157,13 @@ void Forwards::finish(RequestNumber number, const ClientReply& reply, MessageOut
 }
 
 // Its answer won't come.
-void Forwards::lose(RequestNumber number, const Status& why, MessageOutbox& outbox) {
+void Forwards::lose(RequestNumber number, const Status& why, Time now, MessageOutbox& outbox) {
   const Forward& forward = forwards_.at(number);
   ClientReply reply;
   reply.epoch = environment_.view.ring().epoch();
   reply.boot = environment_.settings.boot;
   reply.status = unavailable(why.message());
+  reply.timing = {.forward = now - forward.started, .last_owner = forward.to};
   if (const ClientPut* put = forward.put(); put != nullptr && !forward.refused) {
     reply.status = unknown_outcome_of(
         put->key, {put->operation, environment_.settings.boot},
@@ -148,26 +174,26 @@ void Forwards::lose(RequestNumber number, const Status& why, MessageOutbox& outb
 
 // A paused owner still stamps a put until its deadline. If the client were answered earlier, that put could
 // overwrite its next one.
-void Forwards::on_view(MessageOutbox& outbox) {
+void Forwards::on_view(Time now, MessageOutbox& outbox) {
   const RingView& view = environment_.view;
   for (const RequestNumber number : sorted_numbers(forwards_)) {
     const Forward& forward = forwards_.at(number);
     const NodeId to = forward.to;
     const bool may_be_stamped = forward.put() != nullptr && !forward.refused && view.is_silent(to);
     if (may_be_stamped && !planted(Plant::kAbandonSilentOwner)) continue;
-    if (!view.answers(to)) lose(number, view.unreachable(to), outbox);
+    if (!view.answers(to)) lose(number, view.unreachable(to), now, outbox);
   }
 }
 
 // A put may have arrived. Sent again it says that it was tried before, so that a life that doesn't know it
 // only looks for it; without a name nobody can know it.
-void Forwards::on_link_restored(NodeId node, MessageOutbox& outbox) {
+void Forwards::on_link_restored(NodeId node, Time now, MessageOutbox& outbox) {
   for (const RequestNumber number : sorted_numbers(forwards_)) {
     Forward& forward = forwards_.at(number);
     if (forward.to != node || forward.refused) continue;
     auto* put = std::get_if<ClientPut>(&forward.request.body);
     if (put != nullptr && !put->operation) {
-      lose(number, unavailable(cat("the connection to ", environment_.view.name_of(node), " was lost")),
+      lose(number, unavailable(cat("the connection to ", environment_.view.name_of(node), " was lost")), now,
            outbox);
       continue;
     }
@@ -182,11 +208,11 @@ void Forwards::expire(RequestNumber request, Time now, MessageOutbox& outbox) {
   if (at == forwards_.end() || now < at->second.deadline) return;
   lose(request,
        unavailable(cat(environment_.view.name_of(at->second.to), " has not answered before its deadline")),
-       outbox);
+       now, outbox);
 }
 
-void Forwards::fail_all(const Status& why, MessageOutbox& outbox) {
-  for (const RequestNumber number : sorted_numbers(forwards_)) lose(number, why, outbox);
+void Forwards::fail_all(const Status& why, Time now, MessageOutbox& outbox) {
+  for (const RequestNumber number : sorted_numbers(forwards_)) lose(number, why, now, outbox);
 }
 
 }  // namespace ringkv

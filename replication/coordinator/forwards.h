@@ -28,13 +28,20 @@ class Forwards {
   // A put to be routed anew by this node's own coordinator: its target had a newer ring, or no room on its
   // disk, and did nothing.
   using Returned = ReturnedPut;
-  std::optional<Returned> on(ForwardedReply reply, MessageOutbox& outbox);
+  std::optional<Returned> on(ForwardedReply reply, Time now, MessageOutbox& outbox);
   std::vector<Returned> on_ring(MessageOutbox& outbox);
 
-  void on_view(MessageOutbox& outbox);
-  void on_link_restored(NodeId node, MessageOutbox& outbox);
+  void on_view(Time now, MessageOutbox& outbox);
+  void on_link_restored(NodeId node, Time now, MessageOutbox& outbox);
   void expire(RequestNumber request, Time now, MessageOutbox& outbox);
-  void fail_all(const Status& why, MessageOutbox& outbox);
+  void fail_all(const Status& why, Time now, MessageOutbox& outbox);
+
+  struct Backlog {
+    size_t writes = 0;
+    size_t bytes = 0;
+  };
+  // Adds up the writes whose target has answered none for `patience` and a few round trips.
+  Backlog stalled(Time now, Duration patience) const;
 
   bool contains(RequestNumber request) const { return forwards_.contains(request); }
   bool awaits(NodeId node) const;
@@ -45,6 +52,7 @@ class Forwards {
     std::vector<Requester> requesters;
     ClientRequest request;
     NodeId to;
+    Time started;
     Time deadline;
     uint64_t epoch = 0;    // by which it was routed
     bool refused = false;  // by a newer ring: nothing was done, and that ring is on its way here
@@ -55,13 +63,20 @@ class Forwards {
     const ClientPut* put() const { return std::get_if<ClientPut>(&request.body); }
   };
 
+  struct Target {
+    Backlog backlog;
+    Time heard_at;  // or when the backlog began
+  };
+
+  Forward take(RequestNumber number);
   void send(RequestNumber number, const Forward& forward, MessageOutbox& outbox) const;
   Returned take_back(RequestNumber number);
   void finish(RequestNumber number, const ClientReply& reply, MessageOutbox& outbox);
-  void lose(RequestNumber number, const Status& why, MessageOutbox& outbox);
+  void lose(RequestNumber number, const Status& why, Time now, MessageOutbox& outbox);
 
   RequestEnvironment& environment_;
   std::unordered_map<RequestNumber, Forward> forwards_;
+  std::unordered_map<NodeId, Target> targets_;  // those with a backlog
 };
 
 }  // namespace ringkv

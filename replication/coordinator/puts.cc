@@ -22,6 +22,25 @@ bool reads_versions(const ClientPut& put) {
   return put.read_first || put.traits().read_first == ReadFirst::kVersions;
 }
 
+RequestTiming timing_of(const PutRequest& put, NodeId self, Time now) {
+  const auto* replicating = std::get_if<Replicating>(&put.stage());
+  if (replicating == nullptr) {
+    const auto* reading = std::get_if<Reading>(&put.stage());
+    const bool awaits_owner = reading != nullptr && !reading->answers.waiting().empty();
+    return {.read = now - put.started(),
+            .last_owner = awaits_owner           ? reading->answers.waiting().front()
+                          : put.may_be_written() ? self
+                                                 : NodeId()};
+  }
+  const PutCopies& copies = replicating->copies;
+  const auto last_of = [](const std::vector<NodeId>& nodes) {
+    return nodes.empty() ? NodeId() : nodes.back();
+  };
+  return {.read = copies.sent() - put.started(),
+          .write = now - copies.sent(),
+          .last_owner = copies.reached() ? last_of(copies.held_by()) : last_of(copies.owners_without())};
+}
+
 }  // namespace
 
 void Puts::start(const Arrival& arrival, ClientPut&& put, const BucketDescription& bucket, Place&& place,
@@ -260,6 +279,7 @@ void Puts::finish(RequestNumber request, ClientReply&& reply, Time now, MessageO
       environment_.operations.keep_outcome({put.asked().operation, put.asked().api_token}, put.outcome());
   }
   if (reply.status.ok()) reply.outcome = put.outcome();
+  reply.timing = timing_of(put, environment_.settings.self, now);
   const bool applied = reply.status.ok() && !put.is_unchanged();
   const std::vector<Requester>& requesters = put.requesters();
   for (size_t i = 0; i + 1 < requesters.size(); ++i) environment_.answer(requesters[i], reply, outbox);

@@ -211,6 +211,24 @@ TEST_F(ClientTranscript, AnOverloadThatDoesNotEndIsTheAnswerInTheEnd) {
   EXPECT_GE(clock.now() - start, seconds(4));
 }
 
+TEST_F(ClientTranscript, AWriteIsNotSentToAnOverloadedClusterJustBeforeItsDeadline) {
+  pool->connect([](const Status&) {});
+  welcome();
+  const size_t first = submit_put("k");
+  const size_t behind = submit_put("k");
+  const Time start = clock.now();
+  while (!replies[behind].has_value()) {
+    for (const Sent& request : sent()) {
+      EXPECT_LE(clock.now() - start, milliseconds(4010));
+      answer(request.number, overloaded("too many requests"));
+    }
+    pass(milliseconds(10));
+  }
+
+  EXPECT_EQ(code(first), StatusCode::kOverloaded);
+  EXPECT_EQ(code(behind), StatusCode::kOverloaded);
+}
+
 TEST_F(ClientTranscript, ARepetitionThatTheClientItselfRefusesLeavesTheOutcomeUnknown) {
   make({.nodes = {"n1:1"}, .route = false});
   pool->shut_down();

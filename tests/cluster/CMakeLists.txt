@@ -21,12 +21,12 @@ set_tests_properties(cluster.joining cluster.leaving cluster.replacing cluster.f
 set_tests_properties(cluster.flapping cluster.joining cluster.large cluster.leaving cluster.moves cluster.replacing
   cluster.routing cluster.soak cluster.bench_ranges PROPERTIES PROCESSORS 2)
 # kvbench saturates two cores, and its measurements last only 0.3 s.
-set_tests_properties(cluster.bench PROPERTIES PROCESSORS 4)
+set_tests_properties(cluster.bench cluster.overload PROPERTIES PROCESSORS 4)
 # With --long, a hundred nodes need the whole machine.
 set_tests_properties(cluster.fleet PROPERTIES PROCESSORS 4)
 # ctest starts the suites with the highest cost first, so that no long suite is left to run alone at the end. It gives a
 # single free slot to a suite that needs only one, so the suites with two slots begin either first or last.
-set_tests_properties(cluster.bench cluster.fleet PROPERTIES COST 300)
+set_tests_properties(cluster.bench cluster.fleet cluster.overload PROPERTIES COST 300)
 set_tests_properties(cluster.cluster cluster.converge cluster.disk cluster.identity PROPERTIES COST 200)
 set_tests_properties(cluster.joining cluster.large cluster.leaving cluster.moves cluster.replacing cluster.soak
   PROPERTIES COST 100)

@@ -234,7 +234,7 @@ class Deleting(ConsistentCase):
         self.ctl(n1, "put", "expired", "v", "--ttl", "100ms")
         self.ctl(n1, "put", "never", "v", "--if-revision", "1", code=1)
         self.assertIn(b"consistent bucket are kept until all members are up", n1.kvctl("purge").stdout)
-        self.assertEqual(self.stored_keys(), [4, 4])
+        self.assertEqual(self.stored_keys(), [3, 3], "a false condition leaves no marker")
 
         n3.start()
 
@@ -242,7 +242,7 @@ class Deleting(ConsistentCase):
         wait_until(lambda: n1.kvctl("purge") and not any(
             replica["versions"] for key in ("deleted", "expired", "never")
             for replica in n1.json("--bucket", BUCKET, "explain", key)["replicas"]), "the tombstones to be erased")
-        self.assertGreaterEqual(sum(statistic(node, node, "registers.retired") for node in self.cluster.live()), 3)
+        self.assertGreaterEqual(sum(statistic(node, node, "registers.retired") for node in self.cluster.live()), 2)
         self.assertEqual(self.ctl(n3, "scan").stdout, b"stays\n")
         self.ctl(n1, "scrub", bucket="")
         again = json.loads(self.ctl(n2, "--json", "put", "deleted", "again", "--if-absent").stdout)

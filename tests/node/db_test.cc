@@ -294,6 +294,28 @@ TEST(Db, CallsThatTheLoopHasYetToTakeAreBounded) {
   }
 }
 
+TEST(Db, AFloodOfPutsIsWrittenOrRefusedAndNeverUnknown) {
+  constexpr size_t kPuts = 60'000;
+  const TempDirectory directory;
+  auto db = Db::open(options_in(directory));
+  ASSERT_TRUE((*db)->put("first", "v").ok());
+  std::vector<StatusCode> codes(kPuts);
+  size_t answered = 0;
+  std::promise<void> ended;
+  for (size_t i = 0; i < kPuts; ++i) {
+    (*db)->put(std::to_string(i), std::string(1000, 'v'), {.timeout = std::chrono::seconds(30)},
+               [&, i](const Result<PutReceipt>& put) {
+                 codes[i] = put.status().code();
+                 if (++answered == kPuts) ended.set_value();
+               });
+  }
+  ended.get_future().wait();
+
+  for (size_t i = 0; i < kPuts; ++i)
+    ASSERT_EQ(codes[i], (*db)->get(std::to_string(i))->found() ? StatusCode::kOk : StatusCode::kOverloaded)
+        << i;
+}
+
 TEST(Db, LostDataAreNeverReplacedByAnEmptyStore) {
   const TempDirectory directory;
   ASSERT_TRUE(Db::open(options_in(directory)).ok());

@@ -193,6 +193,7 @@ class Arguments(TestCase):
             advertised_peer_address="", advertised_client_address="127.0.0.1:9", join_timeout=5, bootstrap=False,
             bootstrap_expect=1, bootstrap_timeout=30, bootstrap_wait=0, durability="buffered", memory_bytes=64 << 20,
             disk_reserve_bytes=1, hint_budget_bytes=0, round_interval=0, scrub_interval=timedelta(days=1), drop_grace=0,
+            queue_delay=0.05, slow_after=1,
             auto_remove_after=0, log=False)
         self.assertEqual((db.name, db.client_address), ("n1", "127.0.0.1:9"))
         self.assertRegex(db.peer_address, r"^127\.0\.0\.1:[1-9]")

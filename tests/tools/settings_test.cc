@@ -64,6 +64,8 @@ TEST_F(SettingsTest, AFileSetsEverySettingThatPrintConfigPrints) {
                                                                      {"anti-entropy-interval", "0s"},
                                                                      {"scrub-interval", "2h"},
                                                                      {"drop-grace", "3s"},
+                                                                     {"queue-delay", "off"},
+                                                                     {"slow-after", "2s"},
                                                                      {"auto-remove-after", "1h"},
                                                                      {"enable-faults", "true"},
                                                                      {"insecure-network", "true"},
@@ -101,6 +103,8 @@ TEST_F(SettingsTest, AFileSetsEverySettingThatPrintConfigPrints) {
   EXPECT_EQ(again->options.http_hosts, (std::vector<std::string>{"a.example", "b"}));
   EXPECT_EQ(again->options.resp_address, "127.0.0.1:7402");
   EXPECT_TRUE(again->options.resp_cross_key);
+  EXPECT_EQ(again->options.overload.queue_delay.count(), 0);
+  EXPECT_EQ(again->options.overload.slow_after, std::chrono::seconds(2));
   EXPECT_EQ(again->options.cluster_secret_file, "s");
   EXPECT_TRUE(again->options.spread_gets);
   EXPECT_FALSE(again->options.coalesce_gets);

@@ -41,6 +41,7 @@ std::vector<HelpGroup> setting_groups() {
             "--tls-cert", "--tls-key", "--tls-ca", "--tls-domain", "--audit-file", "--audit-data"}},
           {"Settings of a new cluster", {"--replicas", "--partitions", "--placer"}},
           {"Memory and disk", {"--durability", "--memory", "--disk-reserve", "--hint-budget"}},
+          {"Overload", {"--queue-delay", "--slow-after"}},
           {"Background work",
            {"--anti-entropy-interval", "--scrub-interval", "--drop-grace", "--auto-remove-after"}},
           {"Logging, supervision and testing",

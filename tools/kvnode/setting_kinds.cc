@@ -135,6 +135,17 @@ Setting duration_setting(SettingWords words, std::chrono::milliseconds Options::
       [field](const Settings& settings) { return duration_text(settings.options.*field); });
 }
 
+Setting overload_setting(SettingWords words, std::chrono::milliseconds Options::Overload::*field,
+                         std::chrono::milliseconds off) {
+  return setting(
+      std::move(words), Kind::kText,
+      [field, off](Settings& settings, const std::string& text) {
+        return take(parse_duration(text == "off" ? duration_text(off) : text),
+                    settings.options.overload.*field);
+      },
+      [field](const Settings& settings) { return duration_text(settings.options.overload.*field); });
+}
+
 Setting addresses_setting(SettingWords words, std::vector<std::string> Options::*field) {
   Setting addresses = setting(
       std::move(words), Kind::kText,

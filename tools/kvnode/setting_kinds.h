@@ -29,6 +29,9 @@ Setting path_setting(SettingWords words, std::string Settings::*field);
 Setting address_setting(SettingWords words, std::string Options::*field, uint16_t default_port);
 Setting bytes_setting(SettingWords words, uint64_t Options::*field);
 Setting duration_setting(SettingWords words, std::chrono::milliseconds Options::*field);
+// Takes a duration, or "off" for the duration `off`.
+Setting overload_setting(SettingWords words, std::chrono::milliseconds Options::Overload::*field,
+                         std::chrono::milliseconds off);
 Setting addresses_setting(SettingWords words, std::vector<std::string> Options::*field);  // peer addresses
 Setting names_setting(SettingWords words, std::vector<std::string> Options::*field);      // comma-separated
 // One that was never given differs from any that was.

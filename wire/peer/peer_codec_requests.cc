@@ -1,10 +1,12 @@
 // Copies, reads, and what is forwarded.
+#include <algorithm>
 #include <utility>
 
 #include "base/ring/ring_description.h"
 #include "base/ring/stored_bucket.h"
 #include "base/text.h"
 #include "storage/record/record_codec.h"
+#include "wire/peer/peer_codec.h"
 #include "wire/peer/peer_codec_bodies.h"
 #include "wire/peer/peer_codec_packed.h"
 #include "wire/peer/peer_wire.pb.h"
@@ -291,7 +293,12 @@ ForwardedRequest from_body(const peer_wire::ForwardedRequest&, PeerIncoming& in)
   return forwarded;
 }
 
-void fill(const ForwardedReply&, peer_wire::ForwardedReply&) {}
+void fill(const ForwardedReply& forwarded, peer_wire::ForwardedReply& body) {
+  const RequestTiming& timing = forwarded.reply.timing;
+  body.set_read_us(static_cast<uint64_t>(timing.read.count()));
+  body.set_write_us(static_cast<uint64_t>(timing.write.count()));
+  body.set_last_owner(timing.last_owner.value);
+}
 
 Status append_values(const ForwardedReply& forwarded, WireCodec& client_codec, std::string& out) {
   const size_t start = out.size();
@@ -306,7 +313,7 @@ Status append_values(const ForwardedReply& forwarded, WireCodec& client_codec, s
   return {};
 }
 
-ForwardedReply from_body(const peer_wire::ForwardedReply&, PeerIncoming& in) {
+ForwardedReply from_body(const peer_wire::ForwardedReply& body, PeerIncoming& in) {
   ForwardedReply forwarded;
   const std::optional<Frame> frame = embedded_frame(in);
   if (!frame) return forwarded;
@@ -314,6 +321,9 @@ ForwardedReply from_body(const peer_wire::ForwardedReply&, PeerIncoming& in) {
   if (!reply.ok()) return in.fail(reply.status().message()), forwarded;
   in.drop_values();
   forwarded.reply = std::move(*reply);
+  const auto bounded = [](uint64_t us) { return Duration(std::min<uint64_t>(us, kPeerTimeoutMax.count())); };
+  forwarded.reply.timing = {
+      .read = bounded(body.read_us()), .write = bounded(body.write_us()), .last_owner = {body.last_owner()}};
   return forwarded;
 }
 

@@ -17,6 +17,7 @@ constexpr int kRespCommandsPerTurnMax = 1024;
 // A connection takes no more commands while its unanswered ones are this many, or take this much memory.
 constexpr size_t kRespRunsMax = 1024;
 constexpr size_t kRespRunsBytesMax = size_t{8} << 20;
+constexpr size_t kRespRunsBytesWhenShort = size_t{64} << 10;
 // A transaction up to this size may stay open for any time.
 constexpr size_t kRespIdleTransactionBytesMax = size_t{1} << 20;
 
@@ -36,10 +37,17 @@ bool RespConnection::must_log_in() const {
   return !session_.caller && node().gatekeeper.mode() == TlsMode::kRequired;
 }
 
+// Otherwise the node reads far ahead, because many clients send a whole pipeline before they read any reply.
+bool RespConnection::must_save_memory() const {
+  return !runs_.empty() && node().budget.upload_bytes() > DoorBudget::kAllUploadBytesMax / 4;
+}
+
 bool RespConnection::has_room() const {
   const size_t unsent_max = must_log_in() ? DoorBudget::kSmallBytesMax : kUnsentBytesMax;
   return order_.has_room() && runs_.size() < kRespRunsMax &&
-         shared_.memory.bytes() - input_bytes_ < kRespRunsBytesMax &&
+         shared_.memory.bytes() - input_bytes_ <
+             (must_save_memory() ? kRespRunsBytesWhenShort : kRespRunsBytesMax) &&
+         (runs_.empty() || !node().service.is_crowded()) &&
          node().transport.unsent_bytes(session_.id) <= unsent_max;
 }
 
@@ -55,6 +63,8 @@ size_t RespConnection::on_bytes(std::string_view available) {
     served_bytes_ = waiting_bytes_ = 0;
     return available.size();
   }
+  has_paused_reading_ = waiting_bytes_ > 0 && must_save_memory();
+  if (has_paused_reading_) node().transport.pause_reading(session_.id);
   return served_bytes_ < waiting_bytes_ / 16 ? 0 : std::exchange(served_bytes_, 0);
 }
 
@@ -159,6 +169,10 @@ void RespConnection::write_replies() {
     runs_.pop_front();
     ++first_run_;
   }
+  if (has_paused_reading_ && !must_save_memory()) {
+    has_paused_reading_ = false;
+    node().transport.resume_reading(session_.id);
+  }
   if (state_ == State::kHungUp && first_run_ >= writes_end_) return end();
   if (state_ == State::kClosing && runs_.empty() &&
       node().transport.unsent_bytes(session_.id) <= DoorBudget::kClosingBytesMax)
@@ -196,8 +210,10 @@ bool RespConnection::check_logged_in() {
 }
 
 void RespConnection::check_time(const DoorTick& tick) {
-  for (size_t i = 0; i < runs_.size() && !tick.was_stalled(); ++i) {
-    if (runs_[i].is_done()) continue;
+  const bool is_held_back = node().service.holds_back(session_.id);
+  for (size_t i = 0; i < runs_.size(); ++i) {
+    if (is_held_back) runs_[i].restart_timeout(tick.now + DoorTicker::kUsualPause);
+    if (runs_[i].is_done() || tick.was_stalled()) continue;
     runs_[i].give_up_if_overdue(tick.now);
     if (runs_[i].is_done()) order_.leave(first_run_ + i);
   }

@@ -58,6 +58,7 @@ class RespConnection {
 
   const DoorSurroundings& node() const { return session_.port.node; }
   bool must_log_in() const;
+  bool must_save_memory() const;
   bool has_room() const;
   size_t serve(std::string_view available);
   void accept(RespTask task, size_t bytes_behind = 0);
@@ -83,6 +84,7 @@ class RespConnection {
   uint64_t first_run_ = 0;    // the number of the first of them
   uint64_t writes_end_ = 0;   // No run from this number on writes.
   bool is_advancing_ = false;
+  bool has_paused_reading_ = false;
 
   size_t waiting_bytes_ = 0;  // of commands that wait in the transport
   size_t served_bytes_ = 0;   // at the start of the transport's input, which has not been told of them yet

@@ -52,6 +52,10 @@ void RespRun::on_reply(uint64_t request, const ClientReply& reply) {
   end_if_answered();
 }
 
+void RespRun::restart_timeout(Time from) {
+  deadline_ = std::max<Time>(deadline_, from + kRequestTimeoutDefault);
+}
+
 void RespRun::give_up_if_overdue(Time now) {
   if (is_done() || unanswered_ == 0 || now < deadline_ + LocalCalls::kGrace) return;
   may_have_written_ = may_have_written_ || unanswered_writes_ > 0;

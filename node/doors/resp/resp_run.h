@@ -71,6 +71,8 @@ class RespRun {
   void on_accepted() { arrived_at_.reset(); }
   void start();
   void on_reply(uint64_t request, const ClientReply& reply);
+  // One of its requests may wait for admission until that time.
+  void restart_timeout(Time from);
   // Ends the run if the node has failed to answer a request by its deadline.
   void give_up_if_overdue(Time now);
   bool is_done() const { return job_ == nullptr; }

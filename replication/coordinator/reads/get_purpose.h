@@ -1,4 +1,4 @@
-// What a read of a key's replicas is for. Each purpose holds only the fields that it needs.
+// The purposes of a read of a key's replicas. Each purpose holds only the fields that it needs.
 #pragma once
 
 #include <cstdint>

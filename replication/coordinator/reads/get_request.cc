@@ -174,6 +174,7 @@ std::optional<Duration> GetRequest::on_reply(ReplicaGetReply reply, Time now) {
   }
   const std::optional<Duration> took =
       owner->awaited() ? std::optional<Duration>(now - owner->asked_at) : std::nullopt;
+  last_to_answer_ = reply.replica;
   const bool whole = !reply.digest;
   if (whole || owner->state != State::kAnswered) owner->late = false;
   owner->state = State::kAnswered;

@@ -151,6 +151,7 @@ class GetRequest {
   const Plan& plan() const { return plan_; }
   const Requester& requester() const { return requester_; }
   Time started() const { return started_; }
+  NodeId last_to_answer() const { return last_to_answer_; }
 
  private:
   struct Owner {
@@ -199,6 +200,7 @@ class GetRequest {
   Plan plan_;
   Requester requester_;
   Time started_;
+  NodeId last_to_answer_;
   std::vector<Owner> owners_;
   std::optional<Time> enough_since_;  // R could be answered
   OwnerFailures failures_;

@@ -339,6 +339,8 @@ void Gets::finish(RequestNumber request, ClientReply&& reply, Time now, MessageO
 }
 
 void Gets::answer(const GetRequest& get, ClientReply&& reply, Time now, MessageOutbox& outbox) {
+  reply.timing = {.read = now - get.started(), .last_owner = get.last_to_answer()};
+  if (!reply.status.ok() && !get.awaited().empty()) reply.timing.last_owner = get.awaited().front();
   if (get.question().shared_read() != 0)
     return on_shared_read_(get.question().shared_read(), std::move(reply));
   environment_.statistics.count(request_kind_of(get.question()), reply.status, now - get.started());

@@ -38,6 +38,7 @@ void Scans::on(ReplicaScanReply reply, Moment moment, MessageOutbox& outbox) {
   const RequestNumber request = reply.request;
   ScanRequest& scan = at->second;
   const size_t held_before = scan.held_bytes();
+  last_to_answer_ = reply.replica;
   const bool anew = scan.on_reply(std::move(reply));
   environment_.held_bytes += scan.held_bytes() - held_before;
   if (anew) return begin_round(take(request), moment, outbox);
@@ -54,6 +55,7 @@ void Scans::finish(ScanRequest scan, Status status, Time now, MessageOutbox& out
   ClientReply reply;
   reply.status = std::move(status);
   if (reply.status.ok()) reply.body = scan.take_page();
+  reply.timing = {.read = now - scan.started(), .last_owner = reply.status.ok() ? last_to_answer_ : NodeId()};
   environment_.statistics.count(RequestKind::kScan, reply.status, now - scan.started());
   environment_.answer(scan.requester(), std::move(reply), outbox);
 }

@@ -36,6 +36,7 @@ class Scans {
 
   RequestEnvironment& environment_;
   std::unordered_map<RequestNumber, ScanRequest> scans_;
+  NodeId last_to_answer_;  // A page that succeeds is completed by the latest reply.
 };
 
 }  // namespace ringkv

@@ -92,7 +92,9 @@ void SharedGets::answer_waiters(const Read& read, Moment moment, MessageOutbox& 
     if (++copies > 1) environment_.statistics.count_coalesced();
     environment_.statistics.count(request_kind_of(read.question), read.reply.status,
                                   moment.now - waiter.arrived);
-    environment_.answer(waiter.requester, read.reply, outbox);
+    ClientReply reply = read.reply;
+    reply.timing.read = moment.now - waiter.arrived;
+    environment_.answer(waiter.requester, std::move(reply), outbox);
   }
 }
 

@@ -18,7 +18,8 @@ class RespCaller final : private TransportHandler {
  public:
   using Lines = std::vector<std::string>;
 
-  RespCaller(SmallRing& ring, uint32_t node) : ring_(ring), host_(ring.network(), cat("resp-caller-", node)) {
+  RespCaller(SmallRing& ring, uint32_t node, std::string_view name = "resp-caller")
+      : ring_(ring), host_(ring.network(), cat(name, "-", node)) {
     host_.attach(*this, [this] { host_.flush(); });
     connection_ = host_.connect(ring_.node(node).resp_address(), {});
     CHECK(ring_.pass_until([this] { return connected_; }));

@@ -62,7 +62,10 @@ Status SimulatedEngine::write(Batch& batch, bool sync) {
   Status status = sync ? write_and_sync(hashed.inner()) : engine_->write(hashed.inner(), false);
   // Also where it failed: the next life may find it in the log all the same (seed 108).
   std::vector<Entry> records = hashed.take_records();
-  for (const Entry& entry : records) machine_.on_write(entry.family, entry.key, entry.value);
+  for (const Entry& entry : records) {
+    machine_.on_write(entry.family, entry.key, entry.value);
+    if (entry.family == Family::kData) machine_.executor.charge_record();
+  }
   if (sync && status.ok() && !records.empty()) {
     machine_.executor.at_end_of_work([this, alive = alive_, records = std::move(records)] {
       if (!*alive) return;

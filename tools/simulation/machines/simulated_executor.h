@@ -32,6 +32,10 @@ class SimulatedExecutor final : public Executor {
   // Each further piece of work in that lane takes so much longer.
   void set_delay(Lane lane, Duration delay) { (lane == Lane::kCommit ? commit_delay_ : read_delay_) = delay; }
 
+  // Each committed record then keeps the commit lane busy for so long, which limits the disk's rate.
+  void set_record_cost(Duration cost) { record_cost_ = cost; }
+  void charge_record() { commit_lane_free_at_ += record_cost_; }
+
   // From within a piece of work: what of it happens at its end only, before its continuation.
   void at_end_of_work(std::function<void()> rest) { jobs_.at(working_).rest.push_back(std::move(rest)); }
   // Some work is between the two.
@@ -61,6 +65,7 @@ class SimulatedExecutor final : public Executor {
   Time commit_lane_free_at_{};
   Duration commit_delay_{};
   Duration read_delay_{};
+  Duration record_cost_{};
   const std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
 };
 

@@ -126,6 +126,10 @@ Node::Settings SimulatedNode::node_settings() {
                    .scrub_interval = settings_.scrub_interval,
                    .token = &token_of,
                    .bounds = drawn_bounds(world_.faults, random_)};
+  settings.queue_delay = settings_.queue_delay.value_or(settings.queue_delay);
+  // A node with small bounds gets a small window too, so that requests wait for admission.
+  settings.admission_places_min =
+      std::min(settings.admission_places_min, settings.life.bounds.requests_max / 2);
   if (settings_.window_records != 0) settings.life.leaf_limits.window_records = settings_.window_records;
   if (settings_.group_keys_max != 0) settings.life.leaf_limits.group_keys_max = settings_.group_keys_max;
   settings.join = settings_.others();

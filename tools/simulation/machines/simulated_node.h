@@ -73,6 +73,7 @@ class SimulatedNode {
     // Asked at each start without a cluster. An empty text is no token.
     std::function<std::string()> join_token = [] { return std::string(); };
     std::function<void(std::string json_line)> audit = nullptr;
+    std::optional<Duration> queue_delay = {};
   };
 
   SimulatedNode(World& world, SimulatedNetwork& network, Settings settings);
@@ -206,6 +207,12 @@ class SimulatedNode {
   void slow_disk(Duration duration) { slow_until_ = world_.events.now() + duration; }
   // Each further write or read of the running process takes so much longer.
   void delay_disk(Lane lane, Duration delay) { process_->executor.set_delay(lane, delay); }
+  void set_record_cost(Duration cost) { process_->executor.set_record_cost(cost); }
+  // Hands the node a request as a port would, and ends its turn.
+  void submit_as(const Caller& caller, ClientRequest request, RequestService::Done done) {
+    process_->node.submit(caller, std::move(request), std::move(done));
+    end_turn();
+  }
   // No write of the running process begins for so long.
   void stall_disk(Duration duration) {
     process_->executor.hold_commits_until(world_.events.now() + duration);

@@ -1,0 +1,124 @@
+// Follows each get, write and scan of a client from its arrival to its answer (docs/internals/overload.md). A
+// request that finds the window full waits here, where nothing has been written yet.
+//
+// All calls happen on the loop thread.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <unordered_map>
+#include <vector>
+
+#include "base/requests/client_message.h"
+#include "base/security/principal.h"
+#include "base/statistics/metrics.h"
+#include "node/admission/admission_window.h"
+#include "node/admission/fair_queue.h"
+#include "node/slow/slow_log.h"
+
+namespace ringkv {
+
+class Coordinator;
+
+class AdmissionGate {
+ public:
+  struct Settings {
+    Duration queue_delay{};  // With zero, no request waits.
+    size_t places_min = 0;
+  };
+  struct Parts {
+    const Clock& clock;
+    SlowLog& slow_log;
+    std::function<const Coordinator*()> coordinator;  // It returns nullptr while the node doesn't serve.
+    // Both must lead to on_answered(), and may do so at once.
+    std::function<void(const Caller&, ClientRequest&&, const Requester&)> start;
+    std::function<void(const Requester&, Status)> refuse;
+  };
+
+  AdmissionGate(const Settings& settings, Parts parts);
+
+  // Numbers a ticket, so that its request can be submitted.
+  void number(RequestTicket& ticket) { ticket.admission = ++last_number_; }
+  void submit(const RequestTicket& ticket, const Caller& caller, ClientRequest&& request,
+              const Requester& requester);
+  // Returns how long the request has waited here.
+  Duration on_answered(const RequestTicket& ticket, const ClientReply& reply);
+
+  void on_tick(Time now);
+  // Refuses the waiting requests, and forgets the running ones.
+  void fail_all(const Status& why);
+
+  const FairQueue& queue() const { return queue_; }
+  void add_to(Metrics& metrics) const;
+
+ private:
+  using Number = FairQueue::Number;
+
+  struct Waiting {
+    FairQueue::Entry entry;
+    Caller caller;
+    ClientRequest request;
+    Requester requester;
+  };
+  enum class Stage : uint8_t { kNotStarted, kRunning, kStuck };
+  struct Tracked {
+    FairQueue::PartyId party = 0;
+    size_t weight = 0;
+    Duration delay{};  // the queue delay, and the round trips to far members
+    Time arrived_at;
+    Duration waited{};
+    Stage stage = Stage::kNotStarted;
+    std::unique_ptr<Waiting> waiting;
+
+    // The rest is for the log of slow requests.
+    ListenerId door = kNoListener;
+    uint64_t token = 0;
+    std::string token_name;
+    std::string address;
+    std::string_view operation;
+    std::string bucket;
+    std::string key;
+    size_t bytes = 0;
+  };
+  using Table = std::unordered_map<Number, Tracked>;
+
+  Tracked& track(const RequestTicket& ticket, const Caller& caller, const ClientRequest& request);
+  Duration round_trip_for(const std::string& bucket, const AskedScope& scope) const;
+  bool has_free_place(Time now);
+  void count_as_running(Tracked& tracked);
+  std::unique_ptr<Waiting> end_wait(Tracked& tracked, Time now);
+  void advance();
+  void start(Tracked& tracked, Time now);
+  void refuse(Tracked& tracked, Time now);
+  void log(const Tracked& tracked, const ClientReply& reply, Time now);
+  void measure_distances(const Coordinator& coordinator);
+  void find_stuck(Time now);
+
+  const Settings settings_;
+  const Parts parts_;
+
+  AdmissionWindow window_;
+  FairQueue queue_;
+  Table requests_;
+  std::vector<Table::node_type> spares_;  // Their memory is used again.
+  Number last_number_ = 0;
+  bool is_advancing_ = false;
+
+  // These three are sums of weights. The last two are parts of the first, and may overlap.
+  size_t running_ = 0;
+  size_t stuck_ = 0;
+  size_t forwarded_to_stalled_ = 0;
+
+  Time next_look_at_{};
+  Duration round_trip_{};  // to the farthest member
+  Duration site_round_trip_{};
+
+  uint64_t delayed_ = 0;
+  uint64_t refused_ = 0;
+};
+
+}  // namespace ringkv

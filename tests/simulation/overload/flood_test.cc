@@ -1,0 +1,206 @@
+// Clients offer three nodes more than their disks can write (docs/internals/overload.md).
+#include <gtest/gtest.h>
+
+#include <algorithm>
+#include <chrono>
+#include <deque>
+#include <map>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "base/requests/update_codec.h"
+#include "tests/simulation/distance/distant_ring.h"
+#include "tests/simulation/support/resp_caller.h"
+
+namespace ringkv::simulation {
+namespace {
+
+using namespace std::chrono_literals;
+
+constexpr Duration kFloodQueueDelay = 25ms;
+constexpr int kFloodCapacity = 2500;  // records a second
+
+// All requests go to n1.
+class FloodedRing : public DistantRing {
+ public:
+  struct Party {
+    Caller caller;
+    ClientPut put = {.change = PutValue{"v"}};
+    std::vector<Duration> served = {};
+    std::map<StatusCode, size_t> failures = {};
+
+    Duration median() {
+      std::sort(served.begin(), served.end());
+      return served.empty() ? Duration::max() : served[served.size() / 2];
+    }
+  };
+
+  explicit FloodedRing(Duration queue_delay = kFloodQueueDelay)
+      : DistantRing(
+            3, [queue_delay](SimulatedNode::Settings& settings) { settings.queue_delay = queue_delay; }) {
+    set_capacity(kFloodCapacity);
+  }
+
+  void set_capacity(int records) {
+    for (uint32_t number = 1; number <= 3; ++number) node(number).set_record_cost(Duration(1s) / records);
+  }
+  Party& party(const std::string& address) {
+    Party& added = parties_.emplace_back(Party{this_process()});
+    added.caller.from = address;
+    return added;
+  }
+
+  // The party sends so many writes a second, whatever becomes of them.
+  void offer(Party& party, int rate) {
+    world().events.after(Duration(1s) / rate, [this, &party, rate] {
+      if (has_stopped_) return;
+      send(party, /*repeats=*/false);
+      offer(party, rate);
+    });
+  }
+  void keep_in_flight(Party& party, int writes) {
+    for (int i = 0; i < writes; ++i) send(party, /*repeats=*/true);
+  }
+  void stop_sending() { has_stopped_ = true; }
+
+ private:
+  void send(Party& party, bool repeats) {
+    ClientPut put = party.put;
+    put.key = cat("k", ++sent_);
+    const auto done = [this, &party, repeats, began = world().events.now()](const ClientReply& reply) {
+      if (reply.status.ok()) party.served.push_back(world().events.now() - began);
+      if (!reply.status.ok()) ++party.failures[reply.status.code()];
+      if (repeats && !has_stopped_) world().events.after(100us, [this, &party] { send(party, true); });
+    };
+    node(1).submit_as(party.caller, {std::move(put), 5s}, done);
+  }
+
+  std::deque<Party> parties_;
+  uint64_t sent_ = 0;
+  bool has_stopped_ = false;
+};
+
+TEST(Flood, LeavesAQuietClientAlone) {
+  FloodedRing ring;
+  ring.ask_at(1, ClientCreateBucket{{.name = "locks", .conflict = "consistent"}});
+  auto& flood = ring.party("flood:1");
+  auto& quiet = ring.party("quiet:1");
+  auto& neighbour = ring.party("flood:2");
+  auto& leases = ring.party("flood:1");
+  leases.put = {.bucket = "locks", .change = PutValue{"v"}, .ttl_ms = 60'000, .if_revision = 0};
+  ring.offer(flood, 10 * kFloodCapacity);
+  for (auto* party : {&quiet, &neighbour, &leases}) ring.keep_in_flight(*party, 1);
+
+  ring.pass(4s);
+  ring.stop_sending();
+  ring.pass(6s);
+
+  for (const auto* party : {&quiet, &neighbour, &leases}) EXPECT_TRUE(party->failures.empty());
+  EXPECT_LT(quiet.median(), 4 * kFloodQueueDelay);
+  EXPECT_LT(neighbour.median(), 8 * kFloodQueueDelay);
+  EXPECT_LT(leases.median(), 8 * kFloodQueueDelay);
+  EXPECT_GT(flood.failures[StatusCode::kOverloaded], 0U);
+  EXPECT_EQ(flood.failures.size(), 1U);
+  // No refused write was stored.
+  EXPECT_EQ(ring.node(1).life()->store().leaves().keys(),
+            1 + flood.served.size() + quiet.served.size() + neighbour.served.size() + leases.served.size());
+}
+
+TEST(Flood, SharesANodeEquallyWithASmallerOne) {
+  FloodedRing ring;
+  auto& large = ring.party("large:1");
+  auto& small = ring.party("small:1");
+  ring.offer(large, 8 * kFloodCapacity);
+  ring.offer(small, kFloodCapacity);
+
+  ring.pass(3s);
+
+  EXPECT_NEAR(static_cast<double>(small.served.size()) / static_cast<double>(large.served.size()), 1, 0.2);
+}
+
+double writes_of_lone_flood(Duration queue_delay, Duration round_trip) {
+  FloodedRing ring(queue_delay);
+  ring.set_all_round_trips(round_trip);
+  ring.settle();
+  auto& flood = ring.party("flood:1");
+  ring.keep_in_flight(flood, round_trip == Duration() ? 400 : 800);
+  ring.pass(1s);
+  flood.served.clear();
+  ring.pass(10s);
+  return static_cast<double>(flood.served.size());
+}
+
+TEST(Flood, KeepsItsRate) {
+  EXPECT_GE(writes_of_lone_flood(kFloodQueueDelay, {}), 0.95 * writes_of_lone_flood({}, {}));
+}
+
+TEST(Flood, KeepsItsRateOverLongLinks) {
+  EXPECT_GE(writes_of_lone_flood(kFloodQueueDelay, 150ms), 0.95 * writes_of_lone_flood({}, 150ms));
+}
+
+// A third of the updates are forwarded to n2, and wait there until their deadline.
+TEST(Flood, IsNotCausedByAFrozenOwner) {
+  FloodedRing ring;
+  auto& counting = ring.party("counting:1");
+  counting.put = {.key = "k",
+                  .change = EncodedUpdate{encode_update({ringkv::Operation::increment(1)}, false)}};
+  ring.ask_at(1, counting.put);
+  ring.offer(counting, 1500);
+  ring.pass(1s);
+
+  ring.node(2).freeze(10s);
+  counting.served.clear();
+  ring.pass(900ms);
+
+  EXPECT_GT(counting.served.size(), 700U);
+  EXPECT_LT(counting.median(), 4 * kFloodQueueDelay);
+}
+
+TEST(Flood, OfWritesThatCannotEndLetsOthersThrough) {
+  FloodedRing ring;
+  auto& stuck = ring.party("program:1");
+  auto& later = ring.party("program:1");
+  stuck.put.w = 3;
+  ring.node(2).stall_disk(20s);
+  ring.keep_in_flight(stuck, 100);
+  ring.keep_in_flight(later, 1);
+  ring.stop_sending();
+
+  ring.pass(2s);
+
+  EXPECT_EQ(later.served.size(), 1U);
+}
+
+// The last commands wait longer than their timeout.
+TEST(Flood, SlowsRedisConnectionsDownAndRefusesNothing) {
+  FloodedRing ring;
+  ring.set_capacity(250);
+  std::deque<RespCaller> callers;
+  for (int i = 0; i < 20; ++i) callers.emplace_back(ring, 1, cat("redis", i));
+  int keys = 0;
+  for (RespCaller& caller : callers) {
+    RespCaller::Lines commands(128);
+    for (std::string& command : commands) command = cat("SET k", ++keys, " v");
+    caller.send(commands);
+  }
+  const Time began = ring.world().events.now();
+
+  for (RespCaller& caller : callers) EXPECT_EQ(caller.replies(), RespCaller::Lines(128, "+OK"));
+  EXPECT_GT(ring.world().events.now() - began, 8s);
+}
+
+TEST(Flood, IsServedToTheEndByAStoppingNode) {
+  FloodedRing ring;
+  auto& burst = ring.party("burst:1");
+  ring.keep_in_flight(burst, 2000);
+  ring.stop_sending();
+
+  ring.node(1).stop();
+  ring.pass(5s);
+
+  EXPECT_EQ(burst.served.size(), 2000U);
+}
+
+}  // namespace
+}  // namespace ringkv::simulation
