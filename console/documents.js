@@ -17,6 +17,8 @@
  * @property {number?} incomplete_partitions
  * @property {number?} [down_seconds]
  * @property {string?} version
+ * @property {string?} [peer] its address for other nodes
+ * @property {string?} [client] its address for clients
  * @property {boolean} stale The member does not answer, and its figures are the last that it reported.
  * @property {boolean} [cut_off] The member is running, but it and this node can't reach each other.
  */
@@ -225,11 +227,49 @@
 /** @typedef {{time_ms: number, level: string, source: string, message: string, count: number}} Warning */
 
 /**
+ * @typedef {object} SlowRequest
+ * @property {number} time_ms
+ * @property {number} bytes
+ * @property {number} total_us
+ * @property {number} queue_us
+ * @property {number} forward_us
+ * @property {number} read_us
+ * @property {number} write_us
+ * @property {string} node
+ * @property {string} port
+ * @property {string} client
+ * @property {string} operation
+ * @property {string} bucket
+ * @property {string} [key_b64]
+ * @property {string} code
+ * @property {string?} address
+ * @property {string?} last_owner
+ * @property {boolean} key_hidden
+ * @property {boolean} failed
+ */
+
+/** @typedef {{name: string, slow: number, failed: number}} SlowCount */
+
+/**
+ * @typedef {object} SlowRequests
+ * @property {SlowRequest[]} requests newest first
+ * @property {number} omitted
+ * @property {SlowCount[]} clients
+ * @property {SlowCount[]} buckets
+ * @property {string[]} unreachable
+ */
+
+/**
+ * @typedef {{uptime_seconds: number, cpu_seconds: number, memory_bytes: number, http: string?, resp: string?}} Process
+ */
+
+/**
  * @typedef {object} NodeReport
  * @property {number} interval_s
  * @property {Sample[]} samples
  * @property {{free_bytes: number?, reserve_bytes: number?, puts_refused: boolean}?} disk
  * @property {Peer[]?} peers
+ * @property {Process?} process
  * @property {Warning[]?} warnings newest first
  * @property {string} [warnings_unavailable] why `warnings` is null
  */

@@ -11,6 +11,7 @@ import { setUpLogin } from "./login.js";
 import { NodePage } from "./node.js";
 import { Poller } from "./poller.js";
 import { Router } from "./router.js";
+import { SlowPage } from "./slow.js";
 
 /** @import {Route} from "./router.js" */
 
@@ -39,6 +40,14 @@ const routes = () => [
     isAllowed: mayMonitor(),
     root: byId("buckets-page"),
     create: () => new BucketsPage(byId("buckets-page")),
+  },
+  {
+    path: /^\/slow$/,
+    title: "Slow",
+    link: "#/slow",
+    isAllowed: mayMonitor(),
+    root: byId("slow-page"),
+    create: () => new SlowPage(byId("slow-page")),
   },
   {
     path: /^\/node\/(?<name>[\w.-]+)$/,

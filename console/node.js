@@ -1,7 +1,7 @@
-// The page of one member: its rates, its disk, its peers as it sees them, and its latest warnings.
+// The page of one member: its process, its rates, its disk, its peers as it sees them, and its latest warnings.
 
 import { html, update } from "./dom.js";
-import { bytes, compareNames, count, duration, ifKnown, latency, readable } from "./format.js";
+import { bytes, compareNames, count, duration, ifKnown, latency, percent, readable } from "./format.js";
 import { stateOf } from "./members.js";
 import { Poller, showFreshness } from "./poller.js";
 import { RatesPanel } from "./rates.js";
@@ -9,7 +9,7 @@ import { requestJson } from "./request.js";
 import { withSiteRacks } from "./sites.js";
 import { cardTable, definitions, nodeLink, note, panel, sign } from "./widgets.js";
 
-/** @import {Member, NodeReport, Peer, Warning} from "./documents.js" */
+/** @import {Member, NodeReport, Peer, Process, Warning} from "./documents.js" */
 /** @typedef {{member: Member | undefined, report: NodeReport | Error}} Answer */
 
 /** @param {Member} member */
@@ -18,6 +18,25 @@ function summaryOf(member) {
   const { rack, host, name, version } = member;
   const facts = [state, `rack ${rack}`, host && host !== name && `on ${host}`, version && `version ${version}`];
   return [sign(tone), facts.filter(Boolean).join(" · ")];
+}
+
+/**
+ * @param {Process?} process
+ * @param {Process?} before at the previous refresh; the CPU figure covers the time since then
+ * @param {Member | undefined} member
+ */
+function processElements(process, before, member) {
+  const cores =
+    process && before && process.uptime_seconds > before.uptime_seconds && process.cpu_seconds >= before.cpu_seconds
+      ? (process.cpu_seconds - before.cpu_seconds) / (process.uptime_seconds - before.uptime_seconds)
+      : null;
+  const ports = { Client: member?.client, Peer: member?.peer, HTTP: process?.http, Redis: process?.resp };
+  return definitions([
+    ["CPU, of one core", ifKnown(cores, percent)],
+    ["Memory", ifKnown(process?.memory_bytes, bytes)],
+    ["Uptime", ifKnown(process?.uptime_seconds, duration)],
+    ...Object.entries(ports).flatMap(([port, address]) => (address ? [[`${port} address`, address]] : [])),
+  ]);
 }
 
 /**
@@ -85,6 +104,9 @@ export class NodePage {
   #summary = html("p", { id: "node-summary", class: "muted" });
   #problem = html("p", { id: "node-problem", class: "problem", role: "alert" });
   #figures = html("div", { id: "node-figures", class: "columns figures" });
+  #process = html("dl", { id: "node-process", class: "totals" });
+  /** @type {Process?} */
+  #lastProcess = null;
   #disk = html("div", { id: "node-disk", class: "stack" });
   #peers = html("div", { id: "node-peers" });
   #warnings = html("div", { id: "node-warnings" });
@@ -105,6 +127,7 @@ export class NodePage {
     const caption = html("span", "muted");
     this.#rates = new RatesPanel(charts, caption, "Requests to this node");
     this.#figures.append(
+      panel("Process", this.#process),
       panel("Rates", charts, caption),
       html("div", "halves", panel("Disk", this.#disk), panel("Peers", this.#peers)),
       panel("Latest warnings", this.#warnings),
@@ -119,6 +142,7 @@ export class NodePage {
   /** @param {URLSearchParams} parameters */
   show(parameters) {
     this.#name = parameters.get("name") ?? "";
+    this.#lastProcess = null;
     document.title = `Node ${this.#name} · ringkv`;
     update(this.#title, `Node ${this.#name}`);
     update(this.#summary);
@@ -151,6 +175,8 @@ export class NodePage {
     }
     update(this.#problem);
     this.#rates.show({ ...report, members: [], unreachable: [] });
+    update(this.#process, ...processElements(report.process, this.#lastProcess, member));
+    this.#lastProcess = report.process;
     update(this.#disk, ...diskElements(report.disk, member));
     update(this.#peers, peersElement(report));
     update(this.#warnings, warningsElement(report));

@@ -6,7 +6,7 @@ import { note } from "./widgets.js";
 
 /** @import {History, Sample} from "./documents.js" */
 /** @typedef {{name: string, classes: string, value: (sample: Sample) => number?}} Series */
-/** @typedef {{series: Series[], text: (value: number) => string, topMin: number}} Chart */
+/** @typedef {{series: Series[], text: (value: number) => string, topMin: number, link?: [string, string]}} Chart */
 
 const MINUTE_MS = 60000;
 // The plots' coordinates run from 0 to this on both axes, and are stretched to fit.
@@ -15,7 +15,12 @@ const SIZE = 1000;
 /** @type {Chart[]} */
 const CHARTS = [
   { series: [{ name: "Requests/s", classes: "c0", value: (sample) => sample.requests_per_s }], text: rate, topMin: 1 },
-  { series: [{ name: "Errors/s", classes: "c7", value: (sample) => sample.errors_per_s }], text: rate, topMin: 1 },
+  {
+    series: [{ name: "Errors/s", classes: "c7", value: (sample) => sample.errors_per_s }],
+    text: rate,
+    topMin: 1,
+    link: ["#/slow?failed=true", "Failed requests"],
+  },
   {
     series: [
       { name: "Latency p50", classes: "c1", value: (sample) => sample.p50_us },
@@ -104,7 +109,7 @@ export class RatesPanel {
    * @param {History} history
    * @param {Sample | undefined} pointed
    */
-  #figure({ series, text, topMin }, history, pointed) {
+  #figure({ series, text, topMin, link }, history, pointed) {
     const shown = pointed ?? history.samples.at(-1);
     const peak = Math.max(0, ...series.flatMap(({ value }) => history.samples.map((sample) => value(sample) ?? 0)));
     const top = roundedUp(Math.max(peak, topMin));
@@ -121,7 +126,7 @@ export class RatesPanel {
     return html(
       "figure",
       "chart",
-      html("figcaption", {}, ...captions),
+      html("figcaption", {}, ...captions, link && html("a", { href: link[0] }, link[1])),
       html("div", "axis number", text(top)),
       html(
         "div",

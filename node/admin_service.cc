@@ -86,6 +86,12 @@ void AdminService::serve(const Requester& requester, const ClientHotKeys& reques
   replies_.answer(requester, {}, coordinator.hot_keys().report(request, coordinator.view(), wall_now));
 }
 
+void AdminService::serve(const Requester& requester, const ClientSlowRequests& request, Time) {
+  SlowReport report = parts_.slow_log.report(request);
+  for (const Member& member : life_.ring().description().members) report.members.push_back(member.name);
+  replies_.answer(requester, {}, std::move(report));
+}
+
 void AdminService::serve(const Requester& requester, const ClientBuckets&, Time) {
   replies_.answer(requester, {}, bucket_infos(life_.ring().description()));
 }

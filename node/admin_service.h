@@ -19,6 +19,7 @@
 #include "node/replies.h"
 #include "node/security/tls_survey.h"
 #include "node/skewed_clock.h"
+#include "node/slow/slow_log.h"
 
 namespace ringkv {
 
@@ -31,6 +32,7 @@ class AdminService {
     PeerFaults& faults;
     SkewedClock& clock;
     DiskSpaceWatch& disk_space;
+    const SlowLog& slow_log;
     std::function<Metrics()> metrics;
     std::function<HistoryReport()> history;
     PeerLinks& links;
@@ -49,6 +51,7 @@ class AdminService {
   void serve(const Requester& requester, const ClientHistory& request, Time deadline);
   void serve(const Requester& requester, const ClientSurvey& request, Time deadline);
   void serve(const Requester& requester, const ClientHotKeys& request, Time deadline);
+  void serve(const Requester& requester, const ClientSlowRequests& request, Time deadline);
   void serve(const Requester& requester, const ClientBuckets& request, Time deadline);
   void serve(const Requester& requester, const ClientCreateBucket& request, Time deadline);
   void serve(const Requester& requester, const ClientChangeBucket& request, Time deadline);

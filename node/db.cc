@@ -283,6 +283,7 @@ class Peer final : public Db, private LoopHandler {
     peer_address_ = *peer;
     client_address_ = *client;
     node_->set_addresses(peer_address_, client_address_);
+    node_->monitor().set_addresses(http_address_, resp_address_);
     security_.on_listening();
     std::promise<Status> ready;
     runtime_.post([this] {

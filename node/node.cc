@@ -78,7 +78,8 @@ Ports::Parts Node::port_parts() {
                    .node_name = identity_.name,
                    .cross_key = settings_.resp_cross_key,
                    .why_not_ready = [this] { return why_not_ready(); },
-                   .programs = &programs_},
+                   .programs = &programs_,
+                   .slow_log = &slow_log_},
           .reception = *this,
           .guard = security_.guard(),
           .links = link_callbacks()};
@@ -212,6 +213,7 @@ Status Node::enter_cluster(OpenedStore& opened) {
           .faults = ports_.faults(),
           .clock = clock_,
           .disk_space = disk_space_,
+          .slow_log = slow_log_,
           .metrics =
               [this] {
                 Metrics all = metrics();
@@ -560,6 +562,7 @@ void Node::on_tick(Time now) {
   ports_.on_tick(now, ended_);
   request_counts_.by_bucket().on_tick(now);
   monitor_.on_tick(now);
+  slow_log_.on_tick(now);
   if (!stopping_) return;
   stopping_->advance({.life = life_.get(),
                       .member = member_.get(),

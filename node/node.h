@@ -31,6 +31,7 @@
 #include "node/ports.h"
 #include "node/security/node_security.h"
 #include "node/skewed_clock.h"
+#include "node/slow/slow_log.h"
 #include "node/store_recovery.h"
 #include "storage/engine/data_directory.h"
 
@@ -142,6 +143,7 @@ class Node final : public LoopHandler, public RequestService, private PeerRecept
   Settings settings_;
   Identity identity_;
   RequestCounts request_counts_;
+  SlowLog slow_log_{clock_, environment_.log, settings_.slow_after};
   RespPrograms programs_{clock_, environment_.random};
   NodeSecurity security_;
   Ports ports_;

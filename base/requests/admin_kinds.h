@@ -26,6 +26,7 @@ struct ForceReport;
 struct CompactReport;
 struct Survey;
 struct HotKeyReport;
+struct SlowReport;
 using Statistics = std::map<std::string, double>;
 }  // namespace ringkv
 #pragma GCC visibility pop
@@ -61,6 +62,7 @@ struct ClientHistory;
 struct ClientSecurity;
 struct ClientSurvey;
 struct ClientHotKeys;
+struct ClientSlowRequests;
 struct ClientRenameSite;
 struct RoutingTable;
 struct PlanOutline;
@@ -74,7 +76,7 @@ struct AdminRequest
             ClientRepair, ClientPurge, ClientScrub, ClientPartitionSizes, ClientPlanShow, ClientPlan,
             ClientCommitPlan, ClientCancelPlan, ClientTransfers, ClientThrottle, ClientForceRing,
             ClientDropBucket, ClientCompact, ClientHistory, ClientSecurity, ClientSurvey, ClientHotKeys,
-            ClientRenameSite> {
+            ClientRenameSite, ClientSlowRequests> {
   using Boxed::Boxed;
 };
 
@@ -82,7 +84,7 @@ struct AdminReply
     : Boxed<LocalRecord, Explanation, ClusterStatus, RingInfo, Statistics, std::vector<BucketInfo>,
             RoutingTable, std::vector<HintInfo>, std::vector<LagInfo>, RepairReport, PurgeReport, ScrubReport,
             std::vector<PartitionSize>, PlanOutline, TransferReport, ForceReport, CompactReport,
-            HistoryReport, SecurityReport, Survey, HotKeyReport> {
+            HistoryReport, SecurityReport, Survey, HotKeyReport, SlowReport> {
   using Boxed::Boxed;
 };
 

@@ -12,6 +12,7 @@
 #include "base/ring/token.h"
 #include "ringkv/admin_reports.h"
 #include "ringkv/plan.h"
+#include "ringkv/slow_requests.h"
 
 namespace ringkv {
 
@@ -104,6 +105,14 @@ struct ClientHotKeys {
   std::vector<std::string> buckets = {};  // otherwise
 };
 
+// The node that a client asks narrows this to what the client may see.
+struct ClientSlowRequests {
+  std::string node = {};
+  std::optional<uint64_t> token = {};  // only the entries of this token, and no counts
+  bool all_keys = true;
+  std::vector<std::string> readable_buckets = {};  // otherwise
+};
+
 // As in SurveyOptions.
 struct ClientSurvey {
   std::string node = {};
@@ -188,13 +197,23 @@ struct LoggedWarning {
   uint64_t count = 0;  // how often it was logged
 };
 
+// The process that runs a node. For an embedded node, CPU time and memory include the application's.
+struct ProcessReport {
+  double uptime_seconds = 0;  // of the node
+  double cpu_seconds = 0;
+  uint64_t memory_bytes = 0;  // resident
+  std::string http_address = {};
+  std::string resp_address = {};
+};
+
 // One node's part of /v1/history. Its samples name no time of day, because the members' clocks may differ.
 struct HistoryReport {
   std::vector<HistorySample> samples;  // of consecutive intervals, oldest first
   uint64_t age_ms = 0;                 // how long ago the last sample ended
   uint64_t disk_free_bytes = 0;
   uint64_t disk_reserve_bytes = 0;
-  std::vector<LoggedWarning> warnings = {};  // newest first
+  std::vector<LoggedWarning> warnings = {};   // newest first
+  std::optional<ProcessReport> process = {};  // since release 0.4.0
 };
 
 }  // namespace ringkv

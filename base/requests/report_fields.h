@@ -412,6 +412,54 @@ struct Fields<HotKeyReport> {
 };
 
 template <>
+struct Fields<SlowRequest> {
+  template <class Visit>
+  static void each(Visit field) {
+    field(&SlowRequest::id, {1, "id"});
+    field(&SlowRequest::time_ms, {2, "time_ms"});
+    field(&SlowRequest::node, {kNotSent, "node"});
+    field(&SlowRequest::port, {3, "port"});
+    field(&SlowRequest::client, {4, "client"});
+    field(&SlowRequest::token, {5, "token", Form::kNullIfEmpty});
+    field(&SlowRequest::address, {6, "address", Form::kNullIfEmpty});
+    field(&SlowRequest::operation, {7, "operation"});
+    field(&SlowRequest::bucket, {8, "bucket"});
+    field(&SlowRequest::key, {9, "key", Form::kBytes});
+    field(&SlowRequest::key_hidden, {10, "key_hidden"});
+    field(&SlowRequest::bytes, {11, "bytes"});
+    field(&SlowRequest::code, {12, "code"});
+    field(&SlowRequest::failed, {13, "failed"});
+    field(&SlowRequest::total_us, {14, "total_us"});
+    field(&SlowRequest::queue_us, {15, "queue_us"});
+    field(&SlowRequest::forward_us, {16, "forward_us"});
+    field(&SlowRequest::read_us, {17, "read_us"});
+    field(&SlowRequest::write_us, {18, "write_us"});
+    field(&SlowRequest::last_owner, {19, "last_owner", Form::kNullIfEmpty});
+  }
+};
+
+template <>
+struct Fields<SlowCount> {
+  template <class Visit>
+  static void each(Visit field) {
+    field(&SlowCount::name, {1, "name"});
+    field(&SlowCount::slow, {2, "slow"});
+    field(&SlowCount::failed, {3, "failed"});
+  }
+};
+
+template <>
+struct Fields<SlowReport> {
+  template <class Visit>
+  static void each(Visit field) {
+    field(&SlowReport::requests, {1, "requests"});
+    field(&SlowReport::clients, {2, "clients"});
+    field(&SlowReport::buckets, {3, "buckets"});
+    field(&SlowReport::members, {4, "members"});
+  }
+};
+
+template <>
 struct Fields<SurveyedBucket> {
   template <class Visit>
   static void each(Visit field) {
@@ -460,6 +508,18 @@ struct Fields<LoggedWarning> {
 };
 
 template <>
+struct Fields<ProcessReport> {
+  template <class Visit>
+  static void each(Visit field) {
+    field(&ProcessReport::uptime_seconds, {1, "uptime_seconds"});
+    field(&ProcessReport::cpu_seconds, {2, "cpu_seconds"});
+    field(&ProcessReport::memory_bytes, {3, "memory_bytes"});
+    field(&ProcessReport::http_address, {4, "http_address"});
+    field(&ProcessReport::resp_address, {5, "resp_address"});
+  }
+};
+
+template <>
 struct Fields<HistoryReport> {
   template <class Visit>
   static void each(Visit field) {
@@ -468,6 +528,7 @@ struct Fields<HistoryReport> {
     field(&HistoryReport::disk_free_bytes, {3, "disk_free_bytes"});
     field(&HistoryReport::disk_reserve_bytes, {4, "disk_reserve_bytes"});
     field(&HistoryReport::warnings, {5, "warnings"});
+    field(&HistoryReport::process, {6, "process"});
   }
 };
 

@@ -72,6 +72,7 @@ RINGKV_REQUEST_KIND(ClientPartitionSizes, "partition-sizes", kRead,       kAdmin
 RINGKV_REQUEST_KIND(ClientHistory,        "history",         kRead,       kAdmin,       kToNamedNode, kMonitor);
 RINGKV_REQUEST_KIND(ClientSurvey,         "survey",          kRead,       kAdmin,       kToNamedNode, kRead);
 RINGKV_REQUEST_KIND(ClientHotKeys,        "hot",             kRead,       kAdmin,       kToNamedNode, kRead);
+RINGKV_REQUEST_KIND(ClientSlowRequests,   "slow",            kRead,       kAdmin,       kToNamedNode, kNone);
 RINGKV_REQUEST_KIND(ClientBuckets,        "bucket-list",     kRead,       kAdmin,       kNever,       kMonitor);
 RINGKV_REQUEST_KIND(ClientCreateBucket,   "bucket-create",   kChange,     kAdmin,       kNever,       kAdmin);
 RINGKV_REQUEST_KIND(ClientChangeBucket,   "bucket-set",      kChange,     kAdmin,       kNever,       kAdmin);

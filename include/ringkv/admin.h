@@ -12,6 +12,7 @@
 #include "ringkv/admin_reports.h"
 #include "ringkv/plan.h"
 #include "ringkv/security.h"
+#include "ringkv/slow_requests.h"
 #include "ringkv/status.h"
 #include "ringkv/store.h"
 
@@ -60,6 +61,9 @@ class Admin {
   Result<TransferReport> transfers(std::string_view node = "");
   // Lists only keys that the caller may read, and with `bucket` only the keys of that bucket.
   Result<HotKeyReport> hot_keys(std::string_view node = "", std::string_view bucket = "");
+  // The role monitor sees all entries, and any other token sees its own. A key needs the role read for its
+  // bucket. UNAVAILABLE: the node named, or the one asked, runs a release before 0.4.0.
+  Result<SlowReport> slow_requests(std::string_view node = "");
   // How fast each member takes copies in, for all members that the one asked can reach, within seconds; those
   // that are away hear of it when they are back. Bytes a second; 0: as the requests of clients bear. Holds
   // until it is set again, or until no member is left that has been up since.

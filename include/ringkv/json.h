@@ -41,6 +41,7 @@ std::string to_json(const HintsOfAll& hints);
 std::string to_json(const LagOfAll& lag);
 std::string to_json(const TransfersOfAll& transfers);
 std::string to_json(const HotKeysOfAll& hot);
+std::string to_json(const SlowRequestsOfAll& slow);
 std::string to_json(const RepairOfAll& repair);
 std::string to_json(const PurgeOfAll& purge);
 std::string to_json(const CompactOfAll& compact);

@@ -10,6 +10,7 @@
 #include "base/security/redaction.h"
 #include "base/text.h"
 #include "node/doors/audit_subject.h"
+#include "node/slow/slow_log.h"
 
 namespace ringkv {
 namespace {
@@ -59,6 +60,7 @@ Status AccessControl::admit(const Caller& caller, ClientRequest& request) {
     put->token = planted(Plant::kShareOperationIds) ? 0 : caller.principal.token;
   if (auto* hot = get_body_if<ClientHotKeys>(&request.body))
     narrow_to_readable_buckets(caller.principal, *hot);
+  if (auto* slow = get_body_if<ClientSlowRequests>(&request.body)) narrow_to_visible(caller.principal, *slow);
   if (caller.anonymous) open_use_.count(caller.encrypted, is_about_keys(traits_of(request)), clock_.now());
   return {};
 }

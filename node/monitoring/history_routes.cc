@@ -105,6 +105,17 @@ Json warnings_json(const std::vector<LoggedWarning>& warnings) {
   return lines;
 }
 
+Json process_json(const ProcessReport& process) {
+  const auto or_null = [](const std::string& address) {
+    return address.empty() ? Json(nullptr) : Json(address);
+  };
+  return {{"uptime_seconds", process.uptime_seconds},
+          {"cpu_seconds", process.cpu_seconds},
+          {"memory_bytes", process.memory_bytes},
+          {"http", or_null(process.http_address)},
+          {"resp", or_null(process.resp_address)}};
+}
+
 // Adds what a member has reported to `page`.
 std::string node_json(Json page, const std::vector<std::string>& members, Statistics statistics,
                       const HistoryReport& history, WallMicros asked_at) {
@@ -113,6 +124,7 @@ std::string node_json(Json page, const std::vector<std::string>& members, Statis
   page["disk"] = {{"free_bytes", static_cast<uint64_t>(statistics["disk.free_bytes"])},
                   {"reserve_bytes", static_cast<uint64_t>(statistics["disk.reserve_bytes"])},
                   {"puts_refused", statistics["disk.puts_refused"] != 0}};
+  page["process"] = history.process ? process_json(*history.process) : Json(nullptr);
   // Peers, warnings and usage are reported since the same release.
   const bool is_recent = has_usage(statistics);
   page["peers"] = is_recent ? peers_json(members, statistics) : Json(nullptr);

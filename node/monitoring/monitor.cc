@@ -115,12 +115,26 @@ void Monitor::add_statistics(Metrics& metrics) {
   add_peer_statistics(node, metrics);
 }
 
+void Monitor::set_addresses(std::string http_address, std::string resp_address) {
+  http_address_ = std::move(http_address);
+  resp_address_ = std::move(resp_address);
+}
+
 HistoryReport Monitor::history() {
   HistoryReport report = history_.report({sources_.clock.now(), sources_.clock.wall_now()});
   Statistics figures = sources_.lasting_statistics();
   report.disk_free_bytes = static_cast<uint64_t>(figures["disk.free_bytes"]);
   report.disk_reserve_bytes = static_cast<uint64_t>(figures["disk.reserve_bytes"]);
   if (sources_.recent_warnings) report.warnings = sources_.recent_warnings();
+  Metrics host;
+  if (sources_.add_host_metrics) sources_.add_host_metrics(host);
+  figures = host.statistics();
+  report.process = {
+      .uptime_seconds = std::chrono::duration<double>(sources_.clock.now() - started_at_).count(),
+      .cpu_seconds = figures["process_cpu_seconds_total"],
+      .memory_bytes = static_cast<uint64_t>(figures["process_resident_memory_bytes"]),
+      .http_address = http_address_,
+      .resp_address = resp_address_};
   return report;
 }
 

@@ -45,6 +45,8 @@ class Monitor {
   // Adds the figures by bucket and by member to those of `kvctl stats`. The node must be serving.
   void add_statistics(Metrics& metrics);
   HistoryReport history();
+  // Sets the addresses that history() reports. An empty one is a port that is closed.
+  void set_addresses(std::string http_address, std::string resp_address);
   // Returns the reasons for which /readyz refuses, apart from those of a quorum. It is empty if the node is
   // ready.
   std::vector<std::string> why_not_ready(bool wants_caught_up);
@@ -53,6 +55,9 @@ class Monitor {
   void serve_readiness(const HttpCallPtr& call);
 
   const Sources sources_;
+  const Time started_at_ = sources_.clock.now();
+  std::string http_address_;
+  std::string resp_address_;
   MetricsPage page_;
   RequestHistory history_;
   BucketUsage usage_;

@@ -1,5 +1,6 @@
-"""The console's navigation, its Buckets page and the page of a node, in headless Chromium."""
+"""The console's navigation, its Buckets and Slow pages and the page of a node, in headless Chromium."""
 import unittest
+import urllib.parse
 
 from browser import Browser
 from console_documents import healthy_cluster, split_into_sites
@@ -52,7 +53,7 @@ class Pages(unittest.TestCase):
         self.browser.page("press", "#members [data-member=n1] a", "Enter")
         self.browser.wait_for_text("#node-peers", "n3")
         self.assertEqual(self.place(), ["Node n1 · ringkv", "node-page"])
-        self.assertEqual(self.browser.texts("#navigation a"), ["Cluster", "Data", "Buckets"])
+        self.assertEqual(self.browser.texts("#navigation a"), ["Cluster", "Data", "Buckets", "Slow"])
 
         self.browser.page("press", "#navigation a:text('Buckets')", "Enter")
         self.row("(default)")
@@ -179,6 +180,33 @@ class Pages(unittest.TestCase):
         self.browser.page("click", "#node-peers a:text('n2')")
         self.browser.wait_for_text("#node-peers tr", "n3down")
         self.assertEqual(self.browser.texts("#node-page h1"), ["Node n2"])
+
+    def test_the_chart_of_errors_leads_to_the_failed_requests_which_stay_text(self):
+        self.create("failing")
+        target = f"/v1/kv/{urllib.parse.quote(MARKUP)}%FF{'k' * 99}?bucket=failing&r=9"
+        self.assertEqual(request(self.cluster["n2"], "GET", target).status, 400)
+        self.open("/", width=360)
+        self.browser.page("click", ".chart a")
+        self.browser.wait_for_text("#slow-filter", "Only failed")
+        self.assertEqual(self.browser.texts("#slow-list tbody tr:first-child td")[:5],
+                         ["n2", "127.0.0.1 http", rf"get {MARKUP}\xff{'k' * 35}", "failing", "INVALID_ARGUMENT"])
+        self.assertIn("failing01", self.browser.texts("#slow-buckets tr"))
+        self.assertEqual(self.browser.evaluate(OVERFLOW), 0)
+        self.browser.page("press", "#slow-clients a", "Enter")
+        self.browser.wait_for_text("#slow-filter", "Only 127.0.0.1")
+        self.assertIn("failing", self.browser.texts("#slow-list td"))
+        self.assertEqual(self.browser.errors(), [])
+        self.open("/slow?client=nobody")
+        self.browser.wait_for_text("#slow-list", "None to show.")
+
+    def test_a_node_shows_its_process_and_its_addresses(self):
+        other = self.cluster["n2"]
+        self.open("/node/n2", width=360)
+        self.browser.wait_for_text("#node-process dd", "%")
+        figures = self.browser.texts("#node-process dd")
+        self.assertRegex(" ".join(figures[:3]), r"^[\d.]+% [\d.]+ [MG]iB [\d.]+ (s|min)$")
+        self.assertEqual(figures[3:], [other.address, other.peer, other.url.removeprefix("http://")])
+        self.assertEqual(self.browser.evaluate(OVERFLOW), 0)
 
     def test_a_name_that_is_no_member_gets_the_reason(self):
         self.open("/node/n9")

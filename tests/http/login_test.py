@@ -90,7 +90,7 @@ class Login(unittest.TestCase):
 
     def test_a_monitor_token_has_no_data_page_and_cannot_change_buckets(self):
         self.log_in(self.create("dashboard", "monitor"))
-        self.assertEqual(self.visit("#/data", "#/"), ["Cluster", "Buckets"])
+        self.assertEqual(self.visit("#/data", "#/"), ["Cluster", "Buckets", "Slow"])
         self.visit("#/buckets", "#/buckets")
         self.browser.wait_for_text("#buckets-list", "(default)")
         self.assertEqual(self.browser.texts("#buckets-page :is(a, button)"), [])
@@ -100,7 +100,7 @@ class Login(unittest.TestCase):
         for name in "orders", "users":
             self.assertEqual(self.node.kvctl("bucket", "create", name).returncode, DONE)
         self.log_in(self.create("reports", "monitor", "read:orders"))
-        self.assertEqual(self.visit("#/buckets", "#/buckets"), ["Cluster", "Data", "Buckets"])
+        self.assertEqual(self.visit("#/buckets", "#/buckets"), ["Cluster", "Data", "Buckets", "Slow"])
         self.browser.wait_for_text("#buckets-list", "users")
         self.assertEqual(self.browser.texts("#buckets-page :is(a, button)"), ["orders"])
 

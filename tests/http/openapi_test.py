@@ -101,10 +101,11 @@ class Answers(unittest.TestCase):
         return answer
 
     def check_reports(self):
+        request(self.node, "GET", "/v1/kv/k?r=9")  # It fails, so /v1/slow has an entry.
         for target in ("status", "ring", "ring?owners=true&changes=true", "hints", "lag", "transfers", "stats",
                        "history", "plan", "buckets", "explain/k", "explain/gone", "explain?key_b64=_w",
                        "whoami", "hot", "hot?bucket=", "local/k?node=n1", "local?key_b64=_w&node=n1",
-                       "lag?lagging=true", "sites", "usage", "nodes/n1"):
+                       "lag?lagging=true", "sites", "usage", "nodes/n1", "slow", "slow?failed=true&limit=1"):
             self.check(200, "GET", f"/v1/{target}")
         wait_until(lambda: request(self.node, "GET", "/readyz?caught_up=true").status == 200, "the node to catch up")
         for target in ("/healthz", "/readyz", "/readyz?caught_up=true", "/metrics"):

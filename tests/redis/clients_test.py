@@ -43,6 +43,20 @@ class ClientTest(unittest.TestCase):
         return output
 
 
+class Slowlog(ClientTest):
+    def test_redis_py_and_redis_cli_parse_its_entries(self):
+        with Node("--slow-after", "1h", resp=True) as own, redis.Redis(port=own.resp_port, host="127.0.0.1") as client:
+            for number in range(12):
+                own.kvctl("get", b"\xff%d" % number, "--r", "9")
+            self.assertEqual([len(client.slowlog_get(count)) for count in (None, 0, 2, -1)], [10, 0, 2, 12])
+            newest, = client.slowlog_get(1)
+            self.assertEqual((newest["id"], client.slowlog_len()), (11, 12))
+            self.assertRegex(newest["command"], rb"^GET \\xff11 code=INVALID_ARGUMENT port=client .* queue_us=\d+ ")
+            self.assertIn("\n127.0.0.1:", self.output_of("redis-cli", "-3", "-p", own.resp_port, "slowlog", "get"))
+            self.assertRaisesRegex(redis.ResponseError, "count should be", client.slowlog_get, -2)
+            self.assertEqual((client.slowlog_reset(), client.slowlog_len()), (True, 0))
+
+
 class RedisCli(ClientTest):
     def cli(self, *words, stdin=b""):
         return self.output_of("redis-cli", "-p", node.resp_port, *words, stdin=stdin)

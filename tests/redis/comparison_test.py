@@ -100,7 +100,8 @@ class EdgeCases(Comparing):
         at_random = {command[0].upper().encode() for batch in batches for command in batch}
         self.assertEqual(offered - in_table, {b"QUIT", b"TIME"})
         self.assertEqual(offered - at_random,
-                         {b"QUIT", b"TIME", b"RESET", b"HELLO", b"AUTH", b"COMMAND", b"INFO", b"WATCH", b"UNWATCH"})
+                         {b"QUIT", b"TIME", b"RESET", b"HELLO", b"AUTH", b"COMMAND", b"INFO", b"WATCH", b"UNWATCH",
+                          b"SLOWLOG"})
 
     def test_every_command_has_the_arity_and_the_key_positions_of_redis(self):
         with Comparison(node, redis) as comparison:

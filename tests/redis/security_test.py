@@ -58,6 +58,14 @@ class Tokens(unittest.TestCase):
             self.expect_error("NOAUTH", connection, "GET k")
         self.assertNotIn(token[-20:-5], self.node.err())
 
+    def test_slowlog_follows_the_roles(self):
+        self.node.kvctl("get", "private", "--r", "9")
+        admin, monitor = self.connect(self.cluster.token), self.connect(self.token("slow-monitor", "monitor"))
+        self.expect_error("NOAUTH", self.connect(), "SLOWLOG GET")
+        self.expect_error("NOPERM", monitor, "SLOWLOG RESET")
+        self.assertEqual([one.call("SLOWLOG", "GET")[0][3][1] for one in (admin, monitor)], [b"private", b"(hidden)"])
+        self.assertEqual(self.connect(self.token("slow-reader", "read")).call("SLOWLOG", "LEN"), 0)
+
     def test_reset_logs_out(self):
         connection = self.connect(self.cluster.token)
         self.assertEqual(connection.call("RESET"), "RESET")

@@ -60,6 +60,7 @@ int run(Session& session, const RenameSiteVerb& verb);
 
 // hot.cc
 int run(Session& session, const HotVerb& verb);
+int run(Session& session, const SlowVerb& verb);
 
 // bucket.cc
 int run(Session& session, const CreateBucketVerb& verb);

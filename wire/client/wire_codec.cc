@@ -249,6 +249,21 @@ ClientHotKeys body_from(const wire::AskHotKeys& message, const std::string& node
   return {node, message.all_buckets(), {message.buckets().begin(), message.buckets().end()}};
 }
 
+void fill(const ClientSlowRequests& slow, wire::ClientRequest& request) {
+  request.mutable_hints()->set_node(slow.node);
+  wire::AskSlowRequests& message = *request.mutable_slow_requests();
+  if (slow.token) message.set_token(*slow.token);
+  message.set_all_keys(slow.all_keys);
+  for (const std::string& bucket : slow.readable_buckets) message.add_readable_buckets(bucket);
+}
+
+ClientSlowRequests body_from(const wire::AskSlowRequests& message, const std::string& node) {
+  return {node,
+          message.has_token() ? std::optional(message.token()) : std::nullopt,
+          message.all_keys(),
+          {message.readable_buckets().begin(), message.readable_buckets().end()}};
+}
+
 void fill(const ClientLocalGet& get, wire::ClientRequest& request) {
   wire::LocalGet& message = *request.mutable_local_get();
   message.set_node(get.node);
@@ -459,6 +474,7 @@ Result<ClientRequest::Body> body_from(const wire::ClientRequest& request, std::s
   if (request.has_fault()) return body_from(request.fault());
   if (request.has_survey()) return Body(body_from(request.survey(), request.hints().node()));
   if (request.has_hot_keys()) return Body(body_from(request.hot_keys(), request.hints().node()));
+  if (request.has_slow_requests()) return Body(body_from(request.slow_requests(), request.hints().node()));
   if (request.history()) return Body(ClientHistory{request.hints().node()});
   if (request.has_hints()) return Body(ClientHints{request.hints().node()});
   if (request.has_lag()) return Body(ClientLag{request.lag().node()});

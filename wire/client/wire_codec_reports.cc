@@ -84,6 +84,8 @@ void fill_report(const ClientReply::Body& report, wire::ClientReply& reply) {
     return reply.set_security(encode_report(*body));
   if (const auto* body = get_body_if<Survey>(&report)) return reply.set_survey(encode_report(*body));
   if (const auto* body = get_body_if<HotKeyReport>(&report)) return reply.set_hot_keys(encode_report(*body));
+  if (const auto* body = get_body_if<SlowReport>(&report))
+    return reply.set_slow_requests(encode_report(*body));
   CHECK(!"this kind of reply has no encoding");
 }
 
@@ -103,6 +105,7 @@ Result<ClientReply::Body> report_from(const wire::ClientReply& reply) {
   if (reply.has_transfers()) return decode_report<TransferReport>(reply.transfers());
   if (reply.has_survey()) return decode_report<Survey>(reply.survey());
   if (reply.has_hot_keys()) return decode_report<HotKeyReport>(reply.hot_keys());
+  if (reply.has_slow_requests()) return decode_report<SlowReport>(reply.slow_requests());
   if (reply.has_force()) return decode_report<ForceReport>(reply.force());
   if (reply.has_security()) return decode_report<SecurityReport>(reply.security());
   return ClientReply::Body(std::monostate());

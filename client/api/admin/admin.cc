@@ -193,6 +193,15 @@ Result<HotKeyReport> Admin::hot_keys(std::string_view node, std::string_view buc
   return hot_keys_from(ask({std::move(request), {}}));
 }
 
+Result<SlowReport> Admin::slow_requests(std::string_view node) {
+  ClientReply reply = ask({ClientSlowRequests{std::string(node)}, {}});
+  if (!holds_body<std::vector<HintInfo>>(reply.body)) return result_from<SlowReport>(std::move(reply));
+  return unavailable(
+      node.empty()
+          ? "the node asked runs a release before 0.4.0, which records no slow requests: ask an upgraded node"
+          : "it runs a release before 0.4.0, which records no slow requests");
+}
+
 Status Admin::throttle(uint64_t bytes_per_second) {
   return ask({ClientThrottle{bytes_per_second}, {}}).status;
 }

@@ -152,6 +152,14 @@ std::string to_json(const LagOfAll& lag) {
   return one_line({{"pairs", std::move(pairs)}, {"unknown", lag.unknown}});
 }
 
+std::string to_json(const SlowRequestsOfAll& slow) {
+  return one_line({{"requests", value_json(slow.requests)},
+                   {"omitted", slow.omitted},
+                   {"clients", value_json(slow.clients)},
+                   {"buckets", value_json(slow.buckets)},
+                   {"unknown", slow.unknown}});
+}
+
 std::string to_json(const TransfersOfAll& transfers) {
   return one_line({{"members", value_json(transfers.members)}, {"unknown", transfers.unknown}});
 }

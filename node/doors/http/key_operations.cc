@@ -1,5 +1,6 @@
 #include "node/doors/http/key_operations.h"
 
+#include <algorithm>
 #include <limits>
 #include <optional>
 #include <utility>
@@ -12,6 +13,7 @@
 #include "client/api/json/json_document.h"
 #include "client/api/keys/update_reply.h"
 #include "node/doors/http/value_cut.h"
+#include "node/slow/finished_request.h"
 #include "ringkv/json.h"
 #include "util/base64.h"
 
@@ -207,6 +209,19 @@ HttpResponse key_error_response(const Status& status) {
   return error_response(status.code() == StatusCode::kNotFound ? invalid_argument(status.message()) : status);
 }
 
+HttpResponse with_timing(const RequestTiming& timing, HttpResponse response) {
+  std::string text;
+  text.reserve(80);
+  for (const auto& [name, stage] : kRequestStages) {
+    const int64_t micros = std::max(timing.*stage, Duration()).count();
+    if (micros == 0 && !text.empty()) continue;
+    text.append(text.empty() ? "" : ", ").append(name).append(";dur=").append(std::to_string(micros / 1000));
+    text.append(".").append(std::to_string(1000 + micros % 1000), 1);  // three digits
+  }
+  response.headers.push_back({"Server-Timing", std::move(text)});
+  return response;
+}
+
 size_t answer_bytes_of(const std::vector<std::string>& values, const std::vector<ValueEntry>& entries) {
   size_t bytes = 0;
   for (const std::string& value : values) bytes += value.size();
@@ -221,13 +236,16 @@ void KeyOperations::get(const HttpCall& call, ClientGet get, Duration timeout, F
   auto done = [key = get.key, bucket = get.bucket, format, value_bytes,
                preconditions = std::move(preconditions), respond = std::move(respond),
                admit = std::move(admit)](ClientReply reply) {
+    const auto answer = [&](HttpResponse response) {
+      respond(with_timing(reply.timing, std::move(response)));
+    };
     auto* got = std::get_if<GetResult>(&reply.body);
-    if (got == nullptr) return respond(key_error_response(reply.status));
+    if (got == nullptr) return answer(key_error_response(reply.status));
     if (std::optional<HttpResponse> response = precondition_response(preconditions, *got))
-      return respond(*std::move(response));
+      return answer(*std::move(response));
     if (const Status status = admit ? admit(*got) : Status(); !status.ok())
-      return respond(error_response(status));
-    respond(get_response({key, bucket}, format, value_bytes, std::move(*got)));
+      return answer(error_response(status));
+    answer(get_response({key, bucket}, format, value_bytes, std::move(*got)));
   };
   call.submit({std::move(get), timeout}, std::move(done));
 }
@@ -253,7 +271,8 @@ void KeyOperations::submit_write(const HttpCall& call, ClientPut put, size_t ope
   }
   if (!put.operation) put.operation = operation_ids_.next();
   auto done = [named = name_of_write(put), operations, respond = std::move(respond)](ClientReply reply) {
-    respond(write_response(named, operations, std::move(reply)));
+    const RequestTiming timing = reply.timing;
+    respond(with_timing(timing, write_response(named, operations, std::move(reply))));
   };
   call.submit({std::move(put), timeout}, std::move(done));
 }

@@ -45,6 +45,9 @@ AskedScope asked_scope_of(Parameters& parameters);
 // For the requests about keys, a bucket that doesn't exist is a 400, so that 404 always means "no such key".
 HttpResponse key_error_response(const Status& status);
 
+// Adds the header Server-Timing. It has the stage `queue`, and each other stage that took any time.
+HttpResponse with_timing(const RequestTiming& timing, HttpResponse response);
+
 // Estimates what a key's values, and the entries of its hash or set, add to an answer before base64.
 size_t answer_bytes_of(const std::vector<std::string>& values, const std::vector<ValueEntry>& entries);
 

@@ -107,21 +107,21 @@ std::string page_json(const ScanPage& page, bool with_values, const std::vector<
   return out.take();
 }
 
-void respond_with_page(const HttpCall& call, const ScanPage& page, bool with_values,
-                       const std::vector<ValueCut>& cuts, DoorBudget& budget) {
+HttpResponse page_response(const ScanPage& page, bool with_values, const std::vector<ValueCut>& cuts,
+                           DoorBudget& budget) {
   // One write can end thousands of waits, so no time is spent on encoding pages that can't be sent.
   size_t bytes = 0;
   for (const ScanEntry& entry : page.entries)
     bytes += entry.key.size() + answer_bytes_of(entry.values, entry.entries);
-  if (!budget.has_room_for_answer(bytes)) return call.fail(budget.no_room_for_answer());
-  call.respond({.body = page_json(page, with_values, cuts)});
+  if (!budget.has_room_for_answer(bytes)) return error_response(budget.no_room_for_answer());
+  return {.body = page_json(page, with_values, cuts)};
 }
 
-void respond_with_cut_page(const HttpCall& call, ScanPage page, size_t value_bytes, DoorBudget& budget) {
+HttpResponse cut_page_response(ScanPage page, size_t value_bytes, DoorBudget& budget) {
   std::vector<ValueCut> cuts;
   cuts.reserve(page.entries.size());
   for (ScanEntry& entry : page.entries) cuts.push_back(cut_values(entry.values, entry.entries, value_bytes));
-  respond_with_page(call, page, /*with_values=*/true, cuts, budget);
+  return page_response(page, /*with_values=*/true, cuts, budget);
 }
 
 void handle_scan(const HttpCallPtr& call, DoorBudget& budget) {
@@ -143,9 +143,9 @@ void handle_scan(const HttpCallPtr& call, DoorBudget& budget) {
   if (value_bytes && !scan.values) return call->fail(invalid_argument("value_bytes needs values=true"));
   const auto done = [call, with_values = scan.values, value_bytes, &budget](const ClientReply& reply) {
     const auto* page = std::get_if<ScanPage>(&reply.body);
-    if (page == nullptr) return call->respond(key_error_response(reply.status));
-    if (value_bytes) return respond_with_cut_page(*call, *page, *value_bytes, budget);
-    respond_with_page(*call, *page, with_values, {}, budget);
+    if (page == nullptr) return call->respond(with_timing(reply.timing, key_error_response(reply.status)));
+    call->respond(with_timing(reply.timing, value_bytes ? cut_page_response(*page, *value_bytes, budget)
+                                                        : page_response(*page, with_values, {}, budget)));
   };
   if (wait_ms == 0) return call->submit({std::move(scan), timeout}, done);
   call->submit_wait({ClientWaitingScan{.scan = std::move(scan), .wait_ms = wait_ms}, timeout}, done);

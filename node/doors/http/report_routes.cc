@@ -82,6 +82,21 @@ void handle_hot(const HttpCallPtr& call) {
   });
 }
 
+// This answer depends on the caller's roles too.
+void handle_slow(const HttpCallPtr& call) {
+  SlowSelection selection{.only_failed = call->parameters.flag("failed")};
+  selection.limit = call->parameters.number("limit", 1, selection.limit).value_or(selection.limit);
+  if (call->failed(call->parameters.status())) return;
+  ask_node<SlowReport>(
+      call, {ClientSlowRequests{}, kMemberPatience}, [call, selection](const SlowReport& own) {
+        const auto question_for = [](const std::string& member) { return ClientSlowRequests{member}; };
+        ask_members<SlowReport>(
+            *call, own.members, question_for, [call, selection](const Asked<SlowReport>& asked) {
+              call->respond(response_of_members(asked, to_json(together(asked, selection))));
+            });
+      });
+}
+
 void handle_whoami(const HttpCallPtr& call) {
   ask_node<SecurityReport>(call, {ClientSecurity{.action = SecurityAction::kWhoAmI}, kMemberPatience},
                            [call](const SecurityReport& report) {
@@ -113,6 +128,12 @@ void add_report_routes(HttpRoutes& routes, const std::shared_ptr<SharedReports>&
               .path = "/v1/whoami",
               .role = Role::kNone,
               .handle = handle_whoami,
+              .takes_any_token = true});
+  routes.add({.method = "GET",
+              .path = "/v1/slow",
+              .role = Role::kNone,
+              .parameters = {"limit", "failed"},
+              .handle = handle_slow,
               .takes_any_token = true});
   add("/v1/hot", Role::kRead, {"bucket"}, handle_hot);
   add("/v1/explain/{key}", Role::kRead, {"bucket", "timeout"}, handle_explain);

@@ -10,6 +10,7 @@
 namespace ringkv {
 
 class RespPrograms;
+class SlowLog;
 
 struct RespSettings {
   PresentRing ring = &no_present_ring;
@@ -19,6 +20,7 @@ struct RespSettings {
   // Returns an empty text while /readyz gives 200.
   std::function<std::string()> why_not_ready = [] { return std::string(); };
   RespPrograms* programs = nullptr;  // It outlives the port, and is needed for scripts.
+  SlowLog* slow_log = nullptr;       // It outlives the port too.
 };
 
 }  // namespace ringkv

@@ -31,15 +31,15 @@ TEST(RequestKinds, EachHasANameOfItsOwnAndAnAdministratorMayAskForAll) {
 }
 
 TEST(RequestKinds, EachOtherRoleMayAskForItsKindsAlone) {
-  EXPECT_EQ(permitted_for(Role::kNone), (Names{"routing", "cancel-wait"}));
-  EXPECT_EQ(permitted_for(Role::kRead), (Names{"routing", "cancel-wait", "watch", "waiting-scan", "get",
-                                               "scan", "local-get", "explain", "hot", "survey"}));
+  EXPECT_EQ(permitted_for(Role::kNone), (Names{"routing", "cancel-wait", "slow"}));
+  EXPECT_EQ(permitted_for(Role::kRead), (Names{"routing", "cancel-wait", "slow", "watch", "waiting-scan",
+                                               "get", "scan", "local-get", "explain", "hot", "survey"}));
   EXPECT_EQ(permitted_for(Role::kWrite),
-            (Names{"routing", "cancel-wait", "watch", "waiting-scan", "get", "scan", "local-get", "explain",
-                   "hot", "survey", "put", "delete", "update", "import"}));
+            (Names{"routing", "cancel-wait", "slow", "watch", "waiting-scan", "get", "scan", "local-get",
+                   "explain", "hot", "survey", "put", "delete", "update", "import"}));
   Names monitor = permitted_for(Role::kMonitor);
   monitor.erase("stats");  // depends on its flag; see below
-  EXPECT_EQ(monitor, (Names{"routing", "cancel-wait", "hints", "lag", "transfers", "status", "ring",
+  EXPECT_EQ(monitor, (Names{"routing", "cancel-wait", "slow", "hints", "lag", "transfers", "status", "ring",
                             "partition-sizes", "history", "bucket-list", "plan-show"}));
 }
 

@@ -54,6 +54,7 @@ std::vector<std::pair<ClientRequest::Body, RoleSet>> roles_by_request() {
           {ClientWatch{.bucket = "b"}, kReadersOfB},
           {ClientWaitingScan{{.bucket = "b"}}, kReadersOfB},
           {ClientCancelWait{}, kEveryRole},
+          {ClientSlowRequests{}, kEveryRole},
           {ClientLocalGet{.bucket = "b"}, kReadersOfB},
           {ClientExplain{.bucket = "b"}, kReadersOfB},
           {ClientRouting{}, kEveryRole},
@@ -118,7 +119,7 @@ std::map<std::string, RoleSet> roles_by_route() {
   add(kMonitorRoles, {"GET /metrics", "GET /v1/status", "GET /v1/ring", "GET /v1/hints", "GET /v1/lag",
                       "GET /v1/transfers", "GET /v1/stats", "GET /v1/history", "GET /v1/plan",
                       "GET /v1/buckets", "GET /v1/sites", "GET /v1/usage", "GET /v1/nodes/{name}"});
-  add(kEveryRole, {"GET /v1/whoami"});
+  add(kEveryRole, {"GET /v1/whoami", "GET /v1/slow"});
   add(kAdminRole, {"POST /v1/buckets", "PATCH /v1/buckets/{name}", "POST /v1/plan", "POST /v1/plan/commit",
                    "POST /v1/plan/cancel", "PUT /v1/throttle", "POST /v1/repair", "POST /v1/scrub",
                    "POST /v1/purge", "PATCH /v1/sites/{name}"});

@@ -15,7 +15,7 @@ Guidance kvctl_guidance() {
       .groups = {{"Read and write keys", {"put", "get", "del", "incr", "exists", "scan", "watch", "lock"}},
                  {"Manage buckets, export and import", {"bucket", "dump", "load"}},
                  {"Back up and restore", {"backup", "restore"}},
-                 {"Check the cluster", {"status", "health", "ring", "stats", "hot", "wait"}},
+                 {"Check the cluster", {"status", "health", "ring", "stats", "hot", "slow", "wait"}},
                  {"Inspect replication", {"explain", "local-get", "lag", "hints", "transfers"}},
                  {"Add, remove and replace nodes and sites", {"plan", "site", "throttle"}},
                  {"Repair and clean up", {"repair", "scrub", "purge", "compact"}},

@@ -220,6 +220,11 @@ struct WaitVerb {
 // Of all members, one after the other; `timeout` is of each, for work that takes as long as it takes.
 struct HotVerb {};
 
+struct SlowVerb {
+  std::optional<uint64_t> limit;
+  bool only_failed = false;
+};
+
 struct HintsVerb {
   bool all = false;
 };
@@ -351,8 +356,8 @@ using Verb =
                  ListTokensVerb, RevokeTokenVerb, WhoAmIVerb, CreateJoinTokenVerb, ListJoinTokensVerb,
                  RevokeJoinTokenVerb, TlsStatusVerb, TlsCaVerb, EnableTlsVerb, RequireTlsVerb, RotateCaVerb,
                  IncrementVerb, CreateBackupVerb, ListBackupsVerb, VerifyBackupVerb, PruneBackupsVerb,
-                 CompareBackupVerb, RestoreVerb, HotVerb, LockVerb, WatchVerb, ListSitesVerb, RenameSiteVerb,
-                 CreateSecretVerb>;
+                 CompareBackupVerb, RestoreVerb, HotVerb, SlowVerb, LockVerb, WatchVerb, ListSitesVerb,
+                 RenameSiteVerb, CreateSecretVerb>;
 
 struct Invocation {
   Target target;

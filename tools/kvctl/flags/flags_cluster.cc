@@ -104,6 +104,24 @@ void CommandLine::add_inspection() {
                   "only keys that you may read, and with --bucket only those of that bucket.",
                   "kvctl hot --json"),
              HotVerb{});
+  add_slow();
+}
+
+void CommandLine::add_slow() {
+  CLI::App& slow = verb(
+      app_, "slow",
+      "List the latest requests that have failed or were slow\n"
+      "It shows where each one spent its time, and the clients and buckets that have the most of them. "
+      "Without the role monitor, you see only your token's requests. A key is shown only if you may read it.",
+      "kvctl slow --failed");
+  slow.add_option("--limit", slow_.limit, "List the newest N requests (default: 20, or 1000 with --json)")
+      ->type_name("N")
+      ->check(CLI::Range(1, 1'000'000).description(""));
+  slow.add_flag("--failed", slow_.only_failed, "List only the requests that have failed");
+  when_given(slow, [this, &slow]() -> Verb {
+    (void)words(slow);
+    return slow_;
+  });
 }
 
 void CommandLine::add_ring() {

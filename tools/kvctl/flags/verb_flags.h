@@ -76,6 +76,7 @@ class CommandLine {
   // flags_cluster.cc
   void add_inspection();
   void add_ring();
+  void add_slow();
   void add_sites();
   void add_buckets();
   void add_faults();
@@ -124,6 +125,7 @@ class CommandLine {
   DumpVerb dump_;
   std::optional<FileFormat> dump_format_;
   StatusVerb status_;
+  SlowVerb slow_;
   RingVerb ring_;
   std::string lost_;
   bool force_yes_ = false;

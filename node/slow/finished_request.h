@@ -1,0 +1,47 @@
+// What a node knows about a client's get, write or scan when it answers it.
+#pragma once
+
+#include <array>
+#include <cstddef>
+#include <cstdint>
+#include <string_view>
+#include <utility>
+
+#include "base/environment/listeners.h"
+#include "base/requests/request_timing.h"
+#include "base/time.h"
+#include "ringkv/status.h"
+
+namespace ringkv {
+
+struct FinishedRequest {
+  // Only this much is kept of a key, and of the bucket's name, which may be any bytes in a refused request.
+  static constexpr size_t kNameBytesMax = 64;
+
+  ListenerId door = kNoListener;
+  uint64_t token = 0;
+  std::string_view token_name = {};
+  std::string_view address = {};    // HOST:PORT, or empty
+  std::string_view party = {};      // the token's name, else the IP address, else "embedded"
+  std::string_view operation = {};  // get, put, delete, update, import or scan
+  std::string_view bucket = {};
+  std::string_view key = {};  // or a scan's prefix
+  size_t bytes = 0;
+  StatusCode code = StatusCode::kOk;
+  Duration total = {};
+  RequestTiming timing = {};
+  std::string_view last_owner = {};  // a name, or empty
+};
+
+// A false condition is a correct answer. A missing key has the code OK, so NOT_FOUND is a missing bucket.
+constexpr bool counts_as_failed(StatusCode code) {
+  return code != StatusCode::kOk && code != StatusCode::kConditionFailed;
+}
+
+inline constexpr std::array<std::pair<std::string_view, Duration RequestTiming::*>, 4> kRequestStages = {
+    {{"queue", &RequestTiming::queue},
+     {"forward", &RequestTiming::forward},
+     {"read", &RequestTiming::read},
+     {"write", &RequestTiming::write}}};
+
+}  // namespace ringkv
