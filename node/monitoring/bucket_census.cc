@@ -34,29 +34,39 @@ std::vector<CensusPlan::Range> ranges_of_partitions(const LeafTable& leaves,
   return ranges;
 }
 
-// Chooses the leaves of evenly spaced records. A leaf with a large group is chosen as often as its size
+// Returns how much of the store this is, from 0 to 1. Keys and bytes count equally. A sample by keys alone
+// would miss a few large values, and credit their bytes to other buckets.
+template <class Size>
+double part_of_store(const Size& size, const CensusPlan& plan) {
+  return (static_cast<double>(size.keys) / static_cast<double>(plan.records) +
+          static_cast<double>(size.bytes) / static_cast<double>(plan.bytes)) /
+         2;
+}
+
+// Chooses the leaves at evenly spaced points of the store. A large leaf is chosen as often as its size
 // demands.
 std::vector<CensusPlan::Range> sampled_leaves(const LeafTable& leaves,
-                                              const std::vector<Partition>& partitions, uint64_t records) {
+                                              const std::vector<Partition>& partitions,
+                                              const CensusPlan& plan) {
   std::vector<CensusPlan::Range> ranges(kSampledLeaves);
   size_t chosen = 0;
-  uint64_t passed = 0;
-  const auto next_lies_within = [&](uint64_t keys) {
-    return chosen < kSampledLeaves && (2 * chosen + 1) * records / (2 * kSampledLeaves) < passed + keys;
+  double passed = 0;
+  const auto next_lies_within = [&](double part) {
+    return chosen < kSampledLeaves && (static_cast<double>(chosen) + 0.5) / kSampledLeaves < passed + part;
   };
   for (const Partition partition : partitions) {
-    if (const uint64_t keys = leaves.partition_total(partition).keys; !next_lies_within(keys)) {
-      passed += keys;
+    if (const double part = part_of_store(leaves.partition_total(partition), plan); !next_lies_within(part)) {
+      passed += part;
       continue;
     }
     for (LeafId leaf = partition * kLeavesPerPartition; leaf < (partition + 1) * kLeavesPerPartition;
          ++leaf) {
-      const uint64_t keys = leaves.at(leaf).keys;
-      for (; next_lies_within(keys); ++chosen) {
+      const double part = part_of_store(leaves.at(leaf), plan);
+      for (; next_lies_within(part); ++chosen) {
         ranges[chosen * kSampleStride % kSampledLeaves] = {first_key_of_leaf(leaf, leaves.partitions()),
                                                            end_key_of_leaf(leaf, leaves.partitions())};
       }
-      passed += keys;
+      passed += part;
     }
   }
   return ranges;
@@ -100,15 +110,23 @@ class CensusWalk {
     // A leaf that was chosen several times is read piece by piece, so its first records don't stand for all.
     std::string& next_key = next_keys_[range.lower];
     const std::string from = next_key.empty() ? range.lower : next_key;
-    const std::unique_ptr<Cursor> cursor = engine.seek(Family::kData, from, range.upper);
-    for (; cursor->valid() && !is_used_up(left_) && !is_used_up(left_here); cursor->next()) {
-      const uint64_t bytes = cursor->key().size() + cursor->value().size();
-      use(left_, bytes);
-      if (count(*cursor, tally)) use(left_here, bytes);
+    std::unique_ptr<Cursor> cursor = engine.seek(Family::kData, from, range.upper);
+    const auto read_piece = [&] {
+      for (; cursor->valid() && !is_used_up(left_) && !is_used_up(left_here); cursor->next()) {
+        const uint64_t bytes = cursor->key().size() + cursor->value().size();
+        use(left_, bytes);
+        if (count(*cursor, tally)) use(left_here, bytes);
+      }
+    };
+    read_piece();
+    // A short rest would get the weight of a whole piece, so the piece continues at the leaf's start.
+    if (from != range.lower && !cursor->valid() && cursor->status().ok()) {
+      cursor = engine.seek(Family::kData, range.lower, from);
+      read_piece();
     }
     if (cursor->valid()) census_.is_estimate = true;
     next_key = cursor->valid() ? cursor->key() : std::string_view();
-    const double weight = plan_.is_sample ? 1 / std::max(tally.all.keys, 1.0) : 1;
+    const double weight = plan_.is_sample && tally.all.keys > 0 ? 1 / part_of_store(tally.all, plan_) : 1;
     const auto add = [weight](const BucketCensus::Size& size, BucketCensus::Size& sum) {
       sum.keys += size.keys * weight;
       sum.bytes += size.bytes * weight;
@@ -169,8 +187,8 @@ CensusPlan plan_census(const LeafTable& leaves, const std::vector<Partition>& pa
   }
   plan.is_sample =
       plan.records > bounds.records || plan.bytes + plan.records * kRecordOverheadBytes > bounds.bytes;
-  plan.ranges = plan.is_sample ? sampled_leaves(leaves, partitions, plan.records)
-                               : ranges_of_partitions(leaves, partitions);
+  plan.ranges =
+      plan.is_sample ? sampled_leaves(leaves, partitions, plan) : ranges_of_partitions(leaves, partitions);
   return plan;
 }
 

@@ -31,7 +31,7 @@ struct CensusPlan {
 
   CensusBounds bounds;
   std::vector<Range> ranges = {};
-  bool is_sample = false;  // Each range then stands for the same number of records.
+  bool is_sample = false;  // Each range then stands for an equal part of the store.
   uint64_t records = 0;    // in the partitions that are counted
   uint64_t bytes = 0;
 };

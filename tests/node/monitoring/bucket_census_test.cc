@@ -76,5 +76,14 @@ TEST_F(BucketCensusTest, ASampleGivesALargeGroupItsWeight) {
   }
 }
 
+TEST_F(BucketCensusTest, ASampleFindsAFewLargeValuesAmongManySmallOnes) {
+  for (int i = 0; i < 10'000; ++i) store("small", cat(i));
+  for (int i = 0; i < 2; ++i) store("large", cat("large", i), 0, /*content_bytes=*/500'000);
+  BucketCensus sample = census({.records = 9000});
+  EXPECT_TRUE(sample.is_estimate);
+  EXPECT_NEAR(sample.sizes["small"].bytes, 100'000, 5000);
+  EXPECT_NEAR(sample.sizes["large"].bytes, 1'000'000, 5000);
+}
+
 }  // namespace
 }  // namespace ringkv
