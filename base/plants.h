@@ -82,6 +82,7 @@ enum class Plant : uint8_t {
   kKeepFoldedShares,
   // Dropped buckets
   kReuseDroppedBucket,
+  kFullBucketRefusesAll,
   kStoreDroppedRecords,
   // Changes of the ring
   kSkipDualWrite,

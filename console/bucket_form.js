@@ -2,13 +2,13 @@
 
 import { CONFLICTS, LOCAL, ORDERED } from "./bucket_kinds.js";
 import { html, update } from "./dom.js";
-import { exactDuration, readable, unescaped } from "./format.js";
+import { exactBytes, exactDuration, readable, unescaped } from "./format.js";
 import { request } from "./request.js";
 
 /** @import {Bucket} from "./documents.js" */
 /** @import {Attributes} from "./dom.js" */
 /** @import {RequestError} from "./request.js" */
-/** @typedef {{r: number, w: number, ttl: string, scope: string}} Settings */
+/** @typedef {{r: number, w: number, ttl: string, scope: string, max_size: string}} Settings */
 
 // A change is answered when every member has it. The node gives up first, so that its reason is shown.
 const CHANGE_TIMEOUT_S = 15;
@@ -58,13 +58,17 @@ function fixedFields() {
  * @param {Settings} settings
  * @param {boolean} offersScope
  */
-function settingFields({ r, w, ttl, scope }, offersScope) {
+function settingFields({ r, w, ttl, scope, max_size: limit }, offersScope) {
   /** @param {number} value */
   const quorum = (value) => ({ type: "number", min: 1, max: 255, placeholder: "majority", value: value || null });
   return [
     field("ttl", "Expiry", "Values that are written from now on expire after this time, such as 30m or 7d.", {
       placeholder: "never",
       value: ttl !== "0s" && ttl,
+    }),
+    field("max-size", "Size limit", "A full bucket refuses new data. Give the size of one copy, such as 10GiB.", {
+      placeholder: "none",
+      value: limit !== "none" && limit,
     }),
     html(
       "fieldset",
@@ -91,6 +95,7 @@ const settingsOf = (bucket) => ({
   w: bucket?.w ?? 0,
   ttl: exactDuration(bucket?.ttl_ms ?? 0),
   scope: bucket?.scope ?? "global",
+  max_size: bucket?.max_bytes ? exactBytes(bucket.max_bytes) : "none",
 });
 
 export class BucketForm {
@@ -124,7 +129,8 @@ export class BucketForm {
           "p",
           "muted",
           "A bucket's name, kind and separator can't be changed. ",
-          "A consistent, ordered or local bucket prevents a downgrade to release 0.2.0.",
+          "A consistent, ordered or local bucket prevents a downgrade to release 0.2.0. ",
+          "A size limit prevents one to 0.3.0.",
         ),
         this.#problem,
         html("div", "actions", cancel, this.#submit),
@@ -167,6 +173,7 @@ export class BucketForm {
       w: Number(this.#text("w")),
       ttl: this.#text("ttl").trim() || "0s",
       scope: this.#text("scope") || "global",
+      max_size: this.#text("max-size").trim() || "none",
     };
     return Object.fromEntries(Object.entries(after).filter(([name, value]) => value !== before[name]));
   }

@@ -5,7 +5,7 @@ import { BucketForm } from "./bucket_form.js";
 import { CONFLICTS, LOCAL, ORDERED } from "./bucket_kinds.js";
 import { mayAdminister, mayRead } from "./caller.js";
 import { attributeAt, html, update } from "./dom.js";
-import { bytes, compareNames, count, escaped, exactDuration, ifKnown, listed, rate } from "./format.js";
+import { bytes, compareNames, count, escaped, exactBytes, exactDuration, ifKnown, listed, rate } from "./format.js";
 import { Poller } from "./poller.js";
 import { requestJson } from "./request.js";
 import { hasSites } from "./sites.js";
@@ -26,9 +26,16 @@ function kindOf({ conflict, separator_b64: separator, scope }) {
   return parts.filter(Boolean).join(", ");
 }
 
-/** @param {Bucket} bucket */
-function settingsText({ r, w, ttl_ms: ttl }) {
+/**
+ * @param {Bucket} bucket
+ * @param {Usage?} usage
+ */
+function settingsText({ name, r, w, ttl_ms: ttl, max_bytes: limit }, usage) {
   const parts = [r && `R = ${r}`, w && `W = ${w}`, ttl && `expires after ${exactDuration(ttl)}`];
+  if (limit) {
+    const size = usage?.buckets.find((bucket) => bucket.name === name)?.bytes;
+    parts.push(`at most ${exactBytes(limit)}${size ? ` (${count(Math.floor((100 * size) / limit))}% used)` : ""}`);
+  }
   return parts.filter(Boolean).join(", ") || "defaults";
 }
 
@@ -65,7 +72,7 @@ function rowOf(bucket, usage) {
   return [
     mayRead(name) ? html("a", { href: `#/data?${new URLSearchParams({ bucket: name })}` }, label) : label,
     kindOf(bucket),
-    settingsText(bucket),
+    settingsText(bucket, usage),
     ...figuresOf(name, usage),
     ...(mayAdminister() ? [changeButton(name)] : []),
   ];

@@ -192,6 +192,7 @@
  * @property {number} r 0 means a majority
  * @property {number} w
  * @property {number} ttl_ms 0 means that values don't expire
+ * @property {number} max_bytes 0 means no limit
  * @property {string} [separator_b64] Only an ordered bucket has it.
  */
 

@@ -39,6 +39,16 @@ export function bytes(value) {
   return `${scaled.toFixed(power === 0 || scaled >= 100 ? 0 : 1)} ${units[power]}`;
 }
 
+/**
+ * A size as the node reads it, in the largest unit that divides it.
+ * @param {number} value
+ */
+export function exactBytes(value) {
+  const units = { TiB: 2 ** 40, TB: 1e12, GiB: 2 ** 30, GB: 1e9, MiB: 2 ** 20, MB: 1e6, KiB: 1024, KB: 1000 };
+  const [unit, size] = Object.entries(units).find((entry) => value % entry[1] === 0) ?? ["B", 1];
+  return `${value / size}${unit}`;
+}
+
 /** @param {number} seconds */
 export function duration(seconds) {
   if (seconds === 0) return "0 s";

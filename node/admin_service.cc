@@ -102,15 +102,18 @@ void AdminService::serve(const Requester& requester, const ClientCreateBucket& r
   if (!request.bucket.separator.empty()) features.push_back(kOrderedBucketsFeature);
   if (request.bucket.conflict == "consistent") features.push_back(kConsistentBucketsFeature);
   if (request.bucket.scope == Scope::kLocal) features.push_back(kSitesFeature);
+  if (request.bucket.max_bytes != 0) features.push_back(kBucketLimitsFeature);
   if (!features.empty() && refused_in_advance(requester, create)) return;
   change_buckets_with(std::move(features), requester, std::move(create), deadline);
 }
 
 void AdminService::serve(const Requester& requester, const ClientChangeBucket& request, Time deadline) {
   RingEdit change = changed_bucket(request.name, request.change);
-  if (request.change.scope != Scope::kLocal) return change_buckets(requester, std::move(change), deadline);
-  if (refused_in_advance(requester, change)) return;
-  change_buckets_with({kSitesFeature}, requester, std::move(change), deadline);
+  std::vector<const char*> features;
+  if (request.change.scope == Scope::kLocal) features.push_back(kSitesFeature);
+  if (request.change.max_bytes.value_or(0) != 0) features.push_back(kBucketLimitsFeature);
+  if (!features.empty() && refused_in_advance(requester, change)) return;
+  change_buckets_with(std::move(features), requester, std::move(change), deadline);
 }
 
 // The call returns when the other members have the name too, because clients may ask any of them for it.

@@ -27,6 +27,7 @@ constexpr size_t kNamesShownMax = 5;
 constexpr size_t kCutLinksListedMax = 100;
 constexpr size_t kCutLinkLinesMax = 3;
 constexpr size_t kLabelLinesMax = 5;
+constexpr double kBucketWarningPercent = 80;
 
 using Positions = MemberPositions;
 using CutLinks = MemberLinks;
@@ -512,6 +513,27 @@ class HealthJudge {
                         "% of its size limit; add a month or a number to the group's name"));
   }
 
+  // The highest estimate counts, because its member is the first to refuse writes.
+  void say_full_buckets(std::vector<std::string>& lines) const {
+    std::map<std::string, uint64_t> sizes;
+    for (const MemberCondition& condition : conditions_) {
+      if (!condition.report) continue;
+      for (const BucketSize& size : condition.report->limited_buckets)
+        sizes[size.name] = std::max(sizes[size.name], size.bytes);
+    }
+    for (const auto& [name, bytes] : sizes) {
+      const BucketDescription* bucket = ring_.description().find_bucket(name);
+      if (bucket == nullptr || bucket->max_bytes == 0) continue;
+      const double percent = 100 * static_cast<double>(bytes) / static_cast<double>(bucket->max_bytes);
+      if (percent < kBucketWarningPercent) continue;
+      lines.push_back(cat(name.empty() ? "the default bucket" : "bucket " + display_key(name),
+                          " has reached ", static_cast<uint64_t>(percent), "% of its size limit of ",
+                          human_bytes(bucket->max_bytes),
+                          bytes >= bucket->max_bytes ? " and refuses new data" : "",
+                          "; delete keys, or raise its --max-size with `kvctl bucket set`"));
+    }
+  }
+
   void say_unused_labels(std::vector<std::string>& lines) const {
     size_t count = 0;
     for (const uint16_t member : members_where([this](uint16_t one) { return answers(one); })) {
@@ -571,6 +593,7 @@ class HealthJudge {
     if (!ring.change) say_layout(lines);
     say_unused_labels(lines);
     say_fullest_group(lines);
+    say_full_buckets(lines);
     return lines;
   }
 

@@ -540,7 +540,8 @@ Monitor::Sources Node::monitor_sources() {
               [this](std::function<void(Engine&)> work, std::function<void()> then) {
                 life_->read_off_loop(std::move(work), std::move(then));
               },
-          .recent_warnings = settings_.recent_warnings};
+          .recent_warnings = settings_.recent_warnings,
+          .set_bucket_sizes = [this](BucketSizes sizes) { life_->set_bucket_sizes(std::move(sizes)); }};
 }
 
 void Node::on_tick(Time now) {

@@ -44,6 +44,7 @@ CAUGHT_BY = {
     "narrow-far-hints": ("simulation", "FarNode.GetsItsHintsWithinSevenSeconds"),
     "hasty-twin-check": ("simulation", "FarNodeWithTls.IsNotDisplacedByACopyOfItsDirectory"),
     "reuse-dropped-bucket": ("simulation", "DroppedBuckets.StayEmptyWhenANodeReturnsWithWritesThatOnlyItHolds"),
+    "full-bucket-refuses-all": ("simulation", "FullBuckets.TakeDeletesAndThenWritesAgain"),
     "store-dropped-records": ("replication", "BucketEraserTest.AHintThatArrivesAfterTheWalkIsAcknowledgedAndNotStored"),
     "two-epoch-cutover": ("replication", "RingChanges.AWeightMovesPartitionsAndHoldsFromTheEnd"),
     "drop-untaken": ("replication", "FormerRangesTest.StayWhileAnOwnerHasNotPulledThem"),

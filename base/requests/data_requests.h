@@ -42,6 +42,7 @@ struct ClientPut {
   uint64_t token = 0;
   std::optional<uint64_t> if_revision = {};  // as in PutOptions
   AskedScope scope = {};
+  bool ignore_size_limit = false;  // as in ImportOptions
 
   const WriteTraits& traits() const { return traits_of(change); }
   bool is_delete() const { return std::holds_alternative<Delete>(change); }

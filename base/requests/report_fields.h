@@ -191,6 +191,16 @@ struct Fields<BucketInfo> {
     field(&BucketInfo::ttl_ms, {5, "ttl_ms"});
     field(&BucketInfo::separator, {6, "separator", Form::kBytes});
     field(&BucketInfo::scope, {7, "scope"});
+    field(&BucketInfo::max_bytes, {8, "max_bytes"});
+  }
+};
+
+template <>
+struct Fields<BucketSize> {
+  template <class Visit>
+  static void each(Visit field) {
+    field(&BucketSize::name, {1, "name"});
+    field(&BucketSize::bytes, {2, "bytes"});
   }
 };
 
@@ -253,6 +263,7 @@ struct Fields<TransferReport> {
     field(&TransferReport::cut_off_from, {13, "", Form::kPlain, Shown::kNever});
     field(&TransferReport::fullest_group_percent, {14, "", Form::kPlain, Shown::kNever});
     field(&TransferReport::fullest_group_partition, {15, "", Form::kPlain, Shown::kNever});
+    field(&TransferReport::limited_buckets, {16, "", Form::kPlain, Shown::kNever});
   }
 };
 

@@ -121,6 +121,8 @@ Status check_permitted(const Principal& principal, const ClientRequest& request)
         return missing_role(traits.name, principal, Role::kRead, bucket);
     }
   }
+  if (const auto* put = std::get_if<ClientPut>(&request.body); put != nullptr && put->ignore_size_limit)
+    return missing_role("ignoring a bucket's size limit", principal, Role::kAdmin, {});
   const std::string* bucket = bucket_of_keys(request);
   if (bucket == nullptr)
     return principal.has(traits.role) ? Status() : missing_role(traits.name, principal, traits.role, {});

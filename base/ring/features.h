@@ -54,18 +54,14 @@ inline constexpr const char* kSitesFeature = "sites";
 // neither store nor send the keys of its CAs (base/security/secret_proof.h).
 inline constexpr const char* kClusterSecretFeature = "cluster-secret";
 
+// A bucket may have a size limit (format 10).
+inline constexpr const char* kBucketLimitsFeature = "bucket-limits";
+
 // The features of this build. A name that has been released must stay in this list for good.
 inline Features supported_features() {
-  return {kBucketDropFeature,
-          kClusterSecretFeature,
-          kConsistentBucketsFeature,
-          kOrderedBucketsFeature,
-          kRetiredBootsFeature,
-          kSitesFeature,
-          kTlsFeature,
-          kTypedValuesFeature,
-          kVoteBatchesFeature,
-          kWatchFeature};
+  return {kBucketDropFeature,     kBucketLimitsFeature, kClusterSecretFeature, kConsistentBucketsFeature,
+          kOrderedBucketsFeature, kRetiredBootsFeature, kSitesFeature,         kTlsFeature,
+          kTypedValuesFeature,    kVoteBatchesFeature,  kWatchFeature};
 }
 
 // Returns the needed features that are missing, separated by commas. It is empty if none is missing.

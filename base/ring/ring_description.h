@@ -63,6 +63,7 @@ struct BucketDescription {
   uint64_t generation = 0;    // the epoch that made it, or 0 if no bucket had been dropped before
   Separator separator = {};   // It makes the bucket ordered, and never changes.
   bool is_local = false;      // This is its scope, in which the two quorums count.
+  uint64_t max_bytes = 0;     // of one copy; 0: no limit
 
   std::string stored_name() const { return stored_bucket(name, generation, separator); }
   bool is_consistent() const { return conflict == BucketConflict::kConsistent; }
@@ -145,6 +146,7 @@ struct RingDescription {
   const BucketDescription* find_stored_bucket(std::string_view stored) const;
   bool has_dropped(std::string_view stored) const;
   bool has_consistent_bucket() const;
+  bool has_limited_bucket() const;
   bool has_cluster_secret() const { return features.contains(kClusterSecretFeature); }
 
   friend bool operator==(const RingDescription&, const RingDescription&) = default;
@@ -152,10 +154,10 @@ struct RingDescription {
 
 std::string encode_ring_description(const RingDescription& ring);
 
-// Returns the ring without features, drops, security and separators, and with zeros for its secret. Released
-// clients can't read the first four. Newer ones get the separators beside the ring, in the RoutingTable. A
-// consistent bucket is shown as last-writer-wins. A ring that uses sites is first reduced to the
-// site that has this number (one_site_of in base/ring/sites.h).
+// Returns the ring without features, drops, security, size limits and separators, and with zeros for its
+// secret. Released clients can't read the first five. Newer ones get the separators beside the ring, in the
+// RoutingTable. A consistent bucket is shown as last-writer-wins. A ring that uses sites is first reduced to
+// the site that has this number (one_site_of in base/ring/sites.h).
 RingDescription ring_for_clients(RingDescription ring, SiteNumber site = kNoSite);
 
 // Bytes from outside or from disk: CORRUPTION when malformed, or when it breaks a rule of this page (order,

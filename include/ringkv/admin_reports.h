@@ -206,6 +206,9 @@ struct BucketInfo {
   // together, in byte order. It is empty for a plain bucket, and is fixed when the bucket is created.
   std::string separator = {};
   Scope scope = Scope::kGlobal;  // A consistent bucket is always global.
+  // A soft limit for one copy of the live keys and values; 0: none. In a full bucket, a write that would
+  // enlarge its key fails with TOO_LARGE and StatusReason::kBucketFull.
+  uint64_t max_bytes = 0;
 };
 
 // New settings for a bucket. Absent fields stay as they are.
@@ -214,6 +217,13 @@ struct BucketChange {
   std::optional<uint32_t> w = {};
   std::optional<uint64_t> ttl_ms = {};
   std::optional<Scope> scope = {};
+  std::optional<uint64_t> max_bytes = {};  // 0 removes the limit.
+};
+
+// One node's estimate of the bytes in one copy of a bucket.
+struct BucketSize {
+  std::string name;
+  uint64_t bytes = 0;
 };
 
 // What one node keeps for another.
@@ -265,6 +275,7 @@ struct TransferReport {
   // How near its largest group of an ordered bucket is to the limit. It is 0 below 50.
   uint32_t fullest_group_percent = 0;
   uint32_t fullest_group_partition = 0;
+  std::vector<BucketSize> limited_buckets = {};
 };
 
 struct RepairReport {

@@ -56,6 +56,7 @@ enum class StatusReason : uint8_t {
   kOtherCluster = 15,   // The addresses that a Client knows now belong to another cluster.
   kBucketExists = 16,   // A bucket with that name, conflict rule and separator exists already.
   kNodeStopping = 17,   // The node is stopping, and takes no further request.
+  kBucketFull = 18,     // The bucket has reached its size limit.
 };
 
 class [[nodiscard]] Status {

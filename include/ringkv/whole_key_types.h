@@ -88,6 +88,7 @@ struct ImportOptions {
   uint32_t w = 0;                                              // 0: the bucket's default
   std::chrono::milliseconds timeout = kRequestTimeoutDefault;  // for each 16 MiB of the key
   std::optional<uint64_t> if_revision = {};                    // as in PutOptions
+  bool ignore_size_limit = false;                              // that of the bucket; needs the role admin
 };
 
 }  // namespace ringkv

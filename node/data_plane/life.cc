@@ -76,7 +76,8 @@ Life::Life(Environment& environment, NodeId self, const Settings& settings, Open
                     .token = settings.token,
                     .leaf_limits = settings.leaf_limits,
                     .is_first_boot = opened.generation <= 1,
-                    .raise_fence = [this](Partition partition) { registers_.raise_fence(partition); }},
+                    .raise_fence = [this](Partition partition) { registers_.raise_fence(partition); },
+                    .bucket_sizes = &replica_.bucket_sizes()},
                    *ring_, store_, hints_, wholeness_, opened.buckets_erased_record),
       reads_(
           environment.clock,

@@ -105,6 +105,7 @@ class Life final : public DataPlane, private Committer::Observer {
   // While the disk is nearly full puts are refused with this reason; deletes are taken.
   void refuse_puts(const std::string& reason);
   void take_puts();
+  void set_bucket_sizes(BucketSizes sizes) { replica_.set_bucket_sizes(std::move(sizes)); }
 
   // To another node, which serves it in this one's place.
   void forward(const Coordinator::Arrival& arrival, ClientRequest request, NodeId to);

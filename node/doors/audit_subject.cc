@@ -26,7 +26,8 @@ AuditSubject subject_for(const ClientCreateBucket& create) {
           .detail = cat("conflict ", bucket.conflict, ", r ", bucket.r, ", w ", bucket.w, ", ttl_ms ",
                         bucket.ttl_ms,
                         bucket.separator.empty() ? "" : ", separator " + display_key(bucket.separator),
-                        bucket.scope == Scope::kLocal ? ", scope local" : "")};
+                        bucket.scope == Scope::kLocal ? ", scope local" : "",
+                        bucket.max_bytes == 0 ? "" : cat(", max_bytes ", bucket.max_bytes))};
 }
 
 AuditSubject subject_for(const ClientChangeBucket& request) {
@@ -34,6 +35,7 @@ AuditSubject subject_for(const ClientChangeBucket& request) {
   if (request.change.r) add_audit_item(cat("r ", *request.change.r), subject.detail);
   if (request.change.w) add_audit_item(cat("w ", *request.change.w), subject.detail);
   if (request.change.ttl_ms) add_audit_item(cat("ttl_ms ", *request.change.ttl_ms), subject.detail);
+  if (request.change.max_bytes) add_audit_item(cat("max_bytes ", *request.change.max_bytes), subject.detail);
   if (request.change.scope)
     add_audit_item(*request.change.scope == Scope::kLocal ? "scope local" : "scope global", subject.detail);
   return subject;

@@ -96,6 +96,7 @@ BucketUsage::BucketUsage(const Clock& clock, const BucketCounts& requests, ReadS
     : clock_(clock), requests_(requests), read_store_(std::move(read_store)) {}
 
 void BucketUsage::count_if_outdated(const NodeSight& node) {
+  is_wanted_for_limits_ = false;
   if (!node.why_not_ready.empty()) return;
   const Life& life = *node.life;
   const uint64_t now_ms = life.moment().wall_now / 1000;
@@ -115,10 +116,33 @@ void BucketUsage::count_if_outdated(const NodeSight& node) {
                 const Time now = clock_.now();
                 paused_until_ = now + std::max<Duration>(kPauseMin, kPauseFactor * (now - began_at));
                 counting_in_.reset();
+                fresh_until_ = began_at + kLimitsCensusInterval;
+                review_at_ = now;
                 last_.reset();
                 if (Result<BucketCensus>& census = **result; census.ok())
                   last_ = Counted{*std::move(census), share, boot, commits};
               });
+}
+
+std::optional<BucketSizes> BucketUsage::review_limits(const NodeSight& node) {
+  const Time now = clock_.now();
+  review_at_ = now + kPauseMin;
+  if (!node.why_not_ready.empty()) return std::nullopt;
+  const RingDescription& ring = node.life->ring().description();
+  if (!ring.has_limited_bucket()) return BucketSizes();
+  is_wanted_for_limits_ = now >= fresh_until_;
+  // A census from before the first limit may be of any age, so it doesn't count once the store has changed.
+  if (!last_ || (now >= std::max(fresh_until_, paused_until_) && last_->commits != node.life->commits()))
+    return std::nullopt;
+  BucketSizes sizes;
+  for (const BucketDescription& bucket : ring.buckets) {
+    if (bucket.max_bytes != 0) sizes[bucket.stored_name()] = bytes_of_one_copy(bucket);
+  }
+  return sizes;
+}
+
+uint64_t BucketUsage::bytes_of_one_copy(const BucketDescription& bucket) const {
+  return last_ && last_->share > 0 ? static_cast<uint64_t>(size_of(bucket).bytes / last_->share) : 0;
 }
 
 BucketCensus::Size BucketUsage::size_of(const BucketDescription& bucket) const {
@@ -131,9 +155,13 @@ BucketCensus::Size BucketUsage::size_of(const BucketDescription& bucket) const {
 void BucketUsage::add_metrics(const NodeSight& node, Metrics& metrics) {
   wanted_until_ = clock_.now() + kInterestLasts;
   std::vector<std::pair<std::string, BucketCensus::Size>> series = {{std::string(kOtherBucketsLabel), {}}};
+  std::vector<std::pair<std::string, double>> used = {{std::string(kOtherBucketsLabel), 0}};
   if (last_ && node.life != nullptr) {
     for (const BucketDescription& bucket : node.life->ring().description().buckets) {
       const BucketCensus::Size size = size_of(bucket);
+      if (bucket.max_bytes != 0)
+        used.emplace_back(bucket_label(bucket.name), static_cast<double>(bytes_of_one_copy(bucket)) /
+                                                         static_cast<double>(bucket.max_bytes));
       if (requests_.slot_of(bucket.name) == BucketCounts::kOtherSlot) {
         series.front().second.keys += size.keys;
         series.front().second.bytes += size.bytes;
@@ -150,6 +178,12 @@ void BucketUsage::add_metrics(const NodeSight& node, Metrics& metrics) {
       "Live keys of the bucket on this node, at the last census.");
   add("ringkv_bucket_bytes", &BucketCensus::Size::bytes,
       "Bytes of the bucket's live keys and their values on this node.");
+  for (const auto& [label, ratio] : used) {
+    auto& gauge = metrics.gauge("ringkv_bucket_limit_used_ratio", 0,
+                                "This node's estimate of the bucket's size, divided by its limit.");
+    gauge.labels = {{"bucket", label}};
+    gauge.value = ratio;
+  }
   metrics.gauge("ringkv_bucket_sizes_estimated", last_ && last_->census.is_estimate ? 1 : 0,
                 "1 if the keys and bytes by bucket come from a sample.");
 }

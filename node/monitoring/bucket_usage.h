@@ -1,5 +1,6 @@
 // This node's keys, bytes and request rates by bucket, for /metrics and for the statistics from which
-// /v1/usage is made. It takes a census only if somebody has asked lately and the last result is out of date.
+// /v1/usage is made. It takes a census only if the last result is out of date, and either somebody has asked
+// lately or a bucket has a size limit.
 //
 // All calls happen on the loop thread.
 #pragma once
@@ -17,6 +18,7 @@
 #include "node/doors/http/member_gathering.h"
 #include "node/monitoring/bucket_census.h"
 #include "node/monitoring/metrics_page.h"
+#include "replication/replica/bucket_limits.h"
 
 namespace ringkv {
 
@@ -26,14 +28,24 @@ class BucketUsage {
   // The pause after a census is at least kPauseMin, and at least kPauseFactor times its duration.
   static constexpr std::chrono::seconds kPauseMin{1};
   static constexpr int kPauseFactor = 20;
+  // A size limit asks for a census this often.
+  static constexpr std::chrono::seconds kLimitsCensusInterval{10};
 
   // As Life::read_off_loop().
   using ReadStore = std::function<void(std::function<void(Engine&)>, std::function<void()>)>;
 
   BucketUsage(const Clock& clock, const BucketCounts& requests, ReadStore read_store);
 
-  bool may_count(Time now) const { return now < wanted_until_ && now >= paused_until_; }
+  bool may_count(Time now) const {
+    return (now < wanted_until_ || is_wanted_for_limits_) && now >= paused_until_;
+  }
   void count_if_outdated(const NodeSight& node);
+
+  // A review is due once a second, and after each census.
+  bool must_review_limits(Time now) const { return now >= review_at_; }
+  // Asks for a census if the limits need one. Returns the sizes to enforce, if they are known and the node
+  // serves.
+  std::optional<BucketSizes> review_limits(const NodeSight& node);
 
   // Both show the last census, and ask for a new one.
   void add_metrics(const NodeSight& node, Metrics& metrics);
@@ -48,12 +60,16 @@ class BucketUsage {
   };
 
   BucketCensus::Size size_of(const BucketDescription& bucket) const;
+  uint64_t bytes_of_one_copy(const BucketDescription& bucket) const;
 
   const Clock& clock_;
   const BucketCounts& requests_;
   const ReadStore read_store_;
   Time wanted_until_ = Time::min();
   Time paused_until_ = Time::min();
+  Time review_at_ = Time::min();
+  Time fresh_until_ = Time::min();  // Until then, the last census is good enough for the limits.
+  bool is_wanted_for_limits_ = false;
   std::optional<Boot> counting_in_;  // A census ends silently with the boot in which it began.
   std::optional<Counted> last_;
 };

@@ -1,6 +1,7 @@
 #include "node/monitoring/monitor.h"
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <utility>
 #include <variant>
@@ -81,6 +82,10 @@ Monitor::Monitor(Sources sources, HttpRoutes& routes)
 
 void Monitor::on_tick(Time now) {
   history_.on_tick({now, sources_.clock.wall_now()});
+  if (usage_.must_review_limits(now)) {
+    if (std::optional<BucketSizes> sizes = usage_.review_limits(sources_.node()))
+      sources_.set_bucket_sizes(*std::move(sizes));
+  }
   if (usage_.may_count(now)) usage_.count_if_outdated(sources_.node());
 }
 

@@ -31,6 +31,7 @@ class Monitor {
     std::function<void(Metrics&)> add_host_metrics;  // of the process and its event loop; may be empty
     BucketUsage::ReadStore read_store;               // It is only called while the node serves.
     std::function<std::vector<LoggedWarning>()> recent_warnings;  // may be empty
+    std::function<void(BucketSizes)> set_bucket_sizes;            // It is only called while the node serves.
   };
 
   // Adds the routes, which must not be used after this object is gone.

@@ -246,7 +246,8 @@ std::vector<BucketInfo> bucket_infos(const RingDescription& ring) {
                      .w = bucket.write_quorum,
                      .ttl_ms = bucket.ttl_ms,
                      .separator = separator_text(bucket.separator),
-                     .scope = bucket.is_local ? Scope::kLocal : Scope::kGlobal});
+                     .scope = bucket.is_local ? Scope::kLocal : Scope::kGlobal,
+                     .max_bytes = bucket.max_bytes});
   }
   return infos;
 }

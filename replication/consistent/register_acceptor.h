@@ -36,6 +36,7 @@ class RegisterAcceptor {
   // Returns this node's record of the key, unless that is large or needs a read from disk. It may be out of
   // date.
   std::optional<Record> copy_at_hand(const Place& place) const;
+  const BucketSizes& bucket_sizes() const { return parts_.replica.bucket_sizes(); }
 
  private:
   template <class Answer>

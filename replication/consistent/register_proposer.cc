@@ -91,6 +91,9 @@ void RegisterProposer::write(const Arrival& arrival, ClientPut&& put, const Buck
                                   {.request = number, .key = place.tag, .synced = true}, arrival.deadline);
   }
   RegisterName name{bucket.stored_name(), write->put.key, std::move(place)};
+  if (!write->put.ignore_size_limit)
+    write->room = check_bucket_room(acceptor_.bucket_sizes(), environment_.view.ring().description(),
+                                    name.bucket, name.key);
   const size_t bytes = bytes_of(write->put);
   enqueue(std::move(name),
           {number, {arrival.requester}, arrival.now, arrival.deadline, bytes, *std::move(write)},

@@ -8,6 +8,7 @@
 #include "base/requests/whole_key_codec.h"
 #include "base/text.h"
 #include "replication/coordinator/scoped_operation.h"
+#include "replication/replica/bucket_limits.h"
 #include "replication/replica/import_stamp.h"
 #include "storage/typed/apply_update.h"
 #include "storage/typed/typed_state.h"
@@ -104,6 +105,17 @@ WriteEffect changed_by(const RegisterWrite& write, const Version& state, uint64_
           Version{.expires_at_ms = write.expires_at_ms, .value = std::get<PutValue>(write.put.change).bytes}};
 }
 
+// The first renewal of a lock adds the fencing token to its value (client/api/lock/lease.cc). A small value
+// may therefore grow a little, if its put has a ttl and names the present revision.
+bool needs_room(const RegisterWrite& write, const Version& state, const Version& next, uint64_t now_ms) {
+  constexpr size_t kLeaseBytesMax = 512;
+  constexpr size_t kLeaseGrowthMax = 32;
+  const bool renews = write.if_revision.value_or(0) != 0 && write.put.ttl_ms.value_or(0) != 0 &&
+                      next.value.size() <= kLeaseBytesMax;
+  return visible_bytes(write.put.key, {{}, {next}}, now_ms) >
+         visible_bytes(write.put.key, {{}, {state}}, now_ms) + (renews ? kLeaseGrowthMax : 0);
+}
+
 }  // namespace
 
 Result<RegisterWrite> decode_register_write(ClientPut& put, const BucketDescription& bucket, KeyTag tag,
@@ -162,6 +174,7 @@ WriteEffect apply_write(const RegisterWrite& write, const Version& state, uint64
     effect.next->time = revision;
     effect.next->revision = revision;
     effect.next->operation = scoped_operation(write.put).stored();
+    if (!write.room.ok() && needs_room(write, state, *effect.next, now_ms)) return {{write.room}};
   }
   effect.verdict.revision = visible_revision(effect.next ? *effect.next : state);
   return effect;

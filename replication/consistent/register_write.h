@@ -24,6 +24,7 @@ struct RegisterWrite {
   uint64_t bucket_ttl_ms = 0;
   std::variant<std::monostate, Update, WholeKey> decoded = {};
   ProgramRunner* programs = nullptr;
+  Status room = {};  // If the bucket is full, a write that would enlarge the key gets this error.
 };
 
 bool has_program(const RegisterWrite& write);

@@ -16,6 +16,7 @@
 #include "replication/protocol/messages.h"
 #include "replication/protocol/request_numbers.h"
 #include "replication/protocol/ring_view.h"
+#include "replication/replica/bucket_limits.h"
 #include "replication/replica/wholeness.h"
 #include "storage/hint_store.h"
 #include "storage/merkle/large_leaves.h"
@@ -35,6 +36,7 @@ struct ConvergenceSettings {
   bool is_first_boot = true;  // of its data directory
   // It is called after each round that helps to fill a partition (replication/consistent/promises.h).
   std::function<void(Partition)> raise_fence = {};
+  const BucketSizes* bucket_sizes = nullptr;  // for the TransferReport
 };
 
 // Counters since the start of this life; `stats` shows them by these names.

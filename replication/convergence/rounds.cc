@@ -39,6 +39,15 @@ void add_fullest_group(const ConvergenceEnvironment& environment, TransferReport
   }
 }
 
+void add_limited_buckets(const ConvergenceEnvironment& environment, TransferReport& report) {
+  if (environment.settings.bucket_sizes == nullptr) return;
+  for (const auto& [stored_name, bytes] : *environment.settings.bucket_sizes) {
+    if (const BucketDescription* bucket =
+            environment.view.ring().description().find_stored_bucket(stored_name))
+      report.limited_buckets.push_back({bucket->name, bytes});
+  }
+}
+
 }  // namespace
 
 // Not all nodes at one time, nor one node from all others.
@@ -479,6 +488,7 @@ void Rounds::on(const Arrival& arrival, const ClientTransfers&, MessageOutbox& o
                         .partitions_to_refill = environment_.wholeness.incomplete_partitions()};
   for (const NodeId node : view.cut_off()) report.cut_off_from.push_back(node.value);
   add_fullest_group(environment_, report);
+  add_limited_buckets(environment_, report);
   for (const auto& [id, pull] : pulls_) {
     if (pull.differing() == 0) continue;
     report.transfers.push_back(

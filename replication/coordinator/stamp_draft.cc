@@ -84,7 +84,8 @@ Result<StampDraft> draft_stamp(ClientPut& put, const StampSetting& setting) {
                     .operation = scoped_operation(put).stored(),
                     .conflict = conflict_of(setting.bucket),
                     .sync = put.durability.value_or(setting.durability) == Durability::kSynced,
-                    .deadline = setting.arrival.deadline}};
+                    .deadline = setting.arrival.deadline,
+                    .ignore_size_limit = put.ignore_size_limit}};
   if (const Status status = take_contexts(put, setting.place.tag, draft.stamp); !status.ok())
     return with_key(put, StatusCode::kInvalidArgument, status.message());
   if (Status status = std::visit(Drafter{put, setting, draft}, put.change); !status.ok()) return status;

@@ -76,6 +76,7 @@ struct StampPut {
   std::shared_ptr<const WholeKey> imported = {};  // It takes the place of the kind, the value and the expiry.
   OnTyped on_typed = OnTyped::kAsUsual;
   bool had_unknown_mark = false;  // set by the replica, which has dropped it from the context
+  bool ignore_size_limit = false;
 };
 
 // To its coordinator, ahead of the record on its way to the disk: what goes to the other owners.

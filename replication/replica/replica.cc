@@ -411,6 +411,11 @@ void Replica::apply(StampPut& put, const RecordHead& newest, const Record* held,
     outcome = encode_outcome(*prepared);
     if (!prepared->written) return report_unchanged(put, std::move(current), std::move(outcome), outbox);
   }
+  const Status room = put.ignore_size_limit
+                          ? Status()
+                          : check_bucket_room(bucket_sizes_, ring_->description(), put.bucket, put.key);
+  const bool compares_values = !room.ok() && put.update != nullptr;
+  const uint64_t visible_before = compares_values ? visible_bytes(put.key, current, wall_now / 1000) : 0;
   Record after = put.imported != nullptr ? imported_record(put, std::move(current), store_, wall_now)
                                          : stamped_record(put, std::move(current), store_.next_dot(),
                                                           life.highest_time, wall_now);
@@ -418,6 +423,12 @@ void Replica::apply(StampPut& put, const RecordHead& newest, const Record* held,
   Status fits = check_size(put, newest, after);
   if (fits.ok())
     fits = check_group_size(put, newest, after, store_.leaves(), store_.markers(), settings_.leaf_limits);
+  if (!room.ok()) {
+    const bool enlarges =
+        content_bytes(put.key, after) > newest.content_bytes &&
+        (!compares_values || visible_bytes(put.key, after, wall_now / 1000) > visible_before);
+    if (enlarges || planted(Plant::kFullBucketRefusesAll)) fits = room;
+  }
   if (!fits.ok()) return refuse(put, std::move(fits), outbox);
 
   EncodedRecord encoded = store_.encoded(put.place, put.key, after);

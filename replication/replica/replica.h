@@ -26,6 +26,7 @@
 
 #include "replication/protocol/messages.h"
 #include "replication/replica/arrival_decision.h"
+#include "replication/replica/bucket_limits.h"
 #include "replication/replica/key_step.h"
 #include "replication/replica/stamp_rules.h"
 #include "replication/replica/wholeness.h"
@@ -60,6 +61,10 @@ class Replica {
   // taken, and whatever else converges.
   void refuse_puts(std::string reason) { puts_refused_ = std::move(reason); }
   void take_puts() { puts_refused_.clear(); }
+
+  // Stamps are checked against these sizes. A merge is never refused because its bucket is full.
+  void set_bucket_sizes(BucketSizes sizes) { bucket_sizes_ = std::move(sizes); }
+  const BucketSizes& bucket_sizes() const { return bucket_sizes_; }
 
   void on(StampPut&& put, Time now, WallMicros wall_now, MessageOutbox& outbox);
   void on(NodeId from, ReplicaPut&& put, Time now, WallMicros wall_now, MessageOutbox& outbox);
@@ -251,6 +256,7 @@ class Replica {
   const HintStore& hints_;
   const Wholeness& wholeness_;
   std::string puts_refused_;
+  BucketSizes bucket_sizes_;
 
   std::unordered_map<KeyIdentity, Latch> latches_;
   size_t latched_bytes_ = 0;

@@ -74,7 +74,8 @@ Result<RingDescription> with_new_bucket(RingDescription ring, const BucketInfo& 
       .ttl_ms = bucket.ttl_ms,
       .generation = ring.last_drop_epoch == 0 || planted(Plant::kReuseDroppedBucket) ? 0 : ring.epoch + 1,
       .separator = separator_from(bucket.separator),
-      .is_local = is_local};
+      .is_local = is_local,
+      .max_bytes = bucket.max_bytes};
   std::erase(ring.dropped_names, made.name);
   const auto behind = std::find_if(ring.buckets.begin(), ring.buckets.end(),
                                    [&](const BucketDescription& other) { return made.name < other.name; });
@@ -107,6 +108,7 @@ Result<RingDescription> with_changed_bucket(RingDescription ring, std::string_vi
   bucket->read_quorum = change.r.value_or(bucket->read_quorum);
   bucket->write_quorum = change.w.value_or(bucket->write_quorum);
   bucket->ttl_ms = change.ttl_ms.value_or(bucket->ttl_ms);
+  bucket->max_bytes = change.max_bytes.value_or(bucket->max_bytes);
   if (bucket->is_local && change.scope == Scope::kGlobal && !change.r && !change.w) {
     if (Status status = check_made_global(ring, *bucket); !status.ok()) return status;
   }

@@ -74,7 +74,7 @@ class Pages(unittest.TestCase):
         self.browser.page("press", "#create-bucket", "Enter")
         self.browser.type("feed")
         self.browser.press("Tab", "ArrowDown")
-        for text in "/", "90m", "1", "3":
+        for text in "/", "90m", "1GB", "1", "3":
             self.browser.press("Tab")
             self.browser.type(text)
         self.assertEqual(self.browser.texts("[name=scope]"), [])
@@ -82,7 +82,7 @@ class Pages(unittest.TestCase):
         self.browser.wait_for_text("#buckets-outcome", "Created feed.")
         self.assertEqual(self.browser.evaluate("document.activeElement.id"), "create-bucket")
         self.assertEqual(self.stored("feed", "conflict", "separator", "ttl_ms", "r", "w"), ["lww", "/", 5400000, 1, 3])
-        self.assertEqual(self.row("feed")[:2], ["lww, ordered by /", "R = 1, W = 3, expires after 90m"])
+        self.assertEqual(self.row("feed")[:2], ["lww, ordered by /", "R = 1, W = 3, expires after 90m, at most 1GB"])
         self.assertEqual(self.browser.each("#buckets-list a", "e.hash").count("#/data?bucket=feed"), 1)
         self.assertEqual(self.browser.errors(), [])
 
@@ -104,7 +104,7 @@ class Pages(unittest.TestCase):
         self.create("sessions", ttl="1500ms", r=1)
         self.open("/buckets")
         self.browser.page("click", "[data-bucket=sessions]")
-        self.assertEqual(self.browser.each("#bucket-form input", "e.value"), ["1500ms", "1", ""])
+        self.assertEqual(self.browser.each("#bucket-form input", "e.value"), ["1500ms", "", "1", ""])
         self.assertEqual(request(self.node, "PATCH", "/v1/buckets/sessions", json={"w": 3}).status, 200)
         self.browser.page("fill", "#bucket-ttl", "7d")
         self.browser.page("fill", "#bucket-r", "")
@@ -115,6 +115,17 @@ class Pages(unittest.TestCase):
         self.browser.page("fill", "#bucket-r", "3")
         self.submit("Changed the default bucket.")
         self.assertEqual(self.stored("", "r"), [3])
+
+    def test_a_size_limit_is_shown_changed_and_removed(self):
+        self.create("logs", max_size="1500MB")
+        self.open("/buckets")
+        for shown, typed, stored in (("1500MB", "2GiB", 2 << 30), ("2GiB", "", 0)):
+            self.browser.wait_for_text("#buckets-list", f"at most {shown}")
+            self.browser.page("click", "[data-bucket=logs]")
+            self.assertEqual(self.browser.each("#bucket-max-size", "e.value"), [shown])
+            self.browser.page("fill", "#bucket-max-size", typed)
+            self.submit("Changed logs.")
+            self.assertEqual(self.stored("logs", "max_bytes"), [stored])
 
     def test_a_bucket_whose_name_a_browser_would_resolve_has_no_button(self):
         self.create(".")

@@ -25,7 +25,8 @@ security = importlib.import_module("security.support")
 # One loop writes all series of each of these metrics, so it is enough that one series moves.
 ANY_SERIES = {"ringkv_requests_total", "ringkv_request_errors_total", "ringkv_connections_refused_total",
               "ringkv_auth_failures_total", "ringkv_bucket_reads_total", "ringkv_bucket_writes_total",
-              "ringkv_bucket_errors_total", "ringkv_bucket_keys", "ringkv_bucket_bytes"}
+              "ringkv_bucket_errors_total", "ringkv_bucket_keys", "ringkv_bucket_bytes",
+              "ringkv_bucket_limit_used_ratio"}
 CONSTANT = {"ringkv_build_info"}
 
 
@@ -266,6 +267,8 @@ class EveryMetric(unittest.TestCase):
                 request(node, "PUT", f"/v1/kv/k{number}", bytes(13 << 20))
             self.see([node], *(f"bucket_{name}" for name in
                                ("reads_total", "writes_total", "errors_total", "keys", "bytes", "sizes_estimated")))
+            done(node.kvctl("bucket", "set", "", "--max-size", "1GiB"))
+            self.see([node], "bucket_limit_used_ratio")
 
     def many_restarts(self):
         with Node("--partitions", "16", http=True) as node:

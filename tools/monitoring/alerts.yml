@@ -84,6 +84,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} can't deliver its hints to {{ $labels.member }}, which is up."
 
+      - alert: RingkvBucketNearlyFull
+        expr: max by (job, bucket) (ringkv_bucket_limit_used_ratio) >= 0.8
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "Bucket {{ $labels.bucket }} has reached {{ $value | humanizePercentage }} of its size limit."
+
       - alert: RingkvDiskLow
         expr: ringkv_disk_free_bytes < 2 * ringkv_disk_reserve_bytes and ringkv_ready == 1
         labels: {severity: warning}

@@ -207,6 +207,22 @@ tests:
           - exp_labels: {severity: warning, job: ringkv, instance: a, member: n2}
             exp_annotations: {summary: "a can't deliver its hints to n2, which is up."}
 
+  - name: RingkvBucketNearlyFull
+    interval: 1m
+    input_series:
+      - series: 'ringkv_bucket_limit_used_ratio{job="ringkv", instance="a", bucket="logs"}'
+        values: 0.79 0.79 0.8 0.85 0.5
+      - series: 'ringkv_bucket_limit_used_ratio{job="ringkv", instance="b", bucket="logs"}'
+        values: 0.7 0.7 0.7 0.81 0.5
+    alert_rule_test:
+      - {eval_time: 2m, alertname: RingkvBucketNearlyFull, exp_alerts: []}
+      - eval_time: 3m
+        alertname: RingkvBucketNearlyFull
+        exp_alerts:
+          - exp_labels: {severity: warning, job: ringkv, bucket: logs}
+            exp_annotations: {summary: "Bucket logs has reached 85% of its size limit."}
+      - {eval_time: 4m, alertname: RingkvBucketNearlyFull, exp_alerts: []}
+
   - name: RingkvDiskLow
     interval: 1m
     input_series:

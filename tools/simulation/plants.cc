@@ -110,6 +110,7 @@ constexpr NamedPlant kPlants[] = {
     {"narrow-far-hints", Plant::kNarrowFarHints, "a far node gets hints in a near node's window", false},
     {"hasty-twin-check", Plant::kHastyTwinCheck, "a far node gets no extra time to show that it runs", false},
     {"reuse-dropped-bucket", Plant::kReuseDroppedBucket, "a bucket made again gets no new generation", false},
+    {"full-bucket-refuses-all", Plant::kFullBucketRefusesAll, "a full bucket refuses deletes too", false},
     {"store-dropped-records", Plant::kStoreDroppedRecords, "late records of a dropped bucket are stored",
      false},
     {"skip-dual-write", Plant::kSkipDualWrite, "in a change puts go to the present list alone"},

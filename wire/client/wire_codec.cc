@@ -93,6 +93,7 @@ void fill(const ClientPut& put, wire::ClientRequest& request) {
   message.set_read_first(put.read_first);
   if (!put.seen.empty()) message.set_seen(put.seen);
   message.set_token(put.token);
+  message.set_ignore_size_limit(put.ignore_size_limit);
   fill_scope(put.scope, message);
 }
 
@@ -116,6 +117,7 @@ Result<ClientRequest::Body> body_from(const wire::Put& message, WriteChange&& ch
   put.read_first = message.read_first();
   put.seen = message.seen();
   put.token = message.token();
+  put.ignore_size_limit = message.ignore_size_limit();
   put.if_revision = if_revision;
   put.scope = {scope_from(message), message.site()};
   return ClientRequest::Body(std::move(put));
@@ -397,9 +399,11 @@ void fill(const ClientStatistics& statistics, wire::ClientRequest& request) {
 
 void fill(const ClientCreateBucket& create, wire::ClientRequest& request) {
   const BucketInfo& bucket = create.bucket;
-  if (bucket.separator.empty() && bucket.conflict != "consistent" && bucket.scope != Scope::kLocal)
+  if (bucket.separator.empty() && bucket.conflict != "consistent" && bucket.scope != Scope::kLocal &&
+      bucket.max_bytes == 0)
     return request.set_create_bucket(encode_bucket(bucket));
   request.mutable_routing();
+  if (bucket.max_bytes != 0) return request.set_create_limited_bucket(encode_bucket(bucket));
   request.set_create_special_bucket(encode_bucket(bucket));
 }
 
@@ -411,14 +415,17 @@ Result<ClientRequest::Body> create_bucket_from(std::string_view bytes) {
 
 void fill(const ClientChangeBucket& change, wire::ClientRequest& request) {
   const bool makes_local = change.change.scope == Scope::kLocal;
-  if (makes_local) request.mutable_routing();
-  wire::ChangeBucket& message =
-      makes_local ? *request.mutable_make_bucket_local() : *request.mutable_change_bucket();
+  const bool limits = change.change.max_bytes.value_or(0) != 0;
+  if (makes_local || limits) request.mutable_routing();
+  wire::ChangeBucket& message = limits        ? *request.mutable_limit_bucket()
+                                : makes_local ? *request.mutable_make_bucket_local()
+                                              : *request.mutable_change_bucket();
   if (change.change.scope) message.set_is_local(makes_local);
   message.set_name(change.name);
   if (change.change.r) message.set_r(*change.change.r);
   if (change.change.w) message.set_w(*change.change.w);
   if (change.change.ttl_ms) message.set_ttl_ms(*change.change.ttl_ms);
+  if (change.change.max_bytes) message.set_max_bytes(*change.change.max_bytes);
 }
 
 ClientChangeBucket body_from(const wire::ChangeBucket& message) {
@@ -426,6 +433,7 @@ ClientChangeBucket body_from(const wire::ChangeBucket& message) {
   if (message.has_r()) change.change.r = message.r();
   if (message.has_w()) change.change.w = message.w();
   if (message.has_ttl_ms()) change.change.ttl_ms = message.ttl_ms();
+  if (message.has_max_bytes()) change.change.max_bytes = message.max_bytes();
   change.change.scope = scope_from(message);
   return change;
 }
@@ -464,6 +472,8 @@ Result<ClientRequest::Body> body_from(const wire::ClientRequest& request, std::s
   if (request.has_buckets()) return Body(ClientBuckets{});
   if (request.has_create_bucket()) return create_bucket_from(request.create_bucket());
   if (request.has_create_special_bucket()) return create_bucket_from(request.create_special_bucket());
+  if (request.has_create_limited_bucket()) return create_bucket_from(request.create_limited_bucket());
+  if (request.has_limit_bucket()) return Body(body_from(request.limit_bucket()));
   if (request.has_change_bucket()) return Body(body_from(request.change_bucket()));
   if (request.has_make_bucket_local()) return Body(body_from(request.make_bucket_local()));
   if (request.has_plan_with_sites()) return body_from(request.plan_with_sites());

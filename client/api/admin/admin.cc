@@ -36,6 +36,13 @@ Status status_of_change(ClientReply reply, std::string_view feature, std::string
                        verb, "; upgrade all members first"));
 }
 
+Status status_of_limit(ClientReply reply) {
+  if (!is_from_older_release(reply)) return std::move(reply.status);
+  return forbidden(
+      "the node runs a release before 0.4.0, which has no size limits for buckets, so nothing was changed; "
+      "upgrade all members first");
+}
+
 std::string_view feature_of_bucket(const BucketInfo& bucket) {
   if (!bucket.separator.empty()) return "ordered buckets";
   return bucket.conflict == "consistent" ? "consistent buckets" : "local buckets";
@@ -117,7 +124,9 @@ Result<std::vector<BucketInfo>> Admin::buckets() {
 }
 
 Status Admin::create_bucket(const BucketInfo& bucket) {
-  return status_of_change(ask({ClientCreateBucket{bucket}, {}}), feature_of_bucket(bucket), "created");
+  ClientReply reply = ask({ClientCreateBucket{bucket}, {}});
+  if (bucket.max_bytes != 0) return status_of_limit(std::move(reply));
+  return status_of_change(std::move(reply), feature_of_bucket(bucket), "created");
 }
 
 Status Admin::create_bucket_if_missing(const BucketInfo& bucket) {
@@ -273,7 +282,9 @@ Status Admin::skew_clock(std::string_view node, std::chrono::milliseconds offset
 }
 
 Status Admin::change_bucket(std::string_view name, const BucketChange& change) {
-  return status_of_change(ask({ClientChangeBucket{std::string(name), change}, {}}), "local buckets");
+  ClientReply reply = ask({ClientChangeBucket{std::string(name), change}, {}});
+  if (change.max_bytes.value_or(0) != 0) return status_of_limit(std::move(reply));
+  return status_of_change(std::move(reply), "local buckets");
 }
 
 Result<NewToken> Admin::create_token(std::string_view name, std::vector<std::string> roles,

@@ -102,7 +102,8 @@ void WholeKeys::import_next(const std::shared_ptr<ImportRun>& run) {
                 .w = run->options.w,
                 .durability = Durability::kSynced,
                 .primary = true,
-                .read_first = is_first};
+                .read_first = is_first,
+                .ignore_size_limit = run->options.ignore_size_limit};
   if (is_first) put.if_revision = run->options.if_revision;
   if (!is_first && run->options.if_revision) put.if_revision = run->revision;
   if (!is_first && !run->revision) put.context = "";

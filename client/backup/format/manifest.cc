@@ -104,6 +104,7 @@ Json bucket_document(const SurveyedBucket& bucket) {
                {"w", settings.w},       {"ttl_ms", settings.ttl_ms},     {"generation", bucket.generation}};
   if (!settings.separator.empty()) json["separator_b64"] = base64(settings.separator);
   if (settings.scope == Scope::kLocal) json["scope"] = "local";
+  if (settings.max_bytes != 0) json["max_bytes"] = settings.max_bytes;
   return json;
 }
 
@@ -128,7 +129,8 @@ SurveyedBucket bucket_from(const ParsedJson& json) {
                             .w = static_cast<uint32_t>(number_field(json, "w", kQuorumMax)),
                             .ttl_ms = number_field(json, "ttl_ms", kTtlMillisecondsMax),
                             .separator = separator_field(json),
-                            .scope = scope_field(json)};
+                            .scope = scope_field(json),
+                            .max_bytes = json.contains("max_bytes") ? number_field(json, "max_bytes") : 0};
   require(is_bucket_name(settings.name), "name");
   if (is_consistent(settings)) {
     require(!settings.name.empty(), "conflict");

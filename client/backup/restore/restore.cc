@@ -32,7 +32,7 @@ Status check_restore_options(const RestoreOptions& options) {
   return options.into && !options.into->empty() ? check_name("bucket name", *options.into) : Status();
 }
 
-// This is a precaution and no security check. The nodes accept imports from any token that may write.
+// A restore's imports ignore size limits, for which the nodes demand this role. This check only fails sooner.
 Status check_may_restore(Admin admin) {
   const Result<CallerInfo> caller = admin.whoami();
   if (!caller.ok()) return caller.status();

@@ -19,6 +19,8 @@ std::string separator_setting(const std::string& separator) {
   return separator.empty() ? "none" : display_key(separator);
 }
 
+std::string size_setting(uint64_t bytes) { return bytes == 0 ? "none" : size_text(bytes); }
+
 std::string scope_setting(Scope scope) { return scope == Scope::kLocal ? "local" : "global"; }
 
 // A local bucket's r and w must be possible in every site.
@@ -62,6 +64,7 @@ Status plan_existing_bucket(const BucketInfo& backed_up, const BucketInfo& exist
   compare("ttl", ttl_setting(existing.ttl_ms), ttl_setting(backed_up.ttl_ms));
   compare("separator", separator_setting(existing.separator), separator_setting(backed_up.separator));
   compare("scope", scope_setting(existing.scope), scope_setting(backed_up.scope));
+  compare("size limit", size_setting(existing.max_bytes), size_setting(backed_up.max_bytes));
   return {};
 }
 
@@ -81,9 +84,11 @@ Result<BucketPlan> plan_buckets(const Manifest& manifest, const Selection& selec
       return status;
     }
   }
-  // A cluster with an older member refuses an ordered, consistent or local bucket. Nothing must have changed
-  // by then.
+  // A cluster with an older member refuses a limited, ordered, consistent or local bucket. Nothing must have
+  // changed by then.
   std::stable_partition(plan.to_create.begin(), plan.to_create.end(), needs_second_format);
+  std::stable_partition(plan.to_create.begin(), plan.to_create.end(),
+                        [](const BucketInfo& bucket) { return bucket.max_bytes != 0; });
   return plan;
 }
 

@@ -131,7 +131,7 @@ void RestoreWriter::send_import(uint64_t id, const Job& job) {
   // Such a key takes several requests, and a crash can come between them.
   if (job.bytes > kValueBytesMax && job.key.whole.siblings.size() > 1)
     journal_.mark_partial(job.key.bucket, job.key.whole.key);
-  ImportOptions import{.bucket = job.key.bucket, .timeout = options_.timeout};
+  ImportOptions import{.bucket = job.key.bucket, .timeout = options_.timeout, .ignore_size_limit = true};
   // These modes must not replace a client's key. The condition also protects one that has just been written.
   if (is_consistent(job) && (options_.mode == RestoreMode::kEmpty || options_.mode == RestoreMode::kMissing))
     import.if_revision = 0;

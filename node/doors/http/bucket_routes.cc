@@ -13,6 +13,7 @@
 #include "node/doors/http/admin_body.h"
 #include "node/doors/http/admin_calls.h"
 #include "ringkv/json.h"
+#include "ringkv/units.h"
 
 namespace ringkv {
 namespace {
@@ -25,6 +26,15 @@ std::optional<Scope> scope_of_body(JsonFields& fields) {
   return fields.refuse("scope", cat("must be global or local, not ", display_key(*scope)));
 }
 
+std::optional<uint64_t> max_bytes_of_body(JsonFields& fields) {
+  const std::optional<std::string> text = fields.text("max_size");
+  if (!text) return std::nullopt;
+  if (*text == "none") return 0;
+  if (const Result<uint64_t> bytes = parse_size(*text); bytes.ok() && *bytes != 0) return *bytes;
+  return fields.refuse(
+      "max_size", cat("must be none or a size from 1 to 9000TB, such as 10GiB, not ", display_key(*text)));
+}
+
 // The node checks r and w against the number of copies.
 BucketChange bucket_settings_of(JsonFields& fields) {
   constexpr uint64_t kCountMax = std::numeric_limits<uint8_t>::max();
@@ -33,6 +43,7 @@ BucketChange bucket_settings_of(JsonFields& fields) {
   if (const auto w = fields.number("w", 0, kCountMax)) change.w = static_cast<uint32_t>(*w);
   if (const auto ttl = fields.duration("ttl")) change.ttl_ms = ttl->count();
   change.scope = scope_of_body(fields);
+  change.max_bytes = max_bytes_of_body(fields);
   return change;
 }
 
@@ -58,7 +69,8 @@ void handle_create_bucket(const HttpCallPtr& call, JsonFields& fields) {
                     .w = settings.w.value_or(0),
                     .ttl_ms = settings.ttl_ms.value_or(0),
                     .separator = separator_of_body(fields),
-                    .scope = settings.scope.value_or(Scope::kGlobal)};
+                    .scope = settings.scope.value_or(Scope::kGlobal),
+                    .max_bytes = settings.max_bytes.value_or(0)};
   bucket.conflict = fields.text("conflict").value_or(bucket.conflict);
   if (bucket.conflict != "siblings" && bucket.conflict != "lww" && bucket.conflict != "consistent")
     fields.refuse("conflict", cat("must be siblings, lww or consistent, not ", display_key(bucket.conflict)));
@@ -87,8 +99,8 @@ void handle_change_bucket(const HttpCallPtr& call, JsonFields& fields) {
                   "with kvctl dump and kvctl load");
   }
   if (call->failed(fields.status())) return;
-  if (!change.r && !change.w && !change.ttl_ms && !change.scope)
-    return call->fail(invalid_argument("the body changes nothing: give r, w, ttl or scope"));
+  if (!change.r && !change.w && !change.ttl_ms && !change.scope && !change.max_bytes)
+    return call->fail(invalid_argument("the body changes nothing: give r, w, ttl, scope or max_size"));
   make_change(call, ClientChangeBucket{call->tail, change}, [call] {
     call->submit({ClientBuckets{}, kRequestTimeoutDefault}, [call](const ClientReply& reply) {
       call->respond({.body = changed_bucket_json(call->tail, reply)});
@@ -100,11 +112,12 @@ void handle_change_bucket(const HttpCallPtr& call, JsonFields& fields) {
 
 void add_bucket_routes(HttpRoutes& routes) {
   routes.add({.method = "GET", .path = "/v1/buckets", .role = Role::kMonitor, .handle = handle_list_buckets});
-  routes.add(admin_route("POST", "/v1/buckets",
-                         {"name", "conflict", "r", "w", "ttl", "scope", "separator", "separator_b64"},
-                         handle_create_bucket));
+  routes.add(
+      admin_route("POST", "/v1/buckets",
+                  {"name", "conflict", "r", "w", "ttl", "scope", "max_size", "separator", "separator_b64"},
+                  handle_create_bucket));
   routes.add(admin_route("PATCH", "/v1/buckets/{name}",
-                         {"conflict", "r", "w", "ttl", "scope", "separator", "separator_b64"},
+                         {"conflict", "r", "w", "ttl", "scope", "max_size", "separator", "separator_b64"},
                          handle_change_bucket));
 }
 

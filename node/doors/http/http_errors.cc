@@ -52,6 +52,7 @@ HttpResponse error_response(const Status& status) {
                 {"outcome", is_unknown ? "unknown" : "failed"}};
   if (!status.operation_id().empty()) error["operation_id"] = status.operation_id();
   if (status.reason() == StatusReason::kBucketExists) error["reason"] = "BUCKET_EXISTS";
+  if (status.reason() == StatusReason::kBucketFull) error["reason"] = "BUCKET_FULL";
   const bool has_revision = status.code() == StatusCode::kConditionFailed;
   if (has_revision) error["revision"] = status.revision();
   HttpResponse response = response_with_error(http_status_of(status.code()), error);

@@ -42,6 +42,7 @@ std::string_view why_other_buckets_refuse(std::string_view command) {
 }  // namespace
 
 std::string resp_error(const Status& status) {
+  if (status.reason() == StatusReason::kBucketFull) return cat("OOM ", status.message());
   // A Redis client can't send an operation id.
   const std::string_view message = status.code() == StatusCode::kUnknownOutcome
                                        ? without_repetition_advice(status.message())

@@ -237,14 +237,25 @@ TEST(RingDescription, RefusesWhatBreaksARule) {
   }
 }
 
+TEST(RingDescription, ASizeLimitNeedsFormat10AndIsHiddenFromClients) {
+  RingDescription ring = two_nodes();
+  ring.buckets.back().max_bytes = uint64_t{5} << 40;
+
+  const std::string bytes = encode_ring_description(ring);
+
+  EXPECT_EQ(bytes[0], 10);
+  EXPECT_TRUE(*decode_ring_description(bytes) == ring);
+  EXPECT_TRUE(ring_for_clients(ring) == ring_for_clients(two_nodes()));
+}
+
 TEST(RingDescription, RefusesAnotherFormatWithBothNumbers) {
   std::string bytes = encode_ring_description(two_nodes());
-  bytes[0] = 10;
+  bytes[0] = 11;
 
   const Result<RingDescription> decoded = decode_ring_description(bytes);
 
   ASSERT_FALSE(decoded.ok());
-  EXPECT_EQ(decoded.status().message(), "ring description: format 10, this build reads 1 to 9");
+  EXPECT_EQ(decoded.status().message(), "ring description: format 11, this build reads 1 to 10");
 }
 
 TEST(RingDescription, TruncatedOrExtendedBytesAreCorrupt) {

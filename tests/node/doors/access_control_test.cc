@@ -70,6 +70,7 @@ std::vector<std::pair<ClientRequest::Body, RoleSet>> roles_by_request() {
           {ClientPlanShow{}, kMonitorRoles},
           {ClientStatistics{.reset_latencies = true}, kAdminRole},
           {ClientCreateBucket{{"b"}}, kAdminRole},
+          {ClientPut{.bucket = "b", .key = "k", .ignore_size_limit = true}, kAdminRole},
           {ClientChangeBucket{"b"}, kAdminRole},
           {ClientDropBucket{"b"}, kAdminRole},
           {ClientFault{}, kAdminRole},

@@ -70,8 +70,9 @@ TEST(ReleasedReports, OfTheClusterKeepTheirNumbersAndNames) {
             R"("members":[{"name":"name","id":"0000000000000002","rack":"rack","weight":4.5,)"
             R"("status":"status","site":null,"host":null}],"lineage":20,"stage":"stage",)"
             R"("steps":["steps"],"waiting":["waiting"],"owners":["owners"],"sites":[]})");
-  EXPECT_EQ(to_json(released<std::vector<BucketInfo>>(kBuckets)),
-            R"([{"name":"name","conflict":"conflict","r":3,"w":4,"ttl_ms":5,"scope":"global"}])");
+  EXPECT_EQ(
+      to_json(released<std::vector<BucketInfo>>(kBuckets)),
+      R"([{"name":"name","conflict":"conflict","r":3,"w":4,"ttl_ms":5,"scope":"global","max_bytes":0}])");
   EXPECT_EQ(to_json(released<ForceReport>(kForce)),
             R"({"forced":true,"lineage":2,"epoch":3,"survivors":["survivors"],"lost":["lost"],)"
             R"("partitions":6,"without_copy":[7],"fewer_than_needed":8,"ends":"ends",)"

@@ -63,6 +63,19 @@ TEST_F(SitesWire, ARequestWithoutAScopeHasOnlyItsOldFields) {
   EXPECT_EQ(frame().message, "\x12\x03\x12\x01k");
 }
 
+TEST_F(SitesWire, OlderReleasesMakeNoLocalBucketWithoutItsSizeLimit) {
+  const auto is_routing_to_release_0_3 = [this] {
+    wire::ClientRequest request;
+    return request.ParseFromString(std::string(frame().message)) && is_routing_to_older_releases() &&
+           !request.has_create_special_bucket() && !request.has_make_bucket_local();
+  };
+  EXPECT_EQ(sent(ClientCreateBucket{{.name = "b", .scope = Scope::kLocal, .max_bytes = 7}}).bucket.max_bytes,
+            7U);
+  EXPECT_TRUE(is_routing_to_release_0_3());
+  EXPECT_EQ(sent(ClientChangeBucket{"b", {.scope = Scope::kLocal, .max_bytes = 7}}).change.max_bytes, 7U);
+  EXPECT_TRUE(is_routing_to_release_0_3());
+}
+
 TEST_F(SitesWire, OlderReleasesMakeNoGlobalBucketForALocalOne) {
   EXPECT_EQ(sent(ClientCreateBucket{{.name = "b", .scope = Scope::kLocal}}).bucket.scope, Scope::kLocal);
   EXPECT_TRUE(is_routing_to_older_releases());

@@ -20,6 +20,7 @@ std::string bucket_flags(const BucketInfo& bucket) {
   if (bucket.w != 0) flags += " --w " + std::to_string(bucket.w);
   if (bucket.ttl_ms != 0) flags += " --ttl " + duration_text(std::chrono::milliseconds(bucket.ttl_ms));
   if (!bucket.separator.empty()) flags += " --separator " + display_key(bucket.separator);
+  if (bucket.max_bytes != 0) flags += " --max-size " + size_text(bucket.max_bytes);
   return flags;
 }
 

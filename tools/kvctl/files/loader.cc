@@ -11,6 +11,7 @@ namespace {
 
 // The entry itself is at fault: no other try and no other node will take it.
 bool is_refusal(const Status& status) {
+  if (status.reason() == StatusReason::kBucketFull) return false;
   return status.code() == StatusCode::kInvalidArgument || status.code() == StatusCode::kTooLarge ||
          status.code() == StatusCode::kTooManySiblings;
 }

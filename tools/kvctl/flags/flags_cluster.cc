@@ -14,6 +14,23 @@ constexpr const char* kBucketScopeHelp =
     "always global. After the first local bucket, the cluster can't be "
     "downgraded to release 0.2.0";
 
+template <class Bytes>
+void add_max_size(CLI::App& command, Bytes& max_bytes) {
+  const auto take = [&max_bytes](const std::string& text) {
+    const Result<uint64_t> bytes = parse_size(text == "none" ? "0" : text);
+    if (!bytes.ok()) throw CLI::ValidationError("--max-size", bytes.status().message());
+    if (*bytes == 0 && text != "none")
+      throw CLI::ValidationError("--max-size", "give a size above 0, or none for no limit");
+    max_bytes = *bytes;
+  };
+  command
+      .add_option_function<std::string>(
+          "--max-size", take,
+          "Refuse new data once one copy of the keys and values has about this size, such as 10GiB. Deletes "
+          "always work. After the first limit, the cluster can't be downgraded to release 0.3.0")
+      ->type_name("SIZE|none");
+}
+
 // "100" milliseconds, or a duration with its unit.
 std::chrono::milliseconds delay_of(const std::string& text) {
   const bool bare = !text.empty() && text.find_first_not_of("0123456789") == std::string::npos;
@@ -223,6 +240,7 @@ void CommandLine::add_buckets() {
           "them in order. Give one character, or \\xHH. It can't be changed later. After the first ordered "
           "bucket, the cluster can't be downgraded to release 0.2.0")
       ->type_name("C");
+  add_max_size(create, bucket_.max_bytes);
   add_scope(create, bucket_scope_, std::string(kBucketScopeHelp) + " (default: global)");
   create.add_flag(
       "--if-missing", bucket_if_missing_,
@@ -236,6 +254,7 @@ void CommandLine::add_buckets() {
 
   CLI::App& set = verb(bucket, "set", "Change a bucket's settings",
                        "kvctl bucket set sessions --w 3\n"
+                       "kvctl bucket set sessions --max-size 10GiB\n"
                        "kvctl bucket set carts --scope local\n"
                        "kvctl bucket set \"\" --scope local");
   add_words(set, {{"NAME", "The bucket's name. The default bucket has the empty name, \"\""}});
@@ -244,6 +263,7 @@ void CommandLine::add_buckets() {
   add_replica_count(set, "--w", change_.change.w,
                     "Replicas that must acknowledge a put. \"all\" is stored as the current N");
   add_duration(set, "--ttl", bucket_ttl_, "Expire values after this time. It applies only to future puts");
+  add_max_size(set, change_.change.max_bytes);
   add_scope(set, change_.change.scope, kBucketScopeHelp);
   when_given(set, [this, &set]() -> Verb {
     change_.name = words(set)[0];

@@ -310,11 +310,15 @@ std::string to_text(const std::vector<BucketInfo>& buckets) {
   const bool has_local = std::any_of(buckets.begin(), buckets.end(),
                                      [](const BucketInfo& bucket) { return bucket.scope == Scope::kLocal; });
   if (has_local) rows.front().emplace_back("SCOPE");
+  const bool has_limit = std::any_of(buckets.begin(), buckets.end(),
+                                     [](const BucketInfo& bucket) { return bucket.max_bytes != 0; });
+  if (has_limit) rows.front().emplace_back("MAX-SIZE");
   for (const BucketInfo& bucket : buckets) {
     rows.push_back({bucket.name, bucket.conflict, quorum_or(bucket.r), quorum_or(bucket.w),
                     bucket.ttl_ms == 0 ? "none" : duration_text(std::chrono::milliseconds(bucket.ttl_ms)),
                     separator_cell(bucket.separator)});
     if (has_local) rows.back().emplace_back(bucket.scope == Scope::kLocal ? "local" : "global");
+    if (has_limit) rows.back().push_back(bucket.max_bytes == 0 ? "none" : size_text(bucket.max_bytes));
   }
   return table(rows);
 }
