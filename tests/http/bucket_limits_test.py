@@ -27,13 +27,13 @@ class BucketLimits(unittest.TestCase):
     def test_a_limit_is_set_shown_and_removed(self) -> None:
         node = self.enterContext(Node("--partitions", "16", http=True))
         made = request(node, "POST", "/v1/buckets", json={"name": "b", "max_size": "2GiB"})
-        self.assertEqual(made.json()["max_bytes"], 2 << 30)
+        self.assertEqual(made.json["max_bytes"], 2 << 30)
         for bad in ("0", "-1", "", "lots", "99999TB"):
             self.assertEqual(request(node, "PATCH", "/v1/buckets/b", json={"max_size": bad}).status, 400, bad)
             self.assertEqual(node.kvctl("bucket", "set", "b", "--max-size", bad).returncode, WRONG_USE, bad)
         self.done(node, "bucket", "set", "b", "--ttl", "1h")
         self.assertRegex(self.done(node, "bucket", "list"), r"MAX-SIZE\n.* none\n.* 2GiB\n")
-        self.assertEqual(request(node, "PATCH", "/v1/buckets/b", json={"max_size": "none"}).json()["max_bytes"], 0)
+        self.assertEqual(request(node, "PATCH", "/v1/buckets/b", json={"max_size": "none"}).json["max_bytes"], 0)
 
     def test_every_port_refuses_new_data_until_the_limit_is_gone(self) -> None:
         node = self.enterContext(Node("--partitions", "16", http=True, resp=True))
@@ -41,7 +41,7 @@ class BucketLimits(unittest.TestCase):
         self.done(node, "bucket", "set", "", "--max-size", "100")
         wait_until(lambda: is_refused(node), "a refusal")
 
-        self.assertEqual(request(node, "PUT", "/v1/kv/new", "v").json()["error"]["reason"], "BUCKET_FULL")
+        self.assertEqual(request(node, "PUT", "/v1/kv/new", "v").json["error"]["reason"], "BUCKET_FULL")
         self.assertIn(b"its bucket is full", node.kvctl("incr", "new").stderr)
         self.assertIn("refuses new data", self.done(node, "--json", "health"))
         with socket.create_connection(("127.0.0.1", node.resp_port), 60) as redis, redis.makefile("rb") as replies:
@@ -54,7 +54,7 @@ class BucketLimits(unittest.TestCase):
         node = self.enterContext(Node("--partitions", "16"))
         self.done(node, "bucket", "create", "locks", "--conflict", "consistent")
         ctl = f"'{BIN}/kvctl' --node {node.address}"
-        self.done(node, "lock", "job", "--lease", "12s", "--", "sh", "-c",
+        self.done(node, "--bucket", "locks", "lock", "job", "--lease", "12s", "--", "sh", "-c",
                   f"{ctl} bucket set locks --max-size 1 && "
                   f"until {ctl} --bucket locks get job | grep -q token=; do sleep 0.2; done")
 
