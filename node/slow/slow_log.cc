@@ -44,7 +44,9 @@ void SlowLog::add(const FinishedRequest& request) {
   entry.request.id = next_id_++;
   entry.request.time_ms = clock_.wall_now() / 1000;
   copy_finished(request, entry.request);
-  Entries& of_party = by_party_[entry.request.client];
+  // A party's failures count as a party of their own. A flood ends with slow successes, which would otherwise
+  // displace all of its failures.
+  Entries& of_party = by_party_[(entry.request.failed ? '-' : '+') + entry.request.client];
   of_party.splice(of_party.end(), room);
 }
 

@@ -6,10 +6,12 @@ import subprocess
 import unittest
 
 from disk_test import SHIM
-from processes import DONE, Cluster, Node, Placement, kvctl, run, slow, wait_converged, wait_joined
+from processes import DONE, Cluster, Node, Placement, kvctl, load, run, slow, wait_converged, wait_joined
 from support import request
 
 STAGES = ("queue", "forward", "read", "write")
+# Syncs of 3 s would count as a hanging disk, which the other members pass over.
+SLOW_SYNCS = SHIM.replace("sleep(3)", "usleep(200000)").encode()
 
 
 def longest_stage(entries):
@@ -53,7 +55,7 @@ class Causes(unittest.TestCase):
         self.start(http=True)
         sick = self.cluster["n3"]
         shim, trigger = sick.directory / "shim.so", sick.directory / "slow"
-        subprocess.run(["gcc", "-shared", "-fPIC", "-o", shim, "-xc", "-", "-ldl"], input=SHIM.encode(), check=True)
+        subprocess.run(["gcc", "-shared", "-fPIC", "-o", shim, "-xc", "-", "-ldl"], input=SLOW_SYNCS, check=True)
         sick.end()
         sick.variables.update(LD_PRELOAD=str(shim), SLOW_DISK=str(trigger), ASAN_OPTIONS="verify_asan_link_order=0")
         sick.start()
@@ -82,7 +84,7 @@ class Causes(unittest.TestCase):
         self.node.kvctl("get", "quiet", "--r", "9")
         flood = run("kvbench", "--node", self.node.address, "--bucket", "bulk",
                     "--credentials", credentials(self.cluster, "import", "write:bulk", "monitor"),
-                    *"--workload put --connections 16 --depth 1000 --value-size 1000 --warm-up 0 --duration 3".split())
+                    *"--workload put --connections 48 --depth 1000 --value-size 1000 --warm-up 0.1 --duration 2.9".split())
         report = self.node.json("slow")
         self.assertEqual([report[kind][0]["name"] for kind in ("clients", "buckets")], ["import", "bulk"], flood)
         self.assertEqual(longest_stage(report["requests"]), "queue")
@@ -110,6 +112,16 @@ class Reports(unittest.TestCase):
             self.assertEqual(answer.json["clients"], [{"name": "127.0.0.1", "slow": 0, "failed": 2}])
             self.assertEqual(request(node, "GET", "/v1/slow?limit=1").json["omitted"], 1)
             self.assertEqual(request(node, "GET", "/v1/slow?limit=0").status, 400)
+
+    def test_slow_successes_do_not_displace_the_failures_of_their_client(self):
+        with Cluster(2, flags=("--queue-delay", "off")) as cluster:
+            node = cluster["n1"]
+            wait_joined(node)
+            node.kvctl("get", "failed", "--r", "9")
+            slow(cluster, "n1", milliseconds=60)
+            load(node, [(f"k{number}", "v") for number in range(1500)])
+            self.assertEqual(sum(entry["node"] == "n1" for entry in node.json("slow")["requests"]), 256)
+            self.assertIn("failed", [entry["key"] for entry in node.json("slow", "--failed")["requests"]])
 
     def test_dead_and_frozen_members_are_named(self):
         with Cluster(3, http=True) as cluster:
