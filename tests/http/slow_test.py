@@ -84,7 +84,8 @@ class Causes(unittest.TestCase):
         self.node.kvctl("get", "quiet", "--r", "9")
         flood = run("kvbench", "--node", self.node.address, "--bucket", "bulk",
                     "--credentials", credentials(self.cluster, "import", "write:bulk", "monitor"),
-                    *"--workload put --connections 48 --depth 1000 --value-size 1000 --warm-up 0.1 --duration 2.9".split())
+                    *"--workload put --connections 48 --depth 1000 --value-size 1000".split(),
+                    "--warm-up", "0.1", "--duration", "2.9")
         report = self.node.json("slow")
         self.assertEqual([report[kind][0]["name"] for kind in ("clients", "buckets")], ["import", "bulk"], flood)
         self.assertEqual(longest_stage(report["requests"]), "queue")
