@@ -495,7 +495,9 @@ bool ClientRequests::retry_refused(Number number, Request& request, const Status
   }
   ++request.refusals;
   if (refusal.code() == StatusCode::kUnavailable && request.refusals > kUnavailableRetriesMax) return false;
-  const Time at = clock_.now() + retry_pause(request.refusals, ground_.random);
+  Time at = clock_.now() + retry_pause(request.refusals, ground_.random);
+  // The longer the node's queue is, the less a quick retry can achieve.
+  if (refusal.code() == StatusCode::kOverloaded) at += (clock_.now() - request.sent_at) / 2;
   if (at >= request.deadline) return false;
 
   request.refusal = refusal;
