@@ -194,7 +194,7 @@ Duration AdmissionGate::on_answered(const RequestTicket& ticket, const ClientRep
   if (tracked.stage == Stage::kStuck) stuck_ -= tracked.weight;
   // Quick failures say nothing about the cluster's capacity.
   if (reply.status.ok() || reply.status.code() == StatusCode::kConditionFailed)
-    window_.widen(tracked.weight, now + tracked.delay);
+    window_.on_success(tracked.weight, tracked.arrived_at + tracked.waited, tracked.delay, now);
   if (parts_.slow_log.wants(reply.status.code(), now - tracked.arrived_at)) log(tracked, reply, now);
   const Duration waited = tracked.waited;
   if (spares_.size() < kSpareEntriesMax) spares_.push_back(std::move(ended));

@@ -15,21 +15,27 @@ namespace ringkv {
 
 class AdmissionWindow {
  public:
-  explicit AdmissionWindow(size_t places_min) : places_(places_min) {}
+  explicit AdmissionWindow(size_t places_min) : parts_(places_min * kPartsOfPlace) {}
 
-  // A request has succeeded, and widens the window until that time.
-  void widen(size_t weight, Time until) {
-    places_ += weight;
-    ends_[std::chrono::ceil<std::chrono::milliseconds>(until)] += weight;
+  // A request that took longer than its delay counts for less. All writes of a commit end at one moment, so
+  // the window would otherwise grow with each commit, however long that took.
+  void on_success(size_t weight, Time started, Duration delay, Time now) {
+    size_t parts = weight * kPartsOfPlace;
+    if (now - started > delay)
+      parts = parts * static_cast<size_t>(delay.count()) / static_cast<size_t>((now - started).count());
+    parts_ += parts;
+    ends_[std::chrono::ceil<std::chrono::milliseconds>(now + delay)] += parts;
   }
 
   size_t places(Time now) {
-    while (!ends_.empty() && ends_.begin()->first <= now) places_ -= ends_.extract(ends_.begin()).mapped();
-    return places_;
+    while (!ends_.empty() && ends_.begin()->first <= now) parts_ -= ends_.extract(ends_.begin()).mapped();
+    return parts_ / kPartsOfPlace;
   }
 
  private:
-  size_t places_;
+  static constexpr size_t kPartsOfPlace = 1024;
+
+  size_t parts_;
   std::map<Time, size_t> ends_;  // It has at most one entry for each millisecond of the delay.
 };
 
