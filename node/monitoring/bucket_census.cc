@@ -18,6 +18,8 @@ namespace {
 constexpr size_t kSampledLeaves = 512;
 // The sample is read in steps of this odd number, so it is evenly spread even if the bounds end it early.
 constexpr size_t kSampleStride = 317;
+// One leaf's tombstones may use up at most this part of a sample's bounds at a time.
+constexpr uint64_t kTombstonesShare = 32;
 
 std::vector<CensusPlan::Range> ranges_of_partitions(const LeafTable& leaves,
                                                     const std::vector<Partition>& partitions) {
@@ -106,16 +108,22 @@ class CensusWalk {
     CensusBounds left_here = left_;
     if (plan_.is_sample)
       left_here = {1 + plan_.bounds.records / kSampledLeaves, 1 + plan_.bounds.bytes / kSampledLeaves};
+    uint64_t tombstones_left = plan_.is_sample ? 1 + plan_.bounds.records / kTombstonesShare : left_.records;
     Tally tally;
     // A leaf that was chosen several times is read piece by piece, so its first records don't stand for all.
     std::string& next_key = next_keys_[range.lower];
     const std::string from = next_key.empty() ? range.lower : next_key;
     std::unique_ptr<Cursor> cursor = engine.seek(Family::kData, from, range.upper);
     const auto read_piece = [&] {
-      for (; cursor->valid() && !is_used_up(left_) && !is_used_up(left_here); cursor->next()) {
+      for (; cursor->valid() && !is_used_up(left_) && !is_used_up(left_here) && tombstones_left > 0;
+           cursor->next()) {
         const uint64_t bytes = cursor->key().size() + cursor->value().size();
         use(left_, bytes);
-        if (count(*cursor, tally)) use(left_here, bytes);
+        if (count(*cursor, tally)) {
+          use(left_here, bytes);
+        } else {
+          --tombstones_left;
+        }
       }
     };
     read_piece();
@@ -189,11 +197,19 @@ CensusPlan plan_census(const LeafTable& leaves, const std::vector<Partition>& pa
       plan.records > bounds.records || plan.bytes + plan.records * kRecordOverheadBytes > bounds.bytes;
   plan.ranges =
       plan.is_sample ? sampled_leaves(leaves, partitions, plan) : ranges_of_partitions(leaves, partitions);
+  if (!plan.is_sample && plan.records > 0) plan.fallback = sampled_leaves(leaves, partitions, plan);
   return plan;
 }
 
 Result<BucketCensus> take_census(Engine& engine, const CensusPlan& plan, uint64_t now_ms) {
-  return CensusWalk(plan, now_ms).run(engine);
+  Result<BucketCensus> census = CensusWalk(plan, now_ms).run(engine);
+  if (!census.ok() || !census->is_estimate || plan.fallback.empty()) return census;
+  const CensusPlan sample{.bounds = plan.bounds,
+                          .ranges = plan.fallback,
+                          .is_sample = true,
+                          .records = plan.records,
+                          .bytes = plan.bytes};
+  return CensusWalk(sample, now_ms).run(engine);
 }
 
 }  // namespace ringkv

@@ -34,6 +34,8 @@ struct CensusPlan {
   bool is_sample = false;  // Each range then stands for an equal part of the store.
   uint64_t records = 0;    // in the partitions that are counted
   uint64_t bytes = 0;
+  // Tombstones are not in the totals, so they can end a complete count early. This sample then replaces it.
+  std::vector<Range> fallback = {};
 };
 
 struct BucketCensus {

@@ -85,5 +85,12 @@ TEST_F(BucketCensusTest, ASampleFindsAFewLargeValuesAmongManySmallOnes) {
   EXPECT_NEAR(sample.sizes["large"].bytes, 1'000'000, 5000);
 }
 
+TEST_F(BucketCensusTest, ManyTombstonesHideNoBucket) {
+  for (int i = 0; i < 20'000; ++i) store("deleted", cat(i), 1, /*content_bytes=*/0);
+  for (int i = 0; i < 800; ++i) store(cat("b", i % 8), cat("group", i % 8));
+  BucketCensus sample = census({.records = 4000});
+  for (int i = 0; i < 8; ++i) EXPECT_NEAR(sample.sizes[cat("b", i)].bytes, 1000, 200) << i;
+}
+
 }  // namespace
 }  // namespace ringkv
