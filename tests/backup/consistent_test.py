@@ -42,8 +42,8 @@ class Backups(ConsistentCase):
 
         self.back_up(self.source)
         dot = dot_of("ada/1")
-        for key in ("ada/1", "bob/1"):
-            self.names(self.source, "put", key, "refused", "--if-absent", code=NOT_MET)
+        for key in ("ada/1", "bob/1"):  # A script needs a round, even if it writes nothing.
+            self.assertEqual(redis(self.source, ("SELECT", "names"), ("EVAL", "return 1", 1, key))[1], 1)
         self.assertNotEqual(dot_of("ada/1"), dot)
         self.names(self.source, "put", "ada/2", "new")
         self.names(self.source, "del", "ada/3")

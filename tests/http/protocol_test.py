@@ -57,6 +57,8 @@ class Framing(OneNodeTest):
         for path in ("/v1/kv/head", "/v1/kv/absent", "/v1/keys?prefix=head", "/nothing"):
             connection.send(message("HEAD", path) + message("GET", path))
             head, full = connection.receive("HEAD"), connection.receive()
+            self.assertEqual(head.headers.keys(), full.headers.keys())
+            del head.headers["Server-Timing"], full.headers["Server-Timing"]
             self.assertEqual((head.status, head.headers.items()), (full.status, full.headers.items()))
 
     def test_a_chunked_body_may_have_extensions_and_trailers_and_arrive_in_pieces(self):

@@ -12,6 +12,7 @@ namespace ringkv {
 namespace {
 
 constexpr KeyTag kRegisterTag{9};
+constexpr Dot kRegisterDot{{NodeId{1}, Boot{1}}, 50};
 constexpr uint64_t kRegisterNowMs = 1000;
 
 Result<RegisterWrite> register_write(ClientPut put) {
@@ -67,13 +68,15 @@ TEST(RegisterWrite, OnlyTheMarkerOfADeleteKeepsItsOperationId) {
 TEST(RegisterWrite, ADeleteWritesAMarkerAndShowsRevisionZero) {
   const WriteEffect effect = effect_of_write({.change = Delete()}, state_at(7, "old"));
   EXPECT_EQ(effect.verdict.revision, 0U);
-  EXPECT_EQ(effect.next, (Version{.expires_at_ms = kMarkerExpiryMs, .revision = 50}));
+  EXPECT_EQ(effect.next,
+            (Version{.dot = kRegisterDot, .time = 50, .expires_at_ms = kMarkerExpiryMs, .revision = 50}));
 }
 
 TEST(RegisterWrite, ACounterStaysAPlainStringWithItsExpiry) {
   const WriteEffect effect = effect_of_write(
       {.change = EncodedUpdate{encode_update({Operation::increment(2)}, false)}}, state_at(7, "40", 5000));
-  EXPECT_EQ(effect.next, (Version{.expires_at_ms = 5000, .value = "42", .revision = 50}));
+  EXPECT_EQ(effect.next,
+            (Version{.dot = kRegisterDot, .time = 50, .expires_at_ms = 5000, .value = "42", .revision = 50}));
 }
 
 TEST(RegisterWrite, RefusesAContextThatContradictsTheCondition) {
