@@ -108,8 +108,9 @@ export class SlowPage {
   /** @param {AbortSignal} signal */
   async #fetch(signal) {
     if (this.#kept && performance.now() < this.#kept.untilMs) return this.#kept.answer;
+    const client = this.#client ? `&client=${encodeURIComponent(this.#client)}` : "";
     /** @type {SlowRequests} */
-    const answer = await requestJson("GET", this.#onlyFailed ? "slow?failed=true" : "slow", { signal });
+    const answer = await requestJson("GET", `slow?failed=${this.#onlyFailed}${client}`, { signal });
     this.#kept = { answer, untilMs: performance.now() + KEPT_MS_PER_ENTRY * (answer.requests.length + answer.omitted) };
     return answer;
   }
@@ -117,8 +118,7 @@ export class SlowPage {
   /** @param {SlowRequests} answer */
   #draw({ requests, omitted, clients, buckets, unreachable }) {
     const client = this.#client;
-    const chosen = requests.filter((request) => !client || request.client === client);
-    const rows = chosen.slice(0, ROWS_MAX).map(requestRow);
+    const rows = requests.slice(0, ROWS_MAX).map(requestRow);
     const isFiltered = this.#onlyFailed || client;
     update(this.#problem, unreachable.length > 0 && `No report from ${listed(unreachable)}.`);
     update(this.#clients, countsElement("Client", clients, clientLink));
@@ -131,7 +131,7 @@ export class SlowPage {
     update(
       this.#list,
       rows.length > 0 ? cardTable("Requests", [...NAMES, ...FIGURES], NAMES.length, rows) : note("None to show."),
-      chosen.length + omitted > rows.length && note("`kvctl slow --limit N` lists older ones."),
+      requests.length + omitted > rows.length && note("`kvctl slow --limit N` lists older ones."),
     );
     this.#figures.classList.remove("stale");
   }

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/plants.h"
+#include "base/requests/reply_size.h"
 #include "base/text.h"
 #include "replication/coordinator/coordinator.h"
 
@@ -216,7 +217,7 @@ void AdmissionGate::log(const Tracked& tracked, const ClientReply& reply, Time n
                        .operation = tracked.operation,
                        .bucket = tracked.bucket,
                        .key = tracked.key,
-                       .bytes = tracked.bytes,
+                       .bytes = tracked.bytes + value_bytes_of(reply) + reply.outcome.size(),
                        .code = reply.status.code(),
                        .total = now - tracked.arrived_at,
                        .timing = timing,

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "base/environment/listeners.h"
+#include "base/requests/reply_size.h"
 #include "base/text.h"
 #include "wire/foreign_traffic.h"
 
@@ -14,21 +15,6 @@ namespace {
 constexpr Duration kGreetWithin = std::chrono::seconds(10);
 // Sooner than a client wonders (ClientLink::kAskAfter).
 constexpr Duration kTellStillReadingEvery = std::chrono::milliseconds(100);
-
-// Of what can be large, and can be asked for again.
-size_t value_bytes_of(const ClientReply& reply) {
-  size_t bytes = 0;
-  if (const auto* got = std::get_if<GetResult>(&reply.body)) {
-    for (const std::string& value : got->values) bytes += value.size();
-  } else if (const auto* watched = std::get_if<WatchResult>(&reply.body)) {
-    for (const std::string& value : watched->state.values) bytes += value.size();
-  } else if (const auto* page = std::get_if<ScanPage>(&reply.body)) {
-    for (const ScanEntry& entry : page->entries) {
-      for (const std::string& value : entry.values) bytes += value.size();
-    }
-  }
-  return bytes;
-}
 
 }  // namespace
 

@@ -113,6 +113,14 @@ class Reports(unittest.TestCase):
             self.assertEqual(answer.json["clients"], [{"name": "127.0.0.1", "slow": 0, "failed": 2}])
             self.assertEqual(request(node, "GET", "/v1/slow?limit=1").json["omitted"], 1)
             self.assertEqual(request(node, "GET", "/v1/slow?limit=0").status, 400)
+            self.assertEqual([len(request(node, "GET", f"/v1/slow?client={client}").json["requests"])
+                              for client in ("127.0.0.1", "other")], [2, 0])
+
+    def test_the_size_of_a_read_includes_its_answer(self):
+        with Node("--slow-after", "0s", http=True) as node:
+            request(node, "PUT", "/v1/kv/k", "v" * 5000)
+            request(node, "GET", "/v1/kv/k")
+            self.assertEqual([entry["bytes"] for entry in node.json("slow")["requests"]], [5001, 5001])
 
     def test_slow_successes_do_not_displace_the_failures_of_their_client(self):
         with Cluster(2, flags=("--queue-delay", "off")) as cluster:

@@ -82,6 +82,12 @@ void handle_hot(const HttpCallPtr& call) {
   });
 }
 
+void keep_requests_of(const std::string& client, Asked<SlowReport>& asked) {
+  for (auto& answer : asked.answers)
+    std::erase_if(answer.report.requests,
+                  [&client](const SlowRequest& request) { return request.client != client; });
+}
+
 // This answer depends on the caller's roles too.
 void handle_slow(const HttpCallPtr& call) {
   SlowSelection selection{.only_failed = call->parameters.flag("failed")};
@@ -90,10 +96,11 @@ void handle_slow(const HttpCallPtr& call) {
   ask_node<SlowReport>(
       call, {ClientSlowRequests{}, kMemberPatience}, [call, selection](const SlowReport& own) {
         const auto question_for = [](const std::string& member) { return ClientSlowRequests{member}; };
-        ask_members<SlowReport>(
-            *call, own.members, question_for, [call, selection](const Asked<SlowReport>& asked) {
-              call->respond(response_of_members(asked, to_json(together(asked, selection))));
-            });
+        ask_members<SlowReport>(*call, own.members, question_for, [call, selection](Asked<SlowReport> asked) {
+          if (const std::optional<std::string> client = call->parameters.text("client"))
+            keep_requests_of(*client, asked);
+          call->respond(response_of_members(asked, to_json(together(asked, selection))));
+        });
       });
 }
 
@@ -132,7 +139,7 @@ void add_report_routes(HttpRoutes& routes, const std::shared_ptr<SharedReports>&
   routes.add({.method = "GET",
               .path = "/v1/slow",
               .role = Role::kNone,
-              .parameters = {"limit", "failed"},
+              .parameters = {"limit", "failed", "client"},
               .handle = handle_slow,
               .takes_any_token = true});
   add("/v1/hot", Role::kRead, {"bucket"}, handle_hot);
