@@ -200,7 +200,13 @@ class ChangingCluster(AdminCase):
             *reports, explained, stats, local = pool.map(lambda target: request(self.node, "GET", target), targets)
         self.assertEqual([report.json["unreachable"] for report in reports], [[name]] * len(GATHERED))
         self.assertEqual(len(reports[-1].json["members"]), len(self.cluster.nodes) - 1)
-        self.assertEqual([one["node"] for one in explained.json["replicas"] if not one["alive"]], [name])
+
+        def silent_in(explanation):
+            return [one["node"] for one in explanation["replicas"] if not one["alive"]]
+
+        self.assertIn(name, silent_in(explained.json))
+        # An owner has only 800 ms to answer, which a healthy one can miss on a busy machine.
+        wait_until(lambda: silent_in(self.get("/v1/explain/k1")) == [name], "all other owners to answer")
         for answer in (stats, local):
             self.assertEqual(answer.status, 503, answer)
             self.assertIn(name, answer.json["error"]["message"])
