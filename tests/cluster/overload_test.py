@@ -50,8 +50,8 @@ class Overload(unittest.TestCase):
             node.json("bucket", "create", "locks", "--conflict", "consistent")
             self.assertLess(quiet_put(node), 300)
             lock = pool.submit(node.kvctl, "lock", "--bucket", "locks", "--lease", "4s", "held", "--", "sleep", "10")
-            bench = pool.submit(run, "kvbench", "--json", port, ",".join(map(address_of, cluster.live())), "--workload", "put",
-                                "--value-size", "1000", "--duration", "10", *flags, timeout=120)
+            bench = pool.submit(run, "kvbench", "--json", port, ",".join(map(address_of, cluster.live())),
+                                "--workload", "put", "--value-size", "1000", "--duration", "10", *flags, timeout=120)
             wait_until(lambda: bench.done() or statistic(node, node, "admission.waiting") > 0, "a queue")
             loaded = pool.submit(load, node, [(f"loaded{i}", "v") for i in range(5000)])
             while not bench.done():

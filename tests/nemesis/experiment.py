@@ -33,7 +33,8 @@ class Experiment:
         """Raises AssertionError if the cluster does not start. The nodes' logs are left in the folder."""
         settings = self._settings
         shim = build_shim(self._folder)
-        with FaultyCluster(settings.nodes, settings.sites, shim, settings.plant, settings.tls, settings.old_node) as cluster:
+        with FaultyCluster(settings.nodes, settings.sites, shim, settings.plant, settings.tls,
+                           settings.old_node) as cluster:
             if cluster.sites:
                 cluster.tell("bucket", "set", "", "--scope", "local")
             for name, flags in {name: flags for part in self._parts for name, flags in part.buckets().items()}.items():

@@ -46,6 +46,7 @@ measure() {
     "\(.unknown) unknown; quiet client: \(.quiet_ms) ms, \(.quiet_failed) failed"' "$scratch/last"
 }
 
+# shellcheck disable=SC2317 # claim and target call it.
 holds() { jq -e "$1" "$scratch/last" >/dev/null; }
 
 start off
