@@ -1,4 +1,4 @@
-// What a node knows about a client's get, write or scan when it answers it.
+// This struct describes a client's get, write or scan at the moment when the node answers it.
 #pragma once
 
 #include <array>
