@@ -20,7 +20,7 @@ constexpr Duration kOverloadMemory = std::chrono::seconds(5);
 
 // An overloaded node may answer late. A write that is sent with less time than this could end unknown.
 Duration time_needed_under_overload(const ClientRequest& write) {
-  return std::min<Duration>(write.timeout / 5, std::chrono::seconds(2));
+  return std::min<Duration>(write.timeout / 2, std::chrono::seconds(4));
 }
 
 size_t bytes_of(const ClientRequest& request) {

@@ -47,7 +47,7 @@ class Overload(unittest.TestCase):
         """Returns kvbench's figures. The cluster must serve everybody else meanwhile."""
         with Cluster(3, http=True, resp=True) as cluster, concurrent.futures.ThreadPoolExecutor(3) as pool:
             node = cluster["n1"]
-            node.json("bucket", "create", "locks", "--conflict", "consistent")
+            self.assertEqual(node.kvctl("bucket", "create", "locks", "--conflict", "consistent").returncode, DONE)
             self.assertLess(quiet_put(node), 300)
             lock = pool.submit(node.kvctl, "lock", "--bucket", "locks", "--lease", "4s", "held", "--", "sleep", "10")
             bench = pool.submit(run, "kvbench", "--json", port, ",".join(map(address_of, cluster.live())),
