@@ -62,6 +62,7 @@ struct Status::Details {
   std::string operation_id = {};
   StatusReason reason = StatusReason::kNone;
   uint64_t revision = 0;
+  std::optional<size_t> index = {};
 };
 
 Status::Status(StatusCode code, std::string message) : code_(code) {
@@ -75,8 +76,8 @@ const std::string& Status::message() const {
 
 Status Status::with_message(std::string message) const {
   Status reworded = *this;
-  reworded.details_ =
-      std::make_shared<const Details>(Details{std::move(message), operation_id(), reason(), revision()});
+  reworded.details_ = std::make_shared<const Details>(
+      Details{std::move(message), operation_id(), reason(), revision(), index()});
   return reworded;
 }
 
@@ -86,7 +87,7 @@ Status Status::with_reason(StatusReason reason) const {
   if (ok() || reason == this->reason()) return *this;
   Status explained = *this;
   explained.details_ =
-      std::make_shared<const Details>(Details{message(), operation_id(), reason, revision()});
+      std::make_shared<const Details>(Details{message(), operation_id(), reason, revision(), index()});
   return explained;
 }
 
@@ -97,8 +98,8 @@ const std::string& Status::operation_id() const {
 
 Status Status::with_operation_id(std::string operation_id) const {
   Status named = *this;
-  named.details_ =
-      std::make_shared<const Details>(Details{message(), std::move(operation_id), reason(), revision()});
+  named.details_ = std::make_shared<const Details>(
+      Details{message(), std::move(operation_id), reason(), revision(), index()});
   return named;
 }
 
@@ -107,8 +108,18 @@ uint64_t Status::revision() const { return details_ == nullptr ? 0 : details_->r
 Status Status::with_revision(uint64_t revision) const {
   if (revision == this->revision()) return *this;
   Status revised = *this;
-  revised.details_ = std::make_shared<const Details>(Details{message(), operation_id(), reason(), revision});
+  revised.details_ =
+      std::make_shared<const Details>(Details{message(), operation_id(), reason(), revision, index()});
   return revised;
+}
+
+std::optional<size_t> Status::index() const { return details_ == nullptr ? std::nullopt : details_->index; }
+
+Status Status::with_index(size_t index) const {
+  Status indexed = *this;
+  indexed.details_ =
+      std::make_shared<const Details>(Details{message(), operation_id(), reason(), revision(), index});
+  return indexed;
 }
 
 std::string Status::to_string() const {

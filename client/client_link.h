@@ -55,13 +55,14 @@ class ClientLink {
   void dial(const Address& address, Time give_up_at, const VerifiedIdentity& expected = {});
   void greet(WireCodec& codec, const std::string& token, Time now);
   Time greeted_at() const { return greeted_at_; }
-  void serve(Boot boot, bool takes_conditions = true);
+  void serve(Boot boot, bool takes_conditions = true, bool takes_atomic = true);
   void close();  // by us
   void end();    // the connection is gone
 
   // Of the serving node, from its welcome: a life that ends closes its connections. Answers may be of others.
   Boot boot() const { return boot_; }
   bool takes_conditions() const { return takes_conditions_; }  // as in Welcome
+  bool takes_atomic() const { return takes_atomic_; }
 
   std::string& output() { return transport_.output(connection_); }
   bool has_room() const { return transport_.unsent_bytes(connection_) <= kUnsentBytesMax; }
@@ -104,6 +105,7 @@ class ClientLink {
   bool silent_ = false;
   bool stopping_ = false;
   bool takes_conditions_ = false;
+  bool takes_atomic_ = false;
 };
 
 }  // namespace ringkv

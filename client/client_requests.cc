@@ -34,9 +34,16 @@ const std::string* bucket_of(const ClientRequest& request) {
   return nullptr;
 }
 
-// A cluster with a member of an older release has no consistent bucket, so no other node would do better.
-Status check_takes_condition(const ClientLink& link, const ClientRequest& request) {
+// A cluster with a member of an older release can't use the feature at all, so no other node would do better.
+Status check_takes_write(const ClientLink& link, const ClientRequest& request) {
   const auto* put = std::get_if<ClientPut>(&request.body);
+  if (put != nullptr && put->is_atomic() && !link.takes_atomic()) {
+    const std::string why =
+        cat("the node at ", link.node().address(),
+            " runs a release before 0.4.0, which has no atomic writes; upgrade all members first");
+    return put->first_tried ? unknown_put(request, why)
+                            : forbidden(why).with_reason(StatusReason::kAtomicUnsupported);
+  }
   if (put == nullptr || !put->if_revision || link.takes_conditions()) return {};
   const std::string why = cat("a write with a condition needs a consistent bucket, and the node at ",
                               link.node().address(), " runs a release before 0.3.0, which has none");
@@ -213,7 +220,7 @@ void ClientRequests::send(Number number, Request& request) {
         "the cluster is overloaded, and this write has waited too long to be sent: slow down and try again"));
     return finish(number, {.status = request.refusal.ok() ? late : request.refusal});
   }
-  Status encoded = check_takes_condition(*request.link, request.request);
+  Status encoded = check_takes_write(*request.link, request.request);
   if (encoded.ok()) encoded = encode(number, request, left);
   if (!encoded.ok()) return finish(number, {encoded, {}, 0, {}, ""});
   request.at = At::kOnWire;

@@ -13,6 +13,9 @@ set(RINGKV_PLANTED_SOURCES
   storage/typed/apply_update.cc
   storage/typed/cell.cc
   storage/typed/typed_state.cc
+  replication/atomic/atomic_run.cc
+  replication/atomic/intent.cc
+  replication/atomic/intent_wait.cc
   replication/consistent/promises.cc
   replication/consistent/register_acceptor.cc
   replication/consistent/register_batch.cc

@@ -44,19 +44,22 @@ class FirstPuts {
 
   // Those whose time is up.
   std::deque<Waiting> take_expired(Time now) {
-    std::deque<Waiting> expired;
-    if (std::none_of(waiting_.begin(), waiting_.end(),
-                     [&](const Waiting& one) { return now >= one.deadline; }))
-      return expired;
+    return take_if([now](const Waiting& one) { return now >= one.deadline; });
+  }
+
+  template <class Predicate>
+  std::deque<Waiting> take_if(const Predicate& is_wanted) {
+    std::deque<Waiting> taken;
+    if (std::none_of(waiting_.begin(), waiting_.end(), is_wanted)) return taken;
     for (Waiting& one : take()) {
-      if (now >= one.deadline) {
-        expired.push_back(std::move(one));
+      if (is_wanted(one)) {
+        taken.push_back(std::move(one));
       } else {
         held_bytes_ += bytes_of(one.put);
         waiting_.push_back(std::move(one));
       }
     }
-    return expired;
+    return taken;
   }
 
   bool empty() const { return waiting_.empty(); }

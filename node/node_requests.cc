@@ -6,6 +6,7 @@
 
 #include "base/plants.h"
 #include "base/requests/admin_requests.h"
+#include "base/requests/atomic_codec.h"
 #include "base/requests/request_kinds.h"
 #include "base/requests/security_requests.h"
 #include "base/text.h"
@@ -35,6 +36,18 @@ template <class Request>
 constexpr bool kNamesBucket = requires(const Request& request) {
   bucket_needed_by(request);
 };
+
+// Returns an empty name if the ring has all the buckets that the request needs.
+template <class Request>
+std::string_view missing_bucket_of(const Request& request, const RingDescription& ring) {
+  if constexpr (std::is_same_v<Request, ClientPut>) {
+    for (const EncodedEntry& entry : atomic_entries(request)) {
+      if (ring.find_bucket(entry.bucket) == nullptr) return entry.bucket;
+    }
+  }
+  const std::string_view bucket = bucket_needed_by(request);
+  return ring.find_bucket(bucket) == nullptr ? bucket : std::string_view();
+}
 
 template <class Request>
 size_t bytes_held_by(const Request& request) {
@@ -67,7 +80,8 @@ void NodeRequests::route(const Requester& requester, ClientRequest&& request) {
   // Nearly every put and get has nothing to wait for. It skips the steps below, each of which would move it.
   const RingDescription& ring = life_.ring().description();
   auto* put = std::get_if<ClientPut>(&request.body);
-  if (put != nullptr && ring.open && has_feature_for(*put, ring) && ring.find_bucket(put->bucket) != nullptr)
+  if (put != nullptr && !put->is_atomic() && ring.open && has_feature_for(*put, ring) &&
+      ring.find_bucket(put->bucket) != nullptr)
     return life_.on_request(life_.arrival(requester, deadline), std::move(*put));
   auto* get = std::get_if<ClientGet>(&request.body);
   if (get != nullptr && ring.open && ring.find_bucket(get->bucket) != nullptr)
@@ -91,8 +105,7 @@ void NodeRequests::route(const Requester& requester, ClientRequest&& request) {
 template <class Request>
 void NodeRequests::serve(const Requester& requester, Request request, Time deadline) {
   if constexpr (kNamesBucket<Request>) {
-    const std::string_view bucket = bucket_needed_by(request);
-    if (!bucket.empty() && life_.ring().description().find_bucket(bucket) == nullptr &&
+    if (!missing_bucket_of(request, life_.ring().description()).empty() &&
         life_.ring().description().members.size() > 1 && !planted(Plant::kDenyBucketUnasked))
       return look_for_bucket(requester, std::move(request), deadline);
   }
@@ -110,7 +123,8 @@ void NodeRequests::look_for_bucket(const Requester& requester, Request request, 
     if (status.ok() && ring != EpochGate::order_of(life_.ring()))
       return serve(requester, std::move(request), deadline);
     if (status.ok()) return serve_by_present_ring(requester, std::move(request), deadline);
-    Status why(status.code(), cat(name_, " knows no bucket ", display_key(bucket_needed_by(request)),
+    Status why(status.code(), cat(name_, " knows no bucket ",
+                                  display_key(missing_bucket_of(request, life_.ring().description())),
                                   ", and a majority of the voters must confirm that there is none (",
                                   status.message(), "); see `kvctl status`"));
     if (std::is_same_v<Request, ClientPut>) return replies_.refuse_put(requester, std::move(why));
@@ -166,20 +180,33 @@ void NodeRequests::take_first_update(const Requester& requester, ClientPut put, 
   const char* feature = put.traits().feature;
   if (status.ok()) status = first_updates_.add({requester, std::move(put), deadline});
   if (!status.ok()) return replies_.refuse_put(requester, std::move(status));
-  if (recording_feature_) return;
+  if (features_being_recorded_.contains(feature)) return;
   if (const Status voters = member_.check_voters_reachable(); !voters.ok())
-    return refuse_first_updates(first_updates_.take(), voters);
-  recording_feature_ = true;
-  member_.use_feature(feature, environment_.clock.now() + kOpenedWithin, [this](const Status& recorded) {
-    recording_feature_ = false;
-    if (!recorded.ok()) refuse_first_updates(first_updates_.take(), recorded);
-  });
+    return refuse_first_updates(take_waiting_for({feature}), voters);
+  features_being_recorded_.insert(feature);
+  member_.use_feature(feature, environment_.clock.now() + kOpenedWithin,
+                      [this, feature](const Status& recorded) {
+                        features_being_recorded_.erase(feature);
+                        if (!recorded.ok()) refuse_first_updates(take_waiting_for({feature}), recorded);
+                      });
+}
+
+std::deque<FirstPuts::Waiting> NodeRequests::take_waiting_for(const Features& features) {
+  return first_updates_.take_if(
+      [&features](const FirstPuts::Waiting& one) { return features.contains(one.put.traits().feature); });
 }
 
 void NodeRequests::refuse_first_updates(const std::deque<FirstPuts::Waiting>& updates, const Status& why) {
   // It may be unknown whether the ring has changed, but the updates have certainly not been applied.
   const StatusCode code = why.code() == StatusCode::kForbidden ? why.code() : StatusCode::kUnavailable;
   for (const FirstPuts::Waiting& waiting : updates) {
+    if (waiting.put.is_atomic()) {
+      const Status refused(code, cat("nothing was written, because the first atomic write of a cluster must "
+                                     "be recorded in its ring: ",
+                                     why.message()));
+      replies_.refuse_put(waiting.requester, refused.with_reason(StatusReason::kAtomicUnsupported));
+      continue;
+    }
     replies_.refuse_put(
         waiting.requester,
         {code, cat("key ", display_key(waiting.put.key),
@@ -236,15 +263,8 @@ void NodeRequests::take_first_read(const Requester& requester, Request request, 
 }
 
 void NodeRequests::on_ring() {
-  for (FirstPuts::Waiting& waiting : first_updates_.take()) {
-    if (life_.ring().description().features.contains(waiting.put.traits().feature)) {
-      take_put(waiting.requester, std::move(waiting.put), waiting.deadline);
-    } else {
-      const Requester requester = waiting.requester;
-      if (Status status = first_updates_.add(std::move(waiting)); !status.ok())
-        replies_.refuse_put(requester, std::move(status));
-    }
-  }
+  for (FirstPuts::Waiting& waiting : take_waiting_for(life_.ring().description().features))
+    take_put(waiting.requester, std::move(waiting.put), waiting.deadline);
   if (!life_.ring().description().open || first_puts_.empty()) return;
   for (FirstPuts::Waiting& waiting : first_puts_.take())
     life_.on_request(life_.arrival(waiting.requester, waiting.deadline), std::move(waiting.put));

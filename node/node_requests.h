@@ -49,6 +49,7 @@ class NodeRequests {
   void take_put(const Requester& requester, ClientPut put, Time deadline);
   void take_first_update(const Requester& requester, ClientPut put, Time deadline);
   void refuse_first_updates(const std::deque<FirstPuts::Waiting>& updates, const Status& why);
+  std::deque<FirstPuts::Waiting> take_waiting_for(const Features& features);
   bool lacks_members() const { return life_.ring().description().members.size() < members_expected_; }
   void open_ring();
   void refuse_first_puts(const std::deque<FirstPuts::Waiting>& puts, std::string_view reason);
@@ -65,8 +66,8 @@ class NodeRequests {
   const uint32_t members_expected_;
   FirstPuts first_puts_;
   bool opening_ring_ = false;
-  FirstPuts first_updates_;  // wait until the ring records that all members can read typed values
-  bool recording_feature_ = false;
+  FirstPuts first_updates_;  // wait until the ring records that all members have their feature
+  Features features_being_recorded_;
 };
 
 }  // namespace ringkv

@@ -7,11 +7,11 @@
 namespace ringkv {
 namespace {
 
-constexpr std::array kSentReasons = {StatusReason::kWrongType,          StatusReason::kNoSuchBucket,
-                                     StatusReason::kUpdatesUnsupported, StatusReason::kMemberNotProved,
-                                     StatusReason::kJoinToken,          StatusReason::kCannotPropose,
-                                     StatusReason::kOtherSite,          StatusReason::kNodeStopping,
-                                     StatusReason::kBucketExists,       StatusReason::kBucketFull};
+constexpr std::array kSentReasons = {
+    StatusReason::kWrongType,       StatusReason::kNoSuchBucket, StatusReason::kUpdatesUnsupported,
+    StatusReason::kMemberNotProved, StatusReason::kJoinToken,    StatusReason::kCannotPropose,
+    StatusReason::kOtherSite,       StatusReason::kNodeStopping, StatusReason::kBucketExists,
+    StatusReason::kBucketFull,      StatusReason::kOutOfBounds,  StatusReason::kAtomicUnsupported};
 
 StatusReason sent_reason_with_number(uint32_t number) {
   const auto found = std::find_if(kSentReasons.begin(), kSentReasons.end(), [number](StatusReason reason) {

@@ -30,6 +30,7 @@ void fill_code_and_reason(const Status& status, Body& body) {
   body.set_code(static_cast<uint32_t>(is_newer ? StatusCode::kInvalidArgument : status.code()));
   body.set_exact_code(is_newer ? static_cast<uint32_t>(status.code()) : 0);
   body.set_revision(status.revision());
+  body.set_entry(!status.ok() && status.index() ? static_cast<uint32_t>(*status.index() + 1) : 0);
   body.set_reason(reason_to_send(status));
 }
 
@@ -40,6 +41,7 @@ Status with_details_from(const Body& body, Status received) {
   if (received.code() == StatusCode::kInvalidArgument &&
       body.exact_code() == static_cast<uint32_t>(StatusCode::kConditionFailed))
     received = condition_failed(received.message(), body.revision());
+  if (body.entry() != 0) received = received.with_index(body.entry() - 1);
   return body.has_reason() ? with_reason_from_number(received, body.reason())
                            : with_reason_from_message(received);
 }

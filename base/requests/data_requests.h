@@ -3,6 +3,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -20,6 +21,8 @@ struct AskedScope {
 
   friend bool operator==(const AskedScope&, const AskedScope&) = default;
 };
+
+struct AtomicStep;  // base/requests/atomic_step.h
 
 // A write of any kind. All kinds travel, are counted and are repeated alike.
 struct ClientPut {
@@ -43,9 +46,12 @@ struct ClientPut {
   std::optional<uint64_t> if_revision = {};  // as in PutOptions
   AskedScope scope = {};
   bool ignore_size_limit = false;  // as in ImportOptions
+  // Only between members. The write is this step of an atomic write.
+  std::shared_ptr<const AtomicStep> step = {};
 
   const WriteTraits& traits() const { return traits_of(change); }
   bool is_delete() const { return std::holds_alternative<Delete>(change); }
+  bool is_atomic() const { return std::holds_alternative<EncodedAtomic>(change); }
   // Whether it replaces what its client has seen before, although the caller gave no context.
   bool wants_seen() const { return !context && traits().read_first != ReadFirst::kValue; }
 };

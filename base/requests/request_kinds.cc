@@ -4,6 +4,7 @@
 #include <variant>
 
 #include "base/requests/admin_requests.h"
+#include "base/requests/atomic_codec.h"
 #include "base/requests/security_requests.h"
 #include "base/security/missing_role.h"
 
@@ -67,6 +68,15 @@ const std::string* bucket_of_keys(const ClientRequest& request) {
       request.body);
 }
 
+Status check_entries_permitted(const Principal& principal, const std::vector<EncodedEntry>& entries) {
+  for (size_t i = 0; i < entries.size(); ++i) {
+    const Role role = entries[i].only_reads() ? Role::kRead : Role::kWrite;
+    if (!principal.has(role, entries[i].bucket))
+      return of_entry(i, missing_role("it", principal, role, entries[i].bucket));
+  }
+  return entries.empty() ? check_entries(entries) : Status();
+}
+
 }  // namespace
 
 RequestTraits traits_of(const ClientRequest& request) {
@@ -105,6 +115,9 @@ const std::string* target_of(const ClientRequest& request) {
 }
 
 Status check_permitted(const Principal& principal, const ClientRequest& request) {
+  const auto* put = std::get_if<ClientPut>(&request.body);
+  if (put != nullptr && put->step)
+    return forbidden("only members may send each other the steps of atomic writes");
   if (principal.has(Role::kAdmin)) return {};
   const RequestTraits traits = traits_of(request);
   if (const auto* survey = get_body_if<ClientSurvey>(&request.body);
@@ -121,8 +134,9 @@ Status check_permitted(const Principal& principal, const ClientRequest& request)
         return missing_role(traits.name, principal, Role::kRead, bucket);
     }
   }
-  if (const auto* put = std::get_if<ClientPut>(&request.body); put != nullptr && put->ignore_size_limit)
+  if (put != nullptr && put->ignore_size_limit)
     return missing_role("ignoring a bucket's size limit", principal, Role::kAdmin, {});
+  if (put != nullptr && put->is_atomic()) return check_entries_permitted(principal, atomic_entries(*put));
   const std::string* bucket = bucket_of_keys(request);
   if (bucket == nullptr)
     return principal.has(traits.role) ? Status() : missing_role(traits.name, principal, traits.role, {});

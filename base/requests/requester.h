@@ -17,6 +17,9 @@ struct RequestTicket {
   uint64_t admission = 0;  // its number at the AdmissionGate, or zero
 };
 
+// A core of the data plane names this door in the requests that it makes itself.
+inline constexpr ListenerId kDataPlaneDoor{255};
+
 // Who waits for an answer: a connection and its number of the request, or a node that has forwarded it.
 struct Requester {
   uint64_t connection = 0;

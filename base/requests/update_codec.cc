@@ -70,7 +70,7 @@ std::vector<ValueEntry> read_entries(ByteReader& in, size_t& room) {
 
 Operation read_operation(ByteReader& in, size_t& room) {
   Operation operation;
-  operation.kind = read_kind(in, kProgramOperation);
+  operation.kind = read_kind(in, Operation::Kind::kAtMost);
   const uint8_t flags = read_byte_up_to(in, 0x1F);
   operation.if_absent = (flags & 1) != 0;
   operation.if_present = (flags & 2) != 0;
@@ -90,17 +90,17 @@ std::string_view mistake_in(const Operation& operation) {
   using Kind = Operation::Kind;
   const Kind kind = operation.kind;
   const bool takes_entries = kind >= Kind::kHashSet && kind != kProgramOperation;
+  const bool counts = kind == Kind::kIncrement || kind == Kind::kHashIncrement || is_bound(operation);
   const bool sets_or_expires = kind == Kind::kSet || kind == Kind::kExpire;
-  if (takes_entries == operation.entries.empty())
+  if (takes_entries == operation.entries.empty() && !is_bound(operation))
     return takes_entries ? "needs an entry" : "takes no entries";
-  if (kind == Kind::kHashIncrement && operation.entries.size() > 1) return "takes only one field";
+  if (counts && operation.entries.size() > 1) return "takes only one field";
   for (const ValueEntry& entry : operation.entries) {
     if (!entry.value.empty() && kind != Kind::kHashSet) return "takes entries without values";
   }
   if (!operation.value.empty() && kind != Kind::kSet && kind != Kind::kAppend && kind != kProgramOperation)
     return "takes no value";
-  if (operation.amount != 0 && kind != Kind::kIncrement && kind != Kind::kHashIncrement)
-    return "takes no amount";
+  if (operation.amount != 0 && !counts) return "takes no amount";
   if (operation.expiry != Expiry() && !sets_or_expires) return "takes no expiry";
   if (kind == Kind::kExpire && operation.expiry.kind < Expiry::Kind::kNever) return "needs a time, or never";
   if (operation.get && !sets_or_expires && kind != Kind::kDelete) return "does not take `get`";

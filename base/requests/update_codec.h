@@ -27,6 +27,10 @@ struct UpdateOutcome {
   uint64_t now_ms = 0;  // the cluster's time, by which expiry was judged
 };
 
+inline bool is_bound(const Operation& operation) {
+  return operation.kind == Operation::Kind::kAtLeast || operation.kind == Operation::Kind::kAtMost;
+}
+
 std::string encode_update(const std::vector<Operation>& operations, bool keep_going);
 // INVALID_ARGUMENT or TOO_LARGE, naming the operation, also if one makes no sense.
 Result<Update> decode_update(std::string_view bytes);

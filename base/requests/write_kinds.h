@@ -56,7 +56,15 @@ struct EncodedImport {
   std::string bytes;
 };
 
-using WriteChange = std::variant<PutValue, Delete, EncodedUpdate, EncodedImport>;
+// The entries of an atomic write (base/requests/atomic_codec.h). The put has the bucket and key of the first
+// one.
+struct EncodedAtomic {
+  static constexpr WriteTraits kTraits{"atomic", kAtomicWritesFeature, ReadFirst::kValue,
+                                       StampedBy::kFirstOwner, false};
+  std::string bytes;
+};
+
+using WriteChange = std::variant<PutValue, Delete, EncodedUpdate, EncodedImport, EncodedAtomic>;
 
 const WriteTraits& traits_of(const WriteChange& change);
 // Returns the bytes that travel with the write. A delete has none.

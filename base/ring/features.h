@@ -57,11 +57,23 @@ inline constexpr const char* kClusterSecretFeature = "cluster-secret";
 // A bucket may have a size limit (format 10).
 inline constexpr const char* kBucketLimitsFeature = "bucket-limits";
 
+// Members forward the steps of atomic writes to each other, and store slots and records of format 4.
+inline constexpr const char* kAtomicWritesFeature = "atomic-writes";
+
 // The features of this build. A name that has been released must stay in this list for good.
 inline Features supported_features() {
-  return {kBucketDropFeature,     kBucketLimitsFeature, kClusterSecretFeature, kConsistentBucketsFeature,
-          kOrderedBucketsFeature, kRetiredBootsFeature, kSitesFeature,         kTlsFeature,
-          kTypedValuesFeature,    kVoteBatchesFeature,  kWatchFeature};
+  return {kAtomicWritesFeature,
+          kBucketDropFeature,
+          kBucketLimitsFeature,
+          kClusterSecretFeature,
+          kConsistentBucketsFeature,
+          kOrderedBucketsFeature,
+          kRetiredBootsFeature,
+          kSitesFeature,
+          kTlsFeature,
+          kTypedValuesFeature,
+          kVoteBatchesFeature,
+          kWatchFeature};
 }
 
 // Returns the needed features that are missing, separated by commas. It is empty if none is missing.

@@ -400,6 +400,11 @@ const BucketDescription* RingDescription::find_bucket(std::string_view name) con
 
 const BucketDescription* RingDescription::find_stored_bucket(std::string_view stored) const {
   const BucketDescription* bucket = find_bucket(plain_bucket(stored));
+  if (bucket == nullptr && stored == kSlotBucket) {
+    static const auto* const slots =
+        new BucketDescription{std::string(kSlotBucket), BucketConflict::kConsistent};
+    return slots;
+  }
   if (bucket == nullptr || bucket->generation != bucket_generation(stored)) return nullptr;
   // After a forced ring, the same name and generation may belong to a bucket with another separator.
   return bucket->separator == bucket_separator(stored) ? bucket : nullptr;

@@ -24,6 +24,10 @@ inline constexpr char kSeparatorMark = '/';   // nor this
 inline constexpr size_t kSeparatorSuffixBytes = 3;
 inline constexpr size_t kStoredBucketBytesMax = 64 + 1 + 20 + kSeparatorSuffixBytes;
 
+// This consistent bucket holds the decisions of atomic writes (docs/internals/atomic.md). It exists only as a
+// stored name, so no client can use it.
+inline constexpr std::string_view kSlotBucket = "@slots";
+
 // The byte that ends the group in the keys of an ordered bucket. A plain bucket has none.
 using Separator = std::optional<char>;
 

@@ -29,6 +29,7 @@
 #include <string_view>
 #include <vector>
 
+#include "ringkv/atomic.h"
 #include "ringkv/status.h"
 #include "ringkv/store.h"
 

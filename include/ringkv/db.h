@@ -22,6 +22,7 @@
 #include <memory>
 #include <string>
 
+#include "ringkv/atomic.h"
 #include "ringkv/options.h"
 #include "ringkv/status.h"
 #include "ringkv/store.h"

@@ -57,6 +57,9 @@ enum class StatusReason : uint8_t {
   kBucketExists = 16,   // A bucket with that name, conflict rule and separator exists already.
   kNodeStopping = 17,   // The node is stopping, and takes no further request.
   kBucketFull = 18,     // The bucket has reached its size limit.
+  kOutOfBounds = 19,    // An update's at_least or at_most is false. The code is CONDITION_FAILED.
+  kAtomicUnsupported =
+      20,  // The cluster can't begin to use atomic writes, because a member is too old or away.
 };
 
 class [[nodiscard]] Status {
@@ -67,7 +70,7 @@ class [[nodiscard]] Status {
   bool ok() const { return code_ == StatusCode::kOk; }
   StatusCode code() const { return code_; }
   const std::string& message() const;
-  // Returns a copy that has this message, and the same code, reason, operation id and revision.
+  // Returns a copy that has this message, and the same code, reason, operation id, revision and index.
   Status with_message(std::string message) const;
 
   StatusReason reason() const;
@@ -84,6 +87,11 @@ class [[nodiscard]] Status {
   uint64_t revision() const;
   // Returns a copy that has this revision.
   Status with_revision(uint64_t revision) const;
+
+  // If one entry has made an atomic write fail, this is its position, counted from 0.
+  std::optional<size_t> index() const;
+  // Returns a copy that has this index.
+  Status with_index(size_t index) const;
 
   // "UNAVAILABLE: key 'a': …", or "OK".
   std::string to_string() const;

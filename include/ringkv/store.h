@@ -345,6 +345,22 @@ struct UpdateResult {
   PutReceipt receipt = {};
 };
 
+// These three are defined in ringkv/atomic.h.
+struct AtomicEntry;
+struct AtomicResult;
+class Transaction;
+
+struct AtomicOptions {
+  std::string bucket = {};        // for the entries that name none
+  std::string operation_id = {};  // as in PutOptions
+  std::chrono::milliseconds timeout = kRequestTimeoutDefault;
+};
+
+struct TransactOptions {
+  std::string bucket = {};                                     // for the calls that name none
+  std::chrono::milliseconds timeout = kRequestTimeoutDefault;  // for all runs of the function together
+};
+
 class Store {
  public:
   virtual ~Store() = default;
@@ -397,6 +413,16 @@ class Store {
   // Adds to a counter, and returns its new value.
   Result<int64_t> increment(std::string_view key, int64_t amount = 1, const UpdateOptions& options = {});
 
+  // Changes keys of consistent buckets together, or changes nothing (docs/atomic.md). Status::index() names
+  // the entry that has failed. It is not ordered with the other writes that are under way. The first atomic
+  // write of a cluster needs release 0.4.0 or later on every member, and prevents a downgrade.
+  Result<AtomicResult> atomic(const std::vector<AtomicEntry>& entries, const AtomicOptions& options = {});
+
+  // Calls `function` on the caller's thread, and makes its changes in one atomic write. If a key that it has
+  // read has changed meanwhile, the function runs again after a random pause, until the timeout. It never
+  // runs again after an unknown outcome. If it fails or throws, nothing is written.
+  Status transact(const std::function<Status(Transaction&)>& function, const TransactOptions& options = {});
+
   template <class T>
   using Callback = std::function<void(Result<T>)>;
 
@@ -408,6 +434,8 @@ class Store {
   WaitHandle watch(std::string_view key, const WatchOptions& options, Callback<WatchResult> done);
   void update(std::string_view key, const std::vector<Operation>& operations, const UpdateOptions& options,
               Callback<UpdateResult> done);
+  void atomic(const std::vector<AtomicEntry>& entries, const AtomicOptions& options,
+              Callback<AtomicResult> done);
 
  private:
   friend class Admin;

@@ -73,6 +73,8 @@ struct Operation {
     kHashIncrement = 8,  // one entry, amount; the field's new value
     kSetAdd = 9,         // entries; how many members are new
     kSetRemove = 10,     // entries; how many members were removed
+    kAtLeast = 12,       // amount, and one entry for a field of a hash; the present number
+    kAtMost = 13,        // as kAtLeast
   };
 
   static Operation read() { return {}; }
@@ -100,6 +102,16 @@ struct Operation {
   }
   static Operation set_remove(std::string member) {
     return {.kind = Kind::kSetRemove, .entries = {{std::move(member)}}};
+  }
+  // A bound needs a consistent bucket. If it is false, the update fails with CONDITION_FAILED and writes
+  // nothing, even with `keep_going`. An absent key or field counts as 0.
+  static Operation at_least(int64_t bound) { return {.kind = Kind::kAtLeast, .amount = bound}; }
+  static Operation at_most(int64_t bound) { return {.kind = Kind::kAtMost, .amount = bound}; }
+  static Operation at_least(int64_t bound, std::string field) {
+    return {.kind = Kind::kAtLeast, .entries = {{std::move(field)}}, .amount = bound};
+  }
+  static Operation at_most(int64_t bound, std::string field) {
+    return {.kind = Kind::kAtMost, .entries = {{std::move(field)}}, .amount = bound};
   }
 
   Kind kind = Kind::kRead;

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/plants.h"
+#include "base/requests/atomic_codec.h"
 #include "base/requests/reply_size.h"
 #include "base/text.h"
 #include "replication/coordinator/coordinator.h"
@@ -88,6 +89,7 @@ AdmissionGate::Tracked& AdmissionGate::track(const RequestTicket& ticket, const 
   };
   if (put != nullptr) {
     describe(*put, put->traits().name, put->key, put->bucket.size() + bytes_of(*put) + put->seen.size());
+    if (put->is_atomic()) tracked.weight = std::max(tracked.weight, atomic_entries(*put).size());
   } else if (const auto* get = std::get_if<ClientGet>(&request.body)) {
     describe(*get, "get", get->key, get->bucket.size() + get->key.size() + get->seen.size());
   } else {

@@ -293,8 +293,13 @@ void Life::on_message(NodeId, ForwardedReply reply, MessageOutbox& outbox) {
   coordinator_.on(std::move(reply), now, wall_now, outbox);
 }
 
-void Life::on_message(NodeId, const ClientAnswer& answer, MessageOutbox&) {
-  callbacks_.answer(answer.requester, answer.reply);
+void Life::on_message(NodeId, const ClientAnswer& answer, MessageOutbox& outbox) {
+  if (answer.requester.door != kDataPlaneDoor) return callbacks_.answer(answer.requester, answer.reply);
+  if (!atomic_writes_.take(answer, moment(), outbox)) coordinator_.on(answer, moment(), outbox);
+}
+
+void Life::on_message(NodeId, const IntentOverdue& overdue, MessageOutbox& outbox) {
+  if (!failed_) atomic_writes_.on(overdue, moment(), outbox);
 }
 
 // Takes its time, on a worker. What fails here gives back less disk, and nothing else.
@@ -625,7 +630,7 @@ void Life::fail_all(const Status& why) {
   for (ProtocolCore* core : cores_) core->fail_all(why, environment_.clock.now(), outbox);
   for (MessageOutbox::Envelope& envelope : outbox.envelopes()) {
     if (const auto* answer = std::get_if<ClientAnswer>(&envelope.message)) {
-      callbacks_.answer(answer->requester, answer->reply);
+      if (answer->requester.door != kDataPlaneDoor) callbacks_.answer(answer->requester, answer->reply);
     } else if (const auto* ended = std::get_if<WatchAnswer>(&envelope.message)) {
       on_message(self_, *ended, outbox);
     } else if (envelope.to != self_) {

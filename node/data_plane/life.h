@@ -25,6 +25,7 @@
 #include "node/data_plane/life_reads.h"
 #include "node/data_plane/local_reader.h"
 #include "node/data_plane/store_opener.h"
+#include "replication/atomic/atomic_writes.h"
 #include "replication/consistent/registers.h"
 #include "replication/convergence/convergence.h"
 #include "replication/coordinator/coordinator.h"
@@ -148,6 +149,7 @@ class Life final : public DataPlane, private Committer::Observer {
   // Nothing in the background begins any more, or takes long. For a clean end.
   void stop_converging() {
     converging_ = false;
+    atomic_writes_.stop_repeating();
     engine_->stop_reclaiming();
   }
 
@@ -195,6 +197,7 @@ class Life final : public DataPlane, private Committer::Observer {
   const Convergence& convergence() const { return convergence_; }
   CatchUp& catch_up() { return convergence_.catch_up(); }
   const Registers& registers() const { return registers_; }
+  const AtomicWrites& atomic_writes() const { return atomic_writes_; }
   const Watches& watches() const { return watches_; }
   const Subscribers& subscribers() const { return subscribers_; }
   const HintStore& hints() const { return hints_; }
@@ -230,6 +233,7 @@ class Life final : public DataPlane, private Committer::Observer {
   void on_message(NodeId from, ForwardedRequest request, MessageOutbox& outbox);
   void on_message(NodeId from, ForwardedReply reply, MessageOutbox& outbox);
   void on_message(NodeId from, const ClientAnswer& answer, MessageOutbox& outbox);
+  void on_message(NodeId from, const IntentOverdue& overdue, MessageOutbox& outbox);
   void on_message(NodeId from, const ReclaimDisk& range, MessageOutbox& outbox);
   void on_message(NodeId from, RetiredBatches retired, MessageOutbox& outbox);
   void on_message(NodeId from, const Subscribe& subscribe, MessageOutbox& outbox);
@@ -260,12 +264,13 @@ class Life final : public DataPlane, private Committer::Observer {
   Replica replica_;
   Coordinator coordinator_;
   Registers registers_;
+  AtomicWrites atomic_writes_{coordinator_};
   Convergence convergence_;
   Watches watches_{coordinator_.view()};
   Subscribers subscribers_;
   // The coordinator comes first, because the registers and the watches share its view.
-  const std::array<ProtocolCore*, 5> cores_ = {&coordinator_, &registers_, &watches_, &subscribers_,
-                                               &convergence_};
+  const std::array<ProtocolCore*, 6> cores_ = {&coordinator_, &registers_,   &atomic_writes_,
+                                               &watches_,     &subscribers_, &convergence_};
   bool converging_ = true;
   HintOverflowLog hint_overflow_log_{environment_.log, settings_.hint_budget_bytes};
   std::optional<Time> paced_at_;

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "base/requests/admin_requests.h"
+#include "base/requests/atomic_codec.h"
 #include "base/requests/request_kinds.h"
 #include "base/requests/security_requests.h"
 #include "base/ring/plan_step.h"
@@ -136,6 +137,13 @@ bool begins_dump(const ClientRequest& request) {
 AuditSubject audit_subject(const ClientRequest& request, bool with_keys) {
   AuditSubject subject = visit_body([](const auto& body) { return subject_for(body); }, request.body);
   subject.action = audit_action_of(request);
+  if (const auto* put = std::get_if<ClientPut>(&request.body); put != nullptr && put->is_atomic()) {
+    subject.target.clear();
+    for (const EncodedEntry& entry : atomic_entries(*put))
+      add_audit_item(with_keys ? cat(entry.bucket, "/", entry.key) : std::string(entry.bucket),
+                     subject.target);
+    return subject;
+  }
   const std::string* key = visit_body([](const auto& body) { return key_or_prefix_of(body); }, request.body);
   if (with_keys && key != nullptr && !key->empty()) subject.target += "/" + *key;
   return subject;

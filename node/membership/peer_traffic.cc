@@ -18,7 +18,7 @@ bool is_for_register(const PeerMessage& message, const RingDescription& ring) {
   const auto* forwarded = std::get_if<ForwardedRequest>(&message);
   if (const auto* put = forwarded == nullptr ? nullptr : std::get_if<ClientPut>(&forwarded->body.body)) {
     const BucketDescription* bucket = ring.find_bucket(put->bucket);
-    return bucket != nullptr && bucket->is_consistent();
+    return put->step || (bucket != nullptr && bucket->is_consistent());
   }
   return std::holds_alternative<RegisterPrepare>(message) ||
          std::holds_alternative<RegisterAccept>(message) || std::holds_alternative<RegisterRead>(message);

@@ -7,6 +7,7 @@
 
 #include "base/plants.h"
 #include "base/text.h"
+#include "replication/atomic/intent.h"
 #include "replication/replica/stamp_rules.h"
 
 namespace ringkv {
@@ -137,7 +138,8 @@ RegisterVote RegisterAcceptor::vote(const RegisterAccept& accept, Record arrivin
   if (!is_held &&
       (held.context.covers(version.dot) || parts_.store.floor_covers(place.partition, version.dot)))
     return outbid_by<RegisterVote>(parts_.store.highest_time());
-  if (!puts_refused_.empty() && version.revision == version.time && !is_marker(version))
+  if (!puts_refused_.empty() && version.revision == version.time &&
+      needs_disk_space(accept.name.bucket, version))
     return {.status = out_of_space(puts_refused_)};
   version.source = Source::kPut;
   arriving.context.join(held.context);

@@ -22,6 +22,7 @@ RegisterBatch::RegisterBatch(std::optional<Version> found, const Round& round)
       state_(unchanged_state(std::move(found), round.ballot, round.now_ms)) {}
 
 bool RegisterBatch::must_wait_unseen(const RegisterWrite& write) const {
+  if (has_intent(state_) && !write.settles()) return true;
   // A scan may have shown one of this round's numbers for a proposal that was never chosen.
   const uint64_t wanted = write.if_revision.value_or(0);
   if (writes_ > 0 && wanted > counted_from_ && wanted <= round_.ballot) return true;
@@ -34,19 +35,26 @@ bool RegisterBatch::add(const RegisterWrite& write, bool goes_alone, std::option
   if (is_closed_) return false;
   const uint64_t revision = counted_from_ + writes_ + 1;
   WriteEffect effect = apply_write(write, state_, revision, round_.now_ms);
+  goes_alone = goes_alone || (write.put.step && write.put.step->goes_alone);
   if (effect.next) {
     // A value can expire while its write waits. No other job may find it, so it gets a round of its own.
     const bool has_expired = visible_revision(*effect.next) != 0 && !is_live(*effect.next, round_.now_ms);
     is_closed_ = is_full_ || (goes_alone && writes_ > 0) || (has_expired && !is_empty_);
+    // An intent keeps the value's revision, which must be a ballot.
+    is_closed_ = is_closed_ || (write.places() && has_written_value_);
     if (is_closed_) return false;
     state_ = *std::move(effect.next);
     ++writes_;
     bytes_ += state_.value.size();
     is_full_ = goes_alone || bytes_ >= kBytesMax || (revision >= round_.ballot && !planted(Plant::kNoRoom));
-    is_closed_ = has_expired_ = has_expired;
-    if (visible_revision(state_) != 0 && !std::holds_alternative<EncodedImport>(write.put.change))
-      may_exceed_group_ = false;
+    has_expired_ = has_expired;
+    has_placed_ = write.places();
+    has_written_value_ = has_written_value_ || !write.put.step;
+    is_closed_ = has_expired_ || has_placed_;
+    may_exceed_group_ = may_exceed_group_ && effect.may_exceed_group;
     since_last_change_.clear();
+  } else if (goes_alone && write.settles() && !has_intent(state_)) {
+    is_full_ = true;
   }
   is_empty_ = false;
   since_last_change_.emplace_back(&write, &verdict.emplace(std::move(effect.verdict)));
@@ -55,7 +63,7 @@ bool RegisterBatch::add(const RegisterWrite& write, bool goes_alone, std::option
 
 bool RegisterBatch::add_get() {
   is_empty_ = false;
-  return !has_expired_;
+  return !has_expired_ && (has_placed_ || !has_intent(state_));
 }
 
 Version RegisterBatch::finish() {
@@ -64,7 +72,10 @@ Version RegisterBatch::finish() {
   const uint64_t counted = std::exchange(state_.revision, round_.ballot);
   for (const auto& [write, verdict] : since_last_change_) {
     if (verdict->revision == counted) verdict->revision = round_.ballot;
-    if (verdict->status.revision() == counted) verdict->status = check_condition(*write, state_);
+    if (verdict->status.revision() != counted) continue;
+    verdict->status = verdict->status.reason() == StatusReason::kOutOfBounds
+                          ? verdict->status.with_revision(round_.ballot)
+                          : check_condition(*write, state_);
   }
   return std::move(state_);
 }

@@ -30,9 +30,10 @@ class RegisterBatch {
   // Sets the verdict, unless the write must wait for a later round. All further writes then wait too. Returns
   // whether the write has changed the state. Both arguments must stay valid until finish().
   //
-  // A write that `goes_alone` shares its round with no other change.
+  // A write that `goes_alone` shares its round with no other change. The steps that settle must come first.
   bool add(const RegisterWrite& write, bool goes_alone, std::optional<WriteVerdict>& verdict);
-  // Returns false if the batch ends with an expired value, which no get may see.
+  // Returns false if the get must wait, because the batch ends with an expired value or an earlier round's
+  // intent.
   bool add_get();
 
   // Returns the state to propose. The verdicts that name the last write's revision now name the ballot.
@@ -53,6 +54,8 @@ class RegisterBatch {
   bool is_full_ = false;    // It still takes writes that change nothing.
   bool is_closed_ = false;  // It takes no writes at all.
   bool has_expired_ = false;
+  bool has_written_value_ = false;
+  bool has_placed_ = false;
   bool may_exceed_group_ = true;
   std::vector<std::pair<const RegisterWrite*, WriteVerdict*>> since_last_change_;
 };

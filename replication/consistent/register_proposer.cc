@@ -6,10 +6,10 @@
 #include "base/plants.h"
 #include "base/requests/revision_context.h"
 #include "base/text.h"
+#include "replication/atomic/intent.h"
 #include "replication/consistent/register_batch.h"
 #include "replication/coordinator/admission.h"
 #include "replication/coordinator/answers.h"
-#include "storage/record/record_codec.h"
 
 namespace ringkv {
 namespace {
@@ -40,15 +40,6 @@ std::optional<WriteVerdict> verdict_without_change(const RegisterWrite& write, c
   if (!std::holds_alternative<Update>(write.decoded) || has_program(write)) return std::nullopt;
   WriteEffect effect = apply_write(write, state, state.time + 1, now_ms);
   return effect.next ? std::nullopt : std::optional(std::move(effect.verdict));
-}
-
-std::shared_ptr<const std::string> encoded_alone(const Version& version) {
-  Record record{{}, {version}};
-  record.context.vector.raise(version.dot.actor, version.dot.counter);
-  record.context.highest_time = version.time;
-  auto bytes = std::make_shared<std::string>();
-  encode_record(record, {}, 0, *bytes);
-  return bytes;
 }
 
 }  // namespace
@@ -137,12 +128,23 @@ void RegisterProposer::enqueue(RegisterName name, Job job, Moment moment, Messag
   const auto [entry, is_new] = queues_.try_emplace(name.place.identity);
   Queue& queue = entry->second;
   if (is_new) queue.name = std::move(name);
-  queue.jobs.push_back(std::move(job));
-  if (is_new || queue.retires_until) {
+  const AtomicStep* step = job.write ? job.write->put.step.get() : nullptr;
+  const bool settles = step != nullptr && step->settles();
+  if (settles && step->kind == AtomicStep::Kind::kRemove)
+    cancel_place(queue, step->attempt, moment.now, outbox);
+  job.began = settles           ? 0
+              : step != nullptr ? std::min(step->attempt.began, moment.wall_now)
+                                : moment.wall_now;
+  auto position = settles ? queue.jobs.begin() : queue.jobs.end();
+  while (step != nullptr && position != queue.jobs.begin() && std::prev(position)->began > job.began)
+    --position;
+  queue.jobs.insert(position, std::move(job));
+  if (is_new || queue.retires_until || (settles && !queue.round)) {
     queue.retires_until.reset();
     return serve(queue, moment, outbox);
   }
   if (deadline < moment.now + kQueueLookPause) alarms_.wake(queue.number, deadline);
+  if (step != nullptr) check_patience(queue, moment.now, outbox);
 }
 
 bool RegisterProposer::add_requester(const Place& place, RequestNumber write, const Requester& requester) {
@@ -154,6 +156,43 @@ bool RegisterProposer::add_requester(const Place& place, RequestNumber write, co
     return true;
   }
   return false;
+}
+
+// ---- Intents
+
+void RegisterProposer::cancel_place(Queue& queue, const AtomicAttempt& attempt, Time now,
+                                    MessageOutbox& outbox) {
+  const auto place = std::find_if(queue.jobs.begin(), queue.jobs.end(), [&attempt](const Job& job) {
+    return job.write && job.write->places() && job.write->put.step->attempt.is(attempt) && job.notes.empty();
+  });
+  if (place != queue.jobs.end()) fail(queue, place, unavailable("its atomic write was aborted"), now, outbox);
+}
+
+// The key is read again after a pause, because another owner may settle the intent.
+void RegisterProposer::wait_for(const AtomicAttempt& holder, Queue& queue, Moment moment,
+                                MessageOutbox& outbox) {
+  if (!queue.wait || !queue.wait->holder().is(holder)) {
+    if (queue.jobs.empty()) return end(queue);
+    queue.wait.emplace(holder, moment.now);
+  }
+  if (!queue.jobs.empty() && queue.jobs.front().write && queue.jobs.front().write->settles())
+    return begin_round(queue, moment, outbox);
+  renumber(queue, moment.now);
+  queue.round.reset();
+  queue.retry_at = moment.now + kQueueLookPause;
+  check_patience(queue, moment.now, outbox);
+}
+
+void RegisterProposer::check_patience(Queue& queue, Time now, MessageOutbox& outbox) {
+  if (!queue.wait || queue.round) return;
+  const RingView& view = environment_.view;
+  const auto oldest = std::find_if(queue.jobs.begin(), queue.jobs.end(),
+                                   [](const Job& job) { return job.write && job.write->places(); });
+  if (oldest != queue.jobs.end())
+    queue.wait->add_waiter(oldest->write->put.step->attempt,
+                           view.longest_round_trip(view.owners_of(queue.name.place.partition)));
+  if (queue.wait->take_if_due(now)) outbox.send(view.self(), IntentOverdue{queue.name, queue.wait->holder()});
+  if (queue.wait->due_at() < now + kQueueLookPause) alarms_.wake(queue.number, queue.wait->due_at());
 }
 
 // ---- Rounds
@@ -190,6 +229,7 @@ bool RegisterProposer::would_change_nothing(const Queue& queue, uint64_t now_ms)
   if (!copy) return false;
   const Version state = unchanged_state(
       copy->versions.empty() ? std::nullopt : std::optional(std::move(copy->versions.front())), 0, now_ms);
+  if (has_intent(state)) return true;
   return std::all_of(queue.jobs.begin(), queue.jobs.end(), [&](const Job& job) {
     return !job.write || verdict_without_change(*job.write, state, now_ms);
   });
@@ -197,6 +237,10 @@ bool RegisterProposer::would_change_nothing(const Queue& queue, uint64_t now_ms)
 
 void RegisterProposer::serve(Queue& queue, Moment moment, MessageOutbox& outbox) {
   if (!would_change_nothing(queue, milliseconds(moment.wall_now))) return begin_round(queue, moment, outbox);
+  begin_get(queue, moment, outbox);
+}
+
+void RegisterProposer::begin_get(Queue& queue, Moment moment, MessageOutbox& outbox) {
   renumber(queue, moment.now);
   queue.round.reset();
   queue.retry_at = Time::max();
@@ -212,16 +256,22 @@ void RegisterProposer::serve(Queue& queue, Moment moment, MessageOutbox& outbox)
 void RegisterProposer::on_proof(Queue& queue, std::optional<RegisterReads::Proof> proof, Moment moment,
                                 MessageOutbox& outbox) {
   const uint64_t now_ms = milliseconds(moment.wall_now);
+  if (proof && proof->state && has_intent(*proof->state))
+    return wait_for(intent_holder(*proof->state), queue, moment, outbox);
+  if (proof) queue.wait.reset();
   // Only a round may declare a value expired.
   if (!proof || (proof->state && !is_marker(*proof->state) && !is_live(*proof->state, now_ms)))
     return begin_round(queue, moment, outbox);
-  const Chosen chosen{proof->state ? encoded_alone(*proof->state) : nullptr, std::move(proof->owners)};
+  const Chosen chosen{
+      proof->state ? std::make_shared<const std::string>(encoded_alone(*proof->state)) : nullptr,
+      std::move(proof->owners)};
   const Version state = unchanged_state(std::move(proof->state), 0, now_ms);
   while (!queue.jobs.empty() && (queue.jobs.front().was_queued_before || planted(Plant::kAnswerLateJob))) {
     const Job& job = queue.jobs.front();
     const std::optional<WriteVerdict> verdict =
         job.write ? verdict_without_change(*job.write, state, now_ms) : WriteVerdict();
-    if (!verdict || (!job.write && chosen.record == nullptr)) return begin_round(queue, moment, outbox);
+    if (!verdict || !job.notes.empty() || (!job.write && chosen.record == nullptr))
+      return begin_round(queue, moment, outbox);
     finish(queue, queue.jobs.begin(), *verdict, chosen, moment.now, outbox);
   }
   serve(queue, moment, outbox);
@@ -348,7 +398,8 @@ void RegisterProposer::propose(Queue& queue, Moment moment, MessageOutbox& outbo
   const uint64_t now_ms = milliseconds(moment.wall_now);
   std::optional<Version> found = round.take_found();
   queue.retry_at = moment.now + phase_patience(environment_.view, round, queue.lost_rounds);
-  if (queue.retires_until && (!found || is_live(*found, now_ms))) return end(queue);
+  if (queue.retires_until && found && planted(Plant::kRetireIntent)) found->intent.clear();
+  if (queue.retires_until && (!found || is_live(*found, now_ms) || has_intent(*found))) return end(queue);
   fail_overdue(queue, moment.now, outbox);  // One of them would have the stamp of all refused.
   if (!settle_doubts(queue, found, moment.now, outbox)) {
     round.abandon();
@@ -364,6 +415,7 @@ void RegisterProposer::propose(Queue& queue, Moment moment, MessageOutbox& outbo
   }
   Version state = batch.finish();
   queue.round_writes = batch.writes();
+  queue.proposed_intent = has_intent(state) ? std::optional(intent_holder(state)) : std::nullopt;
   Time deadline = Time::max();
   for (Job& job : queue.jobs) {
     if (job.has_written) deadline = std::min(deadline, job.deadline);
@@ -385,6 +437,8 @@ void RegisterProposer::on_chosen(Queue& queue, Moment moment, MessageOutbox& out
     job = job->verdict ? finish(queue, job, *job->verdict, chosen, moment.now, outbox) : std::next(job);
   queue.lost_rounds = 0;
   queue.replaced_by_rivals.clear();
+  if (queue.proposed_intent) return wait_for(*queue.proposed_intent, queue, moment, outbox);
+  queue.wait.reset();
   serve(queue, moment, outbox);
 }
 
@@ -406,7 +460,8 @@ Time RegisterProposer::fail_overdue(Queue& queue, Time now, MessageOutbox& outbo
     }
     const std::string why = queue.round && queue.round->was_outbid()
                                 ? "timed out, because another owner kept proposing"
-                                : "timed out before a majority of its owners had answered";
+                            : queue.wait ? "timed out while another atomic write had locked it"
+                                         : "timed out before a majority of its owners had answered";
     job = fail(queue, job, unavailable(why), now, outbox);
   }
   return alarm;
@@ -415,8 +470,12 @@ Time RegisterProposer::fail_overdue(Queue& queue, Time now, MessageOutbox& outbo
 void RegisterProposer::wake(Queue& queue, Moment moment, MessageOutbox& outbox) {
   if (queue.retires_until && moment.now >= *queue.retires_until) return end(queue);
   const Time alarm = fail_overdue(queue, moment.now, outbox);
-  if (queue.jobs.empty() && !queue.retires_until) return end(queue);
+  check_patience(queue, moment.now, outbox);
+  // The wait outlasts its jobs, or requests with short timeouts would never get past an abandoned intent.
+  const bool still_waits = queue.wait && !queue.wait->was_due();
+  if (queue.jobs.empty() && !queue.retires_until && !still_waits) return end(queue);
   if (moment.now < queue.retry_at) return alarms_.wake(queue.number, alarm);
+  if (!queue.round) return begin_get(queue, moment, outbox);
   ++queue.lost_rounds;
   if (queue.round->was_outbid()) ++statistics_.refused_ballots;
   begin_round(queue, moment, outbox);
@@ -525,8 +584,9 @@ RegisterProposer::Jobs::iterator RegisterProposer::finish(Queue& queue, Jobs::it
     acknowledged = bits_of(view.owners_of(queue.name.place.partition), chosen.owners);
   }
   if (status.code() == StatusCode::kConditionFailed) ++statistics_.conditions_failed;
-  environment_.statistics.count(put.is_delete() ? RequestKind::kDelete : RequestKind::kPut, status,
-                                now - job->started);
+  if (!put.step)
+    environment_.statistics.count(put.is_delete() ? RequestKind::kDelete : RequestKind::kPut, status,
+                                  now - job->started);
   if (put.operation) {
     environment_.operations.decide(scoped_operation(put), outcome_of(status), acknowledged, reply.seen);
     if (status.ok()) environment_.operations.keep_outcome(scoped_operation(put), reply.outcome);

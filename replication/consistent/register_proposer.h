@@ -2,7 +2,8 @@
 // (docs/internals/registers.md).
 //
 // A round serves the requests that have arrived before it proposes, and all are answered once a quorum has
-// voted. A get replaces a round that would change nothing. It is a core, and does no I/O.
+// voted. A get replaces a round that would change nothing. While the key has an intent, the queue waits. It
+// is a core, and does no I/O.
 #pragma once
 
 #include <algorithm>
@@ -17,6 +18,7 @@
 #include <vector>
 
 #include "base/environment/random.h"
+#include "replication/atomic/intent_wait.h"
 #include "replication/consistent/register_acceptor.h"
 #include "replication/consistent/register_reads.h"
 #include "replication/consistent/register_round.h"
@@ -72,6 +74,7 @@ class RegisterProposer {
     Time stamped_at = {};                     // the first time
     uint32_t undecided_rounds = 0;            // They could not tell what had become of the write.
     bool goes_alone = false;                  // A stamp that it shared with other writes was refused.
+    WallMicros began = 0;                     // The queue is in this order. It is 0 for a step that settles.
     // These three describe the present round, or the get in its place.
     std::optional<WriteVerdict> verdict = {};  // It is set if the round answers the job.
     bool has_written = false;
@@ -83,11 +86,13 @@ class RegisterProposer {
     Jobs jobs = {};
     std::optional<Time> retires_until = {};   // It is set while the round is a retirement, which has no jobs.
     RequestNumber number = 0;                 // of the round
-    std::optional<RegisterRound> round = {};  // It is empty while a get takes its place.
+    std::optional<RegisterRound> round = {};  // It is empty during a get, and while the queue waits.
     size_t round_writes = 0;
     uint32_t lost_rounds = 0;  // in a row
     Time retry_at = Time::max();
-    RevisionAncestry replaced_by_rivals = {};  // since the last round was won
+    RevisionAncestry replaced_by_rivals = {};           // since the last round was won
+    std::optional<AtomicAttempt> proposed_intent = {};  // in the round's version
+    std::optional<IntentWait> wait = {};
   };
   // The state that verdicts rest on, and the owners that have confirmed it.
   struct Chosen {
@@ -99,6 +104,8 @@ class RegisterProposer {
   Queue* find(RequestNumber round);
   // Each of these may end the queue.
   void serve(Queue& queue, Moment moment, MessageOutbox& outbox);
+  void begin_get(Queue& queue, Moment moment, MessageOutbox& outbox);
+  void wait_for(const AtomicAttempt& holder, Queue& queue, Moment moment, MessageOutbox& outbox);
   void on_proof(Queue& queue, std::optional<RegisterReads::Proof> proof, Moment moment,
                 MessageOutbox& outbox);
   void begin_round(Queue& queue, Moment moment, MessageOutbox& outbox);
@@ -111,6 +118,8 @@ class RegisterProposer {
   void hand_back(Queue& queue, const Status& why, Moment moment, MessageOutbox& outbox);
   void end(Queue& queue);
 
+  void cancel_place(Queue& queue, const AtomicAttempt& attempt, Time now, MessageOutbox& outbox);
+  void check_patience(Queue& queue, Time now, MessageOutbox& outbox);
   bool would_change_nothing(const Queue& queue, uint64_t now_ms) const;
   void renumber(Queue& queue, Time now);
   bool settle_doubts(Queue& queue, const std::optional<Version>& found, Time now, MessageOutbox& outbox);

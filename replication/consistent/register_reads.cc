@@ -37,6 +37,11 @@ ClientReply retried_write_reply(const GetRequest::Question& question, const std:
 ClientReply chosen_state_reply(const GetRequest::Question& question, std::optional<Version> state,
                                uint64_t epoch, uint64_t now_ms) {
   if (question.as<ForRetriedPut>() != nullptr) return retried_write_reply(question, state, epoch);
+  if (question.as<ForChosenVersion>() != nullptr) {
+    ClientReply reply{.outcome = state ? encoded_alone(*state) : ""};
+    if (!state) encode_record({}, {}, 0, reply.outcome);
+    return reply;
+  }
   const uint64_t revision = state ? visible_revision(*state) : 0;
   Record record;
   if (revision != 0) {
@@ -176,9 +181,11 @@ bool RegisterReads::take(ReplicaGetReply& reply, Moment moment, MessageOutbox& o
     }
   }
   Version* chosen = chosen_in(read);
-  // Only a round may declare a value expired.
-  const bool is_final =
+  // Only a round may declare a value expired, and only the proposer waits for an intent.
+  bool is_final =
       chosen != nullptr && (is_marker(*chosen) || is_live(*chosen, milliseconds(moment.wall_now)));
+  if (chosen != nullptr && has_intent(*chosen))
+    is_final = is_for_proposer(read) || planted(Plant::kReadPastIntent);
   if (is_final || proves_absence(read)) {
     if (!is_for_proposer(read)) ++statistics_.quick_gets;
     answer(at, is_final ? std::optional(std::move(*chosen)) : std::nullopt, moment, outbox);
@@ -235,6 +242,7 @@ void RegisterReads::on(const RegisterReadReply& reply, Moment moment, MessageOut
                 corruption(cat("key ", display_key(at->second.question.key),
                                ": its proposer sent a malformed record")),
                 moment.now, outbox);
+  record->versions.front().intent.clear();  // It was placed after this get, in the same round.
   ++statistics_.gets_by_round;
   answer(at, std::move(record->versions.front()), moment, outbox);
 }

@@ -7,9 +7,11 @@
 #include "base/requests/revision_context.h"
 #include "base/requests/whole_key_codec.h"
 #include "base/text.h"
+#include "replication/atomic/intent.h"
 #include "replication/coordinator/scoped_operation.h"
 #include "replication/replica/bucket_limits.h"
 #include "replication/replica/import_stamp.h"
+#include "storage/record/record_codec.h"
 #include "storage/typed/apply_update.h"
 #include "storage/typed/typed_state.h"
 
@@ -61,7 +63,8 @@ WriteEffect updated(const RegisterWrite& write, const Update& update, const Vers
                                                 .programs = write.programs,
                                                 .is_consistent = true});
   if (!applied.ok()) {
-    const Status why = about_key(write.put.key, applied.status());
+    Status why = about_key(write.put.key, applied.status());
+    if (why.reason() == StatusReason::kOutOfBounds) why = why.with_revision(visible_revision(state));
     return {{why.with_message(why.message() + "; nothing was written")}};
   }
   WriteEffect effect{{.outcome = encode_outcome(applied->outcome)}};
@@ -116,6 +119,53 @@ bool needs_room(const RegisterWrite& write, const Version& state, const Version&
          visible_bytes(write.put.key, {{}, {state}}, now_ms) + (renews ? kLeaseGrowthMax : 0);
 }
 
+// The next update of the round needs a dot and a time. The stamp replaces both.
+void give_revision(Version& version, uint64_t revision) {
+  version.dot = {kRegisterActor, revision};
+  version.time = revision;
+  version.revision = revision;
+}
+
+WriteEffect written(const RegisterWrite& write, const Version& state, uint64_t revision, uint64_t now_ms) {
+  WriteEffect effect = changed_by(write, state, revision, now_ms);
+  if (effect.next) {
+    give_revision(*effect.next, revision);
+    effect.next->operation = scoped_operation(write.put).stored();
+    if (!write.room.ok() && needs_room(write, state, *effect.next, now_ms)) return {{write.room}};
+    effect.may_exceed_group =
+        visible_revision(*effect.next) == 0 || std::holds_alternative<EncodedImport>(write.put.change);
+  }
+  effect.verdict.revision = visible_revision(effect.next ? *effect.next : state);
+  return effect;
+}
+
+// The verdict is that of the entry, and the next state waits in the intent.
+WriteEffect placed(const RegisterWrite& write, const Version& state, uint64_t revision, uint64_t now_ms) {
+  const AtomicStep& step = *write.put.step;
+  WriteEffect effect = step.kind == AtomicStep::Kind::kPlaceCheck
+                           ? WriteEffect{{.revision = visible_revision(state)}}
+                           : written(write, state, revision, now_ms);
+  if (!effect.verdict.status.ok() || (!effect.next && planted(Plant::kNoIntentForReads))) return effect;
+  if (effect.next && visible_revision(state) != 0 && effect.next->value.size() <= state.value.size())
+    effect.may_exceed_group = true;
+  effect.next = with_intent(state, step.attempt, effect.next);
+  return effect;
+}
+
+WriteEffect stepped(const RegisterWrite& write, const Version& state, uint64_t revision, uint64_t now_ms) {
+  const AtomicStep& step = *write.put.step;
+  if (step.places()) return placed(write, state, revision, now_ms);
+  WriteEffect effect;
+  if (!step.settles()) {
+    effect.next = decided_slot(state, step, now_ms);
+    if (has_committed(effect.next ? *effect.next : state, step.attempt))
+      effect.verdict.outcome = kCommittedOutcome;
+  } else if (std::optional<Version> next = settled_version(state, step)) {
+    effect.next = unchanged_state(std::move(next), revision, now_ms);  // It may have expired meanwhile.
+  }
+  return effect;
+}
+
 }  // namespace
 
 Result<RegisterWrite> decode_register_write(ClientPut& put, const BucketDescription& bucket, KeyTag tag,
@@ -145,6 +195,8 @@ Result<RegisterWrite> decode_register_write(ClientPut& put, const BucketDescript
 // otherwise conclude that nothing was written since its own stamp.
 Version unchanged_state(std::optional<Version> found, RegisterBallot ballot, uint64_t now_ms) {
   if (found && is_live(*found, now_ms)) return *std::move(found);
+  if (found && has_intent(*found) && (is_marker(*found) || !planted(Plant::kExpireUnderIntent)))
+    return *std::move(found);
   Version marker = marker_version();
   marker.revision = found ? found->revision : planted(Plant::kMarkerRevisionZero) ? 0 : ballot;
   // A retry takes a marker with its own operation id for its delete, so an expired value loses its id.
@@ -167,17 +219,19 @@ Status check_condition(const RegisterWrite& write, const Version& state) {
 WriteEffect apply_write(const RegisterWrite& write, const Version& state, uint64_t revision,
                         uint64_t now_ms) {
   if (Status status = check_condition(write, state); !status.ok()) return {{std::move(status)}};
-  WriteEffect effect = changed_by(write, state, revision, now_ms);
-  if (effect.next) {
-    // The next update of the round needs a dot and a time. The stamp replaces both.
-    effect.next->dot = {kRegisterActor, revision};
-    effect.next->time = revision;
-    effect.next->revision = revision;
-    effect.next->operation = scoped_operation(write.put).stored();
-    if (!write.room.ok() && needs_room(write, state, *effect.next, now_ms)) return {{write.room}};
-  }
-  effect.verdict.revision = visible_revision(effect.next ? *effect.next : state);
+  if (!write.put.step) return written(write, state, revision, now_ms);
+  WriteEffect effect = stepped(write, state, revision, now_ms);
+  if (effect.next) give_revision(*effect.next, revision);
   return effect;
+}
+
+std::string encoded_alone(const Version& version) {
+  Record record{{}, {version}};
+  record.context.vector.raise(version.dot.actor, version.dot.counter);
+  record.context.highest_time = version.time;
+  std::string bytes;
+  encode_record(record, {}, 0, bytes);
+  return bytes;
 }
 
 }  // namespace ringkv

@@ -25,6 +25,9 @@ struct RegisterWrite {
   std::variant<std::monostate, Update, WholeKey> decoded = {};
   ProgramRunner* programs = nullptr;
   Status room = {};  // If the bucket is full, a write that would enlarge the key gets this error.
+
+  bool places() const { return put.step && put.step->places(); }
+  bool settles() const { return put.step && put.step->settles(); }
 };
 
 bool has_program(const RegisterWrite& write);
@@ -34,7 +37,7 @@ Result<RegisterWrite> decode_register_write(ClientPut& put, const BucketDescript
                                             WallMicros wall_now, Duration clock_doubt);
 
 // Returns the state that a round proposes if it changes nothing. That is a marker if nothing was found, and
-// also if the value has expired, so that no clock can revive it.
+// also if the value has expired, so that no clock can revive it. A version with an intent stays as it is.
 Version unchanged_state(std::optional<Version> found, RegisterBallot ballot, uint64_t now_ms);
 
 // What the client is told once the state that it depends on has been chosen.
@@ -47,15 +50,15 @@ struct WriteVerdict {
 struct WriteEffect {
   WriteVerdict verdict;
   std::optional<Version> next = {};  // It is empty if the write changes nothing.
+  bool may_exceed_group = true;
 };
 
 Status check_condition(const RegisterWrite& write, const Version& state);
-// A change gets this revision, which must be above the state's.
+// A change gets this revision, which must be above the state's. If the state has an intent, the write must be
+// a step that settles.
 WriteEffect apply_write(const RegisterWrite& write, const Version& state, uint64_t revision, uint64_t now_ms);
 
-// Clients see 0 for a key that is absent.
-inline uint64_t visible_revision(const Version& state) {
-  return state.expires_at_ms == kMarkerExpiryMs || state.kind == VersionKind::kTombstone ? 0 : state.revision;
-}
+// Returns an encoded record that holds only this version.
+std::string encoded_alone(const Version& version);
 
 }  // namespace ringkv

@@ -19,6 +19,7 @@ constexpr Duration kRestPerRecord = std::chrono::microseconds(100);
 constexpr Duration kRestMax = std::chrono::minutes(10);
 constexpr Duration kIdlePause = std::chrono::seconds(60);
 constexpr Duration kErasurePatience = std::chrono::seconds(1);  // behind other changes of its key
+constexpr Duration kIntentReadTimeout = std::chrono::seconds(3);
 // Each compaction flushes the store and occupies a read worker.
 constexpr Duration kLeafReclaimPause = std::chrono::seconds(10);
 constexpr uint64_t kSkewBoundMs = 5000;
@@ -104,6 +105,15 @@ void Sweeper::look_at(const TransientSlice::Entry& entry, Moment moment, Message
   if (environment_.view.ring().description().has_dropped(parts->bucket)) return;  // see BucketEraser
   ++found_.records;
   const uint64_t expiry = expiry_of(entry.outline);
+  if (!entry.outline.versions.empty() && has_intent(entry.outline.versions.front()) &&
+      !(head.marker && planted(Plant::kRetireIntent))) {
+    // A get makes the proposer settle the intent, if its coordinator doesn't. The reply is ignored.
+    const NodeId self = environment_.view.self();
+    if (environment_.view.first_owner(place.partition, kNoSite) != self || planted(Plant::kNoSweep)) return;
+    return outbox.send(self, RegisterRead{environment_.next_number(),
+                                          {std::string(parts->bucket), std::string(parts->key)},
+                                          kIntentReadTimeout});
+  }
   if (expiry != 0 && is_proposal(entry.outline.versions.front())) {
     if (expiry == kMarkerExpiryMs || has_expired(expiry, moment))
       ask_to_retire({std::string(parts->bucket), std::string(parts->key), std::move(place)}, head, moment.now,

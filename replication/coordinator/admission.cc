@@ -5,6 +5,7 @@
 
 #include "base/limits.h"
 #include "base/plants.h"
+#include "base/requests/atomic_codec.h"
 #include "base/text.h"
 #include "replication/protocol/quorum.h"
 
@@ -44,7 +45,44 @@ Status not_for_consistent_bucket(std::string_view bucket, std::string_view optio
           option));
 }
 
+namespace {
+
+Status needs_consistent_bucket(std::string_view request, std::string_view bucket) {
+  return invalid_argument(
+      cat(request, " needs a consistent bucket, and ",
+          bucket.empty() ? "the default bucket" : "bucket " + display_key(bucket),
+          " is not consistent; `kvctl bucket create NAME --conflict consistent` creates one"));
+}
+
+Status check_atomic(const RingDescription& ring, const ClientPut& put) {
+  const std::vector<EncodedEntry> entries = atomic_entries(put);
+  if (Status status = check_entries(entries); !status.ok()) return status;
+  if (put.bucket != entries.front().bucket || put.key != entries.front().key)
+    return invalid_argument("an atomic write must name the key of its first entry");
+  for (size_t i = 0; i < entries.size(); ++i) {
+    const Result<const BucketDescription*> bucket = check_target(ring, entries[i].bucket, entries[i].key);
+    if (!bucket.ok()) return of_entry(i, bucket.status());
+    if (!(*bucket)->is_consistent())
+      return of_entry(i, needs_consistent_bucket("an atomic write", entries[i].bucket));
+  }
+  return {};
+}
+
+// A step names the stored name of its bucket, so that it never reaches a later bucket with the same name.
+Result<const BucketDescription*> bucket_of_step(const RingDescription& ring, const ClientPut& put) {
+  const BucketDescription* bucket = ring.find_stored_bucket(put.bucket);
+  if (bucket != nullptr && bucket->is_consistent()) return bucket;
+  return invalid_argument(cat("bucket ", display_key(plain_bucket(put.bucket)), " was dropped"))
+      .with_reason(StatusReason::kNoSuchBucket);
+}
+
+}  // namespace
+
 Result<const BucketDescription*> check_put(const RingDescription& ring, const ClientPut& put) {
+  if (put.step) return bucket_of_step(ring, put);
+  if (put.is_atomic()) {
+    if (Status status = check_atomic(ring, put); !status.ok()) return status;
+  }
   Result<const BucketDescription*> bucket = check_target(ring, put.bucket, put.key);
   if (!bucket.ok()) return bucket;
   if (Status status = check_payload(put.key, put.change); !status.ok()) return status;
@@ -54,10 +92,7 @@ Result<const BucketDescription*> check_put(const RingDescription& ring, const Cl
     if (put.durability == Durability::kBuffered)
       return not_for_consistent_bucket(put.bucket, "the durability buffered");
   } else if (put.if_revision) {
-    return invalid_argument(
-        cat("a write with a condition needs a consistent bucket, and ",
-            put.bucket.empty() ? "the default bucket" : "bucket " + display_key(put.bucket),
-            " is not consistent; `kvctl bucket create NAME --conflict consistent` creates one"));
+    return needs_consistent_bucket("a write with a condition", put.bucket);
   }
   return bucket;
 }

@@ -80,12 +80,7 @@ ClientReply joined_reply(const GetRequest::Question& question, const Record& rec
   }
   reply.seen = std::get<ForClient>(question.purpose).seen;
   result.group_token = group_token_of(question);
-  if (value) {
-    result.values = {shown_value(*value)};
-    result.expires_at_ms = value->expires_at_ms;
-    result.type = value->type;
-    result.entries = std::move(value->entries);
-  }
+  if (value) show_in(result, *std::move(value));
   reply.body = std::move(result);
   return reply;
 }
@@ -129,7 +124,7 @@ std::string watch_cursor(const Place& place, const Record& record, uint64_t now_
   for (const Version& version : record.versions) {
     if (!is_live(version, now_ms)) continue;
     if (is_proposal(version)) {
-      writer.u64(version.revision);
+      writer.u64(visible_revision(version));
       continue;
     }
     writer.u64(version.dot.actor.node.value);

@@ -6,6 +6,7 @@
 
 #include "base/limits.h"
 #include "base/plants.h"
+#include "base/requests/atomic_codec.h"
 #include "base/requests/revision_context.h"
 #include "base/text.h"
 #include "replication/coordinator/answers.h"
@@ -41,6 +42,9 @@ bool only_removes(const ClientPut& put) {
          });
 }
 
+// A decided atomic write must be finished, however busy the node is.
+bool finishes_atomic_write(const ClientPut& put) { return put.step && !put.step->places(); }
+
 }  // namespace
 
 Load Coordinator::load(const Arrival& arrival) const {
@@ -55,10 +59,17 @@ void Coordinator::on(const Arrival& arrival, ClientPut&& put, MessageOutbox& out
   if (!bucket.ok())
     return environment_.answer(arrival.requester, refusal(unchecked(arrival, put, bucket.status())), outbox);
   Place place = environment_.view.place((*bucket)->stored_name(), put.key);
-  if (!arrival.requester.forwarded_by && !arrival.is_for_typed_value)
-    hot_keys_.count({put.bucket, put.key, true}, place, arrival.wall_now);
+  if (!arrival.requester.forwarded_by && !arrival.is_for_typed_value && !put.is_atomic() &&
+      !finishes_atomic_write(put))
+    hot_keys_.count({put.step ? (*bucket)->name : put.bucket, put.key, true}, place, arrival.wall_now);
+  if (put.is_atomic() && only_reads(atomic_entries(put))) put.operation = {};  // It may simply run again.
   // First of all: a retry must not be refused as if nothing had been written.
   if (answered_as_retry(arrival, put, **bucket, place, outbox)) return;
+  if (put.is_atomic()) {
+    if (Status room = check_room(load(arrival), bytes_of(put)); !room.ok())
+      return environment_.refuse(arrival, put, place.tag, std::move(room), outbox);
+    return atomic_writes_->write(arrival, std::move(put), outbox);
+  }
   const Result<RequestScope> scope = scope_of(environment_.view, **bucket, put.scope);
   if (!scope.ok()) return environment_.refuse(arrival, put, place.tag, scope.status(), outbox);
   route(arrival, std::move(put), **bucket, std::move(place), *scope, {}, {}, outbox);
@@ -87,7 +98,7 @@ void Coordinator::route(const Arrival& arrival, ClientPut&& put, const BucketDes
                         environment_.view.name_of(environment_.settings.self), "; nothing was written"));
     return environment_.refuse(arrival, put, place.tag, why, outbox);
   }
-  if (Status room = check_room(load(arrival), bytes_of(put)); !room.ok())
+  if (Status room = check_room(load(arrival), bytes_of(put)); !room.ok() && !finishes_atomic_write(put))
     return environment_.refuse(arrival, put, place.tag, std::move(room), outbox);
   // Conditions are exact, and counters have no siblings, as long as one owner stamps all updates of a key.
   std::optional<NodeId> first =
@@ -195,6 +206,7 @@ bool Coordinator::answered_as_retry(const Arrival& arrival, const ClientPut& put
     return false;
   }
   if (put.traits().has_results() && planted(Plant::kRestampForgottenUpdate)) return false;
+  if (put.is_atomic() && planted(Plant::kRetryRunsAgain)) return false;
   if (is_first_boot) environment_.statistics.count_retry_forgotten();
   // From now on this life has spoken of it, and may be named as the one that knows: it must never stamp it.
   environment_.operations.begin(scoped_operation(put),
@@ -223,6 +235,8 @@ bool Coordinator::answered_from_table(const Arrival& arrival, const ClientPut& p
     case OperationTable::Outcome::kUnderWay:
       if (bucket.is_consistent() && registers_->add_requester(place, known.request, arrival.requester))
         return true;
+      if (atomic_writes_ != nullptr && atomic_writes_->add_requester(known.request, arrival.requester))
+        return true;
       if (!puts_.add_requester(known.request, arrival.requester)) {
         forwards_.add_requester(known.request, arrival.requester);
       }
@@ -240,7 +254,7 @@ bool Coordinator::answered_from_table(const Arrival& arrival, const ClientPut& p
       reply.seen = known.seen;
       if (put.traits().has_results())
         reply.outcome = environment_.operations.outcome_of(scoped_operation(put));
-      if (put.traits().has_results() && reply.outcome.empty()) break;
+      if (put.traits().has_results() && reply.outcome.empty() && !put.is_atomic()) break;
       return answer(std::move(reply));
     }
     case OperationTable::Outcome::kRefused:
@@ -264,6 +278,7 @@ bool Coordinator::answered_from_table(const Arrival& arrival, const ClientPut& p
 // Whether the operation was applied stands in the record, as long as its version is there.
 void Coordinator::read_for_retry(const Arrival& arrival, const ClientPut& put,
                                  const BucketDescription& bucket, const Place& place, MessageOutbox& outbox) {
+  if (put.is_atomic()) return atomic_writes_->look_for(arrival, put, outbox);
   std::string outcome =
       put.traits().has_results() ? environment_.operations.outcome_of(scoped_operation(put)) : "";
   if (put.traits().has_results() && outcome.empty()) {
@@ -364,6 +379,18 @@ void Coordinator::on(const Arrival& arrival, const ClientExplain& explain, Messa
              .place = environment_.view.place((*bucket)->stored_name(), explain.key),
              .conflict = conflict_of(**bucket),
              .deadline = std::min(arrival.deadline, arrival.now + kExplainTimeout)},
+            outbox);
+}
+
+void Coordinator::get_chosen_version(const Arrival& arrival, std::string_view bucket, std::string_view key,
+                                     MessageOutbox& outbox) {
+  start_get(arrival,
+            {.purpose = ForChosenVersion(),
+             .bucket = std::string(bucket),
+             .key = std::string(key),
+             .place = environment_.view.place(bucket, key),
+             .deadline = arrival.deadline,
+             .is_consistent = true},
             outbox);
 }
 

@@ -15,6 +15,7 @@
 
 #include "base/ring/cluster_view.h"
 #include "replication/coordinator/admission.h"
+#include "replication/coordinator/atomic_service.h"
 #include "replication/coordinator/forwards.h"
 #include "replication/coordinator/hot_keys.h"
 #include "replication/coordinator/puts.h"
@@ -39,11 +40,12 @@ class Coordinator final : public ProtocolCore {
               std::bind_front(&SharedGets::on_read, &shared_gets_)),
         shared_gets_(environment_, gets_),
         puts_(environment_, gets_, std::bind_front(&Coordinator::take_back, this)),
-        scans_(environment_),
+        scans_(environment_, std::bind_front(&Coordinator::get_chosen_version, this)),
         forwards_(environment_) {}
 
   // Call this before the first request for a consistent bucket. The service shares the environment.
   void set_registers(RegisterService& registers) { registers_ = &registers; }
+  void set_atomic_writes(AtomicService& atomic_writes) { atomic_writes_ = &atomic_writes; }
   RequestEnvironment& environment() { return environment_; }
   // Routes a put again that has certainly not been stamped.
   void take_back(const ReturnedPut& returned, Moment moment, MessageOutbox& outbox);
@@ -75,6 +77,14 @@ class Coordinator final : public ProtocolCore {
   void on(const Arrival& arrival, const ClientScan& scan, MessageOutbox& outbox);
   void on(const Arrival& arrival, const ClientLocalGet& get, MessageOutbox& outbox);
   void on(const Arrival& arrival, const ClientExplain& explain, MessageOutbox& outbox);
+
+  // Gets a consistent key for another core, as ForChosenVersion says. `bucket` is a stored name.
+  void get_chosen_version(const Arrival& arrival, std::string_view bucket, std::string_view key,
+                          MessageOutbox& outbox);
+  // Takes the answer to such a get of a scan.
+  void on(const ClientAnswer& answer, Moment moment, MessageOutbox& outbox) {
+    scans_.on(answer, moment, outbox);
+  }
 
   // Hands a request on to a node by name: what only that node can answer. UNAVAILABLE at once where it can't
   // be reached.
@@ -110,7 +120,8 @@ class Coordinator final : public ProtocolCore {
   }
   size_t under_way() const {
     return puts_.size() + gets_.size() + shared_gets_.size() + scans_.size() + forwards_.size() +
-           (registers_ == nullptr ? 0 : registers_->under_way());
+           (registers_ == nullptr ? 0 : registers_->under_way()) +
+           (atomic_writes_ == nullptr ? 0 : atomic_writes_->under_way());
   }
 
  private:
@@ -142,6 +153,7 @@ class Coordinator final : public ProtocolCore {
   Scans scans_;
   Forwards forwards_;
   RegisterService* registers_ = nullptr;
+  AtomicService* atomic_writes_ = nullptr;
 };
 
 }  // namespace ringkv

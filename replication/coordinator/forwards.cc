@@ -173,13 +173,14 @@ void Forwards::lose(RequestNumber number, const Status& why, Time now, MessageOu
 }
 
 // A paused owner still stamps a put until its deadline. If the client were answered earlier, that put could
-// overwrite its next one.
+// overwrite its next one. A late step of an atomic write does no such harm.
 void Forwards::on_view(Time now, MessageOutbox& outbox) {
   const RingView& view = environment_.view;
   for (const RequestNumber number : sorted_numbers(forwards_)) {
     const Forward& forward = forwards_.at(number);
     const NodeId to = forward.to;
-    const bool may_be_stamped = forward.put() != nullptr && !forward.refused && view.is_silent(to);
+    const bool may_be_stamped =
+        forward.put() != nullptr && !forward.put()->step && !forward.refused && view.is_silent(to);
     if (may_be_stamped && !planted(Plant::kAbandonSilentOwner)) continue;
     if (!view.answers(to)) lose(number, view.unreachable(to), now, outbox);
   }

@@ -63,6 +63,10 @@ struct Drafter {
     return {};
   }
 
+  Status operator()(EncodedAtomic&) const {
+    return with_key(put, StatusCode::kInvalidArgument, "an atomic write needs a consistent bucket");
+  }
+
   Status operator()(EncodedImport& encoded) const {
     Result<WholeKey> whole = decode_import(put.key, std::exchange(encoded.bytes, {}));
     if (!whole.ok()) return whole.status();

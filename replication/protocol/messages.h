@@ -462,7 +462,7 @@ struct MessageKinds {
                    ReadTransient, ReclaimDisk, EraseRecord, BootsEnded, RetiredBatches, Subscribe,
                    SubscribeAck, Changed, WatchRead, WatchAnswer, RegisterPrepare, RegisterPromise,
                    RegisterAccept, RegisterVote, RegisterRead, RegisterReadReply, RegisterStamp,
-                   RegisterStamped, RegisterRetire, RegisterBury>;
+                   RegisterStamped, RegisterRetire, RegisterBury, IntentOverdue>;
 };
 using Message = OneOf<MessageKinds>;
 extern template struct OneOf<MessageKinds>;

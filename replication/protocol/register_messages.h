@@ -8,6 +8,7 @@
 #include <string>
 
 #include "base/ids.h"
+#include "base/requests/atomic_step.h"
 #include "base/time.h"
 #include "ringkv/status.h"
 #include "storage/place.h"
@@ -112,6 +113,12 @@ struct RegisterRetire {
 struct RegisterBury {
   RegisterName name;
   Dot marker;
+};
+
+// A proposer has waited long enough for this attempt's intent. There is no answer.
+struct IntentOverdue {
+  RegisterName name;
+  AtomicAttempt attempt;
 };
 
 }  // namespace ringkv

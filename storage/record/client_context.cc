@@ -86,7 +86,7 @@ Result<CausalContext> decode_client_context(std::string_view bytes, KeyTag key) 
 std::string encode_client_context(const Record& record, const Mark& mark, KeyTag key) {
   if (record.versions.size() == 1 && is_proposal(record.versions.front())) {
     const Version& version = record.versions.front();
-    return encode_revision_context(is_marker(version) ? 0 : version.revision, key);
+    return encode_revision_context(visible_revision(version), key);
   }
   const VersionVector& vector = record.context.vector;
   if (!mark && !vector.has_marks()) return encode_client_context(record.context, key);

@@ -31,7 +31,7 @@ bool is_live(const Version& version, uint64_t now_ms) {
 
 bool is_transient(const std::vector<Version>& versions) {
   return std::all_of(versions.begin(), versions.end(), [](const Version& version) {
-    return version.kind == VersionKind::kTombstone || version.expires_at_ms != 0;
+    return version.kind == VersionKind::kTombstone || version.expires_at_ms != 0 || has_intent(version);
   });
 }
 

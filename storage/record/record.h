@@ -42,6 +42,10 @@ struct Version {
   // These two are set only in a consistent bucket, and there in every version but a tombstone.
   uint64_t revision = 0;
   uint64_t owner_mark = 0;  // a hash of the owner lists for which the version was proposed
+  // The steps of an atomic write raise `revision` too (docs/internals/atomic.md). They keep the revision that
+  // clients see in this field. It is 0 if the two are the same.
+  uint64_t value_revision = 0;
+  std::string intent = {};  // replication/atomic/intent.h; empty: the key is not locked
 
   friend bool operator==(const Version&, const Version&) = default;
 };
@@ -53,6 +57,12 @@ inline constexpr uint64_t kMarkerExpiryMs = 1;
 inline bool is_proposal(const Version& version) { return version.owner_mark != 0; }
 inline bool is_marker(const Version& version) {
   return is_proposal(version) && version.expires_at_ms == kMarkerExpiryMs;
+}
+inline bool has_intent(const Version& version) { return !version.intent.empty(); }
+// Returns the revision that clients see. It is 0 for a key that is absent.
+inline uint64_t visible_revision(const Version& version) {
+  if (version.expires_at_ms == kMarkerExpiryMs || version.kind == VersionKind::kTombstone) return 0;
+  return version.value_revision != 0 ? version.value_revision : version.revision;
 }
 // A copy from anti-entropy is no vote.
 inline bool is_vote(const Version& version) { return is_proposal(version) && version.source == Source::kPut; }
@@ -80,7 +90,8 @@ struct Record {
   friend bool operator==(const Record&, const Record&) = default;
 };
 
-// Every version is a tombstone or a value that will expire, or there is none: the record may go some day.
+// Whether the sweeper must look at the record. Each version is then a tombstone, will expire or has an
+// intent.
 bool is_transient(const std::vector<Version>& versions);
 
 // True for a value whose time has not run out.

@@ -5,16 +5,18 @@
 #include <cstddef>
 #include <cstring>
 #include <optional>
+#include <utility>
 
 #include "base/bytes.h"
 #include "base/check.h"
 #include "base/requests/update_codec.h"
 #include "base/text.h"
 
-// A record has format 3 if one of its versions is a proposal of a consistent bucket. Otherwise it has format
-// 2 if one is typed, and format 1 if none is. Numbers without a size are varints:
+// A record has format 3 if one of its versions is a proposal of a consistent bucket, or format 4 if that has
+// a value revision or an intent. Otherwise it has format 2 if one is typed, and format 1 if none is. Numbers
+// without a size are varints:
 //
-//   u8   format (1, 2 or 3)
+//   u8   format (1 to 4)
 //   u64  u64   hash, low and high
 //        content bytes
 //   u64  highest time of the context
@@ -29,7 +31,9 @@
 //          highest time - time, modulo 2^64 (0 where there is one version)
 //          expiry in ms                        with bit 4
 //     u64  operation's client, its sequence    with bit 5
-//     u64  owner mark, then the revision       in format 3
+//     u64  owner mark, then the revision       in formats 3 and 4
+//          value revision                      in format 4
+//          bytes of the intent, the intent     in format 4
 //          bytes of the value                  not for a tombstone
 //   ---------------------------------------------------------- the values begin here
 //   the values, one after another, to the end
@@ -43,6 +47,7 @@ namespace {
 constexpr uint8_t kFormat = 1;
 constexpr uint8_t kFormatTyped = 2;
 constexpr uint8_t kFormatProposed = 3;
+constexpr uint8_t kFormatAtomic = 4;
 constexpr uint8_t kKindBit = 0x01;
 constexpr int kSourceShift = 1;
 constexpr uint8_t kSourceBits = 0x07 << kSourceShift;
@@ -53,8 +58,9 @@ constexpr int kTypeShift = 6;
 constexpr size_t kActorBytes = 16;
 constexpr size_t kHeadBytesUsual = 40;
 constexpr size_t kEntryBytesUsual = kActorBytes + 5;
-constexpr size_t kVersionBytesUsual = 48;  // without its value
-constexpr size_t kReferenceBytesMin = 2;   // index and counter
+constexpr size_t kVersionBytesUsual = 48;                  // without its value
+constexpr size_t kReferenceBytesMin = 2;                   // index and counter
+constexpr size_t kIntentBytesMax = kUpdateBytesMax + 256;  // It holds the key's next value.
 
 // A cell has its shares beside the largest string.
 size_t value_bytes_max(VersionKind kind) { return is_typed(kind) ? kUpdateBytesMax : kValueBytesMax; }
@@ -80,7 +86,8 @@ uint64_t index_of(const std::vector<Actor>& actors, const Actor& actor) {
 uint8_t format_of(const Record& record) {
   uint8_t format = kFormat;
   for (const Version& version : record.versions) {
-    if (is_proposal(version)) return kFormatProposed;
+    if (is_proposal(version))
+      return version.value_revision != 0 || has_intent(version) ? kFormatAtomic : kFormatProposed;
     if (is_typed(version.kind)) format = kFormatTyped;
   }
   return format;
@@ -128,9 +135,13 @@ void write_attributes(uint8_t format, const Version& version, HybridTime highest
     writer.u64(version.operation.client);
     writer.varint(version.operation.sequence);
   }
-  if (format == kFormatProposed) {
+  if (format >= kFormatProposed) {
     writer.u64(version.owner_mark);
     writer.varint(version.revision);
+  }
+  if (format == kFormatAtomic) {
+    writer.varint(version.value_revision);
+    writer.string(version.intent);
   }
   if (!tombstone) writer.varint(version.value.size());
 }
@@ -222,9 +233,9 @@ RecordHead read_head(ByteReader& reader) {
   return head;
 }
 
-// All of a version but its value; returns the bytes of that.
+// Reads a version without its value, and returns the size of that. It keeps so many bytes of an intent.
 size_t read_attributes(uint8_t format, const Dot& dot, HybridTime highest_time, ByteReader& reader,
-                       Version& version) {
+                       Version& version, size_t intent_bytes = 1) {
   const uint8_t bits = reader.u8();
   const uint8_t source = (bits & kSourceBits) >> kSourceShift;
   const uint8_t type = bits >> kTypeShift;
@@ -244,9 +255,14 @@ size_t read_attributes(uint8_t format, const Dot& dot, HybridTime highest_time, 
     version.operation.sequence = reader.varint();
     if (!version.operation) reader.fail();
   }
-  if (format == kFormatProposed) {
+  if (format >= kFormatProposed) {
     version.owner_mark = reader.u64();
     version.revision = reader.varint();
+  }
+  if (format == kFormatAtomic) {
+    version.value_revision = reader.varint();
+    version.intent = reader.string(kIntentBytesMax).substr(0, intent_bytes);
+    if (!is_proposal(version)) reader.fail();
   }
   const size_t value_bytes = version.kind == VersionKind::kTombstone ? 0 : reader.varint();
   if (value_bytes > value_bytes_max(version.kind)) reader.fail();
@@ -259,24 +275,25 @@ bool is_value_that_stays(ByteReader next) {
   return next.ok() && (bits & (kKindBit | kExpiryBit)) == 0;
 }
 
-// The reader stands before the versions. A record of format 3 has only one.
+// The reader stands before the versions. A record of format 3 or 4 has only one.
 void note_kind(uint8_t format, ByteReader next, RecordHead& head) {
   head.typed = format == kFormatTyped;
-  if (format != kFormatProposed) return;
+  if (format < kFormatProposed) return;
   Version version;
   read_attributes(format, {}, head.context.highest_time, next, version);
   head.typed = is_typed(version.kind);
   head.voted = head.dots.size() == 1 && version.source == Source::kPut;
   head.marker = head.dots.size() == 1 && is_marker(version);
+  head.transient = head.dots.size() == 1 && has_intent(version);
 }
 
 // Nothing, or why the bytes can't be read at all.
 Status read_format(ByteReader& reader) {
   const uint8_t format = reader.u8();
   if (!reader.ok()) return empty_record();
-  if (format >= kFormat && format <= kFormatProposed) return {};
+  if (format >= kFormat && format <= kFormatAtomic) return {};
   return corruption(cat("a record has format ", int{format}, "; this version reads formats ", int{kFormat},
-                        " to ", int{kFormatProposed}));
+                        " to ", int{kFormatAtomic}));
 }
 
 Status malformed(std::string_view bytes) {
@@ -291,7 +308,8 @@ bool within_limits(const Record& record) {
   return record.versions.size() <= kRecordVersionsMax &&
          record.context.vector.entries().size() <= kContextActorsMax &&
          std::all_of(record.versions.begin(), record.versions.end(), [](const Version& version) {
-           return version.value.size() <= value_bytes_max(version.kind);
+           return version.value.size() <= value_bytes_max(version.kind) &&
+                  version.intent.size() <= kIntentBytesMax;
          });
 }
 
@@ -333,8 +351,8 @@ Result<Record> decode_record(std::string_view bytes, Hash128& stored_hash) {
   Record record{std::move(head.context), std::vector<Version>(head.dots.size())};
   std::array<size_t, kRecordVersionsMax> value_bytes;
   for (size_t i = 0; i < head.dots.size(); ++i)
-    value_bytes[i] =
-        read_attributes(bytes[0], head.dots[i], record.context.highest_time, reader, record.versions[i]);
+    value_bytes[i] = read_attributes(bytes[0], head.dots[i], record.context.highest_time, reader,
+                                     record.versions[i], kIntentBytesMax);
   for (size_t i = 0; i < head.dots.size(); ++i) record.versions[i].value = reader.bytes(value_bytes[i]);
   if (!reader.finished()) return malformed(bytes);
   stored_hash = head.hash;
@@ -359,12 +377,18 @@ Result<RecordOutline> decode_record_outline(std::string_view bytes) {
   return outline;
 }
 
+bool encodes_intent(std::string_view record) {
+  if (!record.starts_with(static_cast<char>(kFormatAtomic))) return false;
+  const Result<RecordOutline> outline = decode_record_outline(record);
+  return outline.ok() && std::any_of(outline->versions.begin(), outline->versions.end(), has_intent);
+}
+
 Result<RecordHead> decode_record_head(std::string_view bytes) {
   ByteReader reader(bytes);
   if (Status format = read_format(reader); !format.ok()) return format;
   RecordHead head = read_head(reader);
   note_kind(bytes[0], reader, head);
-  head.transient = true;
+  if (std::exchange(head.transient, true) && reader.ok()) return head;  // It has an intent.
   for (size_t i = 0; i < head.dots.size() && head.transient; ++i) {
     head.transient = !is_value_that_stays(reader);
     if (Version passed; head.transient)

@@ -49,7 +49,7 @@ struct RecordHead {
 // All of a record but the bytes of its values; that they are there in whole has been checked.
 struct RecordOutline {
   RecordHead head;
-  std::vector<Version> versions;  // their values empty
+  std::vector<Version> versions;  // Their values are empty, and an intent has only its first byte.
 };
 
 // A record as it goes to the disk and to other nodes, encoded once. Its context is filled.
@@ -68,6 +68,7 @@ Result<Record> decode_record(std::string_view bytes);
 Result<Record> decode_record(std::string_view bytes, Hash128& stored_hash);
 Result<RecordHead> decode_record_head(std::string_view bytes);
 Result<RecordOutline> decode_record_outline(std::string_view bytes);
+bool encodes_intent(std::string_view record);
 
 // CORRUPTION. No bytes stand for an absent key on their way to a replica, and absent under a floor is
 // deleted, on all owners: so who finds a key without any must say this.

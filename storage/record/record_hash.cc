@@ -37,8 +37,8 @@ RecordHasher::RecordHasher(std::string_view secret) : expanded_secret_(expand(se
 
 // Hashed are, little-endian and without gaps: the key's SHA-1, then for each version in order of dot node,
 // boot, counter (u64 each), kind (u8), time, expiry (u64 each), and the hash of the value (low, high). A
-// proposal adds its revision and its owner mark. Of a bare context: the key's SHA-1, then in order each
-// entry's node, boot and counter.
+// proposal adds its revision and its owner mark, and in format 4 its value revision and the hash of its
+// intent. Of a bare context: the key's SHA-1, then in order each entry's node, boot and counter.
 Hash128 RecordHasher::hash(const KeyDigest& key, const Record& record) const {
   const std::vector<VersionVector::Entry>& context = record.context.vector.entries();
   const bool is_bare = record.versions.empty();
@@ -66,6 +66,11 @@ Hash128 RecordHasher::hash(const KeyDigest& key, const Record& record) const {
     if (!is_proposal(version)) continue;
     writer.u64(version.revision);
     writer.u64(version.owner_mark);
+    if (version.value_revision == 0 && !has_intent(version)) continue;
+    const Hash128 intent = keyed_hash(version.intent, expanded_secret_);
+    writer.u64(version.value_revision);
+    writer.u64(intent.low);
+    writer.u64(intent.high);
   }
   return keyed_hash(canonical, expanded_secret_);
 }
@@ -75,7 +80,7 @@ uint64_t content_bytes(std::string_view key, const Record& record) {
   bool has_value = false;
   for (const Version& version : record.versions) {
     has_value = has_value || version.kind != VersionKind::kTombstone;
-    bytes += version.value.size();
+    bytes += version.value.size() + version.intent.size();
   }
   return has_value ? key.size() + bytes : 0;
 }

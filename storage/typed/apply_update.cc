@@ -128,11 +128,24 @@ class Updater {
       case Kind::kHashDelete:
       case Kind::kHashIncrement:
         return change_entries(ValueType::kHash, operation);
+      case Kind::kAtLeast:
+      case Kind::kAtMost:
+        return bounded_number(operation);
       case Kind::kSetAdd:
       case Kind::kSetRemove:
         break;
     }
     return change_entries(ValueType::kSet, operation);
+  }
+
+  OperationResult bounded_number(const Operation& bound) const {
+    if (is_other_than(bound.entries.empty() ? ValueType::kString : ValueType::kHash))
+      return {OperationFault::kWrongType};
+    if (!exists()) return {};
+    if (bound.entries.empty()) return number_in(state_->cell);
+    const auto field = state_->entries.find(bound.entries.front().name);
+    return field == state_->entries.end() ? OperationResult()
+                                          : number_in(cell_of(field->second, moment_.retired));
   }
 
   // Returns 0 for never, 1 for any time that has passed, and nothing for one that is out of range.
@@ -331,6 +344,21 @@ OperationResult run_program(std::string_view program, Updater& updater, const Up
   return {.value = Value{.bytes = std::move(end.reply)}};
 }
 
+Status check_bound(const Operation& bound, int64_t number, const UpdateMoment& moment) {
+  if (!moment.is_consistent)
+    return invalid_argument(
+        "at_least and at_most need a consistent bucket, which `kvctl bucket create NAME --conflict "
+        "consistent` creates");
+  const bool is_lower = bound.kind == Operation::Kind::kAtLeast;
+  if (is_lower ? number >= bound.amount : number <= bound.amount) return {};
+  const std::string subject =
+      bound.entries.empty() ? "the value" : "field " + display_key(bound.entries.front().name);
+  return condition_failed(cat(subject, " would be ", number, ", and must be at ",
+                              is_lower ? "least " : "most ", bound.amount),
+                          0)
+      .with_reason(StatusReason::kOutOfBounds);
+}
+
 }  // namespace
 
 bool needs_present_value(const Update& update) {
@@ -356,7 +384,7 @@ Result<AppliedUpdate> apply_update(const Update& update, const Record& record, c
         is_program ? run_program(operation.value, updater, moment) : updater.apply(operation));
     if (is_program && result.value && result.value->bytes.empty())
       return overloaded("scripts have used up their share of the node's time");
-    if (result.fault != OperationFault::kNone && !update.keep_going) {
+    if (result.fault != OperationFault::kNone && (!update.keep_going || is_bound(operation))) {
       const std::string place =
           update.operations.size() == 1 ? "" : cat("operation ", applied.outcome.results.size(), ": ");
       return Status(result.fault == OperationFault::kTooLarge ? StatusCode::kTooLarge
@@ -364,6 +392,9 @@ Result<AppliedUpdate> apply_update(const Update& update, const Record& record, c
                     cat(place, message_of(result.fault)))
           .with_reason(result.fault == OperationFault::kWrongType ? StatusReason::kWrongType
                                                                   : StatusReason::kNone);
+    }
+    if (is_bound(operation)) {
+      if (Status status = check_bound(operation, result.number, moment); !status.ok()) return status;
     }
     bytes += result_bytes(result);
     if (bytes > kValueBytesMax)

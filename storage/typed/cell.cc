@@ -121,6 +121,14 @@ std::string text_of(const Cell& cell) {
   return base ? wide_text(total_of(cell, *base)) : cell.base;
 }
 
+OperationResult number_in(const Cell& cell) {
+  const std::optional<int64_t> base = base_number(cell);
+  if (!base) return {OperationFault::kNotAnInteger};
+  const WideSum total = total_of(cell, *base);
+  if (total != static_cast<int64_t>(total)) return {OperationFault::kOverflow};
+  return {.number = static_cast<int64_t>(total)};
+}
+
 OperationResult increment_cell(Cell& cell, int64_t amount, const Dot& dot, HybridTime time) {
   const std::optional<int64_t> base = base_number(cell);
   if (!base) return {OperationFault::kNotAnInteger};

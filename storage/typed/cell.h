@@ -45,6 +45,9 @@ void fold_shares(Cell& cell, const Mark& mark, const RetiredBoots& retired);
 std::string text_of(const Cell& cell);
 std::string wide_text(WideSum number);
 
+// Returns the base plus the shares, or the fault if that is no integer of 64 bits.
+OperationResult number_in(const Cell& cell);
+
 // Adds to the share of the life of `dot`. The cell is unchanged if the result names a fault.
 OperationResult increment_cell(Cell& cell, int64_t amount, const Dot& dot, HybridTime time);
 

@@ -40,6 +40,13 @@ Result<std::optional<Value>> joined_value(const Record& record, uint64_t now_ms)
   return *state && (*state)->exists() ? std::optional(value_of(**state)) : std::nullopt;
 }
 
+void show_in(GetResult& result, Value value) {
+  result.values = {shown_value(value)};
+  result.expires_at_ms = value.expires_at_ms;
+  result.type = value.type;
+  result.entries = std::move(value.entries);
+}
+
 std::string shown_value(const Value& value) {
   return value.type == ValueType::kString ? value.bytes : entries_json(value.type, value.entries);
 }

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "ringkv/status.h"
+#include "ringkv/store.h"
 #include "ringkv/update.h"
 #include "storage/record/record.h"
 
@@ -20,6 +21,8 @@ Result<std::optional<Value>> joined_value(const Record& record, uint64_t now_ms)
 
 // A string's bytes, a JSON object for a hash, or a JSON array for a set.
 std::string shown_value(const Value& value);
+// Sets the fields of the result that describe the value.
+void show_in(GetResult& result, Value value);
 
 struct VersionView {
   std::string type;

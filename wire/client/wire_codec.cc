@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/requests/admin_requests.h"
+#include "base/requests/atomic_step.h"
 #include "base/requests/security_requests.h"
 #include "base/text.h"
 #include "wire/append_message.h"
@@ -61,20 +62,28 @@ std::optional<Scope> scope_from(const Message& message) {
 template <class Request>
 struct FieldOfWrite {
   Request& request;
+  wire::ClientRequest& outermost;
 
   wire::Put* operator()(const PutValue&) const { return request.mutable_put(); }
   wire::Put* operator()(const Delete&) const { return request.mutable_put(); }
   wire::Put* operator()(const EncodedUpdate&) const { return request.mutable_update(); }
   wire::Put* operator()(const EncodedImport&) const { return request.mutable_import_put(); }
+  wire::Put* operator()(const EncodedAtomic&) const { return outermost.mutable_atomic(); }
 };
 
 // A release without conditions would skip a new field of Put, and then write unconditionally.
 wire::Put& message_for(const ClientPut& put, wire::ClientRequest& request) {
-  if (!put.if_revision) return *std::visit(FieldOfWrite<wire::ClientRequest>{request}, put.change);
+  if (put.step) {
+    wire::AtomicStep& step = *request.mutable_atomic_step();
+    step.set_step(encode_step(*put.step));
+    if (put.if_revision) step.set_if_revision(*put.if_revision);
+    return *std::visit(FieldOfWrite<wire::AtomicStep>{step, request}, put.change);
+  }
+  if (!put.if_revision) return *std::visit(FieldOfWrite<wire::ClientRequest>{request, request}, put.change);
   request.mutable_routing();
   wire::ConditionalWrite& conditional = *request.mutable_conditional_write();
   conditional.set_if_revision(*put.if_revision);
-  return *std::visit(FieldOfWrite<wire::ConditionalWrite>{conditional}, put.change);
+  return *std::visit(FieldOfWrite<wire::ConditionalWrite>{conditional, request}, put.change);
 }
 
 void fill(const ClientPut& put, wire::ClientRequest& request) {
@@ -138,6 +147,15 @@ Result<ClientRequest::Body> write_from(const Request& request, std::string_view 
   if (request.has_import_put())
     return body_from(request.import_put(), EncodedImport{std::string(value)}, if_revision);
   return invalid_argument("a conditional write of a kind that this version doesn't know");
+}
+
+Result<ClientRequest::Body> step_from(const wire::AtomicStep& message, std::string_view value) {
+  const std::optional<AtomicStep> step = decode_step(message.step());
+  if (!step) return invalid_argument("a malformed step of an atomic write");
+  Result<ClientRequest::Body> body = write_from(
+      message, value, message.has_if_revision() ? std::optional(message.if_revision()) : std::nullopt);
+  if (body.ok()) std::get<ClientPut>(*body).step = std::make_shared<const AtomicStep>(*step);
+  return body;
 }
 
 void fill(const ClientGet& get, wire::ClientRequest& request) {
@@ -456,6 +474,9 @@ Result<ClientRequest::Body> body_from(const wire::ClientRequest& request, std::s
   if (request.has_conditional_write())
     return write_from(request.conditional_write(), value, request.conditional_write().if_revision());
   if (has_write(request)) return write_from(request, value, std::nullopt);
+  if (request.has_atomic())
+    return body_from(request.atomic(), EncodedAtomic{std::string(value)}, std::nullopt);
+  if (request.has_atomic_step()) return step_from(request.atomic_step(), value);
   if (!value.empty()) return invalid_argument("a request with values that isn't a put");
   if (request.has_get()) return Body(body_from(request.get()));
   if (request.has_scan()) return Body(body_from(request.scan()));
@@ -535,6 +556,7 @@ void WireCodec::encode(const Welcome& welcome, uint64_t epoch, std::string& out)
   message.set_boot(welcome.boot.value);
   message.set_takes_conditions(welcome.takes_conditions);
   message.set_site(welcome.site);
+  message.set_takes_atomic(welcome.takes_atomic);
   write_frame(message, FrameType::kWelcome, epoch, out);
 }
 
@@ -605,7 +627,8 @@ Result<Welcome> WireCodec::decode_welcome(const Frame& frame) {
                  message.name(),
                  {message.boot()},
                  message.takes_conditions(),
-                 message.has_site() ? message.site() : kFirstSite};
+                 message.has_site() ? message.site() : kFirstSite,
+                 message.takes_atomic()};
 }
 
 Result<ClientRequest> WireCodec::decode_client_request(const Frame& frame) {

@@ -74,8 +74,9 @@ Status unknown_put(const ClientRequest& request, std::string_view why) {
   if (why.find(name) != std::string_view::npos)
     return unknown_outcome(std::string(why)).with_operation_id(name);
   return unknown_outcome(cat(subject_of(request),
-                             put.traits().has_results() ? "the update may have been applied: "
-                                                        : "it may have been written: ",
+                             put.is_atomic()              ? "the atomic write may have been applied: "
+                             : put.traits().has_results() ? "the update may have been applied: "
+                                                          : "it may have been written: ",
                              why, "; repeat it with operation id ", name, " to apply it at most once"))
       .with_operation_id(name);
 }

@@ -1,10 +1,12 @@
 #include "ringkv/store.h"
 
+#include "base/requests/atomic_codec.h"
 #include "base/requests/client_message.h"
 #include "base/requests/update_codec.h"
 #include "base/text.h"
 #include "client/api/calls/reply_result.h"
 #include "client/api/calls/request_timeout.h"
+#include "client/api/keys/atomic_reply.h"
 #include "client/api/keys/batch.h"
 #include "client/api/keys/modify.h"
 #include "client/api/keys/update_reply.h"
@@ -61,6 +63,14 @@ Result<ClientRequest> update_request(std::string_view key, const std::vector<Ope
                         .timeout = options.timeout,
                         .if_revision = options.if_revision,
                         .scope = options.scope});
+}
+
+Result<ClientRequest> atomic_request(const std::vector<AtomicEntry>& entries, const AtomicOptions& options) {
+  Result<ClientPut> put = atomic_put(entries, options.bucket);
+  if (!put.ok()) return put.status();
+  return write_request(
+      put->key, std::move(put->change),
+      {.bucket = put->bucket, .operation_id = options.operation_id, .timeout = options.timeout});
 }
 
 ClientRequest get_request(std::string_view key, const GetOptions& options, bool values) {
@@ -153,6 +163,23 @@ Result<UpdateResult> Store::update(std::string_view key, const std::vector<Opera
   return update_result_from(
       await_reply(*this, [&](auto done) { submit(awaited(*std::move(request)), std::move(done)); }),
       operations.size());
+}
+
+void Store::atomic(const std::vector<AtomicEntry>& entries, const AtomicOptions& options,
+                   Callback<AtomicResult> done) {
+  Result<ClientRequest> request = atomic_request(entries, options);
+  if (!request.ok()) return done(request.status());
+  submit(std::move(*request), [count = entries.size(), done = std::move(done)](ClientReply reply) {
+    done(atomic_result_from(std::move(reply), count));
+  });
+}
+
+Result<AtomicResult> Store::atomic(const std::vector<AtomicEntry>& entries, const AtomicOptions& options) {
+  Result<ClientRequest> request = atomic_request(entries, options);
+  if (!request.ok()) return request.status();
+  return atomic_result_from(
+      await_reply(*this, [&](auto done) { submit(awaited(*std::move(request)), std::move(done)); }),
+      entries.size());
 }
 
 Result<int64_t> Store::increment(std::string_view key, int64_t amount, const UpdateOptions& options) {

@@ -18,7 +18,7 @@ std::string hash_of_versions(const std::vector<Version>& versions) {
   ByteWriter out(names);
   for (const Version& version : versions) {
     if (is_proposal(version)) {
-      out.u64(version.revision);
+      out.u64(visible_revision(version));
       continue;
     }
     out.u64(version.dot.actor.node.value);

@@ -37,13 +37,17 @@ struct ForUpdate {
   RequestNumber update = 0;
 };
 
+// Another core needs the chosen version of a consistent key. The reply's `outcome` is an encoded record.
+struct ForChosenVersion {};
+
 // The next two show an operator what replicas hold, complete or not, and repair nothing.
 struct ForLocalGet {
   NodeId node;
 };
 struct ForExplain {};
 
-using GetPurpose = std::variant<ForClient, ForRetriedPut, ForUpdate, ForLocalGet, ForExplain>;
+using GetPurpose =
+    std::variant<ForClient, ForRetriedPut, ForUpdate, ForChosenVersion, ForLocalGet, ForExplain>;
 
 inline bool is_inspection(const GetPurpose& purpose) {
   return std::holds_alternative<ForLocalGet>(purpose) || std::holds_alternative<ForExplain>(purpose);

@@ -1,6 +1,7 @@
 #include "replication/coordinator/reads/scan_request.h"
 
 #include <algorithm>
+#include <set>
 #include <tuple>
 
 #include "base/plants.h"
@@ -152,6 +153,7 @@ ScanRequest::Part& ScanRequest::part_of(NodeId node) {
 
 std::vector<std::pair<NodeId, ReplicaScan>> ScanRequest::begin_round(const RingView& view, Time now) {
   parts_.clear();
+  awaited_gets_.clear();
   held_bytes_ = 0;
   round_started_ = now;
   const Partition all = view.ring().partitions();
@@ -262,6 +264,32 @@ std::string ScanRequest::horizon() const {
   return horizon;
 }
 
+std::vector<std::string> ScanRequest::begin_gets() {
+  if (question_.conflict != Conflict::kLastWriterWins || planted(Plant::kScanPastIntent)) return {};
+  const std::string horizon = this->horizon();
+  std::set<std::string_view> locked;
+  for (const Part& part : parts_) {
+    for (const ReplicaScanReply::Entry& entry : part.reply->entries) {
+      if (!encodes_intent(*entry.record) || got_.contains(entry.storage_key)) continue;
+      if (!horizon.empty() && question_.bounds.precedes(horizon, entry.storage_key)) break;
+      if (locked.size() < kGetsMax && !is_past_range(entry.storage_key)) locked.insert(entry.storage_key);
+    }
+  }
+  std::vector<std::string> keys;
+  for (const std::string_view storage_key : locked) {
+    const std::optional<StorageKeyParts> parts = parse_storage_key(storage_key);
+    if (!parts) continue;
+    awaited_gets_.emplace(keys.size(), storage_key);
+    keys.emplace_back(parts->key);
+  }
+  return keys;
+}
+
+void ScanRequest::on_get(size_t position, Record chosen) {
+  if (!question_.values && !chosen.versions.empty()) std::string().swap(chosen.versions.front().value);
+  got_.emplace(std::move(awaited_gets_.extract(position).mapped()), std::move(chosen));
+}
+
 Result<ScanRequest::Copies> ScanRequest::copies_up_to(const std::string& horizon,
                                                       const RingView& view) const {
   Copies copies(InScanOrder{&question_.bounds});
@@ -275,13 +303,18 @@ Result<ScanRequest::Copies> ScanRequest::copies_up_to(const std::string& horizon
       copies[entry.storage_key].push_back({part.node, std::move(*record), hash});
     }
   }
+  for (const auto& [storage_key, record] : got_) {
+    if (const auto found = copies.find(storage_key); found != copies.end())
+      found->second = {{.record = record, .is_from_get = true}};
+  }
   return copies;
 }
 
 // Where none of them is live nothing can come to be.
 bool ScanRequest::differ(Partition partition, const std::vector<Copy>& copies, uint64_t now_ms) const {
-  if (std::none_of(copies.begin(), copies.end(),
-                   [&](const Copy& copy) { return copy.record.has_live_value(now_ms); }))
+  if (copies.front().is_from_get || std::none_of(copies.begin(), copies.end(), [&](const Copy& copy) {
+        return copy.record.has_live_value(now_ms);
+      }))
     return false;
   return copies.size() < owners_asked(partition) ||
          std::any_of(copies.begin(), copies.end(),

@@ -43,6 +43,7 @@ class ScanRequest {
   static constexpr int kRoundsMax = 64;
   // Beyond those that a page of a group lacks. They show whether the range ends, or make up for a tombstone.
   static constexpr size_t kSpareRecordsOfGroup = 2;
+  static constexpr size_t kGetsMax = 256;  // at once
   static constexpr Duration kPatience = std::chrono::milliseconds(500);
 
   struct Question {
@@ -78,6 +79,12 @@ class ScanRequest {
   std::vector<NodeId> awaited() const;
   bool round_complete() const;
   std::optional<ReplicaScan> unanswered(NodeId node) const;
+
+  // A key with an intent needs a get, whose answer replaces its copies. Once the round is complete, this
+  // returns the next such keys. The answers name them by their positions.
+  std::vector<std::string> begin_gets();
+  void on_get(size_t position, Record chosen);
+  bool awaits_gets() const { return !awaited_gets_.empty(); }
 
   // Merges what the round has brought into the page.
   Status finish_round(const RingView& view, uint64_t now_ms);
@@ -118,6 +125,7 @@ class ScanRequest {
     NodeId node;
     Record record;
     Hash128 hash;
+    bool is_from_get = false;
   };
   struct InScanOrder {
     const ScanBounds* bounds;
@@ -151,8 +159,10 @@ class ScanRequest {
   Partition window_ = kWindow;
   Status blocked_;
   size_t held_bytes_ = 0;
-  Partition with_floors_until_ = 0;  // partitions below are asked with floors
-  bool audits_ = false;              // The owners of the next round must check even large leaves.
+  Partition with_floors_until_ = 0;             // partitions below are asked with floors
+  bool audits_ = false;                         // The owners of the next round must check even large leaves.
+  std::map<size_t, std::string> awaited_gets_;  // storage keys
+  std::map<std::string, Record> got_;           // by storage key, for the whole page
 
   std::vector<ScanEntry> entries_;
   std::string exported_;  // the encoded keys of an export, in place of `entries_`

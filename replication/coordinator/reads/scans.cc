@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "storage/record/record_codec.h"
+
 namespace ringkv {
 
 void Scans::start(const Requester& requester, ScanRequest::Question question, Moment moment,
@@ -42,7 +44,33 @@ void Scans::on(ReplicaScanReply reply, Moment moment, MessageOutbox& outbox) {
   const bool anew = scan.on_reply(std::move(reply));
   environment_.held_bytes += scan.held_bytes() - held_before;
   if (anew) return begin_round(take(request), moment, outbox);
-  if (!scan.round_complete()) return;
+  if (scan.round_complete()) advance(request, scan, moment, outbox);
+}
+
+void Scans::on(const ClientAnswer& answer, Moment moment, MessageOutbox& outbox) {
+  const RequestNumber request = answer.requester.request;
+  const auto at = scans_.find(request);
+  if (at == scans_.end()) return;
+  Result<Record> chosen =
+      answer.reply.status.ok() ? decode_record(answer.reply.outcome) : answer.reply.status;
+  if (!chosen.ok()) {
+    Status status = at->second.has_progress() ? Status() : chosen.status();
+    return finish(take(request), std::move(status), moment.now, outbox);
+  }
+  at->second.on_get(answer.requester.connection, *std::move(chosen));
+  advance(request, at->second, moment, outbox);
+}
+
+// All owners of the round have answered.
+void Scans::advance(RequestNumber request, ScanRequest& scan, Moment moment, MessageOutbox& outbox) {
+  if (scan.awaits_gets()) return;
+  const std::vector<std::string> keys = scan.begin_gets();
+  for (size_t i = 0; i < keys.size(); ++i) {
+    const Requester requester{.connection = i, .request = request, .door = kDataPlaneDoor};
+    get_chosen_({requester, scan.question().deadline, moment.now, moment.wall_now}, scan.question().bucket,
+                keys[i], outbox);
+  }
+  if (!keys.empty()) return;
   ScanRequest complete = take(request);
   Status status = complete.finish_round(environment_.view, milliseconds(moment.wall_now));
   if (!status.ok() || complete.page_complete()) {

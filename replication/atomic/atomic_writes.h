@@ -1,0 +1,45 @@
+// Atomic writes on one node (docs/internals/atomic.md). It coordinates those of its clients, and settles the
+// intents for which its proposer has waited too long. It is a core, so it does no I/O. All calls happen on
+// the loop thread.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <memory>
+
+#include "base/statistics/metrics.h"
+#include "replication/coordinator/coordinator.h"
+#include "replication/protocol/core.h"
+
+namespace ringkv {
+
+class AtomicWrites final : public AtomicService, public ProtocolCore {
+ public:
+  // The coordinator must outlive this object, and sends it the atomic writes from now on.
+  explicit AtomicWrites(Coordinator& coordinator);
+  ~AtomicWrites() override;
+
+  void write(const Arrival& arrival, ClientPut&& put, MessageOutbox& outbox) override;
+  void look_for(const Arrival& arrival, const ClientPut& put, MessageOutbox& outbox) override;
+  bool add_requester(RequestNumber write, const Requester& requester) override;
+  size_t under_way() const override;
+
+  void on(const IntentOverdue& overdue, Moment moment, MessageOutbox& outbox);
+  // Returns false if the answer is for another core.
+  bool take(const ClientAnswer& answer, Moment moment, MessageOutbox& outbox);
+
+  void tick(Moment moment, MessageOutbox& outbox) override;
+  void fail_all(const Status& why, Time now, MessageOutbox& outbox) override;
+  // The node is stopping, so a step that fails is not tried again.
+  void stop_repeating();
+
+  void add_to(Metrics& metrics) const;
+
+ private:
+  struct Runs;
+
+  const std::unique_ptr<Runs> runs_;
+  uint64_t overdue_intents_ = 0;
+};
+
+}  // namespace ringkv

@@ -1,0 +1,31 @@
+// Decides when a proposer has waited long enough for an intent. This class is pure.
+#pragma once
+
+#include "base/requests/atomic_step.h"
+#include "base/time.h"
+
+namespace ringkv {
+
+class IntentWait {
+ public:
+  IntentWait(const AtomicAttempt& holder, Time now)
+      : holder_(holder), since_(now), due_at_(now + holder.patience) {}
+
+  // An older attempt waits only briefly. Every cycle of waiting attempts has one, so this ends every
+  // deadlock.
+  void add_waiter(const AtomicAttempt& waiter, Duration round_trip);
+  // Returns true if the holder should be aborted now. That is due again later, in case it fails.
+  bool take_if_due(Time now);
+
+  const AtomicAttempt& holder() const { return holder_; }
+  Time due_at() const { return due_at_; }
+  bool was_due() const { return was_due_; }
+
+ private:
+  AtomicAttempt holder_;
+  Time since_;
+  Time due_at_;
+  bool was_due_ = false;
+};
+
+}  // namespace ringkv

@@ -1,0 +1,42 @@
+// The slots of one boot. Each runs one attempt at a time. This class is pure.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <vector>
+
+#include "base/requests/atomic_step.h"
+#include "replication/protocol/ring_view.h"
+
+namespace ringkv {
+
+class SlotPool {
+ public:
+  static constexpr size_t kSlotsMax = 1024;
+
+  SlotPool(const RingView& view, Boot boot) : view_(view), boot_(boot) {}
+
+  // Returns the next attempt of a free slot, or nothing if all are busy.
+  std::optional<AtomicAttempt> take();
+  // The attempt must be abandoned, or applied to all its keys.
+  void give_back(const AtomicAttempt& attempt) { free_.push_back(attempt); }
+  // One of the taken slots may still be needed for its decision, and is never used again.
+  void give_up() { --slots_; }
+  void give_up_all() { slots_ = free_.size(); }
+
+  size_t size() const { return slots_; }
+
+ private:
+  Partition partition_of(const AtomicAttempt& attempt) const;
+  bool has_majority(const AtomicAttempt& attempt) const;
+  AtomicAttempt make();
+
+  const RingView& view_;
+  const Boot boot_;
+  uint64_t last_name_ = 0;
+  size_t slots_ = 0;
+  std::vector<AtomicAttempt> free_;  // the last attempt of each
+};
+
+}  // namespace ringkv
