@@ -43,8 +43,8 @@ struct EntryOutcome {
   AtomicEntry::Kind kind = AtomicEntry::Kind::kGet;
   KeyTag tag{};
   uint64_t revision = 0;
-  std::string outcome =
-      {};  // The encoded UpdateOutcome of an update. A get has that of one Operation::read().
+  // This is the encoded UpdateOutcome of an update. A get has that of one Operation::read().
+  std::string outcome = {};
 };
 
 // The bytes are the `outcome` of the reply. That is empty if the node no longer has the results.

@@ -58,8 +58,7 @@ enum class StatusReason : uint8_t {
   kNodeStopping = 17,   // The node is stopping, and takes no further request.
   kBucketFull = 18,     // The bucket has reached its size limit.
   kOutOfBounds = 19,    // An update's at_least or at_most is false. The code is CONDITION_FAILED.
-  kAtomicUnsupported =
-      20,  // The cluster can't begin to use atomic writes, because a member is too old or away.
+  kAtomicUnsupported = 20,  // A member is too old for the first atomic write, or is away.
 };
 
 class [[nodiscard]] Status {
