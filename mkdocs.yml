@@ -30,6 +30,7 @@ nav:
   - Guides:
       - docs/consistency.md
       - docs/consistent.md
+      - docs/atomic.md
       - docs/locks.md
       - docs/data-types.md
       - docs/ordered.md
@@ -67,6 +68,7 @@ nav:
       - docs/internals/versions.md
       - docs/internals/typed-values.md
       - docs/internals/registers.md
+      - docs/internals/atomic.md
       - docs/internals/watches.md
       - docs/internals/anti-entropy.md
       - docs/internals/ring-changes.md

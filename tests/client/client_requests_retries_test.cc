@@ -151,6 +151,18 @@ TEST_F(ClientTranscript, ARefusalLeavesAUsersRepetitionUnknownUnlessItIsWrongInI
   }
 }
 
+TEST_F(ClientTranscript, UnderOverloadNoWriteIsSentInTheSecondHalfOfItsTimeout) {
+  pool->connect([](const Status&) {});
+  welcome();
+  const size_t put = submit(ClientPut{.key = "k"}, seconds(1));
+  const Sent first = sent_one();
+  pass(milliseconds(400));
+  answer(first.number, overloaded("busy"));
+  for (int tick = 0; tick < 30; ++tick) pass(milliseconds(10));
+  EXPECT_TRUE(sent().empty());
+  EXPECT_EQ(code(put), StatusCode::kOverloaded);
+}
+
 TEST_F(ClientTranscript, AChangeOfBucketsIsNotRepeated) {
   pool->connect([](const Status&) {});
   welcome();

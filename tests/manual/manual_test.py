@@ -60,7 +60,7 @@ class Examples(unittest.TestCase):
         shell = Shell(self.folder)
         self.addCleanup(shell.run, cleanup[0])
         own_ports = f"tools/cluster up --base-port {free_ports(40)[0]}"
-        for page in ("consistency", "http", "data-types", "ordered", "consistent", "redis", "scripts"):
+        for page in ("consistency", "http", "data-types", "ordered", "consistent", "atomic", "redis", "scripts"):
             steps += commands(ROOT / f"docs/{page}.md")
         for command, shown in [*steps, cleanup]:
             self.check(shell, command.replace("tools/cluster up", own_ports), shown)

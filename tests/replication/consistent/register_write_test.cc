@@ -86,5 +86,39 @@ TEST(RegisterWrite, RefusesAContextThatContradictsTheCondition) {
             StatusCode::kInvalidArgument);
 }
 
+WriteEffect effect_of_bounded(const std::vector<Operation>& operations, const std::optional<Version>& found) {
+  return effect_of_write({.change = EncodedUpdate{encode_update(operations, /*keep_going=*/true)}}, found);
+}
+
+TEST(RegisterWrite, ABoundSeesTheEarlierOperationsAndIncludesItsLimit) {
+  const std::vector<Operation> take = {Operation::increment(-1), Operation::at_least(0),
+                                       Operation::at_most(0)};
+  EXPECT_EQ(effect_of_bounded(take, state_at(7, "1")).next.value().value, "0");
+  for (const char* stock : {"0", "2"}) {
+    const WriteEffect effect = effect_of_bounded(take, state_at(7, stock));
+    EXPECT_EQ(effect.verdict.status.code(), StatusCode::kConditionFailed);
+    EXPECT_EQ(effect.verdict.status.reason(), StatusReason::kOutOfBounds);
+    EXPECT_EQ(effect.verdict.status.revision(), 7U);
+    EXPECT_FALSE(effect.next);
+  }
+}
+
+TEST(RegisterWrite, ABoundTakesWhatIsAbsentForZeroAndReturnsTheNumber) {
+  const WriteEffect effect = effect_of_bounded({Operation::at_most(0), Operation::hash_increment("a", 3),
+                                                Operation::at_least(1, "a"), Operation::at_most(0, "b")},
+                                               {});
+  EXPECT_EQ(decode_outcome(effect.verdict.outcome)->results,
+            (std::vector<OperationResult>{{}, {.number = 3}, {.number = 3}, {}}));
+  EXPECT_FALSE(effect_of_bounded({Operation::at_least(0)}, {}).next);
+}
+
+TEST(RegisterWrite, ABoundThatFindsNoNumberIsNotSkipped) {
+  for (const Operation& bound : {Operation::at_least(0), Operation::at_least(0, "field")}) {
+    const WriteEffect effect = effect_of_bounded({Operation::append("x"), bound}, state_at(7, "1"));
+    EXPECT_EQ(effect.verdict.status.code(), StatusCode::kInvalidArgument);
+    EXPECT_FALSE(effect.next);
+  }
+}
+
 }  // namespace
 }  // namespace ringkv

@@ -1,4 +1,4 @@
-// Records of format 3, which hold a proposal of a consistent bucket.
+// Records of formats 3 and 4, which hold a proposal of a consistent bucket.
 #include <gtest/gtest.h>
 
 #include <string>
@@ -61,6 +61,44 @@ TEST(ProposalCodec, AClientsContextHoldsTheRevisionThatItSees) {
   EXPECT_FALSE(decode_revision_context(encode_client_context(record.context, key), key).ok());
   record.versions.front().expires_at_ms = kMarkerExpiryMs;
   EXPECT_EQ(revision_in(encode_client_context(record, Mark(), key)), 0U);
+}
+
+TEST(ProposalCodec, AnIntentAndAValueRevisionFollowTheRevision) {
+  Record record = proposed_record();
+  record.versions.front().value_revision = 100;
+  record.versions.front().intent = "next";
+  const std::string bytes = bytes_of_proposal(record);
+  EXPECT_EQ(bytes.front(), 4);
+  EXPECT_TRUE(bytes.ends_with(std::string("\xC8\x01\x64\x04next\x03") + "ada"));
+  EXPECT_EQ(*decode_record(bytes), record);
+  EXPECT_EQ(decode_record_outline(bytes)->versions.front().intent, "n");
+  EXPECT_EQ(revision_in(encode_client_context(record, Mark(), KeyTag{7})), 100U);
+  for (size_t size = 0; size < bytes.size(); ++size)
+    EXPECT_FALSE(decode_record(bytes.substr(0, size)).ok()) << size;
+}
+
+TEST(ProposalCodec, TheSweeperAndScansFindExactlyTheRecordsWithIntents) {
+  for (const bool is_locked : {false, true}) {
+    Record record = proposed_record();
+    record.versions.front().value_revision = 100;
+    record.versions.front().intent = is_locked ? "next" : "";
+    const std::string bytes = bytes_of_proposal(record);
+    EXPECT_EQ(encodes_intent(bytes), is_locked);
+    EXPECT_EQ(head_of(record, {}, 0).transient, is_locked);
+    EXPECT_EQ(decode_record_head(bytes)->transient, is_locked);
+    EXPECT_EQ(decode_record_outline(bytes)->head.transient, is_locked);
+  }
+}
+
+TEST(ProposalCodec, TheHashCoversTheIntentAndTheValueRevision) {
+  const RecordHasher hasher("secret");
+  Record record = proposed_record();
+  const Hash128 plain = hasher.hash({}, record);
+  record.versions.front().value_revision = 100;
+  const Hash128 settled = hasher.hash({}, record);
+  record.versions.front().intent = "next";
+  EXPECT_NE(settled, plain);
+  EXPECT_NE(hasher.hash({}, record), settled);
 }
 
 }  // namespace

@@ -269,8 +269,8 @@ TEST_F(Refused, AreCountersOfZeroAndUnknownActors) {
 }
 
 TEST_F(Refused, IsAnotherFormatByItsNumber) {
-  expect_refused({.format = 4});
-  EXPECT_NE(decode_record(HandWritten{.format = 4}.bytes()).status().message().find("format 4"),
+  expect_refused({.format = 5});
+  EXPECT_NE(decode_record(HandWritten{.format = 5}.bytes()).status().message().find("format 5"),
             std::string::npos);
 }
 
