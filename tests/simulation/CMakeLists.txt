@@ -30,6 +30,12 @@ add_test(NAME simulation_consistent_seeds COMMAND sh -c "${run_seeds}" $<TARGET_
 add_test(NAME simulation_consistent_liveness_seeds
   COMMAND sh -c "${run_seeds}" $<TARGET_FILE:kvsim> 1 40 liveness off "--consistent --ordered")
 set_tests_properties(simulation_consistent_seeds simulation_consistent_liveness_seeds PROPERTIES TIMEOUT 1800 PROCESSORS 2)
+add_test(NAME simulation_atomic_seeds COMMAND sh -c "${run_seeds}" $<TARGET_FILE:kvsim> 2 60 safety off --atomic)
+add_test(NAME simulation_atomic_liveness_seeds
+  COMMAND sh -c "${run_seeds}" $<TARGET_FILE:kvsim> 1 15 liveness off "--atomic --ordered")
+add_test(NAME simulation_atomic_site_seeds COMMAND sh -c "${run_seeds}" $<TARGET_FILE:kvsim> 1 15 safety off "--atomic --sites")
+set_tests_properties(simulation_atomic_seeds simulation_atomic_liveness_seeds simulation_atomic_site_seeds
+  PROPERTIES TIMEOUT 1800 PROCESSORS 2)
 add_test(NAME simulation_site_seeds COMMAND sh -c "${run_seeds}" $<TARGET_FILE:kvsim> 4 60 safety off --sites)
 set_tests_properties(simulation_site_seeds PROPERTIES TIMEOUT 1800 PROCESSORS 2)
 foreach(tls IN ITEMS ca pki enable secret)

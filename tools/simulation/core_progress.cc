@@ -103,7 +103,8 @@ bool CoreProgress::ask_and_judge(const Machines& core, bool is_last) {
   }
   // The nodes may replace their rings while time passes, so all keys are chosen before that.
   ring_.demand_registers(
-      [&](const std::string& key) { return is_served_by(members, ring_.registers()->bucket(), key); }, asked);
+      [&](const std::string& bucket, const std::string& key) { return is_served_by(members, bucket, key); },
+      asked);
   return true;
 }
 

@@ -115,8 +115,8 @@ void Peace::demand_registers() {
   }
   const RingFacts facts = ring_.facts();
   ring_.demand_registers(
-      [&](const std::string& key) {
-        return facts.rings->quorum_without(ring_.registers()->bucket(), key, facts.gone);
+      [&](const std::string& bucket, const std::string& key) {
+        return facts.rings->quorum_without(bucket, key, facts.gone);
       },
       std::move(members));
 }

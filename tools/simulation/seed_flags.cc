@@ -57,6 +57,8 @@ void add_what_runs(CLI::App& app, SeedFlags& flags) {
                "Clients also use an ordered bucket, read and follow ranges, and watch keys");
   app.add_flag("--consistent", flags.consistent,
                "Clients also use registers, counters and leases in a consistent bucket");
+  app.add_flag("--atomic", flags.atomic,
+               "Clients also read and write several keys atomically. It includes --consistent");
   CLI::Option* sites = app.add_flag(
       "--sites", flags.sites,
       "The ring has several sites, which are cut off, join, leave and die. Requests are local or global. "
@@ -163,7 +165,8 @@ SimulationSettings settings_of(const SeedFlags& flags) {
                               .ageing = flags.ageing,
                               .long_links = flags.long_links,
                               .ordered = flags.ordered,
-                              .consistent = flags.consistent,
+                              .consistent = flags.consistent || flags.atomic,
+                              .atomic = flags.atomic,
                               .sites = flags.sites,
                               .layout = flags.layout};
   if (!flags.only_faults.empty()) settings.only_faults = chosen_strikes(flags);
@@ -181,6 +184,7 @@ std::string command_of(const SeedFlags& flags, uint64_t seed) {
   if (flags.long_links) command += " --long-links";
   if (flags.ordered) command += " --ordered";
   if (flags.consistent) command += " --consistent";
+  if (flags.atomic) command += " --atomic";
   if (flags.sites) command += " --sites";
   if (!flags.layout.empty()) command += cat(" --layout ", flags.layout);
   if (!flags.only_faults.empty()) command += cat(" --only-faults ", flags.only_faults);

@@ -24,6 +24,7 @@ struct SeedFlags {
   bool long_links = false;
   bool ordered = false;
   bool consistent = false;
+  bool atomic = false;
   bool sites = false;
   std::string layout;
   uint32_t jobs = 1;

@@ -29,9 +29,13 @@ std::string text_of(const SimulationResult& result) {
   const std::string updates = result.updates == 0 ? ""
                                                   : cat("; ", result.updates_acknowledged, " of ",
                                                         result.updates, " updates acknowledged");
+  const auto commits = result.sightings.find(sighting::kAtomicCommitted);
+  const std::string atomic = commits == result.sightings.end() || commits->second == 0
+                                 ? ""
+                                 : cat("; ", commits->second, " atomic writes committed");
   return cat(result.operations, " operations (", percent, " % ok, ", result.unknown, " unknown) in ",
              result.lives, " lives and ", result.rings, " rings with ", result.power_cuts, " power cuts, ",
-             result.events, " events", updates);
+             result.events, " events", updates, atomic);
 }
 
 // "    12.345 s  kill:n3:1".
@@ -181,6 +185,7 @@ bool Seeds::is_of_mode(std::string_view what) const {
   if (settings_.sites || what.starts_with("sites: ")) return settings_.sites && what.starts_with("sites: ");
   if (what.starts_with("ordered: ")) return settings_.ordered;
   if (what.starts_with("secret: ")) return settings_.tls == TlsUse::kSecret;
+  if (what.starts_with("atomic: ")) return settings_.atomic && what != sighting::kAtomicExcused;
   if (what.starts_with("consistent: "))
     return settings_.consistent && !what.starts_with("consistent: an answer was excused");
   if (settings_.ageing || what.starts_with("ageing: "))

@@ -49,11 +49,12 @@ constexpr uint32_t kOrderedWindowRecords = 4;
 constexpr uint64_t kCacheBytes[] = {0, 16 << 10, 1 << 20};
 
 // A range that is dropped takes its floor with it, and what was let go there just before is in the same
-// batch.
+// batch. The records of a dropped bucket need no floor, because no node takes them back.
 bool is_dropped(const Life& life, std::string_view storage_key) {
   const std::optional<StorageKeyParts> parts = parse_storage_key(storage_key);
   if (!parts) return false;
   const Ring& ring = life.ring();
+  if (ring.description().has_dropped(parts->bucket)) return true;
   const Partition partition = partition_of(parts->token, ring.partitions());
   return !ring.is_owner(life.store().actor().node, partition) &&
          !life.convergence().former().held().contains(partition);
@@ -163,6 +164,7 @@ void SimulatedRing::add_nemesis() {
   if (settings_.long_links) spread_out(setting.clients);
   setting.requests_under_way = [this] { return workload_->under_way() > 0; };
   setting.needs_all_members = [this] {
+    if (registers_ != nullptr && registers_->awaits_feature()) return true;
     return (settings_.consistent || settings_.ordered) && !workload_->ready();
   };
   setting.on_other_disk = [this](const SimulatedNode& node) { watch_.forget(node.name(), node.node()); };
@@ -272,9 +274,12 @@ void SimulatedRing::note_write(const std::string& machine, Family family, std::s
   const std::optional<HintEntry> hint = parse_hint(key, value);
   CHECK(hint.has_value());
   note_stamps(hint->storage_key, hint->record);
-  if (registers_ != nullptr &&
-      parse_storage_key(hint->storage_key)->bucket == stored_name_in_run(registers_->bucket()))
-    note(Violation{"I15", cat(machine, " keeps a hint for the consistent bucket")});
+  const Ring* ring = ring_history_.newest();
+  const BucketDescription* bucket =
+      ring == nullptr ? nullptr
+                      : ring->description().find_stored_bucket(parse_storage_key(hint->storage_key)->bucket);
+  if (bucket != nullptr && bucket->conflict == BucketConflict::kConsistent)
+    note(Violation{"I15", cat(machine, " keeps a hint for the consistent bucket ", bucket->name)});
   hints_.wrote(machine, *hint, now());
 }
 
@@ -390,6 +395,7 @@ void SimulatedRing::add_registers() {
   for (const auto& node : nodes_) settings.nodes.push_back(node->client_addresses());
   registers_ = std::make_unique<RegisterRun>(
       RegisterRun::Cluster{world_, network_, history_, ring_history_, nodes_}, std::move(settings));
+  if (settings_.atomic) registers_->add_atomic_writes();
 }
 
 void SimulatedRing::watch_frames() {
@@ -403,8 +409,7 @@ void SimulatedRing::watch_frames() {
       });
 }
 
-void SimulatedRing::demand_registers(const std::function<bool(const std::string& key)>& is_owed,
-                                     std::vector<uint32_t> nodes) {
+void SimulatedRing::demand_registers(const RegisterRun::IsOwed& is_owed, std::vector<uint32_t> nodes) {
   if (registers_ == nullptr || violation_) return;
   note(registers_->demand_service(is_owed, std::move(nodes), [this](Duration duration) {
     pass(duration);

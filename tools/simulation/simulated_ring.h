@@ -52,9 +52,8 @@ class SimulatedRing {
   void end_tls_changes();
   // After the workload has stopped, lets time pass until the last waits have ended or are overdue.
   void end_waits();
-  // L6 for the keys of the consistent bucket that are owed, through the nodes with these numbers.
-  void demand_registers(const std::function<bool(const std::string& key)>& is_owed,
-                        std::vector<uint32_t> nodes);
+  // L6 for the keys of the consistent buckets that are owed, through the nodes with these numbers.
+  void demand_registers(const RegisterRun::IsOwed& is_owed, std::vector<uint32_t> nodes);
 
   // The first promise that was found broken; what is found later counts no more.
   const std::optional<Violation>& violation() const { return violation_; }

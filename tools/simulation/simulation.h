@@ -39,6 +39,7 @@ struct SimulationSettings {
   bool long_links = false;  // The machines form groups that are far apart (long_links.h).
   bool ordered = false;     // Clients also use an ordered bucket, read ranges and watch keys.
   bool consistent = false;  // Clients also use a consistent bucket (consistent/register_run.h).
+  bool atomic = false;      // They also write atomically (consistent/atomic_shop.h). It needs `consistent`.
   bool sites =
       false;  // The layout then decides the number of nodes (sites/site_layout.h). Clients also update.
   std::string layout = {};  // the copies in each site; if it is empty, the seed chooses

@@ -7,6 +7,7 @@
 #include <tuple>
 
 #include "base/text.h"
+#include "replication/atomic/intent.h"
 #include "storage/record/record_codec.h"
 #include "storage/record/storage_key.h"
 #include "storage/typed/typed_view.h"
@@ -50,23 +51,24 @@ bool contains(const std::vector<NodeId>& nodes, NodeId node) {
 }
 
 // What must be equal.
-using Versions = std::vector<std::tuple<Dot, VersionKind, HybridTime, uint64_t, std::string, uint64_t>>;
+using Versions = std::vector<
+    std::tuple<Dot, VersionKind, HybridTime, uint64_t, std::string, uint64_t, uint64_t, std::string>>;
 
 Versions versions_of(const Record& record) {
   Versions versions;
   for (const Version& version : record.versions) {
     versions.emplace_back(version.dot, version.kind, version.time, version.expires_at_ms, version.value,
-                          version.revision);
+                          version.revision, version.value_revision, version.intent);
   }
   return versions;
 }
 
 std::string text_of(const Versions& versions) {
   std::string text;
-  for (const auto& [dot, kind, time, expires_at, value, revision] : versions) {
+  for (const auto& [dot, kind, time, expires_at, value, revision, value_revision, intent] : versions) {
     text += cat(text.empty() ? "" : ", ", hex(dot.actor.boot.value), ":", dot.counter,
                 kind == VersionKind::kTombstone ? " deleted" : "", expires_at > 0 ? " expires" : "",
-                revision > 0 ? cat(" revision ", revision) : "");
+                revision > 0 ? cat(" revision ", revision) : "", intent.empty() ? "" : " locked");
   }
   return text.empty() ? "nothing" : text;
 }
@@ -98,6 +100,22 @@ class CopiesChecker {
     const std::vector<Member>& members = found_.ring->description().members;
     return std::all_of(members.begin(), members.end(),
                        [&](const Member& member) { return is_there(member.node); });
+  }
+
+  bool has_majority(Partition partition) const {
+    const auto list = found_.ring->preference_list(partition);
+    const auto there = std::count_if(list.begin(), list.end(), [this](uint16_t position) {
+      return is_there(found_.ring->member(position).node);
+    });
+    return 2 * static_cast<size_t>(there) > list.size();
+  }
+
+  // An intent can be settled if its key and its slot both have a majority.
+  bool has_needless_intent(std::string_view storage_key, const Record& record) const {
+    if (record.versions.empty() || !has_intent(record.versions.front())) return false;
+    const std::string slot = intent_holder(record.versions.front()).slot_key();
+    return has_majority(partition_of(parse_storage_key(storage_key)->token, found_.ring->partitions())) &&
+           has_majority(found_.ring->partition(group_digest_of(kSlotBucket, slot, Separator())));
   }
 
   bool expires_soon(const Record& record) const {
@@ -137,6 +155,8 @@ class CopiesChecker {
             return broken("I6", cat(copy.name, ", ", text_of(key), ": ", joined.status().message()));
           if (!record->versions.empty()) holders_[std::string(key)][copy.node] = versions_of(*record);
           if (record->has_live_value(found_.now_ms + kExpiryMs)) live_.insert(std::string(key));
+          if (has_needless_intent(key, *record))
+            broken("I16", cat(copy.name, " still has an intent in ", text_of(key)));
           if (expires_soon(*record)) broken("expiry", cat(text_of(key), " is about to expire"));
           if (nothing_blocks && !record->has_live_value(found_.now_ms - kExpiryMs)) {
             broken("tombstones", cat(copy.name, " still remembers ", text_of(key),

@@ -74,7 +74,7 @@ SimulatedClient& RegisterLoad::any_client() {
   size_t node = random_.below(settings_.nodes.size());
   for (int draws = 1; draws < kNodeDrawsMax && !settings_.serves(node); ++draws)
     node = random_.below(settings_.nodes.size());
-  return *clients_[1 + node];
+  return client_of(node);
 }
 
 Duration RegisterLoad::any_timeout() {
@@ -288,7 +288,7 @@ void RegisterLoad::use_once_more(std::vector<size_t> keys, std::vector<uint32_t>
 void RegisterLoad::use_last_key() {
   if (unserved_.empty()) return;
   const size_t key = unserved_.back();
-  SimulatedClient& client = *clients_[1 + last_nodes_[last_tries_++ % last_nodes_.size()]];
+  SimulatedClient& client = client_of(last_nodes_[last_tries_++ % last_nodes_.size()]);
   const Done go_on = [this](const Status& status) {
     if (status.ok()) unserved_.pop_back();
     if (!status.ok()) last_failure_ = status;

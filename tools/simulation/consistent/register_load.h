@@ -56,7 +56,10 @@ class RegisterLoad {
 
   RegisterLoad(World& world, SimulatedNetwork& network, History& history, Settings settings);
 
+  const Settings& settings() const { return settings_; }
   std::vector<std::string> client_names() const;
+  SimulatedClient& any_client();
+  SimulatedClient& client_of(size_t node) { return *clients_[1 + node]; }
   const std::vector<Key>& keys() const { return keys_; }
   const std::vector<Call>& calls() const { return calls_; }  // by id
   const std::optional<Violation>& wrong_answer() const { return wrong_answer_; }
@@ -71,7 +74,6 @@ class RegisterLoad {
   using Done = std::function<void(const Status&)>;
 
   void add_client(const std::vector<Address>& nodes, bool route);
-  SimulatedClient& any_client();
   Duration any_timeout();
   void schedule_next();
   void act();

@@ -6,8 +6,11 @@
 #include <utility>
 
 #include "base/text.h"
+#include "replication/atomic/intent.h"
 #include "storage/record/record_codec.h"
 #include "storage/record/storage_key.h"
+#include "tools/simulation/consistent/atomic_judge.h"
+#include "tools/simulation/consistent/atomic_load.h"
 #include "tools/simulation/history/ordered_buckets.h"
 #include "wire/peer/peer_codec.h"
 
@@ -43,6 +46,17 @@ bool lacks_all(const Life& life) {
   return true;
 }
 
+bool is_of_shops(std::string_view stored_bucket) {
+  const std::string_view bucket = plain_bucket(stored_bucket);
+  return bucket == kShopBucket || bucket == kOutboxBucket || bucket == kSlotBucket;
+}
+
+std::string intent_text(const Version& version) {
+  if (!has_intent(version)) return "";
+  const AtomicAttempt holder = intent_holder(version);
+  return cat(", locked by attempt ", holder.number, " of slot ", display_key(holder.slot_key()));
+}
+
 bool has_answer(const RegisterCall& call) {
   return call.outcome == RegisterCall::Outcome::kOk ||
          call.outcome == RegisterCall::Outcome::kConditionFailed;
@@ -55,6 +69,15 @@ RegisterRun::RegisterRun(Cluster cluster, RegisterLoad::Settings settings)
       bucket_(settings.bucket),
       stored_bucket_(stored_name_in_run(bucket_)),
       load_(cluster.world, cluster.network, cluster.history, std::move(settings)) {}
+
+RegisterRun::~RegisterRun() = default;
+
+void RegisterRun::add_atomic_writes() {
+  atomic_load_ = std::make_unique<AtomicLoad>(cluster_.world, cluster_.history, load_);
+  atomic_judge_ = std::make_unique<AtomicJudge>(lapses_, clocks_, cluster_.world.sightings);
+}
+
+bool RegisterRun::awaits_feature() const { return atomic_load_ != nullptr && !atomic_load_->is_set_up(); }
 
 // ---- Watching
 
@@ -97,10 +120,12 @@ void RegisterRun::on_accept(const std::string& machine, const Frame& frame) {
   const auto& accept = std::get<RegisterAccept>(received->message);
   const std::optional<Stored> stored = proposal_in(accept.name.bucket, accept.name.key, *accept.record);
   if (!stored) return;
-  ProposalLedger& ledger = ledgers_[stored->key];
   const Step now = cluster_.history.mark();
   // A node's time can step back when its turn begins, so the readings between turns may miss this one.
   read_clocks(now);
+  remark(machine, cat("proposes in epoch ", accept.epoch), *stored);
+  if (is_of_shops(accept.name.bucket)) return;
+  ProposalLedger& ledger = ledgers_[stored->key];
   ledger.saw(stored->version, now);
   // The history learns of a ring only after the tick in which the first node has adopted it.
   const Ring* ring = cluster_.rings.find(accept.epoch);
@@ -111,7 +136,6 @@ void RegisterRun::on_accept(const std::string& machine, const Frame& frame) {
   if (ring != nullptr)
     ledger.proposed(stored->version, owner_lists(*ring, partition_of_key(stored->key)), now,
                     accept.descent.replaced);
-  remark(machine, cat("proposes in epoch ", accept.epoch), *stored);
 }
 
 void RegisterRun::on_part_taken(const std::string& machine) {
@@ -132,7 +156,7 @@ void RegisterRun::on_loss_accepted(const SimulatedNode& node) {
 
 std::optional<RegisterRun::Stored> RegisterRun::proposal_in(std::string_view bucket, std::string_view key,
                                                             std::string_view record) const {
-  if (bucket != stored_bucket_) return std::nullopt;
+  if (bucket != stored_bucket_ && !is_of_shops(bucket)) return std::nullopt;
   const Result<Record> decoded = decode_record(record);
   CHECK(decoded.ok());
   if (decoded->versions.empty() || !is_proposal(decoded->versions.front())) return std::nullopt;
@@ -142,8 +166,11 @@ std::optional<RegisterRun::Stored> RegisterRun::proposal_in(std::string_view buc
 void RegisterRun::on_write(std::string_view storage_key, std::string_view record) {
   const std::optional<StorageKeyParts> parts = parse_storage_key(storage_key);
   CHECK(parts.has_value());
-  if (const auto stored = proposal_in(parts->bucket, parts->key, record))
-    ledgers_[stored->key].saw(stored->version, cluster_.history.mark());
+  const std::optional<Stored> stored = proposal_in(parts->bucket, parts->key, record);
+  if (!stored) return;
+  if (atomic_judge_ != nullptr && has_intent(stored->version))
+    atomic_judge_->on_intent(stored->key, stored->version, cluster_.history.mark());
+  if (parts->bucket == stored_bucket_) ledgers_[stored->key].saw(stored->version, cluster_.history.mark());
 }
 
 void RegisterRun::on_synced(const std::string& machine, std::string_view storage_key,
@@ -152,16 +179,18 @@ void RegisterRun::on_synced(const std::string& machine, std::string_view storage
   CHECK(parts.has_value());
   const std::optional<Stored> stored = proposal_in(parts->bucket, parts->key, record);
   if (!stored || !is_vote(stored->version)) return;
-  ledgers_[stored->key].voted(stored->version, machine, cluster_.history.mark());
+  if (parts->bucket == stored_bucket_)
+    ledgers_[stored->key].voted(stored->version, machine, cluster_.history.mark());
   remark(machine, "votes", *stored);
 }
 
 void RegisterRun::remark(const std::string& machine, std::string_view what, const Stored& stored) const {
   if (!cluster_.world.trace.has_text()) return;
   const Version& version = stored.version;
-  cluster_.world.trace.remark(cluster_.world.events.now(), machine, stored.key,
-                              cat(what, ": ballot ", version.time, ", revision ", version.revision, ", ",
-                                  is_marker(version) ? "a marker" : version.value));
+  cluster_.world.trace.remark(
+      cluster_.world.events.now(), machine, stored.key,
+      cat(what, ": ballot ", version.time, ", revision ", version.revision, ", ",
+          is_marker(version) ? "a marker" : display_key(version.value), intent_text(version)));
 }
 
 Partition RegisterRun::partition_of_key(const std::string& key) const {
@@ -170,26 +199,48 @@ Partition RegisterRun::partition_of_key(const std::string& key) const {
 
 // ---- Judging
 
-std::optional<Violation> RegisterRun::demand_service(const std::function<bool(const std::string&)>& is_owed,
-                                                     std::vector<uint32_t> nodes,
+std::vector<size_t> RegisterRun::owed_shops(const IsOwed& is_owed) const {
+  std::vector<size_t> shops;
+  for (size_t shop = 0; atomic_load_ != nullptr && shop < atomic_load_->shops().size(); ++shop) {
+    const auto needed = atomic_judge_->dependencies_of(atomic_load_->shops()[shop]);
+    if (std::all_of(needed.begin(), needed.end(), [&](const AtomicJudge::Dependency& one) {
+          return is_owed(std::string(one.bucket), std::string(one.key));
+        }))
+      shops.push_back(shop);
+  }
+  return shops;
+}
+
+std::optional<Violation> RegisterRun::demand_service(const IsOwed& is_owed, std::vector<uint32_t> nodes,
                                                      const std::function<bool(Duration)>& pass) {
   std::vector<size_t> keys;
   for (size_t key = 0; key < load_.keys().size(); ++key) {
-    if (is_owed(load_.keys()[key].name)) keys.push_back(key);
+    if (is_owed(bucket_, load_.keys()[key].name)) keys.push_back(key);
   }
-  const Time give_up_at =
-      cluster_.world.events.now() + kServedWithin + kServedWithinPerKey * static_cast<int64_t>(keys.size());
+  std::vector<size_t> shops = owed_shops(is_owed);
+  const Time give_up_at = cluster_.world.events.now() + kServedWithin +
+                          kServedWithinPerKey * static_cast<int64_t>(keys.size() + shops.size());
+  if (atomic_load_ != nullptr) atomic_load_->read_once_more(std::move(shops), nodes);
   load_.use_once_more(std::move(keys), std::move(nodes));
-  while (load_.what_has_not_served() && cluster_.world.events.now() < give_up_at) {
+  const auto unserved = [this] {
+    const std::optional<Violation> key = load_.what_has_not_served();
+    return key || atomic_load_ == nullptr ? key : atomic_load_->what_has_not_served();
+  };
+  while (unserved() && cluster_.world.events.now() < give_up_at) {
     if (!pass(kLookAtService)) break;
   }
-  return load_.what_has_not_served();
+  return unserved();
 }
 
 std::optional<Violation> RegisterRun::verdict() {
   if (load_.wrong_answer()) return load_.wrong_answer();
   for (const RegisterLoad::Key& key : load_.keys()) {
     if (auto wrong = check(key)) return Violation{"I15", cat("key ", key.name, ": ", *wrong)};
+  }
+  if (atomic_load_ == nullptr) return std::nullopt;
+  if (atomic_load_->wrong_answer()) return atomic_load_->wrong_answer();
+  for (const AtomicShop& shop : atomic_load_->shops()) {
+    if (auto violation = atomic_judge_->check(shop, *cluster_.rings.newest())) return violation;
   }
   return std::nullopt;
 }

@@ -1,5 +1,5 @@
 // The part of a run that `--consistent` adds. It has clients use a consistent bucket, watches the nodes'
-// messages, disks and clocks, and judges each key by I15.
+// messages, disks and clocks, and judges each key by I15. With `--atomic`, it also runs the shops of I16.
 #pragma once
 
 #include <cstdint>
@@ -20,6 +20,9 @@
 
 namespace ringkv::simulation {
 
+class AtomicJudge;
+class AtomicLoad;
+
 class RegisterRun {
  public:
   // All are borrowed.
@@ -31,9 +34,15 @@ class RegisterRun {
     const std::vector<std::unique_ptr<SimulatedNode>>& nodes;
   };
 
-  RegisterRun(Cluster cluster, RegisterLoad::Settings settings);
+  using IsOwed = std::function<bool(const std::string& bucket, const std::string& key)>;
 
-  const std::string& bucket() const { return bucket_; }
+  RegisterRun(Cluster cluster, RegisterLoad::Settings settings);
+  ~RegisterRun();
+
+  void add_atomic_writes();
+  // Whether the ring has still to record the feature of atomic writes.
+  bool awaits_feature() const;
+
   const RegisterLoad& load() const { return load_; }
 
   // Call it after each tick of the nodes.
@@ -48,8 +57,7 @@ class RegisterRun {
 
   // Reads and writes each key that `is_owed` through these nodes, and returns L6 if that takes too long.
   // `pass` lets time pass, and returns false once some promise is broken.
-  std::optional<Violation> demand_service(const std::function<bool(const std::string&)>& is_owed,
-                                          std::vector<uint32_t> nodes,
+  std::optional<Violation> demand_service(const IsOwed& is_owed, std::vector<uint32_t> nodes,
                                           const std::function<bool(Duration)>& pass);
 
   // Call it once, at the end. It also counts what was judged and what was excused, as sightings.
@@ -62,6 +70,7 @@ class RegisterRun {
     Version version;
   };
 
+  std::vector<size_t> owed_shops(const IsOwed& is_owed) const;
   void read_clocks(Step now);
   void on_accept(const std::string& machine, const Frame& frame);
   void on_part_taken(const std::string& machine);
@@ -80,6 +89,8 @@ class RegisterRun {
   std::map<std::string, ProposalLedger> ledgers_;  // by key
   Lapses lapses_;
   ClockReadings clocks_;
+  std::unique_ptr<AtomicLoad> atomic_load_;  // These two exist only with `--atomic`.
+  std::unique_ptr<AtomicJudge> atomic_judge_;
 };
 
 }  // namespace ringkv::simulation

@@ -44,6 +44,13 @@ constexpr std::string_view kSeenBySimulator[] = {
     sighting::kProposalChosen,
     sighting::kProposalLost,
     sighting::kConsistentOutcomeLearnt,
+    sighting::kAtomicCommitted,
+    sighting::kAtomicRefused,
+    sighting::kAtomicFailed,
+    sighting::kAtomicUnknown,
+    sighting::kAtomicJudged,
+    sighting::kAtomicExcused,
+    sighting::kScratchDropped,
     sighting::kHitInRound,
     sighting::kRestedKeyUsed,
     sighting::kSwapped,
@@ -137,6 +144,7 @@ constexpr NodeFigure kSeenByNodes[] = {
     {"registers.quick_gets", "consistent: a get needed no round"},
     {"registers.gets_by_round", "consistent: a get needed a round"},
     {"registers.retired", "consistent: a marker was retired"},
+    {"atomic.overdue_intents", "atomic: a proposer stopped waiting for an intent"},
 };
 
 constexpr std::string_view kKindsOfSteps[] = {"join", "leave",    "replace", "weight",

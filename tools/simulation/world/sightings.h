@@ -71,6 +71,13 @@ inline constexpr std::string_view kConsistentOutcomeLearnt =
     "consistent: an operation id told an unknown outcome";
 inline constexpr std::string_view kHitInRound = "consistent: a node was hit in a round";
 inline constexpr std::string_view kRestedKeyUsed = "consistent: a key was used again after a rest";
+inline constexpr std::string_view kAtomicCommitted = "atomic: a write was committed and acknowledged";
+inline constexpr std::string_view kAtomicRefused = "atomic: a condition or a bound was false";
+inline constexpr std::string_view kAtomicFailed = "atomic: a write failed";
+inline constexpr std::string_view kAtomicUnknown = "atomic: the outcome of a write stayed unknown";
+inline constexpr std::string_view kAtomicJudged = "atomic: an answer was judged";
+inline constexpr std::string_view kAtomicExcused = "atomic: an answer was excused by a lapse";
+inline constexpr std::string_view kScratchDropped = "atomic: a bucket was dropped";
 inline constexpr std::string_view kSiteCutOff = "sites: a site was cut off";
 inline constexpr std::string_view kLocalWhileCutOff = "sites: a site that was cut off served a local request";
 inline constexpr std::string_view kLocalAcknowledged =

@@ -1,0 +1,62 @@
+// Sends the calls of one shop after another, and repeats some by their operation ids. It also drops the
+// scratch bucket and makes it again. It uses the clients of the RegisterLoad.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <deque>
+#include <functional>
+#include <optional>
+#include <string_view>
+#include <vector>
+
+#include "tools/simulation/consistent/atomic_shop.h"
+#include "tools/simulation/consistent/register_load.h"
+
+namespace ringkv::simulation {
+
+class AtomicLoad {
+ public:
+  AtomicLoad(World& world, History& history, RegisterLoad& registers);
+
+  // Whether the buckets exist, and the ring has recorded the feature.
+  bool is_set_up() const { return is_set_up_; }
+  const std::deque<AtomicShop>& shops() const { return shops_; }
+  const std::optional<Violation>& wrong_answer() const { return wrong_answer_; }
+
+  // Reads each of these shops atomically, through these nodes in turn.
+  void read_once_more(std::vector<size_t> shops, std::vector<uint32_t> nodes);
+  // L6: that has succeeded for all of them.
+  std::optional<Violation> what_has_not_served() const;
+
+ private:
+  using Done = std::function<void(const Status&)>;
+
+  void within(Duration most, const std::function<void()>& action);
+  void ask(ClientRequest request, const Done& done);
+  void create_bucket(std::string_view name, const std::function<void()>& then);
+  void record_feature();
+  void renew_scratch();
+  void act();
+  AtomicShop& open_shop();
+  void call(AtomicShop& shop, size_t id);
+  void submit(AtomicShop& shop, size_t id, SimulatedClient& client, Duration timeout, const Done& done);
+  void read_last_shop();
+
+  World& world_;
+  History& history_;
+  RegisterLoad& registers_;
+  SeededRandom random_;
+  bool is_set_up_ = false;
+  std::deque<AtomicShop> shops_;
+  size_t calls_left_ = 0;  // for the last shop
+  std::optional<Violation> wrong_answer_;
+
+  // Of read_once_more()
+  std::vector<size_t> unserved_;
+  std::vector<uint32_t> last_nodes_;
+  size_t last_tries_ = 0;
+  Status last_failure_;
+};
+
+}  // namespace ringkv::simulation
