@@ -50,6 +50,8 @@ typedef struct ringkv_operations_t ringkv_operations_t;
 typedef struct ringkv_update_result_t ringkv_update_result_t;
 typedef struct ringkv_lock_t ringkv_lock_t;
 typedef struct ringkv_sites_t ringkv_sites_t;
+typedef struct ringkv_atomic_t ringkv_atomic_t;
+typedef struct ringkv_transaction_t ringkv_transaction_t;
 
 // The library's version, such as "0.4.0".
 const char* ringkv_version(void);
@@ -72,11 +74,18 @@ enum {
   RINGKV_OUT_OF_SPACE = 11,
   RINGKV_CONDITION_FAILED = 12,  // see ringkv_error_revision
   RINGKV_CLOSED = 100,           // ringkv_close was called
-  RINGKV_CANCELLED = 101,        // the caller gave up an open, a wait or a modify
+  RINGKV_CANCELLED = 101,        // the caller gave up an open, a wait, a modify or a transaction
   RINGKV_INTERNAL = 102          // memory ran out, or another C++ exception was caught
 };
 
 enum { RINGKV_OUTCOME_OK = 0, RINGKV_OUTCOME_FAILED = 1, RINGKV_OUTCOME_UNKNOWN = 2 };
+
+// A reason tells failures with the same code apart. The other numbers of ringkv::StatusReason also occur.
+enum {
+  RINGKV_REASON_NONE = 0,
+  RINGKV_REASON_OUT_OF_BOUNDS = 19,      // RINGKV_OP_AT_LEAST or RINGKV_OP_AT_MOST is false.
+  RINGKV_REASON_ATOMIC_UNSUPPORTED = 20  // A member is too old for the first atomic write, or is away.
+};
 
 // "UNAVAILABLE" and so on, or "?" for a number that is not a code. The string is static.
 const char* ringkv_code_name(ringkv_code_t code);
@@ -90,6 +99,9 @@ const char* ringkv_error_operation_id(const ringkv_error_t* error);
 // With RINGKV_CONDITION_FAILED, the revision that the key had. It is 0 for an absent key, and with other
 // codes.
 uint64_t ringkv_error_revision(const ringkv_error_t* error);
+int ringkv_error_reason(const ringkv_error_t* error);
+// If one entry has made an atomic write fail, this is its position, counted from 0. Otherwise it is -1.
+int64_t ringkv_error_index(const ringkv_error_t* error);
 void ringkv_error_free(ringkv_error_t* error);
 
 // ---- The log of a peer
@@ -421,7 +433,10 @@ enum {
   RINGKV_OP_HASH_DELETE = 7,     // items; how many fields were removed
   RINGKV_OP_HASH_INCREMENT = 8,  // one item, amount; the field's new value
   RINGKV_OP_SET_ADD = 9,         // items; how many members are new
-  RINGKV_OP_SET_REMOVE = 10      // items; how many members were removed
+  RINGKV_OP_SET_REMOVE = 10,     // items; how many members were removed
+  // These bounds need a consistent bucket. A false one fails the update with RINGKV_CONDITION_FAILED.
+  RINGKV_OP_AT_LEAST = 12,  // amount, and one item for a field of a hash; the present value
+  RINGKV_OP_AT_MOST = 13    // as RINGKV_OP_AT_LEAST
 };
 enum {
   RINGKV_EXPIRY_DEFAULT = 0,  // after the bucket's ttl, if it has one
@@ -504,12 +519,66 @@ ringkv_code_t ringkv_batch_put(ringkv_batch_t* batch, const char* key, size_t ke
                                size_t value_size, const char* context, size_t context_size);
 void ringkv_batch_free(ringkv_batch_t* batch);
 
-// For each index, one of the three accessors returns a handle and the other two return NULL.
+// For each index, one of the four accessors returns a handle and the others return NULL.
 size_t ringkv_results_count(const ringkv_results_t* results);
 const ringkv_error_t* ringkv_results_error(const ringkv_results_t* results, size_t index);
 const ringkv_entry_t* ringkv_results_entry(const ringkv_results_t* results, size_t index);
 const ringkv_receipt_t* ringkv_results_receipt(const ringkv_results_t* results, size_t index);
+const ringkv_update_result_t* ringkv_results_update(const ringkv_results_t* results, size_t index);
 void ringkv_results_free(ringkv_results_t* results);
+
+// ---- Atomic writes. See ringkv/atomic.h and docs/atomic.md.
+
+// Each comment names the accessor for the entry's result.
+enum {
+  RINGKV_ATOMIC_PUT = 0,     // ringkv_results_receipt
+  RINGKV_ATOMIC_DELETE = 1,  // ringkv_results_receipt
+  RINGKV_ATOMIC_UPDATE = 2,  // ringkv_results_update
+  RINGKV_ATOMIC_GET = 3,     // ringkv_results_entry
+  RINGKV_ATOMIC_CHECK = 4    // ringkv_results_receipt
+};
+
+// ringkv_atomic_add appends an entry, and the functions after it change the last one. If any of these calls
+// fails, ringkv_atomic_write fails and writes nothing.
+ringkv_atomic_t* ringkv_atomic_create(void);
+void ringkv_atomic_free(ringkv_atomic_t* atomic);
+ringkv_code_t ringkv_atomic_add(ringkv_atomic_t* atomic, int kind, const char* key, size_t key_size);
+ringkv_code_t ringkv_atomic_set_bucket(ringkv_atomic_t* atomic, const char* bucket);
+// Any entry may have this condition, and a check must have it.
+ringkv_code_t ringkv_atomic_set_if_revision(ringkv_atomic_t* atomic, uint64_t revision);
+// Only a put takes these two.
+ringkv_code_t ringkv_atomic_set_value(ringkv_atomic_t* atomic, const char* value, size_t size);
+ringkv_code_t ringkv_atomic_set_ttl(ringkv_atomic_t* atomic, uint64_t ms);
+// Only an update takes these two.
+ringkv_code_t ringkv_atomic_set_operations(ringkv_atomic_t* atomic, const ringkv_operations_t* operations);
+ringkv_code_t ringkv_atomic_set_keep_going(ringkv_atomic_t* atomic, int keep_going);
+
+// Applies up to 100 entries together, or changes nothing. The options give the timeout, the operation id, and
+// the bucket of the entries that name none. They must have no condition. `results` may be NULL. There are no
+// results if a repetition shows that the write was made, but the node no longer has them.
+ringkv_code_t ringkv_atomic_write(ringkv_store_t* store, const ringkv_request_options_t* options,
+                                  const ringkv_atomic_t* atomic, ringkv_results_t** results,
+                                  ringkv_error_t** error);
+
+// Calls `function` on the caller's thread, and makes its changes in one atomic write. The options give the
+// bucket and the timeout. The transaction is valid only during the call.
+//
+// The function decides with ringkv_transaction_commit or _fail, which take effect when it returns. After
+// either, it runs again if a key that it has read has changed. Otherwise _fail gives RINGKV_CANCELLED.
+// Without a decision, the result is RINGKV_CANCELLED at once.
+typedef void (*ringkv_transact_function_t)(ringkv_transaction_t* transaction);
+ringkv_code_t ringkv_transact(ringkv_store_t* store, const ringkv_request_options_t* options,
+                              ringkv_transact_function_t function, void* argument, ringkv_error_t** error);
+// Returns the `argument` of ringkv_transact.
+void* ringkv_transaction_argument(const ringkv_transaction_t* transaction);
+// `bucket` may be NULL. A get sees the transaction's puts and deletes, and is refused after an update of its
+// key.
+ringkv_code_t ringkv_transaction_get(ringkv_transaction_t* transaction, const char* bucket, const char* key,
+                                     size_t key_size, ringkv_entry_t** entry, ringkv_error_t** error);
+// Adds puts, deletes and updates. If this call fails, ringkv_transact fails and writes nothing.
+ringkv_code_t ringkv_transaction_add(ringkv_transaction_t* transaction, const ringkv_atomic_t* changes);
+ringkv_code_t ringkv_transaction_commit(ringkv_transaction_t* transaction);
+ringkv_code_t ringkv_transaction_fail(ringkv_transaction_t* transaction);
 
 // ---- Scanning
 

@@ -11,6 +11,8 @@ namespace {
 static_assert(static_cast<int>(StatusCode::kUnknownOutcome) == RINGKV_UNKNOWN_OUTCOME);
 static_assert(static_cast<int>(StatusCode::kOutOfSpace) == RINGKV_OUT_OF_SPACE);
 static_assert(static_cast<int>(StatusCode::kConditionFailed) == RINGKV_CONDITION_FAILED);
+static_assert(static_cast<int>(StatusReason::kOutOfBounds) == RINGKV_REASON_OUT_OF_BOUNDS);
+static_assert(static_cast<int>(StatusReason::kAtomicUnsupported) == RINGKV_REASON_ATOMIC_UNSUPPORTED);
 
 // These are handed out when there is no memory for a new error. The message is short enough to need none.
 ringkv_error_t* static_error(ringkv_code_t code) {
@@ -37,7 +39,9 @@ ringkv_error_t error_from(const Status& status) {
   return {.code = static_cast<ringkv_code_t>(status.code()),
           .message = status.message(),
           .operation_id = status.operation_id(),
-          .revision = status.revision()};
+          .revision = status.revision(),
+          .reason = status.reason(),
+          .index = status.index()};
 }
 
 void refuse(ringkv_code_t code, std::string message) {
@@ -93,6 +97,12 @@ const char* ringkv_error_operation_id(const ringkv_error_t* error) {
 }
 
 uint64_t ringkv_error_revision(const ringkv_error_t* error) { return error ? error->revision : 0; }
+
+int ringkv_error_reason(const ringkv_error_t* error) { return error ? static_cast<int>(error->reason) : 0; }
+
+int64_t ringkv_error_index(const ringkv_error_t* error) {
+  return error && error->index ? static_cast<int64_t>(*error->index) : -1;
+}
 
 void ringkv_error_free(ringkv_error_t* error) {
   if (error != nullptr && error != ringkv::c_api::static_error(error->code)) delete error;

@@ -8,6 +8,8 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -20,6 +22,8 @@ struct ringkv_error_t {
   std::string message;
   std::string operation_id;
   uint64_t revision = 0;  // of a false condition
+  ringkv::StatusReason reason = ringkv::StatusReason::kNone;
+  std::optional<size_t> index = {};  // of an entry of an atomic write
 };
 
 namespace ringkv::c_api {
@@ -72,6 +76,15 @@ __attribute__((no_sanitize("undefined"))) ringkv_code_t guarded(ringkv_error_t**
   } catch (...) {
     return report_exception(error, unexpected);
   }
+}
+
+// Nothing is written yet, so an exception from a C++ caller's function must not count as an unknown outcome.
+template <class Function>
+void call_before_write(const Function& function) {
+  ringkv_error_t* thrown = nullptr;
+  if (guarded(&thrown, function) == RINGKV_OK) return;
+  const std::unique_ptr<ringkv_error_t, void (*)(ringkv_error_t*)> owned(thrown, ringkv_error_free);
+  refuse(RINGKV_INTERNAL, owned->message);
 }
 
 // Returns a new handle, or NULL if memory ran out.

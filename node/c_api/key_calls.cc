@@ -1,6 +1,5 @@
 // The calls for one key: get, exists, watch, put, delete and modify.
 #include <cstddef>
-#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -47,13 +46,7 @@ ringkv::Modification decision_of(ringkv_modify_function_t function, void* argume
   ringkv_modification_t modification;
   modification.argument = argument;
   modification.current = std::move(current);
-  ringkv_error_t* thrown = nullptr;
-  // Nothing is written yet, so an exception from a C++ caller's function must not count as an unknown
-  // outcome.
-  if (guarded(&thrown, [&] { function(&modification); }) != RINGKV_OK) {
-    const std::unique_ptr<ringkv_error_t, void (*)(ringkv_error_t*)> owned(thrown, ringkv_error_free);
-    ringkv::c_api::refuse(RINGKV_INTERNAL, owned->message);
-  }
+  ringkv::c_api::call_before_write([&] { function(&modification); });
   const std::optional<ringkv::Modification>& decision = modification.checked();
   if (!decision) ringkv::c_api::refuse(RINGKV_CANCELLED, "the function of modify made no decision");
   return *decision;

@@ -93,4 +93,8 @@ const ringkv_receipt_t* ringkv_results_receipt(const ringkv_results_t* results, 
   return result_at<ringkv_receipt_t>(results, index);
 }
 
+const ringkv_update_result_t* ringkv_results_update(const ringkv_results_t* results, size_t index) {
+  return result_at<ringkv_update_result_t>(results, index);
+}
+
 void ringkv_results_free(ringkv_results_t* results) { delete results; }

@@ -15,6 +15,7 @@
 #include "base/text.h"
 #include "node/c_api/cancellation.h"
 #include "node/c_api/errors.h"
+#include "ringkv/atomic.h"
 #include "ringkv/c.h"
 #include "ringkv/client.h"
 #include "ringkv/options.h"
@@ -43,8 +44,10 @@ class Settings {
 
   // Throws if a setter has failed.
   const T& checked() const {
-    if (failure_ != nullptr) refuse(failure_->code, cat(last_setter_, ": ", failure_->message));
-    return value_;
+    if (failure_ == nullptr) return value_;
+    throw ringkv_error_t{.code = failure_->code,
+                         .message = cat(last_setter_, ": ", failure_->message),
+                         .index = failure_->index};
   }
 
  private:
@@ -138,6 +141,22 @@ struct RequestOptions {
             .scope = put.scope};
   }
 
+  AtomicOptions for_atomic() const {
+    if (put.if_revision || put.context)
+      refuse(
+          RINGKV_INVALID_ARGUMENT,
+          "the options of an atomic write take no if_revision or context; use ringkv_atomic_set_if_revision");
+    return {.bucket = put.bucket, .operation_id = put.operation_id, .timeout = put.timeout};
+  }
+
+  TransactOptions for_transact() const {
+    const AtomicOptions atomic = for_atomic();
+    if (!atomic.operation_id.empty())
+      refuse(RINGKV_INVALID_ARGUMENT,
+             "transact takes no operation id, because its function would make a new write");
+    return {.bucket = atomic.bucket, .timeout = atomic.timeout};
+  }
+
   PutOptions put;
   uint32_t r = 0;
   uint32_t page_size = 0;
@@ -167,6 +186,8 @@ struct ringkv_request_options_t : ringkv::c_api::Settings<ringkv::c_api::Request
       std::make_shared<ringkv::c_api::Cancellation>();
 };
 struct ringkv_batch_t : ringkv::c_api::Settings<std::vector<ringkv::PutEntry>> {};
+struct ringkv_operations_t : ringkv::c_api::Settings<std::vector<ringkv::Operation>> {};
+struct ringkv_atomic_t : ringkv::c_api::Settings<std::vector<ringkv::AtomicEntry>> {};
 struct ringkv_wait_options_t : ringkv::c_api::Settings<ringkv::WaitOptions> {
   std::atomic<bool> cancelled = false;
 };

@@ -22,24 +22,11 @@ using ringkv::c_api::clear_output;
 using ringkv::c_api::create;
 using ringkv::c_api::enum_from;
 using ringkv::c_api::guarded;
+using ringkv::c_api::handle_of_update;
 using ringkv::c_api::or_defaults;
 using ringkv::c_api::required;
 using ringkv::c_api::set;
 using ringkv::c_api::value_of;
-
-struct ringkv_operations_t : ringkv::c_api::Settings<std::vector<ringkv::Operation>> {};
-
-struct ringkv_update_result_t {
-  struct OfOperation {
-    ringkv::OperationFault fault = ringkv::OperationFault::kNone;
-    int64_t number = 0;
-    std::optional<ringkv_entry_t> entry;
-  };
-
-  std::vector<OfOperation> of_operations;
-  bool written = false;
-  ringkv_receipt_t receipt;
-};
 
 namespace {
 
@@ -62,19 +49,19 @@ std::optional<ringkv_entry_t> entry_of_value(std::string_view key, std::optional
   return entry;
 }
 
-ringkv_update_result_t handle_of_update(std::string_view key, ringkv::UpdateResult updated) {
-  ringkv_update_result_t handle{.written = updated.written, .receipt = {std::move(updated.receipt)}};
-  for (ringkv::OperationResult& one : updated.results)
-    handle.of_operations.push_back({one.fault, one.number, entry_of_value(key, std::move(one.value))});
-  return handle;
-}
-
 const ringkv_update_result_t::OfOperation* operation_result_at(const ringkv_update_result_t* result,
                                                                size_t index) {
   return index < ringkv_update_result_count(result) ? &result->of_operations[index] : nullptr;
 }
 
 }  // namespace
+
+ringkv_update_result_t ringkv::c_api::handle_of_update(std::string_view key, ringkv::UpdateResult updated) {
+  ringkv_update_result_t handle{.written = updated.written, .receipt = {std::move(updated.receipt)}};
+  for (ringkv::OperationResult& one : updated.results)
+    handle.of_operations.push_back({one.fault, one.number, entry_of_value(key, std::move(one.value))});
+  return handle;
+}
 
 const char* ringkv_fault_message(int fault) {
   if (fault <= RINGKV_FAULT_NONE || fault > RINGKV_FAULT_LAST_WRITER_WINS) return "";
@@ -87,7 +74,9 @@ void ringkv_operations_free(ringkv_operations_t* operations) { delete operations
 
 ringkv_code_t ringkv_operations_add(ringkv_operations_t* operations, int kind) {
   return set(operations, __func__, [&](std::vector<ringkv::Operation>& list) {
-    list.push_back({.kind = enum_from(kind, ringkv::Operation::Kind::kSetRemove)});
+    using Kind = ringkv::Operation::Kind;
+    // The number between the two ranges is internal.
+    list.push_back({.kind = enum_from(kind, kind < RINGKV_OP_AT_LEAST ? Kind::kSetRemove : Kind::kAtMost)});
   });
 }
 

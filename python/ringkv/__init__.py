@@ -11,7 +11,8 @@ A wrong argument raises TypeError or ValueError, and nothing is written. In the 
 inherited store fail with FORBIDDEN. Under gevent or eventlet, a feed or a wait_until call also ends when its greenlet
 is killed or gets a Timeout.
 """
-from ._errors import Code, ConditionFailedError, Error, FailedError, UnknownOutcomeError
+from ._atomic import Check, Delete, Get, Put, Update
+from ._errors import Code, ConditionFailedError, Error, FailedError, Reason, UnknownOutcomeError
 from ._feeds import Feed
 from ._library import library_version
 from ._lock import Lock, LockLostError
@@ -22,9 +23,11 @@ from ._results import Fault, GetResult, OperationResult, Receipt, ScanEntry, Upd
 from ._sites import Site
 from ._store import Store
 from ._tokens import NewToken
+from ._transact import Transaction
 
 __version__ = library_version()
 
-__all__ = ["DELETE", "KEEP", "Action", "Code", "ConditionFailedError", "Error", "FailedError", "Fault", "Feed",
-           "GetResult", "Lock", "LockLostError", "NewToken", "Operation", "OperationResult", "Receipt", "ScanEntry",
-           "Site", "Store", "UnknownOutcomeError", "UpdateResult", "Value", "WatchResult", "connect", "open"]
+__all__ = ["DELETE", "KEEP", "Action", "Check", "Code", "ConditionFailedError", "Delete", "Error", "FailedError",
+           "Fault", "Feed", "Get", "GetResult", "Lock", "LockLostError", "NewToken", "Operation", "OperationResult",
+           "Put", "Reason", "Receipt", "ScanEntry", "Site", "Store", "Transaction", "UnknownOutcomeError", "Update",
+           "UpdateResult", "Value", "WatchResult", "connect", "open"]

@@ -104,11 +104,13 @@ def _option_of(name: str, value: object, c_type: type) -> object:
 
 
 def options_of(kind: str, **values: object) -> Handle:
-    """Returns a ringkv_KIND_t with these values. None keeps the library's default.
+    """Returns a ringkv_KIND_t with these values. None keeps the library's default."""
+    return set_options(Handle.create(kind), **values)
 
-    A setter that fails makes the call with these options fail, so its result needs no check here.
-    """
-    options = Handle.create(kind)
+
+def set_options(options: Handle, **values: object) -> Handle:
+    """A setter that fails makes the call with these options fail, so its result needs no check here."""
+    kind = options.kind
     for name, value in values.items():
         if value is None:
             continue

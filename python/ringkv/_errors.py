@@ -29,10 +29,22 @@ class Code(enum.IntEnum):
         return cls.INTERNAL
 
 
+class Reason(enum.Enum):
+    """A reason tells failures with the same code apart. The numbers are those of ringkv/c.h."""
+
+    OUT_OF_BOUNDS = 19  # Operation.at_least or at_most is false.
+    ATOMIC_UNSUPPORTED = 20  # A member is too old for the first atomic write, or is away.
+
+
 class Error(Exception):
-    """The base class of ringkv's exceptions."""
+    """The base class of ringkv's exceptions.
+
+    If one entry has made an atomic write fail, `index` is its position, counted from 0. Most errors have no `reason`.
+    """
 
     __module__ = "ringkv"
+    index: int | None = None
+    reason: Reason | None = None
 
     def __init__(self, code: Code, message: str) -> None:
         super().__init__(code, message)
@@ -50,7 +62,7 @@ class FailedError(Error):
 
 
 class ConditionFailedError(FailedError):
-    """The key did not have the revision that the write asked for. `revision` is the one it had, or 0 if absent."""
+    """A condition or a bound of the write was false. `revision` is the one that the key had, or 0 if absent."""
 
     __module__ = "ringkv"
 

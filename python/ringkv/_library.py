@@ -9,11 +9,11 @@ from ctypes import c_char_p, c_double, c_int, c_int64, c_size_t, c_uint32, c_uin
 from pathlib import Path
 from typing import Any
 
-from ._errors import Code, ConditionFailedError, Error, FailedError, UnknownOutcomeError
+from ._errors import Code, ConditionFailedError, Error, FailedError, Reason, UnknownOutcomeError
 
 SONAME = "libringkv.so.0"
 OUTCOME_UNKNOWN = 2
-MODIFY_FUNCTION = ctypes.CFUNCTYPE(None, c_void_p)
+CALLBACK = ctypes.CFUNCTYPE(None, c_void_p)
 
 _BYTES = (c_char_p, c_size_t)
 _REQUEST = (c_void_p, c_void_p)  # the store and the options
@@ -51,6 +51,8 @@ _SETTERS: dict[str, dict[type, str]] = {
     "wait_options": {c_uint32: "set_members", c_uint64: "set_timeout", c_char_p: "set_member"},
     "bucket_options": {c_int: "set_exist_ok set_scope", c_uint32: "set_r set_w", c_uint64: "set_ttl set_timeout",
                        c_char_p: "set_conflict"},
+    "atomic": {c_int: "set_keep_going", c_uint64: "set_ttl set_if_revision", c_char_p: "set_bucket",
+               c_void_p: "set_operations"},
 }
 
 # Each function's result type, followed by the types of its parameters. The names lack the prefix "ringkv_".
@@ -67,6 +69,8 @@ SIGNATURES: dict[str, tuple[Any, ...]] = {
     "error_message": (c_char_p, c_void_p),
     "error_operation_id": (c_char_p, c_void_p),
     "error_revision": (c_uint64, c_void_p),
+    "error_index": (c_int64, c_void_p),
+    "error_reason": (c_int, c_void_p),
     "log_queue_next": (c_int, c_void_p, c_void_p, c_void_p, c_void_p),
     "log_queue_close": (None, c_void_p),
     "request_options_set_context": (c_int, c_void_p, *_BYTES),
@@ -105,7 +109,7 @@ SIGNATURES: dict[str, tuple[Any, ...]] = {
     "receipt_revision": (c_uint64, c_void_p),
     "receipt_ack_count": (c_size_t, c_void_p),
     "receipt_ack_node": (c_char_p, c_void_p, c_size_t),
-    "modify": (c_int, *_REQUEST, *_BYTES, MODIFY_FUNCTION, c_void_p, *_OUTPUTS),
+    "modify": (c_int, *_REQUEST, *_BYTES, CALLBACK, c_void_p, *_OUTPUTS),
     "modification_current": (c_void_p, c_void_p),
     "modification_put": (c_int, c_void_p, *_BYTES),
     "modification_delete": (c_int, c_void_p),
@@ -131,6 +135,15 @@ SIGNATURES: dict[str, tuple[Any, ...]] = {
     "results_error": (c_void_p, c_void_p, c_size_t),
     "results_entry": (c_void_p, c_void_p, c_size_t),
     "results_receipt": (c_void_p, c_void_p, c_size_t),
+    "results_update": (c_void_p, c_void_p, c_size_t),
+    "atomic_add": (c_int, c_void_p, c_int, *_BYTES),
+    "atomic_set_value": (c_int, c_void_p, *_BYTES),
+    "atomic_write": (c_int, *_REQUEST, c_void_p, *_OUTPUTS),
+    "transact": (c_int, *_REQUEST, CALLBACK, c_void_p, c_void_p),
+    "transaction_get": (c_int, c_void_p, c_char_p, *_BYTES, *_OUTPUTS),
+    "transaction_add": (c_int, c_void_p, c_void_p),
+    "transaction_commit": (c_int, c_void_p),
+    "transaction_fail": (c_int, c_void_p),
     "scan": (c_int, *_REQUEST, *_BYTES, *_OUTPUTS),
     "scan_next": (c_int, c_void_p, *_OUTPUTS),
     "scan_buffered_count": (c_size_t, c_void_p),
@@ -223,9 +236,12 @@ def exception_of(error: Handle | int) -> Error:
     code, message = Code(lib.ringkv_error_code(error)), text_of(lib.ringkv_error_message(error))
     if lib.ringkv_error_outcome(error) == OUTCOME_UNKNOWN:
         return UnknownOutcomeError(code, message, text_of(lib.ringkv_error_operation_id(error)))
-    if code is Code.CONDITION_FAILED:
-        return ConditionFailedError(code, message, lib.ringkv_error_revision(error))
-    return FailedError(code, message)
+    failure = (ConditionFailedError(code, message, lib.ringkv_error_revision(error)) if code is Code.CONDITION_FAILED
+               else FailedError(code, message))
+    index, reason = lib.ringkv_error_index(error), lib.ringkv_error_reason(error)
+    failure.index = None if index < 0 else index
+    failure.reason = next((known for known in Reason if known.value == reason), None)
+    return failure
 
 
 def call(function: Callable[..., int], *arguments: object) -> None:

@@ -1,13 +1,13 @@
-"""Runs the function of Store.modify inside ringkv_modify, and carries its exceptions across the C code."""
+"""Runs the function of Store.modify inside ringkv_modify."""
 from __future__ import annotations
 
 import enum
-from collections.abc import Callable, Generator
+from collections.abc import Callable
 from typing import Final, Union
 
 from ._arguments import Bytes, bytes_of
-from ._errors import Error
-from ._library import MODIFY_FUNCTION, Handle, call_for, lib
+from ._callbacks import with_callback
+from ._library import Handle, call_for, lib
 from ._results import Receipt, receipt_of, values_of
 
 
@@ -34,32 +34,7 @@ def _decide(function: Modifier, modification: int) -> None:
         lib.ringkv_modification_put(modification, value, len(value))
 
 
-def _callback(function: Modifier, raised: list[BaseException]) -> Generator[None, int, None]:
-    """The library calls this generator's `send`, once for each attempt.
-
-    ctypes discards an exception that leaves a callback. A Ctrl-C that arrived during the read is raised as soon as
-    Python code runs again. In a plain function that would be before its `try`, but a generator resumes inside it.
-    """
-    try:
-        while True:
-            _decide(function, (yield))
-    except GeneratorExit:
-        return
-    except BaseException as exception:
-        raised.append(exception)
-    yield
-
-
 def modify(store: Handle, options: Handle, key: bytes, function: Modifier) -> Receipt:
-    raised: list[BaseException] = []
-    callback = _callback(function, raised)
-    next(callback)
-    try:
-        receipt = call_for("receipt", lib.ringkv_modify, store, options, key, len(key),
-                           MODIFY_FUNCTION(callback.send), None)
-    except Error:
-        if not raised:
-            raise
-    if raised:
-        raise raised.pop()
-    return receipt_of(receipt)
+    return receipt_of(with_callback(
+        lambda modification: _decide(function, modification),
+        lambda callback: call_for("receipt", lib.ringkv_modify, store, options, key, len(key), callback, None)))

@@ -24,6 +24,8 @@ class Kind(enum.IntEnum):
     HASH_INCREMENT = 8
     SET_ADD = 9
     SET_REMOVE = 10
+    AT_LEAST = 12
+    AT_MOST = 13
 
 
 class Expiry(enum.IntEnum):
@@ -152,6 +154,25 @@ class Operation:
     def set_remove(cls, *members: Key) -> Operation:
         """Removes members from a set. The number says how many of them it had."""
         return cls(Kind.SET_REMOVE, _items=_items_of("a member", members))
+
+    @classmethod
+    def at_least(cls, bound: int, field: Key | None = None) -> Operation:
+        """Requires that the counter, or this field of a hash, is at least `bound`. The number is its value.
+
+        A false bound raises ConditionFailedError with Reason.OUT_OF_BOUNDS, even with `keep_going`. An absent key or
+        field counts as 0. A bound needs a consistent bucket.
+        """
+        return cls._bound(Kind.AT_LEAST, bound, field)
+
+    @classmethod
+    def at_most(cls, bound: int, field: Key | None = None) -> Operation:
+        """Works like at_least, but requires that the value is at most `bound`."""
+        return cls._bound(Kind.AT_MOST, bound, field)
+
+    @classmethod
+    def _bound(cls, kind: Kind, bound: int, field: Key | None) -> Operation:
+        return cls(kind, _items=_items_of("a field", [] if field is None else [field]),
+                   _amount=signed_of("bound", bound))
 
 
 def operations_of(operations: Iterable[Operation]) -> Handle:

@@ -112,6 +112,10 @@ class UpdateResult:
     def numbers(self) -> list[int]:
         return [result.number for result in self.results]
 
+    @property
+    def revision(self) -> int:
+        return self.receipt.revision
+
 
 def _copy(accessor: Callable[..., int], *arguments: object) -> bytes:
     size = ctypes.c_size_t()
@@ -161,7 +165,7 @@ def receipt_of(receipt: Handle | int) -> Receipt:
                    lib.ringkv_receipt_revision(receipt))
 
 
-def update_result_of(result: Handle) -> UpdateResult:
+def update_result_of(result: Handle | int) -> UpdateResult:
     def at(index: int) -> OperationResult:
         entry, fault = lib.ringkv_update_result_entry(result, index), lib.ringkv_update_result_fault(result, index)
         value = Value(b"".join(values_of(entry)), _expiry_of(entry), *_contents_of(entry)) if entry else None

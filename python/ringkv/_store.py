@@ -4,10 +4,11 @@ from __future__ import annotations
 import ctypes
 import sys
 from collections.abc import Callable, Iterable, Iterator, Mapping
-from typing import Any, Literal, NoReturn, Optional, Union, overload
+from typing import Any, Literal, NoReturn, Optional, TypeVar, Union, overload
 
 from ._arguments import (Bytes, Conflict, Durability, Duration, Key, Scope, bytes_of, key_of, options_of, signed_of,
                          string_of)
+from ._atomic import Entry, atomic_of, atomic_results_of
 from ._errors import Error
 from ._feeds import Feed, KeyFeed, RangeFeed
 from ._interruptible import wait_for
@@ -21,7 +22,9 @@ from ._results import (GetResult, Receipt, ScanEntry, UpdateResult, WatchResult,
 from ._scans import ScanRequest, next_entry_of
 from ._sites import Site, list_sites
 from ._tokens import NewToken, create_join_token, create_token, revoke_token
+from ._transact import Transaction, transact
 
+T = TypeVar("T")
 PutItem = Union[tuple[Key, Bytes], tuple[Key, Bytes, Optional[bytes]]]  # a key, a value and perhaps a context
 
 
@@ -176,6 +179,34 @@ class Store:
         call(lib.ringkv_increment, self._handle, options, key, len(key), signed_of("amount", amount),
              ctypes.byref(value))
         return value.value
+
+    def atomic(self, entries: Iterable[Entry], *, bucket: str | None = None, operation_id: str | None = None,
+               timeout: Duration | None = None) -> list[Any]:
+        """Applies up to 100 entries to keys of consistent buckets together, or changes nothing.
+
+        An entry is a Put, Delete, Update, Get or Check, and a key may appear only once. `bucket` applies to the entries
+        that name none. An error's `index` is the position of the entry that has failed.
+
+        The list has a result for each entry, and each result has the key's `revision` afterwards. The list is empty
+        if a repetition with `operation_id` shows that the write was made, but the node no longer has its results.
+        """
+        options = _request(bucket=bucket, operation_id=operation_id, timeout=timeout)
+        results = call_for("results", lib.ringkv_atomic_write, self._handle, options, atomic_of(entries))
+        return atomic_results_of(results)
+
+    def transact(self, function: Callable[[Transaction], T], *, bucket: str | None = None,
+                 timeout: Duration | None = None) -> T:
+        """Calls `function` with a Transaction, makes its changes in one atomic write, and returns its result.
+
+        If a key that it has read has changed meanwhile, the function runs again after a random pause. So it should
+        have no other effects. When `timeout` leaves no time for another run, transact raises ConditionFailedError.
+
+        The function can see values that never existed together. Its Exception therefore passes through only if none of
+        the keys that it has read has changed. Nothing is written then.
+
+        A write whose outcome is unknown is repeated until the timeout, and the function never runs again after it.
+        """
+        return transact(self._handle, _request(bucket=bucket, timeout=timeout), function)
 
     def get_many(self, keys: Iterable[Key], *, bucket: str | None = None, r: int | None = None,
                  scope: Scope | None = None, timeout: Duration | None = None) -> list[GetResult | Error]:

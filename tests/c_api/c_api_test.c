@@ -580,6 +580,72 @@ static void test_scopes(ringkv_store_t* store, const char* bucket) {
   ringkv_bucket_options_free(settings);
 }
 
+static void test_atomic_writes(ringkv_store_t* store, const char* bucket) {
+  ringkv_request_options_t* options = options_of_new_consistent_bucket(store, bucket);
+  ringkv_operations_t* operations = ringkv_operations_create();
+  OK(ringkv_operations_add(operations, RINGKV_OP_INCREMENT));
+  OK(ringkv_operations_set_amount(operations, 2));
+  OK(ringkv_operations_add(operations, RINGKV_OP_AT_MOST));
+  OK(ringkv_operations_set_amount(operations, 3));
+  ringkv_atomic_t* atomic = ringkv_atomic_create();
+  OK(ringkv_atomic_add(atomic, RINGKV_ATOMIC_PUT, BYTES("order")));
+  OK(ringkv_atomic_set_value(atomic, BYTES("paid")));
+  OK(ringkv_atomic_add(atomic, RINGKV_ATOMIC_UPDATE, BYTES("sold")));
+  OK(ringkv_atomic_set_operations(atomic, operations));
+  OK(ringkv_atomic_add(atomic, RINGKV_ATOMIC_GET, BYTES("absent")));
+
+  ringkv_results_t* results = NULL;
+  OK(ringkv_atomic_write(store, options, atomic, &results, &error));
+  REQUIRE(ringkv_results_count(results) == 3 && ringkv_results_update(results, 0) == NULL);
+  REQUIRE(ringkv_receipt_revision(ringkv_results_receipt(results, 0)) > 0);
+  REQUIRE(ringkv_update_result_number(ringkv_results_update(results, 1), 1) == 2);
+  REQUIRE(strcmp(ringkv_entry_key(ringkv_results_entry(results, 2), NULL), "absent") == 0);
+  ringkv_results_free(results);
+
+  ringkv_code_t code = ringkv_atomic_write(store, options, atomic, &results, &error);
+  REQUIRE(ringkv_error_index(error) == 1 && ringkv_error_reason(error) == RINGKV_REASON_OUT_OF_BOUNDS);
+  FAILS(code, RINGKV_CONDITION_FAILED, "at most 3");
+  REQUIRE(results == NULL && ringkv_error_index(NULL) == -1);
+
+  OK(ringkv_request_options_set_if_revision(options, 0));
+  FAILS(ringkv_atomic_write(store, options, atomic, NULL, &error), RINGKV_INVALID_ARGUMENT, "if_revision");
+  FAILS(ringkv_atomic_write(store, NULL, NULL, NULL, &error), RINGKV_INVALID_ARGUMENT, "atomic");
+  REQUIRE(ringkv_operations_add(operations, 14) == RINGKV_INVALID_ARGUMENT);
+  REQUIRE(ringkv_atomic_add(atomic, 5, BYTES("k")) == RINGKV_INVALID_ARGUMENT);
+  code = ringkv_atomic_write(store, NULL, atomic, NULL, &error);
+  REQUIRE(ringkv_error_index(error) == 3);
+  FAILS(code, RINGKV_INVALID_ARGUMENT, "ringkv_atomic_add: entry 3");
+  ringkv_atomic_free(atomic);
+  ringkv_operations_free(operations);
+  ringkv_request_options_free(options);
+}
+
+static void change_unless_taken(ringkv_transaction_t* transaction) {
+  ringkv_entry_t* entry = NULL;
+  OK(ringkv_transaction_get(transaction, NULL, BYTES("taken"), &entry, NULL));
+  ringkv_transaction_add(transaction, ringkv_transaction_argument(transaction));
+  if (ringkv_entry_value_count(entry) == 0) {
+    ringkv_transaction_commit(transaction);
+  } else {
+    ringkv_transaction_fail(transaction);
+  }
+  ringkv_entry_free(entry);
+}
+
+static void test_transactions(ringkv_store_t* store, const char* bucket) {
+  ringkv_request_options_t* options = options_of_new_consistent_bucket(store, bucket);
+  ringkv_atomic_t* changes = ringkv_atomic_create();
+  OK(ringkv_atomic_add(changes, RINGKV_ATOMIC_PUT, BYTES("taken")));
+  FAILS(ringkv_transact(store, options, NULL, NULL, &error), RINGKV_INVALID_ARGUMENT, "function");
+  OK(ringkv_transact(store, options, change_unless_taken, changes, &error));
+  FAILS(ringkv_transact(store, options, change_unless_taken, changes, &error), RINGKV_CANCELLED, "failed");
+  OK(ringkv_atomic_add(changes, RINGKV_ATOMIC_GET, BYTES("k")));
+  FAILS(ringkv_transact(store, options, change_unless_taken, changes, &error), RINGKV_INVALID_ARGUMENT,
+        "ringkv_transaction_add");
+  ringkv_atomic_free(changes);
+  ringkv_request_options_free(options);
+}
+
 static void test_a_peer_and_its_client(const char* directory) {
   int log_lines = 0;
   ringkv_store_t* peer = NULL;
@@ -616,6 +682,10 @@ static void test_a_peer_and_its_client(const char* directory) {
   test_conditions(peer, "conditions-of-peer");
   test_attempts_of_modify(client, "attempts-of-client");
   test_attempts_of_modify(peer, "attempts-of-peer");
+  test_atomic_writes(client, "atomic-of-client");
+  test_atomic_writes(peer, "atomic-of-peer");
+  test_transactions(client, "transactions-of-client");
+  test_transactions(peer, "transactions-of-peer");
   test_locks(client, "locks-of-client");
   test_locks(peer, "locks-of-peer");
   test_a_site_is_listed_and_renamed(client);

@@ -1,4 +1,4 @@
-// get_many, put_many, modify, scan_all and the waits, on real peers and clients.
+// get_many, put_many, modify, transact, scan_all and the waits, on real peers and clients.
 #include <gtest/gtest.h>
 
 #include <chrono>
@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "ringkv/admin.h"
+#include "ringkv/atomic.h"
 #include "ringkv/client.h"
 #include "ringkv/db.h"
 #include "ringkv/wait.h"
@@ -80,6 +81,28 @@ class StoreCalls : public RealPeers, public testing::WithParamInterface<bool> {
 };
 
 INSTANTIATE_TEST_SUITE_P(DbAndClient, StoreCalls, testing::Bool());
+
+TEST_P(StoreCalls, ConcurrentTransactionsLoseNoWriteAndReportNoStaleView) {
+  ASSERT_EQ(Admin(db_).create_bucket({.name = "b", .conflict = "consistent"}), Status());
+  const auto extend_both = [](Transaction& tx) {
+    const Values first = tx.get("first")->values;
+    if (tx.get("second")->values != first) return corruption("the keys differ");
+    tx.put("first", first.empty() ? "x" : first.front() + "x");
+    tx.update("second", {Operation::append("x")});
+    return Status();
+  };
+
+  std::vector<std::future<void>> threads(4);
+  for (auto& thread : threads) {
+    thread = std::async(std::launch::async, [&] {
+      for (int i = 0; i < 10; ++i)
+        EXPECT_EQ(store_.transact(extend_both, {.bucket = "b", .timeout = kSlowMachine}).to_string(), "OK");
+    });
+  }
+  threads.clear();
+
+  EXPECT_EQ(store_.get("first", {.bucket = "b"})->values, Values{std::string(40, 'x')});
+}
 
 TEST_P(StoreCalls, TakeMoreKeysThanTheStoreQueues) {
   // A node takes 20,000 requests, and a client 10,000.

@@ -228,7 +228,7 @@ class Header(unittest.TestCase):
     def test_the_constants_of_updates_are_those_of_the_header(self):
         operations = ringkv._operations
         for prefix, constants in (("OP", operations.Kind), ("EXPIRY", operations.Expiry), ("FLAG", operations.Flag),
-                                  ("FAULT", ringkv.Fault)):
+                                  ("FAULT", ringkv.Fault), ("REASON", ringkv.Reason)):
             declared = re.findall(rf"RINGKV_{prefix}_(?!NONE)(\w+) = (\d+)", self.text)
             self.assertEqual([(constant.name, str(constant.value)) for constant in constants], declared)
 
