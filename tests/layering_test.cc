@@ -105,8 +105,7 @@ const std::vector<Library> kLibraries = {
     {"CLI11", std::regex("CLI/.*"), std::regex("tools/.*")},
     {"toml++", std::regex("toml\\+\\+/.*"), std::regex("tools/.*|node/config.*")},
     {"nlohmann-json", std::regex("nlohmann/.*"),
-     std::regex("tools/.*|client/api/json/.*|client/backup/.*|storage/typed/json_entries\\.cc|node/doors/"
-                "http/json_fields\\.h")},
+     std::regex("tools/.*|client/api/json/.*|client/backup/.*|storage/typed/json_entries\\.cc")},
     {"GoogleTest", std::regex("(gtest|gmock)/.*"), std::regex("(?!)")},
     {"Google Benchmark", std::regex("benchmark/.*"), std::regex("(?!)")},
 };

@@ -83,6 +83,22 @@ class Bench(unittest.TestCase):
         false_conditions, rounds = (after - earlier for after, earlier in zip(counters(), before))
         self.assertGreater(false_conditions, 2 * rounds)
 
+    def test_each_sale_takes_one_from_the_stock_and_leaves_an_order(self):
+        figures = self.bench("--workload", "sale", "--bucket", "exact", "--warm-up", "0.1", "--connections", "2",
+                             *QUICK[6:])
+        self.assertEqual((figures["errors"], figures["unknown"]), (0, 0))
+        self.assertEqual(figures["fewest_successes"] + figures["most_successes"], figures["ops"])
+        orders = self.node.kvctl("--bucket", "exact", "scan", "--prefix", "bench:order:").stdout.splitlines()
+        self.assertGreater(len(orders), figures["ops"])
+        self.assertEqual(int(self.node.kvctl("--bucket", "exact", "get", "bench:stock").stdout), 10**12 - len(orders))
+
+    def test_an_atomic_write_puts_two_different_keys(self):
+        words = ("--workload", "atomic", "--bucket", "exact", "--warm-up", "0.1", "--connections", "1", "--depth", "1")
+        self.bench_until_some("ops", *words, "--keys", "2", *QUICK[6:])
+        first, second = (self.node.json("--bucket", "exact", "get", f"bench:{i}")["values"] for i in (0, 1))
+        self.assertEqual(first, second)
+        self.assertIn(b"raise --keys", run("kvbench", "--node", self.node.address, *words, "--keys", "1").stderr)
+
     def test_conditions_need_a_consistent_bucket(self):
         self.assertEqual(self.node.kvctl("bucket", "create", "latest", "--conflict", "lww").returncode, DONE)
         for words in (("--workload", "cas"), ("--workload", "contended"), ("--compare",)):

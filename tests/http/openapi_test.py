@@ -171,6 +171,15 @@ class Answers(unittest.TestCase):
         for target in ("watch/a/1?", "keys?prefix=a/&values=true&", "explain/a/1?", "local/a/2?node=n1&"):
             self.check(200, "GET", f"/v1/{target}bucket=locks")
 
+    def check_atomic(self):
+        bounded = {"op": "update", "key": "b/1", "keep_going": True, "ops": [
+            {"op": "incr"}, {"op": "at_most", "bound": 1}, {"op": "read"}, {"op": "sadd", "member": "m"}]}
+        entries = [bounded, {"op": "put", "bucket": "locks", "key": "b/2", "value": "v", "ttl": "1h"},
+                   {"op": "get", "key": "a/3"}, {"op": "get", "key": "b/3"}, {"op": "delete", "key": "b/4"},
+                   {"op": "check", "key": "b/5", "if_revision": 0}]
+        for status in (200, 412):
+            self.check(status, "POST", "/v1/atomic?bucket=locks", json={"ops": entries})
+
     def check_refusals(self):
         for (method, path), operation in OPERATIONS.items():
             target = path.replace("{", "").replace("}", "")
@@ -236,6 +245,7 @@ class Answers(unittest.TestCase):
             self.check_updates()
             self.check_ranges_and_waits()
             self.check_conditions()
+            self.check_atomic()
             self.check_reports()
             self.check_refusals()
             self.check_changes(cluster)

@@ -127,6 +127,25 @@ class Roles(unittest.TestCase):
             results = json.loads(ask(token, "POST", "/v1/batch" + query, body).body)["results"]
             self.assertEqual([result["status"] for result in results], expected)
 
+    def test_each_entry_of_an_atomic_write_needs_its_own_role(self):
+        for bucket in ("prices", "orders"):
+            admin("bucket", "create", bucket, "--conflict", "consistent")
+        reader, seller = create("browser", "read:prices"), create("seller", "read:prices", "write:orders")
+        reads = [{"op": "get", "key": "a"}, {"op": "check", "key": "b", "if_revision": 0}]
+        count = {"op": "update", "key": "c", "ops": [{"op": "incr"}]}
+        order = {**count, "bucket": "orders"}
+        for token, entries, index in ((reader, reads, None), (seller, [*reads, order], None),
+                                      (reader, [*reads, {**reads[0], "bucket": "orders"}], 2),
+                                      (reader, [*reads, {"op": "delete", "key": "c"}], 2), (seller, [order, count], 1)):
+            body = json.dumps({"ops": entries})
+            answer = ask(token, "POST", "/v1/atomic?bucket=prices", body)
+            code = kvctl_as(token, "--bucket", "prices", "atomic", "-", stdin=body.encode()).returncode
+            self.assertEqual((answer.status, code), (403, FORBIDDEN) if index else (200, DONE), answer)
+            self.assertEqual(json.loads(answer.body).get("error", {}).get("index"), index)
+        self.assertEqual(admin("--bucket", "orders", "get", "c"), "2")
+        refusal = audited(who="seller", action="atomic", target="orders, prices")
+        self.assertIn("FORBIDDEN: entry 1: it needs the role write", refusal["outcome"])
+
     def test_a_missing_or_wrong_token_gets_401_and_is_counted(self):
         def failures():
             metrics = ask(cluster.token, "GET", "/metrics", node="n2").body.decode()

@@ -19,6 +19,8 @@ constexpr uint32_t kClientsMax = 2;
 constexpr std::chrono::milliseconds kTick{50};
 // At a high rate, the pacing thread sends several requests each time it wakes.
 constexpr std::chrono::microseconds kBetweenTurnsMin{100};
+// No run can sell this many.
+constexpr const char* kFirstStock = "1000000000000";
 
 uint32_t clients_for(const BenchSettings& settings) {
   // A Client sends its writes of one key one at a time, so contenders can't share one.
@@ -78,7 +80,7 @@ Status Bench::connect() {
 Status Bench::check_bucket() {
   if (settings_.bucket.empty() && !settings_.scope) return {};
   Client& client = *clients_.front();
-  if (has_conditions(settings_.workload)) return check_conditions(client, settings_);
+  if (needs_consistent_bucket(settings_.workload)) return check_conditions(client, settings_);
   const KeyNames names(settings_.groups);
   if (!reads_ranges(mix_of(settings_.workload))) {
     const Status status =
@@ -99,6 +101,8 @@ Status Bench::check_bucket() {
 }
 
 Status Bench::load() {
+  if (settings_.workload == Workload::kSale)
+    return clients_.front()->put(kStockKey, kFirstStock, put_options_of(settings_)).status();
   if (settings_.blocking) return load_for_blocking_calls(settings_);
   std::vector<Status> statuses(generators_.size());
   std::vector<std::thread> threads;
@@ -134,7 +138,7 @@ Measurement Bench::measure(bool by_second) {
     measurement.tally.add(generator->tally());
     for (const uint64_t count : generator->successes_by_client()) successes.push_back(count);
   }
-  if (settings_.workload == Workload::kContended && !successes.empty()) {
+  if (shares_one_key(settings_.workload) && !successes.empty()) {
     const auto [fewest, most] = std::minmax_element(successes.begin(), successes.end());
     measurement.successes = Successes{.clients = successes.size(), .fewest = *fewest, .most = *most};
   }

@@ -10,13 +10,14 @@ namespace {
 
 // In the order of --help.
 const std::vector<std::pair<std::string, Workload>> kWorkloads = {
-    {"put", Workload::kPut},      {"get", Workload::kGet},
-    {"mixed", Workload::kMixed},  {"ycsb-a", Workload::kYcsbA},
-    {"ycsb-b", Workload::kYcsbB}, {"ycsb-c", Workload::kYcsbC},
-    {"ycsb-d", Workload::kYcsbD}, {"ycsb-e", Workload::kYcsbE},
-    {"ycsb-f", Workload::kYcsbF}, {"append", Workload::kAppend},
-    {"tail", Workload::kTail},    {"watch", Workload::kWatch},
-    {"cas", Workload::kCas},      {"contended", Workload::kContended}};
+    {"put", Workload::kPut},       {"get", Workload::kGet},
+    {"mixed", Workload::kMixed},   {"ycsb-a", Workload::kYcsbA},
+    {"ycsb-b", Workload::kYcsbB},  {"ycsb-c", Workload::kYcsbC},
+    {"ycsb-d", Workload::kYcsbD},  {"ycsb-e", Workload::kYcsbE},
+    {"ycsb-f", Workload::kYcsbF},  {"append", Workload::kAppend},
+    {"tail", Workload::kTail},     {"watch", Workload::kWatch},
+    {"cas", Workload::kCas},       {"contended", Workload::kContended},
+    {"atomic", Workload::kAtomic}, {"sale", Workload::kSale}};
 
 const std::map<std::string, Distribution::Kind, std::less<>> kDistributions = {
     {"uniform", Distribution::Kind::kUniform},
@@ -90,6 +91,8 @@ Distribution distribution_of(Workload workload) {
     case Workload::kWatch:
     case Workload::kCas:
     case Workload::kContended:
+    case Workload::kAtomic:
+    case Workload::kSale:
       return {.kind = Distribution::Kind::kUniform};
     case Workload::kYcsbD:
       return {.kind = Distribution::Kind::kLatest};

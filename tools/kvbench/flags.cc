@@ -75,11 +75,10 @@ void add_load_flags(CLI::App& app, BenchSettings& settings) {
 }
 
 void add_range_and_watch_flags(CLI::App& app, BenchSettings& settings) {
-  app.add_option(
-         "--bucket", settings.bucket,
-         "Use this bucket, which must exist. ycsb-e and tail need one that was created with "
-         "--separator /. cas, contended and --compare need one that was created with --conflict consistent "
-         "(default: the default bucket)")
+  app.add_option("--bucket", settings.bucket,
+                 "Use this bucket, which must exist. ycsb-e and tail need one that was created with "
+                 "--separator /. cas, contended, atomic, sale and --compare need one that was created with "
+                 "--conflict consistent (default: the default bucket)")
       ->type_name("NAME");
   app.add_option("--groups", settings.groups,
                  "Spread the keys evenly over this many groups, with names like bench:3/0000000000042 "
@@ -132,7 +131,9 @@ std::optional<std::string> unfit_for_conditions(const CLI::App& app, const Bench
   }
   if (settings.scope == Scope::kLocal) return workload + " is always global; leave out --scope";
   if (settings.durability == Durability::kBuffered) return workload + " always syncs; leave out --durability";
-  if (settings.workload != Workload::kContended) return std::nullopt;
+  if (settings.workload == Workload::kAtomic && settings.keys < 2)
+    return workload + " writes two different keys; raise --keys";
+  if (!shares_one_key(settings.workload)) return std::nullopt;
   for (const char* flag : {"--keys", "--groups", "--distribution", "--rate"}) {
     if (app.count(flag) > 0) return workload + " measures one key in a closed loop; leave out " + flag;
   }
@@ -163,7 +164,7 @@ std::optional<std::string> unfit_for_workload(const CLI::App& app, const BenchSe
     }
     if (settings.scope) return workload + " uses the bucket's scope; leave out --scope";
   }
-  if (has_conditions(settings.workload)) {
+  if (needs_consistent_bucket(settings.workload)) {
     if (auto unfit = unfit_for_conditions(app, settings)) return unfit;
   }
   const bool measures_cas =
@@ -299,9 +300,12 @@ std::variant<BenchSettings, int> parse_bench_flags(int argc, const char* const* 
                  "tail: reads of the latest keys of a group\n"
                  "watch: the time until a watcher hears of a put\n"
                  "cas: conditional puts of different keys\n"
-                 "contended: compare-and-set on one key, by one client for each connection")
+                 "contended: compare-and-set on one key, by one client for each connection\n"
+                 "atomic: atomic writes that put two keys\n"
+                 "sale: atomic writes that take from one stock and create an order, by one client for each "
+                 "connection")
       ->transform(CLI::IsMember(workload_names(), CLI::ignore_case).description(""))
-      ->type_name("put|get|mixed|ycsb-a|ycsb-b|ycsb-c|ycsb-d|ycsb-e|ycsb-f|append|tail|watch|cas|contended");
+      ->type_name("NAME");
   add_load_flags(app, settings);
   add_range_and_watch_flags(app, settings);
   app.add_option("--rate", settings.rate_per_second,
@@ -359,7 +363,7 @@ std::variant<BenchSettings, int> parse_bench_flags(int argc, const char* const* 
   if (const auto unfit = unfit_for_workload(app, settings)) return refuse(app, *unfit);
   set_range_defaults(app, settings);
   if (settings.blocking) settings.depth = 1;
-  if (settings.workload == Workload::kContended) {
+  if (shares_one_key(settings.workload)) {
     settings.keys = 1;
     settings.depth = 1;
   }

@@ -9,6 +9,9 @@
 
 namespace ringkv::tools {
 
+// The workload `sale` takes from this counter.
+inline constexpr const char* kStockKey = "bench:stock";
+
 class KeyNames {
  public:
   explicit KeyNames(uint64_t groups) : groups_(groups) {}

@@ -4,6 +4,8 @@
 #include <thread>
 #include <utility>
 
+#include "ringkv/atomic.h"
+
 namespace ringkv::tools {
 namespace {
 
@@ -164,6 +166,11 @@ std::optional<LoadGenerator::Request> LoadGenerator::next() {
   request.key = request.kind == OperationKind::kInsert ? keys_.insert() : choice_.choose(readable, random_);
   if (request.kind == OperationKind::kScan || request.kind == OperationKind::kTail)
     choose_range(request, readable);
+  if (request.kind == OperationKind::kSale) request.second_key = random_();
+  if (request.kind == OperationKind::kAtomic) {
+    request.second_key = choice_.choose(readable, random_);
+    if (request.second_key == request.key) request.second_key = (request.key + 1) % readable;
+  }
   return request;
 }
 
@@ -199,6 +206,8 @@ void LoadGenerator::send(const Request& request) {
     send_get(request);
   } else if (request.keys_to_read > 0) {
     send_scan(request, {});
+  } else if (request.kind == OperationKind::kAtomic || request.kind == OperationKind::kSale) {
+    send_atomic(request);
   } else if (request.kind == OperationKind::kConditionalPut) {
     PutOptions options = put_options_;
     options.if_revision = keys_.revision_of(request.key);
@@ -231,6 +240,22 @@ void LoadGenerator::send_put(const Request& request, const PutOptions& options, 
                }
                on_end(request, receipt.status(), missed);
              });
+}
+
+void LoadGenerator::send_atomic(const Request& request) {
+  const std::string value(value_of(request));
+  std::vector<AtomicEntry> entries;
+  if (request.kind == OperationKind::kSale) {
+    entries.push_back(AtomicEntry::update(kStockKey, {Operation::increment(-1), Operation::at_least(0)}));
+    entries.push_back(
+        AtomicEntry::put("bench:order:" + std::to_string(request.second_key), value, {.if_revision = 0}));
+  } else {
+    for (const uint64_t key : {request.key, request.second_key})
+      entries.push_back(AtomicEntry::put(names_.name_of(key), value));
+  }
+  store_.atomic(entries, {.bucket = settings_.bucket}, [this, request](const Result<AtomicResult>& result) {
+    on_end(request, result.status(), false);
+  });
 }
 
 // A page may be short, so the read follows the cursor until it has its keys. All pages are timed as one.

@@ -82,6 +82,7 @@ class LoadGenerator {
     uint64_t keys_to_read = 0;  // A range read ends when it has this many more keys.
     uint64_t keys_owed = 0;     // It is a miss unless it finds this many more.
     uint32_t client = 0;
+    uint64_t second_key = 0;  // An atomic write puts this key too. For a sale, it is the number of the order.
   };
 
   void send_new();
@@ -97,6 +98,7 @@ class LoadGenerator {
   void send(const Request& request);
   void send_get(const Request& request);
   void send_put(const Request& request, const PutOptions& options, bool missed);
+  void send_atomic(const Request& request);
   void send_scan(const Request& request, std::string after);
   void on_false_condition(const Request& request, uint64_t revision);
   void on_end(const Request& request, const Status& status, bool missed);

@@ -12,7 +12,8 @@ OperationKind OperationMix::kind_of(uint64_t roll) const {
        {std::pair(OperationKind::kRead, read_percent), std::pair(OperationKind::kUpdate, update_percent),
         std::pair(OperationKind::kInsert, insert_percent), std::pair(OperationKind::kScan, scan_percent),
         std::pair(OperationKind::kTail, tail_percent),
-        std::pair(OperationKind::kConditionalPut, conditional_put_percent)}) {
+        std::pair(OperationKind::kConditionalPut, conditional_put_percent),
+        std::pair(OperationKind::kAtomic, atomic_percent), std::pair(OperationKind::kSale, sale_percent)}) {
     below += share;
     if (percent < below) return kind;
   }
@@ -48,6 +49,10 @@ OperationMix mix_of(Workload workload) {
       return {.conditional_put_percent = 100};
     case Workload::kContended:
       return {.read_modify_write_percent = 100};
+    case Workload::kAtomic:
+      return {.atomic_percent = 100};
+    case Workload::kSale:
+      return {.sale_percent = 100};
   }
   return {};
 }

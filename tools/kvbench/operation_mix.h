@@ -15,6 +15,8 @@ enum class OperationKind : uint8_t {
   kScan,             // the keys of a group from a chosen one on; their number is random
   kTail,             // the latest keys of a group, in reverse
   kConditionalPut,   // a put with the revision that the key had when we last wrote it
+  kAtomic,           // an atomic write that puts two keys
+  kSale,             // an atomic write that takes one from the stock and creates an order
 };
 
 struct OperationMix {
@@ -25,6 +27,8 @@ struct OperationMix {
   uint32_t scan_percent = 0;
   uint32_t tail_percent = 0;
   uint32_t conditional_put_percent = 0;
+  uint32_t atomic_percent = 0;
+  uint32_t sale_percent = 0;
 
   // For a random number of any size.
   OperationKind kind_of(uint64_t roll) const;
@@ -37,7 +41,8 @@ inline bool reads_ranges(const OperationMix& mix) { return mix.scan_percent + mi
 
 // Such a mix needs its keys to be stored first.
 inline bool reads(const OperationMix& mix) {
-  return mix.read_percent + mix.read_modify_write_percent + mix.conditional_put_percent > 0 ||
+  return mix.read_percent + mix.read_modify_write_percent + mix.conditional_put_percent + mix.sale_percent >
+             0 ||
          reads_ranges(mix);
 }
 

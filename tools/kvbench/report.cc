@@ -44,8 +44,7 @@ std::string load_text(const BenchSettings& settings) {
                                " connections, " + std::to_string(settings.depth) + " under way on each";
   if (settings.blocking) text += ", blocking calls";
   text += ", values of " + human_bytes(settings.value_bytes);
-  text +=
-      settings.workload == Workload::kContended ? ", one key" : ", keys " + name_of(settings.distribution);
+  text += shares_one_key(settings.workload) ? ", one key" : ", keys " + name_of(settings.distribution);
   if (settings.groups > 0)
     text += " in " + std::to_string(settings.groups) + (settings.groups == 1 ? " group" : " groups");
   if (settings.watches > 0) text += ", " + std::to_string(settings.watches) + " waiting watches";
@@ -142,7 +141,7 @@ std::string to_text(const BenchSettings& settings, const Measurement& measuremen
         std::to_string(measurement.put_latency_us.quantile_us(0.5)) + ", p99 " +
         std::to_string(measurement.put_latency_us.quantile_us(0.99)) + '\n';
   }
-  if (has_conditions(settings.workload) || tally.conflicts > 0) {
+  if (needs_consistent_bucket(settings.workload) || tally.conflicts > 0) {
     text += "false conditions " + std::to_string(tally.conflicts);
     text += measurement.successes ? "; " + successes_text(*measurement.successes) + '\n' : "\n";
   }

@@ -29,11 +29,17 @@ enum class Workload : uint8_t {
   kWatch,      // the time until a watcher hears of a put
   kCas,        // conditional puts of different keys
   kContended,  // compare-and-set on one key by all clients
+  kAtomic,     // atomic writes of two different keys
+  kSale,       // atomic writes that take from one counter and create a key
 };
 
-// Such a workload needs a consistent bucket.
-inline bool has_conditions(Workload workload) {
-  return workload == Workload::kCas || workload == Workload::kContended;
+// All clients of such a workload write the same key, so the report compares their successes.
+inline bool shares_one_key(Workload workload) {
+  return workload == Workload::kContended || workload == Workload::kSale;
+}
+
+inline bool needs_consistent_bucket(Workload workload) {
+  return workload == Workload::kCas || workload == Workload::kAtomic || shares_one_key(workload);
 }
 
 // The workload `cas` keeps the revision of every key in memory.

@@ -15,6 +15,7 @@ Status unconnected(const Verb& verb, const Status& why) {
   if (const auto* put = std::get_if<PutVerb>(&verb)) operation = put->write.operation_id;
   if (const auto* remove = std::get_if<DeleteVerb>(&verb)) operation = remove->write.operation_id;
   if (const auto* incr = std::get_if<IncrementVerb>(&verb)) operation = incr->write.operation_id;
+  if (const auto* atomic = std::get_if<AtomicVerb>(&verb)) operation = atomic->operation_id;
   if (operation.empty() || !(may_serve_later(why) || why.code() == StatusCode::kForbidden)) return why;
   return unknown_outcome("the outcome is still unknown for operation id " + operation + ": " + why.message())
       .with_operation_id(operation);

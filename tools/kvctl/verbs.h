@@ -16,6 +16,9 @@ int run(Session& session, const GetVerb& verb);
 int run(Session& session, const DeleteVerb& verb);
 int run(Session& session, const ExistsVerb& verb);
 
+// atomic.cc
+int run(Session& session, const AtomicVerb& verb);
+
 // bulk_delete.cc
 int run(Session& session, const DeletePrefixVerb& verb);
 int run(Session& session, const DeleteListVerb& verb);

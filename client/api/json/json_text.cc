@@ -1,5 +1,6 @@
 #include "ringkv/json.h"
 
+#include <algorithm>
 #include <array>
 #include <ctime>
 
@@ -102,6 +103,16 @@ void write_result_values(JsonWriter& out, const std::vector<OperationResult>& re
   out.end_array();
 }
 
+// The numbers are strings, because many readers of JSON would round them to 53 bits.
+void write_update_fields(JsonWriter& out, const std::vector<OperationResult>& results, bool written) {
+  out.field("results").begin_array();
+  for (const OperationResult& one : results) out.text(std::to_string(one.number));
+  out.end_array();
+  out.field("written").boolean(written);
+  write_result_faults(out, results);
+  write_result_values(out, results);
+}
+
 void write_get_fields(JsonWriter& out, const NamedKey& key, const GetResult& result) {
   write_key_fields(out, key.key);
   out.field("token").text(hex(result.group_token ? *result.group_token : token_of_key(key.key, key.bucket)));
@@ -128,6 +139,12 @@ void write_receipt_fields(JsonWriter& out, const PutReceipt& receipt) {
   out.end_array();
   out.field("operation_id").text(receipt.operation_id);
   write_revision(out, receipt.revision, receipt.context);
+}
+
+void write_entry_fields(JsonWriter& out, const NamedKey& key, const EntryResult& result) {
+  if (result.kind == AtomicEntry::Kind::kGet) return write_get_fields(out, key, result.state);
+  out.field("revision").number(result.revision);
+  if (result.kind == AtomicEntry::Kind::kUpdate) write_update_fields(out, result.results, result.written);
 }
 
 }  // namespace
@@ -183,17 +200,40 @@ std::string to_json(const PutReceipt& receipt) {
   return written_object([&](JsonWriter& out) { write_receipt_fields(out, receipt); });
 }
 
-// The numbers are strings, because many readers of JSON would round them to 53 bits.
 std::string to_json(const UpdateResult& result) {
   return written_object([&](JsonWriter& out) {
-    out.field("results").begin_array();
-    for (const OperationResult& one : result.results) out.text(std::to_string(one.number));
-    out.end_array();
-    out.field("written").boolean(result.written);
-    write_result_faults(out, result.results);
-    write_result_values(out, result.results);
+    write_update_fields(out, result.results, result.written);
     write_receipt_fields(out, result.receipt);
   });
+}
+
+std::string to_json(const std::vector<AtomicEntry>& entries, std::string_view bucket,
+                    const AtomicResult& result) {
+  return written_object([&](JsonWriter& out) {
+    out.field("operation_id").text(result.operation_id);
+    out.field("results").begin_array();
+    for (size_t i = 0; i < std::min(entries.size(), result.results.size()); ++i) {
+      const std::string_view own = entries[i].options.bucket;
+      out.begin_object();
+      write_entry_fields(out, {entries[i].key, own.empty() ? bucket : own}, result.results[i]);
+      out.end_object();
+    }
+    out.end_array();
+  });
+}
+
+std::string error_json(const Status& status) {
+  const bool is_unknown = status.code() == StatusCode::kUnknownOutcome;
+  Json error = {{"code", name_of(status.code())},
+                {"message", status.message()},
+                {"outcome", is_unknown ? "unknown" : "failed"}};
+  if (!status.operation_id().empty()) error["operation_id"] = status.operation_id();
+  if (status.reason() == StatusReason::kBucketExists) error["reason"] = "BUCKET_EXISTS";
+  if (status.reason() == StatusReason::kBucketFull) error["reason"] = "BUCKET_FULL";
+  if (status.reason() == StatusReason::kOutOfBounds) error["reason"] = "OUT_OF_BOUNDS";
+  if (status.code() == StatusCode::kConditionFailed) error["revision"] = status.revision();
+  if (const std::optional<size_t> index = status.index()) error["index"] = *index;
+  return one_line({{"error", error}});
 }
 
 std::string key_json(std::string_view key) { return typed_key_json(key, ValueType::kString); }

@@ -8,9 +8,9 @@
 #include <utility>
 #include <vector>
 
+#include "client/api/json/json_fields.h"
 #include "node/doors/http/admin_calls.h"
 #include "node/doors/http/http_routes.h"
-#include "node/doors/http/json_fields.h"
 
 namespace ringkv {
 

@@ -6,21 +6,15 @@
 #include <vector>
 
 #include "base/text.h"
+#include "client/api/json/json_fields.h"
 #include "node/doors/http/batch_run.h"
-#include "node/doors/http/json_fields.h"
 
 namespace ringkv {
 namespace {
 
-void refuse_batch_fields(JsonFields& fields, std::string_view op, const std::vector<std::string>& names) {
-  for (const std::string& name : names) {
-    if (fields.find(name) != nullptr) fields.refuse(name, cat("doesn't apply to a ", op));
-  }
-}
-
 void read_batch_write(JsonFields& fields, ClientPut& put) {
   if (put.is_delete()) {
-    refuse_batch_fields(fields, "delete", {"value", "value_b64", "ttl"});
+    fields.refuse_any({"value", "value_b64", "ttl"}, "a delete");
   } else if (std::optional<std::string> value = fields.bytes("value")) {
     put.change = PutValue{*std::move(value)};
   } else {
@@ -50,7 +44,7 @@ Result<HttpBatchRun::Operation> batch_operation_from(const nlohmann::json& objec
   if (!key) fields.require("key");
   if (op == "delete") put.change = Delete();
   if (op == "get") {
-    refuse_batch_fields(fields, op, {"value", "value_b64", "context", "ttl", "if_revision"});
+    fields.refuse_any({"value", "value_b64", "context", "ttl", "if_revision"}, "a get");
   } else if (op == "put" || op == "delete") {
     read_batch_write(fields, put);
   } else {

@@ -4,6 +4,7 @@
 
 #include "base/environment/listeners.h"
 #include "base/text.h"
+#include "node/doors/http/atomic_route.h"
 #include "node/doors/http/batch_route.h"
 #include "node/doors/http/bucket_routes.h"
 #include "node/doors/http/console_routes.h"
@@ -33,6 +34,7 @@ HttpDoor::HttpDoor(const DoorSurroundings& node, const std::vector<std::string>&
   add_watch_route(routes(), node.budget);
   add_batch_route(routes(), operations, node.clock, node.budget);
   add_update_route(routes(), operations);
+  add_atomic_route(routes(), operations);
   const auto reports = std::make_shared<SharedReports>(node.clock);
   add_report_routes(routes(), reports);
   add_bucket_routes(routes());

@@ -1,7 +1,10 @@
 #include "node/doors/http/http_errors.h"
 
+#include <utility>
+
 #include "client/api/json/json_document.h"
 #include "node/doors/http/preconditions.h"
+#include "ringkv/json.h"
 
 namespace ringkv {
 namespace {
@@ -37,8 +40,8 @@ unsigned http_status_of(StatusCode code) {
   return 500;
 }
 
-HttpResponse response_with_error(unsigned http_status, const Json& error) {
-  HttpResponse response{.status = http_status, .body = one_line({{"error", error}})};
+HttpResponse response_with_error(unsigned http_status, std::string body) {
+  HttpResponse response{.status = http_status, .body = std::move(body)};
   if (http_status == 429 || http_status == 503) response.headers.push_back({"Retry-After", "1"});
   return response;
 }
@@ -46,22 +49,15 @@ HttpResponse response_with_error(unsigned http_status, const Json& error) {
 }  // namespace
 
 HttpResponse error_response(const Status& status) {
-  const bool is_unknown = status.code() == StatusCode::kUnknownOutcome;
-  Json error = {{"code", name_of(status.code())},
-                {"message", status.message()},
-                {"outcome", is_unknown ? "unknown" : "failed"}};
-  if (!status.operation_id().empty()) error["operation_id"] = status.operation_id();
-  if (status.reason() == StatusReason::kBucketExists) error["reason"] = "BUCKET_EXISTS";
-  if (status.reason() == StatusReason::kBucketFull) error["reason"] = "BUCKET_FULL";
-  const bool has_revision = status.code() == StatusCode::kConditionFailed;
-  if (has_revision) error["revision"] = status.revision();
-  HttpResponse response = response_with_error(http_status_of(status.code()), error);
-  if (has_revision) response.headers.push_back(entity_tag_header(status.revision()));
+  HttpResponse response = response_with_error(http_status_of(status.code()), error_json(status));
+  if (status.code() == StatusCode::kConditionFailed && !status.index())
+    response.headers.push_back(entity_tag_header(status.revision()));
   return response;
 }
 
 HttpResponse error_response(unsigned http_status, std::string_view code, std::string_view message) {
-  return response_with_error(http_status, {{"code", code}, {"message", message}, {"outcome", "failed"}});
+  const Json error = {{"code", code}, {"message", message}, {"outcome", "failed"}};
+  return response_with_error(http_status, one_line({{"error", error}}));
 }
 
 }  // namespace ringkv

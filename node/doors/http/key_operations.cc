@@ -6,11 +6,13 @@
 #include <utility>
 
 #include "base/plants.h"
+#include "base/requests/atomic_codec.h"
 #include "base/requests/revision_context.h"
 #include "base/requests/update_codec.h"
 #include "base/text.h"
 #include "client/api/calls/client_wording.h"
 #include "client/api/json/json_document.h"
+#include "client/api/keys/atomic_reply.h"
 #include "client/api/keys/update_reply.h"
 #include "node/doors/http/value_cut.h"
 #include "node/slow/finished_request.h"
@@ -101,10 +103,15 @@ HttpResponse receipt_response(const PutReceipt& receipt, std::string body) {
   return response;
 }
 
+HttpResponse wrong_type_response(const Status& status) {
+  Json body = Json::parse(error_json(status));
+  body["error"]["code"] = "WRONG_TYPE";
+  return {.status = 409, .body = one_line(body)};
+}
+
 HttpResponse failed_write_response(const ClientPut& named, const Status& status, Boot answered_by) {
-  HttpResponse response = status.reason() == StatusReason::kWrongType
-                              ? error_response(409, "WRONG_TYPE", status.message())
-                              : key_error_response(status);
+  HttpResponse response =
+      status.reason() == StatusReason::kWrongType ? wrong_type_response(status) : key_error_response(status);
   if (!status.operation_id().empty()) {
     response.headers.push_back({"Ringkv-Operation-Id", status.operation_id()});
   } else if (const Boot boot = named.first_tried ? named.first_tried : answered_by) {
@@ -113,10 +120,14 @@ HttpResponse failed_write_response(const ClientPut& named, const Status& status,
   return response;
 }
 
-// `operations` is how many an update has.
-HttpResponse write_response(const ClientPut& named, size_t operations, ClientReply reply) {
+void name_outcome(const ClientPut& named, ClientReply& reply) {
   if (named.first_tried && !planted(Plant::kFailHttpRepetition)) keep_repetition_unknown(named, reply);
   name_operation(reply, named.operation, named.first_tried);
+}
+
+// `operations` is how many an update has.
+HttpResponse write_response(const ClientPut& named, size_t operations, ClientReply reply) {
+  name_outcome(named, reply);
   const Boot answered_by = reply.boot;
   const auto* receipt = std::get_if<PutReceipt>(&reply.body);
   if (receipt == nullptr) return failed_write_response(named, reply.status, answered_by);
@@ -124,6 +135,17 @@ HttpResponse write_response(const ClientPut& named, size_t operations, ClientRep
   const Result<UpdateResult> result = update_result_from(std::move(reply), operations);
   if (!result.ok()) return failed_write_response(named, result.status(), answered_by);
   return receipt_response(result->receipt, to_json(*result));
+}
+
+HttpResponse atomic_response(const ClientPut& named, const std::vector<AtomicEntry>& entries,
+                             std::string_view bucket, ClientReply reply) {
+  name_outcome(named, reply);
+  const Boot answered_by = reply.boot;
+  const Result<AtomicResult> result = atomic_result_from(std::move(reply), entries.size());
+  if (!result.ok()) return failed_write_response(named, result.status(), answered_by);
+  HttpResponse response{.body = to_json(entries, bucket, *result)};
+  response.headers.push_back({"Ringkv-Operation-Id", result->operation_id});
+  return response;
 }
 
 Status read_operation_id(const HttpRequest& request, ClientPut& put) {
@@ -206,7 +228,9 @@ ClientGet read_settings_of(Parameters& parameters) {
 }
 
 HttpResponse key_error_response(const Status& status) {
-  return error_response(status.code() == StatusCode::kNotFound ? invalid_argument(status.message()) : status);
+  if (status.code() != StatusCode::kNotFound) return error_response(status);
+  const Status invalid = invalid_argument(status.message());
+  return error_response(status.index() ? invalid.with_index(*status.index()) : invalid);
 }
 
 HttpResponse with_timing(const RequestTiming& timing, HttpResponse response) {
@@ -259,6 +283,23 @@ void KeyOperations::update(const HttpCall& call, ClientPut put, const Update& up
                            Respond respond) {
   put.change = EncodedUpdate{encode_update(update.operations, update.keep_going)};
   submit_write(call, std::move(put), update.operations.size(), timeout, std::move(respond));
+}
+
+void KeyOperations::atomic(const HttpCallPtr& call, std::vector<AtomicEntry> entries, std::string bucket,
+                           Duration timeout) {
+  Result<ClientPut> put = atomic_put(entries, bucket);
+  if (call->failed(put.status()) || call->failed(read_operation_id(call->request, *put))) return;
+  if (!put->operation) put->operation = operation_ids_.next();
+  // The answer needs only the keys and buckets, so the values are not kept while the write runs.
+  std::vector<AtomicEntry> keys;
+  for (AtomicEntry& entry : entries)
+    keys.push_back({entry.kind, std::move(entry.key), std::move(entry.options)});
+  auto done = [call, named = name_of_write(*put), keys = std::move(keys),
+               bucket = std::move(bucket)](ClientReply reply) {
+    const RequestTiming timing = reply.timing;
+    call->respond(with_timing(timing, atomic_response(named, keys, bucket, std::move(reply))));
+  };
+  call->submit({*std::move(put), timeout}, std::move(done));
 }
 
 void KeyOperations::submit_write(const HttpCall& call, ClientPut put, size_t operations, Duration timeout,

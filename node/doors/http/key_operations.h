@@ -1,4 +1,4 @@
-// Gets and writes of single keys with their HTTP responses. The routes for one key and the batch share them.
+// Gets and writes of keys with their HTTP responses. All routes that read or write keys share them.
 //
 // HTTP has no session: a write without a context reads first, so it follows every acknowledged write.
 #pragma once
@@ -19,6 +19,7 @@
 #include "node/doors/http/http_call.h"
 #include "node/doors/http/preconditions.h"
 #include "node/doors/present_ring.h"
+#include "ringkv/atomic.h"
 
 namespace ringkv {
 
@@ -68,6 +69,9 @@ class KeyOperations {
   void write(const HttpCall& call, ClientPut put, Duration timeout, Respond respond);
   // The same for an update. `put` holds its key and its settings.
   void update(const HttpCall& call, ClientPut put, const Update& update, Duration timeout, Respond respond);
+  // Makes an atomic write, and answers the call. `bucket` is for the entries that name none.
+  void atomic(const HttpCallPtr& call, std::vector<AtomicEntry> entries, std::string bucket,
+              Duration timeout);
 
  private:
   void submit_write(const HttpCall& call, ClientPut put, size_t operations, Duration timeout,

@@ -4,17 +4,12 @@
 #include <charconv>
 
 #include "base/text.h"
+#include "client/api/json/known_names.h"
 #include "ringkv/units.h"
 #include "util/base64.h"
 
 namespace ringkv {
 namespace {
-
-std::string comma_separated(const std::vector<std::string>& words) {
-  std::string text;
-  for (const std::string& word : words) text += (text.empty() ? "" : ", ") + word;
-  return text;
-}
 
 Result<std::string> form_decoded(std::string_view text) {
   std::string with_blanks(text);
@@ -40,16 +35,6 @@ Result<std::string> percent_decoded(std::string_view text) {
   return bytes;
 }
 
-Status check_known(std::string_view kind, std::string_view name, const std::vector<std::string>& known) {
-  if (std::find(known.begin(), known.end(), name) != known.end()) return {};
-  const std::string unknown = cat("unknown ", kind, " ", display_key(name));
-  if (known.empty()) return invalid_argument(cat(unknown, "; this route takes none"));
-  constexpr size_t kComparedBytesMax = 64;
-  const std::optional<std::string> meant = nearest(name.substr(0, kComparedBytesMax), known);
-  return invalid_argument(cat(unknown, meant ? cat("; did you mean '", *meant, "'? The ") : "; the ", kind,
-                              "s are: ", comma_separated(known)));
-}
-
 Result<Parameters> Parameters::parse(std::string_view query, const std::vector<std::string>& known) {
   Parameters parameters;
   while (!query.empty()) {
@@ -59,7 +44,7 @@ Result<Parameters> Parameters::parse(std::string_view query, const std::vector<s
     const std::string_view encoded_name = pair.substr(0, pair.find('='));
     Result<std::string> name = form_decoded(encoded_name);
     if (!name.ok()) return name.status();
-    if (Status status = check_known("parameter", *name, known); !status.ok()) return status;
+    if (Status status = check_known_name("parameter", *name, known); !status.ok()) return status;
     if (parameters.text(*name)) return invalid_argument(cat("the parameter ", *name, " is given twice"));
     Result<std::string> value = form_decoded(pair.substr(std::min(encoded_name.size() + 1, pair.size())));
     if (!value.ok()) return value.status();

@@ -8,7 +8,7 @@
 
 #include "base/security/redaction.h"
 #include "base/text.h"
-#include "node/doors/http/json_fields.h"
+#include "client/api/json/json_fields.h"
 #include "tests/node/support/secure_ring.h"
 
 namespace ringkv {

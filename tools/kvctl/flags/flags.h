@@ -54,6 +54,11 @@ struct IncrementVerb {
   WriteFlags write;  // without a context or a ttl
 };
 
+struct AtomicVerb {
+  std::string file;  // "-": standard input
+  std::string operation_id;
+};
+
 struct GetVerb {
   std::string key;
   uint32_t r = 0;
@@ -357,7 +362,7 @@ using Verb =
                  RevokeJoinTokenVerb, TlsStatusVerb, TlsCaVerb, EnableTlsVerb, RequireTlsVerb, RotateCaVerb,
                  IncrementVerb, CreateBackupVerb, ListBackupsVerb, VerifyBackupVerb, PruneBackupsVerb,
                  CompareBackupVerb, RestoreVerb, HotVerb, SlowVerb, LockVerb, WatchVerb, ListSitesVerb,
-                 RenameSiteVerb, CreateSecretVerb>;
+                 RenameSiteVerb, CreateSecretVerb, AtomicVerb>;
 
 struct Invocation {
   Target target;

@@ -35,6 +35,13 @@ uint64_t revision_of_flag(const std::string& text) {
           " isn't a revision; give the number that kvctl get --json prints for a key of a consistent bucket");
 }
 
+void add_operation_id_flag(CLI::App& verb, std::string& operation_id) {
+  verb.add_option("--op-id", operation_id,
+                  "Retry a write whose outcome was unknown, with the operation id that it printed. The write "
+                  "is applied at most once")
+      ->type_name("ID");
+}
+
 }  // namespace
 
 void CommandLine::add_scope_flag(CLI::App& verb) {
@@ -80,10 +87,7 @@ void CommandLine::add_write_flags(CLI::App& verb, WriteFlags& write) {
       "When a replica acknowledges: after syncing the write to disk (synced), or before (buffered)");
   verb.add_flag("--primary", write.primary,
                 "Count only acknowledgements from the key's owners, not from nodes that store a hint");
-  verb.add_option("--op-id", write.operation_id,
-                  "Retry a write whose outcome was unknown, with the operation id that it printed. The write "
-                  "is applied at most once")
-      ->type_name("ID");
+  add_operation_id_flag(verb, write.operation_id);
   verb.add_flag("-v", write.receipt, "Print the epoch, the new context and which nodes acknowledged");
 }
 
@@ -205,6 +209,23 @@ void CommandLine::add_increment() {
     increment_.key = typed[0];
     if (typed.size() == 2) increment_.amount = amount_from(typed[1]);
     return increment_;
+  });
+}
+
+void CommandLine::add_atomic() {
+  CLI::App& atomic =
+      verb(app_, "atomic",
+           "Change several keys together, or change nothing\n"
+           "The file lists up to 100 entries, each a put, delete, update, get or check of a key in a "
+           "consistent bucket. The answer is printed as JSON. A false condition or bound exits with 1. After "
+           "the first atomic write, the cluster can't be downgraded to release 0.3.0.",
+           "kvctl --bucket shop atomic sale.json\n"
+           R"(echo '{"ops":[{"op":"get","key":"a"}]}' | kvctl --bucket shop atomic -)");
+  add_words(atomic, {{"FILE", "The JSON of POST /v1/atomic, or - to read it from standard input"}});
+  add_operation_id_flag(atomic, atomic_.operation_id);
+  when_given(atomic, [this, &atomic]() -> Verb {
+    atomic_.file = expanded_path("FILE", words(atomic)[0]);
+    return atomic_;
   });
 }
 

@@ -47,6 +47,7 @@ class CommandLine {
   void add_delete();
   Verb given_delete(const CLI::App& del);
   void add_increment();
+  void add_atomic();
   void add_exists();
   void add_scan();
   void add_range_flags(CLI::App& scan);
@@ -117,6 +118,7 @@ class CommandLine {
   DeleteListVerb delete_list_;
   bool delete_from_input_ = false;
   IncrementVerb increment_;
+  AtomicVerb atomic_;
   ExistsVerb exists_;
   ScanVerb scan_;
   WatchVerb watch_;

@@ -11,9 +11,9 @@
 
 #include "base/environment/listeners.h"
 #include "base/text.h"
+#include "client/api/json/json_fields.h"
 #include "node/connection_router.h"
 #include "node/doors/http/http_door.h"
-#include "node/doors/http/json_fields.h"
 #include "tests/node/support/node_fixture.h"
 
 namespace ringkv {

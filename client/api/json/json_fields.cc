@@ -1,11 +1,11 @@
-#include "node/doors/http/json_fields.h"
+#include "client/api/json/json_fields.h"
 
 #include <algorithm>
 #include <limits>
 #include <utility>
 
 #include "base/text.h"
-#include "node/doors/http/parameters.h"
+#include "client/api/json/known_names.h"
 #include "ringkv/units.h"
 #include "util/base64.h"
 
@@ -79,7 +79,7 @@ JsonFields::JsonFields(const nlohmann::json& object, std::string place, const st
     return;
   }
   for (auto field = object.begin(); field != object.end() && status_.ok(); ++field) {
-    if (const Status status = check_known("field", field.key(), known); !status.ok())
+    if (const Status status = check_known_name("field", field.key(), known); !status.ok())
       status_ = invalid_argument(cat(place_, ": ", status.message()));
   }
 }
@@ -114,6 +114,12 @@ std::optional<std::string> JsonFields::bytes(const std::string& name) {
   // An answer names a key in both ways, and may be sent back as it is.
   if (plain && decoded && *plain != *decoded) return refuse(name, cat("differs from ", name, "_b64"));
   return plain ? std::move(plain) : std::move(decoded);
+}
+
+std::string JsonFields::required_bytes(const std::string& name) {
+  std::optional<std::string> given = bytes(name);
+  if (!given) require(name);
+  return std::move(given).value_or("");
 }
 
 std::optional<uint64_t> JsonFields::number(const std::string& name, uint64_t least, uint64_t most) {
@@ -157,6 +163,12 @@ const nlohmann::json* JsonFields::list(const std::string& name) {
 std::nullopt_t JsonFields::refuse(const std::string& name, std::string_view why) {
   if (status_.ok()) status_ = invalid_argument(cat(place_, ": field ", name, " ", why));
   return std::nullopt;
+}
+
+void JsonFields::refuse_any(const std::vector<std::string>& names, std::string_view what) {
+  for (const std::string& name : names) {
+    if (find(name) != nullptr) refuse(name, cat("doesn't apply to ", what));
+  }
 }
 
 }  // namespace ringkv

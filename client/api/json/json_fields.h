@@ -41,6 +41,8 @@ class JsonFields {
   std::optional<std::string> base64(const std::string& name);
   // The field NAME as text, or its twin NAME_b64.
   std::optional<std::string> bytes(const std::string& name);
+  // The same, but it records an error if both are absent.
+  std::string required_bytes(const std::string& name);
   std::optional<uint64_t> number(const std::string& name, uint64_t least, uint64_t most);
   // The condition of a write. Null is an error here, because the write would lose its condition.
   std::optional<uint64_t> revision(const std::string& name);
@@ -52,6 +54,8 @@ class JsonFields {
 
   // Records an error of the handler's own. `why` continues "PLACE: field NAME ".
   std::nullopt_t refuse(const std::string& name, std::string_view why);
+  // Records an error if one of these fields is there. `what` continues "doesn't apply to ".
+  void refuse_any(const std::vector<std::string>& names, std::string_view what);
   const Status& status() const { return status_; }
 
  private:
