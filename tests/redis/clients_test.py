@@ -23,10 +23,11 @@ def setUpModule():
     node = servers.enter_context(Node(resp=True))
     cross_key_node = servers.enter_context(Node("--resp-cross-key", resp=True))
     assert node.kvctl("bucket", "create", "db3").returncode == DONE
+    assert node.kvctl("bucket", "create", "db5", "--conflict", "consistent").returncode == DONE
 
 
-def url_of(server):
-    return f"redis://{server.resp_address}"
+def url_of(server, path=""):
+    return f"redis://{server.resp_address}{path}"
 
 
 class ClientTest(unittest.TestCase):
@@ -151,8 +152,8 @@ class Django(ClientTest):
     @classmethod
     def setUpClass(cls):
         django.conf.settings.configure(SECRET_KEY="test", CACHES={
-            name: {"BACKEND": "django_redis.cache.RedisCache", "LOCATION": url_of(server)}
-            for name, server in (("default", node), ("cross_key", cross_key_node))})
+            name: {"BACKEND": "django_redis.cache.RedisCache", "LOCATION": url_of(*place)}
+            for name, *place in (("default", node), ("cross_key", cross_key_node), ("consistent", node, "/5"))})
         django.setup()
         from django.core.cache import caches
         cls.caches = caches
@@ -167,11 +168,12 @@ class Django(ClientTest):
         cache.clear()
         self.assertIsNone(cache.get("page"))
 
-    def test_set_many_needs_cross_key(self):
+    def test_set_many_needs_cross_key_or_a_consistent_bucket(self):
         with self.assertRaisesRegex(redis.ResponseError, "--resp-cross-key"):
             self.caches["default"].set_many({"a": 1, "b": 2})
-        self.caches["cross_key"].set_many({"a": 1, "b": 2})
-        self.assertEqual(self.caches["cross_key"].get_many(["a", "b"]), {"a": 1, "b": 2})
+        for name in "cross_key", "consistent":
+            self.caches[name].set_many({"a": 1, "b": 2})
+            self.assertEqual(self.caches[name].get_many(["a", "b"]), {"a": 1, "b": 2})
 
     def test_sessions(self):
         from django.contrib.sessions.backends.cache import SessionStore
@@ -192,9 +194,9 @@ class Ruby(ClientTest):
 
 
 class Npm(ClientTest):
-    def use(self, client, server):
+    def use(self, client, server, path=""):
         program = ROOT / "tests/redis/clients/node_clients.cjs"
-        self.assertIn("done", self.output_of("node", program, client, url_of(server)))
+        self.assertIn("done", self.output_of("node", program, client, url_of(server, path)))
 
     def test_redis(self):
         self.use("nodeRedis", node)
@@ -210,6 +212,7 @@ class Npm(ClientTest):
 
     def test_keyv_with_many_keys_at_once(self):
         self.use("keyvMany", cross_key_node)
+        self.use("keyvMany", node, "/5")
 
 
 class Replayed(ClientTest):

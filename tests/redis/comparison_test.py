@@ -23,7 +23,8 @@ def setUpModule():
     unittest.addModuleCleanup(servers.close)
     node = servers.enter_context(Node("--resp-cross-key", "--durability", "buffered", resp=True))
     redis = servers.enter_context(RedisServer())
-    assert node.kvctl("bucket", "create", f"db{CONSISTENT}", "--conflict", "consistent").returncode == DONE
+    for database in CONSISTENT, 4:
+        assert node.kvctl("bucket", "create", f"db{database}", "--conflict", "consistent").returncode == DONE
 
 
 def parse(line):
@@ -74,7 +75,7 @@ class Random(Comparing):
 
 class EdgeCases(Comparing):
     LINES = lines_of("edge_cases.txt")
-    WATCH_LINES = lines_of("watch_cases.txt")
+    CONSISTENT_LINES = lines_of("watch_cases.txt") + lines_of("atomic_cases.txt")
     BEFORE = parse("SET s hello; INCRBY n 41; HSET h f v; HINCRBY h i 5; SADD t a b")
     AFTER = [[name, key] for key in "snhtx" for name in ("TYPE", "GET", "HGETALL", "SMEMBERS", "PTTL")]
 
@@ -85,7 +86,7 @@ class EdgeCases(Comparing):
                     self.expect_same(comparison, self.BEFORE + parse(line) + self.AFTER)
 
     def test_the_tables_in_a_consistent_bucket(self):
-        for protocol, lines in (2, self.LINES + self.WATCH_LINES), (3, self.WATCH_LINES):
+        for protocol, lines in (2, self.LINES + self.CONSISTENT_LINES), (3, self.CONSISTENT_LINES):
             for line in lines:
                 with self.subTest(line, protocol=protocol):
                     with Comparison(node, redis, protocol, database=CONSISTENT) as comparison:
@@ -95,7 +96,7 @@ class EdgeCases(Comparing):
         with Connection(node.resp_port) as connection:
             offered = {entry[0].upper() for entry in connection.call("COMMAND")}
         offered -= {b"EVAL", b"EVAL_RO", b"EVALSHA", b"EVALSHA_RO", b"SCRIPT"}  # See script_comparison_test.py.
-        in_table = {command[0] for line in self.LINES + self.WATCH_LINES for command in parse(line)}
+        in_table = {command[0] for line in self.LINES + self.CONSISTENT_LINES for command in parse(line)}
         batches = RandomCommands(1, consistent=True).batches(3000)
         at_random = {command[0].upper().encode() for batch in batches for command in batch}
         self.assertEqual(offered - in_table, {b"QUIT", b"TIME"})

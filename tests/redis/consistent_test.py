@@ -11,6 +11,7 @@ from connections import Connection, Error, encode, plain
 from processes import DONE, LONG, Cluster, cut_off, heal, wait_joined, wait_until
 
 NOTHING_WRITTEN = ("UNAVAILABLE ", "OVERLOADED ")
+HUNDRED_KEYS = " ".join(map(str, range(100)))
 
 
 class ClusterTest(unittest.TestCase):
@@ -56,30 +57,31 @@ class Watch(ClusterTest):
         wait_until(lambda: connection.call("EXISTS", "brief") == 0, "the expiry")
         self.assertEqual(connection.pipeline([["MULTI"], ["SET", "brief", "w"], ["EXEC"]]), ["OK", "QUEUED", None])
 
-    def test_a_second_key_is_refused_and_the_transaction_does_not_run_without_it(self):
-        for watches in "WATCH a b", "WATCH a; WATCH b", "SELECT 4; WATCH a; SELECT 3; WATCH a; SELECT 4":
+    def test_key_101_is_refused_and_the_transaction_does_not_run_without_it(self):
+        for watches in f"WATCH a {HUNDRED_KEYS}", f"WATCH {HUNDRED_KEYS}; WATCH a":
             with self.subTest(watches):
                 replies = self.run_all(f"{watches}; MULTI; SET a 1; EXEC; GET a; MULTI; PING; EXEC")
                 errors = [reply for reply in replies if isinstance(reply, Error)]
                 self.assertEqual(len(errors), 2, replies)
-                self.assertRegex(errors[0], "^ERR unsupported command 'WATCH': .* only one key")
+                self.assertRegex(errors[0], "^ERR unsupported command 'WATCH': .* at most 100 keys")
                 self.assertEqual(replies[-5:], ["EXECABORT Transaction discarded because a WATCH has failed.",
                                                 None, "OK", "QUEUED", ["PONG"]])
 
     def test_a_client_can_start_over_after_a_failed_watch(self):
-        self.assertEqual(self.run_all("WATCH c d; UNWATCH; MULTI; INCR c; EXEC")[-1], [1])
-        self.assertEqual(self.run_all("WATCH c d; WATCH c; MULTI; INCR c; EXEC")[-1], [2])
+        self.assertEqual(self.run_all(f"WATCH c {HUNDRED_KEYS}; UNWATCH; MULTI; INCR c; EXEC")[-1], [1])
+        replies = self.run_all("WATCH b; SELECT 0; WATCH c d; SELECT 3; WATCH c d; MULTI; INCR c; EXEC")
+        self.assertEqual([type(replies[2]), replies[-1]], [Error, [2]])
 
     def test_a_watch_of_another_key_does_not_undo_a_failed_one(self):
-        *_, aborted = self.run_all("WATCH h i; WATCH j; MULTI; SET j 1; EXEC")
+        *_, aborted = self.run_all(f"WATCH j {HUNDRED_KEYS}; WATCH j; MULTI; SET j 1; EXEC")
         self.assertEqual(aborted, "EXECABORT Transaction discarded because a WATCH has failed.")
 
-    def test_a_transaction_on_another_key_is_refused_even_with_cross_key(self):
-        for commands in ("MULTI; SET f 1", "MULTI; SET e 1; MSET e 1 f 1", "SELECT 4; MULTI; SET e 1",
+    def test_a_transaction_that_cannot_be_atomic_is_refused_even_with_cross_key(self):
+        for commands in (f"MULTI; SET f 1; DEL {HUNDRED_KEYS}",
                          "SELECT 0; MULTI; SET e 1", "MULTI; SET e 1; SELECT 4", "MULTI; SET e 1; FLUSHDB"):
             with self.subTest(commands):
                 *_, refusal, aborted = self.run_all(f"WATCH e; {commands}; EXEC")
-                self.assertRegex(refusal, "^ERR unsupported command .* only the watched key 'e' of the bucket 'db3'")
+                self.assertRegex(refusal, "^ERR unsupported command .* only one watched key, or up to 100 keys")
                 self.assertRegex(aborted, "^EXECABORT ")
         for bucket in "0", "db3", "db4":
             self.assertEqual(self.run_all("EXISTS e f", bucket), [0])

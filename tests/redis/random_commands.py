@@ -117,7 +117,11 @@ class RandomCommands:
 
     def on_several_keys(self):
         name = self.one_of("MGET", "MSET", "DEL", "UNLINK", "EXISTS", "TOUCH")
-        return [name, *(self.several(self.key, self.value) if name == "MSET" else self.several(self.key))]
+        if self.consistent and self.rarely(0.4):
+            name = self.one_of("MSETNX", "RENAME", "RENAMENX")
+        if name.startswith("RENAME"):
+            return [name, self.key(), self.key()]
+        return [name, *(self.several(self.key, self.value) if name.startswith("MSET") else self.several(self.key))]
 
     def on_connection(self):
         return self.one_of(["PING"], ["PING", self.value()], ["ECHO", self.value()], ["SELECT", 0], ["EXEC"],

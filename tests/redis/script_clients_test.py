@@ -115,6 +115,16 @@ class Locks(Users):
         self.assertEqual(self.clients[0].keys(), [b"PHPREDIS_SESSION:ada"])
 
 
+class SeveralKeys(Users):
+    def test_redlock_with_two_resources(self):
+        self.use_npm("redlockOfTwo")
+
+    def test_the_funnel_of_laravel_admits_exactly_its_limit(self):
+        self.assertEqual(self.use_php("laravel_nested_funnel", 2, users=1), [2, 2])
+        self.assertLessEqual(set(self.use_php("laravel_funnel", 5)), {1, 2})
+        self.assertEqual(self.clients[0].keys(), [b"inside"])
+
+
 class Counters(Users):
     def test_incr_of_django_redis_loses_no_increment(self):
         from django_redis.cache import RedisCache  # It needs Django's settings.
@@ -143,7 +153,7 @@ class Counters(Users):
         self.assertCountEqual(self.use_php("laravel_throttle", 25), [True] * 59 + [False] * 41)
 
 
-class LocksInAConsistentBucket(Locks, unittest.TestCase):
+class LocksInAConsistentBucket(Locks, SeveralKeys, unittest.TestCase):
     database = 3
 
 
@@ -162,7 +172,7 @@ class CountersInAConsistentBucket(Counters, unittest.TestCase):
 
 
 @unittest.skipUnless(LONG, "for --long")
-class RealRedis(Locks, Counters, unittest.TestCase):
+class RealRedis(Locks, SeveralKeys, Counters, unittest.TestCase):
     """Shows that these tests expect what Redis does."""
 
     @classmethod

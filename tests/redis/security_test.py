@@ -71,6 +71,15 @@ class Tokens(unittest.TestCase):
         self.assertEqual(connection.call("RESET"), "RESET")
         self.expect_error("NOAUTH", connection, "GET k")
 
+    def test_a_reader_can_only_read_several_keys_atomically(self):
+        self.assertEqual(self.node.kvctl("bucket", "create", "exact", "--conflict", "consistent").returncode, DONE)
+        admin, reader = self.connect(self.cluster.token), self.connect(self.token("exact-reader", "read"))
+        self.assertEqual(admin.pipeline([["SELECT", "exact"], ["MSET", "a", 1, "b", 2]]), ["OK", "OK"])
+        self.assertEqual(reader.call("SELECT", "exact"), "OK")
+        self.expect_error("NOPERM", reader, "DEL a b", "RENAME a b", "MSETNX c 1 d 2",
+                          "EVAL redis.call('DEL',KEYS[2]) 2 a b")
+        self.assertEqual(reader.call("EVAL", "return redis.call('MGET', unpack(KEYS))", 2, "a", "c"), [b"1", None])
+
     def test_a_reader_cannot_write(self):
         self.connect(self.cluster.token).call("SET", "kept", "v")
         reader = self.connect(self.token("reader", "read"))

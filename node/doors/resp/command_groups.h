@@ -19,6 +19,8 @@ namespace ringkv {
 // The version of Redis whose commands these are.
 inline constexpr std::string_view kRespRedisVersion = "7.0.0";
 inline constexpr int64_t kRespDatabases = 16;
+inline constexpr RespRefusal kRespOnlyAtomic{
+    "it needs a consistent bucket, and takes up to 100 keys and 16 MiB"};
 
 RespCommands resp_string_commands();
 RespCommands resp_hash_commands();

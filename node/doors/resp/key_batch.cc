@@ -27,6 +27,28 @@ size_t memory_of_entries(const UpdateOutcome& outcome) {
 }  // namespace
 
 Status KeyBatch::start(RespRun& run) {
+  if (Status status = plan_all(run); !status.ok()) return status;
+  must_get_revision_ = watched_ && (keys_.empty() || !keys_[0].writes);
+  return advance(run);
+}
+
+Result<AtomicBatch::Entries> KeyBatch::first_entries(RespRun& run) {
+  if (Status status = plan_all(run); !status.ok()) return status;
+  Entries entries;
+  for (Key& key : keys_) {
+    const std::string name(key.name);
+    entries.push_back(key.writes ? AtomicEntry::update(name, std::move(key.operations), {.keep_going = true})
+                                 : AtomicEntry::get(name));
+  }
+  return entries;
+}
+
+Result<AtomicBatch::Entries> KeyBatch::second_entries(RespRun&, std::vector<Outcome> outcomes) {
+  for (size_t i = 0; i < keys_.size(); ++i) keys_[i].outcome = std::move(outcomes[i].update);
+  return Entries();
+}
+
+Status KeyBatch::plan_all(RespRun& run) {
   arrived_at_ms_ = static_cast<int64_t>(run.session().port.node.clock.wall_now() / 1000);
   for (Command& command : commands_) {
     const Status mistake = plan(command, run.session());
@@ -36,11 +58,7 @@ Status KeyBatch::start(RespRun& run) {
     if (script_bytes_ > kValueBytesMax)
       return too_large(cat("the scripts of a transaction have at most ", human_bytes(kValueBytesMax)));
   }
-  if (script_bytes_ > 0) {
-    if (Status status = run.hold(script_bytes_); !status.ok()) return status;
-  }
-  must_get_revision_ = watched_ && (keys_.empty() || !keys_[0].writes);
-  return advance(run);
+  return script_bytes_ > 0 ? run.hold(script_bytes_) : Status();
 }
 
 // A command with a mistake adds no operation.
@@ -118,6 +136,10 @@ Status KeyBatch::advance(RespRun& run) {
     return {};
   }
   if (watched_) run.out().array(commands_.size());
+  return write_replies(run);
+}
+
+Status KeyBatch::write_replies(RespRun& run) const {
   for (const Command& command : commands_) {
     reply(command, run);
     if (Status status = run.check_reply_bytes(); !status.ok()) return status;

@@ -4,6 +4,8 @@
 //
 // After WATCH, the update has the watched revision as its condition. A batch that only reads gets the
 // revision after its read. Revisions never repeat, so if that is the watched one, the read has seen it too.
+//
+// As an AtomicBatch, it makes an entry of each of those updates and gets, and sends nothing itself.
 #pragma once
 
 #include <cstddef>
@@ -17,6 +19,7 @@
 
 #include "base/requests/client_message.h"
 #include "base/requests/update_codec.h"
+#include "node/doors/resp/atomic/atomic_batch.h"
 #include "node/doors/resp/key_operations.h"
 #include "node/doors/resp/resp_command.h"
 #include "node/doors/resp/resp_run.h"
@@ -26,7 +29,7 @@
 
 namespace ringkv {
 
-class KeyBatch final : public RespJob {
+class KeyBatch final : public RespJob, public AtomicBatch {
  public:
   KeyBatch() = default;
   // The batch is a whole transaction, whose commands name no key but the watched one. It writes the reply of
@@ -35,10 +38,14 @@ class KeyBatch final : public RespJob {
 
   // The command's action must be RespOnKeys, RespAtOwner, RespScript or RespLocal. A local one runs after all
   // requests have ended, and so does a script that can't write.
-  void add(RespCall call) { commands_.push_back({.call = std::move(call)}); }
+  void add(RespCall call) override { commands_.push_back({.call = std::move(call)}); }
 
   Status start(RespRun& run) override;
   Status on_reply(RespRun& run, size_t tag, const ClientReply& reply) override;
+
+  Result<Entries> first_entries(RespRun& run) override;
+  Result<Entries> second_entries(RespRun& run, std::vector<Outcome> outcomes) override;
+  Status write_replies(RespRun& run) const override;
 
  private:
   struct Key {
@@ -59,6 +66,7 @@ class KeyBatch final : public RespJob {
     std::vector<Place> places = {};
   };
 
+  Status plan_all(RespRun& run);
   Status plan(Command& command, RespSession& session);
   Status plan_operations(Command& command);
   Status plan_script(Command& command, RespSession& session);

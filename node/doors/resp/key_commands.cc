@@ -5,6 +5,7 @@
 #include <limits>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <utility>
 #include <vector>
@@ -13,6 +14,7 @@
 #include "base/requests/update_codec.h"
 #include "base/text.h"
 #include "node/doors/resp/command_groups.h"
+#include "node/doors/resp/key_operations.h"
 #include "node/doors/resp/resp_errors.h"
 
 namespace ringkv {
@@ -76,19 +78,21 @@ void reply_sum(const RespAnswer& answer, RespWriter& out) {
   out.integer(sum);
 }
 
-// Returns the operations that make a key hold exactly this value.
-std::vector<Operation> operations_that_store(Value value) {
-  const Expiry expiry = value.expires_at_ms == 0
-                            ? Expiry{Expiry::Kind::kNever}
-                            : Expiry{Expiry::Kind::kAt, static_cast<int64_t>(value.expires_at_ms)};
-  if (value.type == ValueType::kString) return {Operation::set(std::move(value.bytes), expiry)};
-  return {Operation::remove(),
-          {.kind = value.type == ValueType::kHash ? Operation::Kind::kHashSet : Operation::Kind::kSetAdd,
-           .entries = std::move(value.entries)},
-          {.kind = Operation::Kind::kExpire, .expiry = expiry}};
+template <bool kIfAbsent>
+void run_rename(const RespArguments&, std::span<ProgramKey* const> keys, RespWriter& out) {
+  std::optional<Value> value = keys[0]->apply(Operation::read()).value;
+  if (!value) return out.error("ERR no such key");
+  const bool moves = keys[0] != keys[1] && !(kIfAbsent && keys[1]->apply(Operation::read()).value);
+  if (moves) {
+    for (const Operation& operation : resp_operations_that_store(*std::move(value)))
+      keys[1]->apply(operation);
+    keys[0]->apply(Operation::remove());
+  }
+  if (kIfAbsent) return out.integer(moves ? 1 : 0);
+  out.ok();
 }
 
-// The old key is deleted last, so that a failure never loses the value.
+// Renames key by key. The old key is deleted last, so that a failure never loses the value.
 class RenameJob final : public RespJob {
  public:
   RenameJob(std::string from, std::string to) : from_(std::move(from)), to_(std::move(to)) {}
@@ -126,7 +130,7 @@ class RenameJob final : public RespJob {
     } else if (from_ == to_) {
       run.out().ok();
     } else {
-      run.update(kStore, run.session().selection.bucket(), to_, operations_that_store(*std::move(value)),
+      run.update(kStore, run.session().selection.bucket(), to_, resp_operations_that_store(*std::move(value)),
                  false);
     }
     return {};
@@ -152,12 +156,13 @@ RespCommands resp_key_commands() {
   constexpr Expiry::Kind kAt = Expiry::Kind::kAt;
   const On count_keys{resp_read_key, reply_sum, On::Reads::kExistence};
   return {
-      {"del", -2, kRespAllKeys, kRespWrites, On{on_del, reply_sum}, "Delete keys, one by one"},
-      {"unlink", -2, kRespAllKeys, kRespWrites, On{on_del, reply_sum}, "Delete keys, one by one"},
+      {"del", -2, kRespAllKeys, kRespWrites, On{on_del, reply_sum}, "Delete keys"},
+      {"unlink", -2, kRespAllKeys, kRespWrites, On{on_del, reply_sum}, "Delete keys"},
       {"exists", -2, kRespAllKeys, kRespReads, count_keys, "Count the given keys that exist"},
       {"touch", -2, kRespAllKeys, kRespReads, count_keys, "Count the given keys that exist"},
       {"type", 2, kOne, kRespReads, On{resp_read_key, reply_type}, "Get the type of a key"},
-      {"rename", 3, {1, 2, 1}, kRespWrites | kRespNeedsCrossKey, make_rename, "Copy a key, then delete it"},
+      {"rename", 3, {1, 2, 1}, kRespWrites, make_rename, "Rename a key", run_rename<false>},
+      {"renamenx", 3, {1, 2, 1}, kRespWrites, kRespOnlyAtomic, "Rename to a new key", run_rename<true>},
       {"expire", -3, kOne, kRespWrites, On{on_expire<kAfter, kInSeconds>, resp_reply_number},
        "Let a key expire after some seconds"},
       {"pexpire", -3, kOne, kRespWrites, On{on_expire<kAfter, kInMilliseconds>, resp_reply_number},

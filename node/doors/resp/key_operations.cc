@@ -46,4 +46,15 @@ void resp_write_answer(const RespCommand& command, const RespAnswer& answer, Res
   action.reply(answer, out);
 }
 
+std::vector<Operation> resp_operations_that_store(Value value) {
+  const Expiry expiry = value.expires_at_ms == 0
+                            ? Expiry{Expiry::Kind::kNever}
+                            : Expiry{Expiry::Kind::kAt, static_cast<int64_t>(value.expires_at_ms)};
+  if (value.type == ValueType::kString) return {Operation::set(std::move(value.bytes), expiry)};
+  return {Operation::remove(),
+          {.kind = value.type == ValueType::kHash ? Operation::Kind::kHashSet : Operation::Kind::kSetAdd,
+           .entries = std::move(value.entries)},
+          {.kind = Operation::Kind::kExpire, .expiry = expiry}};
+}
+
 }  // namespace ringkv

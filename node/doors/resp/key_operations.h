@@ -24,4 +24,7 @@ Result<std::vector<RespKeyOperation>> resp_operations_of(RespCall& call, int64_t
 // The answer's results may have faults. The first one then becomes the reply.
 void resp_write_answer(const RespCommand& command, const RespAnswer& answer, RespWriter& out);
 
+// Returns the operations that make a key hold exactly this value.
+std::vector<Operation> resp_operations_that_store(Value value);
+
 }  // namespace ringkv

@@ -15,10 +15,11 @@ struct RefusedGroup {
 };
 
 constexpr std::array kRefusedGroups = {
-    RefusedGroup{"msetnx renamenx smove copy move swapdb", "ringkv can't change several keys atomically"},
+    RefusedGroup{"smove copy", "use a script with both keys in a consistent bucket"},
+    RefusedGroup{"move swapdb", "a command can change only the selected bucket"},
     RefusedGroup{"fcall fcall_ro function|load function|delete function|list function|dump function|restore "
                  "function|kill function|stats",
-                 "ringkv has no functions; EVAL runs a script on one key"},
+                 "ringkv has no functions; EVAL runs a script"},
     RefusedGroup{"script|debug", "ringkv has no debugger for scripts"},
     RefusedGroup{"subscribe unsubscribe psubscribe punsubscribe ssubscribe sunsubscribe publish spublish "
                  "pubsub monitor client|tracking client|caching",

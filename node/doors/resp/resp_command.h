@@ -50,11 +50,20 @@ struct RespOnKeys {
 // The command reads its key and then writes it, so the node that applies the update runs it as a program. It
 // writes one reply. If that is an error, it must not have changed the key.
 using RespAtOwner = void (*)(const RespArguments&, ProgramKey&, RespWriter&);
+// What the command does to one key depends on another. It gets a key for each of its key arguments, and is
+// otherwise like RespAtOwner.
+using RespAcrossKeys = void (*)(const RespArguments&, std::span<ProgramKey* const>, RespWriter&);
 // The command runs a script, and names its own keys.
 struct RespScript {
   static constexpr size_t kSourcePlace = 1;
   static constexpr size_t kKeyCountPlace = 2;
   static constexpr size_t kKeyPlace = 3;
+
+  // Returns 0 if the count is not valid.
+  static size_t key_count(const RespArguments& arguments) {
+    const auto count = static_cast<size_t>(resp_integer_from(arguments[kKeyCountPlace]).value_or(0));
+    return count <= arguments.size() - kKeyPlace ? count : 0;
+  }
 
   bool is_by_digest = false;
   bool only_reads = false;
@@ -85,7 +94,6 @@ enum RespFlag : uint16_t {
   kRespWrites = 2,
   kRespBeforeLogin = 4,  // It needs no login, and is never queued in a transaction.
   kRespHasSubcommands = 8,
-  kRespNeedsCrossKey = 16,
   kRespSelects = 32,           // However it fails, its connection is left without a bucket.
   kRespChangesWatch = 64,      // It needs a consistent bucket, and holds back all later commands.
   kRespNeedsConsistent = 128,  // for RespAtOwner: It is refused in all other buckets.
@@ -99,8 +107,10 @@ struct RespCommand {
   unsigned flags = kRespNoFlags;
   std::variant<RespOnKeys, RespAtOwner, RespScript, RespLocal, RespMakeJob, RespControl, RespRefusal> action;
   std::string_view summary = {};
-  std::string_view group = {};  // The table fills it in.
+  RespAcrossKeys across_keys = nullptr;  // In an atomic write, it replaces the action.
+  std::string_view group = {};           // The table fills it in.
 
+  bool is_refused() const { return std::holds_alternative<RespRefusal>(action) && across_keys == nullptr; }
   bool takes(const RespArguments& arguments) const {
     const auto count = static_cast<size_t>(arity < 0 ? -arity : arity);
     return arity < 0 ? arguments.size() >= count : arguments.size() == count;
@@ -117,8 +127,8 @@ struct RespCall {
   template <class Visit>
   void for_each_key(Visit visit) const {
     if (std::holds_alternative<RespScript>(command->action)) {
-      if (arguments[RespScript::kKeyCountPlace] == "1" && arguments.size() > RespScript::kKeyPlace)
-        visit(RespScript::kKeyPlace);
+      const size_t count = RespScript::key_count(arguments);
+      for (size_t i = 0; i < count; ++i) visit(RespScript::kKeyPlace + i);
       return;
     }
     const RespKeyPlaces& keys = command->keys;

@@ -6,6 +6,8 @@
 
 #include "base/environment/listeners.h"
 #include "base/text.h"
+#include "node/doors/resp/atomic/atomic_job.h"
+#include "node/doors/resp/atomic/atomic_scope.h"
 #include "node/doors/resp/command_table.h"
 #include "node/doors/resp/resp_errors.h"
 #include "node/doors/resp/scripts/script_commands.h"
@@ -19,7 +21,16 @@ bool is_from_browser(std::string_view name) {
   return word == "post" || word == "host:";
 }
 
-RespTask task_of(RespCall call, const RespSelection& selection) {
+std::unique_ptr<RespJob> atomic_job_of(RespCall call, const RespSession& session) {
+  AtomicCalls work{.refusal = resp_check_key_by_key(call, session.port.settings)};
+  work.calls.push_back(std::move(call));
+  work.key_by_key = [&session](std::vector<RespCall> calls) {
+    return resp_job_of(std::move(calls.front()), session.selection);
+  };
+  return resp_atomic_job(std::move(work));
+}
+
+RespTask task_of(RespCall call, const RespSession& session, bool is_atomic) {
   RespTask task{.argument_bytes = resp_memory_of(call.arguments),
                 .may_write = (call.command->flags & kRespWrites) != 0};
   // A task without keys holds back the later commands.
@@ -27,7 +38,8 @@ RespTask task_of(RespCall call, const RespSelection& selection) {
     call.for_each_key(
         [&](size_t place) { task.keys.push_back(std::hash<std::string>()(call.arguments[place])); });
   }
-  task.job = resp_job_of(std::move(call), selection);
+  task.job =
+      is_atomic ? atomic_job_of(std::move(call), session) : resp_job_of(std::move(call), session.selection);
   return task;
 }
 
@@ -44,13 +56,9 @@ RespTask RespDispatcher::dispatch(RespArguments arguments) {
   if ((command.flags & kRespBeforeLogin) == 0) {
     if (std::optional<RespTask> refusal = refuse_without_login(command)) return *std::move(refusal);
   }
-  if (const auto* refusal = std::get_if<RespRefusal>(&command.action))
-    return refuse(&command, resp_error(resp_unsupported(command.name, refusal->reason)));
-  if ((command.flags & kRespNeedsCrossKey) != 0 && !session_.port.settings.cross_key) {
-    return refuse(&command, resp_error(resp_unsupported(command.name,
-                                                        "it can't be atomic; a node with --resp-cross-key "
-                                                        "carries it out key by key")));
-  }
+  if (command.is_refused())
+    return refuse(&command,
+                  resp_error(resp_unsupported(command.name, std::get<RespRefusal>(command.action).reason)));
   if ((command.flags & kRespChangesWatch) != 0) {
     if (std::optional<RespTask> refusal = refuse_watch(command)) return *std::move(refusal);
   }
@@ -59,18 +67,21 @@ RespTask RespDispatcher::dispatch(RespArguments arguments) {
   if (const auto* action = std::get_if<RespControl>(&command.action)) return control(*action);
   if (transaction_ && command.name == "reset") transaction_.reset();
   RespCall call{&command, std::move(arguments)};
-  if (std::holds_alternative<RespScript>(command.action)) {
-    if (const Status status = resp_check_script_key_limit(call); !status.ok())
+  if (transaction_) return queue(std::move(call));
+  const bool is_atomic = resp_is_atomic_write(call, session_);
+  if (!is_atomic) {
+    if (const Status status = resp_check_key_by_key(call, session_.port.settings); !status.ok())
       return refuse(&command, resp_error(status));
-    // The command may have to wait for its key, while a later EVALSHA on another key starts.
-    if (!transaction_) resp_cache_script_of(call, session_);
   }
-  return transaction_ ? queue(std::move(call)) : task_of(std::move(call), session_.selection);
+  // The command may have to wait for its key, while a later EVALSHA on another key starts.
+  if (std::holds_alternative<RespScript>(command.action)) resp_cache_script_of(call, session_);
+  return task_of(std::move(call), session_, is_atomic);
 }
 
 size_t RespDispatcher::held_bytes() const {
-  const std::optional<RespWatchedKey>& watched = session_.watch.watched;
-  return (transaction_ ? transaction_->held_bytes() : 0) + (watched ? watched->key.size() : 0);
+  size_t bytes = transaction_ ? transaction_->held_bytes() : 0;
+  for (const RespWatchedKey& watched : session_.watch.watched) bytes += watched.key.size();
+  return bytes;
 }
 
 // A connection that sends no AUTH logs in without a token at its first command, if the cluster allows that.

@@ -36,7 +36,7 @@ class RespDispatcher {
   // Every earlier command without a key must have ended, because such a command may change the session.
   RespTask dispatch(RespArguments arguments);
 
-  // The memory that the open transaction and the watched key take.
+  // The memory that the open transaction and the watched keys take.
   size_t held_bytes() const;
 
  private:

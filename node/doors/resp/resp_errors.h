@@ -10,6 +10,8 @@
 
 namespace ringkv {
 
+inline constexpr std::string_view kRespAtomicLimits = "up to 100 keys and 16 MiB in a consistent bucket";
+
 // The error code that belongs to the status, and then its message.
 std::string resp_error(const Status& status);
 // `command` is the name of the command whose operation has the fault.

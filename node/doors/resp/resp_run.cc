@@ -4,6 +4,7 @@
 #include <utility>
 #include <variant>
 
+#include "base/requests/atomic_codec.h"
 #include "base/requests/update_codec.h"
 #include "base/text.h"
 #include "node/doors/local_calls.h"
@@ -46,6 +47,7 @@ void RespRun::on_reply(uint64_t request, const ClientReply& reply) {
     failure_ = job_->on_reply(*this, (request & ((uint64_t{1} << kRunShift) - 1)) >> 1, reply);
     // A cluster with older members forbids updates. That is not a matter of the caller's rights.
     if (is_write && code == StatusCode::kForbidden &&
+        reply.status.reason() != StatusReason::kAtomicUnsupported &&
         session().caller->principal.has(Role::kWrite, session().selection.bucket()))
       failure_ = invalid_argument(reply.status.message());
   }
@@ -89,7 +91,8 @@ void RespRun::fail(const Status& why) {
 }
 
 void RespRun::submit(size_t tag, ClientRequest request) {
-  const bool is_write = std::holds_alternative<ClientPut>(request.body);
+  const auto* put = std::get_if<ClientPut>(&request.body);
+  const bool is_write = put != nullptr && !(put->is_atomic() && only_reads(atomic_entries(*put)));
   ++unanswered_;
   if (is_write) ++unanswered_writes_;
   const Time now = session().port.node.clock.now();

@@ -29,6 +29,12 @@ struct RespPort {
 };
 
 struct RespSession {
+  // Returns nullptr unless a bucket is selected and this node's ring has it.
+  const BucketDescription* known_bucket() const {
+    const RingDescription* ring = port.settings.ring();
+    return ring == nullptr || !selection.status().ok() ? nullptr : ring->find_bucket(selection.bucket());
+  }
+
   RespPort& port;
   const ConnectionId id;
   const Remote remote;

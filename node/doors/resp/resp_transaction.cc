@@ -6,6 +6,7 @@
 #include <variant>
 
 #include "base/text.h"
+#include "node/doors/resp/atomic/atomic_job.h"
 #include "node/doors/resp/command_groups.h"
 #include "node/doors/resp/key_batch.h"
 #include "node/doors/resp/resp_errors.h"
@@ -77,10 +78,23 @@ class ExecJob final : public RespJob {
   std::unique_ptr<RespJob> part_;
 };
 
+Status beyond_watched_limits(std::string_view command) {
+  return resp_unsupported(
+      command, cat("after WATCH, a transaction must name its keys, and may use only one watched key, or ",
+                   kRespAtomicLimits));
+}
+
 }  // namespace
 
+RespTransaction::RespTransaction(const RespSession& session) : session_(session) {
+  for (const RespWatchedKey& watched : session.watch.watched) scope_.add_key(watched.bucket, watched.key);
+  if (session.watch.watched.size() > 1) refusal_ = beyond_watched_limits("exec");
+}
+
 Status RespTransaction::queue(RespCall call) {
-  if (Status status = check_keys(call); !status.ok()) return status;
+  scope_.add(call, session_);
+  if (Status status = check_key_by_key(call); !status.ok()) refusal_ = std::move(status);
+  if (!scope_.is_possible() && !refusal_.ok()) return std::exchange(refusal_, {});
   has_select_ = has_select_ || is_select(call);
   if (is_aborted_) return {};
   arguments_ += call.arguments.size();
@@ -94,8 +108,9 @@ Status RespTransaction::queue(RespCall call) {
   return {};
 }
 
-Status RespTransaction::check_keys(const RespCall& call) {
-  if (session_.watch.watched) return check_watched_key(call);
+Status RespTransaction::check_key_by_key(const RespCall& call) {
+  if (Status status = resp_check_key_by_key(call, session_.port.settings); !status.ok()) return status;
+  if (!session_.watch.watched.empty()) return check_watched_key(call);
   if (session_.port.settings.cross_key) return {};
   bool is_on_one_key = !has_own_job(call);
   call.for_each_key([&](size_t place) {
@@ -104,23 +119,19 @@ Status RespTransaction::check_keys(const RespCall& call) {
   });
   if (is_on_one_key) return {};
   return resp_unsupported(call.command->name,
-                          "a transaction is atomic only on one key; a node with --resp-cross-key carries out "
-                          "others key by key, and not atomically");
+                          cat("a transaction is atomic only on one key, or on ", kRespAtomicLimits,
+                              "; a node with --resp-cross-key carries out others key by key"));
 }
 
 // Even --resp-cross-key allows no other key, because only the write of the watched one can have the
 // condition.
 Status RespTransaction::check_watched_key(const RespCall& call) const {
-  const RespWatchedKey& watched = *session_.watch.watched;
+  const RespWatchedKey& watched = session_.watch.watched.front();
   bool is_on_watched_key = !has_own_job(call);
   call.for_each_key([&](size_t place) {
-    is_on_watched_key = is_on_watched_key && call.arguments[place] == watched.key &&
-                        session_.selection.bucket() == watched.bucket;
+    is_on_watched_key = is_on_watched_key && watched.is(session_.selection.bucket(), call.arguments[place]);
   });
-  if (is_on_watched_key) return {};
-  return resp_unsupported(call.command->name,
-                          cat("after WATCH, a transaction may use only the watched key ",
-                              display_key(watched.key), " of the bucket ", display_key(watched.bucket)));
+  return is_on_watched_key ? Status() : beyond_watched_limits(call.command->name);
 }
 
 void RespTransaction::abort() {
@@ -130,8 +141,14 @@ void RespTransaction::abort() {
 }
 
 std::unique_ptr<RespJob> RespTransaction::take_job() {
-  if (!session_.watch.watched) return std::make_unique<ExecJob>(std::move(calls_));
-  auto batch = std::make_unique<KeyBatch>(*session_.watch.watched);
+  const std::vector<RespWatchedKey>& watched = session_.watch.watched;
+  const auto key_by_key = [](std::vector<RespCall> calls) {
+    return std::make_unique<ExecJob>(std::move(calls));
+  };
+  if (scope_.is_atomic_write())
+    return resp_atomic_job({std::move(calls_), watched, /*is_transaction=*/true, refusal_, key_by_key});
+  if (watched.empty()) return key_by_key(std::move(calls_));
+  auto batch = std::make_unique<KeyBatch>(watched.front());
   for (RespCall& call : calls_) batch->add(std::move(call));
   return batch;
 }
@@ -163,7 +180,7 @@ size_t resp_memory_of(const RespArguments& arguments) {
 
 RespCommands resp_transaction_commands() {
   return {
-      {"multi", 1, kRespNoKey, kRespNoFlags, RespControl::kMulti, "Begin a transaction on one key"},
+      {"multi", 1, kRespNoKey, kRespNoFlags, RespControl::kMulti, "Begin a transaction"},
       {"exec", 1, kRespNoKey, kRespNoFlags, RespControl::kExec, "Run the commands of the transaction"},
       {"discard", 1, kRespNoKey, kRespNoFlags, RespControl::kDiscard, "Drop the commands of the transaction"},
   };

@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "node/doors/resp/atomic/atomic_scope.h"
 #include "node/doors/resp/resp_command.h"
 #include "node/doors/resp/resp_run.h"
 #include "node/doors/resp/resp_selection.h"
@@ -18,7 +19,7 @@ namespace ringkv {
 class RespTransaction {
  public:
   // Neither the session's bucket nor its watch can change while a transaction is open.
-  explicit RespTransaction(const RespSession& session) : session_(session) {}
+  explicit RespTransaction(const RespSession& session);
 
   // If this fails, the caller must abort the transaction.
   Status queue(RespCall call);
@@ -27,16 +28,18 @@ class RespTransaction {
   bool is_aborted() const { return is_aborted_; }
   // Whether a SELECT was queued, even if the transaction has been aborted since.
   bool has_select() const { return has_select_; }
-  size_t held_bytes() const { return held_bytes_; }
+  size_t held_bytes() const { return held_bytes_ + scope_.held_bytes(); }
 
   std::unique_ptr<RespJob> take_job();
 
  private:
-  Status check_keys(const RespCall& call);
+  Status check_key_by_key(const RespCall& call);
   Status check_watched_key(const RespCall& call) const;
 
   const RespSession& session_;
   std::vector<RespCall> calls_;
+  AtomicScope scope_;
+  Status refusal_;  // It applies if the transaction does not become an atomic write.
   std::optional<std::string> key_;
   size_t arguments_ = 0;
   size_t argument_bytes_ = 0;

@@ -24,9 +24,7 @@ namespace {
 
 using CommandRows = std::vector<const RespCommand*>;
 
-bool is_offered(const RespCommand* command) {
-  return command != nullptr && !std::holds_alternative<RespRefusal>(command->action);
-}
+bool is_offered(const RespCommand* command) { return command != nullptr && !command->is_refused(); }
 
 // Returns the subcommands of `parent`, or the commands if it is empty.
 CommandRows offered_under(std::string_view parent) {

@@ -3,10 +3,12 @@
 #include <cstddef>
 #include <cstdint>
 #include <limits>
+#include <span>
 #include <string>
 #include <string_view>
 #include <utility>
 
+#include "base/limits.h"
 #include "node/doors/resp/command_groups.h"
 #include "node/doors/resp/resp_errors.h"
 #include "ringkv/text.h"
@@ -95,6 +97,17 @@ Result<Operation> on_getset(const RespQuestion& question) {
 Result<Operation> on_mset(const RespQuestion& question) {
   if (question.arguments.size() % 2 == 0) return resp_wrong_arity("mset");
   return Operation::set(std::move(question.arguments[question.key_place + 1]));
+}
+
+void run_msetnx(const RespArguments& arguments, std::span<ProgramKey* const> keys, RespWriter& out) {
+  if (arguments.size() % 2 == 0) return out.error(resp_error(resp_wrong_arity("msetnx")));
+  for (size_t i = 0; i < keys.size(); ++i) {
+    const Status status = check_value(arguments[2 * i + 1], arguments[2 * i + 2].size());
+    if (!status.ok()) return out.error(resp_error(status));
+    if (keys[i]->apply(Operation::read()).value) return out.integer(0);
+  }
+  for (size_t i = 0; i < keys.size(); ++i) keys[i]->apply(Operation::set(arguments[2 * i + 2]));
+  out.integer(1);
 }
 
 Result<Operation> on_getdel(const RespQuestion&) {
@@ -200,7 +213,8 @@ RespCommands resp_string_commands() {
       {"psetex", 4, kOne, kRespWrites, On{on_psetex, resp_reply_ok}, "Set a string for some milliseconds"},
       {"setnx", 3, kOne, kRespWrites, On{on_setnx, resp_reply_number},
        "Set a new key; exact only in a consistent bucket"},
-      {"mset", -3, {1, -1, 2}, kRespWrites, On{on_mset, resp_reply_ok}, "Set strings, key by key"},
+      {"mset", -3, {1, -1, 2}, kRespWrites, On{on_mset, resp_reply_ok}, "Set strings"},
+      {"msetnx", -3, {1, -1, 2}, kRespWrites, kRespOnlyAtomic, "Set keys if all are new", run_msetnx},
       {"getset", 3, kOne, kRespWrites, On{on_getset, reply_string}, "Set a string and get the old one"},
       {"getdel", 2, kOne, kRespWrites, On{on_getdel, reply_string}, "Get a string and delete it"},
       {"getex", -2, kOne, kRespWrites, On{on_getex, reply_getex, kString}, "Get a string and set its expiry"},

@@ -1,18 +1,22 @@
-// WATCH and UNWATCH. WATCH reads the revision of one key in a consistent bucket, and KeyBatch compares it.
+// WATCH and UNWATCH. WATCH reads the revisions of keys in a consistent bucket, and EXEC compares them.
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <utility>
 #include <variant>
+#include <vector>
 
 #include "base/limits.h"
 #include "base/requests/revision_context.h"
+#include "base/text.h"
 #include "node/doors/resp/command_groups.h"
 #include "node/doors/resp/resp_errors.h"
+#include "ringkv/atomic.h"
 
 namespace ringkv {
 namespace {
@@ -22,47 +26,52 @@ class WatchJob final : public RespJob {
   explicit WatchJob(RespArguments arguments) : arguments_(std::move(arguments)) {}
 
   Status start(RespRun& run) override {
-    if (Status status = check_key(key()); !status.ok()) return status;
     const std::string& bucket = run.session().selection.bucket();
-    const std::optional<RespWatchedKey>& watched = run.session().watch.watched;
-    const auto is_other = [this](const std::string& argument) { return argument != key(); };
-    if (std::any_of(arguments_.begin() + 1, arguments_.end(), is_other) ||
-        (watched && (watched->key != key() || watched->bucket != bucket))) {
-      return resp_unsupported(
-          "watch", "a connection can watch only one key, because a transaction is atomic only on one key");
+    watched_ = run.session().watch.watched;
+    const size_t known = watched_.size();
+    for (const std::string& key : std::span(arguments_).subspan(1)) {
+      if (Status status = check_key(key); !status.ok()) return status;
+      // As in Redis, the first WATCH of a key counts.
+      const auto is_same = [&](const RespWatchedKey& one) { return one.is(bucket, key); };
+      if (std::none_of(watched_.begin(), watched_.end(), is_same)) watched_.push_back({bucket, key});
+      if (watched_.size() > kAtomicEntriesMax)
+        return resp_unsupported("watch", cat("a connection can watch at most ", kAtomicEntriesMax, " keys"));
     }
-    // As in Redis, the first WATCH of a key counts.
-    if (watched) {
-      run.out().ok();
-    } else {
-      run.submit(0, {ClientGet{.bucket = bucket, .key = key()}, kRequestTimeoutDefault});
-    }
+    for (size_t i = known; i < watched_.size(); ++i)
+      run.submit(i, {ClientGet{.bucket = bucket, .key = watched_[i].key}, kRequestTimeoutDefault});
+    if (run.unanswered() == 0) run.out().ok();
     return {};
   }
 
-  Status on_reply(RespRun& run, size_t, const ClientReply& reply) override {
+  Status on_reply(RespRun& run, size_t tag, const ClientReply& reply) override {
     if (!reply.status.ok()) return reply.status;
     const std::optional<uint64_t> revision = revision_in(std::get<GetResult>(reply.body).context.bytes());
     if (!revision) return resp_needs_consistent_bucket("watch");
-    RespSession& session = run.session();
-    session.watch = {.watched = RespWatchedKey{session.selection.bucket(), key(), *revision},
-                     .has_failed = session.watch.has_failed && session.watch.failed_key != key_hash()};
+    watched_[tag].revision = *revision;
+    if (run.unanswered() > 0) return {};
+    RespWatch& watch = run.session().watch;
+    watch = {.watched = std::move(watched_),
+             .has_failed = watch.has_failed && watch.failed_keys != hash_of_keys()};
     run.out().ok();
     return {};
   }
 
   void on_failed(RespSession& session) override {
     RespWatch& watch = session.watch;
-    const bool is_only_key = !watch.has_failed || watch.failed_key == key_hash();
-    watch.failed_key = is_only_key ? std::optional(key_hash()) : std::nullopt;
+    const bool are_only_keys = !watch.has_failed || watch.failed_keys == hash_of_keys();
+    watch.failed_keys = are_only_keys ? std::optional(hash_of_keys()) : std::nullopt;
     watch.has_failed = true;
   }
 
  private:
-  const std::string& key() const { return arguments_[1]; }
-  size_t key_hash() const { return std::hash<std::string>()(key()); }
+  size_t hash_of_keys() const {
+    size_t sum = 0;
+    for (const std::string& key : std::span(arguments_).subspan(1)) sum += std::hash<std::string>()(key);
+    return sum;
+  }
 
   const RespArguments arguments_;
+  std::vector<RespWatchedKey> watched_;  // It replaces the session's list once all revisions are known.
 };
 
 Result<std::unique_ptr<RespJob>> make_watch(RespArguments&& arguments) {
@@ -79,8 +88,8 @@ void on_unwatch(const RespArguments&, RespSession& session, RespWriter& out) {
 RespCommands resp_watch_commands() {
   return {
       {"watch", -2, kRespAllKeys, kRespReads | kRespChangesWatch, make_watch,
-       "Make EXEC depend on one key of a consistent bucket"},
-      {"unwatch", 1, kRespNoKey, kRespChangesWatch, on_unwatch, "Forget the watched key"},
+       "Make EXEC depend on keys of a consistent bucket"},
+      {"unwatch", 1, kRespNoKey, kRespChangesWatch, on_unwatch, "Forget the watched keys"},
   };
 }
 

@@ -32,25 +32,25 @@ async function repeatAtOnce(users, count, action) {
   return results;
 }
 
-async function redlock() {
+async function redlock(resources = "job") {
   const Redlock = require("redlock");
   const open = (url, options) => {
     const client = ioredis(url);
     return { client, locks: new Redlock([client], options).on("clientError", assert.ifError) };
   };
   const [first, second] = urls.map((url) => open(url, { retryCount: 0 }));
-  const held = await first.locks.lock("job", HOUR_MS);
-  await assert.rejects(second.locks.lock("job", HOUR_MS), Redlock.LockError);
+  const held = await first.locks.lock(resources, HOUR_MS);
+  await assert.rejects(second.locks.lock(resources, HOUR_MS), Redlock.LockError);
   await held.extend(3 * HOUR_MS);
   assert.ok((await second.client.pttl("job")) > 2 * HOUR_MS);
   await held.unlock();
-  const next = await second.locks.lock("job", HOUR_MS);
+  const next = await second.locks.lock(resources, HOUR_MS);
   await assert.rejects(held.unlock(), Redlock.LockError);
   await next.unlock();
 
   const users = [...urls, ...urls].map((url) => open(url, { retryCount: -1, retryDelay: 20, retryJitter: 10 }));
   const counts = await repeatAtOnce(users, 10, async ({ client, locks }) => {
-    const lock = await locks.lock("job", HOUR_MS);
+    const lock = await locks.lock(resources, HOUR_MS);
     const count = Number(await client.get("count")) + 1;
     await client.set("count", count);
     await lock.unlock();
@@ -58,6 +58,8 @@ async function redlock() {
   });
   assert.deepEqual(counts, upTo(40));
 }
+
+const redlockOfTwo = () => redlock(["printer", "job"]);
 
 async function rateLimiterFlexible() {
   const { RateLimiterRedis, RateLimiterRes } = require("rate-limiter-flexible");
@@ -117,6 +119,6 @@ async function rateLimitRedis() {
   assert.deepEqual(await request(apps[0]), { status: 200, remaining: 59 });
 }
 
-({ redlock, rateLimiterFlexible, rateLimitRedis })[name]()
+({ redlock, redlockOfTwo, rateLimiterFlexible, rateLimitRedis })[name]()
   .then(() => Promise.all(closers.map((close) => close())))
   .then(() => console.log("done"));

@@ -28,6 +28,25 @@ function laravel_throttle()
     return $redis->throttle('ada')->allow(60)->every(HOUR_S)->block(0)->then(fn () => true, fn () => false);
 }
 
+// Returns how many users were inside the funnel.
+function laravel_funnel()
+{
+    global $redis;
+    return $redis->funnel('job')->limit(2)->releaseAfter(HOUR_S)->block(HOUR_S)->then(function () use ($redis) {
+        $inside = $redis->incr('inside');
+        usleep(10000);
+        $redis->decr('inside');
+        return $inside;
+    });
+}
+
+// Returns how often it could enter the funnel without leaving it.
+function laravel_nested_funnel()
+{
+    global $redis;
+    return $redis->funnel('job')->limit(2)->block(0)->then(fn () => 1 + laravel_nested_funnel(), fn () => 0);
+}
+
 function laravel_lock()
 {
     global $cache;

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "base/text.h"
+#include "node/doors/resp/command_groups.h"
 #include "node/doors/resp/command_table.h"
 #include "node/doors/resp/key_operations.h"
 #include "node/doors/resp/resp_errors.h"
@@ -37,6 +38,11 @@ void resp_run_at_owner(const RespCommand& command, const RespArguments& argument
   std::get<RespAtOwner>(command.action)(arguments, key, out);
 }
 
+KeyCalls::KeyCalls(const NamedKeys& keys, const RefuseWrite& refuse_write, size_t reply_bytes_max)
+    : now_ms_(keys.now_ms), refuse_write_(refuse_write), reply_bytes_max_(reply_bytes_max) {
+  for (const auto& [name, key] : keys.by_name) keys_.try_emplace(name, *key, steps_);
+}
+
 ScriptCommands::Reply KeyCalls::call(RespArguments arguments, RespVersion version) {
   steps_ = kStepsOfKeyCall;
   Reply reply;
@@ -61,24 +67,33 @@ Status KeyCalls::run(RespArguments arguments, RespWriter& out) {
   const RespCommand& command = **found;
   if (!command.takes(arguments))
     return invalid_argument("Wrong number of args calling Redis command from script");
-  if (const auto* refusal = std::get_if<RespRefusal>(&command.action))
-    return resp_unsupported(command.name, refusal->reason);
-  if ((command.flags & kRespNeedsCrossKey) != 0) return resp_unsupported(command.name, kScriptKeyLimit);
+  if (command.is_refused())
+    return resp_unsupported(command.name, std::get<RespRefusal>(command.action).reason);
   RespCall call{&command, std::move(arguments)};
   const bool is_at_owner = std::holds_alternative<RespAtOwner>(command.action);
-  if (!is_at_owner && !std::holds_alternative<RespOnKeys>(command.action)) return run_without_key(call, out);
+  const bool is_on_keys = std::holds_alternative<RespOnKeys>(command.action);
+  if (!is_at_owner && !is_on_keys && command.across_keys == nullptr) return run_without_key(call, out);
   if ((command.flags & kRespWrites) != 0 && refuse_write_) {
     out.error(refuse_write_());
     return {};
   }
   const std::string* other = nullptr;
+  std::vector<ProgramKey*> keys;
   call.for_each_key([&](size_t place) {
-    if (name_ == nullptr || call.arguments[place] != *name_) other = &call.arguments[place];
+    const auto found = keys_.find(call.arguments[place]);
+    if (found != keys_.end()) return keys.push_back(&found->second);
+    other = &call.arguments[place];
   });
   if (other != nullptr)
-    return invalid_argument(cat(kScriptKeyLimit, ", but it has used ", display_key(*other)));
-  if (!is_at_owner) return run_operations(call, out);
-  resp_run_at_owner(command, call.arguments, *this, out);
+    return invalid_argument(
+        cat("a script can use only the keys in KEYS, but it has used ", display_key(*other)));
+  if (is_on_keys) return run_operations(call, out);
+  if (is_at_owner) {
+    resp_run_at_owner(command, call.arguments, *keys.front(), out);
+    return {};
+  }
+  if (!keys.front()->is_in_consistent_bucket()) return resp_unsupported(command.name, kRespOnlyAtomic.reason);
+  command.across_keys(call.arguments, keys, out);
   return {};
 }
 
@@ -86,8 +101,8 @@ Status KeyCalls::run_without_key(const RespCall& call, RespWriter& out) const {
   const std::string_view name = call.command->name;
   if (name == "time") {
     out.array(2);
-    out.bulk(std::to_string(now_ms() / 1000));
-    out.bulk(std::to_string(now_ms() % 1000 * 1000));
+    out.bulk(std::to_string(now_ms_ / 1000));
+    out.bulk(std::to_string(now_ms_ % 1000 * 1000));
     return {};
   }
   if (name != "ping" && name != "echo")
@@ -103,7 +118,7 @@ Status KeyCalls::run_without_key(const RespCall& call, RespWriter& out) const {
 
 // The operations of one command either all read or all write.
 Status KeyCalls::run_operations(RespCall& call, RespWriter& out) {
-  const auto asked_at_ms = static_cast<int64_t>(now_ms());
+  const auto asked_at_ms = static_cast<int64_t>(now_ms_);
   const Result<std::vector<RespKeyOperation>> operations = resp_operations_of(call, asked_at_ms);
   if (!operations.ok()) return operations.status();
   std::vector<OperationResult> written;
@@ -111,13 +126,14 @@ Status KeyCalls::run_operations(RespCall& call, RespWriter& out) {
   std::vector<const OperationResult*> results;
   for (const RespKeyOperation& planned : *operations) {
     const bool reads = planned.operation.kind == Operation::Kind::kRead;
-    results.push_back(reads ? &read() : &written.emplace_back(apply(planned.operation)));
+    CountedKey& key = keys_.at(planned.key);
+    results.push_back(reads ? &key.read() : &written.emplace_back(key.apply(planned.operation)));
   }
-  resp_write_answer(*call.command, {call.arguments, results, asked_at_ms, now_ms()}, out);
+  resp_write_answer(*call.command, {call.arguments, results, asked_at_ms, now_ms_}, out);
   return {};
 }
 
-const OperationResult& KeyCalls::read() {
+const OperationResult& KeyCalls::CountedKey::read() {
   // The first read is free, because a plain command would make it too.
   if (!std::exchange(has_read_, true)) return read_.emplace(key_.apply(Operation::read()));
   if (!read_) return read_.emplace(apply(Operation::read()));
@@ -125,7 +141,7 @@ const OperationResult& KeyCalls::read() {
   return *read_;
 }
 
-OperationResult KeyCalls::apply(const Operation& operation) {
+OperationResult KeyCalls::CountedKey::apply(const Operation& operation) {
   if (operation.kind != Operation::Kind::kRead) read_.reset();
   OperationResult result = key_.apply(operation);
   steps_ += 1 + steps_to_copy(operation.value, operation.entries, kStepsOfWrittenEntry);

@@ -1,8 +1,9 @@
-// Carries out the commands that a script calls, with the rows of the port's table, on the script's one key.
+// Carries out the commands that a script calls, with the rows of the port's table, on the script's keys.
 #pragma once
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -18,38 +19,59 @@ namespace ringkv {
 // Returns the text of the error for a command that writes. An empty function allows such commands.
 using RefuseWrite = std::function<std::string()>;
 
-inline constexpr std::string_view kScriptKeyLimit = "a script can use only one key, which must be KEYS[1]";
+struct NamedKeys {
+  std::map<std::string_view, ProgramKey*> by_name = {};
+  uint64_t now_ms = 0;  // as in ProgramKey
+};
+
+// RespPrograms::run_script() takes this in the place of a single key.
+struct ScriptKeys final : ProgramKey {
+  explicit ScriptKeys(const NamedKeys& keys) : named(keys) {}
+
+  OperationResult apply(const Operation&) override { return {OperationFault::kWrongType}; }
+  uint64_t now_ms() const override { return named.now_ms; }
+  bool is_in_consistent_bucket() const override { return false; }
+
+  const NamedKeys& named;
+};
 
 // The command's action must be RespAtOwner.
 void resp_run_at_owner(const RespCommand& command, const RespArguments& arguments, ProgramKey& key,
                        RespWriter& out);
 
-class KeyCalls final : public ScriptCommands, private ProgramKey {
+class KeyCalls final : public ScriptCommands {
  public:
-  // `name` is nullptr for a script without a key. Such a script gets only the time from `key`.
-  KeyCalls(const std::string* name, ProgramKey& key, const RefuseWrite& refuse_write, size_t reply_bytes_max)
-      : name_(name), key_(key), refuse_write_(refuse_write), reply_bytes_max_(reply_bytes_max) {}
+  KeyCalls(const NamedKeys& keys, const RefuseWrite& refuse_write, size_t reply_bytes_max);
 
   Reply call(RespArguments arguments, RespVersion version) override;
 
  private:
+  // The commands see a key through this class, which counts the steps.
+  class CountedKey final : public ProgramKey {
+   public:
+    CountedKey(ProgramKey& key, uint64_t& steps) : key_(key), steps_(steps) {}
+
+    const OperationResult& read();
+    OperationResult apply(const Operation& operation) override;
+    uint64_t now_ms() const override { return key_.now_ms(); }
+    bool is_in_consistent_bucket() const override { return key_.is_in_consistent_bucket(); }
+
+   private:
+    ProgramKey& key_;
+    uint64_t& steps_;
+    bool has_read_ = false;
+    std::optional<OperationResult> read_;  // A read copies the whole value, so it is kept until a write.
+  };
+
   Status run(RespArguments arguments, RespWriter& out);
   Status run_without_key(const RespCall& call, RespWriter& out) const;
   Status run_operations(RespCall& call, RespWriter& out);
-  const OperationResult& read();
 
-  // The commands see the key through these, which count the steps.
-  OperationResult apply(const Operation& operation) override;
-  uint64_t now_ms() const override { return key_.now_ms(); }
-  bool is_in_consistent_bucket() const override { return key_.is_in_consistent_bucket(); }
-
-  const std::string* const name_;
-  ProgramKey& key_;
+  const uint64_t now_ms_;
   const RefuseWrite& refuse_write_;
   const size_t reply_bytes_max_;  // of one command
-  bool has_read_ = false;
-  std::optional<OperationResult> read_;  // A read copies the whole value, so it is kept until the next write.
-  uint64_t steps_ = 0;                   // of the present call
+  std::map<std::string_view, CountedKey> keys_;
+  uint64_t steps_ = 0;  // of the present call
 };
 
 }  // namespace ringkv

@@ -59,8 +59,11 @@ ProgramEnd RespPrograms::run(std::string_view program, ProgramKey& key) {
     return refused_program(invalid_argument(
         "the key's owner got a program that is malformed, or that its release does not know"));
   }
-  if (std::holds_alternative<RespScript>(command->action))
-    return run_script(decoded->arguments, decoded->version, key, {});
+  if (std::holds_alternative<RespScript>(command->action)) {
+    const NamedKeys keys{{{decoded->arguments[RespScript::kKeyPlace], &key}}, key.now_ms()};
+    ScriptKeys all(keys);
+    return run_script(decoded->arguments, decoded->version, all, {});
+  }
   ProgramEnd end;
   RespWriter out(end.reply, decoded->version);
   const RespRandomScope random(random_);
@@ -77,10 +80,10 @@ ProgramEnd RespPrograms::run_script(const RespArguments& arguments, RespVersion 
   const Time began = clock_.now();
   if (!may_compile(source, began)) return too_busy_for_program();
   const bool has_credit = budget_.has_credit(began);
-  const size_t key_count = arguments[RespScript::kKeyCountPlace] == "1" ? 1 : 0;
+  const size_t key_count = RespScript::key_count(arguments);
   const std::span<const std::string> rest = std::span(arguments).subspan(RespScript::kKeyPlace);
   const ScriptLimits limits = has_credit ? ScriptLimits() : budget_.allowance();
-  KeyCalls calls(key_count == 0 ? nullptr : rest.data(), key, refuse_write,
+  KeyCalls calls(dynamic_cast<ScriptKeys&>(key).named, refuse_write,
                  std::min(limits.memory_bytes, kUpdateBytesMax));
   const RespRandomScope random(random_);
   ScriptEnd ended = run_lua_script({.source = source,

@@ -104,12 +104,6 @@ void on_script_kill(const RespArguments&, RespSession&, RespWriter& out) {
 
 }  // namespace
 
-Status resp_check_script_key_limit(const RespCall& call) {
-  const Result<int64_t> count = script_key_count(call.arguments);
-  if (!count.ok() || *count <= 1) return {};
-  return resp_unsupported(call.command->name, cat(kScriptKeyLimit, ", but it was given ", *count));
-}
-
 void resp_cache_script_of(const RespCall& call, RespSession& session) {
   if (std::get<RespScript>(call.command->action).is_by_digest) return;
   if (script_key_count(call.arguments).ok() && session.caller->principal.has(Role::kRead))
@@ -137,28 +131,36 @@ std::string resp_prepare_script(RespCall& call, RespSession& session) {
   return {};
 }
 
-bool resp_script_has_key(const RespCall& call) { return call.arguments[RespScript::kKeyCountPlace] == "1"; }
+bool resp_script_has_key(const RespCall& call) { return RespScript::key_count(call.arguments) > 0; }
 
 bool resp_script_may_write(const RespCall& call, const RespSession& session) {
   return !std::get<RespScript>(call.command->action).only_reads &&
          session.caller->principal.has(Role::kWrite, session.selection.bucket());
 }
 
-void resp_run_script_at_port(const RespCommand& command, const RespAnswer& answer, RespSession& session,
-                             RespWriter& out) {
+ProgramEnd resp_run_script_on(const NamedKeys& keys, const RespCommand& command,
+                              const RespArguments& arguments, RespSession& session) {
   std::string refusal;  // A script that tries again and again is audited once.
   RefuseWrite refuse_write;
   if (std::get<RespScript>(command.action).only_reads) {
     refuse_write = [] { return "ERR Write commands are not allowed from read-only scripts."; };
-  } else if (!answer.results.empty()) {
+  } else if (!keys.by_name.empty() &&
+             !session.caller->principal.has(Role::kWrite, session.selection.bucket())) {
     refuse_write = [&] {
       if (refusal.empty()) refusal = refuse_script_role(session, Role::kWrite, /*is_for_bucket=*/true);
       return refusal;
     };
   }
+  ScriptKeys all(keys);
+  return session.port.settings.programs->run_script(arguments, session.version, all, refuse_write);
+}
+
+void resp_run_script_at_port(const RespCommand& command, const RespAnswer& answer, RespSession& session,
+                             RespWriter& out) {
   ScriptSnapshot key(answer);
-  const ProgramEnd end =
-      session.port.settings.programs->run_script(answer.arguments, out.version(), key, refuse_write);
+  NamedKeys keys{.now_ms = answer.now_ms};
+  if (!answer.results.empty()) keys.by_name[answer.arguments[RespScript::kKeyPlace]] = &key;
+  const ProgramEnd end = resp_run_script_on(keys, command, answer.arguments, session);
   if (end.reply.empty()) return out.error(resp_error(scripts_are_over_budget()));
   out.encoded(end.reply);
 }
@@ -166,7 +168,7 @@ void resp_run_script_at_port(const RespCommand& command, const RespAnswer& answe
 RespCommands resp_script_commands() {
   constexpr RespKeyPlaces kNone = kRespNoKey;
   return {
-      {"eval", -3, kNone, kRespWrites, RespScript{}, "Run a Lua script on at most one key"},
+      {"eval", -3, kNone, kRespWrites, RespScript{}, "Run a Lua script"},
       {"evalsha", -3, kNone, kRespWrites, RespScript{.is_by_digest = true},
        "Run a script that this node has cached"},
       {"eval_ro", -3, kNone, kRespReads, RespScript{.only_reads = true}, "Run a Lua script that only reads"},

@@ -1,19 +1,18 @@
 // The port's part of EVAL and its relatives. In all functions, the command's action must be RespScript.
 //
-// A script that may write goes to its key's owner as a program. All others run at the port.
+// A script that may write its only key goes to that key's owner as a program. All others run at the port.
 #pragma once
 
 #include <string>
 
 #include "node/doors/resp/resp_command.h"
 #include "node/doors/resp/resp_session.h"
+#include "node/doors/resp/scripts/key_calls.h"
 #include "ringkv/status.h"
 #include "wire/resp/resp_writer.h"
 
 namespace ringkv {
 
-// Fails if the call is valid in Redis, but has several keys.
-Status resp_check_script_key_limit(const RespCall& call);
 // Puts the source of an EVAL into the cache. resp_prepare_script() reports why that was not possible.
 void resp_cache_script_of(const RespCall& call, RespSession& session);
 
@@ -22,6 +21,9 @@ void resp_cache_script_of(const RespCall& call, RespSession& session);
 std::string resp_prepare_script(RespCall& call, RespSession& session);
 bool resp_script_has_key(const RespCall& call);
 bool resp_script_may_write(const RespCall& call, const RespSession& session);
+// Refuses the writes that the command or the caller's role forbids.
+ProgramEnd resp_run_script_on(const NamedKeys& keys, const RespCommand& command,
+                              const RespArguments& arguments, RespSession& session);
 // The answer has the result of reading the script's key, or no result if it has none.
 void resp_run_script_at_port(const RespCommand& command, const RespAnswer& answer, RespSession& session,
                              RespWriter& out);

@@ -105,9 +105,10 @@ TEST_F(ScriptPortTest, CallsOutsideOfTheKeyAreRefused) {
        {"'flushall'", "'multi'", "'watch', 'k'", "'eval', 'return 1', 0", "'select', 1"})
     EXPECT_EQ(error_of(command), "-ERR This Redis command is not allowed from script\r\n") << command;
   for (const char* command : {"'get', 'other'", "'mset', 'k', 1, 'other', 2", "'rename', 'k', 'other'"})
-    EXPECT_NE(error_of(command).find("only one key"), std::string::npos) << command;
+    EXPECT_NE(error_of(command).find("only the keys in KEYS"), std::string::npos) << command;
   EXPECT_NE(call({"EVAL", kSet, "2", "k", "other"}).find("only one key"), std::string::npos);
-  EXPECT_NE(call({"EVAL", "return redis.call('get', 'k')", "0"}).find("only one key"), std::string::npos);
+  EXPECT_NE(call({"EVAL", "return redis.call('get', 'k')", "0"}).find("only the keys in KEYS"),
+            std::string::npos);
   EXPECT_TRUE(error_of("'spop', 'k'").starts_with("-ERR unsupported command 'SPOP'"));
   EXPECT_EQ(stored_, "old");
 }

@@ -1,0 +1,27 @@
+// Runs a command or a transaction of the Redis port as an atomic write. The watched keys become conditions.
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <vector>
+
+#include "node/doors/resp/resp_command.h"
+#include "node/doors/resp/resp_run.h"
+#include "node/doors/resp/resp_watch.h"
+#include "ringkv/status.h"
+
+namespace ringkv {
+
+struct AtomicCalls {
+  std::vector<RespCall> calls = {};
+  std::vector<RespWatchedKey> watched = {};
+  bool is_transaction = false;
+  // The write may prove too large, or the cluster may be unable to record the feature. The calls then get the
+  // refusal. If there is none, they run key by key in the job that the function makes.
+  Status refusal = {};
+  std::function<std::unique_ptr<RespJob>(std::vector<RespCall>)> key_by_key = {};
+};
+
+std::unique_ptr<RespJob> resp_atomic_job(AtomicCalls calls);
+
+}  // namespace ringkv

@@ -1,0 +1,123 @@
+"""Commands on several keys of a consistent bucket are atomic. comparison_test.py compares their replies with Redis."""
+import concurrent.futures
+import unittest
+
+from connections import Connection, Error
+from processes import DONE, LONG, Cluster, wait_joined
+
+ROUNDS = 100 if LONG else 10
+
+
+class Atomic(unittest.TestCase):
+    """The nodes run without --resp-cross-key."""
+
+    @classmethod
+    def setUpClass(cls):
+        cls.cluster = cls.enterClassContext(Cluster(3, flags=("--partitions", "64"), resp=True))
+        wait_joined(cls.cluster["n1"])
+        for words in ["db3"], ["brief", "--ttl", "1h"]:
+            answer = cls.cluster["n1"].kvctl("bucket", "create", *words, "--conflict", "consistent")
+            assert answer.returncode == DONE, answer.stderr
+
+    def setUp(self):
+        self.clients = [self.enterContext(Connection(node.resp_port)) for node in self.cluster.live() * 2]
+        for client in self.clients:
+            self.assertEqual(client.call("SELECT", "db3"), "OK")
+        self.client = self.clients[0]
+        self.assertEqual(self.client.call("FLUSHDB"), "OK")
+
+    def transact(self, client, *commands):
+        return client.pipeline([["MULTI"], *commands, ["EXEC"]])[-1]
+
+    def race(self, action):
+        """Calls action(client, number) for all clients at once, and returns the results."""
+        with concurrent.futures.ThreadPoolExecutor(len(self.clients)) as pool:
+            return list(pool.map(action, self.clients, range(len(self.clients))))
+
+    def test_nobody_sees_a_part_of_mset_or_del(self):
+        def write_and_read(client, number):
+            for turn in range(ROUNDS):
+                if (turn + number) % 3 == 0:
+                    self.assertIn(client.call("DEL" if turn % 2 else "UNLINK", *"abcd"), (0, 4))
+                else:
+                    self.assertEqual(client.call("MSET", *(word for key in "abcd" for word in (key, number))), "OK")
+                values, = self.transact(client, ["MGET", *"abcd"])
+                self.assertEqual(len(set(values)), 1, values)
+
+        self.race(write_and_read)
+
+    def test_transfers_by_multi_watch_and_script_keep_the_sum_and_lose_nothing(self):
+        script = """local a, b = redis.call('GET', KEYS[1]) - 1, redis.call('GET', KEYS[2]) + 1
+                    redis.call('MSET', KEYS[1], a, KEYS[2], b) return {a, b}"""
+
+        def by_watch(client):
+            while True:
+                _, (a, b) = client.pipeline([["WATCH", "a", "b"], ["MGET", "a", "b"]])
+                if self.transact(client, ["SET", "a", int(a) - 1], ["SET", "b", int(b) + 1]):
+                    return [int(a) - 1, int(b) + 1]
+
+        ways = (by_watch, lambda client: self.transact(client, ["DECR", "a"], ["INCR", "b"]),
+                lambda client: client.call("EVAL", script, 2, "a", "b"))
+        self.assertEqual(self.client.call("MSET", "a", 0, "b", 0), "OK")
+        seen = [pair for _ in range(ROUNDS) for pair in self.race(lambda client, number: ways[number // 2](client))]
+        self.assertCountEqual(seen, [[-count, count] for count in range(1, 6 * ROUNDS + 1)])
+
+    def test_msetnx_rename_and_renamenx_have_one_winner(self):
+        own = range(6)
+        for _ in range(ROUNDS // 2):
+            won = self.race(lambda client, number: client.call("MSETNX", number, "v", "shared", "v"))
+            self.assertCountEqual(won, [1] + [0] * 5)
+            self.assertEqual(self.client.call("MGET", *own), [b"v" if one else None for one in won])
+            self.assertCountEqual(self.race(lambda client, number: client.call("RENAME", "shared", number)),
+                                  ["OK"] + ["ERR no such key"] * 5)
+            self.client.pipeline(["SET", number, number] for number in own)
+            won = self.race(lambda client, number: client.call("RENAMENX", number, "shared"))
+            self.assertCountEqual(won, [1] + [0] * 5)
+            self.assertEqual(self.client.pipeline([["GET", "shared"], ["DEL", "shared", *own]]),
+                             [b"%d" % won.index(1), 6])
+
+    def test_a_script_that_fails_writes_nothing_and_its_transaction_goes_on(self):
+        for failure in "error('late')", "redis.call('GET', 'undeclared')":
+            script = ["EVAL", f"redis.call('RENAME', KEYS[1], KEYS[2]) {failure}", 2, "a", "b"]
+            _, failed, *rest = self.transact(self.client, ["SET", "a", 1], script, ["INCR", "a"], ["GET", "b"])
+            self.assertEqual([type(failed), *rest], [Error, 2, None])
+            self.assertRegex(self.client.call(*script), "^ERR .*(late|undeclared)")
+            self.assertEqual(self.client.call("MGET", "a", "b"), [b"2", None])
+
+    def test_an_empty_key_fails_only_its_command(self):
+        for command in ["RENAME", "a", ""], ["MSET", "a", 5, "", 5], ["EVAL", "return 1", 2, "a", ""]:
+            self.assertRegex(self.client.call(*command), "^ERR .*empty")
+            first, failed, last = self.transact(self.client, ["SET", "a", 1], command, ["GET", "a"])
+            self.assertEqual([first, type(failed), last], ["OK", Error, b"1"])
+
+    def test_copies_get_the_ttl_of_the_bucket(self):
+        self.assertEqual(self.client.call("SELECT", "brief"), "OK")
+        self.assertEqual(self.transact(self.client, ["MSETNX", "a", 1, "b", 2], ["TTL", "a"], ["PERSIST", "b"],
+                                       ["RENAME", "b", "c"]), [1, 3600, 1, "OK"])
+        self.assertEqual([ttl > 0 for ttl in self.client.pipeline([["TTL", "a"], ["TTL", "c"]])], [True, False])
+
+    def test_beyond_100_keys_a_command_runs_key_by_key_or_is_refused(self):
+        def replies(count):
+            keys, pairs = range(count), [word for key in range(count) for word in (key, 1)]
+            return [*self.client.pipeline([["MSETNX", *pairs], ["EVAL", "return #KEYS", count, *keys],
+                                           ["MSET", *pairs], ["DEL", *keys, *keys]]),
+                    self.transact(self.client, ["EXISTS", *keys])]
+
+        self.assertEqual(replies(100), [1, 100, "OK", 100, [0]])
+        self.assertEqual([str(reply).split()[0] for reply in replies(101)], ["ERR", "ERR", "OK", "101", "EXECABORT"])
+
+    def test_beyond_16_mib_a_command_runs_key_by_key_or_is_refused(self):
+        value = b"v" * (9 << 20)
+        self.assertEqual(self.client.call("MSET", "a", value, "b", value), "OK")
+        self.assertRegex(self.transact(self.client, ["STRLEN", "a"], ["STRLEN", "b"], ["SET", "c", 1]),
+                         "^ERR unsupported .*--resp-cross-key")
+        self.assertEqual(self.client.call("DEL", "a", "b", "c"), 2)
+
+    def test_other_buckets_refuse_msetnx_and_renamenx(self):
+        self.assertEqual(self.client.call("SELECT", 0), "OK")
+        for name in "MSETNX", "RENAMENX":
+            self.assertRegex(self.client.call(name, "a", "b"), f"^ERR unsupported command '{name}': .*consistent")
+
+
+if __name__ == "__main__":
+    unittest.main()
