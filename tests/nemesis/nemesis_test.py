@@ -14,6 +14,7 @@ from processes import BIN, LONG, ROOT
 from ranges_checker import check_ranges
 from service_checker import check_service
 from sites_checker import as_seen_in, check_sites_agree
+from transfers_checker import ACCOUNTS, check_progress, check_transfers
 from values_checker import check_values
 from watches_checker import check_watches
 
@@ -37,6 +38,7 @@ class Runs(unittest.TestCase):
         self.assertLessEqual({run.stderr.split()[2], "refused", "p99"}, texts)
         self.assertEqual(os.listdir(self.folder), ["timeline.svg"])
         self.assertRegex(run.stdout, r"checked: \d+ registers with .*\nchecked: \d+ acquisitions of locks")
+        self.assertRegex(run.stdout, r"checked: \d+ transfers and \d+ atomic reads")
 
     @unittest.skipUnless(LONG, "for --long")
     def test_two_sites_keep_their_promises_and_serve_while_they_are_cut_apart(self):
@@ -354,6 +356,57 @@ class LocksChecker(PythonChecker):
         ], right=[
             [acquired(5, 9), acquired(7, 11), used(0, 12), used(0, 13)],
             [acquired(5, 19), acquired(7, 21), used(0, 22)]])
+
+
+def moved(key, outcome="ok", false=False, revision=None, port="native"):
+    """Moves 10 from the first account to the second."""
+    return ({"verb": "move", "key": key, "source": ACCOUNTS[0], "target": ACCOUNTS[1], "amount": 10, "port": port},
+            {"outcome": outcome, "condition_failed": false, "revisions": {ACCOUNTS[0]: revision} if revision else {}})
+
+
+def balances(first, second, revision=None):
+    return ({"verb": "get", "port": "native"},
+            {"outcome": "ok", "balances": dict.fromkeys(ACCOUNTS, 100) | dict(zip(ACCOUNTS, (first, second))),
+             "revisions": {ACCOUNTS[0]: revision} if revision else {}})
+
+
+def audited(first, second, **ledger):
+    return {"verb": "audit"}, {**balances(first, second)[1], "ledger": ledger}
+
+
+class TransfersChecker(PythonChecker):
+    def test_each_kind_of_wrong_history_is_rejected(self):
+        self.assert_verdicts("transfer", check_transfers, wrong=[
+            ("transfer sum", [[moved("a"), balances(90, 100)], audited(90, 110, a=1)]),
+            ("transfer sum", [moved("a", "unknown"), audited(100, 110, a=1)]),
+            ("transfer bound", [balances(-10, 210), audited(100, 100)]),
+            ("transfer order", [moved("a", revision=7), balances(100, 100, 5), audited(90, 110, a=1)]),
+            ("transfer order", [[balances(90, 110, 7), balances(100, 100, 5)], balances(100, 100, 5)]),
+            ("transfer order", [balances(90, 110, 7), moved("a", revision=7), audited(90, 110, a=1)]),
+            ("transfer ledger", [moved("a"), audited(100, 100)]),
+            ("transfer ledger", [moved("a"), audited(80, 120, a=2)]),
+            ("transfer ledger", [moved("a"), audited(80, 120, a=1)]),
+            ("transfer ledger", [moved("a", "unknown"), audited(80, 120, a=2)]),
+            ("transfer ledger", [moved("a", "unknown"), audited(90, 110)]),
+            ("transfer ledger", [moved("a", "unknown"), audited(100, 100, a=1)]),
+            ("transfer ledger", [moved("a", "refused"), audited(90, 110, a=1)]),
+            ("transfer ledger", [moved("a", false=True), audited(90, 110, a=1)]),
+            ("transfer ledger", [moved("a"), balances(90, 110)])])
+
+    def test_a_transfer_of_unknown_outcome_may_have_happened_or_not(self):
+        self.assert_verdicts("transfer", check_transfers, right=[
+            [[moved("a", revision=7), balances(100, 100, 5)], balances(90, 110, 7), audited(90, 110, a=1)],
+            [moved("a", "unknown"), moved("b", "unknown"), balances(100, 100), audited(90, 110, b=1)],
+            [moved("a", "refused"), moved("b", false=True), audited(100, 100)]])
+
+    def test_too_few_successes_fail_the_run(self):
+        read = balances(100, 100)
+        self.assert_verdicts("transfer", lambda calls: check_progress(calls, ("native",), 2), wrong=[
+            ("transfer progress", [moved("a"), moved("b"), read, (read[0], {"outcome": "refused"})]),
+            ("transfer progress", [moved("a"), moved("b", false=True), moved("c", "unknown"), read, read]),
+            ("transfer progress", [moved("a"), moved("b", port="http"), read, read]),
+        ], right=[
+            [moved("a"), moved("b"), read, read]])
 
 
 def timed(begun, ended, step):

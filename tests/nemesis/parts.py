@@ -1,5 +1,6 @@
 """The part that each workload plays in a run: its buckets, its clients, its last reads and its checker."""
 import contextlib
+import math
 import random
 from typing import Any, Iterable, Sequence, TypeVar
 
@@ -19,6 +20,9 @@ from service import SERVICE_BUCKETS, SelectingRedisPort, ServiceWorkload
 from service_checker import check_service
 from settings import Settings
 from sites_checker import check_sites_agree, writes_during
+from transfer_ports import ACCOUNT_BUCKET, LEDGER_BUCKET, HttpTransferPort, NativeTransferPort
+from transfers import TransferWorkload
+from transfers_checker import ACCOUNTS, OPENING_BALANCE, check_progress, check_transfers, has_succeeded
 from values_checker import check_values, has_written
 from watches import WatchedWriters, Watchers
 from watches_checker import check_watches
@@ -192,6 +196,36 @@ class LocksPart(Part):
                 f"under a wrong clock, and the resource refused {len(fenced)}")
 
 
+class TransfersPart(Part):
+    SECONDS_PER_SUCCESS_MAX = 4  # on average, for the transfers and for the reads of each port
+
+    def buckets(self) -> dict[str, Sequence[str]]:
+        return dict.fromkeys((ACCOUNT_BUCKET, LEDGER_BUCKET), ("--conflict", "consistent"))
+
+    def start(self, cluster: FaultyCluster, busy: contextlib.ExitStack, opened: contextlib.ExitStack) -> None:
+        for account in ACCOUNTS:
+            cluster.tell("--bucket", ACCOUNT_BUCKET, "put", account, str(OPENING_BALANCE))
+        ports = opened_in(busy, (NativeTransferPort(cluster, route=number > 0) for number in range(2)))
+        ports += opened_in(busy, (HttpTransferPort(cluster, self._chance("transfer", number)) for number in range(2)))
+        self._work = self._run(busy, TransferWorkload(ports, self._history, self._settings.seed))
+
+    def finish(self, cluster: FaultyCluster, opened: contextlib.ExitStack) -> None:
+        port, = opened_in(opened, [NativeTransferPort(cluster)])
+        wait_until(lambda: self._work.audit(port)["outcome"] == "ok", "the last read of the accounts and the ledger")
+
+    def judge(self, episodes: list[Episode]) -> str:
+        calls = self._history.read_calls("transfer")
+        check_transfers(calls)
+        fewest = math.ceil(self._settings.seconds / max(1, self._settings.slowdown) / self.SECONDS_PER_SUCCESS_MAX)
+        check_progress(calls, (NativePort.name, HttpPort.name), fewest)
+        moves = [call for call in calls if call.asked["verb"] == "move"]
+        reads = sum(call.is_ok and call.asked["verb"] == "get" for call in calls)
+        false = sum(bool(move.answer.get("condition_failed")) for move in moves)
+        unknown = sum(move.answer["outcome"] == "unknown" for move in moves)
+        return (f"{sum(map(has_succeeded, moves))} transfers and {reads} atomic reads, with {false} false bounds, "
+                f"{sum(move.is_refused for move in moves)} refusals and {unknown} unknown outcomes")
+
+
 class ServicePart(Part):
     """It takes part in a run with sick nodes, and judges the calls of the other workloads too."""
 
@@ -210,4 +244,4 @@ class ServicePart(Part):
 
 
 PARTS = {"values": ValuesPart, "ranges": RangesPart, "watches": WatchesPart, "registers": RegistersPart,
-         "locks": LocksPart}
+         "locks": LocksPart, "transfers": TransfersPart}

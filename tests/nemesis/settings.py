@@ -5,7 +5,7 @@ from typing import Optional
 
 from sicknesses import SICKNESSES
 
-WORKLOADS = ("values", "ranges", "watches", "registers", "locks")
+WORKLOADS = ("values", "ranges", "watches", "registers", "locks", "transfers")
 
 
 @dataclasses.dataclass(frozen=True)
