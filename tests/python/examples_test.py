@@ -8,19 +8,17 @@ from support import LIBRARY, ROOT, TestCase, code_blocks
 RACES = """
 from concurrent.futures import ThreadPoolExecutor
 
-def buy(_):
-    try:
-        take("ink", 1)
-        return True
-    except SoldOut:
-        return False
-
 db = ringkv.connect(os.environ["RINGKV_NODE"].split(","))
 db.increment("ink", 5, bucket="stock")
 with ThreadPoolExecutor(4) as pool:
-    print(sum(pool.map(buy, range(12))), "sold,", db.get("ink", bucket="stock").values, "left")
+    sold = sum(pool.map(lambda order: buy(f"c{order}", "ink"), range(12)))
+    print(sold, "sold,", db.get("ink", bucket="stock").values, "left")
+    list(pool.map(lambda status: db.transact(lambda tx: set_status(tx, "a1", status), timeout=30), "xxyyzz"))
     print(sum(pool.map(lambda user: claim("Grace", b"%d" % user), range(12))), "owner")
 assert claim("ada", b"user-1")
+index = {entry.key for entry in db.scan(bucket="by-status")}
+assert index == {entry.values[0] + b"/" + entry.key for entry in db.scan(bucket="orders")}
+print(len(index), "indexed,", len(list(db.scan(bucket="outbox"))), "queued")
 """
 
 
@@ -44,8 +42,9 @@ class Examples(TestCase):
         answer = self.run_program(sys.executable, "-c", script, RINGKV_NODE=peer.client_address)
         self.assertEqual((answer.returncode, answer.stderr), (0, ""))
         self.assertEqual(answer.stdout.splitlines(),
-                         ["{b'pencil': b'2'}", "1", "[b'filled her cart', b'signed up']", "b'paid'", "sold out",
-                          "5 sold, [b'0'] left", "1 owner"])
+                         ["True True False", "[b'packed/a1']", "mail for b'a1'",
+                          "{b'pencil': b'2'}", "1", "[b'filled her cart', b'signed up']", "b'paid'",
+                          "5 sold, [b'0'] left", "1 owner", "6 indexed, 5 queued"])
 
     def test_the_program_of_the_c_page_compiles_and_runs(self):
         (self.folder / "hello.c").write_text("\n".join(code_blocks(ROOT / "docs/c-api.md", "c")))
