@@ -7,6 +7,7 @@
 #include "base/plants.h"
 #include "base/requests/update_codec.h"
 #include "base/text.h"
+#include "replication/atomic/intent.h"
 #include "storage/typed/typed_view.h"
 
 namespace ringkv {
@@ -16,6 +17,12 @@ namespace {
 constexpr Duration kFinishesWithin = std::chrono::seconds(10);
 constexpr Duration kRemovesWithin = std::chrono::seconds(2);
 constexpr uint32_t kAttemptPauseDoublingsMax = 5;
+// Owners with full disks refuse every vote, which leaves each attempt unconfirmed.
+constexpr uint32_t kUnconfirmedAttemptsMax = 3;
+
+Status aborted_by_others() {
+  return unavailable("the atomic write was aborted by other requests for its keys");
+}
 
 WriteChange change_of(const EncodedEntry& entry) {
   using Kind = AtomicEntry::Kind;
@@ -175,6 +182,7 @@ void AtomicRun::on_placed(const AttemptPtr& attempt, size_t index, const ClientR
     return place(attempt, index, event);
   attempt->placed[index] = reply.status;
   if (attempt->is_abandoned) return remove(*attempt, index, event);
+  if (attempt->is_refused) return;
   const auto* receipt = std::get_if<PutReceipt>(&reply.body);
   if (receipt != nullptr && !keep_outcome(index, receipt->revision, reply.outcome))
     return abandon(*attempt,
@@ -184,15 +192,31 @@ void AtomicRun::on_placed(const AttemptPtr& attempt, size_t index, const ClientR
   for (; attempt->locked < entries_.size(); ++attempt->locked) {
     const std::optional<Status>& placed = attempt->placed[attempt->locked];
     if (!placed) return;
-    if (placed->ok()) continue;
-    const bool is_unknown = placed->code() == StatusCode::kUnknownOutcome;
-    return abandon(*attempt, of_entry(attempt->locked, is_unknown ? unavailable(placed->message()) : *placed),
-                   event);
+    if (!placed->ok()) return on_refused(attempt, of_entry(attempt->locked, *placed), event);
   }
   if (event.now() >= arrival_.deadline)
     return abandon(*attempt, unavailable("the atomic write timed out"), event);
   in_doubt_since_ = event.now();
   decide(attempt, 0, event);
+}
+
+// A false condition tells the client that those of the earlier entries were true. That is out of date if
+// another request has aborted the attempt and then changed their keys.
+void AtomicRun::on_refused(const AttemptPtr& attempt, const Status& why, StepEvent event) {
+  attempt->is_refused = true;
+  if (why.code() == StatusCode::kUnknownOutcome) {
+    ++unconfirmed_attempts_;
+    return abandon(*attempt, unavailable(why.message()).with_index(attempt->locked), event);
+  }
+  if (why.code() != StatusCode::kConditionFailed || attempt->locked == 0)
+    return abandon(*attempt, why, event);
+  shared_.steps.get(kSlotBucket, attempt->name.slot_key(), arrival_.deadline, event,
+                    [self = shared_from_this(), attempt, why](const Result<Record>& slot, StepEvent later) {
+                      if (!slot.ok()) return self->abandon(*attempt, slot.status(), later);
+                      const bool is_aborted =
+                          !slot->versions.empty() && has_decided(slot->versions.front(), attempt->name);
+                      self->abandon(*attempt, is_aborted ? aborted_by_others() : why, later);
+                    });
 }
 
 // Past the deadline, the client has its answer, and this asks for an abort instead.
@@ -203,8 +227,7 @@ void AtomicRun::decide(const AttemptPtr& attempt, uint32_t failures, StepEvent e
                                                                              StepEvent later) {
     if (is_committed.ok() && *is_committed) return apply(attempt->name, later);
     if (is_committed.ok() || planted(Plant::kAbandonInDoubt))
-      return abandon(*attempt, unavailable("the atomic write was aborted by other requests for its keys"),
-                     later);
+      return abandon(*attempt, aborted_by_others(), later);
     const bool gives_up = !shared_.steps.may_repeat() || later.now() >= arrival_.deadline + kFinishesWithin;
     if (gives_up || later.now() >= arrival_.deadline)
       fail(unavailable(cat("its commit was not confirmed (", cause_of(is_committed.status()), ")")), later);
@@ -246,7 +269,8 @@ void AtomicRun::abandon(Attempt& attempt, const Status& why, StepEvent event) {
   AtomicAttempt last = attempt.name;
   if (planted(Plant::kSameNumber)) --last.number;
   shared_.slots.give_back(last);
-  if (!is_worth_another_attempt(why) || !shared_.steps.may_repeat() || event.now() >= arrival_.deadline)
+  if (!is_worth_another_attempt(why) || unconfirmed_attempts_ >= kUnconfirmedAttemptsMax ||
+      !shared_.steps.may_repeat() || event.now() >= arrival_.deadline)
     return fail(why, event);
   shared_.steps.pause(std::min(failed_attempts_++, kAttemptPauseDoublingsMax), arrival_.deadline, event,
                       [self = shared_from_this(), why](StepEvent later) {

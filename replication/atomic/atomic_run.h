@@ -48,6 +48,7 @@ class AtomicRun : public std::enable_shared_from_this<AtomicRun> {
     AtomicAttempt name;
     std::vector<std::optional<Status>> placed;  // the answer for each entry
     size_t locked = 0;                          // So many of the first entries have their intents.
+    bool is_refused = false;
     bool is_abandoned = false;
   };
   using AttemptPtr = std::shared_ptr<Attempt>;
@@ -60,6 +61,7 @@ class AtomicRun : public std::enable_shared_from_this<AtomicRun> {
   void begin_attempt(StepEvent event);
   void place(const AttemptPtr& attempt, size_t index, StepEvent event);
   void on_placed(const AttemptPtr& attempt, size_t index, const ClientReply& reply, StepEvent event);
+  void on_refused(const AttemptPtr& attempt, const Status& why, StepEvent event);
   void decide(const AttemptPtr& attempt, uint32_t failures, StepEvent event);
   void apply(const AtomicAttempt& attempt, StepEvent event);
   void abandon(Attempt& attempt, const Status& why, StepEvent event);
@@ -77,6 +79,7 @@ class AtomicRun : public std::enable_shared_from_this<AtomicRun> {
   std::vector<EntryOutcome> outcomes_;
   size_t outcome_bytes_ = 0;
   uint32_t failed_attempts_ = 0;
+  uint32_t unconfirmed_attempts_ = 0;
   std::optional<Time> in_doubt_since_;  // It is set while the write may be committed.
 };
 

@@ -80,6 +80,10 @@ std::optional<Version> decided_slot(const Version& slot, const AtomicStep& step,
   return next;
 }
 
+bool has_decided(const Version& slot, const AtomicAttempt& attempt) {
+  return decision_in(slot).number >= attempt.number;
+}
+
 // A later number means that the attempt was abandoned, or has no intent left.
 bool has_committed(const Version& slot, const AtomicAttempt& attempt) {
   const SlotDecision decision = decision_in(slot);

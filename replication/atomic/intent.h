@@ -20,6 +20,7 @@ std::optional<Version> settled_version(const Version& state, const AtomicStep& s
 
 // Returns nothing if the slot has decided this attempt or a later one already.
 std::optional<Version> decided_slot(const Version& slot, const AtomicStep& step, uint64_t now_ms);
+bool has_decided(const Version& slot, const AtomicAttempt& attempt);
 bool has_committed(const Version& slot, const AtomicAttempt& attempt);
 
 // Whether a full disk refuses the write that has made this version. `bucket` is a stored name.

@@ -436,7 +436,8 @@ void RegisterProposer::on_chosen(Queue& queue, Moment moment, MessageOutbox& out
   for (auto job = queue.jobs.begin(); job != queue.jobs.end();)
     job = job->verdict ? finish(queue, job, *job->verdict, chosen, moment.now, outbox) : std::next(job);
   queue.lost_rounds = 0;
-  queue.replaced_by_rivals.clear();
+  // A write that waits for an intent notes only the rounds that write.
+  if (!queue.proposed_intent || queue.round_writes > 0) queue.replaced_by_rivals.clear();
   if (queue.proposed_intent) return wait_for(*queue.proposed_intent, queue, moment, outbox);
   queue.wait.reset();
   serve(queue, moment, outbox);

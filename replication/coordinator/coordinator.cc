@@ -38,7 +38,8 @@ bool only_removes(const ClientPut& put) {
   const Result<Update> update = decode_update(encoded->bytes);
   return update.ok() &&
          std::all_of(update->operations.begin(), update->operations.end(), [](const Operation& operation) {
-           return operation.kind == Operation::Kind::kDelete || operation.kind == Operation::Kind::kRead;
+           return operation.kind == Operation::Kind::kDelete || operation.kind == Operation::Kind::kRead ||
+                  is_bound(operation);
          });
 }
 

@@ -191,7 +191,8 @@ const std::vector<Setting>& all_settings() {
           "resp-cross-key",
           "Allow RENAME, and MULTI over several keys, on the Redis port\n"
           "The node carries them out key by key, so they are not atomic: other clients can see a part of "
-          "the change, and a failure can leave a part of it behind. Without this setting, both are refused.",
+          "the change, and a failure can leave a part of it behind. Without this setting, both are refused. "
+          "In a consistent bucket, both are atomic and need no setting.",
           [](Settings& settings) -> bool& { return settings.options.resp_cross_key; }),
       address_setting({"advertise-peer", "HOST:PORT",
                        "Address that other nodes connect to (default: same as --peer)\n"

@@ -10,7 +10,7 @@
 namespace ringkv {
 
 // The HTTP status follows from the code. NOT_FOUND becomes 404. CONDITION_FAILED becomes 412, with the
-// key's revision as the error's field "revision" and as the ETag.
+// key's revision as the error's field "revision". That is also the ETag, except for an atomic write.
 HttpResponse error_response(const Status& status);
 
 // For errors that have no Status code, or another HTTP status than their code has. Nothing was written.

@@ -1,4 +1,4 @@
-// The query of a URL, and the checks that it shares with the fields of a JSON body.
+// The query of a URL.
 #pragma once
 
 #include <cstdint>
@@ -15,10 +15,6 @@ namespace ringkv {
 
 // Decodes each %XX once. A plus stays a plus.
 Result<std::string> percent_decoded(std::string_view text);
-
-// INVALID_ARGUMENT for a name that is not one of `known`. It suggests the nearest one. `kind` is "parameter"
-// or "field".
-Status check_known(std::string_view kind, std::string_view name, const std::vector<std::string>& known);
 
 // A getter returns nothing if its parameter is absent or wrong. status() has the first error, so a handler
 // reads all its parameters and then checks once.

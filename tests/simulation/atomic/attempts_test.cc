@@ -53,6 +53,18 @@ TEST_F(AtomicAttempts, CannotCommitAfterAnAbort) {
   EXPECT_EQ(balances(), "9 11");
 }
 
+TEST_F(AtomicAttempts, NameTheFirstFalseConditionAlsoAfterAnAbort) {
+  const Entries sale = {Entry::put("g/order", "paid", {.if_revision = 0}),
+                        Entry::update("g/a", {Operation::increment(-10), Operation::at_least(0)})};
+  hold("n4 place g/a");
+  const Call overtaken = begin('4', atomic(sale));
+  EXPECT_EQ(write(sale, '5'), Status());
+
+  release("n4 place g/a");
+
+  EXPECT_EQ(reply_to(overtaken).status.index(), 0U);
+}
+
 TEST_F(AtomicAttempts, AreNotAbandonedWhileTheirCommitIsInDoubt) {
   hold("n4 commit");
   hold("n4 remove g/a");

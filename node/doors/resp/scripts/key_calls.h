@@ -24,17 +24,6 @@ struct NamedKeys {
   uint64_t now_ms = 0;  // as in ProgramKey
 };
 
-// RespPrograms::run_script() takes this in the place of a single key.
-struct ScriptKeys final : ProgramKey {
-  explicit ScriptKeys(const NamedKeys& keys) : named(keys) {}
-
-  OperationResult apply(const Operation&) override { return {OperationFault::kWrongType}; }
-  uint64_t now_ms() const override { return named.now_ms; }
-  bool is_in_consistent_bucket() const override { return false; }
-
-  const NamedKeys& named;
-};
-
 // The command's action must be RespAtOwner.
 void resp_run_at_owner(const RespCommand& command, const RespArguments& arguments, ProgramKey& key,
                        RespWriter& out);

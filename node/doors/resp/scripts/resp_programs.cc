@@ -61,8 +61,7 @@ ProgramEnd RespPrograms::run(std::string_view program, ProgramKey& key) {
   }
   if (std::holds_alternative<RespScript>(command->action)) {
     const NamedKeys keys{{{decoded->arguments[RespScript::kKeyPlace], &key}}, key.now_ms()};
-    ScriptKeys all(keys);
-    return run_script(decoded->arguments, decoded->version, all, {});
+    return run_script(decoded->arguments, decoded->version, keys, {});
   }
   ProgramEnd end;
   RespWriter out(end.reply, decoded->version);
@@ -73,8 +72,8 @@ ProgramEnd RespPrograms::run(std::string_view program, ProgramKey& key) {
   return end;
 }
 
-ProgramEnd RespPrograms::run_script(const RespArguments& arguments, RespVersion version, ProgramKey& key,
-                                    const RefuseWrite& refuse_write) {
+ProgramEnd RespPrograms::run_script(const RespArguments& arguments, RespVersion version,
+                                    const NamedKeys& keys, const RefuseWrite& refuse_write) {
   const std::string& source = arguments[RespScript::kSourcePlace];
   if (const Status status = check_script_size(source); !status.ok()) return refused_program(status);
   const Time began = clock_.now();
@@ -83,8 +82,7 @@ ProgramEnd RespPrograms::run_script(const RespArguments& arguments, RespVersion 
   const size_t key_count = RespScript::key_count(arguments);
   const std::span<const std::string> rest = std::span(arguments).subspan(RespScript::kKeyPlace);
   const ScriptLimits limits = has_credit ? ScriptLimits() : budget_.allowance();
-  KeyCalls calls(dynamic_cast<ScriptKeys&>(key).named, refuse_write,
-                 std::min(limits.memory_bytes, kUpdateBytesMax));
+  KeyCalls calls(keys, refuse_write, std::min(limits.memory_bytes, kUpdateBytesMax));
   const RespRandomScope random(random_);
   ScriptEnd ended = run_lua_script({.source = source,
                                     .keys = rest.first(key_count),

@@ -18,6 +18,8 @@
 
 namespace ringkv {
 
+struct NamedKeys;
+
 Status scripts_are_over_budget();
 // TOO_LARGE: more than kScriptBytesMax.
 Status check_script_size(std::string_view source);
@@ -28,8 +30,8 @@ class RespPrograms final : public ProgramRunner {
 
   ProgramEnd run(std::string_view program, ProgramKey& key) override;
 
-  // `arguments` are those of a valid EVAL with at most one key. For `refuse_write`, see key_calls.h.
-  ProgramEnd run_script(const RespArguments& arguments, RespVersion version, ProgramKey& key,
+  // `arguments` are those of a valid EVAL. For `keys` and `refuse_write`, see key_calls.h.
+  ProgramEnd run_script(const RespArguments& arguments, RespVersion version, const NamedKeys& keys,
                         const std::function<std::string()>& refuse_write);
   // Returns the text of an error reply, or an empty text. A build without Lua accepts every script, because
   // the key's owner may be able to run it.

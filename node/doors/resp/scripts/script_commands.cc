@@ -151,8 +151,7 @@ ProgramEnd resp_run_script_on(const NamedKeys& keys, const RespCommand& command,
       return refusal;
     };
   }
-  ScriptKeys all(keys);
-  return session.port.settings.programs->run_script(arguments, session.version, all, refuse_write);
+  return session.port.settings.programs->run_script(arguments, session.version, keys, refuse_write);
 }
 
 void resp_run_script_at_port(const RespCommand& command, const RespAnswer& answer, RespSession& session,
