@@ -5,6 +5,7 @@ The files are committed. Run this only to add cases, and never to make a failing
 
     PYTHONPATH=tests/cluster:tests/backup:python python3 tests/compatibility/make_intents.py
 """
+import base64
 import concurrent.futures
 import json
 import signal
@@ -42,7 +43,7 @@ def make() -> bool:
             keys = [f"{side}{number}" for number in range(PAIRS) for side in "ab"]
             with concurrent.futures.ThreadPoolExecutor(4) as pool:
                 stored = list(pool.map(lambda key: n1.json("--bucket", "bank", "local-get", "n1", key), keys))
-            applied = sum(copy["versions"][0]["value"].encode() != db.get(key, bucket="bank").values[0]
+            applied = sum(base64.b64decode(copy["versions"][0]["value_b64"]) != db.get(key, bucket="bank").values[0]
                           for key, copy in zip(keys, stored))
         pairs = pairs_at(n1)
         assert all(a[0] == b[0] for a, b in pairs), pairs
