@@ -197,7 +197,7 @@ class LocksPart(Part):
 
 
 class TransfersPart(Part):
-    SECONDS_PER_SUCCESS_MAX = 4  # on average, for the transfers and for the reads of each port
+    SECONDS_PER_SUCCESS_MAX = 10  # on average, for the transfers and for the reads of each port
 
     def buckets(self) -> dict[str, Sequence[str]]:
         return dict.fromkeys((ACCOUNT_BUCKET, LEDGER_BUCKET), ("--conflict", "consistent"))

@@ -1,10 +1,10 @@
 """The example in examples/shop."""
+import itertools
 import os
 import random
 import signal
 import subprocess
 import sys
-import time
 import unittest
 from unittest import mock
 
@@ -129,18 +129,19 @@ class OnOnePeer(TestCase):
         self.assertEqual(self.shop.order_ids("opera", "sent"), ["a1"])
 
     def test_a_late_entry_is_handled_although_new_ones_keep_coming(self):
-        self.resources.enter_context(mock.patch.object(shop, "PASS_SECONDS", 0.05))
-        self.shop.offer("opera", 100)
+        clock = self.resources.enter_context(mock.patch.object(shop, "time"))
+        clock.monotonic.side_effect = itertools.count(step=0.2)
+        clock.time_ns.side_effect = itertools.count(2)
+        self.shop.offer("opera", 20)
         self.shop.buy(shop.Order("0", "opera", "ada"))
 
         def send(order):
             if order.id == "late":
                 raise Stop
             if order.id == "0":
-                with mock.patch("time.time_ns", return_value=1):
+                with mock.patch.object(clock, "time_ns", return_value=1):
                     self.shop.buy(shop.Order("late", "opera", "bob"))
             self.assertTrue(self.shop.buy(shop.Order(str(int(order.id) + 1), "opera", "ada")))
-            time.sleep(0.01)  # The stock thus lasts for many passes.
 
         self.assertRaises(Stop, self.shop.work, send)
 
