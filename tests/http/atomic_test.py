@@ -6,7 +6,7 @@ import tempfile
 import unittest
 
 from exchanges import HttpTest
-from processes import DONE, WRONG_USE, Cluster, kvctl, free_ports, wait_joined, wait_until
+from processes import DONE, LONG, WRONG_USE, Cluster, free_ports, kvctl, wait_joined
 from support import request
 
 MIB = 1 << 20
@@ -31,7 +31,7 @@ class Atomic(HttpTest):
 
     @classmethod
     def setUpClass(cls):
-        cls.cluster = cls.enterClassContext(Cluster(3, flags=("--partitions", "16", "--audit-data"), http=True))
+        cls.cluster = cls.enterClassContext(Cluster(3, flags=("--partitions", "16"), http=True))
         cls.node = cls.cluster["n1"]
         wait_joined(cls.node)
         for bucket in {"name": "shop"}, {"name": "orders", "separator": "/"}, {"name": "latest", "conflict": "lww"}:
@@ -56,8 +56,8 @@ class Atomic(HttpTest):
     def test_each_kind_of_entry_has_its_result(self):
         before = self.write(put("stock", "10"), put("old"), put("price"))
         results = self.write({"op": "put", "bucket": "orders", "key_b64": "YS//", "value_b64": "AP8=", "ttl": "1h"},
-                             update("stock", *TAKE), entry("delete", "old"), entry("check", "price", **before[2]),
-                             entry("get", "absent"))
+                             update("stock", *TAKE), entry("delete", "old"),
+                             entry("check", "price", if_revision=before[2]["revision"]), entry("get", "absent"))
         order, stock = (self.get(key + "&format=json").json for key in ("a/%ff?bucket=orders", "stock?bucket=shop"))
         self.assertEqual(results[:4], [{"revision": order["revision"]},
                                        {"revision": stock["revision"], "results": ["9", "9"], "written": True},
@@ -66,9 +66,11 @@ class Atomic(HttpTest):
         self.assertEqual((order["values"], "expires_at" in order), (["AP8="], True))
         self.assertEqual(self.get("old?bucket=shop").status, 404)
 
-    def test_a_get_has_the_document_of_a_single_get(self):
+    def test_a_get_has_the_document_of_a_single_get_without_the_token(self):
         self.write(put("b/1", bucket="orders", ttl="1h"), update("hash", {"op": "hset", "field": "f", "value": "v"}))
         singles = [self.get(key + "&format=json").json for key in ("b/1?bucket=orders", "hash?bucket=shop")]
+        for single in singles:
+            del single["token"]
         gets = entry("get", "b/1", bucket="orders"), entry("get", "hash")
         self.assertEqual(self.write(*gets), singles)
         self.assertEqual(self.write(*gets, put("beside"))[:2], singles)
@@ -128,6 +130,7 @@ class Atomic(HttpTest):
         self.assert_entry_fails(self.post(*entries), 100, 413, "TOO_LARGE", "at most 100")
         self.assertEqual(len(self.write(*entries[:100])), 100)
 
+    @unittest.skipUnless(LONG, "for --long")
     def test_the_entries_and_the_results_have_16_mib_each(self):
         self.write(put("small", "s" * MIB))
         self.write(put("large", "a" * 16 * MIB))
@@ -155,12 +158,6 @@ class Atomic(HttpTest):
         unconnected = kvctl("--node", f"127.0.0.1:{free_ports(1)[0]}", "atomic", "-", "--op-id",
                             first.json["operation_id"])
         self.assertIn(b"UNKNOWN_OUTCOME", unconnected.stderr)
-
-    def test_the_audit_log_has_every_key_and_no_value(self):
-        self.write(put("seen", "private-value"), entry("get", "c/1", bucket="orders"))
-        log = self.node.data / "audit.log"
-        wait_until(lambda: '"shop/seen, orders/c/1"' in log.read_text(), "the audit entry")
-        self.assertNotIn("private-value", log.read_text())
 
     def test_kvctl_reads_a_file_as_editors_save_it_and_names_a_wrong_one(self):
         file = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory())) / "sale.json"

@@ -320,6 +320,18 @@ class AuditLog(unittest.TestCase):
                          [("put", "ok"), ("get", "ok"), ("delete", "ok"), ("update", "ok")])
         self.assertNotIn("private-value", text)
 
+    def test_audit_data_names_every_key_of_an_atomic_write(self):
+        body = json.dumps({"ops": [{"op": "put", "key": "a", "value": "private-value"}, {"op": "get", "key": "b"}]})
+        with Cluster(1, flags=("--replicas", "1", "--audit-data"), tls=True) as other:
+            node = other["n1"]
+            self.assertEqual(node.kvctl("bucket", "create", "c", "--conflict", "consistent").returncode, DONE)
+            self.assertEqual(node.kvctl("--bucket", "c", "atomic", "-", stdin=body.encode()).returncode, DONE)
+            node.end()
+            text = (node.data / "audit.log").read_text()
+        self.assertEqual([(entry["target"], entry["outcome"]) for entry in map(json.loads, text.splitlines())
+                          if entry["action"] == "atomic"], [("c/a, c/b", "ok")])
+        self.assertNotIn("private-value", text)
+
     def test_a_false_condition_is_logged_as_the_outcome_of_its_write(self):
         with Cluster(1, flags=("--replicas", "1", "--audit-data"), tls=True) as other:
             node = other["n1"]

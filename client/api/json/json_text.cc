@@ -113,9 +113,7 @@ void write_update_fields(JsonWriter& out, const std::vector<OperationResult>& re
   write_result_values(out, results);
 }
 
-void write_get_fields(JsonWriter& out, const NamedKey& key, const GetResult& result) {
-  write_key_fields(out, key.key);
-  out.field("token").text(hex(result.group_token ? *result.group_token : token_of_key(key.key, key.bucket)));
+void write_state_fields(JsonWriter& out, const GetResult& result) {
   write_base64_array(out.field("values"), result.values);
   out.field("context").base64_text(result.context.bytes());
   out.field("epoch").number(result.epoch);
@@ -123,6 +121,12 @@ void write_get_fields(JsonWriter& out, const NamedKey& key, const GetResult& res
   if (result.expires_at_ms != 0) out.field("expires_at").text(utc_text(result.expires_at_ms));
   if (result.unconfirmed) out.field("unconfirmed").boolean(true);
   write_type_fields(out, result.type, result.entries);
+}
+
+void write_get_fields(JsonWriter& out, const NamedKey& key, const GetResult& result) {
+  write_key_fields(out, key.key);
+  out.field("token").text(hex(result.group_token ? *result.group_token : token_of_key(key.key, key.bucket)));
+  write_state_fields(out, result);
 }
 
 void write_receipt_fields(JsonWriter& out, const PutReceipt& receipt) {
@@ -141,8 +145,12 @@ void write_receipt_fields(JsonWriter& out, const PutReceipt& receipt) {
   write_revision(out, receipt.revision, receipt.context);
 }
 
-void write_entry_fields(JsonWriter& out, const NamedKey& key, const EntryResult& result) {
-  if (result.kind == AtomicEntry::Kind::kGet) return write_get_fields(out, key, result.state);
+void write_entry_fields(JsonWriter& out, std::string_view key, const EntryResult& result) {
+  if (result.kind == AtomicEntry::Kind::kGet) {
+    // The token is left out, because the reply doesn't have that of an ordered bucket's group.
+    write_key_fields(out, key);
+    return write_state_fields(out, result.state);
+  }
   out.field("revision").number(result.revision);
   if (result.kind == AtomicEntry::Kind::kUpdate) write_update_fields(out, result.results, result.written);
 }
@@ -207,15 +215,14 @@ std::string to_json(const UpdateResult& result) {
   });
 }
 
-std::string to_json(const std::vector<AtomicEntry>& entries, std::string_view bucket,
+std::string to_json(const std::vector<AtomicEntry>& entries, std::string_view /*bucket*/,
                     const AtomicResult& result) {
   return written_object([&](JsonWriter& out) {
     out.field("operation_id").text(result.operation_id);
     out.field("results").begin_array();
     for (size_t i = 0; i < std::min(entries.size(), result.results.size()); ++i) {
-      const std::string_view own = entries[i].options.bucket;
       out.begin_object();
-      write_entry_fields(out, {entries[i].key, own.empty() ? bucket : own}, result.results[i]);
+      write_entry_fields(out, entries[i].key, result.results[i]);
       out.end_object();
     }
     out.end_array();
