@@ -3,7 +3,7 @@ import concurrent.futures
 import unittest
 
 from connections import Connection, Error
-from processes import DONE, LONG, Cluster, wait_joined
+from processes import DONE, LONG, Cluster, Node, wait_joined
 
 ROUNDS = 100 if LONG else 10
 
@@ -106,17 +106,21 @@ class Atomic(unittest.TestCase):
         self.assertEqual(replies(100), [1, 100, "OK", 100, [0]])
         self.assertEqual([str(reply).split()[0] for reply in replies(101)], ["ERR", "ERR", "OK", "101", "EXECABORT"])
 
-    def test_beyond_16_mib_a_command_runs_key_by_key_or_is_refused(self):
-        value = b"v" * (9 << 20)
-        self.assertEqual(self.client.call("MSET", "a", value, "b", value), "OK")
-        self.assertRegex(self.transact(self.client, ["STRLEN", "a"], ["STRLEN", "b"], ["SET", "c", 1]),
-                         "^ERR unsupported .*--resp-cross-key")
-        self.assertEqual(self.client.call("DEL", "a", "b", "c"), 2)
-
     def test_other_buckets_refuse_msetnx_and_renamenx(self):
         self.assertEqual(self.client.call("SELECT", 0), "OK")
         for name in "MSETNX", "RENAMENX":
             self.assertRegex(self.client.call(name, "a", "b"), f"^ERR unsupported command '{name}': .*consistent")
+
+
+class LargeValues(unittest.TestCase):
+    def test_beyond_16_mib_a_command_runs_key_by_key_or_is_refused(self):
+        node = self.enterContext(Node(resp=True))
+        self.assertEqual(node.kvctl("bucket", "create", "db3", "--conflict", "consistent").returncode, DONE)
+        client, value = self.enterContext(Connection(node.resp_port)), b"v" * (9 << 20)
+        self.assertEqual(client.pipeline([["SELECT", 3], ["MSET", "a", value, "b", value]]), ["OK", "OK"])
+        *_, refusal = client.pipeline([["MULTI"], ["STRLEN", "a"], ["STRLEN", "b"], ["SET", "c", 1], ["EXEC"]])
+        self.assertRegex(refusal, "^ERR unsupported .*--resp-cross-key")
+        self.assertEqual(client.call("DEL", "a", "b", "c"), 2)
 
 
 if __name__ == "__main__":

@@ -58,7 +58,7 @@ class Watch(ClusterTest):
         self.assertEqual(connection.pipeline([["MULTI"], ["SET", "brief", "w"], ["EXEC"]]), ["OK", "QUEUED", None])
 
     def test_key_101_is_refused_and_the_transaction_does_not_run_without_it(self):
-        for watches in f"WATCH a {HUNDRED_KEYS}", f"WATCH {HUNDRED_KEYS}; WATCH a":
+        for watches in f"WATCH a {HUNDRED_KEYS}", f"WATCH a; WATCH {HUNDRED_KEYS}":
             with self.subTest(watches):
                 replies = self.run_all(f"{watches}; MULTI; SET a 1; EXEC; GET a; MULTI; PING; EXEC")
                 errors = [reply for reply in replies if isinstance(reply, Error)]

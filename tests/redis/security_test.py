@@ -73,7 +73,7 @@ class Tokens(unittest.TestCase):
 
     def test_a_reader_can_only_read_several_keys_atomically(self):
         self.assertEqual(self.node.kvctl("bucket", "create", "exact", "--conflict", "consistent").returncode, DONE)
-        admin, reader = self.connect(self.cluster.token), self.connect(self.token("exact-reader", "read"))
+        admin, reader = self.connect(self.cluster.token), self.connect(self.token("exact-reader", "read:exact"))
         self.assertEqual(admin.pipeline([["SELECT", "exact"], ["MSET", "a", 1, "b", 2]]), ["OK", "OK"])
         self.assertEqual(reader.call("SELECT", "exact"), "OK")
         self.expect_error("NOPERM", reader, "DEL a b", "RENAME a b", "MSETNX c 1 d 2",
