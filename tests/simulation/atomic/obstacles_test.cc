@@ -19,8 +19,19 @@ TEST_F(AtomicLimits, FullDisksStillDecideAndSettle) {
   const Status refused = write({Entry::remove("g/a"), add("g/b", 9)}, '5');
   EXPECT_EQ(refused.code(), StatusCode::kOutOfSpace);
   EXPECT_EQ(refused.index(), 1U);
-  EXPECT_EQ(write({Entry::get("g/a"), Entry::remove("g/b")}, '5'), Status());
+  EXPECT_EQ(
+      write({Entry::get("g/a"), Entry::remove("g/b"), Entry::update("g/c", {Operation::at_most(0)})}, '5'),
+      Status());
   EXPECT_EQ(balances(), "9 -");
+}
+
+TEST_F(AtomicLimits, TwoFullDisksEndAWriteAfterThreeAttempts) {
+  for (const char owner : {'1', '2'}) at(owner).set_space({.free_bytes = 1 << 20});
+  pass(6 * kSecond);
+
+  EXPECT_EQ(write(transfer(), '5').code(), StatusCode::kUnavailable);
+  EXPECT_EQ(at('5').figures().at("atomic.attempts"), 3);
+  EXPECT_EQ(balances(), "10 10");
 }
 
 TEST_F(AtomicLimits, AFullGroupRefusesOnlyIntentsThatAddAKey) {

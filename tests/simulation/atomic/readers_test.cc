@@ -127,7 +127,11 @@ TEST_F(AtomicIntents, OutliveAValueThatExpires) {
   EXPECT_EQ(value("g/c"), "-");
 }
 
+// The delete shows when the ring has settled enough for markers to be retired.
 TEST_F(AtomicIntents, AreNotRetiredWithTheirMarker) {
+  EXPECT_EQ(write({Entry::remove("g/a")}), Status());
+  ASSERT_TRUE(
+      pass_until([this] { return proposer().life()->registers().statistics().retired > 0; }, 300 * kSecond));
   hold("n4 apply");
   EXPECT_EQ(write({Entry::put("g/new", "v")}), Status());
 
