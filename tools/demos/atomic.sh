@@ -31,12 +31,12 @@ put_rate() { rate_of put; }
 atomic_rate() { rate_of atomic; }
 sold() { figure "$1" <"$scratch/sales"; }
 
-# write_after_kill NUMBER: kills that node while it coordinates one atomic write of the stock after another. It then writes the
+# write_after_kill NUMBER: kills that node while it coordinates the atomic writes of 16 buyers. It then writes the
 # stock through the next node, and adds the milliseconds since the kill to `blocked`.
 write_after_kill() {
   local buyer killed_at
   # The range in the URL makes curl repeat the request until one fails.
-  curl -s --fail-early -H 'Content-Type: application/json' \
+  curl -s --no-progress-meter --fail-early --parallel --parallel-max 16 -H 'Content-Type: application/json' \
     -d '{"ops": [{"op": "update", "key": "bench:stock", "ops": [{"op": "incr"}]}, {"op": "put", "key": "last", "value": "v"}]}' \
     "http://127.0.0.1:$((port + 10 * $1 + 3))/v1/atomic?bucket=shop&timeout=[5000-15000]ms" >/dev/null &
   buyer=$!
