@@ -449,6 +449,8 @@ void SimulatedRing::found() {
   const Time give_up_at = events_.now() + kFoundingMax;
   while (!is_founded() && events_.now() < give_up_at && !violation_) pass(kStep);
   workload_->start();
+  // Among faults, a short run could end before its first atomic write.
+  while (settings_.atomic && registers_->awaits_feature() && now() < give_up_at && !violation_) pass(kStep);
   if (tls_operator_ != nullptr) tls_operator_->change_within(settings_.duration / 2);
   if (!in_peace) return;
   if (random_.one_in(2) && settings_.faults.kill > Duration::zero() && !settings_.ageing) age();

@@ -17,6 +17,7 @@ constexpr uint64_t kShopCallsMax = 200;
 constexpr uint64_t kShopBurstMax = 5;
 constexpr Duration kShopBurstWithin = std::chrono::milliseconds(30);
 constexpr Duration kShopTimeout = std::chrono::seconds(5);
+constexpr Duration kHastyShopTimeoutMax = std::chrono::seconds(3);
 constexpr Duration kShortShopTimeoutMax = std::chrono::milliseconds(60);
 constexpr Duration kShopRetryPause = std::chrono::milliseconds(200);
 constexpr Duration kRepeatsWithin = std::chrono::seconds(2);
@@ -81,14 +82,16 @@ void AtomicLoad::renew_scratch() {
 // ---- Calls
 
 // An act makes three calls on average. They overlap, so that they meet each other's intents.
+// Most acts are left out while calls fail or hang, because their attempts cost much time and show little.
 void AtomicLoad::act() {
-  for (uint64_t left = 1 + random_.below(kShopBurstMax); left > 0; --left) {
+  const bool acts = (failures_in_row_ < 3 && under_way_ < 2 * kShopBurstMax) || random_.one_in(8);
+  for (uint64_t left = acts ? 1 + random_.below(kShopBurstMax) : 0; left > 0; --left) {
     within(kShopBurstWithin, [this] {
       AtomicShop& shop = open_shop();
       call(shop, shop.any_call());
     });
   }
-  within(Duration(static_cast<int64_t>(6e6 / registers_.settings().calls_per_second)), [this] { act(); });
+  within(Duration(static_cast<int64_t>(4e6 / registers_.settings().calls_per_second)), [this] { act(); });
 }
 
 // Half of the shops get no closing read, so that only the sweeper meets their last intents.
@@ -104,10 +107,13 @@ AtomicShop& AtomicLoad::open_shop() {
 }
 
 void AtomicLoad::call(AtomicShop& shop, size_t id) {
-  const Duration timeout =
-      random_.one_in(10) ? Duration(1 + random_.below(kShortShopTimeoutMax.count())) : kShopTimeout;
+  const Duration most = random_.one_in(8) ? kShortShopTimeoutMax : kHastyShopTimeoutMax;
+  const Duration timeout = random_.one_in(4) ? kShopTimeout : Duration(1 + random_.below(most.count()));
+  ++under_way_;
   submit(shop, id, registers_.any_client(), timeout, [this, &shop, id](const Status& status) {
     const AtomicShop::Call& made = shop.calls()[id];
+    --under_way_;
+    failures_in_row_ = made.facts.has_answer() ? 0 : failures_in_row_ + 1;
     if (!made.facts.writes() || !std::get<ClientPut>(made.request.body).operation) return;
     const bool is_unknown = made.facts.outcome == RegisterCall::Outcome::kUnknown;
     if (is_unknown ? !random_.one_in(3) : status.ok() && random_.one_in(8))
@@ -135,26 +141,34 @@ void AtomicLoad::submit(AtomicShop& shop, size_t id, SimulatedClient& client, Du
 
 // ---- After the faults
 
-void AtomicLoad::read_once_more(std::vector<size_t> shops, std::vector<uint32_t> nodes) {
-  unserved_ = std::move(shops);
+size_t AtomicLoad::read_once_more(const std::vector<size_t>& shops, std::vector<uint32_t> nodes) {
+  for (const size_t shop : shops) {
+    if (!has_small_nodes_) unserved_.push_back({shop});
+    for (size_t key = 0; has_small_nodes_ && key < shops_[shop].keys().size(); ++key)
+      unserved_.push_back({shop, key});
+  }
   last_nodes_ = std::move(nodes);
   read_last_shop();
+  return unserved_.size();
 }
 
 void AtomicLoad::read_last_shop() {
   if (unserved_.empty()) return;
-  AtomicShop& shop = shops_[unserved_.back()];
+  const LastRead read = unserved_.back();
+  AtomicShop& shop = shops_[read.shop];
   SimulatedClient& client = registers_.client_of(last_nodes_[last_tries_++ % last_nodes_.size()]);
-  submit(shop, shop.read_all(), client, kShopTimeout, [this](const Status& status) {
-    if (status.ok()) unserved_.pop_back();
-    if (!status.ok()) last_failure_ = status;
-    world_.events.after(status.ok() ? Duration() : kShopRetryPause, [this] { read_last_shop(); });
-  });
+  submit(shop, read.key ? shop.read_one(*read.key) : shop.read_all(), client, kShopTimeout,
+         [this](const Status& status) {
+           if (status.ok()) unserved_.pop_back();
+           if (!status.ok()) last_failure_ = status;
+           world_.events.after(status.ok() ? Duration() : kShopRetryPause, [this] { read_last_shop(); });
+         });
 }
 
 std::optional<Violation> AtomicLoad::what_has_not_served() const {
   if (unserved_.empty()) return std::nullopt;
-  return Violation{"L6", cat(shops_[unserved_.back()].name(), " can't be read: ", last_failure_.to_string())};
+  return Violation{"L6",
+                   cat(shops_[unserved_.back().shop].name(), " can't be read: ", last_failure_.to_string())};
 }
 
 }  // namespace ringkv::simulation

@@ -24,13 +24,18 @@ class AtomicLoad {
   const std::deque<AtomicShop>& shops() const { return shops_; }
   const std::optional<Violation>& wrong_answer() const { return wrong_answer_; }
 
-  // Reads each of these shops atomically, through these nodes in turn.
-  void read_once_more(std::vector<size_t> shops, std::vector<uint32_t> nodes);
+  // Reads each of these shops, through these nodes in turn. Returns the number of calls that this takes.
+  size_t read_once_more(const std::vector<size_t>& shops, std::vector<uint32_t> nodes);
   // L6: that has succeeded for all of them.
   std::optional<Violation> what_has_not_served() const;
 
  private:
   using Done = std::function<void(const Status&)>;
+
+  struct LastRead {
+    size_t shop = 0;
+    std::optional<size_t> key = {};  // Without it, all keys are read atomically.
+  };
 
   void within(Duration most, const std::function<void()>& action);
   void ask(ClientRequest request, const Done& done);
@@ -46,14 +51,19 @@ class AtomicLoad {
   World& world_;
   History& history_;
   RegisterLoad& registers_;
+  // Each entry counts as a request. The fault `overload` lets a node take as few as two, also after the
+  // faults.
+  const bool has_small_nodes_ = world_.faults.overload > 0;
   SeededRandom random_;
   bool is_set_up_ = false;
+  size_t failures_in_row_ = 0;  // calls that have got no result
+  size_t under_way_ = 0;
   std::deque<AtomicShop> shops_;
   size_t calls_left_ = 0;  // for the last shop
   std::optional<Violation> wrong_answer_;
 
   // Of read_once_more()
-  std::vector<size_t> unserved_;
+  std::vector<LastRead> unserved_;
   std::vector<uint32_t> last_nodes_;
   size_t last_tries_ = 0;
   Status last_failure_;

@@ -113,7 +113,7 @@ size_t AtomicShop::any_call() {
   if (roll < 55) return add_atomic({{.key = 0}, {.key = 1}, {.key = 2}});
   if (roll < 63) return add_atomic(any_mixture(/*writes=*/false));
   if (roll < 73) return add_single(any_write_of(random_.below(kFirstOfOutbox)));
-  if (roll < 86) return add_single({.key = random_.below(kFirstOfOutbox)});
+  if (roll < 86) return read_one(random_.below(kFirstOfOutbox));
   return roll < 95 ? add_scan() : add_watch();
 }
 

@@ -52,9 +52,10 @@ class AtomicShop {
   size_t open_writes() const;
   std::string text_of_call(size_t id) const;
 
-  // These two add a call, and return its id.
+  // These three add a call, and return its id.
   size_t any_call();
   size_t read_all();
+  size_t read_one(size_t key) { return add_single({.key = key}); }
   // Returns what is wrong with the reply in itself. If the call can be repeated, its request gets the
   // operation id.
   std::optional<std::string> take_reply(size_t id, const ClientReply& reply);

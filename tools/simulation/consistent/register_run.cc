@@ -201,7 +201,7 @@ Partition RegisterRun::partition_of_key(const std::string& key) const {
 
 std::vector<size_t> RegisterRun::owed_shops(const IsOwed& is_owed) const {
   std::vector<size_t> shops;
-  for (size_t shop = 0; atomic_load_ != nullptr && shop < atomic_load_->shops().size(); ++shop) {
+  for (size_t shop = 0; shop < atomic_load_->shops().size(); ++shop) {
     const auto needed = atomic_judge_->dependencies_of(atomic_load_->shops()[shop]);
     if (std::all_of(needed.begin(), needed.end(), [&](const AtomicJudge::Dependency& one) {
           return is_owed(std::string(one.bucket), std::string(one.key));
@@ -217,10 +217,9 @@ std::optional<Violation> RegisterRun::demand_service(const IsOwed& is_owed, std:
   for (size_t key = 0; key < load_.keys().size(); ++key) {
     if (is_owed(bucket_, load_.keys()[key].name)) keys.push_back(key);
   }
-  std::vector<size_t> shops = owed_shops(is_owed);
+  const size_t reads = atomic_load_ == nullptr ? 0 : atomic_load_->read_once_more(owed_shops(is_owed), nodes);
   const Time give_up_at = cluster_.world.events.now() + kServedWithin +
-                          kServedWithinPerKey * static_cast<int64_t>(keys.size() + shops.size());
-  if (atomic_load_ != nullptr) atomic_load_->read_once_more(std::move(shops), nodes);
+                          kServedWithinPerKey * static_cast<int64_t>(keys.size() + reads);
   load_.use_once_more(std::move(keys), std::move(nodes));
   const auto unserved = [this] {
     const std::optional<Violation> key = load_.what_has_not_served();
