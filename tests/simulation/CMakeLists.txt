@@ -14,7 +14,7 @@ set_tests_properties(simulation_no_plants_for_users PROPERTIES PASS_REGULAR_EXPR
 set(run_seeds [[
   seeds=$1
   [ -z "$RINGKV_LONG" ] || seeds=$2
-  exec "$0" --seeds "$seeds" --mode "$3" --nodes 5 --minutes 5 --jobs 2 --tls "${4:-off}" $5]])
+  exec "$0" --seeds "$seeds" --mode "$3" --nodes 5 --minutes "${6:-5}" --jobs 2 --tls "${4:-off}" $5]])
 add_test(NAME simulation_seeds COMMAND sh -c "${run_seeds}" $<TARGET_FILE:kvsim> 30 220 safety)
 add_test(NAME simulation_liveness_seeds COMMAND sh -c "${run_seeds}" $<TARGET_FILE:kvsim> 10 80 liveness)
 add_test(NAME simulation_update_seeds COMMAND sh -c "${run_seeds}" $<TARGET_FILE:kvsim> 6 150 safety off --updates)
@@ -30,10 +30,11 @@ add_test(NAME simulation_consistent_seeds COMMAND sh -c "${run_seeds}" $<TARGET_
 add_test(NAME simulation_consistent_liveness_seeds
   COMMAND sh -c "${run_seeds}" $<TARGET_FILE:kvsim> 1 40 liveness off "--consistent --ordered")
 set_tests_properties(simulation_consistent_seeds simulation_consistent_liveness_seeds PROPERTIES TIMEOUT 1800 PROCESSORS 2)
-add_test(NAME simulation_atomic_seeds COMMAND sh -c "${run_seeds}" $<TARGET_FILE:kvsim> 2 60 safety off --atomic)
+# Short runs commit more atomic writes for their cost.
+add_test(NAME simulation_atomic_seeds COMMAND sh -c "${run_seeds}" $<TARGET_FILE:kvsim> 8 300 safety off --atomic 0.5)
 add_test(NAME simulation_atomic_liveness_seeds
-  COMMAND sh -c "${run_seeds}" $<TARGET_FILE:kvsim> 1 15 liveness off "--atomic --ordered")
-add_test(NAME simulation_atomic_site_seeds COMMAND sh -c "${run_seeds}" $<TARGET_FILE:kvsim> 1 15 safety off "--atomic --sites")
+  COMMAND sh -c "${run_seeds}" $<TARGET_FILE:kvsim> 2 60 liveness off "--atomic --ordered" 0.5)
+add_test(NAME simulation_atomic_site_seeds COMMAND sh -c "${run_seeds}" $<TARGET_FILE:kvsim> 2 60 safety off "--atomic --sites" 0.5)
 set_tests_properties(simulation_atomic_seeds simulation_atomic_liveness_seeds simulation_atomic_site_seeds
   PROPERTIES TIMEOUT 1800 PROCESSORS 2)
 add_test(NAME simulation_site_seeds COMMAND sh -c "${run_seeds}" $<TARGET_FILE:kvsim> 4 60 safety off --sites)
