@@ -63,12 +63,16 @@ Status append_entry(const AtomicEntry& entry, std::string_view bucket, std::stri
   } else {
     out.string(entry.value);
   }
-  if (bytes.size() <= kUpdateBytesMax) return {};
-  return too_large(
-      cat("the entries of an atomic write have at most ", human_bytes(kValueBytesMax), " together"));
+  return bytes.size() <= kUpdateBytesMax ? Status() : too_many_atomic_bytes("entries");
 }
 
 }  // namespace
+
+Status too_many_atomic_bytes(std::string_view what) {
+  return too_large(
+             cat("the ", what, " of an atomic write have at most ", human_bytes(kValueBytesMax), " together"))
+      .with_reason(StatusReason::kAtomicTooLarge);
+}
 
 Status of_entry(size_t index, const Status& failure) {
   return failure.with_message(cat("entry ", index, ": ", failure.message())).with_index(index);
@@ -78,7 +82,8 @@ Result<ClientPut> atomic_put(const std::vector<AtomicEntry>& entries, std::strin
   if (entries.empty()) return invalid_argument("an atomic write needs at least one entry");
   if (entries.size() > kAtomicEntriesMax)
     return of_entry(kAtomicEntriesMax, too_large(cat("an atomic write has at most ", kAtomicEntriesMax,
-                                                     " entries, and this one has ", entries.size())));
+                                                     " entries, and this one has ", entries.size()))
+                                           .with_reason(StatusReason::kAtomicTooLarge));
   EncodedAtomic encoded;
   for (size_t i = 0; i < entries.size(); ++i) {
     if (Status status = append_entry(entries[i], bucket, encoded.bytes); !status.ok())

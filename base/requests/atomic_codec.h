@@ -38,6 +38,8 @@ Status check_entries(const std::vector<EncodedEntry>& entries);
 
 // Returns the failure with the entry's index, which its message names too.
 Status of_entry(size_t index, const Status& failure);
+// `what` is "entries" or "results".
+Status too_many_atomic_bytes(std::string_view what);
 
 struct EntryOutcome {
   AtomicEntry::Kind kind = AtomicEntry::Kind::kGet;

@@ -41,10 +41,8 @@ std::string to_json(const std::vector<SiteInfo>& sites);
 inline constexpr size_t kAtomicJsonBytesMax = size_t{32} << 20;
 // Reads the body of POST /v1/atomic (docs/http.md). Status::index() names a malformed entry.
 Result<std::vector<AtomicEntry>> atomic_entries_from_json(std::string_view text);
-// Returns the answer of that route. `entries` and `bucket` must be those that gave the result. Only their
-// keys and buckets are read.
-std::string to_json(const std::vector<AtomicEntry>& entries, std::string_view bucket,
-                    const AtomicResult& result);
+// Returns the answer of that route. `entries` must be those that gave the result. Only their keys are read.
+std::string to_json(const std::vector<AtomicEntry>& entries, const AtomicResult& result);
 
 // Returns {"error": {"code", "message", "outcome", …}}, as the HTTP port does.
 std::string error_json(const Status& status);

@@ -59,6 +59,7 @@ enum class StatusReason : uint8_t {
   kBucketFull = 18,     // The bucket has reached its size limit.
   kOutOfBounds = 19,    // An update's at_least or at_most is false. The code is CONDITION_FAILED.
   kAtomicUnsupported = 20,  // A member is too old for the first atomic write, or is away.
+  kAtomicTooLarge = 21,     // An atomic write has too many entries, or too many bytes in all.
 };
 
 class [[nodiscard]] Status {

@@ -121,7 +121,9 @@ void AtomicRun::look_for(StepEvent event) {
 // revision, and may have existed meanwhile.
 void AtomicRun::read_without_intents(bool is_second, StepEvent event) {
   const auto holds = std::make_shared<bool>(true);
-  const auto each = [this, holds, is_second](size_t i, const Result<Record>& record) {
+  const auto failure = std::make_shared<Status>();
+  const auto each = [this, holds, failure, is_second](size_t i, const Result<Record>& record) {
+    if (!record.ok() && failure->ok()) *failure = of_entry(i, record.status());
     const uint64_t revision =
         record.ok() && !record->versions.empty() ? visible_revision(record->versions.front()) : 0;
     *holds = *holds && record.ok() && (revision != 0 || planted(Plant::kAbsentTwice)) &&
@@ -134,8 +136,10 @@ void AtomicRun::read_without_intents(bool is_second, StepEvent event) {
     *holds = value.ok() && keep_outcome(i, revision,
                                         encode_outcome({.results = {{.number = 1, .value = *value}},
                                                         .now_ms = milliseconds(arrival_.wall_now)}));
+    if (value.ok() && !*holds) *failure = of_entry(i, too_many_atomic_bytes("results"));
   };
-  const auto then = [this, holds, is_second](StepEvent later) {
+  const auto then = [this, holds, failure, is_second](StepEvent later) {
+    if (!failure->ok()) return fail(*failure, later);
     if (!*holds) return begin_attempt(later);
     if (!is_second && !planted(Plant::kReadOnce)) return read_without_intents(/*is_second=*/true, later);
     answer({}, encode_entry_outcomes(outcomes_), later);
@@ -185,10 +189,7 @@ void AtomicRun::on_placed(const AttemptPtr& attempt, size_t index, const ClientR
   if (attempt->is_refused) return;
   const auto* receipt = std::get_if<PutReceipt>(&reply.body);
   if (receipt != nullptr && !keep_outcome(index, receipt->revision, reply.outcome))
-    return abandon(*attempt,
-                   of_entry(index, too_large(cat("the results of an atomic write have at most ",
-                                                 human_bytes(kValueBytesMax), " together"))),
-                   event);
+    return abandon(*attempt, of_entry(index, too_many_atomic_bytes("results")), event);
   for (; attempt->locked < entries_.size(); ++attempt->locked) {
     const std::optional<Status>& placed = attempt->placed[attempt->locked];
     if (!placed) return;

@@ -19,6 +19,7 @@ class IntentWait {
 
   const AtomicAttempt& holder() const { return holder_; }
   Time due_at() const { return due_at_; }
+  bool has_outlasted_patience(Time now) const { return now >= since_ + holder_.patience; }
   bool was_due() const { return was_due_; }
 
  private:

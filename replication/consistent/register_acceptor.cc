@@ -152,7 +152,7 @@ RegisterVote RegisterAcceptor::vote(const RegisterAccept& accept, Record arrivin
 void RegisterAcceptor::on(RegisterStamp stamp, Moment moment, MessageOutbox& outbox) {
   KeyStep step = step_for<RegisterVote>(view_.self(), stamp.request, stamp.name, moment.now);
   step.deadline = std::min(step.deadline, stamp.deadline);
-  step.bytes = stamp.version.value.size();
+  step.bytes = stamp.version.value.size() + stamp.version.intent.size();
   step.needs_versions_from = stamp.version.time;
   step.run = [this, stamp = std::move(stamp)](const RecordHead& newest, Record held, MessageOutbox& out) {
     send_answer(view_.self(), view_.self(), stamp.request, this->stamp(stamp, newest, std::move(held), out),

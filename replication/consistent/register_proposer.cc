@@ -131,7 +131,7 @@ void RegisterProposer::enqueue(RegisterName name, Job job, Moment moment, Messag
   const AtomicStep* step = job.write ? job.write->put.step.get() : nullptr;
   const bool settles = step != nullptr && step->settles();
   if (settles && step->kind == AtomicStep::Kind::kRemove)
-    cancel_place(queue, step->attempt, moment.now, outbox);
+    cancel_places(queue, std::bind_front(&AtomicAttempt::is, step->attempt), moment.now, outbox);
   job.began = settles           ? 0
               : step != nullptr ? std::min(step->attempt.began, moment.wall_now)
                                 : moment.wall_now;
@@ -160,12 +160,13 @@ bool RegisterProposer::add_requester(const Place& place, RequestNumber write, co
 
 // ---- Intents
 
-void RegisterProposer::cancel_place(Queue& queue, const AtomicAttempt& attempt, Time now,
-                                    MessageOutbox& outbox) {
-  const auto place = std::find_if(queue.jobs.begin(), queue.jobs.end(), [&attempt](const Job& job) {
-    return job.write && job.write->places() && job.write->put.step->attempt.is(attempt) && job.notes.empty();
-  });
-  if (place != queue.jobs.end()) fail(queue, place, unavailable("its atomic write was aborted"), now, outbox);
+void RegisterProposer::cancel_places(Queue& queue, const std::function<bool(const AtomicAttempt&)>& is_void,
+                                     Time now, MessageOutbox& outbox) {
+  for (auto job = queue.jobs.begin(); job != queue.jobs.end();) {
+    const bool ends =
+        job->write && job->write->places() && job->notes.empty() && is_void(job->write->put.step->attempt);
+    job = ends ? fail(queue, job, unavailable("its atomic write was aborted"), now, outbox) : std::next(job);
+  }
 }
 
 // The key is read again after a pause, because another owner may settle the intent.
@@ -191,7 +192,14 @@ void RegisterProposer::check_patience(Queue& queue, Time now, MessageOutbox& out
   if (oldest != queue.jobs.end())
     queue.wait->add_waiter(oldest->write->put.step->attempt,
                            view.longest_round_trip(view.owners_of(queue.name.place.partition)));
-  if (queue.wait->take_if_due(now)) outbox.send(view.self(), IntentOverdue{queue.name, queue.wait->holder()});
+  if (queue.wait->take_if_due(now)) {
+    const AtomicAttempt& holder = queue.wait->holder();
+    outbox.send(view.self(), IntentOverdue{queue.name, holder});
+    // Its coordinator may be dead, and each of its other attempts would block the key for as long again.
+    if (queue.wait->has_outlasted_patience(now))
+      cancel_places(
+          queue, [&holder](const AtomicAttempt& other) { return other.boot == holder.boot; }, now, outbox);
+  }
   if (queue.wait->due_at() < now + kQueueLookPause) alarms_.wake(queue.number, queue.wait->due_at());
 }
 

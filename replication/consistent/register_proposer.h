@@ -118,7 +118,8 @@ class RegisterProposer {
   void hand_back(Queue& queue, const Status& why, Moment moment, MessageOutbox& outbox);
   void end(Queue& queue);
 
-  void cancel_place(Queue& queue, const AtomicAttempt& attempt, Time now, MessageOutbox& outbox);
+  void cancel_places(Queue& queue, const std::function<bool(const AtomicAttempt&)>& is_void, Time now,
+                     MessageOutbox& outbox);
   void check_patience(Queue& queue, Time now, MessageOutbox& outbox);
   bool would_change_nothing(const Queue& queue, uint64_t now_ms) const;
   void renumber(Queue& queue, Time now);

@@ -67,7 +67,8 @@ void Coordinator::on(const Arrival& arrival, ClientPut&& put, MessageOutbox& out
   // First of all: a retry must not be refused as if nothing had been written.
   if (answered_as_retry(arrival, put, **bucket, place, outbox)) return;
   if (put.is_atomic()) {
-    if (Status room = check_room(load(arrival), bytes_of(put)); !room.ok())
+    // Its steps need the same room again.
+    if (Status room = check_room(load(arrival), 2 * bytes_of(put)); !room.ok())
       return environment_.refuse(arrival, put, place.tag, std::move(room), outbox);
     return atomic_writes_->write(arrival, std::move(put), outbox);
   }

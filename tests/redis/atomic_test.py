@@ -15,7 +15,7 @@ class Atomic(unittest.TestCase):
     def setUpClass(cls):
         cls.cluster = cls.enterClassContext(Cluster(3, flags=("--partitions", "64"), resp=True))
         wait_joined(cls.cluster["n1"])
-        for words in ["db3"], ["brief", "--ttl", "1h"]:
+        for words in ["db3"], ["brief", "--ttl", "1h"], ["grouped", "--separator", "/"]:
             answer = cls.cluster["n1"].kvctl("bucket", "create", *words, "--conflict", "consistent")
             assert answer.returncode == DONE, answer.stderr
 
@@ -33,6 +33,11 @@ class Atomic(unittest.TestCase):
         """Calls action(client, number) for all clients at once, and returns the results."""
         with concurrent.futures.ThreadPoolExecutor(len(self.clients)) as pool:
             return list(pool.map(action, self.clients, range(len(self.clients))))
+
+    def test_one_key_that_does_not_fit_fails_the_whole_mset(self):
+        self.assertEqual(self.client.call("SELECT", "grouped"), "OK")
+        self.assertIsInstance(self.client.call("MSET", "a/1", "v", "b/" + 2000 * "x", "v"), Error)
+        self.assertIsNone(self.client.call("GET", "a/1"))
 
     def test_nobody_sees_a_part_of_mset_or_del(self):
         def write_and_read(client, number):

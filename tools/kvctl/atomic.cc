@@ -39,7 +39,7 @@ int run(Session& session, const AtomicVerb& verb) {
       *entries, {.bucket = target.bucket, .operation_id = verb.operation_id, .timeout = target.timeout});
   if (result.status().code() == StatusCode::kConditionFailed) line_out(error_json(result.status()));
   if (!result.ok()) return fail(result.status());
-  line_out(to_json(*entries, target.bucket, *result));
+  line_out(to_json(*entries, *result));
   return kDone;
 }
 

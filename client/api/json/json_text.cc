@@ -215,8 +215,7 @@ std::string to_json(const UpdateResult& result) {
   });
 }
 
-std::string to_json(const std::vector<AtomicEntry>& entries, std::string_view /*bucket*/,
-                    const AtomicResult& result) {
+std::string to_json(const std::vector<AtomicEntry>& entries, const AtomicResult& result) {
   return written_object([&](JsonWriter& out) {
     out.field("operation_id").text(result.operation_id);
     out.field("results").begin_array();

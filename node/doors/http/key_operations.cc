@@ -138,12 +138,12 @@ HttpResponse write_response(const ClientPut& named, size_t operations, ClientRep
 }
 
 HttpResponse atomic_response(const ClientPut& named, const std::vector<AtomicEntry>& entries,
-                             std::string_view bucket, ClientReply reply) {
+                             ClientReply reply) {
   name_outcome(named, reply);
   const Boot answered_by = reply.boot;
   const Result<AtomicResult> result = atomic_result_from(std::move(reply), entries.size());
   if (!result.ok()) return failed_write_response(named, result.status(), answered_by);
-  HttpResponse response{.body = to_json(entries, bucket, *result)};
+  HttpResponse response{.body = to_json(entries, *result)};
   response.headers.push_back({"Ringkv-Operation-Id", result->operation_id});
   return response;
 }
@@ -285,19 +285,17 @@ void KeyOperations::update(const HttpCall& call, ClientPut put, const Update& up
   submit_write(call, std::move(put), update.operations.size(), timeout, std::move(respond));
 }
 
-void KeyOperations::atomic(const HttpCallPtr& call, std::vector<AtomicEntry> entries, std::string bucket,
+void KeyOperations::atomic(const HttpCallPtr& call, std::vector<AtomicEntry> entries, std::string_view bucket,
                            Duration timeout) {
   Result<ClientPut> put = atomic_put(entries, bucket);
   if (call->failed(put.status()) || call->failed(read_operation_id(call->request, *put))) return;
   if (!put->operation) put->operation = operation_ids_.next();
-  // The answer needs only the keys and buckets, so the values are not kept while the write runs.
+  // The answer needs only the keys, so the values are not kept while the write runs.
   std::vector<AtomicEntry> keys;
-  for (AtomicEntry& entry : entries)
-    keys.push_back({entry.kind, std::move(entry.key), std::move(entry.options)});
-  auto done = [call, named = name_of_write(*put), keys = std::move(keys),
-               bucket = std::move(bucket)](ClientReply reply) {
+  for (AtomicEntry& entry : entries) keys.push_back({entry.kind, std::move(entry.key)});
+  auto done = [call, named = name_of_write(*put), keys = std::move(keys)](ClientReply reply) {
     const RequestTiming timing = reply.timing;
-    call->respond(with_timing(timing, atomic_response(named, keys, bucket, std::move(reply))));
+    call->respond(with_timing(timing, atomic_response(named, keys, std::move(reply))));
   };
   call->submit({*std::move(put), timeout}, std::move(done));
 }

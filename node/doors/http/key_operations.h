@@ -70,7 +70,7 @@ class KeyOperations {
   // The same for an update. `put` holds its key and its settings.
   void update(const HttpCall& call, ClientPut put, const Update& update, Duration timeout, Respond respond);
   // Makes an atomic write, and answers the call. `bucket` is for the entries that name none.
-  void atomic(const HttpCallPtr& call, std::vector<AtomicEntry> entries, std::string bucket,
+  void atomic(const HttpCallPtr& call, std::vector<AtomicEntry> entries, std::string_view bucket,
               Duration timeout);
 
  private:

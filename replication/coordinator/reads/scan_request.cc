@@ -268,11 +268,13 @@ std::vector<std::string> ScanRequest::begin_gets() {
   if (question_.conflict != Conflict::kLastWriterWins || planted(Plant::kScanPastIntent)) return {};
   const std::string horizon = this->horizon();
   std::set<std::string_view> locked;
+  uint64_t bytes = 0;  // A get fetches the value, even if the scan doesn't.
   for (const Part& part : parts_) {
     for (const ReplicaScanReply::Entry& entry : part.reply->entries) {
       if (!encodes_intent(*entry.record) || got_.contains(entry.storage_key)) continue;
       if (!horizon.empty() && question_.bounds.precedes(horizon, entry.storage_key)) break;
-      if (locked.size() < kGetsMax && !is_past_range(entry.storage_key)) locked.insert(entry.storage_key);
+      if (locked.size() == kGetsMax || bytes >= kValueBytesMax || is_past_range(entry.storage_key)) break;
+      if (locked.insert(entry.storage_key).second) bytes += decode_record_head(*entry.record)->content_bytes;
     }
   }
   std::vector<std::string> keys;

@@ -20,6 +20,18 @@ TEST_F(AtomicAttempts, WriteNothingIfTheCoordinatorDiesBeforeTheCommit) {
   EXPECT_EQ(balances(), "10 10");
 }
 
+TEST_F(AtomicAttempts, OfADeadCoordinatorBlockAKeyOnlyOnce) {
+  hold("n4 commit");
+  for (int i = 0; i < 8; ++i) {
+    submit('4', atomic({add("g/a", 1)}));
+    pass(kMoment / 10);
+  }
+  at('4').kill();
+
+  EXPECT_EQ(reply_to(submit('5', atomic(transfer()), 2 * kSecond)).status, Status());
+  EXPECT_EQ(balances(), "9 11");
+}
+
 TEST_F(AtomicAttempts, WriteEverythingIfTheCoordinatorDiesAfterTheCommit) {
   hold("n4 apply g/b");
   const Result<AtomicResult> written = atomic_result_from(reply_to(begin('4', atomic(transfer()))), 2);

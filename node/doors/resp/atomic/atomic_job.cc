@@ -93,9 +93,10 @@ class AtomicJob final : public RespJob {
     return batch_->write_replies(run);
   }
 
+  // One key that doesn't fit, such as a key of a full group, fails all commands.
   Status or_key_by_key(RespRun& run, const Status& status) {
-    const bool is_too_large =
-        status.code() == StatusCode::kTooLarge && status.reason() != StatusReason::kBucketFull;
+    const bool is_too_large = status.reason() == StatusReason::kAtomicTooLarge ||
+                              (status.code() == StatusCode::kTooLarge && !status.index());
     if (has_run_ || run.may_have_written() ||
         (!is_too_large && status.reason() != StatusReason::kAtomicUnsupported))
       return status;
