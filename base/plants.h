@@ -240,6 +240,13 @@ enum class Plant : uint8_t {
   kNoSweep,
   kNoPriority,
   kSettleNeedsSpace,
+  // Mirrors
+  kMirrorTrustsListing,
+  kMirrorSkipsComparison,
+  kMirrorIgnoresDisagreement,
+  kMirrorDropsNotice,
+  kMirrorKeepsMissing,
+  kMirrorIgnoresExpiry,
   // Idle loops
   kRestWhileBusy,
 };

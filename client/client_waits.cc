@@ -180,6 +180,13 @@ Status ClientWaits::on_frame(ClientLink& link, const Frame& frame) {
 void ClientWaits::settle(Number number, ClientReply&& reply) {
   Wait& wait = waits_.at(number);
   // An older release takes the request for one about its routing table.
+  if (holds_body<RoutingTable>(reply.body) && is_group_watch(wait.request)) {
+    const Status why = forbidden(
+        cat("the node at ", wait.link->node().address(),
+            " runs a release before 0.4.0, which can't watch a group; upgrade it, or ask another node"));
+    if (!retry_refused(number, wait, why)) finish(number, {.status = why});
+    return;
+  }
   if (holds_body<RoutingTable>(reply.body)) {
     return finish(number, {.status = forbidden(cat(subject_of(wait.request), "the node at ",
                                                    wait.link->node().address(),
@@ -191,7 +198,8 @@ void ClientWaits::settle(Number number, ClientReply&& reply) {
   finish(number, std::move(reply));
 }
 
-// A wait outlasts nodes that are unavailable. If all are full, the caller hears that within its timeout.
+// A wait outlasts nodes that are unavailable. If all are full or too old, the caller hears that within its
+// timeout.
 bool ClientWaits::retry_refused(Number number, Wait& wait, const Status& refusal) {
   if (refusal.reason() == StatusReason::kOtherSite) {
     if (!router_.knows_node_of_own_site()) return false;
@@ -202,8 +210,8 @@ bool ClientWaits::retry_refused(Number number, Wait& wait, const Status& refusal
   if (++wait.refusals == 1) wait.refused_since = now;
   const Time at = now + retry_pause(wait.refusals, ground_.random);
   if (at >= wait.deadline) return false;
-  if (refusal.code() == StatusCode::kOverloaded && at >= wait.refused_since + wait.request.timeout)
-    return false;
+  const bool may_last = refusal.code() == StatusCode::kOverloaded || refusal.code() == StatusCode::kForbidden;
+  if (may_last && at >= wait.refused_since + wait.request.timeout) return false;
   ++wait.passed_over;
   wait.failure = refusal;
   send_later(number, wait, at);

@@ -38,6 +38,8 @@ set(RINGKV_PLANTED_SOURCES
   replication/coordinator/reads/shared_gets.cc
   replication/replica/import_stamp.cc
   replication/replica/update_stamp.cc
+  replication/watch/group/group_state.cc
+  replication/watch/group/group_view.cc
   replication/watch/subscriptions.cc
   replication/watch/watches.cc
   gossip/abandoned_writes.cc

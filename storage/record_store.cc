@@ -292,6 +292,7 @@ void RecordStore::pin(const Place& place, EncodedRecord record) {
   if (is_new || pin.batch != open_batch()) {
     open_keys_.push_back(place.identity);
     open_tokens_.push_back(place.token);
+    if (keeps_storage_keys_) open_storage_keys_.push_back(place.storage_key);
     pin.earlier_batch = pin.batch;
     pin.batch = open_batch();
   }
@@ -377,6 +378,7 @@ Commit RecordStore::take() {
   open_keys_.clear();
   commit.tokens = open_tokens_;
   open_tokens_.clear();
+  commit.storage_keys.swap(open_storage_keys_);
   commit.bytes = under_way_bytes_ = commit.batch->bytes();
   return commit;
 }

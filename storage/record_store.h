@@ -49,6 +49,7 @@ struct Commit {
   size_t bytes = 0;
   std::vector<std::pair<Partition, Mark>> marks = {};  // those that this batch changes
   std::vector<Token> tokens = {};                      // one for each of `keys`
+  std::vector<std::string> storage_keys = {};          // the same, unless some were not kept
 };
 
 class RecordStore {
@@ -186,6 +187,8 @@ class RecordStore {
   // The index of transient records needn't name the key, unless it has become one since: then nothing
   // happens, nor where only the disk knows.
   void forget_transient(const Place& place);
+  // Says whether the next changes should fill Commit::storage_keys.
+  void keep_storage_keys(bool keeps) { keeps_storage_keys_ = keeps; }
   // For what shares the batches: hints.
   void stage(Family family, std::string_view key, std::string_view value);
   void stage_erasure(Family family, std::string_view key);
@@ -278,6 +281,8 @@ class RecordStore {
   std::unique_ptr<Batch> open_batch_;
   std::vector<KeyIdentity> open_keys_;
   std::vector<Token> open_tokens_;
+  std::vector<std::string> open_storage_keys_;
+  bool keeps_storage_keys_ = false;
   bool open_sync_ = false;
   bool synced_ = true;         // what a life finds was synced before its boot was
   BatchNumber under_way_ = 0;  // 0: none

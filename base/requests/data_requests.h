@@ -98,6 +98,9 @@ struct ClientScan {
   std::string until = {};
   bool reverse = false;
   AskedScope scope = {};
+  // Only within a node. The scan reads at least a majority, and each entry's value is the key's watch cursor.
+  // A key that only a get can decide is listed without a value, even if it is deleted.
+  bool lists_cursors = false;
 
   // Only the scan of one group of an ordered bucket may have them.
   bool has_range_options() const { return !from.empty() || !until.empty() || reverse; }

@@ -85,6 +85,7 @@ RequestTraits traits_of(const ClientRequest& request) {
   RequestTraits traits =
       visit_body([]<class Request>(const Request&) { return kTraitsOf<Request>; }, request.body);
   if (const auto* put = std::get_if<ClientPut>(&request.body)) traits.name = put->traits().name;
+  if (is_group_watch(request)) traits.name = "watch-group";
   if (const auto* survey = get_body_if<ClientSurvey>(&request.body);
       survey != nullptr && survey->finished_backup_ms != 0) {
     traits.name = "backup-finished";

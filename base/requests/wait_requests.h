@@ -27,6 +27,9 @@ struct ClientWatch {
 struct ClientWaitingScan {
   ClientScan scan;
   uint64_t wait_ms = 0;
+  // The watch of a group uses only the scan's bucket, prefix, cursor and site. The page has the changes. The
+  // reply's `outcome` has the rest: u8 more, u64 a bit for each replaced slice, and u8 each entry's slice.
+  bool watches_group = false;
 };
 
 // Ends the wait that has this number and came by the same connection. It succeeds also if there is none.

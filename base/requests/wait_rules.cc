@@ -29,9 +29,16 @@ bool is_wait(const ClientRequest& request) {
          std::holds_alternative<ClientWaitingScan>(request.body);
 }
 
+bool is_group_watch(const ClientRequest& request) {
+  const auto* waiting = std::get_if<ClientWaitingScan>(&request.body);
+  return waiting != nullptr && waiting->watches_group;
+}
+
 Duration wait_of(const ClientRequest& request) {
   const auto* watch = std::get_if<ClientWatch>(&request.body);
   if (watch != nullptr && watch->after.empty()) return Duration::zero();
+  if (is_group_watch(request) && std::get<ClientWaitingScan>(request.body).scan.after.empty())
+    return Duration::zero();
   return std::chrono::milliseconds(std::min(asked_wait_ms(request), kWaitMillisecondsMax));
 }
 

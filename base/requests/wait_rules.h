@@ -9,6 +9,7 @@ namespace ringkv {
 
 // True for a watch and for a waiting scan.
 bool is_wait(const ClientRequest& request);
+bool is_group_watch(const ClientRequest& request);
 
 // Returns how long the request may wait, at most kWaitMax. It is zero for a watch without a cursor, and for
 // every other kind of request.

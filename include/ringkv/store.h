@@ -229,6 +229,7 @@ class WaitHandle {
   }
 
  private:
+  friend class Mirror;
   friend class Store;
   explicit WaitHandle(std::function<void()> cancel) : cancel_(std::move(cancel)) {}
 
@@ -345,6 +346,12 @@ struct UpdateResult {
   PutReceipt receipt = {};
 };
 
+// These four are defined in ringkv/group_watch.h and ringkv/mirror.h.
+struct GroupWatchOptions;
+struct GroupChanges;
+struct MirrorOptions;
+class Mirror;
+
 // These three are defined in ringkv/atomic.h.
 struct AtomicEntry;
 struct AtomicResult;
@@ -375,6 +382,11 @@ class Store {
   // answer is the present state, so quick writes may be merged. It never goes back in time. The first call of
   // a cluster that has to wait needs release 0.3.0 or later on every member, and prevents a downgrade.
   Result<WatchResult> watch(std::string_view key, const WatchOptions& options = {});
+
+  // Reports the new, changed, deleted and expired keys under a prefix within one group of an ordered bucket.
+  Result<GroupChanges> watch_group(const GroupWatchOptions& options);
+  // Keeps those keys in this process. It returns once the mirror is complete.
+  Result<Mirror> mirror(const MirrorOptions& options);
 
   // Walks all pages of a scan. `limit` is the size of a page, and `timeout` applies to each page. Only
   // the first page may wait.
@@ -432,6 +444,8 @@ class Store {
   void remove(std::string_view key, const PutOptions& options, Callback<PutReceipt> done);
   WaitHandle scan(const ScanOptions& options, Callback<ScanPage> done);  // Only a wait can be cancelled.
   WaitHandle watch(std::string_view key, const WatchOptions& options, Callback<WatchResult> done);
+  WaitHandle watch_group(const GroupWatchOptions& options, Callback<GroupChanges> done);
+  WaitHandle mirror(const MirrorOptions& options, Callback<Mirror> done);
   void update(std::string_view key, const std::vector<Operation>& operations, const UpdateOptions& options,
               Callback<UpdateResult> done);
   void atomic(const std::vector<AtomicEntry>& entries, const AtomicOptions& options,

@@ -326,6 +326,7 @@ void Life::on_message(NodeId, RetiredBatches retired, MessageOutbox& outbox) {
 
 void Life::on_message(NodeId from, const Subscribe& subscribe, MessageOutbox& outbox) {
   subscribers_.on_subscribe(from, subscribe, environment_.clock.now(), outbox);
+  store_.keep_storage_keys(subscribers_.has_groups());
 }
 
 void Life::on_message(NodeId from, const SubscribeAck& ack, MessageOutbox& outbox) {
@@ -397,6 +398,7 @@ void Life::on_committed(const Commit& commit) {
   MessageOutbox outbox;
   const auto [now, wall_now] = moment();
   if (!failed_) subscribers_.on_committed(commit, outbox);
+  store_.keep_storage_keys(subscribers_.has_groups());
   replica_.on_committed(commit.number, now, wall_now, outbox);
   convergence_.on_committed(commit.number, {now, wall_now}, outbox);
   perform(outbox);

@@ -266,7 +266,7 @@ class Life final : public DataPlane, private Committer::Observer {
   Registers registers_;
   AtomicWrites atomic_writes_{coordinator_};
   Convergence convergence_;
-  Watches watches_{coordinator_.view()};
+  Watches watches_{coordinator_.view(), boot()};
   Subscribers subscribers_;
   // The coordinator comes first, because the registers and the watches share its view.
   const std::array<ProtocolCore*, 6> cores_ = {&coordinator_, &registers_,   &atomic_writes_,

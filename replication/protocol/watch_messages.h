@@ -6,6 +6,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <cstring>
+#include <string>
 #include <vector>
 
 #include "base/requests/client_message.h"
@@ -51,8 +52,12 @@ struct SubscribeAck {
 
 struct Changed {
   static constexpr size_t kTopicsMax = 1024;
+  static constexpr size_t kGroupKeysMax = 256;
 
   std::vector<WatchTopic> topics;
+  // These are the storage keys that have changed in the topics' groups. Release 0.3.0 names none.
+  std::vector<std::string> group_keys = {};
+  bool names_all_keys = false;
 };
 
 // Asks the own node for a get or a scan. The reply must be given to Watches::on_read exactly once.

@@ -5,6 +5,21 @@
 #include <utility>
 
 namespace ringkv {
+namespace {
+
+void name_group_keys(const Commit& commit, Changed& changed) {
+  if (commit.storage_keys.size() != commit.keys.size()) return;
+  for (size_t i = 0; i < commit.keys.size(); ++i) {
+    if (!std::binary_search(changed.topics.begin(), changed.topics.end(),
+                            WatchTopic::of_group(commit.tokens[i])))
+      continue;
+    if (changed.group_keys.size() == Changed::kGroupKeysMax) return;
+    changed.group_keys.push_back(commit.storage_keys[i]);
+  }
+  changed.names_all_keys = true;
+}
+
+}  // namespace
 
 void Subscribers::on_subscribe(NodeId from, const Subscribe& subscribe, Time now, MessageOutbox& outbox) {
   remove(subscribe.topic, from);
@@ -13,6 +28,7 @@ void Subscribers::on_subscribe(NodeId from, const Subscribe& subscribe, Time now
   if (!is_full) {
     topics_[subscribe.topic].push_back({from, now + Subscribe::kLease});
     leases_.emplace(now + Subscribe::kLease, subscribe.topic, from);
+    if (subscribe.topic.key == 0) ++group_leases_;
   }
   outbox.send(from, SubscribeAck{subscribe.request, subscribe.topic, is_full});
 }
@@ -31,10 +47,11 @@ void Subscribers::on_committed(const Commit& commit, MessageOutbox& outbox) cons
   for (const auto& [node, topics] : touched) {
     Changed changed;
     for (const WatchTopic& topic : topics) {
-      if (changed.topics.size() == Changed::kTopicsMax) outbox.send(node, std::exchange(changed, {}));
       changed.topics.push_back(topic);
+      if (changed.topics.size() < Changed::kTopicsMax && topic != *topics.rbegin()) continue;
+      name_group_keys(commit, changed);
+      outbox.send(node, std::exchange(changed, {}));
     }
-    outbox.send(node, std::move(changed));
   }
 }
 
@@ -56,6 +73,7 @@ void Subscribers::remove(WatchTopic topic, NodeId node) {
   if (one == all.end()) return;
   leases_.erase(std::tuple(one->until, topic, node));
   all.erase(one);
+  if (topic.key == 0) --group_leases_;
   if (all.empty()) topics_.erase(found);
 }
 

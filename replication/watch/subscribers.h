@@ -29,6 +29,7 @@ class Subscribers final : public ProtocolCore {
   void tick(Moment moment, MessageOutbox&) override;
 
   size_t size() const { return leases_.size(); }
+  bool has_groups() const { return group_leases_ > 0; }
 
  private:
   static constexpr size_t kLapsesPerTickMax = 1024;
@@ -42,6 +43,7 @@ class Subscribers final : public ProtocolCore {
 
   std::unordered_map<WatchTopic, std::vector<Subscriber>, WatchTopic::Hash> topics_;
   std::set<std::tuple<Time, WatchTopic, NodeId>> leases_;
+  size_t group_leases_ = 0;
 };
 
 }  // namespace ringkv

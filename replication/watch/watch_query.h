@@ -19,6 +19,11 @@ class WatchQuery {
   KeyIdentity identity() const;
   size_t bytes() const;
 
+  bool watches_group() const { return watches_group_; }
+  const ClientScan& scan() const { return scan_; }
+  // Returns the query whose scan lists the keys of this group watch, whatever its cursor is.
+  WatchQuery listing() const;
+
   // Returns the get or the scan. A scan goes on behind `position`, unless that is empty.
   ClientRequest::Body read(const std::string& position) const;
 
@@ -29,10 +34,19 @@ class WatchQuery {
 
   // Estimates the work of sending this reply to one client, in bytes.
   static size_t cost_of(const ClientReply& reply);
+  static size_t cost_of(const ScanEntry& entry);
 
  private:
   ClientScan scan_;  // A watch sets only the bucket and the site.
   std::string key_;  // empty: it is a scan
+  bool watches_group_ = false;
 };
+
+// Returns when to read a key again that expires then. It is Time::max() for 0.
+Time time_of_expiry(uint64_t expires_at_ms, Moment moment);
+// Whether the read is worth repeating soon.
+bool is_passing_failure(const Status& status);
+// Returns the status of a read. An unconfirmed get counts as failed.
+Status status_of_watch_read(const ClientReply& reply);
 
 }  // namespace ringkv

@@ -7,33 +7,18 @@
 #include "base/requests/wait_rules.h"
 #include "base/ring/features.h"
 #include "base/text.h"
+#include "replication/watch/group/group_views.h"
 
 namespace ringkv {
-namespace {
 
-// A later expiry is found by a later read.
-constexpr uint64_t kExpiryHorizonMs = 60'000;
-
-Time time_of_expiry(uint64_t expires_at_ms, Moment moment) {
-  if (expires_at_ms == 0) return Time::max();
-  // The proposer of a consistent key decides when it has expired, and its clock may be behind.
-  constexpr std::chrono::milliseconds kLateExpiryPause{100};
-  if (expires_at_ms + kLateExpiryPause.count() < moment.wall_now / 1000) return moment.now + kLateExpiryPause;
-  const uint64_t left_ms = expires_at_ms - std::min(expires_at_ms, moment.wall_now / 1000);
-  return moment.now + std::chrono::milliseconds(std::clamp<uint64_t>(left_ms, 1, kExpiryHorizonMs));
-}
-
-bool is_passing_failure(const Status& status) {
-  return status.code() == StatusCode::kUnavailable || status.code() == StatusCode::kOverloaded ||
-         status.code() == StatusCode::kStaleEpoch;
-}
-
-}  // namespace
+Watches::Watches(const RingView& view, Boot boot)
+    : view_(view), subscriptions_(view), groups_(std::make_unique<GroupViews>(view, subscriptions_, boot)) {}
+Watches::~Watches() = default;
 
 // ---- waits
 
 void Watches::add(const Requester& requester, const ClientRequest& request, Time now, MessageOutbox& outbox) {
-  const Result<Number> found = query_for(request);
+  const Result<Number> found = query_for(request, now, outbox);
   if (!found.ok()) {
     ++counts_.refused;
     return outbox.send(view_.self(),
@@ -55,6 +40,7 @@ void Watches::add(const Requester& requester, const ClientRequest& request, Time
       std::max(query.read_timeout, std::min<Duration>(request.timeout, 2 * kRequestTimeoutDefault));
   query.waits[wait.after].insert(number);
   ++query.size;
+  query.last_arrival = now;
   if (until == now) query.overdue.insert(number);
   names_.emplace(wait.name, number);
   wait_alarms_.emplace(wait.alarm, number);
@@ -62,7 +48,7 @@ void Watches::add(const Requester& requester, const ClientRequest& request, Time
   read_again({*found}, now, outbox);
 }
 
-Result<Watches::Number> Watches::query_for(const ClientRequest& request) {
+Result<Watches::Number> Watches::query_for(const ClientRequest& request, Time now, MessageOutbox& outbox) {
   if (Status status = check_wait(request); !status.ok()) return status;
   if (waits_.size() >= kWaitsMax) {
     return overloaded(cat(view_.name_of(view_.self()), " holds ", waits_.size(),
@@ -75,9 +61,13 @@ Result<Watches::Number> Watches::query_for(const ClientRequest& request) {
     return overloaded(cat("the watches and waiting scans at ", view_.name_of(view_.self()), " hold ",
                           human_bytes(query_bytes_), " of keys, which is their limit; ask another node"));
   }
+  const Result<Number> group_view =
+      asked.watches_group() ? groups_->add(asked, last_number_ + 1, now, outbox) : Number{0};
+  if (!group_view.ok()) return group_view.status();
   query_bytes_ += asked.bytes();
   by_identity_.emplace(identity, ++last_number_);
-  queries_.emplace(last_number_, Query{.asked = std::move(asked), .identity = identity});
+  queries_.emplace(last_number_,
+                   Query{.asked = std::move(asked), .identity = identity, .group_view = *group_view});
   return last_number_;
 }
 
@@ -204,6 +194,7 @@ void Watches::end_all(const Status& why, Time now, MessageOutbox& outbox) {
   for (const auto& [number, wait] : waits_) waits.push_back(number);
   queued_.clear();
   end(waits, why, now, outbox);
+  groups_->forget_unused(now, outbox);
 }
 
 // ---- queries
@@ -225,7 +216,7 @@ void Watches::advance(Number number, Time now, MessageOutbox& outbox) {
 // Without the bucket or the feature, the query reads first. That read fetches a newer ring or finds the
 // client's mistake, so a mistake never records the feature.
 Status Watches::subscribe(Number number, Query& query, Time now, MessageOutbox& outbox) {
-  if (query.topic) return {};
+  if (query.topic || query.group_view != 0) return {};
   std::optional<std::string> stored = query.asked.stored_bucket_in(view_);
   if (!stored) return {};
   const Result<WatchTopic> topic = query.asked.topic(*stored, view_);
@@ -249,6 +240,7 @@ void Watches::forget(Number number, Time now, MessageOutbox& outbox) {
   unsubscribe(number, query, now, outbox);
   set_alarm(number, query, Time::max());
   if (query.state == Query::State::kQueued) std::erase(queued_, number);
+  if (query.group_view != 0) groups_->remove(query.group_view, number, now, outbox);
   by_identity_.erase(query.identity);
   query_bytes_ -= query.asked.bytes();
   queries_.erase(number);
@@ -265,6 +257,10 @@ bool Watches::has_feature() const { return view_.ring().description().features.c
 
 void Watches::read_again(const Numbers& queries, Time now, MessageOutbox& outbox) {
   for (const Number number : queries) {
+    if (GroupViews::owns(number)) {
+      groups_->on_subscribed(number);
+      continue;
+    }
     queries_.at(number).is_stale = true;
     advance(number, now, outbox);
   }
@@ -272,9 +268,14 @@ void Watches::read_again(const Numbers& queries, Time now, MessageOutbox& outbox
 }
 
 void Watches::start_reads(Time now, MessageOutbox& outbox) {
-  if (queued_reply_bytes_ >= kQueuedReplyBytesMax) return;
-  for (; reads_ < kReadsMax && !queued_.empty(); queued_.pop_front()) {
-    Query& query = queries_.at(queued_.front());
+  while (reads_ < kReadsMax && !queued_.empty() && queued_reply_bytes_ < kQueuedReplyBytesMax) {
+    const Number number = queued_.front();
+    queued_.pop_front();
+    Query& query = queries_.at(number);
+    if (query.group_view != 0) {
+      read_view(number, query, now, outbox);
+      continue;
+    }
     query.state = Query::State::kReading;
     query.read_began = now;
     if (query.position.empty()) {
@@ -283,20 +284,44 @@ void Watches::start_reads(Time now, MessageOutbox& outbox) {
     }
     ++reads_;
     ++counts_.reads;
-    outbox.send(view_.self(),
-                WatchRead{queued_.front(), {query.asked.read(query.position), query.read_timeout}});
+    outbox.send(view_.self(), WatchRead{number, {query.asked.read(query.position), query.read_timeout}});
   }
 }
 
+// A view that can't answer yet names the query again after its next round.
+void Watches::read_view(Number number, Query& query, Time now, MessageOutbox& outbox) {
+  query.state = Query::State::kIdle;
+  const std::optional<GroupAnswer> answer =
+      groups_->answer(query.group_view, query.asked.scan().after, query.last_arrival);
+  if (!answer) return;
+  query.is_stale = false;
+  query.read_began = now;
+  query.last_covered = last_number_;
+  if (answer->reply.status.ok()) {
+    query.failure = {};
+    queue_reply(answer->has_news ? waits_up_to(query, last_number_)
+                                 : Numbers(query.overdue.begin(), query.overdue.end()),
+                answer->reply, answer->has_news);
+    send_replies(outbox);
+  } else {
+    take_failure(number, query, answer->reply.status, now, outbox);
+  }
+  if (query.size == 0) forget(number, now, outbox);
+}
+
 bool Watches::on_read(uint64_t number, ClientReply reply, Moment moment, MessageOutbox& outbox) {
+  if (GroupViews::owns(number)) {
+    const Numbers readers = groups_->on_read(number, std::move(reply), moment, outbox);
+    read_again(readers, moment.now, outbox);
+    return !has_feature() && std::any_of(readers.begin(), readers.end(),
+                                         [this](Number query) { return queries_.contains(query); });
+  }
   --reads_;
   if (const auto found = queries_.find(number); found != queries_.end()) {
     Query& query = found->second;
     query.state = Query::State::kIdle;
     query.position.clear();
-    const auto* result = std::get_if<WatchResult>(&reply.body);
-    if (result != nullptr && result->state.unconfirmed)
-      reply.status = unavailable("too few owners hold the watched key's latest state; see `kvctl status`");
+    reply.status = status_of_watch_read(reply);
     if (reply.status.ok()) {
       take_result(number, query, reply, moment, outbox);
     } else {
@@ -350,7 +375,15 @@ void Watches::on_ack(NodeId from, const SubscribeAck& ack, Time now, MessageOutb
 
 void Watches::on_changed(const Changed& changed, Time now, MessageOutbox& outbox) {
   counts_.notices += changed.topics.size();
-  read_again(subscriptions_.on_changed(changed), now, outbox);
+  Numbers queries;
+  for (const Number reader : subscriptions_.on_changed(changed)) {
+    if (GroupViews::owns(reader)) {
+      groups_->on_changed(reader, changed);
+    } else {
+      queries.push_back(reader);
+    }
+  }
+  read_again(queries, now, outbox);
 }
 
 // A bucket that was dropped and created again has other topics.
@@ -363,6 +396,7 @@ void Watches::set_ring(const Ring&, Moment moment, MessageOutbox& outbox) {
     query.is_stale = true;  // A read that is under way would clear the alarm.
     set_alarm(number, query, now);
   }
+  groups_->on_ring(now, outbox);
   subscriptions_.renew_all(now);
 }
 
@@ -381,6 +415,7 @@ void Watches::tick(Moment moment, MessageOutbox& outbox) {
     advance(number, now, outbox);
   }
   read_again(subscriptions_.tick(now, outbox), now, outbox);
+  read_again(groups_->tick(moment, outbox), now, outbox);
 }
 
 Time Watches::tick_due_at() const {
@@ -388,7 +423,8 @@ Time Watches::tick_due_at() const {
   const auto first_of = [](const Alarms& alarms) {
     return alarms.empty() ? Time::max() : alarms.begin()->first;
   };
-  return std::min({first_of(wait_alarms_), first_of(query_alarms_), subscriptions_.tick_due_at()});
+  return std::min({first_of(wait_alarms_), first_of(query_alarms_), subscriptions_.tick_due_at(),
+                   groups_->tick_due_at()});
 }
 
 void Watches::add_to(Metrics& metrics) const {
@@ -400,6 +436,7 @@ void Watches::add_to(Metrics& metrics) const {
   metrics.counter("watch.refused", counts_.refused, "Waits that were malformed or exceeded a limit.");
   metrics.counter("watch.reads", counts_.reads, "Gets and scans that this node made for its waits.");
   metrics.counter("watch.notices", counts_.notices, "Changes that owners reported to this node.");
+  groups_->add_to(metrics);
 }
 
 }  // namespace ringkv

@@ -1,5 +1,6 @@
 // The coordinator's side of watches and waiting scans (docs/internals/watches.md). It holds the waits of a
 // node's clients. Waits that read the same form a query, and share its reads.
+// The query of a group watch reads from a view of its group (group/group_views.h).
 //
 // A wait is answered only by a read that began after the wait arrived. An earlier read could be older than
 // what the client has seen at another node.
@@ -15,6 +16,7 @@
 #include <cstdint>
 #include <deque>
 #include <map>
+#include <memory>
 #include <optional>
 #include <set>
 #include <string>
@@ -28,6 +30,8 @@
 #include "replication/watch/watch_query.h"
 
 namespace ringkv {
+
+class GroupViews;
 
 class Watches final : public ProtocolCore {
  public:
@@ -44,7 +48,8 @@ class Watches final : public ProtocolCore {
   // A query reads this often as long as the ring lacks the feature `watch`.
   static constexpr Duration kPollEvery = std::chrono::seconds(1);
 
-  explicit Watches(const RingView& view) : view_(view), subscriptions_(view) {}
+  explicit Watches(const RingView& view, Boot boot = {});
+  ~Watches() override;
 
   // The request must be a watch or a waiting scan. It is answered exactly once, by a WatchAnswer.
   void add(const Requester& requester, const ClientRequest& request, Time now, MessageOutbox& outbox);
@@ -113,8 +118,10 @@ class Watches final : public ProtocolCore {
     Time alarm = Time::max();   // when it reads again without a notice
     Time failing_since = {};    // while `failure` is set
     Status failure = {};
+    Number group_view = 0;   // only for a group watch
+    Time last_arrival = {};  // of a wait
 
-    bool is_polling() const { return has_read && !topic && size > overdue.size(); }
+    bool is_polling() const { return has_read && group_view == 0 && !topic && size > overdue.size(); }
   };
 
   struct QueuedReply {
@@ -133,13 +140,14 @@ class Watches final : public ProtocolCore {
     uint64_t notices = 0;
   };
 
-  Result<Number> query_for(const ClientRequest& request);
+  Result<Number> query_for(const ClientRequest& request, Time now, MessageOutbox& outbox);
   void advance(Number number, Time now, MessageOutbox& outbox);
   Status subscribe(Number number, Query& query, Time now, MessageOutbox& outbox);
   void unsubscribe(Number number, Query& query, Time now, MessageOutbox& outbox);
   void forget(Number number, Time now, MessageOutbox& outbox);
   void read_again(const Numbers& queries, Time now, MessageOutbox& outbox);
   void start_reads(Time now, MessageOutbox& outbox);
+  void read_view(Number number, Query& query, Time now, MessageOutbox& outbox);
   void take_result(Number number, Query& query, ClientReply& reply, Moment moment, MessageOutbox& outbox);
   void take_failure(Number number, Query& query, const Status& why, Time now, MessageOutbox& outbox);
   void on_wait_due(Number number, Time now, MessageOutbox& outbox);
@@ -156,6 +164,7 @@ class Watches final : public ProtocolCore {
 
   const RingView& view_;
   Subscriptions subscriptions_;
+  const std::unique_ptr<GroupViews> groups_;
   std::map<Number, Wait> waits_;
   std::set<std::pair<WaitName, Number>> names_;
   Alarms wait_alarms_;

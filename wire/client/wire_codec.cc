@@ -232,12 +232,14 @@ ClientWatch body_from(const wire::Watch& message) {
 
 void fill(const ClientWaitingScan& waiting, wire::ClientRequest& request) {
   request.mutable_routing();
-  fill_scan(waiting.scan, *request.mutable_waiting_scan()->mutable_scan());
-  request.mutable_waiting_scan()->set_wait_ms(waiting.wait_ms);
+  wire::WaitingScan& message =
+      waiting.watches_group ? *request.mutable_watch_group() : *request.mutable_waiting_scan();
+  fill_scan(waiting.scan, *message.mutable_scan());
+  message.set_wait_ms(waiting.wait_ms);
 }
 
-ClientWaitingScan body_from(const wire::WaitingScan& message) {
-  return {body_from(message.scan()), message.wait_ms()};
+ClientWaitingScan body_from(const wire::WaitingScan& message, bool watches_group) {
+  return {body_from(message.scan()), message.wait_ms(), watches_group};
 }
 
 void fill(const ClientCancelWait& cancel, wire::ClientRequest& request) {
@@ -482,7 +484,8 @@ Result<ClientRequest::Body> body_from(const wire::ClientRequest& request, std::s
   if (request.has_scan()) return Body(body_from(request.scan()));
   if (request.has_range()) return Body(body_from(request.range()));
   if (request.has_watch()) return Body(body_from(request.watch()));
-  if (request.has_waiting_scan()) return Body(body_from(request.waiting_scan()));
+  if (request.has_waiting_scan()) return Body(body_from(request.waiting_scan(), /*watches_group=*/false));
+  if (request.has_watch_group()) return Body(body_from(request.watch_group(), /*watches_group=*/true));
   if (request.has_cancel_wait()) return Body(ClientCancelWait{request.cancel_wait()});
   if (request.has_local_get()) return Body(body_from(request.local_get()));
   if (request.has_explain()) return Body(ClientExplain{request.explain().bucket(), request.explain().key()});

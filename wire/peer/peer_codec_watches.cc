@@ -29,6 +29,8 @@ void fill(const Changed& message, peer_wire::Changed& body) {
     body.add_tokens(topic.token);
     body.add_keys(topic.key);
   }
+  for (const std::string& key : message.group_keys) body.add_group_keys(key);
+  body.set_names_all_keys(message.names_all_keys);
 }
 
 Changed from_body(const peer_wire::Changed& body, PeerIncoming& in) {
@@ -38,6 +40,9 @@ Changed from_body(const peer_wire::Changed& body, PeerIncoming& in) {
   } else if (in.count(body.tokens_size(), Changed::kTopicsMax, "topics")) {
     for (int i = 0; i < body.tokens_size(); ++i) changed.topics.push_back({body.tokens(i), body.keys(i)});
   }
+  if (in.count(body.group_keys_size(), Changed::kGroupKeysMax, "keys"))
+    changed.group_keys.assign(body.group_keys().begin(), body.group_keys().end());
+  changed.names_all_keys = body.names_all_keys();
   return changed;
 }
 

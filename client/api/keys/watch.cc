@@ -6,6 +6,7 @@
 #include "base/requests/client_message.h"
 #include "client/api/calls/reply_result.h"
 #include "client/api/calls/request_timeout.h"
+#include "client/api/keys/group_reply.h"
 #include "ringkv/store.h"
 
 namespace ringkv {
@@ -15,6 +16,13 @@ namespace {
 ClientRequest watch_request(std::string_view key, const WatchOptions& options) {
   return {ClientWatch{options.bucket, std::string(key), options.after,
                       static_cast<uint64_t>(options.wait.count())},
+          timeout_from(options.timeout)};
+}
+
+ClientRequest group_watch_request(const GroupWatchOptions& options) {
+  return {ClientWaitingScan{{options.bucket, options.prefix, options.after},
+                            static_cast<uint64_t>(options.wait.count()),
+                            /*watches_group=*/true},
           timeout_from(options.timeout)};
 }
 
@@ -55,6 +63,17 @@ WaitHandle Store::watch(std::string_view key, const WatchOptions& options, Callb
 Result<WatchResult> Store::watch(std::string_view key, const WatchOptions& options) {
   return result_from<WatchResult>(
       await_reply(*this, [&](auto done) { submit(watch_request(key, options), std::move(done)); }));
+}
+
+WaitHandle Store::watch_group(const GroupWatchOptions& options, Callback<GroupChanges> done) {
+  return submit_wait(group_watch_request(options), [done = std::move(done)](ClientReply reply) {
+    done(group_changes_from(std::move(reply)));
+  });
+}
+
+Result<GroupChanges> Store::watch_group(const GroupWatchOptions& options) {
+  return group_changes_from(
+      await_reply(*this, [&](auto done) { submit(group_watch_request(options), std::move(done)); }));
 }
 
 }  // namespace ringkv

@@ -49,6 +49,7 @@ ScanOwners scan_owners(const RingView& view, Partition partition, const ScanDema
   const BucketDescription& bucket = demand.bucket == nullptr ? unknown : *demand.bucket;
 
   ScanOwners owners{.chosen = {}, .needed = quorum_among(in_scope, scope.default_r(bucket))};
+  if (demand.needs_majority) owners.needed = std::max(owners.needed, majority_of(in_scope));
   const bool wants_all = demand.all_acknowledged && !planted(Plant::kExportFromTooFew);
   // Any N - w + 1 owners include one of the w that have acknowledged a write.
   const uint32_t wanted =

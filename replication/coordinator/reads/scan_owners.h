@@ -22,6 +22,7 @@ struct ScanDemand {
   const BucketDescription* bucket = nullptr;  // It may be unknown after a forced ring.
   RequestScope scope;
   bool all_acknowledged = false;  // as in ExportOptions
+  bool needs_majority = false;
 };
 
 // `usable` are the partition's owners in all sites that can be asked, the best first.

@@ -110,7 +110,8 @@ Result<ScanRequest::Question> scan_question(const ClientScan& scan, const RingVi
                                  .values = scan.values,
                                  .conflict = conflict_of(*bucket),
                                  .exported = scan.exported,
-                                 .scope = *scope};
+                                 .scope = *scope,
+                                 .lists_cursors = scan.lists_cursors};
   if (names_group(scan.prefix, bucket->separator)) {
     const Token group = view.place(question.bucket, scan.prefix).token;
     question.group = group;

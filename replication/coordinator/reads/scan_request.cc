@@ -85,7 +85,8 @@ ScanOwners ScanRequest::choose_owners(const RingView& view, Partition partition)
   return scan_owners(view, partition,
                      {.bucket = view.ring().description().find_stored_bucket(question_.bucket),
                       .scope = question_.scope,
-                      .all_acknowledged = question_.exported && question_.exported->all_acknowledged},
+                      .all_acknowledged = question_.exported && question_.exported->all_acknowledged,
+                      .needs_majority = question_.lists_cursors},
                      usable);
 }
 
@@ -265,7 +266,9 @@ std::string ScanRequest::horizon() const {
 }
 
 std::vector<std::string> ScanRequest::begin_gets() {
-  if (question_.conflict != Conflict::kLastWriterWins || planted(Plant::kScanPastIntent)) return {};
+  if (question_.conflict != Conflict::kLastWriterWins || question_.lists_cursors ||
+      planted(Plant::kScanPastIntent))
+    return {};
   const std::string horizon = this->horizon();
   std::set<std::string_view> locked;
   uint64_t bytes = 0;  // A get fetches the value, even if the scan doesn't.
@@ -318,9 +321,13 @@ bool ScanRequest::differ(Partition partition, const std::vector<Copy>& copies, u
         return copy.record.has_live_value(now_ms);
       }))
     return false;
-  return copies.size() < owners_asked(partition) ||
-         std::any_of(copies.begin(), copies.end(),
-                     [&](const Copy& copy) { return copy.hash != copies.front().hash; });
+  return !are_equal(partition, copies);
+}
+
+bool ScanRequest::are_equal(Partition partition, const std::vector<Copy>& copies) const {
+  return copies.size() >= owners_asked(partition) &&
+         std::all_of(copies.begin(), copies.end(),
+                     [&](const Copy& copy) { return copy.hash == copies.front().hash; });
 }
 
 std::vector<Partition> ScanRequest::differing(const Copies& found, const RingView& view,
@@ -380,7 +387,8 @@ Status ScanRequest::finish_round(const RingView& view, uint64_t now_ms) {
   const std::string horizon = this->horizon();
   Result<Copies> found = copies_up_to(horizon, view);
   if (!found.ok()) return found.status();
-  const bool is_final = with_floors(view) || (planted(Plant::kRangeWithoutFloors) && question_.group);
+  const bool is_final = with_floors(view) || question_.lists_cursors ||
+                        (planted(Plant::kRangeWithoutFloors) && question_.group);
   const std::vector<Partition> to_ask_again =
       is_final ? std::vector<Partition>() : differing(*found, view, now_ms);
   audits_ = must_audit(*found, view, now_ms);
@@ -434,6 +442,11 @@ Status ScanRequest::take(Copies found, const std::string& horizon, const RingVie
       return {};
     }
     ++records_seen_;
+    if (question_.lists_cursors) {
+      list_cursor(storage_key, std::move(copies), view, now_ms);
+      position_ = storage_key;
+      continue;
+    }
     const Partition partition = partition_at(storage_key, view);
     Record record = differ(partition, copies, now_ms) ? resolved(partition, std::move(copies))
                                                       : std::move(copies.front().record);
@@ -446,6 +459,24 @@ Status ScanRequest::take(Copies found, const std::string& horizon, const RingVie
   full_ = page_keys_ >= question_.limit || page_bytes_ >= kPageBytesMax || records_seen_ >= kRecordsSeenMax ||
           ++rounds_ >= kRoundsMax;
   return {};
+}
+
+void ScanRequest::list_cursor(std::string_view storage_key, std::vector<Copy> copies, const RingView& view,
+                              uint64_t now_ms) {
+  const std::optional<StorageKeyParts> parts = parse_storage_key(storage_key);
+  if (!parts) return;
+  const Place place = view.place(parts->bucket, parts->key);
+  const bool are_agreed = are_equal(place.partition, copies);
+  Record record =
+      are_agreed ? std::move(copies.front().record) : resolved(place.partition, std::move(copies));
+  if (question_.conflict == Conflict::kLastWriterWins) keep_winner(record);
+  const bool is_certain =
+      are_agreed && std::none_of(record.versions.begin(), record.versions.end(), has_intent);
+  if (!record.has_live_value(now_ms) && (is_certain || planted(Plant::kMirrorIgnoresDisagreement))) return;
+  ScanEntry& entry = entries_.emplace_back(ScanEntry{std::string(parts->key)});
+  if (is_certain) entry.values = {watch_cursor(place, record, now_ms)};
+  page_bytes_ += bytes_of(entry);
+  ++page_keys_;
 }
 
 // Without values, a hash or set is listed even if the join of its siblings is empty.

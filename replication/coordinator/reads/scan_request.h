@@ -59,6 +59,7 @@ class ScanRequest {
     std::optional<Token> group = {};  // The scan reads only this group, and `bounds` lie within it.
     ScanBounds bounds = {};
     RequestScope scope = {};
+    bool lists_cursors = false;  // as in ClientScan
   };
 
   ScanRequest(Requester requester, Question question, Time started)
@@ -135,6 +136,7 @@ class ScanRequest {
   };
   using Copies = std::map<std::string_view, std::vector<Copy>, InScanOrder>;  // by storage key
   Result<Copies> copies_up_to(const std::string& horizon, const RingView& view) const;
+  bool are_equal(Partition partition, const std::vector<Copy>& copies) const;
   bool differ(Partition partition, const std::vector<Copy>& copies, uint64_t now_ms) const;
   // The partitions in which the owners hold different copies, in order.
   std::vector<Partition> differing(const Copies& found, const RingView& view, uint64_t now_ms) const;
@@ -144,6 +146,8 @@ class ScanRequest {
   bool must_audit(const Copies& found, const RingView& view, uint64_t now_ms) const;
   Record resolved(Partition partition, std::vector<Copy> copies) const;
   Status take(Copies found, const std::string& horizon, const RingView& view, uint64_t now_ms);
+  void list_cursor(std::string_view storage_key, std::vector<Copy> copies, const RingView& view,
+                   uint64_t now_ms);
   Status add(std::string_view storage_key, Record record, uint64_t now_ms);
 
   std::string position_;  // storage key up to which the page is complete
