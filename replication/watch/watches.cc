@@ -33,14 +33,14 @@ void Watches::add(const Requester& requester, const ClientRequest& request, Time
             .query = *found,
             .after = watch == nullptr ? std::string() : watch->after,
             .alarm = until == now ? deadline : until,
-            .deadline = deadline};
+            .deadline = deadline,
+            .arrived = now};
   Query& query = queries_.at(*found);
   // Other waits share the reads, so one caller's long timeout must not hold them up.
   query.read_timeout =
       std::max(query.read_timeout, std::min<Duration>(request.timeout, 2 * kRequestTimeoutDefault));
   query.waits[wait.after].insert(number);
   ++query.size;
-  query.last_arrival = now;
   if (until == now) query.overdue.insert(number);
   names_.emplace(wait.name, number);
   wait_alarms_.emplace(wait.alarm, number);
@@ -291,17 +291,21 @@ void Watches::start_reads(Time now, MessageOutbox& outbox) {
 // A view that can't answer yet names the query again after its next round.
 void Watches::read_view(Number number, Query& query, Time now, MessageOutbox& outbox) {
   query.state = Query::State::kIdle;
-  const std::optional<GroupAnswer> answer =
-      groups_->answer(query.group_view, query.asked.scan().after, query.last_arrival);
+  const std::set<Number>& waits = query.waits.begin()->second;  // They have the query's cursor.
+  const auto arrival_of = [this](Number wait) { return waits_.at(wait).arrived; };
+  const std::optional<GroupAnswer> answer = groups_->answer(
+      query.group_view, query.asked.scan().after, {arrival_of(*waits.begin()), arrival_of(*waits.rbegin())});
   if (!answer) return;
   query.is_stale = false;
   query.read_began = now;
   query.last_covered = last_number_;
   if (answer->reply.status.ok()) {
+    query.has_read = true;
     query.failure = {};
-    queue_reply(answer->has_news ? waits_up_to(query, last_number_)
-                                 : Numbers(query.overdue.begin(), query.overdue.end()),
-                answer->reply, answer->has_news);
+    const std::set<Number>& due = answer->has_news ? waits : query.overdue;
+    const auto is_too_new = [&](Number wait) { return arrival_of(wait) >= answer->is_for_arrivals_before; };
+    queue_reply(Numbers(due.begin(), std::find_if(due.begin(), due.end(), is_too_new)), answer->reply,
+                answer->has_news);
     send_replies(outbox);
   } else {
     take_failure(number, query, answer->reply.status, now, outbox);
@@ -313,8 +317,10 @@ bool Watches::on_read(uint64_t number, ClientReply reply, Moment moment, Message
   if (GroupViews::owns(number)) {
     const Numbers readers = groups_->on_read(number, std::move(reply), moment, outbox);
     read_again(readers, moment.now, outbox);
-    return !has_feature() && std::any_of(readers.begin(), readers.end(),
-                                         [this](Number query) { return queries_.contains(query); });
+    return !has_feature() && std::any_of(readers.begin(), readers.end(), [this](Number reader) {
+      const auto left = queries_.find(reader);
+      return left != queries_.end() && left->second.is_polling();
+    });
   }
   --reads_;
   if (const auto found = queries_.find(number); found != queries_.end()) {

@@ -95,6 +95,7 @@ class Watches final : public ProtocolCore {
     std::string after;
     Time alarm;  // the end of its wait, and after that its deadline
     Time deadline;
+    Time arrived;
   };
 
   struct Query {
@@ -118,10 +119,9 @@ class Watches final : public ProtocolCore {
     Time alarm = Time::max();   // when it reads again without a notice
     Time failing_since = {};    // while `failure` is set
     Status failure = {};
-    Number group_view = 0;   // only for a group watch
-    Time last_arrival = {};  // of a wait
+    Number group_view = 0;  // only for a group watch
 
-    bool is_polling() const { return has_read && group_view == 0 && !topic && size > overdue.size(); }
+    bool is_polling() const { return has_read && !topic && size > overdue.size(); }
   };
 
   struct QueuedReply {

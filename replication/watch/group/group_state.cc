@@ -104,15 +104,14 @@ GroupAnswer GroupState::answer(GroupCursor cursor) const {
   bool more = false;
   // A client that was told `more` learns at once that it is complete, even if the rest has been deleted.
   bool has_news = cursor.next_slice != 0;
-  const size_t first = std::exchange(cursor.next_slice, 0);
-  for (size_t turn = first; turn < first + kGroupSlices; ++turn) {
-    const size_t number = turn % kGroupSlices;
+  // `more` ends with one pass over the slices, however quickly the first ones change again.
+  for (size_t number = std::exchange(cursor.next_slice, 0); number < kGroupSlices; ++number) {
     const Slice& slice = slices_.at(number);
     if (slice.hash == cursor.hashes.at(number)) continue;
     has_news = true;
     more = bytes >= kAnswerBytes;
     if (more) {
-      cursor.next_slice = static_cast<uint8_t>(number == 0 ? kGroupSlices : number);
+      cursor.next_slice = static_cast<uint8_t>(number);
       break;
     }
     if (slice.add_changes_since(std::exchange(cursor.hashes.at(number), slice.hash), page.entries))

@@ -28,6 +28,7 @@ Result<GroupCursor> decode_group_cursor(std::string_view text);
 struct GroupAnswer {
   ClientReply reply;
   bool has_news = false;
+  Time is_for_arrivals_before = Time::max();
 };
 
 class GroupState {

@@ -24,12 +24,15 @@ void GroupView::on_named(std::string_view key) {
   named_.emplace(key);
 }
 
-std::optional<GroupAnswer> GroupView::answer(const GroupCursor& cursor, Time arrived) {
+std::optional<GroupAnswer> GroupView::answer(const GroupCursor& cursor, Arrivals arrived) {
   if (!failure_.ok()) return GroupAnswer{{.status = failure_}};
-  if (planted(Plant::kMirrorSkipsComparison)) arrived = Time::min();
-  if (cursor.view == state_.id() || compared_at_ > arrived) return state_.answer(cursor);
-  if (!round_ || !round_->compares || round_->began <= arrived) compare();
-  return std::nullopt;
+  if (cursor.view == state_.id() || (planted(Plant::kMirrorSkipsComparison) && compared_at_ != Time::min()))
+    return state_.answer(cursor);
+  if ((round_ && round_->compares ? round_->began : compared_at_) <= arrived.last) compare();
+  if (compared_at_ <= arrived.first) return std::nullopt;
+  GroupAnswer answer = state_.answer(cursor);
+  answer.is_for_arrivals_before = compared_at_;
+  return answer;
 }
 
 Time GroupView::due_at() const {

@@ -25,9 +25,13 @@ class GroupView {
 
   void on_named(std::string_view key);
   void compare() { wants_comparison_ = true; }
-  // Returns nothing if the cursor is of another view, until a comparison that began after `arrived` has
-  // ended. Its client may have seen newer states there.
-  std::optional<GroupAnswer> answer(const GroupCursor& cursor, Time arrived);
+  // A wait with another view's cursor needs a comparison that began after it arrived, because its client may
+  // have seen newer states there. This returns nothing until the first of the waits has had one.
+  struct Arrivals {
+    Time first;
+    Time last;
+  };
+  std::optional<GroupAnswer> answer(const GroupCursor& cursor, Arrivals arrived);
 
   // Returns when the next round should begin. That is never while one is under way.
   Time due_at() const;

@@ -73,10 +73,11 @@ void GroupViews::set_alarm(Entry& entry) {
   alarms_.emplace(entry.alarm, entry.number);
 }
 
-std::optional<GroupAnswer> GroupViews::answer(Number number, const std::string& cursor, Time arrived) {
+std::optional<GroupAnswer> GroupViews::answer(Number number, const std::string& cursor,
+                                              GroupView::Arrivals arrived) {
   Entry& entry = views_.at(number);
   std::optional<GroupAnswer> answer = entry.view.answer(*decode_group_cursor(cursor), arrived);
-  if (!answer) set_alarm(entry);
+  set_alarm(entry);
   return answer;
 }
 
@@ -137,15 +138,14 @@ bool GroupViews::read_on(Entry& entry, Moment moment, MessageOutbox& outbox) {
 GroupViews::Readers GroupViews::on_read(Number read, ClientReply&& reply, Moment moment,
                                         MessageOutbox& outbox) {
   const Read asked = std::move(reads_.extract(read).mapped());
-  if (bytes_ > kBytesMax) forget_unused(moment.now, outbox);
   const auto found = views_.find(asked.view);
   if (found == views_.end() || found->second.view.state().id() != asked.state_id) return {};
   Entry& entry = found->second;
   const size_t bytes_before = entry.view.state().bytes();
   entry.view.on_read(asked.key, std::move(reply));
-  const bool lacks_room = bytes_ > kBytesMax && entry.view.state().bytes() > bytes_before;
   bytes_ += entry.view.state().bytes() - bytes_before;
-  if (const Status size = lacks_room ? no_room() : entry.view.check_size(); !size.ok()) {
+  if (bytes_ > kBytesMax && !entry.readers.empty()) forget_unused(moment.now, outbox);
+  if (const Status size = bytes_ > kBytesMax ? no_room() : entry.view.check_size(); !size.ok()) {
     reset(entry, size, moment.now);
   } else if (!read_on(entry, moment, outbox)) {
     return {};

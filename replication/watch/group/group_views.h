@@ -40,7 +40,7 @@ class GroupViews {
   void remove(Number number, Number reader, Time now, MessageOutbox& outbox);
   void forget_unused(Time now, MessageOutbox& outbox);
   // This is as in GroupView. The cursor must be that of a query which was added.
-  std::optional<GroupAnswer> answer(Number number, const std::string& cursor, Time arrived);
+  std::optional<GroupAnswer> answer(Number number, const std::string& cursor, GroupView::Arrivals arrived);
 
   // Notices may have been lost before a subscription was made or renewed.
   void on_subscribed(Number number);
