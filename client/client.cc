@@ -15,6 +15,7 @@
 #include "client/api/calls/inherited_store.h"
 #include "client/api/calls/own_thread.h"
 #include "client/api/calls/reply_result.h"
+#include "client/api/mirror/mirror_host.h"
 #include "client/client_login.h"
 #include "client/client_pool.h"
 #include "client/client_routes.h"
@@ -29,7 +30,7 @@ namespace {
 
 constexpr size_t kGivenSiteBytesMax = 64;
 
-class AsioClient final : public Client, private LoopHandler {
+class AsioClient final : public Client, public MirrorHost, private LoopHandler {
  public:
   AsioClient(const ClientOptions& options, StreamOpener opener)
       : runtime_("ringkv-client", 0),
@@ -47,6 +48,7 @@ class AsioClient final : public Client, private LoopHandler {
 
   ~AsioClient() override {
     CHECK(!is_thread_of(*this));  // a callback must not destroy its store
+    close_mirrors();
     // Waited for: what callbacks have posted until then is served before the loop stops, and later they
     // don't.
     std::promise<void> shut_down;

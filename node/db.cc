@@ -25,6 +25,7 @@
 #include "client/api/calls/closed_store.h"
 #include "client/api/calls/inherited_store.h"
 #include "client/api/calls/own_thread.h"
+#include "client/api/mirror/mirror_host.h"
 #include "node/doors/http/browser_guard.h"
 #include "node/host_security.h"
 #include "node/monitoring/recent_warnings.h"
@@ -231,7 +232,7 @@ Result<Address> advertised(std::string_view flag, const Address& listening, cons
   return listening;
 }
 
-class Peer final : public Db, private LoopHandler {
+class Peer final : public Db, public MirrorHost, private LoopHandler {
  public:
   Peer(const Options& options, std::unique_ptr<DataDirectory> directory, Identity identity)
       : durability_(options.durability),
@@ -341,6 +342,7 @@ class Peer final : public Db, private LoopHandler {
     if (process_.is_inherited()) return inherited_store_error();
     if (Status status = check_may_wait_for(*this); !status.ok()) return status;
     std::call_once(closed_, [this] {
+      close_mirrors();
       if (started_) close_status_ = stop();
     });
     return close_status_;

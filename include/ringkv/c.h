@@ -52,6 +52,8 @@ typedef struct ringkv_lock_t ringkv_lock_t;
 typedef struct ringkv_sites_t ringkv_sites_t;
 typedef struct ringkv_atomic_t ringkv_atomic_t;
 typedef struct ringkv_transaction_t ringkv_transaction_t;
+typedef struct ringkv_group_changes_t ringkv_group_changes_t;
+typedef struct ringkv_mirror_t ringkv_mirror_t;
 
 // The library's version, such as "0.4.0".
 const char* ringkv_version(void);
@@ -359,6 +361,46 @@ void ringkv_entry_free(ringkv_entry_t* entry);
 ringkv_code_t ringkv_watch(ringkv_store_t* store, const ringkv_request_options_t* options, const char* key,
                            size_t key_size, const char* after, ringkv_entry_t** entry,
                            ringkv_error_t** error);
+
+// Reports the keys under a prefix that differ from the cursor `after`, or all of them if that is NULL or "".
+// If the wait passes without a change, the answer has only a cursor. See ringkv/group_watch.h.
+ringkv_code_t ringkv_watch_group(ringkv_store_t* store, const ringkv_request_options_t* options,
+                                 const char* prefix, size_t prefix_size, const char* after,
+                                 ringkv_group_changes_t** changes, ringkv_error_t** error);
+size_t ringkv_group_changes_count(const ringkv_group_changes_t* changes);
+// A deleted or expired key has no values.
+const ringkv_entry_t* ringkv_group_changes_entry(const ringkv_group_changes_t* changes, size_t index);
+uint32_t ringkv_group_changes_slice(const ringkv_group_changes_t* changes, size_t index);
+// If bit N is set, the answer has all keys of slice N, and its other keys are gone.
+uint64_t ringkv_group_changes_replaced(const ringkv_group_changes_t* changes);
+const char* ringkv_group_changes_cursor(const ringkv_group_changes_t* changes);
+// Nonzero if not all changes have fitted, so that the next call answers at once.
+int ringkv_group_changes_more(const ringkv_group_changes_t* changes);
+void ringkv_group_changes_free(ringkv_group_changes_t* changes);
+
+// ---- Mirrors. See ringkv/mirror.h. Any number of threads may use one mirror, and it may outlive its store.
+
+// Returns once the mirror is complete. The options give the bucket and the timeout, and can cancel the call.
+ringkv_code_t ringkv_mirror_open(ringkv_store_t* store, const ringkv_request_options_t* options,
+                                 const char* prefix, size_t prefix_size, ringkv_mirror_t** mirror,
+                                 ringkv_error_t** error);
+// An absent key gives an entry without values.
+ringkv_code_t ringkv_mirror_get(const ringkv_mirror_t* mirror, const char* key, size_t key_size,
+                                ringkv_entry_t** entry, ringkv_error_t** error);
+// Each result is an entry, and they come in the order of their keys.
+ringkv_code_t ringkv_mirror_entries(const ringkv_mirror_t* mirror, ringkv_results_t** results,
+                                    ringkv_error_t** error);
+// Each result is an entry that has only its key. The options give the wait, and can cancel the call.
+ringkv_code_t ringkv_mirror_changes(ringkv_mirror_t* mirror, const ringkv_request_options_t* options,
+                                    ringkv_results_t** results, ringkv_error_t** error);
+size_t ringkv_mirror_size(const ringkv_mirror_t* mirror);
+uint64_t ringkv_mirror_age_ms(const ringkv_mirror_t* mirror);
+// Returns the result of the last request, or RINGKV_CLOSED once the mirror or its store is closed.
+ringkv_code_t ringkv_mirror_error(const ringkv_mirror_t* mirror, ringkv_error_t** error);
+// Ends the updates, and ringkv_mirror_changes with RINGKV_CLOSED. The keys can still be read.
+void ringkv_mirror_close(ringkv_mirror_t* mirror);
+// Closes the mirror first.
+void ringkv_mirror_free(ringkv_mirror_t* mirror);
 
 // ---- Locks. See docs/locks.md and ringkv/lock.h. Any number of threads may use one lock.
 

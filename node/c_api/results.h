@@ -40,6 +40,7 @@ struct ringkv_results_t {
 
 namespace ringkv::c_api {
 
+ringkv_entry_t handle_of_entry(ScanEntry entry);
 ringkv_update_result_t handle_of_update(std::string_view key, UpdateResult updated);
 
 }  // namespace ringkv::c_api

@@ -17,6 +17,17 @@
 #include "ringkv/c.h"
 #include "ringkv/store.h"
 
+ringkv_entry_t ringkv::c_api::handle_of_entry(ScanEntry entry) {
+  const uint64_t revision = revision_in(entry.context.bytes()).value_or(0);
+  return {.key = std::move(entry.key),
+          .read = {.values = std::move(entry.values),
+                   .context = std::move(entry.context),
+                   .expires_at_ms = entry.expires_at_ms,
+                   .type = entry.type,
+                   .entries = std::move(entry.entries),
+                   .revision = revision}};
+}
+
 struct ringkv_scan_t {
  public:
   ringkv_scan_t(std::shared_ptr<ringkv::c_api::ClosableStore> store, ringkv::ScanOptions options,
@@ -33,15 +44,7 @@ struct ringkv_scan_t {
       fetch_page();
       if (page_.empty() && options_.after.empty()) return nullptr;
     }
-    ringkv::ScanEntry& entry = page_[next_in_page_++];
-    const uint64_t revision = ringkv::revision_in(entry.context.bytes()).value_or(0);
-    current_ = {.key = std::move(entry.key),
-                .read = {.values = std::move(entry.values),
-                         .context = std::move(entry.context),
-                         .expires_at_ms = entry.expires_at_ms,
-                         .type = entry.type,
-                         .entries = std::move(entry.entries),
-                         .revision = revision}};
+    current_ = ringkv::c_api::handle_of_entry(std::move(page_[next_in_page_++]));
     return &current_;
   }
 

@@ -16,6 +16,7 @@ from ._errors import Code, ConditionFailedError, Error, FailedError, Reason, Unk
 from ._feeds import Feed
 from ._library import library_version
 from ._lock import Lock, LockLostError
+from ._mirror import Mirror
 from ._modify import DELETE, KEEP, Action
 from ._opening import connect, open
 from ._operations import Operation
@@ -28,6 +29,6 @@ from ._transact import Transaction
 __version__ = library_version()
 
 __all__ = ["DELETE", "KEEP", "Action", "Check", "Code", "ConditionFailedError", "Delete", "Error", "FailedError",
-           "Fault", "Feed", "Get", "GetResult", "Lock", "LockLostError", "NewToken", "Operation", "OperationResult",
-           "Put", "Reason", "Receipt", "ScanEntry", "Site", "Store", "Transaction", "UnknownOutcomeError", "Update",
-           "UpdateResult", "Value", "WatchResult", "connect", "open"]
+           "Fault", "Feed", "Get", "GetResult", "Lock", "LockLostError", "Mirror", "NewToken", "Operation",
+           "OperationResult", "Put", "Reason", "Receipt", "ScanEntry", "Site", "Store", "Transaction",
+           "UnknownOutcomeError", "Update", "UpdateResult", "Value", "WatchResult", "connect", "open"]

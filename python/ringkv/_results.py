@@ -47,7 +47,7 @@ class WatchResult(GetResult):
 
 @dataclasses.dataclass(frozen=True)
 class ScanEntry:
-    """One key of a scan."""
+    """One key of a scan or of a mirror."""
 
     key: bytes
     values: list[bytes]  # empty with keys_only, as are fields and members
@@ -153,8 +153,12 @@ def watch_result_of(entry: Handle) -> WatchResult:
     return WatchResult(**vars(get_result_of(entry)), cursor=text_of(lib.ringkv_entry_cursor(entry)))
 
 
-def scan_entry_of(entry: int) -> ScanEntry:
-    return ScanEntry(_copy(lib.ringkv_entry_key, entry), values_of(entry), _expiry_of(entry), *_contents_of(entry),
+def entry_key_of(entry: Handle | int) -> bytes:
+    return _copy(lib.ringkv_entry_key, entry)
+
+
+def scan_entry_of(entry: Handle | int) -> ScanEntry:
+    return ScanEntry(entry_key_of(entry), values_of(entry), _expiry_of(entry), *_contents_of(entry),
                      _copy(lib.ringkv_entry_context, entry), lib.ringkv_entry_revision(entry))
 
 

@@ -15,6 +15,7 @@ from ._interruptible import wait_for
 from ._library import Handle, call, call_for, lib, text_of
 from ._lifetime import Lifetime
 from ._lock import Lock
+from ._mirror import Mirror
 from ._modify import Modifier, modify
 from ._operations import Operation, operations_of
 from ._results import (GetResult, Receipt, ScanEntry, UpdateResult, WatchResult, get_result_of, receipt_of, results_of,
@@ -282,6 +283,13 @@ class Store:
         """
         return KeyFeed(self, self._handle, key_of(key), after=b"" if after is None else string_of("after", after),
                        wait=wait, bucket=bucket, timeout=timeout)
+
+    def mirror(self, prefix: Key, *, bucket: str | None = None, timeout: Duration | None = None) -> Mirror:
+        """Keeps the keys under a prefix in this process, and returns once it has them all.
+
+        The bucket must be ordered, and the prefix must contain its separator. Closing the store closes the mirror.
+        """
+        return Mirror(self, self._handle, key_of(prefix, "a prefix"), bucket=bucket, timeout=timeout)
 
     def lock(self, name: Key, *, bucket: str | None = None, lease: Duration | None = None,
              wait: Duration | None = None, owner: str | None = None, timeout: Duration | None = None) -> Lock:

@@ -416,11 +416,36 @@ static void test_a_watch_returns_each_new_state(ringkv_store_t* store, const cha
   ringkv_request_options_free(options);
 }
 
+static void test_a_watch_of_a_group_reports_a_delete(ringkv_store_t* store, const char* bucket) {
+  ringkv_request_options_t* options = options_for(bucket);
+  ringkv_group_changes_t* first = NULL;
+  ringkv_group_changes_t* next = NULL;
+  OK(ringkv_put(store, options, BYTES("flags/a"), BYTES("on"), NULL, &error));
+  OK(ringkv_watch_group(store, options, BYTES("flags/"), NULL, &first, &error));
+  REQUIRE(ringkv_group_changes_count(first) == 1 && !ringkv_group_changes_more(first));
+  REQUIRE(has_value(ringkv_group_changes_entry(first, 0), BYTES("on")));
+  REQUIRE(ringkv_group_changes_entry(first, 1) == NULL && ringkv_group_changes_cursor(NULL) == NULL);
+
+  OK(ringkv_delete(store, options, BYTES("flags/a"), NULL, &error));
+  OK(ringkv_watch_group(store, options, BYTES("flags/"), ringkv_group_changes_cursor(first), &next, &error));
+  REQUIRE(ringkv_group_changes_count(next) == 1 && ringkv_group_changes_replaced(next) == 0);
+  REQUIRE(ringkv_entry_value_count(ringkv_group_changes_entry(next, 0)) == 0);
+  REQUIRE(ringkv_group_changes_slice(next, 0) == ringkv_group_changes_slice(first, 0));
+  ringkv_group_changes_free(first);
+  ringkv_group_changes_free(next);
+
+  FAILS(ringkv_watch_group(store, options, BYTES("flags/"), "damaged", &next, &error),
+        RINGKV_INVALID_ARGUMENT, "cursor");
+  FAILS(ringkv_mirror_error(NULL, &error), RINGKV_INVALID_ARGUMENT, "mirror");
+  ringkv_request_options_free(options);
+}
+
 static void test_ranges_and_watches(ringkv_store_t* store, const char* bucket) {
   test_a_bucket_is_created_once(store, bucket);
   test_a_range_comes_in_order_with_contexts(store, bucket);
   test_a_scan_with_a_wait_follows_its_range(store, bucket);
   test_a_watch_returns_each_new_state(store, bucket);
+  test_a_watch_of_a_group_reports_a_delete(store, bucket);
 }
 
 static void count_line(void* lines, int severity, const char* module, const char* message) {

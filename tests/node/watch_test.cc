@@ -14,6 +14,7 @@
 #include "ringkv/admin.h"
 #include "ringkv/client.h"
 #include "ringkv/db.h"
+#include "ringkv/mirror.h"
 #include "tests/storage/support/temp_directory.h"
 
 namespace ringkv {
@@ -124,6 +125,45 @@ TEST_P(StoreWaits, ClosingTheStoreEndsItsWaits) {
 
   EXPECT_EQ(answer.get().status().code(), StatusCode::kUnavailable);
   handle.cancel();
+}
+
+TEST_P(StoreWaits, AMirrorCallsBackAndOutlivesItsStore) {
+  std::future<Result<Mirror>> opened;
+  const WaitHandle opening = store().mirror({.bucket = "log", .prefix = "g/"}, into(opened));
+  Result<Mirror> mirror = opened.get();
+  ASSERT_EQ(mirror.status(), Status());
+  opening.cancel();  // It comes too late, and must not close the mirror.
+
+  std::future<Result<Mirror::Keys>> keys;
+  mirror->changes(kWaitMax, into(keys)).cancel();
+  EXPECT_EQ(keys.get().status().reason(), StatusReason::kWaitCancelled);
+  EXPECT_EQ(*mirror->changes(std::chrono::milliseconds(1)), Mirror::Keys());
+  mirror->changes(kWaitMax, into(keys));
+  ASSERT_TRUE(store().put("g/a", "v", {.bucket = "log"}).ok());
+  EXPECT_EQ(*keys.get(), Mirror::Keys{"g/a"});
+
+  mirror->changes(kWaitMax, into(keys));
+  client_.reset();
+  db_.reset();
+  EXPECT_EQ(keys.get().status().reason(), StatusReason::kStoreClosed);
+  EXPECT_EQ(mirror->get("g/a")->values, std::vector<std::string>{"v"});
+}
+
+TEST_P(StoreWaits, ACancelledOrReplacedMirrorLeavesNoWait) {
+  const MirrorOptions options{.bucket = "log", .prefix = "g/"};
+  std::future<Result<Mirror>> opened;
+  // No answer can come first while the store's thread is in this callback.
+  store().get("k", {}, [&, done = into(opened)](const Result<GetResult>&) {
+    EXPECT_EQ(store().mirror(options).status().code(), StatusCode::kInvalidArgument);
+    store().mirror(options, done).cancel();
+  });
+  EXPECT_EQ(opened.get().status().reason(), StatusReason::kWaitCancelled);
+
+  Mirror mirror = *store().mirror(options);
+  mirror = *store().mirror({.bucket = "log", .prefix = "h/"});
+  EXPECT_EQ(mirror.error(), Status());
+  mirror.close();
+  wait_until_node_holds(0);
 }
 
 TEST_P(StoreWaits, ANodeHoldsTenThousandAndServesOtherRequestsMeanwhile) {

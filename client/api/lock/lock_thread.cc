@@ -1,17 +1,16 @@
 #include "client/api/lock/lock_thread.h"
 
 #include <pthread.h>
-#include <signal.h>
 #include <unistd.h>
 
 #include <array>
 #include <random>
-#include <system_error>
 #include <utility>
 
 #include "base/text.h"
 #include "client/api/calls/own_thread.h"
 #include "client/api/calls/request_timeout.h"
+#include "client/api/calls/start_thread.h"
 #include "client/api/lock/stored_lease_key.h"
 #include "ringkv/units.h"
 
@@ -75,18 +74,8 @@ Status LockThread::start(std::optional<std::chrono::milliseconds> wait) {
     return lock_wait_cancelled(name_);
   if (Status status = check_may_wait_for(store_); !status.ok()) return status;
 
-  // The new thread inherits this mask, so the program's signals never go to it.
-  sigset_t all, before;
-  ::sigfillset(&all);
-  ::pthread_sigmask(SIG_SETMASK, &all, &before);
-  Status status;
-  try {
-    thread_ = std::thread([this, wait] { run(wait); });
-    has_started_ = true;
-  } catch (const std::system_error& error) {
-    status = overloaded(cat(lock_subject(name_), "can't start its thread: ", error.what()));
-  }
-  ::pthread_sigmask(SIG_SETMASK, &before, nullptr);
+  Status status = start_thread(thread_, lock_subject(name_), [this, wait] { run(wait); });
+  has_started_ = status.ok();
   return status;
 }
 
