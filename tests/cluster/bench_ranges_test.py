@@ -69,6 +69,12 @@ class Workloads(unittest.TestCase):
         figures = self.bench("--workload", "watch", "--keys", "3")
         self.assertGreater(min(figures["p50_us"], figures["put_p50_us"]), 0)
 
+    def test_the_mirror_hears_of_every_put(self):
+        figures = self.bench("--workload", "mirror", *self.bucket("flags", "--separator", "/"),
+                             "--keys", "50", "--watches", "3")
+        self.assertEqual((figures["ops"], figures["misses"]), (30, 0))
+        self.assertGreater(min(figures["p50_us"], figures["mirror_read_ns"], figures["map_read_ns"]), 0)
+
     def test_watches_wait_at_the_node_during_the_measurement(self):
         def waiting():
             return statistic(self.node, self.node, "watch.waiting")
@@ -90,7 +96,7 @@ class Demos(unittest.TestCase):
 
     def test_each_target_gets_a_ratio(self):
         """On a loaded machine a rate can be zero, so only the ratios of times must be numbers."""
-        for name, targets, times in (("ordered", 7, 5), ("watch", 3, 2)):
+        for name, targets, times in (("ordered", 7, 5), ("watch", 3, 2), ("mirror", 6, 0)):
             with self.subTest(name):
                 answer = self.demo(name, "--small")
                 self.assertEqual(answer.returncode, 0, answer.stdout + answer.stderr)
@@ -99,7 +105,7 @@ class Demos(unittest.TestCase):
                 self.assertEqual(len(ratios_of_times), times, answer.stdout)
 
     def test_an_unknown_argument_is_named(self):
-        for name in ("ordered", "watch"):
+        for name in ("ordered", "watch", "mirror"):
             answer = self.demo(name, "--large")
             self.assertEqual(answer.returncode, 2)
             self.assertIn("'--large'", answer.stderr)

@@ -82,7 +82,7 @@ Status Bench::check_bucket() {
   Client& client = *clients_.front();
   if (needs_consistent_bucket(settings_.workload)) return check_conditions(client, settings_);
   const KeyNames names(settings_.groups);
-  if (!reads_ranges(mix_of(settings_.workload))) {
+  if (!needs_ordered_bucket(settings_.workload)) {
     const Status status =
         client.get(names.name_of(0), {.bucket = settings_.bucket, .scope = settings_.scope}).status();
     // A token may be allowed to write and not to read.

@@ -17,7 +17,8 @@ const std::vector<std::pair<std::string, Workload>> kWorkloads = {
     {"ycsb-f", Workload::kYcsbF},  {"append", Workload::kAppend},
     {"tail", Workload::kTail},     {"watch", Workload::kWatch},
     {"cas", Workload::kCas},       {"contended", Workload::kContended},
-    {"atomic", Workload::kAtomic}, {"sale", Workload::kSale}};
+    {"atomic", Workload::kAtomic}, {"sale", Workload::kSale},
+    {"mirror", Workload::kMirror}};
 
 const std::map<std::string, Distribution::Kind, std::less<>> kDistributions = {
     {"uniform", Distribution::Kind::kUniform},
@@ -89,6 +90,7 @@ Distribution distribution_of(Workload workload) {
     case Workload::kAppend:
     case Workload::kTail:
     case Workload::kWatch:
+    case Workload::kMirror:
     case Workload::kCas:
     case Workload::kContended:
     case Workload::kAtomic:

@@ -76,7 +76,7 @@ void add_load_flags(CLI::App& app, BenchSettings& settings) {
 
 void add_range_and_watch_flags(CLI::App& app, BenchSettings& settings) {
   app.add_option("--bucket", settings.bucket,
-                 "Use this bucket, which must exist. ycsb-e and tail need one that was created with "
+                 "Use this bucket, which must exist. ycsb-e, tail and mirror need one that was created with "
                  "--separator /. cas, contended, atomic, sale and --compare need one that was created with "
                  "--conflict consistent (default: the default bucket)")
       ->type_name("NAME");
@@ -91,7 +91,8 @@ void add_range_and_watch_flags(CLI::App& app, BenchSettings& settings) {
       ->check(CLI::Range(1, 10'000).description(""))
       ->type_name("N");
   app.add_option("--watches", settings.watches,
-                 "Keep this many watches waiting for other keys, up to 100000. The warm-up and --duration "
+                 "Keep this many watches waiting for other keys, or for the group of the workload mirror, up "
+                 "to 100000. The warm-up and --duration "
                  "may then add up to 9 minutes (default: 0)")
       ->check(CLI::Range(0, 100'000).description(""))
       ->type_name("N");
@@ -149,7 +150,15 @@ std::optional<std::string> unfit_for_workload(const CLI::App& app, const BenchSe
   if (settings.blocking) {
     if (auto unfit = unfit_for_blocking(app, settings)) return unfit;
   }
-  if (reads_ranges(mix_of(settings.workload))) {
+  if (settings.workload == Workload::kMirror) {
+    for (const char* flag :
+         {"--groups", "--distribution", "--connections", "--depth", "--r", "--scope", "--scan-length"}) {
+      if (app.count(flag) > 0) return workload + " puts the keys of one group in turn; leave out " + flag;
+    }
+    if (app.count("--keys") > 0 && settings.keys > kMirroredKeysMax)
+      return "a mirror holds up to " + std::to_string(kMirroredKeysMax) + " keys; lower --keys";
+  }
+  if (needs_ordered_bucket(settings.workload)) {
     if (settings.bucket.empty())
       return workload +
              " needs an ordered bucket; create one with `kvctl bucket create NAME --separator /`, and give "
@@ -180,6 +189,12 @@ std::optional<std::string> unfit_for_workload(const CLI::App& app, const BenchSe
 }
 
 void set_range_defaults(const CLI::App& app, BenchSettings& settings) {
+  if (settings.workload == Workload::kMirror) {
+    settings.groups = 1;
+    settings.read_first = true;
+    if (app.count("--keys") == 0) settings.keys = 10'000;
+    if (!settings.rate_per_second) settings.rate_per_second = 100;
+  }
   if (!reads_ranges(mix_of(settings.workload))) return;
   if (settings.groups == 0) settings.groups = (settings.keys + 999) / 1000;
   if (settings.workload == Workload::kYcsbE && app.count("--scan-length") == 0) settings.scan_length = 100;
@@ -299,6 +314,7 @@ std::variant<BenchSettings, int> parse_bench_flags(int argc, const char* const* 
                  "append: only new keys, from number K on\n"
                  "tail: reads of the latest keys of a group\n"
                  "watch: the time until a watcher hears of a put\n"
+                 "mirror: a mirror's reads and delay (default: 10000 keys, --rate 100)\n"
                  "cas: conditional puts of different keys\n"
                  "contended: compare-and-set on one key, by one client for each connection\n"
                  "atomic: atomic writes that put two keys\n"

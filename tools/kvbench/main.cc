@@ -7,6 +7,7 @@
 #include "tools/common/replica_count.h"
 #include "tools/kvbench/bench.h"
 #include "tools/kvbench/compare/comparison.h"
+#include "tools/kvbench/mirror_bench.h"
 #include "tools/kvbench/report.h"
 #include "tools/kvbench/settings.h"
 #include "tools/kvbench/socket_bench.h"
@@ -36,6 +37,7 @@ Result<Measurement> measure(BenchSettings& settings, bool by_second) {
   if (!settings.http.empty() || !settings.resp.empty()) return run_socket_bench(settings);
   if (const Status resolved = resolve_replica_counts(settings); !resolved.ok()) return resolved;
   if (settings.workload == Workload::kWatch) return run_watch_bench(settings);
+  if (settings.workload == Workload::kMirror) return run_mirror_bench(settings);
   return run_bench(settings, by_second);
 }
 

@@ -24,6 +24,7 @@ OperationMix mix_of(Workload workload) {
   switch (workload) {
     case Workload::kPut:
     case Workload::kWatch:
+    case Workload::kMirror:
       return {.update_percent = 100};
     case Workload::kGet:
       return {.read_percent = 100};

@@ -39,6 +39,10 @@ OperationMix mix_of(Workload workload);
 // Such a mix needs an ordered bucket.
 inline bool reads_ranges(const OperationMix& mix) { return mix.scan_percent + mix.tail_percent > 0; }
 
+inline bool needs_ordered_bucket(Workload workload) {
+  return workload == Workload::kMirror || reads_ranges(mix_of(workload));
+}
+
 // Such a mix needs its keys to be stored first.
 inline bool reads(const OperationMix& mix) {
   return mix.read_percent + mix.read_modify_write_percent + mix.conditional_put_percent + mix.sale_percent >

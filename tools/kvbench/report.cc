@@ -42,6 +42,7 @@ std::string load_text(const BenchSettings& settings) {
                          ? "one put at a time"
                          : std::to_string(settings.connections) + protocol_of(settings).in_text +
                                " connections, " + std::to_string(settings.depth) + " under way on each";
+  if (settings.workload == Workload::kMirror) text = "one writer";
   if (settings.blocking) text += ", blocking calls";
   text += ", values of " + human_bytes(settings.value_bytes);
   text += shares_one_key(settings.workload) ? ", one key" : ", keys " + name_of(settings.distribution);
@@ -120,7 +121,9 @@ std::string to_json(const BenchSettings& settings, const Measurement& measuremen
       {"most_successes", measurement.successes ? Json(measurement.successes->most) : Json(nullptr)},
       {"scope", scope_or_null(settings.scope)},
       {"site", settings.site.empty() ? Json(nullptr) : Json(escaped(settings.site))},
-      {"blocking", settings.blocking}};
+      {"blocking", settings.blocking},
+      {"mirror_read_ns", measurement.reads ? Json(measurement.reads->mirror_ns) : Json(nullptr)},
+      {"map_read_ns", measurement.reads ? Json(measurement.reads->map_ns) : Json(nullptr)}};
   return json.dump() + '\n';
 }
 
@@ -141,11 +144,20 @@ std::string to_text(const BenchSettings& settings, const Measurement& measuremen
         std::to_string(measurement.put_latency_us.quantile_us(0.5)) + ", p99 " +
         std::to_string(measurement.put_latency_us.quantile_us(0.99)) + '\n';
   }
+  if (measurement.reads) {
+    text += "The latency is the time until the mirror has a put. A read of the mirror took " +
+            std::to_string(measurement.reads->mirror_ns) + " ns, and one of std::map " +
+            std::to_string(measurement.reads->map_ns) + " ns.\n";
+  }
   if (needs_consistent_bucket(settings.workload) || tally.conflicts > 0) {
     text += "false conditions " + std::to_string(tally.conflicts);
     text += measurement.successes ? "; " + successes_text(*measurement.successes) + '\n' : "\n";
   }
-  if (tally.unsent > 0) {
+  if (tally.unsent > 0 && settings.workload == Workload::kMirror) {
+    text +=
+        std::to_string(tally.unsent) +
+        " puts were left out, because their key's last put had not arrived; raise --keys or lower --rate.\n";
+  } else if (tally.unsent > 0) {
     text += std::to_string(tally.unsent) +
             " requests were due and couldn't be sent: the cluster can't sustain this rate with these "
             "--connections and --depth. The latencies include their waiting time.\n";

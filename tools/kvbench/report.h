@@ -20,11 +20,18 @@ struct Successes {
 // "each of 48 clients succeeded 12 to 40 times"
 std::string successes_text(const Successes& successes);
 
+// The median time of one read.
+struct ReadTimes {
+  uint64_t mirror_ns = 0;
+  uint64_t map_ns = 0;
+};
+
 struct Measurement {
   Tally tally;
   double seconds = 0;
   LatencyHistogram put_latency_us = {};     // only in the workload `watch`
   std::optional<Successes> successes = {};  // only in the workload `contended`
+  std::optional<ReadTimes> reads = {};      // only in the workload `mirror`
 
   double per_second() const { return seconds > 0 ? static_cast<double>(tally.answered) / seconds : 0; }
 };

@@ -31,6 +31,7 @@ enum class Workload : uint8_t {
   kContended,  // compare-and-set on one key by all clients
   kAtomic,     // atomic writes of two different keys
   kSale,       // atomic writes that take from one counter and create a key
+  kMirror,     // the reads of a mirror, and the time until it has a put
 };
 
 // All clients of such a workload write the same key, so the report compares their successes.
@@ -44,6 +45,8 @@ inline bool needs_consistent_bucket(Workload workload) {
 
 // The workload `cas` keeps the revision of every key in memory.
 inline constexpr uint64_t kCasKeysMax = 100'000'000;
+// A node refuses to watch a larger group.
+inline constexpr uint64_t kMirroredKeysMax = 20'000;
 // Each client of the workload `contended` has a thread.
 inline constexpr uint32_t kContendersMax = 256;
 // With --blocking, each connection has a client and a thread.
