@@ -11,6 +11,7 @@
 #include "ringkv/admin.h"
 #include "ringkv/atomic.h"
 #include "ringkv/cluster_reports.h"
+#include "ringkv/group_watch.h"
 #include "ringkv/store.h"
 
 #pragma GCC visibility push(default)
@@ -25,6 +26,8 @@ struct NamedKey {
 std::string to_json(const NamedKey& key, const GetResult& result);
 // The document of the state's get, with `changed` and `after`.
 std::string to_json(const NamedKey& key, const WatchResult& result);
+// A scan's entry with `slice`, or the key with `slice` and `deleted`.
+std::string to_json(const GroupChange& change);
 std::string to_json(const NamedKey& key, bool exists);
 std::string to_json(const NamedKey& key, const Explanation& explanation);
 std::string to_json(const NamedKey& key, const LocalRecord& record);

@@ -134,6 +134,11 @@ class Answers(unittest.TestCase):
         for target in ("/v1/watch/a/1?bucket=mail", "/v1/watch/hash?", "/v1/watch?key_b64=_w"):
             after = self.check(200, "GET", target).json["after"]
             self.check(200, "GET", f"{target}&after={after}&wait=10ms")
+        self.check(200, "GET", "/v1/groups?bucket=mail")
+        target = "/v1/watch-group?bucket=mail&value_bytes=0"
+        after = self.check(200, "POST", target, json={"prefix": "a/"}).json["after"]
+        self.check(200, "DELETE", "/v1/kv/a/1?bucket=mail")
+        self.check(200, "POST", target, json={"prefix_b64": "YS8=", "after": after})
 
     def check_updates(self):
         for key, op in (("counter", {"op": "incr", "by": "2"}), ("hash", {"op": "hset", "field": "f", "value": "v"}),

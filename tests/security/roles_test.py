@@ -227,7 +227,7 @@ class EndedLogins(unittest.TestCase):
 
 
 class Waits(unittest.TestCase):
-    VERBS = (("watch", "a/1"), ("scan", "--prefix", "a/", "--follow"))
+    VERBS = (("watch", "a/1"), ("scan", "--prefix", "a/", "--follow"), ("watch", "--prefix", "a/"))
 
     @classmethod
     def setUpClass(cls):
@@ -241,8 +241,11 @@ class Waits(unittest.TestCase):
                                                        ("monitor", FORBIDDEN, 403))):
             token = create(f"waiter-{number}", role)
             for words in (("watch", "a/1", "--once"), ("scan", "--prefix", "a/", "--reverse"),
-                          ("scan", "--prefix", "a/", "--follow", "--limit", "1")):
+                          ("scan", "--prefix", "a/", "--follow", "--limit", "1"),
+                          ("watch", "--prefix", "a/", "--once")):
                 self.assertEqual(kvctl_as(token, "--bucket", "chat", *words).returncode, code, (role, words))
+            self.assertEqual(ask(token, "POST", "/v1/watch-group?bucket=chat", '{"prefix": "a/"}').status, status)
+            self.assertEqual(ask(token, "GET", "/v1/groups?bucket=chat").status, status)
             for target in self.targets:
                 for wait in ("0s", "10ms"):
                     self.assertEqual(ask(token, "GET", f"{target}&wait={wait}").status, status, (role, target))
@@ -259,7 +262,12 @@ class Waits(unittest.TestCase):
         connections = [self.enterContext(https("n2")) for _ in self.targets]
         for connection, target in zip(connections, self.targets):
             connection.request("GET", f"{target}&wait=10m", headers={"Authorization": f"Bearer {token}"})
-        wait_for_waits(4, *cluster.live())
+        after = ask(token, "POST", "/v1/watch-group?bucket=chat", '{"prefix": "a/"}').json["after"]
+        connections.append(self.enterContext(https("n2")))
+        connections[-1].request("POST", "/v1/watch-group?bucket=chat&wait=10m",
+                                json.dumps({"prefix": "a/", "after": after}),
+                                {"Authorization": f"Bearer {token}", "Content-Type": "application/json"})
+        wait_for_waits(6, *cluster.live())
 
         admin("token", "revoke", "revoked-waiter")
 
@@ -267,7 +275,7 @@ class Waits(unittest.TestCase):
             answer = connection.getresponse()
             self.assertEqual((answer.status, answer.headers["Connection"]), (401, "close"))
             self.assertNotIn(b"values", answer.read())
-        self.assertEqual([follower.wait()[0] for follower in followers], [FORBIDDEN] * 2)
+        self.assertEqual([follower.wait()[0] for follower in followers], [FORBIDDEN] * 3)
         wait_for_waits(0, *cluster.live())
 
 

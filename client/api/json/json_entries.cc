@@ -1,6 +1,9 @@
 #include "client/api/json/json_entries.h"
 
+#include "base/requests/revision_context.h"
+#include "base/text.h"
 #include "client/api/json/json_document.h"
+#include "ringkv/json.h"
 
 namespace ringkv {
 
@@ -19,9 +22,32 @@ void write_type_fields(JsonWriter& out, ValueType type, const std::vector<ValueE
   }
 }
 
-void write_key_fields(JsonWriter& out, std::string_view key) {
-  out.field("key_b64").base64_text(key);
-  if (is_utf8(key)) out.field("key").text(key);
+void write_key_fields(JsonWriter& out, std::string_view key, const std::string& name) {
+  out.field(name + "_b64").base64_text(key);
+  if (is_utf8(key)) out.field(name).text(key);
+}
+
+void write_scan_fields(JsonWriter& out, const ScanEntry& entry, bool with_values) {
+  write_key_fields(out, entry.key);
+  if (with_values) {
+    out.field("values").begin_array();
+    for (const std::string& value : entry.values) out.base64_text(value);
+    out.end_array();
+  }
+  if (!entry.context.empty()) out.field("context").base64_text(entry.context.bytes());
+  if (const auto revision = revision_in(entry.context.bytes())) out.field("revision").number(*revision);
+  if (entry.expires_at_ms != 0) out.field("expires_at").text(utc_text(entry.expires_at_ms));
+  write_type_fields(out, entry.type, entry.entries);
+}
+
+void write_change_fields(JsonWriter& out, const GroupChange& change) {
+  write_scan_fields(out, change.entry, /*with_values=*/!change.deleted());
+  out.field("slice").number(change.slice);
+  if (change.deleted()) out.field("deleted").boolean(true);
+}
+
+std::string to_json(const GroupChange& change) {
+  return written_object([&](JsonWriter& out) { write_change_fields(out, change); });
 }
 
 }  // namespace ringkv

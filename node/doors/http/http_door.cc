@@ -8,6 +8,7 @@
 #include "node/doors/http/batch_route.h"
 #include "node/doors/http/bucket_routes.h"
 #include "node/doors/http/console_routes.h"
+#include "node/doors/http/group_sample_route.h"
 #include "node/doors/http/key_operations.h"
 #include "node/doors/http/key_routes.h"
 #include "node/doors/http/maintenance_routes.h"
@@ -29,6 +30,7 @@ HttpDoor::HttpDoor(const DoorSurroundings& node, const std::vector<std::string>&
     shared_.node.budget.remove(connection);
     connections_.erase(connection);
   };
+  add_group_sample_route(routes(), ring, node.clock);
   const auto operations = std::make_shared<KeyOperations>(node.random, std::move(ring));
   add_key_routes(routes(), operations, node.budget);
   add_watch_route(routes(), node.budget);

@@ -6,7 +6,6 @@
 #include <utility>
 #include <vector>
 
-#include "base/requests/revision_context.h"
 #include "base/text.h"
 #include "client/api/json/json_entries.h"
 #include "client/api/json/json_writer.h"
@@ -74,29 +73,17 @@ std::string cursor_for_url(const std::string& cursor) {
   return url_safe_base64(base64(position));
 }
 
-void write_scan_entry(JsonWriter& out, const ScanEntry& entry, bool with_values, const ValueCut* cut) {
-  out.begin_object();
-  write_key_fields(out, entry.key);
-  if (with_values) {
-    out.field("values").begin_array();
-    for (const std::string& value : entry.values) out.base64_text(value);
-    out.end_array();
-  }
-  if (!entry.context.empty()) out.field("context").base64_text(entry.context.bytes());
-  if (const auto revision = revision_in(entry.context.bytes())) out.field("revision").number(*revision);
-  if (entry.expires_at_ms != 0) out.field("expires_at").text(utc_text(entry.expires_at_ms));
-  write_type_fields(out, entry.type, entry.entries);
-  if (cut != nullptr) cut->write_to(out);
-  out.end_object();
-}
-
 // `cuts` is empty, or has one element for each entry.
 std::string page_json(const ScanPage& page, bool with_values, const std::vector<ValueCut>& cuts) {
   JsonWriter out;
   out.begin_object();
   out.field("entries").begin_array();
-  for (size_t i = 0; i < page.entries.size(); ++i)
-    write_scan_entry(out, page.entries[i], with_values, cuts.empty() ? nullptr : &cuts[i]);
+  for (size_t i = 0; i < page.entries.size(); ++i) {
+    out.begin_object();
+    write_scan_fields(out, page.entries[i], with_values);
+    if (!cuts.empty()) cuts[i].write_to(out);
+    out.end_object();
+  }
   out.end_array();
   if (page.after.empty()) {
     out.field("after").null();

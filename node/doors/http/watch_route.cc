@@ -6,7 +6,10 @@
 #include <utility>
 #include <variant>
 
+#include "client/api/json/json_entries.h"
+#include "client/api/json/json_fields.h"
 #include "client/api/json/json_writer.h"
+#include "client/api/keys/group_reply.h"
 #include "node/doors/http/key_operations.h"
 #include "node/doors/http/value_cut.h"
 #include "ringkv/json.h"
@@ -51,6 +54,53 @@ void handle_watch(const HttpCallPtr& call, DoorBudget& budget) {
   call->submit_wait({std::move(watch), timeout}, done);
 }
 
+HttpResponse changes_response(Result<GroupChanges> answer, std::optional<size_t> value_bytes,
+                              DoorBudget& budget) {
+  if (!answer.ok()) return key_error_response(answer.status());
+  std::vector<ValueCut> cuts;
+  size_t bytes = 0;
+  for (auto& [entry, slice] : answer->changes) {
+    if (value_bytes) cuts.push_back(cut_values(entry.values, entry.entries, *value_bytes));
+    bytes += entry.key.size() + answer_bytes_of(entry.values, entry.entries);
+  }
+  if (!budget.has_room_for_answer(bytes)) return error_response(budget.no_room_for_answer());
+  JsonWriter out;
+  out.begin_object();
+  out.field("changes").begin_array();
+  for (size_t i = 0; i < answer->changes.size(); ++i) {
+    out.begin_object();
+    write_change_fields(out, answer->changes[i]);
+    if (value_bytes && !answer->changes[i].deleted()) cuts[i].write_to(out);
+    out.end_object();
+  }
+  out.end_array();
+  out.field("replaced").begin_array();
+  for (const uint32_t slice : answer->replaced) out.number(slice);
+  out.end_array();
+  out.field("after").text(answer->after);
+  out.field("more").boolean(answer->more);
+  out.end_object();
+  return {.body = out.take()};
+}
+
+void handle_group_watch(const HttpCallPtr& call, DoorBudget& budget) {
+  const Result<nlohmann::json> body = parse_json_body(std::exchange(call->request.body, {}));
+  if (call->failed(body.status()) || call->failed(check_names_no_bucket(*body))) return;
+  JsonFields fields(*body, "the body", {"prefix", "prefix_b64", "after"});
+  ClientWaitingScan watch{.scan = {.bucket = call->parameters.text("bucket").value_or(""),
+                                   .prefix = fields.required_bytes("prefix"),
+                                   .after = fields.text("after").value_or("")},
+                          .wait_ms = call->wait_ms(kWaitDefault),
+                          .watches_group = true};
+  const std::optional<size_t> value_bytes = value_bytes_of(call->parameters);
+  const Duration timeout = call->timeout();
+  if (call->failed(fields.status()) || call->failed(call->parameters.status())) return;
+  // Even a request without a cursor waits, until the node has compared the group with its owners.
+  call->submit_wait({std::move(watch), timeout}, [call, value_bytes, &budget](ClientReply reply) {
+    call->respond(changes_response(group_changes_from(std::move(reply)), value_bytes, budget));
+  });
+}
+
 }  // namespace
 
 void add_watch_route(HttpRoutes& routes, DoorBudget& budget) {
@@ -65,6 +115,12 @@ void add_watch_route(HttpRoutes& routes, DoorBudget& budget) {
               .role = Role::kRead,
               .parameters = {"key_b64", "after", "wait", "value_bytes", "bucket", "timeout"},
               .handle = handle});
+  routes.add({.method = "POST",
+              .path = "/v1/watch-group",
+              .role = Role::kRead,
+              .parameters = {"wait", "value_bytes", "bucket", "timeout"},
+              .body = HttpRoute::Body::kJson,
+              .handle = [&budget](const HttpCallPtr& call) { handle_group_watch(call, budget); }});
 }
 
 }  // namespace ringkv

@@ -1,4 +1,4 @@
-// GET /v1/watch: answers when a key has changed.
+// GET /v1/watch and POST /v1/watch-group answer when a key or a group has changed.
 #pragma once
 
 #include "node/doors/door_budget.h"

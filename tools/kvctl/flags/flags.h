@@ -102,6 +102,7 @@ struct WatchVerb {
   std::string key;
   std::string after;  // the cursor of a state that is not printed again
   bool once = false;
+  std::optional<std::string> prefix = {};  // It takes the place of `key`.
 };
 
 struct LockVerb {

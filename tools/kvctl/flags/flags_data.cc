@@ -300,20 +300,32 @@ void CommandLine::add_range_flags(CLI::App& scan) {
 void CommandLine::add_watch() {
   CLI::App& watch =
       verb(app_, "watch",
-           "Print a key's state, and again whenever it changes\n"
+           "Print the state of a key or a group, and again whenever it changes\n"
            "Each state is one line of JSON: the document of get --json, and a cursor in \"after\". A key "
            "that does not exist has no values. Quick writes may be merged into one line. The command "
            "continues at another node if its node fails.",
            "kvctl watch config\n"
+           "kvctl --bucket chat watch --prefix lobby/\n"
            "kvctl watch config --once --after \"$(kvctl watch config --once | jq -r .after)\"");
-  add_words(watch, {key_word()});
+  add_words(watch, {{"KEY", "The key's bytes; or --key-b64 or --prefix in its place", true}});
+  watch
+      .add_option_function<std::string>(
+          "--prefix", [this](const std::string& typed) { watch_.prefix = as_typed(typed); },
+          "Print each key with this prefix in one group of an ordered bucket, and then each that changes or "
+          "is \"deleted\". These lines have no cursor")
+      ->type_name("P");
   watch
       .add_option("--after", watch_.after, "Print nothing while the key is in the state that had this cursor")
+      ->excludes("--prefix")
       ->type_name("CURSOR");
-  watch.add_flag("--once", watch_.once,
-                 "End after one line. That is the present state, or with --after the next one");
+  watch.add_flag("--once", watch_.once, "End after the present state, or with --after the next one");
   when_given(watch, [this, &watch]() -> Verb {
-    watch_.key = words(watch)[0];
+    const std::vector<std::string> typed = words(watch);
+    if (watch_.prefix && !typed.empty())
+      throw CLI::ValidationError("--prefix", "it takes the place of KEY; give one of them");
+    if (watch_.prefix) return watch_;
+    if (typed.empty()) throw CLI::RequiredError("KEY");
+    watch_.key = typed[0];
     watch_.after = as_typed(watch_.after);
     return watch_;
   });
