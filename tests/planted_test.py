@@ -165,6 +165,12 @@ CAUGHT_BY = {
     "no-sweep": ("simulation", "AtomicAttempts.AreSettledByTheSweeperIfNobodyAsks"),
     "no-priority": ("simulation", "AtomicAttempts.EndADeadlockAtOnce"),
     "settle-needs-space": ("simulation", "AtomicLimits.FullDisksStillDecideAndSettle"),
+    "mirror-trusts-listing": ("simulation", "Mirroring.ConfirmsAPutThatOneOwnerHas"),
+    "mirror-skips-comparison": ("simulation", "Mirroring.DoesNotGoBackAtANodeWhoseViewIsBehind"),
+    "mirror-ignores-disagreement": ("simulation", "Mirroring.ConfirmsADeleteThatOneOwnerHas"),
+    "mirror-drops-notice": ("simulation", "Mirroring.ReadsAKeyThatIsNamedDuringARound"),
+    "mirror-keeps-missing": ("simulation", "Mirroring.DropsAKeyThatItsNextViewNeverHad"),
+    "mirror-ignores-expiry": ("simulation", "Mirroring.DropsAKeyWhenItExpires"),
 }
 
 # Rules of consistent buckets and of sites. Only the check of the key's history may fail in these scripted scenarios.

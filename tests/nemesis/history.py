@@ -16,6 +16,7 @@ its client "saw". With "context", it sends that in place of the revision. A put 
 "condition_failed". That of an add has the new count in "values". The type "valued" is the same without revisions.
 values_checker.py judges both types too, and locks_checker.py describes and judges the type "lock".
 Of the type "service", only the outcome is judged, by service_checker.py.
+The calls of the type "mirrored" only change and read the group of mirrors.py.
 transfers_checker.py describes and judges the type "transfer".
 """
 import dataclasses

@@ -39,6 +39,7 @@ class Runs(unittest.TestCase):
         self.assertEqual(os.listdir(self.folder), ["timeline.svg"])
         self.assertRegex(run.stdout, r"checked: \d+ registers with .*\nchecked: \d+ acquisitions of locks")
         self.assertRegex(run.stdout, r"checked: \d+ transfers and \d+ atomic reads")
+        self.assertRegex(run.stdout, r"checked: 4 mirrors after \d+ puts and [1-9]\d* deletes")
 
     @unittest.skipUnless(LONG, "for --long")
     def test_two_sites_keep_their_promises_and_serve_while_they_are_cut_apart(self):

@@ -9,6 +9,7 @@ from faulty_cluster import FaultyCluster
 from history import Call, History, Violation
 from locks import LockWorkload
 from locks_checker import check_locks
+from mirrors import MirroredWriters, MirrorPort, read_group
 from ports import HttpPort, NativePort, Port, RedisPort
 from processes import wait_until
 from ranges import ORDERED_BUCKET, RangeWorkload
@@ -147,6 +148,31 @@ class WatchesPart(Part):
         return f"{changes} changes seen by watchers"
 
 
+class MirrorsPart(Part):
+    def __init__(self, history: History, settings: Settings) -> None:
+        super().__init__(history, settings)
+        self._differences: list[str | None] = []  # one for each mirror that was compared
+
+    def buckets(self) -> dict[str, Sequence[str]]:
+        return {ORDERED_BUCKET: ("--separator", "/")}
+
+    def start(self, cluster: FaultyCluster, busy: contextlib.ExitStack, opened: contextlib.ExitStack) -> None:
+        self._mirrors = opened_in(opened, (MirrorPort(cluster, route=number > 1) for number in range(4)))
+        self._run(busy, MirroredWriters(self._pairs(cluster, busy, "mirror", 1), self._history, self._settings.seed))
+
+    def finish(self, cluster: FaultyCluster, opened: contextlib.ExitStack) -> None:
+        group = read_group(self._mirrors[0], self._history)
+        self._differences = [mirror.wait_for(group) for mirror in self._mirrors]
+
+    def judge(self, episodes: list[Episode]) -> str:
+        for difference in self._differences:
+            if difference:
+                raise Violation(f"mirror end: {difference}")
+        verbs = [call.asked["verb"] for call in self._history.read_calls("mirrored") if call.is_ok]
+        require("put" in verbs, "no put of a mirrored key was acknowledged")
+        return f"{len(self._differences)} mirrors after {verbs.count('put')} puts and {verbs.count('delete')} deletes"
+
+
 class RegistersPart(Part):
     """check_history.cc also judges the calls that have revisions."""
 
@@ -244,4 +270,4 @@ class ServicePart(Part):
 
 
 PARTS = {"values": ValuesPart, "ranges": RangesPart, "watches": WatchesPart, "registers": RegistersPart,
-         "locks": LocksPart, "transfers": TransfersPart}
+         "locks": LocksPart, "transfers": TransfersPart, "mirrors": MirrorsPart}

@@ -26,6 +26,8 @@ set_tests_properties(simulation_long_link_seeds PROPERTIES TIMEOUT 1800 PROCESSO
 add_test(NAME simulation_ordered_seeds COMMAND sh -c "${run_seeds}" $<TARGET_FILE:kvsim> 4 100 safety off --ordered)
 add_test(NAME simulation_ordered_liveness_seeds COMMAND sh -c "${run_seeds}" $<TARGET_FILE:kvsim> 1 30 liveness off --ordered)
 set_tests_properties(simulation_ordered_seeds simulation_ordered_liveness_seeds PROPERTIES TIMEOUT 1800 PROCESSORS 2)
+add_test(NAME simulation_mirror_seeds COMMAND sh -c "${run_seeds}" $<TARGET_FILE:kvsim> 6 150 safety off --mirrors 0.5)
+set_tests_properties(simulation_mirror_seeds PROPERTIES TIMEOUT 1800 PROCESSORS 2)
 add_test(NAME simulation_consistent_seeds COMMAND sh -c "${run_seeds}" $<TARGET_FILE:kvsim> 4 150 safety off --consistent)
 add_test(NAME simulation_consistent_liveness_seeds
   COMMAND sh -c "${run_seeds}" $<TARGET_FILE:kvsim> 1 40 liveness off "--consistent --ordered")

@@ -22,6 +22,8 @@ constexpr Duration kPeaceMax = seconds(180);
 constexpr Duration kLookAtPeace = seconds(1);
 constexpr Duration kTwinRefusedWithin = seconds(10);
 constexpr Duration kLookAtTwin = std::chrono::milliseconds(10);
+// A view makes up for a lost notice within 10 s, and a read that began before may take 5 s to fail.
+constexpr Duration kMirrorsCatchUp = seconds(15);
 constexpr Duration kLastReads = seconds(6);
 // Between two rounds of a pair there is up to a quarter more than the interval.
 constexpr double kTwoRounds = 2.6;
@@ -46,10 +48,17 @@ void Peace::demand() {
   ring_.end_random_faults();
   if (ring_.sites() != nullptr) remove_site();
   ring_.end_waits();
+  const bool has_mirrors = ring_.watch_load() != nullptr && ring_.watch_load()->has_mirrors();
+  if (has_mirrors) ring_.watch_load()->set_keeping_views(true);
   converge();
   const Statistics converged = convergence_figures();
-  ring_.pass(
-      Duration(static_cast<int64_t>(kTwoRounds * static_cast<double>(ring_.round_interval().count()))));
+  const Duration two_rounds(
+      static_cast<int64_t>(kTwoRounds * static_cast<double>(ring_.round_interval().count())));
+  ring_.pass(has_mirrors ? std::max(two_rounds, kMirrorsCatchUp) : two_rounds);
+  if (has_mirrors) {
+    ring_.watch_load()->set_keeping_views(false);
+    ring_.end_waits();
+  }
   const size_t last_reads = ring_.history().operations().size();
   if (!ring_.violation()) ring_.workload().read_everything(ring_.absent());
   if (!ring_.violation() && ring_.watch_load() != nullptr)

@@ -55,6 +55,7 @@ void add_what_runs(CLI::App& app, SeedFlags& flags) {
                "The racks form two or three groups, with round trips of 150 to 300 ms between them");
   app.add_flag("--ordered", flags.ordered,
                "Clients also use an ordered bucket, read and follow ranges, and watch keys");
+  app.add_flag("--mirrors", flags.mirrors, "Clients also keep mirrors of groups. It includes --ordered");
   app.add_flag("--consistent", flags.consistent,
                "Clients also use registers, counters and leases in a consistent bucket");
   app.add_flag("--atomic", flags.atomic,
@@ -164,7 +165,8 @@ SimulationSettings settings_of(const SeedFlags& flags) {
                               .updates = flags.updates || flags.ageing,
                               .ageing = flags.ageing,
                               .long_links = flags.long_links,
-                              .ordered = flags.ordered,
+                              .ordered = flags.ordered || flags.mirrors,
+                              .mirrors = flags.mirrors,
                               .consistent = flags.consistent || flags.atomic,
                               .atomic = flags.atomic,
                               .sites = flags.sites,
@@ -183,6 +185,7 @@ std::string command_of(const SeedFlags& flags, uint64_t seed) {
   if (flags.ageing) command += " --ageing";
   if (flags.long_links) command += " --long-links";
   if (flags.ordered) command += " --ordered";
+  if (flags.mirrors) command += " --mirrors";
   if (flags.consistent) command += " --consistent";
   if (flags.atomic) command += " --atomic";
   if (flags.sites) command += " --sites";

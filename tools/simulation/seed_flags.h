@@ -23,6 +23,7 @@ struct SeedFlags {
   bool ageing = false;
   bool long_links = false;
   bool ordered = false;
+  bool mirrors = false;
   bool consistent = false;
   bool atomic = false;
   bool sites = false;

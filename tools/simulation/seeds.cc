@@ -184,6 +184,7 @@ bool Seeds::met_everything() const {
 bool Seeds::is_of_mode(std::string_view what) const {
   if (settings_.sites || what.starts_with("sites: ")) return settings_.sites && what.starts_with("sites: ");
   if (what.starts_with("ordered: ")) return settings_.ordered;
+  if (what.starts_with("mirrors: ")) return settings_.mirrors;
   if (what.starts_with("secret: ")) return settings_.tls == TlsUse::kSecret;
   if (what.starts_with("atomic: ")) return settings_.atomic && what != sighting::kAtomicExcused;
   if (what.starts_with("consistent: "))

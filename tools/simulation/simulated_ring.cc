@@ -379,7 +379,8 @@ void SimulatedRing::add_update_load() {
 void SimulatedRing::add_watch_load() {
   WatchLoad::Settings settings{.may_watch = [this] { return workload_->is_at_work(); },
                                .seed = hash_bytes(settings_.seed, "watches"),
-                               .credentials = credentials()};
+                               .credentials = credentials(),
+                               .mirrors = settings_.mirrors};
   for (uint32_t i = 0; i < settings_.nodes; ++i)
     settings.nodes.push_back({nodes_[i]->name(), nodes_[i]->client_addresses()});
   watch_load_ = std::make_unique<WatchLoad>(world_, network_, history_, std::move(settings));

@@ -38,6 +38,7 @@ struct SimulationSettings {
   bool ageing = false;      // Many restarts take turns with calm times (ageing.h). Clients also update.
   bool long_links = false;  // The machines form groups that are far apart (long_links.h).
   bool ordered = false;     // Clients also use an ordered bucket, read ranges and watch keys.
+  bool mirrors = false;     // They also mirror its groups. It needs `ordered`.
   bool consistent = false;  // Clients also use a consistent bucket (consistent/register_run.h).
   bool atomic = false;      // They also write atomically (consistent/atomic_shop.h). It needs `consistent`.
   bool sites =

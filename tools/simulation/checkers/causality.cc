@@ -154,9 +154,9 @@ bool Causality::must_include(const Write& write, const Look& look) const {
   return last.included;
 }
 
-// From 1 on. No two looks at one key begin with the same step.
+// Situations are numbered from 1. The steps at which a look begins and ends identify it.
 uint32_t Causality::situation_of(const Look& look) const {
-  const auto [at, is_new] = situation_of_look_.try_emplace(look.invoked);
+  const auto [at, is_new] = situation_of_look_.try_emplace({look.invoked, look.completed});
   if (is_new) {
     const RingHistory::Situation rings =
         ring_.rings == nullptr ? RingHistory::Situation()

@@ -108,7 +108,7 @@ class Causality {
     std::array<Last, 3> last;  // for the default r, for one owner, for others: clients ask by them in turn
   };
   mutable std::map<Situation, uint32_t> situations_;
-  mutable std::unordered_map<Step, uint32_t> situation_of_look_;
+  mutable std::map<std::pair<Step, Step>, uint32_t> situation_of_look_;
   mutable std::unordered_map<const Write*, Answer> answers_;
 };
 

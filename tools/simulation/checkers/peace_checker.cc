@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/requests/wait_rules.h"
 #include "base/ring/features.h"
 #include "base/text.h"
 #include "ringkv/admin_reports.h"
@@ -28,6 +29,8 @@ class PeaceChecker {
       look_at(index, {get->bucket, get->key}, std::get<GetResult>(answer));
     } else if (const auto* watch = std::get_if<ClientWatch>(&asked)) {
       look_at(index, {watch->bucket, watch->key}, std::get<WatchResult>(answer).state);
+    } else if (is_group_watch(operation.request)) {
+      compare_group("mirror", index, *range_of(operation.request), std::get<ScanPage>(answer));
     } else if (const ClientScan* range = range_of(operation.request)) {
       look_at(index, *range, std::get<ScanPage>(answer));
     } else if (const auto* local = get_body_if<ClientLocalGet>(&asked)) {
@@ -78,26 +81,32 @@ class PeaceChecker {
     return ring_.rings->copies(key.first, key.second, kNever, kNever).most;
   }
 
-  void compare(OperationIndex index, const Key& key, const std::vector<std::string>& shown) {
+  void compare(std::string_view invariant, OperationIndex index, const Key& key,
+               const std::vector<std::string>& shown) {
     const std::set<std::string> values(shown.begin(), shown.end());
     const auto [first, is_first] = answers_.try_emplace(key, std::pair(index, values));
     if (!is_first && first->second.second != values)
-      broken("L3",
+      broken(invariant,
              cat(name_of(first->second.first), " and ", name_of(index), " differ about key ", key.second));
   }
 
   void look_at(OperationIndex index, const Key& key, const GetResult& result) {
-    compare(index, key, result.values);
+    compare("L3", index, key, result.values);
     if (result.unconfirmed) broken("L6", cat(name_of(index), " is unconfirmed"));
   }
 
   // The last ranges ask for values, and come after the gets of all their keys.
   void look_at(OperationIndex index, const ClientScan& range, const ScanPage& page) {
     if (!page.after.empty()) return broken("L6", cat(name_of(index), " doesn't reach the end of its group"));
+    compare_group("L3", index, range, page);
+  }
+
+  void compare_group(std::string_view invariant, OperationIndex index, const ClientScan& range,
+                     const ScanPage& page) {
     for (const auto& [key, answer] : answers_) {
       if (key.first != range.bucket || !is_in_range(range, key.second)) continue;
       const ScanEntry* entry = entry_of(page, key.second);
-      compare(index, key, entry == nullptr ? std::vector<std::string>() : entry->values);
+      compare(invariant, index, key, entry == nullptr ? std::vector<std::string>() : entry->values);
     }
   }
 

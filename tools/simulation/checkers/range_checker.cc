@@ -1,5 +1,6 @@
 #include "tools/simulation/checkers/range_checker.h"
 
+#include "base/requests/wait_rules.h"
 #include "base/text.h"
 #include "storage/record/record_codec.h"
 #include "tools/simulation/history/range_page.h"
@@ -33,6 +34,7 @@ std::optional<Violation> check_range_page(const RangePage& read, OperationIndex 
 std::optional<Violation> check_ranges(const History& history) {
   for (OperationIndex index = 0; index < history.operations().size(); ++index) {
     const Operation& operation = history.operations()[index];
+    if (is_group_watch(operation.request)) continue;
     if (range_of(operation.request) == nullptr || !std::holds_alternative<ScanPage>(operation.reply.body))
       continue;
     if (auto violation = check_range_page(RangePage(history, index), index)) return violation;

@@ -16,6 +16,11 @@ namespace {
 using ShownValues = std::set<std::string_view>;
 
 ShownValues values_watched(const Operation& watch) {
+  if (const auto* mirrored = std::get_if<ScanPage>(&watch.reply.body)) {
+    ShownValues values;
+    for (const ScanEntry& entry : mirrored->entries) values.insert(entry.values.begin(), entry.values.end());
+    return values;
+  }
   const std::vector<std::string>& values = std::get<WatchResult>(watch.reply.body).state.values;
   return {values.begin(), values.end()};
 }
@@ -30,7 +35,7 @@ bool waits_for(const Operation& wait, const ClientPut& put) {
 class WatchChecker {
  public:
   WatchChecker(const History& history, const DiskLosses& losses)
-      : operations_(history.operations()), losses_(losses) {
+      : history_(history), operations_(history.operations()), losses_(losses) {
     for (const Operation& operation : operations_) {
       const auto* put = std::get_if<ClientPut>(&operation.request.body);
       if (put == nullptr) continue;
@@ -61,7 +66,9 @@ class WatchChecker {
       const auto [last, is_new] = last_shown_.try_emplace({operation.client, value}, index);
       const OperationIndex shown = std::exchange(last->second, index);
       if (is_new || operation.cursor_source == shown || expiring_.contains(value)) continue;
-      const Step since = operations_[shown].invoked;
+      const Operation& earlier = operations_[shown];
+      const Step since =
+          (is_group_watch(earlier.request) ? arrival_at_view(history_, earlier) : earlier).invoked;
       if (losses_.any_cut_between(since, operation.completed) ||
           losses_.any_disk_lost_between(since, operation.completed))
         continue;
@@ -84,8 +91,8 @@ class WatchChecker {
   }
 
  private:
-  static Violation broken(OperationIndex index, const std::string& how) {
-    return {"watch", cat(name_of(index), " ", how)};
+  Violation broken(OperationIndex index, const std::string& how) const {
+    return {is_group_watch(operations_[index].request) ? "mirror" : "watch", cat(name_of(index), " ", how)};
   }
 
   // A wait can't see a key that came and went between two of its reads.
@@ -96,6 +103,7 @@ class WatchChecker {
     return removal != removals->second.end() && *removal <= write.completed_at + kNewsHeardWithin;
   }
 
+  const History& history_;
   const std::vector<Operation>& operations_;
   const DiskLosses& losses_;
   ShownValues expiring_;
@@ -113,6 +121,8 @@ std::optional<Violation> check_watches(const History& history, const RingFacts& 
     const Operation& operation = history.operations()[index];
     if (std::holds_alternative<WatchResult>(operation.reply.body)) {
       if (auto violation = checker.check_answer(index)) return violation;
+      if (auto violation = checker.check_not_back(index)) return violation;
+    } else if (is_group_watch(operation.request) && std::holds_alternative<ScanPage>(operation.reply.body)) {
       if (auto violation = checker.check_not_back(index)) return violation;
     }
     if (!ring.faultless || !is_wait(operation.request)) continue;

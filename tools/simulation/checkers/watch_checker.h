@@ -15,6 +15,7 @@ inline constexpr Duration kNewsHeardWithin = std::chrono::seconds(3);
 // The promise is named "watch". An answer is confirmed, and `changed` agrees with the cursors and the values.
 // A value that a watcher has seen go does not come back, unless it expires or a disk has lost something. In a
 // run without faults, a wait ends within kNewsHeardWithin of an acknowledged put that it waits for.
+// The last two rules also hold for mirrors, under the name "mirror".
 std::optional<Violation> check_watches(const History& history, const RingFacts& ring,
                                        const DiskLosses& losses);
 

@@ -4,6 +4,7 @@
 #include <charconv>
 #include <map>
 
+#include "base/requests/wait_rules.h"
 #include "base/text.h"
 #include "ringkv/admin_reports.h"
 #include "storage/record/record_codec.h"
@@ -221,6 +222,8 @@ class Sorter {
       KeyHistory& history = key(watch->bucket, watch->key);
       take_result(history, std::get<WatchResult>(answer).state, reading);
       add_reading(history, std::move(reading));
+    } else if (is_group_watch(operation.request)) {
+      take_mirror(index);
     } else if (range_of(operation.request) != nullptr) {
       take_range_page(index);
     } else if (const auto* scan = std::get_if<ClientScan>(&asked)) {
@@ -275,6 +278,26 @@ class Sorter {
         reading.values.emplace(entry->values.begin(), entry->values.end());
         reading.context = context(history, entry->context.bytes());
       }
+      add_reading(history, std::move(reading));
+    }
+  }
+
+  // A mirror keeps a key's context while the values stay, so the context may be older than the reading.
+  void take_mirror(OperationIndex index) {
+    const Operation& operation = history_.operations()[index];
+    const ClientScan& group = *range_of(operation.request);
+    const auto& page = std::get<ScanPage>(operation.reply.body);
+    const Look look = look_between(arrival_at_view(history_, operation), operation);
+    for (const ScanEntry& entry : page.entries) key(group.bucket, entry.key);
+    for (auto& [name, history] : keys_) {
+      if (history.bucket != group.bucket || !is_in_range(group, history.key)) continue;
+      Reading reading;
+      reading.index = index;
+      reading.look = look;
+      reading.confirmed = true;
+      reading.values.emplace();
+      if (const ScanEntry* entry = entry_of(page, history.key))
+        reading.values->insert(entry->values.begin(), entry->values.end());
       add_reading(history, std::move(reading));
     }
   }

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "replication/watch/group/group_state.h"
 #include "tools/simulation/history/ordered_buckets.h"
 
 namespace ringkv::simulation {
@@ -20,6 +21,14 @@ const ScanEntry* entry_of(const ScanPage& page, std::string_view key) {
   const auto found = std::find_if(page.entries.begin(), page.entries.end(),
                                   [key](const ScanEntry& entry) { return entry.key == key; });
   return found == page.entries.end() ? nullptr : &*found;
+}
+
+const Operation& arrival_at_view(const History& history, const Operation& call) {
+  const uint64_t view = decode_group_cursor(std::get<ScanPage>(call.reply.body).after)->view;
+  const Operation* first = &call;
+  while (first->cursor_source && decode_group_cursor(range_of(first->request)->after)->view == view)
+    first = &history.operations()[*first->cursor_source];
+  return *first;
 }
 
 RangePage::RangePage(const History& history, OperationIndex index)

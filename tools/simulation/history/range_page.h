@@ -18,6 +18,10 @@ bool is_in_range(const ClientScan& range, std::string_view key);
 // Returns the page's entry for the key, or nullptr.
 const ScanEntry* entry_of(const ScanPage& page, std::string_view key);
 
+// The call of a mirror must have succeeded. Returns the mirror's call at which it came to the view that has
+// answered. The view has compared itself with the group since then, but may lack later writes.
+const Operation& arrival_at_view(const History& history, const Operation& call);
+
 class RangePage {
  public:
   // The operation must be a range read that has succeeded. The history is borrowed.

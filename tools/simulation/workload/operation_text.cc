@@ -40,7 +40,8 @@ std::string text_of(const Operation& operation) {
   if (const auto* watch = std::get_if<ClientWatch>(&body))
     return cat("watch ", watch->bucket, "/", watch->key, " for ", watch->wait_ms, " ms", source);
   if (const auto* waiting = std::get_if<ClientWaitingScan>(&body))
-    return cat(range_text(waiting->scan), ", waiting for ", waiting->wait_ms, " ms");
+    return cat(waiting->watches_group ? "mirror of " : "", range_text(waiting->scan), ", waiting for ",
+               waiting->wait_ms, " ms", source);
   if (const ClientScan* range = range_of(operation.request)) return range_text(*range) + source;
   if (const auto* scan = std::get_if<ClientScan>(&body)) return cat("scan ", scan->bucket);
   if (holds_body<ClientStatus>(body)) return "status";

@@ -14,6 +14,9 @@ namespace {
 
 constexpr uint32_t kFirstWatcher = 1000;  // above the numbers of the workload's clients
 constexpr size_t kFollowers = 2;
+constexpr size_t kMirrors = 5;  // more than there are groups, so that some share a view
+constexpr uint64_t kMirrorMovesOneIn = 6;
+constexpr uint64_t kMirrorReopensOneIn = 20;
 constexpr Duration kLongWait = std::chrono::seconds(20);  // longer than the time between two re-reads
 constexpr Duration kShortWait = std::chrono::milliseconds(500);
 constexpr Duration kTimeoutBeyondWait = std::chrono::seconds(5);
@@ -50,6 +53,7 @@ WatchLoad::WatchLoad(World& world, SimulatedNetwork& network, History& history, 
   for (const ClientWatch& watch : {hot, hot, winner, in_group, in_group})
     watchers_.emplace_back().watch = watch;
   for (size_t i = 0; i < kFollowers; ++i) watchers_.emplace_back().range = any_narrow_range(random_);
+  for (size_t i = 0; settings_.mirrors && i < kMirrors; ++i) open_mirror(watchers_.emplace_back());
   uint32_t number = kFirstWatcher;
   for (Watcher& watcher : watchers_) {
     watcher.number = number++;
@@ -64,11 +68,23 @@ std::vector<std::string> WatchLoad::client_names() const {
   return names;
 }
 
+void WatchLoad::open_mirror(Watcher& watcher) {
+  const ClientScan range = any_range(random_);
+  watcher.mirror.emplace(range.bucket, range.prefix);
+  watcher.cursor_source.reset();
+}
+
 void WatchLoad::schedule(Watcher& watcher) {
   const Duration pause(random_.below(static_cast<uint64_t>(kBetweenWaitsMax.count())));
   world_.events.after(pause, [this, &watcher] {
+    if (keeps_views_ && watcher.mirror && watcher.cursor_source) return call(watcher, kShortWait);
     if (!settings_.may_watch()) return schedule(watcher);
-    if (random_.one_in(kChangesNodeOneIn)) watcher.client = random_.below(clients_.size());
+    if (watcher.mirror && random_.one_in(kMirrorReopensOneIn)) {
+      open_mirror(watcher);
+      watcher.number += static_cast<uint32_t>(watchers_.size());  // The history takes it for a new client.
+    }
+    if (random_.one_in(watcher.mirror ? kMirrorMovesOneIn : kChangesNodeOneIn))
+      watcher.client = random_.below(clients_.size());
     call(watcher, random_.one_in(5) ? kShortWait : kLongWait);
   });
 }
@@ -80,7 +96,8 @@ void WatchLoad::watch_once_more(const std::set<std::string>& absent) {
   }
   for (Watcher& watcher : watchers_) {
     if (!watcher.cursor_source || present.empty()) continue;
-    watcher.client = present[random_.below(present.size())];
+    const bool stays = watcher.mirror && std::count(present.begin(), present.end(), watcher.client) > 0;
+    if (!stays) watcher.client = present[random_.below(present.size())];
     call(watcher, kShortWait);
   }
 }
@@ -93,6 +110,8 @@ void WatchLoad::call(Watcher& watcher, Duration wait) {
   if (watcher.watch) {
     watcher.watch->wait_ms = wait_ms;
     operation.request = {*watcher.watch, kTimeoutBeyondWait};
+  } else if (watcher.mirror) {
+    operation.request = {watcher.mirror->request(wait_ms), kTimeoutBeyondWait};
   } else {
     operation.request = {ClientWaitingScan{watcher.range, wait_ms}, kTimeoutBeyondWait};
   }
@@ -100,13 +119,25 @@ void WatchLoad::call(Watcher& watcher, Duration wait) {
   ++under_way_;
   last_deadline_ = std::max(last_deadline_, world_.events.now() + wait + kTimeoutBeyondWait);
   if (world_.trace.has_text()) remark(watcher, cat(name_of(index), " is ", text_of(operation)));
+  submit(watcher, index, std::move(operation.request));
+}
+
+void WatchLoad::submit(Watcher& watcher, OperationIndex index, ClientRequest request) {
   SimulatedClient& client = *clients_[watcher.client];
-  client.submit(std::move(operation.request),
+  client.submit(std::move(request),
                 [this, &watcher, index](ClientReply reply) { on_reply(watcher, index, std::move(reply)); });
   client.end_turn();
 }
 
 void WatchLoad::on_reply(Watcher& watcher, OperationIndex index, ClientReply reply) {
+  if (watcher.mirror) reply.status = watcher.mirror->apply(reply);
+  // The history gets all keys of a complete mirror, and not just the changes.
+  if (watcher.mirror && reply.status.ok()) {
+    if (!watcher.mirror->is_complete())
+      return submit(watcher, index, {watcher.mirror->request(1), kTimeoutBeyondWait});
+    reply.body = watcher.mirror->contents();
+    watcher.cursor_source = index;
+  }
   --under_way_;
   if (world_.trace.has_text()) remark(watcher, cat(name_of(index), ": ", text_of(reply)));
   history_.complete(index, std::move(reply), world_.events.now());
@@ -116,7 +147,8 @@ void WatchLoad::on_reply(Watcher& watcher, OperationIndex index, ClientReply rep
     if (waited && result->changed) world_.sightings.saw(sighting::kWatchWoken);
     watcher.watch->after = result->after;
     watcher.cursor_source = index;
-  } else if (const auto* page = std::get_if<ScanPage>(&operation.reply.body)) {
+  } else if (const auto* page = std::get_if<ScanPage>(&operation.reply.body);
+             page != nullptr && !watcher.mirror) {
     if (waited && !page->entries.empty()) world_.sightings.saw(sighting::kRangeWoken);
     follow(watcher, *page);
   }

@@ -144,6 +144,7 @@ constexpr NodeFigure kSeenByNodes[] = {
     {"registers.quick_gets", "consistent: a get needed no round"},
     {"registers.gets_by_round", "consistent: a get needed a round"},
     {"registers.retired", "consistent: a marker was retired"},
+    {"watch.comparisons", "mirrors: a view was compared with its group"},
     {"atomic.overdue_intents", "atomic: a proposer stopped waiting for an intent"},
 };
 
