@@ -3,6 +3,7 @@
 
 import { mayMonitor, mayRead, mayWrite, namedBuckets } from "./caller.js";
 import { labelled, VERBATIM } from "./data_editor.js";
+import { GroupList } from "./data_groups.js";
 import { KeyPanel } from "./data_key.js";
 import { KeyList } from "./data_list.js";
 import { html, update } from "./dom.js";
@@ -21,14 +22,21 @@ export class DataPage {
   #name = /** @type {HTMLInputElement} */ (html("input", { id: "data-name", placeholder: "(default)", ...VERBATIM }));
   #prefix = /** @type {HTMLInputElement} */ (html("input", { id: "data-prefix", ...VERBATIM }));
   #create = html("button", { id: "data-create", type: "button", class: "button" }, "New key");
+  #findGroups = html("button", { id: "data-find-groups", type: "button", class: "button" }, "Groups");
   #hint = html("p", { id: "data-hint", class: "muted" });
   #list = new KeyList((key) => void this.#choose(key));
-  #panel = new KeyPanel({ onMoved: (closed) => this.#onMoved(closed?.key), onWritten: () => this.#list.reload() });
+  #groups = new GroupList((prefix) => void (this.#range && this.#go({ ...this.#range, prefix })));
+  #panel = new KeyPanel({
+    onMoved: (closed) => this.#onMoved(closed?.key),
+    onWritten: () => [this.#groups, this.#list].forEach((part) => part.reload()),
+  });
 
   /** @type {Range?} */
   #range = null;
   /** @type {Bucket[]?} It is null unless the node has listed the buckets. */
   #buckets = null;
+  /** @type {string?} Without its settings, a bucket's groups are listed only if the user has asked for them. */
+  #groupsAskedFor = null;
   #isShown = false;
 
   /** @param {HTMLElement} root */
@@ -40,15 +48,22 @@ export class DataPage {
       labelled("Bucket", this.#name),
       labelled("Prefix", this.#prefix),
       html("button", { class: "button primary" }, "List"),
+      this.#findGroups,
       this.#create,
     );
     const columns = html("div", "data-columns", this.#list.root, this.#panel.root);
-    root.append(html("header", "page-head", html("h1", {}, "Data")), form, this.#hint, columns);
+    root.append(html("header", "page-head", html("h1", {}, "Data")), form, this.#hint, this.#groups.root, columns);
     form.addEventListener("submit", (event) => {
       event.preventDefault();
+      void this.#groups.reload();
       void this.#go({ bucket: this.#name.value.trim(), prefix: unescaped(this.#prefix.value) });
     });
     this.#select.addEventListener("change", () => this.#go({ bucket: this.#select.value, prefix: "" }));
+    this.#findGroups.addEventListener("click", () => {
+      this.#groupsAskedFor = this.#name.value.trim();
+      void this.#groups.reload();
+      void this.#go({ bucket: this.#groupsAskedFor, prefix: "" });
+    });
     this.#create.addEventListener("click", async () => {
       const range = this.#range;
       if (range && (await this.#panel.mayLeave())) this.#panel.create({ bucket: range.bucket, key: range.prefix });
@@ -74,7 +89,7 @@ export class DataPage {
   }
 
   #pauseIfHidden() {
-    for (const part of [this.#list, this.#panel]) part.setPaused(!this.#isShown || document.hidden);
+    for (const part of [this.#groups, this.#list, this.#panel]) part.setPaused(!this.#isShown || document.hidden);
   }
 
   async #loadBuckets() {
@@ -139,6 +154,8 @@ export class DataPage {
     const separator = atob(settings?.separator_b64 ?? "");
     const isGroup = separator !== "" && prefix.includes(separator);
     this.#list.offerFollowing(settings ? isGroup : bucket !== "" && prefix !== "");
+    this.#findGroups.toggleAttribute("hidden", mayMonitor());
+    this.#groups.show((separator || bucket === this.#groupsAskedFor) && mayRead(bucket) ? bucket : null, prefix);
     this.#panel.isLww = settings?.conflict === "lww";
     const order = separator
       ? `A prefix that contains ${escaped(separator)} lists one group in order, and can be followed live.`

@@ -1,7 +1,8 @@
 // The list of keys: one page of a scan, or the highest keys of a group while it is followed.
 
 import { shortKey } from "./data_bytes.js";
-import { listKeys, repeat, waitForKey } from "./data_reads.js";
+import { LiveGroup } from "./data_live.js";
+import { listKeys, repeat } from "./data_reads.js";
 import { actionButton } from "./data_value.js";
 import { attributeAt, html, update } from "./dom.js";
 import { counted } from "./format.js";
@@ -9,11 +10,11 @@ import { counted } from "./format.js";
 /** @import {Range} from "./data_reads.js" */
 
 const PAGE_KEYS = 50;
-const FOLLOWED_KEYS = 100;
 
 export class KeyList {
   #status = html("span", { id: "data-list-status", class: "muted", role: "status" });
   #problem = html("p", { id: "data-list-problem", class: "problem", role: "alert" });
+  #notice = html("p", { id: "data-list-notice", role: "status" });
   #list = html("ul", { id: "data-keys", class: "scroll" });
   #previous = actionButton("previous", "Previous");
   #next = actionButton("next", "Next");
@@ -25,6 +26,7 @@ export class KeyList {
     html("header", {}, this.#title, this.#status),
     html("div", "actions", this.#previous, this.#next, this.#follow),
     this.#problem,
+    this.#notice,
     this.#list,
   );
 
@@ -34,7 +36,8 @@ export class KeyList {
   #cursors = [];
   /** @type {string?} */
   #after = null;
-  #isFollowing = false;
+  /** @type {LiveGroup?} It is null unless the group is followed. */
+  #live = null;
   /** @type {Map<string, HTMLElement>} each key's button */
   #buttons = new Map();
   /** @type {string?} */
@@ -50,7 +53,7 @@ export class KeyList {
     });
     this.root.addEventListener("click", (event) => {
       const action = attributeAt(event, "data-action");
-      if (action === "follow") this.#isFollowing = !this.#isFollowing;
+      if (action === "follow" && this.#range) this.#live = this.#live ? null : new LiveGroup(this.#range);
       else if (action === "next" && this.#after !== null) this.#cursors.push(this.#after);
       else if (action === "previous" && this.#cursors.length > 0) this.#cursors.pop();
       else return;
@@ -63,7 +66,7 @@ export class KeyList {
   show(range) {
     this.#range = range;
     this.#cursors = [];
-    this.#isFollowing = false;
+    this.#live = null;
     this.#showKeys([]);
     this.reload();
   }
@@ -97,8 +100,9 @@ export class KeyList {
     this.#after = null;
     this.#showButtons();
     update(this.#problem);
+    update(this.#notice);
     update(this.#status, "Loading…");
-    void (this.#isFollowing ? this.#followGroup(this.#range, signal) : this.#loadPage(this.#range, signal));
+    void (this.#live ? this.#followGroup(this.#live, signal) : this.#loadPage(this.#range, signal));
   }
 
   /** @type {(range: Range, signal: AbortSignal) => Promise<void>} */
@@ -118,21 +122,21 @@ export class KeyList {
     }
   }
 
-  /**
-   * Each round reads the highest keys again. It therefore never falls behind, and finds late and deleted keys too.
-   * @type {(range: Range, signal: AbortSignal) => Promise<void>}
-   */
-  #followGroup(range, signal) {
+  /** @type {(live: LiveGroup, signal: AbortSignal) => Promise<void>} */
+  #followGroup(live, signal) {
+    let isCurrent = false;
     const step = async () => {
-      const { keys, previews } = await listKeys(range, { limit: FOLLOWED_KEYS, reverse: true }, signal);
+      const { keys, previews, status, notice } = await live.next(isCurrent, signal);
+      isCurrent = true;
       this.#showKeys(keys, previews);
       update(this.#problem);
-      update(this.#status, `Live: up to ${FOLLOWED_KEYS} keys, highest first`);
-      await waitForKey(range, keys[0], signal);
+      update(this.#notice, notice);
+      update(this.#status, status);
     };
     /** @type {(message: string, isFinal: boolean) => void} */
     const onFailure = (message, isFinal) => {
-      this.#isFollowing = !isFinal;
+      isCurrent = false;
+      if (isFinal) this.#live = null;
       this.#showButtons();
       this.#showProblem(message);
     };
@@ -149,8 +153,8 @@ export class KeyList {
   #showButtons() {
     this.#previous.setAttribute("aria-disabled", String(this.#cursors.length === 0));
     this.#next.setAttribute("aria-disabled", String(this.#after === null));
-    for (const button of [this.#previous, this.#next]) button.toggleAttribute("hidden", this.#isFollowing);
-    update(this.#follow, this.#isFollowing ? "Stop following" : "Follow live");
+    for (const button of [this.#previous, this.#next]) button.toggleAttribute("hidden", this.#live !== null);
+    update(this.#follow, this.#live ? "Stop following" : "Follow live");
   }
 
   /**

@@ -88,7 +88,7 @@ const rangeQuery = ({ bucket, prefix }) => ({ bucket: bucket || null, prefix_b64
 /** @typedef {{key_b64: string, type?: string, values?: string[], truncated?: boolean}} ScanEntry */
 
 /** @param {ScanEntry} entry */
-function previewOf({ type = "string", values = [], truncated }) {
+export function previewOf({ type = "string", values = [], truncated }) {
   if (type !== "string") return `(${type})`;
   if (values.length > 1) return `(${values.length} siblings)`;
   return escaped(atob(values[0] ?? "").replace(/[ \t\r\n]+/g, " ")) + (truncated ? "…" : "");
@@ -113,6 +113,27 @@ export async function listKeys(range, { limit, after = null, reverse }, signal) 
     if (after === null) break;
   }
   return { keys: [...previews.keys()], previews, after };
+}
+
+/** @type {(bucket: string, limit: number, signal: AbortSignal) => Promise<{prefixes: string[], complete: boolean}>} */
+export async function listGroups(bucket, limit, signal) {
+  /** @type {{groups: {prefix_b64: string}[], complete: boolean}} */
+  const answer = await requestJson("GET", "groups", { query: { bucket, limit }, timeoutMs: TIMEOUT_MS, signal });
+  return { prefixes: answer.groups.map((group) => atob(group.prefix_b64)).sort(), complete: answer.complete };
+}
+
+/** @typedef {ScanEntry & {slice: number, deleted?: boolean}} GroupChange */
+
+/**
+ * @param {Range} range
+ * @param {{after?: string, waits: boolean}} options
+ * @param {AbortSignal} signal
+ * @returns {Promise<{changes: GroupChange[], replaced: number[], after: string, more: boolean}>}
+ */
+export function watchGroup({ bucket, prefix }, { after, waits }, signal) {
+  const query = { bucket, wait: waits ? `${WAIT_S}s` : "1ms", value_bytes: PREVIEW_BYTES };
+  const json = { prefix_b64: btoa(prefix), after };
+  return requestJson("POST", "watch-group", { query, json, timeoutMs: WAIT_S * 1000 + TIMEOUT_MS, signal });
 }
 
 /**

@@ -367,6 +367,70 @@ class OpenCluster(DataPage):
         self.browser.page("click", "#navigation a[href='#/buckets']")
         wait_for_requests(0)
 
+    def test_the_live_view_shows_edits_deletes_expiries_and_late_keys(self):
+        self.open(bucket="mail", prefix="live/")
+        self.click("follow")
+        self.browser.wait_for_text("#data-list-status", "Live: 0 keys")
+        scans = [url for _, url in self.browser.requests() if "/v1/keys" in url]
+        self.put_many(["live/2", "live/3", "live/4"], "mail")
+        self.wait_for("#data-keys button", ["live/4", "live/3", "live/2"])
+        self.put("live/1", "y" * 81, "mail")
+        self.put("live/2", HOSTILE, "mail")
+        self.send("DELETE", target("live/3", "mail"))
+        self.send("PUT", target("live/4", "mail") + "&ttl=1s", "brief")
+        self.update("live/0", {"op": "sadd", "member": "a"}, bucket="mail")
+        self.wait_for("#data-keys li > *", ["live/2", HOSTILE, "live/1", "y" * 80 + "…", "live/0", "(set)"])
+        self.assertEqual([url for _, url in self.browser.requests() if "/v1/keys" in url], scans)
+        self.assertEqual(self.browser.errors(), [])
+
+    def test_the_live_view_drops_the_missing_keys_of_replaced_slices(self):
+        self.put_many(["away/1", "away/2"], "mail")
+        self.open(bucket="mail", prefix="away/")
+        self.click("follow")
+        self.browser.wait_for_text("#data-list-status", "Live: 2 keys")
+        self.browser.page("click", "#navigation a[href='#/buckets']")
+        self.browser.page("waitForSelector", "#data-page", {"state": "hidden"})
+        self.send("DELETE", target("away/1", "mail"))
+        self.node.end()  # The node forgets what has changed since the page's cursor.
+        self.node.start()
+        self.browser.page("click", "#navigation a[href='#/data']")
+        self.wait_for("#data-keys button", ["away/2"])
+
+    def test_a_group_that_outgrows_its_watch_is_still_followed_with_a_notice(self):
+        self.kvctl("bucket", "create", "films", "--separator", "/")
+        keys = [f"big/{number:02}" for number in range(35)]
+        for key in keys[:5]:  # These take several answers.
+            self.put(key, "x" * 1_000_000, "films")
+        self.open(bucket="films", prefix="big/")
+        self.click("follow")
+        self.assertEqual(self.browser.wait_for_text("#data-list-status", "Live"), "Live: 5 keys, highest first")
+        for key in keys[5:]:
+            self.put(key, "x" * 1_000_000, "films")
+        self.browser.wait_for_text("#data-list-notice", "too large to watch")
+        self.put("big/99", "new", "films")
+        self.wait_for("#data-keys button", ["big/99", *reversed(keys)])
+        self.click("follow")
+        self.wait_for("#data-list-notice", [""])
+
+    def test_groups_are_listed_as_folders(self):
+        self.kvctl("bucket", "create", "folders", "--separator", ":")
+        for key in ("ada:1", "ada:2", f"{HOSTILE}:1", b"\xff\xfe:1"):
+            self.put(key, "x", "folders")
+        self.open(bucket="folders")
+        self.wait_for("#data-groups button", [f"{HOSTILE}:", "ada:", r"\xff\xfe:"])
+        self.wait_for("#data-groups-status", ["3 groups"])
+        self.browser.page("click", "#data-groups li:last-child button")
+        self.wait_for("#data-keys button", [r"\xff\xfe:1"])
+        self.assertEqual(self.browser.texts("[aria-pressed=true]:focus"), [r"\xff\xfe:"])
+        self.browser.press("Enter")
+        self.browser.wait_for_text("#data-list-status", "4 keys")
+        self.put_many([f"{number}:1" for number in range(120)], "folders")
+        self.browser.page("click", "#data-form .primary")
+        self.browser.wait_for_text("#data-groups-status", "A sample of")
+        self.browser.page("selectOption", "#data-bucket", "names")
+        self.browser.page("waitForSelector", "#data-groups", {"state": "hidden"})
+        self.assertEqual(self.browser.errors(), [])
+
     def test_a_page_of_another_origin_cannot_write(self):
         class EmptyPage(http.server.BaseHTTPRequestHandler):
             def do_GET(self):
@@ -440,6 +504,16 @@ class Tokens(DataPage):
         self.click("edit")
         self.save(value="sold")
         self.assertEqual(self.browser.errors(), [])  # The node has refused no request.
+
+    def test_a_token_that_may_only_read_lists_and_follows_groups(self):
+        self.kvctl("bucket", "create", "mail", "--separator", "/")
+        self.kvctl("--bucket", "mail", "put", "ada/1", "hello")
+        self.log_in("postman", "read:mail")
+        self.browser.page("click", "#data-find-groups")
+        self.browser.page("click", "#data-groups button")
+        self.click("follow")
+        self.browser.wait_for_text("#data-list-status", "Live: 1 key,")
+        self.assertEqual(self.browser.errors(), [])
 
     def test_a_token_that_may_read_all_buckets_but_not_list_them_types_a_name(self):
         self.log_in("reader", "read:*")
