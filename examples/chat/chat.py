@@ -10,7 +10,7 @@ import secrets
 import sys
 import time
 from collections.abc import Callable, Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import TypeVar
 
 import ringkv
@@ -18,8 +18,6 @@ import ringkv
 T = TypeVar("T")
 BUCKET = "chat"
 HISTORY_MESSAGES = 20
-LOOK_BACK_MESSAGES = 100  # The live view finds a late message if fewer than this many have overtaken it.
-LOOK_BACK_SECONDS = 2  # how often the live view looks for late messages
 RETRY_SECONDS = 30
 RETRY_CODES = (ringkv.Code.UNAVAILABLE, ringkv.Code.UNKNOWN_OUTCOME, ringkv.Code.OVERLOADED)
 
@@ -40,18 +38,21 @@ def retried(request: Callable[[], T]) -> T:
 class Message:
     author: str
     text: str
-    is_late: bool = False  # In the history, it stands before a message that the live view has already shown.
+    mark: str = ""  # In the live view, it can be "late", "edited" or "deleted".
 
     @classmethod
-    def of(cls, entry: ringkv.ScanEntry, is_late: bool = False) -> Message:
+    def of(cls, entry: ringkv.ScanEntry) -> Message:
         try:
             fields = json.loads(entry.values[0])
-            return cls(fields["author"], fields["text"], is_late)
+            return cls(fields["author"], fields["text"])
         except (ValueError, KeyError, TypeError):
-            return cls("?", "(this entry is not a message)", is_late)
+            return cls("?", "(this entry is not a message)")
+
+    def value(self) -> bytes:
+        return json.dumps({"author": self.author, "text": self.text}).encode()
 
     def __str__(self) -> str:
-        line = f"{self.author}: {self.text}{' (late)' if self.is_late else ''}"
+        line = f"{self.author}: {self.text}" + (f" ({self.mark})" if self.mark else "")
         # Other people's text must not control the terminal.
         return "".join(character if character.isprintable() else "?" for character in line)
 
@@ -69,27 +70,37 @@ class Room:
         number = int(latest[0].key.removeprefix(self._prefix).split(b"-")[0]) + 1 if latest else 1
         # Two writers may pick the same number. The random part keeps their keys apart.
         key = self._prefix + f"{number:012}-{secrets.token_hex(8)}".encode()
-        value = json.dumps({"author": author, "text": text}).encode()
+        value = Message(author, text).value()
         retried(lambda: self._db.put(key, value, bucket=BUCKET))  # A repeat writes the same key and value.
+
+    def edit(self, author: str, text: str) -> None:
+        entry = self._latest_of(author)
+        retried(lambda: self._db.put(entry.key, Message(author, text).value(), bucket=BUCKET, context=entry.context))
+
+    def delete(self, author: str) -> None:
+        entry = self._latest_of(author)
+        retried(lambda: self._db.delete(entry.key, bucket=BUCKET, context=entry.context))
 
     def history(self) -> list[Message]:
         return [Message.of(entry) for entry in self._latest(HISTORY_MESSAGES)]
 
     def live(self) -> Iterator[Message]:
-        """Yields the history, and then each new message once."""
-        latest = self._latest(LOOK_BACK_MESSAGES)
-        yield from map(Message.of, latest[-HISTORY_MESSAGES:])
-        seen = [entry.key for entry in latest]  # in order; the last one is the reader's place
-        while True:
-            start = seen[-LOOK_BACK_MESSAGES] if len(seen) >= LOOK_BACK_MESSAGES else self._prefix
-            seen = [key for key in seen if key >= start]
-            for entry in self._follow(seen[-1] + b"\0" if seen else self._prefix):
-                seen.append(entry.key)
-                yield Message.of(entry)
-            if seen:
-                late = self._missed(start, seen)
-                seen = sorted(seen + [entry.key for entry in late])
-                yield from (Message.of(entry, is_late=True) for entry in late)
+        """Yields the history, and then each new, edited or deleted message."""
+        with retried(lambda: self._db.mirror(self._prefix, bucket=BUCKET)) as mirror:
+            known = {key: Message.of(entry) for key, entry in mirror.items()}
+            yield from list(known.values())[-HISTORY_MESSAGES:]
+            while True:
+                for key in sorted(mirror.changes(wait=1)):
+                    old, entry = known.pop(key, None), mirror.get(key)
+                    if entry:
+                        known[key] = new = Message.of(entry)
+                        if new != old:  # A repeated put changes the key, but not the message.
+                            yield replace(new, mark="edited" if old else "late" if key < max(known) else "")
+                    elif old:
+                        yield replace(old, mark="deleted")
+                # A mirror retries after every error, even if the room has grown too large for it.
+                if (error := mirror.error()) and error.code not in RETRY_CODES:
+                    raise error
 
     def _latest(self, count: int) -> list[ringkv.ScanEntry]:
         """Returns the latest entries, oldest first."""
@@ -98,19 +109,11 @@ class Room:
             return list(itertools.islice(newest_first, count))[::-1]
         return retried(read)
 
-    def _follow(self, start: bytes) -> Iterator[ringkv.ScanEntry]:
-        """Yields new entries as they arrive, until it is time to look back."""
-        deadline = time.monotonic() + LOOK_BACK_SECONDS
-        feed = self._db.scan(self._prefix, bucket=BUCKET, start=start, follow=True, wait=LOOK_BACK_SECONDS)
-        # After an error, a feed goes on where it was.
-        while time.monotonic() < deadline and (entry := retried(lambda: next(feed, None))):
-            yield entry
-
-    def _missed(self, start: bytes, seen: list[bytes]) -> list[ringkv.ScanEntry]:
-        """Returns the entries that arrived below the reader's place. A scan that follows never returns those."""
-        known = set(seen)
-        entries = retried(lambda: list(self._db.scan(self._prefix, bucket=BUCKET, start=start, until=seen[-1])))
-        return [entry for entry in entries if entry.key not in known]
+    def _latest_of(self, author: str) -> ringkv.ScanEntry:
+        for entry in reversed(self._latest(HISTORY_MESSAGES)):
+            if Message.of(entry).author == author:
+                return entry
+        raise LookupError(f"none of the latest {HISTORY_MESSAGES} messages is from {author}")
 
 
 def parse_arguments() -> argparse.Namespace:
@@ -120,10 +123,14 @@ def parse_arguments() -> argparse.Namespace:
     parser.add_argument("--room", default="lobby", help="the name of the room (default: lobby)")
     commands = parser.add_subparsers(dest="command", required=True)
     commands.add_parser("history", help=f"print the latest {HISTORY_MESSAGES} messages")
-    commands.add_parser("live", help="print the history and each new message, until Ctrl-C")
+    commands.add_parser("live", help="print the history and each new, edited or deleted message, until Ctrl-C")
     send = commands.add_parser("send", help="send a message")
     send.add_argument("author")
     send.add_argument("text", nargs="?", help="without it, each line of the standard input is a message")
+    edit = commands.add_parser("edit", help="replace the text of an author's latest message")
+    edit.add_argument("author")
+    edit.add_argument("text")
+    commands.add_parser("delete", help="delete an author's latest message").add_argument("author")
     arguments = parser.parse_args()
     if "/" in arguments.room:
         parser.error("the name of a room must not contain /")
@@ -143,6 +150,10 @@ def main() -> None:
         if arguments.command == "send":
             for text in sys.stdin if arguments.text is None else [arguments.text]:
                 room.send(arguments.author, text.rstrip("\n"))
+        elif arguments.command == "edit":
+            room.edit(arguments.author, arguments.text)
+        elif arguments.command == "delete":
+            room.delete(arguments.author)
         else:
             for message in room.live() if arguments.command == "live" else room.history():
                 print(message, flush=True)
@@ -151,7 +162,7 @@ def main() -> None:
 if __name__ == "__main__":
     try:
         main()
-    except ringkv.Error as error:
+    except (ringkv.Error, LookupError) as error:
         sys.exit(f"chat: {error}")
     except KeyboardInterrupt:
         sys.exit(130)

@@ -51,10 +51,15 @@ class OnThreeNodes(TestCase):
             writer.stdin.close()
             self.assertEqual(writer.wait(WAIT_S), 0)
         wait_until(lambda: len(shown()) >= 61, "all messages")
+        self.assertCountEqual(shown(), ["eve: welcome", *(f"{name}: {n}" for name in writers for n in range(30))])
+        lines = []
+        for command, line in (("send eve by", "by"), ("edit eve bye", "bye (edited)"), ("delete eve", "bye (deleted)")):
+            self.assertEqual(self.start(*command.split()).wait(WAIT_S), 0)
+            lines.append(f"eve: {line}")
+            wait_until(lambda: shown()[61:] == lines, line)
         viewer.send_signal(signal.SIGINT)
         self.assertEqual(viewer.wait(WAIT_S), 130)
 
-        self.assertCountEqual(shown(), ["eve: welcome", *(f"{name}: {n}" for name in writers for n in range(30))])
         with ringkv.connect(self.nodes) as db:
             stored = [str(chat.Message.of(entry)) for entry in db.scan("lobby/", bucket="chat")]
         for name in writers:
@@ -63,29 +68,46 @@ class OnThreeNodes(TestCase):
         self.assertEqual(history.splitlines(), stored[-20:])
 
 
-class LateMessages(TestCase):
-    def test_a_message_below_the_place_of_the_reader_is_shown_once_and_marked(self):
-        self.addCleanup(setattr, chat, "LOOK_BACK_SECONDS", chat.LOOK_BACK_SECONDS)
-        chat.LOOK_BACK_SECONDS = 0.05
+class LiveView(TestCase):
+    def test_late_edited_and_deleted_messages_are_shown_once_and_marked(self):
         db = self.open_peer()
         db.create_bucket("chat", separator="/")
 
         def store(number, text):
             db.put(f"lobby/{number:012}-0", json.dumps({"author": "ada", "text": text}).encode(), bucket="chat")
 
-        for number in (1, *range(3, 102)):
+        for number in (1, *range(3, 152)):
             store(number, str(number))
         room = chat.Room(db, "lobby")
         view = map(str, room.live())
-        self.assertEqual(list(itertools.islice(view, 20)), [f"ada: {number}" for number in range(82, 102)])
-        store(2, "overtaken by 99")
-        self.assertEqual(next(view), "ada: overtaken by 99 (late)")
+        self.assertEqual(list(itertools.islice(view, 20)), [f"ada: {number}" for number in range(132, 152)])
+        store(2, "overtaken by 149")
+        self.assertEqual(next(view), "ada: overtaken by 149 (late)")
+        store(1, "first")
+        self.assertEqual(next(view), "ada: first (edited)")
+        store(1, "first")  # A repeated put shows nothing.
+        room.delete("ada")
+        self.assertEqual(next(view), "ada: 151 (deleted)")
+        with self.assertRaisesRegex(LookupError, "none of the latest 20 messages is from bob"):
+            room.edit("bob", "hello")
         room.send("bob", "\x1b[2J")
         self.assertEqual(next(view), "bob: ?[2J")
         room.send("bob", "bye")
         self.assertEqual(next(view), "bob: bye")
         db.put("lobby/999999999999-0", b"junk", bucket="chat")
         self.assertEqual(next(view), "?: (this entry is not a message)")
+
+    def test_the_view_ends_with_an_error_when_the_room_outgrows_its_mirror(self):
+        db = self.open_peer()
+        db.create_bucket("chat", separator="/")
+        room = chat.Room(db, "lobby")
+        room.send("ada", "hello")
+        view = room.live()
+        next(view)
+        for _ in range(35):
+            room.send("ada", "x" * 1_000_000)
+        with self.assertRaisesRegex(ringkv.Error, "limit of a watch or mirror"):
+            list(view)
 
 
 if __name__ == "__main__":
