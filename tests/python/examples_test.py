@@ -34,7 +34,7 @@ class Examples(TestCase):
 
     def test_the_blocks_of_the_watch_page_run_in_order(self):
         blocks = code_blocks(ROOT / "docs/watch.md", "python")
-        self.assert_script_prints("\n".join(blocks), "[b'on']\n[b'off']\nb'lobby/0042' [b'hello']\n")
+        self.assert_script_prints("\n".join(blocks), "b'flags/dark' [b'on']\n")
 
     def test_the_blocks_of_the_modelling_page_run_in_order_and_hold_under_races(self):
         peer = self.open_peer(client_address="127.0.0.1:0")
