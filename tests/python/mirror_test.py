@@ -71,7 +71,7 @@ class Mirrors:
     def test_mistakes_are_refused(self):
         with self.assert_fails(Code.INVALID_ARGUMENT, "separator"):
             self.mirror("g")
-        with self.assert_fails(Code.NOT_FOUND, "missing"):
+        with self.assert_fails(Code.INVALID_ARGUMENT, "missing"):
             self.mirror(bucket="missing")
         with self.assert_fails(Code.INVALID_ARGUMENT, "wait"):
             self.mirror().changes(601)
@@ -81,7 +81,7 @@ class Mirrors:
         mirror = self.mirror()
         kvctl("--node", self.address, "bucket", "drop", "b", "--yes").check_returncode()
         wait_until(mirror.error, "an error")
-        self.assertEqual((mirror.error().code, values_in(mirror)), (Code.NOT_FOUND, {"g/a": [b"1"]}))
+        self.assertEqual((mirror.error().code, values_in(mirror)), (Code.INVALID_ARGUMENT, {"g/a": [b"1"]}))
         self.db.create_bucket("b", separator="/")
         self.assertEqual((self.follow_until(mirror, {}), mirror.error()), ({b"g/a"}, None))
 
@@ -125,7 +125,7 @@ class OfClient(Mirrors, MirrorCase):
 
 class Interruptions(MirrorCase):
     def test_after_an_outage_only_the_keys_that_differ_are_reported(self):
-        address = f"127.0.0.1:{free_ports(1)}"
+        address = f"127.0.0.1:{free_ports(1)[0]}"
         self.start_peer(address)
         self.connect()
         expected = {f"g/{number}": [b"1"] for number in range(500)}
