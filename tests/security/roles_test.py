@@ -262,7 +262,7 @@ class Waits(unittest.TestCase):
         connections = [self.enterContext(https("n2")) for _ in self.targets]
         for connection, target in zip(connections, self.targets):
             connection.request("GET", f"{target}&wait=10m", headers={"Authorization": f"Bearer {token}"})
-        after = ask(token, "POST", "/v1/watch-group?bucket=chat", '{"prefix": "a/"}').json["after"]
+        after = json.loads(ask(token, "POST", "/v1/watch-group?bucket=chat", '{"prefix": "a/"}').body)["after"]
         connections.append(self.enterContext(https("n2")))
         connections[-1].request("POST", "/v1/watch-group?bucket=chat&wait=10m",
                                 json.dumps({"prefix": "a/", "after": after}),

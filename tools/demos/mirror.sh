@@ -13,7 +13,7 @@ cd "$(dirname "$0")/../.."
 
 # A node compares a watched group with its owners every 10 s, and the CPU time must include that.
 case $* in
-  '') keys=10000 watchers=1000 seconds=20 warm_up=1 ;;
+  '') keys=10000 watchers=1000 seconds=20 warm_up=3 ;;
   --small) keys=200 watchers=10 seconds=0.3 warm_up=0.1 ;;
   *) echo "tools/demo mirror: unknown argument '$*'; there is only: --small" >&2; exit 2 ;;
 esac
