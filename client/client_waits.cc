@@ -68,6 +68,11 @@ ClientRouter::Choice ClientWaits::choose_for(const Wait& wait) {
       wanted.group = group_in(scan.bucket, scan.prefix);
     }
   }
+  // All owners may be too old to watch a group, so they take turns with the given node.
+  if (wait.failure.code() == StatusCode::kForbidden) {
+    if (wait.passed_over % 2 == 1) wanted.group.reset();
+    wanted.passed_over /= 2;
+  }
   return router_.choose(wanted, clock_.now());
 }
 

@@ -316,11 +316,15 @@ void Watches::read_view(Number number, Query& query, Time now, MessageOutbox& ou
 bool Watches::on_read(uint64_t number, ClientReply reply, Moment moment, MessageOutbox& outbox) {
   if (GroupViews::owns(number)) {
     const Numbers readers = groups_->on_read(number, std::move(reply), moment, outbox);
+    const auto has_polling_reader = [&] {
+      return !has_feature() && std::any_of(readers.begin(), readers.end(), [this](Number reader) {
+        const auto left = queries_.find(reader);
+        return left != queries_.end() && left->second.is_polling();
+      });
+    };
+    const bool had_one = has_polling_reader();  // Under steady writes, every round answers all waits.
     read_again(readers, moment.now, outbox);
-    return !has_feature() && std::any_of(readers.begin(), readers.end(), [this](Number reader) {
-      const auto left = queries_.find(reader);
-      return left != queries_.end() && left->second.is_polling();
-    });
+    return had_one || has_polling_reader();
   }
   --reads_;
   if (const auto found = queries_.find(number); found != queries_.end()) {

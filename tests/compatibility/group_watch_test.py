@@ -15,13 +15,17 @@ class MixedCluster(unittest.TestCase):
             prefix = next(f"{group}/" for group in range(100)
                           if "n4" not in done(old, "--bucket", "b", "explain", f"{group}/"))
             fill(old, "b", [prefix + "5"])
-            with Follower(old, "--bucket", "b", "watch", "--prefix", prefix) as follower:
+            with Follower(new, "--bucket", "b", "watch", "--prefix", prefix) as follower:
                 self.assertEqual(follower.state()["key"], prefix + "5")
                 done(old, "--bucket", "b", "put", prefix + "1", "late")
                 self.assertEqual(values_in(follower.state()), ["late"])
                 done(old, "--bucket", "b", "del", prefix + "5")
                 self.assertTrue(follower.state()["deleted"])
                 self.assertGreaterEqual(new.json("stats")["watch.comparisons"], 3)
+            owned = next(f"{group}/" for group in range(100)
+                         if "n4" in done(old, "--bucket", "b", "explain", f"{group}/"))
+            fill(old, "b", [owned + "5"])
+            self.assertIn(owned + "5", done(old, "--bucket", "b", "watch", "--prefix", owned, "--once"))
 
 
 if __name__ == "__main__":

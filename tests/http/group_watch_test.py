@@ -43,6 +43,17 @@ class Groups(HttpTest):
         once = done(self.node, "--bucket", "b", "watch", "--prefix", "a/", "--once")
         self.assertEqual(shown(json.loads(once)), ("a/5", ["changed"]))
 
+    def test_the_first_watch_of_a_cluster_subscribes_under_steady_writes(self):
+        with Node() as node:
+            done(node, "bucket", "create", "b", "--separator", "/")
+
+            def write_and_count_notices():
+                done(node, "--bucket", "b", "put", "a/1", "v")
+                return node.json("stats")["watch.notices"]
+
+            with Follower(node, "--bucket", "b", "watch", "--prefix", "a/"):
+                wait_until(write_and_count_notices, "a notice")
+
     def test_a_cursor_works_at_another_node(self):
         fill(self.node, "b", [f"moved/{number}" for number in range(200)])
         first = self.ok(self.watch(prefix="moved/")).json
