@@ -5,6 +5,7 @@
 
 #include "base/ring/sites.h"
 #include "base/text.h"
+#include "replication/watch/group/group_views.h"
 #include "tools/simulation/checkers/checkers.h"
 #include "tools/simulation/checkers/copies_checker.h"
 #include "tools/simulation/checkers/peace_checker.h"
@@ -38,6 +39,17 @@ constexpr size_t kConnectionsPerPeer = 6;
 const SimulatedNode& any_member(const SimulatedRing& ring) {
   const auto is_there = [&ring](const auto& node) { return ring.is_there(*node); };
   return **std::find_if(ring.nodes().begin(), ring.nodes().end(), is_there);
+}
+
+// I13: views end after their last wait, and leave no read behind.
+void outlast_views(SimulatedRing& ring) {
+  ring.pass(GroupViews::kLingerFor + kLastReads);
+  for (const auto& node : ring.nodes()) {
+    Statistics figures = node->figures();
+    if (ring.is_there(*node) &&
+        figures["watch.views"] + figures["watch.view_bytes"] + figures["requests.under_way"] > 0)
+      ring.note(Violation{"I13", cat(node->name(), " still has a view or a request after the last mirror")});
+  }
 }
 
 }  // namespace
@@ -77,6 +89,7 @@ void Peace::demand() {
   if (!ring_.violation() && ring_.user_load() != nullptr) ring_.note(ring_.user_load()->verdict());
   if (!ring_.violation()) ring_.note(check_history(ring_.history(), ring_.facts()));
   if (!ring_.violation()) ring_.note(check_peace(ring_.history(), last_reads, ring_.facts()));
+  if (has_mirrors) outlast_views(ring_);
   if (!ring_.violation() && ring_.twin() != nullptr) refuse_twin(*ring_.twin());
   demand_registers();
   if (ring_.sites() != nullptr && ring_.gone().empty() && !ring_.violation()) cut_sites_apart();
@@ -230,7 +243,9 @@ std::optional<Violation> Peace::what_is_lacking(const SimulatedNode& node) const
     return Violation{"L6", cat(node.name(), " doesn't serve")};
   const Life& life = *node.life();
   Statistics figures = node.figures();
-  if (figures["requests.under_way"] > 0 || ring_.workload().under_way() > 0)
+  // A view lists its group every 10 s, so outlast_views() checks the requests of its node.
+  const bool has_requests = figures["requests.under_way"] > 0 && figures["watch.views"] == 0;
+  if (has_requests || ring_.workload().under_way() > 0)
     return Violation{"I13", cat(node.name(), " still has requests under way")};
   if (life.store().staged_bytes() > kStagedBytesAtRest || node.connections() > connections_max())
     return Violation{"I13", cat(node.name(), " still holds ", life.store().staged_bytes(),
