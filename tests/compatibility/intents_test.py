@@ -19,8 +19,8 @@ PAIRS = 16
 def pairs_at(node):
     """Returns the value and the revision of both counters of each pair."""
     def pair(number):
-        return [[got["values"], got["revision"]]
-                for got in (node.json("--bucket", "bank", "--timeout", "30s", "get", f"{side}{number}") for side in "ab")]
+        both = (node.json("--bucket", "bank", "--timeout", "30s", "get", f"{side}{number}") for side in "ab")
+        return [[got["values"], got["revision"]] for got in both]
 
     with concurrent.futures.ThreadPoolExecutor(PAIRS) as pool:
         return list(pool.map(pair, range(PAIRS)))
