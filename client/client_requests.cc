@@ -19,8 +19,10 @@ constexpr Duration kTimeoutMax = std::chrono::hours(24);
 constexpr Duration kOverloadMemory = std::chrono::seconds(5);
 
 // An overloaded node may answer late. A write that is sent with less time than this could end unknown.
-Duration time_needed_under_overload(const ClientRequest& write) {
-  return std::min<Duration>(write.timeout / 2, std::chrono::seconds(4));
+// It needs less if its own last try was sent only a moment ago, because that was refused promptly.
+Duration time_needed_under_overload(const ClientRequest& write, Duration since_last_try) {
+  const Duration fifth = std::min<Duration>(write.timeout / 5, std::chrono::seconds(2));
+  return since_last_try < fifth ? fifth : std::min<Duration>(write.timeout / 2, std::chrono::seconds(4));
 }
 
 size_t bytes_of(const ClientRequest& request) {
@@ -213,7 +215,9 @@ void ClientRequests::send(Number number, Request& request) {
   const Time now = clock_.now();
   const Duration left = request.deadline - now;
   if (left <= Duration::zero()) return expire(number);
-  if (now < overloaded_until_ && request.is_put() && left < time_needed_under_overload(request.request) &&
+  if (now < overloaded_until_ && request.is_put() &&
+      left < time_needed_under_overload(request.request,
+                                        request.refusals > 0 ? now - request.sent_at : Duration::max()) &&
       !std::get<ClientPut>(request.request.body).first_tried) {
     const Status late = overloaded(cat(
         subject_of(request.request),

@@ -151,7 +151,7 @@ TEST_F(ClientTranscript, ARefusalLeavesAUsersRepetitionUnknownUnlessItIsWrongInI
   }
 }
 
-TEST_F(ClientTranscript, UnderOverloadNoWriteIsSentInTheSecondHalfOfItsTimeout) {
+TEST_F(ClientTranscript, AfterASlowRefusalNoWriteIsSentInTheSecondHalfOfItsTimeout) {
   pool->connect([](const Status&) {});
   welcome();
   const size_t put = submit(ClientPut{.key = "k"}, seconds(1));

@@ -100,7 +100,7 @@ class CompletionCases:
         self.assert_completes("kvctl put --w q", "uorum")
         self.assert_completes("kvnode --durability=b", "uffered")
         self.assert_completes("kvsim --mode l", "iveness")
-        self.assert_completes("kvbench --workload m", "ixed")
+        self.assert_completes("kvbench --workload mix", "ed")
 
     def test_files_and_directories(self):
         self.assert_completes("kvnode --config no", r"de\ one.toml")

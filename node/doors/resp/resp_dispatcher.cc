@@ -71,7 +71,8 @@ RespTask RespDispatcher::dispatch(RespArguments arguments) {
   const bool is_atomic = resp_is_atomic_write(call, session_);
   if (!is_atomic) {
     if (const Status status = resp_check_key_by_key(call, session_.port.settings); !status.ok())
-      return refuse(&command, resp_error(status));
+      return refuse(&command,
+                    resp_error(session_.selection.status().ok() ? status : session_.selection.status()));
   }
   // The command may have to wait for its key, while a later EVALSHA on another key starts.
   if (std::holds_alternative<RespScript>(command.action)) resp_cache_script_of(call, session_);
