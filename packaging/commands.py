@@ -49,8 +49,17 @@ def first_sentence(text: str) -> str:
     return re.split(r"\.(?:\s|$)", text)[0].replace("\n", " ")
 
 
+def listed_choices(entry: Entry) -> list[str]:
+    """Choices that don't fit into a placeholder read "a, b or one of the following", and then one "c: text" a line."""
+    first = re.search(r": ([a-z, -]+) or one of the following", entry.text)
+    if not first:
+        return []
+    return first[1].split(", ") + re.findall(r"^([a-z-]+): ", "\n".join(entry.lines), re.MULTILINE)
+
+
 def parse_flag(entry: Entry) -> Flag:
     names, _, value = entry.name.partition(" ")
+    value = "|".join(listed_choices(entry)) or value
     # In the help of kvnode, the first line is a summary without a full stop, and details follow it.
     summary = entry.lines[0] if "Variable: " in entry.text else entry.text
     return Flag(names.split(","), value, first_sentence(summary.partition(" (default: ")[0]))

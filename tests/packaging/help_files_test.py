@@ -101,6 +101,7 @@ class CompletionCases:
         self.assert_completes("kvnode --durability=b", "uffered")
         self.assert_completes("kvsim --mode l", "iveness")
         self.assert_completes("kvbench --workload mix", "ed")
+        self.assert_completes("kvbench --workload g", "et")
 
     def test_files_and_directories(self):
         self.assert_completes("kvnode --config no", r"de\ one.toml")
