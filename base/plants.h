@@ -107,6 +107,9 @@ enum class Plant : uint8_t {
   kCutWithoutWitness,
   // HTTP
   kFailHttpRepetition,
+  kTakeForeignFirstTry,
+  // Sentinel
+  kNameUnreachableMaster,
   // Security
   kTrustUnprovenGreeting,
   kBelieveUnprovenAnswer,

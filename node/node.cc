@@ -17,7 +17,8 @@ namespace ringkv {
 namespace {
 
 Boot draw_boot(Random& random, const Identity& identity) {
-  return Boot{planted(Plant::kReuseActor) ? identity.node.value : random.next()};
+  return Boot{planted(Plant::kReuseActor) ? identity.node.value
+                                          : std::min(random.next(), kAnyBoot.value - 1)};
 }
 
 bool is_served_in_handover(const ClientRequest& request) {

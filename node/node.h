@@ -50,6 +50,7 @@ class Node final : public LoopHandler, public RequestService, private PeerRecept
 
   // Before start: where it is found, once the doors are open.
   void set_addresses(Address peer_address, Address client_address);
+  void set_resp_address(Address advertised) { settings_.resp_address = std::move(advertised); }
 
   // Joins if it must, opens the store, introduces itself; `ready` is called once: it serves, or why it can't.
   void start(std::function<void(Status)> ready);
@@ -66,6 +67,7 @@ class Node final : public LoopHandler, public RequestService, private PeerRecept
   void end_waits_of(uint64_t connection, const Status& why) override;
   bool holds_back(uint64_t connection) const override;
   bool is_crowded() const override;
+  Boot latest_boot() const override { return next_boot_; }
 
   // Adds an entry to the audit log.
   void audit(AuditEvent event);

@@ -58,6 +58,8 @@ struct NodeSettings {
   Duration queue_delay = std::chrono::milliseconds(25);              // These two are as in Options::Overload.
   Duration slow_after = std::chrono::milliseconds(100);
   size_t admission_places_min = 64;  // Only the simulator changes it.
+  Address resp_address = {};         // as advertised
+  bool resp_strict_select = false;   // as in Options
 };
 
 }  // namespace ringkv

@@ -68,6 +68,7 @@ CAUGHT_BY = {
     "admit-in-arrival-order": ("simulation", "Flood.LeavesAQuietClientAlone"),
     "admit-ignores-distance": ("simulation", "Flood.KeepsItsRateOverLongLinks"),
     "admit-counts-frozen": ("simulation", "Flood.IsNotCausedByAFrozenOwner"),
+    "take-foreign-first-try": ("simulation", "ChosenOperationId.OfAnotherBootIsRefusedSoThatItsRepetitionAppliesOnce"),
     "forget-promise": ("gossip", "Acceptor.RemembersOverARestartWhatItPromisedAndAccepted"),
     "use-feature-early": ("simulation", "MixedReleases.AFeatureIsFirstUsedWhenTheLastMemberHasBeenUpgraded"),
     "forget-greeting": ("simulation", "WipedSeeds.FoundNothingOnceAMemberHasGreetedThem"),

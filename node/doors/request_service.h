@@ -12,6 +12,10 @@
 
 namespace ringkv {
 
+// An HTTP client names this boot in an operation id if it can't tell which node it will reach. No node draws
+// it.
+inline constexpr Boot kAnyBoot{~uint64_t{0}};
+
 class RequestService {
  public:
   using Done = std::function<void(const ClientReply&)>;
@@ -34,6 +38,9 @@ class RequestService {
   // more.
   virtual bool holds_back(uint64_t /*connection*/) const { return false; }
   virtual bool is_crowded() const { return false; }
+
+  // A request that is submitted now is either refused or served by this boot.
+  virtual Boot latest_boot() const { return {}; }
 };
 
 }  // namespace ringkv

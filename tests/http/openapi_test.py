@@ -95,7 +95,8 @@ class Answers(unittest.TestCase):
         content_type = answer.headers.get("Content-Type", "").partition(";")[0]
         self.assertIn(content_type, response.get("content", [""]))
         own_headers = {name for name in answer.headers if name.startswith(("Ringkv-", "Retry-", "ETag"))}
-        self.assertLessEqual(own_headers, set(response.get("headers", ())), target)
+        self.assertIn("Ringkv-Boot", own_headers, target)
+        self.assertLessEqual(own_headers, {"Ringkv-Boot", *response.get("headers", ())}, target)
         if content_type == JSON:
             validate(answer.json, response["content"][JSON]["schema"])
         return answer

@@ -13,19 +13,13 @@
 namespace ringkv::simulation {
 namespace {
 
-class HttpRepetition : public testing::Test {
+class HttpWrites : public testing::Test {
  protected:
-  // n1 stores the value, but no other replica hears of it before the timeout.
   void SetUp() override {
     ring_.found();
     // The first put into a new cluster needs a majority, and is refused without one.
     ASSERT_EQ(caller_.call(1, "PUT /v1/kv/first", "", "v").status(), 200);
     ring_.pass(std::chrono::seconds(5));
-    cut_off("n1");
-    const HttpCaller::Response first = put(1, "");
-    ASSERT_EQ(first.status(), 504) << first.bytes;
-    id_ = first.header("Ringkv-Operation-Id");
-    ASSERT_NE(id_, "");
   }
 
   void cut_off(const std::string& name) {
@@ -71,6 +65,19 @@ class HttpRepetition : public testing::Test {
   std::string id_;
 };
 
+class HttpRepetition : public HttpWrites {
+ protected:
+  // n1 stores the value, but no other replica hears of it before the timeout.
+  void SetUp() override {
+    HttpWrites::SetUp();
+    cut_off("n1");
+    const HttpCaller::Response first = put(1, "");
+    ASSERT_EQ(first.status(), 504) << first.bytes;
+    id_ = first.header("Ringkv-Operation-Id");
+    ASSERT_NE(id_, "");
+  }
+};
+
 TEST_F(HttpRepetition, IsAppliedOnceAtTheSameAndAtAnotherNode) {
   expect_repetition(1, 504);
   expect_repetition(2, 504);
@@ -108,6 +115,77 @@ TEST_F(HttpRepetition, IsNotReportedAsFailedByANodeThatCannotServe) {
 
   EXPECT_EQ(put(3, "").status(), 503);
   expect_repetition(3, 504);
+}
+
+class ChosenOperationId : public HttpWrites {
+ protected:
+  void name_boot_of(uint32_t node) {
+    id_ = cat("00000000000000c1.1@", caller_.call(node, "GET /healthz", "", "").header("Ringkv-Boot"));
+  }
+  void name_any_boot() { id_ = "00000000000000c1.1@ffffffffffffffff"; }
+  int first_try(uint32_t node) { return put(node, cat("new ", id_)).status(); }
+};
+
+TEST_F(ChosenOperationId, IsAppliedOnceIfTheAnswerIsLost) {
+  name_boot_of(1);
+  EXPECT_EQ(first_try(1), 200);
+
+  for (const uint32_t node : {1, 2, 3}) expect_repetition(node, 200);
+
+  EXPECT_EQ(times_applied(), 1U);
+}
+
+TEST_F(ChosenOperationId, IsAppliedByARepetitionThatOvertakesTheFirstTry) {
+  name_boot_of(1);
+  expect_repetition(2, 504);
+  EXPECT_EQ(times_applied(), 0U);
+
+  expect_repetition(1, 200);
+  ring_.pass(std::chrono::minutes(2));  // The node forgets the outcome.
+  EXPECT_EQ(first_try(1), 200);
+
+  EXPECT_EQ(times_applied(), 1U);
+}
+
+TEST_F(ChosenOperationId, OfAnotherBootIsRefusedSoThatItsRepetitionAppliesOnce) {
+  name_boot_of(1);
+  EXPECT_EQ(first_try(2), 409);
+
+  expect_repetition(1, 200);
+
+  EXPECT_EQ(times_applied(), 1U);
+}
+
+TEST_F(ChosenOperationId, OfAnEarlierBootIsRefused) {
+  name_boot_of(1);
+  ring_.node(1).kill();
+  ring_.node(1).start();
+  heal();
+
+  EXPECT_EQ(first_try(1), 409);
+  expect_repetition(1, 504);
+
+  EXPECT_EQ(times_applied(), 0U);
+}
+
+TEST_F(ChosenOperationId, OfAnyBootIsFoundAtEveryNode) {
+  name_any_boot();
+  EXPECT_EQ(first_try(2), 200);
+
+  for (const uint32_t node : {1, 2, 3}) expect_repetition(node, 200);
+
+  EXPECT_EQ(times_applied(), 1U);
+}
+
+TEST_F(ChosenOperationId, OfAnyBootIsNeverAppliedByARepetition) {
+  name_any_boot();
+  for (const uint32_t node : {1, 2}) expect_repetition(node, 504);
+  EXPECT_EQ(times_applied(), 0U);
+
+  EXPECT_EQ(first_try(3), 200);
+  for (const uint32_t node : {1, 2, 3}) expect_repetition(node, 200);
+
+  EXPECT_EQ(times_applied(), 1U);
 }
 
 }  // namespace

@@ -295,6 +295,8 @@ constexpr NamedPlant kPlants[] = {
     {"mirror-drops-notice", Plant::kMirrorDropsNotice, "a notice during a round is forgotten", false},
     {"mirror-keeps-missing", Plant::kMirrorKeepsMissing, "a replaced slice keeps its absent keys", false},
     {"mirror-ignores-expiry", Plant::kMirrorIgnoresExpiry, "a view sets no alarm for an expiry", false},
+    {"take-foreign-first-try", Plant::kTakeForeignFirstTry,
+     "a node takes a first try whose id names another boot", false},
     {"stop-without-handover", Plant::kStopWithoutHandover, "a node stops without telling the members", false},
     {"skip-own-ancestor", Plant::kSkipOwnAncestor, "a proposer overlooks its write among a state's ancestors",
      false},

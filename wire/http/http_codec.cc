@@ -157,6 +157,7 @@ void write_http_response(const HttpResponse& response, const HttpFraming& framin
   }
   message.insert(http::field::cache_control, "no-store");
   message.insert("X-Content-Type-Options", "nosniff");
+  if (framing.boot != 0) message.insert("Ringkv-Boot", hex(framing.boot));
   if (!framing.keep_alive || framing.is_http_1_0)
     message.insert(http::field::connection, framing.keep_alive ? "keep-alive" : "close");
   for (const HttpHeader& header : response.headers) message.insert(header.name, header.value);

@@ -52,6 +52,7 @@ struct HttpFraming {
   bool is_http_1_0 = false;
   bool keep_alive = false;
   bool with_body = true;  // false for HEAD
+  uint64_t boot = 0;      // Unless it is 0, it is sent as the header Ringkv-Boot.
 };
 
 void write_http_response(const HttpResponse& response, const HttpFraming& framing, std::string& out);

@@ -236,6 +236,7 @@ void HttpConnection::respond(const HttpResponse& response) {
   if (is_read_ && framing_.with_body && !node.budget.has_room_for_answer(response.body.size()))
     return respond(error_response(node.budget.no_room_for_answer()));
   if (drops_input_) framing_.keep_alive = false;
+  framing_.boot = node.service.latest_boot().value;
   const size_t unsent_before = node.transport.unsent_bytes(id_);
   write_http_response(response, framing_, node.transport.output(id_));
   const size_t unsent = node.transport.unsent_bytes(id_);

@@ -148,16 +148,40 @@ HttpResponse atomic_response(const ClientPut& named, const std::vector<AtomicEnt
   return response;
 }
 
+// Reads "new ID", which a client sends with the first try of a write.
+std::optional<OperationName> chosen_operation_of(const HttpRequest& request) {
+  constexpr std::string_view kNew = "new ";
+  const std::string* text = request.header("ringkv-operation-id");
+  if (text == nullptr || !text->starts_with(kNew)) return std::nullopt;
+  return operation_name_from(std::string_view(*text).substr(kNew.size()));
+}
+
 Status read_operation_id(const HttpRequest& request, ClientPut& put) {
   const std::string* text = request.header("ringkv-operation-id");
   if (text == nullptr) return {};
-  const std::optional<OperationName> name = operation_name_from(*text);
-  if (!name)
+  const std::optional<OperationName> chosen = chosen_operation_of(request);
+  const std::optional<OperationName> name = chosen ? chosen : operation_name_from(*text);
+  if (!name) {
     return invalid_argument(
-        cat("Ringkv-Operation-Id: ", display_key(*text), " isn't an id from an earlier answer"));
+        cat("Ringkv-Operation-Id: ", display_key(*text),
+            " isn't an id from an earlier answer, or of the form [new ]CLIENT.SEQUENCE@BOOT"));
+  }
   put.operation = name->operation;
-  put.first_tried = name->boot;
+  if (!chosen) put.first_tried = name->boot;
   return {};
+}
+
+// The boot that an id names applies a repetition whose first try it has not seen. Therefore no other boot may
+// take that first try.
+std::optional<HttpResponse> wrong_boot_response(const HttpCall& call) {
+  const std::optional<OperationName> chosen = chosen_operation_of(call.request);
+  if (!chosen || chosen->boot == kAnyBoot || chosen->boot == call.service->latest_boot() ||
+      planted(Plant::kTakeForeignFirstTry))
+    return std::nullopt;
+  return error_response(
+      409, "WRONG_BOOT",
+      "the operation id names another node, or an earlier start of this one: begin again with a new id that "
+      "ends in @ffffffffffffffff");
 }
 
 uint32_t replica_count(Parameters& parameters, std::string_view name) {
@@ -289,6 +313,7 @@ void KeyOperations::atomic(const HttpCallPtr& call, std::vector<AtomicEntry> ent
                            Duration timeout) {
   Result<ClientPut> put = atomic_put(entries, bucket);
   if (call->failed(put.status()) || call->failed(read_operation_id(call->request, *put))) return;
+  if (const std::optional<HttpResponse> refusal = wrong_boot_response(*call)) return call->respond(*refusal);
   if (!put->operation) put->operation = operation_ids_.next();
   // The answer needs only the keys, so the values are not kept while the write runs.
   std::vector<AtomicEntry> keys;
@@ -308,6 +333,7 @@ void KeyOperations::submit_write(const HttpCall& call, ClientPut put, size_t ope
         invalid_argument("If-Match, If-None-Match and if_revision need a consistent bucket. In this bucket, "
                          "send the Ringkv-Context of a get to replace exactly what you have seen")));
   }
+  if (std::optional<HttpResponse> refusal = wrong_boot_response(call)) return respond(*std::move(refusal));
   if (!put.operation) put.operation = operation_ids_.next();
   auto done = [named = name_of_write(put), operations, respond = std::move(respond)](ClientReply reply) {
     const RequestTiming timing = reply.timing;

@@ -29,8 +29,8 @@ Result<std::string> key_of_call(HttpCall& call);
 // A context in kvctl's spelling, or "none", which replaces nothing.
 Result<std::string> context_from_text(std::string_view text);
 
-// Reads the headers that a put, a delete and an update share. A Ringkv-Operation-Id makes `put` a repetition
-// of that write. If-Match or If-None-Match gives it a condition.
+// Reads the headers that a put, a delete and an update share. A Ringkv-Operation-Id gives `put` its id, and
+// makes it a repetition unless it begins with "new". If-Match or If-None-Match gives it a condition.
 Status read_shared_write_headers(const HttpRequest& request, ClientPut& put);
 
 // Refuses the headers of a write that promise what ringkv can't do.
@@ -65,7 +65,7 @@ class KeyOperations {
   static void get(const HttpCall& call, ClientGet get, Duration timeout, Format format,
                   Preconditions preconditions, Respond respond, Admit admit = {},
                   std::optional<size_t> value_bytes = {});
-  // Gives the write an operation id, unless it repeats one.
+  // Gives the write an operation id, unless it has one.
   void write(const HttpCall& call, ClientPut put, Duration timeout, Respond respond);
   // The same for an update. `put` holds its key and its settings.
   void update(const HttpCall& call, ClientPut put, const Update& update, Duration timeout, Respond respond);
