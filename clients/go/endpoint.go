@@ -1,0 +1,60 @@
+package ringkv
+
+import (
+	"net/url"
+	"strings"
+	"sync"
+	"time"
+)
+
+// Any node takes a first try whose id names anyBoot, but no node applies its repetition.
+const anyBoot = "ffffffffffffffff"
+
+// An endpoint is a URL, with what its answers have shown about the node behind it.
+type endpoint struct {
+	url string
+
+	mu           sync.Mutex
+	boot         string
+	anyBootUntil time.Time // The URL may lead to several nodes.
+	noIDsUntil   time.Time // The node's release is older than 0.4.0.
+}
+
+func newEndpoint(address string, needsTLS bool) (*endpoint, error) {
+	parsed, err := url.Parse(address)
+	switch {
+	case strings.ContainsAny(address, "@?#"):
+		return nil, invalid("a node's URL must have no user, query or fragment")
+	case err != nil || parsed.Hostname() == "" || parsed.Scheme != "http" && parsed.Scheme != "https":
+		return nil, invalid("%q is not a URL of the form http://HOST:PORT or https://HOST:PORT", address)
+	case needsTLS && parsed.Scheme != "https":
+		return nil, invalid("a token or a CA needs https, but the URL is %q", address)
+	}
+	return &endpoint{url: strings.TrimRight(address, "/")}, nil
+}
+
+// bootForID returns the last part of a new operation id, or "" if the node refuses such ids.
+func (e *endpoint) bootForID() string {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	switch now := time.Now(); {
+	case now.Before(e.noIDsUntil):
+		return ""
+	case e.boot == "" || now.Before(e.anyBootUntil):
+		return anyBoot
+	}
+	return e.boot
+}
+
+func (e *endpoint) learn(a answer) {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	if boot := a.header.Get(bootHeader); boot != "" || !a.sent {
+		e.boot, e.noIDsUntil = boot, time.Time{}
+	}
+	if a.isWrongBoot() {
+		e.anyBootUntil = time.Now().Add(time.Minute)
+	} else if a.isOldNodesRefusal() {
+		e.noIDsUntil = time.Now().Add(time.Minute)
+	}
+}

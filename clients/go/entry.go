@@ -1,0 +1,82 @@
+package ringkv
+
+import (
+	"encoding/base64"
+	"time"
+)
+
+// An Entry is the state of a key.
+type Entry struct {
+	Key         string
+	Values      [][]byte // An absent key has none. Several values are siblings.
+	Type        string   // It is "string", "hash" or "set". A counter is a string of decimal digits.
+	Fields      map[string][]byte
+	Members     []string
+	Context     string    // It is the argument of Replacing. A scan has it only within one group.
+	Revision    uint64    // Only a consistent bucket has revisions.
+	ExpiresAt   time.Time // It is zero if the key doesn't expire.
+	Unconfirmed bool      // A later get may return an older state.
+}
+
+// Found reports whether the entry has a value.
+func (e Entry) Found() bool { return len(e.Values) > 0 }
+
+// Value returns the only value, or else ErrNotFound or ErrSiblings.
+func (e Entry) Value() ([]byte, error) {
+	switch len(e.Values) {
+	case 0:
+		return nil, failure(ErrNotFound, "key %q was not found", e.Key)
+	case 1:
+		return e.Values[0], nil
+	}
+	return nil, failure(ErrSiblings, "key %q has %d concurrent values; merge them with Modify", e.Key, len(e.Values))
+}
+
+// A Receipt acknowledges a write.
+type Receipt struct {
+	Revision    uint64
+	Context     string
+	OperationID string `json:"operation_id"`
+}
+
+// A wireText is a string that travels in base64.
+type wireText string
+
+func (t *wireText) UnmarshalText(text []byte) error {
+	decoded, err := base64.StdEncoding.DecodeString(string(text))
+	*t = wireText(decoded)
+	return err
+}
+
+type wireEntry struct {
+	Key         wireText            `json:"key_b64"`
+	Fields      map[wireText][]byte `json:"fields_b64"`
+	Members     []wireText          `json:"members_b64"`
+	ExpiresAt   time.Time           `json:"expires_at"`
+	Values      [][]byte
+	Type        string
+	Context     string
+	Revision    uint64
+	Unconfirmed bool
+}
+
+func (w wireEntry) entry() Entry {
+	e := Entry{Key: string(w.Key), Values: w.Values, Type: w.Type, Context: w.Context, Revision: w.Revision,
+		ExpiresAt: w.ExpiresAt, Unconfirmed: w.Unconfirmed}
+	if e.Type == "" {
+		e.Type = "string"
+	}
+	if w.Fields != nil {
+		e.Fields = make(map[string][]byte, len(w.Fields))
+	}
+	for name, value := range w.Fields {
+		e.Fields[string(name)] = value
+	}
+	for _, member := range w.Members {
+		e.Members = append(e.Members, string(member))
+	}
+	return e
+}
+
+// clone never returns nil, which JSON would encode as null.
+func clone(value []byte) []byte { return append([]byte{}, value...) }

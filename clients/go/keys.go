@@ -1,0 +1,50 @@
+package ringkv
+
+import (
+	"context"
+	"errors"
+	"net/http"
+)
+
+// Get reads a key. An absent key is no error: its entry has no values.
+func (s *Store) Get(ctx context.Context, key string, opts ...Option) (Entry, error) {
+	if err := checkOptions("Get", opts, "R Scope"); err != nil {
+		return Entry{}, err
+	}
+	entry, _, err := s.get(ctx, key, opts)
+	return entry, err
+}
+
+func (s *Store) get(ctx context.Context, key string, opts options) (entry Entry, isConsistent bool, err error) {
+	got := wireEntry{Key: wireText(key)}
+	r := newRequest(reading, http.MethodGet, "/v1/kv", opts, &got).withKey(key)
+	r.query.Set("format", "json")
+	header, err := s.do(ctx, r)
+	if errors.Is(err, ErrNotFound) {
+		got.Context, got.Unconfirmed = header.Get(contextHeader), header.Get("Ringkv-Unconfirmed") == "true"
+		err = nil
+	}
+	return got.entry(), got.Revision != 0 || header.Get("ETag") != "", err
+}
+
+// Put sets a key's value. Without Replacing or IfRevision, it replaces whatever it finds.
+func (s *Store) Put(ctx context.Context, key string, value []byte, opts ...Option) (Receipt, error) {
+	if err := checkOptions("Put", opts, writeOptions+" Replacing TTL"); err != nil {
+		return Receipt{}, err
+	}
+	var receipt Receipt
+	r := newRequest(writing, http.MethodPut, "/v1/kv", opts, &receipt).withKey(key)
+	r.body = clone(value) // The transport may still read the body after the call has returned.
+	_, err := s.do(ctx, r)
+	return receipt, err
+}
+
+// Delete removes a key. It also succeeds if the key is absent.
+func (s *Store) Delete(ctx context.Context, key string, opts ...Option) (Receipt, error) {
+	if err := checkOptions("Delete", opts, writeOptions+" Replacing"); err != nil {
+		return Receipt{}, err
+	}
+	var receipt Receipt
+	_, err := s.do(ctx, newRequest(writing, http.MethodDelete, "/v1/kv", opts, &receipt).withKey(key))
+	return receipt, err
+}

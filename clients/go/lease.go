@@ -1,0 +1,201 @@
+package ringkv
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"time"
+)
+
+// A lease takes, renews and gives back the key of a lock. Its values and its timing must match
+// client/api/lock/lease.cc, so that holders in all languages exclude each other. One goroutine uses it at a time.
+type lease struct {
+	store                 *Store
+	name, holderID, owner string
+	bucket                Option
+	length                time.Duration
+
+	token     uint64
+	revision  uint64    // It is 0 unless the last write was acknowledged.
+	writtenAt time.Time // The last acknowledged write was sent at this time.
+	mayOwnKey bool
+}
+
+// until also asks the wall clock, because the monotonic clock stops while the machine is suspended.
+func until(t time.Time) time.Duration { return shorter(time.Until(t), time.Until(t.Round(0))) }
+
+func isPermanent(err error) bool {
+	return isAny(err, ErrInvalidArgument, ErrTooLarge, ErrForbidden, ErrUnauthenticated, ErrClosed)
+}
+
+// heldUntil leaves the last quarter of the lease as a margin for the nodes' clocks and the holder's reaction.
+func (l *lease) heldUntil() time.Time { return l.writtenAt.Add(l.length * 3 / 4) }
+
+func (l *lease) take(ctx context.Context, waitEnd time.Time) error {
+	for {
+		err := l.tryToTake(ctx, waitEnd)
+		if err == nil {
+			return nil
+		}
+		if ctx.Err() != nil {
+			if err := l.giveBack(context.Background(), 0); err != nil {
+				return l.blocked("it was not acquired", err).because(ctx.Err())
+			}
+			return l.store.interruption(ctx)
+		}
+		switch overdue := time.Since(waitEnd); {
+		case !l.mayOwnKey && (isPermanent(err) || overdue >= 0):
+			return err
+		case isPermanent(err) || overdue >= l.store.config.Timeout:
+			return l.blocked("it was not acquired", err)
+		}
+		l.pauseAfter(ctx, err)
+	}
+}
+
+func (l *lease) tryToTake(ctx context.Context, waitEnd time.Time) error {
+	state, err := l.read(ctx)
+	for watch := l.store.Watch(l.name, l.bucket); err == nil && state.Found() && !l.isMine(state); state = watch.entry {
+		l.mayOwnKey = false
+		left := time.Until(waitEnd)
+		if left <= 0 {
+			return l.notHeld("it is held by %.512q", state.Values[0])
+		}
+		_, err = watch.poll(ctx, shorter(left, pollWait))
+	}
+	if err != nil {
+		return err
+	}
+	if err := l.write(ctx, l.holderID+" "+l.owner, state.Revision); errors.Is(err, ErrConditionFailed) {
+		return l.notHeld("another holder has just taken it")
+	} else if err != nil {
+		return err
+	}
+	// A holder that was paused must not begin with a lease that is nearly over.
+	if until(l.writtenAt.Add(l.length/2)) < 0 {
+		return failure(ErrUnavailable, "lock %q: the answer to its write came after half of the lease", l.name)
+	}
+	l.token = l.revision
+	return nil
+}
+
+func (l *lease) renew(ctx context.Context) error {
+	sleep(ctx, until(l.writtenAt.Add(l.length/4)))
+	ctx, cancel := context.WithTimeout(ctx, until(l.heldUntil()))
+	defer cancel()
+	err := errors.New("this process was paused or too slow")
+	for ctx.Err() == nil {
+		if err = l.tryToRenew(ctx); err == nil || !l.mayOwnKey {
+			return err
+		}
+		if isPermanent(err) {
+			return l.notHeld("the lease can't be renewed (%v)", err)
+		}
+		l.pauseAfter(ctx, err)
+	}
+	return l.notHeld("the lease of %v was not renewed in time (%v)", l.length, err)
+}
+
+func (l *lease) tryToRenew(ctx context.Context) error {
+	renewed := fmt.Sprintf("%s token=%d %s", l.holderID, l.token, l.owner)
+	if l.revision != 0 {
+		return l.write(ctx, renewed, l.revision)
+	}
+	state, err := l.read(ctx)
+	if err != nil {
+		return err
+	}
+	// The id alone is no proof. A delayed try of the acquisition may have been applied after another holder's turn.
+	if state.Found() && (state.Revision == l.token || string(state.Values[0]) == renewed) {
+		return l.write(ctx, renewed, state.Revision)
+	}
+	l.mayOwnKey = false
+	return l.notHeld("its key has expired, was deleted, or has another holder")
+}
+
+func (l *lease) giveBack(ctx context.Context, patience time.Duration) error {
+	for deadline := time.Now().Add(patience); l.mayOwnKey; {
+		err := l.tryToGiveBack(ctx)
+		// A false condition usually means that an interrupted renewal was applied.
+		if err == nil || errors.Is(err, ErrConditionFailed) && time.Since(deadline) < l.store.config.Timeout {
+			continue
+		}
+		if isPermanent(err) || ctx.Err() != nil || time.Since(deadline) >= 0 {
+			return l.blocked("its release was not confirmed", err).because(ctx.Err())
+		}
+		l.pauseAfter(ctx, err)
+	}
+	return nil
+}
+
+func (l *lease) tryToGiveBack(ctx context.Context) error {
+	if l.revision == 0 {
+		state, err := l.read(ctx)
+		if err != nil {
+			return err
+		}
+		if l.mayOwnKey = l.isMine(state); !l.mayOwnKey {
+			return nil
+		}
+		l.revision = state.Revision
+	}
+	ctx, cancel := l.forRequest(ctx)
+	defer cancel()
+	_, err := l.store.Delete(ctx, l.name, l.bucket, IfRevision(l.revision))
+	l.revision, l.mayOwnKey = 0, err != nil
+	return err
+}
+
+func (l *lease) read(ctx context.Context) (Entry, error) {
+	ctx, cancel := l.forRequest(ctx)
+	defer cancel()
+	state, isConsistent, err := l.store.get(ctx, l.name, options{l.bucket})
+	if err == nil && !isConsistent {
+		err = invalid("lock %q: its bucket is not consistent, so it can't hold locks", l.name)
+	}
+	return state, err
+}
+
+func (l *lease) write(ctx context.Context, value string, ifRevision uint64) error {
+	ctx, cancel := l.forRequest(ctx)
+	defer cancel()
+	sentAt := time.Now()
+	receipt, err := l.store.Put(ctx, l.name, []byte(value), l.bucket, TTL(l.length), IfRevision(ifRevision))
+	l.revision, l.mayOwnKey = 0, l.mayOwnKey || !errors.Is(err, ErrFailed)
+	if err != nil {
+		return err
+	}
+	if receipt.Revision == 0 {
+		return failure(ErrUnknownOutcome, "lock %q: the write's receipt has no revision", l.name)
+	}
+	l.revision, l.writtenAt = receipt.Revision, sentAt
+	return nil
+}
+
+// forRequest keeps the requests of a renewal short, so that several fit into its half of the lease.
+func (l *lease) forRequest(ctx context.Context) (context.Context, context.CancelFunc) {
+	share := l.length / 10
+	if l.token == 0 {
+		share = l.length / 4
+	}
+	return context.WithTimeout(ctx, shorter(l.store.config.Timeout, longer(share, 500*time.Millisecond)))
+}
+
+func (l *lease) pauseAfter(ctx context.Context, err error) {
+	if !errors.Is(err, ErrConditionFailed) {
+		sleep(ctx, shorter(l.length/40, 250*time.Millisecond))
+	}
+}
+
+func (l *lease) isMine(state Entry) bool {
+	return state.Found() && bytes.HasPrefix(state.Values[0], []byte(l.holderID))
+}
+
+func (l *lease) notHeld(format string, args ...any) error {
+	return failure(ErrConditionFailed, "lock %q: %s", l.name, fmt.Sprintf(format, args...))
+}
+
+func (l *lease) blocked(what string, err error) *Error {
+	return failure(ErrUnknownOutcome, "lock %q: %s, and it may be blocked for %v (%v)", l.name, what, l.length, err)
+}

@@ -1,0 +1,120 @@
+package ringkv
+
+import (
+	"context"
+	"errors"
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"reflect"
+	"testing"
+	"time"
+)
+
+// serve returns a store whose node handles its requests with these handlers, and then acknowledges all others.
+// The channel gets each request's operation id.
+func serve(t *testing.T, handlers ...http.HandlerFunc) (*Store, chan string) {
+	ids, script := make(chan string, 100), make(chan http.HandlerFunc, len(handlers))
+	for _, handler := range handlers {
+		script <- handler
+	}
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		ids <- r.Header.Get(idHeader)
+		select {
+		case handler := <-script:
+			handler(w, r)
+		default:
+			acknowledge(w, r)
+		}
+	}))
+	t.Cleanup(server.Close)
+	db, err := Connect([]string{server.URL}, Config{Timeout: time.Minute, TryTimeout: time.Minute})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { db.Close() })
+	return db, ids
+}
+
+func acknowledge(w http.ResponseWriter, r *http.Request) {
+	w.Header().Set(idHeader, r.Header.Get(idHeader))
+	io.WriteString(w, `{"results": ["1"]}`)
+}
+
+func hangUp(http.ResponseWriter, *http.Request) { panic(http.ErrAbortHandler) }
+
+func errorOf[T any](_ T, err error) error { return err }
+
+var writes = map[string]func(*Store) error{
+	"put":       func(db *Store) error { return errorOf(db.Put(context.Background(), "k", []byte("v"))) },
+	"empty put": func(db *Store) error { return errorOf(db.Put(context.Background(), "k", nil)) },
+	"delete":    func(db *Store) error { return errorOf(db.Delete(context.Background(), "k")) },
+	"increment": func(db *Store) error { return errorOf(db.Increment(context.Background(), "k", 1)) },
+}
+
+func TestAFirstTryIsSentOnceWhenAReusedConnectionBreaks(t *testing.T) {
+	for name, write := range writes {
+		db, ids := serve(t, acknowledge, hangUp)
+		if first, second := write(db), write(db); first != nil || second != nil || len(ids) != 3 {
+			t.Fatalf("%s: got %v and %v after %d requests", name, first, second, len(ids))
+		}
+		<-ids
+		if firstTry, repetition := <-ids, <-ids; firstTry != "new "+repetition {
+			t.Errorf("%s: %q was followed by %q", name, firstTry, repetition)
+		}
+	}
+}
+
+func TestARedirectOrAForeignSuccessLeavesAWriteUnknown(t *testing.T) {
+	for name, write := range writes {
+		for _, status := range []int{200, 301, 302, 303, 307, 308} {
+			status := status
+			db, ids := serve(t, func(w http.ResponseWriter, _ *http.Request) {
+				w.Header().Set("Location", "/elsewhere")
+				w.WriteHeader(status)
+				io.WriteString(w, "{}")
+			})
+			if err := write(db); !errors.Is(err, ErrUnknownOutcome) || errors.Is(err, ErrFailed) || len(ids) != 1 {
+				t.Errorf("%s, status %d: got %v after %d requests", name, status, err, len(ids))
+			}
+		}
+	}
+}
+
+func TestACancelledWriteIsUnknownOnlyIfItWasSent(t *testing.T) {
+	ctx, cancel := context.WithCancel(context.Background())
+	db, _ := serve(t, func(_ http.ResponseWriter, r *http.Request) {
+		cancel()
+		<-r.Context().Done()
+	})
+	for _, want := range []error{ErrUnknownOutcome, ErrFailed} {
+		if _, err := db.Delete(ctx, "k"); !errors.Is(err, want) || !errors.Is(err, context.Canceled) {
+			t.Errorf("got %v, want %v", err, want)
+		}
+	}
+}
+
+func TestABadOptionIsRefusedBeforeAnythingIsSent(t *testing.T) {
+	db, ids := serve(t)
+	for _, o := range []Option{{}, TTL(time.Second), OperationID(""), OperationID("new 1.1@1"), Replacing("a\n")} {
+		if _, err := db.Delete(context.Background(), "k", o); !errors.Is(err, ErrInvalidArgument) || len(ids) != 0 {
+			t.Errorf("%v: got %v after %d requests", o, err, len(ids))
+		}
+	}
+}
+
+func TestATransactionKeepsTheBoundAndConditionOfAnEarlierChange(t *testing.T) {
+	tx := Transaction{bucket: "b"}
+	tx.Update("k", []Operation{AtLeast(1)}, IfRevision(7))
+	tx.Put("k", nil, TTL(time.Microsecond), Bucket("b"))
+	want := Update("k", []Operation{AtLeast(1), Set(nil).TTL(time.Millisecond)}, Bucket("b"), IfRevision(7)).document()
+	if got := tx.keys[0].change.document(); !reflect.DeepEqual(got, want) {
+		t.Errorf("got %v, want %v", got, want)
+	}
+
+	tx.Delete("k", IfRevision(8))
+	tx.Delete("other")
+	if _, err := tx.commit(); !errors.Is(err, ErrInvalidArgument) {
+		t.Errorf("two different conditions gave %v", err)
+	}
+}
