@@ -57,7 +57,7 @@ class Keys(OneNodeTest):
         for answer in (self.get("document"), self.get("document?format=json")):
             self.assertEqual({name: value for name, value in answer.headers.items() if name.startswith("Ringkv-")},
                              {"Ringkv-Context": document["context"], "Ringkv-Epoch": str(document["epoch"]),
-                              "Ringkv-Type": "string"})
+                              "Ringkv-Type": "string", "Ringkv-Boot": self.get("absent").headers["Ringkv-Boot"]})
             self.assertNotIn("ETag", answer.headers)
 
     def test_a_delete_gives_a_receipt_also_for_an_absent_key(self):
