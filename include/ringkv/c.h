@@ -54,6 +54,7 @@ typedef struct ringkv_atomic_t ringkv_atomic_t;
 typedef struct ringkv_transaction_t ringkv_transaction_t;
 typedef struct ringkv_group_changes_t ringkv_group_changes_t;
 typedef struct ringkv_mirror_t ringkv_mirror_t;
+typedef struct ringkv_queue_t ringkv_queue_t;
 
 // The library's version, such as "0.4.0".
 const char* ringkv_version(void);
@@ -165,6 +166,8 @@ ringkv_code_t ringkv_options_set_http_address(ringkv_options_t* options, const c
 ringkv_code_t ringkv_options_add_http_host(ringkv_options_t* options, const char* host);
 ringkv_code_t ringkv_options_set_resp_address(ringkv_options_t* options, const char* address);
 ringkv_code_t ringkv_options_set_resp_cross_key(ringkv_options_t* options, int cross_key);
+ringkv_code_t ringkv_options_set_advertised_resp_address(ringkv_options_t* options, const char* address);
+ringkv_code_t ringkv_options_set_resp_strict_select(ringkv_options_t* options, int strict);
 ringkv_code_t ringkv_options_set_durability(ringkv_options_t* options, int durability);
 ringkv_code_t ringkv_options_set_memory_bytes(ringkv_options_t* options, uint64_t bytes);
 ringkv_code_t ringkv_options_set_disk_reserve_bytes(ringkv_options_t* options, uint64_t bytes);
@@ -638,6 +641,55 @@ ringkv_code_t ringkv_scan_next(ringkv_scan_t* scan, const ringkv_entry_t** entry
 // How many more entries ringkv_scan_next returns before it sends a request.
 size_t ringkv_scan_buffered_count(const ringkv_scan_t* scan);
 void ringkv_scan_free(ringkv_scan_t* scan);
+
+// ---- Calls that don't block
+//
+// A ringkv_start function sends a request, and returns at once. If it returns RINGKV_OK, its tag comes out of
+// the queue exactly once. The caller chooses the tag, and may use it again after that. One queue can serve
+// several stores. Closing a store ends its calls with RINGKV_CLOSED, or a write with RINGKV_UNKNOWN_OUTCOME.
+
+// Returns NULL if memory or file descriptors ran out. After fork(), a queue works only in the parent.
+ringkv_queue_t* ringkv_queue_create(void);
+// The descriptor is readable while the queue has a finished call. Don't read or close it. NULL gives -1.
+int ringkv_queue_fd(const ringkv_queue_t* queue);
+// Takes a finished call and returns 1. Returns 0 at once if there is none, or if an argument is NULL. The
+// caller owns *result and *error, which are the outputs of the blocking call with the same name. For example,
+// the result of ringkv_start_get is a ringkv_entry_t.
+int ringkv_queue_next(ringkv_queue_t* queue, uint64_t* tag, void** result, ringkv_error_t** error);
+// Makes a watch, a waiting scan or a mirror's call finish with RINGKV_CANCELLED, unless its answer comes
+// first. Other calls go on. ringkv_request_options_cancel does not affect the calls of a queue.
+void ringkv_queue_cancel(ringkv_queue_t* queue, uint64_t tag);
+// Cancels the waits, and drops all results. A write that is under way may still be applied.
+void ringkv_queue_free(ringkv_queue_t* queue);
+
+ringkv_code_t ringkv_start_get(ringkv_queue_t* queue, uint64_t tag, ringkv_store_t* store,
+                               const ringkv_request_options_t* options, const char* key, size_t key_size,
+                               ringkv_error_t** error);
+ringkv_code_t ringkv_start_put(ringkv_queue_t* queue, uint64_t tag, ringkv_store_t* store,
+                               const ringkv_request_options_t* options, const char* key, size_t key_size,
+                               const char* value, size_t value_size, ringkv_error_t** error);
+ringkv_code_t ringkv_start_delete(ringkv_queue_t* queue, uint64_t tag, ringkv_store_t* store,
+                                  const ringkv_request_options_t* options, const char* key, size_t key_size,
+                                  ringkv_error_t** error);
+ringkv_code_t ringkv_start_update(ringkv_queue_t* queue, uint64_t tag, ringkv_store_t* store,
+                                  const ringkv_request_options_t* options, const char* key, size_t key_size,
+                                  const ringkv_operations_t* operations, ringkv_error_t** error);
+ringkv_code_t ringkv_start_atomic_write(ringkv_queue_t* queue, uint64_t tag, ringkv_store_t* store,
+                                        const ringkv_request_options_t* options,
+                                        const ringkv_atomic_t* atomic, ringkv_error_t** error);
+ringkv_code_t ringkv_start_watch(ringkv_queue_t* queue, uint64_t tag, ringkv_store_t* store,
+                                 const ringkv_request_options_t* options, const char* key, size_t key_size,
+                                 const char* after, ringkv_error_t** error);
+ringkv_code_t ringkv_start_mirror_open(ringkv_queue_t* queue, uint64_t tag, ringkv_store_t* store,
+                                       const ringkv_request_options_t* options, const char* prefix,
+                                       size_t prefix_size, ringkv_error_t** error);
+ringkv_code_t ringkv_start_mirror_changes(ringkv_queue_t* queue, uint64_t tag, ringkv_mirror_t* mirror,
+                                          const ringkv_request_options_t* options, ringkv_error_t** error);
+// Fetches the next page of a ringkv_scan. The result is a ringkv_results_t with any number of entries, or
+// NULL where ringkv_scan_next would give NULL. The scan is in use until its tag comes out or the queue is
+// freed.
+ringkv_code_t ringkv_start_scan(ringkv_queue_t* queue, uint64_t tag, ringkv_scan_t* scan,
+                                ringkv_error_t** error);
 
 // ---- Buckets
 

@@ -7,6 +7,7 @@
 
 #include "base/text.h"
 #include "node/c_api/errors.h"
+#include "node/c_api/queue.h"
 #include "node/c_api/results.h"
 #include "node/c_api/settings.h"
 #include "node/c_api/store_handle.h"
@@ -108,6 +109,26 @@ ringkv_code_t ringkv_atomic_write(ringkv_store_t* store, const ringkv_request_op
     ringkv::AtomicResult written = ringkv::c_api::value_of(
         ringkv::c_api::borrow_for_write(store, settings.operation_id)->atomic(entries, settings));
     if (results != nullptr) *results = new ringkv_results_t(handle_of_atomic(entries, std::move(written)));
+  };
+  return ringkv::c_api::guarded(error, body, RINGKV_UNKNOWN_OUTCOME);
+}
+
+ringkv_code_t ringkv_start_atomic_write(ringkv_queue_t* queue, uint64_t tag, ringkv_store_t* store,
+                                        const ringkv_request_options_t* options,
+                                        const ringkv_atomic_t* atomic, ringkv_error_t** error) {
+  const auto body = [&] {
+    const std::vector<AtomicEntry>& entries = required(atomic, "atomic").checked();
+    const ringkv::AtomicOptions settings = ringkv::c_api::or_defaults(options).for_atomic();
+    required(queue, "queue")
+        .start<ringkv::AtomicResult>(
+            tag, required(store, "store").closable,
+            [&](const auto& done) {
+              ringkv::c_api::borrow_for_write(store, settings.operation_id)->atomic(entries, settings, done);
+            },
+            [entries](ringkv::AtomicResult written) {
+              return new ringkv_results_t(handle_of_atomic(entries, std::move(written)));
+            },
+            RINGKV_UNKNOWN_OUTCOME);
   };
   return ringkv::c_api::guarded(error, body, RINGKV_UNKNOWN_OUTCOME);
 }

@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "node/c_api/queue.h"
 #include "node/c_api/results.h"
 #include "node/c_api/settings.h"
 #include "node/c_api/waiting_call.h"
@@ -27,15 +28,22 @@ using ringkv::c_api::guarded;
 using ringkv::c_api::handle_of_entry;
 using ringkv::c_api::or_defaults;
 using ringkv::c_api::refuse;
+using ringkv::c_api::require_answer;
 using ringkv::c_api::required;
 using ringkv::c_api::run_waiting_call;
 
 namespace {
 
-void require_mirror_ok(const ringkv::Status& status) {
-  if (status.reason() == ringkv::StatusReason::kStoreClosed) refuse(RINGKV_CLOSED, status.message());
-  if (status.reason() == ringkv::StatusReason::kWaitCancelled) refuse(RINGKV_CANCELLED, status.message());
-  ringkv::c_api::require_ok(status);
+ringkv::MirrorOptions mirror_options_from(const ringkv_request_options_t* options, const char* prefix,
+                                          size_t prefix_size) {
+  const ringkv::PutOptions& given = or_defaults(options).put;
+  return {given.bucket, std::string(bytes_from(prefix, prefix_size, "prefix")), given.timeout};
+}
+
+ringkv_results_t* new_results_of_keys(ringkv::Mirror::Keys keys) {
+  ringkv_results_t made;
+  for (std::string& key : keys) made.of_keys.emplace_back(ringkv_entry_t{.key = std::move(key)});
+  return new ringkv_results_t(std::move(made));
 }
 
 // Unlike run_waiting_call(), this keeps a result that races with the cancellation, since it comes only once.
@@ -55,7 +63,7 @@ ringkv::Mirror::Keys changed_keys(ringkv::Mirror& mirror, const ringkv_request_o
   call->sleep();
   wait.cancel();
   auto result = future.get();
-  require_mirror_ok(result.status());
+  require_answer(result.status());
   return *std::move(result);
 }
 
@@ -114,9 +122,7 @@ ringkv_code_t ringkv_mirror_open(ringkv_store_t* store, const ringkv_request_opt
   clear_output(mirror);
   return guarded(error, [&] {
     ringkv_mirror_t*& output = required(mirror, "mirror");
-    const ringkv::PutOptions& given = or_defaults(options).put;
-    const ringkv::MirrorOptions wanted{given.bucket, std::string(bytes_from(prefix, prefix_size, "prefix")),
-                                       given.timeout};
+    const ringkv::MirrorOptions wanted = mirror_options_from(options, prefix, prefix_size);
     output = new ringkv_mirror_t{run_waiting_call<ringkv::Mirror>(
         *required(store, "store").closable, *cancellation_of(options),
         [&](ringkv::Store& borrowed, auto done) { return borrowed.mirror(wanted, std::move(done)); })};
@@ -151,10 +157,7 @@ ringkv_code_t ringkv_mirror_changes(ringkv_mirror_t* mirror, const ringkv_reques
   clear_output(results);
   return guarded(error, [&] {
     ringkv_results_t*& output = required(results, "results");
-    ringkv_results_t made;
-    for (std::string& key : changed_keys(required(mirror, "mirror").mirror, options))
-      made.of_keys.emplace_back(ringkv_entry_t{.key = std::move(key)});
-    output = new ringkv_results_t(std::move(made));
+    output = new_results_of_keys(changed_keys(required(mirror, "mirror").mirror, options));
   });
 }
 
@@ -165,7 +168,7 @@ uint64_t ringkv_mirror_age_ms(const ringkv_mirror_t* mirror) {
 }
 
 ringkv_code_t ringkv_mirror_error(const ringkv_mirror_t* mirror, ringkv_error_t** error) {
-  return guarded(error, [&] { require_mirror_ok(required(mirror, "mirror").mirror.error()); });
+  return guarded(error, [&] { require_answer(required(mirror, "mirror").mirror.error()); });
 }
 
 void ringkv_mirror_close(ringkv_mirror_t* mirror) {
@@ -173,3 +176,26 @@ void ringkv_mirror_close(ringkv_mirror_t* mirror) {
 }
 
 void ringkv_mirror_free(ringkv_mirror_t* mirror) { delete mirror; }
+
+ringkv_code_t ringkv_start_mirror_open(ringkv_queue_t* queue, uint64_t tag, ringkv_store_t* store,
+                                       const ringkv_request_options_t* options, const char* prefix,
+                                       size_t prefix_size, ringkv_error_t** error) {
+  return guarded(error, [&] {
+    const ringkv::MirrorOptions wanted = mirror_options_from(options, prefix, prefix_size);
+    required(queue, "queue")
+        .start<ringkv::Mirror>(
+            tag, required(store, "store").closable,
+            [&](const auto& done) { return store->closable->borrow()->mirror(wanted, done); },
+            [](ringkv::Mirror opened) { return new ringkv_mirror_t{std::move(opened)}; });
+  });
+}
+
+ringkv_code_t ringkv_start_mirror_changes(ringkv_queue_t* queue, uint64_t tag, ringkv_mirror_t* mirror,
+                                          const ringkv_request_options_t* options, ringkv_error_t** error) {
+  return guarded(error, [&] {
+    const auto submit = [&](const auto& done) {
+      return required(mirror, "mirror").mirror.changes(or_defaults(options).for_watch("").wait, done);
+    };
+    required(queue, "queue").start<ringkv::Mirror::Keys>(tag, nullptr, submit, new_results_of_keys);
+  });
+}

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "node/c_api/errors.h"
+#include "node/c_api/queue.h"
 #include "node/c_api/results.h"
 #include "node/c_api/settings.h"
 #include "node/c_api/store_handle.h"
@@ -39,6 +40,28 @@ ringkv_code_t write_with_receipt(ringkv_receipt_t** receipt, ringkv_error_t** er
     if (receipt != nullptr) *receipt = new ringkv_receipt_t{std::move(written)};
   };
   return guarded(error, body, RINGKV_UNKNOWN_OUTCOME);
+}
+
+template <class Write>
+ringkv_code_t start_with_receipt(ringkv_queue_t* queue, uint64_t tag, ringkv_store_t* store,
+                                 const ringkv_request_options_t* options, ringkv_error_t** error,
+                                 const Write& write) {
+  const auto body = [&] {
+    const ringkv::PutOptions& put = or_defaults(options).put;
+    required(queue, "queue")
+        .start<ringkv::PutReceipt>(
+            tag, required(store, "store").closable,
+            [&](const auto& done) { write(*borrow_for_write(store, put.operation_id), put, done); },
+            [](ringkv::PutReceipt written) { return new ringkv_receipt_t{std::move(written)}; },
+            RINGKV_UNKNOWN_OUTCOME);
+  };
+  return guarded(error, body, RINGKV_UNKNOWN_OUTCOME);
+}
+
+ringkv_entry_t* new_entry_if_changed(std::string_view key, ringkv::WatchResult result) {
+  if (!result.changed) return nullptr;
+  return new ringkv_entry_t{
+      .key = std::string(key), .read = std::move(result.state), .cursor = std::move(result.after)};
 }
 
 // Calls the function of a ringkv_modify. Throws if the function makes no decision.
@@ -86,9 +109,7 @@ ringkv_code_t ringkv_watch(ringkv_store_t* store, const ringkv_request_options_t
     auto result = ringkv::c_api::run_waiting_call<ringkv::WatchResult>(
         *required(store, "store").closable, *ringkv::c_api::cancellation_of(options),
         [&](ringkv::Store& borrowed, auto done) { return borrowed.watch(wanted, watch, std::move(done)); });
-    if (!result.changed) return;
-    output = new ringkv_entry_t{
-        .key = std::string(wanted), .read = std::move(result.state), .cursor = std::move(result.after)};
+    output = new_entry_if_changed(wanted, std::move(result));
   });
 }
 
@@ -146,4 +167,51 @@ ringkv_code_t ringkv_modification_delete(ringkv_modification_t* modification) {
 
 ringkv_code_t ringkv_modification_keep(ringkv_modification_t* modification) {
   return set(modification, __func__, [](auto& to) { to = ringkv::Modification::keep(); });
+}
+
+ringkv_code_t ringkv_start_get(ringkv_queue_t* queue, uint64_t tag, ringkv_store_t* store,
+                               const ringkv_request_options_t* options, const char* key, size_t key_size,
+                               ringkv_error_t** error) {
+  return guarded(error, [&] {
+    const std::string wanted(bytes_from(key, key_size, "key"));
+    required(queue, "queue")
+        .start<ringkv::GetResult>(
+            tag, required(store, "store").closable,
+            [&](const auto& done) { borrow(store)->get(wanted, or_defaults(options).for_get(), done); },
+            [wanted](ringkv::GetResult read) {
+              return new ringkv_entry_t{wanted, std::move(read)};
+            });
+  });
+}
+
+ringkv_code_t ringkv_start_watch(ringkv_queue_t* queue, uint64_t tag, ringkv_store_t* store,
+                                 const ringkv_request_options_t* options, const char* key, size_t key_size,
+                                 const char* after, ringkv_error_t** error) {
+  return guarded(error, [&] {
+    const std::string wanted(bytes_from(key, key_size, "key"));
+    const ringkv::WatchOptions watch = or_defaults(options).for_watch(after == nullptr ? "" : after);
+    required(queue, "queue")
+        .start<ringkv::WatchResult>(
+            tag, required(store, "store").closable,
+            [&](const auto& done) { return borrow(store)->watch(wanted, watch, done); },
+            [wanted](ringkv::WatchResult result) { return new_entry_if_changed(wanted, std::move(result)); });
+  });
+}
+
+ringkv_code_t ringkv_start_put(ringkv_queue_t* queue, uint64_t tag, ringkv_store_t* store,
+                               const ringkv_request_options_t* options, const char* key, size_t key_size,
+                               const char* value, size_t value_size, ringkv_error_t** error) {
+  const auto write = [&](ringkv::Store& borrowed, const ringkv::PutOptions& put, const auto& done) {
+    borrowed.put(bytes_from(key, key_size, "key"), bytes_from(value, value_size, "value"), put, done);
+  };
+  return start_with_receipt(queue, tag, store, options, error, write);
+}
+
+ringkv_code_t ringkv_start_delete(ringkv_queue_t* queue, uint64_t tag, ringkv_store_t* store,
+                                  const ringkv_request_options_t* options, const char* key, size_t key_size,
+                                  ringkv_error_t** error) {
+  const auto write = [&](ringkv::Store& borrowed, const ringkv::PutOptions& put, const auto& done) {
+    borrowed.remove(bytes_from(key, key_size, "key"), put, done);
+  };
+  return start_with_receipt(queue, tag, store, options, error, write);
 }

@@ -10,6 +10,7 @@
 #include "base/requests/revision_context.h"
 #include "node/c_api/cancellation.h"
 #include "node/c_api/errors.h"
+#include "node/c_api/queue.h"
 #include "node/c_api/results.h"
 #include "node/c_api/settings.h"
 #include "node/c_api/store_handle.h"
@@ -41,34 +42,59 @@ struct ringkv_scan_t {
     store_->require_open();
     while (buffered_count() == 0) {
       if (is_last_page_) return nullptr;
-      fetch_page();
-      if (page_.empty() && options_.after.empty()) return nullptr;
+      if (!accept(request_page())) return nullptr;
     }
     current_ = ringkv::c_api::handle_of_entry(std::move(page_[next_in_page_++]));
     return &current_;
   }
 
+  void start(ringkv_queue_t& queue, uint64_t tag) {
+    store_->require_open();
+    const bool fetches = buffered_count() == 0 && !is_last_page_;
+    const auto submit = [&](const auto& done) {
+      if (fetches) return store_->borrow()->scan(next_request(), done);
+      done(ringkv::ScanPage());
+      return ringkv::WaitHandle();
+    };
+    queue.start<ringkv::ScanPage>(tag, store_, submit, [this, fetches](ringkv::ScanPage page) {
+      const bool goes_on = fetches ? accept(std::move(page)) : buffered_count() > 0;
+      return goes_on ? new ringkv_results_t(take_buffered()) : nullptr;
+    });
+  }
+
  private:
   bool waits() const { return options_.wait.count() > 0; }
 
+  ringkv_results_t take_buffered() {
+    ringkv_results_t taken;
+    while (buffered_count() > 0)
+      taken.of_keys.emplace_back(ringkv::c_api::handle_of_entry(std::move(page_[next_in_page_++])));
+    return taken;
+  }
+
+  ringkv::ScanOptions next_request() const {
+    ringkv::ScanOptions request = options_;
+    // A waiting scan gets a cursor only when its wait is over.
+    if (!request.after.empty()) request.wait = std::chrono::milliseconds(0);
+    return request;
+  }
+
   ringkv::ScanPage request_page() const {
-    if (!waits() || !options_.after.empty()) {
-      ringkv::ScanOptions at_once = options_;  // A waiting scan gets a cursor only when its wait is over.
-      at_once.wait = std::chrono::milliseconds(0);
-      return ringkv::c_api::value_of(store_->borrow()->scan(at_once));
-    }
+    const ringkv::ScanOptions request = next_request();
+    if (request.wait.count() == 0) return ringkv::c_api::value_of(store_->borrow()->scan(request));
     return ringkv::c_api::run_waiting_call<ringkv::ScanPage>(
         *store_, *cancellation_,
         [this](ringkv::Store& store, auto done) { return store.scan(options_, std::move(done)); });
   }
 
-  void fetch_page() {
-    ringkv::ScanPage page = request_page();
+  // Returns false if the page has neither an entry nor a cursor.
+  bool accept(ringkv::ScanPage page) {
     page_ = std::move(page.entries);
     next_in_page_ = 0;
     options_.after = std::move(page.after);
     if (waits() && !page_.empty()) move_wait_past(page_.back().key);
     is_last_page_ = options_.after.empty() && !waits();
+    return !page_.empty() || !options_.after.empty();
   }
 
   void move_wait_past(const std::string& key) {
@@ -117,3 +143,8 @@ ringkv_code_t ringkv_scan_next(ringkv_scan_t* scan, const ringkv_entry_t** entry
 size_t ringkv_scan_buffered_count(const ringkv_scan_t* scan) { return scan ? scan->buffered_count() : 0; }
 
 void ringkv_scan_free(ringkv_scan_t* scan) { delete scan; }
+
+ringkv_code_t ringkv_start_scan(ringkv_queue_t* queue, uint64_t tag, ringkv_scan_t* scan,
+                                ringkv_error_t** error) {
+  return guarded(error, [&] { required(scan, "scan").start(required(queue, "queue"), tag); });
+}

@@ -10,6 +10,7 @@
 
 #include "base/text.h"
 #include "node/c_api/errors.h"
+#include "node/c_api/queue.h"
 #include "node/c_api/results.h"
 #include "node/c_api/settings.h"
 #include "node/c_api/store_handle.h"
@@ -170,3 +171,24 @@ const ringkv_receipt_t* ringkv_update_result_receipt(const ringkv_update_result_
 }
 
 void ringkv_update_result_free(ringkv_update_result_t* result) { delete result; }
+
+ringkv_code_t ringkv_start_update(ringkv_queue_t* queue, uint64_t tag, ringkv_store_t* store,
+                                  const ringkv_request_options_t* options, const char* key, size_t key_size,
+                                  const ringkv_operations_t* operations, ringkv_error_t** error) {
+  const auto body = [&] {
+    const std::string wanted(bytes_from(key, key_size, "key"));
+    const std::vector<ringkv::Operation>& list = required(operations, "operations").checked();
+    const ringkv::UpdateOptions settings = or_defaults(options).for_update();
+    required(queue, "queue")
+        .start<ringkv::UpdateResult>(
+            tag, required(store, "store").closable,
+            [&](const auto& done) {
+              borrow_for_write(store, settings.operation_id)->update(wanted, list, settings, done);
+            },
+            [wanted](ringkv::UpdateResult updated) {
+              return new ringkv_update_result_t(handle_of_update(wanted, std::move(updated)));
+            },
+            RINGKV_UNKNOWN_OUTCOME);
+  };
+  return guarded(error, body, RINGKV_UNKNOWN_OUTCOME);
+}

@@ -3,6 +3,7 @@
 #define _XOPEN_SOURCE 700  // NOLINT: this is the name that POSIX gives it
 
 #include <ftw.h>
+#include <poll.h>
 #include <pthread.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -57,6 +58,41 @@ static int exists(ringkv_store_t* store, const char* key, size_t key_size) {
   int found = -1;
   OK(ringkv_exists(store, NULL, key, key_size, &found, &error));
   return found;
+}
+
+// Waits for the next finished call, which must have this tag.
+static ringkv_code_t finish(ringkv_queue_t* queue, uint64_t expected, void** result) {
+  struct pollfd ready = {ringkv_queue_fd(queue), POLLIN, 0};
+  uint64_t tag = 0;
+  REQUIRE(poll(&ready, 1, -1) == 1 && ringkv_queue_next(queue, &tag, result, &error) && tag == expected);
+  REQUIRE(poll(&ready, 1, 0) == 0);
+  return ringkv_error_code(error);
+}
+
+static void test_a_queue_returns_each_tag_once(ringkv_store_t* store) {
+  ringkv_queue_t* queue = ringkv_queue_create();
+  uint64_t tag = 0;
+  void* result = NULL;
+  FAILS(ringkv_start_get(NULL, 1, store, NULL, BYTES("queued"), &error), RINGKV_INVALID_ARGUMENT, "queue");
+  FAILS(ringkv_start_put(queue, 1, store, NULL, NULL, 1, BYTES("v"), &error), RINGKV_INVALID_ARGUMENT, "key");
+  REQUIRE(!ringkv_queue_next(queue, &tag, &result, &error));
+  OK(ringkv_start_put(queue, 1, store, NULL, BYTES("queued"), BYTES("v"), &error));
+  FAILS(ringkv_start_get(queue, 1, store, NULL, BYTES("queued"), &error), RINGKV_INVALID_ARGUMENT, "in use");
+  OK(finish(queue, 1, &result));
+  ringkv_receipt_free(result);
+
+  OK(ringkv_start_watch(queue, 1, store, NULL, BYTES("queued"), NULL, &error));
+  OK(finish(queue, 1, &result));
+  REQUIRE(has_value(result, BYTES("v")));
+  for (tag = 2; tag <= 3; ++tag)
+    OK(ringkv_start_watch(queue, tag, store, NULL, BYTES("queued"), ringkv_entry_cursor(result), &error));
+  ringkv_entry_free(result);
+  ringkv_queue_cancel(queue, 3);
+  FAILS(finish(queue, 3, &result), RINGKV_CANCELLED, "");
+
+  OK(ringkv_start_get(queue, 4, store, NULL, BYTES("queued"), &error));
+  ringkv_queue_free(queue);  // A watch and a get are still in it.
+  OK(ringkv_delete(store, NULL, BYTES("queued"), NULL, &error));
 }
 
 static void test_put_get_and_delete(ringkv_store_t* store) {
@@ -716,6 +752,8 @@ static void test_a_peer_and_its_client(const char* directory) {
   test_a_site_is_listed_and_renamed(client);
   test_scopes(client, "scopes-of-client");
   test_scopes(peer, "scopes-of-peer");
+  test_a_queue_returns_each_tag_once(client);
+  test_a_queue_returns_each_tag_once(peer);
   test_calls_after_close_fail(client);
   test_calls_after_close_fail(peer);
   REQUIRE(log_lines > 0);

@@ -1,0 +1,81 @@
+// The completion queue. A store's callback only saves its result and reports its tag. The result becomes a
+// handle later, on the thread that calls ringkv_queue_next.
+#pragma once
+
+#include <cstdint>
+#include <deque>
+#include <functional>
+#include <map>
+#include <memory>
+#include <mutex>
+#include <optional>
+#include <type_traits>
+#include <utility>
+
+#include "base/environment/forks.h"
+#include "node/c_api/errors.h"
+#include "node/c_api/store_handle.h"
+
+namespace ringkv::c_api {
+
+// The descriptor is readable exactly while there is a tag. Any thread may use this class.
+class FinishedTags {
+ public:
+  FinishedTags();
+  ~FinishedTags();
+
+  int descriptor() const { return descriptor_; }
+  void push(uint64_t tag);
+  std::optional<uint64_t> pop();
+
+ private:
+  const int descriptor_;
+  std::mutex mutex_;
+  std::deque<uint64_t> tags_;
+};
+
+// Like require_ok(), but it throws RINGKV_CLOSED or RINGKV_CANCELLED for a call that was ended in that way.
+void require_answer(const Status& status, const ClosableStore* store = nullptr);
+
+}  // namespace ringkv::c_api
+
+struct ringkv_queue_t {
+  struct Call {
+    std::function<void*()> take_result;  // It throws the call's error.
+    ringkv_code_t unexpected;            // as in guarded()
+    ringkv::WaitHandle wait = {};
+  };
+
+  // `submit` passes its callback to the store. `convert` makes a new handle from a T. `store` may be null.
+  template <class T, class Submit, class Convert>
+  void start(uint64_t tag, const std::shared_ptr<ringkv::c_api::ClosableStore>& store, const Submit& submit,
+             Convert convert, ringkv_code_t unexpected = RINGKV_INTERNAL) {
+    const auto result = std::make_shared<std::optional<ringkv::Result<T>>>();
+    const auto done = [result, tag, tags = finished](ringkv::Result<T> answer) {
+      result->emplace(std::move(answer));
+      tags->push(tag);
+    };
+    auto take_result = [result, store, convert = std::move(convert)]() -> void* {
+      ringkv::c_api::require_answer((*result)->status(), store.get());
+      return convert(*std::move(**result));
+    };
+    Call& call = add(tag, {std::move(take_result), unexpected});
+    try {
+      if constexpr (std::is_void_v<decltype(submit(done))>) {
+        submit(done);
+      } else {
+        call.wait = submit(done);
+      }
+    } catch (...) {
+      calls.erase(tag);
+      throw;
+    }
+  }
+  Call& add(uint64_t tag, Call call);
+
+  const ringkv::ProcessMark process;
+  // The callbacks share this, because they may outlive the queue.
+  const std::shared_ptr<ringkv::c_api::FinishedTags> finished =
+      std::make_shared<ringkv::c_api::FinishedTags>();
+  std::map<uint64_t, Call> calls;
+};
