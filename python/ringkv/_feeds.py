@@ -18,6 +18,10 @@ F = TypeVar("F")
 _REQUEST_WAIT_SECONDS = 30  # A feed without a `wait` of its own repeats requests of this length.
 
 
+def request_wait_of(wait: Duration | None) -> float:
+    return _REQUEST_WAIT_SECONDS if wait is None else milliseconds_of("wait", wait) / 1000
+
+
 class Feed(Iterator[T]):
     """An iterator that waits for its next item. One thread at a time may iterate, and any thread may close it.
 
@@ -30,7 +34,7 @@ class Feed(Iterator[T]):
         """Use `Store.watch` or `Store.scan` to get a feed."""
         self._owner = owner  # Garbage collection must not close the store while its feed is in use.
         self._is_endless = wait is None
-        self._wait = _REQUEST_WAIT_SECONDS if wait is None else milliseconds_of("wait", wait) / 1000
+        self._wait = request_wait_of(wait)
         self._is_closed = False
         self._in_use = threading.Lock()
         self._options = self._renew()

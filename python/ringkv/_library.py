@@ -17,6 +17,7 @@ CALLBACK = ctypes.CFUNCTYPE(None, c_void_p)
 
 _BYTES = (c_char_p, c_size_t)
 _REQUEST = (c_void_p, c_void_p)  # the store and the options
+_START = (c_void_p, c_uint64)  # the queue and the tag
 _OUTPUTS = (c_void_p, c_void_p)  # the result and the error
 
 # The setters of each kind of options, by the type of their value.
@@ -59,10 +60,10 @@ _SETTERS: dict[str, dict[type, str]] = {
 SIGNATURES: dict[str, tuple[Any, ...]] = {
     **{f"{kind}_{name}": (c_int, c_void_p, value)
        for kind, setters in _SETTERS.items() for value, names in setters.items() for name in names.split()},
-    **{f"{kind}_create": (c_void_p,) for kind in (*_SETTERS, "batch", "log_queue", "operations")},
+    **{f"{kind}_create": (c_void_p,) for kind in (*_SETTERS, "batch", "log_queue", "operations", "queue")},
     **{f"{kind}_free": (None, c_void_p)
        for kind in (*_SETTERS, "batch", "log_queue", "error", "store", "entry", "receipt", "results", "scan",
-                    "token", "operations", "update_result", "lock", "sites", "mirror")},
+                    "token", "operations", "update_result", "lock", "sites", "mirror", "queue")},
     "version": (c_char_p,),
     "error_code": (c_int, c_void_p),
     "error_outcome": (c_int, c_void_p),
@@ -162,6 +163,18 @@ SIGNATURES: dict[str, tuple[Any, ...]] = {
     "lock_check": (c_int, c_void_p, c_void_p),
     "lock_wait_lost": (c_int, c_void_p, c_uint64),
     "lock_release": (c_int, c_void_p, c_void_p),
+    "queue_fd": (c_int, c_void_p),
+    "queue_next": (c_int, c_void_p, c_void_p, *_OUTPUTS),
+    "queue_cancel": (None, *_START),
+    "start_get": (c_int, *_START, *_REQUEST, *_BYTES, c_void_p),
+    "start_put": (c_int, *_START, *_REQUEST, *_BYTES, *_BYTES, c_void_p),
+    "start_delete": (c_int, *_START, *_REQUEST, *_BYTES, c_void_p),
+    "start_update": (c_int, *_START, *_REQUEST, *_BYTES, c_void_p, c_void_p),
+    "start_atomic_write": (c_int, *_START, *_REQUEST, c_void_p, c_void_p),
+    "start_watch": (c_int, *_START, *_REQUEST, *_BYTES, c_char_p, c_void_p),
+    "start_mirror_open": (c_int, *_START, *_REQUEST, *_BYTES, c_void_p),
+    "start_mirror_changes": (c_int, *_START, c_void_p, c_void_p, c_void_p),
+    "start_scan": (c_int, *_START, c_void_p, c_void_p),
     "create_bucket": (c_int, c_void_p, c_char_p, c_void_p, c_void_p),
     "list_sites": (c_int, c_void_p, *_OUTPUTS),
     "rename_site": (c_int, c_void_p, c_char_p, c_char_p, c_void_p),

@@ -10,7 +10,7 @@ from ._arguments import Duration, Key, key_of, options_of
 from ._errors import Error
 from ._interruptible import wait_for
 from ._library import Handle, call, call_for, lib
-from ._results import ScanEntry, entry_key_of, scan_entry_of
+from ._results import ScanEntry, entries_of, entry_key_of, scan_entry_of
 
 T = TypeVar("T")
 
@@ -23,27 +23,10 @@ def _wait_with_options(function: Callable[[Handle], T], **values: object) -> T:
         lib.ringkv_request_options_cancel(options)  # After Ctrl-C the call is still under way on another thread.
 
 
-def _converted(results: Handle, convert: Callable[[int], T]) -> list[T]:
-    return [convert(lib.ringkv_results_entry(results, index)) for index in range(lib.ringkv_results_count(results))]
+class MirrorView(Mapping[bytes, ScanEntry]):
+    """The calls of a mirror that never wait."""
 
-
-class Mirror(Mapping[bytes, ScanEntry]):
-    """A read-only mapping from whole keys to their entries, in key order. Any number of threads may use it.
-
-    Reads use no network. After an error, after close() and in the child of a fork, they show the last keys. A key can
-    vanish between two reads, so copy a mirror with dict(mirror.items()).
-    """
-
-    __module__ = "ringkv"
-
-    def __init__(self, keeper: object, store: Handle, prefix: bytes, *, bucket: str | None,
-                 timeout: Duration | None) -> None:
-        """Use `Store.mirror` to get a mirror."""
-        self._keeper = keeper  # Garbage collection must not close the store while its mirror is in use.
-        self._fetched: collections.deque[set[bytes]] = collections.deque()  # Ctrl-C must not lose changes.
-        self._handle = _wait_with_options(
-            lambda options: call_for("mirror", lib.ringkv_mirror_open, store, options, prefix, len(prefix)),
-            bucket=bucket, timeout=timeout)
+    _handle: Handle
 
     def __getitem__(self, key: Key) -> ScanEntry:
         wanted = key_of(key)
@@ -67,7 +50,41 @@ class Mirror(Mapping[bytes, ScanEntry]):
         return dict(self.items()).values()
 
     def _all(self, convert: Callable[[int], T]) -> list[T]:
-        return _converted(call_for("results", lib.ringkv_mirror_entries, self._handle), convert)
+        return entries_of(call_for("results", lib.ringkv_mirror_entries, self._handle), convert)
+
+    def age(self) -> float:
+        """Returns the seconds since the last complete answer. They reach about 10 while no key changes."""
+        return int(lib.ringkv_mirror_age_ms(self._handle)) / 1000
+
+    def error(self) -> Error | None:
+        """Returns why the last request has failed, or that the mirror is closed. An open one retries every second."""
+        try:
+            call(lib.ringkv_mirror_error, self._handle)
+        except Error as error:
+            return error.with_traceback(None)
+        return None
+
+    def __reduce__(self) -> NoReturn:
+        raise TypeError("a ringkv.Mirror cannot be copied or pickled; use dict(mirror.items())")
+
+
+class Mirror(MirrorView):
+    """A read-only mapping from whole keys to their entries, in key order. Any number of threads may use it.
+
+    Reads use no network. After an error, after close() and in the child of a fork, they show the last keys. A key can
+    vanish between two reads, so copy a mirror with dict(mirror.items()).
+    """
+
+    __module__ = "ringkv"
+
+    def __init__(self, keeper: object, store: Handle, prefix: bytes, *, bucket: str | None,
+                 timeout: Duration | None) -> None:
+        """Use `Store.mirror` to get a mirror."""
+        self._keeper = keeper  # Garbage collection must not close the store while its mirror is in use.
+        self._fetched: collections.deque[set[bytes]] = collections.deque()  # Ctrl-C must not lose changes.
+        self._handle = _wait_with_options(
+            lambda options: call_for("mirror", lib.ringkv_mirror_open, store, options, prefix, len(prefix)),
+            bucket=bucket, timeout=timeout)
 
     def changes(self, wait: Duration | None = None) -> set[bytes]:
         """Waits for the keys that have changed or gone since the last call, or since the opening.
@@ -84,20 +101,8 @@ class Mirror(Mapping[bytes, ScanEntry]):
                 return set()
 
     def _fetch_changes(self, options: Handle) -> None:
-        if keys := _converted(call_for("results", lib.ringkv_mirror_changes, self._handle, options), entry_key_of):
+        if keys := entries_of(call_for("results", lib.ringkv_mirror_changes, self._handle, options), entry_key_of):
             self._fetched.append(set(keys))
-
-    def age(self) -> float:
-        """Returns the seconds since the last complete answer. They reach about 10 while no key changes."""
-        return int(lib.ringkv_mirror_age_ms(self._handle)) / 1000
-
-    def error(self) -> Error | None:
-        """Returns why the last request has failed, or that the mirror is closed. An open one retries every second."""
-        try:
-            call(lib.ringkv_mirror_error, self._handle)
-        except Error as error:
-            return error.with_traceback(None)
-        return None
 
     def close(self) -> None:
         """Ends the updates, and the waits of other threads in changes(). The store stays open."""
@@ -108,6 +113,3 @@ class Mirror(Mapping[bytes, ScanEntry]):
 
     def __exit__(self, *exception: object) -> None:
         self.close()
-
-    def __reduce__(self) -> NoReturn:
-        raise TypeError("a ringkv.Mirror cannot be copied or pickled; use dict(mirror.items())")

@@ -23,6 +23,10 @@ KEEP: Final = Action.KEEP
 Modifier = Callable[[list[bytes]], Union[Bytes, Action]]
 
 
+def new_value_of(decision: object) -> bytes:
+    return bytes_of("the result of modify's function", decision, "bytes, ringkv.DELETE or ringkv.KEEP")
+
+
 def _decide(function: Modifier, modification: int) -> None:
     decision = function(values_of(lib.ringkv_modification_current(modification)))
     if decision is DELETE:
@@ -30,7 +34,7 @@ def _decide(function: Modifier, modification: int) -> None:
     elif decision is KEEP:
         lib.ringkv_modification_keep(modification)
     else:
-        value = bytes_of("the result of modify's function", decision, "bytes, ringkv.DELETE or ringkv.KEEP")
+        value = new_value_of(decision)
         lib.ringkv_modification_put(modification, value, len(value))
 
 

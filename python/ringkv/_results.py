@@ -180,6 +180,10 @@ def update_result_of(result: Handle | int) -> UpdateResult:
                         receipt_of(lib.ringkv_update_result_receipt(result)))
 
 
+def entries_of(results: Handle, convert: Callable[[int], T]) -> list[T]:
+    return [convert(lib.ringkv_results_entry(results, index)) for index in range(lib.ringkv_results_count(results))]
+
+
 def results_of(results: Handle, accessor: Callable[[Handle, int], int], convert: Callable[[int], T]) -> list[T | Error]:
     def at(index: int) -> T | Error:
         error = lib.ringkv_results_error(results, index)

@@ -23,6 +23,12 @@ class ScanRequest:
     page_size: int | None
     timeout: Duration | None
 
+    def check(self, follow: bool, wait: Duration | None) -> None:
+        if follow and self.reverse:
+            raise ValueError("follow waits for higher keys, so it can't be combined with reverse")
+        if wait is not None and not follow:
+            raise ValueError("wait needs follow=True")
+
     def options(self, wait: Duration | None = None) -> Handle:
         options = options_of("request_options", bucket=self.bucket, keys_only=self.keys_only, page_size=self.page_size,
                              timeout=self.timeout, reverse=self.reverse, wait=wait, scope=self.scope)

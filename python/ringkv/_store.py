@@ -33,42 +33,33 @@ def _request(**values: object) -> Handle:
     return options_of("request_options", **values)
 
 
-def _batch_of(items: Mapping[Any, Bytes] | Iterable[PutItem]) -> Handle:
-    batch = Handle.create("batch")
+def keys_of(keys: Iterable[Key]) -> list[bytes]:
+    if isinstance(keys, (str, bytes, bytearray, memoryview)):
+        raise TypeError("get_many takes several keys; use get for a single one")
+    return [key_of(key) for key in keys]
+
+
+def put_items_of(items: Mapping[Any, Bytes] | Iterable[PutItem]) -> Iterator[tuple[bytes, bytes, bytes | None]]:
     for item in items.items() if isinstance(items, Mapping) else items:
         if not isinstance(item, (tuple, list)) or len(item) not in (2, 3):
             raise TypeError("an item of put_many must be (key, value) or (key, value, context)")
         given_key, given_value, given_context = (*item, None)[:3]
         key, value = key_of(given_key), bytes_of("a value", given_value)
         context = None if given_context is None else bytes_of("a context", given_context)
+        yield key, value, context
+
+
+def _batch_of(items: Mapping[Any, Bytes] | Iterable[PutItem]) -> Handle:
+    batch = Handle.create("batch")
+    for key, value, context in put_items_of(items):
         lib.ringkv_batch_put(batch, key, len(key), value, len(value), context, len(context or b""))
     return batch
 
 
-class Store:
-    """A peer from `ringkv.open` or a client from `ringkv.connect`. Any number of threads may use it.
+class Addresses:
+    """The name and the addresses of a store."""
 
-    A key is bytes, or a str that is stored as UTF-8. A value is bytes. A duration is a number of seconds or a
-    timedelta. An option that is None has its default, and these options mean the same in every call:
-
-    bucket: the name of the bucket.
-    r, w: how many replicas must answer a read, or acknowledge a write. The default is the bucket's.
-    scope: with "local", r and w count only the owners in the caller's site. With "global" they count all owners. The
-        default is the bucket's scope, which a watch always has.
-    durability: "synced" waits for the disk. "buffered" survives a crash of the process, but not a power cut.
-    primary: only acknowledgements of the key's owners count, not those of fallback nodes.
-    ttl: the value expires after this duration.
-    if_revision: in a consistent bucket, write only if the key has this revision, or else raise ConditionFailedError.
-        0 means that the key must be absent.
-    timeout: the limit for one key, or for one page of a scan. The default is 5 seconds.
-    """
-
-    __module__ = "ringkv"
-
-    def __init__(self, lifetime: Lifetime) -> None:
-        """Use `ringkv.open` or `ringkv.connect` to get a store."""
-        self._lifetime = lifetime
-        self._handle = lifetime.handle
+    _handle: Handle
 
     @property
     def name(self) -> str:
@@ -94,6 +85,32 @@ class Store:
     def resp_address(self) -> str:
         """The HOST:PORT to which Redis clients can connect. It is empty for a client, or without that listener."""
         return text_of(lib.ringkv_store_resp_address(self._handle))
+
+
+class Store(Addresses):
+    """A peer from `ringkv.open` or a client from `ringkv.connect`. Any number of threads may use it.
+
+    A key is bytes, or a str that is stored as UTF-8. A value is bytes. A duration is a number of seconds or a
+    timedelta. An option that is None has its default, and these options mean the same in every call:
+
+    bucket: the name of the bucket.
+    r, w: how many replicas must answer a read, or acknowledge a write. The default is the bucket's.
+    scope: with "local", r and w count only the owners in the caller's site. With "global" they count all owners. The
+        default is the bucket's scope, which a watch always has.
+    durability: "synced" waits for the disk. "buffered" survives a crash of the process, but not a power cut.
+    primary: only acknowledgements of the key's owners count, not those of fallback nodes.
+    ttl: the value expires after this duration.
+    if_revision: in a consistent bucket, write only if the key has this revision, or else raise ConditionFailedError.
+        0 means that the key must be absent.
+    timeout: the limit for one key, or for one page of a scan. The default is 5 seconds.
+    """
+
+    __module__ = "ringkv"
+
+    def __init__(self, lifetime: Lifetime) -> None:
+        """Use `ringkv.open` or `ringkv.connect` to get a store."""
+        self._lifetime = lifetime
+        self._handle = lifetime.handle
 
     def get(self, key: Key, *, bucket: str | None = None, r: int | None = None, scope: Scope | None = None,
             timeout: Duration | None = None) -> GetResult:
@@ -212,9 +229,7 @@ class Store:
     def get_many(self, keys: Iterable[Key], *, bucket: str | None = None, r: int | None = None,
                  scope: Scope | None = None, timeout: Duration | None = None) -> list[GetResult | Error]:
         """Reads many keys with many requests in flight. Returns a result or an exception for each key, in order."""
-        if isinstance(keys, (str, bytes, bytearray, memoryview)):
-            raise TypeError("get_many takes several keys; use get for a single one")
-        wanted = [key_of(key) for key in keys]
+        wanted = keys_of(keys)
         pointers = (ctypes.c_char_p * len(wanted))(*wanted)
         sizes = (ctypes.c_size_t * len(wanted))(*map(len, wanted))
         options = _request(bucket=bucket, r=r, scope=scope, timeout=timeout)
@@ -264,12 +279,9 @@ class Store:
         request = ScanRequest(key_of(prefix, "the prefix"), b"" if start is None else key_of(start, "start"),
                               b"" if until is None else key_of(until, "until"), reverse=reverse, bucket=bucket,
                               keys_only=keys_only, page_size=page_size, scope=scope, timeout=timeout)
-        if follow and reverse:
-            raise ValueError("follow waits for higher keys, so it can't be combined with reverse")
+        request.check(follow, wait)
         if follow:
             return RangeFeed(self, self._handle, request, wait)
-        if wait is not None:
-            raise ValueError("wait needs follow=True")
         return self._entries_of(request.begin(self._handle, request.options()))
 
     def watch(self, key: Key, *, bucket: str | None = None, after: str | None = None, wait: Duration | None = None,

@@ -11,7 +11,7 @@ from support import LIBRARY, LONG, ROOT, TestCase, code_blocks
 WHEELS = pathlib.Path("/usr/share/python-wheels")
 VERSION = re.search(r"project\(ringkv VERSION (\S+)", (ROOT / "CMakeLists.txt").read_text())[1]
 REPORT = """
-import importlib.metadata, pathlib
+import importlib.metadata, pathlib, ringkv.aio
 installed = importlib.metadata.distribution("ringkv")
 print(installed.version, ringkv.__version__, (pathlib.Path(ringkv.__file__).parent / "py.typed").exists())
 print(ringkv._library.lib._name)
