@@ -20,6 +20,7 @@ STAND_INS = {
     "path/cmake": STATIC_PROGRAMS.format("profiled", "kvnode", "true"),
     "tools/package": "mkdir -p build/packages; echo deb >build/packages/libringkv0.deb",
     "packaging/build-wheel": '[ "$1" = --install-tools ] || echo wheel >"$2/ringkv.whl"',
+    "packaging/build-npm": '[ "$1" = --install-tools ] || echo npm >"$1/ringkv.tgz"',
     "packaging/version": 'echo "$VERSION"'}
 
 
@@ -66,6 +67,12 @@ class Release(unittest.TestCase):
 
         self.release("wheel", VERSION="1.2.4")
         self.assertEqual(self.checked_files(), ["ringkv.whl"])
+
+    def test_the_npm_package_needs_no_other_build(self):
+        self.release("npm")
+        self.assertEqual(self.calls, ["install-packages release", "build-npm --install-tools", "version",
+                                      "build-npm build/releasing/files"])
+        self.assertEqual(self.checked_files(), ["ringkv.tgz"])
 
     def test_a_failure_leaves_the_earlier_files(self):
         self.release("debs")

@@ -83,6 +83,19 @@ class Lint(unittest.TestCase):
         self.write("tools/half.go", "package half\n\nfunc half(n int) { n = n }\n")
         self.assertIn("self-assignment", self.assert_failing("go-vet"))
 
+    def test_a_go_module_is_checked_and_can_be_imported(self):
+        self.write("clients/go/go.mod", "module example.com/half\n\ngo 1.19\n")
+        self.write("clients/go/half.go", "package half\n\nfunc Half(n int) {}\n")
+        self.write("tests/driver.go", 'package main\n\nimport "example.com/half"\n\nfunc main() { half.Half(2) }\n')
+        self.assert_failing()
+        self.write("clients/go/half.go", "package half\n\nfunc Half(n int) { n = n }\n")
+        self.assertIn("self-assignment", self.assert_failing("go-vet"))
+
+    def test_eslint_knows_the_types_in_typescript(self):
+        self.write("clients/tsconfig.json", '{"compilerOptions": {"lib": ["es2022"], "strict": true, "noEmit": true}}')
+        self.write("clients/forget.ts", "Promise.resolve();\n")
+        self.assertIn("no-floating-promises", self.assert_failing("eslint"))
+
     def test_a_leak_outside_std_any_is_reported(self):
         self.write("node/leak.cc", "int leak() {\n  int* number = new int(1);\n  return *number;\n}\n")
         self.assertIn("NewDeleteLeaks", self.assert_failing("clang-tidy"))

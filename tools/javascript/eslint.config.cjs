@@ -1,6 +1,7 @@
 // tools/lib/lint.py runs ESLint with this file, and sets NODE_PATH so that the packages are found.
 const js = require("@eslint/js");
 const globals = require("globals");
+const typescript = require("typescript-eslint");
 
 const markupSinks = [
   "innerHTML",
@@ -26,7 +27,9 @@ module.exports = [
       semi: "error",
     },
   },
-  { files: ["**/*.cjs"], languageOptions: { globals: globals.node } },
+  { files: ["**/*.cjs", "**/*.mjs"], languageOptions: { globals: globals.node } },
+  ...typescript.configs.recommendedTypeChecked.map((config) => ({ ...config, files: ["**/*.ts"] })),
+  { files: ["**/*.ts"], languageOptions: { parserOptions: { projectService: true, tsconfigRootDir: process.cwd() } } },
   {
     files: ["console/**"],
     languageOptions: { globals: globals.browser },

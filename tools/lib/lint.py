@@ -5,8 +5,10 @@ clang-format checks every C and C++ file. The linters check every file that .ci/
 import argparse
 import os
 import re
+import shutil
 import subprocess
 import sys
+import tempfile
 from collections.abc import Callable, Sequence
 from pathlib import Path
 
@@ -51,7 +53,7 @@ def is_test(path: Path) -> bool:
     return path.parts[0] == "tests" or path.stem.endswith("_test")
 
 
-def passes(command: Sequence[str], files: Sequence[Path]) -> bool:
+def passes(command: Sequence[str], files: Sequence[Path | str]) -> bool:
     """Runs a checker, which prints its own findings. An empty list of files passes."""
     return not files or subprocess.run([*command, *files], stderr=subprocess.STDOUT, check=False).returncode == 0
 
@@ -102,10 +104,10 @@ class Checks:
     def eslint(self) -> bool:
         config = TOOLS / "javascript/eslint.config.cjs"
         return passes([str(NODE_MODULES / ".bin/eslint"), "--config", str(config), "--max-warnings=0"],
-                      [path for path in self._new if path.suffix in (".js", ".cjs", ".mjs")])
+                      [path for path in self._new if path.suffix in (".js", ".cjs", ".mjs", ".ts")])
 
     def tsc(self) -> bool:
-        """Checks the JSDoc types in each folder that has a tsconfig.json."""
+        """Checks the TypeScript or the JSDoc types in each folder that has a tsconfig.json."""
         return all([passes([str(NODE_MODULES / ".bin/tsc"), "--project"], [path])
                     for path in self._new if path.name == "tsconfig.json"])
 
@@ -119,10 +121,20 @@ class Checks:
         return run.returncode == 0 and not run.stdout
 
     def go_vet(self) -> bool:
-        """Checks each folder as one package, with Debian's Go libraries."""
-        files = [path for path in self._new if path.suffix == ".go"]
+        """Checks each module, and each other folder as one package with Debian's Go libraries and the modules."""
+        modules = [path.parent for path in self._all if path.name == "go.mod"]
+        files = [path for path in self._new if path.suffix == ".go" and set(modules).isdisjoint(path.parents)]
         folders = sorted({path.parent for path in files})
-        return all([passes(["go", "vet"], [path for path in files if path.parent == folder]) for folder in folders])
+        results = []
+        with tempfile.TemporaryDirectory() as gopath:
+            for module in modules:
+                results.append(passes(["env", "-C", str(module), "GO111MODULE=on", "GOPROXY=off", "go", "vet"],
+                                      ["./..."]))
+                name, = re.findall(r"^module (\S+)", (module / "go.mod").read_text(), re.MULTILINE)
+                shutil.copytree(module, Path(gopath, "src", name))
+            vet = ["env", "GO111MODULE=off", f"GOPATH=/usr/share/gocode:{gopath}", "go", "vet"]
+            results += [passes(vet, [path for path in files if path.parent == folder]) for folder in folders]
+        return all(results)
 
     def clang_tidy(self) -> bool:
         files = [path for path in self._new if is_cpp(path)]
@@ -161,7 +173,6 @@ def main() -> int:
     arguments = parser.parse_args()
     os.chdir(arguments.root)
     os.environ["NODE_PATH"] = str(NODE_MODULES)
-    os.environ.update(GO111MODULE="off", GOPATH="/usr/share/gocode")
 
     checks = Checks()
     results = []

@@ -1,0 +1,163 @@
+// Fails over between URLs, and repeats writes by the rules of docs/http.md.
+import { randomBytes } from "node:crypto";
+import { answerOf, type Failure, type Success } from "./answer";
+import type { Call } from "./call";
+import { duration, optional } from "./encoding";
+import type { Endpoint, Request } from "./endpoint";
+import { FailedError, isTransient, UnknownOutcomeError } from "./errors";
+
+/** A long poll is short, because only its end shows that a node has frozen. */
+export const POLL_MS = 5000;
+const FIRST_TRY_MS_MAX = 3000;
+const WHOLE_TRY_MS = 500;
+const RETRY_MS_MIN = 100;
+const PAUSE_MS_MAX = 500;
+
+interface Try {
+  id?: string;
+  wait?: number;
+  /** No repetition can follow this try, so it gets all the remaining time. */
+  isLast?: boolean;
+}
+
+function checkMayBegin(call: Call): void {
+  call.check();
+  if (call.left <= 0) throw new FailedError("UNAVAILABLE", "the call took its whole timeout; nothing was written");
+}
+
+function unknownOutcome(call: Call, cause: FailedError, operationId?: string): UnknownOutcomeError {
+  const interruption = call.interruption;
+  cause = interruption ?? cause;
+  const message = `the write may have been applied (${cause.message})`;
+  return new UnknownOutcomeError(interruption?.code ?? "UNKNOWN_OUTCOME", message, { cause, operationId });
+}
+
+/** The tries of one request. They visit the URLs in turn, whichever URL other requests prefer meanwhile. */
+class Tries {
+  #failures = 0;
+  #untrusted = 0;
+  #limitMax = FIRST_TRY_MS_MAX;
+  #index: number;
+
+  constructor(readonly cluster: Cluster, readonly call: Call, readonly request: Request) {
+    this.#index = cluster.preferred;
+  }
+
+  get endpoint(): Endpoint {
+    return this.cluster.endpoints[this.#index]!;
+  }
+
+  get #nextIndex(): number {
+    return (this.#index + 1) % this.cluster.endpoints.length;
+  }
+
+  /** A try leaves time for another. The node's timeout is shorter still, so that a live node answers first. */
+  async send<T>({ id, wait, isLast }: Try): Promise<Success<T> | Failure> {
+    const { call, cluster, endpoint, request } = this;
+    const left = call.left;
+    const share = Math.min(Math.max(left * 2 / 3, Math.min(left, WHOLE_TRY_MS)), this.#limitMax);
+    const limit = Math.max(isLast ? left : share, 1);
+    const timeout = duration("timeout", limit * 0.8);
+    const bucket = call.bucket || undefined;
+    const query = { bucket, timeout, wait: optional(duration, "wait", wait), ...request.query };
+    const headers = { "Ringkv-Operation-Id": id, ...request.headers };
+    const response = await endpoint.exchange(call, { ...request, query, headers }, limit + (wait ?? 0));
+    call.deadline += Math.min(wait ?? 0, left - call.left);
+    if (left - call.left > limit / 2) this.#limitMax *= 2; // A large value or a slow cluster needs longer.
+
+    const answer = answerOf<T>(endpoint.origin, response, request.method === "GET" && request.path === "/v1/kv");
+    if (isTransient(answer.error) && !call.interruption && cluster.preferred === this.#index) {
+      cluster.preferred = this.#nextIndex;
+    }
+    return answer;
+  }
+
+  /** Pauses and moves to the next URL, unless `stay` is set. Returns false if the request must end instead. */
+  async advance(failure: Failure, stay = false): Promise<boolean> {
+    if (!isTransient(failure.error)) return false;
+    const urls = this.cluster.endpoints.length;
+    if (failure.fault === "untrusted" && ++this.#untrusted === urls) return false;
+    const advised = 1000 * (Number(failure.headers?.["retry-after"]) || 0);
+    const grown = Math.min(20 * 2 ** (this.#failures++ / urls), PAUSE_MS_MAX);
+    const pause = Math.min(advised, this.call.left / 2) + grown * (1 + Math.random()) / 2;
+    // A try without enough time would turn a definite failure into an unknown outcome.
+    if (this.call.left - pause < Math.min(RETRY_MS_MIN, this.call.timeout / 2)) return false;
+    await this.call.sleep(pause);
+    if (!stay) this.#index = this.#nextIndex;
+    return this.call.left > 0 && !this.call.interruption;
+  }
+
+  async advanceOrThrow(failure: Failure): Promise<void> {
+    if (!(await this.advance(failure))) throw this.call.interruption ?? failure.error;
+  }
+}
+
+export class Cluster {
+  /** The index of the URL at which requests begin. */
+  preferred = 0;
+  readonly #client = randomBytes(8).toString("hex");
+  #sequence = 0;
+
+  constructor(readonly endpoints: readonly Endpoint[]) {}
+
+  /** Sends a request that changes nothing. The `wait` of a long poll doesn't count towards the timeout. */
+  async read<T>(call: Call, request: Request, wait?: number): Promise<Success<T>> {
+    checkMayBegin(call);
+    const tries = new Tries(this, call, request);
+    for (;;) {
+      const answer = await tries.send<T>({ wait });
+      if (!answer.error) return answer;
+      await tries.advanceOrThrow(answer);
+      wait &&= 0; // The first try may have used up the caller's wait.
+    }
+  }
+
+  /** Applies a write at most once. With `operationId`, it repeats an earlier one. */
+  async write<T>(call: Call, request: Request, operationId?: string): Promise<T> {
+    if (operationId !== undefined) {
+      if (!/^[0-9a-f]+\.\d+@[0-9a-f]+$/.test(operationId)) {
+        throw new TypeError(`operationId must come from an error or a receipt, and "${operationId}" does not`);
+      }
+      return this.#repeat(new Tries(this, call, request), operationId);
+    }
+    const tries = new Tries(this, call, request);
+    for (;;) {
+      checkMayBegin(call);
+      const { endpoint } = tries;
+      const id = endpoint.refusesIds ? undefined : `${this.#client}.${++this.#sequence}@${endpoint.boot}`;
+      const answer = await tries.send<T>({ id: id && `new ${id}` });
+      if (!answer.error) return answer.json;
+      if (answer.mayHaveWritten) {
+        const known = id ?? answer.operationId;
+        // The same node knows most about the first try, but a silent one would use up the remaining time.
+        if (known && await tries.advance(answer, answer.fault !== "silent")) return this.#repeat(tries, known);
+        throw unknownOutcome(call, answer.error, known);
+      }
+      if (answer.error.code === "WRONG_BOOT") endpoint.distrustBoot();
+      else if (id && answer.status === 400 && !answer.headers?.["ringkv-boot"]) endpoint.refusesIds = true;
+      else await tries.advanceOrThrow(answer);
+    }
+  }
+
+  /** Sends a write without an id, and so gives up at the first unknown outcome. */
+  async writeOnce<T>(call: Call, request: Request): Promise<T> {
+    checkMayBegin(call);
+    const tries = new Tries(this, call, request);
+    for (;;) {
+      const answer = await tries.send<T>({ isLast: true });
+      if (!answer.error) return answer.json;
+      if (answer.mayHaveWritten) throw unknownOutcome(call, answer.error);
+      await tries.advanceOrThrow(answer);
+    }
+  }
+
+  /** A repetition's own failure says nothing about the first try, so this never throws a FailedError. */
+  async #repeat<T>(tries: Tries, id: string): Promise<T> {
+    while (!tries.call.interruption) {
+      const answer = await tries.send<T>({ id });
+      if (!answer.error) return answer.json;
+      if (!(await tries.advance(answer))) throw unknownOutcome(tries.call, answer.error, id);
+    }
+    throw unknownOutcome(tries.call, tries.call.interruption, id);
+  }
+}

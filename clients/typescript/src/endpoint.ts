@@ -1,0 +1,147 @@
+// Sends single HTTP requests to one URL, and remembers which boot of a node answers there.
+import * as http from "node:http";
+import * as https from "node:https";
+import type { TLSSocket } from "node:tls";
+import { urlToHttpOptions } from "node:url";
+import type { Call } from "./call";
+import { headerText } from "./encoding";
+import { messageOf } from "./errors";
+import type { ConnectOptions } from "./options";
+
+const ANY_BOOT = "ffffffffffffffff";
+const ANY_BOOT_MS = 60_000;
+const IDLE_MS = 30_000;
+const CONNECTIONS_MAX = 128;
+
+export interface Request {
+  method: "GET" | "PUT" | "POST" | "DELETE";
+  path: string;
+  query?: Record<string, string | number | boolean | undefined>;
+  headers?: Record<string, string | undefined>;
+  /** A string is sent as JSON. */
+  body?: Buffer | string;
+  /** Long polls and locks don't queue for a connection, and don't count towards CONNECTIONS_MAX. */
+  unqueued?: boolean;
+}
+
+export interface Response {
+  status: number;
+  headers: http.IncomingHttpHeaders;
+  body: Buffer;
+}
+
+export interface NoResponse {
+  /** After "unsent" and "untrusted", no byte of the request has left this process. */
+  fault: "unsent" | "untrusted" | "broken" | "silent";
+  message: string;
+}
+
+export class Endpoint {
+  readonly origin: string;
+  /** The node is older than 0.4.0, and refuses ids that a client has chosen. */
+  refusesIds = false;
+
+  readonly #target: http.RequestOptions;
+  readonly #basePath: string;
+  readonly #authorization?: string;
+  readonly #transport: typeof http | typeof https;
+  readonly #queued: http.Agent;
+  readonly #unqueued: http.Agent;
+  #boot = ANY_BOOT;
+  #anyBootUntil = 0;
+
+  constructor(address: string | URL, { token, ca }: ConnectOptions) {
+    if (!/^https?:\/\/[^@?#]+$/i.test(String(address))) {
+      throw new TypeError("a node's URL must look like http://HOST:PORT or https://HOST:PORT, without a user or query");
+    }
+    const url = new URL(address);
+    const { hostname, port } = urlToHttpOptions(url);
+    this.origin = url.origin;
+    this.#target = { hostname, port };
+    this.#basePath = url.pathname.replace(/\/$/, "");
+    this.#transport = url.protocol === "https:" ? https : http;
+    if (ca !== undefined) {
+      if (!ca.includes("-----BEGIN")) throw new TypeError("ca must be a certificate in PEM, not the name of a file");
+      if (this.#transport !== https) throw new TypeError(`ca is given, but ${this.origin} doesn't use https`);
+    }
+    if (token) this.#authorization = `Bearer ${headerText("token", token.trim())}`;
+    const settings = { keepAlive: true, timeout: IDLE_MS, ca };
+    this.#queued = new this.#transport.Agent({ ...settings, maxSockets: CONNECTIONS_MAX });
+    this.#unqueued = new this.#transport.Agent(settings);
+  }
+
+  /** The boot to name in a new operation id. */
+  get boot(): string {
+    return performance.now() < this.#anyBootUntil ? ANY_BOOT : this.#boot;
+  }
+
+  /** Call this after WRONG_BOOT, because the URL may be a load balancer's. */
+  distrustBoot(): void {
+    this.#anyBootUntil = performance.now() + ANY_BOOT_MS;
+  }
+
+  /** Sends the request at most once, and waits `limit` ms for the whole response. */
+  exchange(call: Call, request: Request, limit: number): Promise<Response | NoResponse> {
+    return new Promise((resolve) => {
+      const outgoing = this.#transport.request(this.#optionsOf(request));
+      let connected = false;
+      const fail = (fault: NoResponse["fault"], message: string) => {
+        stop();
+        if (!connected) fault = (outgoing.socket as TLSSocket | null)?.authorizationError ? "untrusted" : "unsent";
+        resolve({ fault, message: `${this.origin}: ${message}` });
+        outgoing.destroy();
+      };
+      const onError = (error: Error) => fail("broken", messageOf(error));
+      const stop = call.alarm(limit, () => fail("silent", `no answer within ${Math.ceil(limit)} ms`));
+      outgoing.on("error", onError);
+      outgoing.on("socket", (socket) => {
+        connected = !socket.connecting && !socket.destroyed;
+        if (!connected) socket.once(this.#transport === https ? "secureConnect" : "connect", () => (connected = true));
+      });
+      outgoing.on("response", (incoming) => {
+        const chunks: Buffer[] = [];
+        this.#noteBoot(incoming.headers["ringkv-boot"]);
+        incoming.on("error", onError);
+        incoming.on("data", (chunk: Buffer) => chunks.push(chunk));
+        incoming.on("end", () => {
+          stop();
+          resolve({ status: incoming.statusCode ?? 0, headers: incoming.headers, body: Buffer.concat(chunks) });
+        });
+      });
+      outgoing.end(request.body);
+    });
+  }
+
+  close(): void {
+    this.#queued.destroy();
+    this.#unqueued.destroy();
+  }
+
+  #noteBoot(boot: unknown): void {
+    if (typeof boot !== "string") return;
+    this.#boot = /^(?!0{16})[0-9a-f]{16}$/.test(boot) ? boot : ANY_BOOT;
+    this.refusesIds = false;
+  }
+
+  #optionsOf(request: Request): http.RequestOptions {
+    const query = [];
+    for (const [name, value] of Object.entries(request.query ?? {})) {
+      if (value !== undefined) query.push(`${name}=${encodeURIComponent(value)}`);
+    }
+    const headers: Record<string, string> = {};
+    for (const [name, value] of Object.entries(request.headers ?? {})) {
+      if (value !== undefined) headers[name] = value;
+    }
+    if (this.#authorization) headers.Authorization = this.#authorization;
+    if (typeof request.body === "string") headers["Content-Type"] = "application/json";
+    return {
+      hostname: this.#target.hostname,
+      port: this.#target.port,
+      method: request.method,
+      path: `${this.#basePath}${request.path}?${query.join("&")}`,
+      headers,
+      agent: request.unqueued ? this.#unqueued : this.#queued,
+      maxHeaderSize: 65_536, // A context can exceed Node's default.
+    };
+  }
+}

@@ -1,0 +1,105 @@
+// All durations are milliseconds.
+import type { Bytes } from "./encoding";
+
+export interface ConnectOptions {
+  token?: string;
+  /** The cluster's CA in PEM, as `kvctl tls ca` prints it. It is not a file's name. */
+  ca?: string | Buffer;
+  /** The bucket of calls that name none. */
+  bucket?: string;
+  /** The timeout of calls that give none. The default is 5,000 ms. */
+  timeout?: number;
+}
+
+export interface CallOptions {
+  bucket?: string;
+  /** Milliseconds for the call with all its tries. Scans, watches and locks apply it to each request. */
+  timeout?: number;
+  /** Ends the call with the code CANCELLED. A write that has been sent then has an unknown outcome. */
+  signal?: AbortSignal;
+}
+
+/** With "local", only the owners in the site of the node count. */
+export type Scope = "global" | "local";
+
+export interface GetOptions extends CallOptions {
+  /** Replicas that must answer. */
+  r?: number;
+  scope?: Scope;
+}
+
+export interface AtomicOptions extends CallOptions {
+  /** Repeats the write of an UnknownOutcomeError. All other arguments must be the same. */
+  operationId?: string;
+}
+
+export interface WriteOptions extends AtomicOptions {
+  /** In a consistent bucket, writes only if the key has this revision. An absent key has 0. */
+  ifRevision?: number;
+  /** Replicas that must acknowledge. */
+  w?: number;
+  durability?: "synced" | "buffered";
+  /** Only the key's owners count towards `w`. */
+  primary?: boolean;
+  scope?: Scope;
+}
+
+export interface DeleteOptions extends WriteOptions {
+  /** Replaces exactly what this get or receipt has seen. Without it, the write replaces what it finds. */
+  context?: string;
+}
+
+export interface PutOptions extends DeleteOptions {
+  /** The value expires after so many milliseconds. */
+  ttl?: number;
+}
+
+export interface UpdateOptions extends WriteOptions {
+  /** Skips an operation that fails, and applies the others. */
+  keepGoing?: boolean;
+}
+
+export interface ModifyOptions extends GetOptions, Pick<PutOptions, "w" | "durability" | "primary" | "ttl"> {
+  /** How often the function may run. By default, only the timeout limits that. */
+  attempts?: number;
+}
+
+/** Only the scan of a group in an ordered bucket takes `start`, `until` and `reverse`. */
+export interface ScanOptions extends CallOptions {
+  /** Only this whole key and higher ones. */
+  start?: Bytes;
+  /** Only keys below this whole key. */
+  until?: Bytes;
+  reverse?: boolean;
+  keysOnly?: boolean;
+  pageSize?: number;
+  scope?: Scope;
+}
+
+export interface WatchOptions extends CallOptions {
+  /** The `cursor` of an earlier entry. The watch then begins with the next change. */
+  after?: string;
+}
+
+export interface LockOptions extends CallOptions {
+  /** If the holder dies, others wait for at most so many milliseconds: 1 second to 1 hour, by default 20 seconds. */
+  lease?: number;
+  /** Milliseconds to wait for the lock. With 0, the call tries once. The default is to wait for ever. */
+  wait?: number;
+  /** Tells people who holds the lock. The default names the process and the host. */
+  owner?: string;
+}
+
+export interface BucketOptions extends Omit<CallOptions, "bucket"> {
+  /** Only a consistent bucket has revisions, atomic writes and locks. */
+  conflict?: "siblings" | "lww" | "consistent";
+  /** One byte, such as "/", which makes the bucket ordered. */
+  separator?: Bytes;
+  r?: number;
+  w?: number;
+  /** Values expire after so many milliseconds. */
+  ttl?: number;
+  scope?: Scope;
+  /** Also succeeds if the bucket exists with this conflict rule and separator. */
+  existOk?: boolean;
+}

@@ -1,0 +1,171 @@
+import { atomic, type AtomicEntry, type EntryResult } from "./atomic";
+import { Call } from "./call";
+import { Cluster } from "./cluster";
+import { base64, type Bytes, bytesOf, duration, inRange, type Integer, optional } from "./encoding";
+import { Endpoint } from "./endpoint";
+import { FailedError } from "./errors";
+import * as keys from "./keys";
+import { Lease } from "./lease";
+import { Lock } from "./lock";
+import { Mirror } from "./mirror";
+import { type Modifier, modify, Turns } from "./modify";
+import { Operation } from "./operations";
+import type {
+  AtomicOptions, BucketOptions, CallOptions, ConnectOptions, DeleteOptions, GetOptions, LockOptions, ModifyOptions,
+  PutOptions, ScanOptions, UpdateOptions, WatchOptions, WriteOptions,
+} from "./options";
+import { type Entry, type Receipt, receiptOf, type UpdateResult, type WatchedEntry } from "./results";
+import { transact, type Transaction } from "./transaction";
+
+const TIMEOUT_MS_DEFAULT = 5000;
+const TIMEOUT_MS_MAX = 86_400_000;
+
+/**
+ * Returns a store for the HTTP ports of one cluster. A string may list several URLs, with commas between them.
+ * Nothing is sent before the first call. The store stays with one URL until that fails.
+ */
+export function connect(urls: string | URL | readonly (string | URL)[], options: ConnectOptions = {}): Store {
+  const list = typeof urls === "string" ? urls.split(",").map((url) => url.trim()) : [urls].flat();
+  if (list.length === 0) throw new TypeError("connect needs at least one URL");
+  return new Store(new Cluster(list.map((url) => new Endpoint(url, options))), options);
+}
+
+/** A client of one cluster. Any number of calls may run at once, and each write is applied at most once. */
+export class Store {
+  readonly #cluster: Cluster;
+  readonly #bucket?: string;
+  readonly #timeout: number;
+  readonly #closed = new AbortController();
+  readonly #locks = new Set<Lock>();
+  readonly #turns = new Turns();
+
+  /** @internal */
+  constructor(cluster: Cluster, { bucket, timeout = TIMEOUT_MS_DEFAULT }: ConnectOptions) {
+    this.#cluster = cluster;
+    this.#bucket = bucket;
+    this.#timeout = inRange("timeout", timeout, 1);
+  }
+
+  /** An absent key gives an entry whose `found` is false. */
+  async get(key: Bytes, options: GetOptions = {}): Promise<Entry> {
+    return keys.get(this.#cluster, this.#call(options), key, options);
+  }
+
+  async put(key: Bytes, value: Bytes, options: PutOptions = {}): Promise<Receipt> {
+    const request = keys.putRequest(key, value, options);
+    return receiptOf(await this.#cluster.write(this.#call(options), request, options.operationId));
+  }
+
+  /** Deleting an absent key succeeds too. */
+  async delete(key: Bytes, options: DeleteOptions = {}): Promise<Receipt> {
+    const request = keys.deleteRequest(key, options);
+    return receiptOf(await this.#cluster.write(this.#call(options), request, options.operationId));
+  }
+
+  /** Applies operations to a string, counter, hash or set, in order and in one step. */
+  async update(key: Bytes, operations: readonly Operation[], options: UpdateOptions = {}): Promise<UpdateResult> {
+    return keys.update(this.#cluster, this.#call(options), key, operations, options);
+  }
+
+  /** Adds to a counter, and returns its new value. */
+  async increment(key: Bytes, amount: Integer = 1, options: WriteOptions = {}): Promise<bigint> {
+    return (await this.update(key, [Operation.increment(amount)], options)).numbers[0]!;
+  }
+
+  /**
+   * Reads a key, and writes what `modifier` returns: a value, KEEP or DELETE. In a consistent bucket, it begins again
+   * after a concurrent write, but never after an unknown outcome. Like a put, it drops the key's expiry. The
+   * function's own time doesn't count towards the timeout.
+   */
+  async modify(key: Bytes, modifier: Modifier, options: ModifyOptions = {}): Promise<Receipt> {
+    const call = this.#call(options);
+    const name = bytesOf("key", key);
+    return this.#turns.run(call, name, () => modify(this.#cluster, call, name, modifier, options));
+  }
+
+  /**
+   * Changes up to 100 keys of consistent buckets together, or changes nothing. It returns a result for each entry.
+   * The array is empty if the write was made, but its results were lost with a node.
+   */
+  async atomic(entries: readonly AtomicEntry[], options: AtomicOptions = {}): Promise<EntryResult[]> {
+    return atomic(this.#cluster, this.#call(options), entries, options.operationId);
+  }
+
+  /**
+   * Runs `work`, writes its changes atomically, and returns its result. The function runs again if a key that it read
+   * has changed, but never after an unknown outcome. It can see values that never existed together, so it should have
+   * no other effects.
+   */
+  async transact<T>(work: (tx: Transaction) => T | Promise<T>, options: CallOptions = {}): Promise<T> {
+    return transact(this.#cluster, this.#call(options), work);
+  }
+
+  /** Lists the keys with a prefix. It reads the whole bucket in hash order, unless the prefix names a group. */
+  scan(prefix: Bytes = "", options: ScanOptions = {}): AsyncGenerator<Entry, void> {
+    return keys.scan(this.#cluster, this.#call(options), prefix, options);
+  }
+
+  /**
+   * Yields the key's state, and then its changes. It may skip states, but never goes back. After its first answer it
+   * outlasts any outage. End it by leaving the loop, or with `signal` while it waits.
+   */
+  watch(key: Bytes, options: WatchOptions = {}): AsyncGenerator<WatchedEntry, void> {
+    return keys.watch(this.#cluster, this.#call(options), bytesOf("key", key), options.after);
+  }
+
+  /** Copies a group of an ordered bucket, and returns once the copy is complete. `signal` ends only that wait. */
+  async mirror(prefix: Bytes, { signal, ...options }: CallOptions = {}): Promise<Mirror> {
+    return Mirror.open(this.#cluster, this.#call(options), prefix, signal);
+  }
+
+  /**
+   * Takes a lock in a consistent bucket, and renews it until its release. It excludes holders in all languages.
+   * A ConditionFailedError means that another holder still had it after `wait`. `signal` ends only the wait.
+   */
+  async lock(name: Bytes, options: LockOptions = {}): Promise<Lock> {
+    const call = this.#call(options);
+    const holding = new Call(call.bucket, call.timeout, []); // A release must work while the store closes.
+    const lease = new Lease(this.#cluster, bytesOf("name", name), options);
+    try {
+      await lease.take(call, inRange("wait", options.wait ?? Infinity, 0));
+      call.check();
+    } catch (error) {
+      await Promise.allSettled([lease.giveBack(holding, 0)]);
+      throw error;
+    }
+    const lock: Lock = new Lock(lease, holding, () => this.#locks.delete(lock));
+    this.#locks.add(lock);
+    return lock;
+  }
+
+  /** Returns once every member serves the bucket. It needs the role admin. */
+  async createBucket(name: string, options: BucketOptions = {}): Promise<void> {
+    const { conflict, r, w, scope } = options;
+    const ttl = optional(duration, "ttl", options.ttl);
+    const separator_b64 = optional(base64, "separator", options.separator);
+    const body = JSON.stringify({ name, conflict, r, w, scope, ttl, separator_b64 });
+    const call = this.#call({ ...options, bucket: "" });
+    try {
+      await this.#cluster.writeOnce(call, { method: "POST", path: "/v1/buckets", body });
+    } catch (error) {
+      if (!(options.existOk && error instanceof FailedError && error.reason === "BUCKET_EXISTS")) throw error;
+    }
+  }
+
+  /** Ends all calls, watches and mirrors with the code CLOSED, and tries to release the locks. */
+  async close(): Promise<void> {
+    this.#closed.abort(new FailedError("CLOSED", "the store is closed"));
+    await Promise.allSettled(Array.from(this.#locks, (lock) => lock.release()));
+    for (const endpoint of this.#cluster.endpoints) endpoint.close();
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
+
+  #call({ bucket = this.#bucket, timeout = this.#timeout, signal }: CallOptions): Call {
+    if (signal && typeof signal.addEventListener !== "function") throw new TypeError("signal must be an AbortSignal");
+    const signals = signal ? [this.#closed.signal, signal] : [this.#closed.signal];
+    return new Call(bucket, Math.min(inRange("timeout", timeout, 1), TIMEOUT_MS_MAX), signals);
+  }
+}

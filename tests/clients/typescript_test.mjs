@@ -1,0 +1,103 @@
+// Tests the parts of the TypeScript package that the drivers' protocol doesn't reach. typescript_test.py runs it.
+import assert from "node:assert/strict";
+import { getEventListeners } from "node:events";
+import { createRequire } from "node:module";
+import { test } from "node:test";
+import { connect, FailedError, LockLostError, Operation } from "ringkv";
+
+const db = connect(process.env.RINGKV_URL ?? "", { bucket: "typescript", timeout: 60_000 });
+
+await test("require and import give the same classes", () => {
+  assert.equal(createRequire(import.meta.url)("ringkv").FailedError, FailedError);
+});
+
+await test("bad arguments are named, and write nothing", async () => {
+  assert.throws(() => connect("127.0.0.1:7403"), /must look like http/);
+  assert.throws(() => connect("https://127.0.0.1:7403", { ca: "ca.pem" }), /PEM/);
+  // @ts-expect-error A number is no value.
+  await assert.rejects(db.put("bad", 1), /value must be/);
+  await assert.rejects(db.put("bad", "", { ifRevision: NaN }), /ifRevision must be/);
+  await assert.rejects(db.increment("bad", 2 ** 53), /amount must be/);
+  // @ts-expect-error The function must return a change.
+  await assert.rejects(db.modify("bad", () => {}), TypeError);
+  await assert.rejects(db.put("bad", "", { signal: AbortSignal.abort() }), { code: "CANCELLED", outcome: "failed" });
+  assert.equal((await db.get("bad")).found, false);
+});
+
+await test("text refuses to choose among siblings", async () => {
+  const bucket = "typescript-siblings";
+  const { context } = await db.get("cart", { bucket, r: 3, scope: "global" });
+  for (const item of ["milk", "eggs"]) {
+    await db.put("cart", item, { bucket, context, w: 2, durability: "buffered", primary: true });
+  }
+  const cart = await db.get("cart", { bucket });
+  assert.throws(() => cart.text, { code: "SIBLINGS" });
+});
+
+await test("an update returns what it has read and skipped", async () => {
+  const expiry = new Date("2100-01-01T00:00:00.123Z");
+  const operations = [Operation.hashSet("a", "1"), Operation.hashSet("a", "2", { ifAbsent: true }),
+    Operation.setAdd("b"), Operation.expire(expiry), Operation.read()];
+  const { numbers, faults, entries } = await db.update("hash", operations, { keepGoing: true });
+  assert.deepEqual(numbers, [1n, 0n, 0n, 1n, 1n]);
+  assert.equal(faults.findIndex(Boolean), 2);
+  assert.deepEqual([entries[4]?.field("a")?.toString(), entries[4]?.expiresAt], ["1", expiry]);
+  assert.equal((await db.scan("hash", { keysOnly: true }).next()).value?.found, true);
+});
+
+await test("a transaction merges a key's changes, and keeps their bounds", async () => {
+  const ended = await db.transact(async (tx) => {
+    tx.put("stock", "5");
+    assert.equal((await tx.get("stock")).text, "5");
+    tx.update("stock", [Operation.increment(2)]);
+    await assert.rejects(tx.get("stock"), { code: "INVALID_ARGUMENT" });
+    return tx;
+  });
+  assert.throws(() => ended.delete("stock"), /has ended/);
+  await assert.rejects(db.transact((tx) => {
+    tx.update("stock", [Operation.atMost(6)]);
+    tx.delete("stock");
+  }), { reason: "OUT_OF_BOUNDS" });
+  assert.equal((await db.get("stock")).text, "7");
+});
+
+await test("a transaction that throws after a stale read runs again", async () => {
+  const seen = await db.transact(async (tx) => {
+    const { text } = await tx.get("stale");
+    if (text) return text;
+    await db.put("stale", "fresh");
+    throw new Error("the key is absent");
+  });
+  assert.equal(seen, "fresh");
+});
+
+await test("more calls than connections share one signal", async () => {
+  const { signal } = new AbortController();
+  const gets = Array.from({ length: 500 }, (_, index) => db.get(`many${index}`, { signal }));
+  assert.equal(getEventListeners(signal, "abort").length, 1);
+  await Promise.all(gets);
+});
+
+await test("one store's modifications of a key take turns", async () => {
+  const add = () => db.modify("turns", async ({ text = "" }) => `${text}x`, { attempts: 1 });
+  await Promise.all(Array.from({ length: 20 }, add));
+  assert.equal((await db.get("turns")).text, "x".repeat(20));
+});
+
+await test("a blocked event loop loses its lock", async () => {
+  const lock = await db.lock("blocked", { lease: 2000 });
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1600);
+  assert.throws(() => lock.check(), LockLostError);
+  assert.ok(lock.signal.aborted);
+});
+
+await test("disposal releases a lock, and closes a mirror", async () => {
+  await (await db.lock("disposed"))[Symbol.asyncDispose]();
+  assert.equal((await db.get("disposed")).found, false);
+  const mirror = await db.mirror("quiet/");
+  assert.deepEqual(await mirror.changes({ wait: 1 }), []);
+  mirror[Symbol.dispose]();
+  await assert.rejects(mirror.changes(), { code: "CLOSED" });
+});
+
+await db.close();
