@@ -167,7 +167,7 @@ async def answer(calls, number, request):
 
 
 async def main():
-    calls, lines = Calls(), asyncio.StreamReader(limit=32 << 20)
+    calls, lines = Calls(), asyncio.StreamReader(limit=64 << 20)
     await asyncio.get_running_loop().connect_read_pipe(lambda: asyncio.StreamReaderProtocol(lines), sys.stdin)
     async for line in lines:
         request = json.loads(line)
