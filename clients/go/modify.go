@@ -34,7 +34,7 @@ func (s *Store) Modify(ctx context.Context, key string, fn func(values [][]byte)
 			return false, err
 		}
 		if read.Type != "string" {
-			return false, invalid("key %q holds a %s, which Modify would turn into a string; use Update", key, read.Type)
+			return false, invalid("key %q holds a %s, so change it with Update instead of Modify", key, read.Type)
 		}
 		value, err := fn(read.Values)
 		switch seen := Replacing(read.Context); {

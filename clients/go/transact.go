@@ -187,6 +187,7 @@ func (t *Transaction) send(read, unread []AtomicEntry) (isStale bool, err error)
 	}
 	_, err = t.store.Atomic(t.ctx, append(read, unread...))
 	var e *Error
-	isStale = errors.As(err, &e) && e.Is(ErrConditionFailed) && !e.Is(ErrOutOfBounds) && e.Index >= 0 && e.Index < len(read)
+	isStale = errors.As(err, &e) && e.Is(ErrConditionFailed) && !e.Is(ErrOutOfBounds) &&
+		e.Index >= 0 && e.Index < len(read)
 	return isStale, err
 }

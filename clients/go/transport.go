@@ -103,7 +103,8 @@ func (s *Store) exchange(ctx context.Context, url string, r *request, id string)
 	}
 
 	a := answer{status: response.StatusCode, header: response.Header, sent: true}
-	if a.status/100 == 2 && (r.kind != writing || a.header.Get(idHeader) != "") && json.Unmarshal(body, r.result) == nil {
+	isSuccess := a.status/100 == 2 && (r.kind != writing || a.header.Get(idHeader) != "")
+	if isSuccess && json.Unmarshal(body, r.result) == nil {
 		return a
 	}
 	document := struct{ Error Error }{Error{Index: -1}}
