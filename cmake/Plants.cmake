@@ -80,6 +80,7 @@ set(RINGKV_PLANTED_SOURCES
   node/doors/access_control.cc
   node/doors/http/key_operations.cc
   node/doors/resp/command_order.cc
+  node/doors/resp/sentinel/candidates.cc
   node/data_plane/committer.cc
   node/data_plane/life.cc
   node/data_plane/local_reader.cc

@@ -13,7 +13,7 @@ constexpr size_t kNowhere = std::numeric_limits<size_t>::max();
 
 size_t bytes_of(const PeerState& state) {
   return kStateNumbersBytes + state.peer_address.size() + state.client_address.size() +
-         state.given_up.size() * sizeof(NodeId) + state.release.size() +
+         state.resp_address.size() + state.given_up.size() * sizeof(NodeId) + state.release.size() +
          state.hint_waits.size() * sizeof(HintWait) + state.unused_labels.rack.size() +
          state.unused_labels.host.size() + state.released_boots.size() * sizeof(Boot);
 }
@@ -108,6 +108,7 @@ void StateGossip::on(NodeId from, const StateDeltas& deltas, GossipOutbox& outbo
 void StateGossip::learn(const PeerState& state) {
   if (state.peer_address.size() > kStateAddressBytesMax) return;
   if (state.client_address.size() > kStateAddressBytesMax) return;
+  if (state.resp_address.size() > kStateAddressBytesMax) return;
   if (state.node == own_.node && state.age() > own_.age())
     generation_to_pass_ = std::max(generation_to_pass_, state.generation);
   const size_t index = index_of(state.node, 0);

@@ -221,6 +221,8 @@ Result<Address> advertised(std::string_view flag, const Address& listening, cons
   if (!given.empty()) {
     const Result<HostPort> address = host_port_from(given);
     if (!address.ok()) return address.status();
+    if (given.size() > kAddressBytesMax)
+      return invalid_argument(cat("--advertise-", flag, " has more than ", kAddressBytesMax, " bytes"));
     return given;
   }
   const Result<HostPort> address = host_port_from(listening);
@@ -230,6 +232,20 @@ Result<Address> advertised(std::string_view flag, const Address& listening, cons
                                 flag, " HOST:PORT to say which one others should connect to"));
   }
   return listening;
+}
+
+// A wildcard is no error here. The node's other advertised addresses give the host, or else it is loopback.
+Result<Address> advertised_resp(const Options& options, const Address& listening, const Address& client,
+                                const Address& peer) {
+  if (!options.advertised_resp_address.empty())
+    return advertised("resp", listening, options.advertised_resp_address);
+  Result<HostPort> address = host_port_from(listening);
+  if (!address.ok()) return address.status();
+  const bool is_wildcard = address->host == "0.0.0.0" || address->host == "::";
+  const Address& other = client.empty() ? peer : client;
+  const Result<HostPort> named = host_port_from(is_wildcard ? other : options.resp_address);
+  address->host = named.ok() ? named->host : "localhost";
+  return address->to_text();
 }
 
 class Peer final : public Db, public MirrorHost, private LoopHandler {
@@ -261,6 +277,7 @@ class Peer final : public Db, public MirrorHost, private LoopHandler {
     if (Status status = security_.open(options, identity_); !status.ok()) return status;
     Node::Settings node_settings = settings(options);
     security_.add_to(node_settings, options);
+    node_settings.resp_strict_select = options.resp_strict_select;
     node_settings.recent_warnings = [this] { return log_.lines(); };
     node_ = std::make_unique<Node>(environment(options), std::move(node_settings));
     session_ = std::make_unique<Session>(random_.next(), runtime_, *node_);
@@ -280,6 +297,9 @@ class Peer final : public Db, public MirrorHost, private LoopHandler {
       Result<Address> resp = listen(kRespListener, options.resp_address);
       if (!resp.ok()) return resp.status().with_reason(StatusReason::kRespListenFailed);
       resp_address_ = *resp;
+      resp = advertised_resp(options, resp_address_, *client, *peer);
+      if (!resp.ok()) return resp.status();
+      node_->set_resp_address(*resp);
     }
     peer_address_ = *peer;
     client_address_ = *client;

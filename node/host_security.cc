@@ -55,8 +55,9 @@ Address reached_from_this_machine(const Address& bound) {
 
 std::vector<std::string> http_hosts_of(const Options& options) {
   std::vector<std::string> hosts = options.http_hosts;
-  for (const Address& address : {options.http_address, options.client_address, options.peer_address,
-                                 options.advertised_client_address, options.advertised_peer_address}) {
+  for (const Address& address :
+       {options.http_address, options.client_address, options.peer_address, options.advertised_client_address,
+        options.advertised_peer_address, options.resp_address, options.advertised_resp_address}) {
     if (std::string host = host_of(address); !host.empty()) hosts.push_back(std::move(host));
   }
   for (const std::string& name : options.tls_san) hosts.push_back(certificate_host(name));

@@ -10,6 +10,7 @@
 #include "node/admission/admission_gate.h"
 #include "node/cluster_entry.h"
 #include "node/data_plane/life_metrics.h"
+#include "node/doors/resp/sentinel/candidates.h"
 #include "node/node_requests.h"
 #include "node/node_stop.h"
 
@@ -23,6 +24,20 @@ Boot draw_boot(Random& random, const Identity& identity) {
 
 bool is_served_in_handover(const ClientRequest& request) {
   return traits_of(request).served_by == ServedBy::kCoordinator || holds_body<ClientRouting>(request.body);
+}
+
+// `member` is nullptr while the store is closed.
+SentinelCandidates candidates_of_site(const ClusterMember* member, const Address& own_address,
+                                      bool is_ready) {
+  if (member == nullptr) return sentinel_candidates(own_address, is_ready, {}, {});
+  const RingDescription& ring = member->ring().description();
+  const Member* self = ring.find_member(member->self());
+  std::vector<const PeerState*> others;
+  for (const Member& other : ring.members) {
+    if (self == nullptr || &other == self || other.site != self->site) continue;
+    if (const PeerState* state = member->states().find(other.node)) others.push_back(state);
+  }
+  return sentinel_candidates(own_address, is_ready, others, member->view());
 }
 
 std::string address_or_none(const Address& address) { return address.empty() ? "none" : address; }
@@ -80,7 +95,13 @@ Ports::Parts Node::port_parts() {
                    .cross_key = settings_.resp_cross_key,
                    .why_not_ready = [this] { return why_not_ready(); },
                    .programs = &programs_,
-                   .slow_log = &slow_log_},
+                   .slow_log = &slow_log_,
+                   .strict_select = settings_.resp_strict_select,
+                   .own_address = [this] { return settings_.resp_address; },
+                   .sentinel_candidates =
+                       [this] {
+                         return candidates_of_site(member(), settings_.resp_address, why_not_ready().empty());
+                       }},
           .reception = *this,
           .guard = security_.guard(),
           .links = link_callbacks()};
@@ -265,7 +286,8 @@ ClusterMember::Callbacks Node::member_callbacks() {
           .on_boot = [this](NodeId node, Boot boot) { ports_.peer_door().keep_only(node, boot); },
           .on_fenced = [this](const Status& why) { on_fenced(why); },
           .on_left = [this](const Status& why) { on_left(why); },
-          .on_removed = [this](NodeId node, const Status& why) { ports_.peer_door().refuse(node, why); }};
+          .on_removed = [this](NodeId node, const Status& why) { ports_.peer_door().refuse(node, why); },
+          .resp_address = [this] { return why_not_ready().empty() ? settings_.resp_address : Address(); }};
 }
 
 // By the latest ring that those it has reached hold: a plan may have changed it while this node was away.

@@ -69,6 +69,7 @@ CAUGHT_BY = {
     "admit-ignores-distance": ("simulation", "Flood.KeepsItsRateOverLongLinks"),
     "admit-counts-frozen": ("simulation", "Flood.IsNotCausedByAFrozenOwner"),
     "take-foreign-first-try": ("simulation", "ChosenOperationId.OfAnotherBootIsRefusedSoThatItsRepetitionAppliesOnce"),
+    "name-unreachable-master": ("simulation", "Sentinel.NamesAnotherNodeWhileTheMasterIsFrozen"),
     "forget-promise": ("gossip", "Acceptor.RemembersOverARestartWhatItPromisedAndAccepted"),
     "use-feature-early": ("simulation", "MixedReleases.AFeatureIsFirstUsedWhenTheLastMemberHasBeenUpgraded"),
     "forget-greeting": ("simulation", "WipedSeeds.FoundNothingOnceAMemberHasGreetedThem"),

@@ -104,6 +104,7 @@ struct PeerState {
   uint64_t synced_batch = 0;        // See gossip/sync_progress.h.
   Fitness fitness = Fitness::kFit;
   std::vector<Boot> released_boots = {};  // These are stopping, and this node awaits no answer from them.
+  Address resp_address = {};              // The advertised Redis port. It is empty unless the node is ready.
 
   std::pair<uint64_t, uint64_t> age() const { return {generation, version}; }
   // This state was made from the node's join request, and no member has reported a start of it since.

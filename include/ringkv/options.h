@@ -175,6 +175,12 @@ struct Options {
     std::chrono::milliseconds slow_after{100};
   };
   Overload overload = {};
+
+  // HOST:PORT at which the sentinels tell Redis clients to reach this node. The default is `resp_address`. If
+  // that is a wildcard, the host comes from the advertised client address, or else from the peer address.
+  std::string advertised_resp_address = {};
+  // Refuses a SELECT of a bucket's name from a client that would forget it at a reconnect (docs/redis.md).
+  bool resp_strict_select = false;
 };
 
 }  // namespace ringkv

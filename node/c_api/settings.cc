@@ -108,6 +108,15 @@ ringkv_code_t ringkv_options_set_resp_address(ringkv_options_t* options, const c
   return set(options, __func__, [&](auto& to) { to.resp_address = text_from(address, "address"); });
 }
 
+ringkv_code_t ringkv_options_set_advertised_resp_address(ringkv_options_t* options, const char* address) {
+  return set(options, __func__,
+             [&](auto& to) { to.advertised_resp_address = text_from(address, "address"); });
+}
+
+ringkv_code_t ringkv_options_set_resp_strict_select(ringkv_options_t* options, int strict) {
+  return set(options, __func__, [&](auto& to) { to.resp_strict_select = strict != 0; });
+}
+
 ringkv_code_t ringkv_options_set_resp_cross_key(ringkv_options_t* options, int cross_key) {
   return set(options, __func__, [&](auto& to) { to.resp_cross_key = cross_key != 0; });
 }

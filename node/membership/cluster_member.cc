@@ -157,6 +157,7 @@ PeerState ClusterMember::own_state() const {
   state.generation = greetings_.generation();
   state.peer_address = settings_.self.peer_address;
   state.client_address = settings_.self.client_address;
+  state.resp_address = callbacks_.resp_address();
   state.epoch = epoch_on_disk_;
   state.wall = environment_.clock.wall_now();
   state.boots_met = greetings_.lives_met().digest(ring().description());

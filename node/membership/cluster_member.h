@@ -62,7 +62,8 @@ class ClusterMember final : private ClusterGreetings::Observer {
     std::function<void(const Status&)> on_fenced;  // this node is no member any more
     // The same, as it was asked to: others have its data. Not OK: a joiner whose joining was cancelled.
     std::function<void(const Status&)> on_left;
-    std::function<void(NodeId, const Status&)> on_removed;  // that node may not connect any more
+    std::function<void(NodeId, const Status&)> on_removed;             // that node may not connect any more
+    std::function<Address()> resp_address = [] { return Address(); };  // as in PeerState
   };
 
   // CORRUPTION when what was found on disk is damaged.

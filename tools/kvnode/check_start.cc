@@ -75,7 +75,8 @@ std::vector<DoorSettings> doors_of(const Options& options) {
   return {{"--peer", options.peer_address, "--advertise-peer", options.advertised_peer_address},
           {"--client", options.client_address, "--advertise-client", options.advertised_client_address},
           {"--http", options.http_address},
-          {"--resp", options.resp_address}};
+          {"--resp", options.resp_address, options.advertised_resp_address.empty() ? "" : "--advertise-resp",
+           options.advertised_resp_address}};
 }
 
 // Whether the node has a key or will make one. Only Db::open can tell whether its cluster requires TLS.

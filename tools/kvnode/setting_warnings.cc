@@ -14,9 +14,10 @@ struct ListenerAddresses {
   std::string advertised;
 };
 
-std::array<ListenerAddresses, 2> listeners_of(const Options& options) {
+std::array<ListenerAddresses, 3> listeners_of(const Options& options) {
   return {{{"peer", options.peer_address, options.advertised_peer_address},
-           {"client", options.client_address, options.advertised_client_address}}};
+           {"client", options.client_address, options.advertised_client_address},
+           {"resp", options.resp_address, options.advertised_resp_address}}};
 }
 
 }  // namespace

@@ -194,6 +194,11 @@ const std::vector<Setting>& all_settings() {
           "the change, and a failure can leave a part of it behind. Without this setting, both are refused. "
           "In a consistent bucket, both are atomic and need no setting.",
           [](Settings& settings) -> bool& { return settings.options.resp_cross_key; }),
+      switch_setting("resp-strict-select",
+                     "Refuse a SELECT of a bucket's name that ioredis would forget when it reconnects\n"
+                     "Without this setting, the node only logs a warning. The client name bucket=NAME "
+                     "selects a bucket safely.",
+                     [](Settings& settings) -> bool& { return settings.options.resp_strict_select; }),
       address_setting({"advertise-peer", "HOST:PORT",
                        "Address that other nodes connect to (default: same as --peer)\n"
                        "It is required if --peer is 0.0.0.0 or [::]."},
@@ -202,6 +207,11 @@ const std::vector<Setting>& all_settings() {
                        "Address that clients connect to (default: same as --client)\n"
                        "It is required if --client is 0.0.0.0 or [::]."},
                       &Options::advertised_client_address, kClientPortDefault),
+      address_setting({"advertise-resp", "HOST:PORT",
+                       "Address that Redis clients learn through Sentinel (default: same as --resp)\n"
+                       "If --resp listens on every address, the default has the host of the advertised "
+                       "client address, or else of the peer address."},
+                      &Options::advertised_resp_address, kRespPortDefault),
       switch_setting(
           "bootstrap",
           "Create a new cluster with this node as its first member\n"

@@ -297,6 +297,8 @@ constexpr NamedPlant kPlants[] = {
     {"mirror-ignores-expiry", Plant::kMirrorIgnoresExpiry, "a view sets no alarm for an expiry", false},
     {"take-foreign-first-try", Plant::kTakeForeignFirstTry,
      "a node takes a first try whose id names another boot", false},
+    {"name-unreachable-master", Plant::kNameUnreachableMaster,
+     "a sentinel names a member that it can't reach", false},
     {"stop-without-handover", Plant::kStopWithoutHandover, "a node stops without telling the members", false},
     {"skip-own-ancestor", Plant::kSkipOwnAncestor, "a proposer overlooks its write among a state's ancestors",
      false},

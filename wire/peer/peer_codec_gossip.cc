@@ -98,6 +98,7 @@ void fill(const PeerState& state, peer_wire::PeerState& body) {
   body.set_version(state.version);
   body.set_peer_address(state.peer_address);
   body.set_client_address(state.client_address);
+  if (!state.resp_address.empty()) body.set_resp_address(state.resp_address);
   body.set_epoch(state.epoch);
   body.set_wall(state.wall);
   body.set_keys(state.keys);
@@ -156,6 +157,7 @@ PeerState from_body(const peer_wire::PeerState& body, PeerIncoming& in) {
   state.version = body.version();
   state.peer_address = in.text(body.peer_address(), kAddressBytesMax, "peer address");
   state.client_address = in.text(body.client_address(), kAddressBytesMax, "client address");
+  state.resp_address = in.text(body.resp_address(), kAddressBytesMax, "Redis address");
   state.epoch = body.epoch();
   state.wall = body.wall();
   state.keys = body.keys();

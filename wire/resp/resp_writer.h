@@ -43,6 +43,10 @@ class RespWriter {
   void array(size_t elements) { number_line('*', static_cast<int64_t>(elements)); }
   void set(size_t elements);
   void map(size_t pairs);
+  // Begins a message to a subscriber, which is an array in RESP2.
+  void push(size_t elements) {
+    number_line(version_ == RespVersion::k3 ? '>' : '*', static_cast<int64_t>(elements));
+  }
 
   // Appends replies that another writer has encoded.
   void encoded(std::string_view replies) { out_ += replies; }

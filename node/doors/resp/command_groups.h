@@ -35,6 +35,7 @@ RespCommands resp_key_commands();
 RespCommands resp_walk_commands();
 RespCommands resp_connection_commands();
 RespCommands resp_server_commands();
+RespCommands resp_sentinel_commands();
 RespCommands resp_slowlog_commands();
 RespCommands resp_transaction_commands();
 RespCommands resp_watch_commands();

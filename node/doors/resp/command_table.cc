@@ -29,6 +29,7 @@ struct CommandTable {
     add("connection", resp_connection_commands());
     add("server", resp_server_commands());
     add("server", resp_slowlog_commands());
+    add("sentinel", resp_sentinel_commands());
     add("transactions", resp_transaction_commands());
     add("transactions", resp_watch_commands());
     add("scripting", resp_script_commands());

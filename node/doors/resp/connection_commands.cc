@@ -59,7 +59,10 @@ void on_auth(const RespArguments& arguments, RespSession& session, RespWriter& o
   out.ok();
 }
 
-Status check_client_name(std::string_view name) {
+// The name selects its bucket even if its command fails later, because many clients ignore that error.
+Status take_client_name(std::string_view name, RespSelection& selection) {
+  selection.on_client_name(name);
+  if (bucket_of_client_name(name)) return selection.status();
   if (name.size() > kClientNameBytesMax)
     return too_large(cat("a client name has at most ", kClientNameBytesMax, " bytes"));
   if (std::all_of(name.begin(), name.end(), [](char byte) { return byte >= '!' && byte <= '~'; })) return {};
@@ -103,7 +106,8 @@ void on_hello(const RespArguments& arguments, RespSession& session, RespWriter& 
       i += 2;
     } else if (option == "setname" && i + 1 < arguments.size()) {
       name = &arguments[++i];
-      if (const Status status = check_client_name(*name); !status.ok()) return out.error(resp_error(status));
+      if (const Status status = take_client_name(*name, session.selection); !status.ok())
+        return out.error(resp_error(status));
     } else {
       return out.error(cat("ERR Syntax error in HELLO option '", resp_shown(arguments[i]), "'"));
     }
@@ -122,6 +126,7 @@ void on_reset(const RespArguments&, RespSession& session, RespWriter& out) {
   session.version = RespVersion::k2;
   session.selection = {};
   session.watch = {};
+  session.subscription = {};
   session.client_name.clear();
   out.simple("RESET");
 }
@@ -131,6 +136,11 @@ void on_ping(const RespArguments& arguments, RespSession& session, RespWriter& o
   if (arguments.size() > 2) return out.error(resp_error(resp_wrong_arity("ping")));
   if (std::string why = session.port.settings.why_not_ready(); !why.empty())
     return out.error(resp_error(unavailable(std::move(why))));
+  if (session.only_listens()) {
+    out.array(2);
+    out.bulk("pong");
+    if (arguments.size() == 1) return out.bulk("");
+  }
   if (arguments.size() == 2) return out.bulk(arguments[1]);
   out.simple("PONG");
 }
@@ -142,7 +152,7 @@ void on_client_id(const RespArguments&, RespSession& session, RespWriter& out) {
 }
 
 void on_client_setname(const RespArguments& arguments, RespSession& session, RespWriter& out) {
-  if (const Status status = check_client_name(arguments[2]); !status.ok())
+  if (const Status status = take_client_name(arguments[2], session.selection); !status.ok())
     return out.error(resp_error(status));
   session.client_name = arguments[2];
   out.ok();
@@ -153,12 +163,28 @@ void on_client_getname(const RespArguments&, RespSession& session, RespWriter& o
   out.bulk(session.client_name);
 }
 
-// Only CLIENT LIST would show these attributes, so they aren't kept.
-void on_client_setinfo(const RespArguments& arguments, RespSession&, RespWriter& out) {
+void on_client_setinfo(const RespArguments& arguments, RespSession& session, RespWriter& out) {
   const std::string attribute = lower_case(arguments[2]);
   if (attribute != "lib-name" && attribute != "lib-ver")
     return out.error(cat("ERR Unrecognized option '", resp_shown(arguments[2]), "'"));
+  if (attribute == "lib-name") session.is_ioredis = arguments[3].starts_with("ioredis");
   out.ok();
+}
+
+// ioredis restores only a numbered database after a reconnect. The warning is logged at most once a minute.
+Status check_lasting_select(RespSession& session, const std::string& bucket) {
+  if (!session.is_ioredis || session.selection.bucket_after_reconnect() == bucket) return {};
+  const std::string why =
+      cat("ioredis forgets SELECT ", bucket,
+          " when it reconnects, and then uses another bucket: give it the option connectionName: \"bucket=",
+          bucket, "\"");
+  RespPort& port = session.port;
+  if (port.settings.strict_select) return invalid_argument(why);
+  if (const Time now = port.node.clock.now(); now >= port.next_select_warning) {
+    port.next_select_warning = now + std::chrono::minutes(1);
+    port.node.log.warning("node", cat("Redis client ", session.remote.address, ": ", why));
+  }
+  return {};
 }
 
 // As in Redis, a database in range can always be selected, even while its bucket is missing or the store is
@@ -170,6 +196,9 @@ class SelectJob final : public RespJob {
   // The bucket may have been created through another member a moment ago. If this node doesn't know it, a
   // request for it makes the node ask the others.
   Status start(RespRun& run) override {
+    if (must_exist_ && bucket_ != "NaN") {
+      if (Status status = check_lasting_select(run.session(), bucket_); !status.ok()) return status;
+    }
     if (!try_to_select(run))
       run.submit(0, {ClientScan{.bucket = bucket_, .limit = 1}, kRequestTimeoutDefault});
     return {};

@@ -21,7 +21,7 @@ constexpr std::array kRefusedGroups = {
                  "function|kill function|stats",
                  "ringkv has no functions; EVAL runs a script"},
     RefusedGroup{"script|debug", "ringkv has no debugger for scripts"},
-    RefusedGroup{"subscribe unsubscribe psubscribe punsubscribe ssubscribe sunsubscribe publish spublish "
+    RefusedGroup{"ssubscribe sunsubscribe publish spublish "
                  "pubsub monitor client|tracking client|caching",
                  "ringkv has no publish and subscribe"},
     RefusedGroup{"lpush rpush lpushx rpushx lpop rpop blpop brpop lmpop blmpop lmove blmove rpoplpush "

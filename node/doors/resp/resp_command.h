@@ -98,6 +98,7 @@ enum RespFlag : uint16_t {
   kRespChangesWatch = 64,      // It needs a consistent bucket, and holds back all later commands.
   kRespNeedsConsistent = 128,  // for RespAtOwner: It is refused in all other buckets.
   kRespRunsFirst = 256,        // for RespLocal: It doesn't wait for the requests of its transaction.
+  kRespSubscribes = 512,       // It has several replies, so it is refused in a transaction.
 };
 
 struct RespCommand {

@@ -221,6 +221,14 @@ void RespConnection::check_time(const DoorTick& tick) {
   if (is_connected()) check_progress(tick);
 }
 
+void RespConnection::announce_master(const std::vector<std::string>& candidates) {
+  if (session_.subscription.count() == 0 || state_ != State::kOpen || !has_room()) return;
+  RespTask task;
+  RespWriter out(task.reply, session_.version);
+  session_.subscription.announce(candidates, session_.remote.address, out);
+  if (!task.reply.empty()) accept(std::move(task));
+}
+
 void RespConnection::check_progress(const DoorTick& tick) {
   const size_t unsent = node().transport.unsent_bytes(session_.id);
   progress_.count_read(unsent);

@@ -10,7 +10,9 @@
 #include <deque>
 #include <functional>
 #include <optional>
+#include <string>
 #include <string_view>
+#include <vector>
 
 #include "base/environment/transport.h"
 #include "base/requests/client_message.h"
@@ -41,6 +43,8 @@ class RespConnection {
   // Ends overdue commands, and a connection that is too slow. A stall of the node isn't the client's fault.
   void check_time(const DoorTick& tick);
   void check_login(Time now);
+  // Tells a subscriber if its master has changed. A client that doesn't read is told at a later call.
+  void announce_master(const std::vector<std::string>& candidates);
 
   // The transport has closed the connection. The writes that were accepted still run, as in Redis.
   void on_hung_up();

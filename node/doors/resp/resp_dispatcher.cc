@@ -53,9 +53,7 @@ RespTask RespDispatcher::dispatch(RespArguments arguments) {
   }
   const RespCommand& command = **found;
   if (!command.takes(arguments)) return refuse(&command, resp_error(resp_wrong_arity(command.name)));
-  if ((command.flags & kRespBeforeLogin) == 0) {
-    if (std::optional<RespTask> refusal = refuse_without_login(command)) return *std::move(refusal);
-  }
+  if (std::optional<RespTask> refusal = refuse_in_this_state(command, arguments)) return *std::move(refusal);
   if (command.is_refused())
     return refuse(&command,
                   resp_error(resp_unsupported(command.name, std::get<RespRefusal>(command.action).reason)));
@@ -83,6 +81,30 @@ size_t RespDispatcher::held_bytes() const {
   size_t bytes = transaction_ ? transaction_->held_bytes() : 0;
   for (const RespWatchedKey& watched : session_.watch.watched) bytes += watched.key.size();
   return bytes;
+}
+
+std::optional<RespTask> RespDispatcher::refuse_in_this_state(const RespCommand& command,
+                                                             const RespArguments& arguments) {
+  const bool names_bucket = command.name == "client|setname" && bucket_of_client_name(arguments[2]);
+  if ((command.flags & kRespBeforeLogin) == 0) {
+    if (std::optional<RespTask> refusal = refuse_without_login(command)) {
+      // Clients ignore this error, and must not go on in another bucket.
+      if (names_bucket && !session_.caller) session_.selection.on_client_name(arguments[2]);
+      return refusal;
+    }
+  }
+  const bool subscribes = (command.flags & kRespSubscribes) != 0;
+  if (transaction_ && (subscribes || names_bucket)) {
+    transaction_->abort();
+    return error_task("ERR Command not allowed inside a transaction", names_bucket);
+  }
+  if (!session_.only_listens() || subscribes || command.name == "ping" || command.name == "quit" ||
+      command.name == "reset")
+    return std::nullopt;
+  return refuse(
+      &command,
+      cat("ERR Can't execute '", command.name,
+          "': only (P)SUBSCRIBE / (P)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this context"));
 }
 
 // A connection that sends no AUTH logs in without a token at its first command, if the cluster allows that.

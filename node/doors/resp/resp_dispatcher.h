@@ -40,6 +40,7 @@ class RespDispatcher {
   size_t held_bytes() const;
 
  private:
+  std::optional<RespTask> refuse_in_this_state(const RespCommand& command, const RespArguments& arguments);
   std::optional<RespTask> refuse_without_login(const RespCommand& command);
   std::optional<RespTask> refuse_watch(const RespCommand& command);
   bool is_in_other_than_consistent_bucket() const;

@@ -11,7 +11,12 @@ void RespDoor::answer(const Requester& requester, const ClientReply& reply) {
 }
 
 void RespDoor::on_tick(const DoorTick& tick) {
-  for (const auto& connection : all_connections()) connection->check_time(tick);
+  if (connections_.empty()) return;
+  const std::vector<std::string> candidates = port_.settings.sentinel_candidates();
+  for (const auto& connection : all_connections()) {
+    connection->check_time(tick);
+    connection->announce_master(candidates);
+  }
 }
 
 void RespDoor::check_logins(Time now) {

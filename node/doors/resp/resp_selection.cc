@@ -3,6 +3,9 @@
 #include <optional>
 #include <utility>
 
+#include "base/ring/ring_description.h"
+#include "base/text.h"
+
 namespace ringkv {
 namespace {
 
@@ -21,6 +24,26 @@ std::optional<std::string> only_bucket_of(const Principal& principal) {
 
 }  // namespace
 
+std::optional<std::string_view> bucket_of_client_name(std::string_view name) {
+  constexpr std::string_view kPrefix = "bucket=";
+  if (!name.starts_with(kPrefix)) return std::nullopt;
+  return name.substr(kPrefix.size());
+}
+
+void RespSelection::on_client_name(std::string_view name) {
+  named_bucket_.reset();
+  const std::optional<std::string_view> bucket = bucket_of_client_name(name);
+  if (!bucket) return;
+  if (const Status status = check_name("bucket", *bucket); !status.ok()) {
+    status_ = invalid_argument(
+        cat("this connection has no bucket, because of its client name: ", status.message()));
+    follows_token_ = false;
+    return;
+  }
+  named_bucket_ = *bucket;
+  select(*named_bucket_);
+}
+
 void RespSelection::select(std::string bucket) {
   bucket_ = std::move(bucket);
   status_ = {};
@@ -34,8 +57,9 @@ void RespSelection::on_select_failed() {
 }
 
 void RespSelection::on_login(const Principal& principal) {
+  token_bucket_ = only_bucket_of(principal).value_or("");
   if (!follows_token_) return;
-  bucket_ = only_bucket_of(principal).value_or("");
+  bucket_ = token_bucket_;
   status_ = {};
 }
 

@@ -4,12 +4,17 @@
 // whose SELECT has failed therefore has no bucket, rather than the one that it had before.
 #pragma once
 
+#include <optional>
 #include <string>
+#include <string_view>
 
 #include "base/security/principal.h"
 #include "ringkv/status.h"
 
 namespace ringkv {
+
+// Reads a client name of the form bucket=NAME.
+std::optional<std::string_view> bucket_of_client_name(std::string_view name);
 
 class RespSelection {
  public:
@@ -20,6 +25,10 @@ class RespSelection {
 
   void select(std::string bucket);
   void on_select_failed();
+  // The name bucket=NAME selects that bucket, even while it is missing. An invalid NAME leaves no bucket.
+  void on_client_name(std::string_view name);
+  // Returns the bucket that a new connection with the same client name and token would use.
+  const std::string& bucket_after_reconnect() const { return named_bucket_ ? *named_bucket_ : token_bucket_; }
 
   // Until its first SELECT, a connection uses the only bucket of its token, or else the default bucket.
   void on_login(const Principal& principal);
@@ -28,6 +37,8 @@ class RespSelection {
 
  private:
   std::string bucket_;
+  std::optional<std::string> named_bucket_;
+  std::string token_bucket_;
   Status status_;
   bool follows_token_ = true;
 };

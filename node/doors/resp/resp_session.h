@@ -14,6 +14,7 @@
 #include "node/doors/resp/resp_settings.h"
 #include "node/doors/resp/resp_watch.h"
 #include "node/doors/resp/scripts/script_cache.h"
+#include "node/doors/resp/sentinel/subscription.h"
 #include "wire/resp/resp_writer.h"
 
 namespace ringkv {
@@ -26,6 +27,7 @@ struct RespPort {
   OperationIds operation_ids;
   uint64_t connections = 0;
   ScriptCache scripts = {};
+  Time next_select_warning = Time::min();
 };
 
 struct RespSession {
@@ -34,6 +36,8 @@ struct RespSession {
     const RingDescription* ring = port.settings.ring();
     return ring == nullptr || !selection.status().ok() ? nullptr : ring->find_bucket(selection.bucket());
   }
+  // In RESP2, a subscriber could not tell the replies of most commands from messages.
+  bool only_listens() const { return version == RespVersion::k2 && subscription.count() > 0; }
 
   RespPort& port;
   const ConnectionId id;
@@ -43,6 +47,8 @@ struct RespSession {
   RespSelection selection = {};
   std::string client_name = {};
   RespWatch watch = {};
+  SentinelSubscription subscription = {};
+  bool is_ioredis = false;
 };
 
 }  // namespace ringkv

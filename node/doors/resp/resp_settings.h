@@ -3,6 +3,7 @@
 
 #include <functional>
 #include <string>
+#include <vector>
 
 #include "base/ring/token.h"
 #include "node/doors/present_ring.h"
@@ -21,6 +22,11 @@ struct RespSettings {
   std::function<std::string()> why_not_ready = [] { return std::string(); };
   RespPrograms* programs = nullptr;  // It outlives the port, and is needed for scripts.
   SlowLog* slow_log = nullptr;       // It outlives the port too.
+  bool strict_select = false;        // as Options::resp_strict_select
+  std::function<std::string()> own_address = [] { return std::string(); };  // as advertised
+  // Returns the Redis addresses of the ready members of this site that can be reached. If there is none, it
+  // returns this node's address.
+  std::function<std::vector<std::string>()> sentinel_candidates = [] { return std::vector<std::string>(); };
 };
 
 }  // namespace ringkv

@@ -143,6 +143,7 @@ Node::Settings SimulatedNode::node_settings() {
   settings.auto_remove_after = settings_.auto_remove_after;
   settings.peer_address = peer_address();
   settings.client_address = client_address();
+  settings.resp_address = resp_address();
   settings.life.drop_grace = settings_.drop_grace;
   settings.keep_identity = [this](const Identity& identity) {
     if (Status status = directory_.mark_founded(identity); !status.ok()) return status;

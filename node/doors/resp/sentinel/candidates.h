@@ -1,0 +1,27 @@
+// The nodes that a sentinel may name as the master, and its choice among them.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/ring/cluster_view.h"
+#include "base/ring/peer_state.h"
+
+namespace ringkv {
+
+inline constexpr std::string_view kSentinelService = "ringkv";
+
+// Each element is a valid HOST:PORT of a Redis port.
+using SentinelCandidates = std::vector<std::string>;
+
+// `others` has the states of the other members of this node's site. A node that is not ready is a candidate
+// only if there is no other.
+SentinelCandidates sentinel_candidates(const std::string& own_address, bool is_ready,
+                                       const std::vector<const PeerState*>& others, const ClusterView& view);
+
+// Orders the candidates by rendezvous hashing of the client's host, with the master first. All nodes
+// therefore name the same master, and the loss of a candidate moves only its own clients.
+SentinelCandidates ranked_for_client(SentinelCandidates candidates, std::string_view client_address);
+
+}  // namespace ringkv
