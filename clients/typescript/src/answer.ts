@@ -26,7 +26,7 @@ export interface Failure {
   mayHaveWritten: boolean;
   status?: number;
   headers?: IncomingHttpHeaders;
-  fault?: NoResponse["fault"];
+  fault?: NoResponse["fault"] | "queued";
   operationId?: string;
 }
 

@@ -51,8 +51,25 @@ class Tries {
     return (this.#index + 1) % this.cluster.endpoints.length;
   }
 
+  async send<T>(settings: Try): Promise<Success<T> | Failure> {
+    if (this.request.unqueued) return this.#exchange(settings);
+    const { origin, slots } = this.endpoint;
+    const wasPreferred = this.cluster.preferred === this.#index;
+    if (!(await slots.take(this.call))) {
+      const error = new FailedError("OVERLOADED", `${origin}: this store has too many calls under way`);
+      return { error, mayHaveWritten: false, fault: "queued" };
+    }
+    try {
+      const hasFailed = wasPreferred && this.cluster.preferred !== this.#index;
+      if (!hasFailed && !this.call.interruption) return await this.#exchange(settings);
+      return { error: new FailedError("UNAVAILABLE", `${origin}: earlier calls have failed`), mayHaveWritten: false };
+    } finally {
+      slots.free();
+    }
+  }
+
   /** A try leaves time for another. The node's timeout is shorter still, so that a live node answers first. */
-  async send<T>({ id, wait, isLast }: Try): Promise<Success<T> | Failure> {
+  async #exchange<T>({ id, wait, isLast }: Try): Promise<Success<T> | Failure> {
     const { call, cluster, endpoint, request } = this;
     const left = call.left;
     const share = Math.min(Math.max(left * 2 / 3, Math.min(left, WHOLE_TRY_MS)), this.#limitMax);
@@ -74,7 +91,7 @@ class Tries {
 
   /** Pauses and moves to the next URL, unless `stay` is set. Returns false if the request must end instead. */
   async advance(failure: Failure, stay = false): Promise<boolean> {
-    if (!isTransient(failure.error)) return false;
+    if (!isTransient(failure.error) || failure.fault === "queued") return false;
     const urls = this.cluster.endpoints.length;
     if (failure.fault === "untrusted" && ++this.#untrusted === urls) return false;
     const advised = 1000 * (Number(failure.headers?.["retry-after"]) || 0);

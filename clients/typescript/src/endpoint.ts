@@ -7,11 +7,11 @@ import type { Call } from "./call";
 import { headerText } from "./encoding";
 import { messageOf } from "./errors";
 import type { ConnectOptions } from "./options";
+import { Slots } from "./slots";
 
 const ANY_BOOT = "ffffffffffffffff";
 const ANY_BOOT_MS = 60_000;
 const IDLE_MS = 30_000;
-const CONNECTIONS_MAX = 128;
 
 export interface Request {
   method: "GET" | "PUT" | "POST" | "DELETE";
@@ -20,7 +20,7 @@ export interface Request {
   headers?: Record<string, string | undefined>;
   /** A string is sent as JSON. */
   body?: Buffer | string;
-  /** Long polls and locks don't queue for a connection, and don't count towards CONNECTIONS_MAX. */
+  /** Long polls and locks take no slot. */
   unqueued?: boolean;
 }
 
@@ -38,6 +38,7 @@ export interface NoResponse {
 
 export class Endpoint {
   readonly origin: string;
+  readonly slots = new Slots();
   /** The node is older than 0.4.0, and refuses ids that a client has chosen. */
   refusesIds = false;
 
@@ -45,8 +46,7 @@ export class Endpoint {
   readonly #basePath: string;
   readonly #authorization?: string;
   readonly #transport: typeof http | typeof https;
-  readonly #queued: http.Agent;
-  readonly #unqueued: http.Agent;
+  readonly #agent: http.Agent;
   #boot = ANY_BOOT;
   #anyBootUntil = 0;
 
@@ -65,9 +65,7 @@ export class Endpoint {
       if (this.#transport !== https) throw new TypeError(`ca is given, but ${this.origin} doesn't use https`);
     }
     if (token) this.#authorization = `Bearer ${headerText("token", token.trim())}`;
-    const settings = { keepAlive: true, timeout: IDLE_MS, ca };
-    this.#queued = new this.#transport.Agent({ ...settings, maxSockets: CONNECTIONS_MAX });
-    this.#unqueued = new this.#transport.Agent(settings);
+    this.#agent = new this.#transport.Agent({ keepAlive: true, timeout: IDLE_MS, ca });
   }
 
   /** The boot to name in a new operation id. */
@@ -113,8 +111,7 @@ export class Endpoint {
   }
 
   close(): void {
-    this.#queued.destroy();
-    this.#unqueued.destroy();
+    this.#agent.destroy();
   }
 
   #noteBoot(boot: unknown): void {
@@ -140,7 +137,7 @@ export class Endpoint {
       method: request.method,
       path: `${this.#basePath}${request.path}?${query.join("&")}`,
       headers,
-      agent: request.unqueued ? this.#unqueued : this.#queued,
+      agent: this.#agent,
       maxHeaderSize: 65_536, // A context can exceed Node's default.
     };
   }

@@ -30,7 +30,7 @@ export function connect(urls: string | URL | readonly (string | URL)[], options:
   return new Store(new Cluster(list.map((url) => new Endpoint(url, options))), options);
 }
 
-/** A client of one cluster. Any number of calls may run at once, and each write is applied at most once. */
+/** A client of one cluster. It sends up to 128 calls to a URL at once, and the others wait within their timeout. */
 export class Store {
   readonly #cluster: Cluster;
   readonly #bucket?: string;
