@@ -4,6 +4,7 @@ import gc
 import inspect
 import os
 import unittest
+from unittest import mock
 
 from support import WAIT_S, TestCase, ringkv, wait_until, waits_at
 
@@ -41,6 +42,26 @@ class OnPeer(TestCase, unittest.IsolatedAsyncioTestCase):
         self.assertEqual([await self.db.exists(key, **SHOP) for key in ("a/38", "a/39")], [True, False])
         for options in ({}, {"follow": True, "wait": 0}, {"follow": True, "wait": 0.01}):
             self.assertEqual([entry.key async for entry in self.db.scan("a/", page_size=7, **options, **SHOP)], keys)
+
+    async def test_concurrent_writes_of_a_key_are_applied_in_the_order_of_their_start(self):
+        receipts = await asyncio.gather(*(self.db.put("a", b"%d" % number, **SHOP) for number in range(20)))
+        self.assertEqual(receipts, sorted(receipts, key=lambda receipt: receipt.revision))
+        self.assertEqual(await self.values("a"), [b"19"])
+
+    async def test_a_batch_outlasts_overload_but_stops_a_key_after_an_unknown_outcome(self):
+        put, faults = self.db.put, {b"a1": ringkv.UnknownOutcomeError(Code.UNKNOWN_OUTCOME, "lost"),
+                                    b"b1": ringkv.FailedError(Code.OVERLOADED, "busy")}
+
+        async def faulty_put(key, value, **options):
+            if value in faults:
+                raise faults.pop(value)
+            return await put(key, value, **options)
+
+        with mock.patch.object(self.db, "put", faulty_put):
+            results = await self.db.put_many([(value[:1], value) for value in (b"a1", b"b1", b"a2", b"b2")], **SHOP)
+        self.assertEqual([getattr(result, "code", None) for result in results],
+                         [Code.UNKNOWN_OUTCOME, None, Code.UNAVAILABLE, None])
+        self.assertEqual([await self.values(key) for key in "ab"], [[], [b"b2"]])
 
     async def test_competing_modifies_and_transactions_lose_nothing(self):
         async def append(values):
@@ -117,6 +138,16 @@ class OnPeer(TestCase, unittest.IsolatedAsyncioTestCase):
         self.assertEqual(await self.values("job"), [b"other"])
         with self.assert_fails(Code.INVALID_ARGUMENT, "consistent"):
             await self.db.lock("job").acquire()
+
+    async def test_closing_leaves_no_write_of_a_busy_task_unknown(self):
+        async def write(key):
+            while True:
+                await self.db.increment(key, **SHOP)
+
+        writers = asyncio.gather(*(write(str(number)) for number in range(30)), return_exceptions=True)
+        await self.db.put("a", b"1", **SHOP)
+        await self.db.close()
+        self.assertEqual({error.code for error in await writers}, {Code.CLOSED})
 
     async def test_closing_finishes_writes_and_ends_waits(self):
         mirror, lock = await self.db.mirror("a/", **SHOP), self.db.lock("job", **SHOP)

@@ -30,6 +30,7 @@ class Queue:
         self._tags = itertools.count()
         self._progress = asyncio.Event()
         self._is_closing = False
+        self._closed = asyncio.Event()
         self._loop = asyncio.get_running_loop()
         self._loop.add_reader(lib.ringkv_queue_fd(self._handle), self._take_finished)
 
@@ -58,6 +59,8 @@ class Queue:
 
     async def call(self, kind: str, function: Callable[..., int], *arguments: object) -> Handle:
         """Runs a ringkv_start function that takes the store."""
+        if self._is_closing:  # A write that began now would end as unknown. The closed store refuses it instead.
+            await self._closed.wait()
         return await self.finish(self.start(kind, function, self._store._handle, *arguments))
 
     def _take_finished(self) -> None:
@@ -94,6 +97,7 @@ class Queue:
         try:
             await asyncio.to_thread(self._store.close)
         finally:
+            self._closed.set()
             await self._end_present_calls()
             self._loop.remove_reader(lib.ringkv_queue_fd(self._handle))
 

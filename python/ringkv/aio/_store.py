@@ -16,7 +16,8 @@ from .._results import (GetResult, Receipt, ScanEntry, UpdateResult, WatchResult
                         update_result_of)
 from .._scans import ScanRequest
 from .._store import Addresses, PutItem, Store as BlockingStore, _request, keys_of, put_items_of
-from ._attempts import Attempts
+from ._attempts import Attempts, timeout_of
+from ._batch import run_batch
 from ._feeds import Feed, KeyFeed, RangeFeed, walk
 from ._lock import Lock
 from ._mirror import Mirror
@@ -29,24 +30,6 @@ if TYPE_CHECKING:
     P = ParamSpec("P")
 
 T = TypeVar("T")
-Item = TypeVar("Item")
-_BATCH_REQUESTS_MAX = 32
-
-
-async def _for_each(items: list[Item], request: Callable[[Item], Awaitable[T]]) -> list[T | Error]:
-    """The requests start in the order of the items, so the writes of one key keep their order."""
-    results: dict[int, T | Error] = {}
-    remaining = enumerate(items)
-
-    async def work() -> None:
-        for index, item in remaining:
-            try:
-                results[index] = await request(item)
-            except Error as error:
-                results[index] = error
-
-    await asyncio.gather(*(work() for _ in items[:_BATCH_REQUESTS_MAX]))
-    return [results[index] for index in range(len(items))]
 
 
 def _on_thread(method: Callable[Concatenate[BlockingStore, P], T]
@@ -144,16 +127,20 @@ class Store(Addresses):
 
     async def get_many(self, keys: Iterable[Key], *, bucket: str | None = None, r: int | None = None,
                        scope: Scope | None = None, timeout: Duration | None = None) -> list[GetResult | Error]:
-        return await _for_each(keys_of(keys),
-                               lambda key: self.get(key, bucket=bucket, r=r, scope=scope, timeout=timeout))
+        get, wanted = functools.partial(self.get, bucket=bucket, r=r, scope=scope, timeout=timeout), keys_of(keys)
+        return await run_batch(wanted, lambda index: get(wanted[index]), timeout_of(timeout))
 
     async def put_many(self, items: Mapping[str, Bytes] | Mapping[bytes, Bytes] | Iterable[PutItem], *,
                        bucket: str | None = None, read_first: bool = False, w: int | None = None,
                        durability: Durability | None = None, primary: bool = False, ttl: Duration | None = None,
                        scope: Scope | None = None, timeout: Duration | None = None) -> list[Receipt | Error]:
-        put = functools.partial(self.put, bucket=bucket, read_first=read_first, w=w, durability=durability,
-                                primary=primary, ttl=ttl, scope=scope, timeout=timeout)
-        return await _for_each(list(put_items_of(items)), lambda item: put(item[0], item[1], context=item[2]))
+        async def put(index: int) -> Receipt:
+            key, value, context = given[index]
+            return await self.put(key, value, context=context, bucket=bucket, read_first=read_first, w=w,
+                                  durability=durability, primary=primary, ttl=ttl, scope=scope, timeout=timeout)
+
+        given = list(put_items_of(items))
+        return await run_batch([key for key, _, _ in given], put, timeout_of(timeout))
 
     @overload
     def scan(self, prefix: Key, *, follow: Literal[True], wait: Duration | None = None, bucket: str | None = None,
