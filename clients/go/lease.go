@@ -26,7 +26,7 @@ type lease struct {
 func until(t time.Time) time.Duration { return shorter(time.Until(t), time.Until(t.Round(0))) }
 
 func isPermanent(err error) bool {
-	return isAny(err, ErrInvalidArgument, ErrTooLarge, ErrForbidden, ErrUnauthenticated, ErrClosed)
+	return isAny(err, ErrInvalidArgument, ErrTooLarge, ErrForbidden, ErrUnauthenticated, ErrClosed, "NO_SUCH_ROUTE")
 }
 
 // heldUntil leaves the last quarter of the lease as a margin for the nodes' clocks and the holder's reaction.
@@ -45,7 +45,7 @@ func (l *lease) take(ctx context.Context, waitEnd time.Time) error {
 			return l.store.interruption(ctx)
 		}
 		switch overdue := time.Since(waitEnd); {
-		case !l.mayOwnKey && (isPermanent(err) || overdue >= 0):
+		case !l.mayOwnKey && (isPermanent(err) || isUntrusted(err) || overdue >= 0):
 			return err
 		case isPermanent(err) || overdue >= l.store.config.Timeout:
 			return l.blocked("it was not acquired", err)
@@ -66,6 +66,9 @@ func (l *lease) tryToTake(ctx context.Context, waitEnd time.Time) error {
 	}
 	if err != nil {
 		return err
+	}
+	if l.store.closing.Load() { // Close may just have released this lock for another goroutine.
+		return failure(ErrClosed, "the store is closed")
 	}
 	if err := l.write(ctx, l.holderID+" "+l.owner, state.Revision); errors.Is(err, ErrConditionFailed) {
 		return l.notHeld("another holder has just taken it")

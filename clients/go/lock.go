@@ -64,6 +64,7 @@ func (s *Store) Lock(ctx context.Context, name string, opts ...Option) (*Lock, e
 	}
 	l := &Lock{lease: key, ended: make(chan struct{}), heldUntil: key.heldUntil()}
 	l.ctx, l.stop = s.untilClosed(context.Background())
+	s.locks.Store(l, nil)
 	go l.keep()
 	return l, nil
 }
@@ -121,6 +122,7 @@ func (l *Lock) judge(renewal error) error {
 
 func (l *Lock) keep() {
 	defer close(l.ended)
+	defer l.lease.store.locks.Delete(l)
 	for l.ctx.Err() == nil {
 		err := l.lease.renew(l.ctx)
 		l.mu.Lock()

@@ -90,8 +90,10 @@ func (s *Store) failOver(ctx context.Context, r *request) answer {
 		if r.unknown == wasUnknown { // The first repetition goes to the node that knows most about the write.
 			at = next
 		}
-		if a.isUntrusted() {
+		if isUntrusted(a.err) {
 			untrusted++
+		} else if a.sent { // The CA suits this node, so it is not at fault.
+			untrusted = 0
 		}
 		if !a.isTemporary() || r.unknown && r.id == "" || untrusted == len(s.endpoints) {
 			return a

@@ -39,6 +39,8 @@ type Store struct {
 
 	current  atomic.Int32 // Calls begin at the endpoint with this index.
 	sequence atomic.Uint64
+	locks    sync.Map // Each key is a *Lock that is being renewed.
+	closing  atomic.Bool
 
 	mu    sync.Mutex
 	calls map[context.Context]context.CancelFunc // It is nil once the store is closed.
@@ -85,9 +87,20 @@ func Connect(urls []string, config Config) (*Store, error) {
 	return s, nil
 }
 
-// Close ends all calls, watches and mirrors, and returns nil. Locks are lost, but stay blocked until their
-// leases expire, so release them first.
+// Close releases the locks that are held, ends all calls, watches and mirrors, and returns nil.
 func (s *Store) Close() error {
+	s.closing.Store(true)
+	var releases sync.WaitGroup
+	s.locks.Range(func(lock, _ any) bool {
+		releases.Add(1)
+		go func() {
+			defer releases.Done()
+			lock.(*Lock).Release() // The holder's own call of Release gets the error.
+		}()
+		return true
+	})
+	releases.Wait()
+
 	s.mu.Lock()
 	calls := s.calls
 	s.calls = nil

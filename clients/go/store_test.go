@@ -2,8 +2,10 @@ package ringkv
 
 import (
 	"context"
+	"crypto/x509"
 	"errors"
 	"io"
+	"log"
 	"net/http"
 	"net/http/httptest"
 	"reflect"
@@ -38,7 +40,7 @@ func serve(t *testing.T, handlers ...http.HandlerFunc) (*Store, chan string) {
 
 func acknowledge(w http.ResponseWriter, r *http.Request) {
 	w.Header().Set(idHeader, r.Header.Get(idHeader))
-	io.WriteString(w, `{"results": ["1"]}`)
+	io.WriteString(w, `{"results": ["1"], "revision": 1}`)
 }
 
 func hangUp(http.ResponseWriter, *http.Request) { panic(http.ErrAbortHandler) }
@@ -116,5 +118,56 @@ func TestATransactionKeepsTheBoundAndConditionOfAnEarlierChange(t *testing.T) {
 	tx.Delete("other")
 	if _, err := tx.commit(); !errors.Is(err, ErrInvalidArgument) {
 		t.Errorf("two different conditions gave %v", err)
+	}
+}
+
+func refusal(status int, code Code) http.HandlerFunc {
+	return func(w http.ResponseWriter, _ *http.Request) {
+		w.Header().Set("ETag", `"0"`)
+		w.WriteHeader(status)
+		io.WriteString(w, `{"error": {"code": "`+string(code)+`", "outcome": "failed"}}`)
+	}
+}
+
+// untrusted returns a node whose certificate no store accepts.
+func untrusted(t *testing.T) *endpoint {
+	server := httptest.NewUnstartedServer(nil)
+	server.Config.ErrorLog = log.New(io.Discard, "", 0)
+	server.StartTLS()
+	t.Cleanup(server.Close)
+	return &endpoint{url: server.URL}
+}
+
+func TestOneBadCertificateDoesNotEndTheTriesAtOtherNodes(t *testing.T) {
+	busy := refusal(429, ErrOverloaded)
+	db, _ := serve(t, busy, busy)
+	db.endpoints = append(db.endpoints, untrusted(t))
+	if err := writes["put"](db); err != nil {
+		t.Error(err)
+	}
+}
+
+func TestALockDoesNotWaitAtAWrongPathOrWithAWrongCA(t *testing.T) {
+	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
+	defer cancel()
+	db, _ := serve(t, refusal(404, "NO_SUCH_ROUTE"))
+	if _, err := db.Lock(ctx, "k", Lease(time.Hour)); !errors.Is(err, Code("NO_SUCH_ROUTE")) {
+		t.Fatalf("a wrong path gave %v", err)
+	}
+	db.endpoints[0] = untrusted(t)
+	if _, err := db.Lock(ctx, "k", Lease(time.Hour)); !errors.As(err, &x509.UnknownAuthorityError{}) {
+		t.Errorf("a wrong CA gave %v", err)
+	}
+}
+
+func TestCloseReleasesALock(t *testing.T) {
+	db, ids := serve(t, refusal(404, ErrNotFound))
+	lock, err := db.Lock(context.Background(), "k", Lease(time.Hour))
+	if err != nil {
+		t.Fatal(err)
+	}
+	db.Close()
+	if requests, err := len(ids), lock.Release(); requests != 3 || err != nil {
+		t.Errorf("got %v after %d requests, want a get, a put and a delete", err, requests)
 	}
 }

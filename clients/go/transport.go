@@ -65,9 +65,9 @@ func (a answer) isTemporary() bool {
 	return a.status >= 500 && !a.refused
 }
 
-func (a answer) isUntrusted() bool {
-	return errors.As(a.err, &x509.UnknownAuthorityError{}) || errors.As(a.err, &x509.HostnameError{}) ||
-		errors.As(a.err, &x509.CertificateInvalidError{}) || errors.As(a.err, &tls.RecordHeaderError{})
+func isUntrusted(err error) bool {
+	return errors.As(err, &x509.UnknownAuthorityError{}) || errors.As(err, &x509.HostnameError{}) ||
+		errors.As(err, &x509.CertificateInvalidError{}) || errors.As(err, &tls.RecordHeaderError{})
 }
 
 // exchange sends the request once. It decodes a successful response into r.result.
