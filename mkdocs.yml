@@ -39,6 +39,9 @@ nav:
       - docs/redis.md
       - docs/scripts.md
       - docs/python.md
+      - docs/asyncio.md
+      - docs/typescript.md
+      - docs/go.md
       - docs/embedding.md
       - docs/c-api.md
   - Operations:

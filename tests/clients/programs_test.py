@@ -1,0 +1,49 @@
+"""The clients' pages and the benchmark run in projects outside the checkout."""
+import unittest
+
+from bench import rates
+from projects import CLIENTS, ROOT, output_of, program_of, project_of
+from pages import code_blocks
+from processes import LONG, NODE_MODULES, Node
+
+PAGES = {"typescript": ("typescript.md", "ts"), "go": ("go.md", "go"), "aio": ("asyncio.md", "python")}
+
+
+def example_of(client):
+    """Returns the program of the client's page, and the output that the page shows."""
+    name, language = PAGES[client]
+    return ["".join(code_blocks(ROOT / "docs" / name, kind)) for kind in (language, "text")]
+
+
+class Programs(unittest.TestCase):
+    def test_each_page_prints_what_it_shows(self):
+        for client in CLIENTS:
+            with self.subTest(client), Node(http=True) as node:
+                source, shown = example_of(client)
+                self.assertIn("sold out", shown)
+                command = program_of(client, "page", source)
+                self.assertEqual(output_of(*command, RINGKV_URL=node.url, RINGKV_NODE=node.address), shown)
+
+    @unittest.skipUnless("typescript" in CLIENTS, "RINGKV_CLIENTS leaves it out")
+    def test_the_tarball_has_the_types_for_its_page_and_works_with_require(self):
+        project = project_of("typescript")
+        (project / "typed.ts").write_text(example_of("typescript")[0])
+        output_of(NODE_MODULES / ".bin/tsc", "--strict", "--noEmit", "--module", "nodenext", "--target", "es2022",
+                  "--lib", "es2022", "--skipLibCheck", "--typeRoots", NODE_MODULES / "@types", "--types", "node",
+                  "typed.ts", cwd=project)
+        self.assertEqual(output_of("node", "-p", "typeof require('ringkv').connect", cwd=project), "function\n")
+
+    @unittest.skipUnless("go" in CLIENTS, "RINGKV_CLIENTS leaves it out")
+    def test_the_go_module_passes_its_own_tests(self):
+        self.assertRegex(output_of("go", "test", "-count=1", "-vet=off", "./...", cwd=ROOT / "clients/go"), "^ok")
+
+    @unittest.skipUnless(LONG, "for --long")
+    def test_the_benchmark_runs(self):
+        with Node(http=True) as node:
+            for client in CLIENTS:
+                for method in ("PUT", "GET"):
+                    self.assertGreater(min(rates(node, client, method, callers=2, seconds=0.01)), 0)
+
+
+if __name__ == "__main__":
+    unittest.main()
