@@ -2,6 +2,8 @@ package ringkv
 
 import (
 	"encoding/base64"
+	"strconv"
+	"strings"
 	"time"
 )
 
@@ -48,11 +50,25 @@ func (t *wireText) UnmarshalText(text []byte) error {
 	return err
 }
 
+// A wireTime also takes a year above 9999, which time.Time refuses in JSON.
+type wireTime struct{ value time.Time }
+
+func (t *wireTime) UnmarshalText(text []byte) error {
+	digits, rest, _ := strings.Cut(string(text), "-")
+	year, err := strconv.Atoi(digits)
+	if err != nil {
+		return err
+	}
+	inLeapYear, err := time.Parse(time.RFC3339, "2000-"+rest)
+	t.value = inLeapYear.AddDate(year-2000, 0, 0)
+	return err
+}
+
 type wireEntry struct {
 	Key         wireText            `json:"key_b64"`
 	Fields      map[wireText][]byte `json:"fields_b64"`
 	Members     []wireText          `json:"members_b64"`
-	ExpiresAt   time.Time           `json:"expires_at"`
+	ExpiresAt   wireTime            `json:"expires_at"`
 	Values      [][]byte
 	Type        string
 	Context     string
@@ -62,7 +78,7 @@ type wireEntry struct {
 
 func (w wireEntry) entry() Entry {
 	e := Entry{Key: string(w.Key), Values: w.Values, Type: w.Type, Context: w.Context, Revision: w.Revision,
-		ExpiresAt: w.ExpiresAt, Unconfirmed: w.Unconfirmed}
+		ExpiresAt: w.ExpiresAt.value, Unconfirmed: w.Unconfirmed}
 	if e.Type == "" {
 		e.Type = "string"
 	}

@@ -171,3 +171,14 @@ func TestCloseReleasesALock(t *testing.T) {
 		t.Errorf("got %v after %d requests, want a get, a put and a delete", err, requests)
 	}
 }
+
+func TestAKeyMayExpireAfterTheYear9999(t *testing.T) {
+	times := map[string]int64{"2028-02-29T00:00:00.001Z": 1835395200001, "33658-09-27T01:46:40.000Z": 1e15}
+	for text, ms := range times {
+		body := `{"values": [""], "expires_at": "` + text + `"}`
+		db, _ := serve(t, func(w http.ResponseWriter, _ *http.Request) { io.WriteString(w, body) })
+		if entry, err := db.Get(context.Background(), "k"); err != nil || entry.ExpiresAt.UnixMilli() != ms {
+			t.Errorf("%s: got %v and %v", text, entry.ExpiresAt, err)
+		}
+	}
+}

@@ -1,6 +1,9 @@
 // Tests the parts of the TypeScript package that the drivers' protocol doesn't reach. typescript_test.py runs it.
 import assert from "node:assert/strict";
-import { getEventListeners } from "node:events";
+import { execFileSync } from "node:child_process";
+import { getEventListeners, once } from "node:events";
+import * as http from "node:http";
+import * as https from "node:https";
 import { createRequire } from "node:module";
 import { test } from "node:test";
 import { connect, FailedError, LockLostError, Operation } from "ringkv";
@@ -14,6 +17,7 @@ await test("require and import give the same classes", () => {
 await test("bad arguments are named, and write nothing", async () => {
   assert.throws(() => connect("127.0.0.1:7403"), /must look like http/);
   assert.throws(() => connect("https://127.0.0.1:7403", { ca: "ca.pem" }), /PEM/);
+  assert.throws(() => connect("http://127.0.0.1:7403", { token: "secret" }), /https/);
   // @ts-expect-error A number is no value.
   await assert.rejects(db.put("bad", 1), /value must be/);
   await assert.rejects(db.put("bad", "", { ifRevision: NaN }), /ifRevision must be/);
@@ -98,6 +102,54 @@ await test("disposal releases a lock, and closes a mirror", async () => {
   assert.deepEqual(await mirror.changes({ wait: 1 }), []);
   mirror[Symbol.dispose]();
   await assert.rejects(mirror.changes(), { code: "CLOSED" });
+});
+
+await test("a key may expire after the year 9999", async () => {
+  const expiry = new Date(1e15);
+  await db.update("far", [Operation.set("v"), Operation.expire(expiry)]);
+  assert.equal((await db.get("far")).expiresAt?.getTime(), expiry.getTime());
+});
+
+/** @param {import("node:net").Server} server */
+async function addressOf(server) {
+  await once(server.listen(0, "127.0.0.1").unref(), "listening");
+  return `127.0.0.1:${/** @type {import("node:net").AddressInfo} */ (server.address()).port}`;
+}
+
+/**
+ * Returns the URL of a mock node, which refuses its first requests and acknowledges all others.
+ * @param {[status: number, code: string][]} refusals
+ */
+async function nodeWith(...refusals) {
+  return `http://${await addressOf(http.createServer((request, response) => {
+    const [status, code] = refusals.shift() ?? (request.method === "GET" ? [404, "NOT_FOUND"] : [200]);
+    response.writeHead(status, { "Connection": "close", "ETag": '"0"', "Ringkv-Operation-Id": "1.1@1" });
+    response.end(JSON.stringify(code ? { error: { code, outcome: "failed" } } : { revision: 1 }));
+  }))}`;
+}
+
+const PATIENT = { timeout: 60_000, lease: 3_600_000 };
+
+await test("a success that comes from no node leaves a write unknown", async () => {
+  let requests = 0;
+  const server = http.createServer((_, response) => void (++requests > 1 ? other.close() : response.end("{}")));
+  const url = `http://${await addressOf(server)}`;
+  const other = connect(url);
+  await assert.rejects(other.put("k", "v", PATIENT), { outcome: "unknown" });
+});
+
+await test("a lock outlasts a node's full or damaged disk", async () => {
+  const url = await nodeWith([500, "CORRUPTION"], [404, "NOT_FOUND"], [507, "OUT_OF_SPACE"]);
+  await (await connect(url).lock("k", PATIENT)).release();
+});
+
+await test("bad certificates end a call only if no node has a good one", async () => {
+  const command = "req -x509 -newkey ed25519 -nodes -subj /CN=stranger -keyout -";
+  const pem = execFileSync("openssl", command.split(" "), { stdio: "pipe" });
+  const untrusted = `https://${await addressOf(https.createServer({ key: pem, cert: pem }))}`;
+  await connect([await nodeWith([429, "OVERLOADED"], [429, "OVERLOADED"]), untrusted]).put("k", "v", PATIENT);
+  const signal = AbortSignal.timeout(PATIENT.timeout);
+  await assert.rejects(connect(untrusted).lock("k", { ...PATIENT, signal }), /certificate/);
 });
 
 await db.close();

@@ -1,7 +1,9 @@
 // Decides what one try has shown. Only a node's own error proves that a request that was sent has written nothing.
 import type { IncomingHttpHeaders } from "node:http";
-import type { NoResponse, Response } from "./endpoint";
+import type { NoResponse, Request, Response } from "./endpoint";
 import { type Code, ConditionFailedError, FailedError } from "./errors";
+
+const WRITE_PATHS = ["/v1/kv", "/v1/update", "/v1/atomic"];
 
 interface ErrorJson {
   code: Code;
@@ -39,8 +41,13 @@ function parse(body: Buffer): { error?: ErrorJson } | undefined {
   }
 }
 
-/** `isGet` makes an absent key a success. */
-export function answerOf<T>(origin: string, response: Response | NoResponse, isGet: boolean): Success<T> | Failure {
+/** A get of an absent key succeeds. A node names the id of each write that it acknowledges, unlike another server. */
+function isSuccess({ method, path }: Request, { status, headers }: Response, error?: ErrorJson): boolean {
+  if (status >= 300) return method === "GET" && path === "/v1/kv" && error?.code === "NOT_FOUND";
+  return method === "GET" || !WRITE_PATHS.includes(path) || "ringkv-operation-id" in headers;
+}
+
+export function answerOf<T>(origin: string, request: Request, response: Response | NoResponse): Success<T> | Failure {
   if ("fault" in response) {
     const { fault, message } = response;
     const mayHaveWritten = fault === "broken" || fault === "silent";
@@ -49,7 +56,7 @@ export function answerOf<T>(origin: string, response: Response | NoResponse, isG
   const { status, headers } = response;
   const json = parse(response.body);
   const detail = json?.error;
-  if (json && (status < 300 || (isGet && detail?.code === "NOT_FOUND"))) return { status, headers, json: json as T };
+  if (json && isSuccess(request, response, detail)) return { status, headers, json: json as T };
   if (detail?.outcome === "failed") {
     const error = detail.code === "CONDITION_FAILED"
       ? new ConditionFailedError(detail.message, detail)

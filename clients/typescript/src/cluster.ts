@@ -82,7 +82,7 @@ class Tries {
     call.deadline += Math.min(wait ?? 0, left - call.left);
     if (left - call.left > limit / 2) this.#limitMax *= 2; // A large value or a slow cluster needs longer.
 
-    const answer = answerOf<T>(endpoint.origin, response, request.method === "GET" && request.path === "/v1/kv");
+    const answer = answerOf<T>(endpoint.origin, request, response);
     if (isTransient(answer.error) && !call.interruption && cluster.preferred === this.#index) {
       cluster.preferred = this.#nextIndex;
     }
@@ -93,6 +93,7 @@ class Tries {
   async advance(failure: Failure, stay = false): Promise<boolean> {
     if (!isTransient(failure.error) || failure.fault === "queued") return false;
     const urls = this.cluster.endpoints.length;
+    if (failure.status || failure.mayHaveWritten) this.#untrusted = 0; // The CA suits this node.
     if (failure.fault === "untrusted" && ++this.#untrusted === urls) return false;
     const advised = 1000 * (Number(failure.headers?.["retry-after"]) || 0);
     const grown = Math.min(20 * 2 ** (this.#failures++ / urls), PAUSE_MS_MAX);
@@ -105,7 +106,10 @@ class Tries {
   }
 
   async advanceOrThrow(failure: Failure): Promise<void> {
-    if (!(await this.advance(failure))) throw this.call.interruption ?? failure.error;
+    if (await this.advance(failure)) return;
+    this.call.check();
+    if (this.#untrusted < this.cluster.endpoints.length) throw failure.error;
+    throw new FailedError("UNAVAILABLE", failure.error.message, { reason: "UNTRUSTED" });
   }
 }
 

@@ -60,9 +60,11 @@ export class Endpoint {
     this.#target = { hostname, port };
     this.#basePath = url.pathname.replace(/\/$/, "");
     this.#transport = url.protocol === "https:" ? https : http;
-    if (ca !== undefined) {
-      if (!ca.includes("-----BEGIN")) throw new TypeError("ca must be a certificate in PEM, not the name of a file");
-      if (this.#transport !== https) throw new TypeError(`ca is given, but ${this.origin} doesn't use https`);
+    if (ca !== undefined && !ca.includes("-----BEGIN")) {
+      throw new TypeError("ca must be a certificate in PEM, not the name of a file");
+    }
+    if ((token || ca) && this.#transport !== https) {
+      throw new TypeError(`a token or a ca needs https, but the URL is ${this.origin}`);
     }
     if (token) this.#authorization = `Bearer ${headerText("token", token.trim())}`;
     this.#agent = new this.#transport.Agent({ keepAlive: true, timeout: IDLE_MS, ca });

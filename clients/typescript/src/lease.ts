@@ -24,7 +24,9 @@ function stopwatch(): () => number {
 }
 
 const isConflict = (error: unknown) => hasCode(error, "CONDITION_FAILED");
-const isPermanent = (error: unknown) => !isTransient(error) && !isConflict(error);
+const isPermanent = (error: unknown) =>
+  !isTransient(error) && !isConflict(error) && !hasCode(error, "CORRUPTION", "OUT_OF_SPACE", "STALE_EPOCH");
+const isUntrusted = (error: unknown) => error instanceof FailedError && error.reason === "UNTRUSTED";
 
 export class Lease {
   readonly subject: string;
@@ -57,6 +59,7 @@ export class Lease {
       try {
         return await this.#tryToTake(call, waitEnd);
       } catch (error) {
+        if (isUntrusted(error) && !this.#mayOwnKey) throw error;
         if (isPermanent(error) || performance.now() - waitEnd >= (this.#mayOwnKey ? call.timeout : 0)) {
           throw this.#mayOwnKey && !call.interruption ? this.#blocked("it was not acquired", error) : error;
         }

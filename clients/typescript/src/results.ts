@@ -4,6 +4,7 @@ import { FailedError } from "./errors";
 
 /** A write with this context replaces nothing. */
 const NO_CONTEXT = "none";
+const DATE_MS_MAX = 8.64e15;
 
 export interface EntryJson {
   key_b64: string;
@@ -28,6 +29,11 @@ export interface UpdateJson extends ReceiptJson {
   faults?: (string | null)[];
   values?: (Partial<EntryJson> & { value_b64?: string } | null)[];
   written?: boolean;
+}
+
+/** A year above 9999 needs a sign and six digits. A time beyond the last Date becomes that Date. */
+function dateOf(text: string): Date {
+  return new Date(Date.parse(text.replace(/^\d+/, (year) => `+${year.padStart(6, "0")}`)) || DATE_MS_MAX);
 }
 
 /** The state of a key, which may be absent. */
@@ -58,7 +64,7 @@ export class Entry {
     this.type = json.type ?? "string";
     this.fields = Object.entries(json.fields_b64 ?? {}).map(([name, value]) => [fromBase64(name), fromBase64(value)]);
     this.members = json.members_b64?.map(fromBase64) ?? [];
-    this.expiresAt = json.expires_at === undefined ? undefined : new Date(json.expires_at);
+    this.expiresAt = json.expires_at === undefined ? undefined : dateOf(json.expires_at);
     this.unconfirmed = json.unconfirmed ?? false;
   }
 
