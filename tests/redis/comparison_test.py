@@ -96,6 +96,8 @@ class EdgeCases(Comparing):
         with Connection(node.resp_port) as connection:
             offered = {entry[0].upper() for entry in connection.call("COMMAND")}
         offered -= {b"EVAL", b"EVAL_RO", b"EVALSHA", b"EVALSHA_RO", b"SCRIPT"}  # See script_comparison_test.py.
+        # See sentinel_test.py.
+        offered -= {b"SENTINEL", b"ROLE", b"SUBSCRIBE", b"PSUBSCRIBE", b"UNSUBSCRIBE", b"PUNSUBSCRIBE"}
         in_table = {command[0] for line in self.LINES + self.CONSISTENT_LINES for command in parse(line)}
         batches = RandomCommands(1, consistent=True).batches(3000)
         at_random = {command[0].upper().encode() for batch in batches for command in batch}
@@ -107,6 +109,8 @@ class EdgeCases(Comparing):
     def test_every_command_has_the_arity_and_the_key_positions_of_redis(self):
         with Comparison(node, redis) as comparison:
             for name, arity, _, *keys in (entry[:6] for entry in comparison.ours.call("COMMAND")):
+                if name == b"sentinel":  # Redis has it only in Sentinel mode.
+                    continue
                 with self.subTest(name):
                     theirs = comparison.theirs.call("COMMAND", "INFO", name)[0]
                     self.assertEqual([arity, *keys], [theirs[1], *theirs[3:6]])

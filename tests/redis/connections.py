@@ -40,13 +40,13 @@ def plain(reply):
 
 
 class Connection:
-    """A connection to a loopback port; a context manager. `tls` is an SSLContext."""
+    """A connection to a Redis port; a context manager. `tls` is an SSLContext, which checks for the host `name`."""
 
-    def __init__(self, port, tls=None, timeout=WAIT_S):
-        self.socket = socket.create_connection(("127.0.0.1", port), timeout)
+    def __init__(self, port, tls=None, timeout=WAIT_S, ip="127.0.0.1", name="127.0.0.1", source=None):
+        self.socket = socket.create_connection((ip, port), timeout, source and (source, 0))
         self.socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         if tls:
-            self.socket = tls.wrap_socket(self.socket, server_hostname="127.0.0.1")
+            self.socket = tls.wrap_socket(self.socket, server_hostname=name)
         self.input = self.socket.makefile("rb")
 
     def send(self, data):

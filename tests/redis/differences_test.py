@@ -51,7 +51,7 @@ class Refusals(PortTest):
 
     def test_each_command_that_the_manual_refuses_is_refused_by_name_with_a_reason(self):
         names = documented("Refused commands") - {"CONFIG"}
-        self.assertLessEqual({"FCALL", "SUBSCRIBE", "LPUSH", "ZADD", "XADD"}, names)
+        self.assertLessEqual({"FCALL", "PUBLISH", "LPUSH", "ZADD", "XADD"}, names)
         for name in names:
             with self.subTest(name):
                 self.expect_error(rf"(?i)^ERR unsupported command '{name}': \w+ \w+", self.call(name, "k", 1))

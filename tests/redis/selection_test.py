@@ -8,6 +8,9 @@ from connections import Connection, Error
 from processes import DONE, NODE_MODULES, ROOT, WAIT_S, Node, dump, free_ports, wait_until
 
 NO_BUCKET = "^ERR .*last SELECT failed"
+NAME = "CLIENT SETNAME bucket=names"
+IOREDIS = "CLIENT SETINFO LIB-NAME ioredis"
+ADVICE = 'connectionName: "bucket=names"'
 
 
 def create_bucket(node, name):
@@ -97,6 +100,65 @@ class FailedSelect(unittest.TestCase):
                                     capture_output=True, text=True, timeout=WAIT_S)
             self.assert_untouched()
             self.assertIn(error, answer.stdout)
+
+
+class ClientNames(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        cls.node = cls.enterClassContext(Node("--resp-strict-select", resp=True))
+        for bucket in "names", "db3":
+            create_bucket(cls.node, bucket)
+        assert cls.run_all("SET k zero; SELECT 3; SET k three; SELECT names; SET k named") == ["OK"] * 5
+
+    @classmethod
+    def run_all(cls, commands):
+        with Connection(cls.node.resp_port) as connection:
+            return run_all(connection, commands)
+
+    def test_the_name_selects_a_bucket_until_another_is_chosen(self):
+        for commands, expected in (
+                (NAME, b"named"), ("HELLO 2 SETNAME bucket=names", b"named"),
+                ("HELLO 3 SETNAME bucket=names", b"named"), ("HELLO 3 AUTH a b SETNAME bucket=names", b"named"),
+                (f"SELECT 3; {NAME}", b"named"), (f"SELECT 16; {NAME}", b"named"), (f"{NAME}; SELECT 3", b"three"),
+                (f"{NAME}; CLIENT SETNAME web", b"named"), (f"{NAME}; RESET", b"zero"),
+                ("CLIENT SETNAME names", b"zero")):
+            self.assertEqual(self.run_all(f"{commands}; GET k")[-1], expected, commands)
+        self.assertEqual(self.run_all(f"GET k; GET k; {NAME}; CLIENT GETNAME"),
+                         [b"zero", b"zero", "OK", b"bucket=names"])
+
+    def test_a_missing_bucket_works_once_it_is_created(self):
+        with Connection(self.node.resp_port) as connection:
+            self.assertEqual(connection.call("CLIENT", "SETNAME", "bucket=later"), "OK")
+            self.assertRegex(connection.call("SET", "k", "x"), "^ERR .*no bucket 'later'")
+            create_bucket(self.node, "later")
+            self.assertIsNone(connection.call("GET", "k"))
+
+    def test_a_refused_name_leaves_no_bucket(self):
+        for setter in "CLIENT SETNAME bucket=", "HELLO 2 SETNAME bucket=":
+            for commands in (setter, setter + "a/b", setter + "x" * 2000, f"MULTI; {setter}names; EXEC",
+                             f"SUBSCRIBE +sdown; {setter}names; UNSUBSCRIBE"):
+                with self.subTest(commands[:70]):
+                    self.assertRegex(str(self.run_all(f"{commands}; GET k")[-1]), "^ERR this connection has no bucket")
+
+    def test_strict_select_refuses_what_ioredis_would_forget(self):
+        for before in "PING", "CLIENT SETNAME bucket=db3", f"{NAME}; CLIENT SETNAME web":
+            *_, refusal, read = self.run_all(f"{IOREDIS}; {before}; SELECT names; GET k")
+            self.assertRegex(refusal, f"^ERR .*{ADVICE}")
+            self.assertRegex(read, NO_BUCKET)
+
+    def test_strict_select_allows_what_lasts(self):
+        for commands in (f"{IOREDIS}; SELECT 3", f"{IOREDIS}; {NAME}; SELECT names",
+                         f"{IOREDIS}; {NAME}; CLIENT SETNAME invälid; SELECT names",
+                         "CLIENT SETINFO LIB-NAME redis-py; SELECT names"):
+            self.assertEqual(self.run_all(commands)[-1], "OK", commands)
+
+    def test_without_strict_select_the_node_only_warns(self):
+        with Node(resp=True) as node, Connection(node.resp_port) as connection:
+            create_bucket(node, "names")
+            self.assertEqual(run_all(connection, f"{IOREDIS}; SELECT names; SELECT names; SET k v"), ["OK"] * 4)
+            self.assertEqual(dump(node, "--bucket", "names"), {"k": {"v"}})
+            node.end()
+            self.assertEqual(node.err().count(ADVICE), 1)
 
 
 class OtherNodes(unittest.TestCase):

@@ -59,14 +59,19 @@ void on_auth(const RespArguments& arguments, RespSession& session, RespWriter& o
   out.ok();
 }
 
-// The name selects its bucket even if its command fails later, because many clients ignore that error.
-Status take_client_name(std::string_view name, RespSelection& selection) {
-  selection.on_client_name(name);
-  if (bucket_of_client_name(name)) return selection.status();
+Status check_client_name(std::string_view name) {
   if (name.size() > kClientNameBytesMax)
     return too_large(cat("a client name has at most ", kClientNameBytesMax, " bytes"));
   if (std::all_of(name.begin(), name.end(), [](char byte) { return byte >= '!' && byte <= '~'; })) return {};
   return invalid_argument("Client names cannot contain spaces, newlines or special characters.");
+}
+
+// The name selects its bucket even if its command fails later, because many clients ignore that error.
+Status take_client_name(std::string_view name, RespSelection& selection) {
+  const bool names_bucket = bucket_of_client_name(name).has_value();
+  if (Status status = check_client_name(name); !status.ok() && !names_bucket) return status;
+  selection.on_client_name(name);
+  return names_bucket ? selection.status() : Status();
 }
 
 // Returns the error reply, or an empty text.

@@ -1,5 +1,6 @@
 #include "node/doors/resp/resp_dispatcher.h"
 
+#include <algorithm>
 #include <functional>
 #include <utility>
 #include <variant>
@@ -19,6 +20,14 @@ namespace {
 bool is_from_browser(std::string_view name) {
   const std::string word = lower_case(resp_shown(name));
   return word == "post" || word == "host:";
+}
+
+bool sets_name_of_bucket(const RespCommand& command, const RespArguments& arguments) {
+  if (command.name != "hello" && command.name != "client|setname") return false;
+  return std::adjacent_find(arguments.begin(), arguments.end(),
+                            [](const std::string& word, const std::string& next) {
+                              return bucket_of_client_name(next) && lower_case(word) == "setname";
+                            }) != arguments.end();
 }
 
 std::unique_ptr<RespJob> atomic_job_of(RespCall call, const RespSession& session) {
@@ -85,7 +94,7 @@ size_t RespDispatcher::held_bytes() const {
 
 std::optional<RespTask> RespDispatcher::refuse_in_this_state(const RespCommand& command,
                                                              const RespArguments& arguments) {
-  const bool names_bucket = command.name == "client|setname" && bucket_of_client_name(arguments[2]);
+  const bool names_bucket = sets_name_of_bucket(command, arguments);
   if ((command.flags & kRespBeforeLogin) == 0) {
     if (std::optional<RespTask> refusal = refuse_without_login(command)) {
       // Clients ignore this error, and must not go on in another bucket.
@@ -101,10 +110,10 @@ std::optional<RespTask> RespDispatcher::refuse_in_this_state(const RespCommand& 
   if (!session_.only_listens() || subscribes || command.name == "ping" || command.name == "quit" ||
       command.name == "reset")
     return std::nullopt;
-  return refuse(
-      &command,
+  return error_task(
       cat("ERR Can't execute '", command.name,
-          "': only (P)SUBSCRIBE / (P)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this context"));
+          "': only (P)SUBSCRIBE / (P)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this context"),
+      names_bucket || (command.flags & kRespSelects) != 0);
 }
 
 // A connection that sends no AUTH logs in without a token at its first command, if the cluster allows that.

@@ -2,6 +2,7 @@
 
 #include "base/text.h"
 #include "node/doors/resp/resp_connection.h"
+#include "node/doors/resp/sentinel/candidates.h"
 
 namespace ringkv {
 
@@ -12,7 +13,7 @@ void RespDoor::answer(const Requester& requester, const ClientReply& reply) {
 
 void RespDoor::on_tick(const DoorTick& tick) {
   if (connections_.empty()) return;
-  const std::vector<std::string> candidates = port_.settings.sentinel_candidates();
+  const SentinelCandidates candidates = known_candidates(port_.settings);
   for (const auto& connection : all_connections()) {
     connection->check_time(tick);
     connection->announce_master(candidates);

@@ -147,6 +147,13 @@ TEST(PeerCodec, UnusedLabelsComeBackUnlessOneIsMalformed) {
   EXPECT_FALSE(decoded(encoded(deltas({.weight = 101}))).ok());
 }
 
+TEST(PeerCodec, AStateKeepsARedisAddressOfBoundedLength) {
+  StateDeltas deltas{{PeerState{.node = {0xA1}, .resp_address = std::string(kAddressBytesMax, 'r')}}, {}};
+  EXPECT_EQ(sent_through(deltas).states, deltas.states);
+  deltas.states[0].resp_address += 'r';
+  EXPECT_FALSE(decoded(encoded(deltas)).ok());
+}
+
 TEST(PeerCodec, AScanKeepsItsBoundsAndTheLongestStoredName) {
   const ReplicaScan sent{.bucket = stored_bucket(std::string(64, 'b'), ~uint64_t{0}, '/'),
                          .deadline = kNow,
@@ -301,6 +308,7 @@ TEST(PeerCodec, ADescriptionOfTheLargestRingFits) {
   PeerState state = sample_states()[0];
   state.peer_address.assign(260, 'p');
   state.client_address.assign(260, 'c');
+  state.resp_address.assign(260, 'r');
   deltas.states.assign(kMembersMax, state);
   EXPECT_EQ(sent_through(deltas).states.size(), kMembersMax);
   ReplicaScan scan{7,     "b", std::string(kKeyBytesMax, 'p'), std::string(kKeyBytesMax, 'a'), {}, 1, true,

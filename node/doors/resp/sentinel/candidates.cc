@@ -31,6 +31,10 @@ SentinelCandidates sentinel_candidates(const std::string& own_address, bool is_r
   return candidates;
 }
 
+SentinelCandidates known_candidates(const RespSettings& settings) {
+  return settings.ring() == nullptr ? SentinelCandidates() : settings.sentinel_candidates();
+}
+
 SentinelCandidates ranked_for_client(SentinelCandidates candidates, std::string_view client_address) {
   const std::string_view host = client_address.substr(0, client_address.rfind(':'));
   std::map<Token, std::string> ranked;

@@ -7,6 +7,7 @@
 
 #include "base/ring/cluster_view.h"
 #include "base/ring/peer_state.h"
+#include "node/doors/resp/resp_settings.h"
 
 namespace ringkv {
 
@@ -19,6 +20,10 @@ using SentinelCandidates = std::vector<std::string>;
 // only if there is no other.
 SentinelCandidates sentinel_candidates(const std::string& own_address, bool is_ready,
                                        const std::vector<const PeerState*>& others, const ClusterView& view);
+
+// Returns nothing while the store is closed. The node then knows no members, and by naming itself it would
+// keep clients from asking the next sentinel.
+SentinelCandidates known_candidates(const RespSettings& settings);
 
 // Orders the candidates by rendezvous hashing of the client's host, with the master first. All nodes
 // therefore name the same master, and the loss of a candidate moves only its own clients.

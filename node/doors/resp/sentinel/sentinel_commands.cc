@@ -23,7 +23,7 @@ constexpr std::string_view kNoSuchMaster = "ERR No such master with that name: t
 // The master comes first. The list is empty if the command names another service.
 SentinelCandidates ranked_candidates(const RespArguments& arguments, const RespSession& session) {
   if (arguments.size() > 2 && arguments[2] != kSentinelService) return {};
-  return ranked_for_client(session.port.settings.sentinel_candidates(), session.remote.address);
+  return ranked_for_client(known_candidates(session.port.settings), session.remote.address);
 }
 
 SentinelCandidates other_sentinels(SentinelCandidates ranked, const RespSession& session) {
@@ -32,9 +32,10 @@ SentinelCandidates other_sentinels(SentinelCandidates ranked, const RespSession&
   return ranked;
 }
 
+// `fields` begins with the name. The address follows it, as in Redis.
 void write_server(std::string_view candidate, std::vector<std::string> fields, RespWriter& out) {
   const HostPort address = *host_port_from(candidate);
-  fields.insert(fields.end(), {"ip", address.host, "port", std::to_string(address.port)});
+  fields.insert(fields.begin() + 2, {"ip", address.host, "port", std::to_string(address.port)});
   out.map(fields.size() / 2);
   for (const std::string& word : fields) out.bulk(word);
 }
@@ -52,8 +53,13 @@ void on_master_address(const RespArguments& arguments, RespSession& session, Res
 // Answers MASTER, and also MASTERS, which names no service.
 void on_master(const RespArguments& arguments, RespSession& session, RespWriter& out) {
   const SentinelCandidates ranked = ranked_candidates(arguments, session);
-  if (ranked.empty()) return out.error(kNoSuchMaster);
-  if (arguments.size() == 2) out.array(1);
+  const bool is_list = arguments.size() == 2;
+  if (!is_list && arguments[2] != kSentinelService) return out.error(kNoSuchMaster);
+  // redis-py asks the next sentinel after an empty list, but not after an error.
+  if (ranked.empty() && is_list) return out.array(0);
+  if (ranked.empty()) return out.error(resp_error(unavailable(session.port.settings.why_not_ready())));
+  session.subscription.on_asked(ranked);
+  if (is_list) out.array(1);
   write_server(ranked.front(),
                {"name", std::string(kSentinelService), "flags", "master", "config-epoch", "0",
                 "num-other-sentinels", std::to_string(other_sentinels(ranked, session).size())},
@@ -92,7 +98,7 @@ void on_subscribe(const RespArguments& arguments, RespSession& session, RespWrit
         lower_case(arguments[0]), "ringkv has no publish and subscribe, except for the events of Sentinel")));
   }
   session.subscription.subscribe(kKind, names, out);
-  session.subscription.announce(session.port.settings.sentinel_candidates(), session.remote.address, out);
+  session.subscription.announce(known_candidates(session.port.settings), session.remote.address, out);
 }
 
 template <Subscribed kKind>

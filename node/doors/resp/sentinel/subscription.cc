@@ -18,10 +18,13 @@ std::string host_and_port(std::string_view candidate) {
 }  // namespace
 
 void SentinelSubscription::subscribe(Kind kind, std::span<const std::string> names, RespWriter& out) {
-  const auto is_long = [](const std::string& name) { return name.size() > kNameBytesMax; };
-  if (count() + names.size() > kNamesMax || std::any_of(names.begin(), names.end(), is_long))
-    return out.error(
-        cat("ERR a connection has at most ", kNamesMax, " subscriptions of ", kNameBytesMax, " bytes"));
+  std::set<std::string_view> added;
+  for (const std::string& name : names) {
+    if (!names_of(kind).contains(name)) added.insert(name);
+    if (count() + added.size() > kNamesMax || name.size() > kNameBytesMax)
+      return out.error(
+          cat("ERR a connection has at most ", kNamesMax, " subscriptions of ", kNameBytesMax, " bytes"));
+  }
   for (const std::string& name : names) {
     names_of(kind).insert(name);
     confirm(kind, "subscribe", &name, out);
@@ -33,7 +36,8 @@ void SentinelSubscription::unsubscribe(Kind kind, std::span<const std::string> n
   if (names.empty()) names = all;
   if (names.empty()) confirm(kind, "unsubscribe", nullptr, out);
   for (const std::string& name : names) {
-    names_of(kind).erase(name);
+    // A later subscription must not report what has changed in between.
+    if (names_of(kind).erase(name) > 0 && count() == 0) *this = {};
     confirm(kind, "unsubscribe", &name, out);
   }
 }
@@ -48,7 +52,7 @@ void SentinelSubscription::confirm(Kind kind, std::string_view verb, const std::
 
 void SentinelSubscription::announce(const std::vector<std::string>& candidates,
                                     std::string_view client_address, RespWriter& out) {
-  if (candidates.empty() || candidates == candidates_) return;
+  if (count() == 0 || candidates.empty() || candidates == candidates_) return;
   const SentinelCandidates before = ranked_for_client(std::exchange(candidates_, candidates), client_address);
   const std::string master = ranked_for_client(candidates, client_address).front();
   // Jedis asks before it subscribes, and may have followed another sentinel's answer. Such a client is told
