@@ -24,7 +24,7 @@ _OUTPUTS = (c_void_p, c_void_p)  # the result and the error
 _SETTERS: dict[str, dict[type, str]] = {
     "options": {
         c_int: "set_bootstrap set_plan_only set_placer set_durability set_wait_for_disk_space set_log_severity "
-               "set_tls set_require_tls set_audit_data set_resp_cross_key set_keep_labels",
+               "set_tls set_require_tls set_audit_data set_resp_cross_key set_resp_strict_select set_keep_labels",
         c_uint32: "set_bootstrap_expect set_replicas set_partitions",
         c_uint64: "set_bootstrap_timeout set_bootstrap_wait set_join_timeout set_memory_bytes set_disk_reserve_bytes "
                   "set_hint_budget_bytes set_round_interval set_scrub_interval set_drop_grace set_auto_remove_after "
@@ -34,7 +34,7 @@ _SETTERS: dict[str, dict[type, str]] = {
         c_char_p: "add_join set_name set_rack set_peer_address set_client_address set_advertised_peer_address "
                   "set_advertised_client_address set_http_address add_http_host set_join_token add_tls_san "
                   "set_tls_cert set_tls_key set_tls_ca set_tls_domain set_audit_file set_resp_address set_site "
-                  "set_host set_cluster_secret_file",
+                  "set_host set_cluster_secret_file set_advertised_resp_address",
         c_void_p: "set_log_queue set_audit_queue",
     },
     "client_options": {

@@ -4,6 +4,7 @@ import ctypes
 import http.client
 import pickle
 import re
+import socket
 import unittest
 from datetime import datetime, timedelta, timezone
 
@@ -198,6 +199,14 @@ class Arguments(TestCase):
         self.assertEqual((db.name, db.client_address), ("n1", "127.0.0.1:9"))
         self.assertRegex(db.peer_address, r"^127\.0\.0\.1:[1-9]")
         self.assertEqual(db.http_address, "")
+
+    def test_a_peer_takes_the_options_of_the_redis_port(self):
+        (port,) = free_ports(1)
+        self.open_peer(resp_address=f"127.0.0.1:{port}", advertised_resp_address="kv.test:9", resp_strict_select=True)
+        with socket.create_connection(("127.0.0.1", port), WAIT_S) as connection, connection.makefile("rb") as replies:
+            connection.sendall(b"SENTINEL GET-MASTER-ADDR-BY-NAME ringkv\r\n"
+                               b"CLIENT SETINFO LIB-NAME ioredis\r\nSELECT names\r\nQUIT\r\n")
+            self.assertIn(b"kv.test\r\n$1\r\n9\r\n+OK\r\n-ERR ioredis forgets", replies.read())
 
     def test_a_peer_serves_http_under_the_given_names(self):
         db = self.open_peer(http_address="127.0.0.1:0", http_hosts=["kv.example.com"])
